@@ -20,6 +20,7 @@ export interface KeySample {
 const HOT_FACTOR = 3
 const SAMPLE_RECORDS = 2000
 const SAMPLE_FETCHES = 8
+const COMPARED_KEY_BYTES = 4096
 const SHOWN_KEYS = 3
 const SHOWN_BYTES = 100
 
@@ -50,8 +51,10 @@ export async function sampleKeys(cluster: Cluster, { topic, partition }: TopicPa
     const endOffset = await offsetAt('latest')
     await reader.assign([{ topic, partition, offset: Math.max(await offsetAt('earliest'), endOffset - SAMPLE_RECORDS) }])
     for (let fetches = 0; fetches < SAMPLE_FETCHES && (reader.position(topic, partition) ?? 0) < endOffset; fetches++) {
-      for (const { key, value } of (await reader.poll()).flatMap((fetched) => [...fetched.records()])) {
-        const name = key === null ? null : Buffer.from(key).toString('latin1')
+      const sample = (await reader.poll()).values().flatMap((fetched) => fetched.boundedRecords())
+      for (const { key, value, overLimit } of sample.take(SAMPLE_RECORDS)) {
+        if (overLimit !== undefined) continue
+        const name = key === null ? null : key.toString('latin1', 0, COMPARED_KEY_BYTES)
         bytesByKey.set(name, (bytesByKey.get(name) ?? 0) + 1 + (key?.length ?? 0) + (value?.length ?? 0))
         records++
       }

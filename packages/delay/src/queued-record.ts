@@ -1,5 +1,6 @@
 import type { FetchedRecords } from '@samsa/client'
-import type { CompressionType, HeaderInput, Record } from '@samsa/protocol'
+import { boundedRecordAt, RECORD_LIMITS } from '@samsa/protocol'
+import type { CompressionType, HeaderInput, Record, RecordBatch, RecordCursor } from '@samsa/protocol'
 import { DELAY_HEADERS } from './due-time.ts'
 import type { DueTime } from './due-time.ts'
 import type { Place } from './marks.ts'
@@ -25,22 +26,28 @@ export interface QueuedRecord extends Place, Origin {
 }
 
 const OBJECT_BYTES = 200
-const MAX_DECOMPRESSED_BYTES = 32 * 1024 * 1024
 const OWN_HEADERS: ReadonlySet<string> = new Set(Object.values(DELAY_HEADERS))
 
 /** Decompresses one batch at a time. A batch that cannot be read becomes one refused record, so that it holds up no others. */
 export function* recordsOf(fetched: FetchedRecords, fromOffset: number): Generator<FetchedRecord, void> {
   for (const batch of fetched.batches()) {
-    const cursor = batch.cursor({ maxDecompressedBytes: MAX_DECOMPRESSED_BYTES })
+    const cursor = batch.cursor({ maxDecompressedBytes: RECORD_LIMITS.batchBytes })
     const compression = batch.compressionType
     while (cursor.next()) {
-      const record = batch.recordAt(cursor)
+      const record = recordAt(batch, cursor)
       if (record.offset >= fromOffset) yield compression === 'none' ? record : Object.assign(record, { compression })
     }
     if (cursor.error === undefined) continue
     const refusal = `The value is a whole batch of the queue, which cannot be read: ${cursor.error}`
     yield { offset: batch.lastOffset, timestamp: batch.maxTimestamp, key: null, value: Buffer.from(batch.bytes), headers: [], refusal }
   }
+}
+
+function recordAt(batch: RecordBatch, cursor: RecordCursor): FetchedRecord {
+  const record = boundedRecordAt(batch, cursor)
+  if (record.overLimit === undefined) return record
+  const refusal = `The value is a whole record of the queue. ${record.overLimit}`
+  return { ...record, value: cursor.buffer.subarray(cursor.start, cursor.end), refusal }
 }
 
 /** Valid delay headers are removed, so that a record that is sent to a queue again is not delayed by accident. */

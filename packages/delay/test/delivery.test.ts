@@ -96,13 +96,15 @@ test('a batch that is too large to be read is kept aside, and holds up no other 
   await kafka.produce('jobs.delayed', later('before', 1000))
   const batch = buildBatch({ compression: 'zstd' }, [{ timestamp: 0, value: Buffer.alloc(33 * 1024 * 1024) }])
   await new RemoteLog(cluster, { topic: 'jobs.delayed', partition: 0, connection: '' }).append(batch)
-  await kafka.produce('jobs.delayed', later('after', 1000))
+  const headers = Object.fromEntries(Array.from({ length: 10_001 }, (_, index) => [index, '']))
+  await kafka.produce('jobs.delayed', [{ value: 'many headers', headers }, later('after', 1000)])
   await kafka.clock.advance({ seconds: 1 })
   assert.deepEqual(
     (await kafka.records('jobs')).map(({ value }) => String(value).slice(0, 10)),
     ['before', 'after'],
   )
-  const [kept] = await kafka.records('jobs.delayed.refused')
+  const [kept, second] = await kafka.records('jobs.delayed.refused')
+  assert.match(JSON.stringify(second?.headers), /whole record.*10000 headers/)
   assert.equal(kept?.valueBytes?.length, batch.length)
   assert.match(JSON.stringify(kept.headers), /delay-error.*whole batch/)
 })

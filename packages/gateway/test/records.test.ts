@@ -5,6 +5,7 @@ import { connect } from 'node:net'
 import { after, before, describe, test } from 'node:test'
 import { promisify } from 'node:util'
 import { toolkit } from '@samsa/client'
+import { encodeSchemaId, RECORD_LIMITS } from '@samsa/protocol'
 import { SchemaRegistryClient } from '@samsa/serde'
 import { startKafka } from '@samsa/testing'
 import type { TestKafka } from '@samsa/testing'
@@ -88,6 +89,22 @@ describe('records', () => {
     assert.deepEqual((await stream.next()).data.value, { item: 'tea' })
     assert.match((await stream.next()).data.valueError, /magic byte/)
     assert.match((await stream.next()).data.valueError, /99/)
+  })
+
+  test('a record that is too large to decode arrives with the reason, and the stream continues', async () => {
+    const topic = 'bounded'
+    await kafka.createTopic(topic)
+    const registry = new SchemaRegistryClient({ url: kafka.registryUrl })
+    const { id } = await registry.register('bounded-value', { schema: '{"type":"array","items":"null"}' })
+    // Arrays of 262,144 items, and of one.
+    const [long = null, short = null] = ['80802000', '0200'].map((hex) => Buffer.concat([encodeSchemaId(id), Buffer.from(hex, 'hex')]))
+    await using producer = kafka.client().producer({ compressionType: 'zstd', maxRequestSize: 2 ** 26, bufferMemory: 2 ** 27 })
+    for (const value of [long, Buffer.alloc(RECORD_LIMITS.batchBytes), short]) await producer.send({ topic, value })
+    using stream = await web.events('/topics/bounded/events?from=earliest&valueFormat=schema')
+    await stream.next()
+    assert.match((await stream.next()).data.valueError, /250000 elements/)
+    assert.match((await stream.next()).data.valueError, /offsets 1 to 1 is too large/)
+    assert.deepEqual((await stream.next()).data.value, [null])
   })
 
   test('bad input is named, and nothing of it is written', async () => {

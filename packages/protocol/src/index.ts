@@ -177,6 +177,8 @@ export type {
 } from './records/produce-outcome.ts'
 export { CorruptBatchError } from './records/corrupt-batch-error.ts'
 export { sizeOfVarint, writeVarint } from './records/varint.ts'
+export { boundedRecordAt, boundedRecords, oversizedBatch, RECORD_LIMITS } from './records/bounded-records.ts'
+export type { BoundedRecord } from './records/bounded-records.ts'
 export { RecordBatch } from './records/record-batch.ts'
 export type { ReadRecordsOptions } from './records/record-batch.ts'
 export { RecordCursor } from './records/record-cursor.ts'

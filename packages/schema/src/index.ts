@@ -1,6 +1,6 @@
 export type { AvroEnum, AvroField, AvroFixed, AvroNamed, AvroRecord, AvroType, AvroUnion } from './avro/types.ts'
 export { AvroContainerReader } from './codec/avro-container.ts'
-export { compileDecoder, compileEncoder, recordName, recordNameOfPayload } from './codec/codec.ts'
+export { compileDecoder, compileDisplayDecoder, compileEncoder, recordName, recordNameOfPayload } from './codec/codec.ts'
 export type { Decoder, DecoderOptions, Encoder, EncoderOptions, ValueOptions } from './codec/codec.ts'
 export { conversionOf } from './codec/avro-logical.ts'
 export { formatDecimal, twosComplement, unscaledOf } from './codec/decimal.ts'

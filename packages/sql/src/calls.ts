@@ -1,9 +1,9 @@
 // What the engine's process asks of the process that has started it. The engine waits for each reply.
 import type { Literal, TableSchema } from '@samsa/iceberg'
-import type { Record as KafkaRecord, SchemaId } from '@samsa/protocol'
+import type { BoundedRecord, SchemaId } from '@samsa/protocol'
 import type { SchemaType } from '@samsa/schema'
 
-export type PlainRecord = Pick<KafkaRecord, 'offset' | 'timestamp' | 'key' | 'value' | 'headers'>
+export type PlainRecord = BoundedRecord
 
 export interface QueryOptions {
   /** Cells are text as DuckDB prints it, or JSON. */

@@ -117,7 +117,7 @@ describe('queries', { concurrency: 2 }, () => {
     const sources: QuerySources = {
       cluster: own,
       registry: () => Promise.resolve(registry),
-      rewrite: (_topic, _partition, records) => own.close().then(() => records),
+      rewrite: (_topic, _partition, record) => own.close().then(() => record),
     }
     const counting = runQuery('select count(*) from large', sources, { cells: 'text' }, new AbortController().signal)
     await assert.rejects(Array.fromAsync(counting), /Cannot read the topic large: the client is closed/)

@@ -25,4 +25,5 @@ export { comparePartitions, parsePartitionKey, partitionKey, partitionName } fro
 export { parsePlainProperties } from './plain-properties.ts'
 export { javaUuid, uuidText } from './uuid.ts'
 export { VERSION } from './version.ts'
+export * from './decode-limits.ts'
 export { isPlainObject, parseJson, printJson } from './exact-json.ts'

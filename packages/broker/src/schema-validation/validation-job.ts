@@ -3,7 +3,7 @@ import { RecordBatch } from '@samsa/protocol'
 import type { SchemaId } from '@samsa/protocol'
 import { compileDecoder, InvalidSchemaError, InvalidValueError, parseSchema, recordNameOfPayload } from '@samsa/schema'
 import type { Decoder, Schema } from '@samsa/schema'
-import { present } from '@samsa/stdx'
+import { MAX_PROCESSED_ELEMENTS, present } from '@samsa/stdx'
 import { checkBatch } from './batch-check.ts'
 import type { BatchRules, DeepCheck, RegistrySchema, SchemaText, Verdict } from './batch-check.ts'
 
@@ -40,7 +40,7 @@ function deepCheck(): DeepCheck {
       if (entry === undefined) used.set(stored, (entry = compiledOf(stored.texts)))
       if (level === 'payload') {
         if (bytes.length > MAX_PAYLOAD_BYTES) return { problem: `the broker validates at most ${MAX_PAYLOAD_BYTES} bytes` }
-        entry.decode ??= compileDecoder(entry.schema, { strict: true, logicalTypes: false })
+        entry.decode ??= compileDecoder(entry.schema, { strict: true, logicalTypes: false, maxElements: MAX_PROCESSED_ELEMENTS })
         entry.decode(bytes, start, indexes)
       }
       if (strategy === 'topic') return {}

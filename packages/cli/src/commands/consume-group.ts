@@ -8,6 +8,7 @@ import { CommandError } from '../terminal.ts'
 import type { Terminal } from '../terminal.ts'
 import type { ConsumeOptions, Line } from './consume.ts'
 
+const LONG_LINE_BYTES = 64 * 1024
 const POLL_MS = 500
 const NEWLINE = Buffer.from('\n')
 
@@ -61,6 +62,8 @@ async function printNext(
     const line = formatted instanceof Promise ? await formatted : formatted
     const lineBytes = typeof line === 'string' ? Buffer.from(line) : line
     out.push(lineBytes, NEWLINE)
+    // A decoded line can be far longer than its record.
+    if (lineBytes.length > LONG_LINE_BYTES) await terminal.out(Buffer.concat(out.splice(0)))
     bytes += lineBytes.length
     count++
     next.set(partitionKey(record.topic, record.partition), { topic: record.topic, partition: record.partition, offset: record.offset + 1 })

@@ -31,6 +31,10 @@ export type Line = Uint8Array | string
 /** Returns a promise only for a record that must be decoded. */
 type Formatter = (record: Shown, place: Place) => Line | Promise<Line>
 
+/** As in the consumer. */
+const MAX_BATCH_BYTES = 256 * 1024 * 1024
+/** The records of one fetch can be far larger than the fetch. */
+const WRITE_BYTES = 4 * 1024 * 1024
 const NEWLINE = Buffer.from('\n')
 const NO_VALUE = Buffer.alloc(0)
 
@@ -68,6 +72,11 @@ export async function consume(terminal: Terminal, topic: string, options: Consum
       terminal.err(`Only new records of ${topic} are printed. --from-beginning also prints the existing ones.\n`)
     const progress = new Progress(terminal, 'consumed', terminal.isTty?.stdout)
     let left = options.maxMessages ?? Infinity
+    let hasSkipped = false
+    const skip = (reason: string): void => {
+      hasSkipped = true
+      terminal.err(reason)
+    }
     let lastMs = world.clock.monotonicMs()
     while (left > 0 && !terminal.interrupted.aborted && !finished(consumer, topic, ends)) {
       const fetched = await consumer.poll()
@@ -76,11 +85,11 @@ export async function consume(terminal: Terminal, topic: string, options: Consum
       else if (options.timeoutMs !== undefined && nowMs - lastMs >= options.timeoutMs) break
       for (const batch of fetched) {
         const end = ends?.get(batch.partition) ?? Infinity
-        left -= await print(terminal, batch, { format, limit: left, end }, progress)
+        left -= await print(terminal, batch, { format, limit: left, end, skip }, progress)
       }
     }
     if (!options.quiet) progress.finish()
-    return codeAfter(terminal.interrupted)
+    return hasSkipped ? 1 : codeAfter(terminal.interrupted)
   })
 }
 
@@ -111,20 +120,28 @@ function withAdvice(terminal: Terminal, format: Formatter): Formatter {
 async function print(
   terminal: Terminal,
   batch: FetchedRecords,
-  { format, limit, end }: { readonly format: Formatter; readonly limit: number; readonly end: number },
+  { format, limit, end, skip }: Readonly<{ format: Formatter; limit: number; end: number; skip: (reason: string) => void }>,
   progress: Progress,
 ): Promise<number> {
   const out: Uint8Array[] = []
   let count = 0
   let bytes = 0
-  for (const record of batch.records()) {
+  let writtenBytes = 0
+  for (const record of batch.boundedRecords(MAX_BATCH_BYTES)) {
     if (count >= limit || record.offset >= end) break
+    if (record.overLimit !== undefined) {
+      skip(`Offset ${record.offset} of ${batch.topic}-${batch.partition} is skipped. ${record.overLimit}.\n`)
+      continue
+    }
     const formatted = format(record, batch)
     const line = formatted instanceof Promise ? await formatted : formatted
     const lineBytes = typeof line === 'string' ? Buffer.from(line) : line
     out.push(lineBytes, NEWLINE)
     bytes += lineBytes.length
     count++
+    if (bytes - writtenBytes < WRITE_BYTES) continue
+    await terminal.out(Buffer.concat(out.splice(0)))
+    writtenBytes = bytes
   }
   progress.add(count, bytes)
   if (out.length > 0) await terminal.out(Buffer.concat(out))

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { after, test } from 'node:test'
+import { encodeSchemaId } from '@samsa/protocol'
 import { SchemaRegistryClient } from '@samsa/serde'
 import { startKafka } from '@samsa/testing'
 import { samsa } from '../../test/command-line.ts'
@@ -50,4 +51,17 @@ test('counts are printed as numbers', async () => {
 test('commands that wait state what they wait for', async () => {
   assert.match((await samsa(`produce typed ${at}`, { input: 'a\n', isTty: true })).err, /^Each line that you type/)
   assert.match((await samsa(`consume typed --until-end ${at}`)).err, /^Only new records of typed are printed/)
+})
+
+test('a record that is too large to decode is reported, and the next one is printed', async () => {
+  const registry = new SchemaRegistryClient({ url: kafka.registryUrl })
+  const { id } = await registry.register('lists-value', { schema: '{"type":"array","items":"null"}' })
+  // Arrays of 262,144 items, and of one.
+  const lists = ['80802000', '0200'].map((hex) => ({ value: Buffer.concat([encodeSchemaId(id), Buffer.from(hex, 'hex')]) }))
+  const headers = Object.fromEntries(Array.from({ length: 10_001 }, (_, index) => [index, '']))
+  await kafka.createTopic('lists')
+  await kafka.produce('lists', [{ value: null, headers }, ...lists])
+  const { code, out, err } = await samsa(`consume lists ${ALL} --value-format schema ${withRegistry}`)
+  assert.match(err, /Offset 0 of lists-0 is skipped.*headers.*\n.*offset 1 .*250000 elements/)
+  assert.deepEqual([code, out.split('\n')[1]], [1, '[null]'])
 })

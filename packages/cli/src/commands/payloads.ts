@@ -3,7 +3,7 @@ import type { DeserializerContext } from '@samsa/client'
 import { encodeSchemaId, readSchemaId, SCHEMA_ID_HEADERS } from '@samsa/protocol'
 import type { Record } from '@samsa/protocol'
 import type { SchemaDeserializer } from '@samsa/serde'
-import { messageOf, parseJson, printJson } from '@samsa/stdx'
+import { DecodeLimitError, messageOf, parseJson, printJson } from '@samsa/stdx'
 import { clientProperties } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
 import { DEFAULT_BOOTSTRAP } from '../options.ts'
@@ -69,6 +69,10 @@ export class PayloadReader {
       return Buffer.from(String(read(bytes)))
     } catch (error) {
       const problem = `The ${part} at offset ${record.offset} cannot be read as ${format}: ${messageOf(error)}`
+      if (DecodeLimitError.in(error) !== undefined) {
+        this.#terminal.err(`${problem}. It is printed as it is.\n`)
+        return bytes
+      }
       if (given !== undefined) throw new CommandError(problem)
       this.#guessesSchemas[part] = false
       this.#terminal.err(`${problem}. The ${part}s are printed as they are; --${part}-format chooses a format.\n`)
@@ -77,8 +81,9 @@ export class PayloadReader {
   }
 
   async #decode(bytes: Buffer, context: DeserializerContext): Promise<unknown> {
-    this.#deserializer ??= Promise.all([import('@samsa/serde'), registryOf(this.#options)]).then(([{ schemaDeserializer }, registry]) =>
-      schemaDeserializer(registry, undefined, { validate: false, bigints: true }),
+    this.#deserializer ??= Promise.all([import('@samsa/serde'), import('@samsa/schema'), registryOf(this.#options)]).then(
+      ([{ schemaDeserializer }, { compileDisplayDecoder }, registry]) =>
+        schemaDeserializer(registry, undefined, { validate: false, bigints: true }, compileDisplayDecoder),
     )
     return await (await this.#deserializer).read(bytes, context)
   }

@@ -195,3 +195,9 @@ test('an outage is retried, and then fails even a tolerant task', async () => {
   await assert.rejects(async () => sink.convert(consumed('1')), { name: 'OutageError' })
   assert.deepEqual([setup.pauses, letters], [[300], []])
 })
+
+test('JSON with too many elements is an error of its record', async () => {
+  const { sink, letters } = await sinkOf(setupOf({ ...tolerant, ...queue }))
+  await sink.convert(consumed(`[${'0,'.repeat(1_000_000)}0]`))
+  assert.match(JSON.stringify(letters[0]?.headers), /the limit is 1000000 elements/)
+})

@@ -124,6 +124,8 @@ export interface Payload {
   /** A search returns at most 16,384 characters. */
   isShortened?: boolean
   isMasked?: boolean
+  /** It is too large to decode. `error` names the limit, and `text` is at most its beginning. */
+  isOverLimit?: boolean
   /** Why the payload is not shown in the expected format. */
   error?: string
 }

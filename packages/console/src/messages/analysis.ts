@@ -20,7 +20,8 @@ export async function* analyze({ clients, site: { clock } }: Call, { topic }: { 
   let [records, firstMs, lastMs] = [0, Infinity, -Infinity]
   do {
     for (const dueMs = clock.monotonicMs() + 2 * PROGRESS_MS; !scan.isDone && clock.monotonicMs() < dueMs;) {
-      for (const { key, value, timestampMs } of await scan.next()) {
+      for (const { key, value, timestampMs, overLimit } of await scan.next()) {
+        if (overLimit !== undefined) continue
         const hour = Math.floor(timestampMs / HOUR_MS)
         hours.set(hour, (hours.get(hour) ?? 0) + 1)
         keys.add(key)

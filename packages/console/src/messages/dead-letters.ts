@@ -114,6 +114,7 @@ async function recordOf(
   const topic = to ?? origin?.topic ?? refuse(400, 'The record does not name its original topic: choose a topic')
   const isChanged = topic !== origin?.topic || 'key' in edit || 'value' in edit || 'headers' in edit
   const source = await originalOf(clients, letter)
+  if (source.overLimit !== undefined) refuse(400, source.overLimit)
   // The original can itself be a dead letter of a masked topic, and a redrive removes the headers that say so.
   const masks = [letter, source].flatMap((record) => new RecordDecoder(call, { topic: from }).masksOf(record))
   if (masks.length > 0 && isChanged) refuse(403, 'A masked record can only be sent unchanged to its original topic')

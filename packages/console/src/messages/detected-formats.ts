@@ -2,6 +2,7 @@
 import { crc32, inflateRawSync } from 'node:zlib'
 import { decodeMessage, decompress, shareStateRecordTypes, transactionRecordTypes } from '@samsa/protocol'
 import type { CoordinatorRecordType, MessageSchema } from '@samsa/protocol'
+import { DISPLAY_LIMITS } from '@samsa/stdx'
 import type { DetectedFormat, ReadFormat } from '../api/api.ts'
 import { refuse } from '../server/failure.ts'
 import { coordinatorRecord } from './formats.ts'
@@ -56,7 +57,7 @@ function structReader(schemas: Readonly<Record<Part, MessageSchema>>): PartReade
 
 /** A container with one value is shown as that value, any other as a list. */
 async function avroReader(): Promise<PartReader> {
-  const containers = new (await import('@samsa/schema')).AvroContainerReader()
+  const containers = new (await import('@samsa/schema')).AvroContainerReader({ maxElements: DISPLAY_LIMITS.elements })
   return (bytes) => {
     let leftBytes = Math.min(MAX_AVRO_BYTES, MAX_AVRO_RATIO * bytes.length)
     const values = containers.read(bytes, (codec, block) => {

@@ -1,13 +1,24 @@
 import { conversionOf, findMessage, plainJson } from '@samsa/schema'
 import type { AvroType, ProtoField, Schema } from '@samsa/schema'
-import { isPlainObject, mapValues, ownValue } from '@samsa/stdx'
+import { checkPrintedSize, DecodeLimitError, isPlainObject, mapValues, ownValue } from '@samsa/stdx'
 
 const UUID = '00000000-0000-4000-8000-000000000000'
 /** Types can be shared, so a short schema can describe a huge value. */
 const MAX_VALUES = 2000
+const MAX_CHARACTERS = 100_000
 
-/** A value to start from. It is valid, except for JSON Schema's patterns and conditions. */
+/** A value to start from. It is valid, except for JSON Schema's patterns and conditions. Null if it is too large to edit. */
 export function exampleOf(schema: Schema, nowMs: number): unknown {
+  const example = buildExample(schema, nowMs)
+  try {
+    return checkPrintedSize(example) > MAX_CHARACTERS ? null : example
+  } catch (error) {
+    if (error instanceof DecodeLimitError) return null
+    throw error
+  }
+}
+
+function buildExample(schema: Schema, nowMs: number): unknown {
   const examples = new Examples(new Date(nowMs).toISOString())
   if (schema.type === 'AVRO') return examples.avro(schema.root, [])
   if (schema.type === 'PROTOBUF') return examples.protobuf(findMessage(schema, undefined).message, [])

@@ -3,7 +3,7 @@ import { isUtf8 } from 'node:buffer'
 import * as msgpack from '@msgpack/msgpack'
 import { decodeMessage, groupRecordTypes } from '@samsa/protocol'
 import type { CoordinatorRecordType } from '@samsa/protocol'
-import { messageOf, parseJson, printJson, uuidText } from '@samsa/stdx'
+import { checkJsonSize, checkPayloadSize, checkPrintedSize, DecodeLimitError, messageOf, parseJson, printJson, uuidText } from '@samsa/stdx'
 import type { DetectedFormat, Format, Payload } from '../api/api.ts'
 import { refuse } from '../server/failure.ts'
 import { decodeMessagePack } from './message-pack.ts'
@@ -11,7 +11,7 @@ import { protobufFields } from './raw-protobuf.ts'
 
 /** A decoded key or value. A search for text needs no parsing and a filter no printing, so both happen on demand. */
 export class Content {
-  facts: Pick<Payload, 'schemaId' | 'schemaType' | 'messageName' | 'isMasked' | 'error'> | undefined
+  facts: Pick<Payload, 'schemaId' | 'schemaType' | 'messageName' | 'isMasked' | 'isOverLimit' | 'error'> | undefined
   #format: Payload['format'] | undefined
   #text: string | undefined
   #data: unknown
@@ -51,14 +51,26 @@ export class Content {
 
   #parse(): 'json' | 'string' {
     try {
-      if (/^\s*[[{]/.test(this.text)) this.#data = parseJson(this.text)
-    } catch {
-      // It only begins like JSON.
+      if (/^\s*[[{]/.test(this.text)) this.#data = parseWithinLimits(this.text)
+    } catch (error) {
+      // After another error, it only begins like JSON.
+      if (error instanceof DecodeLimitError) this.facts = overLimitFacts(error)
     }
     return this.#data === undefined ? 'string' : 'json'
   }
 }
 
+export function overLimitFacts({ message }: DecodeLimitError): Content['facts'] {
+  return { isOverLimit: true, error: `The content is ${message}` }
+}
+
+function parseWithinLimits(text: string): unknown {
+  checkJsonSize(text)
+  return parseJson(text)
+}
+
+/** Their decoder does not count elements. */
+const MAX_COORDINATOR_BYTES = 1024 * 1024
 const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i
 // oxlint-disable-next-line no-control-regex
 const CONTROL = /[\0-\b\x0e-\x1a]/
@@ -73,7 +85,10 @@ export function guess(bytes: Buffer): Content {
 export function decode(format: Exclude<Payload['format'], 'schema' | DetectedFormat>, bytes: Buffer, key: Buffer | null): Content {
   const sized = (length: number): Buffer =>
     bytes.length === length ? bytes : refuse(400, `${format} has ${length} bytes, not ${bytes.length}`)
-  const data = (value: unknown): Content => new Content(format, undefined, value)
+  const data = (value: unknown): Content => {
+    checkPrintedSize(value)
+    return new Content(format, undefined, value)
+  }
   switch (format) {
     case 'string':
       return new Content(format, bytes.toString())
@@ -83,7 +98,7 @@ export function decode(format: Exclude<Payload['format'], 'schema' | DetectedFor
     case 'uuid':
       return new Content(format, uuidText(sized(16).toString('hex')))
     case 'json':
-      return new Content(format, bytes.toString(), parseJson(bytes.toString()))
+      return new Content(format, bytes.toString(), parseWithinLimits(bytes.toString()))
     case 'int32':
       return data(sized(4).readInt32BE())
     case 'uint32':
@@ -105,6 +120,7 @@ export function decode(format: Exclude<Payload['format'], 'schema' | DetectedFor
 
 /** A key begins with the type of the record, a value with its version. */
 export function coordinatorRecord(types: Readonly<Record<number, CoordinatorRecordType>>, bytes: Buffer, key: Buffer | null): unknown {
+  checkPayloadSize(bytes, MAX_COORDINATOR_BYTES)
   const type = types[key?.readInt16BE() ?? -1] ?? refuse(400, 'The type of the record is unknown')
   return bytes === key ? decodeMessage(type.key, 0, bytes, 2) : decodeMessage(type.value, bytes.readInt16BE(), bytes, 2)
 }

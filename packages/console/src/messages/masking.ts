@@ -18,7 +18,7 @@ const ERROR_TEXT = /^samsa-error(-message|-stack)?$|^(__\w+\.errors\.|kafka_(dlt
 /** Content without fields could contain a masked one, so it is hidden as a whole. Only a key that is a text or a number stays. */
 export function maskContent(rules: readonly MaskRule[], content: Content, part: 'key' | 'value'): Content {
   const { data, format, facts } = content
-  const hidden = new Content('string', HIDDEN).with({ isMasked: true })
+  const hidden = new Content('string', HIDDEN).with({ ...(facts?.isOverLimit && facts), isMasked: true })
   if (facts?.error !== undefined || rules.some(({ fields }) => fields?.test(`$${part}`) ?? true)) return hidden
   if (isPlainObject(data) || Array.isArray(data))
     return new Content(format, undefined, maskFields(rules, data, 0)).with({ ...facts, isMasked: true })

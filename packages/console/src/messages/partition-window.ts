@@ -1,5 +1,6 @@
 import { KafkaClientError, offsetsFor, PartitionReader } from '@samsa/client'
 import type { Cluster, FetchedRecords } from '@samsa/client'
+import { sleep } from '@samsa/ports'
 import { present, Ring, sumOf } from '@samsa/stdx'
 import type { Search } from '../api/api.ts'
 import type { Range } from './ranges.ts'
@@ -8,6 +9,10 @@ import type { RawRecord } from './record-run.ts'
 
 const WINDOW_BYTES = 512 * 1024
 const MIN_FETCH_BYTES = 4096
+/** How far one record may exceed the size of its window while it waits for its turn. */
+const MAX_EXCESS_BYTES = 128 * 1024
+/** How long batches are decompressed in one turn of the event loop. */
+const TURN_MS = 50
 
 /** The next records of one partition, in either direction. The window starts small, and grows while the search goes on. */
 export class PartitionWindow {
@@ -15,6 +20,8 @@ export class PartitionWindow {
   readonly range: Range
   /** Undefined if the window is empty. The next `fill` reuses the memory of its bytes. */
   next: RawRecord | undefined
+  /** `next` is too large to wait here, and has only its place and time. Another `fill` reads its content. */
+  isDeferred = false
   bytesRead = 0
   readonly #cluster: Cluster
   readonly #search: Search
@@ -27,7 +34,7 @@ export class PartitionWindow {
   #span: number
   #bytesPerOffset = 0
 
-  /** It holds at most `maxBytes` and one record. */
+  /** It holds about `maxBytes`, or one record that was deferred. */
   constructor(cluster: Cluster, search: Search, range: Range, { firstSpan, maxBytes }: { firstSpan: number; maxBytes: number }) {
     this.range = { ...range }
     this.#cluster = cluster
@@ -57,6 +64,7 @@ export class PartitionWindow {
       if (!KafkaClientError.is(error, 'OFFSET_OUT_OF_RANGE')) throw error
       const earliest = (await offsetsFor(this.#cluster, this.#search.topic, [range.partition], 'earliest')).get(range.partition) ?? 0
       if (earliest <= range.start) throw error
+      this.next = undefined
       range.start = Math.min(earliest, range.end)
     }
   }
@@ -64,11 +72,14 @@ export class PartitionWindow {
   /** Returns the offset before which it has read everything. */
   async #read(from: number): Promise<number> {
     const { end } = this.range
+    const { clock } = this.#cluster.world
     const kept = new Ring<RecordRun>()
     let [position, keptBytes, seenBytes] = [from, 0, 0]
     do {
       const fetched = await this.#fetch(position, Math.min(this.#span, end - position))
+      const turnEndMs = clock.monotonicMs() + TURN_MS
       for (const batch of fetched.batches()) {
+        if (clock.monotonicMs() > turnEndMs) await sleep(clock, 0)
         if (batch.baseOffset >= end || (!this.#isBackwards && keptBytes > this.#maxBytes)) break
         const run = new RecordRun(batch, position, end, this.#isBackwards)
         if (run.isEmpty) continue
@@ -87,7 +98,16 @@ export class PartitionWindow {
 
   #keep(runs: RecordRun[], excessBytes: number): void {
     runs[0]?.shorten(runs[0].sizeBytes - excessBytes)
-    const bytes = sumOf(runs, (run) => run.sizeBytes)
+    const sizeOfRuns = (): number => sumOf(runs, (run) => run.sizeBytes)
+    const limitBytes = this.#maxBytes + MAX_EXCESS_BYTES
+    if (runs.length > 1 && sizeOfRuns() > limitBytes) runs.shift()
+    const bytes = sizeOfRuns()
+    this.isDeferred = bytes > limitBytes && !this.isDeferred
+    if (bytes > limitBytes) {
+      const record = present(runs[0], 'the bytes are those of one record').take(this.range.partition)
+      this.next = this.isDeferred ? { ...record, key: null, value: null, headers: [] } : record
+      return
+    }
     if (bytes > this.#memory.length) this.#memory = Buffer.allocUnsafeSlow(Math.ceil(bytes * 1.2))
     let at = 0
     for (const run of runs) {

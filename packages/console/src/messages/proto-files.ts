@@ -3,6 +3,7 @@ import { readdir, readFile } from 'node:fs/promises'
 import { join, sep } from 'node:path'
 import { compileDecoder, compileEncoder, parseSchemaFiles, protoMessages, valueOfJson } from '@samsa/schema'
 import type { Schema } from '@samsa/schema'
+import { DISPLAY_LIMITS } from '@samsa/stdx'
 import type { MessageNames, Plugin, PluginCodec } from './plugins.ts'
 
 /** Rejects if a file is invalid, or if none has the message. */
@@ -20,6 +21,6 @@ function codecOf(schemas: readonly Schema[], message: string): PluginCodec {
   )
   if (schema === undefined) throw new Error(`no file has the message ${message}. The name must include the package`)
   const { encode, indexes } = compileEncoder(schema, { message })
-  const decode = compileDecoder(schema)
+  const decode = compileDecoder(schema, { maxElements: DISPLAY_LIMITS.elements })
   return { decode: (bytes) => decode(bytes, 0, indexes), encode: (data) => encode(valueOfJson(schema, data, message)) }
 }

@@ -1,13 +1,13 @@
 import { readDeadLetter } from '@samsa/client'
 import { readSchemaId, SCHEMA_ID_HEADERS, schemaIdBytes } from '@samsa/protocol'
 import type { SchemaId } from '@samsa/protocol'
-import { messageOf, present } from '@samsa/stdx'
+import { checkPayloadSize, checkPrintedSize, DecodeLimitError, messageOf, present } from '@samsa/stdx'
 import type { Formats, Header, Message, Payload, ReadFormat } from '../api/api.ts'
 import type { Call } from '../operations/operation.ts'
 import { refuse, statusOf } from '../server/failure.ts'
 import { formatDetector, isDetectedFormat, readerLoaders } from './detected-formats.ts'
 import type { PartReader } from './detected-formats.ts'
-import { Content, decode, guess } from './formats.ts'
+import { Content, decode, guess, overLimitFacts } from './formats.ts'
 import { maskContent, maskHeaders } from './masking.ts'
 import type { MaskRule } from './masking.ts'
 import type { RawRecord } from './record-run.ts'
@@ -27,6 +27,10 @@ type Part = 'key' | 'value'
 const PARTS = ['key', 'value'] as const
 /** Binary numbers look like schema ids, so a topic can seem to have millions of schemas. */
 const MAX_UNKNOWN_IDS = 20
+/** A group of decoded records ends after this many characters, or this time. */
+const GROUP = { characters: 1_000_000, ms: 50 }
+/** Of a key or value that is too large to decode. */
+const PREVIEW_BYTES = 4096
 
 /** Decodes and masks the records of one topic, for one request. */
 export class RecordDecoder {
@@ -39,6 +43,7 @@ export class RecordDecoder {
   #plugin: Plugin | undefined
   readonly #detect: ReturnType<typeof formatDetector>
   readonly #readers = new Map<ReadFormat, PartReader>()
+  #groupCharacters = 0
   #redrives: Promise<Map<string, number>> | undefined
 
   constructor(call: Call, { topic, keyFormat = 'auto', valueFormat = 'auto' }: Formats & { topic: string }) {
@@ -49,10 +54,20 @@ export class RecordDecoder {
     this.#formats = { key: chosen(keyFormat), value: chosen(valueFormat) }
   }
 
-  async decode(records: readonly RawRecord[]): Promise<DecodedRecord[]> {
+  /** Small records can have large values, so they are decoded in groups, each in its own turn of the event loop. */
+  async *decode(records: readonly RawRecord[]): AsyncGenerator<DecodedRecord[], undefined> {
+    const { clock } = this.#call.site
     this.#plugin ??= await pluginOf(this.#call.site.settings.plugins, this.#topic)
     const decoded: DecodedRecord[] = []
+    let startMs = clock.monotonicMs()
+    this.#groupCharacters = 0
     for (const raw of records) {
+      const isSlow = this.#groupCharacters > 0 && clock.monotonicMs() - startMs > GROUP.ms
+      if (isSlow || this.#groupCharacters > GROUP.characters) {
+        yield decoded.splice(0)
+        await this.#call.clients.pause(0)
+        ;[startMs, this.#groupCharacters] = [clock.monotonicMs(), 0]
+      }
       const masks = this.masksOf(raw)
       for (const part of PARTS) {
         const format = this.#formatOf(raw, part, masks)
@@ -64,7 +79,11 @@ export class RecordDecoder {
       const [key, value] = [this.#content(raw, 'key', masks), this.#content(raw, 'value', masks)]
       decoded.push({ raw, key, value, headers: masks.length === 0 ? headers : maskHeaders(masks, headers) })
     }
-    return decoded
+    yield decoded
+  }
+
+  async decodeOne(raw: RawRecord): Promise<DecodedRecord> {
+    return present((await this.decode([raw]).next()).value?.[0], 'every record is decoded')
   }
 
   async message({ raw, key, value, headers }: DecodedRecord, maxLength = Infinity): Promise<Message> {
@@ -86,7 +105,7 @@ export class RecordDecoder {
   }
 
   async one(raw: RawRecord): Promise<Message> {
-    return await this.message(present((await this.decode([raw]))[0], 'every record is decoded'))
+    return await this.message(await this.decodeOne(raw))
   }
 
   /** A dead letter also has the masks of its original topic. */
@@ -99,6 +118,7 @@ export class RecordDecoder {
 
   #content(raw: RawRecord, part: Part, masks: readonly MaskRule[]): Content | null {
     const bytes = raw[part]
+    if (raw.overLimit !== undefined && part === 'value') return new Content('string', '').with({ isOverLimit: true, error: raw.overLimit })
     if (bytes === null) return null
     const content = this.#read(this.#formatOf(raw, part, masks), bytes, raw, part)
     return masks.length === 0 ? content : maskContent(masks, content, part)
@@ -112,9 +132,11 @@ export class RecordDecoder {
 
   #read(format: ReadFormat, bytes: Buffer, raw: RawRecord, part: Part): Content {
     try {
+      // The page saves the bytes of a record with base64.
+      if (format !== 'base64') checkPayloadSize(bytes)
       const codec = format === 'auto' ? this.#plugin?.[part] : undefined
-      if (codec !== undefined) return new Content('json', undefined, codec.decode(bytes, this.#topic) ?? null)
-      if (isDetectedFormat(format)) return new Content(format, undefined, this.#readers.get(format)?.(bytes, part, raw))
+      if (codec !== undefined) return this.#measured('json', codec.decode(bytes, this.#topic) ?? null)
+      if (isDetectedFormat(format)) return this.#measured(format, this.#readers.get(format)?.(bytes, part, raw))
       if (format !== 'auto' && format !== 'schema') return decode(format, bytes, raw.key)
       const id = schemaIdOf(raw, part)
       if (id === undefined) return format === 'auto' ? guess(bytes) : refuse(400, 'There is no schema id')
@@ -122,10 +144,18 @@ export class RecordDecoder {
       if (typeof schema === 'string') return guess(bytes).with({ error: schema })
       const header = idHeader(raw, part)
       const data = header ? schema.decoder(bytes, 0, header.subarray(schemaIdBytes(id))) : schema.decoder(bytes, schemaIdBytes(id))
-      return new Content('schema', undefined, data).with(schema.factsOf(header ?? bytes, schemaIdBytes(id)))
+      return this.#measured('schema', data).with(schema.factsOf(header ?? bytes, schemaIdBytes(id)))
     } catch (error) {
-      return guess(bytes).with({ error: messageOf(error) })
+      this.#groupCharacters += bytes.length
+      const limit = DecodeLimitError.in(error)
+      if (limit === undefined) return guess(bytes).with({ error: messageOf(error) })
+      return guess(bytes.subarray(0, PREVIEW_BYTES)).with(overLimitFacts(limit))
     }
+  }
+
+  #measured(format: Payload['format'], data: unknown): Content {
+    this.#groupCharacters += checkPrintedSize(data)
+    return new Content(format, undefined, data)
   }
 
   async #load(id: SchemaId, part: Part): Promise<void> {
@@ -161,8 +191,10 @@ function schemaIdOf(raw: RawRecord, part: Part): SchemaId | undefined {
 }
 
 function payloadOf(content: Content | null, bytes: Buffer | null, maxLength: number): Payload | null {
-  if (content === null || bytes === null) return null
+  if (content === null) return null
   const { format, text, isJson, facts } = content
-  const payload = { format, text, isJson, sizeBytes: bytes.length, ...facts }
-  return text.length > maxLength ? { ...payload, text: text.slice(0, maxLength), isJson: false, isShortened: true } : payload
+  const payload = { format, text, isJson, sizeBytes: bytes?.length ?? 0, ...facts }
+  if (text.length <= maxLength) return payload
+  // A slice would keep the whole text in memory.
+  return { ...payload, text: structuredClone(text.slice(0, maxLength)), isJson: false, isShortened: true }
 }

@@ -1,5 +1,6 @@
 import type { RecordHeader } from '@samsa/client'
-import { RECORD_BATCH_OVERHEAD, RecordBatch, RecordCursor } from '@samsa/protocol'
+import { boundedRecordAt, oversizedBatch, RECORD_BATCH_OVERHEAD, RECORD_LIMITS, RecordBatch, RecordCursor } from '@samsa/protocol'
+import type { BoundedRecord } from '@samsa/protocol'
 import { refuse } from '../server/failure.ts'
 
 export interface RawRecord {
@@ -9,6 +10,12 @@ export interface RawRecord {
   readonly key: Buffer | null
   readonly value: Buffer | null
   readonly headers: readonly RecordHeader[]
+  /** Which limit the record or its batch exceeds. It then has no content. */
+  readonly overLimit?: string | undefined
+}
+
+export function rawRecord(partition: number, { offset, timestamp, key, value, headers, overLimit }: BoundedRecord): RawRecord {
+  return { partition, offset, timestampMs: timestamp, key, value, headers, overLimit }
 }
 
 /** The memory of a record's objects. */
@@ -25,6 +32,8 @@ export class RecordRun {
   /** In the direction of the search. */
   readonly #sizes: number[] = []
   readonly #isBackwards: boolean
+  /** Stands for the records of a batch that is over the limit. */
+  readonly #substitute: BoundedRecord | undefined
   #batch: RecordBatch
   #buffer: Buffer
   #start = 0
@@ -34,7 +43,15 @@ export class RecordRun {
   /** The records from the offset `from` and before `to`. */
   constructor(batch: RecordBatch, from: number, to: number, isBackwards: boolean) {
     const { baseOffset } = batch
-    const cursor = batch.cursor()
+    const cursor = batch.cursorWithin(RECORD_LIMITS.batchBytes)
+    this.#isBackwards = isBackwards
+    this.#batch = batch
+    this.#buffer = cursor?.buffer ?? batch.buffer
+    if (cursor === undefined) {
+      this.#substitute = { ...oversizedBatch(batch), offset: isBackwards ? Math.max(from, baseOffset) : Math.min(to - 1, batch.lastOffset) }
+      this.#sizes.push(0)
+      return
+    }
     while (cursor.next() && baseOffset + cursor.offsetDelta < to) {
       if (baseOffset + cursor.offsetDelta < from) this.#start = cursor.end
       else if (this.#sizes.push(cursor.end - cursor.start) === 1) this.#start = cursor.start
@@ -42,9 +59,6 @@ export class RecordRun {
     }
     if (cursor.error !== undefined) refuse(502, `The batch at offset ${baseOffset} cannot be read: ${cursor.error}`)
     if (isBackwards) this.#sizes.reverse()
-    this.#isBackwards = isBackwards
-    this.#batch = batch
-    this.#buffer = cursor.buffer
   }
 
   get sizeBytes(): number {
@@ -75,12 +89,12 @@ export class RecordRun {
 
   take(partition: number): RawRecord {
     const size = this.#sizes[this.#taken++] ?? 0
+    if (this.#substitute !== undefined) return rawRecord(partition, this.#substitute)
     const at = this.#isBackwards ? this.#end - size : this.#start
     if (this.#isBackwards) this.#end -= size
     else this.#start += size
     const cursor = new RecordCursor(this.#buffer, at, at + size, 1)
     cursor.next()
-    const { offset, timestamp, key, value, headers } = this.#batch.recordAt(cursor)
-    return { partition, offset, timestampMs: timestamp, key, value, headers }
+    return rawRecord(partition, boundedRecordAt(this.#batch, cursor))
   }
 }

@@ -43,8 +43,8 @@ export class Redriver implements AsyncDisposable {
     await site.audit.entries(clients, '').next()
     const decoder = new RecordDecoder(this.#call, { topic })
     while (!scan.isDone) {
-      for (const record of await decoder.decode((await scan.next()).filter(isDeadLetter))) {
-        const { deadLetter, ...message } = await decoder.message(record)
+      for (const raw of (await scan.next()).filter(isDeadLetter)) {
+        const { deadLetter, ...message } = await decoder.one(raw)
         if (deadLetter !== undefined) yield { ...message, deadLetter }
       }
     }

@@ -5,7 +5,7 @@ import { Heap, sumOf } from '@samsa/stdx'
 import type { Search } from '../api/api.ts'
 import { PartitionWindow } from './partition-window.ts'
 import type { Range } from './ranges.ts'
-import { memoryOf } from './record-run.ts'
+import { memoryOf, rawRecord } from './record-run.ts'
 import type { RawRecord } from './record-run.ts'
 
 /** Reads the records of a topic in small pieces, each in its own turn of the event loop. */
@@ -72,9 +72,12 @@ export class HistoryScan implements Scan {
     for (let bytes = 0; bytes < PIECE_BYTES && this.#empty.length === 0;) {
       const window = this.#filled.pop()
       if (window?.next === undefined) break
-      piece.push(window.next)
-      bytes += memoryOf(window.next)
-      window.take()
+      if (window.isDeferred) await window.fill()
+      else {
+        piece.push(window.next)
+        bytes += memoryOf(window.next)
+        window.take()
+      }
       this.#queue(window)
     }
     return piece
@@ -124,11 +127,11 @@ export class LiveScan implements Scan {
       for (const fetched of await this.#reader.poll()) {
         const { partition, highWatermark: end } = fetched
         this.bytesRead += fetched.sizeBytes
-        for (const { offset, timestamp, key, value, headers } of fetched.records()) {
-          const record = { partition, offset, timestampMs: timestamp, key, value, headers }
+        for (const bounded of fetched.boundedRecords()) {
+          const record = rawRecord(partition, bounded)
           piece.push(record)
           bytes += memoryOf(record)
-          if (bytes < PIECE_BYTES) continue
+          if (bytes < PIECE_BYTES && record.overLimit === undefined) continue
           this.#advance({ partition, start: record.offset + 1, end })
           yield piece
           ;[piece, bytes] = [[], 0]

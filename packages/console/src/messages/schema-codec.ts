@@ -4,7 +4,7 @@ import { compileDecoder, compileEncoder, indexedMessageName, valueOfJson } from 
 import type { Decoder } from '@samsa/schema'
 import { parseStored } from '@samsa/serde'
 import type { SchemaRegistryClient } from '@samsa/serde'
-import { parseJson, printJson } from '@samsa/stdx'
+import { DISPLAY_LIMITS, parseJson, printJson } from '@samsa/stdx'
 import type { Draft, SchemaHelp } from '../api/api.ts'
 import { ifAvailable, refuse } from '../server/failure.ts'
 import { exampleOf } from './examples.ts'
@@ -26,7 +26,7 @@ export async function loadDecoder(registry: SchemaRegistryClient, id: SchemaId, 
   const schemaId = typeof id === 'number' ? id : stored.id
   const facts = { schemaType: schema.type, ...(schemaId !== undefined && { schemaId }) }
   return {
-    decoder: compileDecoder(schema, { validate: false, bigints: true }),
+    decoder: compileDecoder(schema, { validate: false, bigints: true, maxElements: DISPLAY_LIMITS.elements }),
     factsOf: (bytes, start) =>
       schema.type === 'PROTOBUF' ? { ...facts, messageName: indexedMessageName(schema, bytes.subarray(start)) } : facts,
   }

@@ -45,12 +45,14 @@ export async function* searchMessages(call: Call, search: Search): AsyncGenerato
   let [hits, waitingBytes, dueMs] = [0, 0, clock.monotonicMs() + PROGRESS_MS]
   while (!scan.isDone) {
     const piece = await scan.next()
-    const candidates = (await decoder.decode(piece)).filter(matches)
-    for (const record of filter?.select(candidates) ?? candidates) {
-      messages.push(await decoder.message(record, MAX_TEXT_LENGTH))
-      waitingBytes += memoryOf(record.raw)
-      if (++hits === limit) return yield event('done', piece.slice(piece.indexOf(record.raw) + 1))
-      if (hits === 1 || isLive) dueMs = 0
+    for await (const group of decoder.decode(piece)) {
+      const candidates = group.filter(matches)
+      for (const record of filter?.select(candidates) ?? candidates) {
+        messages.push(await decoder.message(record, MAX_TEXT_LENGTH))
+        waitingBytes += memoryOf(record.raw)
+        if (++hits === limit) return yield event('done', piece.slice(piece.indexOf(record.raw) + 1))
+        if (hits === 1 || isLive) dueMs = 0
+      }
     }
     if (waitingBytes < EVENT_BYTES && clock.monotonicMs() < dueMs) continue
     yield event('progress')

@@ -2,7 +2,7 @@
 import { ANSWER_MS } from '@samsa/operations'
 import { SCHEMA_ID_HEADERS } from '@samsa/protocol'
 import { runQuery } from '@samsa/sql'
-import type { PlainRecord, QuerySources } from '@samsa/sql'
+import type { QuerySources } from '@samsa/sql'
 import { messageOf } from '@samsa/stdx'
 import type { Output, SqlResult } from '../api/api.ts'
 import type { Call } from '../operations/operation.ts'
@@ -13,8 +13,8 @@ import { RecordDecoder } from './record-decoder.ts'
 
 const PROGRESS_MS = 250
 const CONFINEMENT = { diskMiB: 1024, maxRows: 1000, maxCharacters: 500_000 }
-/** The records that are masked in one turn of the event loop. */
-const RECORDS_PER_TURN = 100
+/** How long records are masked in one turn of the event loop. */
+const TURN_MS = 10
 /** At the start of the message, where neither the query nor a record can put it. */
 const UNREADABLE_TOPIC = /^(?:Cannot read the|The) topic ([\w.-]+)(?::| does not exist)/
 const ID_HEADERS: readonly string[] = Object.values(SCHEMA_ID_HEADERS)
@@ -79,29 +79,29 @@ async function resultOf(call: Call, query: string, signal: AbortSignal): Promise
 function maskedRecords(call: Call): QuerySources['rewrite'] {
   const decoders = new Map<string, RecordDecoder>()
   const bytesOf = (content: Content | null): Buffer | null => content && Buffer.from(content.text)
-  return async (topic, partition, records) => {
+  const { clock, settings } = call.site
+  let turnEndMs = 0
+  return async (topic, partition, record) => {
+    if (clock.monotonicMs() > turnEndMs) {
+      await call.clients.pause(0)
+      turnEndMs = clock.monotonicMs() + TURN_MS
+    }
     const decoder = decoders.get(topic) ?? new RecordDecoder(call, { topic })
     decoders.set(topic, decoder)
-    const hasPlugin = call.site.settings.plugins.some(({ topics }) => topics.test(topic))
-    const seen: PlainRecord[] = []
-    for (const [index, record] of records.entries()) {
-      if (index % RECORDS_PER_TURN === RECORDS_PER_TURN - 1) await call.clients.pause(0)
-      const raw = { ...record, partition, timestampMs: record.timestamp }
-      if (!hasPlugin && decoder.masksOf(raw).length === 0) {
-        seen.push(record)
-        continue
-      }
-      for (const { key, value, headers } of await decoder.decode([raw]))
-        seen.push({
-          offset: record.offset,
-          timestamp: record.timestamp,
-          key: bytesOf(key),
-          value: bytesOf(value),
-          headers: headers
-            .filter((header) => !ID_HEADERS.includes(header.key))
-            .map((header) => ({ key: header.key, value: header.value === null ? null : Buffer.from(header.value) })),
-        })
+    const raw = { ...record, partition, timestampMs: record.timestamp }
+    const hasPlugin = settings.plugins.some(({ topics }) => topics.test(topic))
+    if (record.overLimit !== undefined || (!hasPlugin && decoder.masksOf(raw).length === 0)) return record
+    const { key, value, headers } = await decoder.decodeOne(raw)
+    const overLimit = [key, value].find((content) => content?.facts?.isOverLimit)?.facts?.error
+    if (overLimit !== undefined) return { ...record, key: null, value: null, headers: [], overLimit }
+    return {
+      offset: record.offset,
+      timestamp: record.timestamp,
+      key: bytesOf(key),
+      value: bytesOf(value),
+      headers: headers
+        .filter((header) => !ID_HEADERS.includes(header.key))
+        .map((header) => ({ key: header.key, value: header.value === null ? null : Buffer.from(header.value) })),
     }
-    return seen
   }
 }

@@ -1,7 +1,7 @@
 // Keys and values as JSON.
 import { isUtf8 } from 'node:buffer'
-import type { Record } from '@samsa/protocol'
-import { printJson } from '@samsa/stdx'
+import type { BoundedRecord } from '@samsa/protocol'
+import { checkJsonSize, checkPayloadSize, printJson } from '@samsa/stdx'
 import { choiceIn } from '../input.ts'
 import type { Fields } from '../input.ts'
 import { refuse } from '../refusal.ts'
@@ -23,8 +23,15 @@ export function usesSchemas({ key, value }: Formats): boolean {
 }
 
 /** One line of JSON. With the format `schema`, `schemas.prepare` must have been called for the record. */
-export function printRecord(topic: string, partition: number, record: Record, formats: Formats, schemas: Schemas | undefined): string {
+export function printRecord(
+  topic: string,
+  partition: number,
+  record: BoundedRecord,
+  formats: Formats,
+  schemas: Schemas | undefined,
+): string {
   const place = `"topic":"${topic}","partition":${partition},"offset":${record.offset},"timestamp":${record.timestamp}`
+  if (record.overLimit !== undefined) return `{${place},"valueError":${JSON.stringify(record.overLimit)},"headers":{}}`
   const decoded = (part: Part): string => printJson(schemas?.decode(topic, part, record))
   return `{${place},${printPart('key', record.key, formats.key, decoded)},${printPart('value', record.value, formats.value, decoded)},${printHeaders(record)}}`
 }
@@ -41,16 +48,18 @@ function printPart(part: Part, bytes: Buffer | null, format: Format, decoded: (p
 
 function printBytes(bytes: Buffer, format: Format): string {
   if (format === 'base64') return `"${bytes.toString('base64')}"`
+  checkPayloadSize(bytes)
   if (!isUtf8(bytes)) throw new Error('The bytes are not UTF-8')
   const text = bytes.toString()
   if (format === 'text') return JSON.stringify(text)
   // The text itself is sent, which keeps large numbers exact. In valid JSON a line break can only be white space.
+  checkJsonSize(text)
   JSON.parse(text)
   return text.replaceAll(/[\r\n]/g, ' ')
 }
 
 /** Of repeated headers the last one counts. */
-function printHeaders({ headers }: Record): string {
+function printHeaders({ headers }: BoundedRecord): string {
   if (headers.length === 0) return '"headers":{}'
   const entries = headers.map(({ key, value }) => [key, value && (isUtf8(value) ? value.toString() : { base64: value.toString('base64') })])
   return `"headers":${JSON.stringify(Object.fromEntries(entries))}`

@@ -1,7 +1,7 @@
 import type { Clock, Web, World } from '@samsa/ports'
 import { encodeSchemaId } from '@samsa/protocol'
-import type { Record } from '@samsa/protocol'
-import { compileEncoder, valueOfJson } from '@samsa/schema'
+import type { BoundedRecord } from '@samsa/protocol'
+import { compileDisplayDecoder, compileEncoder, valueOfJson } from '@samsa/schema'
 import { parseStored, RegistryError, schemaDeserializer, SchemaRegistryClient } from '@samsa/serde'
 import type { SchemaDeserializer } from '@samsa/serde'
 import { present } from '@samsa/stdx'
@@ -30,15 +30,15 @@ export class Schemas {
     }
     this.#clock = world.clock
     this.#registry = new SchemaRegistryClient({ url, maxRetries: 1, world: { ...world, web: asClient } })
-    this.#deserializer = schemaDeserializer(this.#registry, undefined, { validate: false, bigints: true })
+    this.#deserializer = schemaDeserializer(this.#registry, undefined, { validate: false, bigints: true }, compileDisplayDecoder)
   }
 
   /** Returns a promise if the schema must be fetched. */
-  prepare(topic: string, part: Part, record: Record): Promise<void> | undefined {
+  prepare(topic: string, part: Part, record: BoundedRecord): Promise<void> | undefined {
     return this.#deserializer.prepare(record[part], { topic, isKey: part === 'key', headers: record.headers })?.catch(passOn)
   }
 
-  decode(topic: string, part: Part, record: Record): unknown {
+  decode(topic: string, part: Part, record: BoundedRecord): unknown {
     return this.#deserializer(record[part], { topic, isKey: part === 'key', headers: record.headers })
   }
 

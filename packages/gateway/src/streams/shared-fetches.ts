@@ -1,5 +1,8 @@
 import { PartitionReader } from '@samsa/client'
 import type { Cluster, FetchedRecords } from '@samsa/client'
+import { sleep } from '@samsa/ports'
+import type { Clock } from '@samsa/ports'
+import { boundedRecordAt, oversizedBatch, RECORD_LIMITS } from '@samsa/protocol'
 import { printRecord, usesSchemas } from '../records/formats.ts'
 import { sizeOf } from '../records/produce.ts'
 import type { Schemas } from '../records/schemas.ts'
@@ -39,7 +42,8 @@ interface Source {
 
 const FETCH = { maxWaitMs: 2000, maxBytes: 256 * 1024, maxPartitionBytes: 256 * 1024 }
 const SLICE_CHARACTERS = 64 * 1024
-const MAX_DECOMPRESSED_BYTES = 32 * 1024 * 1024
+/** A small record can take long to decode. Other clients get their turn after this time. */
+const TURN_MS = 50
 
 /**
  * The fetches of one identity. Streams that ask for the same offsets share one request and its printed records, so all that have
@@ -92,16 +96,24 @@ export class SharedFetches {
     held: Page['held'],
   ): AsyncGenerator<Omit<Slice, 'next'>> {
     const schemas = usesSchemas(formats) ? await this.#source.schemas() : undefined
+    const takeTurns = turnsOn(this.#source.cluster.world.clock)
     let slice = { records: [] as PrintedRecord[], bytes: 0, characters: 0 }
     for (const each of fetched) {
       const { partition } = each
       for (const batch of each.batches()) {
-        const cursor = batch.cursor({ maxDecompressedBytes: MAX_DECOMPRESSED_BYTES })
+        await takeTurns()
+        const cursor = batch.cursorWithin(RECORD_LIMITS.batchBytes)
+        if (cursor === undefined) {
+          const json = printRecord(topic, partition, oversizedBatch(batch), formats, schemas)
+          slice.records.push({ partition, offset: batch.lastOffset, json })
+          continue
+        }
         const decompressedBytes = batch.compressionType === 'none' ? 0 : cursor.buffer.length
         held.bytes += decompressedBytes
         while (cursor.next()) {
-          const record = batch.recordAt(cursor)
+          const record = boundedRecordAt(batch, cursor)
           if (record.offset < (startOffsets.get(partition) ?? 0)) continue
+          if (schemas !== undefined) await takeTurns()
           if (formats.key === 'schema') await schemas?.prepare(topic, 'key', record)
           if (formats.value === 'schema') await schemas?.prepare(topic, 'value', record)
           const json = printRecord(topic, partition, record, formats, schemas)
@@ -121,6 +133,11 @@ export class SharedFetches {
     }
     if (slice.records.length > 0) yield slice
   }
+}
+
+function turnsOn(clock: Clock): () => Promise<unknown> | undefined {
+  let startMs = clock.monotonicMs()
+  return () => (clock.monotonicMs() - startMs < TURN_MS ? undefined : sleep(clock, 0).then(() => (startMs = clock.monotonicMs())))
 }
 
 function linked(slices: AsyncIterator<Omit<Slice, 'next'>>): Slice['next'] {

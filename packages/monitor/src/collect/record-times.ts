@@ -49,7 +49,7 @@ export class RecordTimes {
         const [fetched] = await this.#reader.poll()
         if (fetched === undefined) break
         this.#bytes += fetched.sizeBytes
-        const [record] = fetched.records()
+        const [record] = fetched.boundedRecords(MAX_BYTES)
         if (record !== undefined) return record.timestamp < 0 ? undefined : record.timestamp
       }
     } catch (error) {

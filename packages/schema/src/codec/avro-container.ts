@@ -14,10 +14,13 @@ const MAX_SCHEMA_CHARACTERS = 1024 * 1024
 export class AvroContainerReader {
   readonly #reads = new Map<string, Read>()
   readonly #logicalTypes: boolean
+  readonly #maxElements: number
   #schemas = 0
   #schemaCharacters = 0
 
-  constructor({ logicalTypes = true } = {}) {
+  /** `maxElements` is as in `compileDecoder`, for all values of a container together. */
+  constructor({ logicalTypes = true, maxElements = 0 } = {}) {
+    this.#maxElements = maxElements
     this.#logicalTypes = logicalTypes
   }
 
@@ -25,6 +28,7 @@ export class AvroContainerReader {
   read(bytes: Buffer, decompress: (codec: string, block: Buffer) => Buffer): unknown[] {
     if (bytes.toString('latin1', 0, 4) !== 'Obj\x01') fail('the bytes are not an Avro container')
     const file = new ByteReader(bytes, 4, false)
+    file.maxElements = this.#maxElements
     const metadata = readMetadata(file)
     const read = this.#compiled(metadata.get('avro.schema') ?? fail('the container has no schema'))
     const sync = file.raw(SYNC_BYTES)
@@ -59,6 +63,7 @@ function readMetadata(file: ByteReader): Map<string, string> {
   for (let count = file.zigzag32(); count !== 0; count = file.zigzag32()) {
     // A negative count is followed by a size in bytes.
     if (count < 0) file.zigzag32()
+    file.countItems(Math.abs(count))
     for (let left = Math.abs(count); left > 0; left--) metadata.set(file.string(file.zigzag32()), file.string(file.zigzag32()))
   }
   return metadata

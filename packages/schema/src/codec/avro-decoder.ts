@@ -4,7 +4,7 @@ import type { AvroEnum, AvroField, AvroRecord, AvroType, AvroUnion } from '../av
 import { defaultBytes } from './avro-default.ts'
 import { conversionOf, decimalOf, timeRescaling } from './avro-logical.ts'
 import { needsTypeTag, TYPE_TAG } from './avro-union.ts'
-import { ByteReader, viewOf } from './byte-reader.ts'
+import { ByteReader, slotsOf, viewOf } from './byte-reader.ts'
 import type { Read } from './byte-reader.ts'
 import { FAST_READ_VARIABLES, fastAvroRead } from './fast-reads.ts'
 import { compileOnce, generate, literal, numbered, propertyKey, setOwn } from './generated-code.ts'
@@ -12,6 +12,8 @@ import { dateOf } from './value-checks.ts'
 import { fail, within } from './value-error.ts'
 
 const PREALLOCATED_ITEMS = 1024
+/** Shared, because a payload can have millions of them for free, and each Buffer takes about 200 bytes. */
+const NO_BYTES = Buffer.alloc(0)
 
 const readString: Read = (reader) => reader.string(reader.zigzag32())
 const readBytes: Read = (reader) => reader.raw(reader.zigzag32())
@@ -77,7 +79,8 @@ class Resolver {
     if (rescale !== undefined) return (reader) => rescale(reader.zigzag64())
     if (conversion === undefined) return read
     if (conversion.valueType === 'Date' && to.kind === 'long') return (reader) => dateOf(reader.zigzagNumber())
-    return (reader) => conversion.fromRaw(read(reader))
+    const convert: Read = (reader) => conversion.fromRaw(read(reader))
+    return conversion.valueType === 'string' && to.kind !== 'string' ? countingDigits(convert) : convert
   }
 
   #underlying(from: AvroType, to: AvroType, isTagged: boolean): Read | undefined {
@@ -90,7 +93,8 @@ class Resolver {
     if (from.kind === 'map' && to.kind === 'map') return mapReader(this.compile(from.values, to.values))
     if (!namesMatch(from, to)) return primitives[`${from.kind} ${to.kind}`]
     if (from.kind === 'enum' && to.kind === 'enum') return enumReader(from, to)
-    if (from.kind === 'fixed' && to.kind === 'fixed' && from.size === to.size) return (reader) => reader.raw(from.size)
+    if (from.kind === 'fixed' && to.kind === 'fixed' && from.size === to.size)
+      return from.size === 0 ? () => NO_BYTES : (reader) => reader.raw(from.size)
     if (from.kind !== 'record' || to.kind !== 'record') return undefined
     return compileOnce(this.#records, `${from.name} ${to.name} ${isTagged}`, () => this.#record(from, to, isTagged))
   }
@@ -116,7 +120,7 @@ class Resolver {
     return generate(
       { within, fields, ...numbered('read', reads) },
       `(reader) => {
-        reader.enter(${fields.length})
+        reader.enter(${slotsOf(fields)})
         ${FAST_READ_VARIABLES}
         let field = 0
         try {
@@ -138,7 +142,19 @@ class Resolver {
       return () => fail("the writer's schema does not have this field, and the reader's schema has no default for it")
     const read = (this.#defaults ??= new Resolver(this.#logicalTypes, this.#root)).compile(field.type, field.type)
     const view = viewOf(bytes)
-    return () => read(new ByteReader(bytes, 0, false, view))
+    return (reader) => {
+      reader.countItems(0, bytes.length >> 6)
+      return read(new ByteReader(bytes, 0, false, view, reader))
+    }
+  }
+}
+
+/** With its scale, a decimal of one byte can have a thousand digits. */
+function countingDigits(read: Read): Read {
+  return (reader) => {
+    const text = String(read(reader))
+    reader.countItems(0, text.length >> 6)
+    return text
   }
 }
 

@@ -1,4 +1,5 @@
-import { fail } from './value-error.ts'
+import { DecodeLimitError, sumOf } from '@samsa/stdx'
+import { fail, failOverLimit } from './value-error.ts'
 
 /** The limit for nested records and messages. */
 export const MAX_DEPTH = 500
@@ -38,6 +39,11 @@ export function paddedView(bytes: Buffer): DataView {
   return viewOfCopy
 }
 
+/** The elements that a record or message counts for. A long name counts for several, because it is copied when the value is printed. */
+export function slotsOf(fields: readonly { readonly name: string }[]): number {
+  return sumOf(fields, ({ name }) => 1 + (name.length >> 6))
+}
+
 export type Read = (reader: ByteReader) => unknown
 
 /** Reads the primitives of Avro and Protobuf from `bytes[at, end)`. Malformed input throws an InvalidValueError. */
@@ -51,6 +57,8 @@ export class ByteReader {
   depth = 0
   /** Whether malformed UTF-8 is refused. Otherwise it is replaced with U+FFFD. */
   readonly isStrict: boolean
+  /** `maxElements` of the decoder; 0 if it has none. */
+  maxElements = 0
   #items = 0
   #slots = 0
   /** The reader of the whole payload, which counts the items of its parts. */
@@ -80,11 +88,12 @@ export class ByteReader {
     const whole = this.#whole
     whole.#items += count
     whole.#slots += slots
-    if (whole.#items > FREE_ITEMS || whole.#slots > FREE_SLOTS) whole.#checkCounts()
+    if (whole.#items > FREE_ITEMS || whole.#slots > (whole.maxElements || FREE_SLOTS)) whole.#checkCounts()
   }
 
   #checkCounts(): void {
     const { length } = this.bytes
+    if (this.#slots > (this.maxElements || Infinity)) failOverLimit(new DecodeLimitError(this.maxElements, 'elements'))
     if (this.#items > Math.max(FREE_ITEMS, ITEMS_PER_BYTE * length) || this.#slots > FREE_SLOTS + SLOTS_PER_BYTE * length)
       fail('the payload declares too many items for its size')
   }

@@ -1,4 +1,5 @@
 // Converts between values and the payloads of records, in all three formats. docs/schemas.md lists the value of each type.
+import { checkPayloadSize, checkPrintedSize, DISPLAY_LIMITS } from '@samsa/stdx'
 import { protoMessages } from '../protobuf/link.ts'
 import type { ProtoMessage } from '../protobuf/types.ts'
 import type { ProtobufSchema, Schema } from '../schema.ts'
@@ -35,6 +36,8 @@ export interface DecoderOptions extends EncoderOptions {
   readonly reader?: Schema | undefined
   /** Also refuses what other decoders tolerate: bytes after the value, malformed UTF-8, wrong wire types, unknown values of closed enums. */
   readonly strict?: boolean | undefined
+  /** Refuses a value with more fields and items, with a DecodeLimitError as the cause. By default the limit grows with the payload. */
+  readonly maxElements?: number | undefined
 }
 
 export interface Encoder {
@@ -66,13 +69,14 @@ export function compileEncoder(schema: Schema, options: EncoderOptions = {}): En
 /** Compiles a decoder for payloads that were written with `writer`. Throws an InvalidSchemaError. */
 export function compileDecoder(writer: Schema, options: DecoderOptions = {}): Decoder {
   const { reader = writer, logicalTypes = true, validate = true, bigints = false, strict = false } = options
-  const decoder =
-    (read: Read): Decoder =>
-    (bytes, start) => {
+  const decoder = (unlimited: Read): Decoder => {
+    const read = limited(unlimited, options.maxElements)
+    return (bytes, start) => {
       const input = new ByteReader(bytes, start, strict, paddedView(bytes))
       const value = read(input)
       return strict && input.at < input.end ? fail(`${input.end - input.at} bytes follow the value`) : value
     }
+  }
   if (writer.type === 'AVRO' && reader.type === 'AVRO') return decoder(avroDecoder(writer.root, reader.root, logicalTypes))
   if (writer.type === 'JSON' && reader.type === 'JSON') {
     // A default does not have to match its own schema, and must not make a valid record unreadable.
@@ -80,11 +84,31 @@ export function compileDecoder(writer: Schema, options: DecoderOptions = {}): De
     return decoder(jsonDecoder(writer, reader, validate ? attempts.map((useDefaults) => jsonValidator(reader, useDefaults)) : [], bigints))
   }
   if (writer.type === 'PROTOBUF' && reader.type === 'PROTOBUF')
-    return messageDecoder(writer, options.reader && findMessage(reader, options.message).message, logicalTypes, strict)
+    return messageDecoder(writer, options.reader && findMessage(reader, options.message).message, options)
   return () => fail(`the payload is ${writer.type}, but the reader's schema is ${reader.type}`)
 }
 
-function messageDecoder(writer: ProtobufSchema, wanted: ProtoMessage | undefined, logicalTypes: boolean, strict: boolean): Decoder {
+/** `compileDecoder` for values that are printed. Beyond `DISPLAY_LIMITS` it throws an error that `DecodeLimitError.in` recognises. */
+export function compileDisplayDecoder(writer: Schema, options: DecoderOptions = {}): Decoder {
+  const decode = compileDecoder(writer, { ...options, maxElements: DISPLAY_LIMITS.elements })
+  return (bytes, start, indexes) => {
+    checkPayloadSize(bytes)
+    const value = decode(bytes, start, indexes)
+    checkPrintedSize(value)
+    return value
+  }
+}
+
+function limited(read: Read, maxElements: number | undefined): Read {
+  if (maxElements === undefined) return read
+  return (reader) => {
+    reader.maxElements = maxElements
+    return read(reader)
+  }
+}
+
+function messageDecoder(writer: ProtobufSchema, wanted: ProtoMessage | undefined, options: DecoderOptions): Decoder {
+  const { logicalTypes = true, strict = false, maxElements } = options
   const topLevel = protoMessages(writer)
   const reads = new Map<ProtoMessage, Read>()
   function readerOf(message: ProtoMessage): Read {
@@ -92,7 +116,7 @@ function messageDecoder(writer: ProtobufSchema, wanted: ProtoMessage | undefined
     if (known !== undefined) return known
     if (wanted !== undefined && wanted.name !== message.name) fail(`the payload is a ${message.name}, not a ${wanted.name}`)
     const type = wanted ?? message
-    const read = withSmallPayloads(type, logicalTypes, protobufDecoder(type, logicalTypes))
+    const read = limited(withSmallPayloads(type, logicalTypes, protobufDecoder(type, logicalTypes)), maxElements)
     reads.set(message, read)
     return read
   }

@@ -1,8 +1,11 @@
 // A decimal is a string such as '-12.30', since a number would round it. On the wire it is an integer in two's complement, and a scale.
-import { expected, fail } from './value-error.ts'
+import { DecodeLimitError } from '@samsa/stdx'
+import { expected, fail, failOverLimit } from './value-error.ts'
 
 /** Scales beyond this are shown as an exponent. */
 const MAX_PLAIN_SCALE = 1000
+/** The time to print an integer grows faster than its length. PostgreSQL's largest numeric fits. */
+const MAX_DECIMAL_BYTES = 64 * 1024
 
 /** `unscaled` × 10^-`scale`. */
 export interface Decimal {
@@ -17,6 +20,7 @@ export function parseDecimal(value: unknown): Decimal {
 }
 
 export function formatDecimal(bytes: Buffer, scale: number): string {
+  if (bytes.length > MAX_DECIMAL_BYTES) failOverLimit(new DecodeLimitError(MAX_DECIMAL_BYTES, 'bytes for a decimal'))
   const unscaled = bytes.length === 0 ? 0n : BigInt.asIntN(8 * bytes.length, BigInt(`0x${bytes.toString('hex')}`))
   if (scale === 0) return String(unscaled)
   if (scale < 0 || scale > MAX_PLAIN_SCALE) return `${unscaled}e${-scale}`

@@ -1,5 +1,5 @@
 // Code that is generated from the schema reads and writes the usual records. `JSON.parse` and `JSON.stringify` take all others, with equal results.
-import { messageOf } from '@samsa/stdx'
+import { checkJsonSize, DecodeLimitError, messageOf } from '@samsa/stdx'
 import { isStackOverflow } from '../invalid-schema.ts'
 import type { JsonSchema } from '../schema.ts'
 import { MAX_DEPTH, MAX_PADDED_BYTES } from './byte-reader.ts'
@@ -10,18 +10,21 @@ import { layoutOf } from './json-layout.ts'
 import { jsonReader } from './json-reader.ts'
 import type { JsonValidator } from './json-validator.ts'
 import { jsonWriter } from './json-writer.ts'
-import { expected, fail, within } from './value-error.ts'
+import { expected, fail, failOverLimit, within } from './value-error.ts'
 
 /** ES2026, in Node since 21. */
 declare const JSON: typeof globalThis.JSON & { rawJSON(text: string): unknown }
 
 /** After a record that the generated code could not take, this many do not try it. */
 const SKIPS_AFTER_MISS = 16
+/** The time to read and print an integer grows faster than its length. */
+const MAX_DIGITS = 150_000
 
 const writeBigint = (_key: string, value: unknown): unknown => (typeof value === 'bigint' ? JSON.rawJSON(String(value)) : value)
 
 function readBigint(_key: string, value: unknown, { source = '' }: { source?: string } = {}): unknown {
-  return typeof value === 'number' && !Number.isSafeInteger(value) && /^-?\d+$/.test(source) ? BigInt(source) : value
+  if (typeof value !== 'number' || Number.isSafeInteger(value) || !/^-?\d+$/.test(source)) return value
+  return source.length > MAX_DIGITS ? failOverLimit(new DecodeLimitError(MAX_DIGITS, 'digits')) : BigInt(source)
 }
 
 export function jsonEncoder(schema: JsonSchema, validate: JsonValidator | undefined, bigints: boolean): Write {
@@ -102,8 +105,11 @@ function generalDecoder(validators: readonly JsonValidator[], bigints: boolean):
   }
   return (reader) => {
     try {
-      return decode(reader.string(reader.end - reader.at))
+      const text = reader.string(reader.end - reader.at)
+      if (text.length > (reader.maxElements || Infinity)) checkJsonSize(text, reader.maxElements)
+      return decode(text)
     } catch (error) {
+      if (error instanceof DecodeLimitError) failOverLimit(error)
       // `JSON.parse` takes any depth, but a recursive schema is validated by recursion.
       if (isStackOverflow(error)) fail('the value is nested too deeply')
       throw error

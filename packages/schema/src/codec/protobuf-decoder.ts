@@ -1,6 +1,7 @@
 // Reads Protobuf messages as plain objects. Unknown fields and extensions are skipped.
 import { isMessage } from '../protobuf/types.ts'
 import type { ProtoField, ProtoMessage } from '../protobuf/types.ts'
+import { slotsOf } from './byte-reader.ts'
 import type { ByteReader, Read } from './byte-reader.ts'
 import { FAST_READ_VARIABLES, fastProtobufRead } from './fast-reads.ts'
 import { compileOnce, generate, literal, numbered, propertyKey, setOwn } from './generated-code.ts'
@@ -27,6 +28,8 @@ interface Property {
 }
 
 const OPTIONALS_IN_LITERALS = 2
+/** Packed items are counted after this many bytes, which is cheaper than one by one. */
+const COUNTED_BYTES = 4096
 
 export interface ProtobufDecoder {
   readonly read: Read
@@ -84,7 +87,7 @@ function messageReader(fields: readonly ProtoField[], readers: readonly FieldRea
   return generate(
     { fields, within, setOwn, skipUnknown, failMissing, ...numbered('add', adds), ...numbered('finish', finishes) },
     `(reader) => {
-      reader.enter(${fields.length})
+      reader.enter(${Math.max(1, slotsOf(fields))})
       ${FAST_READ_VARIABLES}
       let ${variables.join(', ')}
       try {
@@ -156,15 +159,20 @@ function repeatedScalar({ wireType, read }: Scalar): FieldReader {
     const item = read(reader)
     if (item !== undefined) items.push(item)
   }
+  const addPacked = (reader: ByteReader, items: unknown[]): void => {
+    while (reader.at < reader.end) {
+      const before = items.length
+      for (const end = Math.min(reader.end, reader.at + COUNTED_BYTES); reader.at < end;) addItem(reader, items)
+      reader.countItems(0, items.length - before)
+    }
+  }
   return {
     wireTypes: [...new Set([wireType, WireType.LEN])],
     add(reader, items: unknown[] = [], tag) {
-      if ((tag & 7) === wireType) addItem(reader, items)
-      else {
-        readSized(reader, () => {
-          while (reader.at < reader.end) addItem(reader, items)
-        })
-      }
+      if ((tag & 7) === wireType) {
+        reader.countItems(0, 1)
+        addItem(reader, items)
+      } else readSized(reader, () => addPacked(reader, items))
       return items
     },
     finish: (_reader, items?: unknown[]) => items ?? [],

@@ -15,6 +15,7 @@ export const EMPTY_SPAN: Span = { start: 0, end: 0, previous: undefined }
 
 /** Skips the message that follows `tag`, and returns its place. */
 export function spanAfter(reader: ByteReader, tag: number, previous?: Span): Span {
+  if (previous !== undefined) reader.countItems(0, 1)
   if ((tag & 7) === WireType.LEN) return { start: reader.skip(reader.uint32()), end: reader.at, previous }
   const start = reader.at
   const endTag = tag - WireType.START_GROUP + WireType.END_GROUP

@@ -1,3 +1,5 @@
+import type { DecodeLimitError } from '@samsa/stdx'
+
 const MAX_SHOWN_LENGTH = 40
 const MAX_PATH_LENGTH = 300
 
@@ -26,6 +28,10 @@ export function within(error: unknown, step: string | number | undefined): unkno
 
 export function fail(reason: string): never {
   throw new InvalidValueError(reason)
+}
+
+export function failOverLimit(cause: DecodeLimitError): never {
+  throw Object.assign(new InvalidValueError(cause.message), { cause })
 }
 
 export function expected(what: string, value: unknown): never {

@@ -3,7 +3,7 @@ import { readSchemaId, SCHEMA_ID_HEADERS, schemaIdBytes } from '@samsa/protocol'
 import type { SchemaId } from '@samsa/protocol'
 import { compileDecoder, findMessage, indexedMessageName, InvalidSchemaError, InvalidValueError, parseSchema } from '@samsa/schema'
 import type { Decoder, Schema } from '@samsa/schema'
-import { messageOf } from '@samsa/stdx'
+import { checkJsonSize, DecodeLimitError, MAX_PROCESSED_ELEMENTS, messageOf } from '@samsa/stdx'
 import type { PlainRecord, SchemaText } from '../calls.ts'
 import { QueryError } from '../query-error.ts'
 import { isStruct } from '../values/column-type.ts'
@@ -94,8 +94,10 @@ export class PartDecoder {
     if (text.includes('\uFFFD') && !isUtf8(bytes)) return bytes
     if (this.#part === 'value' && /^\s*([[{"]|(-?\d[\d.eE+-]*|true|false|null)\s*$)/.test(text)) {
       try {
+        if (text.length > MAX_PROCESSED_ELEMENTS) checkJsonSize(text, MAX_PROCESSED_ELEMENTS)
         return parseJson(text)
-      } catch {
+      } catch (error) {
+        if (error instanceof DecodeLimitError) throw Object.assign(new InvalidValueError(error.message), { cause: error })
         // It is text.
       }
     }
@@ -134,13 +136,13 @@ export class PartDecoder {
     const latest = this.#latestSchema()
     const reader = latest !== undefined && isVersionOf(latest, schema, message) ? latest : schema
     // A Date would drop the microseconds of Protobuf's timestamps.
-    const options = { validate: false, bigints: true, logicalTypes: schema.type !== 'PROTOBUF' }
+    const options = { validate: false, bigints: true, logicalTypes: schema.type !== 'PROTOBUF', maxElements: MAX_PROCESSED_ELEMENTS }
     const own = compileDecoder(schema, options)
     const resolved = reader.text === schema.text ? own : compileDecoder(schema, { ...options, reader, message })
     const type = typeOfSchema(reader, message)
     const format: Format = {
       decode: resolved === own ? own : withFallback(resolved, own),
-      decodeAsWritten: options.logicalTypes ? own : compileDecoder(schema),
+      decodeAsWritten: options.logicalTypes ? own : compileDecoder(schema, { maxElements: MAX_PROCESSED_ELEMENTS }),
       type: type === 'unknown' || (schema.type === 'JSON' && isStruct(type) && type.fields.size === 0) ? undefined : type,
     }
     formats.set(given, format)

@@ -1,4 +1,4 @@
-import { RecordBatch } from '@samsa/protocol'
+import { boundedRecordAt, oversizedBatch, RECORD_LIMITS, RecordBatch } from '@samsa/protocol'
 import type { PlainRecord, Range } from '../calls.ts'
 import { QueryError } from '../query-error.ts'
 import { host } from './host.ts'
@@ -26,11 +26,12 @@ export function* batchesOf(topic: string, ranges: readonly Range[]): Generator<T
 function recordsOf(topic: string, batch: RecordBatch, { partition, from, to }: Range): TopicRecord[] {
   const { baseOffset } = batch
   const records: TopicRecord[] = []
-  const cursor = batch.cursor()
+  const cursor = batch.cursorWithin(RECORD_LIMITS.batchBytes)
+  if (cursor === undefined) return [{ partition, ...oversizedBatch(batch) }]
   while (cursor.next() && baseOffset + cursor.offsetDelta < to) {
     if (baseOffset + cursor.offsetDelta < from) continue
-    const { offset, timestamp, key, value, headers } = batch.recordAt(cursor)
-    records.push({ partition, offset, timestamp, key, value, headers })
+    const { offset, timestamp, key, value, headers, overLimit } = boundedRecordAt(batch, cursor)
+    records.push({ partition, offset, timestamp, key, value, headers, overLimit })
   }
   if (cursor.error !== undefined)
     throw new QueryError(`The batch at offset ${baseOffset} of ${topic}-${partition} is corrupt: ${cursor.error}`)

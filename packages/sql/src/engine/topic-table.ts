@@ -1,5 +1,5 @@
 import { InvalidValueError } from '@samsa/schema'
-import { counted, isPlainObject, printJson } from '@samsa/stdx'
+import { counted, DecodeLimitError, isPlainObject, printJson } from '@samsa/stdx'
 import type { Condition, QueryOptions, Range } from '../calls.ts'
 import { QueryError } from '../query-error.ts'
 import { cellConverter } from '../values/cells.ts'
@@ -120,6 +120,7 @@ export class TopicTable implements Scannable {
       const { minTimeMs = -Infinity, maxTimeMs = Infinity } = this.#bounds.get(batch[0]?.partition ?? -1) ?? {}
       for (const record of batch) {
         if (record.timestamp < minTimeMs || record.timestamp > maxTimeMs) continue
+        if (record.overLimit !== undefined) this.#refuse(record, record.overLimit)
         bytes += (record.value?.length ?? 0) + (record.key?.length ?? 0)
         if (records.push(record) < rows && bytes < CHUNK_BYTES) continue
         yield this.#chunkOf(records, columns)
@@ -207,7 +208,8 @@ export class TopicTable implements Scannable {
 
   #undecodable(record: TopicRecord, what: string, error: unknown): null {
     if (!(error instanceof InvalidValueError)) throw error
-    this.#refuse(record, `${what} does not match the schema: ${error.message}`)
+    const limit = DecodeLimitError.in(error)
+    this.#refuse(record, limit ? `${what} is ${limit.message}` : `${what} does not match the schema: ${error.message}`)
     return null
   }
 

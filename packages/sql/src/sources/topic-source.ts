@@ -1,10 +1,11 @@
 import { KafkaClientError, offsetsFor, PartitionReader } from '@samsa/client'
 import type { Cluster, FetchedRecords } from '@samsa/client'
-import { awaitedLater, messageOf, present } from '@samsa/stdx'
+import { boundedRecords } from '@samsa/protocol'
+import { awaitedLater, messageOf, present, sumOf } from '@samsa/stdx'
 import type { Piece, PlainRecord, Range, Serving } from '../calls.ts'
 import { QueryError } from '../query-error.ts'
 
-export type Rewrite = (topic: string, partition: number, records: readonly PlainRecord[]) => Promise<readonly PlainRecord[]>
+export type Rewrite = (topic: string, partition: number, record: PlainRecord) => Promise<PlainRecord>
 
 interface Options {
   readonly uncommitted?: boolean
@@ -16,6 +17,9 @@ interface Options {
 /** Fetches grow between these sizes, so that a sample or a LIMIT reads little. */
 const FIRST_FETCH_BYTES = 64 * 1024
 const LARGEST_FETCH_BYTES = 2 * 1024 * 1024
+/** Rewritten records are decompressed in this process. After this much memory, the rest of a fetch is fetched again. */
+const REWRITTEN_BYTES = 32 * 1024 * 1024
+const OBJECT_BYTES = 200
 const STALL_MS = 30_000
 
 export function topicSource(
@@ -96,12 +100,14 @@ class Scan {
       await reader.assign(this.#ranges.map(({ partition, from }) => ({ topic, partition, offset: from })))
       const fetched = await reader.poll().catch((error: unknown) => this.#skipDeleted(error))
       const before = new Map(this.#ranges.map((range) => [range.partition, range]))
-      const positions = new Map(fetched.map((each) => [each.partition, each.nextOffset]))
+      const pieces: Piece[] = []
+      const budget = { bytes: REWRITTEN_BYTES }
+      for (const each of fetched)
+        if (budget.bytes > 0) pieces.push(await this.#pieceOf(each, present(before.get(each.partition), 'it was requested'), budget))
+      const positions = new Map(pieces.map(({ partition, to }) => [partition, to]))
       this.#ranges = this.#ranges
         .map((range) => ({ ...range, from: positions.get(range.partition) ?? range.from }))
         .filter(({ from, to }) => from < to)
-      const pieces: Piece[] = []
-      for (const each of fetched) pieces.push(await this.#pieceOf(each, present(before.get(each.partition), 'it was requested')))
       if (pieces.length > 0) return pieces
       if (clock.monotonicMs() > endMs)
         throw new QueryError(
@@ -111,23 +117,20 @@ class Scan {
     return undefined
   }
 
-  async #pieceOf(fetched: FetchedRecords, range: Range): Promise<Piece> {
+  /** The next piece of the partition begins at its `to`. */
+  async #pieceOf(fetched: FetchedRecords, wanted: Range, budget: { bytes: number }): Promise<Piece> {
+    const range = { ...wanted, to: Math.min(wanted.to, fetched.nextOffset) }
     const { rewrite, read } = this.#options
     read.bytes += fetched.sizeBytes
     const batches = [...fetched.batches()].filter((batch) => batch.baseOffset < range.to)
     if (rewrite === undefined) return { ...range, batches: batches.map((batch) => batch.bytes), records: [] }
     const records: PlainRecord[] = []
-    for (const batch of batches) {
-      const own: PlainRecord[] = []
-      const cursor = batch.cursor()
-      while (cursor.next()) {
-        const { offset, timestamp, key, value, headers } = batch.recordAt(cursor)
-        own.push({ offset, timestamp, key, value, headers })
-      }
-      if (cursor.error !== undefined)
-        throw new QueryError(`the batch at offset ${batch.baseOffset} of partition ${range.partition}: ${cursor.error}`)
-      const wanted = own.filter(({ offset }) => offset >= range.from && offset < range.to)
-      for (const record of await rewrite(this.#topic, range.partition, wanted)) records.push(record)
+    for (const { offset, timestamp, key, value, headers, overLimit } of boundedRecords(batches, range.from)) {
+      if (offset >= range.to && overLimit === undefined) break
+      const record = await rewrite(this.#topic, range.partition, { offset, timestamp, key, value, headers, overLimit })
+      records.push(record)
+      budget.bytes -= sumOf([record, ...record.headers], (part) => OBJECT_BYTES + (part.key?.length ?? 0) + (part.value?.length ?? 0))
+      if (budget.bytes <= 0) return { ...range, to: offset + 1, batches: [], records }
     }
     return { ...range, batches: [], records }
   }

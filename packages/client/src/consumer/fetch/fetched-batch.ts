@@ -1,4 +1,5 @@
-import type { RecordBatch } from '@samsa/protocol'
+import { boundedRecords } from '@samsa/protocol'
+import type { BoundedRecord, RecordBatch } from '@samsa/protocol'
 import type { Record } from '@samsa/protocol'
 import type { AbortedTransactions } from './aborted-transactions.ts'
 
@@ -38,6 +39,11 @@ export class FetchedRecords {
       }
       if (!batch.isControlBatch) yield batch
     }
+  }
+
+  /** Like `records`, for records of untrusted producers. One with too many headers, or a batch of more than `maxBatchBytes` (32 MiB), has `overLimit`. */
+  boundedRecords(maxBatchBytes?: number): Generator<BoundedRecord, void> {
+    return boundedRecords(this.batches(), this.#fromOffset, maxBatchBytes)
   }
 
   /** The records of `batches` from the requested offset on. */

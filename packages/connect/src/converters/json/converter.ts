@@ -1,6 +1,8 @@
+import { checkJsonSize, MAX_PROCESSED_ELEMENTS, messageOf } from '@samsa/stdx'
 import type { HeaderConverter } from '../../api/converter.ts'
 import { setting } from '../../api/settings.ts'
 import { valid } from '../../api/valid.ts'
+import { DataError } from '../../data/errors.ts'
 import { perSchema } from '../../data/schema.ts'
 import type { Schema } from '../../data/schema.ts'
 import type { SchemaAndValue } from '../../data/value.ts'
@@ -64,10 +66,22 @@ export const jsonConverter = universalConverter('json.JsonConverter', settings, 
   const envelopes = enveloped && fixedSchema === null ? new EnvelopeReader(config['schemas.cache.size'], useDefaults) : undefined
   const readBare = bareReader(enveloped ? fixedSchema : null, useDefaults)
   return {
-    read: (bytes) => (bytes === null ? NOTHING : (envelopes?.read(bytes) ?? readBare(bytes))),
+    read(bytes) {
+      if (bytes === null) return NOTHING
+      if (bytes.length > MAX_PROCESSED_ELEMENTS) checkSize(bytes)
+      return envelopes?.read(bytes) ?? readBare(bytes)
+    },
     write: documentWriter(enveloped, options),
   }
 })
+
+function checkSize(bytes: Buffer): void {
+  try {
+    checkJsonSize(bytes.toString('latin1'), MAX_PROCESSED_ELEMENTS)
+  } catch (cause) {
+    throw new DataError(`The JSON is ${messageOf(cause)}`, { cause })
+  }
+}
 
 function documentWriter(enveloped: boolean, options: JsonOptions): HeaderConverter['write'] {
   const prefixOf = perSchema((schema) => Buffer.from(`{"schema":${schemaToJson(schema, options)},"payload":`))

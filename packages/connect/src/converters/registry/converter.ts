@@ -2,6 +2,7 @@ import { compileDecoder } from '@samsa/schema'
 import type { Decoder, Schema as RegistrySchema, SchemaType } from '@samsa/schema'
 import { RegistryError, RegistryUnavailableError, schemaDeserializer, SchemaRegistryClient, schemaSerializer } from '@samsa/serde'
 import type { SchemaSerializer, SerializerOptions } from '@samsa/serde'
+import { checkJsonSize, MAX_PROCESSED_ELEMENTS } from '@samsa/stdx'
 import type { Converter, StepContext } from '../../api/converter.ts'
 import { withPrefix } from '../../api/settings.ts'
 import type { ConfigOf } from '../../api/settings.ts'
@@ -59,8 +60,10 @@ export const jsonSchema = (options: JsonSchemaOptions, validate: boolean): Forma
     const read = writer.type === 'JSON' ? jsonSchemaReader(writer) : otherFormat(writer)
     const check = validate ? compileDecoder(writer) : undefined
     return (bytes, start) => {
+      const text = bytes.toString('utf8', start)
+      if (text.length > MAX_PROCESSED_ELEMENTS) checkJsonSize(text, MAX_PROCESSED_ELEMENTS)
       check?.(bytes, start)
-      return read(bytes.toString('utf8', start))
+      return read(text)
     }
   },
 })

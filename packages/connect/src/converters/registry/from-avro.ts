@@ -1,5 +1,6 @@
 import { compileDecoder, plainJson } from '@samsa/schema'
 import type { AvroField, AvroRecord, AvroSchema, AvroType, AvroUnion } from '@samsa/schema'
+import { MAX_PROCESSED_ELEMENTS } from '@samsa/stdx'
 import { scaleOf } from '../../data/checks.ts'
 import { isTemporal, numberToDate } from '../../data/dates.ts'
 import { Decimal } from '../../data/decimal.ts'
@@ -11,7 +12,7 @@ import { incomingArray, incomingMap, incomingStruct, PRECISION, readPlain, TypeW
 import type { Incoming, Plain } from './mapping.ts'
 import { avroNames } from './to-avro.ts'
 
-const RAW = { logicalTypes: false }
+const RAW = { logicalTypes: false, maxElements: MAX_PROCESSED_ELEMENTS }
 
 type Single = Exclude<AvroType, AvroUnion>
 

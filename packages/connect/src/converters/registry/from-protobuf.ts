@@ -1,6 +1,6 @@
 import { compileDecoder, protoMessages, recordNameOfPayload } from '@samsa/schema'
 import type { ProtobufSchema, ProtoField, ProtoMessage, ProtoScalar } from '@samsa/schema'
-import { ownValue } from '@samsa/stdx'
+import { MAX_PROCESSED_ELEMENTS, ownValue } from '@samsa/stdx'
 import { logicalNames, Schema } from '../../data/schema.ts'
 import type { SchemaAndValue } from '../../data/value.ts'
 import { incomingArray, incomingMap, incomingStruct, PRECISION, readPlain, TypeWalk, unchanged, withOptions } from './mapping.ts'
@@ -15,7 +15,7 @@ export function protobufReader(
   writer: ProtobufSchema,
   nullables: Nullables,
 ): (bytes: Buffer, start: number, indexes?: Buffer) => SchemaAndValue {
-  const decode = compileDecoder(writer, { logicalTypes: false })
+  const decode = compileDecoder(writer, { logicalTypes: false, maxElements: MAX_PROCESSED_ELEMENTS })
   const withNested = (message: ProtoMessage): ProtoMessage[] => [message, ...message.messages.flatMap(withNested)]
   const messages = protoMessages(writer).flatMap(withNested)
   const known = new Map<string | undefined, Incoming>()

@@ -30,8 +30,8 @@ export const READ_FORMATS = [
 /** A draft that writes this payload again. Undefined if the text is not all of it, or if its format can only be read. */
 export function draftOf(payload: Payload | null): Draft | null | undefined {
   if (payload === null) return null
-  const { text, schemaId, messageName, isMasked, isShortened } = payload
+  const { text, schemaId, messageName, isMasked, isShortened, isOverLimit } = payload
   const format = FORMATS.find((each) => each === payload.format)
-  if (format === undefined || isMasked || isShortened) return undefined
+  if (format === undefined || isMasked || isShortened || isOverLimit) return undefined
   return { format, text, ...(schemaId === undefined ? {} : { schemaId }), ...(messageName === undefined ? {} : { messageName }) }
 }

@@ -68,6 +68,7 @@ function Part({ part, payload, place }: { part: 'key' | 'value'; payload: Payloa
   if (payload === null) return <p className="muted">The {part} is null.</p>
   const save = async (): Promise<void> => {
     const message = await call('message', { ...place, keyFormat: 'base64', valueFormat: 'base64' })
+    if (message[part]?.isOverLimit) throw new Error(message[part].error)
     const content = Uint8Array.from(atob(message[part]?.text ?? ''), (character) => character.charCodeAt(0))
     download(`${place.topic}-${place.partition}-${place.offset}.${part}`, [content])
   }

@@ -110,7 +110,7 @@ const Cells = memo(({ message }: { message: Message }) => (
 ))
 
 function Preview({ part, payload }: { part: string; payload: Payload | null }) {
-  const text = payload?.text.slice(0, PREVIEW_LENGTH) ?? ''
+  const text = (payload?.isOverLimit ? payload.error : payload?.text)?.slice(0, PREVIEW_LENGTH) ?? ''
   return (
     <code>
       <span className="unseen">{part} </span>

@@ -4,7 +4,7 @@ import { testConnect } from '@samsa/connect'
 import { createLogging } from '@samsa/node-runtime'
 import { startKafka } from '@samsa/testing'
 import type { TestKafka } from '@samsa/testing'
-import { describeReplication, mirrorCheckpoint, MirrorMaker, mirrorSource, translateOffsets } from './index.ts'
+import { checkpointFormat, describeReplication, mirrorCheckpoint, MirrorMaker, mirrorSource, translateOffsets } from './index.ts'
 
 const WAIT = { timeoutMs: 60_000 }
 const each = (keys: readonly string[], suffix: string, value: string) => Object.fromEntries(keys.map((key) => [key + suffix, value]))
@@ -41,11 +41,15 @@ test('the connectors copy records, partitions, configurations and offsets', asyn
 
   const commit = (offset: number) => adminA.alterConsumerGroupOffsets('g,1', [{ topic: 't', partition: 0, offset, metadata: 'm' }])
   await commit(3)
+  for (const topic of ['local', 'A.checkpoints.internal']) await b.createTopic(topic)
+  const stray = { group: 'g,1', topic: 'local', partition: 0, upstream: 9, downstream: 9, metadata: '' }
+  await b.produce('A.checkpoints.internal', checkpointFormat.encode(stray))
   await connect.run('checkpoints', { ...config, 'connector.class': 'MirrorCheckpoint' })
   await connect.until(async () => (await b.groups.offsets('g,1'))[0]?.offset === 2)
   await commit(2)
-  await connect.until(async () => (await translateOffsets(b.client(), 'A', 'g,1'))[0]?.offset === 1)
+  await connect.until(async () => (await translateOffsets(b.client(), 'A', 'g,1')).at(-1)?.offset === 1)
   assert.partialDeepStrictEqual(await b.groups.offsets('g,1'), [{ topic: 'A.t', offset: 2, metadata: 'm' }])
+  assert.equal((await b.groups.offsets('g,1')).length, 1)
   await connect.stop('checkpoints')
 
   const retention = async () =>

@@ -58,6 +58,12 @@ export class Flow implements AsyncDisposable {
     return this.naming.remoteTopic(this.source, topic)
   }
 
+  /** Whether a topic of the target is one of this flow's copies. */
+  isCopy(topic: string): boolean {
+    const upstream = this.naming.upstreamTopic(this.source, topic)
+    return upstream !== undefined && this.copies(upstream)
+  }
+
   /** The one admin of a side. */
   admin(side: Side): Admin {
     const timeoutMs = this.#adminTimeoutMs

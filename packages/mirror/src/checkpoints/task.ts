@@ -122,8 +122,9 @@ export class MirrorCheckpointTask implements SourceTask {
   async #commit(group: string, checkpoints: Checkpoints): Promise<void> {
     const admin = this.#flow.admin('target')
     const committed = await groupOffsets(admin, group)
+    // Earlier checkpoints come from a topic. One of its records must not move a group in a topic that is not mirrored.
     const ahead = [...checkpoints].flatMap(([key, { topic, partition, downstream: offset, metadata }]) =>
-      offset > (committed.get(key)?.offset ?? -1) ? [{ topic, partition, offset, metadata }] : [],
+      this.#flow.isCopy(topic) && offset > (committed.get(key)?.offset ?? -1) ? [{ topic, partition, offset, metadata }] : [],
     )
     if (ahead.length === 0) return
     try {

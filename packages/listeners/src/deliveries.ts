@@ -10,7 +10,7 @@ import { BatchFailedError } from './listener-options.ts'
 import type { AnyRecord, ListenerSettings } from './listener-options.ts'
 import type { PauseGate } from './pause-gate.ts'
 import { TransactionFailedError } from './producers.ts'
-import { sendErrorReply, sendReply } from './replies.ts'
+import { checkReplyTopic, sendErrorReply, sendReply } from './replies.ts'
 import { retryStateOf } from './retry-topics.ts'
 
 export type Handler = (input: AnyRecord | AnyRecord[], context: ListenerContext) => unknown
@@ -173,6 +173,7 @@ export class Deliveries {
     })
     const [first] = records
     if (first === undefined) return this.#isManual ? context.ack() : undefined
+    if (replyTo === true) checkReplyTopic(first, settings.allowedReplyTopics)
     const result = await handler(batch === true ? records : first, context)
     if (replyTo !== undefined && !(context instanceof ManualContext && context.redeliveryMs !== undefined))
       await sendReply(environment.producers.current, first, replyTo, result)
@@ -215,8 +216,8 @@ export class Deliveries {
     await (settings.transactional === true ? this.#inTransaction(call, forward) : forward())
     const [request] = call.records
     if (settings.replyTo !== true || action === 'retry-topic' || request === undefined) return
-    await sendErrorReply(environment.producers.plain, request, explained(failure.error)).catch((error: unknown) =>
-      environment.logger.warn(`Listener ${settings.id} cannot report a failure to the caller: ${messageOf(error)}`),
+    await sendErrorReply(environment.producers.plain, request, explained(failure.error), settings.allowedReplyTopics).catch(
+      (error: unknown) => environment.logger.warn(`Listener ${settings.id} cannot report a failure to the caller: ${messageOf(error)}`),
     )
   }
 

@@ -79,6 +79,8 @@ export interface ListenerOptions extends ListenerDefaults {
   readonly filter?: (record: AnyRecord) => boolean
   /** Sends the result of the handler: with true to the topic that the request names, otherwise to this topic. */
   readonly replyTo?: true | string
+  /** With `replyTo: true`: the topics that a request may name. By default all but internal ones. Another request fails before its handler runs. */
+  readonly allowedReplyTopics?: readonly string[]
   /** Each call of the handler is a transaction, which includes the offsets and all that the handler sends with the template. */
   readonly transactional?: boolean
   /** Reads the topics as a queue (KIP-932): `groupId` names a share group, and records have no order. */
@@ -113,7 +115,19 @@ export const defaultNames: readonly (keyof ListenerDefaults)[] = [
   'idleEventMs',
   'consumer',
 ]
-const ownNames = ['id', 'topics', 'partitions', 'groupId', 'batch', 'schema', 'filter', 'replyTo', 'transactional', 'shareGroup']
+const ownNames = [
+  'id',
+  'topics',
+  'partitions',
+  'groupId',
+  'batch',
+  'schema',
+  'filter',
+  'replyTo',
+  'allowedReplyTopics',
+  'transactional',
+  'shareGroup',
+]
 
 /** The options of a listener with those of its application. */
 export interface ListenerSettings extends ListenerOptions {
@@ -154,6 +168,8 @@ function problemOf(settings: ListenerSettings): string | undefined {
   if (consumer.enableAutoCommit !== undefined) return 'the listener commits offsets: use ackMode in place of enableAutoCommit'
   if (typeof settings.deadLetterTopic === 'string' && topicNames.includes(settings.deadLetterTopic))
     return `it reads its own dead letter topic ${settings.deadLetterTopic}`
+  if (settings.allowedReplyTopics !== undefined && !(settings.replyTo === true && Array.isArray(settings.allowedReplyTopics)))
+    return 'allowedReplyTopics must be a list of names, and needs replyTo: true'
   return conflictOf(settings)
 }
 

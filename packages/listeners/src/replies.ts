@@ -2,7 +2,7 @@
 import { NotRetriableError } from '@samsa/client'
 import type { Consumer, OutgoingHeader, ProducerRecord } from '@samsa/client'
 import { sleep, unlessAborted } from '@samsa/ports'
-import { int32Bytes, messageOf } from '@samsa/stdx'
+import { int32Bytes, messageOf, replyTopicProblem } from '@samsa/stdx'
 import type { Environment } from './environment.ts'
 import { Serialized } from './formats.ts'
 import type { AnyRecord } from './listener-options.ts'
@@ -37,6 +37,13 @@ export class ReplyTimeoutError extends Error {
 const REPLY_METADATA_TIMEOUT_MS = 5000
 const RETRY_MS = 1000
 
+/** The caller chooses the topic, but the service writes with its own permissions. Throws a NotRetriableError. */
+export function checkReplyTopic(request: AnyRecord, allowed: readonly string[] | undefined): void {
+  const topic = request.header(replyHeaders.topic)?.toString()
+  const problem = topic === undefined ? undefined : replyTopicProblem(topic, allowed)
+  if (problem !== undefined) throw new NotRetriableError(problem)
+}
+
 /** The reply to a request, without its value; undefined if the request names no topic. */
 function addressOf(request: AnyRecord, replyTo: true | string): Omit<ProducerRecord<unknown, unknown>, 'value'> | undefined {
   const topic = replyTo === true ? request.header(replyHeaders.topic)?.toString() : replyTo
@@ -60,7 +67,13 @@ export async function sendReply(producer: AnyProducer, request: AnyRecord, reply
   await producer.send({ ...address, value: result }, replyTo === true ? { timeoutMs: REPLY_METADATA_TIMEOUT_MS } : {})
 }
 
-export async function sendErrorReply(producer: AnyProducer, request: AnyRecord, error: unknown): Promise<void> {
+export async function sendErrorReply(
+  producer: AnyProducer,
+  request: AnyRecord,
+  error: unknown,
+  allowed: readonly string[] | undefined,
+): Promise<void> {
+  checkReplyTopic(request, allowed)
   const address = addressOf(request, true)
   if (address === undefined) return
   const headers = [...(address.headers ?? []), { key: replyHeaders.error, value: messageOf(error).slice(0, 4000) }]

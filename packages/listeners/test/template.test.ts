@@ -147,3 +147,18 @@ test('declareTopics can be repeated after a failure', async (t) => {
   await app.declareTopics()
   assert.equal((await app.template.partitionsFor('invoices')).length, 2)
 })
+
+test('a request cannot name an internal reply topic, or one that is not allowed', async (t) => {
+  const { kafka, application } = await fixture(t, { topics: ['orders', '_state', 'wages', 'replies'] })
+  const app = application()
+  app.listen({ id: 'open', groupId: 'open', topics: 'orders', replyTo: true }, () => 1)
+  app.listen({ id: 'strict', groupId: 'strict', topics: 'orders', replyTo: true, allowedReplyTopics: ['replies'] }, () => 2)
+  await kafka.produce(
+    'orders',
+    ['_state', 'wages', 'replies'].map((topic) => ({ value: '0', headers: { kafka_replyTopic: topic } })),
+  )
+  await app.start()
+  await kafka.records('replies', { atLeast: 2 })
+  const counts = await Array.fromAsync(['_state', 'wages', 'orders-dlt'], async (topic) => (await kafka.records(topic)).length)
+  assert.deepEqual(counts, [0, 1, 3])
+})

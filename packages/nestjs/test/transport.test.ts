@@ -29,7 +29,7 @@ for (const [Server, Client] of [
     decorate(Shop, 'prices', MessagePattern('prices'))
     decorate(Shop, 'sold', EventPattern('sold'))
     Controller()(Shop)
-    await using broker = await startKafka({ topics: ['prices', 'prices.reply', 'sold'] })
+    await using broker = await startKafka({ topics: ['prices', 'prices.reply', 'sold', '_state'] })
     const options = {
       client: { brokers: [broker.bootstrapServers], logLevel: 0 },
       consumer: { groupId: 'g', maxWaitTimeInMs: 20 },
@@ -44,6 +44,8 @@ for (const [Server, Client] of [
         [strategy.unwrap<unknown[]>()[0] instanceof Kafka, client.unwrap() instanceof Kafka],
         [Server === SamsaServerKafka, Client === SamsaClientKafka],
       )
+      if (Server === SamsaServerKafka)
+        await broker.produce('prices', { value: 'lamp', headers: { kafka_correlationId: 'a', kafka_replyTopic: '_state' } })
       assert.deepEqual(await firstValueFrom(client.send('prices', 'lamp').pipe(toArray())), [
         { article: 'lamp', cents: 1 },
         { article: 'lamp', cents: 2 },
@@ -51,6 +53,7 @@ for (const [Server, Client] of [
       await assert.rejects(firstValueFrom(client.send('prices', 'none')), { message: 'no such article' })
       await firstValueFrom(client.emit('sold', { id: 1 }))
       assert.deepEqual(await sold.promise, { id: 1 })
+      assert.deepEqual(await broker.records('_state'), [])
     } finally {
       await Promise.all([app.close(), client.close()])
     }

@@ -1,6 +1,7 @@
 import { KafkaHeaders, ServerKafka } from '@nestjs/microservices'
 import type { KafkaContext, MessageHandler, ReadPacket } from '@nestjs/microservices'
 import * as kafkajs from '@samsa/kafkajs'
+import { replyTopicProblem } from '@samsa/stdx'
 import { isObservable } from 'rxjs'
 import { kafkaOf } from './kafka-client.ts'
 import type { TransportOptions } from './kafka-client.ts'
@@ -33,9 +34,20 @@ export class SamsaServerKafka extends ServerKafka {
   /** By topic, the handler that Nest has chosen for its first event. */
   readonly #routes = new Map<string, MessageHandler>()
   readonly #original = { deserializer: this.deserializer, parser: this.parser, startHook: this.onProcessingStartHook }
+  readonly #allowedReplyTopics: readonly string[] | undefined
 
-  constructor(options: TransportOptions = {}) {
+  /** `allowedReplyTopics` are the topics that a request may name; by default all but internal ones. Other replies are logged and dropped. */
+  constructor(options: TransportOptions = {}, { allowedReplyTopics }: { readonly allowedReplyTopics?: readonly string[] } = {}) {
     super(options)
+    this.#allowedReplyTopics = allowedReplyTopics
+  }
+
+  /** @internal */
+  override async sendMessage(...parameters: Parameters<ServerKafka['sendMessage']>): ReturnType<ServerKafka['sendMessage']> {
+    const problem = replyTopicProblem(parameters[1], this.#allowedReplyTopics)
+    if (problem === undefined) return await super.sendMessage(...parameters)
+    this.logger.error(`${problem}, so the reply is dropped`)
+    return []
   }
 
   /** Nest 11 needs the client at once, and Nest 12 awaits it. */

@@ -4,6 +4,8 @@ import { Kafka, readDeadLetter, retryHeaders } from '@samsa/client'
 const { KAFKA = 'localhost:9092' } = process.env
 const [errorName = 'ProviderUnavailableError'] = process.argv.slice(2)
 const TOPIC = 'checkout.dead-letters'
+// Any producer can write the headers of a letter, so they do not choose where it goes.
+const TARGET = 'checkout.orders'
 
 await using kafka = new Kafka({ bootstrapServers: KAFKA })
 // The offsets of this group record which letters have been sent back. The producer's id allows one run at a time.
@@ -19,10 +21,10 @@ for await (const records of consumer.batches({ untilEnd: true })) {
   await producer.transaction(async (transaction) => {
     for (const record of records) {
       const letter = readDeadLetter(record)
-      if (letter?.topic === undefined || letter.errorName !== errorName) continue
+      if (letter?.topic !== TARGET || letter.errorName !== errorName) continue
       // Without the headers of its failures, the record gets all its attempts again.
       const headers = record.headers.filter(({ key }) => !failureHeaders.has(key))
-      await transaction.send({ topic: letter.topic, key: record.key, value: record.value, headers })
+      await transaction.send({ topic: TARGET, key: record.key, value: record.value, headers })
       console.log(`${String(record.key)}: sent back`)
     }
     await transaction.sendOffsets([{ topic: TOPIC, partition: records.partition, offset: records.nextOffset }], consumer.groupMetadata())

@@ -229,11 +229,14 @@ describe('messages', () => {
     await kafka.produce(first, { value: '{"number":4111}', headers: origin('cards') })
     await kafka.produce(topic, { value: null, headers: sharedFrom(first) })
     for (const to of [topic, first])
-      await assert.rejects(page.call('redrive', { topic, to, letters: [{ partition: 0, offset: 0 }] }), /403 A masked record/)
+      await assert.rejects(
+        page.call('redrive', { topic, to, confirmedTargets: [first], letters: [{ partition: 0, offset: 0 }] }),
+        /403 A masked record/,
+      )
   })
 
   test('a redrive sends the copy in a dead letter if its offset now has another record', async () => {
-    const [target, topic] = [await newTopic('recreated'), await newTopic('copies')]
+    const [target, topic] = [await newTopic('recreated'), await newTopic('recreated-dlq')]
     await kafka.produce(target, { value: 'other' })
     await kafka.produce(topic, { value: 'copy', headers: sharedFrom(target) })
     await page.call('redrive', { topic, letters: [{ partition: 0, offset: 0 }] })
@@ -241,7 +244,7 @@ describe('messages', () => {
   })
 
   test('a letter without a copy is not redriven from a record that is newer than the letter', async () => {
-    const [target, topic] = [await newTopic('refilled'), await newTopic('pointers')]
+    const [target, topic] = [await newTopic('refilled'), await newTopic('refilled-dlq')]
     await kafka.produce(target, { value: 'other' })
     const headers = Object.entries(sharedFrom(target)).map(([key, value]) => ({ key, value }))
     await kafka
@@ -269,7 +272,9 @@ describe('messages', () => {
       partition: 0,
       ...each,
     }))
-    assert.deepEqual((await page.call('redrive', { topic, letters }))[2], { error: 'parked-0 has no record at offset 9' })
+    assert.deepEqual((await page.call('redrive', { topic, letters, confirmedTargets: [target] }))[2], {
+      error: 'parked-0 has no record at offset 9',
+    })
     const { messages } = await page.search(target, { partitions: [1], fromOffset: 1 })
     assert.deepEqual(messages.map(valueOf), ['old', 'new', 'shared'])
     assert.deepEqual(messages[0]?.headers, [{ key: 'trace', value: 't' }])

@@ -110,6 +110,7 @@ export const deadLetters: Chapter = async (visitor, stage) => {
   await visitor.open('/dead-letters/payments-dead', 'key-2')
   await visitor.press('Open 0-0')
   await visitor.press('Edit and redrive')
+  await visitor.sees('1 letter for payments')
   await visitor.press('Add header')
   await visitor.fill({ Value: '{"amount": 1}', 'Header 1': 'corrected-by', 'Value of header 1': 'grete' })
   await visitor.inspect('form Edit and redrive')
@@ -127,6 +128,18 @@ export const deadLetters: Chapter = async (visitor, stage) => {
     ['corrected-by: grete'],
   )
   assert.ok(records.every(({ headers }) => !headers.some(({ key }) => key.startsWith('samsa-error'))))
+
+  await topicWith(stage, 'parked', [])
+  await stage.producer.send({ topic: 'parked', key: 'stray', value: '{}', headers: [{ key: 'samsa-original-topic', value: 'payments' }] })
+  await visitor.open('/dead-letters/parked', 'stray')
+  await visitor.press('Open 0-0')
+  await visitor.press('Edit and redrive')
+  await visitor.sees('Only a header names payments')
+  await visitor.inspect('form with a target to confirm')
+  await visitor.isRefused('Confirm it by name', () => visitor.press('Redrive'))
+  await visitor.fill({ 'Confirm targets': 'payments' })
+  await visitor.submit('Sent the dead letter')
+  assert.equal((await recordsOf(stage, 'payments', 7)).length, 7)
 }
 
 export const protobufCopy: Chapter = async (visitor, stage) => {

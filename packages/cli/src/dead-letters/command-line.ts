@@ -27,5 +27,7 @@ export function deadLetters(root: Command, terminal: Terminal, exit: (code: numb
   verb('redrive', 'send the waiting letters of a topic back to their original topics; the exit code is 1 if one was not sent')
     .argument('<topic>')
     .option('--to <topic>', 'send them to this topic instead')
+    .option('--confirm-target <topic>', 'allow a target that only the headers of the letters name; can be repeated', collect, [])
+    .option('--dry-run', 'only show the targets', false)
     .action(async (topic, options) => exit(await (await import('./commands.ts')).redrive(terminal, topic, options)))
 }

@@ -1,7 +1,7 @@
 import { hostname } from 'node:os'
 import { clusterOptionsOf } from '@samsa/client'
 import { openRedriver } from '@samsa/console'
-import type { Letter, Redriver } from '@samsa/console'
+import type { Letter, Redriver, RedriveTarget } from '@samsa/console'
 import { createLogging, createNodeWorld } from '@samsa/node-runtime'
 import { chunksOf, counted } from '@samsa/stdx'
 import { printRows } from '../commands/output.ts'
@@ -19,6 +19,12 @@ interface LetterOptions extends ConnectionOptions {
   readonly all: boolean
   readonly auditTopic?: string
   readonly output: string
+}
+
+interface RedriveOptions extends LetterOptions {
+  readonly to?: string
+  readonly confirmTarget: readonly string[]
+  readonly dryRun: boolean
 }
 
 /** Sent letters are recorded in batches, so a killed command sends at most this many again. */
@@ -39,7 +45,7 @@ export async function list(terminal: Terminal, topic: string | undefined, option
     nameOf(letter),
     new Date(letter.timestampMs).toISOString(),
     deadLetter.redrivenAtMs === undefined ? 'waiting' : 'redriven',
-    deadLetter.topic ?? null,
+    deadLetter.topic?.replaceAll(/\p{Cc}+/gu, ' ') ?? null,
     cell(key?.text),
     cell(value?.text),
     deadLetter.errorMessage?.replaceAll(/\p{Cc}+/gu, ' ') ?? null,
@@ -49,15 +55,29 @@ export async function list(terminal: Terminal, topic: string | undefined, option
 }
 
 /** `samsa dead-letters redrive`. Returns the exit code. */
-export async function redrive(terminal: Terminal, topic: string, options: LetterOptions & { readonly to?: string }): Promise<number> {
+export async function redrive(terminal: Terminal, topic: string, options: RedriveOptions): Promise<number> {
   await using redriver = await open(terminal, options)
+  const choice = { topic, confirmedTargets: [...options.confirmTarget], ...(options.to !== undefined && { to: options.to }) }
+  const targets = redriver.targets(choice)
   // Read before the first is sent: those that fail again are appended to the same topic.
-  const places = await Array.fromAsync(selected(redriver, topic, options), ({ partition, offset }) => ({ partition, offset }))
+  const letters = await Array.fromAsync(selected(redriver, topic, options), async ({ partition, offset, deadLetter }) => ({
+    partition,
+    offset,
+    target: await targets.of(deadLetter),
+  }))
+  if (letters.length === 0) terminal.err(noLetters(topic, options))
+  await showTargets(
+    terminal,
+    letters.map(({ target }) => target),
+    options,
+  )
+  const places = letters.filter(({ target }) => target.status === 'allowed')
+  let failures = letters.length - places.length
+  if (options.dryRun) return Number(failures > 0)
   const sent = new Map<string, number>()
-  let failures = 0
   for (const batch of chunksOf(places, BATCH)) {
     if (terminal.interrupted.aborted) break
-    const results = await redriver.redrive(topic, batch, options.to)
+    const results = await redriver.redrive(choice, batch)
     for (const [at, place] of batch.entries()) {
       const result = results[at] ?? { error: 'There is no result' }
       if ('error' in result) terminal.err(`Letter ${nameOf(place)} was not sent: ${result.error}\n`)
@@ -66,10 +86,20 @@ export async function redrive(terminal: Terminal, topic: string, options: Letter
     failures += results.filter((result) => 'error' in result).length
     if (results.every((result) => 'error' in result)) break
   }
-  if (places.length === 0) terminal.err(noLetters(topic, options))
   if (options.output === 'json') await printRows(terminal, 'json', ['topic', 'sent'], [...sent])
   else for (const [target, count] of sent) await terminal.out(`Sent ${counted(count, 'letter')} to ${target}.\n`)
   return failures > 0 ? 1 : codeAfter(terminal.interrupted)
+}
+
+async function showTargets(terminal: Terminal, targets: readonly RedriveTarget[], { dryRun, output }: RedriveOptions): Promise<void> {
+  const groups = [...Map.groupBy(targets, ({ topic, reason }) => `${topic} ${reason}`).values()]
+  const rows = groups.flatMap((same) => same.slice(0, 1).map(({ topic, status, reason }) => [topic, same.length, status, reason] as const))
+  if (dryRun) return await printRows(terminal, output, ['target', 'letters', 'status', 'reason'], rows)
+  for (const [topic, count, status, reason] of rows) {
+    const advice = status === 'unconfirmed' ? ` If that is right, add --confirm-target ${topic}` : ''
+    const letters = counted(count, 'letter')
+    terminal.err(status === 'allowed' ? `Sending ${letters} to ${topic}. ${reason}.\n` : `Not sending ${letters}. ${reason}.${advice}\n`)
+  }
 }
 
 async function open(terminal: Terminal, options: LetterOptions): Promise<Redriver> {
@@ -104,5 +134,6 @@ function nameOf({ partition, offset }: Pick<Letter, 'partition' | 'offset'>): st
 
 function cut(text: string): string {
   const line = text.replaceAll(/\p{Cc}+/gu, ' ')
-  return line.length > CELL_LENGTH ? `${line.slice(0, CELL_LENGTH - 1)}…` : line
+  // A slice would keep the whole text in memory.
+  return line.length > CELL_LENGTH ? structuredClone(`${line.slice(0, CELL_LENGTH - 1)}…`) : line
 }

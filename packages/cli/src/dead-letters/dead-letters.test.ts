@@ -17,9 +17,15 @@ test('dead letters are found, selected and redriven once', async () => {
   assert.match((await run('list')).out, /^rides-dlt +4 +gone +bank$/m)
   assert.match((await run('list rides-dlt')).out, /^letter.*\n0:0 .* waiting +rides +ann +ride of ann +Bank is down\n0:2 .*\n0:3 .*\n$/)
 
+  assert.match((await run('redrive rides-dlt --dry-run')).out, /^rides +2 +allowed .*\ngone +1 +unconfirmed /m)
   const first = await run('redrive rides-dlt --error bank')
   assert.deepEqual([first.code, first.out], [1, 'Sent 1 letter to rides.\n'])
-  assert.match(first.err, /^Letter 0:3 was not sent: Topic 'gone' does not exist/)
+  assert.match(first.err, /^Sending 1 letter to rides.*\nNot sending 1 letter. Only a header .* --confirm-target gone\n$/)
+  assert.match(
+    (await run('redrive rides-dlt --error bank --confirm-target gone')).err,
+    /^Letter 0:3 was not sent: Topic 'gone' does not exist/m,
+  )
+  assert.match((await run('redrive rides-dlt --to _schemas')).err, /^Not sending 2 letters. _schemas is an internal topic/)
   assert.deepEqual(
     (await kafka.records('rides')).map(({ partition, key, value, headers }) => ({ partition, key, value, headers })),
     [{ partition: 1, key: 'ann', value: 'ride of ann', headers: { trace: '7' } }],

@@ -11,11 +11,14 @@ export interface MessagesApi {
   deadLetterTopics(): DeadLetterTopic[]
   /** The headers that a redrive sends unless they are edited. Null if the letter is masked, and so cannot be edited. */
   redriveHeaders(input: Place): Header[] | null
+  /** Where `redrive` would send each letter, in the order of `letters`. */
+  previewRedrive(input: Redrive): RedriveTarget[]
   /**
    * Sends up to 1000 dead letters to their original topic and partition, or to the topic `to`, without the headers of the failure.
    * Parts that are not given keep their bytes. The results are in the order of `letters`; `letter` identifies one in the audit log.
+   * A letter whose target is not `allowed` has an error.
    */
-  redrive(input: { topic: string; letters: LetterEdit[]; to?: string }): ((Place & { letter: string }) | { error: string })[]
+  redrive(input: Redrive): ((Place & { letter: string }) | { error: string })[]
 }
 
 export interface Place {
@@ -158,6 +161,19 @@ export interface SchemaHelp {
   /** JSON. */
   example: string
 }
+
+export interface Redrive {
+  topic: string
+  letters: LetterEdit[]
+  to?: string
+  /** The topics that the user has confirmed by name. */
+  confirmedTargets?: string[]
+}
+
+export type RedriveTarget = { reason: string } & (
+  | { status: 'allowed' | 'unconfirmed'; topic: string }
+  | { status: 'refused'; topic: string | null }
+)
 
 export interface LetterEdit {
   partition: number

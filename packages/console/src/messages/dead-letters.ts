@@ -12,6 +12,7 @@ import { encodeDraft } from './drafts.ts'
 import { findRanges } from './ranges.ts'
 import type { RawRecord } from './record-run.ts'
 import { headerText, letterKey, RecordDecoder } from './record-decoder.ts'
+import { RedriveTargets } from './redrive-targets.ts'
 import { HistoryScan } from './scans.ts'
 import { firstRecord, recordAt } from './search.ts'
 
@@ -85,13 +86,25 @@ export async function redriveHeaders(call: Call, place: Place): Promise<Header[]
   return headersOf(source, place).map(({ key, value }) => ({ key, value: value && headerText(value) }))
 }
 
-export async function redrive(call: Call, { topic, letters, to }: Input<'redrive'>): Promise<Output<'redrive'>> {
+export async function previewRedrive(call: Call, { letters, ...choice }: Input<'redrive'>): Promise<Output<'previewRedrive'>> {
+  const targets = new RedriveTargets(call, choice)
+  return await Array.fromAsync(letters, async (place) =>
+    targets.of(readDeadLetter(await recordAt(call.clients.cluster, { topic: choice.topic, ...place }, false))),
+  )
+}
+
+export async function redrive(call: Call, { letters, ...choice }: Input<'redrive'>): Promise<Output<'redrive'>> {
+  const { topic } = choice
+  const targets = new RedriveTargets(call, choice)
   await using producer = call.clients.newProducer()
   const results: Output<'redrive'> = []
   for (const edit of letters) {
     try {
       const letter = await recordAt(call.clients.cluster, { topic, ...edit }, false)
-      const sent = await producer.send(await recordOf(call, letter, edit, { from: topic, to }))
+      const target = await targets.of(readDeadLetter(letter))
+      if (target.status === 'refused') refuse(400, target.reason)
+      if (target.status === 'unconfirmed') refuse(409, `${target.reason}. Confirm it by name (confirmedTargets)`)
+      const sent = await producer.send(await recordOf(call, letter, edit, { from: topic, to: target.topic }))
       results.push({ topic: sent.topic, partition: sent.partition, offset: sent.offset, letter: letterKey(letter) })
     } catch (error) {
       if (statusOf(error) === 403 && results.length === 0) throw error
@@ -107,11 +120,10 @@ async function recordOf(
   call: Call,
   letter: RawRecord,
   edit: LetterEdit,
-  { from, to }: { from: string; to: string | undefined },
+  { from, to: topic }: { from: string; to: string },
 ): Promise<ProducerRecord> {
-  const { clients, site } = call
+  const { clients } = call
   const origin = readDeadLetter(letter)
-  const topic = to ?? origin?.topic ?? refuse(400, 'The record does not name its original topic: choose a topic')
   const isChanged = topic !== origin?.topic || 'key' in edit || 'value' in edit || 'headers' in edit
   const source = await originalOf(clients, letter)
   if (source.overLimit !== undefined) refuse(400, source.overLimit)
@@ -119,7 +131,6 @@ async function recordOf(
   const masks = [letter, source].flatMap((record) => new RecordDecoder(call, { topic: from }).masksOf(record))
   if (masks.length > 0 && isChanged) refuse(403, 'A masked record can only be sent unchanged to its original topic')
   if (masks.some(({ topics }) => !topics.test(topic))) refuse(403, `A masked record cannot be sent to ${topic}, which lacks its masks`)
-  site.audit.protect(topic)
   const { partitions } = await clients.cluster.topic(topic)
 
   const key = edit.key === undefined ? source.key : await encodeDraft(call, topic, edit.key, 'key')

@@ -8,6 +8,8 @@ import { Site } from '../server/site.ts'
 import { deadLetterTopics, isDeadLetter, redrive } from './dead-letters.ts'
 import { findRanges } from './ranges.ts'
 import { RecordDecoder } from './record-decoder.ts'
+import { RedriveTargets } from './redrive-targets.ts'
+import type { RedriveChoice } from './redrive-targets.ts'
 import { HistoryScan } from './scans.ts'
 
 export type Letter = Message & { readonly deadLetter: DeadLetterFacts }
@@ -50,9 +52,14 @@ export class Redriver implements AsyncDisposable {
     }
   }
 
+  /** Tells where `redrive` would send a letter. */
+  targets(choice: RedriveChoice): RedriveTargets {
+    return new RedriveTargets(this.#call, choice)
+  }
+
   /** Sends up to 1000 letters to their original topics, or to `to`, and records that. The results are in the order of `places`. */
-  redrive(topic: string, places: readonly Omit<Place, 'topic'>[], to?: string): Promise<Output<'redrive'>> {
-    const input = { topic, letters: places.map(({ partition, offset }) => ({ partition, offset })), ...(to !== undefined && { to }) }
+  redrive(choice: RedriveChoice, places: readonly Omit<Place, 'topic'>[]): Promise<Output<'redrive'>> {
+    const input = { ...choice, letters: places.map(({ partition, offset }) => ({ partition, offset })) }
     return this.#call.site.audit.record(
       { user: null, host: this.#host, operation: 'redrive' },
       (output) => messageOperations.redrive.audited?.(input, output),

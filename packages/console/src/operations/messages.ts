@@ -1,7 +1,7 @@
 import * as v from 'valibot'
 import type { MessagesApi } from '../api/api.ts'
 import { analyze } from '../messages/analysis.ts'
-import { deadLetterTopics, redrive, redriveHeaders } from '../messages/dead-letters.ts'
+import { deadLetterTopics, previewRedrive, redrive, redriveHeaders } from '../messages/dead-letters.ts'
 import { encodeDraft } from '../messages/drafts.ts'
 import { RecordDecoder } from '../messages/record-decoder.ts'
 import { recordAt, searchMessages } from '../messages/search.ts'
@@ -30,6 +30,12 @@ const content = v.nullable(draft)
 const headerList = optional(v.array(fields({ key: v.string(), value: v.nullable(v.string()) })))
 const condition = optional(v.pipe(v.string(), v.maxLength(4096)))
 const letter = fields({ partition: int32, offset: int64, key: optional(content), value: optional(content), headers: headerList })
+const redriveInput = fields({
+  topic: name,
+  letters: v.pipe(v.array(letter), v.maxLength(1000)),
+  to: optional(name),
+  confirmedTargets: optional(v.pipe(v.array(v.pipe(name, v.maxLength(249))), v.maxLength(100))),
+})
 
 export const messageOperations: Operations<keyof MessagesApi> = {
   search: {
@@ -88,12 +94,14 @@ export const messageOperations: Operations<keyof MessagesApi> = {
   },
   deadLetterTopics: { kind: 'read', input: nothing, run: deadLetterTopics },
   redriveHeaders: { kind: 'records', input: fields({ topic: name, partition: int32, offset: int64 }), run: redriveHeaders },
+  previewRedrive: { kind: 'read', input: redriveInput, run: previewRedrive },
   redrive: {
     kind: 'change',
-    input: fields({ topic: name, letters: v.pipe(v.array(letter), v.maxLength(1000)), to: optional(name) }),
-    audited: ({ topic, to, letters }, results = []) => ({
+    input: redriveInput,
+    audited: ({ topic, to, confirmedTargets, letters }, results = []) => ({
       topic,
       to,
+      confirmedTargets,
       requested: letters.length,
       edited: letters.filter((each) => 'key' in each || 'value' in each || 'headers' in each).length,
       sent: results.flatMap((result) => ('letter' in result ? [result.letter] : [])),

@@ -42,6 +42,8 @@ export interface ConsoleCluster {
   readonly roles?: ReadonlyMap<string, { readonly own: ClusterOptions; readonly web: Web }> | undefined
   /** `own` has more permissions than an anonymous client, so a console without logins must be asked for explicitly. */
   readonly lendsIdentity?: boolean | undefined
+  /** The topics with the state of services, besides those whose names show it. A redrive refuses them. */
+  readonly serviceTopics?: readonly string[] | undefined
   readonly registryUrl?: string | undefined
   /** By the name of the Connect cluster, which has no colon. */
   readonly connectUrls?: ReadonlyMap<string, string> | undefined

@@ -1,6 +1,6 @@
 import { useRef } from 'react'
 
-import type { Draft, Header, LetterEdit, Message } from '../../data/api.ts'
+import type { Draft, Header, LetterEdit, Message, RedriveTarget } from '../../data/api.ts'
 import { ONCE, useApi } from '../../data/queries.ts'
 import { call } from '../../data/requests.ts'
 import { Action } from '../../parts/action.tsx'
@@ -26,7 +26,7 @@ export function Redrive({ topic, letters, onRedriven }: RedriveProps & { letters
     const left = letters.filter((letter) => !sent.has(letter)).sort((a, b) => a.offset - b.offset)
     const results = await call('redrive', {
       topic,
-      to: form.optional('to'),
+      ...choiceOf(form),
       letters: left.map(({ partition, offset }) => ({ partition, offset })),
     })
     const errors = results.map((result) => ('error' in result ? result.error : undefined))
@@ -39,7 +39,7 @@ export function Redrive({ topic, letters, onRedriven }: RedriveProps & { letters
   const subject = counted(letters.length, 'dead letter')
   return (
     <Action label="Redrive" title={`Redrive ${subject}`} isPrimary done={`Sent ${subject}.`} run={run}>
-      <Destination letters={letters} />
+      <Destination topic={topic} letters={letters} />
     </Action>
   )
 }
@@ -53,7 +53,7 @@ export function EditAndRedrive({ topic, letter, onRedriven }: RedriveProps & { l
     }
     const headers = form.has('headers') ? editedHeaders(JSON.parse(form.text('headers')), readHeaders(form)) : undefined
     if (headers !== undefined) edit.headers = headers
-    const [result] = await call('redrive', { topic, to: form.optional('to'), letters: [edit] })
+    const [result] = await call('redrive', { topic, ...choiceOf(form), letters: [edit] })
     if (result !== undefined && 'error' in result) throw new Error(result.error)
     onRedriven()
   }
@@ -65,7 +65,7 @@ export function EditAndRedrive({ topic, letter, onRedriven }: RedriveProps & { l
         return <DraftFields key={part} topic={topic} part={part} initial={draft} />
       })}
       <LetterHeaders topic={topic} letter={letter} />
-      <Destination letters={[letter]} />
+      <Destination topic={topic} letters={[letter]} />
     </Action>
   )
 }
@@ -104,11 +104,46 @@ function isEdited(before: Draft | null, after: Draft | null): boolean {
   return before.format !== after.format || before.schemaId !== after.schemaId || editableText(before).replace(/\r\n?/g, '\n') !== after.text
 }
 
-function Destination({ letters }: { letters: Message[] }) {
+function choiceOf(form: Entries) {
+  return {
+    to: form.optional('to'),
+    confirmedTargets: form
+      .optional('confirmedTargets')
+      ?.split(/[\s,]+/)
+      .filter(Boolean),
+  }
+}
+
+function Targets({ targets }: { targets: RedriveTarget[] }) {
+  const lines = Map.groupBy(
+    targets,
+    ({ topic, status, reason }) => `${status === 'refused' ? 'cannot go back' : `for ${topic}`}. ${reason}.`,
+  )
+  return (
+    <>
+      {Array.from(lines, ([text, same]) => (
+        <Notice key={text} tone={same[0]?.status === 'allowed' ? 'note' : 'warning'}>
+          {counted(same.length, 'letter')} {text}
+        </Notice>
+      ))}
+      {targets.some(({ status }) => status === 'unconfirmed') && (
+        <Field
+          label="Confirm targets"
+          name="confirmedTargets"
+          hint="Type the name of each such topic that should get its letters, separated by commas."
+        />
+      )}
+    </>
+  )
+}
+
+function Destination({ topic, letters }: { topic: string; letters: Message[] }) {
+  const preview = useApi('previewRedrive', { topic, letters: letters.map(({ partition, offset }) => ({ partition, offset })) }, ONCE)
   const origins = [...new Set(letters.map(({ deadLetter }) => deadLetter?.topic))]
   const repeated = letters.filter(({ deadLetter }) => deadLetter?.redrivenAtMs !== undefined).length
   return (
     <>
+      <Loaded query={preview}>{(targets) => <Targets targets={targets} />}</Loaded>
       <Field
         label="Send to"
         name="to"

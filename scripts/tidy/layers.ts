@@ -48,7 +48,7 @@ const siblings: Readonly<Record<string, readonly string[]>> = {
   listeners: ['serde'],
   nestjs: ['listeners', 'serde', 'testing', 'kafkajs'],
   backup: ['serde'],
-  gateway: ['serde'],
+  gateway: ['serde', 'operations'],
   testing: ['registry', 'serde', 'backup', 'delay'],
   cli: ['console'],
   samsa: ['cli', 'console'],

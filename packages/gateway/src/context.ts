@@ -1,3 +1,4 @@
+import type { TopicMasks } from '@samsa/operations'
 import type { Clock } from '@samsa/ports'
 import type { Counts } from './access/counts.ts'
 import type { Quotas } from './access/quotas.ts'
@@ -11,6 +12,8 @@ export interface Context {
   readonly quotas: Quotas
   readonly streams: Counts
   readonly backlog: Backlog
+  /** Undefined without rules. Each fetch calls it, so that it sees the current groups. */
+  readonly newMasks: (() => TopicMasks) | undefined
   /** Since the start. */
   readonly totals: { sent: number; produced: number; stalled: number; refusedConnections: number }
 }

@@ -1,9 +1,10 @@
 import type { IncomingMessage } from 'node:http'
 import type { Duplex } from 'node:stream'
-import { toolkit } from '@samsa/client'
 import { AuthenticationLimiter, HttpServer } from '@samsa/http'
+import { Admin, toolkit } from '@samsa/client'
 import type { Reply, ServerReply } from '@samsa/http'
 import { MetricRegistry } from '@samsa/metrics'
+import { readMaskRules, TopicMasks } from '@samsa/operations'
 import type { Connection, ConnectionHandler, Timer } from '@samsa/ports'
 import { crossSiteProblem } from '@samsa/wire'
 import { WebSocketServer } from 'ws'
@@ -45,6 +46,7 @@ export class Gateway implements AsyncDisposable {
     const { values: settings, warnings } = toolkit.readConfig(gatewayKeys, config)
     for (const warning of warnings) logger.warn(warning)
     const sessions = new Sessions(options, settings)
+    const rules = readMaskRules(options.masks ?? new Map())
     this.#parts = {
       clock: world.clock,
       settings,
@@ -52,6 +54,7 @@ export class Gateway implements AsyncDisposable {
       tickets: new Tickets(world, settings, options.admitAttempt ?? new AuthenticationLimiter(world.clock, options.httpLimits).admit),
       quotas: new Quotas(sessions.own.cluster, logger),
       streams: new Counts(settings.maxStreams, settings.maxStreamsPerUser),
+      newMasks: rules.length === 0 ? undefined : () => new TopicMasks(rules, new Admin(sessions.own.cluster)),
       backlog: new Backlog(world.clock, settings.maxBufferedBytes),
       totals: { sent: 0, produced: 0, stalled: 0, refusedConnections: 0 },
       metrics: () => this.#metrics(),

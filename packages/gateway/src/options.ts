@@ -22,5 +22,7 @@ export interface GatewayOptions {
   readonly httpLimits?: HttpLimits | undefined
   /** The limiter of invalid tickets that it shares with other ports. By default it has its own. */
   readonly admitAttempt?: AdmitAttempt | undefined
+  /** The keys `mask.NAME.*` of the console. Streams then get masked records. */
+  readonly masks?: ReadonlyMap<string, string> | undefined
   readonly config?: GatewayConfig | undefined
 }

@@ -40,6 +40,22 @@ describe('records', () => {
     assert.deepEqual([(await single.next()).id, (await single.next()).id], ['1', '2'])
   })
 
+  test('no format shows a masked field, also in a dead letter', async () => {
+    const masks = new Map(Object.entries({ 'mask.a.topics': 'cards', 'mask.a.fields': 'pin' }))
+    await using masked = await startGateway(kafka.bootstrapServers, { masks, registry: { url: kafka.registryUrl } })
+    const [value, hidden] = ['{"pin":"secret","id":1}', '{"pin":"********","id":1}']
+    const headers = { 'samsa-original-topic': 'cards', 'samsa-error': 'bad secret', pin: 'secret' }
+    await kafka.createTopic('parked')
+    await kafka.produce('parked', [{ key: value.slice(0, -1), value, headers }, { value: '1' }])
+    for (const [format, expected] of Object.entries({ text: hidden, json: JSON.parse(hidden), base64: btoa(hidden), schema: '********' })) {
+      using stream = await masked.events(`/topics/parked/events?from=earliest&valueFormat=${format}`)
+      await stream.next()
+      const { data, text } = await stream.next()
+      assert.deepEqual([data.value, data.isMasked, (await stream.next()).data.isMasked], [expected, true, undefined])
+      assert.doesNotMatch(text, /secret|Base64/)
+    }
+  })
+
   test('deleted records are reported, and aborted ones are hidden unless they are asked for', async () => {
     await kafka.createTopic('gaps')
     await kafka.produce('gaps', ['a', 'b'])

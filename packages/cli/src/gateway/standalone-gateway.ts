@@ -1,5 +1,6 @@
 import { Gateway } from '@samsa/gateway'
 import { createLogging, createNodeWorld } from '@samsa/node-runtime'
+import { isMaskKey } from '@samsa/operations'
 import { unlessAborted } from '@samsa/ports'
 import { addressText } from '@samsa/stdx'
 import { clientProperties } from '../connection.ts'
@@ -30,9 +31,10 @@ export async function gatewayCommand({ interrupted }: Terminal, options: Standal
   // The registry could take the gateway's certificate instead of a client's password.
   const web = webOf(world, new Map([...client].filter(([key]) => !hasPasswords || !key.startsWith('ssl.key'))))
   const registry = url === undefined ? undefined : { url: checkedUrl('schema.registry.url', url, mustEncrypt), web }
+  const masks = new Map(file.unread.filter(isMaskKey).map((key) => [key, file.text(key) ?? '']))
   const config = Object.fromEntries(file.unread.map((key) => [key, file.text(key)]))
 
-  await using gateway = new Gateway({ cluster, logger, login, registry, config, ...access })
+  await using gateway = new Gateway({ cluster, logger, login, registry, masks, config, ...access })
   const bound = { host: bindHost, port: address.port, backlog: 511 }
   const port = await listenOrExplain(network, bound, (each) => gateway.accept(each), 'samsa gateway --port N')
   logger.info('The gateway is listening', { url: `${address.scheme}://${addressText({ ...address, port })}` })

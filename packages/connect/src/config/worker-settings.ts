@@ -65,6 +65,10 @@ export const workerSettings = {
     doc: "Whether Samsa's connectors may read and write the worker's files. In samsa start without logins the default is false.",
   }),
   'access.control.allow.origin': setting.list({ default: [], doc: 'The origins of web pages that may use the REST API, or *.' }),
+  'errors.deadletterqueue.topic.header.enable': setting.boolean({
+    default: false,
+    doc: 'Whether dead letters without context headers name their topic in samsa-error-topic, so that masks follow them. In samsa start with masks the default is true.',
+  }),
   'access.control.allow.methods': setting.list({ default: ['GET', 'POST', 'HEAD'], doc: 'The methods that these pages may use.' }),
   'response.http.headers.config': setting.string({
     default: '',

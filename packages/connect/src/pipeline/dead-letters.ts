@@ -1,3 +1,4 @@
+import { retryHeaders } from '@samsa/client'
 import type { OutgoingHeader, PlainRecord, ProducerRecord } from '@samsa/client'
 import { parseSettings } from '../api/settings.ts'
 import { ConnectError } from '../data/errors.ts'
@@ -30,6 +31,7 @@ export async function deadLettersOf(
   const topic = config['errors.deadletterqueue.topic.name']
   if (topic === '') return undefined
   const produce = await open(topic, config['errors.deadletterqueue.topic.replication.factor'])
+  const namesTopic = setup.workerProperties['errors.deadletterqueue.topic.header.enable'] === 'true'
   const pending = new Set<Promise<void>>()
   let failure: ConnectError | undefined
 
@@ -46,7 +48,8 @@ export async function deadLettersOf(
 
   return {
     send(record, place, error) {
-      const added = config['errors.deadletterqueue.context.headers.enable'] ? contextHeaders(setup, record, place, error) : []
+      const origin = namesTopic ? [{ key: retryHeaders.errorTopic, value: record.topic }] : []
+      const added = config['errors.deadletterqueue.context.headers.enable'] ? contextHeaders(setup, record, place, error) : origin
       const written = write(record, added).finally(() => pending.delete(written))
       pending.add(written)
     },

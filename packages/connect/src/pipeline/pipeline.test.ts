@@ -201,3 +201,11 @@ test('JSON with too many elements is an error of its record', async () => {
   await sink.convert(consumed(`[${'0,'.repeat(1_000_000)}0]`))
   assert.match(JSON.stringify(letters[0]?.headers), /the limit is 1000000 elements/)
 })
+
+test('a worker can name the topic of a dead letter that has no context headers', async () => {
+  const setup = setupOf({ ...tolerant, 'errors.deadletterqueue.topic.name': 'dead' })
+  const workerProperties = { ...setup.workerProperties, 'errors.deadletterqueue.topic.header.enable': 'true' }
+  const { sink, letters } = await sinkOf({ ...setup, workerProperties })
+  await sink.convert(consumed('{'))
+  assert.deepEqual(letters[0]?.headers?.slice(1), [{ key: 'samsa-error-topic', value: 'in' }])
+})

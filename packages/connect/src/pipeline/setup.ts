@@ -7,7 +7,7 @@ import type { Predicate, PredicatePlugin, Transform, TransformPlugin } from '../
 
 /** What a task needs to build its pipeline. `properties` are those of the connector. */
 export interface PipelineSetup extends Pick<TaskContext, 'connectorName' | 'taskId' | 'properties' | 'log' | 'world' | 'signal' | 'sleep'> {
-  /** Holds the converters that apply where the connector names none. */
+  /** Holds the converters that apply where the connector names none, and the worker's key for dead letters. */
   readonly workerProperties: Properties
   /** Finds the plugin that `key` names. Two keys with the same name can have different versions. */
   readonly find: (kind: keyof Plugins, name: string, key: string) => PluginDescription | undefined

@@ -18,7 +18,11 @@ export function taskSpecOf(services: Services, connectorName: string, taskId: nu
   checkFileAccess(config, properties)
   checkPredicates(properties)
   const converterKeys = matching(config.properties, (key) => CONVERTERS.some((each) => key.startsWith(each.key)))
-  const workerProperties = { 'header.converter': config.values['header.converter'], ...converterKeys }
+  const workerProperties = {
+    'header.converter': config.values['header.converter'],
+    'errors.deadletterqueue.topic.header.enable': String(config.values['errors.deadletterqueue.topic.header.enable']),
+    ...converterKeys,
+  }
   const plugins = pluginsOf(services, properties, workerProperties)
   const source = config.isExactlyOnce && plugins[0]?.kind === 'source' ? parseSettings(sourceSettings, properties) : undefined
   const { plugin } = services.plugins.connectorOf(properties)

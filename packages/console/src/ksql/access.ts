@@ -1,8 +1,8 @@
 // ksqlDB reads and writes with an identity of its own, and can rename a field or compute with it. So the console checks the person's ACLs
 // and the masks itself. It does not parse SQL: every word of a statement counts as a possible name, which refuses too much and never too little.
+import type { MaskRule } from '@samsa/operations'
 import type { KsqlSource } from '../api/api.ts'
-import type { MaskRule } from '../messages/masking.ts'
-import { RecordDecoder } from '../messages/record-decoder.ts'
+import { masksFor } from '../messages/masking.ts'
 import { firstRecord } from '../messages/search.ts'
 import { visibleTopics } from '../operations/lookups.ts'
 import type { Call } from '../operations/operation.ts'
@@ -27,7 +27,7 @@ export async function masksOf(call: Call, topic: string): Promise<readonly MaskR
   const { masks } = call.site.settings
   if (masks.length === 0) return masks
   const newest = await ifAvailable(firstRecord(call.clients.cluster, { topic, order: 'newest' }))
-  return newest ? new RecordDecoder(call, { topic }).masksOf(newest) : masks.filter(({ topics }) => topics.test(topic))
+  return await masksFor(call).ofRecord(topic, newest?.headers ?? [])
 }
 
 /** Refuses a change that could alter the audit log, or copy masked data to a place without its masks. */
@@ -39,7 +39,7 @@ export async function checkChange(call: Call, statement: Statement, sources: rea
   if (!canCopy || settings.masks.length === 0) return
   const existing = new Set((await visibleTopics(call)).map(({ name }) => name))
   for (const topic of new Set(topics)) {
-    const isMasked = existing.has(topic) ? (await masksOf(call, topic)).length > 0 : settings.masks.some((rule) => rule.topics.test(topic))
-    if (isMasked) refuse(403, `${topic} is masked, and the statement could copy its data to a place without masks`)
+    const masks = await (existing.has(topic) ? masksOf(call, topic) : masksFor(call).ofTopic(topic))
+    if (masks.length > 0) refuse(403, `${topic} is masked, and the statement could copy its data to a place without masks`)
   }
 }

@@ -9,6 +9,7 @@ import type { Call } from '../operations/operation.ts'
 import type { Clients } from '../server/clients.ts'
 import { ifAvailable, refuse, statusOf } from '../server/failure.ts'
 import { encodeDraft } from './drafts.ts'
+import { masksFor } from './masking.ts'
 import { findRanges } from './ranges.ts'
 import type { RawRecord } from './record-run.ts'
 import { headerText, letterKey, RecordDecoder } from './record-decoder.ts'
@@ -81,8 +82,7 @@ export function isDeadLetter(record: RawRecord): boolean {
 export async function redriveHeaders(call: Call, place: Place): Promise<Header[] | null> {
   const letter = await recordAt(call.clients.cluster, place, false)
   const source = await originalOf(call.clients, letter)
-  const decoder = new RecordDecoder(call, place)
-  if ([letter, source].some((record) => decoder.masksOf(record).length > 0)) return null
+  if ((await masksFor(call).ofRecord(place.topic, [...letter.headers, ...source.headers])).length > 0) return null
   return headersOf(source, place).map(({ key, value }) => ({ key, value: value && headerText(value) }))
 }
 
@@ -128,9 +128,10 @@ async function recordOf(
   const source = await originalOf(clients, letter)
   if (source.overLimit !== undefined) refuse(400, source.overLimit)
   // The original can itself be a dead letter of a masked topic, and a redrive removes the headers that say so.
-  const masks = [letter, source].flatMap((record) => new RecordDecoder(call, { topic: from }).masksOf(record))
+  const masks = await masksFor(call).ofRecord(from, [...letter.headers, ...source.headers])
   if (masks.length > 0 && isChanged) refuse(403, 'A masked record can only be sent unchanged to its original topic')
-  if (masks.some(({ topics }) => !topics.test(topic))) refuse(403, `A masked record cannot be sent to ${topic}, which lacks its masks`)
+  const kept = await masksFor(call).ofTopic(topic)
+  if (masks.some((mask) => !kept.includes(mask))) refuse(403, `A masked record cannot be sent to ${topic}, which lacks its masks`)
   const { partitions } = await clients.cluster.topic(topic)
 
   const key = edit.key === undefined ? source.key : await encodeDraft(call, topic, edit.key, 'key')

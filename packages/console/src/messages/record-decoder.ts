@@ -1,4 +1,6 @@
 import { readDeadLetter } from '@samsa/client'
+import { maskHeaders } from '@samsa/operations'
+import type { MaskRule } from '@samsa/operations'
 import { readSchemaId, SCHEMA_ID_HEADERS, schemaIdBytes } from '@samsa/protocol'
 import type { SchemaId } from '@samsa/protocol'
 import { checkPayloadSize, checkPrintedSize, DecodeLimitError, messageOf, present } from '@samsa/stdx'
@@ -8,8 +10,7 @@ import { refuse, statusOf } from '../server/failure.ts'
 import { formatDetector, isDetectedFormat, readerLoaders } from './detected-formats.ts'
 import type { PartReader } from './detected-formats.ts'
 import { Content, decode, guess, overLimitFacts } from './formats.ts'
-import { maskContent, maskHeaders } from './masking.ts'
-import type { MaskRule } from './masking.ts'
+import { maskContent, masksFor } from './masking.ts'
 import type { RawRecord } from './record-run.ts'
 import { pluginOf } from './plugins.ts'
 import type { Plugin } from './plugins.ts'
@@ -56,8 +57,8 @@ export class RecordDecoder {
 
   /** Small records can have large values, so they are decoded in groups, each in its own turn of the event loop. */
   async *decode(records: readonly RawRecord[]): AsyncGenerator<DecodedRecord[], undefined> {
-    const { clock } = this.#call.site
-    this.#plugin ??= await pluginOf(this.#call.site.settings.plugins, this.#topic)
+    const { clock, settings } = this.#call.site
+    this.#plugin ??= await pluginOf(settings.plugins, this.#topic)
     const decoded: DecodedRecord[] = []
     let startMs = clock.monotonicMs()
     this.#groupCharacters = 0
@@ -68,7 +69,7 @@ export class RecordDecoder {
         await this.#call.clients.pause(0)
         ;[startMs, this.#groupCharacters] = [clock.monotonicMs(), 0]
       }
-      const masks = this.masksOf(raw)
+      const masks = settings.masks.length === 0 ? [] : await masksFor(this.#call).ofRecord(this.#topic, raw.headers)
       for (const part of PARTS) {
         const format = this.#formatOf(raw, part, masks)
         if (isDetectedFormat(format) && !this.#readers.has(format)) this.#readers.set(format, await readerLoaders[format]())
@@ -106,14 +107,6 @@ export class RecordDecoder {
 
   async one(raw: RawRecord): Promise<Message> {
     return await this.message(await this.decodeOne(raw))
-  }
-
-  /** A dead letter also has the masks of its original topic. */
-  masksOf(raw: RawRecord): readonly MaskRule[] {
-    const { masks } = this.#call.site.settings
-    if (masks.length === 0) return masks
-    const origins = raw.headers.flatMap((header) => readDeadLetter({ headers: [header] })?.topic ?? [])
-    return masks.filter(({ topics }) => [this.#topic, ...origins].some((topic) => topics.test(topic)))
   }
 
   #content(raw: RawRecord, part: Part, masks: readonly MaskRule[]): Content | null {

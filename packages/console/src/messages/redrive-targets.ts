@@ -3,6 +3,7 @@
 import { parsePartitionKey } from '@samsa/client'
 import { DEAD_LETTER_SUFFIX, invalidTopicName, isStateTopic } from '@samsa/stdx'
 import type { DeadLetterFacts, Input, RedriveTarget } from '../api/api.ts'
+import { sinkTopics } from '../operations/connect-clusters.ts'
 import { deadLetterSinks } from '../operations/dead-letter-sinks.ts'
 import type { Call } from '../operations/operation.ts'
 import { resultOf } from '../server/failure.ts'
@@ -54,7 +55,7 @@ export class RedriveTargets {
   async #evidence(topic: string, origin: Origin): Promise<string | undefined> {
     const { topic: from } = this.#choice
     if (NAMED_AFTER.exec(from)?.[1] === topic) return `${from} is named after it`
-    if (origin?.writtenBy === 'connect' && (await deadLetterSinks(this.#call, from)).flat().includes(topic))
+    if (origin?.writtenBy === 'connect' && (await deadLetterSinks(this.#call, from)).flatMap(sinkTopics).includes(topic))
       return `A connector reads it, and has the dead letter topic ${from}`
     const group = origin?.writtenBy === 'share-group' ? origin.group : undefined
     if (!group || group.length > MAX_GROUP_LENGTH) return undefined

@@ -9,6 +9,7 @@ import type { Call } from '../operations/operation.ts'
 import { refuse, statusOf } from '../server/failure.ts'
 import type { Settings } from '../server/settings.ts'
 import type { Content } from './formats.ts'
+import { masksFor } from './masking.ts'
 import { RecordDecoder } from './record-decoder.ts'
 
 const PROGRESS_MS = 250
@@ -90,7 +91,8 @@ function maskedRecords(call: Call): QuerySources['rewrite'] {
     decoders.set(topic, decoder)
     const raw = { ...record, partition, timestampMs: record.timestamp }
     const hasPlugin = settings.plugins.some(({ topics }) => topics.test(topic))
-    if (record.overLimit !== undefined || (!hasPlugin && decoder.masksOf(raw).length === 0)) return record
+    const isRewritten = hasPlugin || (await masksFor(call).ofRecord(topic, raw.headers)).length > 0
+    if (record.overLimit !== undefined || !isRewritten) return record
     const { key, value, headers } = await decoder.decodeOne(raw)
     const overLimit = [key, value].find((content) => content?.facts?.isOverLimit)?.facts?.error
     if (overLimit !== undefined) return { ...record, key: null, value: null, headers: [], overLimit }

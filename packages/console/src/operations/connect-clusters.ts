@@ -7,6 +7,8 @@ export interface ConnectCluster {
   readonly name: string
   /** Precedes the names of its connectors. Empty if there is no other cluster. */
   readonly prefix: string
+  /** Whether the errors of a connector with this configuration could quote a masked record. */
+  isMasked(config: Readonly<Record<string, string>> | undefined): boolean
   /** Calls its REST API as the user. */
   request<T>(method: NonNullable<WebRequest['method']>, path: string, body?: unknown): Promise<T>
 }
@@ -17,6 +19,7 @@ function connectClusters({ site, clients }: Call): ConnectCluster[] {
   return urls.map(([name, url]) => ({
     name,
     prefix: urls.length === 1 ? '' : `${name}:`,
+    isMasked: (config) => site.settings.masks.some(({ copies }) => sinkTopics(config)?.some((topic) => copies.test(topic)) ?? true),
     request: (method, path, body) => clients.connect(url, method, path, body),
   }))
 }
@@ -53,4 +56,10 @@ export async function find(call: Call, name: string): Promise<ReturnType<typeof 
   )
   if (second !== undefined) refuse(400, `${name} can be ${first} or ${second}`)
   return locate(call, first ?? refuse(404, `There is no connector ${name}`))
+}
+
+/** The topics that a connector reads. Undefined if they are not known: the console does not run the pattern of a connector. */
+export function sinkTopics(config: Readonly<Record<string, string>> | undefined): string[] | undefined {
+  if (config === undefined || config['topics.regex']?.trim() || config['topics']?.includes('${')) return undefined
+  return config['topics']?.split(',').flatMap((name) => name.trim() || []) ?? []
 }

@@ -22,6 +22,7 @@ const ACTIONS = {
   'reset-offsets': ['DELETE', '/offsets'],
   delete: ['DELETE', ''],
 } as const
+const MASKED_TEXT = "Hidden, because it could quote a masked record. See the worker's log."
 const ofCluster = fields({ connect: optional(nonEmpty) })
 const ofConnector = fields({ name: nonEmpty })
 
@@ -123,6 +124,8 @@ async function readLogs(call: Call, input: { name: string }): Promise<Output<'co
   const { connect, name } = await find(call, input.name)
   const workers = await ifAvailable(connect.request<Diagnostics[]>('GET', pathOf(name, '/diagnostics')))
   if (workers === null) return null
+  const config = await ifAvailable(connect.request<Config>('GET', pathOf(name, '/config')))
+  if (connect.isMasked(config ?? undefined)) return { warnings: [MASKED_TEXT], lines: [] }
   const lines = workers.flatMap(({ logs }) => logs).sort((a, b) => a.atMs - b.atMs)
   const pairs = (values: object): string[] => Object.entries(values).map(([key, value]) => `${key}=${JSON.stringify(value)}`)
   return {
@@ -153,7 +156,7 @@ function summaryOf(connect: ConnectCluster, name: string, status: Status | undef
   const stateOf = (work?: State): WorkState => ({
     state: work?.state ?? 'UNASSIGNED',
     workerId: work?.worker_id ?? '',
-    trace: work?.trace ?? null,
+    trace: work?.trace && connect.isMasked(config) ? MASKED_TEXT : (work?.trace ?? null),
   })
   const tasks = status?.tasks.map((task) => ({ id: task.id, ...stateOf(task) })) ?? []
   return {

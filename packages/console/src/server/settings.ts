@@ -1,6 +1,7 @@
 import { ConfigError } from '@samsa/client'
+import { isMaskKey, namePattern, readMaskRules } from '@samsa/operations'
+import type { MaskRule } from '@samsa/operations'
 import { isLoopback, nearestName } from '@samsa/stdx'
-import type { MaskRule } from '../messages/masking.ts'
 import type { PluginRule } from '../messages/plugins.ts'
 
 /** docs/console-server.md describes the keys. */
@@ -74,7 +75,7 @@ export function readSettings(properties: ReadonlyMap<string, string>): Settings 
     ),
     auditTopic: keys.text('audit.topic') ?? '_console-audit',
     auditsReads: keys.oneOf('audit.reads', ['true', 'false']) === 'true',
-    masks: keys.prefixes(/^mask\.[^.]+/).map((prefix) => maskRule(keys, prefix)),
+    masks: readMaskRules(properties),
     plugins: keys.prefixes(/^serde\.[^.]+/).map((prefix) => pluginRule(keys, prefix)),
     sql: sqlSettings(keys),
     oidc: properties.keys().some((key) => key.startsWith('oidc.')) ? oidcSettings(keys, url) : undefined,
@@ -102,14 +103,6 @@ function sqlSettings(keys: Keys): Settings['sql'] {
     maxQueries: from(0, 'sql.max.queries') ?? 2,
     timeoutMs: from(1, 'sql.timeout.ms') ?? 30_000,
     memoryMiB: from(32, 'sql.memory.mib') ?? 256,
-  }
-}
-
-function maskRule(keys: Keys, prefix: string): MaskRule {
-  return {
-    topics: keys.names(`${prefix}.topics`) ?? missing(`${prefix}.topics`),
-    fields: keys.names(`${prefix}.fields`, 'i'),
-    action: keys.oneOf(`${prefix}.action`, ['replace', 'mask', 'remove']) ?? 'replace',
   }
 }
 
@@ -196,10 +189,9 @@ class Keys {
   }
 
   /** A list of names, in which `*` stands for any text. */
-  names(key: string, flags = ''): RegExp | undefined {
-    const pattern = (name: string): string => name.trim().replace(/\W/g, (sign) => (sign === '*' ? '.*' : `\\${sign}`))
-    const names = this.text(key)?.split(',')
-    return names && new RegExp(`^(?:${names.map(pattern).join('|')})$`, `s${flags}`)
+  names(key: string): RegExp | undefined {
+    const list = this.text(key)
+    return list === undefined ? undefined : namePattern(list)
   }
 
   parsed<T>(key: string, expected: string, parse: (text: string) => T | undefined): T | undefined {
@@ -211,7 +203,7 @@ class Keys {
   }
 
   refuseUnknown(): void {
-    const key = this.#properties.keys().find((each) => !this.#known.includes(each))
+    const key = this.#properties.keys().find((each) => !this.#known.includes(each) && !isMaskKey(each))
     if (key === undefined) return
     const nearest = nearestName(key, this.#known)
     throw new ConfigError(key, `The console has no configuration ${key}${nearest === undefined ? '' : `. Did you mean ${nearest}?`}`)

@@ -1,5 +1,6 @@
 import { AuthenticationLimiter } from '@samsa/http'
 import type { AdmitAttempt } from '@samsa/http'
+import type { Admin } from '@samsa/client'
 import type { Clock, Web } from '@samsa/ports'
 import { present } from '@samsa/stdx'
 import type { Credential } from '../login/session.ts'
@@ -37,6 +38,11 @@ export class Site {
     this.#admitAttempt = options.admitAttempt ?? new AuthenticationLimiter(world.clock, options.httpLimits).admit
     this.sessions = new Sessions({ ...cluster, web: this.web }, settings, world)
     this.audit = new AuditLog(this.#own, settings.auditTopic, logger)
+  }
+
+  /** With the console's own identity. */
+  get ownAdmin(): Admin {
+    return this.#own.admin
   }
 
   /** Resolves to the id of the new session. */

@@ -1,9 +1,11 @@
 import { PartitionReader } from '@samsa/client'
 import type { Cluster, FetchedRecords } from '@samsa/client'
+import type { TopicMasks } from '@samsa/operations'
 import { sleep } from '@samsa/ports'
 import type { Clock } from '@samsa/ports'
 import { boundedRecordAt, oversizedBatch, RECORD_LIMITS } from '@samsa/protocol'
 import { printRecord, usesSchemas } from '../records/formats.ts'
+import { printMaskedRecord } from '../records/masks.ts'
 import { sizeOf } from '../records/produce.ts'
 import type { Schemas } from '../records/schemas.ts'
 import { refuse } from '../refusal.ts'
@@ -61,15 +63,15 @@ export class SharedFetches {
   }
 
   /** All partitions must have one leader. The page is empty if no record arrives in time, and after an error that can be retried. */
-  fetch(request: StreamRequest, offsets: Offsets): Promise<Page> {
+  fetch(request: StreamRequest, offsets: Offsets, newMasks?: () => TopicMasks): Promise<Page> {
     const { topic, readCommitted, formats } = request
     const key = `${topic} ${readCommitted} ${formats.key} ${formats.value} ${offsets.join(' ')}`
-    const page = this.#inFlight.get(key) ?? this.#fetch(request, offsets).finally(() => this.#inFlight.delete(key))
+    const page = this.#inFlight.get(key) ?? this.#fetch(request, offsets, newMasks?.()).finally(() => this.#inFlight.delete(key))
     this.#inFlight.set(key, page)
     return page.then((shared) => ({ ...shared }))
   }
 
-  async #fetch(request: StreamRequest, offsets: Offsets): Promise<Page> {
+  async #fetch(request: StreamRequest, offsets: Offsets, masks: TopicMasks | undefined): Promise<Page> {
     const { topic, readCommitted } = request
     const { cluster } = this.#source
     const connection = this.#freeConnections.pop() ?? this.#connectionCount++
@@ -83,7 +85,7 @@ export class SharedFetches {
       const fetched = await reader.poll()
       const nextOffsets = new Map(fetched.map(({ partition, nextOffset }) => [partition, nextOffset]))
       const held = { bytes: fetched.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0) }
-      return { nextOffsets, held, next: linked(this.#slices(request, fetched, new Map(offsets), held)) }
+      return { nextOffsets, held, next: linked(this.#slices(request, fetched, new Map(offsets), held, masks)) }
     } finally {
       this.#freeConnections.push(connection)
     }
@@ -94,6 +96,7 @@ export class SharedFetches {
     fetched: readonly FetchedRecords[],
     startOffsets: ReadonlyMap<number, number>,
     held: Page['held'],
+    masks: TopicMasks | undefined,
   ): AsyncGenerator<Omit<Slice, 'next'>> {
     const schemas = usesSchemas(formats) ? await this.#source.schemas() : undefined
     const takeTurns = turnsOn(this.#source.cluster.world.clock)
@@ -116,7 +119,10 @@ export class SharedFetches {
           if (schemas !== undefined) await takeTurns()
           if (formats.key === 'schema') await schemas?.prepare(topic, 'key', record)
           if (formats.value === 'schema') await schemas?.prepare(topic, 'value', record)
-          const json = printRecord(topic, partition, record, formats, schemas)
+          const rules = masks === undefined || record.overLimit ? undefined : await masks.ofRecord(topic, record.headers)
+          const json = rules?.length
+            ? printMaskedRecord({ topic, partition, formats, schemas }, record, rules)
+            : printRecord(topic, partition, record, formats, schemas)
           slice.records.push({ partition, offset: record.offset, json })
           slice.bytes += sizeOf(record)
           slice.characters += json.length

@@ -135,7 +135,7 @@ export class Subscription {
         this.#wake?.()
       }
       for (const partition of asked) this.#busy.add(partition)
-      this.#grant.session.clients.fetches.fetch(this.#request, offsets).then(
+      this.#grant.session.clients.fetches.fetch(this.#request, offsets, this.#context.newMasks).then(
         (page) => arrived({ page }),
         (error: unknown) => arrived({ error }),
       )

@@ -32,6 +32,7 @@ export async function start({ broker, facts, properties: given }: ServiceContext
     mode: 'distributed',
     properties: {
       ...defaultsOf(given['group.id'] ?? CONNECT_GROUP, given),
+      'errors.deadletterqueue.topic.header.enable': String(facts.properties.keys().some((key) => /^(console|gateway)\.mask\./.test(key))),
       ...SMALL_WORKER,
       ...connection,
       'connector.file.access': String(facts.hasLogins),

@@ -72,6 +72,9 @@ export function failureHeaders(
 ): OutgoingHeader[] {
   const kept = record.headers.filter((header) => !CHANGING.has(header.key))
   const isFirst = !kept.some((header) => header.key === HEADERS.topic)
+  // The origin that a record brings along may be that of an earlier life, and masks depend on the topics that it has been in.
+  const isNamed = kept.some(({ key, value }) => (key === HEADERS.topic || key === HEADERS.errorTopic) && String(value) === record.topic)
+  const isRetry = record.header(HEADERS.notBefore) !== undefined
   const origin = [
     { key: HEADERS.topic, value: record.topic },
     { key: HEADERS.partition, value: `${record.partition}` },
@@ -81,6 +84,7 @@ export function failureHeaders(
   return [
     ...kept,
     ...(isFirst ? origin : []),
+    ...(isFirst || isNamed || isRetry ? [] : [{ key: HEADERS.errorTopic, value: record.topic }]),
     { key: HEADERS.attempt, value: `${attempt}` },
     ...(groupId === undefined ? [] : [{ key: HEADERS.group, value: groupId }]),
     ...errorHeaders(error).map(({ key, value }) => ({ key, value: value.slice(0, ERROR_TEXT_LENGTH) })),

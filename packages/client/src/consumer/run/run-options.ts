@@ -114,4 +114,5 @@ export const HEADERS = {
   errorMessage: 'samsa-error-message',
   errorStack: 'samsa-error-stack',
   stage: 'samsa-error-stage',
+  errorTopic: 'samsa-error-topic',
 } as const

@@ -74,14 +74,14 @@ describe('masks of derived topics', () => {
     await kafka.produce('cards', { value: PLAIN, headers: { 'samsa-original-topic': 'news' } })
     const consumer = kafka.client().consumer({ groupId: 'billing', autoOffsetReset: 'earliest' })
     consumer.subscribe(['cards'])
-    const run = consumer.run({
+    consumer.run({
       eachRecord: () => assert.fail(),
       retries: 0,
       deadLetterTopic: 'parked',
       producer: kafka.client().producer(),
     })
     await kafka.records('parked', { atLeast: 1 })
-    await Promise.all([consumer.close(), run])
+    await consumer.close()
     assert.deepEqual(await page.values('parked'), [MASKED])
     const redrive = { topic: 'parked', to: 'news', letters: [{ partition: 0, offset: 0 }] }
     await assert.rejects(page.call('redrive', redrive), /lacks its masks/)

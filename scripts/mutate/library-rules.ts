@@ -33,8 +33,9 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
     },
     {
       line: 'only masked records',
-      faults: [{ file: 'messages/record-decoder.ts', code: '[this.#topic, ...origins]', broken: '[this.#topic]' }],
+      faults: [{ file: 'messages/record-decoder.ts', code: '(this.#topic, raw.headers)', broken: '(this.#topic, [])' }],
     },
+    { line: 'A header alone', faults: [{ file: 'messages/dead-letters.ts', code: "target.status === 'unconfirmed'", broken: 'false' }] },
     { line: 'every hit once', faults: [{ file: 'messages/search.ts', code: 'including(scan.ranges, unseen)', broken: 'scan.ranges' }] },
   ],
   schema: [

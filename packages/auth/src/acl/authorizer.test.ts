@@ -109,7 +109,7 @@ test('a service has its own state and its built-in permissions, whatever all use
   assert.deepEqual(who('Delete', 'later'), [])
   assert.deepEqual(who('Delete', 'later.delayed'), ['delays'])
   assert.deepEqual(who('Read', '_samsa-connect-configs'), ['connect'])
-  assert.deepEqual(who('Describe', '_samsa-connect-configs'), ['connect', 'monitor', 'balance'])
+  assert.deepEqual(who('Describe', '_samsa-connect-configs'), ['connect', 'console', 'monitor', 'gateway', 'balance'])
   assert.deepEqual(who('Write', '_console-audit'), ['console'])
 })
 

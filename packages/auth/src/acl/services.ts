@@ -53,10 +53,12 @@ export const ALWAYS_RESERVED: readonly ReservedResource[] = [
 const onCluster = (...operations: Operation[]): Grant => ({ type: 'Cluster', name: CLUSTER_NAME, operations })
 const onEvery = (type: ResourceType, ...operations: Operation[]): Grant => ({ type, name: '', isPrefix: true, operations })
 
-/** What a service needs besides its own resources. The registry, Connect and the console need nothing. */
+/** What a service needs besides its own resources. The registry and Connect need nothing. */
 const SERVICE_GRANTS: ReadonlyMap<string, readonly Grant[]> = new Map([
-  // It reads the quotas.
-  [servicePrincipal('gateway'), [onCluster('DescribeConfigs')]],
+  // It finds the sources of Streams applications, whose topics inherit masks.
+  [servicePrincipal('console'), [onEvery('Topic', 'Describe'), onEvery('Group', 'Describe')]],
+  // It does the same, and reads the quotas.
+  [servicePrincipal('gateway'), [onEvery('Topic', 'Describe'), onEvery('Group', 'Describe'), onCluster('DescribeConfigs')]],
   // It reads the timestamps of records, and the commits in __consumer_offsets.
   [servicePrincipal('monitor'), [onEvery('Topic', 'Describe', 'Read'), onEvery('Group', 'Describe')]],
   // It reads which topics have delays.

@@ -2,6 +2,8 @@ import { ConsoleServer } from '@samsa/console'
 import type { ConsoleCluster } from '@samsa/console'
 import { checkServiceUrls, connectClusterOf, connectUrlsOf } from '../../console/service-urls.ts'
 import { connectionLimit } from './connection-limit.ts'
+import { SERVICE_NAMES } from '../catalog.ts'
+import { hostedResources } from '../service-resources.ts'
 import { endpointOf } from './service.ts'
 import type { Service, ServiceContext } from './service.ts'
 import { asVisitor } from './visitors.ts'
@@ -19,11 +21,16 @@ export async function start({ broker, facts, logger, properties, serviceNamed }:
   } = properties
   const limited = connectionLimit(facts.httpLimits, logger)
   const forUsers = broker.clusterOf(facts, 'console-users')
+  const reserved = hostedResources(
+    facts.properties,
+    SERVICE_NAMES.map((name) => ({ name })),
+  )
   const cluster: ConsoleCluster = {
     name: facts.properties.get('monitor.cluster.name') ?? 'local',
     own: { ...forUsers, world: limited(forUsers.world) },
     auditor: broker.clusterOf(facts, 'console'),
     lendsIdentity: facts.hasLogins || facts.hasAuthorizer,
+    serviceTopics: reserved.filter(({ type }) => type === 'Topic').map(({ name }) => name),
     registryUrl,
     ksqlUrl: ksqlUrl || undefined,
     connectUrls: connectUrlsOf(Object.keys(own), (key) => (key === 'connect.url' ? connectUrl : own[key])),

@@ -41,9 +41,10 @@ consumer.subscribe([topic])
 const texts: string[] = []
 for await (const { key, value } of consumer.records()) {
   texts.push(`${String(key)} ${String(value)}`)
-  if (texts.length === 2501) break
+  if (texts.length < 2501) continue
+  await consumer.commitSync()
+  break
 }
-await consumer.commitSync()
 let sum = 0
 for (const text of texts.sort()) for (const character of text) sum = (Math.imul(sum, 31) + (character.codePointAt(0) ?? 0)) | 0
 console.log('read', texts.length, 'sum', sum)

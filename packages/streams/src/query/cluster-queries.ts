@@ -42,7 +42,7 @@ export class ClusterQueries {
   /** A store's number of partitions cannot change. The assignment does not show it, because it lacks tasks that are moving. */
   readonly #inputs = new Map<Subtopology, WidestInput>()
   #kafka: ThreadClients | undefined
-  #http = new QueryClient({})
+  #http: QueryClient
   #server: Promise<Server> | undefined
   #isClosed = false
 
@@ -50,6 +50,7 @@ export class ClusterQueries {
     this.#app = app
     this.#local = local
     this.#hosts = hosts
+    this.#http = new QueryClient({}, app.world.clock)
   }
 
   async serve(options: QueryServerOptions): Promise<void> {
@@ -59,7 +60,8 @@ export class ClusterQueries {
       throw new StreamsError('serveQueries() can be called once, before the instance is closed')
     for (const store of options.stores) this.#local.view(store)
     this.#http.close()
-    this.#http = new QueryClient(options)
+    const { clock } = this.#app.world
+    this.#http = new QueryClient(options, clock)
     const answer = async (request: QueryRequest): Promise<Answer[]> => await this.#local.answer(request)
     this.#server = import('./query-server.ts').then(
       async ({ listenForQueries }) => await listenForQueries(this.#app.world, address, options, answer),

@@ -1,19 +1,21 @@
 import type { Agent, IncomingMessage } from 'node:http'
 import type { TlsOptions } from 'node:tls'
 
+import type { Clock } from '@samsa/ports'
 import { messageOf } from '@samsa/stdx'
 
 import type { HostInfo } from '../assignment/user-data.ts'
 import { StreamsError } from '../errors.ts'
 import { InvalidStateStoreError } from '../state/state-errors.ts'
 import type { Answer, QueryRequest } from './query-messages.ts'
+import { signQuery } from './query-signature.ts'
 import type { QueryableStore } from './queryable-stores.ts'
 
 /** All instances of an application need the same `token` and matching `tls`. */
 export interface QueryServerOptions {
   /** The stores that other instances may read. */
   readonly stores: readonly (QueryableStore | string)[]
-  /** A secret that requests must carry. Without it, every program that can reach the port can read the stores. */
+  /** A long random secret, with which instances sign queries. Without it, every program that can reach the port can read the stores. */
   readonly token?: string | undefined
   /** Turns on HTTPS, for requests in both directions. `requestCert` also requires a certificate of the caller. */
   readonly tls?: Pick<TlsOptions, 'key' | 'cert' | 'ca' | 'pfx' | 'passphrase' | 'requestCert'> | undefined
@@ -30,9 +32,11 @@ const MAX_REQUEST_MS = 300_000
 /** Sends queries to other instances, over connections that it keeps open. */
 export class QueryClient {
   readonly #options: Pick<QueryServerOptions, 'token' | 'tls'>
+  readonly #clock: Pick<Clock, 'nowMs'>
   #agent: Agent | undefined
 
-  constructor(options: Pick<QueryServerOptions, 'token' | 'tls'>) {
+  constructor(options: Pick<QueryServerOptions, 'token' | 'tls'>, clock: Pick<Clock, 'nowMs'>) {
+    this.#clock = clock
     this.#options = options
   }
 
@@ -59,7 +63,10 @@ export class QueryClient {
       port,
       method: 'POST',
       path: QUERY_PATH,
-      headers: { 'content-type': 'application/json', ...(token !== undefined && { authorization: `Bearer ${token}` }) },
+      headers: {
+        'content-type': 'application/json',
+        ...(token !== undefined && { authorization: signQuery(token, { host, port }, body, this.#clock.nowMs()) }),
+      },
       agent: (this.#agent ??= new http.Agent({ ...tls, keepAlive: true, maxSockets: MAX_CONNECTIONS_PER_HOST })),
       signal: AbortSignal.timeout(Math.ceil(Math.min(timeoutMs, MAX_REQUEST_MS))),
     }

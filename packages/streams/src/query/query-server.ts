@@ -1,4 +1,3 @@
-import { createHash, timingSafeEqual } from 'node:crypto'
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'
@@ -14,11 +13,13 @@ import { QUERY_PATH } from './query-client.ts'
 import type { QueryServerOptions } from './query-client.ts'
 import { checkedRequest } from './query-messages.ts'
 import type { Answer, QueryRequest } from './query-messages.ts'
+import { isAuthorized } from './query-signature.ts'
 
 const MAX_REQUEST_BYTES = 256 * 1024
 const REQUEST_TIMEOUT_MS = 10_000
 
 type Handler = (request: QueryRequest) => Promise<Answer[]>
+type Guard = (request: IncomingMessage, body: string) => Promise<boolean>
 type Reply = readonly [status: number, body: Answer[] | { readonly error: string }]
 
 /** Answers `POST /v1/query` from the local stores. It never forwards a query. */
@@ -30,8 +31,17 @@ export async function listenForQueries(
 ): Promise<Server> {
   const httpLimits = defaultHttpLimits(Math.floor(disk.maxOpenFiles / 4))
   const limiter = new AuthenticationLimiter(clock, httpLimits)
+  const admits: Guard = async ({ headers: { authorization }, socket }, body) => {
+    if (options.token === undefined) return true
+    if (authorization === undefined) return false
+    // A person may have chosen the token, so it has the limits of a password.
+    const finish = await limiter.admit({ host: socket.remoteAddress ?? '', user: '' })
+    const isRight = isAuthorized(authorization, options.token, { host, port }, body, clock.nowMs())
+    finish(isRight ? 'accepted' : 'failed')
+    return isRight
+  }
   const listener = (request: IncomingMessage, response: ServerResponse): void => {
-    void reply(request, options, limiter, handle)
+    void reply(request, options, admits, handle)
       .catch((error: unknown): Reply => {
         if (error instanceof TooManyAttemptsError) response.setHeader('retry-after', error.retryAfterSeconds)
         return [statusOf(error), { error: messageOf(error) }]
@@ -49,34 +59,18 @@ export async function listenForQueries(
   return server
 }
 
-async function reply(
-  request: IncomingMessage,
-  { stores, token }: QueryServerOptions,
-  limiter: AuthenticationLimiter,
-  handle: Handler,
-): Promise<Reply> {
+async function reply(request: IncomingMessage, { stores }: QueryServerOptions, admits: Guard, handle: Handler): Promise<Reply> {
   const { url, method, headers } = request
-  if (token !== undefined && !(await hasToken(request, token, limiter))) return [401, { error: 'The token is missing or wrong' }]
-  if (url !== QUERY_PATH || method !== 'POST') return [404, { error: `Only POST ${QUERY_PATH} is served` }]
-  if (!(Number(headers['content-length']) <= MAX_REQUEST_BYTES))
+  // A signature covers the body, so that is read first.
+  if ('transfer-encoding' in headers || Number(headers['content-length']) > MAX_REQUEST_BYTES)
     return [413, { error: `A query needs a Content-Length of at most ${MAX_REQUEST_BYTES}` }]
-  const query = checkedRequest(JSON.parse(Buffer.concat(await request.toArray()).toString()))
+  const body = Buffer.concat(await request.toArray()).toString()
+  if (!(await admits(request, body))) return [401, { error: 'The token is missing or wrong, or the clocks differ by more than a minute' }]
+  if (url !== QUERY_PATH || method !== 'POST') return [404, { error: `Only POST ${QUERY_PATH} is served` }]
+  const query = checkedRequest(JSON.parse(body))
   if (!stores.some((store) => (typeof store === 'string' ? store : store.name) === query.store))
     return [403, { error: `Store ${query.store} is not among the \`stores\` of serveQueries` }]
   return [200, await handle(query)]
-}
-
-/** A person may have chosen the token, so it has the limits of a password. */
-async function hasToken({ headers, socket }: IncomingMessage, token: string, limiter: AuthenticationLimiter): Promise<boolean> {
-  if (headers.authorization === undefined) return false
-  const finish = await limiter.admit({ host: socket.remoteAddress ?? '', user: '' })
-  const isRight = timingSafeEqual(digest(headers.authorization), digest(`Bearer ${token}`))
-  finish(isRight ? 'accepted' : 'failed')
-  return isRight
-}
-
-function digest(text: string): Buffer {
-  return createHash('sha256').update(text).digest()
 }
 
 function statusOf(error: unknown): number {

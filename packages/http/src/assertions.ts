@@ -21,14 +21,14 @@ export interface Signer {
 }
 
 /** A request that another node has authenticated and authorized. */
-export interface Asserted {
-  readonly caller: Identity
+export interface Asserted<Client = Identity> {
+  readonly caller: Client
   /** Throws an InvalidAssertion unless this is the body that the node has sent. */
   readonly checkBody: (body: string) => void
 }
 
-interface Claims {
-  readonly caller: Identity
+interface Claims<Client> {
+  readonly caller: Client
   /** Hashes of the method with the URL, and of the body. */
   readonly target: string
   readonly body: string
@@ -48,7 +48,7 @@ export class InvalidAssertion extends Error {
  * What a node sends to its peer in place of a client's password or token. An assertion names the client, and is valid once, for a
  * minute, for one request to one peer. Whoever receives it can therefore do nothing else with it.
  */
-export class Assertions {
+export class Assertions<Client extends Identity = Identity> {
   readonly #world: Pick<World, 'clock' | 'random'>
   readonly #signer: Signer
   /** The times of issue of accepted assertions, by nonce. */
@@ -64,8 +64,8 @@ export class Assertions {
   }
 
   /** Resolves to the headers for a request that `caller` is allowed to make. `path` includes the query. */
-  async issue(caller: Identity, peerUrl: string, request: Record<'method' | 'path' | 'body', string>): Promise<Record<string, string>> {
-    const claims: Claims = {
+  async issue(caller: Client, peerUrl: string, request: Record<'method' | 'path' | 'body', string>): Promise<Record<string, string>> {
+    const claims: Claims<Client> = {
       caller,
       target: hashTarget(request.method, peerUrl, request.path),
       body: hash('sha256', request.body),
@@ -81,11 +81,11 @@ export class Assertions {
     ownUrl: string,
     { method = '', url = '', headers }: Pick<IncomingMessage, 'method' | 'url' | 'headers'>,
     { tls }: Pick<Connection, 'tls'>,
-  ): Promise<Asserted> {
+  ): Promise<Asserted<Client>> {
     if (tls === undefined) throw new InvalidAssertion('is only accepted over https')
     const [encoded = '', proof = ''] = String(headers[HEADER]).split('.')
     if (!(await this.#signer.verify(encoded, proof))) throw new InvalidAssertion('does not come from a node of this service')
-    const claims: Claims = JSON.parse(Buffer.from(encoded, 'base64url').toString())
+    const claims: Claims<Client> = JSON.parse(Buffer.from(encoded, 'base64url').toString())
     if (claims.target !== hashTarget(method, ownUrl, url)) throw new InvalidAssertion('is for another request or node')
     this.#useOnce(claims)
     return {
@@ -96,7 +96,7 @@ export class Assertions {
     }
   }
 
-  #useOnce({ nonce, issuedAtMs }: Claims): void {
+  #useOnce({ nonce, issuedAtMs }: Claims<Client>): void {
     const nowMs = this.#world.clock.nowMs()
     if (Math.abs(nowMs - issuedAtMs) > ASSERTION_MS)
       throw new InvalidAssertion(`has expired. The clocks of the nodes must agree within ${ASSERTION_MS} ms`)

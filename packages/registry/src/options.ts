@@ -64,6 +64,8 @@ export interface RegistryOptions extends Partial<RegistrySettings> {
   readonly runWithin?: <T>(timeoutMs: number, work: () => T) => { readonly result: T } | undefined
   /** Without it every client may do everything. */
   readonly authenticate?: Authenticate | undefined
+  /** False if `authenticate` also admits anonymous clients. Writes are then forwarded without TLS too. */
+  readonly hasAuthentication?: boolean
   /** If it is set, requests from other web sites are refused, and so are host names other than these and localhost. */
   readonly allowedHosts?: readonly string[] | undefined
   /** Timeouts and memory limits of its connections. */

@@ -1,17 +1,18 @@
 import type { IncomingMessage } from 'node:http'
 import { unrestricted } from '@samsa/auth'
 import { Cluster } from '@samsa/client'
-import { errorReply, exchange, HttpServer, Logins, Router, TooManyAttemptsError } from '@samsa/http'
-import type { Reply } from '@samsa/http'
+import { Assertions, errorReply, HttpServer, InvalidAssertion, Logins, Router, TooManyAttemptsError } from '@samsa/http'
+import type { Asserted, Reply } from '@samsa/http'
 import { throttledLogger } from '@samsa/ports'
 import type { Clock, Connection, ConnectionHandler, Logger } from '@samsa/ports'
 import { errors, RestError } from './errors.ts'
+import { Forwarding } from './forwarding.ts'
 import { METRICS_MEDIA_TYPE, RegistryMetrics } from './metrics.ts'
 import { defaultSettings, urlOf } from './options.ts'
-import type { NodeAddress, RegistryOptions, RegistrySettings } from './options.ts'
+import type { RegistryOptions, RegistrySettings } from './options.ts'
 import { Call, Write } from './rest/call.ts'
 import type { Permissions, Routes } from './rest/call.ts'
-import { bodyOf, checkMediaTypes, hasBody, MEDIA_TYPE, withMediaType } from './rest/messages.ts'
+import { bodyOf, checkMediaTypes, hasBody, withMediaType } from './rest/messages.ts'
 import { allRoutes } from './rest/routes.ts'
 import { findTarget } from './rest/target.ts'
 import { SchemaParser } from './rules/schema-parser.ts'
@@ -37,6 +38,7 @@ export class Registry implements AsyncDisposable {
   readonly #reader: LogReader
   readonly #election: Election
   readonly #writer: LogWriter
+  readonly #forwarding: Forwarding
   readonly #router: Router<Routes[string]>
   readonly #logins: Logins<Permissions> | undefined
   readonly #metrics: RegistryMetrics
@@ -55,6 +57,7 @@ export class Registry implements AsyncDisposable {
     this.#metrics = new RegistryMetrics(catalog, election)
     this.#reader = new LogReader(cluster, catalog, options)
     this.#writer = new LogWriter(cluster, this.#reader, election, options)
+    this.#forwarding = new Forwarding(cluster, options)
     this.#router = new Router(
       allRoutes({ ...options, clusterId: () => cluster.clusterId, leaderUrl: () => election.leader && urlOf(election.leader) }),
     )
@@ -107,19 +110,14 @@ export class Registry implements AsyncDisposable {
   }
 
   async #serve(request: IncomingMessage, connection: Connection): Promise<Reply> {
-    const { method = '', url = '', headers } = request
-    // The root is the health check. It shows no data.
-    const logins = url === '/' && method === 'GET' ? undefined : this.#logins
-    const login = logins
-      ?.permissionsOf(connection, headers)
-      .catch((error: unknown) => Promise.reject(error instanceof TooManyAttemptsError ? error : errors.store(error)))
-    const permissions = login === undefined ? unrestricted : await login
-    if (permissions === undefined) throw errors.unauthorized()
+    const { method = '', url = '' } = request
+    const { permissions, caller, checkBody } = await this.#authenticate(request, connection)
     if (url === '/metrics' && method === 'GET')
       return { status: 200, body: this.#metrics.expose(), headers: ['Content-Type', METRICS_MEDIA_TYPE] }
     const target = findTarget(this.#router, method, url)
     checkMediaTypes(request)
     const body = hasBody(request) ? await bodyOf(request) : ''
+    checkBody?.(body)
     if (this.#state === 'loading') await this.ready.catch((error: unknown) => Promise.reject(errors.store(error)))
     if (this.#state instanceof RestError) throw this.#state
 
@@ -137,9 +135,15 @@ export class Registry implements AsyncDisposable {
     }
     if (result instanceof Write) {
       const leader = await this.#election.awaitLeader()
-      if (!this.#election.isSelf(leader)) return await this.#forward(leader, request, body)
+      const audit = (): void => permissions.changed?.(`schema registry: ${method} ${url}`)
+      if (!this.#election.isSelf(leader)) {
+        const reply = await this.#forwarding.send(leader, request, body, caller && { ...caller, grants: call.grants })
+        if (reply.status < 300) audit()
+        await this.#reader.catchUp()
+        return reply
+      }
       result = await this.#writer.write(result.decide)
-      permissions.changed?.(`schema registry: ${method} ${url}`)
+      audit()
     }
     if (result instanceof Iterator) return { status: 200, body: await this.#jsonArray(result) }
     return result === undefined
@@ -147,19 +151,16 @@ export class Registry implements AsyncDisposable {
       : { status: 200, body: typeof result === 'string' ? result : JSON.stringify(result) }
   }
 
-  /** The leader checks the client's credential again. A request is forwarded only once. */
-  async #forward(leader: NodeAddress, { method = '', url: path = '', headers: given }: IncomingMessage, body: string): Promise<Reply> {
-    if (given['x-forward'] === 'true') throw errors.unknownLeader()
-    const headers = {
-      'content-type': MEDIA_TYPE,
-      'x-forward': 'true',
-      ...(given.authorization === undefined ? {} : { authorization: given.authorization }),
-    }
-    const reply = await exchange(this.#options.network, this.#clock, leader, { method, path, headers, body }).catch((error: unknown) => {
-      throw errors.forwarding(urlOf(leader), error)
-    })
-    await this.#reader.catchUp()
-    return { status: reply.status, body: reply.body }
+  async #authenticate(request: IncomingMessage, connection: Connection): Promise<Partial<Asserted> & { permissions: Permissions }> {
+    // The root is the health check. It shows no data.
+    if (this.#logins === undefined || (request.url === '/' && request.method === 'GET')) return { permissions: unrestricted }
+    if (Assertions.isIn(request)) return await this.#forwarding.accept(request, connection)
+    const login = this.#logins.callerOf(connection, request.headers)
+    const client = await login.catch((error: unknown) =>
+      Promise.reject(error instanceof TooManyAttemptsError ? error : errors.store(error)),
+    )
+    if (client === undefined) throw errors.unauthorized()
+    return { permissions: client.access(), caller: { user: client.user ?? 'ANONYMOUS', host: connection.remoteHost } }
   }
 
   #timeLimited<T>(work: () => T): T {
@@ -179,7 +180,8 @@ export class Registry implements AsyncDisposable {
 
   #refusal({ method, url }: IncomingMessage, error: unknown): Reply {
     if (error instanceof TooManyAttemptsError) return errorReply(error.status, error.message, error.headers)
-    const { status, code, message } = error instanceof RestError ? error : errors.internal()
+    const known = error instanceof InvalidAssertion ? new RestError(40301, error.message) : error
+    const { status, code, message } = known instanceof RestError ? known : errors.internal()
     if (status === 500 && this.#state === 'ready') this.#requestLogger.warn('A request to the registry failed', { method, url, error })
     return { status, body: JSON.stringify({ error_code: code, message }) }
   }

@@ -12,6 +12,13 @@ import { isContext, qualified } from '../state/subject-name.ts'
 /** What a client may do. */
 export type Permissions = Pick<Access, 'allows' | 'has' | 'changed'>
 
+/** A change that a client has been allowed. */
+export interface Grant {
+  readonly operation: Operation
+  readonly type: 'Cluster' | 'Topic'
+  readonly name: string
+}
+
 /** A request that must run on the leader. `decide` runs there after all earlier writes are applied. */
 export class Write {
   readonly decide: () => Change
@@ -42,6 +49,7 @@ export class Call implements RegistryView {
   readonly query: URLSearchParams
   readonly context: string | undefined
   readonly parameters: Target['parameters']
+  readonly grants: Grant[] = []
   readonly #body: string
   readonly #permissions: Permissions
 
@@ -103,6 +111,7 @@ export class Call implements RegistryView {
   require(operation: Operation, scope: string): void {
     const [type, name] = resourceOf(scope)
     if (!this.#permissions.allows(operation, type, name)) throw errors.forbidden(`${operation} on ${type}:${name}`)
+    if (operation !== 'Describe') this.grants.push({ operation, type, name })
   }
 
   canRead(subject: string): boolean {

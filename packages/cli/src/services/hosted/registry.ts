@@ -13,6 +13,7 @@ export function start({ broker, facts, logger }: ServiceContext): Service {
     network: { ...broker.world.network, connect: broker.sockets.connector('http') },
     address: { scheme, host, port },
     authenticate: broker.authenticate,
+    hasAuthentication: facts.hasLogins,
     allowedHosts,
     httpLimits: facts.httpLimits,
     runWithin,

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { mkdtempDisposableSync } from 'node:fs'
+import { mkdirSync, mkdtempDisposableSync, readdirSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
@@ -30,4 +30,17 @@ test('the records of an aborted transaction are not exported', async () => {
   }
   await connect.until(async () => (await lowestIds()).length > 0)
   assert.deepEqual(await lowestIds(), [2n])
+})
+
+test('a link in the warehouse does not lead out of the listed folders', async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'samsa-iceberg-'))
+  const [lake, outside] = [join(folder.path, 'lake'), join(folder.path, 'outside')]
+  for (const path of [lake, outside]) mkdirSync(path)
+  symlinkSync(outside, join(lake, 'kafka'))
+  await using kafka = await startKafka({ topics: ['orders'] })
+  await kafka.produce('orders', ['{"id":1}'])
+  await using connect = await testConnect(kafka, { plugins: [icebergSink], properties: { 'connector.file.directories': lake } })
+  await connect.worker.putConnector('export', { 'connector.class': 'IcebergSink', topics: 'orders', 'iceberg.catalog.warehouse': lake })
+  assert.match(await connect.failure('export'), /is not allowed/)
+  assert.deepEqual(readdirSync(outside), [])
 })

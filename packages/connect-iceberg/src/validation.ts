@@ -6,9 +6,9 @@ import { METADATA_COLUMNS } from './metadata-columns.ts'
 import { CATALOG_PREFIX } from './settings.ts'
 import type { IcebergConfig } from './settings.ts'
 
-export function catalogOf({ properties, world }: PluginContext): Catalog {
+export function catalogOf({ properties, world, checkPath }: PluginContext): Catalog {
   const given = Object.entries(withPrefix(properties, CATALOG_PREFIX)).map(([key, value]) => [key, value.trim()])
-  return openCatalog(Object.fromEntries(given.filter(([, value]) => value !== '')), world)
+  return openCatalog(Object.fromEntries(given.filter(([, value]) => value !== '')), { ...world, checkPath })
 }
 
 export function problemsOf(config: IcebergConfig, context: PluginContext): Record<string, string | undefined> {

@@ -10,6 +10,7 @@ import { Rig } from '../test/rig.ts'
 import { sinkChecks } from '../test/sink-checks.ts'
 import { sourceChecks } from '../test/source-checks.ts'
 import { addressOf } from './databases/address.ts'
+import { openSqlite } from './databases/sqlite.ts'
 import { jdbcSink, jdbcSource } from './index.ts'
 
 for (const [name, check] of Object.entries({ ...sinkChecks, ...sourceChecks }))
@@ -18,6 +19,16 @@ for (const [name, check] of Object.entries({ ...sinkChecks, ...sourceChecks }))
     await using rig = new Rig(`jdbc:sqlite:${folder.path}/test.db`)
     await check(rig)
   })
+
+test('a query for SQLite cannot name another file', async () => {
+  const database = openSqlite(':memory:', true)
+  const run = (sql: string) => Array.fromAsync(database.pages(sql, 10), ({ rows }) => rows)
+  assert.deepEqual(await run("-- a\n/* b */ select 1; ATTACH ':memory:' AS other"), [[[1n]]])
+  assert.deepEqual(await run('SELECT name FROM pragma_database_list'), [[['main']]])
+  for (const sql of ["ATTACH ':memory:' AS other", "/* a */ VACUUM INTO ':memory:'; /* b */ SELECT 1", ';PRAGMA temp_store_directory'])
+    await assert.rejects(run(sql), /must begin with SELECT/)
+  await database.close()
+})
 
 test('a JDBC URL gives the address, and its errors hide the password', () => {
   const parse = (url: string) => addressOf({ url, user: 'given', password: null })

@@ -46,6 +46,7 @@ export class Rig implements AsyncDisposable {
       signal,
       sleep,
       kafkaProperties: {},
+      checkPath() {},
       offset: async () => undefined,
       offsets: async () => [],
       raiseError: assert.ifError,

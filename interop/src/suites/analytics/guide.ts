@@ -21,7 +21,7 @@ export const analyticsGuide: Suite = {
       '--override',
       `listeners=CLIENTS://${clients},CONTROLLER://${controller},NODES://${nodes}`,
       `controller.quorum.bootstrap.servers=${controller}`,
-      'connect.connector.file.access=true',
+      `connect.connector.file.directories=${shell.dir}`,
       ...['console', 'registry', 'connect', 'monitor', 'http'].map((name) => `${name}.listener=0`),
     ])
     const admin = join(node.dir, 'samsa-security/admin.properties')

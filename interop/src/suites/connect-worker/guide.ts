@@ -118,7 +118,7 @@ export const security: Suite = {
       printf 'name=in\\nconnector.class=FileStreamSource\\ntopic=t\\nfile=in' > connectors/in.properties
       printf 'name=out\\nconnector.class=FileStreamSink\\ntopics=t\\nfile=out' > connectors/out.properties`)
     for (const each of [leader, follower])
-      await background(shell, `samsa connect start --override listeners=https://127.0.0.1:${each} ${https}`)
+      await background(shell, `samsa connect start --override listeners=https://127.0.0.1:${each} ${https} connector.file.directories=.`)
     await shell.run('samsa connect apply connectors --wait 90')
     await prints(shell, 'cat out', /secret/)
     const asViewer = '--command-config samsa-security/viewer.properties'

@@ -51,7 +51,7 @@ const open = suite(
       for (const headers of [{ host: 'shop.example' }, { origin: 'https://shop.example' }])
         expect(`${label} ${await send(url, { headers })}`, /^\w+ 403/)
     }
-    expect(await send(`${samsa.row('Connect')}/connectors/file/config`, PUT, FILE_SOURCE), /^400 .*may not use files/)
+    expect(await send(`${samsa.row('Connect')}/connectors/file/config`, PUT, FILE_SOURCE), /^400 .*may only use files below/)
     expect(await send(`${samsa.row('Connect')}/connectors/ticks/config`, PUT, TICKS), /^201/)
     await samsa.serves(`${samsa.row('Connect')}/connectors/ticks/status`, /RUNNING.*RUNNING/)
     log.equal('the exit code and warnings', [await samsa.stop(), samsa.complaints], [0, []])

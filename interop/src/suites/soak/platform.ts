@@ -21,7 +21,7 @@ const SETTINGS = [
   'listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SSL:SSL,CONTROLLER:PLAINTEXT',
   'ssl.keystore.type=PEM',
   'ssl.keystore.location=node.pem',
-  'connect.connector.file.access=true',
+  'connect.connector.file.directories=.',
   // After the clock is set back, Streams writes records with timestamps in the future. By default they are refused, as in Apache Kafka.
   'log.message.timestamp.after.max.ms=86400000',
   // Segments are rolled, compacted and deleted during a run, and the monitor's history fills up early.

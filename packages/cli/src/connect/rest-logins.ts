@@ -13,10 +13,10 @@ import { ServiceFile } from '../services/service-file.ts'
 import { authenticationMethod } from '../services/login-method.ts'
 import { CommandError } from '../terminal.ts'
 
-type Logins = Pick<WorkerOptions, 'authenticate' | 'needsCertificates' | 'ownership'>
+type Logins = Pick<WorkerOptions, 'authenticate' | 'needsCertificates' | 'ownership' | 'protectedPaths'>
 
 /** How the clients of a worker's REST API log in: as at the registry, or with Kafka's file of passwords. */
-export async function restLogins({ mode, properties: given }: WorkerOptions, logger: Logger): Promise<Logins> {
+export async function restLogins({ mode, properties: given, protectedPaths = [] }: WorkerOptions, logger: Logger): Promise<Logins> {
   const { values, properties, connection } = new (await loadWorkerTools()).WorkerConfig(mode, given)
   const file = new ServiceFile(
     undefined,
@@ -24,7 +24,7 @@ export async function restLogins({ mode, properties: given }: WorkerOptions, log
   )
   const world = createNodeWorld()
   if (values['rest.extension.classes'].length > 0)
-    return passwordFile(values['rest.extension.classes'], new AuthenticationLimiter(world.clock, file.httpLimits(world)))
+    return passwordFile(values['rest.extension.classes'], new AuthenticationLimiter(world.clock, file.httpLimits(world)), protectedPaths)
   const client = new Map(Object.entries(connection))
   const isHttps = values.listeners.every((url) => /^https:/i.test(url))
   const method = authenticationMethod(file, client, isHttps) ?? 'NONE'
@@ -36,7 +36,7 @@ export async function restLogins({ mode, properties: given }: WorkerOptions, log
 }
 
 /** Kafka's BasicAuthSecurityRestExtension with PropertyFileLoginModule (KIP-285). Every user of the file may do everything. */
-function passwordFile(extensions: readonly string[], limiter: AuthenticationLimiter): Logins {
+function passwordFile(extensions: readonly string[], limiter: AuthenticationLimiter, protectedPaths: readonly string[]): Logins {
   const unknown = extensions.find((name) => !name.endsWith('BasicAuthSecurityRestExtension'))
   if (unknown !== undefined) throw new CommandError(`The REST extension ${unknown} is a Java class, which cannot be loaded`)
   const jaasPath = /-Djava\.security\.auth\.login\.config=(\S+)/.exec(process.env['KAFKA_OPTS'] ?? '')?.[1]
@@ -49,6 +49,7 @@ function passwordFile(extensions: readonly string[], limiter: AuthenticationLimi
   const passwords = readProperties(path)
   const digest = (text: string): Buffer => hash('sha256', text, 'buffer')
   return {
+    protectedPaths: [...protectedPaths, path],
     authenticate: ({ remoteHost: host }, authorization) =>
       limiter.check({ host, authorization }, async () => {
         const given = httpCredentialOf(authorization)

@@ -10,6 +10,7 @@ import { keyAndValue } from '../options.ts'
 import { readProperties } from '../properties-file.ts'
 import type { Terminal } from '../terminal.ts'
 import { readConnectorFiles } from './connector-files.ts'
+import { protectedPaths } from './protected-paths.ts'
 import { restLogins } from './rest-logins.ts'
 import { defaultsOf } from './worker-defaults.ts'
 
@@ -28,7 +29,8 @@ export interface StartOptions extends ConnectionOptions {
 export async function workerOfFile(io: Io, mode: WorkerOptions['mode'], path: string, connectorFiles: readonly string[]): Promise<number> {
   let failureCode = 2
   try {
-    await serve(io, { mode, properties: Object.fromEntries(readProperties(path)) }, async (worker) => {
+    const properties = Object.fromEntries(readProperties(path))
+    await serve(io, { mode, properties, protectedPaths: await protectedPaths(properties, [path, ...connectorFiles]) }, async (worker) => {
       failureCode = 3
       for (const { name, config, initialState } of await readConnectorFiles(connectorFiles))
         await worker.putConnector(name, config, initialState === 'RUNNING' ? 'STARTED' : initialState)
@@ -54,7 +56,11 @@ export async function startCommand(terminal: Terminal, options: StartOptions): P
     ...(watch === true && { 'plugin.reload': 'true' }),
     ...Object.fromEntries(options.override.map((text) => keyAndValue('--override', text))),
   }
-  await serve(terminal, { mode: 'distributed', properties: { ...defaultsOf(given['group.id'] ?? options.group, given), ...given } })
+  await serve(terminal, {
+    mode: 'distributed',
+    properties: { ...defaultsOf(given['group.id'] ?? options.group, given), ...given },
+    protectedPaths: await protectedPaths(given, [config, options.commandConfig]),
+  })
 }
 
 async function serve({ interrupted }: Io, options: WorkerOptions, started?: (worker: ConnectWorker) => Promise<void>): Promise<void> {

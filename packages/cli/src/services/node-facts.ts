@@ -39,6 +39,7 @@ export interface NodeFacts {
   readonly httpLimits: HttpLimits
   /** A secret of this process: see RELAY_HEADER. */
   readonly relayKey: string
+  readonly configFile?: string | undefined
   /** The services that listen. */
   readonly addresses: Partial<Record<ServiceName, ServiceAddress>>
 }

@@ -38,6 +38,7 @@ const RESTART_MS = 5000
 
 interface Parts {
   readonly config: BrokerConfig
+  readonly configFile: string | undefined
   readonly node: Node
   readonly clock: Clock
   /** For each thread. */
@@ -63,7 +64,7 @@ export class NodeServices {
   constructor(parts: Parts) {
     this.#parts = parts
     this.#host = parts.node.serviceHost()
-    this.facts = nodeFacts(parts.config, parts.node, parts.metricsUrl)
+    this.facts = { ...nodeFacts(parts.config, parts.node, parts.metricsUrl), configFile: parts.configFile }
     this.#host.limiter.relayKey = this.facts.relayKey
     this.#budget = new ConnectionBudget(parts.clock, parts.logging.logger('samsa.http'), this.#host.limits)
     parts.registry.collect((into) => {

@@ -94,9 +94,9 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
   if (newClusterId !== '' && node.clusterId !== newClusterId)
     logger.warn(`CLUSTER_ID=${newClusterId} is ignored: the data in ${config.logDirs.join(', ')} belongs to cluster ${node.clusterId}`)
   const metricsUrl = metricsUrlOf(config, node, http)
-  services = config.isBroker
-    ? new NodeServices({ clock: world.clock, config, node, memoryMb, logging, registry, metricsUrl, kafkaPort: portOf(options.port ?? []) })
-    : undefined
+  const fromOptions = { configFile: options.config, kafkaPort: portOf(options.port ?? []) }
+  if (config.isBroker)
+    services = new NodeServices({ ...fromOptions, clock: world.clock, config, node, memoryMb, logging, registry, metricsUrl })
   const urls = (await services?.listen(plan)) ?? new Map()
   if (options.demo === true) services?.start('demo')
   const listeners = config.brokerListeners.map((endpoint) => `${endpoint.host}:${node.port(endpoint.listenerName) ?? endpoint.port}`)

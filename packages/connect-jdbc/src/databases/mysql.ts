@@ -115,6 +115,7 @@ function connect(address: ServerAddress) {
       ...(tls && { ssl: { ...tls, verifyIdentity: tlsMode === 'verify-full' } }),
       stream: socket,
       connectTimeout: CONNECT_TIMEOUT_MS,
+      flags: ['-LOCAL_FILES'],
       rowsAsArray: true,
       dateStrings: true,
       jsonStrings: true,

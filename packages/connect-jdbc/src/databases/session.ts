@@ -53,7 +53,10 @@ export class Session implements AsyncDisposable {
 
   async #open(): Promise<Database> {
     const address = addressOf(this.#options)
-    if (address.product === 'sqlite') return (await import('./sqlite.ts')).openSqlite(address.file, this.#options.readOnly)
+    if (address.product === 'sqlite') {
+      this.#context.checkPath(address.file)
+      return (await import('./sqlite.ts')).openSqlite(address.file, this.#options.readOnly)
+    }
     if (address.product === 'mysql') return (await import('./mysql.ts')).openMysql(address)
     return (await import('./postgresql.ts')).openPostgresql(address)
   }

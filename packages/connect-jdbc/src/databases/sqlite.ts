@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { DatabaseSync } from 'node:sqlite'
 import type { SQLInputValue, StatementColumnMetadata, StatementSync } from 'node:sqlite'
-import { Decimal } from '@samsa/connect'
+import { ConnectError, Decimal } from '@samsa/connect'
 import { DatabaseError } from './database.ts'
 import type { BasicKind, Cell, Database, Kind, ResultColumn, Row, SqlType, Write } from './database.ts'
 import { columnList, doubleQuoted, hexOf, jsonOf, onConflict, singleQuoted, tableText } from './sql.ts'
@@ -62,6 +62,7 @@ export function openSqlite(file: string, readOnly: boolean): Database {
       `datetime(iif(typeof(${value}) = 'integer', datetime(${value} / 1000.0, 'unixepoch', 'subsec'), ${value}), 'subsec')`,
     query,
     async *pages(sql, pageRows) {
+      checkQuery(sql)
       const statement = guarded(() => database.prepare(sql))
       let rows: Row[] = []
       // Only a statement that has run knows of columns that another connection has added.
@@ -99,6 +100,12 @@ export function openSqlite(file: string, readOnly: boolean): Database {
     },
     close: async () => database[Symbol.dispose](),
   }
+}
+
+/** ATTACH, VACUUM INTO and some pragmas reach other files, even from a read-only connection. Only the first statement of a string runs. */
+function checkQuery(sql: string): void {
+  const withoutComments = sql.replace(/^(\s|--[^\n]*|\/\*[^]*?\*\/)*/, '')
+  if (!/^(SELECT|WITH|VALUES)\b/i.test(withoutComments)) throw new ConnectError('A query for SQLite must begin with SELECT, WITH or VALUES')
 }
 
 function guarded<T>(work: () => T): T {

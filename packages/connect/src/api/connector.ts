@@ -25,6 +25,8 @@ export interface PluginContext {
   readonly world: World
   /** Aborts when the work has to stop. Pass it to everything that can wait for long. */
   readonly signal: AbortSignal
+  /** Throws a ConfigException unless `connector.file.directories` allows this file or folder. Call it right before you open one. */
+  readonly checkPath: (path: string) => void
   /** Waits for `ms`, or until `signal` aborts. Never rejects. */
   readonly sleep: (ms: number) => Promise<void>
   /** The address and security settings of the worker's cluster, for `new Kafka(…)`. Name the topics that you use with them in `stateTopics`. */

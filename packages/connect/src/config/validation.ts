@@ -9,7 +9,8 @@ import { VersionError } from '../plugins/catalog.ts'
 import type { Installed, PluginCatalog } from '../plugins/catalog.ts'
 import type { Connector } from '../plugins/plugin.ts'
 import { connectorSettings, sinkSettings, sourceSettings, supervisionSettings } from './connector-settings.ts'
-import { FILES_ARE_OFF, forbiddenFileKey } from './file-access.ts'
+import { forbiddenFileKey } from './file-access.ts'
+import { FILES_ADVICE } from './file-rules.ts'
 import { aliasesAt, checkChains, checkConverters } from './plugin-validation.ts'
 import { ValidationReport } from './validation-report.ts'
 import type { RawConfig, WorkerConfig } from './worker-config.ts'
@@ -30,7 +31,7 @@ export function commonSettingsOf({ plugin, version }: Installed): Settings {
 /** Finds all errors of a connector's configuration, with Apache Connect's messages. Throws a ConfigException if it names no known connector. */
 export async function validateConnector(worker: Validator, raw: RawConfig): Promise<ValidationReport> {
   const { config, plugins } = worker
-  const properties = config.resolve(raw)
+  const properties = config.replaceVariables(raw)
   const report = new ValidationReport(raw, properties)
   const installed = connectorOf(report, plugins)
   if (installed === undefined) return report
@@ -53,8 +54,8 @@ export async function validateConnector(worker: Validator, raw: RawConfig): Prom
     checkGroup(report, config.distributed?.['group.id'])
   } else checkExactlyOnce(report, plugin, config.isExactlyOnce)
 
-  const fileKey = forbiddenFileKey(config, properties)
-  if (fileKey !== undefined) report.fail(fileKey, FILES_ARE_OFF)
+  const fileKey = forbiddenFileKey(config.fileRules, properties)
+  if (fileKey !== undefined) report.fail(fileKey, FILES_ADVICE)
   else if (plugin.validate !== undefined && report.isValid(...Object.keys(plugin.settings))) {
     const values = parseSettings(plugin.settings, properties)
     const problems = await worker.callPlugin(properties, async (context) => await plugin.validate?.(values, context))

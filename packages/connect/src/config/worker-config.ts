@@ -7,6 +7,9 @@ import { unlessThrown } from '@samsa/stdx'
 import { parseSettings, withPrefix } from '../api/settings.ts'
 import type { ConfigOf, Properties } from '../api/settings.ts'
 import { supervisionSettings } from './connector-settings.ts'
+import { forbiddenFileKey, namedFiles } from './file-access.ts'
+import { checkPath, FILES_ADVICE } from './file-rules.ts'
+import type { FileRules } from './file-rules.ts'
 import { storedOwner } from './owner.ts'
 import type { Owner, Ownership } from './owner.ts'
 import { distributedSettings, overridePolicyOf, workerSettings } from './worker-settings.ts'
@@ -16,6 +19,15 @@ export type RawConfig = Readonly<Record<string, string | null>>
 export type DistributedConfig = ConfigOf<typeof distributedSettings>
 export type Supervision = ConfigOf<typeof supervisionSettings>
 export type ClientKind = 'producer' | 'consumer' | 'admin'
+
+/** Where a worker runs. */
+export interface Surroundings {
+  readonly isHosted?: boolean
+  /** Whether the clients of its REST API need credentials. */
+  readonly hasAuthentication?: boolean
+  readonly ownership?: Ownership | undefined
+  readonly protectedPaths?: readonly string[] | undefined
+}
 
 const CONNECTION_KEY =
   /^(bootstrap\.servers|impersonation|security\.protocol|client\.dns\.lookup|request\.timeout\.ms|connections\.max\.idle\.ms|metadata\.max\.age\.ms)$|^(sasl|ssl(?!\.client\.auth|\.principal)|reconnect|retry|metadata\.recovery)\./
@@ -35,25 +47,47 @@ export class WorkerConfig {
   /** The address and security settings of the cluster. */
   readonly connection: Properties
   readonly ownership: Ownership | undefined
+  /** Undefined if connectors may use all files, as in Apache Connect. */
+  readonly fileRules: FileRules | undefined
+  readonly hasAuthentication: boolean
 
   /** Throws a ConfigException. */
-  constructor(mode: 'standalone' | 'distributed', given: Properties, ownership?: Ownership) {
-    this.ownership = ownership
-    this.properties = withVariablesReplaced(given)
+  constructor(mode: 'standalone' | 'distributed', given: Properties, surroundings: Surroundings = {}) {
+    const provided: string[] = []
+    this.properties = withVariablesReplaced(given, (path) => provided.push(path))
+    this.ownership = surroundings.ownership
     this.values = parseSettings(workerSettings, this.properties)
     this.distributed = mode === 'distributed' ? parseSettings(distributedSettings, this.properties) : undefined
     this.connection = matching(this.properties, (key) => CONNECTION_KEY.test(key))
     this.supervisionOf({})
+    this.hasAuthentication = surroundings.hasAuthentication ?? false
+    const directories = allowedDirectories(this.values, surroundings)
+    const own = [...provided, ...namedFiles(this.properties), ...this.values['plugin.path']]
+    this.fileRules = directories && { directories, protectedPaths: [...own, ...(surroundings.protectedPaths ?? [])] }
   }
 
   get isExactlyOnce(): boolean {
     return this.distributed?.['exactly.once.source.support'] === 'enabled'
   }
 
-  /** Replaces variables and drops nulls. Only the worker's providers count: a connector must not choose which files it can read. */
+  /** The properties with which a connector runs. Throws a ConfigException if they name a file that it may not use. */
   resolve(raw: RawConfig): Properties {
+    const properties = this.replaceVariables(raw)
+    const key = forbiddenFileKey(this.fileRules, properties)
+    if (key !== undefined) throw new ConfigException(`${key}: ${FILES_ADVICE}`)
+    return properties
+  }
+
+  /** Replaces variables and drops nulls. Only the worker's providers count: a connector must not choose which files it can read. */
+  replaceVariables(raw: RawConfig): Properties {
     const isOwn = (key: string): boolean => !PROVIDER_KEY.test(key)
-    return matching(withVariablesReplaced({ ...matching(raw, isOwn), ...matching(this.properties, (key) => !isOwn(key)) }), isOwn)
+    const [own, providers] = [matching(raw, isOwn), matching(this.properties, (key) => !isOwn(key))]
+    const rules = this.fileRules && { ...this.fileRules, directories: [...this.fileRules.directories, ...providerDirectories(providers)] }
+    if (rules !== undefined) checkEnvironmentUse(providers, own)
+    return matching(
+      withVariablesReplaced({ ...own, ...providers }, (path) => checkPath(rules, path)),
+      isOwn,
+    )
   }
 
   supervisionOf(connector: Properties): Supervision {
@@ -137,10 +171,40 @@ function withoutCredentials(settings: Properties, isSameListener: boolean): Prop
   })
 }
 
-function withVariablesReplaced(given: Properties): Properties {
+/** Undefined if there are no rules at all. */
+function allowedDirectories(values: WorkerConfig['values'], { isHosted, hasAuthentication }: Surroundings): readonly string[] | undefined {
+  const { 'connector.file.directories': listed, 'connector.file.access': hasAccess } = values
+  if (hasAccess === false && listed?.length)
+    throw new ConfigException('connector.file.access=false contradicts connector.file.directories. Remove it')
+  if (listed !== null) return listed
+  if (hasAuthentication || hasAccess === false) return []
+  if (!isHosted) return undefined
+  return hasAccess ? ['/'] : []
+}
+
+function providerDirectories(providers: Properties): string[] {
+  const lists = Object.values(matching(providers, (key) => key.endsWith('.param.allowed.paths')))
+  return lists.flatMap((list) => list.trim().split(/\s*,\s*/)).filter(Boolean)
+}
+
+/** The environment can hold the passwords of the node. */
+function checkEnvironmentUse(providers: Properties, connector: Properties): void {
+  for (const [key, className] of Object.entries(providers)) {
+    const name = /^config\.providers\.(.+)\.class$/.exec(key)?.[1]
+    const allowlist = `config.providers.${name}.param.allowlist.pattern`
+    if (!className.includes('EnvVarConfigProvider') || allowlist in providers) continue
+    if (Object.values(connector).some((value) => value.includes(`\${${name}:`)))
+      throw new ConfigException(`Connectors may only read the environment variables that the worker lists. Set ${allowlist}`)
+  }
+}
+
+function withVariablesReplaced(given: Properties, beforeRead: (path: string) => void): Properties {
   const access: ProviderAccess = {
     environment: process.env,
-    readFile: (path) => unlessThrown(() => readFileSync(path, 'utf8')),
+    readFile(path) {
+      beforeRead(path)
+      return unlessThrown(() => readFileSync(path, 'utf8'))
+    },
     realPath: (path) => unlessThrown(() => realpathSync(path)),
   }
   const { properties, problems } = resolveVariables(new Map(Object.entries(given)), access)

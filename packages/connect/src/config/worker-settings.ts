@@ -60,9 +60,14 @@ export const workerSettings = {
     doc: 'How REST clients log in. By default in the same way as the worker does at the cluster.',
   }),
   'http.allowed.hosts': setting.list({ default: [], doc: 'Host names besides localhost under which a worker without logins answers.' }),
+  'connector.file.directories': setting.list({
+    default: null,
+    valid: valid.listOf({ empty: true }),
+    doc: 'The folders whose files connectors may use. By default none in samsa start or with authentication, and otherwise all.',
+  }),
   'connector.file.access': setting.boolean({
-    default: true,
-    doc: "Whether Samsa's connectors may read and write the worker's files. In samsa start without logins the default is false.",
+    default: null,
+    doc: 'Deprecated. false is an empty connector.file.directories. true allows all folders, but only on a worker without authentication.',
   }),
   'access.control.allow.origin': setting.list({ default: [], doc: 'The origins of web pages that may use the REST API, or *.' }),
   'errors.deadletterqueue.topic.header.enable': setting.boolean({

@@ -13,8 +13,9 @@ export const fileSink = sinkConnector({
   // The offsets are only in Kafka, so every change is valid.
   alterOffsets() {},
 
-  async task({ file }) {
+  async task({ file }, { checkPath }) {
     if (!file) return { put: (records) => new Promise((resolve) => process.stdout.write(linesOf(records), () => resolve())) }
+    checkPath(file)
     const handle = await open(file, 'a', 0o600)
     const canSync = (await handle.stat()).isFile()
     return {

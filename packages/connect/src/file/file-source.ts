@@ -68,12 +68,13 @@ function positionOf({ partition, offset }: SourceOffset): number {
   return position
 }
 
-function fileInput(path: string, { warning }: SourceTaskContext): Input {
+function fileInput(path: string, { warning, checkPath }: SourceTaskContext): Input {
   const chunk = Buffer.allocUnsafe(CHUNK_BYTES)
   let descriptor: number | undefined
   return {
     read(position) {
       if (descriptor === undefined && !existsSync(path)) return void warning('file', `The task waits for the file ${path} to be created`)
+      if (descriptor === undefined) checkPath(path)
       descriptor ??= openSync(path, 'r')
       const length = readSync(descriptor, chunk, { position })
       const isTruncated = length === 0 && fstatSync(descriptor).size < position

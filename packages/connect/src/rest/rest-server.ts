@@ -88,17 +88,12 @@ export class RestServer {
     this.#withHeaders = headerWriter(services.config)
   }
 
-  /** Whether clients need credentials. */
-  get hasAuthentication(): boolean {
-    return this.#options.hosted?.hasAuthentication ?? this.#logins !== undefined
-  }
-
   /** How the worker that is advertised at `url` reaches the others. */
   peerOptions(url: string): PeerOptions {
     const { hosted, internalOnly } = this.#options
     return {
       pathPrefix: internalOnly?.path ?? '',
-      needsTls: internalOnly === undefined ? this.hasAuthentication : url.startsWith('https:'),
+      needsTls: internalOnly === undefined ? this.#services.config.hasAuthentication : url.startsWith('https:'),
       tls: hosted?.endpoint.scheme === 'https' ? { ...this.#services.world.network, connect: hosted.connect } : undefined,
     }
   }

@@ -5,6 +5,7 @@ import type { Properties } from '../api/settings.ts'
 import type { SinkOffset } from '../api/sink.ts'
 import type { SourceOffset } from '../api/source.ts'
 import type { SourcePosition } from '../data/record.ts'
+import type { FileRules } from '../config/file-rules.ts'
 import type { Plugin, PluginKind } from '../plugins/plugin.ts'
 import type { Failure } from './failure.ts'
 import type { Link } from './link.ts'
@@ -24,6 +25,7 @@ export interface TaskSpec {
   /** Only the keys of the converters. */
   readonly workerProperties: Properties
   readonly kafkaProperties: Properties
+  readonly fileRules: FileRules | undefined
   /** The connector first. */
   readonly plugins: readonly PluginReference[]
   readonly commitIntervalMs: number

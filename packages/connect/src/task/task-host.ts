@@ -2,6 +2,7 @@ import { setMaxListeners } from 'node:events'
 import { Conditions } from '@samsa/ports'
 import type { LogLevel, World } from '@samsa/ports'
 import type { TaskContext } from '../api/connector.ts'
+import { checkPath } from '../config/file-rules.ts'
 import { ConnectError } from '../data/errors.ts'
 import type { PipelineSetup } from '../pipeline/setup.ts'
 import { BUILT_IN, exportedPlugins } from '../plugins/plugin.ts'
@@ -92,7 +93,7 @@ export class TaskHost implements TaskCalls {
     throw new ConnectError('The task has no connector')
   }
 
-  #contextOf({ connectorName, taskId, properties, kafkaProperties }: TaskSpec): TaskContext {
+  #contextOf({ connectorName, taskId, properties, kafkaProperties, fileRules }: TaskSpec): TaskContext {
     const { signal } = this.#stopping
     const enabled = (level: LogLevel): boolean => LOG_LEVELS.indexOf(level) >= this.#logRank
     return {
@@ -104,6 +105,7 @@ export class TaskHost implements TaskCalls {
       world: this.#world,
       log: loggerOver(connectorName, enabled, (...line) => this.#link.notify('log', ...line)),
       sleep: (ms) => sleepUntilAbort(this.#world.clock, ms, signal),
+      checkPath: (path) => checkPath(fileRules, path),
       raiseError: this.fail,
       gauge: (name, read, labels) =>
         void this.#gauges.set(JSON.stringify([name, labels]), () => samplesOf('plugins', { [name]: read() }, labels)),

@@ -2,7 +2,6 @@ import { isDeepStrictEqual } from 'node:util'
 import { messageOf, Sequence } from '@samsa/stdx'
 import type { RunningConnector } from '../api/connector.ts'
 import { parseSettings } from '../api/settings.ts'
-import { checkFileAccess } from '../config/file-access.ts'
 import type { Properties } from '../api/settings.ts'
 import type { SourceConnectorContext } from '../api/source.ts'
 import { connectorSettings } from '../config/connector-settings.ts'
@@ -38,7 +37,6 @@ export class ConnectorRun implements Run {
     this.#events = events
     this.#raw = services.stores.configs.connectors.get(name)?.config ?? {}
     const properties = services.config.resolve({ ...this.#raw, name })
-    checkFileAccess(services.config, properties)
     const offsets = (): Promise<ConnectorOffsets> => (this.#offsets ??= services.offsetsOf(name, properties))
     this.#plugin = services.plugins.connectorOf(properties).plugin
     // Invalid rules fail the connector, before it has tasks.

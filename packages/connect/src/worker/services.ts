@@ -5,6 +5,7 @@ import { Conditions } from '@samsa/ports'
 import type { Logger, LoggerLevels, World } from '@samsa/ports'
 import type { PluginContext } from '../api/connector.ts'
 import type { Properties } from '../api/settings.ts'
+import { checkPath } from '../config/file-rules.ts'
 import { matching } from '../config/worker-config.ts'
 import type { RawConfig, WorkerConfig } from '../config/worker-config.ts'
 import { PluginCatalog } from '../plugins/catalog.ts'
@@ -95,6 +96,7 @@ export class Services {
     return {
       connectorName,
       properties,
+      checkPath: (path) => checkPath(config.fileRules, path),
       world,
       signal,
       log,

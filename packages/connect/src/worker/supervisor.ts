@@ -121,7 +121,7 @@ export class Supervisor {
   #policyOf(connector: string): Supervision {
     const { config, stores } = this.#services
     try {
-      return config.supervisionOf(config.resolve(stores.configs.connectors.get(connector)?.config ?? {}))
+      return config.supervisionOf(config.replaceVariables(stores.configs.connectors.get(connector)?.config ?? {}))
     } catch {
       // Apache's workers do not validate these keys.
       return config.supervisionOf({})

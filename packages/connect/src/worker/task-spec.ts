@@ -2,7 +2,6 @@ import { invalidValue } from '@samsa/config-value'
 import { parseSettings } from '../api/settings.ts'
 import type { Properties } from '../api/settings.ts'
 import { sourceSettings } from '../config/connector-settings.ts'
-import { checkFileAccess } from '../config/file-access.ts'
 import { aliasesAt, CHAINS, CONVERTERS } from '../config/plugin-validation.ts'
 import { matching } from '../config/worker-config.ts'
 import type { Installed } from '../plugins/catalog.ts'
@@ -15,7 +14,6 @@ export function taskSpecOf(services: Services, connectorName: string, taskId: nu
   const { config, stores } = services
   const stored = stores.configs.connectors.get(connectorName)
   const properties = config.resolve({ ...stored?.config, ...stored?.tasks[taskId], name: connectorName })
-  checkFileAccess(config, properties)
   checkPredicates(properties)
   const converterKeys = matching(config.properties, (key) => CONVERTERS.some((each) => key.startsWith(each.key)))
   const workerProperties = {
@@ -29,6 +27,7 @@ export function taskSpecOf(services: Services, connectorName: string, taskId: nu
   return {
     connectorName,
     taskId,
+    fileRules: config.fileRules,
     properties,
     workerProperties,
     plugins,

@@ -18,6 +18,8 @@ export interface WorkerOptions extends RestOptions {
   readonly plugins?: readonly (Plugin | string | URL)[]
   /** Without it, connectors have all permissions of the worker. */
   readonly ownership?: Ownership | undefined
+  /** Files and folders that connectors may not use, even below `connector.file.directories`. Those that `properties` names are added. */
+  readonly protectedPaths?: readonly string[]
   /** Standard error by default. */
   readonly logging?: LoggerLevels
   /** For a simulation, together with `task.isolation=none`. */

@@ -1,3 +1,4 @@
+export { namedFiles } from '../config/file-access.ts'
 export { WorkerConfig } from '../config/worker-config.ts'
 export { shortNames } from '../plugins/catalog.ts'
 export { loadLocation, locationsAt } from '../plugins/discovery.ts'

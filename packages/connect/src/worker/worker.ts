@@ -26,12 +26,10 @@ import type { ConnectWorker, WorkerOptions } from './worker-options.ts'
 import type { WorkerParts } from './worker-parts.ts'
 
 export async function runWorker(options: WorkerOptions): Promise<ConnectWorker> {
-  const services = new Services(
-    new WorkerConfig(options.mode, options.properties, options.ownership),
-    options.logging ?? createLogging(),
-    options.world,
-  )
+  const services = new Services(readConfig(options), options.logging ?? createLogging(), options.world)
   const { config, stores, changes, kafka, world, log } = services
+  if (config.values['connector.file.access'] === true && config.fileRules?.directories.length === 0)
+    log.warn('connector.file.access=true allows no files on this worker. List their folders in connector.file.directories')
   await using starting = new AsyncDisposableStack()
   starting.defer(async () => {
     changes.close()
@@ -40,7 +38,7 @@ export async function runWorker(options: WorkerOptions): Promise<ConnectWorker> 
   })
   const locations = await loadPlugins(services, options)
   const rest = starting.adopt(new RestServer(services, options), (server) => server.close())
-  const url = advertisedUrl(config, await rest.listen(), rest.hasAuthentication ? 'https' : 'http')
+  const url = advertisedUrl(config, await rest.listen(), config.hasAuthentication ? 'https' : 'http')
   const clusterId = await clusterIdOf(services)
   await stores.open()
 
@@ -76,6 +74,11 @@ export async function runWorker(options: WorkerOptions): Promise<ConnectWorker> 
     putConnector: async (name, given, initialState) =>
       void (await putConnector(worker, name, () => ({ ...given, name }), { initialState })),
   }
+}
+
+function readConfig({ mode, properties, hosted, authenticate, ownership, protectedPaths }: WorkerOptions): WorkerConfig {
+  const hasAuthentication = hosted?.hasAuthentication ?? authenticate !== undefined
+  return new WorkerConfig(mode, properties, { isHosted: hosted !== undefined, hasAuthentication, ownership, protectedPaths })
 }
 
 /** A plugin that cannot be loaded is logged and left out. Returns the locations on `plugin.path`. */

@@ -7,6 +7,8 @@ export interface IcebergWorld {
   readonly clock: Clock
   readonly random: Random
   readonly web?: Web
+  /** Runs before each use of a local file, and throws if that is not allowed. */
+  readonly checkPath?: (path: string) => void
 }
 
 /** One version of a table. */

@@ -22,5 +22,5 @@ export function openCatalog(properties: Properties, world: IcebergWorld, localRo
   if (type !== 'hadoop') throw new IcebergError(`The catalog type ${type} is not supported: use hadoop or rest`)
   if (!isLocal(warehouse) && !/^s3[an]?:\/\/[^/]/.test(warehouse))
     throw new IcebergError(`The warehouse must be an absolute path or s3://BUCKET/PREFIX, not '${warehouse}'`)
-  return new FolderCatalog(warehouse, new Storages(properties, root), world)
+  return new FolderCatalog(warehouse, new Storages(properties, root, world.checkPath), world)
 }

@@ -13,8 +13,10 @@ const pathOf = (location: string): string => resolve(location.replace(/^file:\/*
 /** The files below one folder. Its file system must have hard links. */
 export class LocalStorage implements Storage {
   readonly #root: string
+  readonly #checkPath: (path: string) => void
 
-  constructor(root: string) {
+  constructor(root: string, checkPath: (path: string) => void = () => {}) {
+    this.#checkPath = checkPath
     this.#root = pathOf(root)
   }
 
@@ -55,6 +57,7 @@ export class LocalStorage implements Storage {
   async #at<T>(verb: string, location: string, action: (path: string) => Promise<T>): Promise<T> {
     const path = pathOf(location)
     if (!path.startsWith(join(this.#root, sep))) throw new IcebergError(`Cannot ${verb} ${location}: it is outside ${this.#root}`)
+    this.#checkPath(path)
     try {
       return await action(path)
     } catch (cause) {

@@ -10,9 +10,9 @@ export class Storages implements Storage {
   #properties: Properties
   #s3: Promise<Storage> | undefined
 
-  constructor(properties: Properties, localRoot: string | undefined) {
+  constructor(properties: Properties, localRoot: string | undefined, checkPath?: (path: string) => void) {
     this.#properties = properties
-    this.#local = localRoot === undefined ? undefined : new LocalStorage(localRoot)
+    this.#local = localRoot === undefined ? undefined : new LocalStorage(localRoot, checkPath)
   }
 
   /** Takes the settings that a catalog sends with a table, such as new temporary credentials. */

@@ -103,8 +103,7 @@ export function internalClient(names: Names): Config {
 export function connectProperties(names: Names, given: Config = {}): string {
   const own = { ...internalClient(names), listeners: `https://:${PORTS.connect}`, 'authentication.method': 'SSL' }
   refuseKeys('spec.connect.config', given, (key) => key in own)
-  // A connector with access to files could read the key of the worker.
-  return propertiesText({ 'connector.file.access': false, ...given, ...own })
+  return propertiesText({ ...given, ...own })
 }
 
 function refuseKeys(field: string, given: Config, isReserved: (key: string) => boolean): void {

@@ -2,6 +2,7 @@ import { servicePrincipal } from '@samsa/auth'
 import { loadWorkerTools, startWorker } from '@samsa/connect'
 import type { Ownership, Properties } from '@samsa/connect'
 import { addressText } from '@samsa/stdx'
+import { protectedPaths } from '../../connect/protected-paths.ts'
 import { defaultsOf } from '../../connect/worker-defaults.ts'
 import { CONNECT_GROUP } from '../catalog.ts'
 import type { NodeFacts } from '../node-facts.ts'
@@ -35,11 +36,11 @@ export async function start({ broker, facts, properties: given }: ServiceContext
       'errors.deadletterqueue.topic.header.enable': String(facts.properties.keys().some((key) => /^(console|gateway)\.mask\./.test(key))),
       ...SMALL_WORKER,
       ...connection,
-      'connector.file.access': String(facts.hasLogins),
       ...given,
     },
     authenticate: broker.authenticate,
     ownership: facts.hasAuthorizer ? ownership : undefined,
+    protectedPaths: await protectedPaths(Object.fromEntries(facts.properties), [facts.configFile]),
     logging: broker.logging,
     hosted: {
       endpoint: address,

@@ -107,6 +107,24 @@ test('a subject or a connector that others have put in the place of ours is not 
   assert.deepEqual([await registry.subjects(), await target.connect.get('/connectors')], [['theirs'], ['theirs']])
 })
 
+test('a secret that the worker hides is no difference until it changes', async () => {
+  await using connect = await testConnect(kafka, {
+    authenticate: async () => ({ access: () => ({ allows: () => true }) }),
+    properties: { 'connector.file.directories': '/unused' },
+  })
+  const target = { cluster, connect: new ConnectClient({ url: new URL(connect.worker.url), world: cluster.world }) }
+  const config = { 'connector.class': 'FileStreamSink', topics: 'none', file: '/unused/out' }
+  const run = async (...passwords: string[]): Promise<string> => {
+    const connectors = passwords.map((password) => ({ name: 'c', config: { ...config, password }, initialState: 'STOPPED' as const }))
+    return planText(await applyResources(target, { owner: 'hidden', connectors }, { removal: 'delete' }))
+  }
+  await run('first')
+  assert.equal(await run('first'), '')
+  assert.match(await run('second'), /password: \[hidden\] -> \[hidden\]/)
+  assert.equal(connect.worker.config('c')?.['password'], 'second')
+  assert.match(await run(), /^- delete connector c/)
+})
+
 test('a DENY exists before and after the ALLOW that it limits', async () => {
   const [allow] = aclsOf({ principal: 'User:bob', role: 'reader', host: '*', topics: 'pay*' })
   assert.ok(allow)

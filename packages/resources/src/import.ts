@@ -3,6 +3,7 @@ import type { RoleAcl } from '@samsa/operations'
 import type { Schema } from '@samsa/schema'
 import { parseStored } from '@samsa/serde'
 import type { SchemaRegistryClient } from '@samsa/serde'
+import { isSecret } from '@samsa/stdx'
 import type { ConnectClient } from './connect-client.ts'
 import type { Kind } from './kind.ts'
 import { acls, readAcls } from './kinds/acls.ts'
@@ -14,7 +15,6 @@ import { isThrottle, readTopics, topics } from './kinds/topics.ts'
 import { users } from './kinds/users.ts'
 import { markKey, marksOf, marksTopicOf } from './marks.ts'
 import type { ConfigKeyResource, ConnectorResource, Declared, Resources, SchemaResource, Target, TopicResource } from './resources.ts'
-import { looksSecret } from './secrets.ts'
 
 /**
  * Reads the resources that exist and belong to no other owner. With a prefix, only those whose name begins with it; for an ACL that may
@@ -78,7 +78,7 @@ async function existingConfigs(admin: Admin): Promise<ConfigKeyResource[]> {
   return entities.flatMap((entity) =>
     entriesOf(entity)
       .filter(({ name }) => !name.endsWith('.replication.throttled.rate'))
-      .map(({ name: key, value }) => ({ ...entity, key, value: value ?? '', isSecret: value === null || looksSecret(key, value) })),
+      .map(({ name: key, value }) => ({ ...entity, key, value: value ?? '', isSecret: value === null || isSecret(key, value) })),
   )
 }
 
@@ -117,10 +117,7 @@ async function existingConnectors(client: ConnectClient, isWanted: Filter): Prom
     if (!isWanted(name)) continue
     const { secrets } = await validateConnector(client, info.config)
     const entries = Object.entries(info.config).filter(([key]) => key !== 'name' && key !== CREATOR_KEY)
-    // A reference to a config provider (KIP-297) is no secret.
-    const secret = entries.filter(
-      ([key, value]) => (secrets.includes(key) || looksSecret(key, value)) && !/^\$\{[^}]*\}$/.test(value ?? ''),
-    )
+    const secret = entries.filter(([key, value]) => isSecret(key, value, secrets))
     const state = status?.connector.state
     found.push({
       name,

@@ -24,6 +24,7 @@ export { DEAD_LETTER_SUFFIX, invalidTopicName, isInternalTopic, isStateTopic, is
 export { comparePartitions, parsePartitionKey, partitionKey, partitionName } from './partitions.ts'
 export { parsePlainProperties } from './plain-properties.ts'
 export { javaUuid, uuidText } from './uuid.ts'
+export { isSecret, listSecrets, redactConfig, REDACTED, redactText, restoreSecrets } from './secrets.ts'
 export { VERSION } from './version.ts'
 export * from './decode-limits.ts'
 export { isPlainObject, parseJson, printJson } from './exact-json.ts'

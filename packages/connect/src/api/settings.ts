@@ -61,7 +61,7 @@ export const setting = {
   long: typed<number, number | bigint>('LONG'),
   double: typed<number>('DOUBLE'),
   string: typed<string>('STRING'),
-  /** Never shown by validation, plans or logs. */
+  /** Never shown by validation, plans or logs, nor by the REST API of a worker with authentication. */
   password: typed<string>('PASSWORD'),
   className: typed<string>('CLASS'),
   list: typed<readonly string[]>('LIST'),

@@ -1,11 +1,10 @@
 import { ConfigException, hasDuplicates } from '@samsa/config-value'
 import type { ParsedValue } from '@samsa/config-value'
-import { ownValue } from '@samsa/stdx'
+import { isSecret, ownValue, REDACTED, redactText } from '@samsa/stdx'
 import { checkSetting, parseSetting } from '../api/settings.ts'
 import type { Properties, Setting, Settings } from '../api/settings.ts'
 import type { RawConfig } from './worker-config.ts'
 
-const HIDDEN = '[hidden]'
 const NO_VALUE: ParsedValue = { value: null, text: null }
 
 interface Entry {
@@ -22,7 +21,7 @@ export function describeKey(name: string, described: Setting) {
     name,
     type: described.type,
     required,
-    default_value: described.type === 'PASSWORD' && initial !== null ? HIDDEN : initial,
+    default_value: described.type === 'PASSWORD' && initial !== null ? REDACTED : initial,
     importance: described.importance ?? 'MEDIUM',
     documentation: described.doc,
     group: described.group ?? null,
@@ -38,8 +37,11 @@ export class ValidationReport {
   readonly raw: RawConfig
   readonly properties: Properties
   readonly #entries = new Map<string, Entry>()
+  readonly #secrets: readonly string[] | undefined
 
-  constructor(raw: RawConfig, properties: Properties) {
+  /** Without `secrets` it only hides the values of type PASSWORD and of variables, as Apache Connect does. */
+  constructor(raw: RawConfig, properties: Properties, secrets?: readonly string[]) {
+    this.#secrets = secrets
     this.raw = raw
     this.properties = properties
   }
@@ -88,7 +90,7 @@ export class ValidationReport {
   fail(key: string, message: string): void {
     const entry = this.#entries.get(key) ?? { described: undefined, value: null, errors: [] }
     this.#entries.set(key, entry)
-    entry.errors.push(message)
+    entry.errors.push(redactText(message, this.#secrets ?? []))
   }
 
   /** The response of `PUT /connector-plugins/NAME/config/validate`. */
@@ -107,11 +109,12 @@ export class ValidationReport {
 
   #withoutSecrets(name: string, { described, value, errors }: Entry): Pick<Entry, 'value' | 'errors'> {
     const given = ownValue(this.raw, name) ?? undefined
+    const isHidden = this.#secrets !== undefined && isSecret(name, given, described?.type === 'PASSWORD' ? [name] : [])
     if (given !== undefined && given !== this.properties[name]) {
       const message = `Invalid value for configuration '${name}': the value resolved from the config provider reference failed validation`
-      return { value: given, errors: errors.length > 0 ? [message] : [] }
+      return { value: isHidden ? REDACTED : given, errors: errors.length > 0 ? [message] : [] }
     }
-    if (described?.type !== 'PASSWORD' || value === null) return { value, errors }
-    return { value: HIDDEN, errors: errors.map((message) => message.replace(`Invalid value ${value} `, `Invalid value ${HIDDEN} `)) }
+    if ((described?.type !== 'PASSWORD' && !isHidden) || value === null) return { value, errors }
+    return { value: REDACTED, errors: errors.map((message) => message.replace(`Invalid value ${value} `, `Invalid value ${REDACTED} `)) }
   }
 }

@@ -18,6 +18,7 @@ import type { RawConfig, WorkerConfig } from './worker-config.ts'
 interface Validator {
   readonly config: WorkerConfig
   readonly plugins: PluginCatalog
+  readonly secrets: { list(raw: RawConfig): string[] }
   callPlugin<T>(properties: Properties, call: (context: PluginContext) => Promise<T>): Promise<T>
 }
 
@@ -32,7 +33,7 @@ export function commonSettingsOf({ plugin, version }: Installed): Settings {
 export async function validateConnector(worker: Validator, raw: RawConfig): Promise<ValidationReport> {
   const { config, plugins } = worker
   const properties = config.replaceVariables(raw)
-  const report = new ValidationReport(raw, properties)
+  const report = new ValidationReport(raw, properties, config.hasAuthentication ? worker.secrets.list(raw) : undefined)
   const installed = connectorOf(report, plugins)
   if (installed === undefined) return report
   const { plugin } = installed

@@ -1,5 +1,6 @@
 import { retryHeaders } from '@samsa/client'
 import type { OutgoingHeader, PlainRecord, ProducerRecord } from '@samsa/client'
+import { redactText } from '@samsa/stdx'
 import { parseSettings } from '../api/settings.ts'
 import { ConnectError } from '../data/errors.ts'
 import { traceOf } from '../task/failure.ts'
@@ -74,8 +75,8 @@ function contextHeaders(setup: PipelineSetup, record: ConsumedRecord, place: Pla
     stage: place.stage,
     'class.name': place.className,
     'exception.class.name': error instanceof ConnectError ? error.javaClass : error.name,
-    'exception.message': error.message,
-    'exception.stacktrace': traceOf(error),
+    'exception.message': redactText(error.message, setup.secrets ?? []),
+    'exception.stacktrace': redactText(traceOf(error), setup.secrets ?? []),
   }
   return Object.entries(context).map(([name, value]) => ({
     key: `__connect.errors.${name}`,

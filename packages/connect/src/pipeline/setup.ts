@@ -9,6 +9,8 @@ import type { Predicate, PredicatePlugin, Transform, TransformPlugin } from '../
 export interface PipelineSetup extends Pick<TaskContext, 'connectorName' | 'taskId' | 'properties' | 'log' | 'world' | 'signal' | 'sleep'> {
   /** Holds the converters that apply where the connector names none, and the worker's key for dead letters. */
   readonly workerProperties: Properties
+  /** The strings that dead letters must not quote. */
+  readonly secrets?: readonly string[]
   /** Finds the plugin that `key` names. Two keys with the same name can have different versions. */
   readonly find: (kind: keyof Plugins, name: string, key: string) => PluginDescription | undefined
 }

@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto'
 import type { Reply } from '@samsa/http'
 import { inJavaOrder, isPlainObject, javaBucketCount, javaHashCode, ownValue, parseJson } from '@samsa/stdx'
 import { withoutOwner } from '../config/owner.ts'
@@ -20,15 +21,20 @@ const INITIAL_STATES: Readonly<Record<string, TargetState>> = { RUNNING: 'STARTE
 /** How long a restart waits for its outcome, so that the next status already shows it. */
 const RESTART_WAIT_MS = 3000
 
-/** Configurations hold passwords, so reading them needs more than reading states. */
+/** Configurations name hosts and users, so reading them needs more than reading states. */
 export const connectorRoutes: Routes = {
   'GET /connectors': ['Describe', list],
   'POST /connectors': ['Alter', create],
   'GET /connectors/:name': ['DescribeConfigs', ({ services, leader, name }) => json(connectorInfo(services, name, leader.stored(name)))],
   'DELETE /connectors/:name': ['Alter', (call) => deleteConnector(call, call.name).then(() => NO_CONTENT)],
-  'GET /connectors/:name/config': ['DescribeConfigs', ({ leader, name }) => json(withoutOwner(leader.stored(name).config))],
+  'GET /connectors/:name/config': [
+    'DescribeConfigs',
+    ({ services, leader, name }) => json(services.secrets.show(withoutOwner(leader.stored(name).config))),
+  ],
   'PUT /connectors/:name/config': ['Alter', (call) => put(call, call.name, () => named(call.name, asConfig(parseBody(call.body))))],
   'PATCH /connectors/:name/config': ['Alter', patch],
+  // A client can test a guess with this, so it needs as much as a change.
+  'PUT /connectors/:name/config/compare': ['Alter', compare],
   'GET /connectors/:name/status': ['Describe', status],
   'PUT /connectors/:name/pause': ['Alter', (call) => setTargetState(call, call.name, 'PAUSED').then(() => ACCEPTED)],
   'PUT /connectors/:name/resume': ['Alter', (call) => setTargetState(call, call.name, 'STARTED').then(() => ACCEPTED)],
@@ -78,13 +84,23 @@ function create(call: Call): Promise<Reply> {
 function patch(call: Call): Promise<Reply> {
   const changes = asConfig(parseBody(call.body))
   return put(call, call.name, () => {
-    const merged = Object.entries({ ...call.leader.stored(call.name).config, ...changes })
+    const merged = Object.entries({ ...call.services.secrets.show(call.leader.stored(call.name).config), ...changes })
     return Object.fromEntries(merged.filter(([key]) => changes[key] !== null))
   })
 }
 
+/** Lists the given keys whose stored values differ, since a plan cannot see whether a secret has changed. */
+function compare({ leader, name, body }: Call): Reply {
+  const [given, stored] = [asConfig(parseBody(body)), leader.stored(name).config]
+  const digest = (config: RawConfig, key: string): string => hash('sha256', JSON.stringify([ownValue(config, key)]))
+  return json({ changed: Object.keys(given).filter((key) => digest(given, key) !== digest(stored, key)) })
+}
+
 async function put(call: Call, name: string, configOf: () => RawConfig, options?: PutOptions): Promise<Reply> {
-  const { config, before } = await putConnector(call, name, configOf, { ...options, caller: call.caller })
+  const { config, before } = await putConnector(call, name, () => call.services.secrets.restore(name, configOf()), {
+    ...options,
+    caller: call.caller,
+  })
   return json(connectorInfo(call.services, name, { config, tasks: before?.tasks ?? [] }), before === undefined ? 201 : 200)
 }
 
@@ -97,8 +113,12 @@ function status({ services, name }: Call): Reply {
   return json(found(connectorStatus(services, name), `No status found for connector ${name}`))
 }
 
-function tasks({ leader, name }: Call): Reply {
-  return json(leader.stored(name).tasks.map((config, task) => ({ id: { connector: name, task }, config: withoutOwner(config) })))
+function tasks({ services, leader, name }: Call): Reply {
+  return json(
+    leader
+      .stored(name)
+      .tasks.map((config, task) => ({ id: { connector: name, task }, config: services.secrets.showTask(name, withoutOwner(config)) })),
+  )
 }
 
 async function putTasks({ leader, name, body }: Call): Promise<Reply> {
@@ -111,7 +131,11 @@ async function putTasks({ leader, name, body }: Call): Promise<Reply> {
 function taskStatus({ services, name, task }: Call): Reply {
   return json({
     id: task,
-    ...stateInfo(found(services.stores.statuses.statuses.get(workId(name, task)), `No status found for task ${name}-${task}`)),
+    ...stateInfo(
+      services,
+      name,
+      found(services.stores.statuses.statuses.get(workId(name, task)), `No status found for task ${name}-${task}`),
+    ),
   })
 }
 

@@ -29,7 +29,10 @@ export async function diagnostics(call: Call): Promise<Reply> {
   const own: Diagnostics = {
     worker_id: reporter.workerId,
     warnings: units.flatMap(([id, { run }]) =>
-      Array.from(run?.warnings?.values() ?? [], (message) => ({ task: parseWorkId(id).task, message })),
+      Array.from(run?.warnings?.values() ?? [], (message) => ({
+        task: parseWorkId(id).task,
+        message: services.secrets.redact(name, message),
+      })),
     ),
     metrics: (await Promise.all(units.map(samplesOfUnit))).flat(),
     logs: services.logs.recentLines(name),

@@ -188,8 +188,10 @@ export class RestServer {
     try {
       return await handle(call)
     } catch (error) {
-      if (!(error instanceof WrongWorker) || error.url === undefined) throw error
-      return await forward(call, error.url, method, path)
+      if (error instanceof WrongWorker && error.url !== undefined) return await forward(call, error.url, method, path)
+      // Status 404 quotes the path, and hiding a part of that would confirm a guess.
+      if (error instanceof RestError && error.status === 404) throw error
+      return this.#refusal(request, error, name)
     }
   }
 
@@ -207,14 +209,14 @@ export class RestServer {
     return { caller: { user: client.user ?? 'ANONYMOUS', host: connection.remoteHost } }
   }
 
-  #refusal({ method, url }: IncomingMessage, error: unknown): Reply {
-    if (error instanceof InvalidAssertion) return json({ error_code: 403, message: error.message }, 403)
+  #refusal({ method, url }: IncomingMessage, error: unknown, connector = ''): Reply {
+    const message = this.#services.secrets.redact(connector, messageOf(error))
+    if (error instanceof InvalidAssertion) return json({ error_code: 403, message }, 403)
     if (error instanceof TooManyAttemptsError) return errorReply(error.status, error.message, error.headers)
     const isInvalid = error instanceof ConfigException || error instanceof URIError
     const status = error instanceof RestError ? error.status : error instanceof WrongWorker ? 409 : isInvalid ? 400 : 500
-    if (status === 500 && !(error instanceof RestError))
-      this.#requestLogger.warn('A request has failed', { method, url, reason: messageOf(error) })
-    return json({ error_code: status, message: messageOf(error) }, status)
+    if (status === 500 && !(error instanceof RestError)) this.#requestLogger.warn('A request has failed', { method, url, reason: message })
+    return json({ error_code: status, message }, status)
   }
 }
 

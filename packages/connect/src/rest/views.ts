@@ -24,11 +24,17 @@ export interface ConnectorStatus {
 }
 
 export function connectorInfo(services: Services, name: string, { config, tasks }: Pick<StoredConnector, 'config' | 'tasks'>) {
-  return { name, config: withoutOwner(config), tasks: tasks.map((_, task) => ({ connector: name, task })), type: typeOf(services, config) }
+  return {
+    name,
+    config: services.secrets.show(withoutOwner(config)),
+    tasks: tasks.map((_, task) => ({ connector: name, task })),
+    type: typeOf(services, config),
+  }
 }
 
-export function stateInfo({ state, workerId, trace, version }: Status): StateInfo {
-  return { state, worker_id: workerId, ...(trace && { trace }), version }
+/** The trace may come from a worker that does not hide secrets. */
+export function stateInfo({ secrets }: Services, name: string, { state, workerId, trace, version }: Status): StateInfo {
+  return { state, worker_id: workerId, ...(trace && { trace: secrets.redact(name, trace) }), version }
 }
 
 /** With `restart`, shows the parts that it covers as RESTARTING. Undefined if the connector has no status yet. */
@@ -37,7 +43,7 @@ export function connectorStatus(services: Services, name: string, restart?: Rest
   const own = statuses.statuses.get(workId(name))
   if (own === undefined) return undefined
   const shown = (status: Status, task: number): StateInfo =>
-    stateInfo(restart && isRestarted(restart, task, status.state) ? { ...status, state: 'RESTARTING' } : status)
+    stateInfo(services, name, restart && isRestarted(restart, task, status.state) ? { ...status, state: 'RESTARTING' } : status)
   return {
     name,
     connector: shown(own, CONNECTOR),

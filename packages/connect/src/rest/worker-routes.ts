@@ -51,7 +51,8 @@ function describePlugin({ services: { plugins }, name, query }: Call): Reply {
 }
 
 async function validate({ services, name, body, caller }: Call): Promise<Reply> {
-  const config = withOwner(asConfig(parseBody(body)), services.config.ownership && caller)
+  const sent = asConfig(parseBody(body))
+  const config = withOwner(services.secrets.restore(sent['name'] ?? '', sent), services.config.ownership && caller)
   const given = config['connector.class'] ?? name
   const short = (className: string): string => className.replace(/(?<=.)Connector$/, '')
   if (!short(given).endsWith(short(name))) throw new RestError(400, `Included connector type ${given} does not match request type ${name}`)

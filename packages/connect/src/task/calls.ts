@@ -25,6 +25,8 @@ export interface TaskSpec {
   /** Only the keys of the converters. */
   readonly workerProperties: Properties
   readonly kafkaProperties: Properties
+  /** The strings that dead letters must not quote. */
+  readonly secrets: readonly string[]
   readonly fileRules: FileRules | undefined
   /** The connector first. */
   readonly plugins: readonly PluginReference[]

@@ -84,7 +84,7 @@ export class TaskHost implements TaskCalls {
       context,
       link: this.#link,
       state: this.#state,
-      setup: { ...context, workerProperties: spec.workerProperties, find },
+      setup: { ...context, workerProperties: spec.workerProperties, secrets: spec.secrets, find },
       resumed: () => this.#resumed.until(() => !this.#state.isPaused, Infinity),
     }
     const [connector] = plugins

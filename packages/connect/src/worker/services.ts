@@ -3,6 +3,7 @@ import type { Admin } from '@samsa/client'
 import { createNodeWorld } from '@samsa/node-runtime'
 import { Conditions } from '@samsa/ports'
 import type { Logger, LoggerLevels, World } from '@samsa/ports'
+import { redactText } from '@samsa/stdx'
 import type { PluginContext } from '../api/connector.ts'
 import type { Properties } from '../api/settings.ts'
 import { checkPath } from '../config/file-rules.ts'
@@ -18,6 +19,7 @@ import type { TopicSpec } from '../storage/topics.ts'
 import { sleepUntilAbort, within } from '../task/waiting.ts'
 import { ConnectorAccess } from './connector-access.ts'
 import { inPluginScope } from './plugin-scope.ts'
+import { Secrets } from './secrets.ts'
 import { WorkerLogs } from './worker-logs.ts'
 
 const PLUGIN_CALL_MS = 60_000
@@ -28,6 +30,7 @@ export class Services {
   readonly world: World
   readonly log: Logger
   readonly logs: WorkerLogs
+  readonly secrets: Secrets
   /** Creates all clients, and closes those that remain at the end. */
   readonly kafka: Kafka
   readonly stores: Stores
@@ -41,7 +44,8 @@ export class Services {
     this.world = world ?? createNodeWorld()
     const { clock } = this.world
     this.log = logging.logger('samsa.connect')
-    this.logs = new WorkerLogs(logging, clock)
+    this.secrets = new Secrets(config, this.plugins, (name) => this.stores.configs.connectors.get(name)?.config)
+    this.logs = new WorkerLogs(logging, clock, this.secrets)
     this.kafka = new Kafka({ ...(world && { world }), logger: logging.logger('samsa.connect.client') })
     this.stores = new Stores({ config, clock, kafka: this.kafka, log: this.log })
     this.changes = new Conditions(clock)
@@ -92,7 +96,8 @@ export class Services {
   contextOf(properties: Properties, signal: AbortSignal): PluginContext {
     const { world, config, logs } = this
     const connectorName = properties['name'] ?? ''
-    const log = logs.loggerOf(connectorName)
+    // A configuration that is being validated is not stored yet.
+    const log = logs.loggerOf(connectorName, undefined, this.secrets.list(properties))
     return {
       connectorName,
       properties,
@@ -113,6 +118,11 @@ export class Services {
     )
     try {
       return await within(this.world.clock, PLUGIN_CALL_MS, result, `The connector has not responded within ${PLUGIN_CALL_MS} ms`)
+    } catch (error) {
+      // Some errors have only a getter.
+      if (error instanceof Error)
+        Reflect.defineProperty(error, 'message', { value: redactText(error.message, this.secrets.list(properties)) })
+      throw error
     } finally {
       ended.abort()
     }

@@ -34,7 +34,8 @@ export class StatusReporter {
     // Another worker has taken over while this one was out of the group.
     if (state === 'UNASSIGNED' && last !== undefined && last.workerId !== this.workerId && last.generation > generation) return
     const version = isConfigFailure(trace) ? null : (this.#services.connectorOf(stored.config)?.version ?? null)
-    void this.#write(statusEntries.status(id, { state, trace, generation, version, workerId: this.workerId }))
+    const redacted = trace && this.#services.secrets.redact(connector, trace)
+    void this.#write(statusEntries.status(id, { state, trace: redacted, generation, version, workerId: this.workerId }))
   }
 
   /** Whether a late write of another worker has replaced or removed this worker's status. */

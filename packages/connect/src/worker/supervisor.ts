@@ -109,10 +109,12 @@ export class Supervisor {
       log: services.logs.loggerOf(connector, task),
       policy: () => this.#policyOf(connector),
       report: (state, trace) => this.#reporter.report(id, state, trace),
-      launch: (events) =>
-        task === CONNECTOR
+      launch: (events) => {
+        services.secrets.refresh(connector)
+        return task === CONNECTOR
           ? new ConnectorRun(services, this.#leader, connector, events)
-          : new TaskRun(services, this.#leader, taskSpecOf(services, connector, task), { ...events, usedTopic }),
+          : new TaskRun(services, this.#leader, taskSpecOf(services, connector, task), { ...events, usedTopic })
+      },
     })
     this.units.set(id, unit)
     return unit

@@ -27,6 +27,7 @@ export function taskSpecOf(services: Services, connectorName: string, taskId: nu
   return {
     connectorName,
     taskId,
+    secrets: services.secrets.list(stored?.config ?? {}),
     fileRules: config.fileRules,
     properties,
     workerProperties,

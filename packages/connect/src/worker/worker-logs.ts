@@ -1,8 +1,9 @@
 import type { Clock, LogFields, Logger, LoggerLevels, LogLevel } from '@samsa/ports'
-import { compareText } from '@samsa/stdx'
+import { compareText, mapValues, redactText } from '@samsa/stdx'
 import { CONNECTOR } from '../group/work.ts'
 import { LOG_LEVELS, loggerOver } from '../task/task-logger.ts'
 import type { WriteLine } from '../task/task-logger.ts'
+import type { Secrets } from './secrets.ts'
 
 const KEPT_LINES = 500
 const KEPT_CONNECTORS = 1000
@@ -26,19 +27,24 @@ export function logLevelNamed(name: string): LogLevel | undefined {
 export class WorkerLogs {
   readonly #logging: LoggerLevels
   readonly #clock: Clock
+  readonly #secrets: Secrets
   readonly #modifiedAtMs = new Map<string, number>()
   readonly #recent = new Map<string, ConnectorLogLine[]>()
   #sequence = 0
 
-  constructor(logging: LoggerLevels, clock: Clock) {
+  constructor(logging: LoggerLevels, clock: Clock, secrets: Secrets) {
+    this.#secrets = secrets
     this.#logging = logging
     this.#clock = clock
   }
 
-  /** The logger `samsa.connector.NAME`, or `samsa.connector.NAME.task-N`. */
-  loggerOf(connector: string, task = CONNECTOR): Logger & { readonly write: WriteLine } {
+  /** The logger `samsa.connector.NAME`, or `samsa.connector.NAME.task-N`. It hides the connector's secrets, and `moreSecrets`. */
+  loggerOf(connector: string, task = CONNECTOR, moreSecrets: readonly string[] = []): Logger & { readonly write: WriteLine } {
     const target = this.#logging.logger(`samsa.connector.${connector}${task === CONNECTOR ? '' : `.task-${task}`}`)
-    const write: WriteLine = (level, message, fields) => {
+    const redact = (text: string): string => this.#secrets.redact(connector, redactText(text, moreSecrets))
+    const write: WriteLine = (level, text, given) => {
+      const message = redact(text)
+      const fields = mapValues(given, (value) => (typeof value === 'string' ? redact(value) : value))
       target[METHODS[level]](message, fields)
       this.#keep(connector, {
         sequence: this.#sequence++,

@@ -30,7 +30,7 @@ export interface ConnectorSummary extends WorkState {
 }
 
 export interface Connector extends ConnectorSummary {
-  /** Secrets are `********`. If this text is sent back, the stored value stays. */
+  /** Secrets are `********`. If this text is sent back, the stored value stays, unless another change could send it elsewhere. */
   config: Record<string, string>
   topics: string[]
   offsets: { partition: unknown; offset: unknown }[]

@@ -1,9 +1,10 @@
 // The lists and statements of ksqlDB.
 import * as v from 'valibot'
+import { isSecret } from '@samsa/stdx'
 import type { KsqlAnswer, KsqlQuery, Output } from '../api/api.ts'
 import { mayUseCluster, requireOnCluster, visibleTopics } from '../operations/lookups.ts'
 import type { Call } from '../operations/operation.ts'
-import { withoutSecrets } from '../operations/secrets.ts'
+import { HIDDEN } from '../messages/masking.ts'
 import { refuse } from '../server/failure.ts'
 import { checkChange } from './access.ts'
 import { allSources, execute } from './rest.ts'
@@ -80,5 +81,5 @@ async function run(call: Call, statements: readonly Statement[]): Promise<KsqlAn
 /** Settings come as fields, and as objects with `name` and `value`. */
 function hidingSecrets(this: Record<string, unknown>, key: string, value: unknown): unknown {
   const name = key === 'value' && typeof this['name'] === 'string' ? this['name'] : key
-  return typeof value === 'string' ? withoutSecrets({ [name]: value })[name] : value
+  return typeof value === 'string' && isSecret(name, value) ? HIDDEN : value
 }

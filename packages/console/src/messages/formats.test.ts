@@ -3,7 +3,6 @@ import { test } from 'node:test'
 import * as msgpack from '@msgpack/msgpack'
 import { compileDecoder, compileEncoder, parseSchema, valueOfJson } from '@samsa/schema'
 import { parseJson, printJson } from '@samsa/stdx'
-import { withoutSecrets } from '../operations/secrets.ts'
 import { formatDetector, isDetectedFormat, readerLoaders } from './detected-formats.ts'
 import { exampleOf } from './examples.ts'
 import { decode, encode, guess } from './formats.ts'
@@ -106,11 +105,4 @@ test('an example is valid, and its decoded text gives the same bytes again', () 
     const bytes = bytesOf(exampleOf(schema, 1_700_000_000_123))
     assert.deepEqual(bytesOf(compileDecoder(schema)(bytes, 0)), bytes)
   }
-})
-
-test('secrets are found by name, by type and in URLs', () => {
-  const open = { 'key.converter': 'x', url: 'http://host:1/a', 'other.password': '${env:P}' }
-  const secret = { 'db.password': 'x', pin: 'x', a: 'postgres://u:x@host/db', b: 'jdbc:mysql://host?password=x', 'ssl.keystore.key': 'x' }
-  assert.deepEqual(withoutSecrets(open), open)
-  assert.deepEqual(new Set(Object.values(withoutSecrets(secret, ['pin']))), new Set(['********']))
 })

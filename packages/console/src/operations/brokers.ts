@@ -1,14 +1,13 @@
 import { configResourceKey } from '@samsa/client'
 import type { QuorumReplica } from '@samsa/client'
 import { ANSWER_MS, describeBrokers, isRefusal } from '@samsa/operations'
-import { compareText, isLoopback, messageOf, sum } from '@samsa/stdx'
+import { compareText, isLoopback, messageOf, redactConfig, sum } from '@samsa/stdx'
 import * as v from 'valibot'
 import type { Broker, Config, ConfigTarget, Output, QuorumMember } from '../api/api.ts'
 import { passedOn, refuse, resultOf } from '../server/failure.ts'
 import { requireOnCluster, untilVisible, visibleTopics } from './lookups.ts'
 import { fields, int32, name, nothing, optional } from './operation.ts'
 import type { Call, Operations } from './operation.ts'
-import { withoutSecrets } from './secrets.ts'
 
 const MAX_SAMPLES = 2000
 const target = { type: v.picklist(['TOPIC', 'BROKER', 'GROUP']), name: v.string() }
@@ -56,7 +55,7 @@ export const brokerOperations: Operations<
   alterConfigs: {
     kind: 'change',
     input: fields({ ...target, changes: v.record(name, v.nullable(v.string())) }),
-    audited: (input) => ({ ...input, changes: withoutSecrets(input.changes) }),
+    audited: (input) => ({ ...input, changes: redactConfig(input.changes) }),
     async run(call, { changes, ...resource }) {
       if (resource.type === 'TOPIC') call.site.audit.protect(resource.name)
       const configs = Object.entries(changes).map(

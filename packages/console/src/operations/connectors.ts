@@ -1,5 +1,5 @@
 import * as v from 'valibot'
-import { compareText, mapValues } from '@samsa/stdx'
+import { compareText, listSecrets, redactConfig, redactText, restoreSecrets } from '@samsa/stdx'
 import type { ConnectApi, Connector, ConnectorField, ConnectorSummary, Output, WorkState } from '../api/api.ts'
 import { HIDDEN } from '../messages/masking.ts'
 import { ifAvailable, refuse } from '../server/failure.ts'
@@ -9,7 +9,6 @@ import type { ConnectCluster } from './connect-clusters.ts'
 import { untilVisible } from './lookups.ts'
 import { fields, int32, name as nonEmpty, optional, texts } from './operation.ts'
 import type { Call, Operations } from './operation.ts'
-import { withoutSecrets } from './secrets.ts'
 
 type Config = Record<string, string>
 
@@ -48,12 +47,13 @@ export const connectOperations: Operations<keyof ConnectApi> = {
       const connect = connectCluster(call, clusterName)
       // A validation connects to the addresses in the configuration, with the stored secrets.
       if (call.isReadOnly) return (await definitionsOf(connect, config)).map((definition) => fieldOf(definition))
-      const { configs } = await connect.request<Validation>(
-        'PUT',
-        `${pluginPath(config)}/validate`,
-        await withStoredSecrets(connect, config),
+      const restored = await withStoredSecrets(connect, config)
+      const { configs } = await quotingNoSecrets(restored, connect.request<Validation>('PUT', `${pluginPath(config)}/validate`, restored))
+      const secrets = listSecrets(
+        restored,
+        Object.keys(config).filter((key) => config[key] === HIDDEN),
       )
-      return configs.flatMap(({ definition, value }) => (definition ? [fieldOf(definition, value)] : []))
+      return configs.flatMap(({ definition, value }) => (definition ? [fieldOf(definition, value, secrets)] : []))
     },
   },
   saveConnector: {
@@ -64,7 +64,10 @@ export const connectOperations: Operations<keyof ConnectApi> = {
     async run(call, { name: fullName, config: given, isNew }) {
       const { connect, name } = locate(call, fullName)
       const config = await withStoredSecrets(connect, { ...given, name })
-      await (isNew ? connect.request('POST', '/connectors', { name, config }) : connect.request('PUT', pathOf(name, '/config'), config))
+      await quotingNoSecrets(
+        config,
+        isNew ? connect.request('POST', '/connectors', { name, config }) : connect.request('PUT', pathOf(name, '/config'), config),
+      )
       await untilVisible(call, async () => (await ifAvailable(connect.request('GET', pathOf(name, '/status')))) !== null)
     },
   },
@@ -114,7 +117,7 @@ async function readConnector(call: Call, input: { name: string }): Promise<Conne
   const secretKeys = definitions?.filter(({ type }) => type === 'PASSWORD').map((each) => each.name)
   return {
     ...summaryOf(connect, name, status ?? undefined, config),
-    config: withoutSecrets(config, secretKeys),
+    config: redactConfig(config, secretKeys, HIDDEN),
     topics,
     offsets: stored?.offsets ?? [],
   }
@@ -147,16 +150,21 @@ async function definitionsOf(connect: ConnectCluster, config: Config): Promise<D
 async function withStoredSecrets(connect: ConnectCluster, config: Config): Promise<Config> {
   if (!Object.values(config).includes(HIDDEN)) return config
   const stored = config['name'] ? await ifAvailable(connect.request<Config>('GET', pathOf(config['name'], '/config'))) : null
-  return mapValues(config, (value, key) =>
-    value === HIDDEN ? (stored?.[key] ?? refuse(400, `${key} has no stored value: enter it`)) : value,
-  )
+  // A worker with authentication returns its own placeholder, and restores that itself.
+  return restoreSecrets(config, stored ?? {}, (message) => refuse(400, message), HIDDEN)
+}
+
+/** The refusal of a worker goes to the page and to the audit log. */
+function quotingNoSecrets<T>(config: Config, response: Promise<T>): Promise<T> {
+  return response.catch((error: Error) => Promise.reject(Object.assign(error, { message: redactText(error.message, listSecrets(config)) })))
 }
 
 function summaryOf(connect: ConnectCluster, name: string, status: Status | undefined, config: Config | undefined): ConnectorSummary {
+  const secrets = listSecrets(config ?? {})
   const stateOf = (work?: State): WorkState => ({
     state: work?.state ?? 'UNASSIGNED',
     workerId: work?.worker_id ?? '',
-    trace: work?.trace && connect.isMasked(config) ? MASKED_TEXT : (work?.trace ?? null),
+    trace: work?.trace ? (connect.isMasked(config) ? MASKED_TEXT : redactText(work.trace, secrets)) : null,
   })
   const tasks = status?.tasks.map((task) => ({ id: task.id, ...stateOf(task) })) ?? []
   return {
@@ -169,7 +177,7 @@ function summaryOf(connect: ConnectCluster, name: string, status: Status | undef
   }
 }
 
-function fieldOf(definition: Definition, value?: Validation['configs'][number]['value']): ConnectorField {
+function fieldOf(definition: Definition, value?: Validation['configs'][number]['value'], secrets: readonly string[] = []): ConnectorField {
   const { name, type, importance } = definition
   return {
     name,
@@ -182,7 +190,7 @@ function fieldOf(definition: Definition, value?: Validation['configs'][number]['
     defaultValue: definition.default_value,
     documentation: definition.documentation ?? '',
     choices: value?.recommended_values ?? [],
-    errors: value?.errors ?? [],
+    errors: value?.errors.map((message) => redactText(message, secrets)) ?? [],
   }
 }
 

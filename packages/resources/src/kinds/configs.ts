@@ -1,9 +1,10 @@
 import { Admin, configResourceKey } from '@samsa/client'
 import type { AlterConfigOp, ConfigEntry } from '@samsa/client'
 import { describeBrokers } from '@samsa/operations'
+import { isSecret, redactText } from '@samsa/stdx'
 import type { Kind } from '../kind.ts'
 import type { ConfigKeyResource } from '../resources.ts'
-import { fingerprintOf, hasFingerprint, looksSecret, shown, withoutSecrets } from '../secrets.ts'
+import { fingerprintOf, hasFingerprint, shown } from '../secrets.ts'
 import { hasValue, refusals } from './config-values.ts'
 
 type Ref = Pick<ConfigKeyResource, 'type' | 'entity' | 'key'>
@@ -36,9 +37,11 @@ export const configs: Kind<Ref, ConfigKeyResource> = {
         const isEqual = isHidden ? await hasFingerprint(value, memo.fingerprint) : entry !== undefined && hasValue(entry, value)
         const change = { name: key, operation: 'SET', value } as const
         const before = entry === undefined ? '' : `${shown(key, entry.value, isHidden || config.isSecret)} -> `
-        const secrets = config.isSecret === true || looksSecret(key, value) ? [value] : []
+        const secrets = config.isSecret === true || isSecret(key, value) ? [value] : []
         const validate = async (): Promise<string[]> =>
-          isKnown(config) ? withoutSecrets(await refusals(alter(config, change, true)), secrets) : [`There is no broker ${config.entity}`]
+          isKnown(config)
+            ? (await refusals(alter(config, change, true))).map((message) => redactText(message, secrets))
+            : [`There is no broker ${config.entity}`]
         return {
           exists: entry !== undefined,
           details: isEqual ? [] : [before + shown(key, value, config.isSecret)],

@@ -1,10 +1,10 @@
-import { compareText, nearestName } from '@samsa/stdx'
+import { compareText, listSecrets, nearestName, REDACTED, redactText } from '@samsa/stdx'
 import { connectorPath, ConnectRestError } from '../connect-client.ts'
 import type { ConnectClient } from '../connect-client.ts'
 import type { Comparison, Kind, Memo } from '../kind.ts'
 import { ResourceError } from '../resources.ts'
 import type { ConnectorResource } from '../resources.ts'
-import { fingerprintOf, hasFingerprint, shown, withoutSecrets } from '../secrets.ts'
+import { fingerprintOf, hasFingerprint, shown } from '../secrets.ts'
 
 type Config = ConnectorResource['config']
 
@@ -34,13 +34,18 @@ export const connectors: Kind<{ readonly name: string }, ConnectorResource> = {
     return {
       async compare(connector, before) {
         const comparison = await compareConnector(connect, connector, stored.get(connector.name), { wasSecret: before.keys })
-        // A connector has no id. Its configuration distinguishes it from one that others create with its name.
-        const text = textOf(configOf(connector))
-        const isKnown = await hasFingerprint(text, before.fingerprint)
-        const fingerprint = isKnown ? before.fingerprint : await fingerprintOf(text, cluster.world.random)
-        const written: Memo = { fingerprint, keys: connector.secretKeys ?? [] }
+        // A connector has no id. Its configuration, as the worker shows it, distinguishes it from one that others create with its name.
+        const memoOf = async (config: Config): Promise<Memo> => {
+          const isKnown = await hasFingerprint(textOf(config), before.fingerprint)
+          const fingerprint = isKnown ? before.fingerprint : await fingerprintOf(textOf(config), cluster.world.random)
+          return { fingerprint, keys: connector.secretKeys ?? [] }
+        }
+        const write = async (): Promise<Memo> => {
+          await comparison.write()
+          return await memoOf(comparison.shownConfig())
+        }
         const isPending = comparison.exists && comparison.details.length > 0
-        return { ...comparison, memo: isPending ? before : written, write: () => comparison.write().then(() => written) }
+        return { ...comparison, memo: isPending ? before : await memoOf(comparison.shownConfig()), write }
       },
       async find({ name }, { fingerprint }) {
         const config = stored.get(name)?.info.config
@@ -67,19 +72,23 @@ export async function readConnectors(client: ConnectClient): Promise<Map<string,
   return new Map(Object.entries(configs).map(([name, stored]) => [name, { ...stored, ...states[name] }]))
 }
 
-/** The worker validates a configuration that differs from the stored one. */
+/** The worker validates a configuration that differs from the stored one. `shownConfig` returns the one that it has shown last. */
 export async function compareConnector(
   client: ConnectClient,
   wanted: ConnectorResource,
   stored: StoredConnector | undefined,
   { creator, wasSecret = [] }: { readonly creator?: string | null | undefined; readonly wasSecret?: readonly string[] | undefined },
-): Promise<Comparison> {
+): Promise<Comparison & { shownConfig(): Config }> {
   const { name, state, initialState, secretKeys = [] } = wanted
   const config: Config = { ...configOf(wanted), ...(creator !== undefined && { [CREATOR_KEY]: creator }) }
   const before = stored?.info.config
-  const keys = Object.keys({ ...before, ...config }).filter((key) => before?.[key] !== config[key])
+  const keys = await changedKeys(client, name, before ?? {}, config)
+  let shownConfig = before ?? config
+  const store = async (method: string, path: string, body: object): Promise<void> => {
+    shownConfig = JSON.parse(await client.send(method, path, JSON.stringify(body))).config
+  }
   const { errors, secrets } = keys.length === 0 ? { errors: [], secrets: [] } : await validateConnector(client, config)
-  const hidden = [...secrets, ...secretKeys, ...wasSecret]
+  const hidden = [...secrets, ...secretKeys, ...wasSecret, ...keys.filter((key) => before?.[key] === REDACTED)]
   const value = (key: string, of: Config): string => shown(key, of[key], hidden.includes(key))
   const listed = keys.filter((key) => key !== 'name' && (key !== CREATOR_KEY || before !== undefined))
   const reported = stored?.status?.connector.state
@@ -92,17 +101,31 @@ export async function compareConnector(
       ...listed.map((key) => `${key}: ${before ? `${value(key, before)} -> ` : ''}${value(key, config)}`),
       ...(changesState ? [`state: ${current} -> ${state}`] : []),
     ],
-    problems: withoutSecrets(
-      errors,
-      hidden.map((key) => config[key]),
-    ),
+    problems: errors.map((message) => redactText(message, listSecrets(config, hidden))),
+    shownConfig: () => shownConfig,
     async write() {
-      if (stored === undefined)
-        await client.send('POST', '/connectors', JSON.stringify({ name, config, initial_state: state ?? initialState }))
-      else if (keys.length > 0) await client.send('PUT', connectorPath(name, '/config'), JSON.stringify(config))
+      if (stored === undefined) await store('POST', '/connectors', { name, config, initial_state: state ?? initialState })
+      else if (keys.length > 0) await store('PUT', connectorPath(name, '/config'), config)
       if (changesState) await client.send('PUT', connectorPath(name, VERBS[state]))
       return {}
     },
+  }
+}
+
+/** Only the worker can tell whether a value that it hides has changed. */
+async function changedKeys(client: ConnectClient, name: string, before: Config, wanted: Config): Promise<string[]> {
+  const keys = Object.keys({ ...before, ...wanted }).filter((key) => before[key] !== wanted[key])
+  const unseen = keys.filter((key) => before[key] === REDACTED && key in wanted)
+  if (unseen.length === 0) return keys
+  try {
+    const reply = await client.send('PUT', connectorPath(name, '/config/compare'), JSON.stringify(wanted, unseen))
+    const { changed }: { changed: string[] } = JSON.parse(reply)
+    return keys.filter((key) => !unseen.includes(key) || changed.includes(key))
+  } catch (error) {
+    if (!(error instanceof ConnectRestError)) throw error
+    // Apache's workers hide nothing, so there the placeholder is the stored value.
+    if (error.status === 404) return keys
+    throw new ConnectRestError(error.status, `Cannot compare the secrets of the connector ${name}: ${error.message}`)
   }
 }
 

@@ -1,7 +1,8 @@
 import { Admin } from '@samsa/client'
+import { REDACTED } from '@samsa/stdx'
 import type { Kind } from '../kind.ts'
 import type { UserResource } from '../resources.ts'
-import { fingerprintOf, hasFingerprint, HIDDEN } from '../secrets.ts'
+import { fingerprintOf, hasFingerprint } from '../secrets.ts'
 
 type Ref = Pick<UserResource, 'name' | 'mechanism'>
 
@@ -23,7 +24,7 @@ export const users: Kind<Ref, UserResource> = {
         const { iterations = before ?? ITERATIONS.least } = user
         const isKnown = before !== undefined && (password === undefined || (await hasFingerprint(password, memo.fingerprint)))
         const details = [
-          ...(isKnown ? [] : [`password: ${HIDDEN}`]),
+          ...(isKnown ? [] : [`password: ${REDACTED}`]),
           ...(iterations === (before ?? iterations) ? [] : [`iterations: ${before} -> ${iterations}`]),
         ]
         const isInRange = iterations >= ITERATIONS.least && iterations <= ITERATIONS.most

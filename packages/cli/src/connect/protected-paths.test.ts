@@ -17,6 +17,6 @@ test('the configuration, keys, secrets and data of a node are protected from con
   }
   assert.deepEqual(
     new Set(await protectedPaths(properties, [file])),
-    new Set(['samsa-security', file, '/run/secrets/key', '/security/nodes/host/node.pem', '/security', '/a', '/b']),
+    new Set(['samsa-security', file, `${file}.open`, '/run/secrets/key', '/security/nodes/host/node.pem', '/security', '/a', '/b']),
   )
 })

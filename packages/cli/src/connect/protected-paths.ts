@@ -11,7 +11,8 @@ const PATH_KEY = /\.(dirs?|client\.config)$/
 /** What connectors must not reach in a process with this configuration, which was read from `files`. */
 export async function protectedPaths(properties: Properties, files: readonly (string | undefined)[]): Promise<string[]> {
   const { namedFiles } = await loadWorkerTools()
-  const configFiles = files.filter((file) => file !== undefined)
+  // `samsa secure` keeps the earlier version of a file.
+  const configFiles = files.flatMap((file) => (file === undefined ? [] : [file, `${file}.open`]))
   const named = namedFiles(properties)
   const ofData = Object.entries(properties).flatMap(([key, value]) =>
     PATH_KEY.test(key) ? value.trim().split(/\s*,\s*/) : (/^file:(.+)/.exec(value)?.[1] ?? []),

@@ -38,7 +38,15 @@ const waysToName = (path: string): Properties[] => [
 test('the files of connectors', async (t) => {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'files-'))
   const at = (path: string): string => `${folder.path}/${path}`
-  for (const path of ['open/a', 'open/key.pem', 'open/own', 'open/logs/meta.properties', 'open/ca/ca-key.pem', 'opened/a']) {
+  for (const path of [
+    'open/a',
+    'open/key.pem',
+    'open/own',
+    'open/logs/meta.properties',
+    'open/ca/ca-key.pem',
+    'open/cluster/cluster-id',
+    'opened/a',
+  ]) {
     mkdirSync(dirname(at(path)), { recursive: true })
     writeFileSync(at(path), 'name=value')
   }
@@ -50,7 +58,16 @@ test('the files of connectors', async (t) => {
   await t.test('must be below a listed folder, and not those of a node', () => {
     for (const config of ['open/a', 'open/new/b', 'open/inward'].map(at).flatMap(waysToName)) listing.resolve(config)
     const outside = ['opened/a', 'open/../opened/a', 'open/outward/a', 'open/outward/../a', 'open/dangling']
-    const ofNodes = ['open/key.pem', 'open/key', 'open/own', 'open/logs/t-0/0.log', 'open/ca/admin', 'open/node/data/a', 'open/node']
+    const ofNodes = [
+      'open/key.pem',
+      'open/key',
+      'open/own',
+      'open/logs/t-0/0.log',
+      'open/ca/admin',
+      'open/cluster/a',
+      'open/node/data/a',
+      'open/node',
+    ]
     for (const config of [...outside, ...ofNodes].map(at).flatMap(waysToName))
       assert.throws(() => listing.resolve(config), REFUSAL, JSON.stringify(config))
   })

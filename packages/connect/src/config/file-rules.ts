@@ -11,9 +11,9 @@ export interface FileRules {
 }
 
 const SYSTEM_FOLDERS = ['/dev', '/proc', '/sys']
-/** A folder with one of these is a log directory or has the key of a CA, whichever node of the machine it belongs to. */
-const MARKERS = ['meta.properties', 'ca-key.pem']
-const PROTECTED_NAMES = new Set([...MARKERS, 'server.properties', 'node_modules'])
+/** A folder with one of these is a log directory or a local cluster, or has the key of a CA, whichever node of the machine it belongs to. */
+const MARKERS = ['meta.properties', 'cluster-id', 'ca-key.pem']
+const PROTECTED_NAMES = new Set([...MARKERS, 'server.properties', 'server.properties.open', 'node_modules'])
 
 export const FILES_ADVICE =
   'Connectors may only use files below the folders in connector.file.directories (in samsa start: connect.connector.file.directories), ' +

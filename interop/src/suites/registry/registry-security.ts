@@ -82,7 +82,9 @@ async function withTokens({ node, log, target }: SuiteContext): Promise<void> {
   await using shell = new GuideShell(log)
   await shell.run(`echo '${client.join('\n')}' > admin
     kafka-acls --bootstrap-server ${node.bootstrap} --command-config admin --add --allow-principal User:shop --topic orders --operation Write`)
-  const settings = [...client.map((line) => `kafkastore.${line}`), 'super.users=User:admin']
+  // Without TLS no write is forwarded, so each of the two registries leads a group of its own.
+  const own = ['kafkastore.topic=alone', 'schema.registry.group.id=alone']
+  const settings = [...own, ...client.map((line) => `kafkastore.${line}`), 'super.users=User:admin']
   await using registry = await new RegistryProcess(node, await freePort(), settings).start()
   const tokenOf = (sub: string, alg = 'none') => {
     const parts = [{ alg }, { sub, exp: Math.round(Date.now() / 1000) + 3600 }]

@@ -1,5 +1,4 @@
-import { retryHeaders } from '@samsa/client'
-import type { OutgoingHeader, PlainRecord, ProducerRecord } from '@samsa/client'
+import type { OutgoingHeader, PlainRecord, ProducerRecord, retryHeaders } from '@samsa/client'
 import { redactText } from '@samsa/stdx'
 import { parseSettings } from '../api/settings.ts'
 import { ConnectError } from '../data/errors.ts'
@@ -10,6 +9,8 @@ import type { PipelineSetup } from './setup.ts'
 
 /** Keeps a letter within the size limit of its topic when an error quotes a large value. */
 const MAX_HEADER_CHARACTERS = 8192
+/** The thread of a task does not load the client. */
+const TOPIC_HEADER: typeof retryHeaders.errorTopic = 'samsa-error-topic'
 
 export type ConsumedRecord = Omit<PlainRecord<Buffer | null, Buffer | null>, 'timestampType'>
 
@@ -49,7 +50,7 @@ export async function deadLettersOf(
 
   return {
     send(record, place, error) {
-      const origin = namesTopic ? [{ key: retryHeaders.errorTopic, value: record.topic }] : []
+      const origin = namesTopic ? [{ key: TOPIC_HEADER, value: record.topic }] : []
       const added = config['errors.deadletterqueue.context.headers.enable'] ? contextHeaders(setup, record, place, error) : origin
       const written = write(record, added).finally(() => pending.delete(written))
       pending.add(written)

@@ -2,7 +2,6 @@ import { spawn } from 'node:child_process'
 import { openSync } from 'node:fs'
 import { join } from 'node:path'
 import { createNodeWorld } from '@samsa/node-runtime'
-import { OWNER_ONLY } from '../../properties-file.ts'
 import type { ToolIo } from '../tool-io.ts'
 import { impliedArguments } from './launcher.ts'
 
@@ -10,7 +9,7 @@ import { impliedArguments } from './launcher.ts'
 export function startDaemon(io: ToolIo, tool: string, outputFile: string, args: readonly string[]): number {
   const directory = process.env['LOG_DIR'] ?? 'logs'
   createNodeWorld().disk.makeDirectory(directory)
-  const output = openSync(join(directory, outputFile), 'a', OWNER_ONLY)
+  const output = openSync(join(directory, outputFile), 'a', 0o600)
   const script = process.argv[1] ?? ''
   const own = ['tool', tool, ...args].slice(impliedArguments(script)?.length)
   const child = spawn(process.execPath, [...process.execArgv, script, ...own], {

@@ -5,6 +5,8 @@ import { PORTS, subjectOf } from './names.ts'
 import type { Names } from './names.ts'
 import type { Config, KafkaSpec, Listener, NodePool } from './spec.ts'
 
+/** Has a folder for each Secret in `template.secrets`. */
+export const MOUNTED_SECRETS = '/etc/samsa/secrets'
 export const CERTIFICATES = '/etc/samsa/certificates'
 export const DATA = '/var/lib/samsa'
 export const SCRAM_MODULE = 'org.apache.kafka.common.security.scram.ScramLoginModule'
@@ -103,7 +105,7 @@ export function internalClient(names: Names): Config {
 export function connectProperties(names: Names, given: Config = {}): string {
   const own = { ...internalClient(names), listeners: `https://:${PORTS.connect}`, 'authentication.method': 'SSL' }
   refuseKeys('spec.connect.config', given, (key) => key in own)
-  return propertiesText({ ...given, ...own })
+  return propertiesText({ 'connector.file.directories': MOUNTED_SECRETS, ...given, ...own })
 }
 
 function refuseKeys(field: string, given: Config, isReserved: (key: string) => boolean): void {

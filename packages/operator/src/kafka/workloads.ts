@@ -1,6 +1,15 @@
 // The StatefulSets and Deployments of a cluster. Their pods meet the Pod Security Standard "restricted".
 import type { Manifest, Strings } from '../kubernetes/objects.ts'
-import { CERTIFICATES, connectProperties, DATA, endpointsOf, internalClient, nodeProperties, propertiesText } from './configuration.ts'
+import {
+  CERTIFICATES,
+  connectProperties,
+  DATA,
+  endpointsOf,
+  internalClient,
+  MOUNTED_SECRETS,
+  nodeProperties,
+  propertiesText,
+} from './configuration.ts'
 import { POOL_LABEL, PORTS, roleLabel } from './names.ts'
 import type { Component, Names } from './names.ts'
 import { externalHost } from './services.ts'
@@ -160,7 +169,7 @@ function podTemplate({ names, image }: Blueprint, program: Program): object {
     ['tmp', '/tmp', { emptyDir: {} }],
     ['config', CONFIG, { downwardAPI: { items: [file] } }],
     ['certificates', CERTIFICATES, secret(names.of(`${program.component}-certs`))],
-    ...secrets.map((name, at) => [`secret-${at}`, `/etc/samsa/secrets/${name}`, secret(name)] as const),
+    ...secrets.map((name, at) => [`secret-${at}`, `${MOUNTED_SECRETS}/${name}`, secret(name)] as const),
   ]
   const container = {
     name: CONTAINER,

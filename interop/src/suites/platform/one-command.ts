@@ -1,4 +1,4 @@
-import { appendFileSync, readFileSync } from 'node:fs'
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
 import * as http from 'node:http'
 import * as https from 'node:https'
 import { createServer } from 'node:net'
@@ -89,6 +89,7 @@ const secured = suite(
       `listeners=CLIENTS://127.0.0.1:${ports.CLIENTS},CONTROLLER://127.0.0.1:${ports.CONTROLLER},NODES://127.0.0.1:${ports.NODES}`,
       `controller.quorum.bootstrap.servers=127.0.0.1:${ports.CONTROLLER}`,
       'monitor.interval.ms=500',
+      'connect.connector.file.directories=.',
       ...['console', 'registry', 'connect', 'monitor', 'http'].map((name) => `${name}.listener=0`),
     ]
     appendFileSync(join(samsa.dir, 'samsa-security/server.properties'), `\n${settings.join('\n')}\n`)
@@ -104,7 +105,9 @@ const secured = suite(
     const connector = `${samsa.row('Connect')}/connectors/file/config`
     expect(await send(`${samsa.row('Lag')}/groups`, as('guest')), /^403/)
     expect(await send(connector, { ...PUT, ...as('guest') }, FILE_SOURCE), /^403/)
-    expect(await send(connector, { ...PUT, ...as('admin') }, FILE_SOURCE), /^201/)
+    expect(await send(connector, { ...PUT, ...as('admin') }, FILE_SOURCE), /^400.*never a node's keys/)
+    writeFileSync(join(samsa.dir, 'lines.txt'), 'hello\n')
+    expect(await send(connector, { ...PUT, ...as('admin') }, { ...FILE_SOURCE, file: 'lines.txt' }), /^201/)
     const flow = (): Promise<string> => send(`${samsa.row('Lag')}/flows/lines`, as('admin'))
     await eventually(
       'the connector writes',

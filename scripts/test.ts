@@ -8,8 +8,8 @@ import { root, run } from './command.ts'
 
 /** Loading a package takes longer than most of its test files, so up to this many share a process. */
 const FILES_PER_PROCESS = 20
-/** Hooks at the top of a file would apply to the other files too. Files that use `process`, the module loader or tracing change global state. */
-const NEEDS_OWN_PROCESS = /^(before|after)(Each)?\(|\bprocess\.|'node:module'|'@opentelemetry/m
+/** Hooks at the top of a file would apply to the other files too. Files that use the module loader, tracing or most of `process` change global state. */
+const NEEDS_OWN_PROCESS = /^(before|after)(Each)?\(|\bprocess\.(?!roles|execPath|platform|env\['REWRITE'\])|'node:module'|'@opentelemetry/m
 
 const args = process.argv.slice(2)
 const flags = args.filter((arg) => arg.startsWith('--'))

@@ -1,6 +1,8 @@
 import { hash } from 'node:crypto'
 import type { IncomingMessage } from 'node:http'
 import type { Connection, World } from '@samsa/ports'
+import { AuthenticationLimiter } from '@samsa/wire'
+import type { HttpLimits } from '@samsa/wire'
 
 const HEADER = 'x-samsa-assertion'
 
@@ -51,12 +53,15 @@ export class InvalidAssertion extends Error {
 export class Assertions<Client extends Identity = Identity> {
   readonly #world: Pick<World, 'clock' | 'random'>
   readonly #signer: Signer
+  /** Not that of the ports: each assertion is new, so valid ones would displace the clients that it knows. */
+  readonly #limiter: AuthenticationLimiter
   /** The times of issue of accepted assertions, by nonce. */
   readonly #used = new Map<string, number>()
 
-  constructor(world: Pick<World, 'clock' | 'random'>, signer: Signer) {
+  constructor(world: Pick<World, 'clock' | 'random'>, signer: Signer, limits?: HttpLimits) {
     this.#world = world
     this.#signer = signer
+    this.#limiter = new AuthenticationLimiter(world.clock, limits)
   }
 
   static isIn({ headers }: Pick<IncomingMessage, 'headers'>): boolean {
@@ -76,15 +81,18 @@ export class Assertions<Client extends Identity = Identity> {
     return { [HEADER]: `${encoded}.${await this.#signer.sign(encoded)}` }
   }
 
-  /** Checks a request before its body is read. `ownUrl` is the advertised URL of this node. Rejects with an InvalidAssertion. */
+  /**
+   * Checks a request before its body is read. `ownUrl` is the advertised URL of this node. Rejects with an InvalidAssertion, or with a
+   * TooManyAttemptsError after too many invalid proofs from its address.
+   */
   async accept(
     ownUrl: string,
     { method = '', url = '', headers }: Pick<IncomingMessage, 'method' | 'url' | 'headers'>,
-    { tls }: Pick<Connection, 'tls'>,
+    { tls, remoteHost }: Pick<Connection, 'tls' | 'remoteHost'>,
   ): Promise<Asserted<Client>> {
     if (tls === undefined) throw new InvalidAssertion('is only accepted over https')
     const [encoded = '', proof = ''] = String(headers[HEADER]).split('.')
-    if (!(await this.#signer.verify(encoded, proof))) throw new InvalidAssertion('does not come from a node of this service')
+    if (!(await this.#verify(remoteHost, encoded, proof))) throw new InvalidAssertion('does not come from a node of this service')
     const claims: Claims<Client> = JSON.parse(Buffer.from(encoded, 'base64url').toString())
     if (claims.target !== hashTarget(method, ownUrl, url)) throw new InvalidAssertion('is for another request or node')
     this.#useOnce(claims)
@@ -94,6 +102,16 @@ export class Assertions<Client extends Identity = Identity> {
         if (claims.body !== hash('sha256', body)) throw new InvalidAssertion('is for another body')
       },
     }
+  }
+
+  async #verify(host: string, encoded: string, proof: string): Promise<boolean> {
+    const finish = await this.#limiter.admit({ host, token: `${encoded}.${proof}` })
+    const isValid = await this.#signer.verify(encoded, proof).catch((error: unknown) => {
+      finish('unchecked')
+      throw error
+    })
+    finish(isValid ? 'accepted' : 'failed')
+    return isValid
   }
 
   #useOnce({ nonce, issuedAtMs }: Claims<Client>): void {

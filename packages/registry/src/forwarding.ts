@@ -22,7 +22,7 @@ export class Forwarding {
 
   constructor(cluster: Cluster, options: RegistryOptions & RegistrySettings) {
     this.#options = options
-    this.#assertions = new Assertions(cluster.world, topicSigner(cluster, options.topic))
+    this.#assertions = new Assertions(cluster.world, topicSigner(cluster, options.topic), options.httpLimits)
   }
 
   /** Resolves to the leader's response, or rejects with a RestError. A request is forwarded only once. */

@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders } from 'node:http'
 import { Assertions, exchange } from '@samsa/http'
-import type { Identity, Reply } from '@samsa/http'
+import type { HttpLimits, Identity, Reply } from '@samsa/http'
 import type { Network } from '@samsa/ports'
 import { messageOf } from '@samsa/stdx'
 import type { Properties } from '../api/settings.ts'
@@ -30,6 +30,7 @@ export interface PeerOptions {
   readonly needsTls: boolean
   /** Replaces the TLS of `listeners.https.*`. */
   readonly tls: Network | undefined
+  readonly httpLimits: HttpLimits
 }
 
 /** Requests between the workers of a group, and their signatures (KIP-507). They never carry the credentials of a client. */
@@ -40,7 +41,7 @@ export class Peers {
   #tls: Network | undefined
 
   constructor(services: Services, options: PeerOptions) {
-    this.assertions = new Assertions(services.world, sessionSigner(services))
+    this.assertions = new Assertions(services.world, sessionSigner(services), options.httpLimits)
     this.#services = services
     this.#options = options
     this.#tls = options.tls

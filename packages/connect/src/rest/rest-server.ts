@@ -92,6 +92,7 @@ export class RestServer {
   peerOptions(url: string): PeerOptions {
     const { hosted, internalOnly } = this.#options
     return {
+      httpLimits: this.#limits,
       pathPrefix: internalOnly?.path ?? '',
       needsTls: internalOnly === undefined ? this.#services.config.hasAuthentication : url.startsWith('https:'),
       tls: hosted?.endpoint.scheme === 'https' ? { ...this.#services.world.network, connect: hosted.connect } : undefined,

@@ -75,6 +75,13 @@ test('wildcard and prefix grants reach no state of a service, and a grant by nam
   await eventually('the grant applies', async () => void assert.equal(await visible(), 'payroll,trail'), 30_000)
 })
 
+test('a redrive refuses a reserved topic with an ordinary name', async () => {
+  await platform.asAdmin('topics create trail.dlq')
+  const headers = [{ key: '__connect.errors.topic', value: 'trail' }]
+  await platform.user('app').kafka.producer().send({ topic: 'trail.dlq', value: 'marker', headers })
+  assert.match((await platform.asAdmin('dead-letters redrive trail.dlq --dry-run')).out, /refused +trail is an internal topic/)
+})
+
 test('a backup says which topics of services its user cannot save', async () => {
   const backup = `backup --to ${node.dir}/backup`
   await platform.asAdmin(`${backup} _schemas`)

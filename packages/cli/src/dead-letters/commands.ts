@@ -1,9 +1,11 @@
 import { hostname } from 'node:os'
-import { clusterOptionsOf } from '@samsa/client'
+import { Admin, Cluster, clusterOptionsOf } from '@samsa/client'
+import type { ClusterOptions } from '@samsa/client'
 import { openRedriver } from '@samsa/console'
 import type { Letter, Redriver, RedriveTarget } from '@samsa/console'
 import { createLogging, createNodeWorld } from '@samsa/node-runtime'
 import { chunksOf, counted } from '@samsa/stdx'
+import { authorizerState } from '../access/cluster-rules.ts'
 import { printRows } from '../commands/output.ts'
 import { clientProperties } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
@@ -106,13 +108,21 @@ async function open(terminal: Terminal, options: LetterOptions): Promise<Redrive
   const invalid = options.letter.find((text) => !/^\d+:\d+$/.test(text))
   if (invalid !== undefined) throw new CommandError(`Invalid --letter '${invalid}': expected partition:offset, as list shows it`)
   const world = createNodeWorld()
+  const own = clusterOptionsOf(world, new Map(Object.entries(await clientProperties(options))))
   return await openRedriver({
     world,
     logger: createLogging({ sink: (line) => terminal.err(terminalText(line)) }).logger('samsa'),
     properties: new Map(options.auditTopic === undefined ? [] : [['audit.topic', options.auditTopic]]),
-    cluster: { name: 'cluster', own: clusterOptionsOf(world, new Map(Object.entries(await clientProperties(options)))) },
+    cluster: { name: 'cluster', own, serviceTopics: await reservedTopics(own) },
     host: hostname(),
   })
+}
+
+/** Empty without DescribeConfigs on the cluster. Such a user is no super user, and only reaches the reserved topics that its ACLs name. */
+async function reservedTopics(options: ClusterOptions): Promise<string[]> {
+  await using cluster = new Cluster(options)
+  const reserved = (await authorizerState(new Admin(cluster)))?.reserved ?? []
+  return reserved.filter(({ type }) => type === 'Topic').map(({ name }) => name)
 }
 
 async function* selected(redriver: Redriver, topic: string, { error = '', letter: names, all }: LetterOptions): AsyncGenerator<Letter> {

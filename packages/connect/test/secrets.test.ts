@@ -12,10 +12,13 @@ const careless = sinkConnector({
     if (mode === 'throw') throw new Error(`No ${pin}`)
     return { mode: mode === 'invalid' ? `Not with ${url} and ${pin}` : undefined }
   },
-  start: ({ pin }) => ({ taskConfigs: () => [{ copy: pin }] }),
+  start({ url, pin, mode }) {
+    if (mode === 'unreachable') throw new Error(`Cannot reach ${new URL(url).pathname}`)
+    return { taskConfigs: () => [{ copy: pin }] }
+  },
   task({ url, pin, mode }, context) {
     if (mode === 'fail') throw new Error(`No ${pin}`, { cause: new URL(url).password })
-    context.log.info('Connecting', { url })
+    context.log.info('Connecting', { url, proxy: context.properties['proxy'] })
     context.warning('pin', `${pin} is weak`)
     return {
       put(records) {
@@ -36,12 +39,17 @@ const CONFIG = {
   'errors.deadletterqueue.context.headers.enable': 'true',
 }
 const SHOWN = { ...CONFIG, url: '[hidden]', pin: '[hidden]' }
+const PROVIDER = {
+  'config.providers': 'env',
+  'config.providers.env.class': 'org.apache.kafka.common.config.provider.EnvVarConfigProvider',
+  'config.providers.env.param.allowlist.pattern': 'CARELESS',
+}
 const VALIDATE = '/connector-plugins/Careless/config/validate'
 
-test('the secrets of a connector', async (t) => {
+test('the secrets of a connector', { timeout: 60_000 }, async (t) => {
   await using kafka = await startKafka({ topics: ['in', 'dead'] })
   const authenticate = async () => ({ access: () => ({ allows: () => true }) })
-  await using connect = await testConnect(kafka, { mode: 'distributed', plugins: [careless], authenticate })
+  await using connect = await testConnect(kafka, { mode: 'distributed', plugins: [careless], authenticate, properties: PROVIDER })
   const send = async (method: string, path: string, body?: object) => await (await connect.request(method, path, body)).text()
   const assertHidden = (text: string): void => assert.ok(text.includes('[hidden]') && !text.includes('sesame'), text)
   await connect.run('c', CONFIG)
@@ -71,6 +79,21 @@ test('the secrets of a connector', async (t) => {
     assert.match(await send('PATCH', '/connectors/c/config', { url }), /400.*Enter pin again/)
     assert.match(await send('PUT', '/connectors/copy/config', { ...SHOWN, name: 'copy' }), /400.*no stored value/)
     assert.deepEqual({ ...connect.worker.config('c') }, { ...CONFIG, 'tasks.max': '2' })
+  })
+
+  await t.test('do not meet the keys of a newer configuration in a task that restarts', async () => {
+    await connect.run('d', { ...CONFIG, name: 'd' })
+    await send('PATCH', '/connectors/d/config', { url: 'https://host', pin: 'unknown', proxy: 'new-proxy', mode: 'unreachable' })
+    await connect.failure('d')
+    await send('POST', '/connectors/d/tasks/0/restart')
+    while (!/Connecting.*Connecting/.test(await send('GET', '/connectors/d/diagnostics'))) t.signal.throwIfAborted()
+    assert.doesNotMatch(JSON.stringify(connect.logs), /new-proxy|sesame/)
+  })
+
+  await t.test('include a variable that is only a part of a value', async () => {
+    process.env['CARELESS'] = 'sesame-3'
+    await send('PUT', '/connectors/e/config', { ...CONFIG, name: 'e', url: `https://host/\${env:CARELESS}`, mode: 'unreachable' })
+    assertHidden(await connect.failure('e'))
   })
 
   await t.test('are in the configurations of a worker without authentication, as in Apache Connect', async () => {

@@ -7,6 +7,7 @@ import { RestError } from '../rest/rest-error.ts'
 /** A task that is stopping, or that has started before a secret was rotated, can still quote an earlier one. */
 const EARLIER_SECRETS = 100
 const KEPT_CONNECTORS = 1000
+const VARIABLES = /\$\{[^{}]+\}/g
 
 /** Keeps the secrets of connectors out of messages, and on a worker with authentication out of the configurations that it shows. */
 export class Secrets {
@@ -44,8 +45,11 @@ export class Secrets {
 
   /** The secrets of a configuration, the values of its variables, and the worker's own secrets, which its clients inherit. */
   list(raw: RawConfig): string[] {
-    const properties = unlessThrown(() => this.#config.replaceVariables(raw)) ?? raw
-    const provided = Object.keys(properties).filter((key) => properties[key] !== raw[key])
+    // A message can quote a variable's value without the text around it.
+    const variables = Object.values(raw).flatMap((value) => value?.match(VARIABLES) ?? [])
+    const given = { ...raw, ...Object.fromEntries(variables.map((variable) => [variable, variable])) }
+    const properties = unlessThrown(() => this.#config.replaceVariables(given)) ?? raw
+    const provided = Object.keys(properties).filter((key) => properties[key] !== given[key])
     return [...listSecrets(properties, [...this.#declaredKeys(raw), ...provided]), ...listSecrets(this.#config.properties)]
   }
 

@@ -13,7 +13,12 @@ import type { Services } from './services.ts'
 export function taskSpecOf(services: Services, connectorName: string, taskId: number): TaskSpec {
   const { config, stores } = services
   const stored = stores.configs.connectors.get(connectorName)
-  const properties = config.resolve({ ...stored?.config, ...stored?.tasks[taskId], name: connectorName })
+  const task = stored?.tasks[taskId] ?? {}
+  // A task outlives its configuration until the connector has started again. Keys that another user has added since then must not run with
+  // its secrets and its owner. Only Apache's workers write tasks that lack the keys of their connector.
+  const isOutdated = stored !== undefined && stored.tasksRevision < stored.revision
+  const inherited = config.hasAuthentication && isOutdated && 'connector.class' in task ? task : (stored?.config ?? {})
+  const properties = config.resolve({ ...inherited, ...task, name: connectorName })
   checkPredicates(properties)
   const converterKeys = matching(config.properties, (key) => CONVERTERS.some((each) => key.startsWith(each.key)))
   const workerProperties = {
@@ -27,7 +32,7 @@ export function taskSpecOf(services: Services, connectorName: string, taskId: nu
   return {
     connectorName,
     taskId,
-    secrets: services.secrets.list(stored?.config ?? {}),
+    secrets: services.secrets.list(inherited),
     fileRules: config.fileRules,
     properties,
     workerProperties,

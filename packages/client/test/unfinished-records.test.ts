@@ -8,6 +8,8 @@ import type { Consumer } from '../src/index.ts'
 const PLACE = { topic: 'ten', partition: 0 }
 const WAIT = { timeoutMs: 60_000 }
 
+let broker: TestKafka
+
 /** Leaves the loop at offset 2, after `last`. */
 async function leaveRecords(consumer: Consumer, last?: () => unknown): Promise<void> {
   for await (const { offset } of consumer) {
@@ -33,6 +35,17 @@ async function pollTwice(consumer: Consumer, lastOffset = Infinity): Promise<voi
 }
 
 const commit = (consumer: Consumer, offset: number): Promise<void> => consumer.commitSync([{ ...PLACE, offset }])
+
+/** Sends the offset in a transaction. The empty one after it must not bring back the offset of an aborted one. */
+async function transact(consumer: Consumer, offset: number, end: 'commit' | 'abort' = 'commit'): Promise<void> {
+  const group = consumer.groupMetadata()
+  await using producer = broker.client().producer({ transactionalId: group.groupId })
+  await producer.initTransactions()
+  producer.beginTransaction()
+  await producer.sendOffsets([{ ...PLACE, offset }], group)
+  await producer[`${end}Transaction`]()
+  await producer.transaction(async () => {})
+}
 
 type Case = readonly [name: string, nextOffset: number, use: (consumer: Consumer) => Promise<unknown>]
 
@@ -68,6 +81,9 @@ const LOOPS: readonly Case[] = [
   ],
   ['a batch is left', 4, leaveBatches],
   ['a batch is committed', 8, (consumer) => leaveBatches(consumer, () => consumer.commitSync())],
+  ['a transaction commits a record', 3, (consumer) => leaveRecords(consumer, () => transact(consumer, 3))],
+  ['a transaction commits a batch', 8, (consumer) => leaveBatches(consumer, () => transact(consumer, 8))],
+  ['a transaction is aborted', 4, (consumer) => leaveBatches(consumer, () => transact(consumer, 8, 'abort'))],
   ['half a batch is committed', 6, (consumer) => leaveBatches(consumer, () => commit(consumer, 6))],
 ]
 
@@ -80,11 +96,11 @@ const ENDS: readonly Case[] = [
   ['close follows a poll that is left', 4, (consumer) => pollTwice(consumer, 7).then(() => consumer.close())],
   ['unsubscribe follows a poll that is left', 4, (consumer) => pollTwice(consumer, 5).then(() => consumer.unsubscribe())],
   ['a poll is committed', 8, (consumer) => pollTwice(consumer).then(() => consumer.commitSync())],
+  ['a transaction commits a poll', 8, (consumer) => pollTwice(consumer).then(() => transact(consumer, 8))],
   ['half a poll is committed', 6, (consumer) => pollTwice(consumer, 5).then(() => commit(consumer, 6))],
 ]
 
 describe('unfinished records', () => {
-  let broker: TestKafka
   before(async () => {
     broker = await startKafka({ topics: [PLACE.topic] })
     await broker.produce(

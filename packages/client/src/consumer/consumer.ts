@@ -25,6 +25,7 @@ import type { Deserializer } from './records/deserializer.ts'
 import type { TakenRecords } from './fetch/fetcher.ts'
 import { InterceptorChain } from './interceptor-chain.ts'
 import type { ConsumerInterceptor } from './interceptor.ts'
+import { transactionListeners } from './offset-and-metadata.ts'
 import type { ConsumerGroupMetadata, OffsetAndMetadata, OffsetAndTimestamp, TopicPartitionOffset } from './offset-and-metadata.ts'
 import { EARLIEST_TIMESTAMP, LATEST_TIMESTAMP, lookUpOffsets } from './positions/offset-lookup.ts'
 import type { PartitionState } from './positions/partition-state.ts'
@@ -357,14 +358,14 @@ export class Consumer<K = Buffer | null, V = Buffer | null> implements AsyncDisp
   groupMetadata(): ConsumerGroupMetadata {
     const { groupId, groupInstanceId } = this.#engine.settings
     if (groupId === undefined) throw noGroup()
-    return (
-      this.#engine.member?.groupMetadata() ?? {
-        groupId,
-        generationId: -1,
-        memberId: '',
-        ...(groupInstanceId === undefined ? {} : { groupInstanceId }),
-      }
-    )
+    const metadata = this.#engine.member?.groupMetadata() ?? {
+      groupId,
+      generationId: -1,
+      memberId: '',
+      ...(groupInstanceId === undefined ? {} : { groupInstanceId }),
+    }
+    transactionListeners.set(metadata, (offsets) => this.#commits().finish(offsets))
+    return metadata
   }
 
   /** Requests a rebalance with the next poll. Only for classic groups. */

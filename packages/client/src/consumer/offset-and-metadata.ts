@@ -31,3 +31,6 @@ export interface ConsumerGroupMetadata {
   readonly memberId: string
   readonly groupInstanceId?: string
 }
+
+/** For each result of `groupMetadata()`: tells its consumer the offsets of a committed transaction, so that it counts their records as processed. */
+export const transactionListeners = new WeakMap<ConsumerGroupMetadata, (offsets: readonly TopicPartitionOffset[]) => void>()

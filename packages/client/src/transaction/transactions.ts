@@ -7,6 +7,7 @@ import { backoffMs } from '../backoff.ts'
 import type { BrokerConnection } from '../broker-connection.ts'
 import { isTopicId } from '../cluster.ts'
 import type { Cluster } from '../cluster.ts'
+import { transactionListeners } from '../consumer/offset-and-metadata.ts'
 import { KafkaClientError } from '../kafka-client-error.ts'
 import type { ProducerIdentity } from '../producer/batches/producer-batch.ts'
 import { isTransportError, timedOut } from '../retry.ts'
@@ -48,6 +49,8 @@ export class Transactions {
   readonly #work: BatchWork
   /** The node ids of the coordinators: that of the transaction, and those of groups. */
   readonly #coordinators = new Map<string, number>()
+  /** The offsets of the current transaction. */
+  #sentOffsets: OffsetsToCommit[] = []
   #isRunning = false
   #isClosed = false
   #failures = 0
@@ -64,14 +67,19 @@ export class Transactions {
 
   begin(): void {
     this.core.begin()
+    this.#sentOffsets = []
   }
 
   async sendOffsets(commit: OffsetsToCommit, options: OperationOptions): Promise<void> {
-    await this.#call('sendOffsets', options, (settle) => this.core.sendOffsets(commit, settle))
+    await this.#call('sendOffsets', options, (settle) => {
+      this.core.sendOffsets(commit, settle)
+      this.#sentOffsets.push(commit)
+    })
   }
 
   async commit(options: OperationOptions): Promise<void> {
     await this.#call('commitTransaction', options, (settle) => this.core.commit(settle))
+    for (const { group, offsets } of this.#sentOffsets.splice(0)) transactionListeners.get(group)?.(offsets)
   }
 
   async abort(options: OperationOptions): Promise<void> {

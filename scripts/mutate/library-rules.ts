@@ -25,7 +25,7 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
   console: [
     {
       line: "that person's credential",
-      faults: [{ file: 'login/sessions.ts', code: 'toolkit.clusterOptions(login.world, values)', broken: 'own' }],
+      faults: [{ file: 'login/sessions.ts', code: 'toolkit.clusterOptions(limited(login.world), values)', broken: 'own' }],
     },
     {
       line: 'refused in read-only mode',

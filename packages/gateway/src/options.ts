@@ -1,7 +1,7 @@
 import type { Access } from '@samsa/auth'
 import type { ClusterOptions } from '@samsa/client'
 import type { AdmitAttempt, Authenticate, HttpLimits } from '@samsa/http'
-import type { Logger, Web } from '@samsa/ports'
+import type { Logger, Web, World } from '@samsa/ports'
 import type { GatewayConfig } from './settings.ts'
 
 export type Permissions = Pick<Access, 'allows'>
@@ -14,6 +14,8 @@ export interface GatewayOptions {
   readonly authenticate?: Authenticate<Permissions> | undefined
   /** A listener with SASL. The gateway logs in there with the password or token of each client. */
   readonly login?: (Pick<ClusterOptions, 'world' | 'bootstrapServers'> & { readonly mechanisms: readonly string[] }) | undefined
+  /** Returns the world for the connections of one user to the brokers, with a limit on their number. */
+  readonly limitUser?: ((world: World, user: string) => World) | undefined
   /** For the format `schema`. */
   readonly registry?: { readonly url: string; readonly web?: Web | undefined } | undefined
   /** The names, besides localhost, under which the gateway answers and whose pages may use it. See `crossSiteProblem`. */

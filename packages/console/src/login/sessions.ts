@@ -109,14 +109,15 @@ export class Sessions {
 
   /** A password may belong to any of the mechanisms. The clients have no connections yet. */
   #candidates(credential: Credential): Clients[] {
-    const { login, roles } = this.#services
+    const { login, roles, limitUser } = this.#services
+    const limited = (world: World): World => limitUser?.(world, credential.user) ?? world
     if (login === undefined) {
       const services = { ...this.#services, ...(credential.role && roles?.get(credential.role.name)) }
-      return [new Clients(services.own, services)]
+      return [new Clients({ ...services.own, world: limited(services.own.world) }, services)]
     }
     const clients = (sasl: SaslOptions, authorization: () => Promise<string>): Clients => {
       const { values } = toolkit.readConfig(toolkit.clientKeys, { bootstrapServers: login.bootstrapServers, sasl })
-      return new Clients(toolkit.clusterOptions(login.world, values), this.#services, authorization)
+      return new Clients(toolkit.clusterOptions(limited(login.world), values), this.#services, authorization)
     }
     if ('token' in credential)
       return [clients({ mechanism: 'OAUTHBEARER', token: credential.token }, async () => `Bearer ${await credential.token()}`)]

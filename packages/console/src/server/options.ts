@@ -38,6 +38,8 @@ export interface ConsoleCluster {
   /** Writes the audit log in place of `own`, so that users who share that identity cannot. */
   readonly auditor?: ClusterOptions | undefined
   readonly login?: ClusterLogin | undefined
+  /** Returns the world for the connections of one user to the brokers, with a limit on their number. */
+  readonly limitUser?: ((world: World, user: string) => World) | undefined
   /** The identities as which the people of a role act, by its name. The others act as the console. */
   readonly roles?: ReadonlyMap<string, { readonly own: ClusterOptions; readonly web: Web }> | undefined
   /** `own` has more permissions than an anonymous client, so a console without logins must be asked for explicitly. */

@@ -45,7 +45,12 @@ export class Clients {
 }
 
 /** Logs in at the brokers. A user may have a password for only one of their mechanisms. */
-export async function logIn(options: GatewayOptions, credential: HttpCredential, authorization: string | undefined): Promise<Clients> {
+export async function logIn(
+  options: GatewayOptions,
+  user: string,
+  credential: HttpCredential,
+  authorization: string | undefined,
+): Promise<Clients> {
   const { world, bootstrapServers, mechanisms } = options.login ?? refuse(401, 'The cluster has no logins')
   const choices: SaslOptions[] =
     'token' in credential
@@ -57,7 +62,7 @@ export async function logIn(options: GatewayOptions, credential: HttpCredential,
         }))
   for (const sasl of choices) {
     const { values } = toolkit.readConfig(toolkit.clientKeys, { bootstrapServers, sasl })
-    const clients = new Clients(options, toolkit.clusterOptions(world, values), authorization)
+    const clients = new Clients(options, toolkit.clusterOptions(options.limitUser?.(world, user) ?? world, values), authorization)
     try {
       await clients.cluster.refresh([])
       return clients

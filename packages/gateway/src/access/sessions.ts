@@ -84,10 +84,11 @@ export class Sessions {
     const caller = (await authenticate(false)) ?? refused()
     const known = this.#known.get(key)
     if (known !== undefined) return known.session
+    const { user = 'ANONYMOUS' } = caller
     const clients =
       login === undefined
-        ? this.#withoutCredential(caller, connection)
-        : await logIn(this.#options, httpCredentialOf(authorization) ?? refused(), authorization)
+        ? this.#withoutCredential(user, connection)
+        : await logIn(this.#options, user, httpCredentialOf(authorization) ?? refused(), authorization)
     const session = new Session(this.#clock, caller, clients, connection.remoteHost)
     this.#known.set(key, { session, authenticate, checkAtMs: this.#clock.monotonicMs() + this.#checkMs, failedChecks: 0 })
     const uncount = this.#counts.take(session.owner)
@@ -102,10 +103,11 @@ export class Sessions {
   }
 
   /** A certificate cannot be passed on, but the gateway of a node can impersonate its user. */
-  #withoutCredential({ user = 'ANONYMOUS' }: Caller<Permissions>, { remoteHost: host }: Connection): Clients {
-    const { cluster } = this.#options
+  #withoutCredential(user: string, { remoteHost: host }: Connection): Clients {
+    const { cluster, limitUser } = this.#options
     if (cluster.impersonation === undefined) return this.own
-    return new Clients(this.#options, { ...cluster, impersonation: JSON.stringify({ principal: `User:${user}`, host }) })
+    const world = limitUser?.(cluster.world, user) ?? cluster.world
+    return new Clients(this.#options, { ...cluster, world, impersonation: JSON.stringify({ principal: `User:${user}`, host }) })
   }
 
   async #checkAgain(known: Known): Promise<void> {

@@ -1,7 +1,7 @@
 import { ConsoleServer } from '@samsa/console'
 import type { ConsoleCluster } from '@samsa/console'
 import { checkServiceUrls, connectClusterOf, connectUrlsOf } from '../../console/service-urls.ts'
-import { connectionLimit } from './connection-limit.ts'
+import { connectionLimit, userConnectionLimit } from './connection-limit.ts'
 import { SERVICE_NAMES } from '../catalog.ts'
 import { hostedResources } from '../service-resources.ts'
 import { endpointOf } from './service.ts'
@@ -36,6 +36,7 @@ export async function start({ broker, facts, logger, properties, serviceNamed }:
     connectUrls: connectUrlsOf(Object.keys(own), (key) => (key === 'connect.url' ? connectUrl : own[key])),
     metricsUrls: metricsUrl === undefined ? [] : [metricsUrl],
     monitor: addresses.monitor && (await serviceNamed('monitor')).reports,
+    limitUser: userConnectionLimit(facts.httpLimits, logger),
     ...asVisitor(limited(world), facts),
   }
   const settings = new Map(Object.entries(own).filter(([key]) => connectClusterOf(key) === undefined))

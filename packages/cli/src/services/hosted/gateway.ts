@@ -2,7 +2,7 @@ import { ConfigError } from '@samsa/client'
 import { Gateway } from '@samsa/gateway'
 import { isMaskKey } from '@samsa/operations'
 import { checkedUrl } from '../../console/service-urls.ts'
-import { connectionLimit } from './connection-limit.ts'
+import { connectionLimit, userConnectionLimit } from './connection-limit.ts'
 import { endpointOf } from './service.ts'
 import type { Service, ServiceContext } from './service.ts'
 import { asVisitor } from './visitors.ts'
@@ -23,6 +23,7 @@ export function start({ broker, facts, logger, properties }: ServiceContext): Se
     httpLimits: facts.httpLimits,
     admitAttempt: broker.admitAttempt,
     login,
+    limitUser: userConnectionLimit(facts.httpLimits, logger),
     masks: masksOf(facts.properties, sharesMasks),
     config,
     logger,

@@ -56,7 +56,7 @@ export async function validateConnector(worker: Validator, raw: RawConfig): Prom
   } else checkExactlyOnce(report, plugin, config.isExactlyOnce)
 
   const fileKey = forbiddenFileKey(config.fileRules, properties)
-  if (fileKey !== undefined) report.fail(fileKey, FILES_ADVICE)
+  if (fileKey !== undefined) report.fail(fileKey, `${fileKey}: ${FILES_ADVICE}`)
   else if (plugin.validate !== undefined && report.isValid(...Object.keys(plugin.settings))) {
     const values = parseSettings(plugin.settings, properties)
     const problems = await worker.callPlugin(properties, async (context) => await plugin.validate?.(values, context))

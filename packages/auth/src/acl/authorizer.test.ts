@@ -119,3 +119,11 @@ test('an impersonated super user does not reach reserved resources', () => {
   assert.deepEqual([writes(impersonated, 'pay'), writes(impersonated, '_console-audit')], [true, false])
   assert.ok(writes(new Requester('User:admin', '::1'), '_console-audit'))
 })
+
+test('the prefix in a connector’s grant opens no reserved resource', () => {
+  const authorizer = Object.assign(new Authorizer(settings), { reserved: ALWAYS_RESERVED })
+  const grants = [{ type: 'TransactionalId', name: 'connect-cluster-', isPrefix: true, operations: ['Write'] }] as const
+  const connector = new Requester('User:ops', '127.0.0.1', [], { principal: 'User:ops', grants })
+  const mayWrite = (id: string): boolean => authorizer.decide(connector, 'Write', 'TransactionalId', id).isAllowed
+  assert.deepEqual(['connect-cluster-0', 'connect-cluster-_samsa-connect'].map(mayWrite), [true, false])
+})

@@ -98,7 +98,8 @@ export class Authorizer {
   }
 
   #isBuiltIn({ principal, isService, impersonation }: Requester, operation: Operation, type: ResourceType, name: string): boolean {
-    if (isGranted(impersonation?.grants ?? [], operation, type, name)) return true
+    const grants = impersonation?.grants?.filter(({ isPrefix }) => isPrefix !== true || !this.isReserved(type, name))
+    if (isGranted(grants ?? [], operation, type, name)) return true
     if (!isService) return false
     const owners = this.reserved.filter((resource) => resource.name === name && resource.type === type)
     if (owners.some(({ owner }) => owner === principal)) return true

@@ -27,7 +27,7 @@ export const PRODUCING = {
   'kafkajs 2.2.4, acks=0':          ['all',     NO_LOOP, 'all',  'resolved',   'resolved', 'resolved', NO_GROUP, 'all'],
   '@samsa/kafkajs, acks=all':       ['all',     NO_LOOP, 'all',  'all',        'all',      'resolved', NO_GROUP, 'all'],
   'kafkajs 2.2.4, acks=all':        ['all',     NO_LOOP, 'all',  'resolved',   'resolved', 'resolved', NO_GROUP, 'all'],
-  'Nest emit, acks=0':              ['all',     NO_LOOP, 'all',  'resolved',   'resolved', 'resolved', NO_GROUP, 'all'],
+  'Nest emit, acks=0':              ['all',     NO_LOOP, 'all',  'all',        'all',      'resolved', NO_GROUP, 'all'],
   'gateway':                        ['all',     NO_LOOP, 'all',  'resolved',   'resolved', 'resolved', NO_GROUP, 'all'],
   'samsa produce, acks=0':          ['all',     NO_LOOP, 'all',  'all',        'all',      'some',     NO_GROUP, 'all'],
   'kafka-console-producer, acks=0': ['all',     NO_LOOP, 'all',  'all',        'all',      'some',     NO_GROUP, 'all'],

@@ -102,3 +102,15 @@ test('a client keeps its reply partition, and a new one gets a partition before 
   assert.deepEqual(divide([0, 1, 2, 3], [0, 0, 9]), [[0, 3], [1], [2]])
   assert.deepEqual(divide([0], [undefined, 0]), [[], [0]])
 })
+
+test('close waits for events that nobody has awaited, also before the client has connected', async () => {
+  await using broker = await startKafka({ topics: ['single', 'batch'] })
+  const client = new SamsaClientKafka({ client: { brokers: [broker.bootstrapServers], logLevel: 0 }, producerOnlyMode: true })
+  client.emit('single', 'a')
+  client.emit('single', undefined)
+  await client.close()
+  assert.equal((await broker.records('single')).length, 1)
+  client.emitBatch('batch', { messages: ['b', 'c'] })
+  await client.close()
+  assert.equal((await broker.records('batch')).length, 2)
+})

@@ -1,4 +1,6 @@
 import { ClientKafka } from '@nestjs/microservices'
+import { lastValueFrom } from 'rxjs'
+import type { Observable } from 'rxjs'
 import { kafkaOf } from './kafka-client.ts'
 import type { TransportOptions } from './kafka-client.ts'
 import { replyAssigner } from './reply-assigner.ts'
@@ -7,6 +9,8 @@ import { replyAssigner } from './reply-assigner.ts'
 export class SamsaClientKafka extends ClientKafka {
   /** With the type of the base class, a strict compiler refuses this class as `customClass`. */
   declare protected readonly _status$: never
+  /** The events that have no outcome yet. */
+  readonly #emits = new Set<Promise<unknown>>()
 
   constructor(options: TransportOptions = {}) {
     const partitionAssigners = [replyAssigner(() => this.getConsumerAssignments())]
@@ -16,5 +20,29 @@ export class SamsaClientKafka extends ClientKafka {
   /** Nest 11 needs the client at once, and Nest 12 awaits it. */
   override createClient(): never {
     return kafkaOf(this.options, { clientId: this.clientId, brokers: this.brokers }, this.logger) as never
+  }
+
+  // oxlint-disable-next-line typescript/no-explicit-any, typescript/no-unnecessary-type-parameters -- the signature of Nest
+  override emit<Result = any, Input = unknown>(pattern: unknown, data: Input): Observable<Result> {
+    return this.#track(super.emit<Result, Input>(pattern, data))
+  }
+
+  // oxlint-disable-next-line typescript/no-explicit-any, typescript/no-unnecessary-type-parameters -- the signature of Nest
+  override emitBatch<Result = any, Input = unknown>(pattern: unknown, data: { messages: Input[] }): Observable<Result> {
+    return this.#track(super.emitBatch<Result, Input>(pattern, data))
+  }
+
+  /** Waits for all events first. Nest drops those that still wait for the connection or the serializer. */
+  override async close(): Promise<void> {
+    await Promise.all(this.#emits)
+    await super.close()
+  }
+
+  /** Nest sends an event once, however many subscribe to its outcome. */
+  #track<Result>(outcome: Observable<Result>): Observable<Result> {
+    const forget = (): boolean => this.#emits.delete(settled)
+    const settled = lastValueFrom(outcome).then(forget, forget)
+    this.#emits.add(settled)
+    return outcome
   }
 }

@@ -73,7 +73,7 @@ class KafkaJsConsumer implements Consumer {
   readonly #wire: ConsumerWire
   readonly #adminWire: AdminWire
   readonly #topics = new Map<string, { readonly fromBeginning: boolean }>()
-  readonly #paused = new PausedPartitions()
+  #paused = new PausedPartitions()
   #run: ActiveRun | undefined
   /** The loop of the current run, or of the last one. */
   #currentLoop: ConsumerLoop | undefined
@@ -119,10 +119,11 @@ class KafkaJsConsumer implements Consumer {
     this.#isStarted = false
     await this.#beginning
     const run = this.#run
-    this.#run = undefined
     if (run === undefined) return
     run.loop.stop()
+    // The last handlers may still commit, seek and pause.
     await run.over
+    if (this.#run === run) this.#run = undefined
     await run.native
       .close()
       .catch((error: unknown) => this.#logger.warn('The consumer could not leave its group', { error: String(error) }))
@@ -153,6 +154,10 @@ class KafkaJsConsumer implements Consumer {
       return
     }
     this.#isStarted = true
+    // As in kafkajs, pauses and seeks do not outlive `stop`.
+    this.#paused = new PausedPartitions()
+    this.#earlySeeks.length = 0
+    this.#run = undefined
     const { joined } = await this.#begin(settings)
     await joined
   }
@@ -385,9 +390,10 @@ class KafkaJsConsumer implements Consumer {
     })
   }
 
-  /** The current run, if it has started. Throws if `run` was not called. */
+  /** The current run, if it has started. Throws before `run` is called and after `stop` has finished. */
   #requireRun(): ActiveRun | undefined {
-    if (!this.#isStarted) throw new KafkaJSNonRetriableError('Consumer group was not initialized, consumer#run must be called first')
+    if (!this.#isStarted && this.#stopping === undefined)
+      throw new KafkaJSNonRetriableError('Consumer group was not initialized, consumer#run must be called first')
     return this.#run
   }
 

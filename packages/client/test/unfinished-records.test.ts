@@ -134,6 +134,13 @@ describe('unfinished records', () => {
     })
   }
 
+  test('a new group commits its start at the end at once, so that its first records survive a crash', async () => {
+    await using consumer = broker.client().consumer({ groupId: 'new', autoCommitIntervalMs: 3_600_000, fetchMaxWaitMs: 10 })
+    consumer.subscribe(PLACE.topic)
+    consumer.run({ eachRecord: () => {} })
+    await broker.groups.caughtUp('new', PLACE.topic, WAIT)
+  })
+
   test('a poll joins the fetches of a partition, so that `of` returns all its records', async () => {
     await broker.produce('joined', ['a', 'b'])
     await using consumer = broker.client().consumer({ fetchMaxWaitMs: 20_000 })

@@ -107,7 +107,11 @@ export class ConsumerEngine {
       const commitSettings = { isAutomatic: isAutoCommit, intervalMs: settings.autoCommitIntervalMs }
       this.commits = new Commits(this.offsets, subscription, currentRun, commitSettings, clock, wakeup, { committed, warn })
     }
-    const positionSettings = { resetStrategy: settings.autoOffsetReset, readCommitted: isReadCommitted(settings) }
+    const positionSettings = {
+      resetStrategy: settings.autoOffsetReset,
+      readCommitted: isReadCommitted(settings),
+      commitSoon: () => this.commits?.makeDue(),
+    }
     this.positions = new Positions(cluster, subscription, positionSettings, wakeup, this.offsets)
     const commitTimeoutMs = Math.min(settings.maxPollIntervalMs, settings.defaultApiTimeoutMs)
     this.ownership = new Ownership(subscription, currentRun, this.commits, commitTimeoutMs, clock, wakeup, warn)

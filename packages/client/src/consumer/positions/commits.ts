@@ -129,6 +129,11 @@ export class Commits {
     this.#isDue = false
   }
 
+  /** Lets the next auto commit happen without waiting for the timer. */
+  makeDue(): void {
+    this.#isDue = this.#settings.isAutomatic
+  }
+
   /** Commits if auto commit is due. Called by a poll: all records that earlier polls returned have been processed then. */
   automatic(): void {
     if (!this.#isDue || this.#isBusy) return

@@ -16,6 +16,8 @@ import type { Wakeup } from '../wakeup.ts'
 export interface PositionSettings {
   readonly resetStrategy: ResetStrategy
   readonly readCommitted: boolean
+  /** Called after a reset to the end or to a duration. A later one would find a later offset, and skip the records in between. */
+  readonly commitSoon: () => void
 }
 
 const LEADER_EPOCH = { request: OffsetForLeaderEpochRequest, response: OffsetForLeaderEpochResponse }
@@ -146,6 +148,7 @@ export class Positions {
   }
 
   #land(state: PartitionState, offset: number, leaderEpoch: number): void {
+    if (state.resetTo?.to !== 'earliest') this.#settings.commitSoon()
     state.resetTo = undefined
     state.seek(offset, leaderEpoch, this.#cluster.world.clock.monotonicMs())
   }

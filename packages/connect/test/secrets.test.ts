@@ -94,6 +94,7 @@ test('the secrets of a connector', { timeout: 60_000 }, async (t) => {
     process.env['CARELESS'] = 'sesame-3'
     await send('PUT', '/connectors/e/config', { ...CONFIG, name: 'e', url: `https://host/\${env:CARELESS}`, mode: 'unreachable' })
     assertHidden(await connect.failure('e'))
+    assertHidden(await send('PUT', VALIDATE, { ...CONFIG, transforms: `\${env:CARELESS}` }))
   })
 
   await t.test('are in the configurations of a worker without authentication, as in Apache Connect', async () => {

@@ -46,6 +46,11 @@ export function checkChains(report: ValidationReport, plugins: PluginCatalog): v
   for (const { key, kind, title } of CHAINS) {
     for (const alias of aliasesAt(report.properties, key)) {
       const prefix = `${key}.${alias}.`
+      if (report.raw[key]?.includes(alias) === false && !(`${prefix}type` in report.raw)) {
+        // The names of its keys would show the value of a variable.
+        report.fail(key, 'An alias has no type')
+        continue
+      }
       const group = `${title}: ${alias}`
       const form = (order: number, part: string) =>
         ({ group, order, importance: 'HIGH', width: 'LONG', displayName: `${INTERFACES[kind]} ${part} for ${alias}` }) as const

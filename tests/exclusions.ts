@@ -46,7 +46,7 @@ export const NOT_ON_THREE: Exclusions = {
     mixed-brokers mixed-controllers mixed-quorum mixed-roll-* mixed-access mixed-validation rolling-restart chaos* client-leaders
     librdkafka-tests-* sarama-tests franz-go-tests apache-tests pipelines-cluster flink spark spring iceberg connect-cluster sasl-cluster
     console-tour console-cluster self-healing* backup guide-backup balance nestjs-kills share-* tiered tiered-handover tiered-mixed
-    delays-* tools-cluster
+    delays-* tools-cluster incident-*
   `,
   'it has the Kerberos principal of one node and counts the logins there; sasl-cluster is its form for clusters':
     'sasl-clients',

@@ -14,6 +14,7 @@ import { apacheTests } from './conformance/apache-tests/index.ts'
 import { consolePageSuites } from './e2e/console-page/index.ts'
 import { cdcSuites } from './ecosystem/cdc/index.ts'
 import { chaos, chaosSmoke } from './chaos/cluster/index.ts'
+import { incidentSuites } from './chaos/incidents/index.ts'
 import { client } from './ecosystem/client/client.ts'
 import { clientGroups } from './ecosystem/client/client-groups.ts'
 import { clientLeaders } from './ecosystem/client/client-leaders.ts'
@@ -138,6 +139,7 @@ export const suites: readonly Suite[] = [
   rollingRestart,
   chaosSmoke,
   chaos,
+  ...incidentSuites,
   ...librdkafkaTests,
   librdkafkaSecuredTests,
   saramaTests,

@@ -107,6 +107,8 @@ export interface NodeOptions {
   cheapJvm?: boolean
   /** The address of the listeners, 127.0.0.1 by default. */
   host?: string
+  /** The ports of the broker and the controller. By default they are free ones. */
+  ports?: readonly [number, number]
   /** A folder that holds a node's data already; it is neither formatted nor removed. */
   dir?: string
   /** A prefix of the command, such as `taskset -c 0`. */
@@ -220,7 +222,8 @@ export class BrokerNode {
   static async withoutPeers(target: Target, options: NodeOptions): Promise<BrokerNode> {
     const dir = options.dir ?? mkdtempSync(join(tmpdir(), `samsa-interop-${target}-`))
     mkdirSync(dir, { recursive: true })
-    const node = new BrokerNode(target, dir, await freePort(), await freePort(), options)
+    const [port, controllerPort] = options.ports ?? [await freePort(), await freePort()]
+    const node = new BrokerNode(target, dir, port, controllerPort, options)
     if (options.dir === undefined) temporary.add(node)
     const listeners = `PLAINTEXT://${node.bootstrap},CONTROLLER://${node.controllerAddress}`
     node.configure({

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { createCa, issueCertificate } from '@samsa/node-runtime/certificates'
 import type { Credentials } from '@samsa/node-runtime/certificates'
 import { mustRun } from '../../harness/children.ts'
+import { fakeTime, setFakeTime } from '../../harness/fake-time.ts'
 import { SamsaProcess } from '../../harness/samsa-process.ts'
 import { DISK_SIZE } from '../cluster/faults.ts'
 
@@ -13,9 +14,6 @@ export const TLS_PORT = 9094
 export const PLAIN = `${HOST}:9092`
 export const TLS = `${HOST}:${TLS_PORT}`
 export const MONTH_S = 30 * 86_400
-
-/** The loader replaces `$LIB` by the folder of this architecture. */
-const FAKETIME = '/usr/$LIB/faketime/libfaketimeMT.so.1'
 
 const SETTINGS = [
   `listeners=PLAINTEXT://${PLAIN},SSL://${TLS},CONTROLLER://${HOST}:9093`,
@@ -86,14 +84,7 @@ export class Platform implements AsyncDisposable {
       NODE_OPTIONS: `--import=${import.meta.resolve('./heap-probe.ts')}`,
       HEAP_PROBE_DIR: this.heapDir,
       HEAP_PROBE_EVERY_MS: `${this.sampleEveryMs}`,
-      LD_PRELOAD: FAKETIME,
-      FAKETIME_TIMESTAMP_FILE: this.#clockFile,
-      FAKETIME_CACHE_DURATION: '1',
-      // Only the wall clock moves, as with `date --set`.
-      FAKETIME_DONT_FAKE_MONOTONIC: '1',
-      FAKETIME_FORCE_MONOTONIC_FIX: '0',
-      FAKETIME_DISABLE_SHM: '1',
-      NO_FAKE_STAT: '1',
+      ...fakeTime(this.#clockFile),
     })
   }
 
@@ -102,7 +93,7 @@ export class Platform implements AsyncDisposable {
    * seconds.
    */
   setClock(offsetS: number): void {
-    replace(this.#clockFile, `${offsetS < 0 ? '' : '+'}${offsetS}\n`)
+    setFakeTime(this.#clockFile, offsetS)
   }
 
   /** Writes a new keystore. Returns its certificate. */

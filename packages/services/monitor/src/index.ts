@@ -1,3 +1,4 @@
+export { reasonWithLag } from './alerts/trouble.ts'
 export { MonitorApi } from './http/monitor-api.ts'
 export type { MonitorApiOptions } from './http/monitor-api.ts'
 export { Monitor } from './monitor.ts'

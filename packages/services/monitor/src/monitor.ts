@@ -1,5 +1,6 @@
 import { Cluster } from '@samsa/client'
 import type { ClusterOptions } from '@samsa/client'
+import { RecordCounter } from '@samsa/operations'
 import type { Logger, Timer } from '@samsa/ports'
 import { exponentialDelayMs, messageOf, present } from '@samsa/stdx'
 import { AlertStore } from './alerts/alert-store.ts'
@@ -8,7 +9,6 @@ import { Incidents } from './alerts/incidents.ts'
 import { Notifier } from './alerts/notifier.ts'
 import { Silences } from './alerts/silences.ts'
 import { GroupWatch } from './collect/group-watch.ts'
-import { RecordTimes } from './collect/record-times.ts'
 import { topicFlows } from './collect/topic-flows.ts'
 import { TopicWatch } from './collect/topic-watch.ts'
 import { LagHistory } from './lag/lag-history.ts'
@@ -61,7 +61,7 @@ export class Monitor implements LagReports, AsyncDisposable {
   isLoaded = false
   readonly #logger: MonitorOptions['logger']
   readonly #groups: GroupWatch
-  readonly #recordTimes: RecordTimes
+  readonly #counter: RecordCounter
   readonly #history: LagHistory
   readonly #store: AlertStore
   readonly #silences: Silences
@@ -79,7 +79,7 @@ export class Monitor implements LagReports, AsyncDisposable {
     const topics = new TopicWatch(cluster, settings.windowSize)
     this.#logger = logger
     this.#groups = new GroupWatch(cluster, topics, settings)
-    this.#recordTimes = new RecordTimes(cluster)
+    this.#counter = new RecordCounter(cluster)
     this.#history = new LagHistory(settings.historyMs)
     this.#store = new AlertStore(cluster, topics, settings.stateTopic)
     this.#silences = new Silences(cluster.world, this.#store)
@@ -185,9 +185,11 @@ export class Monitor implements LagReports, AsyncDisposable {
     await this.#store.catchUp().catch(failed)
     const groups = [...this.#groups.byId.values()]
     const positions = groups.flatMap((group) => [...group.positions.values()])
-    await this.#recordTimes.update(positions, nowMs)
+    const readable = positions.filter(({ source }) => source.leaderId >= 0 && !source.isDeleted)
+    await this.#counter.update(readable.map(({ unreadRange }) => unreadRange))
     if (this.watched.cluster.isClosed) return
 
+    for (const position of positions) position.unread = this.#counter.count(position.unreadRange)
     for (const group of groups) group.evaluate(nowMs)
     this.watched.updatedAtMs = nowMs
     this.isLoaded = this.#groups.isLoaded

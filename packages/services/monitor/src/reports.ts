@@ -1,5 +1,5 @@
 // What a monitor reports. Everything is plain JSON, so the reports are the same in the process and
-// over HTTP. Offsets and lags count records. A name that ends in `AtMs` is a time since the epoch.
+// over HTTP. A lag counts records, not offsets. A name that ends in `AtMs` is a time since the epoch.
 
 /** Burrow's names. */
 export type PartitionStatus = 'OK' | 'WARN' | 'STOP' | 'STALL' | 'REWIND'
@@ -24,7 +24,11 @@ export interface PartitionLag extends LagFigures {
   readonly partition: number
   readonly status: PartitionStatus
   readonly committedOffset: number
+  /** Of the oldest unread record, which blocks a group that is stuck. */
+  readonly nextOffset: number
   readonly endOffset: number
+  /** That record begins an open transaction, so a `read_committed` consumer does not get it yet. */
+  readonly waitsForTransaction: boolean
   /** The member that has the partition. */
   readonly owner: { readonly clientId: string; readonly host: string } | null
 }
@@ -56,7 +60,7 @@ export interface Alert {
   readonly id: string
   readonly groupId: string
   readonly severity: 'WARN' | 'ERR'
-  /** A sentence that says what is wrong. */
+  /** A sentence that says what is wrong, and one with the lag. */
   readonly reason: string
   /** A sentence that says what to do. */
   readonly advice: string

@@ -1,6 +1,8 @@
 import { comparePartitions, ownValue } from '@samsa/stdx'
 import { Admin, parsePartitionKey, partitionKey } from '@samsa/client'
-import type { NewOffset, OffsetSpec, TopicPartition } from '@samsa/client'
+import type { Cluster, NewOffset, OffsetSpec, TopicPartition } from '@samsa/client'
+import { hasOpenTransaction, logRanges, RecordCounter, unreadRange } from '@samsa/operations'
+import type { OffsetRange, RecordCount } from '@samsa/operations'
 import { CommandError } from '@samsa/terminal'
 import type { Terminal } from '@samsa/terminal'
 import { withCluster } from '../connection.ts'
@@ -26,6 +28,7 @@ type Verb = (
   admin: Admin,
   names: readonly string[],
   options: GroupsOptions,
+  cluster: Cluster,
 ) => Promise<void>
 
 const groupVerbs: { readonly [verb: string]: Verb } = { list, describe, reset, delete: remove }
@@ -43,7 +46,7 @@ export async function groups(
       `Unknown verb '${verb}': use one of ${Object.keys(groupVerbs).join(', ')}`,
     )
   return await withCluster(options, async (cluster) => {
-    await run(terminal, new Admin(cluster), names, options)
+    await run(terminal, new Admin(cluster), names, options, cluster)
     return 0
   })
 }
@@ -67,6 +70,7 @@ async function describe(
   admin: Admin,
   names: readonly string[],
   options: GroupsOptions,
+  cluster: Cluster,
 ): Promise<void> {
   const described = (await admin.describeConsumerGroups(required(names))).all()
   for (const { groupId, members } of described.values()) {
@@ -97,6 +101,7 @@ async function describe(
     return
   }
   const rows: (string | number | null)[][] = []
+  const counter = new RecordCounter(cluster)
   for (const group of described.values()) {
     const owners = new Map(
       group.members.flatMap((member) =>
@@ -112,26 +117,31 @@ async function describe(
     const places = [...new Set([...owners.keys(), ...committed.keys()])]
       .map(parsePartitionKey)
       .sort(comparePartitions)
-    const ends = await admin.listOffsets(
-      places.map((place) => ({ ...place, offset: 'latest' as const })),
+    const logs = await logRanges(admin, places)
+    const unread = new Map(
+      [...logs].flatMap(([key, log]) => {
+        const offset = committed.get(key)?.offset
+        return offset === undefined ? [] : [[key, unreadRange(log, offset)] as const]
+      }),
     )
+    await counter.update([...unread.values()])
     if (options.output === 'table')
       await terminal.out(
         `${group.groupId}  ${group.type} group, ${group.state}, ${group.members.length} members, coordinator ${group.coordinator.id}\n`,
       )
     for (const { topic, partition } of places) {
       const key = partitionKey(topic, partition)
-      const [offset, end] = [committed.get(key), ends.get(key)]
-      const at = offset?.offset ?? null
-      if (end instanceof Error) terminal.err(`The lag in ${key} is unknown: ${end.message}\n`)
-      const logEnd = end === undefined || end instanceof Error ? null : end.offset
+      const [log, range] = [logs.get(key), unread.get(key)]
+      const count = range && counter.count(range)
+      const remark = log ? remarkOn(log, count) : 'is unknown: its leader reports no offsets'
+      if (remark !== undefined) terminal.err(`The lag of ${group.groupId} in ${key} ${remark}.\n`)
       rows.push([
         group.groupId,
         topic,
         partition,
-        at,
-        logEnd,
-        at === null || logEnd === null ? null : logEnd - at,
+        committed.get(key)?.offset ?? null,
+        log?.to ?? null,
+        count?.records ?? null,
         owners.get(key) ?? null,
       ])
     }
@@ -142,6 +152,12 @@ async function describe(
     ['group', 'topic', 'partition', 'offset', 'log end', 'lag', 'member'],
     rows,
   )
+}
+
+function remarkOn(log: OffsetRange, count: RecordCount | undefined): string | undefined {
+  if (hasOpenTransaction(log) && count?.firstOffset === log.stableOffset)
+    return `is behind an open transaction, which begins at offset ${log.stableOffset}`
+  return count?.isUpperBound ? 'is an upper bound: it includes offsets without a record' : undefined
 }
 
 async function reset(

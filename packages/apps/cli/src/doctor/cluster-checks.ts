@@ -8,6 +8,7 @@ import type { ConnectionOptions } from '../connection.ts'
 import { hintFor } from '../hints.ts'
 import { exposedServices } from './exposed-services.ts'
 import { clusterSlotFindings } from './slot-checks.ts'
+import { longTransactions } from './transaction-checks.ts'
 
 /**
  * Takes the steps of a client, and stops at the first that fails: bootstrap and authentication,
@@ -50,6 +51,7 @@ async function examine(cluster: Cluster, findsWorkers: boolean): Promise<Finding
     return [
       ...diagnose(await readClusterState(admin)),
       ...(await missingReplicas(admin, cluster, topics)),
+      ...(await longTransactions(admin, cluster, topics)),
       ...(await exposedServices(admin)),
       ...(findsWorkers ? await clusterSlotFindings(admin) : []),
     ]

@@ -1,4 +1,5 @@
-import type { Alert, GroupLag, GroupSummary } from '../reports.ts'
+import { partitionName } from '@samsa/stdx'
+import type { Alert, GroupLag, GroupSummary, PartitionLag } from '../reports.ts'
 import type { Settings } from '../settings.ts'
 
 /** The worst first. */
@@ -42,21 +43,45 @@ export function explain({
   status,
   lag,
   behindMs,
+  members,
   partitions,
 }: GroupLag): Pick<Alert, 'severity' | 'reason' | 'advice'> {
   const severity = status === 'ERR' ? 'ERR' : 'WARN'
-  const backlog = `Its lag is ${lag}${behindMs === null ? '' : `, and it is ${durationText(behindMs)} behind`}.`
+  const backlog = backlogText(lag, behindMs)
+  // A consumer that waits for a transaction is not at fault.
+  const waiting = partitions.filter(({ waitsForTransaction }) => waitsForTransaction && members > 0)
+  const failing = partitions.filter((partition) => !waiting.includes(partition))
   for (const [kind, what, advice] of EXPLANATIONS) {
-    const [first, ...others] = partitions.filter((partition) => partition.status === kind)
+    const [first, ...others] = failing.filter((partition) => partition.status === kind)
     if (first === undefined) continue
-    const where = `${first.topic}-${first.partition}${others.length === 0 ? '' : ` and ${others.length} more`}`
+    const where = placesText(first, others)
     return { severity, reason: `The group ${groupId} ${what} in ${where}. ${backlog}`, advice }
   }
+  const [first, ...others] = waiting
+  if (first !== undefined)
+    return {
+      severity,
+      reason: `The group ${groupId} waits for an open transaction in ${placesText(first, others)}. ${backlog}`,
+      advice: `Find its producer with samsa transactions producers ${partitionName(first)}, or abort the transaction in the console.`,
+    }
   return {
     severity,
     reason: `The group ${groupId} is too far behind. ${backlog}`,
     advice: EXPLANATIONS[3][2],
   }
+}
+
+/** The reason of an alert with newer figures. */
+export function reasonWithLag(reason: string, lag: number, behindMs: number | null): string {
+  return reason.replace(/Its lag is \d+(, and it is [^.]+)?\.$/, backlogText(lag, behindMs))
+}
+
+function backlogText(lag: number, behindMs: number | null): string {
+  return `Its lag is ${lag}${behindMs === null ? '' : `, and it is ${durationText(behindMs)} behind`}.`
+}
+
+function placesText(first: PartitionLag, others: readonly PartitionLag[]): string {
+  return `${partitionName(first)}${others.length === 0 ? '' : ` and ${others.length} more`}`
 }
 
 function durationText(ms: number): string {

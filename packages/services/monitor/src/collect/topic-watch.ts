@@ -7,8 +7,9 @@ import { WatchedPartition } from '../lag/watched-partition.ts'
 const LIST_OFFSETS = { request: ListOffsetsRequest, response: ListOffsetsResponse }
 const LATEST = -1
 const EARLIEST = -2
+const READ_COMMITTED = 1
 
-/** The partitions of a cluster with their leaders, start offsets and end offsets. */
+/** The partitions of a cluster with their leaders and offsets. */
 export class TopicWatch {
   readonly #cluster: Cluster
   readonly #windowSize: number
@@ -47,6 +48,13 @@ export class TopicWatch {
         )
         await this.#listOffsets(leaderId, chunk, LATEST, (watched, offset) =>
           watched.addEnd(nowMs, offset, this.#windowSize),
+        )
+        await this.#listOffsets(
+          leaderId,
+          chunk,
+          LATEST,
+          (watched, offset) => (watched.stableOffset = offset),
+          READ_COMMITTED,
         )
       }
     }
@@ -88,13 +96,15 @@ export class TopicWatch {
     partitions: readonly WatchedPartition[],
     timestamp: number,
     found: (partition: WatchedPartition, offset: number) => void,
+    isolationLevel = 0,
   ): Promise<void> {
     const topics = [...Map.groupBy(partitions, ({ topic }) => topic)].map(([name, ofTopic]) => ({
       name,
       partitions: ofTopic.map(({ partition }) => ({ partitionIndex: partition, timestamp })),
     }))
     const connection = await this.#cluster.node(leaderId)
-    for (const topic of (await connection.call(LIST_OFFSETS, { replicaId: -1, topics })).topics) {
+    const response = await connection.call(LIST_OFFSETS, { replicaId: -1, isolationLevel, topics })
+    for (const topic of response.topics) {
       for (const { partitionIndex, errorCode, offset } of topic.partitions) {
         const partition = this.partitionsOf(topic.name)[partitionIndex]
         if (partition !== undefined && errorCode === 0) found(partition, offset)

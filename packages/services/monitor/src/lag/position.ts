@@ -1,3 +1,5 @@
+import { unreadRange } from '@samsa/operations'
+import type { OffsetRange, RecordCount } from '@samsa/operations'
 import type { PartitionLag, PartitionStatus } from '../reports.ts'
 import type { Settings } from '../settings.ts'
 import { OffsetTrend } from './offset-trend.ts'
@@ -15,14 +17,8 @@ export class Position {
   committedAtMs: number | null = null
   /** A share group finishes records out of order, so its broker counts the lag. */
   shareLag: number | undefined
-  /** The last lookup of the oldest unread record. */
-  unread:
-    | {
-        readonly offset: number
-        readonly timestampMs: number | undefined
-        readonly lookedUpAtMs: number
-      }
-    | undefined
+  /** The records of `unreadRange` in the last round. */
+  unread: RecordCount | undefined
   readonly #settings: Settings
 
   constructor(source: WatchedPartition, settings: Settings) {
@@ -36,16 +32,19 @@ export class Position {
   }
 
   /** Retention may have deleted the record at the committed offset. */
-  get unreadOffset(): number {
-    return Math.max(this.offset, this.source.startOffset)
+  get unreadRange(): OffsetRange {
+    const { topic, partition, startOffset: from, endOffset: to, stableOffset } = this.source
+    const log = { topic, partition, from, to, stableOffset: Math.min(stableOffset, to) }
+    return unreadRange(log, this.offset)
+  }
+
+  /** Of the oldest unread record. Markers and aborted records may come before it. */
+  get nextOffset(): number {
+    return this.unread?.firstOffset ?? this.unreadRange.from
   }
 
   get lag(): number {
-    return this.shareLag ?? Math.max(0, this.source.endOffset - this.offset)
-  }
-
-  get recentEnds(): readonly number[] {
-    return this.source.recentEnds
+    return this.shareLag ?? this.unread?.records ?? this.source.endOffset - this.nextOffset
   }
 
   /** Adds a commit from __consumer_offsets. */
@@ -80,26 +79,32 @@ export class Position {
 
   evaluate(nowMs: number): void {
     this.consumed.add(nowMs, this.offset)
-    this.status = partitionStatus(this, nowMs, this.#settings)
-    const { unread, unreadOffset, source } = this
-    const recordedAtMs = unread?.offset === unreadOffset ? unread.timestampMs : undefined
+    const { window, lag, nextOffset, source } = this
+    const last = window.at(-1)
+    // A commit before a marker was at the end too.
+    if (last !== undefined && last.offset + last.lag <= nextOffset)
+      window[window.length - 1] = { ...last, lag: 0 }
+    const evidence = { window, lag, nextOffset, recentEnds: source.recentEnds }
+    this.status = partitionStatus(evidence, nowMs, this.#settings)
     const sinceMs =
-      this.lag === 0 ? nowMs : (recordedAtMs ?? source.produced.passedAtMs(unreadOffset))
+      lag === 0 ? nowMs : (this.unread?.firstTimestampMs ?? source.produced.passedAtMs(nextOffset))
     // Otherwise the last value stays until the next lookup.
     if (sinceMs !== undefined) this.behindMs = Math.max(0, nowMs - sinceMs)
     else if (this.behindMs === 0) this.behindMs = null
   }
 
   report(owner: PartitionLag['owner']): PartitionLag {
-    const { status, lag, behindMs, committedAtMs } = this
-    const { topic, partition, endOffset, produced } = this.source
+    const { status, lag, behindMs, committedAtMs, nextOffset } = this
+    const { topic, partition, endOffset, stableOffset, produced } = this.source
     const rates = computeRates(lag, produced.perSecond, this.consumed.perSecond)
     return {
       topic,
       partition,
       status,
       committedOffset: this.offset,
+      nextOffset,
       endOffset,
+      waitsForTransaction: lag > 0 && nextOffset === stableOffset,
       lag,
       ...rates,
       behindMs,

@@ -16,12 +16,14 @@ interface Evidence {
   /** The end offsets of the last rounds. */
   readonly recentEnds: readonly number[]
   readonly lag: number
+  /** Of the oldest unread record; by default the last commit. Burrow does not know it. */
+  readonly nextOffset?: number
 }
 
 type Limits = Pick<Settings, 'allowedLag' | 'windowSize' | 'windowMinCompletePercent'>
 
 export function partitionStatus(
-  { window, recentEnds, lag }: Evidence,
+  { window, recentEnds, lag, nextOffset }: Evidence,
   nowMs: number,
   limits: Limits,
 ): PartitionStatus {
@@ -31,7 +33,7 @@ export function partitionStatus(
 
   const isOverdue = nowMs - last.atMs > last.atMs - first.atMs
   // A consumer that was at the end a moment ago had nothing to commit.
-  if (isOverdue && recentEnds.every((end) => end > last.offset)) return 'STOP'
+  if (isOverdue && recentEnds.every((end) => end > (nextOffset ?? last.offset))) return 'STOP'
   if (isRewound(window)) return 'REWIND'
   if (window.some((commit) => commit.lag <= limits.allowedLag)) return 'OK'
   if (window.every((commit) => commit.offset === first.offset)) return 'STALL'

@@ -8,6 +8,8 @@ export class WatchedPartition {
   /** The end offsets of the last rounds, oldest first. */
   readonly recentEnds: number[] = []
   startOffset = 0
+  /** The last stable offset. It is read after the end offset, and can be beyond it. */
+  stableOffset = Infinity
   /** -1 without a leader. */
   leaderId = -1
   replicas: readonly number[] = []

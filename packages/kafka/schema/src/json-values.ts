@@ -29,6 +29,7 @@ function avroValue(type: AvroType, json: unknown): unknown {
   }
   const logical = createConversion(type)?.valueType
   if (logical === 'string') return typeof json === 'number' ? String(json) : json
+  if (logical === 'bigint' && typeof json === 'string') return fineTime(type, json)
   if (logical !== undefined)
     return typeof json === 'string' ||
       (typeof json === 'number' && type.kind === 'long' && logical === 'Date')
@@ -44,6 +45,16 @@ function avroValue(type: AvroType, json: unknown): unknown {
     type.fields.find((field) => field.name === name)?.type ??
     fail(`${type.name} has no field ${name}`)
   return mapValues(json, (item, name) => (name === '$type' ? item : avroValue(typeOf(name), item)))
+}
+
+/** A timestamp in micros or nanos keeps the digits below a millisecond, which a Date would drop. */
+function fineTime(type: Exclude<AvroType, { kind: 'union' }>, text: string): unknown {
+  const [date, name] = [new Date(text), type.properties.get('logicalType')]
+  const fine = /\.\d{3}(\d*[1-9])/.exec(text)?.[1]
+  if (fine === undefined || Number.isNaN(date.getTime())) return date
+  const digits = typeof name === 'string' && name.endsWith('nanos') ? 6 : 3
+  if (fine.length > digits) fail(`the time has more than ${digits + 3} digits after the second`)
+  return BigInt(date.getTime()) * 10n ** BigInt(digits) + BigInt(fine.padEnd(digits, '0'))
 }
 
 function fits(type: AvroType, json: unknown): boolean {

@@ -1,6 +1,7 @@
 // Object container files (Avro specification 1.12), which some producers write as the value of a
 // record.
 import { parseSchema } from '../formats.ts'
+import type { Schema } from '../schema.ts'
 import { avroItemDecoder } from './avro-decoder.ts'
 import { ByteReader } from './byte-reader.ts'
 import type { Read } from './byte-reader.ts'
@@ -13,7 +14,7 @@ const MAX_SCHEMA_CHARACTERS = 1024 * 1024
 
 /** Keeps the compiled schemas of the containers that it has read, and rejects more than 100. */
 export class AvroContainerReader {
-  readonly #reads = new Map<string, Read>()
+  readonly #reads = new Map<string, { readonly schema: Schema; readonly read: Read }>()
   readonly #logicalTypes: boolean
   readonly #maxElements: number
   #schemas = 0
@@ -34,7 +35,7 @@ export class AvroContainerReader {
     const file = new ByteReader(bytes, 4, false)
     file.maxElements = this.#maxElements
     const metadata = readMetadata(file)
-    const read = this.#compiled(metadata.get('avro.schema') ?? fail('the container has no schema'))
+    const { read } = this.#compiled(metadata)
     const sync = file.raw(SYNC_BYTES)
     const values: unknown[] = []
     while (file.at < file.end) {
@@ -49,7 +50,13 @@ export class AvroContainerReader {
     return values
   }
 
-  #compiled(text: string): Read {
+  /** The schema of a container that `read` has accepted. */
+  schemaOf(bytes: Buffer): Schema {
+    return this.#compiled(readMetadata(new ByteReader(bytes, 4, false))).schema
+  }
+
+  #compiled(metadata: ReadonlyMap<string, string>): { schema: Schema; read: Read } {
+    const text = metadata.get('avro.schema') ?? fail('the container has no schema')
     const known = this.#reads.get(text)
     if (known !== undefined) return known
     this.#schemaCharacters += text.length
@@ -60,8 +67,8 @@ export class AvroContainerReader {
       schema.type === 'AVRO'
         ? avroItemDecoder(schema.root, this.#logicalTypes)
         : fail('the schema is not Avro')
-    this.#reads.set(text, read)
-    return read
+    this.#reads.set(text, { schema, read })
+    return { schema, read }
   }
 }
 

@@ -254,7 +254,7 @@ const webConsole = [
   api('monitor', 'ksqlInspect', { statements: 'SHOW STREAMS;' }, NOT_THERE),
   api('admin', 'alterKsql', { statements: 'DROP STREAM a;' }, NOT_THERE),
 
-  ...apis('credentials', {}, 'overview', 'brokers', 'alerts'),
+  ...apis('credentials', {}, 'overview', 'brokers', 'alerts', 'transactions'),
   ...apis(
     'monitor',
     {},
@@ -325,6 +325,8 @@ const webConsole = [
     { denial: /"type":"error".*(does not exist|no topic|Not authorized)/ },
   ),
   ...apis('grant', record, 'message', 'redriveHeaders'),
+  api('grant', 'produceCopy', { ...record, to: 'NAME' }),
+  api('grant', 'abortTransaction', { ...partition, startOffset: 0 }, NOT_THERE),
   ...apis(
     'grant',
     { ...topic, letters: [{ partition: 0, offset: 0 }], to: 'team.retried' },

@@ -246,7 +246,7 @@ describe('access', () => {
     )
     assert.equal((await reader.call('topic', { topic: 'shop' })).partitionCount, 1)
     const isVerb =
-      /^(add|alter|cancel|clear|(re)?create|delete|elect|end|move|operate|register|(re)?set|save)[A-Z]|^(produce|reassign|redrive|silence)$/
+      /^(abort|add|alter|cancel|clear|(re)?create|delete|elect|end|import|move|operate|register|run|(re)?set|save)[A-Z]|^(produce(Copy)?|reassign|redrive|replay|silence)$/
     for (const [name, { kind }] of Object.entries(operations))
       assert.equal(kind === 'change', isVerb.test(name), name)
   })

@@ -35,6 +35,7 @@ async function bundle(outDir: string): Promise<void> {
   const { build } = await import('vite')
   await build({
     root: import.meta.dirname,
+    base: './',
     configFile: false,
     logLevel: 'error',
     build: { outDir, reportCompressedSize: false, license: { fileName: 'licenses.md' } },

@@ -2,7 +2,7 @@ import { QueryClientProvider } from '@tanstack/react-query'
 import { createRoot } from 'react-dom/client'
 import { BrowserRouter } from 'react-router'
 
-import { clusterPrefix } from './data/address.ts'
+import { basePath, clusterPrefix } from './data/address.ts'
 import { queries } from './data/queries.ts'
 import { App } from './shell/app.tsx'
 import { restoreTheme } from './shell/theme.tsx'
@@ -11,7 +11,7 @@ restoreTheme()
 createRoot(document.getElementById('root') ?? document.body).render(
   <QueryClientProvider client={queries}>
     {/* Text fields keep their state in the address, so it must change with the keystroke. */}
-    <BrowserRouter basename={clusterPrefix} useTransitions={false}>
+    <BrowserRouter basename={basePath + clusterPrefix} useTransitions={false}>
       <App />
     </BrowserRouter>
   </QueryClientProvider>,

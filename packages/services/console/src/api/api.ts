@@ -11,6 +11,7 @@ import type { SessionApi } from './session.ts'
 import type { SetupApi } from './setup.ts'
 import type { SqlApi } from './sql.ts'
 import type { TopicsApi } from './topics.ts'
+import type { TransactionsApi } from './transactions.ts'
 
 export type * from './cluster.ts'
 export type * from './connect.ts'
@@ -23,6 +24,7 @@ export type * from './session.ts'
 export type * from './setup.ts'
 export type * from './sql.ts'
 export type * from './topics.ts'
+export type * from './transactions.ts'
 
 /**
  * An operation is `POST /api/NAME?cluster=CLUSTER` with its input as `application/json`. Without
@@ -37,6 +39,7 @@ export interface Api
     TopicsApi,
     MessagesApi,
     GroupsApi,
+    TransactionsApi,
     SchemasApi,
     ConnectApi,
     SecurityApi,

@@ -1,3 +1,7 @@
+import type { GroupSummary } from './groups.ts'
+import type { Place } from './messages.ts'
+import type { TopicSummary } from './topics.ts'
+
 export interface ClusterApi {
   overview(): Overview
   brokers(): Broker[]
@@ -48,6 +52,9 @@ export interface Overview {
   sizeBytes: number | null
   recordsPerSecond: number | null
   totalLag: number | null
+  /** The first six, with figures of the same moment as the totals. */
+  busiestTopics: TopicSummary[]
+  slowestGroups: GroupSummary[]
   /** The worst first. */
   problems: Problem[]
 }
@@ -57,7 +64,12 @@ export interface Problem {
   problem: string
   advice: string
   /** The view with the details. */
-  about?: { kind: 'brokers' | 'group' | 'connector' | 'dead-letters'; name: string }
+  about?: {
+    kind: 'brokers' | 'group' | 'connector' | 'dead-letters' | 'transactions'
+    name: string
+  }
+  /** The record at which a group is stuck. */
+  record?: Place
 }
 
 export interface Broker {

@@ -30,9 +30,12 @@ export interface GroupsApi {
 /** Burrow's. */
 export type LagStatus = 'NOTFOUND' | 'OK' | 'WARN' | 'ERR' | 'STOP' | 'STALL' | 'REWIND'
 
-/** All but `lag` need a monitor. */
+/** The status, the rates and `catchUpMs` need a monitor. */
 export interface Lag {
+  /** Unread records, without transaction markers, aborted records and deleted ones. */
   lag: number | null
+  /** There are too many to count, and `lag` includes offsets without a record. */
+  isUpperBound: boolean
   status: LagStatus | null
   timeBehindMs: number | null
   /** Null if the lag does not fall. */
@@ -70,6 +73,10 @@ export interface GroupPartition extends Lag {
   topic: string
   partition: number
   committedOffset: number | null
+  /** Of the oldest unread record, which blocks a group that is stuck. Null without lag. */
+  nextOffset: number | null
+  /** That record begins an open transaction. */
+  waitsForTransaction: boolean
   endOffset: number | null
   memberId: string | null
 }

@@ -16,6 +16,11 @@ export interface MessagesApi {
     value: Draft | null
     headers?: Header[]
   }): Place
+  /**
+   * Writes a stored record to the topic `to`. The key, value and headers that are not given keep
+   * their bytes. Rejects if the record is masked.
+   */
+  produceCopy(input: LetterEdit & { topic: string; to: string; toPartition?: number }): Place
   /** The topics whose last records are dead letters. `search` lists their messages. */
   deadLetterTopics(): DeadLetterTopic[]
   /**
@@ -134,6 +139,8 @@ export interface Message {
 export interface Header {
   key: string
   value: string | null
+  /** The value is `0x` and its bytes in hex. */
+  isBinary?: boolean
 }
 
 export interface Payload {

@@ -1,3 +1,5 @@
+import type { OpenTransaction } from './transactions.ts'
+
 export interface TopicsApi {
   /** All topics that the user may see, sorted by name. */
   topics(): TopicSummary[]
@@ -30,8 +32,10 @@ export interface TopicSummary {
   replicationFactor: number
   underReplicated: number
   offline: number
-  /** End offsets less start offsets, which includes compacted records and transaction markers. */
+  /** Without transaction markers, aborted records and those that compaction has removed. */
   records: number | null
+  /** The topic is too large to count, and `records` includes offsets without a record. */
+  isUpperBound: boolean
   /** Of all replicas. */
   sizeBytes: number | null
   recordsPerSecond: number | null
@@ -42,6 +46,7 @@ export interface Topic extends TopicSummary {
   /** What the user's ACLs allow: READ, WRITE, DELETE, ALTER, ALTER_CONFIGS, … */
   operations: readonly string[] | null
   partitions: Partition[]
+  openTransactions: OpenTransaction[]
 }
 
 export interface Partition {
@@ -51,7 +56,11 @@ export interface Partition {
   replicas: readonly number[]
   isr: readonly number[]
   startOffset: number | null
+  /** Before `endOffset` while a transaction is open. */
+  stableOffset: number | null
   endOffset: number | null
+  records: number | null
+  isUpperBound: boolean
   /** Of the largest replica. */
   sizeBytes: number | null
 }

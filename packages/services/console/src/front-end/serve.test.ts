@@ -88,3 +88,13 @@ test('a change of a source or of a library needs another build', async () => {
     assert.equal((await current()) !== before, matters, path)
   }
 })
+
+test('the page names its files by the base path, whatever the view', async () => {
+  using folder = folderWith({ 'index.html': '<script src="./assets/a.js">' })
+  const serve = pageServer(async () => folder.path)
+  for (const basePath of ['', '/kafka'])
+    assert.equal(
+      (await serve('/topics/orders', '', basePath)).body,
+      `<script src="${basePath}/assets/a.js">`,
+    )
+})

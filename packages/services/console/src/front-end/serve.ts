@@ -6,7 +6,11 @@ import { builtPage, filesIn } from './builds.ts'
 
 type Files = ReadonlyMap<string, Buffer>
 /** It does not use `Request` and `Response`, which load all of undici. */
-type Handler = (pathname: string, acceptEncoding?: string) => Promise<ServerReply>
+type Handler = (
+  pathname: string,
+  acceptEncoding?: string,
+  basePath?: string,
+) => Promise<ServerReply>
 
 const MEDIA_TYPES: Readonly<Record<string, string>> = {
   '.html': 'text/html; charset=utf-8',
@@ -32,10 +36,10 @@ const SECURITY_HEADERS = {
  */
 export function pageServer(locate: () => Promise<string>): Handler {
   let loading: Promise<Files> | undefined
-  return async (pathname, acceptEncoding = '') => {
+  return async (pathname, acceptEncoding = '', basePath = '') => {
     try {
       loading ??= locate().then(load)
-      return respond(await loading, pathname, acceptEncoding)
+      return respond(await loading, pathname, acceptEncoding, basePath)
     } catch (error) {
       loading = undefined
       return textReply(
@@ -58,7 +62,12 @@ async function load(folder: string): Promise<Files> {
   )
 }
 
-function respond(files: Files, pathname: string, acceptEncoding: string): ServerReply {
+function respond(
+  files: Files,
+  pathname: string,
+  acceptEncoding: string,
+  basePath: string,
+): ServerReply {
   const isAsset = pathname.startsWith('/assets/')
   // Every other path is the address of a view.
   const path = isAsset || files.has(pathname) ? pathname : '/index.html'
@@ -66,8 +75,10 @@ function respond(files: Files, pathname: string, acceptEncoding: string): Server
   const encoding = ['br', 'gzip'].find(
     (name) => accepted.includes(name) && files.has(`${path}.${name}`),
   )
-  const body = files.get(encoding === undefined ? path : `${path}.${encoding}`)
-  if (body === undefined) return textReply(404, 'There is no such file.\n')
+  const file = files.get(encoding === undefined ? path : `${path}.${encoding}`)
+  if (file === undefined) return textReply(404, 'There is no such file.\n')
+  // The build has relative addresses, which would depend on the view. The policy forbids <base>.
+  const body = path === '/index.html' ? String(file).replaceAll('="./', `="${basePath}/`) : file
   const headers = {
     ...SECURITY_HEADERS,
     'content-type': MEDIA_TYPES[extname(path)] ?? 'text/plain; charset=utf-8',

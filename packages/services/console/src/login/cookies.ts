@@ -5,10 +5,12 @@ import type { IncomingHttpHeaders } from 'node:http'
 export class Cookies {
   readonly #headers: IncomingHttpHeaders
   readonly #isHttps: boolean
+  readonly #basePath: string
 
-  constructor(headers: IncomingHttpHeaders, isHttps: boolean) {
+  constructor(headers: IncomingHttpHeaders, isHttps: boolean, basePath: string) {
     this.#headers = headers
     this.#isHttps = isHttps
+    this.#basePath = basePath
   }
 
   /** Empty if the cookie is absent. */
@@ -22,12 +24,17 @@ export class Cookies {
 
   /** Returns the name and value of a header. An empty value removes the cookie. */
   set(purpose: string, value: string): string[] {
-    const attributes = `Path=/; HttpOnly; SameSite=Lax${this.#isHttps ? '; Secure' : ''}${value === '' ? '; Max-Age=0' : ''}`
+    const attributes = `Path=${this.#basePath || '/'}; HttpOnly; SameSite=Lax${this.#isHttps ? '; Secure' : ''}${value === '' ? '; Max-Age=0' : ''}`
     return ['Set-Cookie', `${this.#name(purpose)}=${value}; ${attributes}`]
   }
 
-  /** All ports of a host share their cookies, so the name depends on the port. */
+  /**
+   * All ports of a host share their cookies, so the name depends on the port. `__Host-` would need
+   * `Path=/`, which sends the session to the other applications behind the proxy.
+   */
   #name(purpose: string): string {
-    return `${this.#isHttps ? '__Host-' : ''}samsa-${hash('sha256', `${this.#headers.host} ${purpose}`).slice(0, 12)}`
+    const prefix = this.#basePath === '' ? '__Host-' : '__Secure-'
+    const id = hash('sha256', `${this.#headers.host}${this.#basePath} ${purpose}`).slice(0, 12)
+    return `${this.#isHttps ? prefix : ''}samsa-${id}`
   }
 }

@@ -2,8 +2,8 @@
 import { readDeadLetter, retryHeaders } from '@samsa/client'
 import type { ProducerRecord, RecordHeader } from '@samsa/client'
 import { rejectWith } from '@samsa/http'
-import { SCHEMA_ID_HEADERS } from '@samsa/protocol'
-import { messageOf } from '@samsa/stdx'
+import { logRanges } from '@samsa/operations'
+import { messageOf, partitionName } from '@samsa/stdx'
 import type {
   DeadLetterDetails,
   DeadLetterTopic,
@@ -13,15 +13,15 @@ import type {
   Output,
   Place,
 } from '../api/api.ts'
-import { offsetRanges, recordsIn, visibleTopics } from '../operations/lookups.ts'
+import { countLogs, recordsIn, visibleTopics } from '../operations/lookups.ts'
 import type { Call } from '../operations/operation.ts'
 import type { Clients } from '../server/clients.ts'
 import { ifAvailable, toHttpStatus } from '../server/failure.ts'
-import { encodeDraft } from './drafts.ts'
+import { applyEdit } from './drafts.ts'
 import { masksFor } from './masking.ts'
 import { findRanges } from './ranges.ts'
 import type { RawRecord } from './record-run.ts'
-import { headerText, letterKey, RecordDecoder } from './record-decoder.ts'
+import { letterKey, RecordDecoder, showHeader } from './record-decoder.ts'
 import { RedriveTargets } from './redrive-targets.ts'
 import { HistoryScan } from './scans.ts'
 import { firstRecord, recordAt } from './search.ts'
@@ -56,16 +56,16 @@ export async function deadLetterTopics(call: Call): Promise<DeadLetterTopic[]> {
   const due = topics
     .filter((topic) => atMs(topic) < nowMs - EXAMINE_AGAIN_MS)
     .sort((a, b) => atMs(a) - atMs(b))
-  const ranges = await offsetRanges(
-    call,
+  const logs = await logRanges(
+    call.admin,
     due.flatMap(({ partitions }) => partitions),
   )
 
   const found: DeadLetterTopic[] = []
   let others = 0
   for (const { name: topic, partitions } of due) {
-    const records = recordsIn(ranges, partitions)
-    if (!records) continue
+    const ranges = partitions.map((partition) => logs.get(partitionName(partition)))
+    if (ranges.includes(undefined) || ranges.every((log) => log?.from === log?.to)) continue
     const hasDeadLetters = examinedAtMs.get(topic) === 0
     if (!hasDeadLetters) {
       others++
@@ -77,7 +77,9 @@ export async function deadLetterTopics(call: Call): Promise<DeadLetterTopic[]> {
     const last =
       isLetter &&
       (await new RecordDecoder(call, { topic }).one({ ...raw, key: null, value: null })).deadLetter
-    if (last) found.push({ topic, records, lastTimestampMs: raw.timestampMs, last })
+    if (!last) continue
+    const records = recordsIn(await countLogs(call, partitions), partitions) ?? 0
+    found.push({ topic, records, lastTimestampMs: raw.timestampMs, last })
   }
   return found.sort((a, b) => b.lastTimestampMs - a.lastTimestampMs)
 }
@@ -118,10 +120,7 @@ export async function redriveHeaders(call: Call, place: Place): Promise<Header[]
     (await masksFor(call).ofRecord(place.topic, [...letter.headers, ...source.headers])).length > 0
   )
     return null
-  return buildHeaders(source, place).map(({ key, value }) => ({
-    key,
-    value: value && headerText(value),
-  }))
+  return withoutFailure(source.headers).map(showHeader)
 }
 
 export async function previewRedrive(
@@ -196,16 +195,14 @@ async function buildRecord(
     rejectWith(403, `A masked record cannot be sent to ${topic}, which lacks its masks`)
   const { partitions } = await clients.cluster.topic(topic)
 
-  const key = edit.key === undefined ? source.key : await encodeDraft(call, topic, edit.key, 'key')
-  const value =
-    edit.value === undefined ? source.value : await encodeDraft(call, topic, edit.value, 'value')
+  const { key, value, headers } = await applyEdit(call, topic, source, edit)
   const isSameKey = isSame(key, source.key)
   const partition = topic === origin?.topic && isSameKey ? origin.partition : undefined
   return {
     topic,
     key,
     value,
-    headers: buildHeaders(source, edit),
+    headers: withoutFailure(headers),
     ...(partition !== undefined && partition < partitions.length && { partition }),
   }
 }
@@ -242,21 +239,6 @@ function isSame(a: Buffer | null, b: Buffer | null): boolean {
   return a === null || b === null ? a === b : a.equals(b)
 }
 
-function buildHeaders({ headers }: RawRecord, edit: LetterEdit): RecordHeader[] {
-  // A binary header that was not edited keeps its bytes.
-  const edited = edit.headers?.map(
-    ({ key, value }) =>
-      headers.find(
-        (header) => header.key === key && (header.value && headerText(header.value)) === value,
-      ) ?? {
-        key,
-        value: value === null ? null : Buffer.from(value),
-      },
-  )
-  const staleIds: string[] = (['key', 'value'] as const)
-    .filter((part) => part in edit)
-    .map((part) => SCHEMA_ID_HEADERS[part])
-  return (edited ?? headers).filter(
-    ({ key }) => !FAILURE_HEADER.test(key) && !staleIds.includes(key),
-  )
+function withoutFailure(headers: readonly RecordHeader[]): RecordHeader[] {
+  return headers.filter(({ key }) => !FAILURE_HEADER.test(key))
 }

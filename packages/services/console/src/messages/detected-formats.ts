@@ -11,12 +11,17 @@ import {
 import type { CoordinatorRecordType, MessageSchema } from '@samsa/protocol'
 import { DISPLAY_LIMITS } from '@samsa/stdx'
 import type { DetectedFormat, ReadFormat } from '../api/api.ts'
+import type { FieldMapper } from './field-types.ts'
 import { coordinatorRecord } from './formats.ts'
 
 type Part = 'key' | 'value'
 type Bytes = Readonly<Record<Part, Buffer | null>>
 /** `bytes` are `record[part]`. Throws if they do not have the format. */
-export type PartReader = (bytes: Buffer, part: Part, record: Bytes) => unknown
+export type PartReader = (
+  bytes: Buffer,
+  part: Part,
+  record: Bytes,
+) => { readonly data: unknown; readonly fields?: FieldMapper | undefined }
 
 const AVRO_MAGIC = 0x4f626a01
 const MAX_AVRO_BYTES = 16 * 1024 * 1024
@@ -71,11 +76,11 @@ export function formatDetector(
 }
 
 function coordinatorReader(types: Readonly<Record<number, CoordinatorRecordType>>): PartReader {
-  return (bytes, _part, { key }) => coordinatorRecord(types, bytes, key)
+  return (bytes, _part, { key }) => ({ data: coordinatorRecord(types, bytes, key) })
 }
 
 function structReader(schemas: Readonly<Record<Part, MessageSchema>>): PartReader {
-  return (bytes, part) => decodeMessage(schemas[part], 0, bytes)
+  return (bytes, part) => ({ data: decodeMessage(schemas[part], 0, bytes) })
 }
 
 /** A container with one value is shown as that value, any other as a list. */
@@ -83,6 +88,7 @@ async function avroReader(): Promise<PartReader> {
   const containers = new (await import('@samsa/schema')).AvroContainerReader({
     maxElements: DISPLAY_LIMITS.elements,
   })
+  const { fieldsOfList, fieldsOfSchema } = await import('./field-types.ts')
   return (bytes) => {
     let leftBytes = Math.min(MAX_AVRO_BYTES, MAX_AVRO_RATIO * bytes.length)
     const values = containers.read(bytes, (codec, block) => {
@@ -90,7 +96,10 @@ async function avroReader(): Promise<PartReader> {
       leftBytes -= data.length
       return data
     })
-    return values.length === 1 ? values[0] : values
+    const fields = fieldsOfSchema(containers.schemaOf(bytes))
+    return values.length === 1
+      ? { data: values[0], fields }
+      : { data: values, fields: fields && fieldsOfList(fields) }
   }
 }
 

@@ -1,10 +1,13 @@
+import type { RecordHeader } from '@samsa/client'
 import { rejectWith } from '@samsa/http'
+import { SCHEMA_ID_HEADERS } from '@samsa/protocol'
 import { messageOf, parseJson } from '@samsa/stdx'
-import type { Draft } from '../api/api.ts'
+import type { Draft, Header, LetterEdit } from '../api/api.ts'
 import type { Call } from '../operations/operation.ts'
 import { toHttpStatus } from '../server/failure.ts'
 import { encode } from './formats.ts'
 import { loadPlugin } from './plugins.ts'
+import type { RawRecord } from './record-run.ts'
 
 /** The bytes of what a person has typed. */
 export async function encodeDraft(
@@ -31,5 +34,31 @@ export async function encodeDraft(
       toHttpStatus(error) === 500 ? 400 : toHttpStatus(error),
       `The ${part} cannot be encoded: ${messageOf(error)}`,
     )
+  }
+}
+
+export function encodeHeader({ key, value, isBinary }: Header): RecordHeader {
+  if (value === null) return { key, value }
+  return { key, value: isBinary ? encode('hex', value.replace(/^0x/, '')) : Buffer.from(value) }
+}
+
+/** What is not edited keeps its bytes. */
+export async function applyEdit(
+  call: Call,
+  topic: string,
+  source: RawRecord,
+  edit: LetterEdit,
+): Promise<Pick<RawRecord, 'key' | 'value'> & { headers: RecordHeader[] }> {
+  const bytesOf = async (part: 'key' | 'value'): Promise<Buffer | null> =>
+    edit[part] === undefined ? source[part] : await encodeDraft(call, topic, edit[part], part)
+  const headers = edit.headers?.map(encodeHeader)
+  // The id in such a header is that of the old bytes.
+  const staleIds: string[] = (['key', 'value'] as const)
+    .filter((part) => part in edit)
+    .map((part) => SCHEMA_ID_HEADERS[part])
+  return {
+    key: await bytesOf('key'),
+    value: await bytesOf('value'),
+    headers: (headers ?? source.headers).filter(({ key }) => !staleIds.includes(key)),
   }
 }

@@ -6,6 +6,12 @@ import type { ASTNode, ParseResult } from '@marcbachmann/cel-js'
 import { rejectWith } from '@samsa/http'
 import { messageOf } from '@samsa/stdx'
 import type { SearchEvent } from '../api/api.ts'
+import {
+  compareDecimalsIn,
+  registerNumbers,
+  typedData,
+  withExactLiterals,
+} from './filter-numbers.ts'
 import type { DecodedRecord } from './record-decoder.ts'
 
 /** For a piece of a few hundred records. */
@@ -24,6 +30,7 @@ const environment = new Environment({
   .registerVariable('partition', 'int')
   .registerVariable('offset', 'int')
   .registerVariable('timestamp', 'int')
+registerNumbers(environment)
 
 const context = createContext()
 const callWork = new Script('work()')
@@ -37,7 +44,8 @@ export class Filter {
   readonly #needsTimer: boolean
 
   /** Throws if the expression has an error of syntax or type. */
-  constructor(expression: string) {
+  constructor(written: string) {
+    const expression = withExactLiterals(written)
     const { error, type } = environment.check(expression)
     if (error !== undefined) rejectWith(400, `The filter is invalid: ${error.message}`)
     if (type !== 'bool' && type !== 'dyn')
@@ -45,12 +53,14 @@ export class Filter {
     this.#evaluate = environment.parse(expression)
     this.#needsTimer = /\b(all|exists|exists_one|filter|matches|duration)\b/.test(expression)
     rejectGrowth(this.#evaluate.ast)
+    this.#evaluate.check()
+    for (const node of nodesOf(this.#evaluate.ast)) if (node.op === 'in') compareDecimalsIn(node)
   }
 
   select(records: readonly DecodedRecord[]): DecodedRecord[] {
     const inputs = records.map(({ raw, key, value, headers }) => ({
-      key: key && key.data,
-      value: value && value.data,
+      key: key && typedData(key),
+      value: value && typedData(value),
       headers: new Map(headers.map((header) => [header.key, header.value])),
       partition: BigInt(raw.partition),
       offset: BigInt(raw.offset),
@@ -84,6 +94,11 @@ function rejectGrowth(part: unknown, loops = 0): void {
   if (depth > 0 && part.op === '+')
     rejectWith(400, 'A filter cannot use + inside all(), exists() or filter()')
   rejectGrowth(part.args, depth)
+}
+
+function nodesOf(part: unknown): ASTNode[] {
+  if (Array.isArray(part)) return part.flatMap(nodesOf)
+  return isNode(part) ? [part, ...nodesOf(part.args)] : []
 }
 
 function isNode(part: unknown): part is ASTNode {

@@ -102,7 +102,10 @@ test('internal topics are recognised by their names', async () => {
     assert.ok(isDetectedFormat(format))
     const read = await readerLoaders[format]()
     assert.partialDeepStrictEqual(
-      [read(record.key, 'key', record), record.value && read(record.value, 'value', record)],
+      [
+        read(record.key, 'key', record).data,
+        record.value && read(record.value, 'value', record).data,
+      ],
       expected,
     )
   }

@@ -15,6 +15,7 @@ import {
   uuidText,
 } from '@samsa/stdx'
 import type { DetectedFormat, Format, Payload } from '../api/api.ts'
+import type { FieldMapper } from './field-types.ts'
 import { decodeMessagePack } from './message-pack.ts'
 import { protobufFields } from './raw-protobuf.ts'
 
@@ -29,6 +30,8 @@ export class Content {
         'schemaId' | 'schemaType' | 'messageName' | 'isMasked' | 'isOverLimit' | 'error'
       >
     | undefined
+  /** Set if the data has a schema. */
+  fields: FieldMapper | undefined
   #format: Payload['format'] | undefined
   #text: string | undefined
   #data: unknown
@@ -63,6 +66,11 @@ export class Content {
 
   with(details: Content['details']): this {
     this.details = details
+    return this
+  }
+
+  withFields(fields: FieldMapper | undefined): this {
+    this.fields = fields
     return this
   }
 

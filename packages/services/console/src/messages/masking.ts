@@ -53,5 +53,7 @@ export function maskContent(
     })
   return masked === data
     ? content
-    : new Content(format, undefined, masked).with({ ...details, isMasked: true })
+    : new Content(format, undefined, masked)
+        .withFields(content.fields)
+        .with({ ...details, isMasked: true })
 }

@@ -1,6 +1,7 @@
 import { pathToFileURL } from 'node:url'
 import { rejectWith } from '@samsa/http'
 import { messageOf } from '@samsa/stdx'
+import type { FieldMapper } from './field-types.ts'
 
 /**
  * What a module of `serde.NAME.module` exports as `key` or `value`. Both functions are synchronous.
@@ -10,7 +11,10 @@ export interface PluginCodec {
   encode?(data: unknown, topic: string): Uint8Array
 }
 
-export type Plugin = Partial<Record<'key' | 'value', PluginCodec>>
+/** A codec of .proto files also knows the types of its fields. */
+export type TypedCodec = PluginCodec & { readonly fields?: FieldMapper | undefined }
+
+export type Plugin = Partial<Record<'key' | 'value', TypedCodec>>
 
 export interface PluginRule {
   readonly topics: RegExp

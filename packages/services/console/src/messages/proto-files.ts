@@ -11,7 +11,8 @@ import {
 } from '@samsa/schema'
 import type { Schema } from '@samsa/schema'
 import { DISPLAY_LIMITS } from '@samsa/stdx'
-import type { MessageNames, Plugin, PluginCodec } from './plugins.ts'
+import { fieldsOfSchema } from './field-types.ts'
+import type { MessageNames, Plugin, TypedCodec } from './plugins.ts'
 
 /** Rejects if a file is invalid, or if none has the message. */
 export async function protoPlugin(folder: string, { key, value }: MessageNames): Promise<Plugin> {
@@ -26,7 +27,7 @@ export async function protoPlugin(folder: string, { key, value }: MessageNames):
   }
 }
 
-function buildCodec(schemas: readonly Schema[], message: string): PluginCodec {
+function buildCodec(schemas: readonly Schema[], message: string): TypedCodec {
   const schema = schemas.find(
     (candidate) =>
       candidate.type === 'PROTOBUF' &&
@@ -37,6 +38,7 @@ function buildCodec(schemas: readonly Schema[], message: string): PluginCodec {
   const { encode, indexes } = compileEncoder(schema, { message })
   const decode = compileDecoder(schema, { maxElements: DISPLAY_LIMITS.elements })
   return {
+    fields: fieldsOfSchema(schema, message),
     decode: (bytes) => decode(bytes, 0, indexes),
     encode: (data) => encode(valueOfJson(schema, data, message)),
   }

@@ -1,4 +1,5 @@
 import { readDeadLetter } from '@samsa/client'
+import type { RecordHeader } from '@samsa/client'
 import { rejectWith } from '@samsa/http'
 import { maskHeaders } from '@samsa/operations'
 import type { MaskRule } from '@samsa/operations'
@@ -16,6 +17,7 @@ import type { Call } from '../operations/operation.ts'
 import { toHttpStatus } from '../server/failure.ts'
 import { formatDetector, isDetectedFormat, readerLoaders } from './detected-formats.ts'
 import type { PartReader } from './detected-formats.ts'
+import type { FieldMapper } from './field-types.ts'
 import { Content, decode, guess, overLimitDetails } from './formats.ts'
 import { maskContent, masksFor } from './masking.ts'
 import type { RawRecord } from './record-run.ts'
@@ -98,10 +100,7 @@ export class RecordDecoder {
         if (id !== undefined && !this.#schemas.has(id) && this.#unknownIds[part] < MAX_UNKNOWN_IDS)
           await this.#load(id, part)
       }
-      const headers = raw.headers.map(({ key, value }) => ({
-        key,
-        value: value && headerText(value),
-      }))
+      const headers = raw.headers.map(showHeader)
       const [key, value] = [this.#content(raw, 'key', masks), this.#content(raw, 'value', masks)]
       decoded.push({
         raw,
@@ -170,9 +169,11 @@ export class RecordDecoder {
       if (format !== 'base64') checkPayloadSize(bytes)
       const codec = format === 'auto' ? this.#plugin?.[part] : undefined
       if (codec !== undefined)
-        return this.#measured('json', codec.decode(bytes, this.#topic) ?? null)
-      if (isDetectedFormat(format))
-        return this.#measured(format, this.#readers.get(format)?.(bytes, part, raw))
+        return this.#measured('json', codec.decode(bytes, this.#topic) ?? null, codec.fields)
+      if (isDetectedFormat(format)) {
+        const read = this.#readers.get(format)?.(bytes, part, raw)
+        return this.#measured(format, read?.data, read?.fields)
+      }
       if (format !== 'auto' && format !== 'schema') return decode(format, bytes, raw.key)
       const id = schemaIdOf(raw, part)
       if (id === undefined)
@@ -184,9 +185,8 @@ export class RecordDecoder {
       const data = header
         ? schema.decoder(bytes, 0, header.subarray(schemaIdBytes(id)))
         : schema.decoder(bytes, schemaIdBytes(id))
-      return this.#measured('schema', data).with(
-        schema.readDetails(header ?? bytes, schemaIdBytes(id)),
-      )
+      const details = schema.readDetails(header ?? bytes, schemaIdBytes(id))
+      return this.#measured('schema', data, schema.fieldsOf(details?.messageName)).with(details)
     } catch (error) {
       this.#groupCharacters += bytes.length
       const limit = DecodeLimitError.in(error)
@@ -195,9 +195,9 @@ export class RecordDecoder {
     }
   }
 
-  #measured(format: Payload['format'], data: unknown): Content {
+  #measured(format: Payload['format'], data: unknown, fields?: FieldMapper): Content {
     this.#groupCharacters += checkPrintedSize(data)
-    return new Content(format, undefined, data)
+    return new Content(format, undefined, fields ? fields.display(data) : data).withFields(fields)
   }
 
   async #load(id: SchemaId, part: Part): Promise<void> {
@@ -220,9 +220,10 @@ export function letterKey({ partition, offset, timestampMs }: RawRecord): string
   return `${partition}/${offset}/${timestampMs}`
 }
 
-export function headerText(bytes: Buffer): string {
-  const { format, text } = guess(bytes)
-  return format === 'hex' ? `0x${text}` : text
+export function showHeader({ key, value }: RecordHeader): Header {
+  if (value === null) return { key, value }
+  const { format, text } = guess(value)
+  return format === 'hex' ? { key, value: `0x${text}`, isBinary: true } : { key, value: text }
 }
 
 function idHeader({ headers }: RawRecord, part: Part): Buffer | null | undefined {

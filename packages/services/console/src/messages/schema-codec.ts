@@ -9,10 +9,13 @@ import { DISPLAY_LIMITS, parseJson, printJson } from '@samsa/stdx'
 import type { Draft, SchemaHelp } from '../api/api.ts'
 import { ifAvailable } from '../server/failure.ts'
 import { generateExample } from './examples.ts'
+import { fieldsOfSchema } from './field-types.ts'
+import type { FieldMapper } from './field-types.ts'
 import type { Content } from './formats.ts'
 
 export interface SchemaDecoder {
   readonly decoder: Decoder
+  fieldsOf(messageName: string | undefined): FieldMapper | undefined
   /** Protobuf's message indexes are at `start`. */
   readDetails(bytes: Buffer, start: number): Content['details']
 }
@@ -34,12 +37,17 @@ export async function loadDecoder(
   const schema = await parseStored(registry, { subject, ...stored })
   const schemaId = typeof id === 'number' ? id : stored.id
   const details = { schemaType: schema.type, ...(schemaId !== undefined && { schemaId }) }
+  const mappers = new Map<string | undefined, FieldMapper | undefined>()
   return {
     decoder: compileDecoder(schema, {
       validate: false,
       bigints: true,
       maxElements: DISPLAY_LIMITS.elements,
     }),
+    fieldsOf(messageName) {
+      if (!mappers.has(messageName)) mappers.set(messageName, fieldsOfSchema(schema, messageName))
+      return mappers.get(messageName)
+    },
     readDetails: (bytes, start) =>
       schema.type === 'PROTOBUF'
         ? { ...details, messageName: indexedMessageName(schema, bytes.subarray(start)) }

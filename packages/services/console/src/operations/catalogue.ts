@@ -12,6 +12,7 @@ import { reassignmentOperations } from './reassignments.ts'
 import { schemaOperations } from './schemas.ts'
 import { sqlOperations } from './sql.ts'
 import { topicOperations } from './topics.ts'
+import { transactionOperations } from './transactions.ts'
 import { userOperations } from './users.ts'
 
 export const operations: Operations<Exclude<keyof Api, keyof SessionApi | keyof SetupApi>> = {
@@ -24,6 +25,7 @@ export const operations: Operations<Exclude<keyof Api, keyof SessionApi | keyof 
   ...ksqlOperations,
   ...groupOperations,
   ...alertOperations,
+  ...transactionOperations,
   ...schemaOperations,
   ...connectOperations,
   ...aclOperations,

@@ -5,11 +5,12 @@ import type { AclOperation, GroupListing, Outcomes, StreamsGroupDescription } fr
 import * as toolkit from '@samsa/client/toolkit'
 import { rejectWith } from '@samsa/http'
 import type { GroupLag, PartitionLag } from '@samsa/monitor'
-import { RESPONSE_TIMEOUT_MS } from '@samsa/operations'
+import { hasOpenTransaction, logRanges, RESPONSE_TIMEOUT_MS, unreadRange } from '@samsa/operations'
+import type { OffsetRange } from '@samsa/operations'
 import { comparePartitions, compareText, partitionName } from '@samsa/stdx'
-import type { Group, Lag, Member } from '../api/api.ts'
+import type { Group, GroupPartition, Lag, Member } from '../api/api.ts'
 import { resultOf, toHttpStatus } from '../server/failure.ts'
-import { offsetsAt, sumOfKnown } from './lookups.ts'
+import { sumOfKnown } from './lookups.ts'
 import type { Call } from './operation.ts'
 
 interface Description {
@@ -20,8 +21,10 @@ interface Description {
   readonly authorizedOperations: readonly AclOperation[] | undefined
 }
 
-/** By partition. Only a share group reports its lag. */
-type Positions = Map<string, { readonly offset: number; readonly lag?: number | undefined }>
+/** Only a share group reports its lag. */
+type Position = { readonly offset: number; readonly lag?: number | undefined }
+/** By partition. */
+type Positions = Map<string, Position>
 
 const TYPES = {
   Classic: 'classic',
@@ -50,6 +53,14 @@ export async function readGroups(call: Call, only?: string): Promise<Group[]> {
   const listings = groups.filter(({ groupId }) => groupId === (only ?? groupId))
   const isFound = only !== undefined && listings.length > 0
   if (gap !== undefined && !isFound) throw gap
+  return await measureGroups(call, listings)
+}
+
+/** The figures of all these groups are of one moment. */
+export async function measureGroups(
+  call: Call,
+  listings: readonly GroupListing[],
+): Promise<Group[]> {
   const [descriptions, positions] = await Promise.all([
     describeGroups(call, listings),
     fetchPositions(call, listings),
@@ -62,17 +73,25 @@ export async function readGroups(call: Call, only?: string): Promise<Group[]> {
     ...assigned,
     ...[...positions.values()].flatMap((position) => [...position.keys()]),
   ])
-  const ends = await offsetsAt(call, Array.from(keys, parsePartitionKey), 'latest')
+  const logs = await logRanges(call.admin, Array.from(keys, parsePartitionKey))
+  await call.clients.counter.update(
+    [...positions.values()].flatMap((ofGroup) =>
+      [...ofGroup].flatMap(([key, { offset }]) => {
+        const log = logs.get(key)
+        return log === undefined ? [] : unreadRange(log, offset)
+      }),
+    ),
+  )
   return listings
     .filter(({ groupId }) => descriptions.has(groupId))
     .map((listing) => {
       const { groupId } = listing
       return toGroup(
+        call,
         listing,
         descriptions.get(groupId),
         positions.get(groupId) ?? new Map(),
-        ends,
-        call.site.cluster.monitor?.group(groupId),
+        logs,
       )
     })
 }
@@ -157,12 +176,13 @@ async function fetchPositions(
 }
 
 function toGroup(
+  call: Call,
   listing: GroupListing,
   description: Description | undefined,
   positions: Positions,
-  ends: Map<string, number>,
-  watched: GroupLag | undefined,
+  logs: Map<string, OffsetRange>,
 ): Group {
+  const watched = call.site.cluster.monitor?.group(listing.groupId)
   const members = (description?.members ?? []).map(({ memberId, clientId, host, assignment }) => ({
     memberId,
     clientId,
@@ -177,20 +197,11 @@ function toGroup(
   const figures = new Map(
     watched?.partitions.map((partition) => [partitionName(partition), partition]),
   )
-  const partitions = Array.from(new Set([...positions.keys(), ...owners.keys()]), (key) => {
-    const [position, endOffset] = [positions.get(key), ends.get(key) ?? null]
-    const lag =
-      position === undefined || endOffset === null
-        ? null
-        : (position.lag ?? Math.max(0, endOffset - position.offset))
-    return {
-      ...parsePartitionKey(key),
-      committedOffset: position?.offset ?? null,
-      endOffset,
-      memberId: owners.get(key) ?? null,
-      ...toLag(lag, position && figures.get(key)),
-    }
-  }).sort(comparePartitions)
+  const partitions = Array.from(new Set([...positions.keys(), ...owners.keys()]), (key) => ({
+    ...parsePartitionKey(key),
+    memberId: owners.get(key) ?? null,
+    ...measurePosition(call, positions.get(key), logs.get(key), figures.get(key)),
+  })).sort(comparePartitions)
   return {
     group: listing.groupId,
     type: TYPES[listing.type ?? 'Classic'],
@@ -200,28 +211,81 @@ function toGroup(
     coordinatorId: description?.coordinator.id ?? null,
     memberCount: members.length,
     topics: [...new Set(partitions.map(({ topic }) => topic))],
-    ...toLag(totalLag(partitions), watched),
+    ...sumOfPartitions(partitions, watched),
     members,
     partitions,
   }
 }
 
 /** Null if the end of a partition with a committed offset is unknown. */
-export function totalLag(partitions: Group['partitions']): number | null {
+export function totalLag(
+  partitions: Group['partitions'],
+  withoutOffsets: number | null = null,
+): number | null {
   const lags = partitions
     .filter(({ committedOffset }) => committedOffset !== null)
     .map(({ lag }) => lag)
-  return lags.includes(null) ? null : sumOfKnown(lags)
+  return lags.includes(null) ? null : (sumOfKnown(lags) ?? withoutOffsets)
 }
 
-/** The lag is newer than the monitor's figures. */
-function toLag(lag: number | null, figures: GroupLag | PartitionLag | undefined): Lag {
+/** The lag is newer than the monitor's figures, which must not contradict it. */
+function measurePosition(
+  { clients, site }: Call,
+  position: Position | undefined,
+  log: OffsetRange | undefined,
+  watched: PartitionLag | undefined,
+): Omit<GroupPartition, 'topic' | 'partition' | 'memberId'> {
+  const offsets = { committedOffset: position?.offset ?? null, endOffset: log?.to ?? null }
+  if (position === undefined || log === undefined) {
+    const unknown = { lag: null, isUpperBound: false, timeBehindMs: null }
+    const rest = withRates(unknown, position && watched)
+    return { ...offsets, nextOffset: null, waitsForTransaction: false, ...rest }
+  }
+  const count = clients.counter.count(unreadRange(log, position.offset))
+  const same = watched?.committedOffset === position.offset ? watched : undefined
+  // The monitor has also counted what this user may describe but not read.
+  const nextOffset = Math.max(count.firstOffset, same?.nextOffset ?? 0)
+  const counted = same?.endOffset === log.to ? Math.min(same.lag, count.records) : count.records
+  const lag = position.lag ?? counted
+  const ageMs = count.firstTimestampMs && Math.max(0, site.clock.nowMs() - count.firstTimestampMs)
+  const timeBehindMs = lag === 0 ? 0 : (ageMs ?? (watched?.behindMs || null))
+  const isUpperBound = position.lag === undefined && count.isUpperBound
   return {
-    lag,
-    status: figures?.status ?? null,
-    timeBehindMs: lag === 0 ? 0 : (figures?.behindMs ?? null),
-    catchUpMs: lag === 0 ? 0 : (figures?.catchUpMs ?? null),
-    readPerSecond: figures?.consumedPerSecond ?? null,
-    writtenPerSecond: figures?.producedPerSecond ?? null,
+    ...offsets,
+    nextOffset: lag === 0 ? null : nextOffset,
+    waitsForTransaction: hasOpenTransaction(log) && nextOffset === log.stableOffset,
+    ...withRates({ lag, isUpperBound, timeBehindMs }, watched),
+  }
+}
+
+function sumOfPartitions(partitions: Group['partitions'], watched: GroupLag | undefined): Lag {
+  const lag = totalLag(partitions)
+  const ages = partitions.flatMap((partition) => (partition.lag && partition.timeBehindMs) || [])
+  const figures = withRates(
+    {
+      lag,
+      isUpperBound: partitions.some(({ isUpperBound }) => isUpperBound),
+      timeBehindMs: ages.length > 0 ? ages.reduce((a, b) => Math.max(a, b)) : lag === 0 ? 0 : null,
+    },
+    watched,
+  )
+  const hasRecovered =
+    partitions.length >= (watched?.partitions.length ?? Infinity) &&
+    partitions.every(({ status }) => (status ?? 'OK') === 'OK')
+  return hasRecovered ? { ...figures, status: 'OK' } : figures
+}
+
+function withRates(
+  now: Pick<Lag, 'lag' | 'isUpperBound' | 'timeBehindMs'>,
+  watched: GroupLag | PartitionLag | undefined,
+): Lag {
+  const gain = watched === undefined ? 0 : watched.consumedPerSecond - watched.producedPerSecond
+  const { lag } = now
+  return {
+    ...now,
+    status: watched === undefined ? null : lag === 0 ? 'OK' : watched.status,
+    catchUpMs: lag && (gain > 0 ? Math.round((1000 * lag) / gain) : null),
+    readPerSecond: watched?.consumedPerSecond ?? null,
+    writtenPerSecond: watched?.producedPerSecond ?? null,
   }
 }

@@ -1,10 +1,10 @@
 import type { TopicPartition } from '@samsa/client'
 import { rejectWith } from '@samsa/http'
+import { logRanges, offsetsAt, RecordCounter, unreadRange } from '@samsa/operations'
 import { counted, partitionName, sum } from '@samsa/stdx'
 import * as v from 'valibot'
 import type { Group, GroupsApi, Input, ResetPreview, ResetTarget } from '../api/api.ts'
 import { readGroup, readGroups } from './group-state.ts'
-import { offsetRanges, offsetsAt } from './lookups.ts'
 import { fields, int32, int64, name, nothing, optional } from './operation.ts'
 import type { Call, Operations } from './operation.ts'
 import { readTopology } from './topology.ts'
@@ -143,37 +143,45 @@ async function previewReset(
           .one(topic)
           .partitions.map(({ partition }) => ({ topic, partition }))
   const partitions = all.filter(({ partition }) => numbers?.includes(partition) ?? true)
-  const [{ starts, ends }, targetOf] = await Promise.all([
-    offsetRanges(call, partitions),
+  const [logs, targetOf] = await Promise.all([
+    logRanges(call.admin, partitions),
     resolveTargets(call, to, partitions, current),
   ])
-
-  const distances: number[] = []
-  const offsets = partitions.flatMap((partition) => {
+  const changes = partitions.flatMap((partition) => {
     const key = partitionName(partition)
-    const [start, end] = [
-      starts.get(key) ?? failWithoutResponse(key),
-      ends.get(key) ?? failWithoutResponse(key),
-    ]
-    const within = (offset: number): number => Math.max(start, Math.min(end, offset))
+    const log = logs.get(key) ?? failWithoutResponse(key)
     const [target, currentOffset] = [targetOf(key), current.get(key) ?? null]
     if (target === undefined) return []
-    const offset = within(target)
-    distances.push(offset - within(currentOffset ?? start))
-    return [
-      {
-        topic: partition.topic,
-        partition: partition.partition,
-        currentOffset,
-        offset,
-        lagAfter: end - offset,
-      },
+    const [before, after] = [unreadRange(log, currentOffset ?? 0), unreadRange(log, target)]
+    const [skipped, repeated] = [
+      { ...before, to: after.from },
+      { ...after, to: before.from },
     ]
+    return { currentOffset, after, skipped, repeated }
   })
+  const countAll = async (kind: 'after' | 'skipped' | 'repeated'): Promise<number[]> => {
+    // A counter keeps one range for each start offset.
+    const counter = new RecordCounter(call.clients.cluster)
+    const ranges = changes.map((change) => change[kind])
+    await counter.update(ranges)
+    return ranges.map((range) => counter.count(range).records)
+  }
+  const [lags, skipped, repeated] = await Promise.all([
+    countAll('after'),
+    countAll('skipped'),
+    countAll('repeated'),
+  ])
+  const offsets = changes.map(({ currentOffset, after }, index) => ({
+    topic: after.topic,
+    partition: after.partition,
+    currentOffset,
+    offset: after.from,
+    lagAfter: lags[index] ?? 0,
+  }))
   return {
     offsets,
-    skipped: sum(distances.map((distance) => Math.max(0, distance))),
-    repeated: sum(distances.map((distance) => Math.max(0, -distance))),
+    skipped: sum(skipped),
+    repeated: sum(repeated),
     obstacle: offsets.length === 0 ? 'No partition would change.' : obstacleOf(state),
   }
 }
@@ -195,7 +203,7 @@ async function resolveTargets(
     case 'shift':
       return (key) => (current.has(key) ? (current.get(key) ?? 0) + to.by : undefined)
     case 'time': {
-      const found = await offsetsAt(call, partitions, { atOrAfterMs: to.timeMs })
+      const found = await offsetsAt(call.admin, partitions, { atOrAfterMs: to.timeMs })
       return (key) =>
         found.get(key) === -1 ? Infinity : (found.get(key) ?? failWithoutResponse(key))
     }

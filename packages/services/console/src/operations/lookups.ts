@@ -1,8 +1,8 @@
 // What several views read from the cluster. Maps of partitions are by `partitionName`.
-import type { AclOperation, OffsetSpec, TopicPartition } from '@samsa/client'
+import type { AclOperation, TopicPartition } from '@samsa/client'
 import { rejectWith } from '@samsa/http'
-import { RESPONSE_TIMEOUT_MS } from '@samsa/operations'
-import type { Assignment } from '@samsa/operations'
+import { logRanges, RESPONSE_TIMEOUT_MS } from '@samsa/operations'
+import type { Assignment, OffsetRange, RecordCount } from '@samsa/operations'
 import { compareText, partitionName, sum } from '@samsa/stdx'
 import { resultOf } from '../server/failure.ts'
 import type { Call } from './operation.ts'
@@ -15,7 +15,7 @@ export interface TopicState {
   })[]
 }
 
-export type OffsetRanges = Record<'starts' | 'ends', ReadonlyMap<string, number>>
+export type CountedLogs = ReadonlyMap<string, OffsetRange & RecordCount>
 /** By partition and broker. */
 export type ReplicaSizes = ReadonlyMap<string, ReadonlyMap<number, number>>
 
@@ -35,41 +35,18 @@ export async function visibleTopics({ clients: { cluster } }: Call): Promise<Top
     .sort((a, b) => compareText(a.name, b.name))
 }
 
-/** Leaves out the partitions whose leader does not respond. */
-export async function offsetsAt(
-  { admin }: Call,
-  partitions: readonly (TopicPartition & { leaderId?: number })[],
-  offset: OffsetSpec,
-): Promise<Map<string, number>> {
-  const queries = partitions
-    .filter(({ leaderId }) => leaderId !== -1)
-    .map(({ topic, partition }) => ({ topic, partition, offset }))
-  const outcomes = await admin.listOffsets(queries, { timeoutMs: RESPONSE_TIMEOUT_MS })
-  return new Map(
-    [...outcomes].flatMap(([key, outcome]) =>
-      outcome instanceof Error ? [] : [[key, outcome.offset]],
-    ),
-  )
+/** The logs of the partitions, with the number of their records. */
+export async function countLogs(
+  { admin, clients: { counter } }: Call,
+  partitions: readonly TopicPartition[],
+): Promise<CountedLogs> {
+  const logs = await logRanges(admin, partitions)
+  await counter.update([...logs.values()])
+  return new Map(Array.from(logs, ([key, log]) => [key, { ...log, ...counter.count(log) }]))
 }
 
-export async function offsetRanges(
-  call: Call,
-  partitions: readonly TopicPartition[],
-): Promise<OffsetRanges> {
-  const [starts, ends] = await Promise.all([
-    offsetsAt(call, partitions, 'earliest'),
-    offsetsAt(call, partitions, 'latest'),
-  ])
-  return { starts, ends }
-}
-
-export function recordsIn(
-  { starts, ends }: OffsetRanges,
-  partitions: readonly TopicPartition[],
-): number | null {
-  const records = sum(
-    partitions.map(partitionName).map((key) => (ends.get(key) ?? NaN) - (starts.get(key) ?? NaN)),
-  )
+export function recordsIn(logs: CountedLogs, partitions: readonly TopicPartition[]): number | null {
+  const records = sum(partitions.map((place) => logs.get(partitionName(place))?.records ?? NaN))
   return Number.isNaN(records) ? null : records
 }
 

@@ -1,4 +1,3 @@
-import { rejectWith } from '@samsa/http'
 import { SCHEMA_ID_HEADERS } from '@samsa/protocol'
 import * as v from 'valibot'
 import type { MessagesApi } from '../api/api.ts'
@@ -9,7 +8,8 @@ import {
   redrive,
   redriveHeaders,
 } from '../messages/dead-letters.ts'
-import { encodeDraft } from '../messages/drafts.ts'
+import { produceCopy, requireTarget } from '../messages/copies.ts'
+import { encodeDraft, encodeHeader } from '../messages/drafts.ts'
 import { RecordDecoder } from '../messages/record-decoder.ts'
 import { recordAt, searchMessages } from '../messages/search.ts'
 import { ifAvailable } from '../server/failure.ts'
@@ -52,7 +52,11 @@ const draft = fields({
   messageName: optional(name),
 })
 const content = v.nullable(draft)
-const headerList = optional(v.array(fields({ key: v.string(), value: v.nullable(v.string()) })))
+const headerList = optional(
+  v.array(
+    fields({ key: v.string(), value: v.nullable(v.string()), isBinary: optional(v.boolean()) }),
+  ),
+)
 const condition = optional(v.pipe(v.string(), v.maxLength(4096)))
 const letter = fields({
   partition: int32,
@@ -132,13 +136,9 @@ export const messageOperations: Operations<keyof MessagesApi> = {
     }),
     audited: ({ topic }, place) => place ?? { topic },
     async run(call, input) {
-      const { clients, site } = call
+      const { clients } = call
       const { topic } = input
-      site.audit.protect(topic)
-      // The producer would create a missing topic, and wait for a missing partition.
-      clients.cluster.forget(topic)
-      if ((input.partition ?? 0) >= (await clients.cluster.topic(topic)).partitions.length)
-        rejectWith(404, `${topic} has no partition ${input.partition}`)
+      await requireTarget(call, topic, input.partition)
       const [key, value] = [
         await encodeDraft(call, topic, input.key, 'key'),
         await encodeDraft(call, topic, input.value, 'value'),
@@ -147,11 +147,20 @@ export const messageOperations: Operations<keyof MessagesApi> = {
       const staleHeaders: string[] = (['key', 'value'] as const)
         .filter((part) => input[part]?.format === 'schema')
         .map((part) => SCHEMA_ID_HEADERS[part])
-      const headers = (input.headers ?? []).filter((header) => !staleHeaders.includes(header.key))
+      const headers = (input.headers ?? [])
+        .filter((header) => !staleHeaders.includes(header.key))
+        .map(encodeHeader)
       await using producer = clients.newProducer()
       const { partition, offset } = await producer.send({ ...input, key, value, headers })
       return { topic, partition, offset }
     },
+  },
+  produceCopy: {
+    summary: 'Produces a copy of a record. What is not edited keeps its bytes',
+    kind: 'change',
+    input: fields({ ...letter.entries, topic: name, to: name, toPartition: optional(int32) }),
+    audited: ({ topic, partition, offset, to }, copy) => ({ topic, partition, offset, to, copy }),
+    run: produceCopy,
   },
   deadLetterTopics: {
     summary: 'Lists the dead letter topics',

@@ -1,6 +1,7 @@
-import { diagnose, readClusterState } from '@samsa/operations'
+import { reasonWithLag } from '@samsa/monitor'
+import { diagnose, readClusterState, transactionFindings } from '@samsa/operations'
 import { counted, critical, messageOf, note, sum, warning, worstFirst } from '@samsa/stdx'
-import type { Overview, Problem } from '../api/api.ts'
+import type { Group, Overview, Problem } from '../api/api.ts'
 import { deadLetterTopics, waitingLetter } from '../messages/dead-letters.ts'
 import type { Clients } from '../server/clients.ts'
 import { ifAvailable } from '../server/failure.ts'
@@ -8,16 +9,18 @@ import { alertsFor } from './alerts.ts'
 import { fromAllClusters } from './connect-clusters.ts'
 import type { ConnectCluster } from './connect-clusters.ts'
 import { listConnectors } from './connectors.ts'
-import { listGroups } from './group-state.ts'
+import { listGroups, measureGroups, totalLag } from './group-state.ts'
 import { sumOfKnown, visibleTopics } from './lookups.ts'
 import type { TopicState } from './lookups.ts'
 import { nothing } from './operation.ts'
 import type { Call, Operations } from './operation.ts'
-import { topicRates } from './topics.ts'
+import { summarizeTopics } from './topics.ts'
+import { transactionsOf } from './transactions.ts'
 
 const DAY_MS = 86_400_000
 /** A slower check does not hold up the page. Its result comes with the next refresh. */
 const PATIENCE_MS = 150
+const TOP_ROWS = 6
 
 export const overviewOperations: Operations<'overview'> = {
   overview: {
@@ -72,29 +75,43 @@ const deadLetterProblems = slowCheck('dead letters', async (call) => {
   return problems
 })
 
+const transactionProblems = slowCheck('transactions', async (call) => {
+  const open = await transactionsOf(call, await visibleTopics(call))
+  return transactionFindings(open, call.site.clock.nowMs()).map((finding) => ({
+    ...finding,
+    about: { kind: 'transactions', name: '' },
+  }))
+})
+
+/** The totals, the tables and the alerts come from the same reading of the offsets. */
 async function overview(call: Call): Promise<Overview> {
   const { admin, site } = call
-  const [{ clusterId, nodes }, topics, { groups, gap }, state, features, rates, ...slow] =
+  const [{ clusterId, nodes }, topics, { groups, gap }, state, features, ...slow] =
     await Promise.all([
       admin.describeCluster(),
       visibleTopics(call),
       listGroups(call),
       ifAvailable(readClusterState(admin)),
       ifAvailable(admin.describeFeatures()),
-      topicRates(call),
       connectProblems(call),
       deadLetterProblems(call),
+      transactionProblems(call),
     ])
-  const groupIds = new Set(groups.map(({ groupId }) => groupId))
-  const { monitor } = site.cluster
-  const lags =
-    monitor?.isLoaded === true && gap === undefined
-      ? monitor.groups().filter(({ groupId }) => groupIds.has(groupId))
-      : undefined
+  const [summaries, measured] = await Promise.all([
+    summarizeTopics(
+      call,
+      topics.filter(({ name }) => !name.startsWith('_')),
+    ),
+    measureGroups(call, groups).then(
+      (found) => ({ groups: found, gap }),
+      (error: unknown) => ({ groups: [], gap: error }),
+    ),
+  ])
+  const reading = measured.groups.filter((group) => group.topics.length > 0)
   const ofGroups =
-    gap === undefined
+    measured.gap === undefined
       ? []
-      : [warning(`Some groups are not counted. ${gap.message}`, 'Check the brokers.')]
+      : [warning(`Some groups are not counted. ${messageOf(measured.gap)}`, 'Check the brokers.')]
   const ofCluster: Problem[] =
     state === null
       ? [
@@ -114,19 +131,34 @@ async function overview(call: Call): Promise<Overview> {
     counts: {
       brokers: (state?.brokers ?? nodes).length,
       brokersUp: (state?.brokers.filter((broker) => broker.state === 'up') ?? nodes).length,
-      topics: topics.filter(({ name }) => !name.startsWith('_')).length,
+      topics: summaries.length,
       partitions: sum(topics.map(({ partitions }) => partitions.length)),
       groups: groups.length,
     },
     sizeBytes: replicas === undefined ? null : sum(replicas.map(({ sizeBytes }) => sizeBytes)),
-    recordsPerSecond: sumOfKnown(
-      topics.map(({ name }) => (name.startsWith('_') ? null : rates.get(name))),
-    ),
-    totalLag: lags === undefined ? null : sum(lags.map(({ lag }) => lag)),
+    recordsPerSecond: sumOfKnown(summaries.map(({ recordsPerSecond }) => recordsPerSecond)),
+    totalLag:
+      measured.gap === undefined
+        ? totalLag(
+            reading.flatMap(({ partitions }) => partitions),
+            0,
+          )
+        : null,
+    busiestTopics: summaries
+      .toSorted(
+        (a, b) =>
+          (b.recordsPerSecond ?? 0) - (a.recordsPerSecond ?? 0) ||
+          (b.records ?? 0) - (a.records ?? 0),
+      )
+      .slice(0, TOP_ROWS),
+    slowestGroups: reading
+      .toSorted((a, b) => (b.lag ?? 0) - (a.lag ?? 0))
+      .slice(0, TOP_ROWS)
+      .map(({ members: _members, partitions: _partitions, ...summary }) => summary),
     problems: worstFirst([
       ...ofCluster,
       ...ofGroups,
-      ...lagProblems(call, groupIds, topics),
+      ...lagProblems(call, measured.groups, topics),
       ...slow.flat(),
     ]),
   }
@@ -134,7 +166,7 @@ async function overview(call: Call): Promise<Overview> {
 
 function* lagProblems(
   call: Call,
-  visible: ReadonlySet<string>,
+  groups: readonly Group[],
   topics: readonly TopicState[],
 ): Generator<Problem> {
   const { monitor } = call.site.cluster
@@ -147,12 +179,22 @@ function* lagProblems(
     call,
     topics,
   )) {
-    if (recoveredAtMs !== null || isSilenced || !visible.has(groupId)) continue
+    const group = groups.find((candidate) => candidate.group === groupId)
+    const isOver = recoveredAtMs !== null || group?.lag === 0
+    if (group === undefined || isOver || isSilenced) continue
+    const problem =
+      group.lag === null ? reason : reasonWithLag(reason, group.lag, group.timeBehindMs)
+    const { topic = '', partition = 0, nextOffset = null } = group.partitions.find(isStuck) ?? {}
     yield {
-      ...(severity === 'ERR' ? critical : warning)(reason, advice),
+      ...(severity === 'ERR' ? critical : warning)(problem, advice),
       about: { kind: 'group', name: groupId },
+      ...(nextOffset !== null && { record: { topic, partition, offset: nextOffset } }),
     }
   }
+}
+
+function isStuck({ status }: Group['partitions'][number]): boolean {
+  return status === 'STALL' || status === 'STOP'
 }
 
 /** Runs the check once at a time for each session, and returns its last result if it takes long. */

@@ -11,16 +11,17 @@ import { fetchConfigs } from './brokers.ts'
 import { connectorsOfTopic } from './connectors.ts'
 import { readGroups, totalLag } from './group-state.ts'
 import {
-  offsetRanges,
+  countLogs,
   recordsIn,
   replicaSizes,
   sumOfKnown,
   untilVisible,
   visibleTopics,
 } from './lookups.ts'
-import type { OffsetRanges, ReplicaSizes, TopicState } from './lookups.ts'
+import type { CountedLogs, ReplicaSizes, TopicState } from './lookups.ts'
 import { fields, int32, int64, name, nothing, optional, replicaCount, texts } from './operation.ts'
 import type { Call, Operations } from './operation.ts'
+import { transactionsIn } from './transactions.ts'
 
 const ofTopic = fields({ topic: name })
 
@@ -29,16 +30,7 @@ export const topicOperations: Operations<keyof TopicsApi> = {
     summary: 'Lists the topics',
     kind: 'read',
     input: nothing,
-    async run(call) {
-      const topics = await visibleTopics(call)
-      const partitions = topics.flatMap((topic) => topic.partitions)
-      const [ranges, sizes, rates] = await Promise.all([
-        offsetRanges(call, partitions),
-        replicaSizes(call),
-        topicRates(call),
-      ])
-      return topics.map((topic) => toSummary(topic, ranges, sizes, rates))
-    },
+    run: async (call) => summarizeTopics(call, await visibleTopics(call)),
   },
   topic: {
     summary: 'Describes a topic',
@@ -120,8 +112,21 @@ export const topicOperations: Operations<keyof TopicsApi> = {
   },
 }
 
+export async function summarizeTopics(
+  call: Call,
+  topics: readonly TopicState[],
+): Promise<TopicSummary[]> {
+  const partitions = topics.flatMap((topic) => topic.partitions)
+  const [logs, sizes, rates] = await Promise.all([
+    countLogs(call, partitions),
+    replicaSizes(call),
+    topicRates(call),
+  ])
+  return topics.map((topic) => toSummary(topic, logs, sizes, rates))
+}
+
 /** Records per second, also of topics that the user may not see. */
-export async function topicRates(
+async function topicRates(
   { site }: Call,
   topics?: readonly string[],
 ): Promise<Map<string, number>> {
@@ -131,7 +136,7 @@ export async function topicRates(
 
 function toSummary(
   { name: topic, partitions }: TopicState,
-  ranges: OffsetRanges,
+  logs: CountedLogs,
   sizes: ReplicaSizes,
   rates: Map<string, number>,
 ): TopicSummary {
@@ -142,7 +147,8 @@ function toSummary(
     replicationFactor: partitions[0]?.replicas.length ?? 0,
     underReplicated: partitions.filter(({ isr, replicas }) => isr.length < replicas.length).length,
     offline: partitions.filter(({ leaderId }) => leaderId < 0).length,
-    records: recordsIn(ranges, partitions),
+    records: recordsIn(logs, partitions),
+    isUpperBound: partitions.some((place) => logs.get(partitionName(place))?.isUpperBound),
     sizeBytes: sumOfKnown(
       partitions.flatMap((partition) => [...(sizes.get(partitionName(partition))?.values() ?? [])]),
     ),
@@ -173,26 +179,30 @@ async function describe(
 
 async function readTopic(call: Call, { topic }: { topic: string }): Promise<Topic> {
   const state = await describe(call, topic)
-  const [ranges, sizes, rates] = await Promise.all([
-    offsetRanges(call, state.partitions),
+  const [logs, sizes, rates] = await Promise.all([
+    countLogs(call, state.partitions),
     replicaSizes(call, state.partitions),
     topicRates(call, [topic]),
   ])
   const partitions = state.partitions.map(({ partition, leaderId, replicas, isr }) => {
     const key = partitionName({ topic, partition })
-    const ofReplicas = sizes.get(key)
+    const [log, ofReplicas] = [logs.get(key), sizes.get(key)]
     const sizeBytes = ofReplicas === undefined ? null : Math.max(...ofReplicas.values())
     return {
       partition,
       leaderId,
       replicas,
       isr,
-      startOffset: ranges.starts.get(key) ?? null,
-      endOffset: ranges.ends.get(key) ?? null,
+      startOffset: log?.from ?? null,
+      stableOffset: log?.stableOffset ?? null,
+      endOffset: log?.to ?? null,
+      records: log?.records ?? null,
+      isUpperBound: log?.isUpperBound ?? false,
       sizeBytes,
     }
   })
-  return { ...state, ...toSummary(state, ranges, sizes, rates), partitions }
+  const openTransactions = await transactionsIn(call, logs.values())
+  return { ...state, ...toSummary(state, logs, sizes, rates), partitions, openTransactions }
 }
 
 async function topicClients(call: Call, { topic }: { topic: string }): Promise<TopicClients> {

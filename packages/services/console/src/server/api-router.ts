@@ -164,8 +164,9 @@ export class ApiRouter {
   }
 
   #sessionRoutes(): ApiRoute[] {
+    const home = `${this.#settings.basePath}/`
     const toLoginPage = (error: unknown): ServerReply =>
-      redirect(`/?loginError=${encodeURIComponent(messageOf(error))}`)
+      redirect(`${home}?loginError=${encodeURIComponent(messageOf(error))}`)
     return [
       publicRoute('POST /api/session', {
         summary: 'Returns the user, the clusters and the ways to log in',
@@ -199,7 +200,7 @@ export class ApiRouter {
       publicRoute('GET /api/oidc/start', {
         summary: 'Redirects to the OpenID Connect provider',
         need: 'nothing',
-        query: { ...ofCluster, next: v.optional(stringParameter('The path to return to'), '/') },
+        query: { ...ofCluster, next: v.optional(stringParameter('The path to return to'), home) },
         handle: ({ cookies }, { query }) =>
           this.#startOidc(cookies, query.cluster ?? null, query.next).catch(toLoginPage),
       }),
@@ -213,7 +214,7 @@ export class ApiRouter {
   }
 
   async #serve(route: ApiRoute, request: HttpRequest): Promise<ServerReply> {
-    const cookies = new Cookies(request.headers, this.#isHttps)
+    const cookies = new Cookies(request.headers, this.#isHttps, this.#settings.basePath)
     const exchange = { request, cookies, host: request.connection.remoteHost }
     if (route.need === 'setup') return await this.#setUp(route, exchange)
     const read = (maxBytes: number): Promise<string> | undefined =>

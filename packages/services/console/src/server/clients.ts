@@ -1,6 +1,7 @@
 import { Admin, Cluster, Producer } from '@samsa/client'
 import type { ClusterOptions } from '@samsa/client'
 import { rejectWith } from '@samsa/http'
+import { RecordCounter } from '@samsa/operations'
 import { sleep } from '@samsa/ports'
 import type { Web, WebRequest } from '@samsa/ports'
 import type { SchemaRegistryClient } from '@samsa/serde'
@@ -21,6 +22,7 @@ export type Services = ConsoleCluster & { readonly web: Web }
 export class Clients {
   readonly cluster: Cluster
   readonly admin: Admin
+  readonly counter: RecordCounter
   /** Sends the credential with every request. */
   readonly web: Web
   readonly #options: ClusterOptions
@@ -37,6 +39,7 @@ export class Clients {
       authorization === undefined ? services.web : withAuthorization(services.web, authorization)
     this.cluster = this.newCluster()
     this.admin = new Admin(this.cluster)
+    this.counter = new RecordCounter(this.cluster)
   }
 
   /** Separate connections, for requests that would hold up the others. The caller closes them. */

@@ -21,10 +21,12 @@ import type { Settings } from './settings.ts'
 
 const API_PATH = /^\/(api\/|openapi\.json(\?|$))/
 
-const pageRoute = routeFactory<HttpRequest, Promise<ServerReply>>(defaultDialect)('GET /*', {
-  summary: 'Returns the page, or one of its files',
-  handle: ({ path, headers }) => serveFrontEnd(path, headers['accept-encoding']?.toString()),
-})
+const pageRoute = (basePath: string) =>
+  routeFactory<HttpRequest, Promise<ServerReply>>(defaultDialect)('GET /*', {
+    summary: 'Returns the page, or one of its files',
+    handle: ({ path, headers }) =>
+      serveFrontEnd(path, headers['accept-encoding']?.toString(), basePath),
+  })
 
 /** Serves the page and its API on the connections that it is given. */
 export class ConsoleServer {
@@ -56,7 +58,7 @@ export class ConsoleServer {
         })
     this.#page = createApp({
       title: 'Samsa console',
-      routes: [pageRoute],
+      routes: [pageRoute(settings.basePath)],
       middleware: [this.#sameSiteOnly],
       serve: (route, request) => route.run(request, request),
       notFound: () => rejectWith(405, 'Pages are read with GET'),
@@ -78,9 +80,8 @@ export class ConsoleServer {
   }
 
   async #serve(request: IncomingMessage, connection: Connection): Promise<ServerReply> {
-    const app = API_PATH.test(request.url ?? '')
-      ? await (this.#loading ??= this.#loadApi())
-      : this.#page
+    request.url = withoutBase(request.url ?? '', this.#settings.basePath)
+    const app = API_PATH.test(request.url) ? await (this.#loading ??= this.#loadApi()) : this.#page
     return await app(request, connection)
   }
 
@@ -117,4 +118,11 @@ export class ConsoleServer {
       })
     return failureReply(error)
   }
+}
+
+/** A proxy may or may not have removed the base path. */
+function withoutBase(url: string, basePath: string): string {
+  const rest = url.slice(basePath.length)
+  if (!url.startsWith(basePath) || /^[^/?]/.test(rest)) return url
+  return rest.startsWith('/') ? rest : `/${rest}`
 }

@@ -11,6 +11,8 @@ export interface Settings {
   readonly isOpen: boolean
   /** The address in the browser. */
   readonly url: URL | undefined
+  /** The path of `url`: empty, or as in `/kafka`. */
+  readonly basePath: string
   readonly sessionMs: number
   readonly auditTopic: string
   readonly auditsReads: boolean
@@ -76,6 +78,7 @@ export function readSettings(properties: ReadonlyMap<string, string>): Settings 
     isReadOnly: keys.oneOf('read.only', ['true', 'false']) === 'true',
     isOpen: keys.oneOf('authentication.method', ['NONE']) !== undefined,
     url,
+    basePath: basePathOf(url),
     sessionMs: Number(
       keys.parsed(
         'session.max.ms',
@@ -109,6 +112,16 @@ export function readSettings(properties: ReadonlyMap<string, string>): Settings 
   if (settings.roles.length > 0 && !settings.oidc && !settings.ldap)
     throw new ConfigError('roles', 'roles need ldap.url or oidc.issuer')
   return settings
+}
+
+/** It becomes a part of the page and of a cookie, so it has only plain characters. */
+function basePathOf(url: URL | undefined): string {
+  const path = url?.pathname.replace(/\/$/, '') ?? ''
+  if (/^(\/[\w.~-]+)*$/.test(path) && !(url?.search || url?.hash)) return path
+  throw new ConfigError(
+    'url',
+    `Invalid value ${url?.href} for configuration url: expected a path such as /kafka, without a query`,
+  )
 }
 
 function role(keys: Keys, name: string): Role {
@@ -163,7 +176,7 @@ function oidcSettings(keys: Keys, url: URL | undefined): OidcSettings {
           user: secureUrl('oidc.user.url'),
         }
       : undefined,
-    redirectUrl: new URL('/api/oidc/callback', url ?? missing('url')),
+    redirectUrl: new URL(`${basePathOf(url)}/api/oidc/callback`, url ?? missing('url')),
     clientId: keys.text('oidc.client.id') ?? missing('oidc.client.id'),
     clientSecret: keys.text('oidc.client.secret'),
     scope: keys.text('oidc.scope') ?? (isPlain ? '' : 'openid'),

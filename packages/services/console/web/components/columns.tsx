@@ -1,7 +1,7 @@
 import type { ReactNode } from 'react'
 
 import type { Section } from '../data/address.ts'
-import { count } from '../text/figures.ts'
+import { atMost, count } from '../text/figures.ts'
 import { NameLink } from './page.tsx'
 import { State } from './status.tsx'
 
@@ -50,4 +50,12 @@ export function buildColumns<Row>(columns: Columns<Row>): Column<Row>[] {
     }),
     actions: (cell) => ({ title: 'Actions', cell, kind: 'actions' }),
   })
+}
+
+/** A number of records, which may be an upper bound. */
+export function countColumn<Row extends { isUpperBound: boolean }>(
+  title: string,
+  value: (row: Row) => number | null,
+): Column<Row> {
+  return { title, value, cell: (row) => atMost(value(row), row.isUpperBound), kind: 'figure' }
 }

@@ -4,8 +4,17 @@ import { useParams, useSearchParams } from 'react-router'
 
 import type { Place } from './api.ts'
 
+/** Empty, or the path of the setting `url`. The router adds it to its own links. */
+export const basePath =
+  document.querySelector<HTMLMetaElement>('meta[name=base-path]')?.content.slice(0, -1) ?? ''
+export const logoPath = `${basePath}/samsa.svg`
+// Somebody has opened the console's own port, without the path.
+if (!`${location.pathname}/`.startsWith(`${basePath}/`))
+  history.replaceState(null, '', basePath + location.pathname + location.search)
+
 /** The views of the first cluster need no prefix. */
-export const clusterPrefix = /^\/clusters\/[^/]+/.exec(location.pathname)?.[0] ?? ''
+export const clusterPrefix =
+  /^\/clusters\/[^/]+/.exec(location.pathname.slice(basePath.length))?.[0] ?? ''
 export const clusterQuery = clusterPrefix.replace('/clusters/', '?cluster=')
 
 export type Section =

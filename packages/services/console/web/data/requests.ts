@@ -1,4 +1,4 @@
-import { clusterQuery } from './address.ts'
+import { basePath, clusterQuery } from './address.ts'
 import type { Api, Failure, Input, Output } from './api.ts'
 
 /** The input of an operation. Optional fields may be undefined, since JSON leaves them out. */
@@ -54,7 +54,9 @@ async function post(name: string, input: unknown, signal: AbortSignal | null): P
     body: JSON.stringify(input),
     signal,
   }
-  const response = await fetch(`/api/${name}${clusterQuery}`, request).catch(failWithoutResponse)
+  const response = await fetch(`${basePath}/api/${name}${clusterQuery}`, request).catch(
+    failWithoutResponse,
+  )
   if (response.ok) return response
   const { message }: Failure = await response
     .json()

@@ -1,6 +1,7 @@
 import { messageOf } from '@samsa/stdx'
 import { useState } from 'react'
 
+import { basePath, logoPath } from '../data/address.ts'
 import { useSession } from '../data/queries.ts'
 import { call } from '../data/requests.ts'
 import { Field } from '../components/fields.tsx'
@@ -29,7 +30,7 @@ export function Login() {
         }}
       >
         <h1 className="brand">
-          <img src="/samsa.svg" alt="" /> Log in to Samsa
+          <img src={logoPath} alt="" /> Log in to Samsa
         </h1>
         <ClusterChoice />
         <ErrorNotice text={error} />
@@ -47,7 +48,7 @@ export function Login() {
           </>
         )}
         {loginMethods.includes('oidc') && (
-          <a className="button" href={`/api/oidc/start?${oidcQuery.toString()}`}>
+          <a className="button" href={`${basePath}/api/oidc/start?${oidcQuery.toString()}`}>
             Log in with single sign-on
           </a>
         )}

@@ -17,6 +17,7 @@ const SECTIONS: readonly Section[] = [
   { heading: 'Data', title: 'SQL', path: '/sql', icon: 'table' },
   { heading: 'Data', title: 'Dead letters', path: '/dead-letters', icon: 'letters' },
   { heading: 'Applications', title: 'Groups', path: '/groups', icon: 'groups' },
+  { heading: 'Applications', title: 'Transactions', path: '/transactions', icon: 'transactions' },
   { heading: 'Applications', title: 'Streams', path: '/streams', icon: 'streams' },
   { heading: 'Applications', title: 'ksqlDB', path: '/ksqldb', icon: 'terminal', needs: 'ksqldb' },
   { heading: 'Applications', title: 'Connectors', path: '/connectors', icon: 'connectors' },

@@ -2,7 +2,7 @@ import { messageOf } from '@samsa/stdx'
 import { use, useEffect, useState } from 'react'
 import { Link, NavLink, useLocation } from 'react-router'
 
-import { pathTo } from '../data/address.ts'
+import { basePath, logoPath, pathTo } from '../data/address.ts'
 import { useSession } from '../data/queries.ts'
 import { call } from '../data/requests.ts'
 import { Select } from '../components/fields.tsx'
@@ -25,7 +25,7 @@ export function Sidebar() {
       </a>
       <div className="row spread">
         <Link className="brand" to="/">
-          <img src="/samsa.svg" alt="" /> Samsa
+          <img src={logoPath} alt="" /> Samsa
         </Link>
         {isReadOnly && <Badge tone="note">Read-only</Badge>}
         <button
@@ -70,7 +70,7 @@ export function ClusterChoice() {
       label="Cluster"
       options={clusters}
       value={cluster}
-      onChange={(event) => location.assign(pathTo('clusters', event.target.value))}
+      onChange={(event) => location.assign(basePath + pathTo('clusters', event.target.value))}
     />
   )
 }

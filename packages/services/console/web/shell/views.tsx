@@ -21,6 +21,7 @@ import { SecurityPage } from '../views/security/security.tsx'
 import { SqlPage } from '../views/sql.tsx'
 import { TopicPage } from '../views/topics/topic.tsx'
 import { TopicsPage } from '../views/topics/topics.tsx'
+import { TransactionsPage } from '../views/transactions/transactions.tsx'
 
 /** Only this view needs the library for graph layout. */
 const TopologyPage = lazy(async () => ({
@@ -53,6 +54,7 @@ export function Views() {
         element={has.connect ? <ConnectorsPage /> : missing('Connectors', 'a Connect worker')}
       />
       <Route path="connectors/:name/*" element={<ConnectorPage />} />
+      <Route path="transactions" element={<TransactionsPage />} />
       <Route path="streams" element={<StreamsPage />} />
       <Route path="streams/:name" element={<TopologyPage />} />
       <Route path="dead-letters" element={<DeadLetterTopicsPage />} />

@@ -22,6 +22,9 @@ export const decimal = orDash((value) => value.toLocaleString('en'))
 export const rate = orDash((perSecond) => `${short(perSecond)}/s`)
 export const percent = orDash((share) => `${Math.round(share * 100)} %`)
 
+export const atMost = (value: Figure, isUpperBound: boolean): string =>
+  isUpperBound ? `≤ ${count(value)}` : count(value)
+
 export const bytes = orDash(formatBytes)
 
 export const duration = orDash((ms) => {

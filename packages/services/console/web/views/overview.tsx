@@ -1,13 +1,14 @@
 import { useState } from 'react'
 import { Link } from 'react-router'
 
-import { pathTo } from '../data/address.ts'
+import { messagePath, pathTo } from '../data/address.ts'
 import type { GroupSummary, Problem, TopicSummary } from '../data/api.ts'
 import { intervalFor, useApi } from '../data/queries.ts'
+import { countColumn } from '../components/columns.tsx'
 import { Card, Details, Page } from '../components/page.tsx'
 import { Loaded, Notice } from '../components/status.tsx'
 import { Table } from '../components/table.tsx'
-import { bytes, count, duration, rate } from '../text/figures.ts'
+import { atMost, bytes, count, duration, rate } from '../text/figures.ts'
 import { statusColumn } from './groups/lag.tsx'
 import { CreateTopic } from './topics/topic-actions.tsx'
 
@@ -22,9 +23,11 @@ export function OverviewPage() {
   const overview = useApi(
     'overview',
     {},
-    { refetchInterval: ({ state }) => intervalFor(state.data?.counts.topics) },
+    {
+      refetchInterval: ({ state }) =>
+        intervalFor(state.data && Math.max(state.data.counts.topics, state.data.counts.groups)),
+    },
   )
-  const [topics, groups] = [useApi('topics', {}), useApi('groups', {})]
   return (
     <Page title="Overview" summary={overview.data?.bootstrapServers}>
       <Loaded query={overview}>
@@ -34,6 +37,8 @@ export function OverviewPage() {
           sizeBytes,
           recordsPerSecond,
           totalLag,
+          busiestTopics,
+          slowestGroups,
           clusterId,
           metadataVersion,
         }) => (
@@ -47,14 +52,15 @@ export function OverviewPage() {
                 Partitions: count(counts.partitions),
                 Size: bytes(sizeBytes),
                 Written: rate(recordsPerSecond),
-                'Total lag': count(totalLag),
+                'Total lag': atMost(
+                  totalLag,
+                  slowestGroups.some(({ isUpperBound }) => isUpperBound),
+                ),
               }}
             />
             <div className="halves">
-              <Loaded query={topics}>
-                {(all) => <BusiestTopics topics={all.filter(({ isInternal }) => !isInternal)} />}
-              </Loaded>
-              <Loaded query={groups}>{(all) => <SlowestGroups groups={all} />}</Loaded>
+              <BusiestTopics topics={busiestTopics} />
+              <SlowestGroups groups={slowestGroups} />
             </div>
             <small>
               Cluster {clusterId} · metadata version {count(metadataVersion)}
@@ -66,6 +72,11 @@ export function OverviewPage() {
   )
 }
 
+function pathOf({ kind, name }: NonNullable<Problem['about']>): string {
+  if (kind === 'brokers') return '/cluster'
+  return kind === 'transactions' ? '/transactions' : pathTo(SECTION_OF[kind], name)
+}
+
 function Problems({ problems }: { problems: Problem[] }) {
   const [limit, setLimit] = useState(TOP_ROWS)
   return (
@@ -75,7 +86,7 @@ function Problems({ problems }: { problems: Problem[] }) {
           <strong>The checks have found no problem.</strong>
         </Notice>
       )}
-      {problems.slice(0, limit).map(({ severity, problem, advice, about }, index) => (
+      {problems.slice(0, limit).map(({ severity, problem, advice, about, record }, index) => (
         <Notice key={index} tone={severity}>
           <div className="problem">
             <div>
@@ -85,13 +96,16 @@ function Problems({ problems }: { problems: Problem[] }) {
               </h2>
               <p>{advice}</p>
             </div>
+            {record && (
+              <Link className="button" to={messagePath(record)}>
+                Open the next record
+              </Link>
+            )}
             {about && (
               <Link
                 className="button"
                 aria-label={`Open ${about.name || about.kind}`}
-                to={
-                  about.kind === 'brokers' ? '/cluster' : pathTo(SECTION_OF[about.kind], about.name)
-                }
+                to={pathOf(about)}
               >
                 Open
               </Link>
@@ -117,38 +131,31 @@ function BusiestTopics({ topics }: { topics: TopicSummary[] }) {
       </Card>
     )
   }
-  const sorted = topics.toSorted(
-    (a, b) =>
-      (b.recordsPerSecond ?? 0) - (a.recordsPerSecond ?? 0) || (b.records ?? 0) - (a.records ?? 0),
-  )
   return (
     <Table
       title="Busiest topics"
-      rows={sorted.slice(0, TOP_ROWS)}
+      rows={topics}
       actions={<Link to="/topics">All topics</Link>}
       columns={(column) => [
         column.link('Topic', 'topics', (row) => row.name),
         column.figure('Written', (row) => row.recordsPerSecond, rate),
-        column.figure('Records', (row) => row.records),
+        countColumn('Records', (row) => row.records),
       ]}
     />
   )
 }
 
 function SlowestGroups({ groups }: { groups: GroupSummary[] }) {
-  const sorted = groups
-    .filter(({ topics }) => topics.length > 0)
-    .sort((a, b) => (b.lag ?? 0) - (a.lag ?? 0))
   return (
     <Table
       title="Groups with the most lag"
-      rows={sorted.slice(0, TOP_ROWS)}
+      rows={groups}
       empty="No group reads a topic yet."
       actions={<Link to="/groups">All groups</Link>}
       columns={(column) => [
         column.link('Group', 'groups', (row) => row.group),
         statusColumn,
-        column.figure('Lag', (row) => row.lag),
+        countColumn('Lag', (row) => row.lag),
         column.figure('Behind', (row) => row.timeBehindMs, duration),
       ]}
     />

@@ -1,6 +1,6 @@
 import { useRef } from 'react'
 
-import type { Draft, Header, LetterEdit, Message, RedriveTarget } from '../../data/api.ts'
+import type { Message, RedriveTarget } from '../../data/api.ts'
 import { ONCE, useApi } from '../../data/queries.ts'
 import { call } from '../../data/requests.ts'
 import { Action } from '../../components/action.tsx'
@@ -8,16 +8,7 @@ import { Field } from '../../components/fields.tsx'
 import { Loaded, Notice } from '../../components/status.tsx'
 import type { Entries } from '../../text/entries.ts'
 import { counted } from '../../text/figures.ts'
-import { buildDraft } from '../messages/formats.ts'
-import {
-  DraftFields,
-  editableText,
-  HeaderFields,
-  readDraft,
-  readHeaders,
-} from '../messages/record-fields.tsx'
-
-const PARTS = ['key', 'value'] as const
+import { readEdit, StoredFields, StoredHeaders } from '../messages/stored-fields.tsx'
 
 interface RedriveProps {
   topic: string
@@ -60,15 +51,7 @@ export function Redrive({ topic, letters, onRedriven }: RedriveProps & { letters
 
 export function EditAndRedrive({ topic, letter, onRedriven }: RedriveProps & { letter: Message }) {
   const run = async (form: Entries): Promise<void> => {
-    const edit: LetterEdit = { partition: letter.partition, offset: letter.offset }
-    for (const part of PARTS) {
-      const [before, after] = [buildDraft(letter[part]), readDraft(form, part)]
-      if (before !== undefined && isEdited(before, after)) edit[part] = after
-    }
-    const headers = form.has('headers')
-      ? editedHeaders(JSON.parse(form.text('headers')), readHeaders(form))
-      : undefined
-    if (headers !== undefined) edit.headers = headers
+    const edit = readEdit(form, letter)
     const [result] = await call('redrive', { topic, ...readChoice(form), letters: [edit] })
     if (result !== undefined && 'error' in result) throw new Error(result.error)
     onRedriven()
@@ -82,16 +65,7 @@ export function EditAndRedrive({ topic, letter, onRedriven }: RedriveProps & { l
       done="Sent the dead letter."
       run={run}
     >
-      {PARTS.map((part) => {
-        const draft = buildDraft(letter[part])
-        if (draft === undefined)
-          return (
-            <p key={part}>
-              The {part} is masked or cannot be edited in this format. It is sent unchanged.
-            </p>
-          )
-        return <DraftFields key={part} topic={topic} part={part} initial={draft} />
-      })}
+      <StoredFields topic={topic} message={letter} />
       <LetterHeaders topic={topic} letter={letter} />
       <Destination topic={topic} letters={[letter]} />
     </Action>
@@ -111,39 +85,10 @@ function LetterHeaders({
         headers === null ? (
           <p>The headers of a masked record are sent unchanged.</p>
         ) : (
-          <>
-            <input type="hidden" name="headers" value={JSON.stringify(headers)} />
-            <HeaderFields initial={headers} />
-          </>
+          <StoredHeaders headers={headers} />
         )
       }
     </Loaded>
-  )
-}
-
-/**
- * Undefined if nothing was edited. A field cannot hold null or a line break, so a header that looks
- * unchanged keeps its value.
- */
-function editedHeaders(before: Header[], typed: Header[]): Header[] | undefined {
-  const shown = (text: string | null): string => text?.replace(/[\r\n]/g, '') ?? ''
-  const unused = [...before]
-  const after = typed.map((header) => {
-    const at = unused.findIndex(
-      ({ key, value }) => shown(key) === header.key && shown(value) === header.value,
-    )
-    return at < 0 ? header : (unused.splice(at, 1)[0] ?? header)
-  })
-  return JSON.stringify(after) === JSON.stringify(before) ? undefined : after
-}
-
-/** A part that is not edited keeps its bytes. A text area changes line breaks by itself. */
-function isEdited(before: Draft | null, after: Draft | null): boolean {
-  if (before === null || after === null) return before !== after
-  return (
-    before.format !== after.format ||
-    before.schemaId !== after.schemaId ||
-    editableText(before).replace(/\r\n?/g, '\n') !== after.text
   )
 }
 

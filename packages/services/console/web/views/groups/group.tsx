@@ -1,11 +1,11 @@
 import { Link } from 'react-router'
 
-import { pathTo, useName } from '../../data/address.ts'
-import type { Group, Member } from '../../data/api.ts'
+import { messagePath, pathTo, useName } from '../../data/address.ts'
+import type { Group, GroupPartition, Member } from '../../data/api.ts'
 import { useApi, useSession } from '../../data/queries.ts'
 import { Chart } from '../../components/chart.tsx'
 import { Card, Page, Tabs } from '../../components/page.tsx'
-import { Loaded, State } from '../../components/status.tsx'
+import { Loaded, Notice, State } from '../../components/status.tsx'
 import { Table } from '../../components/table.tsx'
 import { count, counted, duration } from '../../text/figures.ts'
 import { Configuration } from '../configuration.tsx'
@@ -59,6 +59,7 @@ function GroupLag({ group }: { group: Group }) {
   const clientIds = new Map(group.members.map(({ memberId, clientId }) => [memberId, clientId]))
   return (
     <>
+      <Blockage group={group} />
       <LagFigures lag={group} />
       {useSession().has.monitor && <History group={group.group} />}
       <Table
@@ -72,11 +73,57 @@ function GroupLag({ group }: { group: Group }) {
           column.text('Partition', (row) => row.partition),
           ...LAG_COLUMNS,
           column.figure('Committed', (row) => row.committedOffset),
+          {
+            title: 'Next record',
+            kind: 'figure',
+            value: (row) => row.nextOffset,
+            cell: (row) =>
+              row.nextOffset === null ? null : (
+                <Link to={messagePath({ ...row, offset: row.nextOffset })}>
+                  {count(row.nextOffset)}
+                </Link>
+              ),
+          },
           column.figure('End', (row) => row.endOffset),
           column.text('Client', (row) => clientIds.get(row.memberId ?? '')),
         ]}
       />
     </>
+  )
+}
+
+const isStuck = ({ status }: GroupPartition): boolean => status === 'STALL' || status === 'STOP'
+
+/** Leads from a stuck group to the record that it does not get past. */
+function Blockage({ group }: { group: Group }) {
+  const [first, ...others] = group.partitions.filter(isStuck)
+  if (first === undefined || first.nextOffset === null) return null
+  const { nextOffset: offset } = first
+  const isRunning = group.memberCount > 0
+  const waits = isRunning && first.waitsForTransaction
+  const state = waits ? 'waits for an open transaction' : isRunning ? 'is stuck' : 'has stopped'
+  return (
+    <Notice tone="critical">
+      <div className="problem">
+        <div>
+          <strong>
+            The group {state} at offset {count(offset)} of {first.topic}-{first.partition}
+            {others.length > 0 && `, and in ${counted(others.length, 'other partition')}`}.
+          </strong>
+          {isRunning && !waits && (
+            <p>A consumer that commits whole batches may fail on a record shortly after it.</p>
+          )}
+        </div>
+        <Link className="button" to={messagePath({ ...first, offset })}>
+          Open the record
+        </Link>
+        {waits && (
+          <Link className="button" to="/transactions">
+            Transactions
+          </Link>
+        )}
+      </div>
+    </Notice>
   )
 }
 

@@ -1,10 +1,10 @@
 import type { Lag, LagStatus } from '../../data/api.ts'
-import { buildColumns } from '../../components/columns.tsx'
+import { buildColumns, countColumn } from '../../components/columns.tsx'
 import type { Column } from '../../components/columns.tsx'
 import { Details } from '../../components/page.tsx'
 import { Badge } from '../../components/status.tsx'
 import type { Tone } from '../../components/status.tsx'
-import { count, duration, rate } from '../../text/figures.ts'
+import { atMost, duration, rate } from '../../text/figures.ts'
 
 /** Burrow's statuses in words. */
 const STATUSES: Record<LagStatus, { text: string; tone?: Tone }> = {
@@ -28,7 +28,7 @@ export const statusColumn: Column<Lag> = {
 
 export const LAG_COLUMNS = buildColumns<Lag>((column) => [
   statusColumn,
-  column.figure('Lag', (row) => row.lag),
+  countColumn('Lag', (row) => row.lag),
   column.figure('Behind', (row) => row.timeBehindMs, duration),
   column.figure('Catches up in', (row) => row.catchUpMs, duration),
   column.figure('Read', (row) => row.readPerSecond, rate),
@@ -43,7 +43,7 @@ export function LagFigures({ lag }: { lag: Lag }) {
     <Details
       isLarge
       details={{
-        Lag: count(lag.lag),
+        Lag: atMost(lag.lag, lag.isUpperBound),
         'Time behind': duration(lag.timeBehindMs),
         'Catches up in': catchUp,
         Written: rate(lag.writtenPerSecond),

@@ -21,7 +21,10 @@ const WITHOUT_HITS = {
   done: 'No message matches.',
 }
 
-export function Messages({ topic }: { topic: string }) {
+const HELD = 'No committed message is shown. The others wait for an open transaction.'
+
+/** `isHeld`: a partition has an open transaction. */
+export function Messages({ topic, isHeld }: { topic: string; isHeld: boolean }) {
   const [address, setAddress] = useSearchParams()
   const [submissions, setSubmissions] = useState(0)
   const submit = (next: URLSearchParams): void => {
@@ -31,7 +34,7 @@ export function Messages({ topic }: { topic: string }) {
   const results = () => {
     try {
       const input = parseSearch(topic, new Entries(address))
-      return <Results key={JSON.stringify([input, submissions])} input={input} />
+      return <Results key={JSON.stringify([input, submissions])} input={input} isHeld={isHeld} />
     } catch (error) {
       return <ErrorNotice text={messageOf(error)} />
     }
@@ -44,11 +47,12 @@ export function Messages({ topic }: { topic: string }) {
   )
 }
 
-function Results({ input }: { input: Sent<'search'> }) {
+function Results({ input, isHeld }: { input: Sent<'search'>; isHeld: boolean }) {
   const { topic, keyFormat, valueFormat } = input
   const [search, state] = useSearch(input)
   const [, open] = useParameter('message')
-  const { messages } = state
+  const { messages, phase } = state
+  const waits = isHeld && !input.uncommitted && phase !== 'searching'
   return (
     <>
       <SearchErrors state={state} />
@@ -67,7 +71,7 @@ function Results({ input }: { input: Sent<'search'> }) {
           )}
         </div>
         {messages.length === 0 ? (
-          <p className="empty">{WITHOUT_HITS[state.phase]}</p>
+          <p className="empty">{waits ? HELD : WITHOUT_HITS[phase]}</p>
         ) : (
           <MessageList messages={messages} arrived={state.arrived} onOpen={open} />
         )}

@@ -5,8 +5,8 @@ import { Action } from '../../components/action.tsx'
 import { Checkbox, Field } from '../../components/fields.tsx'
 import { Loading, Notice } from '../../components/status.tsx'
 import type { Entries } from '../../text/entries.ts'
-import { buildDraft } from './formats.ts'
 import { DraftFields, HeaderFields, readDraft, readHeaders } from './record-fields.tsx'
+import { readEdit, StoredFields, StoredHeaders } from './stored-fields.tsx'
 
 const produced = ({ topic, partition, offset }: Place): string =>
   `Wrote offset ${offset} of partition ${partition} in ${topic}.`
@@ -79,10 +79,14 @@ export function ProduceCopy({
   message: Message
   onProduced: () => void
 }) {
-  const [key, value] = [buildDraft(message.key), buildDraft(message.value)]
-  if (key === undefined || value === undefined) return null
+  if (message.key?.isMasked || message.value?.isMasked) return null
   const run = async (form: Entries): Promise<Place> => {
-    const place = await produce(form.text('topic'), form)
+    const place = await call('produceCopy', {
+      topic,
+      ...readEdit(form, message),
+      to: form.text('topic'),
+      toPartition: form.number('partition'),
+    })
     onProduced()
     return place
   }
@@ -92,9 +96,9 @@ export function ProduceCopy({
         <Field label="Topic" name="topic" defaultValue={topic} required />
         <Field label="Partition" name="partition" type="number" min={0} placeholder="By the key" />
       </div>
-      <DraftFields topic={topic} part="key" initial={key} />
-      <DraftFields topic={topic} part="value" initial={value} />
-      <HeaderFields initial={message.headers} />
+      <StoredFields topic={topic} message={message} />
+      <StoredHeaders headers={message.headers} />
+      <small>What you do not edit keeps its bytes.</small>
     </Action>
   )
 }

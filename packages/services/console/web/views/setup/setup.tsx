@@ -1,4 +1,4 @@
-import { pathTo } from '../../data/address.ts'
+import { basePath, pathTo } from '../../data/address.ts'
 import { useApi, useSession } from '../../data/queries.ts'
 import { call } from '../../data/requests.ts'
 import { Action } from '../../components/action.tsx'
@@ -46,7 +46,7 @@ function Clusters() {
                 title: 'Name',
                 value: ({ name }) => name,
                 cell: ({ name }) => (
-                  <a className="name" href={pathTo('clusters', name)}>
+                  <a className="name" href={basePath + pathTo('clusters', name)}>
                     {name}
                   </a>
                 ),

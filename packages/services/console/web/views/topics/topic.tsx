@@ -1,6 +1,7 @@
 import { pathTo, useName } from '../../data/address.ts'
 import type { Topic } from '../../data/api.ts'
 import { useApi } from '../../data/queries.ts'
+import { countColumn } from '../../components/columns.tsx'
 import { Card, Page, Tabs } from '../../components/page.tsx'
 import { Badge, Loaded, Notice } from '../../components/status.tsx'
 import { Table } from '../../components/table.tsx'
@@ -10,6 +11,7 @@ import { Configuration } from '../configuration.tsx'
 import { Messages } from '../messages/messages.tsx'
 import { Produce } from '../messages/produce.tsx'
 import { Acls } from '../security/acls.tsx'
+import { HeldPartitions, isHeld } from '../transactions/held-partitions.tsx'
 import { TopicAnalysis } from './analysis.tsx'
 import { Clients } from './clients.tsx'
 import {
@@ -34,6 +36,7 @@ export function TopicPage() {
       summary={data && <Summary topic={data} />}
       actions={data && <Produce topic={name} obstacle={denial(data, 'WRITE')} />}
     >
+      {data && <HeldPartitions topic={data} />}
       <Loaded query={query}>
         {(topic) => (
           <Tabs
@@ -42,7 +45,7 @@ export function TopicPage() {
               Messages: denial(topic, 'READ') ? (
                 <Notice tone="note">{denial(topic, 'READ')}</Notice>
               ) : (
-                <Messages key={topic.id} topic={name} />
+                <Messages key={topic.id} topic={name} isHeld={topic.partitions.some(isHeld)} />
               ),
               Partitions: <Partitions topic={topic} />,
               'Writers and readers': <Clients topic={name} />,
@@ -61,7 +64,7 @@ function Summary({ topic }: { topic: Topic }) {
   const { partitionCount, records, sizeBytes, recordsPerSecond } = topic
   const details = [
     counted(partitionCount, 'partition'),
-    counted(records, 'record'),
+    `${topic.isUpperBound ? 'at most ' : ''}${counted(records, 'record')}`,
     sizeBytes && bytes(sizeBytes),
     recordsPerSecond && rate(recordsPerSecond),
   ]
@@ -128,6 +131,7 @@ function Partitions({ topic }: { topic: Topic }) {
         },
         column.figure('Start offset', (row) => row.startOffset),
         column.figure('End offset', (row) => row.endOffset),
+        countColumn('Records', (row) => row.records),
         column.figure('Size', (row) => row.sizeBytes, bytes),
         column.actions((row) => <TrimPartition topic={topic} row={row} />),
       ]}

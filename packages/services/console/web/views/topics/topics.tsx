@@ -1,7 +1,7 @@
 import { useParameter } from '../../data/address.ts'
 import type { TopicSummary } from '../../data/api.ts'
 import { useApi, useSession } from '../../data/queries.ts'
-import { buildColumns } from '../../components/columns.tsx'
+import { buildColumns, countColumn } from '../../components/columns.tsx'
 import { Checkbox } from '../../components/fields.tsx'
 import { Page } from '../../components/page.tsx'
 import { Badge, Loaded } from '../../components/status.tsx'
@@ -11,7 +11,7 @@ import { CreateTopic, DeleteTopics, EmptyTopics } from './topic-actions.tsx'
 
 const COLUMNS = buildColumns<TopicSummary>((column) => [
   column.link('Topic', 'topics', (row) => row.name),
-  column.figure('Records', (row) => row.records),
+  countColumn('Records', (row) => row.records),
   column.figure('Written', (row) => row.recordsPerSecond, rate),
   column.figure('Size', (row) => row.sizeBytes, bytes),
   column.figure('Partitions', (row) => row.partitionCount),

@@ -1,0 +1,114 @@
+import assert from 'node:assert/strict'
+import { after, before, describe, test } from 'node:test'
+import { Kafka } from '@samsa/client'
+import { Monitor } from '@samsa/monitor'
+import { startKafka } from '@samsa/testing'
+import type { TestKafka } from '@samsa/testing'
+import { visit, world } from './running-console.ts'
+import { typed } from './console-user.ts'
+import type { ConsoleUser } from './console-user.ts'
+
+/** Neither survives being shown as text and typed again. */
+const ODD = {
+  key: Buffer.from([0xff, 0x00, 0xfe]),
+  value: Buffer.from('line\r\nline'),
+  headers: [
+    { key: 'trace', value: Buffer.from([0x00, 0x80]) },
+    { key: 'looks binary', value: Buffer.from('0x0080') },
+    { key: 'trace', value: null },
+  ],
+}
+
+describe('on call', () => {
+  const running = new AsyncDisposableStack()
+  let kafka: TestKafka
+  let client: Kafka
+  let page: ConsoleUser
+
+  before(async () => {
+    const topics = ['ledger', 'odd', 'copies', 'secrets']
+    kafka = running.use(await startKafka({ topics }))
+    const { bootstrapServers } = kafka
+    client = running.use(new Kafka({ bootstrapServers }))
+    const config = { intervalMs: 3_600_000 }
+    const monitor = running.use(new Monitor({ cluster: { world, bootstrapServers }, config }))
+    await monitor.ready
+    const masks = { 'mask.all.topics': 'secrets', 'mask.all.fields': 'pin' }
+    page = running.use(await visit(kafka, masks, { monitor }))
+    await client.producer().send({ topic: 'odd', ...ODD })
+    await kafka.produce('secrets', '{"pin":1}')
+  })
+  after(() => running.disposeAsync())
+
+  async function stored(topic: string, offset: number): Promise<unknown> {
+    await using consumer = client.consumer()
+    consumer.assign([{ topic, partition: 0, offset }])
+    for await (const { key, value, headers } of consumer.records())
+      return { key, value, headers: [...headers] }
+    return undefined
+  }
+
+  test('counts and lag follow a transaction until the console aborts it', async () => {
+    const place = { topic: 'ledger', partition: 0 }
+    const producer = client.producer({ transactionalId: 'till' })
+    await producer.initTransactions()
+    await producer.transaction((transaction) => transaction.send({ ...place, value: 'paid' }))
+    producer.beginTransaction()
+    await producer.send({ ...place, value: 'open' })
+    await kafka.produce('ledger', 'behind')
+    await client.admin().alterConsumerGroupOffsets('books', [{ ...place, offset: 1 }])
+
+    assert.partialDeepStrictEqual(await page.call('topic', { topic: 'ledger' }), {
+      records: 3,
+      openTransactions: [{ transactionalId: 'till', startOffset: 2 }],
+    })
+    assert.partialDeepStrictEqual(await page.call('group', { group: 'books' }), {
+      partitions: [{ lag: 2, nextOffset: 2, waitsForTransaction: true }],
+    })
+    // The monitor has not seen the group yet.
+    assert.partialDeepStrictEqual(await page.call('overview'), {
+      totalLag: 2,
+      slowestGroups: [{ group: 'books', lag: 2 }],
+    })
+
+    await assert.rejects(page.call('abortTransaction', { ...place, startOffset: 0 }), /404/)
+    await page.call('abortTransaction', { ...place, startOffset: 2 })
+    await assert.rejects(producer.commitTransaction())
+    assert.deepEqual((await page.call('transactions')).open, [])
+    assert.partialDeepStrictEqual(await page.call('group', { group: 'books' }), {
+      partitions: [{ lag: 1, nextOffset: 3, waitsForTransaction: false }],
+    })
+    assert.partialDeepStrictEqual(
+      await page.call('previewReset', { group: 'books', to: { kind: 'earliest' } }),
+      { offsets: [{ lagAfter: 2 }], skipped: 0, repeated: 1 },
+    )
+  })
+
+  test('a copy keeps the bytes of all that is not edited', async () => {
+    const source = { topic: 'odd', partition: 0, offset: 0 }
+    const copy = async (edit: object): Promise<unknown> =>
+      stored(
+        'copies',
+        (await page.call('produceCopy', { ...source, to: 'copies', ...edit })).offset,
+      )
+    assert.deepEqual(await copy({}), ODD)
+    const { headers } = await page.call('message', source)
+    assert.deepEqual(await copy({ value: typed('new'), headers: headers.toReversed() }), {
+      ...ODD,
+      value: Buffer.from('new'),
+      headers: ODD.headers.toReversed(),
+    })
+    await assert.rejects(copy({ topic: 'secrets' }), /403.*masked/)
+  })
+
+  test('the page and the API work below the path of the url, with or without it', async () => {
+    await using below = await visit(kafka, { url: 'http://localhost/tools/kafka/' })
+    const post = { method: 'POST', headers: { 'content-type': 'application/json' } }
+    for (const path of ['/tools/kafka/api/logOut', '/api/logOut']) {
+      const [cookie = ''] = (await below.fetch(path, post)).headers.getSetCookie()
+      assert.match(cookie, /; Path=\/tools\/kafka;/)
+    }
+    assert.equal((await below.fetch('/tools/kafkaapi/logOut', post)).status, 405)
+    await assert.rejects(visit(kafka, { url: 'http://localhost/a;b' }), /expected a path/)
+  })
+})

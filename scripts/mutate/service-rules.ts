@@ -266,8 +266,35 @@ export const serviceRules: Readonly<Record<string, readonly Rule[]>> = {
     },
     {
       line: 'changes nothing before',
+      faults: [{ file: 'restore/selection.ts', code: '!skipsDamaged', broken: 'false' }],
+    },
+    {
+      line: 'never mixes the records',
       faults: [
-        { file: 'restore/restore.ts', code: 'options.skipsDamaged !== true', broken: 'false' },
+        { file: 'truncation.ts', code: 'isCompacted || stored.crc === live.crc', broken: 'true' },
+        {
+          file: 'store/chunks.ts',
+          code: 'Math.min(chunk.toOffset, limit)',
+          broken: 'chunk.toOffset',
+        },
+      ],
+    },
+    {
+      line: 'all its partitions or in none',
+      faults: [
+        {
+          file: 'restore/selection.ts',
+          code: '[...plans, ...others].filter(hasTransactions)',
+          broken: 'plans',
+        },
+        { file: 'restore/transaction-cut.ts', code: 'isLate || ', broken: '' },
+      ],
+    },
+    {
+      line: 'only the records that were waiting',
+      faults: [
+        { file: 'restore/waiting-records.ts', code: 'hasLeft && dueMs <= atMs', broken: 'false' },
+        { file: 'restore/waiting-records.ts', code: 'deliveredMs <= atMs', broken: 'true' },
       ],
     },
   ],

@@ -51,12 +51,17 @@ export type { ProviderAccess } from './sources/config-providers.ts'
 export { scrubConfig } from './extensions/scrub-config.ts'
 export type { ScrubConfig } from './extensions/scrub-config.ts'
 export {
+  DELAY_STATE_TOPIC,
   DELAYED_DELIVERY_PREFIX,
   delayedTopicsIn,
   queueOf,
   rejectedTopicOf,
   topicsByQueue,
 } from './extensions/delayed-delivery-config.ts'
+export { comparePlaces, isDelivered, withMark } from './extensions/delivery-marks.ts'
+export type { Mark, Place, QueueProgress } from './extensions/delivery-marks.ts'
+export { DELAY_HEADERS, parseDueTime } from './extensions/due-time.ts'
+export type { DueTime } from './extensions/due-time.ts'
 export { schemaValidationConfig } from './extensions/schema-validation-config.ts'
 export type {
   SchemaValidationConfig,

@@ -1,16 +1,24 @@
 import { Admin, KafkaClientError } from '@samsa/client'
 import type { Cluster } from '@samsa/client'
+import { DELAY_STATE_TOPIC } from '@samsa/config'
+import type { QueueProgress } from '@samsa/config'
 import type { ObjectStore } from '@samsa/ports'
+import { messageOf, partitionName, present } from '@samsa/stdx'
 import { BackupError } from './backup-error.ts'
+import { deliveryTopicOf, readQueueProgress } from './delay-queues.ts'
 import { readGroupOffsets } from './group-offsets.ts'
-import { PartitionBackup } from './partition-backup.ts'
+import type { GroupOffset, GroupOffsets } from './group-offsets.ts'
+import { backUpPartition, completeMsOf, NOTHING_SAVED } from './partition-backup.ts'
 import type { PartitionBackupOptions } from './partition-backup.ts'
+import { fetchRunRanges } from './run-ranges.ts'
 import { sideBySide } from './side-by-side.ts'
-import { buildChain, listChunks } from './store/chunks.ts'
+import { listChunks } from './store/chunks.ts'
+import type { Chunk } from './store/chunks.ts'
 import { retrying } from './store/retrying-store.ts'
 import { firstWith, listRuns, putRun } from './store/runs.ts'
-import type { RunTopic, TopicOfRun } from './store/runs.ts'
-import { describeTopics, offsetRanges, partitionsOf } from './topic-info.ts'
+import type { ListedRun, Problem, Run, RunPartition, RunTopic, TopicOfRun } from './store/runs.ts'
+import { countGroups } from './store/summaries.ts'
+import { describeEach, partitionsOf } from './topic-info.ts'
 import type { TopicInfo } from './topic-info.ts'
 
 /**
@@ -21,6 +29,8 @@ const OF_THE_CLUSTER = /^(__|_samsa_balance$|_samsa-delays$)/
 /** Delayed delivery and Streams delete the records of these when they have passed them on. */
 const PASSING = /(\.delayed|-repartition)$/
 const OF_SERVICES = ['_schemas', '_samsa-connect-configs', '_samsa-connect-offsets']
+/** How long a run waits for a leader or a coordinator: twice the default session of a broker. */
+const FAILOVER_MS = 18_000
 
 export interface BackupOptions {
   /** By default all but those that describe the cluster itself. */
@@ -49,7 +59,7 @@ export interface BackupReport {
     bytes: number
     groups: number
   }[]
-  /** Records that the backup lacks. */
+  /** What the run has not saved, and the records that the cluster has lost since the last one. */
   readonly warnings: readonly string[]
   /**
    * In a backup of all topics: those of the registry and of Connect that the user may not describe.
@@ -58,10 +68,20 @@ export interface BackupReport {
   readonly denied: readonly string[]
 }
 
+/** A topic during a run. */
+interface Source {
+  readonly topic: TopicInfo
+  readonly chunks: ReadonlyMap<number, Chunk[]>
+  readonly last: TopicOfRun | undefined
+  readonly added: { records: number; bytes: number }
+  readonly ends: RunPartition[]
+}
+
 /**
  * Adds to the store what the topics have got since the last backup, and the present offsets of
- * their groups. It continues a backup that was interrupted. Throws a BackupError if the store has
- * the backup of another cluster.
+ * their groups. It continues a backup that was interrupted. Topics, partitions and groups that are
+ * not available keep the state of the last run, and are named in `warnings`. Throws a BackupError
+ * if the store has the backup of another cluster, or none of the topics can be described.
  */
 export async function backUp(
   cluster: Cluster,
@@ -73,133 +93,184 @@ export async function backUp(
   const store = retrying(target, clock)
   const admin = new Admin(cluster)
   const newestFirst = (await listRuns(store)).reverse()
-  const [lastRun] = newestFirst
-  const names =
-    options.topics ??
-    (await admin.listTopics()).flatMap(({ name }) => (OF_THE_CLUSTER.test(name) ? [] : name))
-  const topics = await describeTopics(admin, [...new Set(names)].sort())
+  const previous = await newestFirst[0]?.read()
   const { clusterId } = await admin.describeCluster()
-  const previous = await lastRun?.read()
   const owner = previous?.clusterId ?? clusterId
   if (owner !== clusterId)
     throw new BackupError(
       `${store.url} has the backup of the cluster ${owner}, not of ${clusterId}. Use another place.`,
     )
-  const stored = await sideBySide(topics, async (topic) => {
-    const chunks = await listChunks(store, topic)
-    // For a new topic the search would read all runs.
-    const runs = chunks.size > 0 ? newestFirst : newestFirst.slice(0, 1)
-    return {
-      chunks,
-      last: await firstWith(
-        runs,
-        ({ name, topicId }) => name === topic.name && topicId === topic.topicId,
-      ),
+  const problems: Problem[] = []
+  const { topics, carried, denied } = await chooseTopics(admin, options.topics, previous, problems)
+  const sources = await sideBySide(topics, (topic) => openSource(store, topic, newestFirst))
+  const limit = { timeoutMs: Math.min(FAILOVER_MS, cluster.apiTimeoutMs) }
+  // Groups and deliveries come first, so that none is ahead of the records.
+  const groups = options.groups === false ? undefined : await readGroupOffsets(admin, limit)
+  for (const failure of groups?.failures ?? [])
+    problems.push({ kind: 'unsaved', message: `${failure} (offsets of the last run are kept).` })
+  const deliveries = await readDeliveries(cluster, topics, problems)
+  const timeMs = Math.max(clock.nowMs(), (previous?.timeMs ?? 0) + 1)
+  const ranges = await fetchRunRanges(admin, topics.flatMap(partitionsOf), limit)
+  const places = sources.flatMap((source) =>
+    partitionsOf(source.topic).map((place) => ({ source, place })),
+  )
+  const found = await sideBySide(places, async ({ source, place }) => {
+    const { topic, chunks, last, added, ends } = source
+    const { partition } = place
+    const before = last && {
+      end: last.topic.partitions[partition] ?? NOTHING_SAVED,
+      runMs: last.runMs,
     }
-  })
-  // Groups come first, so that none is ahead of the records.
-  const groups = options.groups === false ? undefined : await readGroupOffsets(admin)
-  const timeMs = Math.max(clock.nowMs(), (lastRun?.timeMs ?? 0) + 1)
-  const rangeOf = await offsetRanges(admin, topics.flatMap(partitionsOf))
-  const { warnings, denied } =
-    options.topics === undefined
-      ? await leftOut(admin, names, previous?.topics)
-      : { warnings: [], denied: [] }
-  const added = topics.map(() => ({ records: 0, bytes: 0 }))
-  const backups = topics.flatMap((topic, index) =>
-    partitionsOf(topic).map((place) => {
-      const { chunks, last } = stored[index] ?? {}
-      const history = {
-        chain: buildChain(chunks?.get(place.partition) ?? []),
-        previous:
-          last && (last.topic.partitions[place.partition] ?? { endOffset: 0, openProducers: [] }),
-        reports: lossesToReport(topic, last, timeMs),
-      }
-      const onProgress = (records: number, bytes: number): void => {
-        added[index] = {
-          records: (added[index]?.records ?? 0) + records,
-          bytes: (added[index]?.bytes ?? 0) + bytes,
-        }
+    const backup: PartitionBackupOptions = {
+      cluster,
+      store,
+      topic,
+      partition,
+      chunks: chunks.get(partition) ?? [],
+      previous: before,
+      reports: lossesToReport(topic, before, timeMs),
+      chunkBytes,
+      waitMs,
+      checkIdentity: () => checkIdentity(cluster, topic),
+      onProgress: (records, bytes) => {
+        added.records += records
+        added.bytes += bytes
         options.onProgress?.(records, bytes)
-      }
-      const hooks = {
-        onProgress,
-        onWarning: (text: string) => warnings.push(text),
-        checkIdentity: () => checkIdentity(cluster, topic),
-      }
-      return new PartitionBackup({
-        cluster,
-        store,
-        ...place,
-        topic,
-        ...rangeOf(place),
-        ...history,
-        chunkBytes,
-        waitMs,
-        ...hooks,
-      })
-    }),
-  )
-  const partitions = await sideBySide(backups, (backup) => backup.run())
-  const saved = topics.map(
-    ({ name, topicId, replicationFactor, configs, partitionCount }): RunTopic => {
-      // A partition may have been added meanwhile.
-      const own = (groups?.get(name) ?? []).filter(({ partition }) => partition < partitionCount)
-      return {
-        name,
-        topicId,
-        replicationFactor,
-        configs,
-        partitions: partitions.splice(0, partitionCount),
-        groups: own,
-      }
-    },
-  )
-  await putRun(store, { timeMs, clusterId, topics: saved })
-  const summaries = saved.map((topic, index) => {
-    const counts = {
-      partitions: topic.partitions.length,
-      records: 0,
-      bytes: 0,
-      groups: new Set(topic.groups.map(({ group }) => group)).size,
+      },
     }
-    return { name: topic.name, ...counts, ...added[index] }
+    const saved = await backUpPartition(
+      backup,
+      present(ranges.get(partitionName(place)), 'each partition has a range'),
+    )
+    const delivery = deliveries.get(`${topic.topicId}/${partition}`) ?? before?.end.delivery
+    ends[partition] = { ...saved.end, ...(delivery && { delivery }) }
+    return saved.problems
   })
-  return { timeMs, topics: summaries, warnings, denied }
+  problems.push(...found.flat())
+  const saved = sources.map((source) => buildRunTopic(source, groups))
+  await putRun(store, { timeMs, clusterId, topics: [...saved, ...carried], problems })
+  const summaries = sources.map(({ topic, added }, index) => ({
+    name: topic.name,
+    partitions: topic.partitionCount,
+    ...added,
+    groups: countGroups(saved[index]?.groups ?? []),
+  }))
+  return { timeMs, topics: summaries, warnings: problems.map(({ message }) => message), denied }
+}
+
+/** `carried` are the topics of the last run that exist, but cannot be read now. */
+async function chooseTopics(
+  admin: Admin,
+  given: readonly string[] | undefined,
+  previous: Run | undefined,
+  problems: Problem[],
+): Promise<{ topics: TopicInfo[]; carried: RunTopic[]; denied: string[] }> {
+  const before = new Map(previous?.topics.map((topic) => [topic.name, topic]))
+  const names =
+    given ??
+    (await admin.listTopics()).flatMap(({ name }) => (OF_THE_CLUSTER.test(name) ? [] : name))
+  const hidden = given === undefined ? await findHidden(admin, names, [...before.keys()]) : []
+  const described = await describeEach(
+    admin,
+    [...new Set([...names, ...hidden.filter((name) => before.has(name))])].sort(),
+  )
+  const topics: TopicInfo[] = []
+  const carried: RunTopic[] = []
+  for (const [name, info] of described) {
+    const last = previous && before.get(name)
+    const runMs = previous?.timeMs ?? 0
+    if (info instanceof Error) {
+      problems.push({ kind: 'unsaved', topic: name, message: info.message })
+      if (last === undefined || KafkaClientError.is(info.cause, 'UNKNOWN_TOPIC_OR_PARTITION'))
+        continue
+      const partitions = last.partitions.map((end) => ({
+        ...end,
+        completeMs: completeMsOf({ end, runMs }),
+      }))
+      carried.push({ ...last, partitions })
+      continue
+    }
+    topics.push(info)
+    if (last === undefined || last.topicId === info.topicId) continue
+    const message = `The topic ${name} was deleted and created again. To get the old one as it was last saved, restore with --run ${new Date(runMs).toISOString()}.`
+    problems.push({ kind: 'replaced', topic: name, message })
+  }
+  const [first] = described.values()
+  if (topics.length === 0 && first instanceof Error) throw first
+  return { topics, carried, denied: hidden.filter((name) => !before.has(name)) }
+}
+
+async function openSource(
+  store: ObjectStore,
+  topic: TopicInfo,
+  newestFirst: readonly ListedRun[],
+): Promise<Source> {
+  const chunks = await listChunks(store, topic)
+  // For a new topic the search would read all runs.
+  const runs = chunks.size > 0 ? newestFirst : newestFirst.slice(0, 1)
+  const last = await firstWith(
+    runs,
+    ({ name, topicId }) => name === topic.name && topicId === topic.topicId,
+  )
+  return { topic, chunks, last, added: { records: 0, bytes: 0 }, ends: [] }
+}
+
+async function readDeliveries(
+  cluster: Cluster,
+  topics: readonly TopicInfo[],
+  problems: Problem[],
+): Promise<Map<string, QueueProgress>> {
+  const queues = topics.filter((topic) => deliveryTopicOf(topic) !== undefined)
+  try {
+    if (queues.length > 0) return await readQueueProgress(cluster)
+  } catch (error) {
+    for (const { name } of queues) {
+      const message = `A restore of ${name} may deliver records again, since ${DELAY_STATE_TOPIC} cannot be read: ${messageOf(error)}`
+      problems.push({ kind: 'unsaved', topic: name, message })
+    }
+  }
+  return new Map()
+}
+
+function buildRunTopic({ topic, last, ends }: Source, groups: GroupOffsets | undefined): RunTopic {
+  const { partitionCount, ...described } = topic
+  // A partition may have been added meanwhile.
+  const read = (groups?.byTopic.get(topic.name) ?? []).filter(
+    ({ partition }) => partition < partitionCount,
+  )
+  // With an older offset a group reads records again. Without any it may skip them.
+  const keyOf = ({ group, partition }: GroupOffset): string => `${partition} ${group}`
+  const keys = new Set(read.map(keyOf))
+  const earlier = (groups?.failures.length ?? 0) > 0 ? (last?.topic.groups ?? []) : []
+  const kept = earlier.filter((offset) => !keys.has(keyOf(offset)))
+  return { ...described, partitions: ends, groups: [...read, ...kept] }
 }
 
 /**
  * A listing silently leaves out what the user may not describe, and a wildcard grant does not cover
  * the topics of services.
  */
-async function leftOut(
+async function findHidden(
   admin: Admin,
   listed: readonly string[],
-  savedBefore: readonly RunTopic[] = [],
-): Promise<{ warnings: string[]; denied: string[] }> {
-  const before = savedBefore.map(({ name }) => name)
-  const missing = new Set([...OF_SERVICES, ...before]).difference(new Set(listed))
-  const outcomes = missing.size === 0 ? undefined : await admin.describeTopics([...missing])
-  const isDenied = (name: string): boolean =>
-    KafkaClientError.is(outcomes?.get(name), 'TOPIC_AUTHORIZATION_FAILED')
-  return {
-    warnings: before
-      .filter(isDenied)
-      .map((name) => `${name} was in the last run, but this user may not describe it`),
-    denied: OF_SERVICES.filter(isDenied),
-  }
+  savedBefore: readonly string[],
+): Promise<string[]> {
+  const missing = [...new Set([...OF_SERVICES, ...savedBefore]).difference(new Set(listed))]
+  const outcomes = missing.length === 0 ? undefined : await admin.describeTopics(missing)
+  return missing.filter((name) =>
+    KafkaClientError.is(outcomes?.get(name), 'TOPIC_AUTHORIZATION_FAILED'),
+  )
 }
 
 function lossesToReport(
   topic: TopicInfo,
-  last: TopicOfRun | undefined,
+  previous: PartitionBackupOptions['previous'],
   nowMs: number,
 ): PartitionBackupOptions['reports'] {
+  const ageMs = previous === undefined ? 0 : nowMs - completeMsOf(previous)
   return {
     deleted: !(PASSING.test(topic.name) && topic.configs['retention.ms'] === '-1'),
-    compacted:
-      last !== undefined &&
-      nowMs - last.runMs > Number(topic.effectiveConfigs['delete.retention.ms']),
+    compacted: ageMs > Number(topic.effectiveConfigs['delete.retention.ms']),
   }
 }
 

@@ -1,5 +1,5 @@
 import { KafkaClientError, parsePartitionKey } from '@samsa/client'
-import type { Admin } from '@samsa/client'
+import type { Admin, AdminOptions } from '@samsa/client'
 import { asError, partitionName } from '@samsa/stdx'
 import { BackupError } from './backup-error.ts'
 
@@ -15,66 +15,67 @@ export interface GroupOffset {
   readonly metadata?: string
 }
 
-/** The offsets of all groups, by topic. Throws if any group cannot be read. */
-export async function readGroupOffsets(admin: Admin): Promise<Map<string, GroupOffset[]>> {
-  const { groups, errors } = await admin.listGroups()
-  if (errors[0] !== undefined) throw new BackupError(`Cannot list all groups: ${errors[0].message}`)
+export interface GroupOffsets {
+  readonly byTopic: Map<string, GroupOffset[]>
+  /** One sentence for each group that cannot be read, and for a listing that is incomplete. */
+  readonly failures: string[]
+}
+
+/** The offsets of all groups that can be read. */
+export async function readGroupOffsets(
+  admin: Admin,
+  options: AdminOptions = {},
+): Promise<GroupOffsets> {
+  const { groups, errors } = await admin.listGroups(options)
   const byTopic = new Map<string, GroupOffset[]>()
-  const query = (isShare: boolean): Record<string, null> =>
-    Object.fromEntries(
-      groups
-        .filter(({ protocolType }) => (protocolType === 'share') === isShare)
-        .map(({ groupId }) => [groupId, null]),
-    )
+  const failures = errors.slice(0, 1).map(({ message }) => `Cannot list all groups: ${message}`)
   for (const isShare of [false, true]) {
-    for (const [group, offsets] of await listOffsets(admin, query(isShare), isShare)) {
-      for (const [key, { offset, metadata }] of offsets) {
-        const { topic, partition } = parsePartitionKey(key)
-        if (!byTopic.has(topic)) byTopic.set(topic, [])
-        byTopic.get(topic)?.push({
-          group,
-          partition,
-          offset,
-          ...(isShare && { isShareGroup: true }),
-          ...(metadata !== '' && { metadata }),
-        })
+    const ids = groups
+      .filter(({ protocolType }) => (protocolType === 'share') === isShare)
+      .map(({ groupId }) => groupId)
+    const listed = await listOffsets(admin, ids, isShare, options)
+    failures.push(...listed.failures)
+    for (const { topic, ...offset } of listed.offsets) {
+      if (!byTopic.has(topic)) byTopic.set(topic, [])
+      byTopic.get(topic)?.push(offset)
+    }
+  }
+  return { byTopic, failures }
+}
+
+/** A group that does not exist has none. */
+async function listOffsets(
+  admin: Admin,
+  groups: readonly string[],
+  isShare: boolean,
+  options: AdminOptions = {},
+): Promise<{ offsets: (GroupOffset & { topic: string })[]; failures: string[] }> {
+  const offsets: (GroupOffset & { topic: string })[] = []
+  const failures: string[] = []
+  if (groups.length === 0) return { offsets, failures }
+  const query = Object.fromEntries(groups.map((group) => [group, null]))
+  for (const [group, outcomes] of await (isShare
+    ? admin.listShareGroupOffsets(query, options)
+    : admin.listConsumerGroupOffsets(query, options))) {
+    if (KafkaClientError.is(outcomes, 'GROUP_ID_NOT_FOUND')) continue
+    if (outcomes instanceof Error) {
+      failures.push(`Cannot read the offsets of the group ${group}: ${outcomes.message}`)
+      continue
+    }
+    for (const [key, found] of outcomes) {
+      if (found === null) continue
+      const place = { group, ...parsePartitionKey(key) }
+      if (found instanceof Error)
+        failures.push(`Cannot read the offset of the group ${group} in ${key}: ${found.message}`)
+      else if ('startOffset' in found)
+        offsets.push({ ...place, offset: found.startOffset, isShareGroup: true })
+      else {
+        const { offset, metadata } = found
+        offsets.push({ ...place, offset, ...(metadata !== '' && { metadata }) })
       }
     }
   }
-  return byTopic
-}
-
-type Listed = Map<string, Map<string, { readonly offset: number; readonly metadata: string }>>
-
-/** By group and partition. A group that does not exist has none. */
-async function listOffsets(
-  admin: Admin,
-  query: Readonly<Record<string, null>>,
-  isShare: boolean,
-): Promise<Listed> {
-  const listed: Listed = new Map()
-  if (Object.keys(query).length === 0) return listed
-  for (const [group, outcomes] of await (isShare
-    ? admin.listShareGroupOffsets(query)
-    : admin.listConsumerGroupOffsets(query))) {
-    if (KafkaClientError.is(outcomes, 'GROUP_ID_NOT_FOUND')) continue
-    if (outcomes instanceof Error)
-      throw new BackupError(`Cannot read the offsets of the group ${group}: ${outcomes.message}`)
-    const offsets = new Map<string, { offset: number; metadata: string }>()
-    for (const [key, found] of outcomes) {
-      if (found instanceof Error)
-        throw new BackupError(
-          `Cannot read the offset of the group ${group} in ${key}: ${found.message}`,
-        )
-      if (found !== null)
-        offsets.set(
-          key,
-          'startOffset' in found ? { offset: found.startOffset, metadata: '' } : found,
-        )
-    }
-    listed.set(group, offsets)
-  }
-  return listed
+  return { offsets, failures }
 }
 
 /**
@@ -90,10 +91,12 @@ export async function commitOffsets(
   for (const [group, own] of Map.groupBy(offsets, (offset) => offset.group)) {
     const isShare = own[0]?.isShareGroup === true
     try {
-      const present = (await listOffsets(admin, { [group]: null }, isShare)).get(group)
+      const listed = await listOffsets(admin, [group], isShare)
+      if (listed.failures[0] !== undefined) throw new BackupError(listed.failures[0])
+      const present = new Map(listed.offsets.map((found) => [partitionName(found), found.offset]))
       const wanted = own
         .map(({ partition, offset, metadata = '' }) => ({ topic, partition, offset, metadata }))
-        .filter((commit) => commit.offset > (present?.get(partitionName(commit))?.offset ?? -1))
+        .filter((commit) => commit.offset > (present.get(partitionName(commit)) ?? -1))
       if (wanted.length > 0)
         (
           await (isShare

@@ -8,6 +8,8 @@ import {
   errorCodes,
   FetchRequest,
   FetchResponse,
+  OffsetForLeaderEpochRequest,
+  OffsetForLeaderEpochResponse,
   RecordBatch,
 } from '@samsa/protocol'
 import { partitionName } from '@samsa/stdx'
@@ -17,6 +19,18 @@ const FETCH = { request: FetchRequest, response: FetchResponse }
 /** The last version with topic names. */
 const FETCH_BY_NAME = 12
 const FETCH_BYTES = 4 * 1024 * 1024
+
+const EPOCH_END = { request: OffsetForLeaderEpochRequest, response: OffsetForLeaderEpochResponse }
+
+/** What identifies a batch in a log. */
+export interface BatchMark {
+  readonly baseOffset: number
+  readonly nextOffset: number
+  readonly leaderEpoch: number
+  readonly recordCount: number
+  /** Null if compaction has set a delete horizon, which changes it. */
+  readonly crc: number | null
+}
 
 export interface Fetched {
   /**
@@ -28,6 +42,14 @@ export interface Fetched {
   readonly nextOffset: number
   /** Whether compaction has removed records in between. */
   readonly hasGaps: boolean
+  /** The last batch below `nextOffset`, also an aborted one. */
+  readonly last: BatchMark | undefined
+}
+
+export function markOf(batch: RecordBatch): BatchMark {
+  const { baseOffset, nextOffset, partitionLeaderEpoch: leaderEpoch, recordCount } = batch
+  const crc = batch.deleteHorizonMs === undefined ? batch.crc : null
+  return { baseOffset, nextOffset, leaderEpoch, recordCount, crc }
 }
 
 /** Sends a request to the leader of a partition, again after retriable errors. */
@@ -58,6 +80,25 @@ export function checkCode(errorCode: number, place: TopicPartition, detail?: str
 }
 
 /**
+ * The offset at which the leader's log continues with a later epoch, or ends (KIP-320). Infinity if
+ * the leader does not know.
+ */
+export async function fetchEpochEnd(
+  cluster: Cluster,
+  place: TopicPartition,
+  leaderEpoch: number,
+): Promise<number> {
+  if (leaderEpoch < 0) return Infinity
+  const partitions = [{ partition: place.partition, currentLeaderEpoch: -1, leaderEpoch }]
+  const request = { replicaId: -1, topics: [{ topic: place.topic, partitions }] }
+  return await atLeader(cluster, place, async (connection) => {
+    const found = (await connection.call(EPOCH_END, request)).topics[0]?.partitions[0]
+    checkCode(found?.errorCode ?? errorCodes.UNKNOWN_SERVER_ERROR, place)
+    return found === undefined || found.endOffset < 0 ? Infinity : found.endOffset
+  })
+}
+
+/**
  * One fetch with `read_committed`, of batches that begin below `endOffset`. Unlike a consumer it
  * keeps the batches whole, and the commit markers.
  */
@@ -67,9 +108,9 @@ export async function fetchCommitted(
   offset: number,
   endOffset: number,
 ): Promise<Fetched> {
-  const partitions = [
-    { partition: place.partition, fetchOffset: offset, partitionMaxBytes: FETCH_BYTES },
-  ]
+  // A broker always returns the first batch.
+  const partitionMaxBytes = endOffset === offset + 1 ? 1 : FETCH_BYTES
+  const partitions = [{ partition: place.partition, fetchOffset: offset, partitionMaxBytes }]
   const request = {
     maxWaitMs: 200,
     minBytes: 1,
@@ -89,15 +130,22 @@ export async function fetchCommitted(
   const batches: RecordBatch[] = []
   let nextOffset = offset
   let hasGaps = false
+  let last: RecordBatch | undefined
   for (let view = reader.next(); view !== undefined; view = reader.next()) {
     const batch = new RecordBatch(view.buffer, view.start)
     hasGaps ||= Math.min(batch.baseOffset, endOffset) > nextOffset
     if (batch.baseOffset >= endOffset)
-      return { batches, nextOffset: Math.max(nextOffset, endOffset), hasGaps }
+      return {
+        batches,
+        nextOffset: Math.max(nextOffset, endOffset),
+        hasGaps,
+        last: last && markOf(last),
+      }
     if (!batch.isCrcValid) throw damaged(place, nextOffset)
     const isAborted = aborted.includes(batch)
     if (batch.nextOffset <= nextOffset) continue
     nextOffset = batch.nextOffset
+    last = batch
     hasGaps ||= batch.recordCount <= batch.lastOffsetDelta
     const isKept = batch.isControlBatch
       ? isCommitMarker(batch)
@@ -105,7 +153,7 @@ export async function fetchCommitted(
     if (isKept) batches.push(batch)
   }
   if (reader.error !== undefined) throw damaged(place, nextOffset)
-  return { batches, nextOffset, hasGaps }
+  return { batches, nextOffset, hasGaps, last: last && markOf(last) }
 }
 
 function isCommitMarker(batch: RecordBatch): boolean {

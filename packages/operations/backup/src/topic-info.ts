@@ -21,18 +21,32 @@ export interface TopicInfo {
   readonly effectiveConfigs: Configs
 }
 
+/** Throws the error of the first topic that cannot be described. */
 export async function describeTopics(admin: Admin, names: readonly string[]): Promise<TopicInfo[]> {
-  if (names.length === 0) return []
+  return [...(await describeEach(admin, names)).values()].map((info) => {
+    if (info instanceof Error) throw info
+    return info
+  })
+}
+
+/** By name. The `cause` of an error is the cluster's. */
+export async function describeEach(
+  admin: Admin,
+  names: readonly string[],
+): Promise<Map<string, TopicInfo | BackupError>> {
+  if (names.length === 0) return new Map()
   const topics = await admin.describeTopics(names)
   const configs = await admin.describeConfigs(names.map((name) => ({ type: 'TOPIC', name })))
-  return names.map((name) => {
-    const found = topics.get(name)
-    if (KafkaClientError.is(found, 'UNKNOWN_TOPIC_OR_PARTITION'))
-      throw new BackupError(`The topic ${name} does not exist`, { cause: found })
-    if (found instanceof Error)
-      throw new BackupError(`Cannot read the topic ${name}: ${found.message}`, { cause: found })
+  const describe = (name: string): TopicInfo | BackupError => {
+    const cause = [topics.get(name), configs.get(`TOPIC ${name}`)].find(
+      (found) => found instanceof Error,
+    )
+    if (KafkaClientError.is(cause, 'UNKNOWN_TOPIC_OR_PARTITION'))
+      return new BackupError(`The topic ${name} does not exist`, { cause })
+    if (cause instanceof Error)
+      return new BackupError(`Cannot read the topic ${name}: ${cause.message}`, { cause })
     const { topicId, partitions } = topics.one(name)
-    const entries = [...configs.one(`TOPIC ${name}`).values()].filter(({ value }) => value !== null)
+    const entries = configs.one(`TOPIC ${name}`).filter(({ value }) => value !== null)
     const recordOf = (some: typeof entries): Configs =>
       Object.fromEntries(some.map((entry) => [entry.name, entry.value ?? '']))
     return {
@@ -47,7 +61,8 @@ export async function describeTopics(admin: Admin, names: readonly string[]): Pr
       configs: recordOf(entries.filter(({ source }) => source === 'DYNAMIC_TOPIC_CONFIG')),
       effectiveConfigs: recordOf(entries),
     }
-  })
+  }
+  return new Map(names.map((name) => [name, describe(name)]))
 }
 
 export function partitionsOf({
@@ -57,10 +72,7 @@ export function partitionsOf({
   return Array.from({ length: partitionCount }, (_, partition) => ({ topic: name, partition }))
 }
 
-/**
- * Returns a look-up of the log start and the high watermark. All partitions are asked at once, so
- * their ends are of nearly the same moment.
- */
+/** Returns a look-up of the log start and the high watermark. */
 export async function offsetRanges(
   admin: Admin,
   places: readonly TopicPartition[],

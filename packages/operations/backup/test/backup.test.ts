@@ -104,7 +104,8 @@ test('a run adds only what is new, also after a kill at any object', async () =>
   await it.write('i')
   assert.equal((await it.backUp()).topics[0]?.records, 1)
   assert.deepEqual(it.keys().slice(0, -1), first)
-  assert.deepEqual(await verifyBackup(it), { runs: 2, chunks: 4, records: 9, problems: [] })
+  const findings = { problems: [], omissions: [], notes: [] }
+  assert.deepEqual(await verifyBackup(it), { runs: 2, chunks: 4, records: 9, ...findings })
   assert.deepEqual(await it.values('growing'), 'abcdefghi'.split(''))
 })
 
@@ -247,7 +248,7 @@ test('a topic that was deleted and created again has two histories', async () =>
   await source.deleteTopic('reborn')
   await source.createTopic('reborn')
   await it.write('new')
-  await it.backUp()
+  assert.match((await it.backUp()).warnings.join(), /deleted and created again.*--run 20/)
   assert.deepEqual(
     [await it.values('second'), await it.values('former', { atMs })],
     [['new'], ['old1', 'old2']],

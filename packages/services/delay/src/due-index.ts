@@ -1,6 +1,5 @@
-import { parseDueTime } from './due-time.ts'
-import { comparePlaces, isDelivered, withMark } from './marks.ts'
-import type { Mark, Place } from './marks.ts'
+import { comparePlaces, isDelivered, parseDueTime, withMark } from '@samsa/config'
+import type { Mark, Place } from '@samsa/config'
 import { queuedRecord } from './queued-record.ts'
 import type { FetchedRecord, QueuedRecord } from './queued-record.ts'
 

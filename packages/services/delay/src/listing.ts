@@ -1,7 +1,5 @@
 import type { Cluster } from '@samsa/client'
-import { queueOf } from '@samsa/config'
-import { parseDueTime } from './due-time.ts'
-import { comparePlaces, isDelivered } from './marks.ts'
+import { comparePlaces, isDelivered, parseDueTime, queueOf } from '@samsa/config'
 import { decodeRecords } from './queued-record.ts'
 import { RemoteLog } from './remote-log.ts'
 import { StateLog, stateKey } from './state-log.ts'

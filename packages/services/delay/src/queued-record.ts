@@ -1,4 +1,6 @@
 import type { FetchedRecords } from '@samsa/client'
+import { DELAY_HEADERS } from '@samsa/config'
+import type { DueTime, Place } from '@samsa/config'
 import { boundedRecordAt, RECORD_LIMITS } from '@samsa/protocol'
 import type {
   CompressionType,
@@ -7,9 +9,6 @@ import type {
   RecordBatch,
   RecordCursor,
 } from '@samsa/protocol'
-import { DELAY_HEADERS } from './due-time.ts'
-import type { DueTime } from './due-time.ts'
-import type { Place } from './marks.ts'
 
 interface Origin {
   /**

@@ -1,25 +1,16 @@
 import { hash } from 'node:crypto'
 import { KafkaClientError } from '@samsa/client'
 import type { Cluster } from '@samsa/client'
+import type { QueueProgress } from '@samsa/config'
 import { buildBatch } from '@samsa/protocol'
 import { Sequence } from '@samsa/stdx'
-import type { Mark } from './marks.ts'
 import { RemoteLog, sequenceAfter } from './remote-log.ts'
 import { STATE_TOPIC } from './topics.ts'
 
-/**
- * The progress of one partition of a queue. It is stored as JSON under the key
- * `QUEUE_ID/PARTITION`.
- */
-export interface QueueState {
+/** What the schedulers store for one partition of a queue. */
+export interface QueueState extends QueueProgress {
   /** Each change adds 1. */
   readonly version: number
-  /** The queue is not needed below this offset. */
-  readonly startOffset: number
-  /** They include the outbox. */
-  readonly marks: readonly Mark[]
-  /** The offsets of the records that are being delivered, in order. */
-  readonly outbox: readonly number[]
   /**
    * The next batch: the first records of the outbox. It may have been written. With `refusal` it
    * is for the topic of rejected records.

@@ -2,9 +2,15 @@
 import { Admin, KafkaClientError, offsetsFor } from '@samsa/client'
 import type { Cluster, NewTopic, TopicMetadata } from '@samsa/client'
 import * as toolkit from '@samsa/client/toolkit'
-import { DELAYED_DELIVERY_PREFIX, delayedTopicsIn, queueOf, rejectedTopicOf } from '@samsa/config'
+import {
+  DELAY_STATE_TOPIC,
+  DELAYED_DELIVERY_PREFIX,
+  delayedTopicsIn,
+  queueOf,
+  rejectedTopicOf,
+} from '@samsa/config'
 
-export const STATE_TOPIC = '_samsa-delays'
+export const STATE_TOPIC = DELAY_STATE_TOPIC
 const ALL_BROKERS = { type: 'BROKER', name: '' } as const
 /** Only the scheduler deletes from a queue. */
 const KEEP = { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'retention.bytes': '-1' }

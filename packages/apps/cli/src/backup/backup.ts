@@ -25,9 +25,10 @@ interface RestoreFlags extends Flags {
   readonly skipDamaged?: boolean
   readonly list?: boolean
   readonly verify?: boolean
+  readonly compare?: boolean
 }
 
-/** `samsa backup`. Returns 3 if the run is complete but lacks records. */
+/** `samsa backup`. Returns 3 if the run lacks something, or the cluster has lost records. */
 export async function backup(
   terminal: Terminal,
   topics: string[],
@@ -53,7 +54,11 @@ export async function backup(
     formatBytes(topic.bytes),
     topic.groups,
   ])
-  const text = `${table(['topic', 'partitions', 'new records', 'new bytes', 'groups'], rows)}The run ${timeText(report.timeMs)} is complete.\n`
+  const verdict =
+    report.warnings.length === 0
+      ? 'is complete'
+      : `has ended with ${counted(report.warnings.length, 'problem')}`
+  const text = `${table(['topic', 'partitions', 'new records', 'new bytes', 'groups'], rows)}The run ${timeText(report.timeMs)} ${verdict}.\n`
   if (report.denied.length > 0)
     terminal.err(
       `Not saved, if they exist: ${report.denied.join(', ')}. This user needs grants that name them.\n`,
@@ -63,8 +68,8 @@ export async function backup(
 }
 
 /**
- * `samsa restore`. Returns 1 if a group has not got its offsets, and 3 if damaged objects were
- * skipped.
+ * `samsa restore`. Returns 1 if a group has not got its offsets, and 3 if the restore lacks
+ * something.
  */
 export async function restore(
   terminal: Terminal,
@@ -73,7 +78,7 @@ export async function restore(
 ): Promise<number> {
   if (flags.list === true)
     return await withStore(flags.from, (store) => list(terminal, store, flags))
-  if (flags.verify === true)
+  if (flags.verify === true || flags.compare === true)
     return await withStore(flags.from, (store) => verify(terminal, store, flags))
   const progress = new Progress(terminal, 'Restored')
   const options: backups.RestoreOptions = {
@@ -119,31 +124,51 @@ export async function restore(
 }
 
 async function list(terminal: Terminal, store: ObjectStore, flags: Flags): Promise<number> {
-  const runs: { run: string; topics: string[]; groups: number }[] = []
-  for (const run of await backups.readRuns(store)) {
-    const { timeMs, topics } = await run.read()
-    const groups = new Set(topics.flatMap((topic) => topic.groups.map(({ group }) => group))).size
-    runs.push({ run: timeText(timeMs), topics: topics.map(({ name }) => name), groups })
-  }
-  const rows = runs.map(({ run, topics, groups }) => [run, groups, listed(topics)])
-  await print(terminal, flags, runs, table(['run', 'groups', 'topics'], rows), [])
+  // It rejects a place without a backup.
+  await backups.readRuns(store)
+  const runs = (await backups.describeBackup(store)).reverse().map((run) => ({
+    run: timeText(run.timeMs),
+    topics: run.topics.map(({ name }) => name),
+    groups: run.groups,
+    problems: run.problems.map(({ message }) => message),
+  }))
+  const rows = runs.map(({ run, topics, groups, problems }) => [
+    run,
+    groups,
+    problems.length,
+    listed(topics),
+  ])
+  await print(terminal, flags, runs, table(['run', 'groups', 'problems', 'topics'], rows), [])
   return 0
 }
 
-async function verify(terminal: Terminal, store: ObjectStore, flags: Flags): Promise<number> {
+/** Returns 1 for a backup that is damaged or contradicts the cluster, and 3 for one with omissions. */
+async function verify(
+  terminal: Terminal,
+  store: ObjectStore,
+  flags: RestoreFlags,
+): Promise<number> {
   const progress = new Progress(terminal, 'Checked')
   const result = await backups.verifyBackup(store, (records, bytes) => progress.add(records, bytes))
   progress.finish()
-  const { runs, chunks, problems } = result
-  const verdict = problems.length === 0 ? 'is sound' : 'is damaged'
-  await print(
-    terminal,
-    flags,
-    result,
-    `The backup ${verdict}: ${counted(runs, 'run')}, ${counted(chunks, 'chunk')}.\n`,
-    problems,
-  )
-  return problems.length > 0 ? 1 : 0
+  const { runs, chunks, problems, omissions, notes } = result
+  const differences =
+    flags.compare === true
+      ? await withClusterOf(await propertiesWithLongTimeout(flags), (cluster) =>
+          backups.compareWithCluster(cluster, store),
+        )
+      : []
+  const verdicts = [
+    { findings: problems, verdict: 'is damaged', code: 1 },
+    { findings: differences, verdict: 'differs from the cluster', code: 1 },
+    { findings: omissions, verdict: 'is undamaged, but incomplete', code: 3 },
+  ]
+  const { verdict = 'is sound', code = 0 } =
+    verdicts.find(({ findings }) => findings.length > 0) ?? {}
+  const text = `The backup ${verdict}: ${counted(runs, 'run')}, ${counted(chunks, 'chunk')}.\n`
+  const findings = [...problems, ...differences, ...omissions, ...notes]
+  await print(terminal, flags, { ...result, differences }, text, findings)
+  return code
 }
 
 async function print(

@@ -26,7 +26,7 @@ export function backup(root: Command, terminal: Terminal, exit: (code: number) =
     .addOption(outputOption())
     .addHelpText(
       'after',
-      `${S3_HELP}\nThe exit code is 3 if the backup lacks records.\n\nExample:\n  samsa backup orders --to s3://backups/kafka`,
+      `${S3_HELP}\nA run saves all that is available. The exit code is 3 if it lacks something.\n\nExample:\n  samsa backup orders --to s3://backups/kafka`,
     )
     .action(async (topics: string[], flags) =>
       exit(await (await commands()).backup(terminal, topics, flags)),
@@ -55,8 +55,14 @@ export function backup(root: Command, terminal: Terminal, exit: (code: number) =
       '--skip-damaged',
       'leave out the records of objects that are missing or damaged; the exit code is then 3',
     )
-    .addOption(new Option('--list', 'only list the runs of the backup').conflicts('verify'))
-    .option('--verify', 'only check that all objects are there and match their checksums')
+    .addOption(
+      new Option('--list', 'only list the runs of the backup').conflicts(['verify', 'compare']),
+    )
+    .option('--verify', 'only check all objects, and name what the runs could not save')
+    .option(
+      '--compare',
+      'as --verify, and also compare the last run with the records in the cluster',
+    )
     .addOption(outputOption())
     .addHelpText(
       'after',

@@ -4,6 +4,8 @@ import type { Properties } from '../config-entry.ts'
 
 export const DELAYED_DELIVERY_PREFIX = 'delayed.delivery.'
 export const DELAYED_DELIVERY_KEY = /^delayed\.delivery\.[\w.-]+$/
+/** The schedulers keep their progress in this topic. */
+export const DELAY_STATE_TOPIC = '_samsa-delays'
 
 /** The topics whose switch is on. */
 export function delayedTopicsIn(properties: Properties): string[] {

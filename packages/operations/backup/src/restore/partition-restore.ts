@@ -8,7 +8,6 @@ import { BackupError } from '../backup-error.ts'
 import { eachRecord } from '../batch-rebuilding.ts'
 import { atLeader, checkCode } from '../partition-requests.ts'
 import { BatchPacker } from './batch-packer.ts'
-import type { StoredPartition } from './stored-partition.ts'
 
 const PRODUCE = { request: ProduceRequest, response: ProduceResponse }
 /** The last version with topic names. */
@@ -25,7 +24,7 @@ export interface TargetPartition extends TopicPartition {
 
 export interface PartitionRestoreOptions {
   readonly cluster: Cluster
-  readonly source: StoredPartition
+  readonly source: AsyncIterable<readonly RecordBatch[]>
   readonly target: TargetPartition
   readonly producerId: number
   readonly maxMessageBytes: number
@@ -68,7 +67,7 @@ export async function restorePartition(
       writtenTo += batch.recordCount
     }
   }
-  for await (const batches of source.batches()) {
+  for await (const batches of source) {
     for (const batch of batches) {
       for (
         let offset = untranslated.at(-1);

@@ -1,7 +1,10 @@
+import type { ObjectStore } from '@samsa/ports'
 import { listed } from '@samsa/stdx'
 import { BackupError } from '../backup-error.ts'
+import { buildChain, listChunks } from '../store/chunks.ts'
 import { firstWith } from '../store/runs.ts'
-import type { ListedRun, RunTopic } from '../store/runs.ts'
+import type { ListedRun, RunTopic, TopicOfRun } from '../store/runs.ts'
+import { StoredPartition } from './stored-partition.ts'
 
 export interface TopicPlan {
   /**
@@ -18,33 +21,72 @@ export interface TopicPlan {
 /**
  * Chooses the runs for each topic. Without `atMs` that is the last one with the topic. With it,
  * configs and groups are those of the last run before that time, so that a group repeats records
- * instead of missing some, and the records are those of the first run after it.
+ * instead of missing some, and the records are those of the first complete run after it. `others`
+ * are the topics of these runs that were not named.
  */
 export async function planRestore(
+  store: ObjectStore,
   runs: readonly ListedRun[],
   names: readonly string[] | undefined,
   atMs = Infinity,
-): Promise<TopicPlan[]> {
+): Promise<{ plans: TopicPlan[]; others: TopicPlan[] }> {
   const earlier = runs.filter(({ timeMs }) => timeMs <= atMs).reverse()
   const later = runs.filter(({ timeMs }) => timeMs > atMs)
   const around = await Promise.all([earlier[0], later[0]].flatMap((run) => run?.read() ?? []))
   const known = [...new Set(around.flatMap(({ topics }) => topics.map(({ name }) => name)))].sort()
+  const wanted = new Set(names ?? known)
   const plans: TopicPlan[] = []
-  for (const name of new Set(names ?? known)) {
+  for (const name of new Set([...wanted, ...known])) {
     const before = await firstWith(earlier, (stored) => stored.name === name)
-    const next = await firstWith(later, (stored) => stored.name === name)
-    const after =
-      before === undefined || next?.topic.topicId === before.topic.topicId
-        ? (next ?? before)
-        : before
-    if (after === undefined)
+    const first = before ?? (await firstWith(later, (stored) => stored.name === name))
+    if (first === undefined)
       throw new BackupError(`The backup has no topic ${name}. It has: ${listed(known)}`)
-    const { topic, runMs } = before ?? after
-    plans.push({
-      topic: { ...after.topic, configs: topic.configs, groups: topic.groups },
-      runMs: after.runMs,
-      groupsMs: runMs,
-    })
+    const isSame = (stored: RunTopic): boolean =>
+      stored.name === name && stored.topicId === first.topic.topicId
+    const after =
+      (await firstWith(later, (stored) => isSame(stored) && isComplete(stored))) ??
+      (await firstWith(later.toReversed(), isSame)) ??
+      first
+    const topic = await combine(store, first, after, atMs)
+    plans.push({ topic, runMs: after.runMs, groupsMs: first.runMs })
   }
-  return plans
+  return { plans: plans.slice(0, wanted.size), others: plans.slice(wanted.size) }
+}
+
+function isComplete({ partitions }: RunTopic): boolean {
+  return partitions.every(({ completeMs }) => completeMs === undefined)
+}
+
+/**
+ * The configs and groups of one run with the records of a later one. A partition that was truncated
+ * in between has its new history only if that had begun at the wanted time.
+ */
+async function combine(
+  store: ObjectStore,
+  { topic: before }: TopicOfRun,
+  { topic: after }: TopicOfRun,
+  atMs: number,
+): Promise<RunTopic> {
+  const partitions = [...after.partitions]
+  let { groups } = before
+  for (const [index, end] of after.partitions.entries()) {
+    const old = before.partitions[index]
+    const cutOffset = Math.min(...(end.truncations?.slice(old?.truncations?.length ?? 0) ?? []))
+    if (old === undefined || cutOffset >= old.endOffset) continue
+    const chain = buildChain((await listChunks(store, after)).get(index) ?? [], end)
+    const added = chain.filter(({ fromOffset }) => fromOffset >= cutOffset)
+    if ((await readFirstTime(new StoredPartition(store, added, end, () => undefined))) > atMs) {
+      partitions[index] = old
+      continue
+    }
+    groups = groups.map((group) =>
+      group.partition === index ? { ...group, offset: Math.min(group.offset, cutOffset) } : group,
+    )
+  }
+  return { ...before, replicationFactor: after.replicationFactor, partitions, groups }
+}
+
+async function readFirstTime(partition: StoredPartition): Promise<number> {
+  for await (const [first] of partition.batches()) if (first) return first.maxTimestamp
+  return Infinity
 }

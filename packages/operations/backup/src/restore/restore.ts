@@ -5,17 +5,19 @@ import { sumOf } from '@samsa/stdx'
 import { BackupError } from '../backup-error.ts'
 import { commitOffsets } from '../group-offsets.ts'
 import { sideBySide } from '../side-by-side.ts'
-import { buildChain, holesIn, listChunks, spanText, listTopicIds } from '../store/chunks.ts'
-import type { Span } from '../store/chunks.ts'
+import { listTopicIds } from '../store/chunks.ts'
 import { retrying } from '../store/retrying-store.ts'
 import { firstWith, readRuns } from '../store/runs.ts'
 import type { ListedRun, RunTopic } from '../store/runs.ts'
+import { countGroups } from '../store/summaries.ts'
 import { describeTopics, portableConfigs } from '../topic-info.ts'
 import { restorePartition } from './partition-restore.ts'
 import type { RestoredPartition } from './partition-restore.ts'
 import { planRestore } from './restore-plan.ts'
 import type { TopicPlan } from './restore-plan.ts'
-import { DAMAGE_ADVICE, StoredPartition } from './stored-partition.ts'
+import { keepSavedDefaults } from './saved-defaults.ts'
+import { selectRecords } from './selection.ts'
+import type { Selection } from './selection.ts'
 import {
   createTarget,
   finishTarget,
@@ -75,14 +77,13 @@ export interface RestoreReport {
   readonly warnings: string[]
   /** Groups whose offsets were not committed. The restore can be repeated for them. */
   readonly failures: string[]
-  /** With `skipsDamaged`: what was left out. */
+  /** What the restore lacks: what its runs could not save, and damaged objects that it skipped. */
   readonly losses: string[]
 }
 
 interface Task {
   readonly plan: TopicPlan
   readonly wanted: Wanted
-  readonly sources: readonly StoredPartition[]
   readonly existing: TargetTopic | undefined
 }
 
@@ -101,7 +102,7 @@ export async function restore(
   const runs = (await readRuns(store)).filter(({ timeMs }) => timeMs <= (options.runMs ?? Infinity))
   const lastRun = runs.at(-1)
   if (lastRun === undefined) throw new BackupError(`${store.url} has no run at or before that time`)
-  const plans = await planRestore(runs, options.topics, options.atMs)
+  const { plans, others } = await planRestore(store, runs, options.topics, options.atMs)
   checkNames(plans, options)
   const brokers = (await admin.describeCluster()).nodes.length
   const present = new Set(
@@ -117,43 +118,42 @@ export async function restore(
       report.warnings.push(`${wanted.name} was left out, because this cluster has it already.`)
       continue
     }
-    const sources = await openSources(store, plan.topic, options, report)
+    for (const loss of await listUnsaved(runs, plan, options))
+      if (!report.losses.includes(loss)) report.losses.push(loss)
     report.warnings.push(...(await hintAtSameName(store, runs, plan.topic)))
     tasks.push({
       plan,
       wanted,
-      sources,
       existing: present.has(wanted.name) ? await inspectTarget(cluster, admin, wanted) : undefined,
     })
   }
+  const select = await selectRecords({
+    store,
+    plans: tasks.map(({ plan }) => plan),
+    others,
+    atMs: options.atMs ?? Infinity,
+    skipsDamaged: options.skipsDamaged === true,
+    report,
+  })
   options.onStart?.(lastRun.timeMs)
-  for (const task of tasks) await restoreTopic(cluster, admin, task, options, report)
+  for (const task of tasks) await restoreTopic(cluster, task, select, options, report)
   return report
 }
 
-async function openSources(
-  store: ObjectStore,
-  topic: RunTopic,
-  options: RestoreOptions,
-  { losses }: RestoreReport,
-): Promise<StoredPartition[]> {
-  const chunks = await listChunks(store, topic)
-  return topic.partitions.map((end, index) => {
-    const lose = (span: Span): void => {
-      const text = `The backup has lost the ${spanText(span, `${topic.name}-${index}`)}.`
-      if (options.skipsDamaged !== true) throw new BackupError(`${text} ${DAMAGE_ADVICE}`)
-      if (!losses.includes(text)) losses.push(text)
-    }
-    const chain = buildChain(chunks.get(index) ?? [], end.endOffset)
-    holesIn(chain, end.endOffset).forEach(lose)
-    return new StoredPartition(
-      store,
-      chain,
-      end,
-      options.atMs,
-      options.skipsDamaged === true ? lose : undefined,
-    )
-  })
+/** What the run of a topic could not save, and a restore therefore lacks. */
+async function listUnsaved(
+  runs: readonly ListedRun[],
+  plan: TopicPlan,
+  { groups }: RestoreOptions,
+): Promise<string[]> {
+  const problemsOf = async (timeMs: number, topic: string | undefined): Promise<string[]> => {
+    const run = await runs.find((listed) => listed.timeMs === timeMs)?.read()
+    return (run?.problems ?? [])
+      .filter((problem) => problem.kind === 'unsaved' && problem.topic === topic)
+      .map(({ message }) => `The run ${new Date(timeMs).toISOString()} is incomplete: ${message}`)
+  }
+  const ofGroups = groups === false ? [] : await problemsOf(plan.groupsMs, undefined)
+  return [...(await problemsOf(plan.runMs, plan.topic.name)), ...ofGroups]
 }
 
 /**
@@ -205,20 +205,24 @@ function resolveWanted({ topic }: TopicPlan, options: RestoreOptions, brokers: n
 
 async function restoreTopic(
   cluster: Cluster,
-  admin: Admin,
   task: Task,
+  select: Selection,
   options: RestoreOptions,
   report: RestoreReport,
 ): Promise<void> {
+  const admin = new Admin(cluster)
   const { name, source } = task.wanted
   const unknown = task.existing === undefined ? await createTarget(cluster, admin, task.wanted) : []
   if (unknown.length > 0)
     report.warnings.push(
       `${name} lacks configs that this cluster does not know: ${unknown.join(', ')}.`,
     )
-  const target = await (task.existing
+  const found = await (task.existing
     ? overrideConfigs(admin, task.existing, task.wanted)
     : inspectTarget(cluster, admin, task.wanted))
+  const defaults = await keepSavedDefaults(admin, task.wanted, isUnfinished(found))
+  report.warnings.push(...defaults.warnings)
+  const target = { ...found, effectiveConfigs: { ...found.effectiveConfigs, ...defaults.before } }
   const groups = options.groups === false ? [] : source.groups
   const checkWritable = (): void => {
     if (target.effectiveConfigs['message.timestamp.type'] !== 'LogAppendTime') return
@@ -229,7 +233,7 @@ async function restoreTopic(
   const partitions = await sideBySide(target.partitions, (partition) =>
     restorePartition({
       cluster,
-      source: task.sources[partition.partition] as StoredPartition,
+      source: select(task.plan, partition.partition),
       target: partition,
       producerId: producerIdFor(source),
       maxMessageBytes: Number(target.effectiveConfigs['max.message.bytes'] ?? Infinity),
@@ -240,7 +244,7 @@ async function restoreTopic(
       onProgress: options.onProgress,
     }),
   )
-  await finishTarget(admin, target, task.wanted)
+  await finishTarget(admin, target, task.wanted, defaults.after)
   const translated = groups.map((group) => ({
     ...group,
     offset: partitions[group.partition]?.translated.get(group.offset) ?? 0,
@@ -258,7 +262,7 @@ async function restoreTopic(
     name,
     source: source.name,
     ...counts,
-    groups: new Set(groups.map(({ group }) => group)).size - errors.size,
+    groups: countGroups(groups) - errors.size,
   })
 }
 

@@ -151,18 +151,19 @@ export async function overrideConfigs(
   }
 }
 
-/** Gives a topic that the restore has created its own timestamp configs. */
+/** Gives a topic its own timestamp configs, and `defaults` for those that it had inherited. */
 export async function finishTarget(
   admin: Admin,
   target: TargetTopic,
   { configs }: Wanted,
+  defaults: Configs,
 ): Promise<void> {
-  if (isUnfinished(target))
-    await setConfigs(admin, target.name, Object.keys(WHILE_RESTORING), configs)
+  const names = Object.keys(isUnfinished(target) ? WHILE_RESTORING : defaults)
+  await setConfigs(admin, target.name, names, { ...configs, ...defaults })
 }
 
 /** Removes those of the names that `configs` does not have. */
-async function setConfigs(
+export async function setConfigs(
   admin: Admin,
   topic: string,
   names: readonly string[],

@@ -43,8 +43,9 @@ export async function takeSnapshot(cluster: Cluster, options: SnapshotOptions): 
   const [info] = (await describeTopics(admin, [topic])) as [TopicInfo]
   const unknown = options.partitions?.find((partition) => partition >= info.partitionCount)
   if (unknown !== undefined) throw new BackupError(`The topic ${topic} has no partition ${unknown}`)
-  const offsets =
-    options.groups?.length === 0 ? [] : ((await readGroupOffsets(admin)).get(topic) ?? [])
+  const read = options.groups?.length === 0 ? undefined : await readGroupOffsets(admin)
+  if (read?.failures[0] !== undefined) throw new BackupError(read.failures[0])
+  const offsets = read?.byTopic.get(topic) ?? []
   const absent = options.groups?.find((name) => !offsets.some(({ group }) => group === name))
   if (absent !== undefined) throw new BackupError(`The group ${absent} has no offsets in ${topic}`)
   const partitions = await fetchRanges(cluster, info, options)

@@ -3,7 +3,7 @@ import { BatchReader, RecordBatch } from '@samsa/protocol'
 import { BackupError } from '../backup-error.ts'
 import { getChecked, putChecked } from './checked-objects.ts'
 
-const NAME = /\/(\d+)\/(\d{20})-(\d{20})-[0-9a-f]{32}\.log$/
+const NAME = /\/(\d+)\/(after-\d+-\d+\/)?(\d{20})-(\d{20})(-gap)?-[0-9a-f]{32}\.log$/
 
 /** A topic that was deleted and created again has another id, and chunks of its own. */
 export interface TopicIdentity {
@@ -24,10 +24,23 @@ export interface Span {
 export interface Chunk extends Span {
   readonly key: string
   readonly partition: number
+  /** The folder of its history within that of the partition; see `branchAt`. */
+  readonly branch: string
+  /** It is empty, because the cluster had deleted these records before a run could save them. */
+  readonly isGap: boolean
 }
 
 function folderOf({ name, topicId }: TopicIdentity): string {
   return `topics/${name}/${topicId}/`
+}
+
+/**
+ * After a truncation the same offsets mean other records, so their chunks have another folder.
+ * `truncations` are the offsets to which the partition was truncated, in the order of time.
+ */
+export function branchAt(truncations: readonly number[], offset: number): string {
+  const index = truncations.findLastIndex((truncation) => truncation <= offset)
+  return index < 0 ? '' : `after-${index + 1}-${truncations[index]}/`
 }
 
 export async function putChunk(
@@ -39,7 +52,8 @@ export async function putChunk(
   const range = [chunk.fromOffset, chunk.toOffset]
     .map((offset) => String(offset).padStart(20, '0'))
     .join('-')
-  await putChecked(store, `${folderOf(topic)}${chunk.partition}/${range}`, '.log', bytes)
+  const name = `${chunk.branch}${range}${chunk.isGap ? '-gap' : ''}`
+  await putChecked(store, `${folderOf(topic)}${chunk.partition}/${name}`, '.log', bytes)
 }
 
 /** By partition, in the order of their offsets. */
@@ -48,10 +62,10 @@ export async function listChunks(
   topic: TopicIdentity,
 ): Promise<Map<number, Chunk[]>> {
   const chunks = (await store.list(folderOf(topic))).flatMap(({ key }) => {
-    const [, partition, from, to] = NAME.exec(key) ?? []
-    return to === undefined
-      ? []
-      : [{ key, partition: Number(partition), fromOffset: Number(from), toOffset: Number(to) }]
+    const [, partition, branch = '', from, to, gap] = NAME.exec(key) ?? []
+    if (to === undefined) return []
+    const span = { fromOffset: Number(from), toOffset: Number(to) }
+    return [{ key, partition: Number(partition), branch, isGap: gap !== undefined, ...span }]
   })
   return Map.groupBy(chunks, ({ partition }) => partition)
 }
@@ -62,14 +76,27 @@ export async function listTopicIds(store: ObjectStore, name: string): Promise<Se
 }
 
 /**
- * The chunks that are needed for the offsets below `endOffset`. They overlap if two backups ran at
+ * The chunks that are needed for the offsets below `endOffset`, in the history with these
+ * truncations. A chunk with a truncation in it ends there. Chunks overlap if two backups ran at
  * once.
  */
-export function buildChain(chunks: readonly Chunk[], endOffset = Infinity): Chunk[] {
+export function buildChain(
+  chunks: readonly Chunk[],
+  {
+    truncations = [],
+    endOffset,
+  }: { readonly truncations?: readonly number[]; readonly endOffset: number },
+): Chunk[] {
   const chain: Chunk[] = []
-  for (const chunk of chunks)
-    if (chunk.fromOffset < endOffset && chunk.toOffset > (chain.at(-1)?.toOffset ?? 0))
-      chain.push(chunk)
+  for (let count = 0; count <= truncations.length; count++) {
+    const branch = branchAt(truncations.slice(0, count), Infinity)
+    const limit = Math.min(...truncations.slice(count))
+    for (const chunk of chunks.filter((stored) => stored.branch === branch)) {
+      const toOffset = Math.min(chunk.toOffset, limit)
+      const isNeeded = chunk.fromOffset < Math.min(endOffset, limit)
+      if (isNeeded && toOffset > (chain.at(-1)?.toOffset ?? 0)) chain.push({ ...chunk, toOffset })
+    }
+  }
   return chain
 }
 
@@ -87,12 +114,19 @@ export function spanText({ fromOffset, toOffset }: Span, partitionName: string):
   return `offsets ${fromOffset} to ${toOffset - 1} of ${partitionName}`
 }
 
-export async function readChunk(store: ObjectStore, { key }: Chunk): Promise<RecordBatch[]> {
+export function gapText(span: Span, partitionName: string): string {
+  return `The ${spanText(span, partitionName)} were deleted in the cluster, and the backup does not have them.`
+}
+
+export async function readChunk(
+  store: ObjectStore,
+  { key, toOffset }: Chunk,
+): Promise<RecordBatch[]> {
   const reader = new BatchReader(await getChecked(store, key))
   const batches: RecordBatch[] = []
   for (let view = reader.next(); view !== undefined; view = reader.next())
     batches.push(new RecordBatch(view.buffer, view.start))
   if (reader.error !== undefined)
     throw new BackupError(`${store.url}/${key} cannot be read: ${reader.error}`)
-  return batches
+  return batches.filter(({ baseOffset }) => baseOffset < toOffset)
 }

@@ -1,11 +1,14 @@
+import type { QueueProgress } from '@samsa/config'
 import type { ObjectStore } from '@samsa/ports'
 import { BackupError } from '../backup-error.ts'
 import type { GroupOffset } from '../group-offsets.ts'
+import type { BatchMark } from '../partition-requests.ts'
 import type { Configs } from '../topic-info.ts'
 import { getChecked, putChecked } from './checked-objects.ts'
 import type { TopicIdentity } from './chunks.ts'
 
-const FORMAT = 1
+/** Format 1 has none of the optional fields. */
+const FORMAT = 2
 const NAME = /^runs\/(\d{15})-[0-9a-f]{32}\.json$/
 
 /** What one completed backup has seen. It is written last, when all its records are stored. */
@@ -14,11 +17,26 @@ export interface Run {
   readonly timeMs: number
   readonly clusterId: string | null
   readonly topics: readonly RunTopic[]
+  readonly problems?: readonly Problem[]
+}
+
+/** Something that a run has not saved, or that has changed the history of a topic. */
+export interface Problem {
+  /**
+   * `unsaved`: it was not available, and a later run may save it. `deleted`: the cluster no longer
+   * has it. `replaced`: the cluster has lost records that an earlier run has.
+   */
+  readonly kind: 'unsaved' | 'deleted' | 'replaced'
+  readonly topic?: string
+  readonly message: string
 }
 
 export interface RunTopic extends TopicIdentity {
   readonly replicationFactor: number
+  /** Those that are set on the topic itself. */
   readonly configs: Configs
+  /** With the defaults of the cluster. */
+  readonly effectiveConfigs?: Configs
   readonly partitions: readonly RunPartition[]
   readonly groups: readonly GroupOffset[]
 }
@@ -27,6 +45,21 @@ export interface RunPartition {
   readonly endOffset: number
   /** The producers whose last transaction was committed only behind `endOffset`. */
   readonly openProducers: readonly number[]
+  /** The offsets to which the partition was truncated, in the order of time. */
+  readonly truncations?: readonly number[]
+  /** The last batch that was fetched, also an aborted one. The next run looks for it. */
+  readonly lastBatch?: BatchMark
+  /**
+   * A transaction that was committed at or behind this offset may have records behind the end of
+   * another partition. By default `endOffset`.
+   */
+  readonly commitsEndOffset?: number
+  /** False if its chunks are known to have no transaction. */
+  readonly hasTransactions?: boolean
+  /** If this run could not save all of it: the time of the last run that could, or 0. */
+  readonly completeMs?: number
+  /** For a queue of delayed records: which of them were delivered. */
+  readonly delivery?: QueueProgress
 }
 
 export interface TopicOfRun {
@@ -79,7 +112,7 @@ async function readRun(store: ObjectStore, key: string): Promise<Run> {
   const { format, ...run }: Run & { format: unknown } = JSON.parse(
     Buffer.from(await getChecked(store, key)).toString(),
   )
-  if (format !== FORMAT)
+  if (format !== 1 && format !== FORMAT)
     throw new BackupError(
       `${store.url}/${key} has the format ${String(format)}, which needs a newer version of Samsa`,
     )

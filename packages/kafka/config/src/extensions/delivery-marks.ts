@@ -30,3 +30,16 @@ export function withMark(marks: readonly Mark[], added: Mark): Mark[] {
     added,
   ]
 }
+
+/**
+ * The progress of one partition of a queue. `DELAY_STATE_TOPIC` has it as JSON under the key
+ * `QUEUE_ID/PARTITION`.
+ */
+export interface QueueProgress {
+  /** The queue is not needed below this offset. */
+  readonly startOffset: number
+  /** They include the outbox. */
+  readonly marks: readonly Mark[]
+  /** The offsets of the records that are being delivered, in order. */
+  readonly outbox: readonly number[]
+}

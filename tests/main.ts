@@ -26,11 +26,13 @@ const { values, positionals } = parseArgs({
     list: { type: 'boolean', default: false },
   },
 })
+const usesRecording = values.light || values.record
 try {
   if (!['kafka', 'samsa', 'both'].includes(values.target))
     throw new Error('--target is kafka, samsa or both')
   if (!['1', '3'].includes(values.nodes)) throw new Error('--nodes is 1 or 3')
-  if (values.nodes !== '1' && (values.light || values.record))
+
+  if (values.nodes !== '1' && usesRecording)
     throw new Error('the recorded responses are those of one node')
   const unknown = positionals.filter((name) => !suites.some((suite) => suite.name === name))
   if (unknown.length > 0) throw new Error(`no such suite: ${unknown.join(', ')}; --list shows them`)
@@ -54,9 +56,12 @@ const modes = {
   smoke: values.smoke || values.light || values.record,
 }
 useNodes(modes.nodes)
-const needsLight = values.light || values.record
-const fitsMode = (suite: Suite): boolean =>
-  Boolean((!modes.smoke || suite.smoke) && (!needsLight || suite.light))
+
+const fitsMode = (suite: Suite): boolean => {
+  const fitsSmoke = !modes.smoke || suite.smoke === true
+  const fitsLight = !usesRecording || suite.light === true
+  return fitsSmoke && fitsLight
+}
 const named = suites.filter((suite) =>
   positionals.length > 0 ? positionals.includes(suite.name) : fitsMode(suite),
 )

@@ -82,8 +82,9 @@ const rows: readonly Row[] = [
 ]
 /** kafkajs has only gzip by itself; frames only write. */
 const lacks = (client: string, { compression, row: kind }: Row): boolean =>
-  (client === 'kafkajs' && compression !== 'none' && compression !== 'gzip') ||
-  (client === 'frames' && (kind === 'consume' || kind === 'first'))
+  client === 'kafkajs'
+    ? !['none', 'gzip'].includes(compression)
+    : client === 'frames' && ['consume', 'first'].includes(kind)
 
 const wanted = options.rows.split(',').filter(Boolean)
 if (

@@ -78,7 +78,8 @@ export class Program {
       const [code, signal] = await once(this.#spawn(), 'close')
       const step = this.kills[killsBefore]
       if (step !== undefined) this.#print(`kill -9 after ${step}`)
-      if (code === 0 || (this.#isStopping && code === null)) return
+      const wasStopped = this.#isStopping && code === null
+      if (code === 0 || wasStopped) return
       if (step === undefined)
         throw new Error(`${this.name} ended with ${signal ?? `exit code ${code}`}`)
     }

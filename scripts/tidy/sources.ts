@@ -69,11 +69,9 @@ export function parseSource(path: string, text: string): Source {
     const [, type, clause = '', from = ''] = match
     const listed = /\{([^}]*)\}/.exec(clause)?.[1]
     const items = listed?.split(',').flatMap((item) => item.trim() || []) ?? []
-    const typeOnly =
-      type !== undefined ||
-      (clause.startsWith('{') &&
-        items.length > 0 &&
-        items.every((item) => item.startsWith('type ')))
+    const listsOnlyTypes =
+      clause.startsWith('{') && items.length > 0 && items.every((item) => item.startsWith('type '))
+    const typeOnly = type !== undefined || listsOnlyTypes
     add(from, match.index, typeOnly)
   }
   for (const match of text.matchAll(bareImport)) add(match[1] ?? '', match.index)

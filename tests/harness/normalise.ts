@@ -79,14 +79,12 @@ export const difference = (expected: string, got: string, limit = 40): string =>
   const lines: string[] = []
   let [i, j] = [0, 0]
   while (i < left.length || j < right.length) {
+    const isRemovalShorter =
+      i < left.length && (common[(i + 1) * width + j] ?? 0) >= (common[i * width + j + 1] ?? 0)
     if (i < left.length && j < right.length && left[i] === right[j]) {
       i++
       j++
-    } else if (
-      j >= right.length ||
-      (i < left.length && (common[(i + 1) * width + j] ?? 0) >= (common[i * width + j + 1] ?? 0))
-    )
-      lines.push(`- ${left[i++]}`)
+    } else if (j >= right.length || isRemovalShorter) lines.push(`- ${left[i++]}`)
     else lines.push(`+ ${right[j++]}`)
   }
   return lines.length > limit

@@ -79,8 +79,8 @@ const tuner: Workload = {
             state.topic,
             cluster.logOf(state.leader, state)?.config.cleanupPolicy,
           ]
-          if (policy === undefined || tuned.has(name) || isWorkloadTopic(name) || clients.isCalm)
-            continue
+          const keepsItsSettings = tuned.has(name) || isWorkloadTopic(name)
+          if (policy === undefined || keepsItsSettings || clients.isCalm) continue
           const settings = {
             'segment.ms': `${prng.between(5000, 30_000)}`,
             'min.cleanable.dirty.ratio': '0.1',

@@ -87,7 +87,9 @@ export class HostedNode {
       },
     })
     this.#node.ready.then(
-      () => void (this.isRunning && (this.state = 'ready')),
+      () => {
+        if (this.isRunning) this.state = 'ready'
+      },
       (error: unknown) => this.#fail(error),
     )
   }

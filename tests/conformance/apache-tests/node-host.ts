@@ -19,7 +19,8 @@ const logOf = (id: number, topic: string, index: number): PartitionLog | undefin
 /** Tests also read the logs of a stopped broker. */
 function describeLog(id: number, topic: string, index: number): object | undefined {
   const log = logOf(id, topic, index)
-  if (log === undefined || (log.isOffline && nodeOf(id).isRunning)) return undefined
+  if (log === undefined) return undefined
+  if (log.isOffline && nodeOf(id).isRunning) return undefined
   const {
     directory,
     logStartOffset,

@@ -97,7 +97,10 @@ function normaliser(subject: string): (value: unknown, key: string) => unknown {
         Object.entries(value).map(([name, item]) => [name, normalise(item, name)]),
       )
     const ids = Object.hasOwn(seen, key) && value !== -1 ? seen[key] : undefined
-    if (ids !== undefined) return `${key} ${ids.indexOf(value) + 1 || ids.push(value)}`
+    if (ids !== undefined) {
+      if (!ids.includes(value)) ids.push(value)
+      return `${key} ${ids.indexOf(value) + 1}`
+    }
     if (key === 'ts') return 0
     return typeof value === 'string' ? value.replaceAll(subject, '{s}') : value
   }

@@ -142,7 +142,7 @@ const exchange = async (context: SuiteContext, first: Target, second: Target): P
     const all = await readAll(speaker)
     context.log.check(
       `${label}: ${name} reads every batch`,
-      all === previous || (previous !== '' && all.startsWith(previous)),
+      previous === '' ? all === '' : all.startsWith(previous),
       () =>
         `read ${all.split('\n').length}, expected ${previous.split('\n').length}: ${all.slice(-80)} | ${previous.slice(-80)}`,
     )

@@ -206,20 +206,17 @@ const copy = async (
     await node.start(180_000)
   }
   if (isGroup) {
-    for (
-      let waited = 0;
-      waited < 120_000 &&
-      copiers.some((candidate) => candidate.isRunning && candidate.remaining !== 0);
-      waited += 100
-    )
-      await sleep(100)
+    const isCopying = (): boolean =>
+      copiers.some((candidate) => candidate.isRunning && candidate.remaining !== 0)
+    for (let waited = 0; waited < 120_000 && isCopying(); waited += 100) await sleep(100)
     for (const instance of copiers) instance.stop()
   }
   for (const instance of copiers) {
     const code = await instance.ended(180_000)
+    const wasTerminated = isGroup && code === 143
     context.log.check(
       `${instance.name} ends well`,
-      code === 0 || (isGroup && code === 143),
+      code === 0 || wasTerminated,
       () => `code ${code} ${instance.story}`,
     )
   }

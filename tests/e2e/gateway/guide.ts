@@ -22,11 +22,8 @@ export const gatewayGuide: Suite = {
           stopAt: /"value"/,
         },
       )
-      log.check(
-        script,
-        pattern.test(stdout) && (code === 0 || stdout.includes('"value"')),
-        stdout + stderr,
-      )
+      const succeeded = code === 0 || stdout.includes('"value"')
+      log.check(script, pattern.test(stdout) && succeeded, stdout + stderr)
     }
     const readBlocks = (page: string): string[] => {
       const text = readFileSync(new URL(`../../../docs/${page}`, import.meta.url), 'utf8')

@@ -152,7 +152,9 @@ class Traffic {
   async commit(step: number): Promise<void> {
     await using admin = this.#kafka.admin()
     const commits = GROUPS.map(async (groupId, at) => {
-      if ((at % 7 === 0 && step > at % STEPS) || (at % 7 === 1 && step < at % STEPS)) return
+      const hasStopped = at % 7 === 0 && step > at % STEPS
+      const startsLater = at % 7 === 1 && step < at % STEPS
+      if (hasStopped || startsLater) return
       const jump =
         [-15, -3, 1000][this.#random.below(30)] ?? [0, 4, 10, this.#random.below(14)][at % 4] ?? 0
       const offset = Math.max(0, Math.min(this.end, (this.#offsets.get(groupId) ?? 0) + jump))

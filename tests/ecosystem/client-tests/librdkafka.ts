@@ -65,9 +65,10 @@ function testNumbers(protocol: string): string[] {
   ]
   return [
     ...new Set(
-      entries.flatMap(([, number = '', flags = '']) =>
-        /LOCAL|MANUAL/.test(flags) || (protocol === 'share' && number < '0170') ? [] : [number],
-      ),
+      entries.flatMap(([, number = '', flags = '']) => {
+        const lacksShareGroups = protocol === 'share' && number < '0170'
+        return /LOCAL|MANUAL/.test(flags) || lacksShareGroups ? [] : [number]
+      }),
     ),
   ]
 }

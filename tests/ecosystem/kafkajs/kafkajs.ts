@@ -28,7 +28,7 @@ export const kafkaJs: Suite = {
           return JSON.stringify(await action(), null, 1) ?? 'nothing'
         } catch (error) {
           const details =
-            error && typeof error === 'object' && 'errors' in error && Array.isArray(error.errors)
+            error instanceof Object && 'errors' in error && Array.isArray(error.errors)
               ? error.errors.map(String).join('; ')
               : ''
           return `${String(error)} ${details}`

@@ -223,11 +223,10 @@ async function outage({
 }: Scene): Promise<void> {
   await Promise.all([apache.node, ...apache.node.peers].map((node) => node.kill()))
   const plan = await mirror.failover('audit', 0, '--execute', '--accept-loss')
+  const usesCheckpoints = plan.partitions.every(({ basis }) => basis === 'checkpoint')
   log.check(
     'a failover without the source',
-    plan.code === 0 &&
-      plan.outage?.lastHeartbeatMs !== undefined &&
-      plan.partitions.every(({ basis }) => basis === 'checkpoint'),
+    plan.code === 0 && plan.outage?.lastHeartbeatMs !== undefined && usesCheckpoints,
     JSON.stringify(plan),
   )
   log.equal(

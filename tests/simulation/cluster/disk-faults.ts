@@ -16,8 +16,11 @@ export const diskFaults: Record<string, Fault> = {
     if (!schedule.claim(id, 'crash')) return undefined
     const directory = schedule.prng.pick(schedule.cluster.plan.logDirs)
     let operationsLeft = schedule.prng.below(30)
-    volume.fault = (_action, path) =>
-      path.startsWith(directory) && operationsLeft-- <= 0 ? 'EIO' : undefined
+    volume.fault = (_action, path) => {
+      if (!path.startsWith(directory)) return undefined
+      operationsLeft--
+      return operationsLeft < 0 ? 'EIO' : undefined
+    }
     return untilRepaired(schedule, id, () => (volume.fault = undefined))
   },
   /**
@@ -44,8 +47,8 @@ export const diskFaults: Record<string, Fault> = {
     const { controllers, quorum } = schedule.cluster.plan
     // Only a dynamic quorum notices that a voter has a new disk (KIP-853). A growing one may have
     // too few voters to replace it.
-    if ((controllers.includes(id) && quorum !== 'dynamic') || !schedule.claim(id, 'loss'))
-      return undefined
+    const isIrreplaceable = controllers.includes(id) && quorum !== 'dynamic'
+    if (isIrreplaceable || !schedule.claim(id, 'loss')) return undefined
     machine.kill()
     new MemoryDisk(machine.volume).removeTree('/data')
     return () => schedule.release(id)

@@ -10,7 +10,8 @@ const processFaults: Record<string, Fault> = {
   },
   'loss of power'(schedule, id, machine) {
     const { flushes, brokers } = schedule.cluster.plan
-    if (!schedule.claim(id, flushes || !brokers.includes(id) ? 'crash' : 'loss')) return undefined
+    const harm = flushes || !brokers.includes(id) ? 'crash' : 'loss'
+    if (!schedule.claim(id, harm)) return undefined
     machine.losePower()
     return () => schedule.release(id)
   },

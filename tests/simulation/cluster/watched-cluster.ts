@@ -40,6 +40,7 @@ export class WatchedCluster {
   constructor(seed: number, plan: Plan, print?: (line: string) => void) {
     this.plan = plan
     this.print = print && ((line) => print(`${this.simulation.nowMs.toFixed(1)} ${line}`))
+    const initialControllers = plan.quorum === 'dynamic' ? plan.controllers : [1]
     this.nodes = simNodes(seed, plan.roles, {
       config: plan.config,
       configOf: (id) => ({
@@ -79,7 +80,7 @@ export class WatchedCluster {
           )
       },
       ...(plan.quorum !== 'static' && {
-        initialControllers: plan.quorum === 'dynamic' ? plan.controllers : [1],
+        initialControllers,
       }),
       ...(this.print && { print: this.print }),
     })

@@ -53,7 +53,8 @@ export class BitRot {
       const [id, topic] = [prng.pick(this.#nodes.ids) ?? 1, prng.pick(topics) ?? '']
       const path = prng.pick(flushedSegments(this.#disk(id), DIRECTORY, topic, 0))
       // The replicas of a compacted log have different batches, so one of them stays whole.
-      if (path === undefined || (topic === 'compacted' && id === spared)) return undefined
+      const isSpared = topic === 'compacted' && id === spared
+      if (path === undefined || isSpared) return undefined
       return prng.chance(0.15)
         ? this.#inIndex(id, path.replace('.log', prng.pick(indexes) ?? ''))
         : this.#inLog(id, topic, path)
@@ -117,7 +118,8 @@ export class BitRot {
     this.#hit.set(`${topic} ${batch.baseOffset}`, hit.add(id))
     const at = prng.below(prng.chance(0.5) ? BYTES_OUTSIDE_CRC : batch.end - batch.start)
     // A batch that moves within a gap of compaction is not noticed (docs/operate/self-healing.md).
-    if (topic === 'compacted' && (at === 6 || at === 7)) return undefined
+    const shiftsBaseOffset = at === 6 || at === 7
+    if (topic === 'compacted' && shiftsBaseOffset) return undefined
     return { id, path, position: batch.start + at, mask: 1 << prng.below(8) }
   }
 

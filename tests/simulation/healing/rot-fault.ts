@@ -17,11 +17,8 @@ interface Flip {
 export const rotInClosedSegments: Fault = (schedule, id, { volume }) => {
   const { cluster, prng } = schedule
   const reachesUnflushed = prng.chance(0.4)
-  if (
-    cluster.unrecovered(id) !== undefined ||
-    !schedule.harm(id, reachesUnflushed ? 'loss' : 'rot')
-  )
-    return undefined
+  const harm = reachesUnflushed ? 'loss' : 'rot'
+  if (cluster.unrecovered(id) !== undefined || !schedule.harm(id, harm)) return undefined
   const disk = new MemoryDisk(volume)
   const flips: Flip[] = []
   for (const state of cluster.partitions()) {

@@ -36,7 +36,8 @@ export function processIo(): ToolIo {
     },
     written: async () => {
       if (isBroken) return false
-      return pendingWrites === 0 || (await new Promise<boolean>((resolve) => waiters.push(resolve)))
+      if (pendingWrites === 0) return true
+      return await new Promise<boolean>((resolve) => waiters.push(resolve))
     },
     err: (text) => {
       stderr.write(text)

@@ -102,7 +102,8 @@ export class Histogram {
     let seen = 0
     let index = -1
     for (const fraction of fractions) {
-      while (index < buckets.length - 1 && (index < 0 || seen < fraction * total)) {
+      const isBelow = (): boolean => index < 0 || seen < fraction * total
+      while (index < buckets.length - 1 && isBelow()) {
         index++
         seen += buckets[index] ?? 0
       }

@@ -175,11 +175,9 @@ export class FileSender {
       this.#isReading = true
       part.file.readCold(piece, 0, length, position, (error, count) => {
         this.#isReading = false
-        if (
-          this.#done !== undefined &&
-          this.#writePiece(part, piece, length, error === undefined ? count : 0)
-        )
-          this.#continue()
+        if (this.#done === undefined) return
+        const readBytes = error === undefined ? count : 0
+        if (this.#writePiece(part, piece, length, readBytes)) this.#continue()
       })
       return false
     }

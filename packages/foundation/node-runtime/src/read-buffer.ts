@@ -51,12 +51,9 @@ export function withSharedRead(
   target: ReadTarget,
 ): Socket {
   const handle: unknown = Reflect.get(accepted, '_handle')
-  if (
-    typeof handle !== 'object' ||
-    handle === null ||
-    !('readStart' in handle) ||
-    !('reading' in handle)
-  ) {
+  const isStreamHandle =
+    typeof handle === 'object' && handle !== null && 'readStart' in handle && 'reading' in handle
+  if (!isStreamHandle) {
     accepted.on('data', deliver)
     return accepted
   }
@@ -103,10 +100,6 @@ export function readDecrypted(socket: Socket, deliver: (chunk: Uint8Array) => vo
 export function descriptorOf(socket: Socket): number {
   if ('encrypted' in socket) return -1
   const handle: unknown = Reflect.get(socket, '_handle')
-  return typeof handle === 'object' &&
-    handle !== null &&
-    'fd' in handle &&
-    typeof handle.fd === 'number'
-    ? handle.fd
-    : -1
+  if (typeof handle !== 'object' || handle === null) return -1
+  return 'fd' in handle && typeof handle.fd === 'number' ? handle.fd : -1
 }

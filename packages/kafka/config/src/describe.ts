@@ -237,7 +237,8 @@ function brokerChain(
   for (const [source, get] of layers) {
     for (const key of names) {
       const value = get(key)
-      if (value === undefined || (chain.length === 0 && key !== name)) continue
+      const isSynonymAlone = chain.length === 0 && key !== name
+      if (value === undefined || isSynonymAlone) continue
       chain.push({ name: key, value: isSensitive ? null : value, source })
     }
   }

@@ -125,10 +125,12 @@ export class Survey {
     const brokers = this.modelBrokers(state)
     const sizes = replicaSizes(state)
     const cooling = this.journal.cooling(this.openBrokers(state), this.settings.cooldownMs)
-    const roomFor = (replicas: readonly number[]): number =>
-      brokers.filter(
-        ({ id, role }) => role === 'open' || (role === 'closed' && replicas.includes(id)),
-      ).length || replicas.length
+    const roomFor = (replicas: readonly number[]): number => {
+      const usable = brokers.filter(({ id, role }) =>
+        role === 'closed' ? replicas.includes(id) : role === 'open',
+      )
+      return usable.length || replicas.length
+    }
     const partitions = state.partitions.map((current) => {
       const { topic, partition } = current
       const name = partitionName(current)

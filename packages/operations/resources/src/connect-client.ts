@@ -46,9 +46,10 @@ export class ConnectClient {
   async send(method: string, path: string, body = ''): Promise<string> {
     const { url, world, authorization } = this.#options
     const { hostname, port, protocol, pathname, origin } = url
+    const defaultPort = protocol === 'https:' ? 443 : 80
     const address = {
       host: hostname.replace(/^\[|\]$/g, ''),
-      port: Number(port || (protocol === 'https:' ? 443 : 80)),
+      port: Number(port || defaultPort),
     }
     const headers = authorization === undefined ? {} : { authorization }
     const request = {

@@ -249,7 +249,8 @@ class Workload {
     const isAtRest = (lines: readonly string[]): boolean =>
       lines.every((line) => !line.startsWith('listed') || line.includes('"Stable"'))
     let before: string[] = []
-    for (let waits = 0; waits < 60 && (waits === 0 || !isAtRest(before)); waits++) {
+    for (let waits = 0; waits < 60; waits++) {
+      if (waits > 0 && isAtRest(before)) break
       // A session may expire at any moment, and the group is then not stable any more.
       this.#isPaused = false
       await this.#cluster.simulation.run(1000)

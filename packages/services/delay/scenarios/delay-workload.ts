@@ -146,11 +146,9 @@ async function check(
     assert.ok(!seen.has(key), `record ${key} was delivered twice`)
     assert.notEqual(origin.outcome, 'aborted', `record ${key} was aborted`)
     assert.equal(origin.isLarge, isRejected, `record ${key} is in the wrong topic`)
-    assert.ok(
-      (isRejected || clocks === 'wrong' || record.timestamp >= Number(record.headers[0]?.value)) &&
-        origin.delayMs < FAR_MS,
-      `record ${key} came early`,
-    )
+    const mayBeDue =
+      isRejected || clocks === 'wrong' || record.timestamp >= Number(record.headers[0]?.value)
+    assert.ok(mayBeDue && origin.delayMs < FAR_MS, `record ${key} came early`)
     seen.add(key)
     return origin
   }

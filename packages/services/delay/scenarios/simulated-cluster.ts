@@ -79,8 +79,8 @@ export class SimulatedCluster {
       const write = connection.write.bind(connection)
       connection.write = (...args) => {
         const trap = this.#trap
-        if (trap !== undefined && --trap.requests === 0)
-          this.simulation.after(0, () => trap.spring(node))
+        if (trap !== undefined) trap.requests--
+        if (trap?.requests === 0) this.simulation.after(0, () => trap.spring(node))
         return write(...args)
       }
       return connection

@@ -48,7 +48,8 @@ class Producer {
           'awaitsFlush' in outcome &&
           outcome.awaitsFlush &&
           (await flushed(log, outcome.lastOffset + 1))
-        if ('awaitsFlush' in outcome && (!outcome.awaitsFlush || durable)) {
+        const isAcknowledged = 'awaitsFlush' in outcome && (!outcome.awaitsFlush || durable)
+        if (isAcknowledged) {
           log.updateHighWatermark(log.logEndOffset)
           known.acknowledge(outcome.baseOffset, this.#batch, durable)
           this.#sequence += this.#batch.length

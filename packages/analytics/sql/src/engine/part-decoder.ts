@@ -168,15 +168,13 @@ export class PartDecoder {
     const resolved =
       reader.text === schema.text ? own : compileDecoder(schema, { ...options, reader, message })
     const type = typeOfSchema(reader, message)
+    const isFreeFormJson = schema.type === 'JSON' && isStruct(type) && type.fields.size === 0
     const format: Format = {
       decode: resolved === own ? own : withFallback(resolved, own),
       decodeAsWritten: options.logicalTypes
         ? own
         : compileDecoder(schema, { maxElements: MAX_PROCESSED_ELEMENTS }),
-      type:
-        type === 'unknown' || (schema.type === 'JSON' && isStruct(type) && type.fields.size === 0)
-          ? undefined
-          : type,
+      type: type === 'unknown' || isFreeFormJson ? undefined : type,
     }
     formats.set(given, format)
     return format

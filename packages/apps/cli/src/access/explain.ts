@@ -64,18 +64,17 @@ export async function explain(
       aclText(acl) !== ruleText(decision) &&
       [...requester.principals, ...requester.groupPrincipals].includes(acl.principal),
   )
+  const dependsOnHost = host === undefined && others.some((acl) => acl.host !== '*')
+  const isDeniedDespiteDefault =
+    state?.allowsIfNoAcl === true && !decision.isAllowed && !authorizer.isReserved(type, name)
   const notes = [
     state === undefined &&
       'The broker does not report super.users and allow.everyone.if.no.acl.found. This assumes that they are not set.',
-    host === undefined &&
-      others.some((acl) => acl.host !== '*') &&
-      'Some ACLs apply only to certain addresses. Add --host to include them.',
+    dependsOnHost && 'Some ACLs apply only to certain addresses. Add --host to include them.',
     memberOf.length > 0 &&
       state?.usesGroups !== true &&
       'The cluster does not use the groups of tokens.',
-    state?.allowsIfNoAcl === true &&
-      !decision.isAllowed &&
-      !authorizer.isReserved(type, name) &&
+    isDeniedDespiteDefault &&
       'allow.everyone.if.no.acl.found does not apply, because the resource has ACLs.',
   ].filter((note) => note !== false)
   const { principal } = requester

@@ -27,15 +27,12 @@ export async function removeNode(
   await drain(session, state, id, options)
   if (options.dryRun === true) return
   const node = local?.nodes().find((candidate) => candidate.id === id)
+  const isBroker = state.brokers.some((broker) => broker.id === id)
   if (local !== undefined && node !== undefined) {
     // New topics may have been placed on it while its replicas were copied.
     await drain(session, await session.state(), id, options)
     session.say(`Stopped node ${id}. Its files are now in ${await removeProcess(local, node)}.`)
-  } else if (
-    state.brokers.some((broker) => broker.id === id)
-      ? isUp(state.brokers, id)
-      : isUp(state.controllers, id)
-  ) {
+  } else if (isUp(isBroker ? state.brokers : state.controllers, id)) {
     return await terminal.out(
       `Node ${id} has no replicas. Stop it, then run this command again to unregister it.\n`,
     )

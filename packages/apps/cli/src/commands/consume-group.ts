@@ -42,11 +42,9 @@ export async function consumeInGroup(
   const progress = new Progress(terminal, 'consumed', terminal.isTty?.stdout)
   let left = options.maxMessages ?? Infinity
   let lastMs = terminal.clock.monotonicMs()
-  while (
-    left > 0 &&
-    !terminal.interrupted.aborted &&
-    !(member.isSettled && (await finished(consumer, admin, ends)))
-  ) {
+  const isDone = async (): Promise<boolean> =>
+    member.isSettled && (await finished(consumer, admin, ends))
+  while (left > 0 && !terminal.interrupted.aborted && !(await isDone())) {
     const printed = await printNext(terminal, consumer, { format, limit: left }, progress)
     left -= printed
     const nowMs = terminal.clock.monotonicMs()

@@ -51,7 +51,8 @@ export async function createCluster(folder: string, shape: Shape): Promise<Local
       `${folder} is not empty and has no cluster: choose another folder with --dir`,
     )
   const single = shape.from === undefined ? undefined : readMetaProperties(disk, shape.from)
-  if (typeof single === 'string' || (shape.from !== undefined && single === undefined))
+  const isUnformatted = shape.from !== undefined && single === undefined
+  if (typeof single === 'string' || isUnformatted)
     throw new CommandError(
       `${shape.from} is not the data directory of a node: ${single ?? 'it has no meta.properties'}`,
     )

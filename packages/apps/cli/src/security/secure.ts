@@ -173,9 +173,10 @@ async function secureLocalCluster(
     nodes.map((node) => ({ ...node, stores: storesIn(relative(node.folder, certificates)) })),
     step,
   )
+  const needsRestart = hasChanges || !existsSync(adminFile)
   if (step !== undefined)
     await rollingRestart(new ClusterSession(terminal, { dir: cluster.folder, timeout }))
-  else if (isRunning && (hasChanges || !existsSync(adminFile))) {
+  else if (isRunning && needsRestart) {
     terminal.err('Restarting all nodes. Clients without credentials lose their access now.\n')
     await restartTogether(cluster)
   }

@@ -123,7 +123,8 @@ export function accessOfNode(file: string, workingDirectory = '.'): UserAccess {
     config.get('ssl.keystore.location'),
     config.get('ssl.truststore.location'),
   ]
-  if (nodes === undefined || clients === undefined || keystore === null || truststore === null)
+  const lacksStores = keystore === null || truststore === null
+  if (nodes === undefined || clients === undefined || lacksStores)
     throw new CommandError(`${file} is not the file of a broker that samsa secure has secured`)
   const to = ({ host, port }: Endpoint): Settings => ({
     'bootstrap.servers': addressText({ host: host === '' ? hostname() : host, port }),

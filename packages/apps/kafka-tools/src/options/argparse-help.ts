@@ -95,7 +95,8 @@ function wordsAbove(parser: ParserSpec): string[] {
   )
   for (const [index, group] of (parser.groups ?? []).entries()) {
     const members = parser.arguments.filter((argument) => argument.group === index)
-    if (group.mutex !== true || (group.required !== true && members.length > 1)) continue
+    const isOptionalChoice = group.required !== true && members.length > 1
+    if (group.mutex !== true || isOptionalChoice) continue
     words.push(
       ...(members.length > 1
         ? alternatives(members, true)

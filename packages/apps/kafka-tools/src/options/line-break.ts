@@ -31,8 +31,8 @@ function numberEnd(line: string, start: number): number {
   let at = skip(line, start, (char) => PRE.includes(char) || char === '-')
   if (!isDigit(line[at])) return start
   at = skip(line, at, isDigit)
-  while ((line[at] === '.' || line[at] === ',') && isDigit(line[at + 1]))
-    at = skip(line, at + 1, isDigit)
+  const isSeparator = (): boolean => line[at] === '.' || line[at] === ','
+  while (isSeparator() && isDigit(line[at + 1])) at = skip(line, at + 1, isDigit)
   return suffixEnd(line, at)
 }
 

@@ -129,11 +129,10 @@ export function parseResources(options: JoptOptions): Resource[] {
     options.has(option)
       ? options.values(option).map((name) => ({ type, name: name.trim(), patternType }))
       : []
+  const namesCluster = options.has('cluster') || options.has('idempotent')
   const all = [
     ...named('topic', 'TOPIC'),
-    ...(patternType === 'LITERAL' && (options.has('cluster') || options.has('idempotent'))
-      ? [CLUSTER]
-      : []),
+    ...(patternType === 'LITERAL' && namesCluster ? [CLUSTER] : []),
     ...named('group', 'GROUP'),
     ...named('transactional-id', 'TRANSACTIONAL_ID'),
     ...named('delegation-token', 'DELEGATION_TOKEN'),

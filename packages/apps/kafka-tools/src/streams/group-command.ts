@@ -126,7 +126,7 @@ function checkInternalTopics(options: JoptOptions, checks: JoptChecks): void {
       checks.usage(
         `Option ${all} takes ${checks.text('execute')} when ${checks.text('reset-offsets')} is used.`,
       )
-  } else if (options.has('delete-internal-topic') && (!resets || !executes))
+  } else if (options.has('delete-internal-topic') && !(resets && executes))
     checks.usage(
       `Option ${checks.text('delete-internal-topic')} takes ${checks.text('reset-offsets')} when ${checks.text('execute')} is used.`,
     )

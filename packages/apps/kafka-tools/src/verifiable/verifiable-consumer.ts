@@ -79,7 +79,8 @@ async function run(io: ToolIo, consumer: Consumer, given: Arguments): Promise<vo
       revoked: (partitions) =>
         printEvent(io, 'partitions_revoked', [['partitions', partitionsJson(partitions)]]),
     })
-    while ((most < 0 || consumed < most) && !io.interrupted.aborted) {
+    const limit = most < 0 ? Infinity : most
+    while (consumed < limit && !io.interrupted.aborted) {
       const records = await consumer.poll({ timeoutMs: POLL_MS, signal: io.interrupted })
       if (records.count === 0) continue
       const { offsets, taken } = onRecords(

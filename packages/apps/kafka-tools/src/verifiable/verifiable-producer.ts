@@ -44,7 +44,8 @@ async function run(io: ToolIo, producer: Producer, given: Arguments): Promise<vo
   let [sent, acked] = [0, 0]
   printEvent(io, 'startup_complete')
   let isKnown = false
-  for (let at = 0; (most < 0 || at < most) && !io.interrupted.aborted; at++) {
+  const limit = most < 0 ? Infinity : most
+  for (let at = 0; at < limit && !io.interrupted.aborted; at++) {
     if (!(await roomUnlessInterrupted(io.interrupted, producer))) break
     const sendMs = io.clock.nowMs()
     const key = repeating === undefined ? null : String(at % repeating)

@@ -125,14 +125,14 @@ export function listNodes(
       )?.message
       const reason = state?.waiting?.reason ?? unscheduled
       const revision = pool.set?.status?.updateRevision
+      const makesNoProgress =
+        state?.running === undefined || nowMs - Date.parse(changedAt) > STUCK_MS
       return {
         ...common,
         isReady: isReady(pod),
         isOutdated:
           revision !== undefined && pod.metadata.labels?.['controller-revision-hash'] !== revision,
-        isStuck:
-          !isReady(pod) &&
-          (state?.running === undefined || nowMs - Date.parse(changedAt) > STUCK_MS),
+        isStuck: !isReady(pod) && makesNoProgress,
         trouble: reason === undefined ? 'is not ready' : `is not ready (${reason})`,
       }
     }),

@@ -13,13 +13,8 @@ export function diskError(cause: unknown, path: string, action: string): DiskErr
  * is not an instance of this realm's `Error`.
  */
 export function systemCode(cause: unknown): string | undefined {
-  if (
-    typeof cause === 'object' &&
-    cause !== null &&
-    'code' in cause &&
-    typeof cause.code === 'string'
-  )
-    return cause.code
+  if (typeof cause !== 'object' || cause === null) return undefined
+  if ('code' in cause && typeof cause.code === 'string') return cause.code
   return undefined
 }
 

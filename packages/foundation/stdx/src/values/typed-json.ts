@@ -20,7 +20,8 @@ export function isPlainJson(value: unknown): boolean {
   if (!isLiteral(value)) return false
   for (const name in value) {
     const member = value[name]
-    if (name === TYPE_TAG || (member !== undefined && !isPlainJson(member))) return false
+    if (name === TYPE_TAG) return false
+    if (member !== undefined && !isPlainJson(member)) return false
   }
   return true
 }

@@ -158,8 +158,9 @@ class Encoder {
 
   integer(type: keyof typeof INTEGERS, value: unknown): void {
     const [lowest, highest] = INTEGERS[type]
-    if (typeof value !== 'number' || !Number.isInteger(value) || value < lowest || value > highest)
-      this.fail(`${String(value)} is not an ${type}`)
+    const isInteger = typeof value === 'number' && Number.isInteger(value)
+    const isInRange = isInteger && value >= lowest && value <= highest
+    if (!isInRange) this.fail(`${String(value)} is not an ${type}`)
     this.int(type.endsWith('8') ? 1 : type.endsWith('16') ? 2 : 4, value)
   }
 

@@ -173,11 +173,9 @@ export class ClassicMember {
     )
     const { errorCode } = response
     // Another process may have replaced a static member.
+    const mayBeExpelled = !isAlive || instanceId !== null || this.#options.isMixed === true
     assert(
-      errorCode !== ERROR.UNKNOWN_MEMBER_ID ||
-        !isAlive ||
-        instanceId !== null ||
-        this.#options.isMixed === true,
+      errorCode !== ERROR.UNKNOWN_MEMBER_ID || mayBeExpelled,
       () => `${this.#memberId} of ${groupId} was expelled while it waited in JoinGroup`,
     )
     if (errorCode === 0 || errorCode === ERROR.MEMBER_ID_REQUIRED)
@@ -318,7 +316,8 @@ export class ClassicMember {
         const next = await processRecords(place, committer.groupId, partition, position)
         positions.set(partition, next)
         if (next > position) dirty.add(partition)
-        if (!dirty.has(partition) && (isCalm() || !prng.chance(0.1))) continue
+        const commits = dirty.has(partition) || (!isCalm() && prng.chance(0.1))
+        if (!commits) continue
         const errorCode = await commitOffset(place, committer, partition, next)
         if (errorCode === 0) dirty.delete(partition)
         this.#expelled(errorCode)

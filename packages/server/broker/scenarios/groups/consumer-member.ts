@@ -198,8 +198,8 @@ export class ConsumerMember {
     if (!this.#owned.has(partition)) return
     this.#owned.set(partition, next)
     if (next > known) this.#dirty.add(partition)
-    if (this.#dirty.has(partition) || (!isCalm() && prng.chance(0.1)))
-      await this.#commit(place, partition, next)
+    const commits = this.#dirty.has(partition) || (!isCalm() && prng.chance(0.1))
+    if (commits) await this.#commit(place, partition, next)
   }
 
   async #commit(place: Place, partition: number, offset: number): Promise<void> {

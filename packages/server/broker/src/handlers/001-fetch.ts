@@ -200,6 +200,7 @@ function readParameters(
       ? limitBytes
       : recordBuffers.limit(Math.min(limitBytes, throttle?.maxFetchBytes ?? Infinity)),
   )
+  const isConsumerWithRack = !isFollower && apiVersion >= 11 && request.rackId !== ''
   return {
     access,
     maxWaitMs: request.maxWaitMs,
@@ -214,7 +215,7 @@ function readParameters(
       ? { brokerId, brokerEpoch: request.replicaState.replicaEpoch, isNoted: false }
       : undefined,
     consumer:
-      !isFollower && apiVersion >= 11 && request.rackId !== '' && isRackAware(config)
+      isConsumerWithRack && isRackAware(config)
         ? { rack: request.rackId, listenerName }
         : undefined,
     leaderOnly: isFollower || apiVersion < 11,

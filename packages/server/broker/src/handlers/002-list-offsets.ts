@@ -219,7 +219,7 @@ function lookUp(
   const bounded = asked.timestamp !== EARLIEST && asked.timestamp !== EARLIEST_LOCAL
   const respond = (found: OffsetAtTime | Rejection | undefined): void => {
     if (found instanceof Rejection) done(failed(asked, found.errorCode))
-    else if (found === undefined || (bounded && found.offset >= bound))
+    else if (found === undefined || found.offset >= (bounded ? bound : Infinity))
       done(failed(asked, lags && bounded ? lagError : 0))
     else {
       const leaderEpoch = reportedEpoch(found.leaderEpoch, apiVersion)

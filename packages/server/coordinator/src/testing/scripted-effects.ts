@@ -49,8 +49,10 @@ export abstract class ScriptedEffects<Record, Outside = never> {
     const end = this.nowMs + ms
     for (;;) {
       let next: readonly [string, number] | undefined
-      for (const timer of this.#timers)
-        if (timer[1] <= end && (next === undefined || timer[1] < next[1])) next = timer
+      for (const timer of this.#timers) {
+        const isEarliest = next === undefined || timer[1] < next[1]
+        if (timer[1] <= end && isEarliest) next = timer
+      }
       if (next === undefined) break
       this.#timers.delete(next[0])
       this.nowMs = Math.max(this.nowMs, next[1])
@@ -77,7 +79,8 @@ export abstract class ScriptedEffects<Record, Outside = never> {
 
   #append(effect: AppendEffect<Record, Outside>): void {
     this.onAppend(effect.records)
-    if (this.rejection !== 0 && this.appendsBeforeRejection-- <= 0) {
+    if (this.rejection !== 0) this.appendsBeforeRejection--
+    if (this.rejection !== 0 && this.appendsBeforeRejection < 0) {
       this.perform(effect.done(this.nowMs, this.rejection))
       return
     }

@@ -207,7 +207,10 @@ export class BatchFilter {
     for (let slot = to; slot < this.#keptCount; slot++) {
       const at = slot * FIELDS
       const flags = kept[at + 3]!
-      if ((flags & ASKED) !== 0 && baseOffset + kept[at + 2]! < latest[result++]!) continue
+      if ((flags & ASKED) !== 0) {
+        const latestOffset = latest[result++]!
+        if (baseOffset + kept[at + 2]! < latestOffset) continue
+      }
       if ((flags & TOMBSTONE) !== 0) this.#hasTombstones = true
       if (to !== slot) {
         kept.copyWithin(to * FIELDS, at, at + FIELDS)

@@ -26,12 +26,13 @@ export function groupSegments<T extends GroupMember>(
   for (const [index, segment] of segments.entries()) {
     const first = group[0]
     const lastOffset = (segments[index + 1]?.baseOffset ?? limits.firstUncleanableOffset) - 1
-    const joins =
-      first !== undefined &&
+    const bytesFit =
       bytes + segment.sizeBytes <= limits.segmentBytes &&
       offsetIndexBytes + segment.offsetIndexBytes <= limits.indexBytes &&
-      timeIndexBytes + segment.timeIndexBytes <= limits.indexBytes &&
-      (segment.sizeBytes === 0 || lastOffset - first.baseOffset <= MAX_RELATIVE_OFFSET)
+      timeIndexBytes + segment.timeIndexBytes <= limits.indexBytes
+    const offsetsFit =
+      segment.sizeBytes === 0 || lastOffset - (first?.baseOffset ?? 0) <= MAX_RELATIVE_OFFSET
+    const joins = first !== undefined && bytesFit && offsetsFit
     if (!joins) {
       group = []
       groups.push(group)

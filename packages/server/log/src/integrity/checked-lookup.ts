@@ -68,7 +68,8 @@ export function cutBeforeDamage(
       const followsGap = baseOffset > nextOffset
       const isOutOfOrder =
         baseOffset < nextOffset || lastOffset < baseOffset || lastOffset >= endOffset
-      if (isOutOfOrder || (followsGap && isLastDamaged())) return false
+      if (isOutOfOrder) return false
+      if (followsGap && isLastDamaged()) return false
       isConfirmed = nextOffset > offset
       last = { position: start, nextOffset, sizeBytes, followsGap }
       nextOffset = lastOffset + 1
@@ -77,7 +78,8 @@ export function cutBeforeDamage(
   )
   if (isConfirmed) return undefined
   const isWhole = position >= segment.sizeBytes
-  if (isLastDamaged() || (last?.followsGap === true && !isWhole)) return last
+  const endsAtGap = last?.followsGap === true && !isWhole
+  if (isLastDamaged() || endsAtGap) return last
   return isWhole || nextOffset === undefined || nextOffset > offset
     ? undefined
     : { position, nextOffset }

@@ -71,8 +71,8 @@ export class SegmentPatch implements Patch {
   /** What did not fit in place. */
   get splice(): Splice | undefined {
     const { position, end } = this.#damage
-    if (this.#isComplete ? position === end && this.#heldBytes === 0 : this.#heldBytes === 0)
-      return undefined
+    const removesBytes = this.#isComplete && position !== end
+    if (this.#heldBytes === 0 && !removesBytes) return undefined
     // A copy, since a view would carry its whole buffer to the worker.
     return {
       position,
@@ -190,7 +190,8 @@ export class SegmentPatch implements Patch {
     const fits = this.#isComplete
       ? roomBytes === 0 || (mayGrow && roomBytes < 0)
       : roomBytes >= STILL_DAMAGED.length || mayGrow
-    if (!fits && !bounds.hasGaps && !isLast && damage.firstOffset >= logStartOffset) {
+    const mustFit = !bounds.hasGaps && !isLast && damage.firstOffset >= logStartOffset
+    if (!fits && mustFit) {
       // Without compaction all replicas have the same bytes. A splice would remove sound records or
       // add some twice.
       this.#drop()

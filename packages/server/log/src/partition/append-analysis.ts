@@ -148,8 +148,8 @@ function checkTransaction(
   { origin, verificationGuard }: AppendOptions,
   isVerificationEnabled: () => boolean,
 ): Rejection | undefined {
-  if ((origin !== 'client' && origin !== 'coordinator') || !batchHeader.isTransactional(bytes, at))
-    return undefined
+  const isNewBatch = origin === 'client' || origin === 'coordinator'
+  if (!isNewBatch || !batchHeader.isTransactional(bytes, at)) return undefined
   const epoch = batchHeader.producerEpoch(bytes, at)
   if (state.hasOngoingTransaction(producerId, epoch)) return undefined
   const rejection = state.rejectOldEpoch(producerId, epoch)

@@ -149,7 +149,8 @@ export class LeaderEpochs {
   truncateFromStart(startOffset: number): void {
     const below = this.#entries.filter((entry) => entry.startOffset <= startOffset)
     const inForce = below.at(-1)
-    if (inForce === undefined || (below.length === 1 && inForce.startOffset === startOffset)) return
+    if (inForce === undefined) return
+    if (below.length === 1 && inForce.startOffset === startOffset) return
     this.#entries = [{ epoch: inForce.epoch, startOffset }, ...this.#entries.slice(below.length)]
     this.#write()
   }

@@ -78,13 +78,9 @@ export class LongWork {
   ): void {
     this.#submit(SEARCH_JOB, { records, query }, (error, found) => {
       if (error !== undefined) done(new Rejection('INVALID_RECORD', error.message))
-      else
-        done(
-          found &&
-            ('fault' in found
-              ? new Rejection('INVALID_RECORD', found.fault)
-              : { ...found, leaderEpoch }),
-        )
+      else if (found === undefined) done(undefined)
+      else if ('fault' in found) done(new Rejection('INVALID_RECORD', found.fault))
+      else done({ ...found, leaderEpoch })
     })
   }
 

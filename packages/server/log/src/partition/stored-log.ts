@@ -502,7 +502,8 @@ export class StoredLog implements PartitionLog {
     const found = new Map<number, LastOfProducer>()
     for (const { producerId, producerEpoch, lastBatch } of this.#producers.producers.values()) {
       const lastDataOffset = lastBatch?.lastOffset ?? -1
-      if (lastDataOffset < 0 || (lastDataOffset >= fromOffset && lastDataOffset < toOffset)) {
+      const isInRange = lastDataOffset >= fromOffset && lastDataOffset < toOffset
+      if (lastDataOffset < 0 || isInRange) {
         found.set(producerId, { lastDataOffset, producerEpoch })
       }
     }

@@ -152,10 +152,12 @@ function tidyFolder({ log, logger, topicPartition }: LoaderOptions): string[] {
   const cleaned = names.filter((name) => name.endsWith(CLEANED_SUFFIX))
   const lowestCleaned = Math.min(...cleaned.map((name) => offsetOfName(name) ?? Infinity))
   // A swap file at or above an unfinished output belongs to an operation that did not complete.
-  const isStale = (name: string): boolean =>
-    (name.endsWith(DELETED_SUFFIX) && !name.endsWith('.checkpoint.deleted')) ||
-    name.endsWith(CLEANED_SUFFIX) ||
-    (name.endsWith(SWAP_SUFFIX) && (offsetOfName(name) ?? 0) >= lowestCleaned)
+  const isStale = (name: string): boolean => {
+    const isDeleted = name.endsWith(DELETED_SUFFIX) && !name.endsWith('.checkpoint.deleted')
+    const isUnfinishedSwap =
+      name.endsWith(SWAP_SUFFIX) && (offsetOfName(name) ?? 0) >= lowestCleaned
+    return isDeleted || name.endsWith(CLEANED_SUFFIX) || isUnfinishedSwap
+  }
   for (const name of names) if (isStale(name)) disk.remove(path(name))
   const left = names.filter((name) => !isStale(name))
   const swaps = left.filter((name) => name.endsWith(SWAP_SUFFIX))

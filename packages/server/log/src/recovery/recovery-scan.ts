@@ -55,26 +55,19 @@ export default function scanForRecovery(
         let used = 0
         while (used + RECORD_BATCH_OVERHEAD <= read) {
           const sizeBytes = batchHeader.sizeBytes(buffer, used)
-          if (
-            sizeBytes >= RECORD_BATCH_OVERHEAD &&
-            position + used + sizeBytes <= end &&
-            used + sizeBytes > read
-          )
-            break
+          const hasValidSize =
+            sizeBytes >= RECORD_BATCH_OVERHEAD && position + used + sizeBytes <= end
+          if (hasValidSize && used + sizeBytes > read) break
           const lastOffset = batchHeader.lastOffset(buffer, used)
-          isDamaged =
-            sizeBytes < RECORD_BATCH_OVERHEAD ||
-            position + used + sizeBytes > end ||
-            !isIntact(buffer, used, sizeBytes) ||
-            batchHeader.baseOffset(buffer, used) < nextOffset ||
-            lastOffset - baseOffset > MAX_RELATIVE_OFFSET ||
-            (batchHeader.baseOffset(buffer, used) > nextOffset &&
-              overlapsNext(
-                buffer.subarray(used, read),
-                sizeBytes,
-                nextOffset,
-                input.followingOffset,
-              ))
+          const firstOffset = batchHeader.baseOffset(buffer, used)
+          const isInRange =
+            firstOffset >= nextOffset && lastOffset - baseOffset <= MAX_RELATIVE_OFFSET
+          const isSound = hasValidSize && isInRange && isIntact(buffer, used, sizeBytes)
+          const isMisplaced =
+            isSound &&
+            firstOffset > nextOffset &&
+            overlapsNext(buffer.subarray(used, read), sizeBytes, nextOffset, input.followingOffset)
+          isDamaged = !isSound || isMisplaced
           if (isDamaged) break
           kept.push(
             buffer.slice(

@@ -37,7 +37,8 @@ export class DeferredWork {
     this.#world.compute.submit(REMOVAL_JOB, input, (error, failure) => {
       const path = input.tree ?? input.files[0] ?? ''
       const directory = this.#directories.find((candidate) => path.startsWith(`${candidate.path}/`))
-      if (directory === undefined || (failure === undefined && error === undefined)) return
+      const isRemoved = failure === undefined && error === undefined
+      if (directory === undefined || isRemoved) return
       if (failure?.failed === 'disk' && isPassing(failure))
         this.later(REMOVED_AGAIN_MS, () => this.remove(input))
       else if (failure?.failed === 'disk')

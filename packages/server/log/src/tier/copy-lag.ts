@@ -24,11 +24,8 @@ export function copyCandidates(
     laterBytes -= segment.sizeBytes
     if (segment.nextOffset <= fromOffset) continue
     const isDueBySize = lagBytes >= 0 && laterBytes >= lagBytes
-    const isDue =
-      isUrgent ||
-      lagMs === 0 ||
-      isDueBySize ||
-      (lagMs > 0 && isOld(nowMs - segment.maxTimestampMs()))
+    const isDueByAge = (): boolean => lagMs > 0 && isOld(nowMs - segment.maxTimestampMs())
+    const isDue = isUrgent || lagMs === 0 || isDueBySize || isDueByAge()
     if (!isDue || segment.nextOffset > log.lastStableOffset) break
     candidates.push(segment)
   }

@@ -42,13 +42,10 @@ export function restoredEpochs(
   }
   let first = known
   for (const [epoch, { from, to }] of [...extents].sort(([a], [b]) => b - a)) {
-    if (
-      epoch > first.epoch ||
-      from >= first.startOffset ||
-      to < first.startOffset - 1 ||
-      first.startOffset <= logStartOffset
-    )
-      continue
+    const leadsUpToFirst = from < first.startOffset && to >= first.startOffset - 1
+    const extendsLineage =
+      leadsUpToFirst && epoch <= first.epoch && first.startOffset > logStartOffset
+    if (!extendsLineage) continue
     if (epoch < first.epoch) later.unshift(first)
     first = { epoch, startOffset: Math.max(from, logStartOffset) }
   }

@@ -197,11 +197,10 @@ function locatePlace(
     return { snapshot: latest }
   if (log.startOffset() === 0 && offset === 0) return {}
   const earliest = snapshots.earliest()
+  const divergesAtStart = offset === log.startOffset() && epoch !== earliest?.epoch
   const behind =
     earliest !== undefined &&
-    (offset < log.startOffset() ||
-      (offset === log.startOffset() && epoch !== earliest.epoch) ||
-      epoch < earliest.epoch)
+    (offset < log.startOffset() || divergesAtStart || epoch < earliest.epoch)
   if (behind && latest !== undefined) return { snapshot: latest }
   const end = log.endOffsetForEpoch(epoch)
   return end.epoch !== epoch || end.offset < offset ? { diverging: end } : {}

@@ -26,10 +26,8 @@ export function areWellFormed(
     const { firstOffset, lastOffset, acknowledgeTypes: types } = batch
     if (firstOffset > lastOffset || firstOffset <= (batches[index - 1]?.lastOffset ?? -1))
       return false
-    return (
-      (types.length === 1 || types.length === sizeOf(batch)) &&
-      types.every((type) => type >= GAP && type <= highest)
-    )
+    const coversBatch = types.length === 1 || types.length === sizeOf(batch)
+    return coversBatch && types.every((type) => type >= GAP && type <= highest)
   })
 }
 

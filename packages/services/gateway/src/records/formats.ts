@@ -79,7 +79,9 @@ function printHeaders({ headers }: BoundedRecord): string {
   if (headers.length === 0) return '"headers":{}'
   const entries = headers.map(({ key, value }) => [
     key,
-    value && (isUtf8(value) ? value.toString() : { base64: value.toString('base64') }),
+    value !== null && !isUtf8(value)
+      ? { base64: value.toString('base64') }
+      : (value?.toString() ?? null),
   ])
   return `"headers":${JSON.stringify(Object.fromEntries(entries))}`
 }

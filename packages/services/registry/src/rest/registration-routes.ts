@@ -175,6 +175,7 @@ function buildRegistration(
   } = body
   for (const reference of references ?? [])
     call.require('Describe', qualified(reference.subject, contextOf(subject)))
+  const wantsNormalized = query.normalize || settings.config(subject).normalize === true
   return {
     subject,
     schemaType,
@@ -184,9 +185,7 @@ function buildRegistration(
     ruleSet,
     id: id < 0 ? undefined : id,
     version: version === 0 ? undefined : Math.max(version, LATEST),
-    normalize:
-      (query.normalize || settings.config(subject).normalize === true) &&
-      !settings.isImporting(subject),
+    normalize: wantsNormalized && !settings.isImporting(subject),
     force: query.force,
     tags: editsTags || inherit ? { add, remove, inherit } : undefined,
   }

@@ -105,8 +105,10 @@ function countGroups(
 ): number {
   let count = 0
   for (const { shard } of coordinator.shards()) {
-    for (const group of shard.groups.values())
-      if (group.type === type && (state === undefined || group.state === state)) count++
+    for (const group of shard.groups.values()) {
+      const isInState = state === undefined || group.state === state
+      if (group.type === type && isInState) count++
+    }
   }
   return count
 }

@@ -176,8 +176,8 @@ class WaitingFetch implements PartitionWatcher {
     const { isolation, measure } = this.#wait
     const last = seen.get(partition)
     const endOffset = partition.log?.[END_OF[isolation]] ?? -1
-    if (last === undefined || measure === undefined || this.isReady || endOffset === last.endOffset)
-      return 0
+    if (last === undefined || measure === undefined) return 0
+    if (this.isReady || endOffset === last.endOffset) return 0
     const bytes = measure(last.read)
     const more = bytes - last.bytes
     last.endOffset = endOffset

@@ -172,7 +172,8 @@ export class Partition {
     maxBytes: number,
     options: ReadOptions,
   ): ReadOutcome | Promise<void> {
-    return ((this.isRemote(log, offset) && this.remote) || log).read(offset, maxBytes, options)
+    const remote = this.isRemote(log, offset) ? this.remote : undefined
+    return (remote ?? log).read(offset, maxBytes, options)
   }
 
   watch(watcher: PartitionWatcher): void {

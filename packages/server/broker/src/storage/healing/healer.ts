@@ -158,16 +158,14 @@ export class Healer {
       const outcome = await repairRange(segment, damage, sources, failures)
       if (segment.isGone || this.#isStopped) return
       hasProgress ||= outcome.isComplete || outcome.helpers.length > 0
+      const isStuck = repaired.length === 0 && clock.monotonicMs() - state.progressMs >= PATIENCE_MS
       if (outcome.isComplete) {
         state.reported.delete(damage.nextOffset)
         repaired.push({
           ...fields,
           from: outcome.helpers.join(', ') || 'its neighbours in the file',
         })
-      } else if (
-        sources.length === 0 ||
-        (repaired.length === 0 && clock.monotonicMs() - state.progressMs >= PATIENCE_MS)
-      ) {
+      } else if (sources.length === 0 || isStuck) {
         this.#giveUp(segment, state, damage, outcome)
       }
       // Without a source nothing above has left this turn.

@@ -62,6 +62,6 @@ test("a run deletes its own groups, and keeps those of the cluster's users", asy
   assert.deepEqual(await groupsWithPrefix(admin, 'bank.'), ['bank.fraud'])
 })
 
-test('an unknown name is answered with the known ones', async () => {
+test('an unknown name gets a list of the known ones', async () => {
   await assert.rejects(example('cqr'), { code: 2, stderr: /no example "cqr"[^]*cqrs/ })
 })

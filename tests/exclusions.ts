@@ -48,7 +48,7 @@ export const NOT_ON_THREE: Exclusions = {
     console-tour console-cluster self-healing* backup guide-backup balance nestjs-kills share-* tiered tiered-handover tiered-mixed
     delays-* tools-cluster incident-*
   `,
-  'it has the Kerberos principal of one node and counts the logins there; sasl-cluster is its form for clusters':
+  'it has the Kerberos principal of one node and counts the authentications there; sasl-cluster is its form for clusters':
     'sasl-clients',
   'pipelines-cluster is its form for three nodes':
     'aiokafka faust quix-streams kafka-ts-* java-2.1 rsyslog',

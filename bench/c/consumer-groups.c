@@ -1,4 +1,4 @@
-/* Members of consumer groups (KIP-848): each sends its next heartbeat as soon as the one before is answered, until the group has settled.
+/* Members of consumer groups (KIP-848): each sends its next heartbeat as soon as the one before has its response, until the group has settled.
  *
  *   consumer-groups one PORT TOPIC PARTITIONS MEMBERS ROUNDS     a group forms, one joins, one leaves: medians in milliseconds
  *   consumer-groups beat PORT TOPIC PARTITIONS MEMBERS SECONDS   heartbeats of a settled group: how many
@@ -45,7 +45,7 @@ static void beat(Member *m) {
   sendRequest(&m->peer);
 }
 
-static void answered(Peer *peer, Frame *in) {
+static void onResponse(Peer *peer, Frame *in) {
   Member *m = (Member *)peer;
   char message[128] = "";
   take32(in);
@@ -81,7 +81,7 @@ static int await(int count, int epoch) {
   double end = now() + 60;
   int settled;
   while (!(settled = settledEpoch(count, epoch))) {
-    if (!receive(answered, 1000) && now() > end) fail("the group did not settle", count);
+    if (!receive(onResponse, 1000) && now() > end) fail("the group did not settle", count);
   }
   return settled;
 }
@@ -90,7 +90,7 @@ static int await(int count, int epoch) {
 static void calm(void) {
   isOver = 1;
   for (int i = 0; i <= size; i++)
-    while (members[i].peer.isBusy) receive(answered, 1000);
+    while (members[i].peer.isBusy) receive(onResponse, 1000);
   isOver = 0;
 }
 
@@ -144,7 +144,7 @@ int main(int argc, char **argv) {
   }
   double began = now();
   beats = 0;
-  while (now() - began < rounds) receive(answered, 100);
+  while (now() - began < rounds) receive(onResponse, 100);
   printf("{\"beats\":%ld,\"seconds\":%.6f}\n", beats, now() - began);
   calm();
   for (int i = 0; i < size; i++) leave(&members[i]);

@@ -91,7 +91,7 @@ static void joined(Member *m, Frame *in) {
   sendRequest(&m->peer);
 }
 
-static void answered(Peer *peer, Frame *in) {
+static void onResponse(Peer *peer, Frame *in) {
   Member *m = (Member *)peer;
   Group *group = m->group;
   if (peer->api == JOIN) {
@@ -132,7 +132,7 @@ static int settledGroups = 0;
 static void await(Group *groups, int count, int wanted) {
   double nextNudge = now() + 0.05, end = now() + 60;
   while (settledGroups < wanted) {
-    receive(answered, 50);
+    receive(onResponse, 50);
     if (now() < nextNudge) continue;
     if (now() > end) fail("groups did not settle", settledGroups);
     for (int g = 0; g < count; g++) {
@@ -146,7 +146,7 @@ static void await(Group *groups, int count, int wanted) {
 
 static void awaitLeft(void) {
   while (left < 0)
-    if (!receive(answered, 30000)) fail("no answer to LeaveGroup", left);
+    if (!receive(onResponse, 30000)) fail("no response to LeaveGroup", left);
 }
 
 /* All members rejoin at once. */
@@ -183,7 +183,7 @@ static Group *start(const char *mode, int port, int count, int size) {
 static void calm(void) {
   areBeating = 0;
   for (double end = now() + 0.05; now() < end;) {
-    receive(answered, 10);
+    receive(onResponse, 10);
   }
 }
 
@@ -226,7 +226,7 @@ static void runOne(int port, int size, int rounds) {
     /* They count as settled until a response reports the rebalance. */
     int generation = group->generation;
     while (group->generation == generation || group->settled < group->size)
-      if (!receive(answered, 30000)) fail("no rebalance after one left", round);
+      if (!receive(onResponse, 30000)) fail("no rebalance after one left", round);
     loses[round] = now() - began;
     calm();
     leaveAll(group);
@@ -279,7 +279,7 @@ int main(int argc, char **argv) {
   began = now();
   for (int g = 0; g < count; g++)
     for (int i = 0; i < size; i++) beat(&groups[g].members[i]);
-  while (now() - began < times) receive(answered, 100);
+  while (now() - began < times) receive(onResponse, 100);
   double seconds = now() - began;
   long counted = beats;
   calm();

@@ -72,7 +72,7 @@ static void putCompact(Frame *f, const char *s) {
 }
 
 static const uint8_t *take(Frame *f, size_t size) {
-  if (f->at + size > f->size) fail("short answer", (long)f->size);
+  if (f->at + size > f->size) fail("short response", (long)f->size);
   f->at += size;
   return f->bytes + f->at - size;
 }
@@ -126,7 +126,7 @@ static void openPeer(Peer *peer, int port) {
   if (peer->fd < 0 || connect(peer->fd, (struct sockaddr *)&to, sizeof to)) fail("connect", port);
   setsockopt(peer->fd, IPPROTO_TCP, TCP_NODELAY, &one, sizeof one);
   if (loop < 0) loop = epoll_create1(0);
-  /* One exchange, so that no more connections wait to be accepted than the broker's backlog holds: ApiVersions, whatever the answer. */
+  /* One exchange, so that no more connections wait to be accepted than the broker's backlog holds: ApiVersions, whatever the response. */
   static const uint8_t hello[] = {0, 0, 0, 10, 0, 18, 0, 0, 0, 0, 0, 1, 255, 255};
   uint32_t size;
   if (send(peer->fd, hello, sizeof hello, MSG_NOSIGNAL) != sizeof hello || recv(peer->fd, &size, 4, MSG_WAITALL) != 4) fail("hello", port);
@@ -162,8 +162,8 @@ static void sendRequest(Peer *peer) {
   }
 }
 
-/* Waits so many milliseconds for what comes and hands over each answer, read up to its body. 0 if nothing came. */
-static int receive(void (*answered)(Peer *, Frame *), int timeoutMs) {
+/* Waits so many milliseconds for what comes and hands over each response, read up to its body. 0 if nothing came. */
+static int receive(void (*onResponse)(Peer *, Frame *), int timeoutMs) {
   struct epoll_event events[256];
   int count = epoll_wait(loop, events, 256, timeoutMs);
   for (int i = 0; i < count; i++) {
@@ -183,7 +183,7 @@ static int receive(void (*answered)(Peer *, Frame *), int timeoutMs) {
     in->size = 0;
     peer->isBusy = 0;
     Frame whole = {in->bytes, wanted, in->room, in->at};
-    answered(peer, &whole);
+    onResponse(peer, &whole);
   }
   return count;
 }

@@ -46,14 +46,14 @@ int main(int argc, char **argv) {
   setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &one, sizeof one);
   fcntl(fd, F_SETFL, O_NONBLOCK);
 
-  long begun = 0, answered = 0;
+  long begun = 0, responses = 0;
   size_t at = 0, left = 0, wanted = 0, have = 0;
   uint8_t head[4], scratch[65536];
   double start = now();
-  while (answered < times) {
-    int may = left > 0 || (begun < times && begun - answered < window);
+  while (responses < times) {
+    int may = left > 0 || (begun < times && begun - responses < window);
     struct pollfd p = {.fd = fd, .events = (short)(POLLIN | (may ? POLLOUT : 0))};
-    if (poll(&p, 1, 30000) <= 0) fail("no answer for 30 s");
+    if (poll(&p, 1, 30000) <= 0) fail("no response for 30 s");
     while (may) {
       if (left == 0) {
         if (at >= size) at = 0;
@@ -66,7 +66,7 @@ int main(int argc, char **argv) {
         fail("send");
       }
       at += (size_t)n, left -= (size_t)n;
-      may = left > 0 || (begun < times && begun - answered < window);
+      may = left > 0 || (begun < times && begun - responses < window);
     }
     if (!(p.revents & (POLLIN | POLLHUP | POLLERR))) continue;
     ssize_t n = recv(fd, scratch, sizeof scratch, 0);
@@ -83,7 +83,7 @@ int main(int argc, char **argv) {
       }
       size_t take = wanted < (size_t)(n - i) ? wanted : (size_t)(n - i);
       wanted -= take, i += (ssize_t)take;
-      if (wanted == 0) answered++;
+      if (wanted == 0) responses++;
     }
   }
   printf("{\"seconds\":%f}\n", now() - start);

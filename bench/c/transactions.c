@@ -83,7 +83,7 @@ static void produce(Peer *peer, int partition) {
 }
 
 /* Reads the next response up to its body. Several responses may arrive together. */
-static Frame answer(Peer *peer) {
+static Frame readResponse(Peer *peer) {
   Frame *in = &received;
   memmove(in->bytes, in->bytes + in->at, in->size - in->at);
   in->size -= in->at, in->at = 0;
@@ -107,7 +107,7 @@ static Frame answer(Peer *peer) {
 
 /* The error code of one partition. */
 static int produced(Peer *peer) {
-  Frame in = answer(peer);
+  Frame in = readResponse(peer);
   takeVarint(&in), takeCompact(&in, NULL), takeVarint(&in), take32(&in);
   return take16(&in);
 }
@@ -118,11 +118,11 @@ static void initialise(Peer *peer) {
     Frame *f = begin(peer, FIND_COORDINATOR, 4, 1);
     put8(f, 1), putVarint(f, 2), putCompact(f, id), put8(f, 0);
     sendRequest(peer);
-    answer(peer);
+    readResponse(peer);
     f = begin(peer, INIT_PRODUCER_ID, 5, 1);
     putCompact(f, id), put32(f, 60000), put64(f, -1), put16(f, -1), put8(f, 0);
     sendRequest(peer);
-    Frame in = answer(peer);
+    Frame in = readResponse(peer);
     take32(&in);
     int error = take16(&in);
     producerId = take64(&in), epoch = take16(&in);
@@ -137,7 +137,7 @@ static void commit(Peer *peer) {
     Frame *f = begin(peer, END_TXN, 5, 1);
     putCompact(f, id), put64(f, producerId), put16(f, epoch), put8(f, 1), put8(f, 0);
     sendRequest(peer);
-    Frame in = answer(peer);
+    Frame in = readResponse(peer);
     take32(&in);
     int error = take16(&in);
     if (error == CONCURRENT_TRANSACTIONS) continue;

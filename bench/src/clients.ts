@@ -200,7 +200,7 @@ for (const target of targets) {
     const kafka = new Kafka({ bootstrapServers: node.bootstrap })
     await using admin = kafka.admin()
     // The first client would otherwise pay for the broker's cold code: a JVM takes tens of
-    // thousands of requests until it is at speed.
+    // thousands of requests until it is warm.
     const compressions = [...new Set(chosen.map(({ compression }) => compression))]
     await warmBroker(kafka, compressions, compressions.length * (options.quick ? 5000 : 10_000))
     for (const [index, setup] of chosen.entries()) {

@@ -1,5 +1,5 @@
 // node bench/src/delays.ts [MILLIONS]: the memory of a scheduler with records that are due within
-// 300 days, its start, its punctuality beside them, and its speed when 300,000 records in random
+// 300 days, its start, its punctuality beside them, and its throughput when 300,000 records in random
 // order are due at once. Values have 100 bytes.
 import { Kafka } from '@samsa/client'
 import { sleep } from '../../tests/harness/children.ts'

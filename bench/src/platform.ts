@@ -1,5 +1,5 @@
 // node bench/src/platform.ts: the time from `samsa start` in an empty folder until every part has
-// answered, and the memory then.
+// served, and the memory then.
 import { sleep } from '../../tests/harness/children.ts'
 import { SamsaProcess } from '../../tests/harness/samsa-process.ts'
 import { readUsage } from './process-tree.ts'

@@ -158,7 +158,7 @@ const manyPartitions: Row = {
         })
       }
     }
-    // Neither our decoder nor the broker's code is at speed in the first ones.
+    // Neither our decoder nor the broker's code is warm in the first ones.
     await list(20)
     const listed = await session.measured(() => list(40))
     // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the probe's own format

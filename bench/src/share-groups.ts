@@ -10,7 +10,7 @@ const isSmoke = process.argv.includes('--smoke')
 const BACKLOG = isSmoke ? 60_000 : 3_000_000
 const ROUND_MS = isSmoke ? 300 : 2000
 const ROUNDS = isSmoke ? 1 : 3
-/** The JVM needs these to reach its speed. */
+/** The JVM needs these to warm up. */
 const WARM_UP_ROUNDS = { kafka: 12, samsa: isSmoke ? 0 : 2 }
 const PARTITIONS = 6
 const MEMBERS = 8

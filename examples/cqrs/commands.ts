@@ -1,4 +1,4 @@
-// The write side: it checks a command and appends an event. It answers no questions.
+// The write side: it checks a command and appends an event. It serves no queries.
 import { closeOnSignals, Kafka } from '@samsa/client'
 import Fastify from 'fastify'
 
@@ -20,7 +20,7 @@ const body = {
   properties: { stars: { type: 'integer', minimum: 1, maximum: 5 } },
 }
 
-// A client that has no answer repeats its request. That may append the event twice, which changes
+// A client that gets no response repeats its request. That may append the event twice, which changes
 // no rating.
 app.put<{ Params: { product: string; author: string }; Body: { stars: number } }>(
   '/products/:product/reviews/:author',

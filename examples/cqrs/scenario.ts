@@ -16,7 +16,7 @@ export const scenario: Scenario = {
     const best = async (query = '') =>
       (await stage.request('GET', `${queries.url}/best${query}`)).body['products']
 
-    /** The first answer after a review must include it. */
+    /** The first response after a review must include it. */
     async function reviewAndRead(product: string, author: string, stars: number): Promise<unknown> {
       const { body } = await review(product, author, stars)
       return await best(`?after=${String(body['position'])}`)

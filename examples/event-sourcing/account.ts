@@ -13,7 +13,7 @@ export const commandSchema = z.object({
 export type Command = z.infer<typeof commandSchema>
 
 export interface AccountEvent {
-  readonly type: 'deposited' | 'withdrawn' | 'refused'
+  readonly type: 'deposited' | 'withdrawn' | 'rejected'
   readonly commandId: string
   readonly cents: number
   /** Counts the events of the account from 1. */
@@ -33,8 +33,11 @@ export function decide(account: Account, { id, type, cents }: Command): AccountE
   if (account.recentCommandIds.includes(id)) return undefined
   const facts = { commandId: id, cents, version: account.version + 1 }
   if (type === 'deposit')
-    return { type: Number.isSafeInteger(account.cents + cents) ? 'deposited' : 'refused', ...facts }
-  return { type: cents <= account.cents ? 'withdrawn' : 'refused', ...facts }
+    return {
+      type: Number.isSafeInteger(account.cents + cents) ? 'deposited' : 'rejected',
+      ...facts,
+    }
+  return { type: cents <= account.cents ? 'withdrawn' : 'rejected', ...facts }
 }
 
 /**
@@ -44,7 +47,7 @@ export function decide(account: Account, { id, type, cents }: Command): AccountE
 export function evolve(account: Account, event: AccountEvent): Account {
   if (event.version !== account.version + 1)
     throw new Error(`Event ${event.version} cannot follow event ${account.version}`)
-  const change = { deposited: event.cents, withdrawn: -event.cents, refused: 0 }[event.type]
+  const change = { deposited: event.cents, withdrawn: -event.cents, rejected: 0 }[event.type]
   return {
     cents: account.cents + change,
     version: event.version,

@@ -37,7 +37,7 @@ const run = consumer.run({
     ledgers.set(partition, ledger)
     await producer.transaction(async (transaction) => {
       for (const record of commands) await handle(transaction, ledger, record)
-      // The broker refuses this if the instance has lost the partition, and then none of the events
+      // The broker rejects this if the instance has lost the partition, and then none of the events
       // count.
       await transaction.sendOffsets(
         [{ topic, partition, offset: nextOffset }],

@@ -53,7 +53,7 @@ export const scenario: Scenario = {
         ]),
       )
     const history =
-      '1 deposited 100, 2 withdrawn 30, 3 refused 80, 4 deposited 5, 5 deposited 1, 6 refused 77, 7 withdrawn 75'
+      '1 deposited 100, 2 withdrawn 30, 3 rejected 80, 4 deposited 5, 5 deposited 1, 6 rejected 77, 7 withdrawn 75'
     await stage.expect('each command has one event', histories, forEach(history))
     await stage.expect(
       'invalid commands',

@@ -21,13 +21,13 @@ export async function charge(
     body: JSON.stringify({ card, cents }),
     signal: AbortSignal.timeout(10_000),
   }).catch((cause: unknown) => {
-    throw new ProviderUnavailableError('The provider did not answer', { cause })
+    throw new ProviderUnavailableError('The provider did not respond', { cause })
   })
   await response.body?.cancel()
 
   if (response.ok) return 'paid'
   if (response.status === 402) return 'declined'
-  const message = `The provider answered with ${response.status}`
+  const message = `The provider responded with ${response.status}`
   // 409 means that an earlier call with this key is still at work, and may yet charge the card.
   throw [408, 409, 429].includes(response.status) || response.status >= 500
     ? new ProviderUnavailableError(message)

@@ -5,7 +5,7 @@ CREATE TABLE outbox (
   id uuid NOT NULL DEFAULT gen_random_uuid(),
   topic text NOT NULL,
   key text NOT NULL,
-  -- An event that Kafka would refuse must fail here, together with its change. Later events of its key could overtake it.
+  -- An event that Kafka would reject must fail here, together with its change. Later events of its key could overtake it.
   payload json NOT NULL CHECK (octet_length(payload::text) < 500000)
 );
 

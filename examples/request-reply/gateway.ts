@@ -38,7 +38,7 @@ app.get<{ Params: { item: string }; Querystring: { count: number } }>(
       return quote ?? (await reply.code(404).send({ error: `There is no ${item}` }))
     } catch (error) {
       if (error instanceof ReplyTimeoutError)
-        return await reply.code(504).send({ error: 'Pricing did not answer in time' })
+        return await reply.code(504).send({ error: 'Pricing did not respond in time' })
       if (error instanceof ReplyError)
         return await reply.code(502).send({ error: 'Pricing has failed' })
       throw error

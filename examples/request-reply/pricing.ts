@@ -1,4 +1,4 @@
-// Answers requests. What the handler returns or throws goes to the topic and partition that the
+// Responds to requests. What the handler returns or throws goes to the topic and partition that the
 // request names.
 import { hostname } from 'node:os'
 
@@ -40,7 +40,7 @@ app.listen(
   ({ value: { item, count } }): Quote | null => {
     const price = prices.get(item)
     console.log(`asked for ${count} of ${item}`)
-    // An unknown item is an answer and not a failure.
+    // An unknown item is a reply and not a failure.
     return price === undefined ? null : { item, cents: price * count }
   },
 )

@@ -23,12 +23,12 @@ export const scenario: Scenario = {
     const ask = (count: number) =>
       stage.request('GET', `${(count % 2 === 0 ? first : second).url}/quotes/lamp?count=${count}`)
     const counts = [1, 2, 3, 4, 5, 6, 7, 8]
-    const answers = await Promise.all(counts.map(ask))
+    const responses = await Promise.all(counts.map(ask))
     assert.deepEqual(
-      answers.map(({ body }) => body),
+      responses.map(({ body }) => body),
       counts.map((count) => ({ item: 'lamp', cents: count * 3000 })),
     )
-    console.log('ok: each of 8 concurrent callers has its own answer')
+    console.log('ok: each of 8 concurrent callers has its own response')
     assert.equal((await stage.request('GET', `${first.url}/quotes/unicorn?count=1`)).status, 404)
 
     await stage.caughtUp('quotes.pricing', 'quotes.requests')

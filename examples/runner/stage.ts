@@ -84,7 +84,7 @@ export class Stage implements AsyncDisposable {
   }
 
   /**
-   * Starts the servers and creates the topics. It refuses a cluster that has topics with the
+   * Starts the servers and creates the topics. It rejects a cluster that has topics with the
    * example's prefix, unless `reset` is set.
    */
   async prepare(bootstrapServers: string | undefined, reset: boolean): Promise<void> {
@@ -149,7 +149,7 @@ export class Stage implements AsyncDisposable {
   }
 
   /**
-   * Repeats an HTTP request until it has an answer below 500, as a careful client would. Returns
+   * Repeats an HTTP request until it has a response below 500, as a careful client would. Returns
    * the status and the JSON body.
    */
   async request(
@@ -161,7 +161,7 @@ export class Stage implements AsyncDisposable {
       body === undefined
         ? {}
         : { body: JSON.stringify(body), headers: { 'content-type': 'application/json' } }
-    return await this.#until(`${method} ${url} is answered`, async () => {
+    return await this.#until(`${method} ${url} gets a response`, async () => {
       const response = await fetch(url, {
         method,
         ...content,

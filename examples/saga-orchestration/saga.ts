@@ -32,7 +32,7 @@ export interface Command {
 }
 
 export interface Reply {
-  readonly type: 'booked' | 'refused' | 'cancelled'
+  readonly type: 'booked' | 'rejected' | 'cancelled'
   readonly step: Step
 }
 
@@ -58,7 +58,7 @@ export function onReply(saga: Saga, { type, step }: Reply): Saga | undefined {
   if (step !== STEPS[at]) return undefined
   if (state === 'booking' && type === 'booked')
     return { ...saga, at: at + 1, state: at + 1 < STEPS.length ? 'booking' : 'booked' }
-  if (state === 'booking' && type === 'refused') return back({ ...saga, reason: `no ${step}` })
+  if (state === 'booking' && type === 'rejected') return back({ ...saga, reason: `no ${step}` })
   if (state === 'cancelling' && type === 'cancelled') return back(saga)
   return undefined
 }

@@ -53,9 +53,9 @@ export const scenario: Scenario = {
     const bookings = (name: string) =>
       queryRows(stage, `${name}.db`, 'SELECT * FROM bookings ORDER BY trip').join(', ')
     await stage.expect('flights, hotels and cars', () => SUPPLIERS.map(bookings), [
-      'trip-1 booked, trip-2 refused, trip-3 cancelled, trip-4 cancelled, trip-5 cancelled',
-      'trip-1 booked, trip-3 refused, trip-4 cancelled',
-      'trip-1 booked, trip-4 refused',
+      'trip-1 booked, trip-2 rejected, trip-3 cancelled, trip-4 cancelled, trip-5 cancelled',
+      'trip-1 booked, trip-3 rejected, trip-4 cancelled',
+      'trip-1 booked, trip-4 rejected',
     ])
   },
 }

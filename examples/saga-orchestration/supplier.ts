@@ -25,7 +25,7 @@ function carryOut(trip: string, { type, wish }: Command): Reply['type'] {
   else
     db.prepare('INSERT INTO bookings VALUES (?, ?) ON CONFLICT DO NOTHING').run(
       trip,
-      wish === 'sold out' ? 'refused' : 'booked',
+      wish === 'sold out' ? 'rejected' : 'booked',
     )
   return db.prepare('SELECT state FROM bookings WHERE trip = ?').get(trip)?.[
     'state'

@@ -92,7 +92,7 @@ export const rules: Readonly<Record<string, readonly Rule[]>> = {
         },
         {
           file: 'recovery/recovery-scan.ts',
-          code: '!isIntact(buffer, used, sizeBytes) ||',
+          code: ' && isIntact(buffer, used, sizeBytes)',
           broken: '',
         },
       ],

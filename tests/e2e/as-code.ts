@@ -130,7 +130,7 @@ async function guide({ log, shell, expect, write, saslAddress }: Scene): Promise
 async function mistakes({ expect, write }: Scene): Promise<void> {
   write('other.avsc', '{"type":"record","name":"Order","fields":[{"name":"number","type":"long"}]}')
   write(
-    'refused.yaml',
+    'rejected.yaml',
     `owner: shop
 topics:
   fine:
@@ -142,8 +142,8 @@ schemas: { shop.orders-value: other.avsc }
 quotas: [{ ip: 127.0.0.2, producer_byte_rate: 1 }]
 connectors: { lost: { config: { connector.class: FileStreamSource } } }`,
   )
-  const places = [4, 5, 6, 7, 8, 9, 10].map((line) => `refused.yaml:${line}\\)`).join('[^]*')
-  await expect('samsa apply refused.yaml', 1, new RegExp(`${places}[^]*Nothing was changed`))
+  const places = [4, 5, 6, 7, 8, 9, 10].map((line) => `rejected.yaml:${line}\\)`).join('[^]*')
+  await expect('samsa apply rejected.yaml', 1, new RegExp(`${places}[^]*Nothing was changed`))
   await expect('samsa drift', 0, /matches/)
   write('rival.yaml', 'owner: rival\ntopics: { shop.orders: }')
   await expect('samsa apply rival.yaml', 1, /It belongs to shop/)

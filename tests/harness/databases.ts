@@ -258,7 +258,7 @@ export class Database implements AsyncDisposable {
    * is started again.
    */
   async start(): Promise<void> {
-    await eventually(`${this.kind} answers`, async () => {
+    await eventually(`${this.kind} responds`, async () => {
       if (!this.#child) this.#spawn()
       return await this.query('SELECT 1').then(
         () => undefined,

@@ -280,13 +280,13 @@ const known: readonly KnownDifference[] = [
     suites: ['protocol-records'],
     step: /^Produce v[39]: null records/,
     why: NULL_RECORDS,
-    replacements: [['no answer', invalidRecord('produced', 'A'.repeat(22))]],
+    replacements: [['no response', invalidRecord('produced', 'A'.repeat(22))]],
   },
   {
     suites: ['protocol-records'],
     step: /^Produce v13: null records/,
     why: NULL_RECORDS,
-    replacements: [['no answer', invalidRecord('', '<uuid>')]],
+    replacements: [['no response', invalidRecord('', '<uuid>')]],
   },
 ]
 

@@ -387,7 +387,7 @@ export class BrokerNode {
         throw new Error(`${this.target} ended at start\n${this.output().slice(-3000)}`)
       if (performance.now() - began > timeoutMs)
         throw new Error(
-          `${this.target} did not answer within ${timeoutMs} ms\n${this.output().slice(-3000)}`,
+          `${this.target} did not respond within ${timeoutMs} ms\n${this.output().slice(-3000)}`,
         )
       await sleep(10)
     }

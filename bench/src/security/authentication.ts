@@ -64,7 +64,7 @@ async function latencyDuring(
 
 export const authentication: Row<SecuredSession> = {
   name: 'authentication',
-  title: 'one record end to end beside 1,000 SCRAM logins a second',
+  title: 'one record end to end beside 1,000 SCRAM authentications a second',
   async run(session) {
     const seconds = session.options.quick ? 3 : 5
     await session.createTopic('t-logins', 1)
@@ -72,7 +72,7 @@ export const authentication: Row<SecuredSession> = {
     const before = await latencyDuring(session, () => sleep(seconds * 1000))
     const during = await latencyDuring(session, () => authenticateFor(seconds, session.ports.sasl))
     return {
-      'SCRAM: logins /s': (seconds * AUTHENTICATIONS_PER_SECOND) / during.seconds,
+      'SCRAM: authentications /s': (seconds * AUTHENTICATIONS_PER_SECOND) / during.seconds,
       'SCRAM: end to end p99 ms before': before.p99 / 1000,
       'SCRAM: end to end p99 ms during': during.p99 / 1000,
       'SCRAM: end to end p99.9 ms before': before.p999 / 1000,

@@ -9,7 +9,7 @@ import { streamsMember, variants } from './permission-requests.ts'
 import type { Values } from './permission-requests.ts'
 import { settings, users } from './permission-users.ts'
 
-/** These come before the login. */
+/** These come before authentication. */
 const UNCHECKED: readonly number[] = [
   apiKeys.ApiVersions,
   apiKeys.SaslHandshake,

@@ -1,4 +1,4 @@
-// Real clients at full speed under quotas. Apache Kafka's rates are only reported, since it starves
+// Real clients at full throughput under quotas. Apache Kafka's rates are only reported, since it starves
 // consumers of large batches.
 import { Readable } from 'node:stream'
 import { Kafka, partitionKey } from '@samsa/client'

@@ -101,7 +101,7 @@ const LISTENERS: Readonly<Record<string, Properties>> = {
 export const tls: Suite = {
   name: 'tls',
   title:
-    'TLS with every kind of store, certificates as users, refused handshakes, new certificates without a restart',
+    'TLS with every kind of store, certificates as users, rejected handshakes, new certificates without a restart',
   ownNode: true,
   async run(context) {
     const node = await BrokerNode.prepare(context.target, { cheapJvm: true })

@@ -42,7 +42,7 @@ export async function startKdc(dir: string): Promise<Disposable> {
   await mustRun('/usr/sbin/kadmin.local', [], { cwd: dir, stdin: commands.flat().join('\n') })
   const kdc = start('/usr/sbin/krb5kdc', ['-n'])
   await eventually(
-    'the KDC answers',
+    'the KDC responds',
     async () => void (await mustRun('kinit', ['-kt', join(dir, 'alice.keytab'), 'alice'])),
   )
   return { [Symbol.dispose]: () => void kdc.kill('SIGKILL') }

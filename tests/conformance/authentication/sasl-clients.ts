@@ -61,10 +61,10 @@ async function expect(
   name: string,
   client: Client,
   attempt: Attempt,
-  expected: 'written' | 'refused',
+  expected: 'written' | 'rejected',
 ): Promise<void> {
   const failure = await client.produce(attempt).then(() => undefined, String)
-  const outcome = await log.step(name, () => (failure === undefined ? 'written' : 'refused'))
+  const outcome = await log.step(name, () => (failure === undefined ? 'written' : 'rejected'))
   log.check(`${name} is ${expected}`, outcome === expected, failure?.slice(-1500))
 }
 
@@ -95,7 +95,7 @@ async function everyMechanism(
         `${name}, ${mechanism}, wrong credentials`,
         client,
         { ...base, mechanism, ...wrong },
-        'refused',
+        'rejected',
       )
     }
     if (target === 'samsa' && client.mechanisms.includes(SHORT_LIVED))
@@ -197,7 +197,7 @@ async function ourTools(log: Transcript, base: Attempt): Promise<void> {
     ].map((args) => [...args, '-1', '--hmac', hmac])
     for (const args of [describe, ['--describe'], ...changes]) printed += await tool(args)
     await known(false)
-    await expect(log, `${name}, a removed delegation token`, clients[name], withToken, 'refused')
+    await expect(log, `${name}, a removed delegation token`, clients[name], withToken, 'rejected')
     const text = printed
       .replaceAll(id, 'ID')
       .replaceAll(hmac, 'HMAC')

@@ -32,14 +32,14 @@ export const saslCluster: Suite = {
         'sasl.mechanism.inter.broker.protocol': ofBrokers,
         'sasl.mechanism.controller.protocol': ofControllers,
         'connections.max.reauth.ms': '8000',
-        // On a busy machine, the first TLS handshake and login of a JVM take seconds.
+        // On a busy machine, the first TLS handshake and authentication of a JVM take seconds.
         'initial.broker.registration.timeout.ms': '300000',
         'controller.quorum.request.timeout.ms': '20000',
         'controller.quorum.fetch.timeout.ms': '20000',
         'controller.quorum.election.timeout.ms': '5000',
         'broker.session.timeout.ms': '60000',
       }
-      // Both are voters, so every commit needs a login between them.
+      // Both are voters, so every commit needs credentials between them.
       await using cluster = await Cluster.prepare(['kafka', 'samsa'], {
         host: 'localhost',
         settings,

@@ -128,7 +128,7 @@ const workloads = (): Record<string, readonly Move[]> => ({
 export const saslFrames: Suite = {
   name: 'sasl-frames',
   title:
-    'requests before, during and after a SASL login, wrong messages of each mechanism, re-authentication',
+    'requests before, during and after SASL authentication, wrong messages of each mechanism, re-authentication',
   ownNode: true,
   smoke: true,
   light: true,

@@ -28,7 +28,7 @@ const ROUNDS = 8
 const SETTLE_MS = 1500
 const QUIET_MS = 3000
 const MAX_GROWTH_MIB = 32
-const HEAD = { correlationId: 1, clientId: 'stranger' }
+const HEAD = { correlationId: 1, clientId: 'unauthenticated' }
 
 function credentials(mechanism: string, ...messages: (string | Uint8Array)[]): Buffer {
   const frames = messages.flatMap((message) =>
@@ -40,8 +40,10 @@ function credentials(mechanism: string, ...messages: (string | Uint8Array)[]): B
   ])
 }
 
-const REFUSED = {
-  'a request before the login': Buffer.concat(encodeRequestFrame(MetadataRequest, 9, HEAD, {})),
+const REJECTED = {
+  'a request before authentication': Buffer.concat(
+    encodeRequestFrame(MetadataRequest, 9, HEAD, {}),
+  ),
   'a wrong password': credentials('PLAIN', plainMessage('alice', 'wrong')),
   'an old SCRAM message': credentials(
     'SCRAM-SHA-256',
@@ -51,7 +53,7 @@ const REFUSED = {
   'an oversized token': credentials('PLAIN', new Uint8Array(600_000)).subarray(0, 20_000),
 }
 const UNFINISHED = {
-  'half a login': credentials('SCRAM-SHA-256', 'n,,n=alice,r=abc'),
+  'half an authentication': credentials('SCRAM-SHA-256', 'n,,n=alice,r=abc'),
   'a part of a large token': credentials('PLAIN', new Uint8Array(500_000)).subarray(0, 20_000),
 }
 
@@ -93,7 +95,7 @@ function startUnauthenticated(): ChildProcess {
 export const saslStorm: Suite = {
   name: 'sasl-storm',
   title:
-    'thousands of failing and unfinished logins at once: refused, flat memory, the latency of another client',
+    'thousands of failing and unfinished authentications at once: rejected, flat memory, the latency of another client',
   ownNode: true,
   async run({ node, log }) {
     const [port, tlsPort] = [await freePort(), await freePort()]
@@ -135,36 +137,40 @@ export const saslStorm: Suite = {
     }
     await latency()
     const residentMib: number[] = []
-    const ratios = { logins: [] as number[], handshakes: [] as number[] }
+    const ratios = { authentications: [] as number[], handshakes: [] as number[] }
     for (let round = 1; round <= ROUNDS; round++) {
       // A shared machine changes its speed within a minute, so each round has its own reference.
       await sleep(SETTLE_MS)
       await latency()
       await sleep(QUIET_MS)
       const quiet = await latency()
-      for (const [name, bytes] of Object.entries(REFUSED))
+      for (const [name, bytes] of Object.entries(REJECTED))
         log.equal(
           `closed after ${name}`,
           await storm(port, bytes, 'close'),
           UNAUTHENTICATED_CLIENTS,
         )
       for (const [name, bytes] of Object.entries(UNFINISHED))
-        log.equal(`answered ${name}`, await storm(port, bytes, 'answer'), UNAUTHENTICATED_CLIENTS)
+        log.equal(
+          `response to ${name}`,
+          await storm(port, bytes, 'response'),
+          UNAUTHENTICATED_CLIENTS,
+        )
       const duringAuthentication = await latency()
       log.equal(
-        'answered half a handshake',
-        await storm(tlsPort, await clientHello(), 'answer'),
+        'response to half a handshake',
+        await storm(tlsPort, await clientHello(), 'response'),
         UNAUTHENTICATED_CLIENTS,
       )
       residentMib.push(
         Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${node.pid}/status`, 'utf8'))?.[1]) >> 10,
       )
       const duringHandshakes = await latency()
-      ratios.logins.push(duringAuthentication.p99 / quiet.p99)
+      ratios.authentications.push(duringAuthentication.p99 / quiet.p99)
       ratios.handshakes.push(duringHandshakes.p99 / quiet.p99)
       const phases = Object.entries({
         quiet,
-        logins: duringAuthentication,
+        authentications: duringAuthentication,
         'TLS handshakes': duringHandshakes,
       })
       const texts = phases.map(

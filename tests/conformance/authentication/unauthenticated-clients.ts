@@ -7,7 +7,7 @@ export interface Storm {
   readonly port: number
   readonly count: number
   readonly bytes: Buffer
-  readonly awaits: 'close' | 'answer'
+  readonly awaits: 'close' | 'response'
 }
 
 const LIMIT_MS = 20_000
@@ -18,7 +18,7 @@ async function storm({ port, count, bytes, awaits }: Storm): Promise<void> {
   for (const connection of connections) connection.write(bytes)
   const served = (): number =>
     connections.filter(
-      (connection) => connection.closed || (awaits === 'answer' && connection.receivedBytes > 0),
+      (connection) => connection.closed || (awaits === 'response' && connection.receivedBytes > 0),
     ).length
   for (let waitedMs = 0; waitedMs < LIMIT_MS && served() < count; waitedMs += 20) await sleep(20)
   const result = served()

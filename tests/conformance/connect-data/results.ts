@@ -19,7 +19,7 @@ const RECORDED = 4000
 export const connectData: Suite = {
   name: 'connect-data',
   title:
-    "Connect's transforms, predicates and converters answer random cases as Apache Kafka's classes do on Java 17",
+    "Connect's transforms, predicates and converters handle random cases as Apache Kafka's classes do on Java 17",
   ownNode: true,
   async run({ log }) {
     const cases = Array.from({ length: CASES }, (_, seed) => randomCase(seed))
@@ -52,7 +52,7 @@ export const connectData: Suite = {
       )
     }
     log.note(
-      `${CASES} cases, of which Apache Kafka refuses ${digests.filter((digest) => digest === 'error').length}`,
+      `${CASES} cases, of which Apache Kafka rejects ${digests.filter((digest) => digest === 'error').length}`,
     )
     for (const [reason = 'unexplained', count] of counts) log.note(`${reason}: ${count}`)
     writeFileSync(

@@ -7,7 +7,7 @@ import { eventually } from '../../harness/eventually.ts'
 import type { Suite } from '../../harness/suite.ts'
 import { quickBroker, SCHEMALESS } from './setup.ts'
 
-/** Apache's worker applies a change after it has answered. */
+/** Apache's worker applies a change after it has responded. */
 const SETTLE_MS = 2000
 /** Their values are wording, or differ between two runs. */
 const MASKED = ['documentation', 'trace', 'worker_id', 'last_modified', 'url']

@@ -159,7 +159,7 @@ export const frames: Suite = {
       connection.end()
       return reply
     })
-    await context.log.step('twenty frames at once are answered in order', async () => {
+    await context.log.step('twenty frames at once get their responses in order', async () => {
       const connection = await Connection.open(port)
       connection.write(
         Buffer.concat(
@@ -217,7 +217,7 @@ export const frames: Suite = {
       context.log.check('the long poll lasts', waited > 550 && waited < 2000, `${waited} ms`)
       return `${typeof first} ${typeof second === 'string' ? second : second.readInt32BE(0)}`
     })
-    await context.log.step('a good frame after a bad one is not answered', async () => {
+    await context.log.step('a good frame after a bad one gets no response', async () => {
       const connection = await Connection.open(port)
       connection.write(Buffer.concat([framed(header(999, 0)), framed(header(18, 0))]))
       const reply = hex(await connection.next(1500))

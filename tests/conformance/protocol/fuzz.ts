@@ -184,7 +184,7 @@ export const fuzz: Suite = {
           const response = await other.ask('Metadata', 9, { topics: [{ name: 'fetched' }] })
           worst = Math.max(worst, performance.now() - began)
           context.log.check(
-            'the other client is answered',
+            'the other client gets responses',
             typeof response !== 'string' || control.over || !node.running,
             () => JSON.stringify(response),
           )
@@ -213,7 +213,7 @@ export const fuzz: Suite = {
           connection.write(frame)
           const reply = await connection.next(100)
           if (reply === 'closed') closed++
-          else if (reply !== 'no answer') responded++
+          else if (reply !== 'no response') responded++
           else {
             connection.end()
             connection = undefined
@@ -232,7 +232,7 @@ export const fuzz: Suite = {
         await sleep(500)
         const resident = residentMib(node.pid)
         context.log.note(
-          `${sent} frames: ${responded} answered, ${closed} closed; other client at most ${worst.toFixed(0)} ms; memory ${baseline.toFixed(0)} -> ${resident.toFixed(0)} MiB`,
+          `${sent} frames: ${responded} with a response, ${closed} closed; other client at most ${worst.toFixed(0)} ms; memory ${baseline.toFixed(0)} -> ${resident.toFixed(0)} MiB`,
         )
         context.log.check(
           'memory stays flat',
@@ -240,14 +240,14 @@ export const fuzz: Suite = {
           `${baseline.toFixed(0)} -> ${resident.toFixed(0)} MiB`,
         )
         context.log.check(
-          'the other client is answered in time',
+          'the other client gets its responses in time',
           worst < 2000,
           `${worst.toFixed(0)} ms`,
         )
         const after = new Speaker(node.port)
         const response = await after.ask('Metadata', 9, { topics: [{ name: 'fetched' }] })
         context.log.check(
-          'it still answers',
+          'it still responds',
           typeof response !== 'string',
           JSON.stringify(response),
         )

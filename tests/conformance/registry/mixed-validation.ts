@@ -50,7 +50,7 @@ export const mixedValidation: Suite = {
       headers: [],
     }))!
     const cutOff = valid.subarray(0, -1)
-    await eventually('Samsa refuses an invalid record', async () => {
+    await eventually('Samsa rejects an invalid record', async () => {
       const result = await outcome(1, cutOff)
       return result === 'INVALID_RECORD' ? undefined : result
     })

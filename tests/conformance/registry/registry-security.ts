@@ -138,13 +138,13 @@ async function withTokens({ node, log, target }: SuiteContext): Promise<void> {
 async function checkAccess(
   log: Transcript,
   base: RegistryConfig,
-  logins: Record<'admin' | 'shop' | 'wrong', object>,
+  accounts: Record<'admin' | 'shop' | 'wrong', object>,
 ): Promise<void> {
   const createClient = (credentials: object) =>
     new SchemaRegistryClient({ ...base, ...credentials, timeoutMs: 60_000 })
-  const [admin, shop] = [createClient(logins.admin), createClient(logins.shop)]
+  const [admin, shop] = [createClient(accounts.admin), createClient(accounts.shop)]
   await eventually(
-    'the health check needs no login',
+    'the health check needs no credentials',
     async () => void (await createClient({}).request('GET', '/')),
     60_000,
   )
@@ -159,8 +159,12 @@ async function checkAccess(
     [await shop.subjects(), await shop.request('GET', '/schemas?subjectPrefix=s')],
     [['orders-value'], []],
   )
-  for (const credentials of [{}, logins.wrong])
-    log.equal('a missing or wrong login', await codeOf(createClient(credentials).subjects()), 40101)
+  for (const credentials of [{}, accounts.wrong])
+    log.equal(
+      'missing or wrong credentials',
+      await codeOf(createClient(credentials).subjects()),
+      40101,
+    )
   const forbidden = [
     () => shop.version('salaries-value'),
     () => shop.version('orders-key'),

@@ -89,7 +89,7 @@ function sample(decisions: Decisions, place: string, names: Names, inUnion = fal
       return [{ values: sample(decisions, `${place}v`, names)[0], type: kind }, {}]
     case 'union': {
       const branches = some(decisions, (part, letter) => sample(part, place + letter, names, true))
-      // Java refuses some valid defaults after a recursive branch (findings/avro-named-types.sh).
+      // Java rejects some valid defaults after a recursive branch (findings/avro-named-types.sh).
       const withDefault = decisions.pick([0, names.used ? 0 : -1])
       return [branches.map(([type]) => type), branches.at(withDefault)?.[1]]
     }

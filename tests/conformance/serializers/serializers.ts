@@ -85,7 +85,7 @@ async function exchange(log: Transcript, url: string, bootstrapServers: string):
       .send({ topic, value: value.subarray(0, -1), headers })
       .catch((error) => error)
     log.equal(
-      `${name}: the broker refuses it without its last byte`,
+      `${name}: the broker rejects it without its last byte`,
       rejection.errorName,
       'INVALID_RECORD',
     )

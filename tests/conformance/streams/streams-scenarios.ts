@@ -28,7 +28,7 @@ export const streamsScenarios: Suite = {
       .split('-')
       .map(Number)
     const equal: string[] = []
-    const refused: number[] = []
+    const rejected: number[] = []
     let records = 0
     for (let from = first; from <= last; from += BATCH) {
       const seeds = Array.from(
@@ -41,7 +41,7 @@ export const streamsScenarios: Suite = {
         if (digestOf(ours) === digestOf(java)) {
           equal.push(`${seed} ${digestOf(java)}\n`)
           records += java.output.length
-        } else if (isJavaDefect(seed, java)) refused.push(seed)
+        } else if (isJavaDefect(seed, java)) rejected.push(seed)
         else
           log.check(
             `seed ${seed}`,
@@ -52,7 +52,7 @@ export const streamsScenarios: Suite = {
     }
     log.check('nearly all scenarios were compared', equal.length >= 0.98 * (last - first + 1))
     log.note(
-      `${equal.length} scenarios with ${records} records are equal; Java fails on the valid seeds [${refused.join(', ')}]`,
+      `${equal.length} scenarios with ${records} records are equal; Java fails on the valid seeds [${rejected.join(', ')}]`,
     )
     if (process.env['STREAMS_RECORD'] !== undefined) writeFileSync(RECORDING, equal.join(''))
   },

@@ -67,7 +67,7 @@ export const live: Chapter = async (user, stage) => {
   await user.sees('line 5.')
   const place = () => user.button(/line 5\./).boundingBox()
   const before = await place()
-  await send('while the visitor reads')
+  await send('while the user reads')
   await user.sees('83 messages')
   await becomes(place, before)
 }

@@ -14,7 +14,7 @@ const visit = ({ url }: Site, user: string): GatewayClient =>
 export const gatewayClients: Suite = {
   name: 'gateway-clients',
   title:
-    "curl, Node's EventSource and WebSocket and Chromium at the gateway, with logins, ACLs, quotas and a kill",
+    "curl, Node's EventSource and WebSocket and Chromium at the gateway, with SASL, ACLs, quotas and a kill",
   ownNode: true,
   async run({ target, log }) {
     await using site = await startSite(target, ['alice', 'bob', 'carol'])
@@ -88,10 +88,10 @@ async function withChromium({ url, pageUrl }: Site, log: Transcript): Promise<vo
     const done = new Promise((resolve) => (events.onmessage = (event) => seen.push(event.lastEventId + ' ' + JSON.parse(event.data).value) === 2 && resolve()))
     const socket = new WebSocket('${url}/ws?ticket=' + ticket)
     socket.onopen = () => socket.send('{"type":"produce","id":1,"topic":"page","value":"by socket"}')
-    const answer = await new Promise((resolve) => (socket.onmessage = ({ data }) => resolve(data)))
+    const response = await new Promise((resolve) => (socket.onmessage = ({ data }) => resolve(data)))
     await fetch('${url}/topics/page/records?ticket=' + ticket, { method: 'POST', body: '{"value":"by post"}' })
     await done
-    return [ticket, answer, ...seen]
+    return [ticket, response, ...seen]
   })()`
   await page.goto(pageUrl)
   const [ticket, ...seen] = await page.evaluate<string[]>(script)
@@ -158,7 +158,7 @@ async function withQuotas(site: Site, log: Transcript): Promise<void> {
   await timed('four streams', () => Promise.all([read(), read(), read(), read()]))
 }
 
-/** Node's EventSource connects again by itself. Its dispatcher adds the login. */
+/** Node's EventSource connects again by itself. Its dispatcher adds the credentials. */
 async function withNode(site: Site, log: Transcript): Promise<void> {
   const code = `
     await fetch('${site.url}')

@@ -11,7 +11,7 @@ const RATE = 50_000
 export const securedDelays: Suite = {
   name: 'delays-secured',
   title:
-    'on three nodes with TLS, logins, ACLs and quotas, a queue gives no user more than its topic does',
+    'on three nodes with TLS, SASL, ACLs and quotas, a queue gives no user more than its topic does',
   ownNode: true,
   async run({ log }) {
     await using shell = new GuideShell(log)

@@ -136,7 +136,7 @@ async function kills(
     await produce()
     for (const group of victim === worker ? groups : [])
       await becomes(
-        'the number of refused offsets',
+        'the number of rejected offsets',
         async () => (await admin.alterConsumerGroupOffsets(group, start)).errors().size,
         0,
       )

@@ -1,4 +1,4 @@
-// Our client at full speed: memory must not grow, and every record is read once by each of two
+// Our client at full throughput: memory must not grow, and every record is read once by each of two
 // consumers. Ten minutes with --nightly.
 import { Kafka } from '@samsa/client'
 import { programsDir } from '../../harness/artifacts.ts'
@@ -34,7 +34,8 @@ const median = (numbers: readonly number[]): number =>
 
 export const clientSoak: Suite = {
   name: 'client-soak',
-  title: 'Our client at full speed for 15 s, 10 minutes nightly: flat memory, every record once',
+  title:
+    'Our client at full throughput for 15 s, 10 minutes nightly: flat memory, every record once',
   ownNode: true,
   async run({ target, log, smoke, nightly }) {
     const seconds = Number(process.env['SOAK_SECONDS'] ?? (nightly ? 600 : smoke ? 8 : 15))

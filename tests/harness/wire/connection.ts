@@ -2,7 +2,7 @@
 import { connect } from 'node:net'
 import type { Socket } from 'node:net'
 
-export type Reply = Buffer | 'closed' | 'no answer'
+export type Reply = Buffer | 'closed' | 'no response'
 
 export class Connection {
   readonly #socket: Socket
@@ -60,7 +60,7 @@ export class Connection {
       }
       const timer = setTimeout(() => {
         this.#waiting = this.#waiting.filter((other) => other !== finish)
-        resolve('no answer')
+        resolve('no response')
       }, timeoutMs)
       this.#waiting.push(finish)
       // A frame may be here already.

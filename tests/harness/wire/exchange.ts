@@ -186,7 +186,7 @@ export class Speaker {
       this.#connection = await Connection.open(this.port)
     this.#connection.write(bytes)
     const reply = await this.#connection.next(timeoutMs)
-    if (reply === 'no answer') this.end()
+    if (reply === 'no response') this.end()
     return reply
   }
 

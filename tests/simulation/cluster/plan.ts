@@ -24,7 +24,7 @@ export interface Plan {
   /** For producers whose batches could be larger than a segment. */
   readonly producerConfig?: { readonly batchSize: number }
   readonly hooks?: NodeHooks
-  /** The login of a client. */
+  /** The credentials of a client. */
   readonly credentialsOf?: (client: string) => Pick<KafkaConfig, 'sasl'>
   /**
    * The segments of all compacted topics roll, so the cleaner changes more than the topic

@@ -177,7 +177,7 @@ spec:
                       - rule: "!(self.name in ['controller', 'replication', 'http']) && !(self.port in [9090, 9091, 9404])"
                         message: the names controller, replication and http and the ports 9090, 9091 and 9404 are reserved
                       - rule: self.tls || !has(self.authentication) || self.authentication.type != 'tls'
-                        message: logins with certificates need tls
+                        message: mTLS authentication needs tls
                       - rule: (self.type == 'internal') != has(self.configuration)
                         message: external listeners need a configuration, and internal ones have none
                     properties:

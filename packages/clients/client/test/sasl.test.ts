@@ -97,7 +97,7 @@ workload('errors name the mistake in the settings', async ({ kafka }) => {
   )
   await assert.rejects(
     list({ sasl: ALICE, bootstrapServers: 'broker:9094' }),
-    /does not expect a SASL login/,
+    /does not expect SASL authentication/,
   )
   await assert.rejects(list({ sasl: { ...ALICE, password: '' } }), {
     name: 'ConfigError',

@@ -9,7 +9,7 @@ export const ABSENT_METRICS: readonly (readonly [reason: string, parts: string])
     operationstimedout timedoutbrokerheartbeat conversions temporarymemory brokermetadatalistener yammer kafka_metrics_count`,
   ],
   ['A node stops at such an error', 'metadata_apply_error metadata_load_error'],
-  ['The value is a text', 'clusterid app_info_commit app_info_version vote_directory_id'],
+  ['The value is a string', 'clusterid app_info_commit app_info_version vote_directory_id'],
   [
     'Connections between nodes are counted by the listener that accepts them',
     `manager_channel_ persister_channel_ marker_channel_ alter_partition_metrics assignments_metrics forwarding heartbeat_metrics

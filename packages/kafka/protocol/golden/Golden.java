@@ -17,7 +17,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /**
  * Has Apache Kafka's own classes write every message of ../definitions at every version, once filled and once with nothing set, and prints the
- * bytes as JSON: name -> version -> [filled, empty], hex; null where Kafka refuses. The values are a function of a counter that runs in
+ * bytes as JSON: name -> version -> [filled, empty], hex; null where Kafka rejects. The values are a function of a counter that runs in
  * wire order, so that golden.test.ts can make the same ones: see fill() here and there.
  *
  *   java -cp 'KAFKA/libs/*' Golden.java ../definitions > messages.json
@@ -84,7 +84,7 @@ public class Golden {
             ByteBuffer buffer = ByteBuffer.allocate(written.size(cache, version));
             written.write(new ByteBufferAccessor(buffer), cache, version);
             return "\"" + HexFormat.of().formatHex(buffer.array(), 0, buffer.position()) + "\"";
-        } catch (RuntimeException refused) {
+        } catch (RuntimeException rejected) {
             return "null";
         }
     }

@@ -269,7 +269,7 @@ export class RpcClient {
     // Authentication may wait for a callback of the program, which has no timeout of its own.
     const ended = Promise.withResolvers<never>()
     const limit = clock.after(requestTimeoutMs, () =>
-      this.#end(new RpcError('timeout', `no login at ${host}:${port} in time`)),
+      this.#end(new RpcError('timeout', `no authentication at ${host}:${port} in time`)),
     )
     const held = (this.#held = { chunks: [], pending: [], abandon: ended.reject })
     this.#nextAuthentication = undefined
@@ -281,7 +281,7 @@ export class RpcClient {
       if (afterMs !== Infinity)
         this.#nextAuthentication = { authentication, dueMs: clock.monotonicMs() + afterMs }
     } catch (error) {
-      this.#end(new RpcError('closed', `the login failed: ${messageOf(error)}`))
+      this.#end(new RpcError('closed', `authentication failed: ${messageOf(error)}`))
       throw error
     } finally {
       limit.cancel()

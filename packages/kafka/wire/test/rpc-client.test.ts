@@ -165,7 +165,7 @@ function cast(rpc: RpcClient, bytes: number): Promise<void> {
   })
 }
 
-test('a request without a response resolves when it is written, after a throttle or a login', async () => {
+test('a request without a response resolves when it is written, after a throttle or an authentication', async () => {
   for (const obstacle of ['throttle', 'login']) {
     let receivedBytes = 0
     await talk(

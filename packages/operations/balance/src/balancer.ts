@@ -105,7 +105,7 @@ export class Balancer {
   }
 
   /**
-   * Plans once in each interval until the signal is aborted. Rejects only if a login or a
+   * Plans once in each interval until the signal is aborted. Rejects only if an authentication or a
    * permission is rejected.
    */
   async runContinuously(): Promise<void> {

@@ -51,7 +51,7 @@ export async function applyResources(
     // old state.
     const { clock } = target.cluster.world
     const endMs = clock.monotonicMs() + SETTLE_MS
-    // The login of this run may be among the changes, so an error here is no failure of it.
+    // The credentials of this run may be among the changes, so an error here is no failure of it.
     const isVisible = () =>
       draft()
         .then((next) => next.plan.changes.length === 0)

@@ -20,7 +20,7 @@ test('listeners are added and removed at run time, and never open without their 
       if ((await rpc.request(apiVersions, 0, {}).catch(() => undefined)) === undefined)
         return 'closed'
       return (await rpc.request(listGroups, 0, {}).catch(() => undefined)) === undefined
-        ? 'needs a login'
+        ? 'needs credentials'
         : 'open'
     })
   const change = async (added: string, settings: Record<string, string> = {}): Promise<string> => {
@@ -49,6 +49,6 @@ test('listeners are added and removed at run time, and never open without their 
   )
   assert.equal(
     await add('SASL_PLAINTEXT', { 'listener.name.extra.sasl.enabled.mechanisms': 'SCRAM-SHA-256' }),
-    'needs a login',
+    'needs credentials',
   )
 })

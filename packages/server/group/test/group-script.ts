@@ -78,7 +78,7 @@ export class GroupScript {
         return
       case 'release':
         return host.release(values.number('error', 0))
-      case 'refuse':
+      case 'reject':
         host.rejection = values.number('error', 0)
         return
       case 'restart':

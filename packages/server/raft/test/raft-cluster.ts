@@ -283,7 +283,7 @@ export class RaftCluster {
     const rejection = this.node(id).rejectKRaftVersion(kraftVersion)
     if (rejection === undefined)
       this.#run(id, this.node(id).upgradeKRaftVersion(this.#moment, kraftVersion))
-    else this.#tell(id, `refuses: ${rejection}`)
+    else this.#tell(id, `rejects: ${rejection}`)
   }
 
   resign(id: number): void {

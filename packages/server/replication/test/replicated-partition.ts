@@ -153,7 +153,7 @@ export class ReplicatedPartition {
       leaderEpoch: this.#leaderEpoch,
       nowMs: this.nowMs,
     })
-    if (outcome.errorCode !== 0) throw new Error(`append refused: ${outcome.errorCode}`)
+    if (outcome.errorCode !== 0) throw new Error(`append rejected: ${outcome.errorCode}`)
     this.moveHighWatermark(replica)
   }
 

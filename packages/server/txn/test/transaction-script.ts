@@ -54,7 +54,7 @@ export class TransactionScript {
         return
       case 'release':
         return host.release(parseCode(name))
-      case 'refuse':
+      case 'reject':
         host.rejection = parseCode(name)
         host.appendsBeforeRejection = values.number('after', 0)
         return

@@ -148,7 +148,7 @@ describe('access', () => {
       await assert.rejects(unauthenticated.call('logIn', { ...alice, password: 'wrong' }), /401/)
     await assert.rejects(
       unauthenticated.call('logIn', alice),
-      /429 Too many logins have failed. Try again in \d+ seconds/,
+      /429 Too many authentications have failed. Try again in \d+ seconds/,
     )
     skippedMs += 60_000
     await unauthenticated.call('logIn', alice)

@@ -9,7 +9,7 @@ export const gatewayKeys = {
   'max.streams.per.user': int(
     2048,
     { min: 1 },
-    'The same for one user, or without logins for one address. It also limits their tickets.',
+    'The same for one user, or without authentication for one address. It also limits their tickets.',
   ),
   'max.message.bytes': int(
     2_097_152,
@@ -34,7 +34,7 @@ export const gatewayKeys = {
   'login.check.ms': int(
     10_000,
     { min: 100, max: 120_000 },
-    'How often logins are checked again, and quotas are read.',
+    'How often credentials are checked again, and quotas are read.',
   ),
   'ticket.idle.ms': int(
     60_000,

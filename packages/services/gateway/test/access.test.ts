@@ -65,9 +65,9 @@ describe('access', () => {
   })
   after(() => running.disposeAsync())
 
-  test('every route needs a login that the brokers accept too, and a permission', async () => {
+  test('every route needs credentials that the brokers accept too, and a permission', async () => {
     users.set('mallory', { topics: ['news'] })
-    for (const user of [web, web.with(as('stranger')), web.with(as('mallory'))]) {
+    for (const user of [web, web.with(as('unknown')), web.with(as('mallory'))]) {
       for (const path of ['/topics/news/events', '/metrics'])
         assert.match(await user.send(path), /^401/)
       for (const path of ['/topics/news/records', '/tickets'])
@@ -81,10 +81,10 @@ describe('access', () => {
     assert.match(await alice.send('/tickets', { read: ['secrets'] }), /^403/)
   })
 
-  test('clients at one address do not share a login, also if the gateway uses its own connections', async () => {
+  test('clients at one address do not share a session, also if the gateway uses its own connections', async () => {
     await using shared = await start({ login: undefined })
     await shared.with(as('alice')).ticket({ read: ['news'] })
-    for (const user of [shared, shared.with(as('stranger'))])
+    for (const user of [shared, shared.with(as('unknown'))])
       assert.match(await user.send('/tickets', { read: ['news'] }), /^401/)
   })
 
@@ -107,7 +107,7 @@ describe('access', () => {
     assert.match(await web.send(`/topics/news/events?ticket=${brief}`), /^401/)
   })
 
-  test('streams end with their permission, their login and their token', async () => {
+  test('streams end with their permission, their credentials and their token', async () => {
     const bob = { topics: ['news', 'other'] }
     users.set('bob', bob)
     using stream = await web.with(as('bob')).events('/topics/news/events')

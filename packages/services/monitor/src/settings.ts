@@ -84,9 +84,9 @@ export const monitorKeys = {
   ),
   'alert.webhook.url': url(
     'http',
-    'Receives alerts as JSON. A user and a password in it are sent as a Basic login.',
+    'Receives alerts as JSON. A user and a password in it are sent as Basic credentials.',
   ),
-  'alert.mail.url': url('smtp', 'The mail server, with user:password@ if it needs a login.'),
+  'alert.mail.url': url('smtp', 'The mail server, with user:password@ if it needs credentials.'),
   'alert.mail.from': string('samsa@localhost', 'The sender of mails.'),
   'alert.mail.to': list([], 'The recipients of mails.'),
 }

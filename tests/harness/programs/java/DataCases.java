@@ -1,4 +1,4 @@
-// Answers cases of transforms, predicates and converters with Apache Kafka's classes: one JSON object in each line of the input and the output.
+// Runs cases of transforms, predicates and converters with Apache Kafka's classes: one JSON object in each line of the input and the output.
 // packages/connect/connect/test/data-cases.ts describes the notation.
 import com.fasterxml.jackson.databind.*;
 import java.io.*;
@@ -27,13 +27,13 @@ public class DataCases {
     var input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
     try (var output = new PrintWriter(System.out, false, UTF_8)) {
       for (String line; (line = input.readLine()) != null; ) {
-        Object answer;
+        Object response;
         try {
-          answer = Collections.singletonMap("out", answer(JSON.readTree(line)));
+          response = Collections.singletonMap("out", respond(JSON.readTree(line)));
         } catch (RuntimeException error) {
-          answer = Map.of("error", error.getClass().getSimpleName());
+          response = Map.of("error", error.getClass().getSimpleName());
         }
-        output.println(JSON.writeValueAsString(answer));
+        output.println(JSON.writeValueAsString(response));
       }
     }
   }
@@ -48,7 +48,7 @@ public class DataCases {
     return plugin;
   }
 
-  static Object answer(JsonNode given) throws Exception {
+  static Object respond(JsonNode given) throws Exception {
     Object plugin = plugin(given.get("class").asText(), given.get("config"));
     JsonNode in = given.get("in");
     if (plugin instanceof Predicate) return ((Predicate<SinkRecord>) plugin).test(record(in));

@@ -25,7 +25,7 @@ import java.util.concurrent.locks.LockSupport;
  * Runs the main method of many command line tools in one JVM, because starting a JVM for each costs more than the tool's own work.
  *
  * Request, one line: timeout in ms, then base64 of class name, of standard input and of every argument, separated by spaces ("-" = empty).
- * Answer, one line: exit status, base64 of standard output, base64 of standard error.
+ * Response, one line: exit status, base64 of standard output, base64 of standard error.
  */
 public final class ToolHost {
     /** Inherited by the threads that a tool starts, so that one which lingers cannot end the next tool. */
@@ -96,7 +96,7 @@ public final class ToolHost {
 
     public static void main(String[] args) throws Exception {
         catchSystemExit();
-        PrintStream answers = System.out;
+        PrintStream responses = System.out;
         Switch out = new Switch();
         Switch err = new Switch();
         BufferedReader requests = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.US_ASCII));
@@ -110,8 +110,8 @@ public final class ToolHost {
         System.setErr(new PrintStream(err, true, StandardCharsets.UTF_8));
         List<Runnable> hooks = new ArrayList<>();
         replaceExit(hooks);
-        answers.println("ready");
-        answers.flush();
+        responses.println("ready");
+        responses.flush();
         for (String line = requests.readLine(); line != null; line = requests.readLine()) {
             String[] words = line.split(" ");
             long timeoutMs = Long.parseLong(words[0]);
@@ -139,8 +139,8 @@ public final class ToolHost {
             closing.join(10000);
             System.out.flush();
             System.err.flush();
-            answers.println(code + " " + text(out.target) + " " + text(err.target));
-            answers.flush();
+            responses.println(code + " " + text(out.target) + " " + text(err.target));
+            responses.flush();
         }
         Runtime.getRuntime().halt(0);
     }

@@ -34,7 +34,7 @@ async function main() {
   const transaction = await producer.transaction()
   await transaction.send({ topic: TOPIC, messages: [{ key: 'k', value: null }] })
   await transaction.commit()
-  await producer.send({ topic: '', messages: [{ value: 'refused' }] }).catch(() => undefined)
+  await producer.send({ topic: '', messages: [{ value: 'rejected' }] }).catch(() => undefined)
   for (const handler of ['eachMessage', 'eachBatch']) {
     const consumer = kafka.consumer({ groupId: `${TOPIC}-${handler}` })
     await consumer.connect()

@@ -28,7 +28,7 @@ await consumer.run({
       await consumer.commitOffsets([{ topic, partition, offset: next }])
       say('c', partition, next)
     } catch (error) {
-      say('refused', error instanceof Error ? error.message : String(error))
+      say('rejected', error instanceof Error ? error.message : String(error))
     }
   },
 })

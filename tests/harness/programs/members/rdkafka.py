@@ -59,6 +59,6 @@ while not told.is_set():
         for partition, offset in upcoming.items():
             say('c', partition, offset)
     except KafkaException as error:
-        say('refused', error)
+        say('rejected', error)
 consumer.close()
 say('end')

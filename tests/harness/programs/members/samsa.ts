@@ -58,7 +58,7 @@ while (!isLeaving) {
     await consumer.commitSync(offsets, { timeoutMs: 5000 })
     for (const { partition, offset } of offsets) say('c', partition, offset)
   } catch (error) {
-    say('refused', error instanceof Error ? `${error.name}: ${error.message}` : String(error))
+    say('rejected', error instanceof Error ? `${error.name}: ${error.message}` : String(error))
     if (error instanceof Error && error.name === 'FencedInstanceIdError') break
   }
 }

@@ -1,4 +1,4 @@
-// Our client at full speed until its input ends: producers of every form, a consumer by record and
+// Our client at full throughput until its input ends: producers of every form, a consumer by record and
 // one by batch. Says a line of JSON every second.
 import { Kafka } from '@samsa/client'
 import type { Consumer } from '@samsa/client'

@@ -45,7 +45,7 @@ async def main():
     await admin.start()
     await step('create', admin.create_topics([NewTopic(NAME, 1, 1, topic_configs={'retention.ms': '-1'})]))
     for topic in [NewTopic(NAME, 1, 1), NewTopic('no name', 1, 1), NewTopic('wide', 1, 9), NewTopic('odd', 1, 1, topic_configs={'a': 'b'})]:
-        await step(f'create {topic.name}, which is refused', admin.create_topics([topic]))
+        await step(f'create {topic.name}, which is rejected', admin.create_topics([topic]))
     for codec in [None, 'gzip', 'snappy', 'lz4', 'zstd']:
         await step(f'write with {codec}', write(codec))
     await step('describe', admin.describe_topics([NAME]))

@@ -9,7 +9,7 @@ def client():
     return sr.SchemaRegistryClient({"url": sys.argv[1]})
 
 
-def refused(call):
+def rejected(call):
     try:
         call()
     except sr.SchemaRegistryError as error:
@@ -35,11 +35,11 @@ assert client().test_compatibility(subject, sr.Schema('"double"'))
 client().set_compatibility(subject, "FULL")
 assert client().get_compatibility(subject) == "FULL"
 assert not client().test_compatibility_all_versions(subject, sr.Schema('"double"'))
-assert refused(lambda: client().register_schema(subject, sr.Schema('"double"'))) == (409, 40901)
+assert rejected(lambda: client().register_schema(subject, sr.Schema('"double"'))) == (409, 40901)
 
 client().update_mode(subject, "READONLY")
-assert refused(lambda: client().delete_subject(subject)) == (422, 42205)
+assert rejected(lambda: client().delete_subject(subject)) == (422, 42205)
 client().delete_mode(subject)
 assert client().delete_version(subject, 1) == 1
 assert client().delete_subject(subject) == [2]
-assert refused(lambda: client().get_latest_version(subject)) == (404, 40401)
+assert rejected(lambda: client().get_latest_version(subject)) == (404, 40401)

@@ -169,7 +169,9 @@ export class ClusterGuard {
         ? { mechanism: 'OAUTHBEARER', token: () => given.token }
         : { mechanism: this.#mechanism, username: given.user, password: given.password }
     if (!(await this.#clusterAccepts(sasl)))
-      return void this.#dependencies.logger.info('A login has failed', { host: remoteHost })
+      return void this.#dependencies.logger.info('An authentication has failed', {
+        host: remoteHost,
+      })
     if ('user' in given) return { user: given.user }
     const { claims } = decodeJwt(given.token)
     const [user, exp] = [claims[this.#subjectClaim], claims['exp']]

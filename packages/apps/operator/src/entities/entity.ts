@@ -109,7 +109,7 @@ export function asTexts(
       if (typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean')
         return [key, String(value)]
       throw new InvalidResource(
-        `${field}: the value of ${key} must be a text, a number or a boolean`,
+        `${field}: the value of ${key} must be a string, a number or a boolean`,
       )
     }),
   )

@@ -156,7 +156,7 @@ function rejectKeys(field: string, given: Config, isReserved: (key: string) => b
       throw new InvalidResource(`${field}: ${JSON.stringify(key)} is not the name of a key`)
     if (typeof value === 'object')
       throw new InvalidResource(
-        `${field}: the value of ${key} must be a text, a number or a boolean`,
+        `${field}: the value of ${key} must be a string, a number or a boolean`,
       )
     if (isReserved(key)) throw new InvalidResource(`${field}: ${key} is set by the operator`)
   }

@@ -8,7 +8,7 @@ function describePlan(options: PlanOptions, ...overrides: string[]): string {
   const { config, warnings } = readConfiguration(undefined, overrides)
   assert.ok(config !== undefined && warnings.length === 0)
   return planServices(config, options)
-    .map(({ name, port, rejection }) => `${name}:${rejection === undefined ? port : 'refused'}`)
+    .map(({ name, port, rejection }) => `${name}:${rejection === undefined ? port : 'rejected'}`)
     .join(' ')
 }
 
@@ -40,7 +40,7 @@ test('OpenID Connect and LDAP count as authentication only for the console', () 
   ])
     assert.equal(
       describePlan({ config: 'file' }, ...listeners, login),
-      'console:8080 registry:refused',
+      'console:8080 registry:rejected',
     )
 })
 
@@ -51,7 +51,7 @@ test('a service leaves loopback only with authentication or by request', () => {
     'listener.security.protocol.map=PLAINTEXT:SSL,CONTROLLER:PLAINTEXT',
     'inter.broker.listener.name=PLAINTEXT',
   ]
-  assert.deepEqual([wide(), wide(...tls)], ['registry:refused', 'registry:refused'])
+  assert.deepEqual([wide(), wide(...tls)], ['registry:rejected', 'registry:rejected'])
   assert.deepEqual(
     [wide('registry.authentication.method=NONE'), wide(...tls, 'ssl.client.auth=required')],
     ['registry:8081', 'registry:8081'],

@@ -56,7 +56,7 @@ test('both sides of SCRAM send the messages of RFC 7677', () => {
   assert.deepEqual(clientMessages(serverFirst, SERVER_FINAL), [clientFirst, clientFinal, 'done'])
 })
 
-test('a SCRAM server rejects messages of another login, and malformed ones', () => {
+test('a SCRAM server rejects messages of another authentication, and malformed ones', () => {
   assert.throws(() => serverResponses('new', clientFirst, clientFinal), /wrong nonce/)
   assert.throws(
     () => serverResponses('new', clientFirst, clientFinal.replace(SERVER_NONCE, 'new')),

@@ -5,7 +5,7 @@ import type { Identity, SaslServer, SaslStep } from './sasl-server.ts'
 import { base64, unescapeName, xor } from './scram.ts'
 import type { ScramVerifier } from './scram.ts'
 
-/** A user or a delegation token, and the login that its password allows. */
+/** A user or a delegation token, and the identity that its password allows. */
 export interface ScramAccount {
   readonly verifier: ScramVerifier
   /** Another valid password, with the same salt and iterations. */

@@ -100,7 +100,7 @@ const cases: readonly (readonly [Readonly<Record<string, string | null>>, string
   )
 
 for (const [changes, problem] of cases) {
-  test(`${problem === null ? 'accepted' : 'refused'} as by Kafka: ${JSON.stringify(changes)}`, () => {
+  test(`${problem === null ? 'accepted' : 'rejected'} as by Kafka: ${JSON.stringify(changes)}`, () => {
     assert.equal(BrokerConfig.problems(properties(changes))[0] ?? null, problem)
   })
 }

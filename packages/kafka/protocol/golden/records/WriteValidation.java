@@ -181,7 +181,7 @@ public class WriteValidation {
         if (!name.equals("two batches")) input.putInt(17, (int) Crc32C.compute(input, 21, input.limit() - 21));
         String before = HexFormat.of().formatHex(input.array());
         CompressionType to = target == null ? source : target;
-        String answer;
+        String response;
         try {
             LogValidator validator = new LogValidator(MemoryRecords.readableRecords(input), new TopicPartition("t", 0), CLOCK, source,
                 Compression.of(to).build(), compacted, RecordBatch.CURRENT_MAGIC_VALUE, timestampType, beforeMaxMs, afterMaxMs, 9, origin);
@@ -190,17 +190,17 @@ public class WriteValidation {
             ByteBuffer output = result.validatedRecords().buffer().duplicate();
             byte[] all = new byte[output.remaining()];
             output.get(all);
-            answer = "\"maxTimestamp\":" + result.maxTimestampMs() + ",\"nextOffset\":" + offset.value + ",\"output\":\"" + HexFormat.of().formatHex(all) + "\"";
+            response = "\"maxTimestamp\":" + result.maxTimestampMs() + ",\"nextOffset\":" + offset.value + ",\"output\":\"" + HexFormat.of().formatHex(all) + "\"";
         } catch (RecordValidationException e) {
             List<String> errors = new ArrayList<>();
             for (ProduceResponse.RecordError error : e.recordErrors()) errors.add("[" + error.batchIndex + "," + quote(error.message) + "]");
-            answer = "\"code\":" + Errors.forException(e.invalidException()).code() + ",\"message\":" + quote(e.invalidException().getMessage())
+            response = "\"code\":" + Errors.forException(e.invalidException()).code() + ",\"message\":" + quote(e.invalidException().getMessage())
                 + ",\"errors\":[" + String.join(",", errors) + "]";
         } catch (Throwable e) {
-            answer = "\"code\":" + Errors.forException(e).code() + ",\"message\":" + quote(String.valueOf(e.getMessage())) + ",\"errors\":[]";
+            response = "\"code\":" + Errors.forException(e).code() + ",\"message\":" + quote(String.valueOf(e.getMessage())) + ",\"errors\":[]";
         }
         cases.add("{\"name\":" + quote(name) + ",\"compacted\":" + compacted + ",\"timestampType\":\"" + timestampType + "\",\"before\":" + (beforeMaxMs == Long.MAX_VALUE ? -1 : beforeMaxMs)
-            + ",\"after\":" + afterMaxMs + ",\"origin\":\"" + origin + "\",\"target\":\"" + to.name + "\",\"input\":\"" + before + "\"," + answer + "}");
+            + ",\"after\":" + afterMaxMs + ",\"origin\":\"" + origin + "\",\"target\":\"" + to.name + "\",\"input\":\"" + before + "\"," + response + "}");
     }
 
     private static String quote(String text) {

@@ -102,7 +102,7 @@ describe("what Apache Kafka's LogValidator responds", () => {
       }
       assert.ok(
         outcome.errorCode === 0,
-        `refused: ${outcome.errorCode === 0 ? '' : outcome.reason}`,
+        `rejected: ${outcome.errorCode === 0 ? '' : outcome.reason}`,
       )
       assert.equal(outcome.maxTimestampMs, item.maxTimestamp)
       assert.equal(outcome.lastOffset + 1, item.nextOffset)

@@ -49,10 +49,10 @@ export class RecordCursor {
     const { buffer } = this
     let at = (this.start = this.end)
     let low = buffer[at++] as number
-    const high = buffer[at] as number
+    let high: number
     let size: number
     if (low < 0x80 && at <= this.#limit) size = unzigzag(low)
-    else if (high < 0x80 && at < this.#limit) {
+    else if ((high = buffer[at] as number) < 0x80 && at < this.#limit) {
       size = unzigzag((low & 0x7f) | (high << 7))
       at++
     } else {

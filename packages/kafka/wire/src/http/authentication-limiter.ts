@@ -43,7 +43,9 @@ export class TooManyAttemptsError extends Error {
   readonly retryAfterSeconds: number
 
   constructor(retryAfterSeconds: number) {
-    super(`Too many logins have failed. Try again in ${counted(retryAfterSeconds, 'second')}.`)
+    super(
+      `Too many authentications have failed. Try again in ${counted(retryAfterSeconds, 'second')}.`,
+    )
     this.retryAfterSeconds = retryAfterSeconds
   }
 

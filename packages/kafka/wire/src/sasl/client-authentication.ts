@@ -102,7 +102,7 @@ function handshakeProblem(
   address: string,
 ): string {
   if (errorCode === errors.ILLEGAL_SASL_STATE.code)
-    return `The listener at ${address} does not expect a SASL login: check security.protocol`
+    return `The listener at ${address} does not expect SASL authentication: check security.protocol`
   if (errorCode !== errors.UNSUPPORTED_SASL_MECHANISM.code) return errorByCode(errorCode).message
   return `Client SASL mechanism '${mechanism}' not enabled in the server, enabled mechanisms are [${mechanisms.join(', ')}]`
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { RefreshedValue } from './refreshed-value.ts'
 
-test('logins share a load, back off after a failure, and use the old value until it expires', async () => {
+test('authentications share a load, back off after a failure, and use the old value until it expires', async () => {
   let nowMs = 0
   let loads = 0
   let isDown = false

@@ -114,7 +114,7 @@ export class ServerAuthenticator implements Authenticator {
     const limit =
       bytes > maxMessageBytes
         ? 'sasl.server.max.receive.size'
-        : 'the memory that other logins have left'
+        : 'the memory that other authentications have left'
     this.#abort(`${bytes} bytes exceed ${limit}`)
     return false
   }
@@ -144,7 +144,7 @@ export class ServerAuthenticator implements Authenticator {
   #begin(): void {
     this.#beganMs = this.#listener.clock.monotonicMs()
     this.#after(AUTHENTICATION_TIMEOUT_MS, () =>
-      this.#abort(`no login within ${AUTHENTICATION_TIMEOUT_MS} ms`),
+      this.#abort(`no authentication within ${AUTHENTICATION_TIMEOUT_MS} ms`),
     )
   }
 

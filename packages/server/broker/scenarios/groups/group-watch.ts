@@ -199,7 +199,7 @@ export class GroupWatch {
         found.offset === offset,
         () => `${key}: ${id} committed ${found.offset}, read as ${offset}`,
       )
-      assert(!found.rejected, () => `${key}: ${id} was refused, and is read`)
+      assert(!found.rejected, () => `${key}: ${id} was rejected, and is read`)
     }
     const endedMs = found?.ackedMs ?? (found === undefined ? -1 : Infinity)
     const later = all.find(

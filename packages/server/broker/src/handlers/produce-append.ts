@@ -175,7 +175,7 @@ export class ProduceAppend {
     if (!isResumed && !this.#context.schemaValidation.acceptsAtOnce(partition.topic, records))
       return this.#validate(partition, records)
     if (typeof validated === 'object')
-      return this.#refused(partition, partition.leader.refused(validated, records))
+      return this.#rejected(partition, partition.leader.rejected(validated, records))
     const guard = verdict === undefined ? undefined : { verificationGuard: verdict }
     const options: AppendOptions = {
       origin: 'client',
@@ -188,7 +188,7 @@ export class ProduceAppend {
     const result =
       'baseOffset' in outcome
         ? this.#appended(partition, outcome)
-        : this.#refused(partition, outcome)
+        : this.#rejected(partition, outcome)
     this.#context.tracing?.collect((this.#traced ??= []), partition.topic, records, result)
     return result
   }
@@ -344,7 +344,7 @@ export class ProduceAppend {
       : code.UNKNOWN_TOPIC_OR_PARTITION
   }
 
-  #refused(
+  #rejected(
     partition: Partition,
     { errorCode, errorMessage, logStartOffset, recordErrors }: RejectedBatch,
   ): PartitionResult {

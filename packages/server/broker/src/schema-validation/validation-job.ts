@@ -89,5 +89,5 @@ function parse(texts: readonly SchemaText[]): Schema {
     }))
     schemas.push(parseSchema({ type, text, references: resolved }, { validate: false }))
   }
-  return present(schemas.at(-1), 'a registered schema has a text')
+  return present(schemas.at(-1), 'a registered schema has a definition')
 }

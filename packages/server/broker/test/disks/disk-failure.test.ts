@@ -134,7 +134,10 @@ test('a node without free descriptors or memory rejects some requests, and keeps
       )
       rpc.close()
     })
-    assert.ok(rejected > 0 && written.length > 50, `${rejected} refused, ${written.length} written`)
+    assert.ok(
+      rejected > 0 && written.length > 50,
+      `${rejected} rejected, ${written.length} written`,
+    )
     cluster.broker.kill()
     cluster.broker.start()
     await cluster.ready()

@@ -61,7 +61,7 @@ function partOfFrame({ network }: World, frameBytes: number): { isClosed: boolea
 }
 
 scenario(
-  'no request is served before the login, in the middle of one, or behind a failed one',
+  'no request is served before authentication, in the middle of one, or behind a failed one',
   async (connect) => {
     const beginnings: Record<string, (rpc: RpcClient) => unknown> = {
       nothing: () => undefined,
@@ -86,7 +86,7 @@ scenario(
 )
 
 scenario(
-  'a failed login gets a response after the configured delay',
+  'a failed authentication gets a response after the configured delay',
   async (connect, { clock }) => {
     const beganMs = clock.monotonicMs()
     assert.equal(

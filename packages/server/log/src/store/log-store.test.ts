@@ -85,8 +85,8 @@ describe('log store', () => {
       for (const log of [bad, good]) assert.equal(append(world, log, 'before').errorCode, 0)
       world.volume.fault = (action, path) =>
         path.startsWith('/a/') && action === 'write' ? code : undefined
-      assert.equal(append(world, bad, 'refused').errorCode, 56)
-      assert.equal(append(world, bad, 'still refused').errorCode, 56)
+      assert.equal(append(world, bad, 'rejected').errorCode, 56)
+      assert.equal(append(world, bad, 'still rejected').errorCode, 56)
       assert.equal(bad.isOffline, true)
       assert.equal(bad.read(0, 1000, { isolation: 'logEnd', minOneMessage: true }).errorCode, 56)
       assert.equal(append(world, good, 'accepted').errorCode, 0)
@@ -139,7 +139,7 @@ describe('log store', () => {
       world.open()
       assert.equal(world.store.log('words', 0)?.logEndOffset, logEndOffset, `seed ${seed}`)
     }
-    assert.ok(rejected > 50, `only ${rejected} appends were refused`)
+    assert.ok(rejected > 50, `only ${rejected} appends were rejected`)
   })
 
   test('a flush that fails is reported to every waiter', () => {

@@ -70,7 +70,7 @@ export async function logIn(
   authorization: string | undefined,
 ): Promise<Clients> {
   const { world, bootstrapServers, mechanisms } =
-    options.login ?? rejectWith(401, 'The cluster has no logins')
+    options.login ?? rejectWith(401, 'The cluster does not authenticate users')
   const choices: SaslOptions[] =
     'token' in credential
       ? [{ mechanism: 'OAUTHBEARER', token: () => credential.token }]
@@ -96,5 +96,5 @@ export async function logIn(
       if (!(error instanceof KafkaClientError && error.errorName.includes('SASL'))) throw error
     }
   }
-  return rejectWith(401, 'The brokers do not accept the login')
+  return rejectWith(401, 'The brokers do not accept the credentials')
 }

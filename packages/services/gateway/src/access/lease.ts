@@ -1,7 +1,7 @@
 import { HttpError } from '@samsa/http'
 import type { Clock } from '@samsa/ports'
 
-/** The lifetime of a login or a ticket. Its holders are notified when it ends. */
+/** The lifetime of a session or a ticket. Its holders are notified when it ends. */
 export class Lease {
   readonly #clock: Clock
   readonly #expiresAtMs: number

@@ -7,7 +7,7 @@ import { Lease } from './lease.ts'
 
 export type TopicOperation = 'Read' | 'Write'
 
-/** What a request may do: that of its login, or the part of it that a ticket names. */
+/** What a request may do: that of its user, or the part of it that a ticket names. */
 export interface Grant {
   readonly session: Session
   readonly lease: Lease
@@ -21,7 +21,7 @@ export interface Grant {
  */
 const DECISION_MS = 1000
 
-/** One login from one address. */
+/** One user from one address. */
 export class Session implements Grant {
   readonly session = this
   readonly lease: Lease
@@ -30,7 +30,7 @@ export class Session implements Grant {
   readonly user: string
   /** For the gateway's limits: the user, or the address of an anonymous one. */
   readonly owner: string
-  /** It is replaced when the login is checked again. */
+  /** It is replaced when the credentials are checked again. */
   caller: Caller<Permissions>
   readonly #clock: Clock
   readonly #allowed = new Set<string>()

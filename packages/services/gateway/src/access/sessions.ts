@@ -21,11 +21,11 @@ interface Known {
 /** One user, or one anonymous address, gets half. */
 const MAX_SESSIONS = 16_384
 const IDLE_MS = 30_000
-/** A session ends if its login cannot be checked this many times in a row. */
+/** A session ends if its credentials cannot be checked this many times in a row. */
 const MAX_FAILED_CHECKS = 6
 
 /**
- * The logins that are in use. They are checked again and again, because a stream sends its
+ * The credentials that are in use. They are checked again and again, because a stream sends its
  * credential only once.
  */
 export class Sessions {
@@ -148,12 +148,12 @@ export class Sessions {
     try {
       const caller = await known.authenticate()
       if (caller === undefined)
-        session.lease.end(new HttpError(401, 'The login is no longer valid'))
+        session.lease.end(new HttpError(401, 'The credentials are no longer valid'))
       else session.caller = caller
       known.failedChecks = 0
     } catch {
       if (++known.failedChecks >= MAX_FAILED_CHECKS)
-        session.lease.end(new HttpError(503, 'The login cannot be checked at the cluster'))
+        session.lease.end(new HttpError(503, 'The credentials cannot be checked at the cluster'))
     }
     known.checkAtMs = this.#clock.monotonicMs() + this.#checkMs
   }

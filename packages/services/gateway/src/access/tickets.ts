@@ -25,7 +25,7 @@ export const ticketSchema = fields('A ticket', {
 })
 
 /**
- * Logins for EventSource and WebSocket, which cannot set headers in a browser. A URL gets into
+ * Credentials for EventSource and WebSocket, which cannot set headers in a browser. A URL gets into
  * logs, so a ticket is worth little: it is random, names its topics, works only from the address of
  * its first use, and ends soon after its last connection.
  */

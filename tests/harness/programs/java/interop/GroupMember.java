@@ -92,7 +92,7 @@ public class GroupMember {
                 consumer.commitSync(next);
                 next.forEach((partition, offset) -> say("c " + partition.partition() + " " + offset.offset()));
             } catch (KafkaException error) {
-                say("refused " + error);
+                say("rejected " + error);
             }
         }
         consumer.close();

@@ -96,7 +96,7 @@ func runFranz(bootstrap, group, topic, protocol, instance string) {
 		})
 		if len(next) > 0 {
 			if err := client.CommitUncommittedOffsets(context.Background()); err != nil {
-				say("refused", err)
+				say("rejected", err)
 			} else {
 				for partition, offset := range next {
 					say("c", partition, offset)

@@ -219,7 +219,7 @@ export class PartitionLeader {
   }
 
   #appended(log: PartitionLog, outcome: AppendOutcome, records: Uint8Array): AppendOutcome {
-    if (!('baseOffset' in outcome)) return this.refused(outcome, records)
+    if (!('baseOffset' in outcome)) return this.rejected(outcome, records)
     const endOffset = outcome.lastOffset + 1
     if (!outcome.duplicate) {
       const { meters } = this.#partition
@@ -281,14 +281,14 @@ export class PartitionLeader {
 
   #reject(errorCode: number, records: Uint8Array): RejectedBatch {
     const logStartOffset = this.#partition.log?.logStartOffset ?? -1
-    return this.refused(
+    return this.rejected(
       new RejectedBatch({ errorCode, reason: errorByCode(errorCode).name }, logStartOffset),
       records,
     )
   }
 
   /** Counts a rejection in the topic's meters, and returns it as the client gets it. */
-  refused(rejection: RejectedBatch, records: Uint8Array): RejectedBatch {
+  rejected(rejection: RejectedBatch, records: Uint8Array): RejectedBatch {
     if (rejection.errorCode === code.CORRUPT_MESSAGE)
       this.#dependencies.allMeters.invalidChecksums?.mark()
     this.#dependencies.allMeters.missingKeys?.mark(

@@ -23,10 +23,10 @@ final class NodeHost {
             String request = JSON.writeValueAsString(Stream.concat(Stream.of(node, command), Stream.of(arguments)).toList());
             process.outputWriter(StandardCharsets.UTF_8).append(request).append('\n').flush();
             String line = process.inputReader(StandardCharsets.UTF_8).readLine();
-            if (line == null) throw new IOException("no answer");
-            JsonNode answer = JSON.readTree(line);
-            if (answer.has("error")) throw new IllegalStateException(answer.get("error").asText());
-            return answer.path("value");
+            if (line == null) throw new IOException("no response");
+            JsonNode response = JSON.readTree(line);
+            if (response.has("error")) throw new IllegalStateException(response.get("error").asText());
+            return response.path("value");
         } catch (IOException e) {
             process = null;
             throw new UncheckedIOException("the process of the nodes has ended", e);

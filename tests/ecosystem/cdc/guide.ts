@@ -24,7 +24,7 @@ export const guide: Suite = {
         return pattern.test(stdout) ? undefined : stdout + (await shell.run('tail worker.log'))
       })
     const port = await freePort()
-    const [server = '', deploy = '', change = '', look = '', remove = ''] = readBlocks(
+    const [server = '', deploy = '', change = '', look = '', verify = '', remove = ''] = readBlocks(
       'develop/connect.md',
       'From the changes of a table to a copy',
     )
@@ -45,16 +45,18 @@ export const guide: Suite = {
     await shell.rejects(plan('database.sslmode=verify-ca'), /self-signed certificate/)
     await shell.run(change)
     await prints(look, /^apples\|4\|\ncheese\|1\|cold\n$/)
+    await prints(verify, /1 of 1 tables are equal/)
     await shell.rejects('samsa connect drop-slot stock', /capture-stock has the slot stock@/)
-    await shell.run('samsa connect delete capture-stock')
     await shell.run(`psql -c "SELECT pg_create_logical_replication_slot('stray', 'pgoutput')"`)
     const doctor = `env -u CONNECT_URL samsa doctor -b ${node.bootstrap}`
-    await prints(
-      doctor,
-      /slot stock@\S+, which the connector capture-stock has abandoned, retains \d/,
-    )
     await prints(doctor, /slot stray@\S+ has no reader and no connector/)
     await shell.run(`psql -c "SELECT pg_drop_replication_slot('stray')"`)
+    await shell.run('samsa connect delete capture-stock')
+    await prints(
+      doctor,
+      /slot stock@\S+, which the connector capture-stock has abandoned, retained \d/,
+    )
+    await shell.rejects('samsa connect drop-slot stock', /set SAMSA_SOURCE_PASSWORD/)
     await shell.run('samsa connect apply capture')
     await prints('samsa connect slots', /stock@\S+ +active +capture-stock/)
     await shell.run(remove)

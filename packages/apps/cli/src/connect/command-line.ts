@@ -122,10 +122,10 @@ function addSlotCommands(command: Command, terminal: Terminal): void {
   verb(
     command,
     'drop-slot',
-    'drop the replication slot of a deleted connector, and with it its changes',
+    'drop the replication slot of a deleted connector, and with it its changes; SAMSA_SOURCE_PASSWORD is the password of its database user',
   )
     .argument('<name>', 'the slot or its connector')
-    .option('--forget', 'only remove it from the list, with the stored configuration')
+    .option('--forget', 'only remove it from the list')
     .action(async (name, options) => await (await slots()).dropSlot(terminal, name, options))
 }
 

@@ -16,11 +16,11 @@ export async function listSlots(
   const slots = await (await WorkerClient.open(options)).get<ReplicationSlot[]>(PATH)
   if (options.output === 'json') return await terminal.out(`${JSON.stringify(slots)}\n`)
   if (slots.length === 0) return terminal.err('No connector has or has left a replication slot.\n')
-  const rows = slots.map(({ id, state, connector, retainedBytes: bytes }) => [
+  const rows = slots.map(({ id, state, connector, retainedBytes: bytes, measuredAtMs }) => [
     id,
     state,
     connector,
-    bytes === null ? null : formatBytes(bytes),
+    bytes === null ? null : `${measuredAtMs ? 'at least ' : ''}${formatBytes(bytes)}`,
   ])
   await printRows(terminal, options.output, ['slot', 'state', 'connector', 'retains'], rows)
   for (const { id, error } of slots) if (error !== undefined) terminal.err(`${id}: ${error}\n`)
@@ -39,6 +39,8 @@ export async function dropSlot(
     .map(({ id }) => id)
   if (ids.length > 1) throw new CommandError(`Name one of these slots: ${ids.join(', ')}`)
   const [id = name] = ids
-  await client.send('DELETE', `${PATH}/${encodeURIComponent(id)}?forget=${forget}`)
+  const password = process.env['SAMSA_SOURCE_PASSWORD']
+  const path = `${PATH}/${encodeURIComponent(id)}?forget=${forget}`
+  await client.send('DELETE', path, password ? JSON.stringify({ password }) : '')
   await terminal.out(`${forget ? 'Forgot' : 'Dropped'} the replication slot ${id}.\n`)
 }

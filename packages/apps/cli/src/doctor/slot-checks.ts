@@ -39,14 +39,27 @@ export async function slotFindings(worker: ConnectOptions): Promise<Finding[]> {
   }
 }
 
-function describeSlot({ id, state, connector, retainedBytes, error }: ReplicationSlot): Finding[] {
-  const retains = `retains ${formatBytes(retainedBytes ?? 0)} of WAL`
+function describeWal({ retainedBytes, measuredAtMs }: ReplicationSlot): string {
+  if (retainedBytes === null) return 'retains all WAL since then'
+  const size = `${formatBytes(retainedBytes)} of WAL`
+  if (measuredAtMs === undefined) return `retains ${size}`
+  return `retained ${size} at ${new Date(measuredAtMs).toISOString()}, and retains all WAL since`
+}
+
+function describeSlot(slot: ReplicationSlot): Finding[] {
+  const { id, state, connector, error } = slot
+  const retains = describeWal(slot)
+  const unmeasured =
+    error === undefined
+      ? ''
+      : ` The worker keeps no password of a deleted connector, and cannot look at the slot (${error}).` +
+        ' Set SAMSA_SOURCE_PASSWORD for that command, or add --forget if the slot is gone.'
   switch (state) {
     case 'abandoned':
       return [
         warning(
           `The replication slot ${id}, which the connector ${connector} has abandoned, ${retains}.`,
-          `It grows until the disk of the database is full. Create the connector again, or run samsa connect drop-slot ${id}.`,
+          `It grows until the disk of the database is full. Create the connector again, or run samsa connect drop-slot ${id}.${unmeasured}`,
         ),
       ]
     case 'foreign':
@@ -67,7 +80,7 @@ function describeSlot({ id, state, connector, retainedBytes, error }: Replicatio
       return [
         warning(
           `The replication slot ${id} of the connector ${connector} cannot be examined: ${error}`,
-          `If its database is gone for good, run samsa connect drop-slot --forget ${id}.`,
+          `See samsa connect status ${connector}.`,
         ),
       ]
     case 'active':

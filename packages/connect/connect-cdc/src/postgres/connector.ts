@@ -17,6 +17,21 @@ export const postgresConnector = sourceConnector({
   deleted: async (config, { log }) =>
     (await import('./slot.ts')).releaseSlot(config, log, config['slot.drop.on.delete']),
   slots: {
+    keys: [
+      'topic.prefix',
+      'slot.name',
+      'database.hostname',
+      'database.port',
+      'database.dbname',
+      'database.user',
+      'database.password',
+      'database.sslmode',
+      'database.sslrootcert',
+      'database.sslcert',
+      'database.sslkey',
+      'database.sslpassword',
+    ],
+    passwordKey: 'database.password',
     id: (config) => slotId(config, config['slot.name']),
     list: async (config, { signal }) => (await import('./slot.ts')).listSlots(config, signal),
     drop: async (config, { signal }) => (await import('./slot.ts')).dropSlot(config, signal),

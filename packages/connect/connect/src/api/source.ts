@@ -92,9 +92,16 @@ export interface SlotState {
  * worker reports such slots, and drops them on request.
  */
 export interface SlotAccess<S extends Settings> {
+  /**
+   * The keys that the three methods need. The worker keeps only these of a deleted connector, and a
+   * password only if it is the variable of a config provider.
+   */
+  readonly keys: readonly (keyof S & string)[]
+  /** The key that gets the password with which a user drops the slot. */
+  readonly passwordKey: keyof S & string
   /** The name of the connector's slot, `@`, and the address of its server. */
   id(config: ConfigOf<S>): string
-  /** All slots of that server. Rejects if it does not answer. */
+  /** All slots of that server. Rejects if it does not respond. */
   list(config: ConfigOf<S>, context: PluginContext): Promise<readonly SlotState[]>
   /** Drops the connector's slot if it exists. Rejects if it is in use. */
   drop(config: ConfigOf<S>, context: PluginContext): Promise<void>

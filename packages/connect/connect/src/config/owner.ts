@@ -4,7 +4,7 @@ import { parseImpersonation } from '@samsa/auth'
 import type { Impersonation, Operation, ResourceType } from '@samsa/auth'
 import type { Identity } from '@samsa/http'
 
-const OWNER_KEY = 'samsa.owner'
+export const OWNER_KEY = 'samsa.owner'
 
 export type Owner = Pick<Impersonation, 'principal' | 'host'>
 

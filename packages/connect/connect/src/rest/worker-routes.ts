@@ -13,7 +13,7 @@ import { dropSlot, listSlots } from '../worker/replication-slots.ts'
 import { logLevelNamed } from '../worker/worker-logs.ts'
 import { diagnostics, metrics } from './diagnostics.ts'
 import { found } from './rest-error.ts'
-import { configSchema, connector, json, NO_CONTENT, route } from './route.ts'
+import { bodyParser, configSchema, connector, fields, json, NO_CONTENT, route } from './route.ts'
 import type { Call } from './route.ts'
 
 const HEALTH_WAIT_MS = 10_000
@@ -77,8 +77,12 @@ export const workerRoutes = [
     need: 'Alter',
     params: { id: stringParameter('The id of a slot, such as orders@db:5432') },
     query: { forget: flagParameter('Only removes it from the list') },
-    handle: (call, { params, query }) =>
-      dropSlot(call, params.id, query.forget).then(() => NO_CONTENT),
+    parseBody: bodyParser((body) => JSON.parse(body || '{}')),
+    body: fields({ password: v.optional(v.string('a string')) }),
+    async handle(call, { params, query, body }) {
+      await dropSlot(call, params.id, { onlyForget: query.forget, password: body.password })
+      return NO_CONTENT
+    },
   }),
 ]
 

@@ -32,6 +32,15 @@ export interface SessionKey {
   readonly createdAtMs: number
 }
 
+/** A replication slot whose connector is deleted, or has another slot. */
+export interface AbandonedSlot {
+  /** The keys that lead to it, without secrets. */
+  readonly properties: RawConfig
+  /** The size of its log when it was abandoned, and that time. */
+  readonly retainedBytes?: number | undefined
+  readonly measuredAtMs?: number | undefined
+}
+
 export interface ConfigListener {
   changed(): void
   restart(request: RestartRequest): void
@@ -43,9 +52,11 @@ export const configEntries = {
   connector: (name: string, properties: RawConfig): Entry[] => [
     [`connector-${name}`, { properties }],
   ],
-  removal: (name: string): Entry[] => [
+  /** Unlike Apache Connect 4.4, it also removes the tasks, which have the connector's secrets. */
+  removal: (name: string, taskCount: number): Entry[] => [
     [`connector-${name}`, null],
     [`target-state-${name}`, null],
+    ...Array.from({ length: taskCount }, (_, task): Entry => [`task-${name}-${task}`, null]),
   ],
   tasks: (name: string, tasks: readonly RawConfig[]): Entry[] => [
     ...tasks.map((properties, task): Entry => [`task-${name}-${task}`, { properties }]),
@@ -65,8 +76,8 @@ export const configEntries = {
     ],
   ],
   /** Samsa's own. Apache Connect logs such a record and skips it. */
-  abandonedSlot: (id: string, properties: RawConfig | null): Entry[] => [
-    [`abandoned-slot-${id}`, properties && { properties }],
+  abandonedSlot: (id: string, slot: AbandonedSlot | null): Entry[] => [
+    [`abandoned-slot-${id}`, slot && { ...slot }],
   ],
   logLevel: (logger: string, level: string): Entry[] => [[`logger-cluster-${logger}`, { level }]],
   sessionKey: ({ key, algorithm, createdAtMs }: SessionKey): Entry[] => [
@@ -82,8 +93,10 @@ export class ConfigState {
    * (KIP-618).
    */
   readonly fencings = new Map<string, { readonly taskCount: number; readonly offset: number }>()
-  /** By the id of a replication slot: the last configuration that had it. */
-  readonly abandonedSlots = new Map<string, RawConfig>()
+  /** By the id of the slot. */
+  readonly abandonedSlots = new Map<string, AbandonedSlot>()
+  /** By connector: the number of tasks with a record in the topic, also former ones. */
+  readonly taskRecordCounts = new Map<string, number>()
   readonly #targets = new Map<string, TargetState>()
   readonly #uncommitted = new Map<string, Map<number, RawConfig>>()
   sessionKey: SessionKey | undefined
@@ -115,6 +128,7 @@ export class ConfigState {
     if (kind === undefined) throw new TypeError(`the key ${key} is not known`)
     if (value !== null) this.#put(kind, name, value, offset)
     else if (kind === 'abandoned-slot') this.abandonedSlots.delete(name)
+    else if (kind === 'task') this.taskRecordCounts.delete(parseTaskName(name).connector)
     else if (kind === 'target-state') this.#targets.delete(name)
     else if (kind === 'connector' && this.connectors.delete(name)) {
       this.#uncommitted.delete(name)
@@ -139,6 +153,8 @@ export class ConfigState {
       }
       case 'task': {
         const { connector, task } = parseTaskName(name)
+        const count = Math.max(task + 1, this.taskRecordCounts.get(connector) ?? 0)
+        this.taskRecordCounts.set(connector, count)
         this.#uncommitted.set(
           connector,
           (this.#uncommitted.get(connector) ?? new Map<number, RawConfig>()).set(
@@ -170,7 +186,7 @@ export class ConfigState {
         })
         break
       case 'abandoned-slot':
-        this.abandonedSlots.set(name, propertiesOf(value))
+        this.abandonedSlots.set(name, { ...value, properties: propertiesOf(value) })
         break
       case 'logger-cluster':
         this.listener?.logLevel(name, String(value['level']))

@@ -20,7 +20,7 @@ test('tasks only count as a complete, committed set', () => {
   assert.deepEqual(tasksAfter(connector, one, two.slice(0, -1)), [{ n: '1' }])
   assert.deepEqual(tasksAfter(connector, two.slice(1, -1), one), [{ n: '1' }])
   assert.deepEqual(tasksAfter(connector, two.slice(1)), [])
-  assert.deepEqual(tasksAfter(connector, two, configEntries.removal('a-1'), connector), [])
+  assert.deepEqual(tasksAfter(connector, two, configEntries.removal('a-1', 2), connector), [])
 })
 
 test('an offset keeps the spelling that its key has in the topic', () => {

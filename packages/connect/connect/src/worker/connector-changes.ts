@@ -10,7 +10,7 @@ import type { RawConfig } from '../config/worker-config.ts'
 import { workId } from '../group/work.ts'
 import { configEntries } from '../storage/config-state.ts'
 import type { StoredConnector, TargetState } from '../storage/config-state.ts'
-import { forgetIfGone, slotEntries } from './replication-slots.ts'
+import { measureAbandoned, slotEntries } from './replication-slots.ts'
 import type { Services } from './services.ts'
 import type { WorkerContext } from './worker-context.ts'
 
@@ -88,19 +88,21 @@ export async function deleteConnector(worker: WorkerContext, name: string): Prom
     let raw: RawConfig = {}
     await leader.write(() => {
       raw = leader.stored(name).config
-      return [...slotEntries(services, raw, undefined), ...configEntries.removal(name)]
+      const taskCount = services.stores.configs.taskRecordCounts.get(name) ?? 0
+      return [...slotEntries(services, raw, undefined), ...configEntries.removal(name, taskCount)]
     })
     await untilStopped(services, name)
     const plugin = services.findConnector(raw)?.plugin
-    if (plugin?.deleted === undefined) return
     try {
-      const properties = services.config.resolve(raw)
-      await services.callPlugin(
-        properties,
-        async (context) =>
-          await plugin.deleted?.(parseSettings(plugin.settings, properties), context),
-      )
-      await forgetIfGone(worker, raw)
+      if (plugin?.deleted) {
+        const properties = services.config.resolve(raw)
+        await services.callPlugin(
+          properties,
+          async (context) =>
+            await plugin.deleted?.(parseSettings(plugin.settings, properties), context),
+        )
+      }
+      await measureAbandoned(worker, raw)
     } catch (error) {
       services.logs
         .createLogger(name)

@@ -6,29 +6,44 @@ import type { ReplicationSlot } from '../index.ts'
 
 test('the worker knows a slot from the end of its connector until it is gone', async () => {
   const slots = new Set(['a@db', 'b@db', 'c@db'])
-  let isDown = false
+  let needsPassword = false
+  const authenticate = (password: string): void => {
+    if (needsPassword && password !== 'hunter2') throw new Error('denied')
+  }
   const plugin = sourceConnector({
     className: 'SlotConnector',
-    settings: { slot: setting.string({ doc: 'The slot.' }) },
+    settings: {
+      slot: setting.string({ doc: 'The slot.' }),
+      password: setting.password({ default: '', doc: 'The password.' }),
+    },
     task: (_config, { sleep }) => ({ poll: () => sleep(1000).then(() => []) }),
     slots: {
+      keys: ['slot', 'password'],
+      passwordKey: 'password',
       id: ({ slot }) => `${slot}@db`,
-      async list() {
-        if (isDown) throw new Error('down')
+      async list({ password }) {
+        authenticate(password)
         return [...slots].map((id) => ({ id, isActive: false, retainedBytes: 7 }))
       },
-      drop: async ({ slot }) => void slots.delete(`${slot}@db`),
+      async drop({ slot, password }) {
+        authenticate(password)
+        slots.delete(`${slot}@db`)
+      },
     },
   })
   await using kafka = await startKafka()
-  await using connect = await testConnect(kafka, { plugins: [plugin] })
+  await using connect = await testConnect(kafka, { plugins: [plugin], mode: 'distributed' })
+  const config = { 'connector.class': 'SlotConnector', password: 'hunter2', token: 'hunter2' }
   const put = (slot: string) =>
-    connect.request('PUT', '/connectors/one/config', { 'connector.class': 'SlotConnector', slot })
-  const drop = async (id: string): Promise<number> =>
-    (await connect.request('DELETE', `/replication-slots/${id}`)).status
+    connect.request('PUT', '/connectors/one/config', { ...config, slot })
+  const drop = async (id: string, body?: object): Promise<number> =>
+    (await connect.request('DELETE', `/replication-slots/${id}`, body)).status
   const states = async (): Promise<string> => {
     const listed = await (await connect.request('GET', '/replication-slots')).json()
-    const lines = (listed as ReplicationSlot[]).map(({ id, state }) => `${id} ${state}`)
+    const lines = (listed as ReplicationSlot[]).map(
+      ({ id, state, retainedBytes, measuredAtMs }) =>
+        `${id} ${state}${measuredAtMs ? ` with ${retainedBytes}` : ''}`,
+    )
     return lines.sort().join()
   }
 
@@ -42,9 +57,18 @@ test('the worker knows a slot from the end of its connector until it is gone', a
   await put('c')
   slots.delete('b@db')
   assert.equal(await states(), 'c@db idle')
+
+  needsPassword = true
+  slots.add('d@db')
+  await put('d')
+  assert.equal(await states(), 'c@db abandoned,d@db idle')
   await connect.delete('one')
-  isDown = true
-  assert.equal(await states(), 'c@db unknown')
+  assert.equal(await states(), 'c@db abandoned,d@db abandoned with 7')
+  const records = await kafka.records('connect-configs')
+  const compacted = new Map(records.map(({ key, value }) => [String(key), String(value)]))
+  assert.match(String(records.map(({ value }) => value)), /hunter2/)
+  assert.doesNotMatch([...compacted.values()].join(), /hunter2/)
+  assert.deepEqual([await drop('d@db'), await drop('d@db', { password: 'hunter2' })], [500, 204])
   await drop('c@db?forget=true')
   assert.deepEqual([await states(), [...slots]], ['', ['c@db']])
 })

@@ -1,9 +1,11 @@
 // A replication slot outlives its connector, and makes its database keep a log. So the worker keeps
-// the configuration of an abandoned slot until the slot is gone, to be able to show and drop it.
+// the address of an abandoned slot until the slot is gone. It keeps no secret of the connector.
 import { HttpError } from '@samsa/http'
 import { messageOf, unlessThrown } from '@samsa/stdx'
 import { parseSettings } from '../api/settings.ts'
+import type { Settings } from '../api/settings.ts'
 import type { SlotState } from '../api/source.ts'
+import { OWNER_KEY } from '../config/owner.ts'
 import type { RawConfig } from '../config/worker-config.ts'
 import { configEntries } from '../storage/config-state.ts'
 import type { Entry } from '../storage/state-log.ts'
@@ -17,36 +19,60 @@ export interface ReplicationSlot {
   /**
    * `active` has a reader. `idle` belongs to a connector that does not read it now. `abandoned` was
    * that of a connector which is deleted or has another slot. `foreign` has neither a reader nor a
-   * connector. The server of an `unknown` one has not answered.
+   * connector. The server of an `unknown` one has not responded.
    */
   readonly state: 'active' | 'idle' | 'abandoned' | 'foreign' | 'unknown'
   /** The connector that has it, or that had it. */
   readonly connector: string | null
   /** The size of the log that the database keeps for it. */
   readonly retainedBytes: number | null
+  /** Why the server did not report on it now. */
   readonly error?: string
+  /** The time of `retainedBytes`, if that is from the deletion of the connector. */
+  readonly measuredAtMs?: number
 }
 
 interface Slot {
   readonly id: string
   readonly connector: string
+  /** What remains of the configuration after its connector. */
+  readonly address: RawConfig
   list(): Promise<readonly SlotState[]>
-  drop(): Promise<void>
+  drop(password: string | undefined): Promise<void>
+}
+
+const VARIABLE = /^\$\{[^{}:]+:[^{}]*\}$/
+
+function withoutSecrets(raw: RawConfig, settings: Settings, keys: readonly string[]): RawConfig {
+  const kept = keys.flatMap((key) => {
+    const { type, aliases = [] } = settings[key]!
+    const isKept = (name: string): boolean => type !== 'PASSWORD' || VARIABLE.test(raw[name] ?? '')
+    return [key, ...aliases].filter(isKept)
+  })
+  const names = new Set(['name', 'connector.class', OWNER_KEY, ...kept])
+  return Object.fromEntries(Object.entries(raw).filter(([key]) => names.has(key)))
 }
 
 /** Undefined for a connector without a slot, and for an invalid configuration. */
 function findSlot(services: Services, raw: RawConfig | undefined): Slot | undefined {
   const plugin = services.findConnector(raw)?.plugin
-  if (raw === undefined || plugin?.kind !== 'source' || plugin.slots === undefined) return undefined
-  const { slots, settings } = plugin
+  const slots = plugin?.kind === 'source' ? plugin.slots : undefined
+  if (!raw || !plugin || !slots) return undefined
+  const { settings } = plugin
   return unlessThrown((): Slot => {
     const properties = services.config.resolve(raw)
     const config = parseSettings(settings, properties)
     return {
       id: slots.id(config),
       connector: raw['name'] ?? '',
+      address: withoutSecrets(raw, settings, slots.keys),
       list: () => services.callPlugin(properties, (context) => slots.list(config, context)),
-      drop: () => services.callPlugin(properties, (context) => slots.drop(config, context)),
+      drop(password) {
+        const all = { ...properties, ...(password && { [slots.passwordKey]: password }) }
+        return services.callPlugin(all, (context) =>
+          slots.drop(parseSettings(settings, all), context),
+        )
+      },
     }
   })
 }
@@ -62,11 +88,11 @@ export function slotEntries(
   before: RawConfig | undefined,
   after: RawConfig | undefined,
 ): Entry[] {
-  const [left, taken] = [before, after].map((raw) => findSlot(services, raw)?.id)
+  const [left, taken] = [findSlot(services, before), findSlot(services, after)?.id]
   const isReused = taken !== undefined && services.stores.configs.abandonedSlots.has(taken)
-  const isLeft = left !== undefined && left !== taken
+  const isLeft = left !== undefined && left.id !== taken
   return [
-    ...(isLeft && before ? configEntries.abandonedSlot(left, before) : []),
+    ...(isLeft ? configEntries.abandonedSlot(left.id, { properties: left.address }) : []),
     ...(isReused ? configEntries.abandonedSlot(taken, null) : []),
   ]
 }
@@ -75,65 +101,117 @@ function forget({ leader }: WorkerContext, id: string): Promise<void> {
   return leader.write(() => configEntries.abandonedSlot(id, null))
 }
 
-/** Forgets the slot of a deleted connector unless it may exist. */
-export async function forgetIfGone(worker: WorkerContext, raw: RawConfig): Promise<void> {
-  const slot = findSlot(worker.services, raw)
+/** Uses the credentials of a deleted connector a last time, to see what its slot retains. */
+export async function measureAbandoned(worker: WorkerContext, raw: RawConfig): Promise<void> {
+  const { services, leader } = worker
+  const slot = findSlot(services, raw)
   const found = await slot?.list().catch(() => undefined)
-  if (slot && found?.every(({ id }) => id !== slot.id)) await forget(worker, slot.id)
+  if (!slot || !found) return
+  const own = found.find(({ id }) => id === slot.id)
+  if (!own) return await forget(worker, slot.id)
+  const figures = { retainedBytes: own.retainedBytes, measuredAtMs: services.world.clock.nowMs() }
+  await leader.write(() =>
+    configEntries.abandonedSlot(slot.id, { properties: slot.address, ...figures }),
+  )
 }
 
 const nameOf = (id: string): string | undefined => id.split('@')[0]
 
-/** The slots of all connectors, also deleted ones, and the unused ones beside them. */
+/** The slots of the server of `slot`, or why it did not list them. */
+interface Listing {
+  readonly slot: Slot
+  readonly found?: readonly SlotState[]
+  readonly error?: string
+}
+
+const serverOf = (id: string): string => id.slice(id.indexOf('@'))
+
+/**
+ * The slots of all connectors, also deleted ones, and the unused ones beside them. Without its
+ * password, an abandoned slot still appears in the listing of any connector of its server.
+ */
 export async function listSlots(worker: WorkerContext): Promise<ReplicationSlot[]> {
   const { services, leader } = worker
   await leader.mustLead()
+  const { abandonedSlots } = services.stores.configs
   const used = usedSlots(services)
-  const abandoned = [...services.stores.configs.abandonedSlots.values()]
-    .flatMap((raw) => findSlot(services, raw) ?? [])
+  const abandoned = [...abandonedSlots.values()]
+    .flatMap(({ properties }) => findSlot(services, properties) ?? [])
     .filter(({ id }) => !used.some((slot) => slot.id === id))
-  // Two host names can lead to one server.
-  const names = new Set([...used, ...abandoned].map(({ id }) => nameOf(id)))
-  const inspect = async (slot: Slot): Promise<ReplicationSlot[]> => {
+  const list = (slot: Slot): Promise<Listing> =>
+    slot.list().then(
+      (found) => ({ slot, found }),
+      (error: unknown) => ({ slot, error: messageOf(error) }),
+    )
+  const listings = await Promise.all([...used, ...abandoned].map(list))
+  const slots: ReplicationSlot[] = []
+  for (const { slot, found, error = '' } of listings) {
     const { id, connector } = slot
-    let found
-    try {
-      found = await slot.list()
-    } catch (error) {
-      return [{ id, state: 'unknown', connector, retainedBytes: null, error: messageOf(error) }]
-    }
     const isAbandoned = abandoned.includes(slot)
-    if (isAbandoned && !found.some((other) => other.id === id)) await forget(worker, id)
-    return found.flatMap(({ isActive, ...other }): ReplicationSlot[] => {
+    const isNeighbor = (other: Listing): boolean =>
+      other.found !== undefined && serverOf(other.slot.id) === serverOf(id)
+    const states = isAbandoned ? listings.find(isNeighbor)?.found : found
+    const own = states?.find((state) => state.id === id)
+    if (own) {
       const unused = isAbandoned ? 'abandoned' : 'idle'
-      if (other.id === id) return [{ ...other, state: isActive ? 'active' : unused, connector }]
-      const isForeign = !isActive && !names.has(nameOf(other.id))
-      return isForeign ? [{ ...other, state: 'foreign', connector: null }] : []
-    })
+      const { retainedBytes, isActive } = own
+      slots.push({ id, state: isActive ? 'active' : unused, connector, retainedBytes })
+    } else if (!states) {
+      const { retainedBytes = null, measuredAtMs } = (isAbandoned && abandonedSlots.get(id)) || {}
+      const state = isAbandoned ? 'abandoned' : 'unknown'
+      slots.push({
+        id,
+        state,
+        connector,
+        retainedBytes,
+        error,
+        ...(measuredAtMs && { measuredAtMs }),
+      })
+    } else if (isAbandoned) await forget(worker, id)
   }
-  const all = (await Promise.all([...used, ...abandoned].map(inspect))).flat()
-  return [...new Map(all.map((slot) => [slot.id, slot])).values()]
+  return [...slots, ...foreignSlots(listings)]
+}
+
+function foreignSlots(listings: readonly Listing[]): ReplicationSlot[] {
+  // Two host names can lead to one server.
+  const names = new Set(listings.map(({ slot }) => nameOf(slot.id)))
+  const unused = listings
+    .flatMap(({ found = [] }) => found)
+    .filter(({ id, isActive }) => !isActive && !names.has(nameOf(id)))
+  return Array.from(new Map(unused.map((slot) => [slot.id, slot])).values(), (slot) => ({
+    id: slot.id,
+    state: 'foreign',
+    connector: null,
+    retainedBytes: slot.retainedBytes,
+  }))
 }
 
 /** Drops an abandoned slot, or with `onlyForget` leaves it to its database. */
 export async function dropSlot(
   worker: WorkerContext,
   id: string,
-  onlyForget: boolean,
+  {
+    onlyForget,
+    password,
+  }: { readonly onlyForget: boolean; readonly password?: string | undefined },
 ): Promise<void> {
   const { services, leader } = worker
   await leader.mustLead()
   const user = usedSlots(services).find((slot) => slot.id === id)
   if (user)
     throw new HttpError(409, `The connector ${user.connector} has the slot ${id}. Delete it first`)
-  const raw = services.stores.configs.abandonedSlots.get(id)
+  const raw = services.stores.configs.abandonedSlots.get(id)?.properties
   if (raw === undefined) throw new HttpError(404, `No connector has abandoned a slot ${id}`)
   if (!onlyForget) {
     const slot = findSlot(services, raw)
     if (slot?.id !== id)
       throw new HttpError(500, `The configuration of the slot ${id} no longer leads to it`)
-    await slot.drop().catch((error: unknown) => {
-      throw new HttpError(500, `Cannot drop the slot ${id}: ${messageOf(error)}`)
+    const advice = password
+      ? ''
+      : '. The worker keeps no password of a deleted connector: send it as "password", ' +
+        'or set SAMSA_SOURCE_PASSWORD for samsa connect drop-slot'
+    await slot.drop(password).catch((error: unknown) => {
+      throw new HttpError(500, `Cannot drop the slot ${id}: ${messageOf(error)}${advice}`)
     })
   }
   await forget(worker, id)

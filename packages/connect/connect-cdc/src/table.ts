@@ -2,9 +2,9 @@
 import type { Schema, Value } from '@samsa/connect'
 
 /**
- * The values of a row as text, in the order of the columns. Snapshots and logs use the same text,
- * so both give the same events. `undefined` is a value that the log omits: a large one that did not
- * change, or a generated one.
+ * The values of a row as strings, in the order of the columns. Snapshots and logs use the same
+ * ones, so both give the same events. `undefined` is a value that the log omits: a large one
+ * that did not change, or a generated one.
  */
 export type Row = readonly (string | null | undefined)[]
 

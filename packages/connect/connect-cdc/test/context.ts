@@ -34,7 +34,9 @@ export function testContext(properties: Properties = {}, warnings: string[] = []
     },
     signal: new AbortController().signal,
     sleep: () => Promise.resolve(),
-    warning: (_subject, message) => void (message !== undefined && warnings.push(message)),
+    warning: (_subject, message) => {
+      if (message !== undefined) warnings.push(message)
+    },
     gauge: () => {},
     offset: () => Promise.resolve(undefined),
     exactlyOnce: false,

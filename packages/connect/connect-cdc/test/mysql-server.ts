@@ -1,4 +1,4 @@
-// Speaks enough of MySQL's protocol to answer queries from a table, and to record requests for the
+// Speaks enough of MySQL's protocol to respond to queries from a table, and to record requests for the
 // binlog. The suites `cdc-mysql-*` and `cdc-mariadb-*` have real servers.
 import { once } from 'node:events'
 import { createServer } from 'node:net'

@@ -105,7 +105,7 @@ export class Connection {
     }
   }
 
-  /** Null becomes an empty text. */
+  /** Null becomes an empty string. */
   async query(sql: string): Promise<string[][]> {
     const batches = []
     for await (const rows of this.rows(sql, [])) batches.push(rows)

@@ -42,14 +42,14 @@ export class GtidSet {
 
   /** For MariaDB: the last GTID of each domain, which is where a replica continues. */
   lastOfDomains(): string {
-    return [...new Map(this.#parts().map((gtid) => [domainOf(gtid), gtid])).values()].join()
+    return [...new Map(this.#entries().map((gtid) => [domainOf(gtid), gtid])).values()].join()
   }
 
   toString(): string {
-    return this.#parts().join()
+    return this.#entries().join()
   }
 
-  #parts(): string[] {
+  #entries(): string[] {
     return Array.from(this.sources, ([source, ranges]) =>
       isMariadb(source)
         ? `${source}-${ranges[0]?.[1]}`

@@ -37,7 +37,7 @@ export function parsePosition({
   }
 }
 
-/** Throws a SyntaxError if the text is not a set of GTIDs. */
+/** Throws a SyntaxError if `gtids` is not a set of GTIDs. */
 export const parseGtids = ({ gtids }: Position): GtidSet | undefined =>
   typeof gtids === 'string' ? new GtidSet(gtids) : undefined
 

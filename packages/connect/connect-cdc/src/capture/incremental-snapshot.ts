@@ -21,10 +21,10 @@ interface Chunk {
 
 /** Ignores zeros at the start of a number, which a query may print and the log does not. */
 function identityOf(table: Table, key: readonly string[], row: Row): string {
-  const texts = indexesOf(table, key).map((index) =>
+  const cells = indexesOf(table, key).map((index) =>
     table.columns[index]?.type?.compare ? row[index]?.replace(/^0+/, '') : row[index],
   )
-  return JSON.stringify(texts)
+  return JSON.stringify(cells)
 }
 
 /**

@@ -85,10 +85,10 @@ test("the patterns of names have Java's syntax", () => {
     )
 })
 
-test('validation refuses conflicting settings before it connects', async () => {
+test('validation rejects conflicting settings before it connects', async () => {
   const errorsOf = (properties: Properties) =>
-    validateCapture(properties, () => Promise.reject(new Error('refused')))
-  assert.deepEqual(await errorsOf({}), { 'database.hostname': 'refused' })
+    validateCapture(properties, () => Promise.reject(new Error('unreachable')))
+  assert.deepEqual(await errorsOf({}), { 'database.hostname': 'unreachable' })
   assert.match(
     JSON.stringify(await errorsOf({ 'table.include.list': 'a', 'table.exclude.list': 'b' })),
     /Set either/,

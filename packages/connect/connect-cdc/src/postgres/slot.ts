@@ -34,8 +34,8 @@ export async function readSlot(
   config: PostgresConfig,
 ): Promise<Slot | undefined> {
   const [slot] = await connection.query<Slot>(`${SLOTS} WHERE slot_name = $1`, config['slot.name'])
-  if (!slot || (slot.database === config['database.dbname'] && slot.plugin === 'pgoutput'))
-    return slot
+  const isUsable = slot?.database === config['database.dbname'] && slot.plugin === 'pgoutput'
+  if (!slot || isUsable) return slot
   throw new ConnectError(
     `The replication slot ${config['slot.name']} is for database ${slot.database} and plugin ${slot.plugin}. Set another slot.name.`,
   )

@@ -31,7 +31,7 @@ function create(config: ConfigOf<typeof settings>): Transform {
     if (record.value === null && mode !== 'evaluate') return mode === 'keep' ? record : null
     const topic = topicOf(record) ?? record.topic
     if (typeof topic !== 'string')
-      throw new DataError('The result of topic.expression is neither a text nor null')
+      throw new DataError('The result of topic.expression is neither a string nor null')
     return { ...record, topic }
   }
 }

@@ -29,17 +29,15 @@ const isScalar = (value: Value): value is string | number | bigint | boolean | n
  */
 function compare(left: Value, right: Value): number {
   if (left === null || right === null) return Number(right === null) - Number(left === null)
-  if (
-    (isNumber(left) && isNumber(right)) ||
-    (typeof left === 'string' && typeof right === 'string')
-  )
-    return Number(left > right) - Number(left < right)
+  const areNumbers = isNumber(left) && isNumber(right)
+  const areStrings = typeof left === 'string' && typeof right === 'string'
+  if (areNumbers || areStrings) return Number(left > right) - Number(left < right)
   return left === right ? 0 : Number.NaN
 }
 
 function concatenate(left: Value, right: Value): string {
   if (typeof left !== 'string' || !isScalar(right))
-    throw new DataError('"+" only appends a text, a number or a boolean to a text')
+    throw new DataError('"+" only appends a string, a number or a boolean to a string')
   return `${left}${right}`
 }
 

@@ -140,7 +140,8 @@ function create(config: ConfigOf<typeof settings>): Transform {
     if (!envelope) return record
     const after = blockOf(envelope, 'after')
     const row = after ?? blockOf(envelope, 'before')
-    if (!row || (!after && mode === 'drop')) return null
+    const isDroppedDelete = !after && mode === 'drop'
+    if (!row || isDroppedDelete) return null
     const plan = planFor(envelope.schema)
     const route = config['route.by.field'] && row.get(config['route.by.field'])
     const topic = typeof route === 'string' && route.trim() !== '' ? route : record.topic

@@ -111,8 +111,8 @@ function readTimestamp(row: Struct, name: string): number | undefined {
   if (value === null || value instanceof Date) return value?.getTime()
   if (typeof value === 'string' && schema.name?.endsWith('Timestamp')) return Date.parse(value)
   const units = unitsPerMs(schema)
-  if (units && (typeof value === 'number' || typeof value === 'bigint'))
-    return Number(BigInt(value) / units)
+  const isNumber = typeof value === 'number' || typeof value === 'bigint'
+  if (units && isNumber) return Number(BigInt(value) / units)
   throw new DataError(`The column ${name} of the outbox is not a timestamp`)
 }
 
@@ -139,7 +139,7 @@ class OutboxRouter {
     if (envelope.get('op') === 'u') return this.#rejectUpdate(record.topic)
     const route = readColumn(row, config['route.by.field']).value
     if (typeof route !== 'string')
-      throw new DataError(`The column ${config['route.by.field']} of the outbox must have a text`)
+      throw new DataError(`The column ${config['route.by.field']} of the outbox must have a string`)
     const key = readColumn(row, config['table.field.event.key'])
     const value = this.#buildValue(row, route)
     const partition = this.#placed(row, 'partition').at(-1)?.value ?? null

@@ -65,12 +65,10 @@ function converterFor(
     if (typeof value === 'string' && schema.name === 'io.debezium.time.ZonedTime')
       return inZone(`1970-01-01T${value}`, () => offsetAt(nowMs())).replace(/.*T/, '')
     const units = block === 'source' ? ownValue(sourceUnits, name) : unitsPerMs(schema)
-    if (
-      units === undefined ||
-      (typeof value !== 'number' && typeof value !== 'bigint') ||
-      Math.abs(Number(value)) > 9.223e18
-    )
-      return value
+    const isNumber = typeof value === 'number' || typeof value === 'bigint'
+    if (units === undefined || !isNumber) return value
+    const isInfinity = Math.abs(Number(value)) > 9.223e18
+    if (isInfinity) return value
     const ms = Number(BigInt(value) / units)
     return BigInt(value) + BigInt(block === 'source' ? offsetAt(ms) : -offsetOfLocal(ms)) * units
   }

@@ -213,7 +213,7 @@ test('ContentBasedRouter evaluates fields and operators, and nothing else', asyn
   )
   await assert.rejects(by('value.after.name'), /Cannot read "name" of null/)
   await assert.rejects(by('value.constructor'), /not a valid field name/)
-  await assert.rejects(by('key.id'), /neither a text nor null/)
+  await assert.rejects(by('key.id'), /neither a string nor null/)
   for (const invalid of ['topic.trim()', 'process', "'open", 'true ? topic', '(topic', ''])
     await assert.rejects(by(invalid), /Expected an expression without calls/)
 })

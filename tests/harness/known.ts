@@ -49,6 +49,17 @@ const debezium: readonly KnownDifference[] = [
   },
   {
     suites: ['cdc-postgresql-types'],
+    step: /^(plain|strings).public.shapes$/,
+    why: "Debezium's schemas do not tell PostgreSQL's own shapes from those of PostGIS",
+    replacements: Object.entries({ b: 'BOX', c: 'LSEG', d: 'PATH', e: 'POLYGON' }).map(
+      ([field, type]) => [
+        `"doc":"Geometry","field":"${field}"`,
+        `"doc":"Geometry","parameters":{"__debezium.source.column.type":"${type}"},"field":"${field}"`,
+      ],
+    ),
+  },
+  {
+    suites: ['cdc-postgresql-types'],
     step: /^plain.public.numbers$/,
     why: 'Debezium drops the zeros at the end of a numeric',
     replacements: decimalScales,

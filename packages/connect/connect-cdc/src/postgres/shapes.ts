@@ -30,9 +30,12 @@ function shape(type: string, zero: string, encode: (coordinates: number[]) => Bu
     // WKB repeats the first point of each ring, and this polygon does so itself.
     return type === 'polygon' && isClosed(numbersOf(text)) ? { type, closed: 'true' } : { type }
   }
+  // PostGIS has the same schema. Without the name of the type, a sink could only tell by a value.
+  const parameters = { '__debezium.source.column.type': type.toUpperCase() }
+  const schema = { ...geometrySchema, parameters }
   return columnType(
-    geometrySchema,
-    (text) => new Struct(geometrySchema, [encode(numbersOf(text)), null, extensions(text)]),
+    schema,
+    (text) => new Struct(schema, [encode(numbersOf(text)), null, extensions(text)]),
     zero,
   )
 }

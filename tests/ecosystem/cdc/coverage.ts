@@ -1,4 +1,5 @@
-// Snapshots and the stream of PostgreSQL cover the same rows and columns.
+// Snapshots and the stream cover the same rows and columns, also when DDL or a new configuration
+// changes them without events.
 import assert from 'node:assert/strict'
 import type { Suite } from '../../harness/suite.ts'
 import { rigSuite } from './rig.ts'
@@ -13,7 +14,129 @@ const signal = (type: string): string =>
   `INSERT INTO signals VALUES ('${type}', 'execute-snapshot',
     '{"type": "${type}", "data-collections": [".*"]}')`
 
+const createTable = (name: string): string =>
+  `CREATE TABLE ${name} (id int PRIMARY KEY, n int); INSERT INTO ${name} VALUES (1, 7)`
+
+const commonChecks: Checks = {
+  async 'a table or a column that joins the include lists gets a snapshot'(rig) {
+    await rig.sql(['first', 'narrow', 'added'].map(createTable).join(';'))
+    await rig.capture({ 'table.exclude.list': '.*added', 'column.exclude.list': '.*narrow.n' })
+    await rig.expect('narrow', ['r 1'])
+    await rig.capture()
+    await rig.expect('added', ['r 1,7'])
+    await rig.expect('narrow', ['r 1', 'r 1,7'])
+    await rig.expect('first', ['r 1,7'])
+  },
+
+  async 'DDL that changes rows causes a snapshot, and other DDL does not'(rig) {
+    await rig.sql(['filled', 'renamed', 'kept', 'swapped'].map(createTable).join(';'))
+    await rig.capture({ 'table.exclude.list': '.*_new' })
+    await rig.atLeast('swapped', 1)
+    await rig.behind(
+      'ALTER TABLE kept ADD note varchar(9), DROP n; ALTER TABLE kept ALTER id SET DEFAULT 3',
+      'ALTER TABLE filled ADD m int DEFAULT 5; ALTER TABLE filled ALTER m DROP DEFAULT',
+      'ALTER TABLE renamed RENAME COLUMN n TO m',
+      `${createTable('swapped_new')}; UPDATE swapped_new SET n = 8`,
+      'DROP TABLE swapped; ALTER TABLE swapped_new RENAME TO swapped',
+    )
+    await rig.expect('filled', ['r 1,7', 'r 1,7,5'])
+    assert.deepEqual((await rig.atLeast('renamed', 2))[1]?.after, { id: 1, m: 7 })
+    await rig.expect('swapped', ['r 1,7', 'r 1,8'])
+    await rig.warns(/swapped.* no delete events/)
+    await rig.sql('ALTER TABLE filled ADD twice int GENERATED ALWAYS AS (n * 2) STORED')
+    await rig.expect('filled', ['r 1,7', 'r 1,7,5', 'r 1,7,5,14'])
+    await rig.expect('kept', ['r 1,7'])
+  },
+
+  async 'a large table and one without a key get a warning in place of a snapshot'(rig) {
+    await rig.sql(
+      `${createTable('large')}, (2, 7); CREATE TABLE heap (n int); INSERT INTO heap VALUES (1)`,
+    )
+    await rig.capture({ 'snapshot.automatic.max.rows': 1 })
+    await rig.atLeast('large', 2)
+    await rig.sql('ALTER TABLE large ADD m int DEFAULT 5; ALTER TABLE heap ADD m int DEFAULT 5')
+    await rig.warns(/m of check\d+.large.*raise snapshot.automatic.max.rows/)
+    await rig.warns(/m of check\d+.heap.*Without a key/)
+    assert.equal(await rig.omissions('snapshot'), 2)
+    await rig.capture({ 'snapshot.automatic.max.rows': 2 })
+    await rig.expect('large', ['r 1,7', 'r 2,7', 'r 1,7,5', 'r 2,7,5'])
+    await rig.expect('heap', ['r 1'])
+  },
+}
+
+const binlogChecks: Checks = {
+  ...commonChecks,
+
+  async 'a narrower type, a dropped partition and a new cascade are noticed'(rig) {
+    await rig.sql(`CREATE TABLE prices (id int PRIMARY KEY, price decimal(5, 2));
+      INSERT INTO prices VALUES (1, 1.26); ${createTable('spread')};
+      ALTER TABLE spread PARTITION BY RANGE (id)
+        (PARTITION low VALUES LESS THAN (5), PARTITION high VALUES LESS THAN (9))`)
+    await rig.capture({ 'decimal.handling.mode': 'string' })
+    await rig.atLeast('spread', 1)
+    await rig.sql(`ALTER TABLE prices MODIFY price decimal(5, 1);
+      ALTER TABLE spread TRUNCATE PARTITION low`)
+    await rig.expect('prices', ['r 1,1.26', 'r 1,1.3'])
+    await rig.warns(/spread or a partition of it was removed/)
+    if (rig.database.kind === 'mysql') return
+    await rig.sql(`CREATE TABLE offers (id int PRIMARY KEY,
+      FOREIGN KEY (id) REFERENCES prices (id) ON DELETE CASCADE)`)
+    await rig.warns(/foreign keys of check\d+.offers/)
+    assert.equal(await rig.omissions('cascade'), 1)
+  },
+}
+
 const checks: Checks = {
+  ...commonChecks,
+
+  async 'a publication that changes while the task is stopped causes snapshots'(rig) {
+    await rig.sql(`${['kept', 'paused', 'narrow', 'added'].map(createTable).join(';')};
+      CREATE PUBLICATION ${rig.name} FOR TABLE kept, paused, narrow (id)`)
+    await rig.capture()
+    await rig.atLeast('paused', 1)
+    const alter = `ALTER PUBLICATION ${rig.name}`
+    await rig.behind(
+      `${alter} DROP TABLE paused`,
+      'UPDATE paused SET n = 8',
+      `${alter} SET TABLE kept, paused, narrow, added`,
+      `${alter} SET (publish = 'insert, update, delete')`,
+    )
+    await rig.expect('paused', ['r 1,7', 'r 1,8'])
+    await rig.expect('narrow', ['r 1', 'r 1,7'])
+    await rig.expect('added', ['r 1,7'])
+    await rig.expect('kept', ['r 1,7'])
+    await rig.warns(/paused.* no delete events/)
+    await rig.warns(/The options of the publication check\d+ have changed/)
+  },
+
+  async 'a rewrite with other values and a renamed label cause snapshots'(rig) {
+    await rig.sql(`${['kept', 'scaled'].map(createTable).join(';')}; CREATE TYPE mood AS ENUM ('ok');
+      ALTER TABLE kept ADD old int; CREATE TYPE size AS ENUM ('s'); ALTER TABLE kept ADD size size;
+      CREATE TABLE moods (id int PRIMARY KEY, mood mood); INSERT INTO moods VALUES (1, 'ok')`)
+    await rig.capture()
+    await rig.atLeast('scaled', 1)
+    await rig.behind(
+      "CLUSTER kept USING kept_pkey; ALTER TYPE size ADD VALUE 'm'",
+      'ALTER TABLE scaled ALTER n TYPE int USING n * 100',
+      "ALTER TYPE mood RENAME VALUE 'ok' TO 'fine'",
+    )
+    await rig.expect('scaled', ['r 1,7', 'r 1,700'])
+    await rig.expect('moods', ['r 1,ok', 'r 1,fine'])
+    await rig.expect('kept', ['r 1,7,null,null'])
+  },
+
+  async 'a partition that is created in place needs no snapshot, but an attached one does'(rig) {
+    await rig.sql(PARTS)
+    await rig.capture({ 'table.include.list': '.*parts' })
+    await rig.atLeast('parts', 1)
+    await rig.behind(
+      'CREATE TABLE mid PARTITION OF parts FOR VALUES FROM (10) TO (20); INSERT INTO parts VALUES (11)',
+      `CREATE TABLE high (id int PRIMARY KEY); INSERT INTO high VALUES (21);
+        ALTER TABLE parts ATTACH PARTITION high FOR VALUES FROM (20) TO (30)`,
+    )
+    await rig.expect('parts', ['r 1', 'c 11', 'r 21'])
+  },
+
   async 'row-level security that can hide rows fails the snapshot'(rig) {
     await rig.sql(`CREATE TABLE secrets (id int PRIMARY KEY); INSERT INTO secrets VALUES (1), (2);
       ALTER TABLE secrets ENABLE ROW LEVEL SECURITY; CREATE POLICY few ON secrets USING (id = 1);
@@ -125,6 +248,9 @@ const checks: Checks = {
     await rig.expect('shown', ['r 1'])
     for (const table of ['later', 'last']) await rig.expect(table, ['c 1'])
     await rig.warns(/first was truncated without an event/)
+    await rig.behind()
+    await rig.warns(/first was truncated without an event/)
+    assert.equal(await rig.omissions('truncate'), 1)
   },
 
   async 'a publication that is dropped under a running task is a gap'(rig) {
@@ -132,7 +258,12 @@ const checks: Checks = {
     await rig.capture()
     await rig.atLeast('logs', 1)
     await rig.sql(`DROP PUBLICATION ${rig.name}; INSERT INTO logs VALUES (2)`)
-    await rig.fails(/Changes are missing: the publication check\d+ does not exist/)
+    await rig.fails(/Changes are missing: the publication check\d+ (does not exist|was dropped)/)
+    await rig.sql(`CREATE PUBLICATION ${rig.name} FOR TABLE logs`)
+    const start = rig.capture({ 'max.batch.size': 9 })
+    await rig.fails(/Changes are missing: the publication check\d+ was dropped/, start)
+    await rig.capture({ 'snapshot.mode': 'when_needed' })
+    await rig.expect('logs', ['r 1', 'r 1', 'r 2'])
   },
 
   async 'operations that the publication omits cause a warning'(rig) {
@@ -144,14 +275,15 @@ const checks: Checks = {
   },
 }
 
-export const coverageSuites: readonly Suite[] = (['postgresql', 'postgresql-18'] as const).map(
-  (server) =>
-    rigSuite(
-      {
-        name: `cdc-${server}-coverage`,
-        title: `Snapshots and the stream of ${server} cover the same rows and columns`,
-      },
-      server,
-      checks,
-    ),
+export const coverageSuites: readonly Suite[] = (
+  ['postgresql', 'postgresql-18', 'mariadb', 'mysql'] as const
+).map((server) =>
+  rigSuite(
+    {
+      name: `cdc-${server}-coverage`,
+      title: `Snapshots and the stream of ${server} cover the same rows and columns`,
+    },
+    server,
+    server.startsWith('postgresql') ? checks : binlogChecks,
+  ),
 )

@@ -58,10 +58,11 @@ function comparable(topic: string, records: TextRecord[]): TextRecord[] {
   return records.filter((_, index) => !endsEmpty(index) && !endsEmpty(index + 1))
 }
 
-/** Samsa's own defaults fail on a value that would change, and omit no column. */
+/** Samsa's own defaults fail on a value that would change, omit no column, and follow DDL. */
 const DEBEZIUM_DEFAULTS = {
   'event.converting.failure.handling.mode': 'warn',
   'include.unknown.datatypes': 'false',
+  'snapshot.automatic.max.rows': '0',
 }
 
 async function play(
@@ -85,9 +86,9 @@ async function play(
       const topic = (await topicNames(node.bootstrap)).find(
         (topicName) => topicName.startsWith(`${name}.`) && topicName.endsWith('.marks'),
       )
-      return failure || (topic && (await read(topic)).at(-1)?.key?.includes(`${mark}`))
-        ? undefined
-        : worker.output.slice(-2000)
+      if (failure) return undefined
+      const last = topic === undefined ? undefined : (await read(topic)).at(-1)
+      return last?.key?.includes(`${mark}`) ? undefined : worker.output.slice(-2000)
     })
   await database.query(
     `CREATE TABLE marks (id int PRIMARY KEY); INSERT INTO marks VALUES (${mark})`,

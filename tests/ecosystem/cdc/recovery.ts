@@ -77,6 +77,8 @@ async function recover(kind: DatabaseKind, { node, log }: SuiteContext): Promise
       ...captureConfig(database, node.bootstrap, 'exact'),
       ...common,
       'max.batch.size': '50',
+      // The snapshot for a new column would count as repeated events.
+      'snapshot.automatic.max.rows': '0',
       'snapshot.mode': 'when_needed',
       'snapshot.truncate.after.gap': 'true',
     })

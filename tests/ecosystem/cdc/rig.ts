@@ -107,12 +107,23 @@ export class Rig {
 
   async warns(message: RegExp): Promise<void> {
     const obstacle = async (): Promise<string | undefined> => {
-      const response = await this.connect.request('GET', `/connectors/${this.name}/diagnostics`)
-      const [own] = (await response.json()) as Diagnostics[]
-      const warnings = own?.warnings.map((warning) => warning.message) ?? []
+      const warnings = (await this.#diagnostics()).warnings.map((warning) => warning.message)
       return warnings.some((text) => message.test(text)) ? undefined : `${warnings.join()}.`
     }
     await eventually(`a warning matches ${message}`, obstacle, PATIENCE_MS)
+  }
+
+  /** The value of the metric `omitted-changes` for a cause, over all tables. */
+  async omissions(cause: string): Promise<number> {
+    const { metrics } = await this.#diagnostics()
+    return metrics
+      .filter(({ name, labels }) => name === 'omitted-changes' && labels['cause'] === cause)
+      .reduce((sum, { value }) => sum + value, 0)
+  }
+
+  async #diagnostics(): Promise<Diagnostics> {
+    const response = await this.connect.request('GET', `/connectors/${this.name}/diagnostics`)
+    return ((await response.json()) as Diagnostics[])[0]!
   }
 
   #lastLines(): string {

@@ -82,7 +82,7 @@ export const slots: Suite = {
 
     await database.query('DROP PUBLICATION slot')
     await accounts.change()
-    await logged(worker, /Changes are missing: the publication slot does not exist/)
+    await logged(worker, /Changes are missing: the publication slot (does not exist|was dropped)/)
     log.equal('snapshots after the publication was dropped', await snapshots(), 4)
     await holds("SELECT failover FROM pg_replication_slots WHERE slot_name = 'slot'")
 

@@ -4,7 +4,7 @@ import { setting, valid } from '@samsa/connect'
 import type { ConfigOf, Setting } from '@samsa/connect'
 import { patternsOf } from './patterns.ts'
 
-/** A validator for the texts that `parse` accepts. */
+/** A validator for the strings that `parse` accepts. */
 export function parsedBy(
   description: string,
   parse: (text: string) => unknown,
@@ -111,6 +111,11 @@ export const captureSettings = {
     default: 'initial',
     doc: '`initial` reads the tables at the first start, `when_needed` also after a gap in the log, `always` at each start, `no_data` and `never` not at all. `initial_only` does not stream. Without a snapshot, a gap fails the task.',
   }),
+  'snapshot.automatic.max.rows': setting.long({
+    default: 1_000_000,
+    valid: valid.atLeast(0),
+    doc: 'A table whose rows change or join the capture without events, as by a new column with a default, gets a snapshot if it has at most this many rows. Streaming pauses meanwhile. A larger table gets a warning until a signal starts its snapshot. With 0 there are only warnings.',
+  }),
   'snapshot.delay.ms': setting.long({
     default: 0,
     valid: valid.atLeast(0),
@@ -206,7 +211,7 @@ export const captureSettings = {
   'topic.delimiter': setting.string({
     default: '.',
     valid: topicName,
-    doc: 'The text between the parts of a topic name.',
+    doc: 'The separator within topic names.',
   }),
   'schema.name.adjustment.mode': setting.choice(adjustments, {
     default: 'none',

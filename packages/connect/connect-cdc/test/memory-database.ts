@@ -5,10 +5,12 @@ import type { Prng } from '@samsa/stdx'
 import type {
   ChangeLog,
   Database,
+  Inspection,
   LogEvent,
   Position,
   Product,
   Selection,
+  UnloggedChange,
   View,
 } from '../src/capture/database.ts'
 import { idOf } from '../src/table.ts'
@@ -55,6 +57,7 @@ export class MemoryDatabase implements Database {
     skipsKeyEvents: true,
   }
   readonly #random: Prng
+  readonly #unlogged: UnloggedChange[] = []
 
   constructor(random: Prng) {
     this.#random = random
@@ -81,6 +84,13 @@ export class MemoryDatabase implements Database {
     )
   }
 
+  /** Changes all rows of `db.a` without events. */
+  alter(): void {
+    for (const [key, version] of this.versions)
+      if (key.startsWith('a ')) this.versions.set(key, version + 100)
+    this.#unlogged.push({ kind: 'altered', id: 'db.a', cause: 'db.a was altered' })
+  }
+
   signal(type: string, data: string | null = null, id = 'id'): void {
     this.#commit([{ table: signals, before: undefined, after: [id, type, data] }])
   }
@@ -89,13 +99,19 @@ export class MemoryDatabase implements Database {
     this.#later(() => this.signal(type, null, id))
   tables = (id?: string): Promise<Table[]> =>
     this.#later(() => (id ? [...tables, signals].filter((table) => idOf(table) === id) : tables))
+  /** The inventory is the number of unlogged changes so far. */
+  inspect = (known: string | undefined): Promise<Inspection> =>
+    this.#later(() => ({
+      inventory: `${this.#unlogged.length}`,
+      changes: known === undefined ? [] : this.#unlogged.slice(Number(known)),
+    }))
   isFailover = (): boolean => false
   execute = (): Promise<void> => this.#later(() => {})
   gapAt = ({ at }: Position): Promise<string | undefined> =>
     this.#later(() => (Number(at) < this.logStart ? 'the log is gone' : undefined))
 
   async *rows(
-    { table, after, upTo, descending, limit }: Selection,
+    { table, after, upTo, descending, limit, skip }: Selection,
     versions = this.versions,
   ): AsyncGenerator<Row[]> {
     const all: Row[] = []
@@ -103,13 +119,14 @@ export class MemoryDatabase implements Database {
     for (let id = Number(after?.[0] ?? -1) + 1; id <= Number(upTo?.[0] ?? KEYS); id++)
       if (versions.has(`${table.name} ${id}`))
         all.push([`${id}`, `${versions.get(`${table.name} ${id}`)}`])
-    const rows = (descending ? all.toReversed() : all).slice(0, limit)
+    const rows = (descending ? all.toReversed() : all).slice(skip).slice(0, limit)
     while (rows.length > 0) yield await this.#later(() => rows.splice(0, 4))
   }
 
   async initialize(): ReturnType<Database['initialize']> {
+    const { inventory } = await this.inspect(undefined)
     const view = await this.openView()
-    return { view, position: view.position, schema: [] }
+    return { view, position: view.position, schema: [], inventory }
   }
 
   openView(): Promise<View> {

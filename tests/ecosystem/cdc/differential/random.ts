@@ -17,6 +17,7 @@ import type { Statement } from './workload.ts'
 
 const SHORT = { rounds: 3, statements: 20 }
 const LONG = { rounds: 45, statements: 100 }
+const SETTLE_MS = 90_000
 
 /** A killed worker and its consumers leave their groups soon. */
 const WORKER_SETTINGS = {
@@ -25,9 +26,6 @@ const WORKER_SETTINGS = {
   'consumer.session.timeout.ms': '3000',
   'consumer.heartbeat.interval.ms': '500',
 }
-
-/** Otherwise the sink creates a PostGIS column for such a shape if its first value is NULL. */
-const SHAPES = { 'datatype.propagate.source.type': '.*\\.(box|lseg|path|polygon)' }
 
 const copyOf = (format: string): string => `by_${format}`
 
@@ -113,11 +111,19 @@ export function randomSuite(allTypes: Dialect): Suite {
       const differences = async (markId: number): Promise<string[]> => {
         await execute(workload.mark(markId))
         await awaitMark(server, worker, workload, markId)
-        const found: string[] = []
-        for (const copy of copies)
-          for (const table of workload.tables)
-            for (const text of await compareTable(server, dialect, table, copy))
-              found.push(`${copy}: ${text}`)
+        // An automatic snapshot follows its DDL within seconds.
+        let found: string[] = []
+        const obstacle = async (): Promise<string | undefined> => {
+          found = []
+          for (const copy of copies)
+            for (const table of workload.tables)
+              for (const text of await compareTable(server, dialect, table, copy))
+                found.push(`${copy}: ${text}`)
+          return found[0]
+        }
+        await eventually('the copies are equal', obstacle, SETTLE_MS).catch((error: unknown) =>
+          found.push(String(error)),
+        )
         return found
       }
 
@@ -125,7 +131,7 @@ export function randomSuite(allTypes: Dialect): Suite {
       for (const format of FORMATS) {
         const copy = copyOf(format)
         const route = { server, bootstrap: node.bootstrap, registryUrl, format, name: format, copy }
-        await worker.put(format, { ...sourceConfig(route, 't\\d+'), ...SHAPES })
+        await worker.put(format, sourceConfig(route, 't\\d+'))
         await worker.put(copy, { ...sinkConfig(route), 'flush.max.retries': '1000' })
       }
       const victims = Object.entries({ worker, broker: node, database: server })

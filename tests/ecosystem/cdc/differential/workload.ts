@@ -124,7 +124,7 @@ export class Workload {
     ])()
   }
 
-  /** The log has no events for the rows that DDL rewrites, so none of these changes a value. */
+  /** The log has no events for the rows that DDL changes, so some of these need a snapshot. */
   #define(table: RandomTable): Statement {
     const dice = this.#dice
     const alter = `ALTER TABLE ${table.name}`
@@ -135,19 +135,21 @@ export class Workload {
     const add = (): Statement => {
       const added = { name: this.#name('c'), type: dice.pick(this.#types) }
       table.data.push(added)
-      return inBoth(`${alter} ADD ${this.#definition(added, dice.oneIn(2))}`)
+      return {
+        sql: `${alter} ADD ${this.#definition(added, dice.oneIn(2))}`,
+        inCopy: inBoth(`${alter} ADD ${this.#definition(added, false)}`).inCopy,
+      }
     }
     const drop = (): Statement => {
       table.data = others
       return { sql: `${alter} DROP ${column.name}` }
     }
-    // The sink takes the new name for a new column, which only an update fills.
+    // The sink takes the new name for a new column.
     const rename = (): Statement => {
       const renamed = { ...column, name: this.#name('c') }
       table.data = [...others, renamed]
       return {
-        sql: `${alter} RENAME COLUMN ${column.name} TO ${renamed.name};
-          UPDATE ${table.name} SET n = n + 1, ${renamed.name} = ${this.#value(renamed)}`,
+        sql: `${alter} RENAME COLUMN ${column.name} TO ${renamed.name}`,
         inCopy: inBoth(`${alter} ADD ${this.#definition(renamed, false)}`).inCopy,
       }
     }

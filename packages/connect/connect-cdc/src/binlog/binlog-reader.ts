@@ -4,9 +4,11 @@ import { messageOf } from '@samsa/stdx'
 import type { CaptureContext, ChangeLog, LogEvent, Position } from '../capture/database.ts'
 import { batchBytes } from '../capture/inbox.ts'
 import type { Inbox } from '../capture/inbox.ts'
+import { reportOmission } from '../capture/omissions.ts'
 import { tableFilter } from '../capture/table-filter.ts'
 import type { TableFilter } from '../capture/table-filter.ts'
 import { toInstant } from '../events/source.ts'
+import { idOf } from '../table.ts'
 import type { Table } from '../table.ts'
 import type { Definitions } from './ddl/definitions.ts'
 import { EventType } from './format/codes.ts'
@@ -24,10 +26,11 @@ import { originAt, buildSource } from './source.ts'
 import type { Origin } from './source.ts'
 import { TableMaps } from './table-maps.ts'
 import { buildTable } from './types.ts'
+import { unloggedChanges } from './unlogged.ts'
 
 export interface BinlogOptions {
   readonly config: BinlogConfig
-  readonly context: Pick<CaptureContext, 'warning' | 'exactlyOnce'>
+  readonly context: Pick<CaptureContext, 'warning' | 'gauge' | 'exactlyOnce'>
   readonly position: Position
   /** Whether the server accepts GTIDs as a position. */
   readonly hasGtids: boolean
@@ -110,7 +113,9 @@ export class BinlogReader implements ChangeLog {
   #translate(event: BinlogEvent): void {
     const { type, body, size, seconds } = event
     const origin = this.#origin
-    this.#end = Math.max(this.#end, event.end || (this.#state === 'idle' ? 0 : this.#end + size))
+    // An event within a transaction may not state its end.
+    const impliedEnd = this.#state === 'idle' ? 0 : this.#end + size
+    this.#end = Math.max(this.#end, event.end || impliedEnd)
     origin.pos = this.#end - size
     origin.serverId = event.serverId
     if (origin.time.ms !== seconds * 1000) origin.time = toInstant(seconds * 1e6)
@@ -244,8 +249,9 @@ export class BinlogReader implements ChangeLog {
       if (!databaseFilter(config)(effect.database)) continue
       const isPublished = config['include.schema.changes'] && publishesDdl(config, effect.table)
       if (type === 'DML')
-        context.warning(
-          'format',
+        reportOmission(
+          context,
+          { cause: 'statement' },
           `A session wrote without binlog_format=ROW, so its changes have no events: ${where}.`,
         )
       else if (type !== 'TRUNCATE' && isPublished)
@@ -261,6 +267,9 @@ export class BinlogReader implements ChangeLog {
           table: buildTable(definition, config),
           source: buildSource(config, definition, origin, null),
         })
+      if (effect.table && this.#isCaptured(effect.table))
+        for (const change of unloggedChanges(effect, idOf(effect.table), config))
+          this.#events.push({ type: 'unlogged', ordinal, ...change })
     }
     if (effects.every(({ type }) => type === 'DML' || type === 'TRUNCATE')) return
     this.#statements.push([

@@ -68,7 +68,7 @@ test('a session with a server of binlogs', async (t) => {
     const recordSteps = async (mode: string): Promise<string> => {
       const database = await connect({ 'snapshot.locking.mode': mode })
       server.queries.length = 0
-      assert.deepEqual((await database.openView()).position, START)
+      assert.deepEqual((await database.openView(true)).position, START)
       const steps = /READ LOCK|LOG STATUS|REPEATABLE READ|CONSISTENT SNAPSHOT|UNLOCK/
       return server.queries.flatMap((sql) => steps.exec(sql) ?? []).join(', ')
     }
@@ -128,7 +128,7 @@ test('a session with a server of binlogs', async (t) => {
     assert.match((await database.gapAt({ ...position, gtids: '0-2-10' })) ?? '', /lacks captured/)
   })
 
-  await t.test('notices when another server answers', async () => {
+  await t.test('notices when another server responds', async () => {
     const database = await connect()
     const positions = [START, { ...START, binlog_server: 2 }, { file: START.file, pos: 4 }]
     assert.deepEqual(
@@ -136,7 +136,7 @@ test('a session with a server of binlogs', async (t) => {
       [false, true, false],
     )
     server.results.set(VARIABLES, variables({ 0: '2' }))
-    await assert.rejects(database.openLog(START), /server 2 answers in place of server 1/)
+    await assert.rejects(database.openLog(START), /server 2 responds in place of server 1/)
   })
 })
 

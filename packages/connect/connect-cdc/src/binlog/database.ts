@@ -3,6 +3,7 @@ import type {
   CaptureContext,
   ChangeLog,
   Database,
+  Inspection,
   Position,
   SchemaChange,
   Selection,
@@ -18,6 +19,7 @@ import { Connection, dialect } from './connection.ts'
 import { Definitions } from './ddl/definitions.ts'
 import { SchemaHistory } from './history.ts'
 import type { Statement } from './history.ts'
+import { compareLists, encodeLists } from './lists.ts'
 import { buildSchemaChange } from './schema-changes.ts'
 import {
   beginTransaction,
@@ -42,6 +44,8 @@ export class BinlogDatabase implements Database {
   readonly #history: SchemaHistory
   /** The tables at the last statement that was read from the log. */
   #definitions: Definitions | undefined
+  /** Whether the log has had DDL since the last inspection. */
+  #hasReadDdl = false
 
   private constructor(
     config: BinlogConfig,
@@ -108,19 +112,28 @@ export class BinlogDatabase implements Database {
   }
 
   async initialize(): ReturnType<Database['initialize']> {
-    const view = await this.#openView((catalog) => catalog.baseline())
+    const view = await this.#openView(true, (catalog) => catalog.baseline())
     await this.#history.append(view.position, view.statements)
     return {
       view,
       position: view.position,
+      inventory: encodeLists(this.#config),
       schema: this.#config['include.schema.changes']
         ? this.#describe(view.statements, view.origin)
         : [],
     }
   }
 
-  openView(): Promise<View> {
-    return this.#openView()
+  async inspect(known: string | undefined): Promise<Inspection> {
+    if (this.#hasReadDdl) await warnOfUnloggedChanges(this.#connection, this.#config, this.#context)
+    this.#hasReadDdl = false
+    const inventory = encodeLists(this.#config)
+    if (known === undefined || known === inventory) return { inventory, changes: [] }
+    return { inventory, changes: compareLists(known, this.#config, await this.tables()) }
+  }
+
+  openView(mayLock: boolean): Promise<View> {
+    return this.#openView(mayLock)
   }
 
   async openLog(start: Position): Promise<ChangeLog> {
@@ -137,7 +150,12 @@ export class BinlogDatabase implements Database {
       position,
       hasGtids: server.hasGtids,
       definitions,
-      history,
+      history: {
+        append: (...entry) => {
+          this.#hasReadDdl = true
+          return history.append(...entry)
+        },
+      },
       inbox,
       close: connection.close,
     })
@@ -148,7 +166,7 @@ export class BinlogDatabase implements Database {
     const connection = await this.#connect()
     const { id } = await inspectServer(connection)
     if (id !== this.#server.id)
-      throw new RetriableError(`server ${id} answers in place of server ${this.#server.id}`)
+      throw new RetriableError(`server ${id} responds in place of server ${this.#server.id}`)
     return connection
   }
 
@@ -158,7 +176,8 @@ export class BinlogDatabase implements Database {
     return statements.flatMap(({ ddl, databaseName: database }) => {
       const [effect = { type: 'OTHER', database } as const] = definitions.apply(ddl, database)
       const isOfCapture = database === '' || isCaptured(database)
-      return isOfCapture && publishesDdl(this.#config, 'table' in effect ? effect.table : undefined)
+      const table = 'table' in effect ? effect.table : undefined
+      return isOfCapture && publishesDdl(this.#config, table)
         ? [buildSchemaChange(this.#config, ddl, effect, origin, 'true')]
         : []
     })
@@ -166,17 +185,18 @@ export class BinlogDatabase implements Database {
 
   /** The lock makes the position, the schemas and the rows belong together. */
   async #openView(
+    mayLock: boolean,
     describe?: (catalog: Catalog) => Promise<Statement[]>,
   ): Promise<View & { statements: Statement[]; origin: Origin }> {
     const config = this.#config
     const connection = await this.#open()
     const catalog = new Catalog(connection, config, this.#definitions)
-    if (config['snapshot.locking.mode'] !== 'none')
-      await connection.query('FLUSH TABLES WITH READ LOCK')
-    const position = await beginTransaction(connection, this.#server)
+    const locking = mayLock ? config['snapshot.locking.mode'] : 'none'
+    if (locking !== 'none') await connection.query('FLUSH TABLES WITH READ LOCK')
+    const position = await beginTransaction(connection, this.#server, locking !== 'none')
     const tables = await catalog.tables()
     const statements = (await describe?.(catalog)) ?? []
-    if (config['snapshot.locking.mode'] === 'minimal') await connection.query('UNLOCK TABLES')
+    if (locking === 'minimal') await connection.query('UNLOCK TABLES')
     const origin = originAt(position, toInstant(this.#context.world.clock.nowMs() * 1000))
     return {
       position: this.#server.isMariadb ? await withMariadbGtids(connection, position) : position,

@@ -52,12 +52,19 @@ export async function inspectServer(connection: Connection): Promise<Server> {
  * Returns the position of the new transaction. MySQL does not report it, so it is read first, which
  * skips no change.
  */
-export async function beginTransaction(connection: Connection, server: Server): Promise<Position> {
+export async function beginTransaction(
+  connection: Connection,
+  server: Server,
+  isLocked: boolean,
+): Promise<Position> {
   const [before] = server.isMariadb
     ? []
     : await connection
         .query('SHOW BINARY LOG STATUS')
         .catch(() => connection.query('SHOW MASTER STATUS'))
+  // A commit is in the binlog shortly before it is visible. GTIDs only count visible ones.
+  const mayBeAhead = before !== undefined && !isLocked && !server.hasGtids
+  if (mayBeAhead) await connection.query('DO SLEEP(1)')
   await connection.query('SET TRANSACTION ISOLATION LEVEL REPEATABLE READ')
   await connection.query('START TRANSACTION WITH CONSISTENT SNAPSHOT')
   const [file = '', pos] =

@@ -1,10 +1,31 @@
 // Changes of captured tables that a server keeps out of its binlog.
-import type { CaptureContext } from '../capture/database.ts'
+import type { CaptureContext, UnloggedChange } from '../capture/database.ts'
+import { reportOmission } from '../capture/omissions.ts'
 import { tableFilter } from '../capture/table-filter.ts'
+import { filterOf } from '../patterns.ts'
 import { idOf } from '../table.ts'
 import type { Connection } from './connection.ts'
+import type { Effect } from './ddl/definitions.ts'
 import { databaseFilter } from './settings.ts'
 import type { BinlogConfig } from './settings.ts'
+
+/** What a DDL statement has done to the rows of the table `id`. */
+export function unloggedChanges(
+  effect: Effect,
+  id: string,
+  config: BinlogConfig,
+): UnloggedChange[] {
+  const isIncluded = filterOf(config['column.include.list'], config['column.exclude.list'])
+  const column = effect.alteredColumns?.find((name) => isIncluded(`${id}.${name}`))
+  const changes: UnloggedChange[] = []
+  if (effect.removesRows)
+    changes.push({ kind: 'removed', id, cause: `${id} or a partition of it was removed` })
+  // They may have had events: an online schema change ends with the rename of a full copy.
+  if (effect.addsRows) changes.push({ kind: 'altered', id, cause: `Rows were moved into ${id}` })
+  if (column !== undefined)
+    changes.push({ kind: 'altered', id, cause: `ALTER TABLE has changed ${column} of ${id}` })
+  return changes
+}
 
 const CASCADES = `SELECT DISTINCT constraint_schema, table_name
   FROM information_schema.referential_constraints
@@ -44,19 +65,21 @@ async function unloggedDatabases(connection: Connection, config: BinlogConfig): 
 export async function warnOfUnloggedChanges(
   connection: Connection,
   config: BinlogConfig,
-  { warning }: CaptureContext,
+  context: CaptureContext,
 ): Promise<void> {
   const tables = (await unloggedCascades(connection, config)).join(', ')
-  warning(
-    'cascades',
+  reportOmission(
+    context,
+    { cause: 'cascade' },
     tables === ''
       ? undefined
       : `The binlog lacks the changes that the foreign keys of ${tables} cascade. Give copies ` +
           'the same foreign keys, or use MySQL 9.6 or later.',
   )
   const databases = (await unloggedDatabases(connection, config)).join(', ')
-  warning(
-    'binlog filter',
+  reportOmission(
+    context,
+    { cause: 'unpublished' },
     databases === ''
       ? undefined
       : `Snapshots read ${databases}, but binlog_do_db or binlog_ignore_db keeps their changes ` +

@@ -44,8 +44,24 @@ export interface SchemaChange {
   readonly value: Struct
 }
 
+/** A change of rows for which the log has no events. */
+export interface UnloggedChange {
+  /**
+   * `created` are the first rows of a new table, and `joined` older rows that have had no events.
+   * `altered` rows have had events with other values, and `removed` ones are gone.
+   */
+  readonly kind: 'created' | 'joined' | 'altered' | 'removed'
+  /** The id of the table. */
+  readonly id: string
+  /** An SQL condition for the rows. */
+  readonly filter?: string | undefined
+  /** A sentence without its full stop. */
+  readonly cause: string
+}
+
 export type Change =
   | RowChange
+  | (Ordered & { readonly type: 'unlogged' } & UnloggedChange)
   | (Ordered & { readonly type: 'begin'; readonly id: string; readonly timeMs: number })
   | (Ordered & { readonly type: 'truncate'; readonly table: Table; readonly source: Struct })
   | (Ordered & { readonly type: 'schema' } & SchemaChange)
@@ -96,6 +112,8 @@ export interface Selection {
   readonly after?: Row | undefined
   readonly upTo?: Row | undefined
   readonly limit?: number
+  /** The number of rows to skip. It needs `limit`. */
+  readonly skip?: number
 }
 
 export interface TableReader {
@@ -112,13 +130,10 @@ export interface View extends TableReader {
   close(): void
 }
 
-/** A table with rows that the log covers from now on, and that have had no events. */
-export interface JoinedTable {
-  readonly id: string
-  /** An SQL condition for these rows. */
-  readonly filter?: string | undefined
-  /** Whether it was created while the task ran, so that its rows are changes. */
-  readonly isNew: boolean
+export interface Inspection {
+  /** What is captured now. It is stored in the offset, and only the database reads it. */
+  readonly inventory: string | undefined
+  readonly changes: readonly UnloggedChange[]
 }
 
 /** A session with a server. As a TableReader it reads the current state. */
@@ -138,12 +153,13 @@ export interface Database extends TableReader {
     readonly view: View
     readonly position: Position
     readonly schema: readonly SchemaChange[]
+    /** From before the view. */
+    readonly inventory: string | undefined
   }>
-  /** The tables that have joined since the last call. Some need `include` first. */
-  joinedTables?(): Promise<readonly JoinedTable[]>
-  /** Makes the log cover these tables, if the connector may. */
-  include?(ids: readonly string[]): Promise<void>
-  openView(): Promise<View>
+  /** Finds the changes since an earlier inventory that the log does not show. */
+  inspect(known: string | undefined): Promise<Inspection>
+  /** With `mayLock` false it holds up no writer, but may have changes after its position. */
+  openView(mayLock: boolean): Promise<View>
   openLog(position: Position): Promise<ChangeLog>
   execute(sql: string): Promise<void>
   /** Inserts a row into the signal table. Unless `keep` is true, it then deletes it. */

@@ -1,13 +1,15 @@
-// The state of a capture, and its form as an offset. Offsets are flat, so nested state is JSON
-// text.
+// The state of a capture, and its form as an offset. Offsets are flat, so nested state is in JSON
+// strings.
 import type { SourcePosition } from '@samsa/connect'
 import type { Row } from '../table.ts'
-import type { Position } from './database.ts'
+import type { Position, UnloggedChange } from './database.ts'
 
 /** A table that a snapshot has not finished. */
 export interface PendingTable {
   readonly id: string
-  /** An SQL condition from a signal. */
+  /** Whether the task has decided on it, and no user. */
+  readonly isAutomatic?: boolean
+  /** An SQL condition. */
   readonly filter?: string | undefined
   /** The column that replaces the key in an incremental snapshot. */
   readonly surrogateKey?: string | undefined
@@ -16,6 +18,12 @@ export interface PendingTable {
   /** The key at which an incremental snapshot ends. */
   upTo?: Row | undefined
 }
+
+/** A table that needs another snapshot. */
+export type StaleTable = UnloggedChange
+
+/** An offset is written often, and must fit into a record. */
+export const MAX_INVENTORY_LENGTH = 1 << 18
 
 export interface Progress {
   position: Position
@@ -32,6 +40,11 @@ export interface Progress {
   incrementalPaused: boolean
   /** The next offset to read of the signal topic. */
   signalOffset?: number | undefined
+  /** That of the last inspection of the database. */
+  inventory: string | undefined
+  stale: StaleTable[]
+  /** The tables with a truncate that had no event by default. */
+  truncated: string[]
 }
 
 export function toOffset({
@@ -42,7 +55,11 @@ export function toOffset({
   incremental,
   incrementalPaused,
   signalOffset,
+  inventory = '',
+  stale,
+  truncated,
 }: Progress): SourcePosition {
+  const storesInventory = inventory !== '' && inventory.length <= MAX_INVENTORY_LENGTH
   return {
     ...position,
     ...(ordinal > 0 && { ordinal }),
@@ -55,6 +72,9 @@ export function toOffset({
       incremental_tables: JSON.stringify(incremental),
       incremental_paused: incrementalPaused,
     }),
+    ...(stale.length > 0 && { stale_tables: JSON.stringify(stale) }),
+    ...(truncated.length > 0 && { truncated_tables: JSON.stringify(truncated) }),
+    ...(storesInventory && { inventory }),
   }
 }
 
@@ -68,6 +88,9 @@ export function parseProgress(position: Position, offset: SourcePosition = {}): 
     incrementalPaused: offset['incremental_paused'] === true,
     signalOffset:
       offset['signal_offset'] === undefined ? undefined : Number(offset['signal_offset']),
+    inventory: offset['inventory']?.toString(),
+    stale: JSON.parse(String(offset['stale_tables'] ?? '[]')),
+    truncated: JSON.parse(String(offset['truncated_tables'] ?? '[]')),
   }
 }
 

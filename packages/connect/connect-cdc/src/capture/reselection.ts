@@ -1,6 +1,7 @@
 import { columnsAt, describeRow, idOf } from '../table.ts'
 import type { Row, Table } from '../table.ts'
 import type { ChangeLog, LogEvent, RowChange } from './database.ts'
+import { reportOmission } from './omissions.ts'
 import type { Session } from './session.ts'
 
 /** The size that the values of one read should have. The log does not say how large they are. */
@@ -96,8 +97,9 @@ export class Reselection {
 
   #warn(table: Table, row: Row, lost: readonly number[], isOmitted: boolean): void {
     const names = columnsAt(table, lost).map(({ name }) => name)
-    this.#session.context.warning(
-      `lost values of ${idOf(table)}`,
+    reportOmission(
+      this.#session.context,
+      { cause: 'value', table: idOf(table) },
       `The log omits ${names.join(', ')} of ${describeRow(table, row)}, and the row or column ` +
         `was removed before it could be selected. The new row has ` +
         `${isOmitted ? 'no event' : 'no value there'}. With REPLICA IDENTITY FULL the log has ` +

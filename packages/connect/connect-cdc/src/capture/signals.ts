@@ -2,6 +2,7 @@
 import { RetriableError } from '@samsa/connect'
 import { compilePattern } from '../patterns.ts'
 import { idOf } from '../table.ts'
+import { covers, forgetStale } from './backfill.ts'
 import type { PendingTable } from './progress.ts'
 import type { Session } from './session.ts'
 import { selectAll, buildSelection } from './snapshot.ts'
@@ -41,6 +42,7 @@ async function executeSnapshot(session: Session, data: SignalData): Promise<void
     // A pause ends with its snapshot, which may have been stopped or have finished its last chunk.
     if (progress.incremental.length === 0) progress.incrementalPaused = false
     progress.incremental = [...progress.incremental, ...tables]
+    forgetStale(session, (stale) => tables.some((pending) => covers(pending, stale)))
   } else if (type === 'blocking') {
     // An invalid filter would fail the task at each start, so it is tried before it becomes part of
     // the offset.
@@ -71,9 +73,10 @@ export async function applySignal(
     else if (type === 'resume-snapshot') progress.incrementalPaused = false
     else if (type === 'stop-snapshot') {
       const stopped = data['data-collections']?.length ? data['data-collections'] : ['.*']
-      progress.incremental = progress.incremental.filter(
-        (table) => !stopped.some((collection) => matches(collection, table.id)),
-      )
+      const isStopped = (table: { readonly id: string }): boolean =>
+        stopped.some((collection) => matches(collection, table.id))
+      progress.incremental = progress.incremental.filter((table) => !isStopped(table))
+      forgetStale(session, isStopped)
     } else if (type !== 'log') throw new Error(`The type "${type}" is unknown.`)
     context.log.info('Received a signal', { id, type, text: data.message })
     context.warning('signal', undefined)

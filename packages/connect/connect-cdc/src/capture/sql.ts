@@ -50,12 +50,13 @@ export function selectStatement(
     after && keyCondition(dialect, key, '>', after),
     upTo && keyCondition(dialect, key, '<=', upTo),
   ].filter(Boolean)
+  const order = key.map(({ name }) => dialect.quote(name) + (descending ? ' DESC' : ''))
   const clauses = [
     `SELECT ${outputs.join(', ')} FROM ${from === undefined ? source : `(${from.replace(/;\s*$/, '')}) AS selected`}`,
     conditions.length > 0 && `WHERE (${conditions.join(') AND (')})`,
-    key.length > 0 &&
-      `ORDER BY ${key.map(({ name }) => dialect.quote(name) + (descending ? ' DESC' : '')).join(', ')}`,
+    order.length > 0 && `ORDER BY ${order.join(', ')}`,
     limit !== undefined && `LIMIT ${limit}`,
+    selection.skip && `OFFSET ${selection.skip}`,
   ]
   return clauses.filter(Boolean).join(' ')
 }

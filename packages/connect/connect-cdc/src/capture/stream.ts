@@ -1,17 +1,24 @@
 import type { SourceRecord } from '@samsa/connect'
-import { filterOf } from '../patterns.ts'
 import { idOf } from '../table.ts'
-import type { Change, ChangeLog, Position } from './database.ts'
+import { Backfill } from './backfill.ts'
+import type { CaptureContext, Change, ChangeLog, Position } from './database.ts'
 import { IncrementalSnapshot } from './incremental-snapshot.ts'
+import { reportOmission } from './omissions.ts'
 import { toOffset } from './progress.ts'
 import { Reselection } from './reselection.ts'
 import type { Session } from './session.ts'
 import type { SignalTopic } from './signal-topic.ts'
 import { applySignal } from './signals.ts'
-import { readsRows, writtenPart } from './snapshot.ts'
+import { writtenPart } from './snapshot.ts'
 
 const POLL_MS = 500
-const TABLE_CHECK_MS = 3000
+
+function warnOfTruncate(context: CaptureContext, id: string): void {
+  const message =
+    `${id} was truncated without an event, so copies keep its rows. ` +
+    'Set skipped.operations to none for such events, or to t to accept this.'
+  reportOmission(context, { cause: 'truncate', table: id }, message)
+}
 
 /** Writes the events of an open log. */
 export class Stream {
@@ -21,14 +28,24 @@ export class Stream {
   readonly #session: Session
   readonly #incremental: IncrementalSnapshot
   readonly #reader: Reselection
+  readonly #backfill: Backfill
   #heartbeatDueMs = 0
-  #tableCheckDueMs = 0
 
   constructor(session: Session, log: ChangeLog) {
     this.log = log
     this.#session = session
     this.#incremental = new IncrementalSnapshot(session)
     this.#reader = new Reselection(session, log)
+    this.#backfill = new Backfill(session)
+    const { context, progress } = session
+    if (!this.#warnsOfTruncates) progress.truncated = []
+    for (const id of progress.truncated) warnOfTruncate(context, id)
+  }
+
+  /** A user who has set `skipped.operations` has decided on truncates. */
+  get #warnsOfTruncates(): boolean {
+    const { properties } = this.#session.context
+    return !(properties['skipped.operations'] ?? properties['truncate.handling.mode'])
   }
 
   /**
@@ -42,7 +59,7 @@ export class Stream {
       await this.#heartbeat()
       if (!until) {
         if (signals) await signals.apply()
-        if (progress.snapshot.length === 0) await this.#checkTables()
+        if (progress.snapshot.length === 0) await this.#backfill.advance()
         if (progress.snapshot.length > 0) {
           yield writer.take(toOffset(progress))
           // An idle log has no further position at which to end.
@@ -106,13 +123,13 @@ export class Stream {
       case 'truncate':
         if (!config['skipped.operations'].includes('t'))
           writer.truncate(change.table, change.source)
-        else if (context.properties['skipped.operations'] === undefined)
-          context.warning(
-            `truncate of ${idOf(change.table)}`,
-            `${idOf(change.table)} was truncated without an event, so copies keep its rows. ` +
-              'Set skipped.operations to none for such events, or to t to accept this.',
-          )
+        else if (this.#warnsOfTruncates) {
+          progress.truncated = [...new Set([...progress.truncated, idOf(change.table)])]
+          warnOfTruncate(context, idOf(change.table))
+        }
         return this.#incremental.truncated(change.table)
+      case 'unlogged':
+        return this.#backfill.note(change)
       case 'begin':
         this.lagMs = context.world.clock.nowMs() - change.timeMs
         return writer.begin(change.id, change.timeMs)
@@ -121,30 +138,6 @@ export class Stream {
       case 'message':
         return writer.message(change.key, change.value)
     }
-  }
-
-  /** The rows of a table that joins the capture get a snapshot. */
-  async #checkTables(): Promise<void> {
-    const { config, context, database, progress } = this.#session
-    const { clock } = context.world
-    if (!database.joinedTables || clock.monotonicMs() < this.#tableCheckDueMs) return
-    const startMs = clock.monotonicMs()
-    const isListed = filterOf(config['snapshot.include.collection.list'])
-    for (const { id, filter, isNew } of await database.joinedTables()) {
-      const needsSnapshot = isNew || (readsRows(config) && isListed(id))
-      if (needsSnapshot) {
-        progress.snapshot = [...progress.snapshot, { id, filter }]
-        continue
-      }
-      await database.include?.([id])
-      context.warning(
-        `rows of ${id}`,
-        `Rows have joined ${id} or its capture without events. Send a signal for a snapshot.`,
-      )
-    }
-    // A large catalog gets at most a fiftieth of the time.
-    const endMs = clock.monotonicMs()
-    this.#tableCheckDueMs = endMs + Math.max(TABLE_CHECK_MS, 50 * (endMs - startMs))
   }
 
   async #heartbeat(): Promise<void> {

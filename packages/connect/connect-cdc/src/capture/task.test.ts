@@ -61,11 +61,12 @@ class Capture {
     this.#task = this.#start()
   }
 
-  /** Polls with writes and faults. */
-  async storm(): Promise<void> {
+  /** Polls with writes and faults, and at the given rate with changes that have no events. */
+  async storm(alterRate = 0): Promise<void> {
     Object.assign(this.database, { writeRate: 0.3, failureRate: 0.04 })
     for (let step = 0; step < 60; step++) {
       await this.#poll(this.#random.chance(0.5))
+      if (alterRate > 0 && this.#random.chance(alterRate)) this.database.alter()
       if (this.#random.chance(0.15)) this.restart()
     }
     Object.assign(this.database, { writeRate: 0, failureRate: 0 })
@@ -233,6 +234,51 @@ test('a snapshot marks the first and last rows, and only the mode always repeats
     capture.restart()
     await capture.settle()
     assert.equal(capture.markers().length, count)
+  }
+})
+
+test('rows that change without events get a snapshot, whenever the task crashes', async () => {
+  for (const seed of SEEDS) {
+    const capture = new Capture(seed, seed % 2 === 0)
+    await capture.storm(0.05)
+    capture.restart()
+    await capture.settle()
+    capture.irregularEvents()
+  }
+})
+
+test('a stale table that is too large has a warning at each start, until a signal', async () => {
+  for (const [type, count] of Object.entries({ 'execute-snapshot': 45, 'stop-snapshot': 30 })) {
+    const limit = { 'snapshot.mode': 'initial', 'snapshot.automatic.max.rows': '14' }
+    const capture = new Capture(1, true, { ...SIGNALS, ...limit })
+    const warningsOfStart = async (): Promise<string> => {
+      capture.warnings.length = 0
+      capture.restart()
+      await capture.settle()
+      return capture.warnings.join()
+    }
+    await capture.settle()
+    capture.database.alter()
+    assert.match(await warningsOfStart(), /db.a was altered.*snapshot.automatic.max.rows \(14\)/)
+    assert.match(await warningsOfStart(), /db.a was altered/)
+    capture.database.signal(type, '{"data-collections": ["db.a"]}')
+    await capture.settle()
+    assert.equal(await warningsOfStart(), '')
+    assert.equal(capture.markers().length, count)
+  }
+})
+
+test('an outbox and a mode without snapshots only warn of altered rows', async () => {
+  const outbox = { 'transforms.outbox.type': 'io.debezium.transforms.outbox.EventRouter' }
+  for (const properties of [outbox, { 'snapshot.mode': 'no_data' }]) {
+    const capture = new Capture(1, true, properties)
+    await capture.settle()
+    const count = capture.markers().length
+    capture.database.alter()
+    capture.restart()
+    await capture.settle()
+    assert.equal(capture.markers().length, count)
+    assert.match(capture.warnings.join(), /db.a was altered.*Send a signal/)
   }
 })
 

@@ -4,6 +4,7 @@ import { exponentialDelayMs } from '@samsa/stdx'
 import { EventWriter, sourcePartition } from '../events/event-writer.ts'
 import type { CaptureConfig } from '../settings.ts'
 import { idOf } from '../table.ts'
+import { covers, forgetStale } from './backfill.ts'
 import type { CaptureContext, Database, Position, Product, View } from './database.ts'
 import {
   hasPendingSnapshot,
@@ -102,14 +103,19 @@ export class CaptureTask implements SourceTask {
     const signals = this.#config['signal.enabled.channels'].includes('kafka')
       ? new SignalTopic(session, this.#connections.signal)
       : undefined
+    const { progress } = session
+    const streams = this.#config['snapshot.mode'] !== 'initial_only'
+    if (streams && progress.inventory === undefined) {
+      progress.inventory = (await database.inspect(undefined)).inventory
+      yield session.writer.take(toOffset(progress))
+      yield* this.#untilStored()
+    }
     for (;;) {
-      if (session.progress.snapshot.length > 0) {
-        // Once a table is in the log, only the offset says that it still needs its snapshot.
-        yield* this.#untilStored()
-        await database.include?.(session.progress.snapshot.map(({ id }) => id))
-        yield* this.#snapshot(session, await database.openView())
+      if (progress.snapshot.length > 0) {
+        const mayLock = !progress.snapshot.every(({ isAutomatic }) => isAutomatic)
+        yield* this.#snapshot(session, await database.openView(mayLock))
       }
-      if (this.#config['snapshot.mode'] === 'initial_only') return
+      if (!streams) return
       yield* this.#streamLog(session, undefined, signals)
     }
   }
@@ -128,7 +134,8 @@ export class CaptureTask implements SourceTask {
     if (gap === undefined) return { offset }
     // The previous owner of the task may have stored a newer offset and released the log before it.
     const newest = await read()
-    if (!newest || (this.#stored && sameOffset(newest, this.#stored))) return { offset, gap }
+    const isKnown = newest && this.#stored && sameOffset(newest, this.#stored)
+    if (!newest || isKnown) return { offset, gap }
     this.#returned = undefined
     throw new RetriableError('another instance of the task has stored an offset')
   }
@@ -182,9 +189,10 @@ export class CaptureTask implements SourceTask {
       )
     }
     await this.#delay('snapshot.delay.ms')
-    const { view, position, schema } = await database.initialize(this.#readsRows)
+    const { view, position, schema, inventory } = await database.initialize(this.#readsRows)
     const session = this.#session(database, position)
     const { progress, writer } = session
+    progress.inventory = inventory
     const tables = await view.tables()
     if (tables.length === 0) context.log.warn('No table matches the include and exclude lists yet')
     progress.snapshot = this.#readsRows ? initialTables(tables, this.#config) : []
@@ -217,6 +225,8 @@ export class CaptureTask implements SourceTask {
     yield* this.#untilStored()
     if (!this.#product.hasReached(session.progress.position, view.position))
       yield* this.#streamLog(session, view.position)
+    const { snapshot } = session.progress
+    forgetStale(session, (stale) => snapshot.some((pending) => covers(pending, stale)))
     yield* readSnapshot(session, view)
   }
 

@@ -1,6 +1,7 @@
 import { ConfigException, Schema, Struct } from '@samsa/connect'
 import type { StructSchema } from '@samsa/connect'
 import type { CaptureContext } from '../capture/database.ts'
+import { reportOmission } from '../capture/omissions.ts'
 import { filterOf, compilePattern, matcherOf, patternsOf } from '../patterns.ts'
 import type { CaptureConfig } from '../settings.ts'
 import { idOf, indexesOf } from '../table.ts'
@@ -66,18 +67,14 @@ export class TableFormats {
   readonly #known = new WeakMap<Table, TableFormat>()
   readonly #config: CaptureConfig
   readonly #source: StructSchema
-  readonly #warning: CaptureContext['warning']
+  readonly #context: CaptureContext
   readonly #applyRules: ReturnType<typeof columnRules>
 
-  constructor(
-    config: CaptureConfig,
-    { properties, warning }: CaptureContext,
-    source: StructSchema,
-  ) {
+  constructor(config: CaptureConfig, context: CaptureContext, source: StructSchema) {
     this.#config = config
     this.#source = source
-    this.#warning = warning
-    this.#applyRules = columnRules(properties)
+    this.#context = context
+    this.#applyRules = columnRules(context.properties)
   }
 
   of(table: Table): TableFormat {
@@ -110,7 +107,7 @@ export class TableFormats {
     const unmapped = table.columns.flatMap(({ name, type, sqlType }) =>
       !type && isIncluded(`${id}.${name}`) ? [`${name} ${sqlType.name}`] : [],
     )
-    this.#warning(
+    this.#context.warning(
       `columns of ${id}`,
       unmapped.length > 0
         ? `Events of ${id} omit columns of unknown types: ${unmapped.join(', ')}. column.text.list sends them as text.`
@@ -166,7 +163,8 @@ export class TableFormats {
       const warn =
         this.#config['event.converting.failure.handling.mode'] === 'fail'
           ? undefined
-          : (message: string) => this.#warning(`values of ${id}`, message)
+          : (message: string) =>
+              reportOmission(this.#context, { cause: 'value', table: id }, message)
       const plain = plainField(table, column, column.type, index, warn)
       return [
         adjusted(column.name, this.#config['field.name.adjustment.mode']),

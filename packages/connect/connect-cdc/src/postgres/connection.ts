@@ -21,6 +21,10 @@ const SESSION = `SET TimeZone = UTC; SET DateStyle = ISO; SET IntervalStyle = po
 
 /** SQLSTATE: a lost connection, a shutdown, too many connections, a slot in use. */
 const TRANSIENT = /^(08|57P|53300|55006)/
+const UNDEFINED_OBJECT = '42704'
+
+/** The log has reached a change from a time at which the publication did not exist. */
+export class MissingPublication extends ConnectError {}
 
 function toConnectError(cause: unknown): ConnectError {
   const message = `PostgreSQL: ${cause instanceof Error ? cause.message || String(Reflect.get(cause, 'code')) : String(cause)}`
@@ -49,6 +53,7 @@ export class Connection {
   readonly #client: pg.Client
   readonly #signal: AbortSignal
   #isClosed = false
+  #version = 0
 
   private constructor(options: pg.ClientConfig, signal: AbortSignal) {
     signal.throwIfAborted()
@@ -67,7 +72,7 @@ export class Connection {
       host: config['database.hostname'],
       port: config['database.port'],
       user: config['database.user'],
-      // The driver would replace an empty text with the PGPASSWORD of the worker.
+      // The driver would replace an empty string with the PGPASSWORD of the worker.
       password: () => config['database.password'],
       database: config['database.dbname'],
       ssl: await tlsOptions(config),
@@ -81,6 +86,8 @@ export class Connection {
     try {
       await connection.#client.connect()
       await connection.#client.query(SESSION)
+      const { rows } = await connection.#client.query('SHOW server_version_num')
+      connection.#version = Number(rows[0].server_version_num)
       return connection
     } catch (error) {
       connection.close()
@@ -91,6 +98,11 @@ export class Connection {
         return await Connection.open({ ...config, 'database.sslmode': 'disable' }, signal, kind)
       throw toConnectError(error)
     }
+  }
+
+  /** That of the server, such as 180001 for 18.1. */
+  get version(): number {
+    return this.#version
   }
 
   get isClosed(): boolean {
@@ -119,7 +131,7 @@ export class Connection {
   }
 
   /**
-   * Runs a command that answers with CopyData messages. `decode` must copy what it keeps, because
+   * Runs a command that responds with CopyData messages. `decode` must copy what it keeps, because
    * the driver reuses the bytes.
    */
   copyOut<T>(sql: string, clock: Clock, batchSize: number, decode: (bytes: Buffer) => T): Inbox<T> {
@@ -139,18 +151,19 @@ export class Connection {
     // From version 18 on, the server only warns if the publication is missing, and skips all
     // changes.
     if (isReplication)
-      this.#client.on('notice', ({ routine, message, detail }) => {
-        if (routine === 'LoadPublications')
-          inbox.end(new ConnectError(`PostgreSQL: ${message}. ${detail}`))
+      this.#client.on('notice', ({ routine, message }) => {
+        if (routine === 'LoadPublications') inbox.end(new MissingPublication(message))
       })
     // The extended protocol allows only one statement, whatever the filter of a signal contains.
     const query = { text: sql, ...(!isReplication && { queryMode: 'extended' }) }
     this.#client.query(query, (error: Error | null) => {
       connection.off('copyData', receive)
+      if (!isReplication) return inbox.end(error ? toConnectError(error) : undefined)
+      const isUnpublished = error instanceof pg.DatabaseError && error.code === UNDEFINED_OBJECT
       inbox.end(
-        error || isReplication
-          ? toConnectError(error ?? 'the server has ended the replication')
-          : undefined,
+        isUnpublished
+          ? new MissingPublication(error.message)
+          : toConnectError(error ?? 'the server has ended the replication'),
       )
     })
     return inbox

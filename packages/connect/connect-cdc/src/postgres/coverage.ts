@@ -1,155 +1,131 @@
-import type { CaptureContext, JoinedTable } from '../capture/database.ts'
-import { idOf } from '../table.ts'
+import type { CaptureContext, Inspection, UnloggedChange } from '../capture/database.ts'
+import { filterOf } from '../patterns.ts'
 import { dialect } from './connection.ts'
 import type { Connection } from './connection.ts'
-import { isStreamed, leavesOf, listTables, rootsOf } from './listing.ts'
+import {
+  compareInventories,
+  decodeInventory,
+  encodeInventory,
+  readCatalogState,
+} from './inventory.ts'
+import type { LeafChange } from './inventory.ts'
+import { leavesOf, listTables, rootsOf } from './listing.ts'
 import type { ListedTable } from './listing.ts'
 import { checkPublication, readPublication, tableList, unpublished } from './publication.ts'
 import type { Publication } from './publication.ts'
 import type { PostgresConfig } from './settings.ts'
 
-/** A table that stores rows, and the table under whose name they are streamed. */
-interface Source {
-  readonly table: ListedTable
-  readonly leaf: ListedTable
-}
-
-function sourcesOf(tables: readonly ListedTable[]): Map<number, Source> {
-  const sources = tables
-    .filter(isStreamed)
-    .flatMap((table) => leavesOf(table).map((leaf) => ({ table, leaf })))
-  return new Map(sources.map((source) => [source.leaf.oid, source]))
-}
-
-const LEAF = `SELECT pg_relation_size($1::oid) > 0 AS "hasRows",
+const PARTITION = `SELECT pg_relation_size($1::oid) > 0 AS "hasRows",
   pg_get_partition_constraintdef($1::oid) AS bounds`
 
+interface Partition {
+  readonly hasRows: boolean
+  readonly bounds: string | null
+}
+
+/** In a publication, a table without a replica identity would reject its application's updates. */
+const isSafeToAdd = (table: ListedTable): boolean =>
+  table.isOwned && leavesOf(table).every((leaf) => leaf.isLogged && leaf.hasIdentity)
+
 /**
- * Follows which rows the stream covers while a task runs. Rows can join it without events: with a
- * table that is added to the publication, an attached partition or another row filter.
+ * Keeps a filtered publication at the captured tables, and follows which rows any publication
+ * covers. Its methods throw a ConnectError for a publication that hides a captured table.
  */
 export class Coverage {
+  readonly #connection: Connection
   readonly #config: PostgresConfig
   readonly #context: CaptureContext
-  /** What the last look has found. */
-  #sources: Map<number, Source> | undefined
-  #oids: ReadonlySet<number> = new Set()
 
-  constructor(config: PostgresConfig, context: CaptureContext) {
+  constructor(connection: Connection, config: PostgresConfig, context: CaptureContext) {
+    this.#connection = connection
     this.#config = config
     this.#context = context
   }
 
-  /**
-   * Checks an existing publication, and removes the tables that are no longer captured from a
-   * filtered one. Throws a ConnectError.
-   */
-  async open(connection: Connection): Promise<void> {
-    const publication = await readPublication(connection, this.#config)
+  /** Checks an existing publication. A filtered one loses the tables that are not captured. */
+  async open(): Promise<void> {
+    const publication = await readPublication(this.#connection, this.#config)
     if (!publication) return
-    let tables = await listTables(connection, this.#config)
-    const obsolete = tables.filter(({ isMember, isCaptured }) => isMember && !isCaptured)
-    if (this.#isManaged(publication) && obsolete.length > 0) {
-      await this.#alter(connection, `DROP TABLE ${tableList(obsolete)}`)
-      tables = await listTables(connection, this.#config)
-    }
-    this.#check(publication, tables)
-    if (!this.#sources) this.#remember(tables)
+    let tables = await listTables(this.#connection, this.#config)
+    const obsolete = tables.filter(({ memberOid, isCaptured }) => memberOid !== null && !isCaptured)
+    if (this.#isManaged(publication)) tables = await this.#alter('DROP', obsolete, tables)
+    const joining = this.#joining(publication, tables)
+    checkPublication(this.#config, this.#context, publication, tables, joining)
   }
 
-  /** The tables with rows that have joined since the last call, or will with `publish`. */
-  async joined(connection: Connection): Promise<JoinedTable[]> {
-    const publication = await readPublication(connection, this.#config)
-    if (!publication) return []
-    const tables = await listTables(connection, this.#config)
-    const joined = this.#check(publication, tables).map((table): JoinedTable => ({
-      id: idOf(table),
-      isNew: !this.#oids.has(table.oid),
-    }))
-    const sources = sourcesOf(tables)
-    for (const source of sources.values())
-      if (this.#mayHaveEarlierRows(source)) joined.push(...(await this.#rowsOf(connection, source)))
-    this.#warnOfRemovedRows(tables, sources)
-    this.#remember(tables)
-    return joined
+  /** Adds all captured tables to a filtered publication. */
+  async publishAll(): Promise<void> {
+    const publication = await readPublication(this.#connection, this.#config)
+    if (!publication || !this.#isManaged(publication)) return
+    const tables = await listTables(this.#connection, this.#config)
+    const added = unpublished(tables).filter(({ isLogged }) => isLogged)
+    await this.#alter('ADD', added, tables)
   }
 
-  /** Adds these tables, or all that are captured, to a filtered publication. */
-  async publish(connection: Connection, ids?: readonly string[]): Promise<void> {
-    const publication = await readPublication(connection, this.#config)
-    const isChosen = (table: ListedTable): boolean => ids?.includes(idOf(table)) ?? true
-    let tables = await listTables(connection, this.#config)
-    const added = unpublished(tables).filter((table) => table.isLogged && isChosen(table))
-    if (publication && this.#isManaged(publication) && added.length > 0) {
-      await this.#alter(connection, `ADD TABLE ${tableList(added)}`)
-      tables = await listTables(connection, this.#config)
-      for (const [oid, source] of sourcesOf(tables))
-        if (isChosen(source.table)) this.#sources?.set(oid, source)
-    }
-    if (publication) this.#check(publication, tables)
-    if (!ids) this.#remember(tables)
+  /**
+   * As `Database.inspect`. A table only joins a filtered publication once there is an inventory
+   * without it, so a crash cannot hide that it needs a snapshot.
+   */
+  async inspect(known: string | undefined): Promise<Inspection> {
+    const [connection, config] = [this.#connection, this.#config]
+    const publication = await readPublication(connection, config)
+    if (!publication) return { inventory: known, changes: [] }
+    let tables = await listTables(connection, config)
+    const joining = this.#joining(publication, tables)
+    checkPublication(config, this.#context, publication, tables, joining)
+    if (known !== undefined) tables = await this.#alter('ADD', joining, tables)
+    const isIncluded = filterOf(config['column.include.list'], config['column.exclude.list'])
+    const state = await readCatalogState(connection, publication.version, tables, isIncluded)
+    const inventory = encodeInventory(state.inventory)
+    if (known === undefined || known === inventory) return { inventory, changes: [] }
+    const before = decodeInventory(known)
+    if (before.publication !== publication.version)
+      this.#context.warning(
+        'publication options',
+        `The options of the publication ${config['publication.name']} have changed. If it has ` +
+          'omitted operations for a while, send a signal for a snapshot.',
+      )
+    const changes = []
+    for (const change of compareInventories(before, state))
+      changes.push(...(await this.#withFilter(change, tables)))
+    return { inventory, changes }
+  }
+
+  /** Limits a change to the rows of its partition. Returns none if that is empty. */
+  async #withFilter(
+    { partitionOid, ...change }: LeafChange,
+    tables: readonly ListedTable[],
+  ): Promise<UnloggedChange[]> {
+    const leaf = tables.find(({ oid }) => oid === partitionOid)
+    if (!leaf) return [change]
+    const [found] = await this.#connection.query<Partition>(PARTITION, leaf.oid)
+    if (!found?.hasRows) return []
+    // The bounds spare the scan of the other partitions, but an expression could run any code.
+    const isPlain = !rootsOf(leaf).some(({ hasExpressionKey }) => hasExpressionKey)
+    const bounds = isPlain ? found.bounds : null
+    return [{ ...change, filter: bounds ?? `tableoid = ${leaf.oid}` }]
   }
 
   #isManaged({ hasAllTables }: Publication): boolean {
     return this.#config['publication.autocreate.mode'] === 'filtered' && !hasAllTables
   }
 
-  async #alter(connection: Connection, action: string): Promise<void> {
-    const name = this.#config['publication.name']
-    await connection.query(`ALTER PUBLICATION ${dialect.quote(name)} ${action}`)
-    this.#context.log.info('Changed the publication', { publication: name, action })
-  }
-
-  /** Returns the tables that can be added without breaking the updates of their application. */
-  #check(publication: Publication, tables: readonly ListedTable[]): ListedTable[] {
-    const isSafe = (table: ListedTable): boolean =>
-      table.isOwned && leavesOf(table).every((leaf) => leaf.isLogged && leaf.hasIdentity)
+  #joining(publication: Publication, tables: readonly ListedTable[]): ListedTable[] {
     const mayAdd = this.#isManaged(publication) && publication.isOwned
-    const joining = mayAdd ? unpublished(tables).filter(isSafe) : []
-    checkPublication(this.#config, this.#context, publication, tables, joining)
-    return joining
+    return mayAdd ? unpublished(tables).filter(isSafeToAdd) : []
   }
 
-  #remember(tables: readonly ListedTable[]): void {
-    this.#sources = sourcesOf(tables)
-    this.#oids = new Set(tables.map(({ oid }) => oid))
-  }
-
-  #mayHaveEarlierRows({ table, leaf }: Source): boolean {
-    const known = this.#sources?.get(leaf.oid)?.table
-    if (known) return known.oid !== table.oid || known.rowFilter !== table.rowFilter
-    // A publication of all tables, or of a schema, has a new table from its first row on.
-    const hasJoinedByName = table !== leaf || [leaf, ...rootsOf(leaf)].some((one) => one.isMember)
-    return hasJoinedByName || this.#oids.has(leaf.oid)
-  }
-
-  async #rowsOf(connection: Connection, { table, leaf }: Source): Promise<JoinedTable[]> {
-    const [found] = await connection.query<{ hasRows: boolean; bounds: string | null }>(
-      LEAF,
-      leaf.oid,
-    )
-    if (!found?.hasRows) return []
-    // The bounds spare the scan of the other partitions, but an expression could run any code.
-    const isPlain = !rootsOf(leaf).some(({ hasExpressionKey }) => hasExpressionKey)
-    const filter = (isPlain && found.bounds) || `tableoid = ${leaf.oid}`
-    const isNew = !this.#oids.has(leaf.oid)
-    return [{ id: idOf(table), filter: table === leaf ? undefined : filter, isNew }]
-  }
-
-  #warnOfRemovedRows(tables: readonly ListedTable[], sources: Map<number, Source>): void {
-    const streamed = new Set(tables.filter(isStreamed).map(({ oid }) => oid))
-    for (const { table, leaf } of this.#sources?.values() ?? []) {
-      const now = sources.get(leaf.oid)?.table
-      const isUnchanged = now?.oid === table.oid && now.rowFilter === table.rowFilter
-      if (isUnchanged || !streamed.has(table.oid)) continue
-      const cause =
-        now?.oid === table.oid
-          ? `The row filter of ${idOf(table)} has changed`
-          : `The partition ${idOf(leaf)} has left ${idOf(table)}`
-      this.#context.warning(
-        `rows of ${idOf(table)}`,
-        `${cause}. Rows that are no longer covered get no delete events: delete them from copies.`,
-      )
-    }
+  /** Returns `all` as they are afterwards. */
+  async #alter(
+    verb: 'ADD' | 'DROP',
+    changed: readonly ListedTable[],
+    all: ListedTable[],
+  ): Promise<ListedTable[]> {
+    if (changed.length === 0) return all
+    const name = this.#config['publication.name']
+    const action = `${verb} TABLE ${tableList(changed)}`
+    await this.#connection.query(`ALTER PUBLICATION ${dialect.quote(name)} ${action}`)
+    this.#context.log.info('Changed the publication', { publication: name, action })
+    return await listTables(this.#connection, this.#config)
   }
 }

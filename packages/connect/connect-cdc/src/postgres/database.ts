@@ -4,7 +4,7 @@ import type {
   CaptureContext,
   ChangeLog,
   Database,
-  JoinedTable,
+  Inspection,
   Position,
   Selection,
   View,
@@ -14,8 +14,8 @@ import { toInstant } from '../events/source.ts'
 import type { Row, Table } from '../table.ts'
 import { idOf } from '../table.ts'
 import { Catalog } from './catalog.ts'
-import { Connection, dialect } from './connection.ts'
-import type { Coverage } from './coverage.ts'
+import { Connection, dialect, MissingPublication } from './connection.ts'
+import { Coverage } from './coverage.ts'
 import { listTables } from './listing.ts'
 import type { ListedTable } from './listing.ts'
 import { formatLsn, lsnOf, parseLsn } from './lsn.ts'
@@ -27,31 +27,34 @@ import { buildSource } from './source.ts'
 import type { TypeConfig } from './types.ts'
 import { WalReader } from './wal-reader.ts'
 
-interface Server {
-  readonly version: number
-  readonly moneyDigits: number
+const MONEY_DIGITS = 'SELECT scale(0::money::numeric) AS digits'
+
+/** What outlasts the connections of a task. */
+export interface TaskMemory {
+  /** Whether the log has reached a time without the publication, which may exist again by now. */
+  wasUnpublished: boolean
 }
 
-const SERVER = `SELECT current_setting('server_version_num')::int AS version, scale(0::money::numeric) AS "moneyDigits"`
-
 export class PostgresDatabase implements Database {
-  readonly #config: TypeConfig & Server
+  readonly #config: TypeConfig
   readonly #context: CaptureContext
+  readonly #memory: TaskMemory
   readonly #signal: AbortSignal
   readonly #connection: Connection
   readonly #catalog: Catalog
   readonly #coverage: Coverage
 
   private constructor(
-    config: TypeConfig & Server,
+    config: TypeConfig,
     context: CaptureContext,
-    coverage: Coverage,
+    memory: TaskMemory,
     signal: AbortSignal,
     connection: Connection,
   ) {
-    this.#coverage = coverage
+    this.#coverage = new Coverage(connection, config, context)
     this.#config = config
     this.#context = context
+    this.#memory = memory
     this.#signal = signal
     this.#connection = connection
     this.#catalog = new Catalog(connection, config, context)
@@ -60,17 +63,22 @@ export class PostgresDatabase implements Database {
   static async connect(
     config: PostgresConfig,
     context: CaptureContext,
-    coverage: Coverage,
+    memory: TaskMemory,
     signal: AbortSignal,
   ): Promise<PostgresDatabase> {
     const connection = await Connection.open(config, signal)
-    const server = present(
-      (await connection.query<Server>(SERVER))[0],
-      'the settings of the server',
-    )
+    const [money] = await connection.query<{ digits: number }>(MONEY_DIGITS)
+    const moneyDigits = present(money, 'the scale of money').digits
     await setReplicaIdentities(connection, config)
-    await coverage.open(connection)
-    return new PostgresDatabase({ ...config, ...server }, context, coverage, signal, connection)
+    const database = new PostgresDatabase(
+      { ...config, moneyDigits },
+      context,
+      memory,
+      signal,
+      connection,
+    )
+    await database.#coverage.open()
+    return database
   }
 
   tables(id?: string): Promise<Table[]> {
@@ -90,8 +98,10 @@ export class PostgresDatabase implements Database {
   }
 
   async gapAt(position: Position): Promise<string | undefined> {
+    const publication = `the publication ${this.#config['publication.name']}`
     if (!(await readPublication(this.#connection, this.#config)))
-      return `the publication ${this.#config['publication.name']} does not exist`
+      return `${publication} does not exist`
+    if (this.#memory.wasUnpublished) return `${publication} was dropped after the offset`
     return findGap(
       this.#config['slot.name'],
       await readIdleSlot(this.#connection, this.#config),
@@ -101,6 +111,7 @@ export class PostgresDatabase implements Database {
 
   /** Without a snapshot, an existing slot delivers the changes that it has kept. */
   async initialize(readsRows: boolean): ReturnType<Database['initialize']> {
+    this.#memory.wasUnpublished = false
     const slot = await readIdleSlot(this.#connection, this.#config)
     const name = this.#config['slot.name']
     const isPublished = (await readPublication(this.#connection, this.#config)) !== undefined
@@ -112,25 +123,23 @@ export class PostgresDatabase implements Database {
       const tables = await listTables(this.#connection, this.#config)
       await createPublication(this.#connection, this.#config, tables)
     }
-    await this.#coverage.publish(this.#connection)
+    await this.#coverage.publishAll()
+    const { inventory } = await this.#coverage.inspect(undefined)
     if (isUsable) {
       const view = await this.openView()
-      return { view, position: readsRows ? view.position : { lsn: slot.confirmedLsn }, schema: [] }
+      const position = readsRows ? view.position : { lsn: slot.confirmedLsn }
+      return { view, position, schema: [], inventory }
     }
     const view = await this.#viewOfNewSlot(
       dialect.quote(name),
-      this.#config['slot.failover'] && this.#config.version >= 170_000,
+      this.#config['slot.failover'] && this.#connection.version >= 170_000,
     )
-    return { view, position: view.position, schema: [] }
+    return { view, position: view.position, schema: [], inventory }
   }
 
-  async joinedTables(): Promise<JoinedTable[]> {
+  async inspect(known: string | undefined): Promise<Inspection> {
     await setReplicaIdentities(this.#connection, this.#config, ({ isPublished }) => !isPublished)
-    return await this.#coverage.joined(this.#connection)
-  }
-
-  include(ids: readonly string[]): Promise<void> {
-    return this.#coverage.publish(this.#connection, ids)
+    return await this.#coverage.inspect(known)
   }
 
   openView(): Promise<View> {
@@ -143,7 +152,8 @@ export class PostgresDatabase implements Database {
     const [config, lsn] = [this.#config, lsnOf(position)]
     await readIdleSlot(this.#connection, config)
     const publication = dialect.quote(config['publication.name']).replaceAll("'", "''")
-    const options = `proto_version '1', publication_names '${publication}'${config.version >= 140_000 ? ", messages 'true'" : ''}`
+    const messages = this.#connection.version >= 140_000 ? ", messages 'true'" : ''
+    const options = `proto_version '1', publication_names '${publication}'${messages}`
     const command = `START_REPLICATION SLOT ${dialect.quote(config['slot.name'])} LOGICAL ${formatLsn(lsn)} (${options})`
     // The slot can change at any time until this connection holds it.
     const verify = async (): Promise<void> => {
@@ -161,9 +171,9 @@ export class PostgresDatabase implements Database {
       lsn,
       verify,
       // The next connection treats a missing publication as a gap.
-      rethrow: async (error) => {
-        if (error instanceof RetriableError || (await readPublication(this.#connection, config)))
-          throw error
+      rethrow: (error) => {
+        if (!(error instanceof MissingPublication)) throw error
+        this.#memory.wasUnpublished = true
         throw new RetriableError('the publication was dropped', { cause: error })
       },
     })

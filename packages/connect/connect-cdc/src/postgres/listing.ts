@@ -17,8 +17,11 @@ interface TableRow extends TableName {
   readonly hasIdentity: boolean
   /** Whether the user may add it to a publication. */
   readonly isOwned: boolean
-  /** Whether the publication names it. */
-  readonly isMember: boolean
+  /** The OIDs of the publication's entries for the table and for its schema. */
+  readonly memberOid: number | null
+  readonly schemaOid: number | null
+  /** The transaction that has attached it to its parent. */
+  readonly attachment: string | null
   readonly parentOids: readonly number[]
 }
 
@@ -38,7 +41,13 @@ export interface ListedTable extends TableRow {
   readonly children: ListedTable[]
 }
 
-const TABLES = `SELECT c.oid, nspname AS namespace, relname AS name,
+/** Publications have schemas from version 15 on. */
+const SCHEMA_ENTRY = `(SELECT s.oid FROM pg_publication_namespace s
+  JOIN pg_publication p ON p.oid = pnpubid WHERE pnnspid = n.oid AND pubname = $1)`
+
+const tablesQuery = (
+  version: number,
+): string => `SELECT c.oid, nspname AS namespace, relname AS name,
     relkind = 'p' AS "isPartitioned", relispartition AS "isPartition",
     relkind <> 'f' AND relpersistence = 'p' AS "isLogged",
     pg_has_role(relowner, 'USAGE') AS "isOwned",
@@ -46,8 +55,10 @@ const TABLES = `SELECT c.oid, nspname AS namespace, relname AS name,
       AS "hasExpressionKey",
     relreplident = 'f' OR EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indimmediate
       AND (indisreplident OR indisprimary AND relreplident = 'd')) AS "hasIdentity",
-    EXISTS (SELECT FROM pg_publication_rel JOIN pg_publication p ON p.oid = prpubid
-      WHERE prrelid = c.oid AND pubname = $1) AS "isMember",
+    (SELECT r.oid FROM pg_publication_rel r JOIN pg_publication p ON p.oid = prpubid
+      WHERE prrelid = c.oid AND pubname = $1) AS "memberOid",
+    ${version >= 150_000 ? SCHEMA_ENTRY : 'NULL'} AS "schemaOid",
+    (SELECT min(xmin::text) FROM pg_inherits WHERE inhrelid = c.oid) AS attachment,
     ARRAY(SELECT inhparent FROM pg_inherits WHERE inhrelid = c.oid) AS "parentOids"
   FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
   WHERE (relkind IN ('r', 'p') OR relkind = 'f' AND relispartition) AND nspname !~ '^pg_'
@@ -73,7 +84,7 @@ export async function listTables(
   const values = [config['publication.name'], id ?? null]
   const isCaptured = capturedTables(config)
   // In this order, a table that is created between the queries does not look unpublished.
-  const rows = await connection.query<TableRow>(TABLES, ...values)
+  const rows = await connection.query<TableRow>(tablesQuery(connection.version), ...values)
   const published = await connection.query<PublishedRow>(PUBLISHED, ...values)
   const filters = new Map(published.map(({ oid, rowFilter }) => [oid, rowFilter]))
   const tables = rows.map((row): ListedTable => ({

@@ -1,6 +1,8 @@
 // The publication decides which changes the log reports, and under which names.
 import { ConnectError } from '@samsa/connect'
 import type { CaptureContext } from '../capture/database.ts'
+import { reportOmission } from '../capture/omissions.ts'
+import type { Omission } from '../capture/omissions.ts'
 import { quotedTable } from '../capture/sql.ts'
 import { idOf } from '../table.ts'
 import { dialect } from './connection.ts'
@@ -10,6 +12,8 @@ import type { ListedTable } from './listing.ts'
 import type { PostgresConfig } from './settings.ts'
 
 export interface Publication {
+  /** Changes with its options. */
+  readonly version: string
   readonly hasAllTables: boolean
   readonly viaRoot: boolean
   /** Whether the user may change it. */
@@ -18,7 +22,8 @@ export interface Publication {
   readonly omits: readonly string[]
 }
 
-const PUBLICATION = `SELECT puballtables AS "hasAllTables", pubviaroot AS "viaRoot",
+const PUBLICATION = `SELECT xmin::text AS version,
+    puballtables AS "hasAllTables", pubviaroot AS "viaRoot",
     pg_has_role(pubowner, 'USAGE') AS "isOwned",
     ARRAY(SELECT letter FROM (VALUES ('c', pubinsert), ('u', pubupdate), ('d', pubdelete),
       ('t', pubtruncate)) operations (letter, published) WHERE NOT published) AS omits
@@ -51,7 +56,7 @@ function isCapturedAsRoot(table: ListedTable): boolean {
 /** It must exist before the slot, which sees the catalog as it was at each change. */
 export async function createPublication(
   connection: Connection,
-  config: PostgresConfig & { readonly version: number },
+  config: PostgresConfig,
   tables: readonly ListedTable[],
 ): Promise<void> {
   const { 'publication.name': name, 'publication.autocreate.mode': mode } = config
@@ -67,7 +72,7 @@ export async function createPublication(
     disabled: '',
   }[mode]
   const viaRoot = config['publish.via.partition.root'] ?? tables.some(isCapturedAsRoot)
-  const generated = config.version >= 180_000 ? ', publish_generated_columns = stored' : ''
+  const generated = connection.version >= 180_000 ? ', publish_generated_columns = stored' : ''
   await connection.query(
     `CREATE PUBLICATION ${dialect.quote(name)} ${scope}
     WITH (publish_via_partition_root = ${viaRoot}${generated})`,
@@ -119,19 +124,19 @@ const operationNames: Readonly<Record<string, string>> = {
  */
 export function checkPublication(
   config: PostgresConfig,
-  { warning }: CaptureContext,
+  context: CaptureContext,
   publication: Publication,
   tables: readonly ListedTable[],
   joining: readonly ListedTable[],
 ): void {
   const name = config['publication.name']
-  const warn = (subject: string, items: string, message: string): void =>
-    warning(subject, items === '' ? undefined : message)
+  const warn = (cause: Omission['cause'], items: string, message: string): void =>
+    reportOmission(context, { cause }, items === '' ? undefined : message)
   for (const table of tables) if (table.isCaptured) checkPartitions(name, table)
 
   const missing = listIds(unpublished(tables).filter((table) => !joining.includes(table)))
   warn(
-    'publication',
+    'unpublished',
     missing,
     `The publication ${name} has no changes of ${missing}, so snapshots omit them too. Exclude ` +
       'them, or add them to it. For that a table must be logged, and needs a primary key or ' +
@@ -144,7 +149,7 @@ export function checkPublication(
       .filter((child) => !child.isCaptured && !rootsOf(child).some(isStreamed)),
   )
   warn(
-    'children',
+    'inheritance',
     heirs,
     `The rows of ${heirs} have no events, although their parent tables are captured. ` +
       'Add them to table.include.list.',
@@ -154,12 +159,12 @@ export function checkPublication(
     .map((letter) => operationNames[letter])
     .join(', ')
   warn(
-    'operations',
+    'operation',
     omitted,
     `The publication ${name} omits ${omitted}. Change its option "publish", or skipped.operations.`,
   )
   const viaRoot = config['publish.via.partition.root']
-  warning(
+  context.warning(
     'partition root',
     viaRoot === null || viaRoot === publication.viaRoot
       ? undefined

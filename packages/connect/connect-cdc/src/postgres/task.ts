@@ -2,7 +2,6 @@ import type { SourceTask } from '@samsa/connect'
 import type { CaptureContext, Product } from '../capture/database.ts'
 import { CaptureTask } from '../capture/task.ts'
 import { Connection } from './connection.ts'
-import { Coverage } from './coverage.ts'
 import { PostgresDatabase } from './database.ts'
 import { lsnOf, parsePosition } from './lsn.ts'
 import type { PostgresConfig } from './settings.ts'
@@ -10,11 +9,11 @@ import { releaseSlot, watchSlot } from './slot.ts'
 import { sourceSchema } from './source.ts'
 
 export function startTask(config: PostgresConfig, context: CaptureContext): SourceTask {
-  const coverage = new Coverage(config, context)
+  const memory = { wasUnpublished: false }
   const product: Product = {
     name: 'postgresql',
     sourceSchema,
-    connect: (signal) => PostgresDatabase.connect(config, context, coverage, signal),
+    connect: (signal) => PostgresDatabase.connect(config, context, memory, signal),
     positionOf: parsePosition,
     hasReached: (position, goal) => lsnOf(position) >= lsnOf(goal),
     skipsKeyEvents: true,

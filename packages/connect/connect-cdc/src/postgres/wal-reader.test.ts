@@ -68,7 +68,9 @@ function openReader(verify = (): Promise<void> => Promise.resolve()) {
     command: '',
     lsn: START_LSN,
     verify,
-    rethrow: (error) => Promise.reject(error),
+    rethrow(error) {
+      throw error
+    },
   })
   return {
     reader,

@@ -36,7 +36,7 @@ export interface WalOptions {
   /** Runs once when the server has granted the slot, before any event is returned. */
   readonly verify: () => Promise<void>
   /** Throws the error that ended the stream, or one that explains it better. */
-  readonly rethrow: (error: unknown) => Promise<never>
+  readonly rethrow: (error: unknown) => never
 }
 
 interface Captured {

@@ -24,6 +24,9 @@ export interface ColumnDefinition {
 export interface ColumnClause {
   readonly column: ColumnDefinition
   key?: 'primary' | 'unique'
+  /** Whether it has a default other than NULL, and whether an expression generates it. */
+  hasDefault?: boolean
+  isGenerated?: boolean
   /** The column that it follows. Null puts it first. */
   after?: string | null
 }
@@ -33,6 +36,22 @@ export const isUnsigned = ({ typeName }: ColumnDefinition): boolean =>
 
 export const hasCharset = ({ kind }: ColumnDefinition): boolean =>
   kind === 'text' || kind === 'enum' || kind === 'set'
+
+const INTEGERS: readonly TypeKind[] = ['tinyint', 'smallint', 'mediumint', 'int', 'bigint']
+
+/**
+ * Whether a change of a column's type keeps its values. In strict mode the server rejects those
+ * that do not fit, but it rounds numbers and times, and pads binary strings.
+ */
+export function keepsValues(old: ColumnDefinition, changed: ColumnDefinition): boolean {
+  if (INTEGERS.includes(old.kind) && INTEGERS.includes(changed.kind)) return true
+  if (old.kind !== changed.kind) return false
+  if (old.kind === 'text') return changed.typeName !== 'CHAR' || old.typeName === 'CHAR'
+  if (old.labels) return old.labels.every((label, index) => changed.labels?.[index] === label)
+  const [oldLength, length] = [old.length ?? 0, changed.length ?? 0]
+  const hasRoom = changed.typeName === 'BINARY' ? length === oldLength : length >= oldLength
+  return hasRoom && old.scale === changed.scale
+}
 
 const CHARSET_OPTIONS = ['CHARACTER SET', 'CHAR SET', 'CHARSET', 'COLLATE']
 
@@ -118,7 +137,10 @@ function readAttribute(tokens: Tokens, clause: ColumnClause): void {
   else if (tokens.take('BYTE')) column.charset = 'binary'
   else if (tokens.take('NOT NULL')) column.optional = false
   else if (tokens.take('NULL')) column.optional = !column.autoIncremented
-  else if (tokens.take('DEFAULT')) column.constant = readConstant(tokens, column.kind)
+  else if (tokens.take('DEFAULT')) {
+    clause.hasDefault = !tokens.sees('NULL')
+    column.constant = readConstant(tokens, column.kind)
+  } else if (tokens.take('AS')) clause.isGenerated = true
   else if (tokens.sees('AUTO_INCREMENT', 'SERIAL')) {
     if (!tokens.take('AUTO_INCREMENT') && tokens.skipPast('VALUE')) clause.key ??= 'unique'
     Object.assign(column, { optional: false, autoIncremented: true })

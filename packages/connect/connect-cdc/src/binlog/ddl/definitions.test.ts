@@ -20,6 +20,26 @@ function after(statements: string, lowerCaseNames = false): string {
   return `${columns.join(', ')} (${resolveKey(table).join()})`
 }
 
+test('ALTER TABLE names the columns whose existing values it changes', () => {
+  const expected = {
+    'ADD x int, ADD y int DEFAULT NULL, DROP price, ALTER n SET DEFAULT 1': '',
+    "MODIFY n bigint, MODIFY price decimal(9, 2), MODIFY name text, MODIFY size enum('s', 'm')": '',
+    'ADD x int DEFAULT (n), ADD y int NOT NULL, ADD z int AS (n + 1), ADD s SERIAL': 'x,y,z,s',
+    'MODIFY price decimal(9, 1), MODIFY at time(1), MODIFY name char(9)': 'price,name,at',
+    "MODIFY n int AS (1) STORED, RENAME COLUMN name TO title, MODIFY size enum('m')":
+      'n,title,size',
+  }
+  for (const [clauses, columns] of Object.entries(expected)) {
+    const definitions = new Definitions(false)
+    definitions.apply(
+      "CREATE TABLE t (n int, price decimal(5, 2), name varchar(9), at time(3), size enum('s'))",
+      'db',
+    )
+    const [effect] = definitions.apply(`ALTER TABLE t ${clauses}`, 'db')
+    assert.equal(effect?.alteredColumns?.join(), columns, clauses)
+  }
+})
+
 const cases = {
   'ALTER TABLE db.t ADD c int DEFAULT -1 FIRST, ADD COLUMN (d bit(4) DEFAULT 5)':
     'c int -1, a int!, b date, d bit 101 (a)',

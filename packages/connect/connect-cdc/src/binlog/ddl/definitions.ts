@@ -17,6 +17,10 @@ export interface Effect {
   readonly definition?: TableDefinition | undefined
   /** The part for this table of a statement that can name several. */
   readonly ddl?: string
+  /** What it did to rows, for which the binlog has no events. */
+  readonly alteredColumns?: readonly string[]
+  readonly removesRows?: boolean
+  readonly addsRows?: boolean
 }
 
 const quoted = ({ namespace, name }: TableName): string =>
@@ -153,13 +157,21 @@ export class Definitions {
         clause.take('RENAME TO', 'RENAME AS', 'RENAME =', 'RENAME'),
     )
     const target = renaming ? this.#tableName(renaming) : table
+    const has = (...phrases: string[]): boolean => clauses.some((clause) => clause.sees(...phrases))
+    const swapsRows = has('EXCHANGE PARTITION', 'IMPORT TABLESPACE', 'IMPORT PARTITION')
+    const removesRows =
+      swapsRows || has('DROP PARTITION', 'TRUNCATE PARTITION', 'CONVERT PARTITION')
+    const isRenamed = idOf(target) !== idOf(table)
+    const addsRows = swapsRows || isRenamed || has('CONVERT TABLE')
+    let alteredColumns: string[] = []
     const effect = this.#edit('ALTER', target, () => {
       const editor = this.#editor(table, this.get(table))
       for (const clause of clauses) editor.alter(clause)
+      alteredColumns = editor.alteredColumns
       return editor
     })
-    if (idOf(target) !== idOf(table)) this.#drop(table)
-    return effect
+    if (isRenamed) this.#drop(table)
+    return { ...effect, alteredColumns, removesRows, addsRows }
   }
 
   /** The old name is unknown if it is that of a view. */
@@ -169,13 +181,16 @@ export class Definitions {
     const target = this.#tableName(tokens)
     const effect = this.#edit('ALTER', target, () => this.#editor(table, this.get(table)))
     this.#drop(table)
-    return [{ ...effect, ddl: `RENAME TABLE ${quoted(table)} TO ${quoted(target)}` }]
+    return [
+      { ...effect, addsRows: true, ddl: `RENAME TABLE ${quoted(table)} TO ${quoted(target)}` },
+    ]
   }
 
   #drop(table: TableName, condition?: string): Effect {
-    this.#tables.get(table.namespace)?.delete(table.name)
+    const removesRows = this.#tables.get(table.namespace)?.delete(table.name) ?? false
     return {
       ...this.#effect('DROP', table),
+      removesRows,
       ddl: ['DROP TABLE', condition, quoted(table)].filter(Boolean).join(' '),
     }
   }

@@ -1,5 +1,5 @@
 import type { TableName } from '../../table.ts'
-import { charsetAmong, hasCharset, readColumn, readConstant } from './column.ts'
+import { charsetAmong, hasCharset, keepsValues, readColumn, readConstant } from './column.ts'
 import type { ColumnClause, ColumnDefinition } from './column.ts'
 import type { Tokens } from './tokens.ts'
 import { typeNamed } from './type-names.ts'
@@ -48,6 +48,8 @@ export class TableEditor {
   readonly #kept: Map<ColumnDefinition, ColumnDefinition>
   /** The clauses that add or move a column. */
   readonly #placed: ColumnClause[] = []
+  /** The columns to which the statement gives values. */
+  readonly #filled = new Set<ColumnDefinition>()
   readonly #newIndexes: UniqueIndex[] = []
   #oldIndexes: UniqueIndex[]
   /** The character sets that the statement gives to the table, and to all its columns. */
@@ -69,6 +71,18 @@ export class TableEditor {
     if (unlessExists && existing.some(isNamed(clause.column.name))) return
     this.#placed.push(clause)
     this.#addKey(clause)
+    const { column, hasDefault, isGenerated } = clause
+    // A required column gets the zero of its type.
+    const hasValues = hasDefault === true || isGenerated === true || !column.optional
+    if (hasValues) this.#filled.add(column)
+  }
+
+  /** The columns in which existing rows have other values afterwards, or under another name. */
+  get alteredColumns(): string[] {
+    const changed = [...this.#kept]
+      .filter(([old, column]) => old.name !== column.name || !keepsValues(old, column))
+      .map(([, column]) => column)
+    return [...this.#filled, ...changed].map(({ name }) => name)
   }
 
   alter(tokens: Tokens): void {
@@ -84,10 +98,12 @@ export class TableEditor {
     const column = old
       ? this.#kept.get(old)
       : this.#placed.map((placed) => placed.column).find(isNamed(name))
+    const redefines = verb === 'MODIFY' || verb === 'CHANGE'
+    const redefinesAdded = redefines && !old && !isConditional
     if (column && verb === 'ALTER') {
       if (tokens.take('SET DEFAULT')) column.constant = readConstant(tokens, column.kind)
       else if (tokens.take('DROP DEFAULT')) column.constant = undefined
-    } else if (column && !old && !isConditional && (verb === 'MODIFY' || verb === 'CHANGE')) {
+    } else if (column && redefinesAdded) {
       // MariaDB lets a statement redefine a column that it has just added.
       this.#placed.splice(
         this.#placed.findIndex((placed) => placed.column === column),
@@ -101,6 +117,7 @@ export class TableEditor {
     else {
       const clause = readColumn(tokens)
       this.#kept.set(old, clause.column)
+      if (clause.isGenerated) this.#filled.add(clause.column)
       if (clause.after !== undefined) this.#placed.push(clause)
       this.#addKey(clause)
     }

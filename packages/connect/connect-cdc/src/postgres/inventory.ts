@@ -1,0 +1,202 @@
+// The log says nothing of DDL and publications. So the offset holds an inventory of the catalog,
+// and a comparison with the current one shows what has changed, also while the task was stopped.
+import { deflateRawSync, inflateRawSync } from 'node:zlib'
+import type { UnloggedChange } from '../capture/database.ts'
+import type { NameFilter } from '../patterns.ts'
+import { idOf } from '../table.ts'
+import type { Connection } from './connection.ts'
+import { isStreamed, leavesOf, rootsOf } from './listing.ts'
+import type { ListedTable } from './listing.ts'
+
+/** A table that stores streamed rows. */
+export interface Leaf {
+  /** Its own id, and the one under which its rows are streamed. They differ for a partition. */
+  readonly name: string
+  readonly table: string
+  /** The entries of the publication that cover it. Another row filter makes a new entry. */
+  readonly entries: string
+  /** Changes when it is detached from `table`, and attached again. */
+  readonly attachments: string
+  /** Changes when the table is rewritten. */
+  readonly file: number
+  /** The highest number that a column has had. */
+  readonly width: number
+  /** The captured columns by number: the name, and the OID of a generating expression or 0. */
+  readonly columns: Readonly<Record<string, readonly [name: string, generator: number]>>
+  /** Changes with each ALTER TABLE of a column. */
+  readonly version: number
+  /** The labels of the enums of its columns, by OID. */
+  readonly labels: Readonly<Record<string, string>>
+}
+
+export interface Inventory {
+  /** Changes with the options of the publication. */
+  readonly publication: string
+  /** A table with a higher OID was created later. */
+  readonly lastOid: number
+  /** By OID. */
+  readonly leaves: Readonly<Record<string, Leaf>>
+}
+
+/** What a comparison needs of a current leaf, and the offset does not. */
+export interface LeafDetails {
+  /** The columns that a default or an expression has filled if they are new. */
+  readonly filled: readonly string[]
+  /** False if it has had its name and its parent since its creation. */
+  readonly mayHaveMoved: boolean
+}
+
+export interface CatalogState {
+  readonly inventory: Inventory
+  readonly details: Readonly<Record<string, LeafDetails>>
+}
+
+/** The schemas of tables repeat themselves, so the JSON shrinks to some dozen bytes a table. */
+export const encodeInventory = (inventory: Inventory): string =>
+  deflateRawSync(JSON.stringify(inventory)).toString('base64')
+
+export const decodeInventory = (encoded: string): Inventory =>
+  JSON.parse(inflateRawSync(Buffer.from(encoded, 'base64')).toString())
+
+interface LeafRow {
+  readonly oid: number
+  readonly file: number
+  readonly width: number
+  readonly version: number
+  readonly mayBeRenamed: boolean
+  readonly mayBeAttached: boolean
+  readonly columns: [number: number, name: string, generator: number, isFilled: boolean][] | null
+  readonly labels: Record<string, string> | null
+}
+
+/**
+ * The catalog's rows for system columns date from the creation of their table. So does that of its
+ * row type until a rename, and so do those of its columns until ATTACH PARTITION. The query takes
+ * no lock on the tables.
+ */
+const LEAVES = `SELECT c.oid, relfilenode AS file, relnatts AS width, version, columns,
+    (SELECT concat(xmin, ' ', cmin) <> origin FROM pg_type WHERE oid = reltype) AS "mayBeRenamed",
+    NOT origin = ANY (origins) AS "mayBeAttached",
+    (SELECT json_object_agg(oid, enumlabel) FROM pg_enum WHERE enumtypid = ANY (types)) AS labels
+  FROM pg_class c, LATERAL (
+    SELECT concat(xmin, ' ', cmin) AS origin FROM pg_attribute
+    WHERE attrelid = c.oid AND attnum = -1) creation, LATERAL (
+    SELECT sum(a.xmin::text::int8)::float8 AS version,
+      array_agg(concat(a.xmin, ' ', a.cmin)) AS origins,
+      array_agg(CASE WHEN typtype = 'e' THEN t.oid ELSE greatest(typelem, typbasetype) END) AS types,
+      json_agg(json_build_array(attnum, attname,
+        CASE WHEN attgenerated <> '' THEN d.oid::int8 ELSE 0 END,
+        atthasdef OR atthasmissing)) AS columns
+    FROM pg_attribute a JOIN pg_type t ON t.oid = atttypid
+      LEFT JOIN pg_attrdef d ON adrelid = attrelid AND adnum = attnum
+    WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped) attributes
+  WHERE c.oid = ANY ($1::oid[])`
+
+/** `isIncluded` takes the full name of a column. */
+export async function readCatalogState(
+  connection: Connection,
+  publication: string,
+  tables: readonly ListedTable[],
+  isIncluded: NameFilter,
+): Promise<CatalogState> {
+  const sources = tables
+    .filter(isStreamed)
+    .flatMap((table) => leavesOf(table).map((leaf) => ({ table, leaf })))
+  const oids = sources.map(({ leaf }) => leaf.oid)
+  const rows = new Map((await connection.query<LeafRow>(LEAVES, oids)).map((row) => [row.oid, row]))
+  const leaves: Record<string, Leaf> = {}
+  const details: Record<string, LeafDetails> = {}
+  for (const { table, leaf } of sources) {
+    const row = rows.get(leaf.oid)
+    if (!row) continue
+    const columns = (row.columns ?? []).filter(([, name]) => isIncluded(`${idOf(table)}.${name}`))
+    const hierarchy = [leaf, ...rootsOf(leaf)]
+    const attachments = hierarchy.slice(0, hierarchy.indexOf(table)).map((one) => one.attachment)
+    const entries = hierarchy.flatMap(({ memberOid, schemaOid }) => schemaOid ?? memberOid ?? [])
+    leaves[leaf.oid] = {
+      name: idOf(leaf),
+      table: idOf(table),
+      entries: entries.join(),
+      attachments: attachments.join(),
+      file: row.file,
+      width: row.width,
+      columns: Object.fromEntries(
+        columns.map(([number, name, generator]) => [number, [name, generator]]),
+      ),
+      version: row.version,
+      labels: row.labels ?? {},
+    }
+    const dependsOnParent = leaf.root !== undefined && (table !== leaf || entries.length > 0)
+    const hasGrandparent = hierarchy.length > 2
+    const mayBeAttached = dependsOnParent && (row.mayBeAttached || hasGrandparent)
+    details[leaf.oid] = {
+      filled: columns.filter(([, , , isFilled]) => isFilled).map(([, name]) => name),
+      mayHaveMoved: row.mayBeRenamed || mayBeAttached,
+    }
+  }
+  const lastOid = tables.reduce((highest, { oid }) => Math.max(highest, oid), 0)
+  return { inventory: { publication, lastOid, leaves }, details }
+}
+
+/** Why the stored rows of a leaf may have other values than their events. */
+function findAlteration(then: Leaf, now: Leaf, { filled }: LeafDetails): string | undefined {
+  for (const [number, [name, generator]] of Object.entries(now.columns)) {
+    const column = `The column ${name} of ${now.table}`
+    const [oldName, oldGenerator] = then.columns[number] ?? []
+    if (Number(number) > then.width) {
+      if (filled.includes(name)) return `${column} was added with values`
+    } else if (oldName === undefined) return `${column} has joined the capture`
+    else if (oldName !== name) return `${column} was renamed`
+    else if (generator !== 0 && generator !== oldGenerator) return `${column} has a new expression`
+  }
+  const isRenamed = ([oid, label]: [string, string]): boolean =>
+    (then.labels[oid] ?? label) !== label
+  if (Object.entries(now.labels).some(isRenamed)) return `An enum of ${now.table} has other labels`
+  // VACUUM FULL and TRUNCATE make a new file too, but leave the columns alone.
+  const isRewritten = then.file !== now.file && then.version !== now.version
+  return isRewritten ? `ALTER TABLE has rewritten ${now.table}` : undefined
+}
+
+/** A change that may only affect one partition of its table, the one with this OID. */
+export type LeafChange = UnloggedChange & { readonly partitionOid?: number | undefined }
+
+/** The changes of rows between two inventories that the log does not have. */
+export function compareInventories(
+  before: Inventory,
+  { inventory, details }: CatalogState,
+): LeafChange[] {
+  const changes: LeafChange[] = []
+  const tablesOf = ({ leaves }: Inventory) =>
+    new Set(Object.values(leaves).map(({ table }) => table))
+  const [oldTables, tables] = [tablesOf(before), tablesOf(inventory)]
+  // A publication of all tables has no entries.
+  const oldEntries = new Set(['', ...Object.values(before.leaves).map(({ entries }) => entries)])
+  for (const [oid, now] of Object.entries(inventory.leaves)) {
+    const [then, detail] = [before.leaves[oid], details[oid]!]
+    const { table: id, name } = now
+    const partitionOid = name === id ? undefined : Number(oid)
+    if (then?.table !== id) {
+      const isNew = Number(oid) > before.lastOid
+      const wasCovered = oldEntries.has(now.entries) && (name === id || oldTables.has(id))
+      const hasAllEvents = isNew && wasCovered && !detail.mayHaveMoved
+      const cause = `${name} has joined ${name === id ? 'the capture' : id}`
+      if (!hasAllEvents)
+        changes.push({ kind: isNew ? 'created' : 'joined', id, partitionOid, cause })
+    } else if (then.entries !== now.entries) {
+      const cause = `The row filter of ${id} has changed, or its entry in the publication`
+      changes.push({ kind: 'altered', id, cause }, { kind: 'removed', id, cause })
+    } else if (then.attachments !== now.attachments) {
+      const cause = `The partition ${name} has left ${id} for a while`
+      changes.push({ kind: 'altered', id, partitionOid, cause }, { kind: 'removed', id, cause })
+    } else {
+      const cause = findAlteration(then, now, detail)
+      if (cause !== undefined) changes.push({ kind: 'altered', id, cause })
+    }
+  }
+  for (const [oid, { name, table: id }] of Object.entries(before.leaves)) {
+    if (inventory.leaves[oid]?.table === id || !tables.has(id)) continue
+    const cause = name === id ? `${id} was replaced` : `The partition ${name} has left ${id}`
+    changes.push({ kind: 'removed', id, cause })
+  }
+  return changes
+}

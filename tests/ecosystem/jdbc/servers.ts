@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { mkdtempDisposableSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { constraintChecks } from '../../../packages/connect/connect-jdbc/test/constraint-checks.ts'
 import { Rig } from '../../../packages/connect/connect-jdbc/test/rig.ts'
 import type { Check } from '../../../packages/connect/connect-jdbc/test/rig.ts'
 import { item, sinkChecks } from '../../../packages/connect/connect-jdbc/test/sink-checks.ts'
@@ -149,6 +150,7 @@ function createSuite(kind: DatabaseKind): Suite {
       )
       for (const [name, check] of Object.entries({
         ...sinkChecks,
+        ...constraintChecks,
         ...sourceChecks,
         ...serverChecks(server, folder.path),
       })) {

@@ -1,4 +1,4 @@
-// The suite `jdbc` of interop runs the same checks on PostgreSQL, MariaDB and MySQL.
+// The suites `jdbc-*` run the same checks on PostgreSQL, MariaDB and MySQL.
 import assert from 'node:assert/strict'
 import { mkdtempDisposableSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { parseSettings, testConnect } from '@samsa/connect'
 import { startKafka } from '@samsa/testing'
+import { constraintChecks } from '../test/constraint-checks.ts'
 import { Rig } from '../test/rig.ts'
 import { sinkChecks } from '../test/sink-checks.ts'
 import { sourceChecks } from '../test/source-checks.ts'
@@ -13,7 +14,7 @@ import { parseAddress } from './databases/address.ts'
 import { openSqlite } from './databases/sqlite.ts'
 import { jdbcSink, jdbcSource } from './index.ts'
 
-for (const [name, check] of Object.entries({ ...sinkChecks, ...sourceChecks }))
+for (const [name, check] of Object.entries({ ...sinkChecks, ...constraintChecks, ...sourceChecks }))
   test(`SQLite: ${name}`, async () => {
     using folder = mkdtempDisposableSync(join(tmpdir(), 'samsa-jdbc-'))
     await using rig = new Rig(`jdbc:sqlite:${folder.path}/test.db`)

@@ -99,6 +99,7 @@ export class Rig implements AsyncDisposable {
       reportError,
       skip: ({ offset }) => void this.skipped.push(offset),
       warning: (subject, message) => void this.warnings.set(subject, message),
+      assignment: () => [{ topic: this.table, partition: 0 }],
       pause() {},
       resume() {},
     } as Partial<SinkTaskContext> as SinkTaskContext)

@@ -29,6 +29,21 @@ function row(fields: Record<string, [Schema, Value]>): Struct {
   )
 }
 
+const loggedSchema = Schema.struct({
+  before: itemSchema,
+  after: itemSchema,
+  source: logSchema,
+  op: Schema.string(),
+})
+export const IMPATIENT = { 'constraint.wait.ms': '0' }
+
+/** An update or delete from PostgreSQL's log. */
+export function logged(topic: string, lsn: number, id: number, after: Value): Entry {
+  const source = new Struct(logSchema, [BigInt(lsn)])
+  const value = new Struct(loggedSchema, [null, after, source, after === null ? 'd' : 'u'])
+  return [id, value, { topic, originalTopic: topic }]
+}
+
 /** What a sink must do on every database. */
 export const sinkChecks: Readonly<Record<string, Check>> = {
   async 'each type comes back unchanged through the source, also as a default'(rig) {
@@ -101,7 +116,8 @@ export const sinkChecks: Readonly<Record<string, Check>> = {
     await put([...noise, [3, item('c', 2)], [1, null], [5, item('a', 4)], [2, item('b')]])
     const expected = ['2|b|null', '3|c|2', '4|d|3', '5|a|4']
     assert.deepEqual(await rig.rows(), expected)
-    await assert.rejects(put([[6, item('b', 5)]]), /offset 0: .*unique/i)
+    const impatient = await rig.sink(IMPATIENT)
+    await assert.rejects(impatient([[6, item('b', 5)]]), /offset 0: .*drop the index/)
     assert.deepEqual(await rig.rows(), expected)
   },
 
@@ -109,28 +125,18 @@ export const sinkChecks: Readonly<Record<string, Check>> = {
     const [parent, child] = [`${rig.table}p`, rig.table]
     await rig.sql(`CREATE TABLE $tp (id INT PRIMARY KEY, name TEXT, qty INT);
       CREATE TABLE $t (id INT PRIMARY KEY, name TEXT, qty INT, FOREIGN KEY (qty) REFERENCES $tp (id) ON DELETE CASCADE)`)
-    const event = (topic: string, lsn: bigint, id: number, after: Value): Entry => [
-      id,
-      row({
-        before: [itemSchema, null],
-        after: [itemSchema, after],
-        source: [logSchema, new Struct(logSchema, [lsn])],
-        op: [Schema.string(), after === null ? 'd' : 'u'],
-      }),
-      { topic, originalTopic: topic },
-    ]
     const put = await rig.sink()
-    await put([event(child, 3n, 1, item('a', 1))])
-    assert.match(rig.warnings.get('foreign key') ?? '', /waits/)
-    await put([event(parent, 1n, 1, item('p')), event(parent, 2n, 2, item('q'))])
-    assert.deepEqual([await rig.rows(), rig.warnings.get('foreign key')], [['1|a|1'], undefined])
+    await put([logged(child, 3, 1, item('a', 1))])
+    assert.match(rig.warnings.get('constraint') ?? '', /waits/)
+    await put([logged(parent, 1, 1, item('p')), logged(parent, 2, 2, item('q'))])
+    assert.deepEqual([await rig.rows(), rig.warnings.get('constraint')], [['1|a|1'], undefined])
     await put([
-      event(parent, 5n, 1, null),
-      event(child, 4n, 1, item('__debezium_unavailable_value', 2)),
+      logged(parent, 5, 1, null),
+      logged(child, 4, 1, item('__debezium_unavailable_value', 2)),
     ])
     assert.deepEqual(await rig.rows(), ['1|a|2'])
-    const orphan = [event(child, 6n, 2, item('b', 7))]
-    await assert.rejects((await rig.sink({ 'foreign.key.wait.ms': '0' }))(orphan), /replica.mode/)
+    const orphan = [logged(child, 6, 2, item('b', 7))]
+    await assert.rejects((await rig.sink(IMPATIENT))(orphan), /replica.mode/)
     await (
       await rig.sink({ 'replica.mode': 'true' })
     )(orphan)

@@ -102,6 +102,14 @@ export interface Write {
   readonly rows: readonly Row[]
 }
 
+/** A foreign key by which a delete also deletes or changes rows of `table`. */
+export interface Cascade {
+  readonly table: TableName
+  /** Whether it refers to its own table. */
+  readonly isSelf: boolean
+  readonly columns: readonly (readonly [own: string, referenced: string])[]
+}
+
 export interface ResultColumn extends SqlType<BasicKind> {
   readonly name: string
 }
@@ -145,6 +153,13 @@ export interface Database {
    * or second unique index involves the table.
    */
   hasIndependentRows(table: TableName): Promise<boolean>
+  /** The foreign keys that refer to the table with `ON DELETE CASCADE` or `ON DELETE SET`. */
+  cascades(table: TableName): Promise<Cascade[]>
+  /**
+   * Whether another row refers to one that `deletion` names. Inside a transaction, no such row can
+   * be added afterwards.
+   */
+  isReferenced(deletion: Write, cascade: Cascade): Promise<boolean>
   /** Empty if the table does not exist. */
   columns(table: TableName): Promise<Column[]>
   /** Without those of the system. */
@@ -154,10 +169,11 @@ export interface Database {
 }
 
 /**
- * `transient`: a new connection may succeed. `row`: the database refuses a value. `reference`: a
- * foreign key does not hold.
+ * `transient`: a new connection may succeed. `row`: the database rejects a value. `unique`: another
+ * row has that value. `reference`: a foreign key does not hold. `cascade`: a delete would reach
+ * other rows.
  */
-export type Fault = 'transient' | 'row' | 'reference' | 'other'
+export type Fault = 'transient' | 'row' | 'unique' | 'reference' | 'cascade' | 'other'
 
 export class DatabaseError extends Error {
   override readonly name = 'DatabaseError'
@@ -172,6 +188,6 @@ export class DatabaseError extends Error {
   }
 }
 
-export function hasFault(error: unknown, fault: Fault): error is DatabaseError {
-  return error instanceof DatabaseError && error.fault === fault
+export function hasFault(error: unknown, ...faults: Fault[]): error is DatabaseError {
+  return error instanceof DatabaseError && faults.includes(error.fault)
 }

@@ -21,7 +21,7 @@ import type {
   Write,
 } from './database.ts'
 import { Shape } from './shape.ts'
-import { columnList, hexOf, inserted, isUpdatable, toJson, tableText, updated } from './sql.ts'
+import { columnList, hexOf, inserted, isUpdatable, selectReferring, tableText, toCascades, toJson, updated } from './sql.ts'
 import { CONNECT_TIMEOUT_MS, withTlsMode } from './tls.ts'
 
 /**
@@ -99,7 +99,7 @@ export async function openMysql(address: ServerAddress): Promise<Database> {
     async write(write) {
       const missing: number[] = []
       for (const [index, sql] of Array.from(buildStatements(write)).entries()) {
-        const result = await run(sql).catch((error: unknown) => explainCollision(write, error))
+        const result = await run(sql).catch((error: unknown) => explainCollision(write, error, query))
         if (write.operation === 'update' && (result as ResultSetHeader).affectedRows === 0)
           missing.push(index)
       }
@@ -113,6 +113,17 @@ export async function openMysql(address: ServerAddress): Promise<Database> {
       return hasVectors ? 'vector(16383)' : undefined
     },
     hasIndependentRows: async (table) => Number((await query(buildCoupling(table)))[0]?.[0]) === 0,
+    cascades: async (table) => toCascades(await query(buildCascades(table))),
+    async isReferenced(deletion, cascade) {
+      for (const some of limited(deletion.rows.map((row) => matchKey(deletion, row, 'target.')))) {
+        const isNamed = some.join(' OR ')
+        await query(`SELECT 1 FROM ${tableText(deletion.table, quote)} AS target WHERE ${isNamed} FOR UPDATE`)
+        // Without a lock it would read the snapshot of its transaction.
+        const sql = `${selectReferring(deletion.table, cascade, isNamed, quote)} LOCK IN SHARE MODE`
+        if ((await query(sql)).length > 0) return true
+      }
+      return false
+    },
     async columns(table) {
       const rows =
         await query(`SELECT column_name, data_type, is_nullable, extra, COALESCE(numeric_scale, datetime_precision), character_maximum_length
@@ -190,6 +201,7 @@ function rethrow(error: QueryError & { sqlMessage?: string }): never {
     /^(08|40)/.test(sqlState) ||
     [1205, 1290, 1040, 1927, 4031].includes(errno)
   if (errno === 1451 || errno === 1452) throw new DatabaseError('reference', error)
+  if (errno === 1062) throw new DatabaseError('unique', error)
   // A truncated, missing or incorrect value, and a failed check.
   const row = /^(2[23]|45)/.test(sqlState) || [1265, 1364, 1366, 3819].includes(errno)
   throw new DatabaseError(transient ? 'transient' : row ? 'row' : 'other', error)
@@ -281,6 +293,12 @@ function toLiteral(cell: Cell, columnType: string): string {
     : mysql.escape(text)
 }
 
+function matchKey({ keys }: Write, row: Row, prefix = ''): string {
+  return keys
+    .map(({ name, type }, index) => `${prefix}${quote(name)} = ${toLiteral(row[index] ?? null, type)}`)
+    .join(' AND ')
+}
+
 function* buildStatements(write: Write): Generator<string> {
   const { operation, keys, values, rows } = write
   const table = tableText(write.table, quote)
@@ -290,10 +308,10 @@ function* buildStatements(write: Write): Generator<string> {
   const toPairs = (row: Row): string[] =>
     toLiterals(row).map((literal, index) => `${quote(columns[index]!.name)} = ${literal}`)
   if (operation === 'update') {
-    for (const pairs of rows.map(toPairs))
-      yield `UPDATE ${table} SET ${updated(write, pairs).join(', ')} WHERE ${pairs.slice(0, keys.length).join(' AND ')}`
+    for (const row of rows)
+      yield `UPDATE ${table} SET ${updated(write, toPairs(row)).join(', ')} WHERE ${matchKey(write, row)}`
   } else if (operation === 'delete') {
-    const conditions = rows.map((row) => toPairs(row).join(' AND '))
+    const conditions = rows.map((row) => matchKey(write, row))
     for (const some of limited(conditions)) yield `DELETE FROM ${table} WHERE ${some.join(' OR ')}`
   } else {
     const update = operation === 'upsert' ? onDuplicateKey(write) : ''
@@ -323,18 +341,38 @@ function onDuplicateKey({ keys, values }: Write): string {
   return ` ON DUPLICATE KEY UPDATE ${[...guards, ...updates].join(', ')}`
 }
 
-function explainCollision({ keys }: Write, error: unknown): never {
+/** Replaces the error that a guard of `onDuplicateKey` causes. */
+async function explainCollision(
+  write: Write,
+  error: unknown,
+  query: Database['query'],
+): Promise<never> {
+  const { table, keys, rows } = write
   const isGuard = ({ name }: Column): boolean =>
     hasFault(error, 'row') && error.message === `Column '${name}' cannot be null`
   if (!keys.some(isGuard)) throw error
+  const sql = `SELECT 1 FROM ${tableText(table, quote)} WHERE ${matchKey(write, rows[0]!)}`
+  // The writer repeats a larger write in smaller ones.
+  if (rows.length > 1 || (await query(sql)).length === 0)
+    throw new DatabaseError('unique', new Error('Another row has the same value in a unique index'))
   throw new DataError(
-    `Another row has the same value in a unique index, or a key (${columnList(keys, quote)}) that is equal by its collation: drop that index, or give the key a binary collation`,
+    `Another row has a key (${columnList(keys, quote)}) that is equal by its collation: give the key a binary collation`,
     { cause: error },
   )
 }
 
 function isTable(table: TableName, schemaColumn: string, nameColumn: string): string {
   return `${schemaColumn} = COALESCE(${mysql.escape(table.at(-2))}, DATABASE()) AND ${nameColumn} = ${mysql.escape(table.at(-1))}`
+}
+
+function buildCascades(table: TableName): string {
+  return `SELECT k.constraint_name, k.table_schema, k.table_name,
+      k.table_schema = k.referenced_table_schema AND k.table_name = k.referenced_table_name,
+      k.column_name, k.referenced_column_name
+    FROM information_schema.referential_constraints r JOIN information_schema.key_column_usage k
+      ON k.constraint_schema = r.constraint_schema AND k.table_name = r.table_name AND k.constraint_name = r.constraint_name
+    WHERE r.delete_rule IN ('CASCADE', 'SET NULL', 'SET DEFAULT') AND k.referenced_column_name IS NOT NULL
+      AND ${isTable(table, 'r.unique_constraint_schema', 'r.referenced_table_name')}`
 }
 
 /** Counts what ties the rows of a table to other rows. A view has no primary key. */

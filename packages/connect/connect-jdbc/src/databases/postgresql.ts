@@ -7,6 +7,7 @@ import type {
   Capacity,
   Cell,
   Database,
+  Fault,
   Kind,
   ResultColumn,
   SqlType,
@@ -19,8 +20,10 @@ import {
   doubleQuoted,
   inserted,
   onConflict,
+  selectReferring,
   singleQuoted,
   tableText,
+  toCascades,
   updated,
 } from './sql.ts'
 import { CONNECT_TIMEOUT_MS, withTlsMode } from './tls.ts'
@@ -47,6 +50,14 @@ const INDEPENDENT = `
     AND (current_setting('session_replication_role') = 'replica' OR NOT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = c.oid))
     AND (SELECT count(*) FROM pg_index WHERE indrelid = c.oid AND (indisunique OR indisexclusion)) <= 1)
   FROM pg_class c WHERE oid = ANY (ARRAY(SELECT relid FROM pg_partition_tree(to_regclass($1))) || to_regclass($1))`
+const CASCADES = `
+  SELECT c.oid, nspname, relname, (conrelid = confrelid)::int, own.attname, other.attname
+  FROM pg_constraint c JOIN pg_class t ON t.oid = conrelid JOIN pg_namespace n ON n.oid = relnamespace
+  CROSS JOIN unnest(conkey, confkey) AS pair(own_number, other_number)
+  JOIN pg_attribute own ON own.attrelid = conrelid AND own.attnum = own_number
+  JOIN pg_attribute other ON other.attrelid = confrelid AND other.attnum = other_number
+  WHERE confdeltype IN ('c', 'n', 'd') AND confrelid = to_regclass($1)
+    AND NOT EXISTS (SELECT FROM pg_constraint p WHERE p.oid = c.conparentid AND p.confrelid = c.confrelid)`
 const TABLES = `
   SELECT nspname, relname, relkind IN ('v', 'm') FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace
   WHERE relkind IN ('r', 'p', 'v', 'm') AND NOT relispartition AND nspname !~ '^(pg_|information_schema$)'`
@@ -81,6 +92,17 @@ const kinds: Readonly<Record<number, BasicKind>> = {
   1184: 'instant',
   1700: 'decimal',
 }
+
+/** By SQLSTATE. The first match counts. */
+const faults: readonly (readonly [Fault, RegExp])[] = [
+  // 25006 comes from a server that has become a standby.
+  ['transient', /^(08|40|53|57P|55P03|25006)/],
+  // The second is a violation of ON DELETE RESTRICT.
+  ['reference', /^(23503|23001)/],
+  // The second is a violation of an exclusion constraint.
+  ['unique', /^(23505|23P01)/],
+  ['row', /^(2[123]|54000|P0001)/],
+]
 
 const asText = (text: string): string => text
 const fromHex = (text: string): Buffer => Buffer.from(text.slice(2), 'hex')
@@ -119,9 +141,7 @@ export async function openPostgresql(address: ServerAddress): Promise<Database> 
       await next
     },
     async write(write) {
-      const arrays = [...write.keys, ...write.values].map((column, index) =>
-        columnText(write.rows, column, index),
-      )
+      const arrays = toArrays(write)
       const check = buildIdentityCheck(write)
       const [changed] = check === undefined ? [] : (await run(check, arrays)).rows
       if (changed !== undefined)
@@ -137,6 +157,13 @@ export async function openPostgresql(address: ServerAddress): Promise<Database> 
       (await run('SELECT to_regtype($1)', [name])).rows[0]?.[0] === null ? undefined : name,
     hasIndependentRows: async (table) =>
       (await run(INDEPENDENT, [tableText(table)])).rows[0]?.[0] === 't',
+    cascades: async (table) => toCascades((await run(CASCADES, [tableText(table)])).rows),
+    async isReferenced(deletion, cascade) {
+      const { target, given, sameKey } = buildClauses(deletion)
+      const [isNamed, arrays] = [`EXISTS (SELECT FROM ${given} WHERE ${sameKey})`, toArrays(deletion)]
+      await run(`SELECT FROM ${target} WHERE ${isNamed} FOR UPDATE`, arrays)
+      return (await run(selectReferring(deletion.table, cascade, isNamed), arrays)).rows.length > 0
+    },
     async columns(table) {
       const { rows } = await run(COLUMNS, [tableText(table)])
       return rows.map(([name, type, required, serial, generated, always, element, modifier]) => ({
@@ -194,22 +221,11 @@ function connect(address: ServerAddress): Promise<pg.Client> {
   })
 }
 
-/**
- * By the class of the SQLSTATE. An error without one comes from the network; 25006 from a server
- * that has become a standby.
- */
+/** An error without a SQLSTATE comes from the network. */
 function rethrow(error: Error): never {
   const state = error instanceof pg.DatabaseError ? (error.code ?? '') : '08'
-  // The second is a violation of ON DELETE RESTRICT.
-  if (state === '23503' || state === '23001') throw new DatabaseError('reference', error)
-  throw new DatabaseError(
-    /^(08|40|53|57P|55P03|25006)/.test(state)
-      ? 'transient'
-      : /^(2[123]|54000|P0001)/.test(state)
-        ? 'row'
-        : 'other',
-    error,
-  )
+  const [fault = 'other'] = faults.find(([, states]) => states.test(state)) ?? []
+  throw new DatabaseError(fault, error)
 }
 
 function typeName({ kind, precision, scale, items }: SqlType): string {
@@ -266,6 +282,10 @@ function buildClauses({ operation, table, keys, values }: Write) {
     given: `(SELECT ${arrays.join(', ')}) AS given`,
     sameKey: keys.map((_key, index) => `target.${pairs[index]}`).join(' AND '),
   }
+}
+
+function toArrays({ keys, values, rows }: Write): string[] {
+  return [...keys, ...values].map((column, index) => columnText(rows, column, index))
 }
 
 function buildStatement(write: Write): string {

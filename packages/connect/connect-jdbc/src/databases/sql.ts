@@ -1,6 +1,6 @@
 // The SQL that several databases share.
 import { asBuffer } from '@samsa/connect'
-import type { Cell, Column, TableName, Write } from './database.ts'
+import type { Cascade, Cell, Column, Row, TableName, Write } from './database.ts'
 import { Shape } from './shape.ts'
 
 export function doubleQuoted(name: string): string {
@@ -41,6 +41,33 @@ export function onConflict({ operation, keys, values }: Write): string {
     .filter(isUpdatable)
     .map(({ name }) => `${doubleQuoted(name)} = excluded.${doubleQuoted(name)}`)
   return ` ON CONFLICT (${columnList(keys)}) DO ${updates.length === 0 ? 'NOTHING' : `UPDATE SET ${updates.join(', ')}`}`
+}
+
+/**
+ * Groups the rows of a catalog. Each has the id of a foreign key, the schema and name of its table,
+ * 1 if it refers to that table, one of its columns, and the column that this one refers to.
+ */
+export function toCascades(rows: readonly Row[]): Cascade[] {
+  const byKey = Map.groupBy(rows, (row) => JSON.stringify(row.slice(0, 3).map(String)))
+  return Array.from(byKey.values(), (ofKey) => ({
+    table: ofKey[0]!.slice(1, 3).map(String),
+    isSelf: Number(ofKey[0]![3]) === 1,
+    columns: ofKey.map((row) => [String(row[4]), String(row[5])] as const),
+  }))
+}
+
+/** Selects a row that refers to another row, `target` of `table`, for which `condition` holds. */
+export function selectReferring(
+  table: TableName,
+  cascade: Cascade,
+  condition: string,
+  quote = doubleQuoted,
+): string {
+  const compare = (side: 0 | 1): string =>
+    cascade.columns.map((pair) => `child.${quote(pair[side])} = target.${quote(pair[1])}`).join(' AND ')
+  const isOther = cascade.isSelf ? ` AND (${compare(1)}) IS NOT TRUE` : ''
+  return `SELECT 1 FROM ${tableText(table, quote)} AS target
+    JOIN ${tableText(cascade.table, quote)} AS child ON ${compare(0)}${isOther} WHERE ${condition} LIMIT 1`
 }
 
 export function hexOf(bytes: Uint8Array): string {

@@ -23,8 +23,10 @@ import {
   hexOf,
   toJson,
   onConflict,
+  selectReferring,
   singleQuoted,
   tableText,
+  toCascades,
 } from './sql.ts'
 
 /** Waiting for a lock blocks the thread, so it is short. The session repeats the work. */
@@ -131,6 +133,14 @@ export function openSqlite(file: string, readOnly: boolean): Database {
     findType: async () => undefined,
     // Its statements need no round trip, so another order would gain nothing.
     hasIndependentRows: async () => false,
+    cascades: async (table) => toCascades(await query(buildCascades(table.at(-1)!))),
+    async isReferenced({ table, keys, rows }, cascade) {
+      const isNamed = keys.map(({ name }) => `target.${doubleQuoted(name)} = ?`).join(' AND ')
+      return guarded(() => {
+        const statement = database.prepare(selectReferring(table, cascade, isNamed))
+        return rows.some((row) => statement.get(...row.map(toParameter)) !== undefined)
+      })
+    },
     async columns(table) {
       const rows = await query(
         `SELECT name, upper(type), "notnull", pk, hidden FROM pragma_table_xinfo(${table.toReversed().map(singleQuoted).join(', ')})`,
@@ -168,6 +178,15 @@ function checkQuery(sql: string): void {
     throw new ConnectError('A query for SQLite must begin with SELECT, WITH or VALUES')
 }
 
+/** A foreign key without referenced columns refers to the primary key. */
+function buildCascades(table: string): string {
+  return `SELECT f.id, 'main', t.name, t.name = f."table" COLLATE NOCASE, f."from",
+      coalesce(f."to", (SELECT name FROM pragma_table_info(f."table") WHERE pk = f.seq + 1))
+    FROM sqlite_schema t, pragma_foreign_key_list(t.name) f
+    WHERE t.type = 'table' AND f."table" = ${singleQuoted(table)} COLLATE NOCASE
+      AND f.on_delete IN ('CASCADE', 'SET NULL', 'SET DEFAULT')`
+}
+
 function guarded<T>(work: () => T): T {
   try {
     return work()
@@ -180,6 +199,7 @@ function guarded<T>(work: () => T): T {
 function rethrow(error: unknown): never {
   if (!(error instanceof Error && 'errcode' in error)) throw error
   if (error.message.startsWith('FOREIGN KEY')) throw new DatabaseError('reference', error)
+  if (error.message.startsWith('UNIQUE')) throw new DatabaseError('unique', error)
   const code = Number(error.errcode) & 0xff
   throw new DatabaseError(
     code === 5 || code === 6 ? 'transient' : code >= 18 && code <= 20 ? 'row' : 'other',

@@ -1,6 +1,6 @@
 // The order in which changes are applied, and which of them share a statement.
-import { fieldOf, Struct } from '@samsa/connect'
-import type { SinkRecord } from '@samsa/connect'
+import { fieldOf, perSchema, Struct } from '@samsa/connect'
+import type { SinkRecord, StructSchema } from '@samsa/connect'
 import type { Write } from '../databases/database.ts'
 import { toJson } from '../databases/sql.ts'
 import type { Change, Step } from './changes.ts'
@@ -52,7 +52,7 @@ function isAlike(first: Step, step: Step): step is Change {
 }
 
 /** The same key can be a number in one version of a schema and a bigint in the next. */
-function keyOf({ row, layout: { keyCount } }: Change): string {
+export function keyOf({ row, layout: { keyCount } }: Change): string {
   return keyCount === 1 && typeof row[0] !== 'object'
     ? String(row[0])
     : toJson(row.slice(0, keyCount))
@@ -87,8 +87,9 @@ export function condense(steps: readonly Step[], rules: RunRules): Step[] {
   for (const ofTable of Map.groupBy(steps, ({ table }) => table).values()) {
     for (const step of ofTable) {
       if (!isWhole(step) || !fitsSection(step)) endSection()
-      if (!isWhole(step)) result.push(step)
-      else if (section.push(step) && step.kind === 'write') written = step
+      if (isWhole(step)) section.push(step)
+      else result.push(step)
+      if (isWhole(step) && step.kind === 'write') written = step
     }
     endSection()
   }
@@ -124,12 +125,33 @@ const START: Place = [0, 0, 0]
 const compare = (left: Place, right: Place): number =>
   left[0] - right[0] || left[1] - right[1] || left[2] - right[2]
 
-function placeOf({ value }: SinkRecord): Place | undefined {
-  const source = value instanceof Struct && fieldOf(value.schema, 'source') && value.get('source')
-  if (!(source instanceof Struct)) return undefined
-  const text = (name: string): string => String(fieldOf(source.schema, name) && source.get(name))
-  const number = (name: string): number => Number(/\d+$/.exec(text(name))?.[0] ?? 0)
-  if (fieldOf(source.schema, 'pos')) return [number('file'), number('pos'), number('row')]
-  // PostgreSQL's `sequence` starts with the commit before the transaction of the change.
-  return [Number(/^\["(\d+)/.exec(text('sequence'))?.[1] ?? 0), number('lsn'), 0]
+function sourceOf({ value }: SinkRecord): Struct | undefined {
+  if (!(value instanceof Struct)) return undefined
+  const field = fieldOf(value.schema, 'source')
+  const source = field && value.get(field)
+  return source instanceof Struct ? source : undefined
 }
+
+export function isFromPostgresql(record: SinkRecord): boolean {
+  const source = sourceOf(record)
+  return source !== undefined && fieldOf(source.schema, 'lsn') !== undefined
+}
+
+function placeOf(record: SinkRecord): Place | undefined {
+  const source = sourceOf(record)
+  return source && placeReader(source.schema)(source)
+}
+
+const placeReader = perSchema((schema: StructSchema): ((source: Struct) => Place) => {
+  const numberIn = (name: string, digits?: RegExp): ((source: Struct) => number) => {
+    const field = fieldOf(schema, name)
+    if (field === undefined) return () => 0
+    if (digits === undefined) return (source) => Number(source.get(field)) || 0
+    return (source) => Number(digits.exec(String(source.get(field)))?.[1] ?? 0)
+  }
+  // PostgreSQL's `sequence` starts with the commit before the transaction of the change.
+  const [first, second, third] = fieldOf(schema, 'pos')
+    ? [numberIn('file', /\.(\d+)$/), numberIn('pos'), numberIn('row')]
+    : [numberIn('sequence', /^\["(\d+)/), numberIn('lsn'), () => 0]
+  return (source) => [first(source), second(source), third(source)]
+})

@@ -37,6 +37,10 @@ export const sinkSettings = {
     default: false,
     doc: 'Whether tombstones and delete events delete their row.',
   }),
+  'delete.cascade.enabled': setting.boolean({
+    default: false,
+    doc: 'Whether a delete may reach other rows by `ON DELETE CASCADE` or `ON DELETE SET`. Otherwise it waits for the records of those rows. Set it if the topics lack cascaded changes, as those of MariaDB do.',
+  }),
   'truncate.enabled': setting.boolean({
     default: false,
     doc: 'Whether truncate events empty their table.',
@@ -77,9 +81,9 @@ export const sinkSettings = {
     default: false,
     doc: "Turns foreign keys off for the sink's connections, and in PostgreSQL also triggers (`session_replication_role`). Use it for a copy with the constraints of its source.",
   }),
-  'foreign.key.wait.ms': setting.long({
+  'constraint.wait.ms': setting.long({
     default: 15_000,
-    doc: 'A record that violates a foreign key waits for the records of other partitions. It is an error once the task has written nothing for this long.',
+    doc: 'A record that violates a unique index waits this long for the records that resolve the conflict, and is then an error. For a foreign key, the time starts again whenever the task writes a record.',
     valid: valid.atLeast(0),
   }),
   'batch.size': setting.int({
@@ -169,7 +173,9 @@ export function parseSinkOptions(config: ConfigOf<typeof sinkSettings>, properti
     tolerant: properties['errors.tolerance']?.trim().toLowerCase() === 'all',
     rounds: config['rounding.enabled'],
     isReplica: config['replica.mode'],
-    foreignKeyWaitMs: config['foreign.key.wait.ms'],
+    cascades: config['delete.cascade.enabled'],
+    hasOneTask: Number(properties['tasks.max'] ?? 1) === 1,
+    constraintWaitMs: config['constraint.wait.ms'],
     batchSize: config['batch.size'],
     tableOf: (topic: string): string =>
       mapping.get(topic) ?? format.replaceAll('${topic}', () => nameOf(topic)),

@@ -38,7 +38,7 @@ export class Tables {
     database: Database,
     { kind, table: text, layout, row }: Change,
   ): Promise<Target | undefined> {
-    const table = this.#nameOf(database, text)
+    const table = parseTableName(database, this.#options, text)
     const fields = row.map((cell, index) => refined(layout.fields[index]!, cell))
     const ignoresCase = !(this.#options.exactNames && database.foldsNames)
     let columns = this.#known.get(text) ?? []
@@ -71,22 +71,18 @@ export class Tables {
     }
   }
 
-  /** The answer is not kept, since constraints are often added after the first load. */
+  /** The result is not kept, since constraints are often added after the first load. */
   async areIndependent(database: Database, tables: Iterable<string>): Promise<boolean> {
     for (const text of tables)
-      if (!(await database.hasIndependentRows(this.#nameOf(database, text)))) return false
+      if (!(await database.hasIndependentRows(parseTableName(database, this.#options, text)))) return false
     return true
   }
 
   /** Unlike TRUNCATE, a DELETE exists in every database and needs no further privilege. */
   async empty(database: Database, text: string): Promise<void> {
-    const table = this.#nameOf(database, text)
+    const table = parseTableName(database, this.#options, text)
     if ((await database.columns(table)).length > 0)
       await database.query(`DELETE FROM ${tableText(table, database.quote)}`)
-  }
-
-  #nameOf({ foldsNames }: Database, text: string): TableName {
-    return (foldsNames && !this.#options.exactNames ? text.toLowerCase() : text).split('.')
   }
 
   /**
@@ -142,6 +138,14 @@ export class Tables {
       )
     return `ALTER TABLE ${tableText(table, database.quote)} ADD COLUMN ${await buildDefinition(database, field, false)}`
   }
+}
+
+export function parseTableName(
+  { foldsNames }: Database,
+  { exactNames }: SinkOptions,
+  text: string,
+): TableName {
+  return (foldsNames && !exactNames ? text.toLowerCase() : text).split('.')
 }
 
 /** PostgreSQL's own shapes share their schema with PostGIS's. Only a value tells them apart. */

@@ -1,15 +1,17 @@
 import { DataError, refuseRecord } from '@samsa/connect'
 import type { SinkRecord, SinkTaskContext, TopicPartition } from '@samsa/connect'
-import { hasFault } from '../databases/database.ts'
-import type { Database } from '../databases/database.ts'
+import { DatabaseError, hasFault } from '../databases/database.ts'
+import type { Database, Fault } from '../databases/database.ts'
 import { inTransaction } from '../databases/session.ts'
 import type { Session } from '../databases/session.ts'
 import { applyChanges } from './apply.ts'
+import { Cascades } from './cascades.ts'
 import { ChangeReader } from './changes.ts'
 import type { Change, Step } from './changes.ts'
 import type { Layout } from './layout.ts'
 import { condense, inSourceOrder, partitionOf, toRuns } from './order.ts'
 import type { Run } from './order.ts'
+import { Pass } from './pass.ts'
 import type { SinkOptions } from './settings.ts'
 import { Tables } from './tables.ts'
 import type { Target } from './tables.ts'
@@ -17,10 +19,19 @@ import type { Target } from './tables.ts'
 /** With more runs than this for each table, it pays to ask whether their order matters. */
 const FEW_RUNS = 6
 
-/** The steps of a partition from the first that violates a foreign key. */
-interface Blocked {
-  readonly steps: Step[]
-  readonly error: unknown
+/** A partition with this many waiting steps is paused. */
+const MAX_WAITING = 10_000
+/** While records arrive, the pause after a retry is this many times as long as the retry. */
+const RETRY_PAUSE_FACTOR = 4
+const REPLACED =
+  'They violate a constraint, and later records replace their rows. That is usual for records that are delivered again'
+const REPEATED_INSERT = 'If the record was delivered again, set insert.mode=upsert'
+const ADVICE: Partial<Record<Fault, string>> = {
+  unique: 'No later record has resolved that: raise constraint.wait.ms, or drop the index',
+  reference:
+    'Partitions have no order among each other: raise constraint.wait.ms, or set replica.mode=true',
+  cascade:
+    'No record has moved or deleted them. If the topics have cascaded changes, raise constraint.wait.ms or set replica.mode=true. Otherwise set delete.cascade.enabled=true',
 }
 
 /** Writes records in transactions, and finds those that the database rejects. */
@@ -30,10 +41,13 @@ export class RowWriter {
   readonly #session: Session
   readonly #reader: ChangeReader
   readonly #tables: Tables
-  /** The row that a foreign key needs may still come from another partition. */
-  #blocked = new Map<string, Blocked>()
-  /** When records were last written, or the first partition was blocked. */
+  readonly #cascades: Cascades
+  /** By partition, the steps that wait for a constraint. The first of each has a violation. */
+  #waiting = new Map<string, Step[]>()
+  readonly #violations = new WeakMap<Step, { error: DatabaseError; sinceMs: number }>()
+  /** When records were last written, or the first step began to wait. */
   #progressAtMs = 0
+  #retryAtMs = 0
 
   constructor(options: SinkOptions, context: SinkTaskContext, session: Session) {
     this.#options = options
@@ -41,17 +55,18 @@ export class RowWriter {
     this.#session = session
     this.#reader = new ChangeReader(options, context.skip)
     this.#tables = new Tables(options, context.log)
+    this.#cascades = new Cascades(options, context.assignment)
   }
 
-  /** For each blocked partition, its first record that is not written. */
+  /** For each partition with waiting records, the first of them. */
   get waiting(): SinkRecord[] {
-    return Array.from(this.#blocked.values(), ({ steps }) => steps[0]!.record)
+    return Array.from(this.#waiting.values(), (steps) => steps[0]!.record)
   }
 
   /** Drops the waiting records of partitions that the task has lost. */
   close(partitions: readonly TopicPartition[]): void {
-    for (const { topic, partition } of partitions) this.#blocked.delete(`${topic}-${partition}`)
-    if (this.#blocked.size === 0) this.#context.warning('foreign key', undefined)
+    for (const { topic, partition } of partitions) this.#waiting.delete(`${topic}-${partition}`)
+    if (this.#waiting.size === 0) this.#context.warning('constraint', undefined)
   }
 
   /** Converts records without the database. Returns the function that writes them. */
@@ -67,75 +82,117 @@ export class RowWriter {
     }
     return async () => {
       const before = this.waiting
-      const all = [...this.#blocked.values()].flatMap((blocked) => blocked.steps).concat(steps)
-      if (before.length === 0) this.#progressAtMs = this.#nowMs()
-      if (all.length > 0) this.#blocked = await this.#write(inSourceOrder(all))
-      if (before.length + this.#blocked.size > 0) this.#pauseBlocked(before)
+      const waiting = before.length === 0 ? await this.#writeNew(steps) : await this.#retry(steps)
+      this.#waiting = Map.groupBy(waiting, ({ record }) => partitionOf(record))
+      if (before.length + waiting.length > 0) this.#reportWaiting(before)
     }
   }
 
-  #pauseBlocked(before: readonly SinkRecord[]): void {
-    const { pause, resume, warning } = this.#context
-    const toPartition = ({ originalTopic: topic, originalPartition: partition }: SinkRecord) => ({
-      topic,
-      partition,
-    })
-    resume(before.filter((record) => !this.#blocked.has(partitionOf(record))).map(toPartition))
-    pause(this.waiting.map(toPartition))
-    const [first] = this.#blocked
-    warning(
-      'foreign key',
-      first && `${first[0]} waits for the rows of other partitions: ${String(first[1].error)}`,
-    )
+  /** Like the next two methods, it returns the steps that wait. */
+  async #writeNew(steps: readonly Step[]): Promise<Step[]> {
+    this.#progressAtMs = this.#nowMs()
+    return await this.#write(steps)
+  }
+
+  async #retry(added: readonly Step[]): Promise<Step[]> {
+    const [startMs, waiting] = [this.#nowMs(), [...this.#waiting.values()].flat()]
+    if (added.length > 0 && startMs < this.#retryAtMs) {
+      const isBehind = ({ record }: Step): boolean => this.#waiting.has(partitionOf(record))
+      const others = await this.#write(added.filter((step) => !isBehind(step)))
+      return waiting.concat(added.filter(isBehind), others)
+    }
+    const rest = await this.#write(waiting.concat(added))
+    this.#retryAtMs = this.#nowMs() + RETRY_PAUSE_FACTOR * (this.#nowMs() - startMs)
+    return rest
   }
 
   /**
    * A rejection can come from one bad record, from a column whose type has changed, or from a
    * constraint that only holds row by row. Smaller steps with freshly read columns separate these.
    */
-  async #write(steps: readonly Step[]): Promise<Map<string, Blocked>> {
+  async #write(given: readonly Step[]): Promise<Step[]> {
+    if (given.length === 0) return []
+    const steps = inSourceOrder(given)
+    await this.#session.run((database) => this.#cascades.load(database, steps))
     const rejection = await this.#attempt(steps)
-    if (rejection === undefined) return new Map()
+    if (rejection === undefined) return []
     for (const { table } of steps) this.#tables.forget(table)
     const isTolerant = this.#options.tolerant && this.#context.reportError !== undefined
-    if (!isTolerant && !hasFault(rejection, 'reference')) {
+    if (!isTolerant && !this.#mayResolve(rejection)) {
       // A restarted task receives all these records again, so they succeed or fail together.
       let current = steps[0]!
       const error = await this.#attempt(steps, (step) => (current = step))
-      if (error === undefined) return new Map()
-      if (!hasFault(error, 'reference')) this.#reject(current.record, error)
+      if (error === undefined) return []
+      if (!this.#mayResolve(error)) this.#reject(current.record, error)
     }
     for (let left = steps; ;) {
-      const blocked = new Map<string, Blocked>()
-      await this.#writeOrSplit(left, blocked)
-      const rest = [...blocked.values()].flatMap((partition) => partition.steps)
-      if (rest.length === 0) return blocked
-      if (rest.length === left.length) {
-        if (this.#nowMs() - this.#progressAtMs < this.#options.foreignKeyWaitMs) return blocked
-        await this.#writeOrSplit(left, undefined)
-        return new Map()
-      }
-      left = inSourceOrder(rest)
+      const waiting = await this.#runPass(left, true)
+      if (waiting.length === 0) return waiting
+      if (waiting.length === left.length)
+        return this.#isOver(this.#progressAtMs) ? await this.#runPass(left, false) : waiting
+      left = waiting
     }
   }
 
-  /** Without `blocked`, a step that violates a foreign key is rejected like any other. */
-  async #writeOrSplit(
-    given: readonly Step[],
-    blocked: Map<string, Blocked> | undefined,
-  ): Promise<void> {
-    const steps: Step[] = []
-    for (const step of given) (blocked?.get(partitionOf(step.record))?.steps ?? steps).push(step)
-    if (steps.length === 0) return
-    const error = await this.#attempt(steps)
-    if (error === undefined) return
-    const { record } = steps[0]!
-    if (steps.length > 1) {
-      await this.#writeOrSplit(steps.slice(0, steps.length >> 1), blocked)
-      await this.#writeOrSplit(steps.slice(steps.length >> 1), blocked)
-    } else if (blocked !== undefined && hasFault(error, 'reference'))
-      blocked.set(partitionOf(record), { steps, error })
-    else this.#reject(record, error)
+  /** Halves its statements until it has found a rejected step. Returns the steps that wait. */
+  async #runPass(steps: readonly Step[], mayWait: boolean): Promise<Step[]> {
+    const pass = new Pass(steps, this.#options.operation, this.#cascades)
+    for (let count = 1, next = pass.next(count); next.length > 0; next = pass.next(count)) {
+      const error = await this.#attempt(next)
+      count = error === undefined ? 2 * next.length : Math.ceil(next.length / 2)
+      if (error === undefined) pass.finish(next)
+      else if (next.length === 1) this.#settle(pass, next[0]!, error, mayWait)
+    }
+    return pass.waiting
+  }
+
+  /** Drops, defers or rejects a step that has failed on its own. */
+  #settle(pass: Pass, step: Step, error: unknown, mayWait: boolean): void {
+    if (this.#mayResolve(error)) {
+      const dropped = pass.dropIfReplaced(step)
+      for (const { record } of dropped)
+        this.#context.skip(record, REPLACED, { error: error.message })
+      if (dropped.length > 0) return
+      const sinceMs = this.#violations.get(step)?.sinceMs ?? this.#nowMs()
+      this.#violations.set(step, { error, sinceMs })
+      const isForeignKey = error.fault !== 'unique'
+      // The row with the same unique value may be one whose delete waits for a foreign key.
+      const { isFull, hasForeignKey } = pass.deferredBefore(step)
+      const hasTime = isForeignKey || hasForeignKey || !(isFull || this.#isOver(sinceMs))
+      if (mayWait && hasTime) return pass.defer(step, isForeignKey)
+    }
+    pass.finish([step])
+    this.#reject(step.record, error)
+  }
+
+  /** Whether other records can remove the cause of an error. */
+  #mayResolve(error: unknown): error is DatabaseError {
+    if (hasFault(error, 'unique')) return this.#options.operation !== 'insert'
+    return hasFault(error, 'reference', 'cascade')
+  }
+
+  #isOver(waitingSinceMs: number): boolean {
+    return this.#nowMs() - waitingSinceMs >= this.#options.constraintWaitMs
+  }
+
+  /** A partition is read further for a while, since its own records can resolve a conflict. */
+  #reportWaiting(before: readonly SinkRecord[]): void {
+    const { pause, resume, warning } = this.#context
+    const toPartition = ({ originalTopic: topic, originalPartition: partition }: SinkRecord) => ({
+      topic,
+      partition,
+    })
+    const paused = new Map<string, TopicPartition>()
+    let message: string | undefined
+    for (const [name, steps] of this.#waiting) {
+      const { record } = steps[0]!
+      const { error, sinceMs } = this.#violations.get(steps[0]!)!
+      message ??= `The record of ${name} at offset ${record.offset} waits for others: ${error.message}`
+      if (steps.length >= MAX_WAITING || this.#isOver(sinceMs)) paused.set(name, toPartition(record))
+    }
+    resume(before.filter((record) => !paused.has(partitionOf(record))).map(toPartition))
+    pause([...paused.values()])
+    warning('constraint', message)
   }
 
   /**
@@ -152,7 +209,7 @@ export class RowWriter {
       for (const change of missed) this.#reportMissingRow(change)
       return undefined
     } catch (error) {
-      const isRejection = hasFault(error, 'row') || hasFault(error, 'reference')
+      const isRejection = hasFault(error, 'row', 'unique', 'reference', 'cascade')
       if (isRejection || error instanceof DataError) return error
       throw error
     }
@@ -193,19 +250,14 @@ export class RowWriter {
       for (const [index, run] of runs.entries()) {
         const [first, target] = [run[0], targets[index]]
         onStep?.(first)
+        await this.#cascades.check(database, run, target)
         if (first.kind === 'truncate') await this.#tables.empty(database, first.table)
-        else if (target !== undefined)
-          missed.push(
-            ...(await applyChanges(
-              database,
-              target,
-              this.#options.operation,
-              run as readonly Change[],
-            )),
-          )
+        if (target === undefined) continue
+        const changes = run as readonly Change[]
+        missed.push(...(await applyChanges(database, target, this.#options.operation, changes)))
       }
     }
-    const isOneStatement = runs.length === 1 && database.writesAsSet
+    const isOneStatement = runs.length === 1 && database.writesAsSet && !this.#cascades.existFor(runs[0]![0])
     await (isOneStatement ? apply() : inTransaction(database, apply))
     return missed
   }
@@ -226,20 +278,11 @@ export class RowWriter {
   }
 
   #reject(record: SinkRecord, error: unknown): void {
-    if (hasFault(error, 'reference'))
-      return refuseRecord(
-        this.#context,
-        record,
-        new DataError(
-          `${error.message}. Partitions have no order among each other: raise foreign.key.wait.ms, or set replica.mode=true`,
-          { cause: error },
-        ),
-      )
-    refuseRecord(
-      this.#context,
-      record,
-      hasFault(error, 'row') ? new DataError(error.message, { cause: error }) : error,
-    )
+    if (!(error instanceof DatabaseError)) return refuseRecord(this.#context, record, error)
+    const isRepeatedInsert = error.fault === 'unique' && this.#options.operation === 'insert'
+    const advice = isRepeatedInsert ? REPEATED_INSERT : ADVICE[error.fault]
+    const message = advice === undefined ? error.message : `${error.message}. ${advice}`
+    refuseRecord(this.#context, record, new DataError(message, { cause: error }))
   }
 
   #nowMs(): number {

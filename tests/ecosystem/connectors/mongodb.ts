@@ -49,6 +49,7 @@ export const mongodb = connectorSuite(
     await using server = await new MongoServer(await freePort()).start()
     await using client = new MongoClient(server.uri)
     await rejections(pipeline, server, client)
+    await routes(pipeline, server, client)
     await replication(pipeline, server, client)
   },
 )
@@ -91,6 +92,56 @@ async function rejections(
   }
   log.equal('documents with the typed values', await typed.countDocuments(filter), 1)
   await worker.request('DELETE', '/connectors/typed')
+}
+
+/** The keys that choose topics, collections and ids. */
+async function routes({ kafka, worker, log }: Pipeline, server: MongoServer, client: MongoClient): Promise<void> {
+  const crm = client.db('crm')
+  await crm.collection('people').insertOne({ born: new Date(5), visits: EVERY_TYPE.long })
+  await crm.collection('firms').insertOne({ name: 'Samsa' })
+  const topics = ['staff', 'sales.firms']
+  await kafka.createTopics(topics)
+  await worker.put('crm', {
+    ...connector('Source', server),
+    'value.converter': STRINGS,
+    database: 'crm',
+    'copy.existing': 'true',
+    'publish.full.document.only': 'true',
+    'topic.namespace.map': '{"crm.people":"staff","crm":"sales"}',
+    'output.json.formatter': 'com.mongodb.kafka.connect.source.json.formatter.SimplifiedJson',
+  })
+  const [person] = await kafka.records('staff', { atLeast: 1, timeoutMs: 120_000 })
+  log.equal(
+    'simplified JSON',
+    String(person?.value).replace(/[\da-f]{24}/, 'ID'),
+    '{"_id":"ID","born":"1970-01-01T00:00:00.005Z","visits":9007199254740993}',
+  )
+  await worker.put('crm-in', {
+    ...connector('Sink', server),
+    'value.converter': STRINGS,
+    topics: topics.join(),
+    'document.id.strategy': 'UuidStrategy',
+    'document.id.strategy.overwrite.existing': 'true',
+    'topic.override.sales.firms.database': 'other',
+    'topic.override.sales.firms.collection': 'companies',
+    'topic.override.sales.firms.document.id.strategy.uuid.format': 'binary',
+  })
+  const count = (database: string, name: string, filter: object) => () =>
+    client.db(database).collection(name).countDocuments(filter)
+  await becomes('the number of people', count('copy', 'staff', { _id: /^[\da-f-]{36}$/ }), 1)
+  await becomes('the number of firms', count('other', 'companies', { _id: { $type: 'binData' } }), 1)
+
+  await kafka.createTopic('orphans')
+  const update = { operationType: 'update', documentKey: { _id: 1 }, updateDescription: { updatedFields: { a: 1 }, removedFields: [] } }
+  await kafka.produce('orphans', JSON.stringify(update))
+  await worker.put('orphans', {
+    ...connector('Sink', server),
+    'value.converter': STRINGS,
+    topics: 'orphans',
+    'change.data.capture.handler': 'ChangeStreamHandler',
+  })
+  await becomes('the report of a missing document', async () => /collection lacks.*orphans-0 at offset 0/.test(worker.output), true)
+  for (const name of ['crm', 'crm-in', 'orphans']) await worker.request('DELETE', `/connectors/${name}`)
 }
 
 /** One copy is made from change events in JSON, and one from whole documents in BSON. */

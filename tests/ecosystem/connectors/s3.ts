@@ -22,6 +22,7 @@ export const s3 = connectorSuite(
   async (pipeline) => {
     await using server = await S3Server.start()
     await formats(pipeline, server)
+    await byteArrays(pipeline, server)
     await kills(pipeline, server)
     await pipeline.worker.put('lost', {
       ...server.connectorConfig,
@@ -76,6 +77,37 @@ async function formats({ kafka, worker, log }: Pipeline, server: S3Server): Prom
       `[${PAYLOADS.join().replace(/"blob".*?"at":\d+/, IN_PYTHON)}]`,
     ),
   )
+}
+
+async function byteArrays({ kafka, worker, log }: Pipeline, server: S3Server): Promise<void> {
+  const line = 'a'.repeat(1000)
+  await kafka.createTopic('raw')
+  await kafka.produce('raw', [{ value: line }, { value: null }, { value: 'b' }])
+  for (const level of ['0', '9']) {
+    const name = `raw-${level}`
+    await worker.put(name, {
+      ...server.connectorConfig,
+      topics: 'raw',
+      'topics.dir': name,
+      'flush.size': '2',
+      'value.converter': 'org.apache.kafka.connect.converters.ByteArrayConverter',
+      'format.class': 'io.confluent.connect.s3.format.bytearray.ByteArrayFormat',
+      'format.bytearray.extension': '.txt',
+      'format.bytearray.separator': String.raw`\u0001\t`,
+      'behavior.on.null.values': 'ignore',
+      's3.compression.type': 'gzip',
+      's3.compression.level': level,
+    })
+    await becomes(`the number of objects of ${name}`, async () => (await server.objects(name)).size, 1)
+    await worker.request('DELETE', `/connectors/${name}`)
+    for (const [key, bytes] of await server.objects(name))
+      log.equal(
+        `the extension, contents and compression of ${name}`,
+        [key.endsWith('.txt.gz'), gunzipSync(bytes).toString(), bytes.length < line.length],
+        [true, `${line}\u0001\tb\u0001\t`, level === '9'],
+      )
+  }
+  log.check('the tombstone is logged', /skipped.*tombstones.*raw-0 at offset 1/.test(worker.output))
 }
 
 /**

@@ -31,6 +31,7 @@ export const searchSuites = Object.entries({
         'found',
       ])
       await mappings(pipeline, server)
+      await aliases(pipeline, server)
       await overHttp(pipeline, server)
       await kills(pipeline, server)
     },
@@ -102,6 +103,28 @@ async function mappings({ kafka, worker, log }: Pipeline, server: SearchServer):
     new Set(['b', 'c', null]),
   )
   for (const name of ['typed', 'parts']) await worker.request('DELETE', `/connectors/${name}`)
+}
+
+async function aliases({ kafka, worker, log }: Pipeline, server: SearchServer): Promise<void> {
+  await kafka.createTopic('routed')
+  await kafka.produce('routed', [
+    { key: null, value: '{}' },
+    { key: 'a', value: '{"x":1}' },
+  ])
+  const config = {
+    ...sinkConfig(server),
+    ...schemaless,
+    topics: 'routed',
+    'external.resource.usage': 'ALIAS_INDEX',
+    'drop.invalid.message': 'true',
+  }
+  await worker.put('absent', { ...config, 'topic.index.map': 'routed:absent' })
+  await becomes('the report of a missing alias', async () => worker.output.includes('no index or alias absent'), true)
+  await server.request('PUT', 'stock-1', { aliases: { stock: {} } })
+  await worker.put('routed', { ...config, 'topic.to.external.resource.mapping': 'routed:stock' })
+  await becomes('the index behind the alias', () => documents(server, 'stock-1'), { a: { x: 1 } })
+  log.check('the dropped record is logged', /skipped.*drop.invalid.message.*routed-0 at offset 0/.test(worker.output))
+  for (const name of ['absent', 'routed']) await worker.request('DELETE', `/connectors/${name}`)
 }
 
 /** The server stands for a REST service that others wrote. */

@@ -54,7 +54,7 @@ function serverChecks(server: Database, folder: string): Record<string, Check> {
       await rig.sql(
         `CREATE TABLE $t (${types.map(([type], index) => `c${index} ${type}`).join()}); INSERT INTO $t VALUES (${types.map(([, literal]) => literal).join()})`,
       )
-      assert.deepEqual(textsOf(await (await rig.source({ mode: 'bulk' }))()), [
+      assert.deepEqual(textsOf(await (await rig.source({ mode: 'bulk', 'time.precision.mode': 'truncate' }))()), [
         `{${types.map(([, , json], index) => `"c${index}":${json}`).join()}}`,
       ])
     },

@@ -90,6 +90,7 @@ export type {
 } from './producer/records/serializer.ts'
 export { readClientFile } from './configuration/client-file.ts'
 export { ConfigError } from './configuration/key.ts'
+export { clientKeyNames } from './configuration/key-names.ts'
 export { Kafka } from './kafka.ts'
 export { closeOnSignals } from './close-on-signals.ts'
 export type { Closeable } from './close-on-signals.ts'

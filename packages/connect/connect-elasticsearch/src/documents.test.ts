@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { parseSettings, Schema } from '@samsa/connect'
 import type { Properties, Value } from '@samsa/connect'
 import { buildAction, missingMapping } from './documents.ts'
-import { settings } from './settings.ts'
+import { findProblems, settings } from './settings.ts'
 
 const position = {
   topic: 'Orders',
@@ -73,4 +73,11 @@ test('a topic can be mapped to an index', () => {
     () => lines({ ...others, 'external.resource.usage': 'index' }, '1', {}),
     /no index for the topic Orders/,
   )
+})
+
+test('a configuration that asks for TLS needs it for each node', () => {
+  const problems = (urls: string) =>
+    findProblems(parseSettings(settings, { 'connection.url': urls, 'elastic.security.protocol': 'SSL' }))
+  assert.deepEqual(problems('https://a,https://b'), {})
+  assert.deepEqual(Object.keys(problems('https://a,http://b')), ['connection.url'])
 })

@@ -22,9 +22,6 @@ export const otherSearchKeys = {
     'type.name',
   ]),
   ...harmless('An index is created before its first document.', ['auto.create.indices.at.start']),
-  ...harmless('The scheme of `connection.url` decides on TLS, and the keys for it always apply.', [
-    'elastic.security.protocol',
-  ]),
   ...harmless('They only apply with a key that is rejected.', [
     'proxy.port',
     'proxy.username',

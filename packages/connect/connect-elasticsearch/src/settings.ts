@@ -53,6 +53,11 @@ export const settings = {
     default: 'fail',
     doc: 'What a refused document does if there is no dead-letter queue.',
   }),
+  'elastic.security.protocol': setting.choice(['PLAINTEXT', 'SSL'], {
+    default: 'PLAINTEXT',
+    doc: '`SSL` requires that each URL starts with `https`. For such a URL, TLS is always used.',
+    importance: 'LOW',
+  }),
   'drop.invalid.message': setting.boolean({
     default: false,
     doc: 'Whether a record that cannot become a document is skipped, if there is no dead-letter queue.',
@@ -91,7 +96,12 @@ export type Config = ConfigOf<typeof settings>
 
 export function findProblems(config: Config): Record<string, string> {
   const key = 'topic.to.external.resource.mapping'
-  return config['external.resource.usage'] !== 'DISABLED' && config[key].length === 0
-    ? { [key]: `external.resource.usage needs ${key}` }
-    : {}
+  const lacksMapping = config['external.resource.usage'] !== 'DISABLED' && config[key].length === 0
+  const lacksTls =
+    config['elastic.security.protocol'] === 'SSL' &&
+    config['connection.url'].some((url) => !/^https:/i.test(url))
+  return {
+    ...(lacksMapping && { [key]: `external.resource.usage needs ${key}` }),
+    ...(lacksTls && { 'connection.url': 'elastic.security.protocol=SSL needs URLs with https' }),
+  }
 }

@@ -81,7 +81,7 @@ export class ElasticsearchTask implements SinkTask {
       const drops = this.#config['drop.invalid.message'] && this.#context.reportError === undefined
       if (drops && error instanceof DataError)
         this.#context.skip(record, 'They cannot become documents (drop.invalid.message)', {
-          reason: error.message,
+          error: error.message,
         })
       else refuseRecord(this.#context, record, error)
       return undefined

@@ -6,7 +6,7 @@ import {
   Decimal,
   epochMs,
   fieldOf,
-  floatText,
+  floatHolds,
   isList,
   Struct,
   typeOf,
@@ -138,10 +138,7 @@ function toInteger(given: Value, bits: number): bigint | undefined {
 
 function toNumber(given: Value): number | undefined {
   const value = unsized(given)
-  if (value instanceof Decimal) {
-    const printed = Decimal.tryParse(String(value.toNumber()))?.withScale(value.scale)
-    return printed?.unscaled === value.unscaled ? value.toNumber() : undefined
-  }
+  if (value instanceof Decimal) return floatHolds('float64', value) ? value.toNumber() : undefined
   if (typeof value !== 'bigint') return typeof value === 'number' ? value : undefined
   return Number.isFinite(Number(value)) && BigInt(Number(value)) === value
     ? Number(value)
@@ -173,8 +170,7 @@ const CONVERTERS: Readonly<Record<string, ConvertPrimitive>> = {
   float(value, schema) {
     const number = toNumber(value)
     if (number === undefined || Math.fround(number) === number) return number
-    // A float holds 0.1, which it is printed as, but not 0.123456789.
-    const isHeld = schema?.type === 'float32' || Number(floatText('float32', number)) === number
+    const isHeld = schema?.type === 'float32' || floatHolds('float32', number)
     const isInteger = (schema?.type ?? typeOf(value))?.startsWith('int') === true
     const fitsFloat = Number.isNaN(number) || (isHeld && !isInteger)
     return fitsFloat ? Math.fround(number) : undefined

@@ -11,7 +11,8 @@ export const textsOf = (records: readonly SourceRecord[]): string[] =>
     toJsonText(valueSchema, value, { decimalFormat: 'NUMERIC' }),
   )
 
-const timed = { 'timestamp.column.name': 'at', 'incrementing.column.name': 'ID' }
+const precise = { 'time.precision.mode': 'isostring' }
+const timed = { ...precise, 'timestamp.column.name': 'at', 'incrementing.column.name': 'ID' }
 
 /** The rows 2 to 4 share a time, and 9 lies in the future. */
 async function createTimed(rig: Rig): Promise<void> {
@@ -53,6 +54,7 @@ export const sourceChecks: Readonly<Record<string, Check>> = {
       mode: 'timestamp+incrementing',
       'table.whitelist': '',
       'table.include.list': `none,(.*\\.)?${rig.table}`,
+      ...precise,
       'timestamp.columns.mapping': 'none:[x],.*:[at]',
       'incrementing.column.mapping': '.*:id',
       'query.suffix': 'LIMIT 3',
@@ -89,6 +91,18 @@ export const sourceChecks: Readonly<Record<string, Check>> = {
       const records = await (await rig.source({ ...config, 'timestamp.granularity': form }))()
       assert.equal(textsOf(records)[1]?.replace(/.*"at":/, ''), `${expected}}`)
     }
+  },
+
+  async 'microseconds reach a copy as ISO strings, and are otherwise an error'(rig) {
+    await createTimed(rig)
+    await assert.rejects((await rig.source({ mode: 'bulk' }))(), /column at .*time.precision.mode/)
+    const records = await (await rig.source({ ...precise, mode: 'bulk' }))()
+    const put = await rig.sink({ 'table.name.format': `${rig.table}c` })
+    await put(records.map(({ value }, id) => [id, value]))
+    const copied = await (await rig.source({ ...precise, mode: 'bulk', 'table.whitelist': `${rig.table}c` }))()
+    const times = (list: SourceRecord[]) => list.map(({ value }) => Date.parse(String((value as Struct).get('at'))))
+    assert.deepEqual(times(copied), times(records))
+    assert.equal((copied[2]!.value as Struct).get('at'), '2024-07-01T12:00:02.000001Z')
   },
 
   async 'a restart after any record loses no row, and with an incrementing column repeats none'(

@@ -8,6 +8,9 @@ import { toBson, checked, toDocument, isDocument } from './bson.ts'
 import { simpleName } from './settings.ts'
 import type { SinkConfig } from './settings.ts'
 
+/** They give each record a document of its own. */
+const POSITION_STRATEGIES = new Set(['BsonOidStrategy', 'KafkaMetaDataStrategy', 'UuidStrategy'])
+
 const MAX_BYTES = 16 * 2 ** 20
 
 /** Throws DataError for a record that the driver would reject. */
@@ -46,7 +49,7 @@ function documentWrites(config: SinkConfig, record: SinkRecord): Write[] {
   const keepsOwn =
     own !== undefined &&
     (strategy === 'ProvidedInValueStrategy' || !config['document.id.strategy.overwrite.existing'])
-  const isNew = !keepsOwn && ['BsonOidStrategy', 'KafkaMetaDataStrategy'].includes(strategy)
+  const isNew = !keepsOwn && POSITION_STRATEGIES.has(strategy)
   if (!isNew) refusePlaceholders(record.value)
   const filter = matching({ _id: keepsOwn ? own : buildId(config, record) })
   if (simpleName(config['writemodel.strategy']) === 'UpdateOneDefaultStrategy')

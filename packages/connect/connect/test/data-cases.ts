@@ -85,10 +85,11 @@ export function parseExactly(text: string): unknown {
   )
 }
 
-/** Apache Kafka replaces null by default, and its Flatten always does. */
+/** Allows what Apache Kafka does by default. Its Flatten always replaces null. */
 function apacheDefaults({ class: name, config }: DataCase): Properties {
   const replaces = { 'replace.null.with.default': 'true' }
-  return name.includes('Flatten') ? { ...config, ...replaces } : { ...replaces, ...config }
+  const losses = { 'rounding.enabled': 'true', 'json.fail.unknown.properties': 'false' }
+  return { ...losses, ...replaces, ...config, ...(name.includes('Flatten') && replaces) }
 }
 
 export async function runCase(given: DataCase): Promise<Pick<DataCase, 'out' | 'error'>> {

@@ -3,8 +3,9 @@ import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import { startKafka } from '@samsa/testing'
 import { findOtherKey } from '../src/api/other-keys.ts'
-import { reviewKeys } from '../src/config/key-review.ts'
+import { reviewKeys, workerKeyWarnings } from '../src/config/key-review.ts'
 import { buildCommonSettings } from '../src/config/validation.ts'
+import { WorkerConfig } from '../src/config/worker-config.ts'
 import { otherKeys, setting, testConnect } from '../src/index.ts'
 import type { Properties } from '../src/index.ts'
 import { PluginCatalog } from '../src/plugins/catalog.ts'
@@ -79,6 +80,8 @@ test('keys are reviewed for the connector, its converters, transforms and predic
     ['topic.creation.other.partitions', '1', /^warning .* topic.creation.groups/],
     ['producer.linger.ms', '1', /^warning .* producer.override/],
     ['producer.override.linger.ms', '1', /^$/],
+    ['producer.override.lingr.ms', '1', /^warning .* Did you mean producer.override.linger.ms/],
+    ['admin.override.acks', '1', /^warning .* the admin has no such key/],
   ]
   for (const [key, value, verdict] of cases) {
     const findings = reviewKeys(plugins, { ...base, [key]: value })
@@ -87,6 +90,35 @@ test('keys are reviewed for the connector, its converters, transforms and predic
     )
     assert.match(text.join('\n'), verdict, key)
   }
+})
+
+test("the keys of the worker's own configuration are reviewed", () => {
+  const config = new WorkerConfig('standalone', {
+    'bootstrap.servers': 'kafka:9092',
+    'key.converter': 'StringConverter',
+    'value.converter': 'JsonConverter',
+    'value.converter.schemas.enable': 'false',
+    'offset.storage.file.filename': 'offsets',
+    'sasl.mechanism': 'PLAIN',
+    'producer.linger.ms': '1',
+    'task.restart.max.attempts': '1',
+    'plugin.discovery': 'service_load',
+    'plugin.paht': 'a',
+    'value.converter.schema.enable': 'false',
+    'consumer.max.pol.records': '1',
+    'rest.port': '1',
+    'group.id': 'a',
+  })
+  assert.deepEqual(
+    workerKeyWarnings(plugins, config).map((text) => text.replace(/^The key | has no effect/g, '')),
+    [
+      'plugin.paht: the standalone worker has no such key. Did you mean plugin.path?',
+      'value.converter.schema.enable: the converter has no such key. Did you mean value.converter.schemas.enable?',
+      'consumer.max.pol.records: the consumer has no such key. Did you mean consumer.max.poll.records?',
+      'rest.port: use listeners.',
+      'group.id: the standalone worker has no such key.',
+    ],
+  )
 })
 
 test('a setting can warn about a part of its value', () => {

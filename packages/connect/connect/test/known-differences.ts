@@ -4,11 +4,24 @@ import type { DataCase } from './data-cases.ts'
 
 type Result = Pick<DataCase, 'out' | 'error'>
 
+/** The values that a plugin rejects, where Apache Kafka's returns another one. */
+const losses: readonly (readonly [plugin: string, error: RegExp, reason: string])[] = [
+  ['Json', /but the payload has|does not fit the type int64/, 'JSON must fit its schema'],
+  ['Json', /more than one JSON value/, 'no JSON follows the value'],
+  ['String', /are not text in|has no character/, 'a string must fit its encoding'],
+  ['Cast', /does not fit the type|neither true nor false/, 'a cast must fit its type'],
+  ['TimestampConverter', /is no value for|ignores the offset/, 'a time must fit its format'],
+  ['TimestampConverter', /does not fit the type int64/, 'a time must fit 64 bits'],
+  ['Flatten', /Two fields/, 'names stay distinct'],
+  ['ReplaceField', /Two fields/, 'names stay distinct'],
+]
+
 /** Why our result of a case may differ from Apache Kafka's. Undefined if it must not. */
 export function explainDifference(given: DataCase, ours: Result): string | undefined {
   const [input, output] = [JSON.stringify(given.in), JSON.stringify(ours.out ?? ours.error)]
   const { kind, class: name, config } = given
-  if (output?.includes('"isLoss":true')) return 'an error instead of another value'
+  if (output?.includes('"isLoss":true'))
+    return losses.find(([plugin, error]) => name.includes(plugin) && error.test(output))?.[2]
   const literal = kind === 'header-read' ? given.in : config['value.literal']
   if (literal !== undefined && output?.includes(`"value":${JSON.stringify(literal)}`))
     return 'a header keeps its text'
@@ -18,6 +31,8 @@ export function explainDifference(given: DataCase, ours: Result): string | undef
   if (kind === 'header-write' && hasDefault && input.includes('null')) return 'null stays null'
   const writesText = kind === 'header-write' || /string/.test(config['spec'] ?? '')
   if (writesText && /"date":"(-\d+|\d{1,7})"/.test(input)) return 'an early date keeps its day'
+  const printsDate = kind === 'write' && name.includes('String')
+  if (printsDate && /\d\.\d{3} UTC| BC/.test(output ?? '')) return 'a date keeps its milliseconds and era'
   if (kind === 'read' && /NaN|Infinity|-0\.0|[\d.]{19}/.test(input))
     return 'a JSON number keeps its digits and its sign'
   const isBareDecimal = input.includes('"decimal"') && !input.includes('data.Decimal')

@@ -1,4 +1,4 @@
-import { DataError, fieldOf, isList, perSchema, Struct } from '@samsa/connect'
+import { DataError, fieldOf, perSchema, placeholderTest, Struct } from '@samsa/connect'
 import type { Schema, SinkRecord, SinkTaskContext, StructSchema, Value } from '@samsa/connect'
 import type { Cell, Row } from '../databases/database.ts'
 import { cellOf } from './field-types.ts'
@@ -60,16 +60,13 @@ const roleOf = perSchema((schema: StructSchema) => {
 export class ChangeReader {
   readonly #options: SinkOptions
   readonly #skip: SinkTaskContext['skip']
-  readonly #placeholderBytes: Buffer
-  /** Its form in an hstore. */
-  readonly #placeholderJson: string
+  readonly #isPlaceholder: (value: Value) => boolean
   readonly #topics = new Map<string, Topic>()
 
   constructor(options: SinkOptions, skip: SinkTaskContext['skip']) {
     this.#skip = skip
     this.#options = options
-    this.#placeholderBytes = Buffer.from(options.placeholder)
-    this.#placeholderJson = JSON.stringify({ [options.placeholder]: options.placeholder })
+    this.#isPlaceholder = placeholderTest(options.placeholder)
   }
 
   /** Returns undefined for a record that changes nothing. Throws DataError. */
@@ -169,19 +166,6 @@ export class ChangeReader {
       else row[index] = cellOf(type, value)
     }
     return { kind, record, table, layout, row, unchanged }
-  }
-
-  /** Debezium gives the placeholder the type of its column. An array of numbers has its bytes. */
-  #isPlaceholder(value: Value): boolean {
-    if (typeof value !== 'object')
-      return value === this.#options.placeholder || value === this.#placeholderJson
-    const bytes = this.#placeholderBytes
-    if (value instanceof Uint8Array) return bytes.equals(value)
-    if (value instanceof Map) return value.has(this.#options.placeholder)
-    if (!isList(value)) return false
-    return value.length === 1
-      ? this.#isPlaceholder(value[0]!)
-      : value.length === bytes.length && value.every((item, index) => Number(item) === bytes[index])
   }
 }
 

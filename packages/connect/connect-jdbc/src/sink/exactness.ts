@@ -1,6 +1,6 @@
 // Databases round or cut a value that its column cannot hold, without an error. These checks find
 // such values before they are sent.
-import { DataError, Decimal, floatText } from '@samsa/connect'
+import { DataError, Decimal, floatHolds } from '@samsa/connect'
 import type { Capacity, Cell, Column, Row } from '../databases/database.ts'
 import type { FieldType } from './field-types.ts'
 
@@ -8,9 +8,6 @@ type Holds = (cell: Cell) => boolean
 
 const HAS_DATE = /^\d{4,}-\d/
 const HAS_TIME_OF_DAY = /[ T](?!00:00(:00(\.0+)?)?(Z|\+00(:?00)?| BC)?$)\d\d:/
-
-/** ES2025, in Node since 24. */
-declare const Math: typeof globalThis.Math & { f16round(number: number): number }
 
 /** Returns a function that throws DataError for a row with a value that its column would change. */
 export function compileCheck(
@@ -78,17 +75,12 @@ function toDecimal(cell: Cell): Decimal | undefined {
   return typeof cell === 'object' ? undefined : Decimal.tryParse(String(cell))
 }
 
-function isEqual(left: Decimal, right: Decimal | undefined): boolean {
-  const scale = Math.max(left.scale, right?.scale ?? 0)
-  return left.withScale(scale).unscaled === right?.withScale(scale).unscaled
-}
-
 function hasScale(cell: Cell, scale: number): boolean {
   const isWholeNumber = scale >= 0 && (typeof cell === 'bigint' || Number.isInteger(cell))
   if (isWholeNumber) return true
   const decimal = toDecimal(cell)
   return (
-    decimal === undefined || decimal.scale <= scale || isEqual(decimal, decimal.withScale(scale))
+    decimal === undefined || decimal.scale <= scale || decimal.equals(decimal.withScale(scale))
   )
 }
 
@@ -97,21 +89,7 @@ function isInt64(cell: Cell): boolean {
   return scale === 0 && BigInt.asIntN(64, unscaled) === unscaled
 }
 
-/** A float holds a number if it is that number, or is printed as that number. */
 function isFloat(kind: 'float16' | 'float32' | 'float64', cell: Cell): boolean {
-  if (kind === 'float64' && typeof cell === 'number') return true
-  const decimal = toDecimal(cell)
-  if (decimal === undefined) return true
-  const double = decimal.toNumber()
-  const near =
-    kind === 'float64' ? double : kind === 'float32' ? Math.fround(double) : Math.f16round(double)
-  if (near === cell) return true
-  if (Number.isInteger(near) && isEqual(decimal, new Decimal(BigInt(near), 0))) return true
-  const digits = String(decimal.unscaled).replace(/^-|0+$/g, '').length
-  // Programs round a last digit of 5 in different directions when they print a float.
-  const isPrinted = (factor: number): boolean =>
-    isEqual(decimal, Decimal.tryParse((near * factor).toPrecision(digits)))
-  const hasFewDigits = kind !== 'float16' && digits > 0 && digits <= 17
-  if (hasFewDigits && (kind === 'float32' ? [1, 1 - 1e-15] : [1]).some(isPrinted)) return true
-  return isEqual(decimal, Decimal.tryParse(floatText(kind === 'float64' ? kind : 'float32', near)))
+  const number = typeof cell === 'number' ? cell : toDecimal(cell)
+  return number === undefined || floatHolds(kind, number)
 }

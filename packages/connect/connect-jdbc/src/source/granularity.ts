@@ -1,4 +1,5 @@
-// Timestamps with more than milliseconds, as Confluent's `timestamp.granularity` names their forms.
+// Times with more than milliseconds: the forms of Confluent's `timestamp.granularity`, and Debezium's
+// ISO strings.
 import { DataError, Schema } from '@samsa/connect'
 import type { Value } from '@samsa/connect'
 import type { Cell } from '../databases/database.ts'
@@ -6,14 +7,47 @@ import { checkDate, nanosOf, parseTimestamp, parseTimeZone, UTC } from '../times
 import type { SourceColumn } from './row-reader.ts'
 import type { SourceConfig } from './settings.ts'
 
-/** The field of a timestamp column. Undefined for other columns, and for Connect's own form. */
-export function fineTimestamp(
-  { kind, optional }: SourceColumn,
-  config: SourceConfig,
-): { schema: Schema; parse: (cell: NonNullable<Cell>) => Value } | undefined {
+interface FineTime {
+  readonly schema: Schema
+  readonly parse: (cell: NonNullable<Cell>) => Value
+}
+
+const isoNames: Partial<Record<SourceColumn['kind'], string>> = {
+  time: 'io.debezium.time.IsoTime',
+  timestamp: 'io.debezium.time.IsoTimestamp',
+  instant: 'io.debezium.time.ZonedTimestamp',
+}
+
+/** The field of a column with times. Undefined for other columns, and for Connect's own forms. */
+export function fineTime(column: SourceColumn, config: SourceConfig): FineTime | undefined {
+  const isTimestamp = column.kind === 'timestamp' || column.kind === 'instant'
+  if (isTimestamp && config['timestamp.granularity'] !== 'connect_logical')
+    return granularTimestamp(column, config)
+  return config['time.precision.mode'] === 'isostring' ? isoString(column, config) : undefined
+}
+
+function isoString({ kind, optional }: SourceColumn, config: SourceConfig): FineTime | undefined {
+  const name = isoNames[kind]
+  if (name === undefined) return undefined
+  const zone = kind === 'timestamp' ? parseTimeZone(config['db.timezone']) : UTC
+  return {
+    schema: Schema.string({ name, optional }),
+    parse(cell) {
+      // SQLite can have milliseconds since 1970.
+      if (typeof cell === 'bigint')
+        return new Date(Number(cell)).toISOString().slice(kind === 'time' ? 11 : 0)
+      const text = String(cell)
+      if (kind === 'time') return `${text}Z`
+      if (text.endsWith('infinity')) return text
+      checkDate(text)
+      const seconds = new Date(zone.fromLocal(parseTimestamp(text))).toISOString().slice(0, -5)
+      return `${seconds}${/\.\d+/.exec(text)?.[0] ?? ''}Z`
+    },
+  }
+}
+
+function granularTimestamp({ kind, optional }: SourceColumn, config: SourceConfig): FineTime {
   const form = config['timestamp.granularity']
-  const isTimestamp = kind === 'timestamp' || kind === 'instant'
-  if (form === 'connect_logical' || !isTimestamp) return undefined
   const zone = parseTimeZone(config['db.timezone'])
   const columnZone = kind === 'timestamp' ? zone : UTC
   const digits = form.startsWith('nanos') ? 9 : 6

@@ -5,17 +5,18 @@ import type { BasicKind } from '../databases/database.ts'
 import { jdbcSource } from '../index.ts'
 import { rowReader } from './row-reader.ts'
 
-function openReader(kind: BasicKind, warnings: (string | undefined)[] = []) {
+function openReader(kind: BasicKind, mode = 'connect') {
   const config = parseSettings(jdbcSource.settings, {
     'connection.url': 'jdbc:sqlite::memory:',
     mode: 'bulk',
     'numeric.mapping': 'best_fit',
+    'time.precision.mode': mode,
   })
   const columns = [
     { name: 'id', kind: 'int32', optional: false },
     { name: 'v', kind, precision: 18, scale: 2, optional: true },
   ] as const
-  const { read } = rowReader('t', columns, config, (_subject, message) => warnings.push(message))
+  const { read } = rowReader('t', columns, config)
   return (text: string) => read(['7', text]).get('v')
 }
 
@@ -23,7 +24,7 @@ test('a date that no calendar has is an error with its row and column', () => {
   const read = openReader('date')
   assert.deepEqual(read('2024-02-29'), new Date('2024-02-29'))
   for (const text of ['0000-00-00', '2024-00-15', '2024-05-00', '2023-02-29', '1900-02-29'])
-    assert.throws(() => read(text), /column v of t: .* is not a date, in the row with id=7/, text)
+    assert.throws(() => read(text), /column v of t in the row with id=7: .* is not a date/, text)
 })
 
 test('best_fit rounds no decimal', () => {
@@ -32,12 +33,15 @@ test('best_fit rounds no decimal', () => {
   assert.throws(() => read('9999999999999999.99'), /numeric.mapping=none/)
 })
 
-test('the first microseconds of a column cause a warning', () => {
-  const warnings: string[] = []
-  const read = openReader('timestamp', warnings)
-  read('2024-01-01 00:00:00.123000')
-  assert.equal(warnings.length, 0)
-  for (const digit of [1, 2]) read(`2024-01-01 00:00:00.00000${digit}`)
-  assert.equal(warnings.length, 1)
-  assert.match(warnings.join(), /v of t has microseconds.*timestamp.granularity/)
+test('digits below a millisecond are an error, unless they are kept or may be cut', () => {
+  for (const [kind, text, iso] of [
+    ['timestamp', '1970-01-01 00:00:00.123004', '1970-01-01T00:00:00.123004Z'],
+    ['instant', '1970-01-01 02:00:00.123004+02', '1970-01-01T00:00:00.123004Z'],
+    ['time', '00:00:00.123004', '00:00:00.123004Z'],
+  ] as const) {
+    assert.throws(() => openReader(kind)(text), /column v .*id=7: .*time.precision.mode/)
+    assert.deepEqual(openReader(kind)(text.replace('004', '000')), new Date(123))
+    assert.deepEqual(openReader(kind, 'truncate')(text), new Date(123))
+    assert.equal(openReader(kind, 'isostring')(text), iso)
+  }
 })

@@ -1,5 +1,5 @@
-import { DataError, dateAt, DAY_MS, Decimal, Schema, Struct } from '@samsa/connect'
-import type { StructSchema, TaskContext, Value } from '@samsa/connect'
+import { DataError, dateAt, DAY_MS, Decimal, floatHolds, Schema, Struct } from '@samsa/connect'
+import type { StructSchema, Value } from '@samsa/connect'
 import type { BasicKind, Cell, ResultColumn, Row } from '../databases/database.ts'
 import {
   checkDate,
@@ -11,7 +11,7 @@ import {
   UTC,
 } from '../times.ts'
 import type { TimeZone } from '../times.ts'
-import { fineTimestamp } from './granularity.ts'
+import { fineTime } from './granularity.ts'
 import type { SourceConfig } from './settings.ts'
 
 export interface SourceColumn extends ResultColumn {
@@ -33,14 +33,13 @@ export function rowReader(
   name: string | undefined,
   given: readonly SourceColumn[],
   config: SourceConfig,
-  warning: TaskContext['warning'],
 ): RowReader {
   const subject = name ?? 'the query'
   const columns = given.map((column) => ({
     ...column,
     kind: chooseKind(column, config['numeric.mapping']),
   }))
-  const fine = columns.map((column) => fineTimestamp(column, config))
+  const fine = columns.map((column) => fineTime(column, config))
   const fields = columns.map(
     (column, at) => [column.name, fine[at]?.schema ?? schemaOf(column)] as const,
   )
@@ -50,12 +49,8 @@ export function rowReader(
   const parsers = columns.map((column, at): Parser => {
     const parse = fine[at]?.parse ?? createParser(column, zone)
     if (column.kind === 'float64' && given[at]?.kind === 'decimal') return exactDouble
-    if (fine[at] || !/time|instant/.test(column.kind)) return parse
-    const id = `${column.name} of ${subject}`
-    const wayOut = column.kind === 'time' ? AS_TEXT : 'Set timestamp.granularity=micros_long'
-    return watchFraction(parse, () =>
-      warning(id, `The column ${id} has microseconds, which its records lack. ${wayOut}.`),
-    )
+    const isConnectTime = fine[at] === undefined && /time|instant/.test(column.kind)
+    return isConnectTime && config['time.precision.mode'] !== 'truncate' ? inMilliseconds(parse) : parse
   })
   return {
     schema,
@@ -70,7 +65,7 @@ export function rowReader(
       } catch (cause) {
         const which = `in the row with ${columns[0]?.name}=${String(row[0]).slice(0, 40)}`
         throw new DataError(
-          `Cannot read the column ${columns[index]?.name} of ${subject}: ${String(cause)}, ${which}. ${AS_TEXT}.`,
+          `Cannot read the column ${columns[index]?.name} of ${subject} ${which}: ${(cause as Error).message}. ${AS_TEXT}.`,
           { cause },
         )
       }
@@ -95,25 +90,17 @@ function chooseKind(
 function exactDouble(cell: Cell): number {
   const [text, number] = [textOf(cell), Number(cell)]
   if (text.length <= 15 && !Number.isNaN(number)) return number
-  const [exact, kept] = [Decimal.tryParse(text), Decimal.tryParse(String(number))]
-  if (text === 'NaN' || (exact && kept && isSameAmount(exact, kept))) return number
+  if (text === 'NaN' || floatHolds('float64', Decimal.parse(text))) return number
   throw new DataError(`${text} needs numeric.mapping=none, because a double would change it`)
 }
 
-function isSameAmount(left: Decimal, right: Decimal): boolean {
-  const scale = Math.max(left.scale, right.scale)
-  return left.withScale(scale).unscaled === right.withScale(scale).unscaled
-}
-
-/** Connect's times have milliseconds. Calls `warn` for the first value that has more. */
-function watchFraction(parse: Parser, warn: () => void): Parser {
-  let hasWarned = false
+/** Connect's times have milliseconds. */
+function inMilliseconds(parse: Parser): Parser {
   return (cell) => {
-    if (!hasWarned && MICROSECONDS.test(textOf(cell))) {
-      hasWarned = true
-      warn()
-    }
-    return parse(cell)
+    if (typeof cell !== 'string' || !MICROSECONDS.test(cell)) return parse(cell)
+    throw new DataError(
+      `${cell} has digits below a millisecond: set time.precision.mode to isostring or truncate`,
+    )
   }
 }
 

@@ -135,6 +135,11 @@ export const sourceSettings = {
       doc: "The form of timestamps. Connect's own has milliseconds; the others count since 1970, or are the time in `db.timezone`.",
     },
   ),
+  'time.precision.mode': setting.choice(['connect', 'truncate', 'isostring'], {
+    default: 'connect',
+    doc: "Connect's times have milliseconds. A finer value is an error, or is cut. `isostring` reads times and timestamps as Debezium's strings, which the JDBC sink writes with all digits.",
+    importance: 'HIGH',
+  }),
   'db.timezone': setting.string({
     default: 'UTC',
     doc: 'The time zone of timestamps that have none.',

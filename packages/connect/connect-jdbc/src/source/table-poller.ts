@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import type { SourceRecord, TaskContext } from '@samsa/connect'
+import type { SourceRecord } from '@samsa/connect'
 import type { Database, Row, TableName } from '../databases/database.ts'
 import { partitionOf } from './position.ts'
 import type { Position } from './position.ts'
@@ -16,7 +16,6 @@ export class TablePoller {
   readonly #config: SourceConfig
   readonly #table: TableName | undefined
   readonly #origin: Pick<SourceRecord, 'topic' | 'sourcePartition'>
-  readonly #warning: TaskContext['warning']
   #position: Position | undefined
   #known: { readonly columns: readonly SourceColumn[]; readonly reader: RowReader } | undefined
 
@@ -24,9 +23,7 @@ export class TablePoller {
     config: SourceConfig,
     table: TableName | undefined,
     position: Position | undefined,
-    warning: TaskContext['warning'],
   ) {
-    this.#warning = warning
     this.#config = config
     this.#table = table
     this.#origin = {
@@ -75,7 +72,7 @@ export class TablePoller {
     if (this.#known === undefined || !isDeepStrictEqual(this.#known.columns, columns))
       this.#known = {
         columns,
-        reader: rowReader(this.#table?.at(-1), columns, this.#config, this.#warning),
+        reader: rowReader(this.#table?.at(-1), columns, this.#config),
       }
     return this.#known.reader
   }

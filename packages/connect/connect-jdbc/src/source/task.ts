@@ -29,7 +29,7 @@ export async function startSource(
       (await context.offset(partitionOf(table))) ??
       (table && (await context.offset({ table: table.at(-1)! })))
     const own = table === undefined ? config : withMappedColumns(config, table)
-    queue.push(new TablePoller(own, table, offset && parsePosition(offset), context.warning))
+    queue.push(new TablePoller(own, table, offset && parsePosition(offset)))
   }
   const session = new Session(parseSessionOptions(config), context)
   signal.addEventListener('abort', () => void session.close())

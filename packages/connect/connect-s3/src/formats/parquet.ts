@@ -161,7 +161,7 @@ function toPrimitive(
     const scaled = value.withScale(scale)
     const { unscaled } = scaled
     // A value is never rounded.
-    if (scaled.withScale(value.scale).unscaled !== value.unscaled) return undefined
+    if (!scaled.equals(value)) return undefined
     return String(unscaled < 0n ? -unscaled : unscaled).length <= precision ? unscaled : undefined
   }
   if (logical !== undefined) {

@@ -4,8 +4,7 @@ import { asMap, isList, Struct } from '../data/value.ts'
 import type { Value } from '../data/value.ts'
 import type { SinkTaskContext } from './sink.ts'
 
-const PLACEHOLDER = '__debezium_unavailable_value'
-const PLACEHOLDER_BYTES = Buffer.from(PLACEHOLDER)
+const isPlaceholder = placeholderTest('__debezium_unavailable_value')
 
 /**
  * Handles the error of one record in a sink. A DataError goes to the dead-letter queue or the error
@@ -42,12 +41,19 @@ export function refusePlaceholders(row: Value): void {
     )
 }
 
-function isPlaceholder(value: Value): boolean {
-  if (value instanceof Uint8Array) return PLACEHOLDER_BYTES.equals(value)
-  if (!isList(value)) return value === PLACEHOLDER
-  if (value.length === 1) return isPlaceholder(value[0]!)
-  return (
-    value.length === PLACEHOLDER.length &&
-    value.every((item, index) => Number(item) === PLACEHOLDER_BYTES[index])
-  )
+/**
+ * Returns a function that recognizes Debezium's `unavailable.value.placeholder` in the type of any
+ * column: a string, bytes, an array, a map, or the JSON of an hstore.
+ */
+export function placeholderTest(placeholder: string): (value: Value) => boolean {
+  const [bytes, json] = [Buffer.from(placeholder), JSON.stringify({ [placeholder]: placeholder })]
+  return function test(value): boolean {
+    if (typeof value !== 'object') return value === placeholder || value === json
+    if (value instanceof Uint8Array) return bytes.equals(value)
+    if (value instanceof Map) return value.has(placeholder)
+    if (!isList(value)) return false
+    if (value.length === 1) return test(value[0]!)
+    // An array of numbers has its bytes.
+    return value.length === bytes.length && value.every((item, at) => Number(item) === bytes[at])
+  }
 }

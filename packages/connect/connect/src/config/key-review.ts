@@ -1,4 +1,5 @@
 // Accounts for each key of a connector's configuration, so that none is ignored without a word.
+import { clientKeyNames } from '@samsa/client'
 import { ConfigException } from '@samsa/config/value'
 import { nearestName, unlessThrown } from '@samsa/stdx'
 import type { PluginDescription } from '../api/connector.ts'
@@ -11,6 +12,8 @@ import type { PluginCatalog } from '../plugins/catalog.ts'
 import type { PluginKind } from '../plugins/plugin.ts'
 import { sinkSettings, sourceSettings, supervisionSettings } from './connector-settings.ts'
 import { aliasesAt, CHAINS, CONVERTERS } from './plugin-validation.ts'
+import type { WorkerConfig } from './worker-config.ts'
+import { distributedSettings, otherDistributedKeys, otherWorkerKeys, standaloneSettings, workerSettings } from './worker-settings.ts'
 
 /** The verdict on a key. A setting only gets one if it has a warning. No message has a value. */
 export type Finding =
@@ -27,8 +30,8 @@ interface Section {
   readonly common: readonly string[]
 }
 
-/** Clients check their own keys. Samsa's tools keep their marks under `samsa.`. */
-const WORKER_KEY = /^(task\.class$|samsa\.|(producer|consumer|admin)\.override\.)/
+/** Samsa's tools keep their marks under `samsa.`. */
+const WORKER_KEY = /^(task\.class$|samsa\.)/
 
 /** Reviews the keys of the connector, and of its converters, transforms and predicates. */
 export function reviewKeys(plugins: PluginCatalog, properties: Properties): Finding[] {
@@ -37,7 +40,7 @@ export function reviewKeys(plugins: PluginCatalog, properties: Properties): Find
   const isSource = connector.kind === 'source'
   const common = { ...(isSource ? sourceSettings : sinkSettings), ...supervisionSettings }
   const own = { prefix: '', title: 'connector', plugin: connector, common: Object.keys(common) }
-  const sections = stepSections(plugins, properties)
+  const sections = [...stepSections(plugins, properties), ...clientSections('.override.')]
   return Object.keys(properties).flatMap((key): Finding[] => {
     if (WORKER_KEY.test(key) || own.common.includes(key)) return []
     if (isSource && isTopicRule(properties, key)) return []
@@ -53,6 +56,30 @@ export function keyWarnings(plugins: PluginCatalog, properties: Properties): Map
       finding.level === 'warning' ? [[finding.key, finding.message]] : [],
     ),
   )
+}
+
+/** The sentences for the keys of a worker's own configuration that have no effect. */
+export function workerKeyWarnings(plugins: PluginCatalog, config: WorkerConfig): string[] {
+  const { properties, connection, distributed } = config
+  const ofMode = distributed === undefined ? standaloneSettings : distributedSettings
+  const worker: Section = {
+    prefix: '',
+    title: distributed === undefined ? 'standalone worker' : 'distributed worker',
+    plugin: {
+      className: 'Worker',
+      settings: { ...workerSettings, ...supervisionSettings, ...ofMode },
+      otherKeys: distributed === undefined ? otherWorkerKeys : otherDistributedKeys,
+    },
+    common: Object.keys(connection),
+  }
+  const converters = Object.fromEntries(CONVERTERS.map(({ key }) => [key, config.values[key]]))
+  const sections = [...stepSections(plugins, converters), ...clientSections('.')]
+  return Object.keys(properties)
+    .flatMap((key) => {
+      const section = sections.find(({ prefix }) => key.startsWith(prefix))
+      return reviewKey(section ?? worker, properties, key)
+    })
+    .flatMap((finding) => (finding.level === 'accepted' ? [] : finding.message))
 }
 
 /**
@@ -94,6 +121,16 @@ function stepSections(plugins: PluginCatalog, properties: Properties): Section[]
   ].sort((a, b) => b.prefix.length - a.prefix.length)
 }
 
+/** The worker's converters stand in for the serializers of its clients. */
+function clientSections(separator: string): Section[] {
+  return (['producer', 'consumer', 'admin'] as const).map((kind) => ({
+    prefix: kind + separator,
+    title: kind,
+    plugin: { className: kind, settings: {} },
+    common: clientKeyNames(kind).filter((name) => !/^(key|value).?(de)?serializer$/i.test(name)),
+  }))
+}
+
 function isTopicRule(properties: Properties, key: string): boolean {
   return ['default', ...aliasesAt(properties, 'topic.creation.groups')].some((group) =>
     key.startsWith(`topic.creation.${group}.`),
@@ -121,8 +158,8 @@ function reviewKey(section: Section, properties: Properties, key: string): Findi
       : ignored(`${prefix}${preferred} replaces it.`)
   const other = findOtherKey(plugin.otherKeys ?? {}, name)
   if (other?.treatment === 'unused') return ignored(other.doc)
-  if (other !== undefined) return [judge(key, other, properties[key] ?? '')]
-  const unused = prefix === '' ? whyUnused(key) : undefined
+  if (other !== undefined) return [reviewOther(key, other, properties[key] ?? '')]
+  const unused = title === 'connector' ? whyUnused(key) : undefined
   if (unused !== undefined) return ignored(unused)
   const meant = nearestName(name, [...Object.keys(plugin.settings), ...common], 2)
   const hint = meant === undefined ? '' : ` Did you mean ${prefix}${meant}?`
@@ -135,7 +172,7 @@ function preferredName(settings: Settings, given: Properties, name: string): str
   return found && givenName(found[0], found[1], given)
 }
 
-function judge(key: string, { treatment, doc, allowed }: OtherKey, value: string): Finding {
+function reviewOther(key: string, { treatment, doc, allowed }: OtherKey, value: string): Finding {
   const text = value.trim().toLowerCase()
   const isAllowed =
     allowed.length === 0

@@ -1,3 +1,4 @@
+import { otherKeys } from '../api/other-keys.ts'
 import { setting } from '../api/settings.ts'
 import { valid } from '../api/valid.ts'
 
@@ -219,6 +220,38 @@ export const distributedSettings = {
     valid: valid.listOf({ empty: false, allowed: HMACS }),
     doc: 'The algorithms that it accepts.',
   }),
+}
+
+/** The keys of Apache Kafka's worker 4.4, and of earlier ones, that are no settings here. */
+export const otherWorkerKeys = {
+  ...otherKeys.read('They name the worker, or configure providers or TLS for the REST API.', [
+    'client.id',
+    'config.providers',
+    'config.providers.*',
+    'listeners.https.ssl.*',
+    'ssl.*',
+  ]),
+  ...otherKeys.harmless("They tune Java's worker.", [
+    'plugin.discovery',
+    'metrics.*',
+    'auto.include.jmx.reporter',
+    'send.buffer.bytes',
+    'receive.buffer.bytes',
+    'worker.sync.timeout.ms',
+    'worker.unsync.backoff.ms',
+  ]),
+  ...otherKeys.unused('Java classes cannot be loaded. Read /metrics.', ['metric.reporters']),
+  ...otherKeys.unused('use listeners.', ['rest.port', 'rest.host.name']),
+  ...otherKeys.unused('internal topics are always JSON.', ['internal.key.*', 'internal.value.*']),
+}
+
+export const otherDistributedKeys = {
+  ...otherWorkerKeys,
+  ...otherKeys.read('The configuration of an internal topic.', [
+    'config.storage.*',
+    'offset.storage.*',
+    'status.storage.*',
+  ]),
 }
 
 /** The short name of a policy, which may be given as Kafka's class. */

@@ -77,6 +77,12 @@ export class Decimal {
     return new Decimal((this.unscaled + (this.unscaled < 0n ? -unit : unit) / 2n) / unit, scale)
   }
 
+  /** Whether both are the same number, whatever their scales: 1.5 equals 1.50. */
+  equals(other: Decimal): boolean {
+    const scale = Math.max(this.scale, other.scale)
+    return this.withScale(scale).unscaled === other.withScale(scale).unscaled
+  }
+
   /** The part before the point: the fraction is cut off, not rounded. */
   toBigInt(): bigint {
     return this.scale <= 0 ? this.withScale(0).unscaled : this.unscaled / powerOfTen(this.scale)

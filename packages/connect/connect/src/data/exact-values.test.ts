@@ -3,6 +3,8 @@ import { test } from 'node:test'
 import { surroundings } from '../../test/context.ts'
 import {
   converters,
+  Decimal,
+  floatHolds,
   parseSettings,
   Schema,
   Struct,
@@ -11,6 +13,7 @@ import {
   transforms,
 } from '../index.ts'
 import type { Converter, Properties, Value } from '../index.ts'
+import { displayText } from '../text/display.ts'
 import { sized } from './value.ts'
 
 async function read(name: string, bytes: string | Buffer, properties: Properties = {}) {
@@ -40,6 +43,7 @@ test('JSON is read as it was written, or the error names the field', async () =>
     ['double', '"NaN"', Number.NaN],
     ['float', '"-Infinity"', -Infinity],
     ['double', '-0.0', -0],
+    ['float', '0.1', Math.fround(0.1)],
     ['int32', '1e2', 100],
     ['string', 'null', null],
   ] as const)
@@ -49,6 +53,9 @@ test('JSON is read as it was written, or the error names the field', async () =>
     'int8 300',
     'int32 1.5',
     'float 1e39',
+    'float 16777217',
+    'float 0.123456789',
+    'double 9007199254740993',
     'string 1',
     'int64 9223372036854775808',
   ])
@@ -95,6 +102,11 @@ test('a transform rejects a value that it would turn into another', async () => 
     ['Cast', { spec: 'a:int32' }, 2n ** 31n],
     ['Cast', { spec: 'a:int64' }, Number.NaN],
     ['Cast', { spec: 'a:boolean' }, 'yes'],
+    ['Cast', { spec: 'a:int32' }, 1.5],
+    ['Cast', { spec: 'a:float64' }, 2n ** 53n + 1n],
+    ['Cast', { spec: 'a:float64' }, '0.12345678901234567890'],
+    ['Cast', { spec: 'a:float32' }, Decimal.parse('12345678.9')],
+    ['TimestampConverter', { ...parse, 'unix.precision': 'microseconds' }, 1001n],
     ['TimestampConverter', parse, '2024-01-01 00:00:00.123456'],
     ['TimestampConverter', parse, '2023-02-29 00:00:00.000'],
     ['TimestampConverter', parse, '2024-01-01 00:00:00.000+02:00'],
@@ -103,4 +115,43 @@ test('a transform rejects a value that it would turn into another', async () => 
   await assert.rejects(transform('Flatten', {}, { 'a.b': 1, a: { b: 2 } }), /Two fields/)
   const born = new Struct(Schema.struct({ a: Schema.date() }), [new Date('1960-05-01')])
   assert.deepEqual(await transform('Cast', { spec: 'a:string' }, born), { a: '1960-05-01' })
+})
+
+test('a transform only rounds if it is told to', async () => {
+  const rounds = { 'rounding.enabled': 'true' }
+  const price = Decimal.parse('19.990')
+  assert.deepEqual(await transform('Cast', { spec: 'float64' }, price), 19.99)
+  assert.deepEqual(await transform('Cast', { spec: 'int32', ...rounds }, price), 19)
+  const micros = { 'target.type': 'Timestamp', 'unix.precision': 'microseconds' }
+  assert.deepEqual(await transform('TimestampConverter', micros, 1000n), new Date(1))
+  assert.deepEqual(await transform('TimestampConverter', { ...micros, ...rounds }, 1001n), new Date(1))
+})
+
+test('a float holds the numbers that it is, or is printed as', () => {
+  for (const [type, held, rounded] of [
+    ['float16', '0.1 2048 0.09998', '2049 0.1001 1e5'],
+    ['float32', '0.1 0.100000001 16777216 1.4e-45 0.000', '16777217 1.23456e-44 1e-50 1e39'],
+    ['float64', '0.1000000000000000055511 1152921504606846976 5e-324', '9007199254740993 1e-400'],
+  ] as const) {
+    const holds = (text: string): boolean => floatHolds(type, Decimal.parse(text))
+    assert.deepEqual(`${held} ${rounded}`.split(' ').filter(holds), held.split(' '))
+  }
+})
+
+test('no JSON is dropped, unless the converter is told to', async () => {
+  const schema = { 'schema.content': '{"type":"struct","fields":[{"field":"a","type":"float"}]}' }
+  await assert.rejects(read('JsonConverter', '{"a":1,"b":2}', schema), /member b: .*json.fail/)
+  await assert.rejects(read('JsonConverter', '{"a":1}\n{"a":2}', schema), /more than one/)
+  const lossy = { ...schema, 'json.fail.unknown.properties': 'false', 'rounding.enabled': 'true' }
+  for (const [text, properties] of [
+    ['{"b":null,"a":1} ', schema],
+    ['{"b":[2],"a":1.00000001}', lossy],
+  ] as const)
+    assert.deepEqual(toPlain((await read('JsonConverter', text, properties)).value), { a: 1 })
+})
+
+test('a date as a string keeps its milliseconds and its era', () => {
+  assert.equal(displayText(new Date(1000)), 'Thu Jan 01 00:00:01 UTC 1970')
+  assert.equal(displayText(new Date(-995)), 'Wed Dec 31 23:59:59.005 UTC 1969')
+  assert.match(displayText(new Date('-000043-03-15')), / 44 BC$/)
 })

@@ -1,5 +1,6 @@
 export { Decimal } from './decimal.ts'
 export { ConnectError, DataError, OutageError, RetriableError } from './errors.ts'
+export { floatHolds } from './numbers.ts'
 export type * from './record.ts'
 export * from './schema.ts'
 export * from './value.ts'

@@ -1,8 +1,22 @@
+import { floatText } from '../text/float-text.ts'
 import { Decimal } from './decimal.ts'
 import { LossError } from './errors.ts'
 import type { NumberType } from './schema.ts'
 
 export const integerBits = { int8: 8, int16: 16, int32: 32, int64: 64 } as const
+
+/** ES2025, in Node since 24. */
+declare const Math: typeof globalThis.Math & { f16round(number: number): number }
+
+/** From `SMALLEST_NORMAL` on, a type holds each number that has at most `sureDigits`. */
+const floats = {
+  float16: { round: (number: number) => Math.f16round(number), sureDigits: 0 },
+  float32: { round: Math.fround, sureDigits: 6 },
+  float64: { round: Number, sureDigits: 15 },
+}
+const SMALLEST_NORMAL = 2 ** -126
+/** The limit of `toPrecision`. */
+const MAX_PRINTED_DIGITS = 100
 
 /** The nearest value that a signed integer of this size can hold. */
 function clamped(bits: number, value: bigint): bigint {
@@ -47,21 +61,56 @@ export function narrowInRange(type: NumberType, value: number | bigint | Decimal
   throw new LossError(`The number ${String(value)} does not fit the type ${type}: use a wider type`)
 }
 
+/** Like `narrowInRange`, but also throws LossError if the type would cut or round the value. */
+export function narrowExactly(type: NumberType, value: number | bigint | Decimal): number | bigint {
+  const result = narrowInRange(type, value)
+  const isExact =
+    type === 'float32' || type === 'float64' ? floatHolds(type, value) : isWhole(value)
+  if (isExact) return result
+  throw new LossError(
+    `The type ${type} would round the number ${String(value)}: use another type, or set rounding.enabled=true`,
+  )
+}
+
+function isWhole(value: number | bigint | Decimal): boolean {
+  if (value instanceof Decimal) return value.equals(value.withScale(0))
+  return typeof value === 'bigint' || Number.isInteger(value)
+}
+
 /**
- * The double of a JSON number, unless that would change its digits. A double that was printed with
- * more digits than it needs still counts as one.
+ * Whether a floating-point type keeps a number: the nearest float is that number, or is printed as
+ * it. So `float32` holds 0.1, but neither 0.123456789 nor 16777217.
  */
+export function floatHolds(type: keyof typeof floats, value: number | bigint | Decimal): boolean {
+  const { round, sureDigits } = floats[type]
+  const near = round(value instanceof Decimal ? value.toNumber() : Number(value))
+  if (Object.is(near, value)) return true
+  if (!Number.isFinite(near)) return false
+  const exact = value instanceof Decimal ? value : Decimal.parse(String(value))
+  const digits = String(exact.unscaled).replace(/^-|0+$/g, '').length
+  if (near === 0 || digits > MAX_PRINTED_DIGITS) return digits === 0
+  if (digits <= sureDigits && Math.abs(near) > SMALLEST_NORMAL) return true
+  const spellings = [
+    () => String(near),
+    () => near.toPrecision(digits),
+    // Programs round a last digit of 5 in different directions.
+    () => (type === 'float32' ? near * (1 - 1e-15) : near).toPrecision(digits),
+    () => floatText(type === 'float64' ? type : 'float32', near),
+  ]
+  return spellings.some((spell) => Decimal.parse(spell()).equals(exact))
+}
+
+/** The double of a JSON number, unless that would change its digits. */
 export function toDoubleOrDecimal(text: string): number | Decimal {
   const double = Number(text)
-  if (text.length <= 15 && !/e/i.test(text)) return double
+  if (isShortOrCanonical(text, double)) return double
   const exact = Decimal.parse(text)
-  const digits = String(exact.unscaled).replace(/^-|0+$/g, '').length
-  if (digits === 0) return double
-  if (digits > 100 || double === 0 || !Number.isFinite(double)) return exact
-  const isPrinted = [String(double), double.toPrecision(digits)].some(
-    (printed) => Decimal.parse(printed).withScale(exact.scale).unscaled === exact.unscaled,
-  )
-  return isPrinted ? double : exact
+  return floatHolds('float64', exact) ? double : exact
+}
+
+/** A cheap test that finds most of the JSON numbers that a double holds. */
+export function isShortOrCanonical(text: string, double: number): boolean {
+  return (text.length <= 15 && !/e/i.test(text)) || String(double) === text
 }
 
 function saturated(bits: number, value: number): bigint {

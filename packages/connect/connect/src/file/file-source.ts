@@ -62,7 +62,14 @@ export const fileSource = sourceConnector({
       async poll() {
         const records: SourceRecord[] = []
         while (records.length < Math.max(batchSize, 1)) {
-          const value = lines.next()
+          let value
+          try {
+            value = lines.next()
+          } catch (error) {
+            // The lines before a bad one are sent. The next poll fails.
+            if (records.length > 0) break
+            throw error
+          }
           if (value === undefined) {
             const chunk = input.read(lines.end)
             if (chunk === undefined) break

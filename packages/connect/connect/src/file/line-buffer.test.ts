@@ -29,3 +29,10 @@ test('lines and their positions do not depend on the chunks', () => {
     ),
   )
 })
+
+test('a line that is not UTF-8 is an error with its position', () => {
+  const lines = new LineBuffer(10)
+  lines.push(Buffer.from('a\nM\xfcller\r\nb\n', 'latin1'))
+  assert.equal(lines.next(), 'a')
+  for (const _attempt of [1, 2]) assert.throws(() => lines.next(), /at byte 12 .* position to 20/)
+})

@@ -1,4 +1,5 @@
-import { isAscii } from 'node:buffer'
+import { isAscii, isUtf8 } from 'node:buffer'
+import { LossError } from '../data/errors.ts'
 
 const LINE_FEED = 10
 
@@ -32,7 +33,10 @@ export class LineBuffer {
     this.#nextReturn = this.#text.indexOf('\r')
   }
 
-  /** Undefined if no line is complete. A final CR is not, since an LF may follow. */
+  /**
+   * Undefined if no line is complete. A final CR is not, since an LF may follow. Throws LossError
+   * for a line that is not UTF-8, and stays before it.
+   */
   next(): string | undefined {
     const text = this.#text
     const start = this.#at
@@ -44,13 +48,22 @@ export class LineBuffer {
       if (carriageReturn === text.length - 1) return undefined
       end = carriageReturn
       after = end + (text.charCodeAt(end + 1) === LINE_FEED ? 2 : 1)
-      this.#nextReturn = text.indexOf('\r', after)
     }
     if (end < 0) return undefined
+    const nextPosition = this.position + after - start
+    const raw = text.slice(start, end)
+    const line = this.#isAscii ? raw : this.#decode(raw, nextPosition)
+    if (isCarriageReturnFirst) this.#nextReturn = text.indexOf('\r', after)
     this.#at = after
-    this.position += after - start
-    return this.#isAscii
-      ? text.slice(start, end)
-      : Buffer.from(text.slice(start, end), 'latin1').toString()
+    this.position = nextPosition
+    return line
+  }
+
+  #decode(raw: string, nextPosition: number): string {
+    const bytes = Buffer.from(raw, 'latin1')
+    if (isUtf8(bytes)) return bytes.toString()
+    throw new LossError(
+      `The line at byte ${this.position} is not UTF-8: convert the input, or skip the line by setting the offset's position to ${nextPosition}`,
+    )
   }
 }

@@ -13,6 +13,8 @@ export const isoPatterns = {
   timestamp: datePattern("yyyy-MM-dd'T'HH:mm:ss.SSS'Z'"),
 }
 const javaDate = datePattern('EEE MMM dd HH:mm:ss zzz y')
+const exactJavaDate = datePattern('EEE MMM dd HH:mm:ss.SSS zzz y')
+const era = datePattern('G')
 
 /**
  * A value as StringConverter and the file sink write it. This is Java's `toString`, such as
@@ -20,7 +22,7 @@ const javaDate = datePattern('EEE MMM dd HH:mm:ss zzz y')
  */
 export function displayText(value: Value, schema: Schema | null = null): string {
   if (typeof value === 'string') return value
-  if (value instanceof Date) return javaDate.format(epochMs(value))
+  if (value instanceof Date) return dateText(epochMs(value))
   if (isList(value))
     return `[${value.map((item) => displayText(item, itemsOf(schema))).join(', ')}]`
   if (value instanceof Struct) {
@@ -31,6 +33,12 @@ export function displayText(value: Value, schema: Schema | null = null): string 
   if (map === undefined) return scalarText(value, schema)
   const entries = inJavaOrder(map, ([key]) => (typeof key === 'string' ? javaHashCode(key) : 0))
   return `{${entries.map(([key, item]) => `${displayText(key, keysOf(schema))}=${displayText(item, itemsOf(schema))}`).join(', ')}}`
+}
+
+/** Java's form, with the milliseconds and the era where it would lose them. */
+function dateText(ms: number | bigint): string {
+  const text = (BigInt(ms) % 1000n === 0n ? javaDate : exactJavaDate).format(ms)
+  return ms < 0 && era.format(ms) === 'BC' ? `${text} BC` : text
 }
 
 /**

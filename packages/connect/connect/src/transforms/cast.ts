@@ -4,7 +4,7 @@ import { classOf } from '../data/checks.ts'
 import { dateToNumber } from '../data/dates.ts'
 import { Decimal } from '../data/decimal.ts'
 import { DataError, LossError } from '../data/errors.ts'
-import { integerBits, narrow, narrowInRange } from '../data/numbers.ts'
+import { integerBits, narrow, narrowExactly, narrowInRange } from '../data/numbers.ts'
 import { perSchema, Schema } from '../data/schema.ts'
 import type { NumberType, SchemaOptions } from '../data/schema.ts'
 import { sized, typeOf, unsized } from '../data/value.ts'
@@ -49,14 +49,22 @@ const settings = {
     },
   }),
   ...nullSettings,
+  'rounding.enabled': setting.boolean({
+    default: false,
+    doc: 'Whether a cast to an integer cuts a fraction, and one to a float rounds. Otherwise such a value is an error.',
+  }),
 }
+
+/** Converts a number to the type of a cast. */
+type Narrow = typeof narrowInRange
 
 export const cast = keyAndValue('Cast', settings, (config) => {
   const spec = parseSpec(config.spec)
+  const toType = config['rounding.enabled'] ? narrowInRange : narrowExactly
   const change =
     typeof spec === 'string'
-      ? wholeCast(spec)
-      : fieldCasts(spec, config['replace.null.with.default'])
+      ? wholeCast(spec, toType)
+      : fieldCasts(spec, config['replace.null.with.default'], toType)
   return (schema, value, record) =>
     value === null ? { schema, value } : change(schema, value, record)
 })
@@ -93,23 +101,23 @@ function parseTarget(name: string): Target {
   )
 }
 
-function wholeCast(target: Target): PartTransform {
-  const schemaAfter = perSchema((schema) => castSchema(schema, target, identityOf(schema)))
+function wholeCast(target: Target, toType: Narrow): PartTransform {
+  const schemaAfter = perSchema((schema) => castSchema(schema, target, toType, identityOf(schema)))
   return (schema, value) => ({
     schema: schema && schemaAfter(schema),
-    value: castValue(schema, value, target),
+    value: castValue(schema, value, target, toType),
   })
 }
 
-function fieldCasts(byField: ReadonlyMap<string, Target>, useDefaults: boolean): PartTransform {
+function fieldCasts(byField: ReadonlyMap<string, Target>, useDefaults: boolean, toType: Narrow): PartTransform {
   const planOf = perSchema((schema) => {
     const fields = requireStructSchema(schema).fields.map((field): FieldPlan => {
       const target = byField.get(field.name)
       if (target === undefined) return planCopy(field, useDefaults)
       return {
         name: field.name,
-        schema: castSchema(field.schema, target),
-        read: (struct) => castValue(field.schema, readField(struct, field, useDefaults), target),
+        schema: castSchema(field.schema, target, toType),
+        read: (struct) => castValue(field.schema, readField(struct, field, useDefaults), target, toType),
       }
     })
     return reshape(fields, { ...identityOf(schema), optional: schema.optional })
@@ -117,33 +125,33 @@ function fieldCasts(byField: ReadonlyMap<string, Target>, useDefaults: boolean):
   return (schema, value) => {
     if (schema !== null) return planOf(schema)(requireStruct(value, PURPOSE))
     return withEntries(requireMap(value, PURPOSE), byField.keys(), (entry, name) =>
-      castValue(null, entry, byField.get(name)!),
+      castValue(null, entry, byField.get(name)!, toType),
     )
   }
 }
 
-function castSchema(schema: Schema, target: Target, identity?: SchemaOptions): Schema {
+function castSchema(schema: Schema, target: Target, toType: Narrow, identity?: SchemaOptions): Schema {
   return Schema[target]({
     ...identity,
     optional: schema.optional,
-    defaultValue: castValue(schema, schema.defaultValue ?? null, target),
+    defaultValue: castValue(schema, schema.defaultValue ?? null, target, toType),
   })
 }
 
-function castValue(schema: Schema | null, value: Value, target: Target): Value {
+function castValue(schema: Schema | null, value: Value, target: Target, toType: Narrow): Value {
   if (value === null) return null
   const type = schema?.type ?? (value instanceof Decimal ? 'bytes' : typeOf(value))
   if (type === undefined)
     throw new DataError(
       `Cast transformation was passed a value of type class ${classOf(value)} which is not supported by Connect's data API`,
     )
-  if (type === 'array' || type === 'map' || type === 'struct')
+  if (['array', 'map', 'struct'].includes(type))
     throw new DataError(
       `Cast transformation does not support casting from ${type.toUpperCase()}; supported types are [${TARGET_NAMES}, BYTES]`,
     )
   if (target === 'string') return literalText(value, schema)
   if (target === 'boolean') return toBoolean(schema, value)
-  const number = narrowInRange(
+  const number = toType(
     target,
     typeof value === 'string' ? parseNumber(value, target) : numeric(schema, value),
   )
@@ -167,21 +175,22 @@ function numeric(schema: Schema | null, value: Value): number | bigint | Decimal
   const plain = unsized(value)
   if (plain instanceof Decimal) return plain
   if (plain instanceof Date && schema !== null) return BigInt(dateToNumber(schema, plain))
-  if (typeof plain === 'number' && typeOf(sized(schema?.type, value))?.startsWith('float') === true)
-    return plain
+  const type = typeOf(sized(schema?.type, value))
+  if (typeof plain === 'number' && type?.startsWith('float') === true) return plain
   if (typeof plain === 'object')
     throw new DataError(`Unexpected type in Cast transformation: class ${classOf(value)}`)
   return BigInt(plain)
 }
 
-function parseNumber(text: string, type: NumberType): number | bigint {
+function parseNumber(text: string, type: NumberType): number | bigint | Decimal {
   if (type === 'float32' || type === 'float64') {
-    const number = parseJavaDouble(text.trim())
-    if (number !== undefined) return number
-  } else if (
-    /^[+-]?\d{1,100}$/.test(text) &&
-    BigInt.asIntN(integerBits[type], BigInt(text)) === BigInt(text)
-  )
-    return BigInt(text)
+    const double = parseJavaDouble(text.trim())
+    const exact = Decimal.tryParse(text.trim())
+    // A decimal has no negative zero.
+    if (double !== undefined) return exact === undefined || exact.unscaled === 0n ? double : exact
+  } else if (/^[+-]?\d{1,100}$/.test(text)) {
+    const integer = BigInt(text)
+    if (BigInt.asIntN(integerBits[type], integer) === integer) return integer
+  }
   throw new DataError(`Value (${text}) was out of range for requested data type`)
 }

@@ -1,5 +1,4 @@
 import { ConfigException } from '@samsa/config/value'
-import type { StepContext } from '../api/converter.ts'
 import { setting } from '../api/settings.ts'
 import type { ConfigOf } from '../api/settings.ts'
 import { valid } from '../api/valid.ts'
@@ -67,20 +66,24 @@ const settings = {
   }),
   'unix.precision': setting.choice(precisions, {
     default: 'milliseconds',
-    doc: 'The unit in which integers are read and written. Parts of a millisecond are dropped, with a warning.',
+    doc: 'The unit in which integers are read and written.',
     importance: 'LOW',
     valid: valid.oneOf(...precisions),
     recommended: [],
   }),
   ...nullSettings,
+  'rounding.enabled': setting.boolean({
+    default: false,
+    doc: 'Whether the digits of an integer below a millisecond are dropped. Otherwise such a value is an error.',
+  }),
 }
 
 export const timestampConverter = keyAndValue(
   'TimestampConverter',
   settings,
-  (config, { world, log }) => {
+  (config, { world }) => {
     const { field: name, 'replace.null.with.default': useDefaults } = config
-    const convert = createConversion(config, world.clock.nowMs(), log)
+    const convert = createConversion(config, world.clock.nowMs())
     const schemaAfter = perSchema(({ optional }) =>
       targetSchemas[config['target.type']]({ optional }),
     )
@@ -125,7 +128,6 @@ export const timestampConverter = keyAndValue(
 function createConversion(
   config: ConfigOf<typeof settings>,
   nowMs: number,
-  log: StepContext['log'],
 ): (value: Value) => Value {
   const { format, 'target.type': target } = config
   if (target === 'string' && format === '')
@@ -135,13 +137,11 @@ function createConversion(
   const pattern = datePattern(format)
   const perSecond = unitsPerSecond[config['unix.precision']]
 
-  let hasWarned = false
-
   function fromUnits(units: bigint): bigint {
-    if (!hasWarned && (units * 1000n) % perSecond !== 0n) {
-      hasWarned = true
-      log.warn('TimestampConverter drops the digits below a millisecond', { field: config.field })
-    }
+    if (!config['rounding.enabled'] && (units * 1000n) % perSecond !== 0n)
+      throw new LossError(
+        `The time ${units} has digits below a millisecond: keep the integer, or set rounding.enabled=true`,
+      )
     return BigInt(narrowInRange('int64', (units * 1000n) / perSecond))
   }
 

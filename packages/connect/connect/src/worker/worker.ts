@@ -4,6 +4,7 @@ import { invalidValue } from '@samsa/config/value'
 import { createLogging } from '@samsa/node-runtime'
 import { messageOf } from '@samsa/stdx'
 import { withoutOwner } from '../config/owner.ts'
+import { workerKeyWarnings } from '../config/key-review.ts'
 import { CONVERTERS } from '../config/plugin-validation.ts'
 import { WorkerConfig } from '../config/worker-config.ts'
 import { GroupMembership } from '../group/group-membership.ts'
@@ -136,6 +137,7 @@ async function loadPlugins(
     if (plugins.find([kind], name) === undefined)
       throw invalidValue(key, name, `Class ${name} could not be found.`)
   }
+  for (const warning of workerKeyWarnings(plugins, config)) log.warn(warning)
   // The threads of tasks start from this cache, which Node otherwise only writes at the end of the
   // process.
   flushCompileCache()

@@ -2,14 +2,16 @@ import { checkJsonSize, MAX_PROCESSED_ELEMENTS, messageOf } from '@samsa/stdx'
 import type { HeaderConverter } from '../../api/converter.ts'
 import { setting } from '../../api/settings.ts'
 import { valid } from '../../api/valid.ts'
-import { DataError } from '../../data/errors.ts'
+import { DataError, LossError } from '../../data/errors.ts'
 import { perSchema } from '../../data/schema.ts'
 import type { Schema } from '../../data/schema.ts'
 import type { SchemaAndValue } from '../../data/value.ts'
 import { NOTHING, universalConverter } from '../plugin.ts'
 import { cursorAt, EnvelopeReader } from './envelope.ts'
+import { lossSettings, parseLosses } from './loss-settings.ts'
 import { JsonOutput } from './output.ts'
 import { jsonReader } from './reader.ts'
+import type { ReadOptions } from './reader.ts'
 import { schemaFromJson, schemaToJson } from './schema-text.ts'
 import { writeJson } from './writer.ts'
 import type { JsonOptions } from './writer.ts'
@@ -57,6 +59,7 @@ const settings = {
     order: 1,
     displayName: 'Replace null with default',
   }),
+  ...lossSettings,
 }
 
 export const jsonConverter = universalConverter('json.JsonConverter', settings, (config) => {
@@ -65,13 +68,13 @@ export const jsonConverter = universalConverter('json.JsonConverter', settings, 
     'schema.content': content,
     'replace.null.with.default': useDefaults,
   } = config
-  const options = { decimalFormat: config['decimal.format'], useDefaults }
+  const options = { decimalFormat: config['decimal.format'], useDefaults, ...parseLosses(config) }
   const fixedSchema = content ? schemaFromJson(content, options) : null
   const envelopes =
     enveloped && fixedSchema === null
-      ? new EnvelopeReader(config['schemas.cache.size'], useDefaults)
+      ? new EnvelopeReader(config['schemas.cache.size'], options)
       : undefined
-  const readBare = bareReader(enveloped ? fixedSchema : null, useDefaults)
+  const readBare = bareReader(enveloped ? fixedSchema : null, options)
   return {
     read(bytes) {
       if (bytes === null) return NOTHING
@@ -105,22 +108,18 @@ function documentWriter(enveloped: boolean, options: JsonOptions): HeaderConvert
   }
 }
 
-/**
- * Like Jackson, it ignores text after the first value, unless that text continues a number or a
- * word.
- */
 function bareReader(
   schema: Schema | null,
-  useDefaults: boolean,
+  options: ReadOptions,
 ): (bytes: Buffer) => SchemaAndValue {
-  const read = jsonReader(schema, useDefaults)
+  const read = jsonReader(schema, options)
   return (bytes) => {
     const cursor = cursorAt(bytes)
     if (schema === null && cursor.peek() < 0) return NOTHING
     const value = read(cursor)
-    const { text, at } = cursor
-    if (at < text.length && /\d\S|[el]\w/.test(text.slice(at - 1, at + 1)))
-      cursor.fail('the end of the value')
-    return { schema, value }
+    if (cursor.peek() < 0) return { schema, value }
+    throw new LossError(
+      'The record has more than one JSON value: send one in each record, or use StringConverter',
+    )
   }
 }

@@ -4,7 +4,7 @@ import type { Schema } from '../../data/schema.ts'
 import type { SchemaAndValue } from '../../data/value.ts'
 import { JsonCursor, malformed, OBJECT_END } from './cursor.ts'
 import { jsonReader } from './reader.ts'
-import type { JsonReader } from './reader.ts'
+import type { JsonReader, ReadOptions } from './reader.ts'
 import { schemaFromJson } from './schema-text.ts'
 
 const MAX_PREFIXES = 8
@@ -28,14 +28,14 @@ export function cursorAt(bytes: Buffer, start = 0): JsonCursor {
  */
 export class EnvelopeReader {
   readonly #cacheSize: number
-  readonly #useDefaults: boolean
+  readonly #options: ReadOptions
   readonly #byText = new Map<string, KnownSchema>()
   /** What came before the payload in recent records, the latest first. */
   #prefixes: (KnownSchema & { readonly prefix: Buffer })[] = []
 
-  constructor(cacheSize: number, useDefaults: boolean) {
+  constructor(cacheSize: number, options: ReadOptions) {
     this.#cacheSize = cacheSize
-    this.#useDefaults = useDefaults
+    this.#options = options
   }
 
   read(bytes: Buffer): SchemaAndValue {
@@ -74,9 +74,9 @@ export class EnvelopeReader {
     if (known === undefined) {
       // A slice would keep the text of its whole record in the cache.
       const copy = Buffer.from(text).toString()
-      const schema = schemaFromJson(copy, { useDefaults: this.#useDefaults })
+      const schema = schemaFromJson(copy, this.#options)
       if (this.#byText.size >= this.#cacheSize) this.#byText.clear()
-      this.#byText.set(copy, (known = { schema, read: jsonReader(schema, this.#useDefaults) }))
+      this.#byText.set(copy, (known = { schema, read: jsonReader(schema, this.#options) }))
     }
     return known
   }

@@ -2,7 +2,7 @@ import { scaleOf } from '../../data/checks.ts'
 import { isTemporal, numberToDate } from '../../data/dates.ts'
 import { Decimal } from '../../data/decimal.ts'
 import { DataError, inField, LossError } from '../../data/errors.ts'
-import { integerBits, narrow, narrowInRange, parseSpecialFloat } from '../../data/numbers.ts'
+import { integerBits, isShortOrCanonical, narrow, narrowExactly, narrowInRange, parseSpecialFloat } from '../../data/numbers.ts'
 import { fieldOf, logicalNames } from '../../data/schema.ts'
 import type { MapSchema, Schema, StructSchema } from '../../data/schema.ts'
 import { Struct } from '../../data/value.ts'
@@ -13,6 +13,22 @@ import type { JsonKind } from './cursor.ts'
 
 export type JsonReader = (cursor: JsonCursor) => Value
 type ReadPresent = (cursor: JsonCursor, kind: JsonKind) => Value
+
+/** All are false by default. */
+export interface ReadOptions {
+  /** Whether the default of an optional field replaces null. */
+  readonly useDefaults?: boolean
+  /** Whether members that a struct lacks are dropped. */
+  readonly dropsUnknown?: boolean
+  /** Whether a number may have more digits than its floating-point type. */
+  readonly rounds?: boolean
+}
+
+export function unknownMember(name: string): LossError {
+  return new LossError(
+    `The schema has no field for the member ${name}: add it, or set the converter's json.fail.unknown.properties=false`,
+  )
+}
 
 /**
  * Reads JSON without a schema: integers that fit into 64 bits become bigints, other numbers
@@ -28,13 +44,13 @@ export function fromJsonText(text: string): Value {
  * Compiles the reader of a schema. It throws DataError for a value of the wrong JSON type or range,
  * of which Apache Kafka makes 0, false, an empty array or other digits.
  */
-export function jsonReader(schema: Schema | null, useDefaults: boolean): JsonReader {
+export function jsonReader(schema: Schema | null, options: ReadOptions): JsonReader {
   if (schema === null) return (cursor) => cursor.any()
-  const read = presentReader(schema, useDefaults)
+  const read = presentReader(schema, options)
   return (cursor) => {
     const kind = cursor.kind()
     return kind === 'NULL' && cursor.accept('null')
-      ? absent(schema, useDefaults)
+      ? absent(schema, options.useDefaults === true)
       : read(cursor, kind)
   }
 }
@@ -52,8 +68,8 @@ function mismatch(type: string, found: string): never {
   )
 }
 
-function presentReader(schema: Schema, useDefaults: boolean): ReadPresent {
-  const inner = (part: Schema): JsonReader => jsonReader(part, useDefaults)
+function presentReader(schema: Schema, options: ReadOptions): ReadPresent {
+  const inner = (part: Schema): JsonReader => jsonReader(part, options)
   if (schema.name === logicalNames.decimal) return decimalReader(schema)
   if (isTemporal(schema)) return dateReader(schema)
   const { type } = schema
@@ -70,23 +86,26 @@ function presentReader(schema: Schema, useDefaults: boolean): ReadPresent {
     case 'map':
       return mapReader(schema, inner(schema.keys), inner(schema.values))
     case 'struct':
-      return structReader(schema, useDefaults)
+      return structReader(schema, options)
     case 'float32':
     case 'float64':
-      return floatReader(type)
+      return floatReader(type, options)
     default:
       return integerReader(type)
   }
 }
 
 /** JSON has no numbers for NaN and the infinities, so they are written as strings. */
-function floatReader(type: 'float32' | 'float64'): ReadPresent {
+function floatReader(type: 'float32' | 'float64', { rounds }: ReadOptions): ReadPresent {
   return (cursor, kind) => {
     if (kind === 'STRING') return parseSpecialFloat(cursor.string()) ?? mismatch(type, kind)
     if (kind !== 'NUMBER') return mismatch(type, kind)
     const given = cursor.number()
-    const number = narrow(type, Number(given))
-    return Number.isFinite(number) ? number : mismatch(type, `the number ${given}`)
+    const double = Number(given)
+    const number = narrow(type, double)
+    if (!Number.isFinite(number)) return mismatch(type, `the number ${given}`)
+    const isHeld = number === double && isShortOrCanonical(String(given), double)
+    return isHeld || rounds === true ? number : narrowExactly(type, Decimal.parse(String(given)))
   }
 }
 
@@ -98,10 +117,10 @@ function integerReader(type: keyof typeof integerBits): ReadPresent {
     const number = cursor.number()
     if (typeof number === 'number' && shift < 0) return BigInt(number)
     if (typeof number === 'number' && (number << shift) >> shift === number) return number
-    if (typeof number === 'bigint' && shift < 0 && BigInt.asIntN(bits, number) === number)
-      return number
+    const isInt64 = typeof number === 'bigint' && BigInt.asIntN(64, number) === number
+    if (isInt64 && bits === 64) return number
     const exact = Decimal.parse(String(number))
-    const isWhole = exact.withScale(0).withScale(exact.scale).unscaled === exact.unscaled
+    const isWhole = exact.equals(exact.withScale(0))
     return isWhole ? narrowInRange(type, exact) : mismatch(type, `the number ${number}`)
   }
 }
@@ -186,11 +205,20 @@ function mapReader({ keys }: MapSchema, readKey: JsonReader, readValue: JsonRead
   }
 }
 
-function structReader(schema: StructSchema, useDefaults: boolean): ReadPresent {
+function structReader(schema: StructSchema, options: ReadOptions): ReadPresent {
   const { fields } = schema
-  const readers = fields.map((field) => jsonReader(field.schema, useDefaults))
+  const readers = fields.map((field) => jsonReader(field.schema, options))
   const labels = fields.map(({ name }) => `${JSON.stringify(name)}:`)
   const unread = fields.map((): Value | undefined => undefined)
+  /** Reads a name. Of an unknown member it also skips the value, which must be null. */
+  const findMember = (cursor: JsonCursor): number | undefined => {
+    const name = cursor.name()
+    const field = fieldOf(schema, name)
+    if (field !== undefined) return field.index
+    if (options.dropsUnknown !== true && cursor.kind() !== 'NULL') throw unknownMember(name)
+    cursor.skip()
+    return undefined
+  }
   return (cursor, kind) => {
     if (kind !== 'OBJECT')
       throw new DataError(`Structs should be encoded as JSON objects, but found ${kind}`)
@@ -201,21 +229,19 @@ function structReader(schema: StructSchema, useDefaults: boolean): ReadPresent {
       more;
       more = cursor.more(OBJECT_END), next++
     ) {
-      const index =
-        next < labels.length && cursor.accept(labels[next]!)
-          ? next
-          : fieldOf(schema, cursor.name())?.index
+      const isNext = next < labels.length && cursor.accept(labels[next]!)
+      const index = isNext ? next : findMember(cursor)
+      if (index === undefined) continue
       try {
-        if (index === undefined) cursor.skip()
-        else values[index] = readers[index]!(cursor)
+        values[index] = readers[index]!(cursor)
       } catch (error) {
-        throw error instanceof LossError ? inField(error, fields[index!]?.name) : error
+        throw error instanceof LossError ? inField(error, fields[index]?.name) : error
       }
     }
     for (let index = 0; index < values.length; index++) {
       if (values[index] !== undefined) continue
       const missing = fields[index]!.schema
-      values[index] = absent(missing, useDefaults || !missing.optional)
+      values[index] = absent(missing, options.useDefaults === true || !missing.optional)
     }
     return new Struct(schema, values as Value[])
   }

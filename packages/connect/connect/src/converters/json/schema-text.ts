@@ -7,6 +7,7 @@ import { asMap } from '../../data/value.ts'
 import type { Value } from '../../data/value.ts'
 import { ARRAY_END, JsonCursor } from './cursor.ts'
 import { fromJsonText, jsonReader } from './reader.ts'
+import type { ReadOptions } from './reader.ts'
 import { quoted } from './output.ts'
 import { toJsonText } from './writer.ts'
 import type { JsonOptions } from './writer.ts'
@@ -48,12 +49,9 @@ function writeMembers(schema: Schema, options: JsonOptions): string {
 }
 
 /** The reverse of `schemaToJson`. Throws DataError. */
-export function schemaFromJson(
-  text: string,
-  { useDefaults = false }: JsonOptions = {},
-): Schema | null {
+export function schemaFromJson(text: string, options: ReadOptions = {}): Schema | null {
   const cursor = new JsonCursor(text)
-  return cursor.kind() === 'NULL' ? null : parseSchema(cursor.members(), useDefaults, 0)
+  return cursor.kind() === 'NULL' ? null : parseSchema(cursor.members(), options, 0)
 }
 
 /**
@@ -74,12 +72,12 @@ function invalid(message: string): never {
   throw new DataError(message)
 }
 
-function parseSchema(members: Members, useDefaults: boolean, depth: number): Schema {
+function parseSchema(members: Members, options: ReadOptions, depth: number): Schema {
   if (depth > MAX_DEPTH) invalid(`The schema has more than ${MAX_DEPTH} levels`)
-  const schema = parseShape(members, (inner) => parseSchema(inner, useDefaults, depth + 1))
+  const schema = parseShape(members, (inner) => parseSchema(inner, options, depth + 1))
   const given = members.get('default')
   if (given === undefined) return schema
-  const defaultValue = jsonReader(schema, useDefaults)(new JsonCursor(given))
+  const defaultValue = jsonReader(schema, options)(new JsonCursor(given))
   if (defaultValue !== null) return { ...schema, defaultValue }
   return schema.optional ? schema : invalid('Invalid default value')
 }

@@ -243,6 +243,20 @@ describe('the converters for a registry', () => {
     })
   })
 
+  test('a member or a digit that the JSON Schema has no place for is an error', async () => {
+    const point = { properties: { x: { type: 'number', 'connect.type': 'float32' } } }
+    const lossy = { 'json.fail.unknown.properties': 'false', 'rounding.enabled': 'true' }
+    for (const at of [point, { allOf: [point, { properties: { y: {} } }] }, { anyOf: [point, { type: 'string' }] }])
+      for (const [value, error] of [
+        [{ x: 1, z: 2 }, /member z: .*json.fail.unknown.properties.*in field at/],
+        [{ x: 0.123_456_789, z: null }, /rounding.enabled.*in field x/],
+      ] as const) {
+        const schema = jsonSchema({ properties: { at } })
+        await assert.rejects(foreign('Json', schema, { at: value }), error)
+        await foreign('Json', schema, { at: value }, lossy)
+      }
+  })
+
   test('a Protobuf message can have oneofs, maps and enums', async () => {
     const text =
       'syntax = "proto3"; message Other {} enum E { A = 0; B = 1; } message M { oneof pay { string card = 1; uint32 cash = 2; } map<int64, E> by = 3; }'

@@ -17,6 +17,7 @@ import { mixedSchema, perSchema } from '../../data/schema.ts'
 import type { Schema } from '../../data/schema.ts'
 import type { SchemaAndValue } from '../../data/value.ts'
 import { NOTHING } from '../plugin.ts'
+import type { ReadOptions } from '../json/reader.ts'
 import { avroReader } from './from-avro.ts'
 import { jsonSchemaReader } from './from-json-schema.ts'
 import { protobufReader } from './from-protobuf.ts'
@@ -59,12 +60,12 @@ export const protobuf = (options: ProtobufOptions): Format => ({
     writer.type === 'PROTOBUF' ? protobufReader(writer, options) : otherFormat(writer),
 })
 
-export const jsonSchema = (options: JsonSchemaOptions, validate: boolean): Format => ({
+export const jsonSchema = (options: JsonSchemaOptions & ReadOptions, validate: boolean): Format => ({
   type: 'JSON',
   validate,
   mapping: (schema, useDefaults) => jsonSchemaMapping(schema, options, useDefaults),
   reader(writer) {
-    const read = writer.type === 'JSON' ? jsonSchemaReader(writer) : otherFormat(writer)
+    const read = writer.type === 'JSON' ? jsonSchemaReader(writer, options) : otherFormat(writer)
     const check = validate ? compileDecoder(writer) : undefined
     return (bytes, start) => {
       const text = bytes.toString('utf8', start)

@@ -4,13 +4,14 @@ import { ownValue } from '@samsa/stdx'
 import { fits, scaleOf } from '../../data/checks.ts'
 import { isTemporal, numberToDate } from '../../data/dates.ts'
 import { Decimal } from '../../data/decimal.ts'
-import { DataError } from '../../data/errors.ts'
-import { narrow, narrowInRange, parseSpecialFloat } from '../../data/numbers.ts'
-import { logicalNames, Schema } from '../../data/schema.ts'
+import { DataError, LossError } from '../../data/errors.ts'
+import { narrow, narrowExactly, narrowInRange, parseSpecialFloat } from '../../data/numbers.ts'
+import { fieldOf, logicalNames, Schema } from '../../data/schema.ts'
 import type { PrimitiveSchema, PrimitiveType, SchemaOptions } from '../../data/schema.ts'
 import { Struct } from '../../data/value.ts'
 import type { SchemaAndValue, Value } from '../../data/value.ts'
-import { fromJsonText } from '../json/reader.ts'
+import { fromJsonText, unknownMember } from '../json/reader.ts'
+import type { ReadOptions } from '../json/reader.ts'
 import {
   exactNumber,
   incomingArray,
@@ -65,9 +66,9 @@ const freeForm: Incoming = {
 }
 
 /** Compiles the reader of payloads with this schema. Throws DataError if it is recursive. */
-export function jsonSchemaReader(writer: JsonSchema): (text: string) => SchemaAndValue {
+export function jsonSchemaReader(writer: JsonSchema, options: ReadOptions): (text: string) => SchemaAndValue {
   const root = parseExactly(writer.text) as Keywords
-  const incoming = new JsonTypes(writer).of(root, root)
+  const incoming = new JsonTypes(writer, options).of(root, root)
   if (incoming === freeForm) return (text) => ({ schema: null, value: fromJsonText(text) })
   // A double keeps 15 digits, and parsing without a reviver is several times faster.
   return (text) => ({
@@ -79,8 +80,10 @@ export function jsonSchemaReader(writer: JsonSchema): (text: string) => SchemaAn
 class JsonTypes {
   readonly #walk = new TypeWalk()
   readonly #documents: ReadonlyMap<string, Keywords>
+  readonly #options: ReadOptions
 
-  constructor({ references }: JsonSchema) {
+  constructor({ references }: JsonSchema, options: ReadOptions) {
+    this.#options = options
     this.#documents = new Map(
       Array.from(allReferences(references), ([name, { text }]) => [
         name,
@@ -89,20 +92,23 @@ class JsonTypes {
     )
   }
 
-  /** `document` is where `#` points. */
-  of(node: Keywords, document: Keywords): Incoming {
+  /** `document` is where `#` points. In `allOf`, a node only describes some of the members. */
+  of(node: Keywords, document: Keywords, isInAllOf = false): Incoming {
     const incoming = this.#walk.enter(node, node.title ?? node.$ref ?? 'without a title', () =>
-      this.#shape(node, document),
+      this.#shape(node, document, isInAllOf),
     )
     const defaultValue = attempt(incoming, node.default)
     return defaultValue === null ? incoming : withOptions(incoming, { defaultValue })
   }
 
-  #shape(node: Keywords, document: Keywords): Incoming {
+  #shape(node: Keywords, document: Keywords, isInAllOf: boolean): Incoming {
     const inner = (nested: Keywords = {}): Incoming => this.of(nested, document)
-    if (node.$ref !== undefined) return this.#follow(node.$ref, document)
+    const complete = (incoming: Incoming): Incoming =>
+      isInAllOf || this.#options.dropsUnknown === true ? incoming : withAllMembers(incoming)
+    if (node.$ref !== undefined) return this.of(...this.#follow(node.$ref, document), isInAllOf)
     const { allOf, ...own } = node
-    if (allOf !== undefined) return merged([own, ...allOf].map(inner))
+    if (allOf !== undefined) 
+      return complete(merged([own, ...allOf].map((nested) => this.of(nested, document, true))))
     const types = typesOf(node)
     const branches =
       types.length > 1
@@ -139,27 +145,22 @@ class JsonTypes {
       const ordered = Object.entries(properties).sort(
         ([, left], [, right]) => (left['connect.index'] ?? 0) - (right['connect.index'] ?? 0),
       )
-      const fieldOf = (name: string, field: Keywords): Incoming =>
+      const toField = (name: string, field: Keywords): Incoming =>
         field['connect.index'] !== undefined || node.required?.includes(name)
           ? inner(field)
           : withOptions(inner(field), { optional: true })
-      return expecting(
-        'object',
-        incomingStruct(
-          ordered.map(([name, field]) => [name, fieldOf(name, field)]),
-          options,
-        ),
-      )
+      const fields = ordered.map(([name, field]) => [name, toField(name, field)] as const)
+      return expecting('object', complete(incomingStruct(fields, options)))
     }
     if (types[0] === 'object' && typeof others === 'object')
       return expecting('object', incomingMap(unchanged(Schema.string()), inner(others), options))
     const allowed = primitives.get(types[0])
     if (allowed === undefined) return freeForm
     const schema = Schema[allowed.find((type) => type === connectType) ?? allowed[0]!](options)
-    return { schema, read: (plain: Value) => readPrimitive(schema, plain) }
+    return { schema, read: (plain: Value) => readPrimitive(schema, plain, this.#options) }
   }
 
-  #follow(reference: string, current: Keywords): Incoming {
+  #follow(reference: string, current: Keywords): [node: Keywords, document: Keywords] {
     const [name = '', pointer = ''] = reference.split('#')
     const document = name === '' ? current : this.#documents.get(name)
     const [anchor, ...steps] = decodeURIComponent(pointer).split('/')
@@ -172,7 +173,7 @@ class JsonTypes {
       throw new DataError(
         `The $ref ${reference} is not the name of a reference with a JSON pointer`,
       )
-    return this.of(target, document)
+    return [target, document]
   }
 }
 
@@ -210,10 +211,25 @@ function expecting(type: string, { schema, read }: Incoming): Incoming {
   }
 }
 
-function readPrimitive(schema: PrimitiveSchema, plain: Value): Value {
+/** Rejects an object with a member that its struct lacks, unless that is null. */
+function withAllMembers(incoming: Incoming): Incoming {
+  const { schema, read } = incoming
+  if (schema.type !== 'struct' || schema.name === UNION) return incoming
+  return {
+    schema,
+    read(plain: Plain) {
+      const struct = read(plain as never)
+      for (const name in plain)
+        if (fieldOf(schema, name) === undefined && plain[name] !== null) throw unknownMember(name)
+      return struct
+    },
+  }
+}
+
+function readPrimitive(schema: PrimitiveSchema, plain: Value, options: ReadOptions): Value {
   const value =
     typeof plain === 'number' || plain instanceof Decimal
-      ? fromNumber(schema, plain)
+      ? fromNumber(schema, plain, options)
       : fromOther(schema, plain)
   if (value === null || !fits(schema, value))
     throw new DataError(
@@ -230,9 +246,9 @@ function fromOther(schema: PrimitiveSchema, plain: Value): Value {
   return schema.name === logicalNames.decimal ? Decimal.fromBytes(bytes, scaleOf(schema)) : bytes
 }
 
-function fromNumber(schema: PrimitiveSchema, number: number | Decimal): Value {
+function fromNumber(schema: PrimitiveSchema, number: number | Decimal, { rounds }: ReadOptions): Value {
   if (schema.type === 'float32' || schema.type === 'float64')
-    return narrowInRange(schema.type, number)
+    return (rounds === true ? narrowInRange : narrowExactly)(schema.type, number)
   if (schema.name === logicalNames.decimal) {
     const exact = Decimal.parse(String(number))
     return exact.withScale(Math.max(exact.scale, scaleOf(schema)))
@@ -251,10 +267,11 @@ function fromNumber(schema: PrimitiveSchema, number: number | Decimal): Value {
 }
 
 /** Returns null for a value of another type. */
-function attempt(incoming: Incoming, plain: unknown): Value {
+function attempt(incoming: Incoming, plain: unknown, losses?: LossError[]): Value {
   try {
     return readPlain(incoming, plain)
   } catch (error) {
+    if (error instanceof LossError) losses?.push(error)
     if (error instanceof DataError) return null
     throw error
   }
@@ -281,10 +298,11 @@ function union(choices: readonly Incoming[]): Incoming {
   return {
     schema,
     read(plain: unknown) {
-      const values = branches.map((branch) => attempt(branch, plain))
+      const losses: LossError[] = []
+      const values = branches.map((branch) => attempt(branch, plain, losses))
       const scores = values.map(score)
       const best = scores.indexOf(Math.max(0, ...scores))
-      if (best < 0) throw new DataError(`A JSON ${jsonTypeOf(plain)} fits no branch of its schema`)
+      if (best < 0) throw losses[0] ?? new DataError(`A JSON ${jsonTypeOf(plain)} fits no branch of its schema`)
       return new Struct(
         schema,
         values.map((value, index) => (index === best ? value : null)),

@@ -99,7 +99,6 @@ export const otherJsonSchemaKeys = {
     'json.indent.output=false',
   ]),
   ...harmless("They concern Java objects or rules, and not Connect's values.", [
-    'json.fail.unknown.properties',
     'json.write.dates.iso8601',
     'json.default.property.inclusion',
     'json.oneof.for.nullables',

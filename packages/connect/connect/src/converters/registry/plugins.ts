@@ -2,6 +2,7 @@
 import { defineConverter } from '../../api/converter.ts'
 import type { ConverterPlugin } from '../../api/converter.ts'
 import { setting } from '../../api/settings.ts'
+import { lossSettings, parseLosses } from '../json/loss-settings.ts'
 import { otherAvroKeys, otherJsonSchemaKeys, otherProtobufKeys } from './other-keys.ts'
 import { registrySettings } from './settings.ts'
 
@@ -48,12 +49,14 @@ export const registryConverters: readonly ConverterPlugin[] = [
         default: false,
         doc: 'Whether each payload is validated against its JSON Schema.',
       }),
+      ...lossSettings,
     },
     async create(config, context) {
       const { jsonSchema, registryConverter } = await import('./converter.ts')
       const options = {
         numericDecimals: config['decimal.format'] === 'NUMERIC',
         open: config['object.additional.properties'],
+        ...parseLosses(config),
       }
       return registryConverter(
         jsonSchema(options, config['json.fail.invalid.schema']),

@@ -54,7 +54,7 @@ export function described(incoming: Incoming, params: Params, prefix: Prefix): I
   // With `time.precision.mode=isostring`, a time has another type than its default.
   const isRetyped = schema.type === 'string' && text?.startsWith('"') === false
   if (text === undefined || isRetyped) return named
-  return withOptions(named, { defaultValue: jsonReader(named.schema, false)(new JsonCursor(text)) })
+  return withOptions(named, { defaultValue: jsonReader(named.schema, {})(new JsonCursor(text)) })
 }
 
 /** The text of the option, with a space before it. */

@@ -7,7 +7,7 @@ import { programsDir, serializersPython } from '../../harness/artifacts.ts'
 import { mustRun } from '../../harness/children.ts'
 import type { Suite } from '../../harness/suite.ts'
 
-/** Parts of what Python must see. */
+/** Excerpts of what Python must see. */
 const views = {
   AvroConverter: [
     '"id": 9007199254740993',
@@ -38,7 +38,7 @@ export const connectRegistry: Suite = {
       'optional.for.nullables': 'true',
     }
     const written = []
-    for (const [index, [name, parts]] of Object.entries(views).entries()) {
+    for (const [index, [name, excerpts]] of Object.entries(views).entries()) {
       const plugin = converters.find(({ className }) => className.endsWith(name))!
       const converter = await plugin.create(parseSettings(plugin.settings, properties), {
         ...surroundings,
@@ -46,7 +46,7 @@ export const connectRegistry: Suite = {
       })
       written.push({
         name,
-        parts,
+        excerpts,
         converter,
         hex: Buffer.from((await converter.write(allTypes.schema, allTypes, `t${index}`))!).toString(
           'hex',
@@ -61,10 +61,10 @@ export const connectRegistry: Suite = {
     const lines = (
       await mustRun(await serializersPython(), script, { timeoutMs: 120_000 })
     ).stdout.split('\n')
-    for (const [index, { name, parts, converter }] of written.entries()) {
+    for (const [index, { name, excerpts, converter }] of written.entries()) {
       const { view, payload }: Record<'view' | 'payload', string> = JSON.parse(lines[index] ?? '')
-      for (const part of parts)
-        log.check(`${name}: Python reads ${part}`, view.includes(part), view)
+      for (const excerpt of excerpts)
+        log.check(`${name}: Python reads ${excerpt}`, view.includes(excerpt), view)
       const { schema, value } = await converter.read(Buffer.from(payload, 'hex'), `t${index}`, {
         headers: [],
       })

@@ -151,7 +151,7 @@ async function kills({ kafka, worker, log }: Pipeline, server: S3Server): Promis
     await produce()
     if (victim === worker)
       await becomes(
-        'the number of refused offsets',
+        'the number of rejected offsets',
         async () =>
           (await admin.alterConsumerGroupOffsets('connect-events', offsets)).errors().size,
         0,

@@ -9,7 +9,7 @@ import { item, sinkChecks } from '../../../packages/connect/connect-jdbc/test/si
 import {
   idsOf,
   sourceChecks,
-  textsOf,
+  toJsonStrings,
 } from '../../../packages/connect/connect-jdbc/test/source-checks.ts'
 import { debianProgram } from '../../harness/artifacts.ts'
 import { mustRun } from '../../harness/children.ts'
@@ -54,7 +54,7 @@ function serverChecks(server: Database, folder: string): Record<string, Check> {
       await rig.sql(
         `CREATE TABLE $t (${types.map(([type], index) => `c${index} ${type}`).join()}); INSERT INTO $t VALUES (${types.map(([, literal]) => literal).join()})`,
       )
-      assert.deepEqual(textsOf(await (await rig.source({ mode: 'bulk', 'time.precision.mode': 'truncate' }))()), [
+      assert.deepEqual(toJsonStrings(await (await rig.source({ mode: 'bulk', 'time.precision.mode': 'truncate' }))()), [
         `{${types.map(([, , json], index) => `"c${index}":${json}`).join()}}`,
       ])
     },
@@ -123,7 +123,7 @@ function serverChecks(server: Database, folder: string): Record<string, Check> {
 function createSuite(kind: DatabaseKind): Suite {
   return {
     name: `jdbc-${kind}`,
-    title: `The JDBC source and sink on ${kind}: types, modes, keys, schema evolution, refused rows, TLS and kills`,
+    title: `The JDBC source and sink on ${kind}: types, modes, keys, schema evolution, rejected rows, TLS and kills`,
     ownNode: true,
     async run({ log }) {
       using folder = mkdtempDisposableSync(join(tmpdir(), 'samsa-jdbc-'))

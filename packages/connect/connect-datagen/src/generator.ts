@@ -168,7 +168,7 @@ function singleGenerator(
   }
   if (type.kind === 'map') {
     const [keys, values] = [
-      withOptions({ schema: Schema.string(), generate: texts(hints.keys ?? {}) }, hints.keys ?? {}),
+      withOptions({ schema: Schema.string(), generate: randomStrings(hints.keys ?? {}) }, hints.keys ?? {}),
       inner(type.values),
     ]
     const entries = several(hints, (draw) => [keys.generate(draw), values.generate(draw)] as const)
@@ -197,7 +197,7 @@ function primitiveGenerator(type: Single, schema: Schema, hints: Hints): Generat
   if (type.kind === 'null') return () => null
   if (type.kind === 'enum') return ({ random }) => random.pick(type.symbols) ?? null
   if (type.kind === 'boolean') return ({ random }) => random.chance(hints.odds ?? 0.5)
-  if (type.kind === 'string') return texts(hints)
+  if (type.kind === 'string') return randomStrings(hints)
   if (isNumberType(schema.type) || schema.name === logicalNames.decimal) {
     const number = hints.iteration
       ? series(hints.iteration)
@@ -243,7 +243,7 @@ function several<T>({ length = { min: 8, max: 16 } }: Hints, generate: Generate<
   return (draw) => Array.from({ length: count(draw) }, () => generate(draw))
 }
 
-function texts(hints: Hints): Generate<string> {
+function randomStrings(hints: Hints): Generate<string> {
   const { regex, iteration, prefix = '', suffix = '' } = hints
   const matching = matchingText(regex ?? '[a-z]')
   const parts = several(regex === undefined ? hints : { length: 1 }, ({ random }) =>

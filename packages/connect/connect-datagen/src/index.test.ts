@@ -63,7 +63,7 @@ test('values follow their hints', () => {
     assert.match(generateValues(quickstarts[name]), /"userid":"user-\d\d"/)
 })
 
-test('a text matches its regular expression', () => {
+test('a string matches its regular expression', () => {
   const random = new Prng(1)
   for (const pattern of ['^a(b|c\\d+|)?\\.$', '[^a-z]{2,}(?:é|[üx-z\\]]*){3}.'])
     for (let round = 0; round < 50; round++)

@@ -10,7 +10,7 @@ const printable = Array.from({ length: 95 }, (_, index) => String.fromCharCode(3
 const shorthands: Readonly<Record<string, string>> = { '?': '{0,1}', '*': '{0,}', '+': '{1,}' }
 
 /**
- * Draws texts that match a pattern of characters, classes, groups, alternatives and quantifiers.
+ * Draws strings that match a pattern of characters, classes, groups, alternatives and quantifiers.
  * Throws ConfigException.
  */
 export function matchingText(pattern: string): Draw {

@@ -32,7 +32,7 @@ test('the offset is the version of a keyed document', () => {
   )
 })
 
-test('a record that would fail its whole request is refused before', () => {
+test('a record that would fail its whole request is rejected before', () => {
   assert.throws(() => lines({}, null, {}), /key\.ignore/)
   assert.throws(() => lines({}, 'é'.repeat(257), {}), /512 bytes/)
   assert.throws(() => lines({}, 'k', { a: '__debezium_unavailable_value' }), /field a.*reselect/)

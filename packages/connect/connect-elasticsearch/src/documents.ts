@@ -4,7 +4,7 @@ import {
   DataError,
   fromJsonText,
   logicalNames,
-  refusePlaceholders,
+  rejectPlaceholders,
   toJsonText,
   unsized,
 } from '@samsa/connect'
@@ -46,7 +46,7 @@ export function buildAction(config: Config, record: SinkRecord): Action | undefi
     ...(isVersioned && { version: record.offset, version_type: 'external' }),
   })
   if (behavior === 'delete') return { record, index, isVersioned, lines: `{"delete":${target}}\n` }
-  if (!ignoresKey) refusePlaceholders(record.value)
+  if (!ignoresKey) rejectPlaceholders(record.value)
   const document = encodeDocument(record)
   return {
     record,
@@ -113,7 +113,8 @@ export interface Mapping {
 /** The mapping for the fields of a schema that `existing` lacks, or undefined if it lacks none. */
 export function missingMapping(schema: Schema, existing: Mapping | undefined): Mapping | undefined {
   if (schema.type === 'array') return missingMapping(schema.items, existing)
-  if (schema.type === 'struct' && (existing === undefined || existing.properties !== undefined)) {
+  const mayGetFields = existing === undefined || existing.properties !== undefined
+if (schema.type === 'struct' && mayGetFields) {
     const known = new Map(Object.entries(existing?.properties ?? {}))
     const added = schema.fields
       .map(({ name, schema: field }) => [name, missingMapping(field, known.get(name))])

@@ -51,7 +51,7 @@ export const settings = {
   }),
   'behavior.on.malformed.documents': setting.choice(['fail', 'warn', 'ignore'], {
     default: 'fail',
-    doc: 'What a refused document does if there is no dead-letter queue.',
+    doc: 'What a rejected document does if there is no dead-letter queue.',
   }),
   'elastic.security.protocol': setting.choice(['PLAINTEXT', 'SSL'], {
     default: 'PLAINTEXT',

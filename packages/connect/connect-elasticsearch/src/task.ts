@@ -1,4 +1,4 @@
-import { ConnectError, DataError, refuseRecord, RetriableError } from '@samsa/connect'
+import { ConnectError, DataError, rejectRecord, RetriableError } from '@samsa/connect'
 import type { Properties, Schema, SinkRecord, SinkTask, SinkTaskContext } from '@samsa/connect'
 import { HttpClient, retrying, statusText } from '@samsa/connect-http'
 import type { HttpResponse } from '@samsa/connect-http'
@@ -83,7 +83,7 @@ export class ElasticsearchTask implements SinkTask {
         this.#context.skip(record, 'They cannot become documents (drop.invalid.message)', {
           error: error.message,
         })
-      else refuseRecord(this.#context, record, error)
+      else rejectRecord(this.#context, record, error)
       return undefined
     }
   }
@@ -105,12 +105,8 @@ export class ElasticsearchTask implements SinkTask {
    * Creates the index, so that its templates apply, and then maps the fields that it does not have.
    */
   async #prepareIndex({ index, record: { topic, valueSchema: schema } }: Action): Promise<void> {
-    if (
-      schema?.type !== 'struct' ||
-      this.#mapped.get(schema)?.has(index) ||
-      this.#config['schema.ignore'] ||
-      this.#config['topic.schema.ignore'].includes(topic)
-    )
+    if (schema?.type !== 'struct' || this.#mapped.get(schema)?.has(index)) return
+if (this.#config['schema.ignore'] || this.#config['topic.schema.ignore'].includes(topic))
       return
     const path = encodeURIComponent(index)
     await retrying(this.#config, this.#context, async () => {
@@ -127,7 +123,7 @@ export class ElasticsearchTask implements SinkTask {
       const response =
         missing && (await this.#send('PUT', `${path}/_mapping`, JSON.stringify(missing)))
       if (response?.status === 400)
-        this.#context.log.warn('The index refuses the mapping of a schema', {
+        this.#context.log.warn('The index rejects the mapping of a schema', {
           reason: statusText(response),
         })
       else if (response !== undefined) succeeded(response)
@@ -171,7 +167,7 @@ export class ElasticsearchTask implements SinkTask {
     if (status !== 400 || !MALFORMED.test(error.type)) throw new ConnectError(reason)
     const behavior = this.#config['behavior.on.malformed.documents']
     if (behavior === 'fail' || this.#context.reportError !== undefined)
-      refuseRecord(this.#context, record, new DataError(reason))
+      rejectRecord(this.#context, record, new DataError(reason))
     else
       this.#context.skip(
         record,

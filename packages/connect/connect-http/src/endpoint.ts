@@ -9,7 +9,7 @@ const HEADER = /^([\w-]+)\s*:\s*([ -~]*)$/
 export const endpointSettings = {
   'http.authorization.type': setting.choice(['none', 'static', 'oauth2'], {
     default: 'none',
-    doc: 'How requests log in.',
+    doc: 'How requests authenticate.',
     importance: 'HIGH',
   }),
   'http.headers.authorization': setting.password({

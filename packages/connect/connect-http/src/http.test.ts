@@ -18,7 +18,7 @@ type Handler = (request: {
 
 test('HTTP connectors', async (context) => {
   const validity = { nowMs: Date.now(), days: 1 }
-  const ca = await createCa({ subject: 'CN=authority', ...validity })
+  const ca = await createCa({ subject: 'CN=ca', ...validity })
   const { certificate: cert, key } = await issueCertificate(ca, {
     subject: 'CN=service',
     hosts: ['127.0.0.1'],
@@ -63,7 +63,7 @@ test('HTTP connectors', async (context) => {
     (await kafka.records(topic, { atLeast, timeoutMs: 30_000 })).map(({ value }) => value).join()
 
   await context.test(
-    'the sink retries, renews its token, and finds the refused record of a batch',
+    'the sink retries, renews its token, and finds the rejected record of a batch',
     async () => {
       const received: number[] = []
       let [tokens, outages] = [0, 2]
@@ -97,7 +97,7 @@ test('HTTP connectors', async (context) => {
     },
   )
 
-  await context.test('keys address resources, and a refused login fails the task', async () => {
+  await context.test('keys address resources, and rejected credentials fail the task', async () => {
     const lines: string[] = []
     handle = ({ line }) => [lines.push(line) < 3 ? 200 : 403]
     await kafka.produce('keyed', [

@@ -2,7 +2,7 @@ import {
   asBuffer,
   ConnectError,
   DataError,
-  refuseRecord,
+  rejectRecord,
   setting,
   sinkConnector,
   toJsonText,
@@ -145,7 +145,7 @@ class HttpSinkTask implements SinkTask {
         body: behavior === 'send' ? encodeBytes(record.valueSchema, record.value) : undefined,
       }
     } catch (error) {
-      refuseRecord(this.#context, record, error)
+      rejectRecord(this.#context, record, error)
       return undefined
     }
   }
@@ -176,7 +176,7 @@ class HttpSinkTask implements SinkTask {
     }
     if (!REJECTIONS.has(response.status)) throw new ConnectError(statusText(response))
     if (items.length === 1)
-      return refuseRecord(this.#context, record, new DataError(statusText(response)))
+      return rejectRecord(this.#context, record, new DataError(statusText(response)))
     await this.#send(items.slice(0, items.length >> 1))
     await this.#send(items.slice(items.length >> 1))
   }

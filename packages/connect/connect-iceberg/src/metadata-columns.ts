@@ -8,7 +8,7 @@ interface MetadataColumn {
   readonly of: (record: SinkRecord) => Value
 }
 
-const TEXTS: Type = {
+const STRINGS: Type = {
   type: 'map',
   'key-id': 0,
   key: 'string',
@@ -37,7 +37,7 @@ export const METADATA_COLUMNS: ReadonlyMap<string, MetadataColumn> = new Map<
   [
     '_headers',
     {
-      type: TEXTS,
+      type: STRINGS,
       of: ({ headers }) =>
         new Map(headers.map(({ key, schema, value }) => [key, toText(schema, value)])),
     },

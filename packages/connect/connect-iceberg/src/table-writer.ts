@@ -1,4 +1,4 @@
-import { DataError, refuseRecord } from '@samsa/connect'
+import { DataError, rejectRecord } from '@samsa/connect'
 import type { SinkRecord, SinkTaskContext } from '@samsa/connect'
 import { append, expireSnapshots, requireWritable, UnavailableError } from '@samsa/iceberg'
 import type { Catalog, Table } from '@samsa/iceberg'
@@ -127,7 +127,7 @@ export class TableWriter {
           this.#context.skip(record, 'They are tombstones, and the sink only appends')
         else (this.files ?? withoutColumns()).add(record)
       } catch (error) {
-        refuseRecord(this.#context, record, error)
+        rejectRecord(this.#context, record, error)
       }
       this.positions.pass(record)
     }
@@ -166,10 +166,9 @@ export class TableWriter {
 
   /** The export continues if this fails. */
   async #expire(table: Table): Promise<void> {
-    if (
-      !this.#config['iceberg.tables.expire-snapshots-enabled'] ||
-      this.#commits++ % COMMITS_PER_EXPIRY !== 0
-    )
+    if (!this.#config['iceberg.tables.expire-snapshots-enabled']) return
+const isDue = this.#commits++ % COMMITS_PER_EXPIRY === 0
+if (!isDue)
       return
     const subject = `expiry of ${this.#name}`
     try {

@@ -197,7 +197,7 @@ test('a topic that was created again is not taken for a repetition', async () =>
   )
 })
 
-test('the schema grows with the records, and what does not fit is refused', async () => {
+test('the schema grows with the records, and what does not fit is rejected', async () => {
   using lake = new Lake()
   const task = lake.task({ more: { 'iceberg.tables.metadata-columns': '_offset' } })
   const json = (offset: number, text: string) => recordAt(offset, fromJsonText(text))
@@ -368,7 +368,7 @@ test('an integer is not rounded to fit a column of floats, and a day that does n
   const schema = Schema.struct({ n: Schema.float32(), at: Schema.timestamp() })
   const task = lake.task()
   await task.put([recordAt(0, Struct.of(schema, { n: 0.5, at: new Date(0) }), schema)])
-  const texts = ['{"n":16777216,"at":"2024-02-29"}', '{"n":16777217}', '{"at":"2026-02-29"}']
-  await task.put(texts.map((text, at) => recordAt(at + 1, fromJsonText(text))))
+  const strings = ['{"n":16777216,"at":"2024-02-29"}', '{"n":16777217}', '{"at":"2026-02-29"}']
+  await task.put(strings.map((text, at) => recordAt(at + 1, fromJsonText(text))))
   assert.match(lake.rejected.join('\n'), /^2 .*type float\n3 .*type timestamptz$/)
 })

@@ -110,7 +110,8 @@ export function checkDate(text: string): void {
     day <= 28 ||
     new Date(Date.UTC(2000 + (Number(text.slice(0, 4)) % 400), month - 1, day)).getUTCDate() === day
   // The leap years before Christ have other numbers.
-  if (month === 0 || day === 0 || !(isValid || text.endsWith('BC')))
+  const isInMonth = isValid || text.endsWith('BC')
+if (month === 0 || day === 0 || !isInMonth)
     throw new DataError(`${text.slice(0, 10)} is not a date`)
 }
 

@@ -296,7 +296,7 @@ export const sinkChecks: Readonly<Record<string, Check>> = {
     assert.deepEqual(await rig.rows(), ['1|1'])
   },
 
-  async 'a refused record is named, or reported while the others are written'(rig) {
+  async 'a rejected record is named, or reported while the others are written'(rig) {
     const tolerant = { 'errors.tolerance': 'all', 'schema.evolution': 'none' }
     await assert.rejects((await rig.sink(tolerant))([[1, item('a')]]), /does not exist/)
     await rig.sql(

@@ -6,7 +6,7 @@ import type { Check, Rig } from './rig.ts'
 
 export const idsOf = (records: readonly SourceRecord[]): number[] =>
   records.map(({ value }) => Number((value as Struct).get('id')))
-export const textsOf = (records: readonly SourceRecord[]): string[] =>
+export const toJsonStrings = (records: readonly SourceRecord[]): string[] =>
   records.map(({ valueSchema = null, value }) =>
     toJsonText(valueSchema, value, { decimalFormat: 'NUMERIC' }),
   )
@@ -43,7 +43,7 @@ export const sourceChecks: Readonly<Record<string, Check>> = {
       "ALTER TABLE $t ADD COLUMN note TEXT; INSERT INTO $t VALUES (9007199254740993, NULL, 'x')",
     )
     assert.deepEqual(
-      [textsOf(await poll()), await poll()],
+      [toJsonStrings(await poll()), await poll()],
       [['{"id":9007199254740993,"n":null,"note":"x"}'], []],
     )
   },
@@ -89,7 +89,7 @@ export const sourceChecks: Readonly<Record<string, Check>> = {
       ['micros_iso_datetime_string', '"2024-07-01T12:00:02.000001"'],
     ] as const) {
       const records = await (await rig.source({ ...config, 'timestamp.granularity': form }))()
-      assert.equal(textsOf(records)[1]?.replace(/.*"at":/, ''), `${expected}}`)
+      assert.equal(toJsonStrings(records)[1]?.replace(/.*"at":/, ''), `${expected}}`)
     }
   },
 
@@ -115,7 +115,7 @@ export const sourceChecks: Readonly<Record<string, Check>> = {
     ] as const) {
       const config = { ...timed, mode, 'db.timezone': 'Europe/Prague' }
       const records = await (await rig.source(config))()
-      assert.equal(textsOf(records)[0], `{"id":1,"at":${Date.parse('2024-07-01T10:00:01Z')}}`)
+      assert.equal(toJsonStrings(records)[0], `{"id":1,"at":${Date.parse('2024-07-01T10:00:01Z')}}`)
       const rests = []
       for (const { sourceOffset } of records)
         rests.push(
@@ -151,7 +151,7 @@ export const sourceChecks: Readonly<Record<string, Check>> = {
       query: `SELECT id, price FROM ${rig.table} WHERE id > 1 -- not the first`,
     }
     const bulk = await rig.source({ ...query, mode: 'bulk' })
-    assert.deepEqual(textsOf([...(await bulk()), ...(await bulk())]), [
+    assert.deepEqual(toJsonStrings([...(await bulk()), ...(await bulk())]), [
       '{"id":2,"price":2.50}',
       '{"id":2,"price":2.50}',
     ])
@@ -160,7 +160,7 @@ export const sourceChecks: Readonly<Record<string, Check>> = {
       mode: 'incrementing',
       'numeric.mapping': 'best_fit',
     })
-    assert.deepEqual(textsOf([...(await growing()), ...(await growing())]), [
+    assert.deepEqual(toJsonStrings([...(await growing()), ...(await growing())]), [
       '{"id":2,"price":2.5}',
     ])
   },

@@ -26,7 +26,7 @@ const jsonArray = valid.that('a JSON array', (text) => {
 })
 
 const uri = setting.password({
-  doc: 'The connection string, with login and TLS options.',
+  doc: 'The connection string, with credentials and TLS options.',
   importance: 'HIGH',
 })
 
@@ -49,7 +49,7 @@ export const sourceSettings = {
   'topic.suffix': setting.string({ default: '', doc: 'The end of the names of topics.' }),
   'topic.separator': setting.string({
     default: '.',
-    doc: 'The text between the parts of a topic.',
+    doc: 'The separator in the name of a topic.',
   }),
   'topic.namespace.map': setting.string({
     default: '',

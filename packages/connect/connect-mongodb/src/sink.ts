@@ -1,4 +1,4 @@
-import { DataError, refuseRecord, RetriableError } from '@samsa/connect'
+import { DataError, rejectRecord, RetriableError } from '@samsa/connect'
 import type { SinkRecord, SinkTask, SinkTaskContext } from '@samsa/connect'
 import { BSON, MongoBulkWriteError } from 'mongodb'
 import type { AnyBulkWriteOperation, BulkWriteResult, Collection } from 'mongodb'
@@ -46,7 +46,7 @@ export function startSink(config: SinkConfig, context: SinkTaskContext): SinkTas
         )
       return writes.map((write) => ({ record, write }))
     } catch (error) {
-      refuseRecord(context, record, error)
+      rejectRecord(context, record, error)
       return []
     }
   }
@@ -100,10 +100,10 @@ async function writeInOrder(
         throw error
       const { result } = error as MongoBulkWriteError
       await reportUnmatched(collection, pending.slice(0, rejection.index), result, context)
-      refuseRecord(
+      rejectRecord(
         context,
         rejected.record,
-        new DataError(`MongoDB refuses the document: ${rejection.errmsg}`),
+        new DataError(`MongoDB rejects the document: ${rejection.errmsg}`),
       )
       pending = pending.slice(rejection.index + 1)
     }

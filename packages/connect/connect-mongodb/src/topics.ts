@@ -11,7 +11,7 @@ export function parseNamespaceMap(text: string): ReadonlyMap<string, string> {
   return new Map(entries)
 }
 
-/** The parts of a topic's name between its prefix and its suffix. */
+/** The segments of a topic's name between its prefix and its suffix. */
 export function mapNamespace(
   names: ReadonlyMap<string, string>,
   database: string,

@@ -108,7 +108,7 @@ test('what is not a document is an error of its record', () => {
     assert.throws(() => writes({}, value), DataError)
 })
 
-test('simplified JSON keeps each digit, and leaves texts alone', () => {
+test('simplified JSON keeps each digit, and leaves strings alone', () => {
   const document = {
     id: new ObjectId('a'.repeat(24)),
     long: Long.MAX_VALUE,

@@ -1,6 +1,6 @@
 // The writes for a record. Repeating them after a crash leads to the same documents.
 import { hash } from 'node:crypto'
-import { DataError, refusePlaceholders } from '@samsa/connect'
+import { DataError, rejectPlaceholders } from '@samsa/connect'
 import type { SinkRecord } from '@samsa/connect'
 import { BSON, ObjectId, UUID } from 'mongodb'
 import type { AnyBulkWriteOperation as Write, Document } from 'mongodb'
@@ -50,7 +50,7 @@ function documentWrites(config: SinkConfig, record: SinkRecord): Write[] {
     own !== undefined &&
     (strategy === 'ProvidedInValueStrategy' || !config['document.id.strategy.overwrite.existing'])
   const isNew = !keepsOwn && POSITION_STRATEGIES.has(strategy)
-  if (!isNew) refusePlaceholders(record.value)
+  if (!isNew) rejectPlaceholders(record.value)
   const filter = matching({ _id: keepsOwn ? own : buildId(config, record) })
   if (simpleName(config['writemodel.strategy']) === 'UpdateOneDefaultStrategy')
     return [{ updateOne: { filter, update: { $set: fields }, upsert: true } }]

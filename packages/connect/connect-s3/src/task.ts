@@ -1,4 +1,4 @@
-import { DataError, refuseRecord, RetriableError } from '@samsa/connect'
+import { DataError, rejectRecord, RetriableError } from '@samsa/connect'
 import type {
   SinkOffset,
   SinkRecord,
@@ -69,7 +69,7 @@ export class S3SinkTask implements SinkTask {
       try {
         this.#add(record, nowMs)
       } catch (error) {
-        refuseRecord(this.#context, record, error)
+        rejectRecord(this.#context, record, error)
       }
     }
     this.#limitMemory()

@@ -5,7 +5,7 @@ import { zoneOffset } from '@samsa/connect'
 const TOKENS = /'([^']*)'|([a-zA-Z])\2*/g
 const QUARTER_HOUR_MS = 900_000
 
-const parts: Readonly<Record<string, (date: Date) => number>> = {
+const dateFields: Readonly<Record<string, (date: Date) => number>> = {
   Y: (date) => date.getUTCFullYear(),
   y: (date) => date.getUTCFullYear(),
   M: (date) => date.getUTCMonth() + 1,
@@ -16,9 +16,11 @@ const parts: Readonly<Record<string, (date: Date) => number>> = {
 }
 
 export function pathFormatProblem(format: string): string | undefined {
-  for (const [token, , letter] of format.matchAll(TOKENS))
-    if (letter !== undefined && (!(letter in parts) || token.startsWith('MMM')))
-      return `${token} is not supported: use YYYY, MM, dd, HH, mm, ss and 'quoted text'`
+  for (const [token, , letter] of format.matchAll(TOKENS)) {
+if (letter === undefined) continue
+const isNumeric = letter in dateFields && !token.startsWith('MMM')
+if (!isNumeric) return `${token} is not supported: use YYYY, MM, dd, HH, mm, ss and 'quoted text'`
+}
   return undefined
 }
 
@@ -41,7 +43,7 @@ export function timePath(
   const pathAt = keepingLast((localMs) =>
     format.replaceAll(TOKENS, (token, quoted: string | undefined, letter: string) => {
       if (quoted !== undefined) return quoted
-      const digits = String(parts[letter]?.(new Date(localMs))).padStart(token.length, '0')
+      const digits = String(dateFields[letter]?.(new Date(localMs))).padStart(token.length, '0')
       return token.length === 2 ? digits.slice(-2) : digits
     }),
   )

@@ -124,7 +124,7 @@ test('distributed workers', async (t) => {
     },
   )
 
-  await t.test('a topic that could lose offsets is refused', async () => {
+  await t.test('a topic that could lose offsets is rejected', async () => {
     await assert.rejects(
       start(counter, { 'offset.storage.topic': 'not-compacted' }),
       /has cleanup.policy=delete/,

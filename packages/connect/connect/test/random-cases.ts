@@ -2,10 +2,10 @@ import { hash } from 'node:crypto'
 import { Prng } from '@samsa/stdx'
 import { datePattern } from '../src/index.ts'
 import type { DataCase } from './data-cases.ts'
-import { instants, leaf, payloads, randomShape, texts } from './random-values.ts'
+import { instants, leaf, payloads, randomShape, strings } from './random-values.ts'
 
 /**
- * The digests of Apache Kafka's answers to the first cases. The interop suite `connect-data` writes
+ * The digests of Apache Kafka's results for the first cases. The suite `connect-data` writes
  * it.
  */
 export const recordedResults = new URL('apache-results.txt', import.meta.url)
@@ -47,7 +47,7 @@ const patterns = [
   '',
 ]
 const literals = [
-  ...texts.slice(0, -1),
+  ...strings.slice(0, -1),
   'null',
   'false',
   ' ',
@@ -304,7 +304,7 @@ export function randomCase(seed: number): DataCase {
   ])(random)
 }
 
-/** Equal for answers that differ only in the order of members, or in the words of an error. */
+/** Equal for results that differ only in the order of members, or in the words of an error. */
 export function computeDigest(result: Pick<DataCase, 'out' | 'error'>): string {
   const sorted = (_key: string, value: unknown): unknown =>
     value?.constructor === Object

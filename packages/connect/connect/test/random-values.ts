@@ -19,7 +19,7 @@ const logical = (type: string, name: string) => ({
 export const instants = words(
   '0 5 -1500 86400000 1700000000123 1704060000000 1709210096789 1735603200000 253402300799999 -12219292800001 -30000000000000',
 )
-export const texts = [
+export const strings = [
   '',
   ' 42',
   ...words(
@@ -54,7 +54,7 @@ const leaves: readonly (readonly [
     2.5,
   ],
   [{ type: 'boolean' }, '', [true, false], true],
-  [{ type: 'string' }, '', texts, '5'],
+  [{ type: 'string' }, '', strings, '5'],
   [{ type: 'bytes' }, 'bytes', ['', 'AQL/'], 'AQ=='],
   [
     { ...logical('bytes', 'Decimal'), parameters: { scale: '2' } },

@@ -15,7 +15,7 @@ const VALIDATE = '/connector-plugins/Counter/config/validate'
 test('the REST API', async (t) => {
   await using kafka = await startKafka({ topics: ['numbers'] })
 
-  await t.test('answers as Apache Connect does', async () => {
+  await t.test('responds as Apache Connect does', async () => {
     const plugins = [
       { ...counter, version: '1.9.0' },
       { ...counter, version: '1.10.0' },
@@ -141,7 +141,7 @@ test('the REST API', async (t) => {
     assert.match(await response.text(), /"This class is abstract and cannot be created\."/)
   })
 
-  await t.test('without logins answers only to its own names', async () => {
+  await t.test('without authentication responds only to its own names', async () => {
     await using guarded = await testConnect(kafka)
     await using open = await testConnect(kafka, { properties: { 'authentication.method': 'NONE' } })
     const fetchStatus = (url: string, host: string) =>
@@ -165,7 +165,7 @@ test('the REST API', async (t) => {
     assert.equal(await fetchStatus(open.worker.url, 'example.com'), 200)
   })
 
-  await t.test('checks logins and permissions', async () => {
+  await t.test('checks credentials and permissions', async () => {
     const authenticate: WorkerOptions['authenticate'] = async (_connection, granted) =>
       granted ? { access: () => ({ allows: (operation) => operation === granted }) } : undefined
     const properties = {

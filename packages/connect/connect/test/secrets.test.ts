@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { startKafka } from '@samsa/testing'
-import { DataError, refuseRecord, setting, sinkConnector, testConnect } from '../src/index.ts'
+import { DataError, rejectRecord, setting, sinkConnector, testConnect } from '../src/index.ts'
 
 /** Quotes its secrets wherever it can. */
 const careless = sinkConnector({
@@ -26,7 +26,7 @@ const careless = sinkConnector({
     context.warning('pin', `${pin} is weak`)
     return {
       put(records) {
-        for (const record of records) refuseRecord(context, record, new DataError(`No ${url}`))
+        for (const record of records) rejectRecord(context, record, new DataError(`No ${url}`))
       },
     }
   },

@@ -8,7 +8,7 @@ import { defineTransform, RetriableError, testConnect } from '../src/index.ts'
 import type { Diagnostics, Plugin, Properties, TestConnect } from '../src/index.ts'
 import { counter, numbered, sinkOf, sourceOf } from './plugins.ts'
 
-const TEXTS = { 'value.converter': 'StringConverter' }
+const STRINGS = { 'value.converter': 'StringConverter' }
 const SINK = { 'connector.class': 'Sink', topics: 'abc' }
 const SOURCE = { 'connector.class': 'Source' }
 
@@ -22,7 +22,7 @@ test('sinks', async (t) => {
     ['a', 'b', 'c'].map((value) => ({ value, key: '1', headers: { h: 'ü' } })),
   )
   const start = (plugin: Plugin, properties: Properties = {}) =>
-    testConnect(kafka, { plugins: [plugin], properties: { ...TEXTS, ...properties } })
+    testConnect(kafka, { plugins: [plugin], properties: { ...STRINGS, ...properties } })
 
   await t.test(
     'records are put again after a RetriableError, and not committed before',
@@ -158,7 +158,7 @@ test('sources', async (t) => {
       })
       await using connect = await testConnect(kafka, {
         plugins: [source],
-        properties: { ...TEXTS, 'producer.max.request.size': '1000' },
+        properties: { ...STRINGS, 'producer.max.request.size': '1000' },
       })
       await connect.worker.putConnector('strict', SOURCE)
       assert.match(await connect.failure('strict'), /max\.request\.size[^]*stays failed/)
@@ -178,7 +178,7 @@ test('sources', async (t) => {
       const records = ['a b', '..', 'named'].map((topic, at) => numbered(topic, at))
       return { poll: () => records.splice(0) }
     })
-    await using connect = await testConnect(kafka, { plugins: [source], properties: TEXTS })
+    await using connect = await testConnect(kafka, { plugins: [source], properties: STRINGS })
     await connect.run('invalid', { ...SOURCE, 'errors.tolerance': 'all' })
     assert.deepEqual(await readValues('named', 1), ['a:2'])
     await connect.stop('invalid')
@@ -198,7 +198,7 @@ test('sources', async (t) => {
     )
     await using connect = await testConnect(kafka, {
       plugins: [counter, ...stamps],
-      properties: TEXTS,
+      properties: STRINGS,
     })
     const chain = {
       'transforms.old.type': 'Stamp',
@@ -234,7 +234,7 @@ test('sources', async (t) => {
         poll: () => batches.shift() ?? [],
         commit: () => void commits++,
       }))
-      await using connect = await testConnect(kafka, { plugins: [source], properties: TEXTS })
+      await using connect = await testConnect(kafka, { plugins: [source], properties: STRINGS })
       await connect.run('paused', SOURCE)
       await connect.request('PUT', '/connectors/paused/pause')
       batch.resolve([numbered('paused', 1)])
@@ -371,7 +371,7 @@ test('TestConnect shows offsets beyond 2^53 exactly', async () => {
       return records.splice(0)
     },
   }))
-  await using connect = await testConnect(kafka, { plugins: [source], properties: TEXTS })
+  await using connect = await testConnect(kafka, { plugins: [source], properties: STRINGS })
   await connect.worker.putConnector('large', SOURCE)
   await connect.until(async () => (await connect.offsets('large')).length > 0)
   assert.deepEqual(await fetchOffsets(connect, 'large'), [at])

@@ -14,7 +14,7 @@ export interface Replication {
   readonly upstreamClusters: ReadonlyMap<string, number>
 }
 
-/** Answers the questions of Kafka's MirrorClient about a target cluster. */
+/** Reads what Kafka's MirrorClient reports about a target cluster. */
 export async function describeReplication(
   target: Kafka,
   options?: NamingOptions,

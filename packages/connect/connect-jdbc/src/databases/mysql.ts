@@ -398,9 +398,9 @@ function parseCapacity(
   return type === 'varchar' || type === 'char' ? { kind: 'string', length } : undefined
 }
 
-function limited(parts: readonly string[]): Iterable<string[]> {
+function limited(clauses: readonly string[]): Iterable<string[]> {
   let length = 0
-  return Map.groupBy(parts, (part) =>
-    Math.floor((length += part.length) / MAX_STATEMENT_LENGTH),
+  return Map.groupBy(clauses, (clause) =>
+    Math.floor((length += clause.length) / MAX_STATEMENT_LENGTH),
   ).values()
 }

@@ -23,15 +23,15 @@ export function isUpdatable({ isGenerated, isInsertOnly }: Column): boolean {
   return !isGenerated && isInsertOnly !== true
 }
 
-/** Of `parts`, which has an entry for each column of a write, those that an insert names. */
-export function inserted<T>({ keys, values }: Write, parts: readonly T[]): T[] {
-  return parts.filter((_part, index) => !(keys[index] ?? values[index - keys.length]!).isGenerated)
+/** Of `items`, which has an entry for each column of a write, those that an insert names. */
+export function inserted<T>({ keys, values }: Write, items: readonly T[]): T[] {
+  return items.filter((_item, index) => !(keys[index] ?? values[index - keys.length]!).isGenerated)
 }
 
 /** The same for the columns that an update sets. It needs one, so it may set the key to itself. */
-export function updated<T>({ keys, values }: Write, parts: readonly T[]): T[] {
-  const chosen = parts.slice(keys.length).filter((_part, index) => isUpdatable(values[index]!))
-  return chosen.length > 0 ? chosen : parts.slice(0, keys.length)
+export function updated<T>({ keys, values }: Write, items: readonly T[]): T[] {
+  const chosen = items.slice(keys.length).filter((_item, index) => isUpdatable(values[index]!))
+  return chosen.length > 0 ? chosen : items.slice(0, keys.length)
 }
 
 /** What turns an insert into an upsert in PostgreSQL and SQLite. */

@@ -114,12 +114,12 @@ export class Tables {
       throw new ConnectError(
         `The table ${table.join('.')} does not exist: create it, or set schema.evolution=basic`,
       )
-    const parts: string[] = []
+    const definitions: string[] = []
     for (const [index, field] of fields.entries())
-      parts.push(await buildDefinition(database, field, index < keyCount))
+      definitions.push(await buildDefinition(database, field, index < keyCount))
     const keys = fields.slice(0, keyCount).map(({ name }) => database.quote(name))
-    if (keyCount > 0) parts.push(`PRIMARY KEY (${keys.join(', ')})`)
-    return `CREATE TABLE ${tableText(table, database.quote)} (${parts.join(', ')})`
+    if (keyCount > 0) definitions.push(`PRIMARY KEY (${keys.join(', ')})`)
+    return `CREATE TABLE ${tableText(table, database.quote)} (${definitions.join(', ')})`
   }
 
   async #addition(

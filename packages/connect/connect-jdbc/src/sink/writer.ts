@@ -1,4 +1,4 @@
-import { DataError, refuseRecord } from '@samsa/connect'
+import { DataError, rejectRecord } from '@samsa/connect'
 import type { SinkRecord, SinkTaskContext, TopicPartition } from '@samsa/connect'
 import { DatabaseError, hasFault } from '../databases/database.ts'
 import type { Database, Fault } from '../databases/database.ts'
@@ -278,11 +278,11 @@ export class RowWriter {
   }
 
   #reject(record: SinkRecord, error: unknown): void {
-    if (!(error instanceof DatabaseError)) return refuseRecord(this.#context, record, error)
+    if (!(error instanceof DatabaseError)) return rejectRecord(this.#context, record, error)
     const isRepeatedInsert = error.fault === 'unique' && this.#options.operation === 'insert'
     const advice = isRepeatedInsert ? REPEATED_INSERT : ADVICE[error.fault]
     const message = advice === undefined ? error.message : `${error.message}. ${advice}`
-    refuseRecord(this.#context, record, new DataError(message, { cause: error }))
+    rejectRecord(this.#context, record, new DataError(message, { cause: error }))
   }
 
   #nowMs(): number {

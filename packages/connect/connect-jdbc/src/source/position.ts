@@ -18,14 +18,13 @@ export function partitionOf(table: TableName | undefined): SourcePosition {
 
 /** Checks a stored offset, because it becomes part of a query. Throws ConnectError. */
 export function parsePosition(offset: SourcePosition | null | undefined): Position {
-  for (const [name, value] of Object.entries(offset ?? {}))
-    if (
-      !fields.some((field) => field === name) ||
-      !(typeof value === 'bigint' || Number.isSafeInteger(value))
-    )
+  for (const [name, value] of Object.entries(offset ?? {})) {
+    const isInteger = typeof value === 'bigint' || Number.isSafeInteger(value)
+    if (!isInteger || !fields.some((field) => field === name))
       throw new ConnectError(
         `Invalid offset ${name}=${value}: expected integers with the names ${fields.join(', ')}`,
       )
+  }
   return offset ?? {}
 }
 

@@ -1,16 +1,17 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { parseSettings } from '@samsa/connect'
+import type { Properties } from '@samsa/connect'
 import type { BasicKind } from '../databases/database.ts'
 import { jdbcSource } from '../index.ts'
 import { rowReader } from './row-reader.ts'
 
-function openReader(kind: BasicKind, mode = 'connect') {
+function openReader(kind: BasicKind, more: Properties = {}) {
   const config = parseSettings(jdbcSource.settings, {
     'connection.url': 'jdbc:sqlite::memory:',
     mode: 'bulk',
     'numeric.mapping': 'best_fit',
-    'time.precision.mode': mode,
+    ...more,
   })
   const columns = [
     { name: 'id', kind: 'int32', optional: false },
@@ -33,6 +34,14 @@ test('best_fit rounds no decimal', () => {
   assert.throws(() => read('9999999999999999.99'), /numeric.mapping=none/)
 })
 
+test('a value that SQLite holds against the type of its column is an error', () => {
+  assert.deepEqual(['t', 'f', 'TRUE', '0'].map(openReader('boolean')), [true, false, true, false])
+  assert.throws(() => openReader('boolean')('no'), /neither true nor false/)
+  const read = openReader('decimal', { 'numeric.mapping': 'none' })
+  assert.equal(String(read('1.230')), '1.23')
+  assert.throws(() => read('1.239'), /more digits than the scale 2/)
+})
+
 test('digits below a millisecond are an error, unless they are kept or may be cut', () => {
   for (const [kind, text, iso] of [
     ['timestamp', '1970-01-01 00:00:00.123004', '1970-01-01T00:00:00.123004Z'],
@@ -41,7 +50,7 @@ test('digits below a millisecond are an error, unless they are kept or may be cu
   ] as const) {
     assert.throws(() => openReader(kind)(text), /column v .*id=7: .*time.precision.mode/)
     assert.deepEqual(openReader(kind)(text.replace('004', '000')), new Date(123))
-    assert.deepEqual(openReader(kind, 'truncate')(text), new Date(123))
-    assert.equal(openReader(kind, 'isostring')(text), iso)
+    assert.deepEqual(openReader(kind, { 'time.precision.mode': 'truncate' })(text), new Date(123))
+    assert.equal(openReader(kind, { 'time.precision.mode': 'isostring' })(text), iso)
   }
 })

@@ -122,14 +122,11 @@ function createParser({ kind, scale = 0 }: SourceColumn, zone: TimeZone): Parser
     case 'bytes':
       return (cell) => (cell instanceof Uint8Array ? cell : Buffer.from(String(cell)))
     case 'boolean':
-      return (cell) =>
-        cell === 't' ||
-        (cell !== 'f' &&
-          (cell instanceof Uint8Array ? cell[0] !== 0 : !/^(0|false)$/i.test(String(cell))))
+      return toBoolean
     case 'int64':
       return integerOf
     case 'decimal':
-      return (cell) => Decimal.parse(textOf(cell)).withScale(scale)
+      return (cell) => toDecimal(textOf(cell), scale)
     case 'time':
       return (cell) =>
         dateAt(typeof cell === 'bigint' ? cell : parseTimestamp(`1970-01-01 ${String(cell)}`))
@@ -145,6 +142,22 @@ function createParser({ kind, scale = 0 }: SourceColumn, zone: TimeZone): Parser
         return number
       }
   }
+}
+
+/** PostgreSQL has `t` and `f`, and MySQL one bit. A column of SQLite can hold anything. */
+function toBoolean(cell: Cell): boolean {
+  if (cell === 't' || cell === 'f') return cell === 't'
+  const text = String(cell instanceof Uint8Array ? cell[0] : cell)
+  if (/^(1|true|0|false)$/i.test(text)) return /^(1|true)$/i.test(text)
+  throw new DataError(`${text} is neither true nor false`)
+}
+
+/** SQLite does not apply the scale of a column. */
+function toDecimal(text: string, scale: number): Decimal {
+  const exact = Decimal.parse(text)
+  const scaled = exact.withScale(scale)
+  if (exact.scale <= scale || scaled.equals(exact)) return scaled
+  throw new DataError(`${text} has more digits than the scale ${scale}`)
 }
 
 /** A number where that is exact, since it is cheaper than a bigint. */

@@ -147,7 +147,7 @@ export const sourceSettings = {
   }),
   'validate.non.null': setting.boolean({
     default: true,
-    doc: 'Whether a table is refused if those columns allow null. Rows with null are never read.',
+    doc: 'Whether a table is rejected if those columns allow null. Rows with null are never read.',
     importance: 'LOW',
   }),
   'numeric.mapping': setting.choice(['none', 'precision_only', 'best_fit'], {
@@ -193,6 +193,7 @@ export function sourceProblems(config: SourceConfig): Properties {
   const hasPatterns = config['table.include.list'].length + config['table.exclude.list'].length > 0
   const hasTimeColumns =
     config['timestamp.column.name'].length + config['timestamp.columns.mapping'].length > 0
+  const needsIdColumn = mode.endsWith('incrementing') && query !== ''
   const mapping = (['timestamp.columns.mapping', 'incrementing.column.mapping'] as const).find(
     (key) => config[key].length > 0,
   )
@@ -222,9 +223,7 @@ export function sourceProblems(config: SourceConfig): Properties {
       !hasTimeColumns && {
         'timestamp.column.name': `The mode ${mode} needs this column`,
       }),
-    ...(mode.endsWith('incrementing') &&
-      query !== '' &&
-      config['incrementing.column.name'] === '' && {
+    ...(needsIdColumn && config['incrementing.column.name'] === '' && {
         'incrementing.column.name': `A query in the mode ${mode} needs this column`,
       }),
   }

@@ -87,7 +87,7 @@ export class Routes {
 
   /** The name that the sink writes to, before the database folds its case. */
   copyOf(table: TableName, topic: string, database: string): string {
-    const parts: Properties = {
+    const variables: Properties = {
       schema: table.at(-2) ?? '',
       table: table.at(-1) ?? '',
       db: database,
@@ -95,7 +95,7 @@ export class Routes {
     return this.sink
       .tableOf(route(this.#sinkSteps, topic))
       .replace(/\$\{source\.(\w+)\}/g, (variable, part: string) => {
-        if (Object.hasOwn(parts, part)) return parts[part]!.replaceAll('.', '_')
+        if (Object.hasOwn(variables, part)) return variables[part]!.replaceAll('.', '_')
         throw new ConnectError(
           `Cannot resolve ${variable}: name the tables with --table TABLE=COPY`,
         )

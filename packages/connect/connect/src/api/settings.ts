@@ -141,7 +141,8 @@ export function parseSetting(
   }
   const initial = described.default
   if (initial === undefined) throw missingRequired(name)
-  if (initial === null || (typeof initial === 'string' && described.type === 'STRING'))
+  const isPlainString = typeof initial === 'string' && described.type === 'STRING'
+if (initial === null || isPlainString)
     return { value: initial, text: initial }
   return parseValue(name, described.type, String(initial))
 }

@@ -121,7 +121,7 @@ export const sourceSettings = {
     ...exactlyOnce(2, 'Exactly once support', 'MEDIUM', 'SHORT'),
     default: 'requested',
     valid: valid.oneOfIgnoringCase('REQUIRED', 'REQUESTED'),
-    doc: 'With required, the configuration is refused unless worker and connector support exactly-once.',
+    doc: 'With required, the configuration is rejected unless worker and connector support exactly-once.',
   }),
   'transaction.boundary': setting.string({
     ...exactlyOnce(3, 'Transaction Boundary', 'MEDIUM', 'SHORT'),

@@ -156,7 +156,8 @@ export class ValidationReport {
       const message = `Invalid value for configuration '${name}': the value resolved from the config provider reference failed validation`
       return { value: isHidden ? REDACTED : given, errors: errors.length > 0 ? [message] : [] }
     }
-    if ((described?.type !== 'PASSWORD' && !isHidden) || value === null) return { value, errors }
+    const isRedacted = described?.type === 'PASSWORD' || isHidden
+if (!isRedacted || value === null) return { value, errors }
     return {
       value: REDACTED,
       errors: errors.map((message) =>

@@ -89,7 +89,7 @@ export const workerSettings = {
   listeners: setting.list({
     default: ['http://:8083'],
     valid: valid.listOf({ empty: false }),
-    doc: 'URLs of the REST API. Without a host: all interfaces if clients log in or authentication.method=NONE, otherwise loopback.',
+    doc: 'URLs of the REST API. Without a host: all interfaces if clients authenticate or authentication.method=NONE, otherwise loopback.',
   }),
   'admin.listeners': setting.list({
     default: null,
@@ -113,11 +113,11 @@ export const workerSettings = {
   }),
   'authentication.method': setting.choice(['NONE', 'BASIC', 'SSL'], {
     default: null,
-    doc: 'How REST clients log in. By default in the same way as the worker does at the cluster.',
+    doc: 'How REST clients authenticate. By default in the same way as the worker does at the cluster.',
   }),
   'http.allowed.hosts': setting.list({
     default: [],
-    doc: 'Host names besides localhost under which a worker without logins answers.',
+    doc: 'Host names besides localhost under which a worker without authentication responds.',
   }),
   'connector.file.directories': setting.list({
     default: null,

@@ -68,7 +68,8 @@ export const booleanConverter = universalConverter('converters.BooleanConverter'
   const schema = Schema.boolean(optional)
   return {
     write(given, value) {
-      if ((given ?? schema).type !== 'boolean' || (value !== null && typeof value !== 'boolean'))
+      const isBoolean = value === null || typeof value === 'boolean'
+if ((given ?? schema).type !== 'boolean' || !isBoolean)
         throw rejection('BooleanConverter', schema, given, value)
       return value === null ? null : Uint8Array.of(Number(value))
     },
@@ -86,7 +87,8 @@ export const byteArrayConverter = universalConverter('converters.ByteArrayConver
   const schema = Schema.bytes(optional)
   return {
     write(given, value) {
-      if ((given ?? schema).type === 'bytes' && (value === null || value instanceof Uint8Array))
+      const isBytes = value === null || value instanceof Uint8Array
+if ((given ?? schema).type === 'bytes' && isBytes)
         return value
       throw rejection('ByteArrayConverter', schema, given, value)
     },

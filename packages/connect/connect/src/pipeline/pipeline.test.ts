@@ -173,7 +173,7 @@ test('a dead letter has the original bytes and the headers of KIP-298', async ()
     [record.topic, record.originalTopic, toPlain(record.value), record.headers[0]?.value],
     ['routed', 'in', { a: 1n }, '007'],
   )
-  sink.reportError?.(record, new DataError('refused'))
+  sink.reportError?.(record, new DataError('rejected'))
   const { headers = [], ...letter } = letters[0]!
   assert.deepEqual(letter, {
     topic: 'dead',
@@ -195,8 +195,8 @@ test('a dead letter has the original bytes and the headers of KIP-298', async ()
       '.stage=TASK_PUT',
       '.class.name=org.apache.kafka.connect.sink.SinkTask',
       '.exception.class.name=org.apache.kafka.connect.errors.DataException',
-      '.exception.message=refused',
-      '.exception.stacktrace=DataError: refused',
+      '.exception.message=rejected',
+      '.exception.stacktrace=DataError: rejected',
     ],
   )
 })

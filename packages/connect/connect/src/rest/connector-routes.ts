@@ -242,14 +242,14 @@ function list({ services }: Call, expand: readonly string[]): Reply {
   if (expand.length === 0)
     return json(inJavaOrder(connectors.keys(), javaHashCode, javaBucketCount(connectors.size, 1)))
   const expanded = [...connectors].flatMap(([name, stored]) => {
-    const parts = {
+    const expanded = {
       ...(expand.includes('status') && { status: connectorStatus(services, name) }),
       ...(expand.includes('owner') && {
         owner: services.config.ownerOf(stored.config)?.principal ?? null,
       }),
       ...(expand.includes('info') && { info: connectorInfo(services, name, stored) }),
     }
-    return Object.values(parts).includes(undefined) ? [] : [[name, parts]]
+    return Object.values(expanded).includes(undefined) ? [] : [[name, expanded]]
   })
   return json(Object.fromEntries(expanded))
 }

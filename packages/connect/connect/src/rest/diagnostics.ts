@@ -19,7 +19,7 @@ const PEER_MS = 5000
  */
 export interface Diagnostics {
   readonly worker_id: string
-  /** Why the worker has not answered. */
+  /** Why the worker has not responded. */
   readonly error?: string
   /** Those of the connector itself have the task -1. */
   readonly warnings: readonly { readonly task: number; readonly message: string }[]

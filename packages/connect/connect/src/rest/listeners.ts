@@ -25,7 +25,7 @@ export interface Endpoint {
 
 /**
  * A client of the REST API can read and write the worker's files, so it is only open to the network
- * with logins or by request.
+ * with authentication or by request.
  */
 export function parseListener(key: string, text: string, mayBeOpen: boolean): Endpoint {
   const [, scheme, host = '', port] =
@@ -34,7 +34,7 @@ export function parseListener(key: string, text: string, mayBeOpen: boolean): En
     throw invalidValue(key, text, 'Expected http://host:port or https://host:port')
   if (!mayBeOpen && host !== '' && !isLoopback(host))
     throw new ConfigException(
-      `Without logins the worker listens only on loopback. To open ${text} to everyone, set authentication.method=NONE`,
+      `Without authentication the worker listens only on loopback. To open ${text} to everyone, set authentication.method=NONE`,
     )
   return {
     scheme: scheme.toLowerCase(),
@@ -92,7 +92,7 @@ export function tlsNetwork(
     clientAuth !== 'none' &&
     (ssl.sslTruststoreLocation ?? ssl.sslTruststoreCertificates) === undefined
   )
-    throw new ConfigException(`Client certificates need ${prefix}ssl.truststore.location`)
+    throw new ConfigException(`mTLS needs ${prefix}ssl.truststore.location`)
   return worldWithTls(world, { ...ssl, ssl: true, clientAuth }, (message) => log.warn(message))
     .network
 }

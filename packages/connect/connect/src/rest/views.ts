@@ -54,7 +54,7 @@ export function stateInfo(
 }
 
 /**
- * With `restart`, shows the parts that it covers as RESTARTING. Undefined if the connector has no
+ * With `restart`, shows the connector and tasks that it covers as RESTARTING. Undefined if the connector has no
  * status yet.
  */
 export function connectorStatus(

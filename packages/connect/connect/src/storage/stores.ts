@@ -113,7 +113,8 @@ export class Stores {
       properties['offsets.storage.topic']?.trim() ??
       (config.isExactlyOnce ? shared.topic : undefined)
     const isSameCluster = config.isOwnCluster(clientProperties('producer')['bootstrap.servers'])
-    if (distributed === undefined || name === undefined || (name === shared.topic && isSameCluster))
+    const isShared = name === undefined || (name === shared.topic && isSameCluster)
+if (distributed === undefined || isShared)
       return new ConnectorOffsets(connector, shared)
     const state = new OffsetState()
     const options = this.#topicOptions('offset', distributed)

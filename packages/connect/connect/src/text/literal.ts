@@ -154,14 +154,15 @@ function unify(items: readonly SchemaAndValue[]): Column | undefined {
   if (hasMixedTypes) return mixed(items)
   if (schemas.length < items.length) return undefined
   const widen = (value: Value): Value => {
-    if (!isNumberType(type) || (typeof value !== 'number' && typeof value !== 'bigint'))
+    const isNumber = typeof value === 'number' || typeof value === 'bigint'
+if (!isNumberType(type) || !isNumber)
       return value
     return name === undefined ? narrow(type, value) : numberToDate(widest, value)
   }
   const misfits = ({ value }: SchemaAndValue): boolean =>
     value instanceof Date
       ? name === undefined
-      : name === logicalNames.time && (Number(value) < 0 || Number(value) > DAY_MS)
+      : name === logicalNames.time && isOutsideDay(Number(value))
   if (items.some(misfits)) return undefined
   return {
     schema: widest,
@@ -204,4 +205,8 @@ function number(token: string): SchemaAndValue | undefined {
   return Number.isFinite(single)
     ? { schema: Schema.float32(), value: single }
     : { schema: Schema.float64(), value: near }
+}
+
+function isOutsideDay(ms: number): boolean {
+  return ms < 0 || ms > DAY_MS
 }

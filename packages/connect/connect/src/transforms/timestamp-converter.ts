@@ -147,7 +147,8 @@ function createConversion(
 
   function toMilliseconds(value: Value): bigint {
     if (value instanceof Date) return BigInt(epochMs(value))
-    if (typeof value === 'bigint' || (typeof value === 'number' && typeOf(value) === 'int64'))
+    const isInt64 = typeof value === 'bigint' || (typeof value === 'number' && typeOf(value) === 'int64')
+if (isInt64)
       return fromUnits(BigInt(value))
     if (typeof value !== 'string')
       throw new DataError(

@@ -29,7 +29,7 @@ export class Leader {
     this.#peers = peers
   }
 
-  /** Waits for a running rebalance, where Apache Connect answers 409 at once. */
+  /** Waits for a running rebalance, where Apache Connect returns 409 at once. */
   async settled(): Promise<void> {
     if (await this.#services.changes.until(() => this.#membership.isSettled, REBALANCE_WAIT_MS))
       return
@@ -202,7 +202,7 @@ export class Leader {
       if (reply.status >= 300)
         throw new HttpError(
           reply.status,
-          `The leader at ${error.url} has refused ${path}: ${reply.body}`,
+          `The leader at ${error.url} has rejected ${path}: ${reply.body}`,
         )
       await this.#services.stores.log('config').catchUp()
     }

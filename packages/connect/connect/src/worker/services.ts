@@ -25,7 +25,7 @@ import type { WorkerOptions } from './worker-options.ts'
 
 const PLUGIN_CALL_MS = 60_000
 
-/** What all parts of a worker use. */
+/** What all components of a worker use. */
 export class Services {
   readonly config: WorkerConfig
   readonly world: World

@@ -49,7 +49,8 @@ export class Supervisor {
     const work = this.#isClosed ? new Set<WorkId>() : this.#membership.work
     const follow = async (id: WorkId): Promise<void> => {
       const wanted = work.has(id) ? this.#wanted(id) : undefined
-      const unit = this.units.get(id) ?? (wanted && this.#add(id))
+      if (wanted !== undefined && !this.units.has(id)) this.#add(id)
+const unit = this.units.get(id)
       const stopped = unit?.update(wanted)
       if (unit === undefined || wanted !== undefined) return
       await stopped

@@ -169,10 +169,10 @@ export class RemoteTopics {
           entry.source !== 'STATIC_BROKER_CONFIG' &&
           this.#copiesConfig(entry.name),
       )
-      .map(({ name, value, isDefault }) =>
-        value === null || (isDefault && !copiesDefaults)
-          ? { name, operation: 'DELETE' }
-          : { name, operation: 'SET', value },
+      .map(({ name, value, isDefault }) => {
+const isCopied = copiesDefaults || !isDefault
+return value !== null && isCopied ? { name, operation: 'SET', value } : { name, operation: 'DELETE' }
+}
       )
   }
 }

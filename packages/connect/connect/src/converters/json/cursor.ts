@@ -44,9 +44,9 @@ export class JsonCursor {
   peek(): number {
     for (const { text } = this; this.at < text.length; this.at++) {
       const code = text.charCodeAt(this.at)
-      const isNoWhitespace =
-        code > 0x20 || (code !== 0x20 && code !== 0x0a && code !== 0x0d && code !== 0x09)
-      if (isNoWhitespace) return code
+      if (code > 0x20) return code
+const isWhitespace = code === 0x20 || code === 0x0a || code === 0x0d || code === 0x09
+if (!isWhitespace) return code
     }
     return -1
   }
@@ -121,8 +121,11 @@ export class JsonCursor {
     let at = first
     let value = 0
     let code = 0
-    for (; at < text.length && (code = text.charCodeAt(at)) >= 0x30 && code <= 0x39; at++)
-      value = value * 10 + (code - 0x30)
+    for (; at < text.length; at++) {
+code = text.charCodeAt(at)
+if (code < 0x30 || code > 0x39) break
+value = value * 10 + (code - 0x30)
+}
     const isShortInteger =
       at > first && at - first <= 15 && code !== 0x2e && code !== 0x45 && code !== 0x65
     if (isShortInteger) {

@@ -153,7 +153,8 @@ function dateReader(schema: Schema): ReadPresent {
   const wide = schema.name === logicalNames.timestamp
   return (cursor, kind) => {
     const number = kind === 'NUMBER' ? cursor.number() : undefined
-    if (typeof number === 'number' && (wide || number === (number | 0)))
+    const isInRange = typeof number === 'number' && (wide || number === (number | 0))
+if (isInRange)
       return numberToDate(schema, number)
     if (typeof number === 'bigint' && wide)
       return numberToDate(schema, narrowInRange('int64', number))

@@ -93,10 +93,10 @@ function typedWriter(schema: Schema, options: JsonOptions, otherwise: JsonWriter
     case 'struct':
       return structWriter(schema, options, otherwise)
     default:
-      return (out, value) =>
-        (typeof value === 'number' || typeof value === 'bigint') && fits(schema, value)
-          ? out.integer(value)
-          : otherwise(out, value)
+      return (out, value) => {
+const isNumber = typeof value === 'number' || typeof value === 'bigint'
+return isNumber && fits(schema, value) ? out.integer(value) : otherwise(out, value)
+}
   }
 }
 
@@ -144,7 +144,8 @@ function structWriter(
   )
   const fieldWriters = schema.fields.map((field) => jsonWriter(field.schema, options))
   return (out, value) => {
-    if (!(value instanceof Struct) || (value.schema !== schema && !fits(schema, value)))
+    const isFitting = value instanceof Struct && (value.schema === schema || fits(schema, value))
+if (!isFitting)
       return otherwise(out, value)
     const { values } = value
     let index = 0

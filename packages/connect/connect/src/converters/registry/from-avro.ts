@@ -194,13 +194,8 @@ function convertPrimitive(
 function convertField({ type, default: given }: AvroField, walk: TypeWalk): Incoming {
   const incoming = convertType(type, walk)
   const kind = incoming.schema.type
-  if (
-    given === undefined ||
-    given === null ||
-    given instanceof Map ||
-    Array.isArray(given) ||
-    kind === 'struct'
-  )
+  const isComposite = given instanceof Map || Array.isArray(given) || kind === 'struct'
+if (given === undefined || given === null || isComposite)
     return incoming
   const text = typeof given === 'object' ? given.text : given
   const plain =

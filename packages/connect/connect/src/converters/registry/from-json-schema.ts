@@ -56,7 +56,7 @@ const primitives = new Map<unknown, readonly PrimitiveType[]>([
   ['number', ['float64', 'float32', 'bytes']],
 ])
 
-/** A part that can be anything becomes its JSON text. */
+/** A subschema that can be anything becomes its JSON text. */
 const freeForm: Incoming = {
   schema: Schema.string({ optional: true }),
   read: (plain: unknown) =>
@@ -311,10 +311,10 @@ function union(choices: readonly Incoming[]): Incoming {
   }
 }
 
-/** `allOf` joins the fields of objects. Otherwise its first part with a type decides. */
-function merged(parts: readonly Incoming[]): Incoming {
-  const objects = parts.filter(({ schema }) => schema.type === 'struct')
-  if (objects.length < 2) return objects[0] ?? parts.find((part) => part !== freeForm) ?? freeForm
+/** `allOf` joins the fields of objects. Otherwise its first subschema with a type decides. */
+function merged(subschemas: readonly Incoming[]): Incoming {
+  const objects = subschemas.filter(({ schema }) => schema.type === 'struct')
+  if (objects.length < 2) return objects[0] ?? subschemas.find((subschema) => subschema !== freeForm) ?? freeForm
   const fields = objects.flatMap(({ schema }) => (schema.type === 'struct' ? schema.fields : []))
   const schema = Schema.struct(new Map(fields.map((field) => [field.name, field.schema])))
   const positions = schema.fields.map(({ name }) =>

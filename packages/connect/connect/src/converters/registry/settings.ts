@@ -22,9 +22,9 @@ export const registrySettings = {
   'basic.auth.user.info': setting.password({
     aliases: ['schema.registry.basic.auth.user.info'],
     default: null,
-    doc: 'The login as `user:password`.',
+    doc: 'The credentials as `user:password`.',
   }),
-  'bearer.auth.token': setting.password({ default: null, doc: 'A token to log in with.' }),
+  'bearer.auth.token': setting.password({ default: null, doc: 'A token to authenticate with.' }),
   'auto.register.schemas': setting.boolean({
     default: true,
     doc: 'Whether new schemas are registered. Otherwise they must exist.',

@@ -207,7 +207,8 @@ function toAnything(value: Value): Plain {
       map: Array.from(map, ([key, item]) => ({ key: toAnything(key), value: toAnything(item) })),
     }
   const type = typeOf(value)
-  if (type === undefined || type === 'struct' || type === 'array' || type === 'map')
+  const isComposite = type === 'struct' || type === 'array' || type === 'map'
+if (type === undefined || isComposite)
     throw new DataError(`A value of class ${classOf(value)} needs a schema`)
   return { [primitives[type]]: unsized(value) }
 }

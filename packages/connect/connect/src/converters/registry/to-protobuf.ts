@@ -62,7 +62,8 @@ export function protobufMapping(
   options: ProtobufOptions,
   useDefaults: boolean,
 ): Outgoing {
-  if (root === null || root.type === 'array' || root.type === 'map' || logicalOf(root))
+  const isRepeated = root?.type === 'array' || root?.type === 'map'
+if (root === null || isRepeated || logicalOf(root))
     throw new DataError(
       `Protobuf needs a struct or a primitive with a schema, not ${root?.name ?? root?.type ?? 'a value without one'}`,
     )

@@ -11,7 +11,7 @@ const isPlaceholder = placeholderTest('__debezium_unavailable_value')
  * log. Without either, it is thrown with the position of the record. Any other error is thrown as
  * it is.
  */
-export function refuseRecord(
+export function rejectRecord(
   { reportError }: Pick<SinkTaskContext, 'reportError'>,
   record: SinkRecord,
   error: unknown,
@@ -28,7 +28,7 @@ export function refuseRecord(
  * For a sink that replaces a stored row with `row`. Throws DataError if a field has Debezium's
  * placeholder for a large value that an update has not changed, which would overwrite that value.
  */
-export function refusePlaceholders(row: Value): void {
+export function rejectPlaceholders(row: Value): void {
   const name =
     row instanceof Struct
       ? row.schema.fields[row.values.findIndex(isPlaceholder)]?.name

@@ -95,7 +95,11 @@ async function rejections(
 }
 
 /** The keys that choose topics, collections and ids. */
-async function routes({ kafka, worker, log }: Pipeline, server: MongoServer, client: MongoClient): Promise<void> {
+async function routes(
+  { kafka, worker, log }: Pipeline,
+  server: MongoServer,
+  client: MongoClient,
+): Promise<void> {
   const crm = client.db('crm')
   await crm.collection('people').insertOne({ born: new Date(5), visits: EVERY_TYPE.long })
   await crm.collection('firms').insertOne({ name: 'Samsa' })
@@ -129,10 +133,18 @@ async function routes({ kafka, worker, log }: Pipeline, server: MongoServer, cli
   const count = (database: string, name: string, filter: object) => () =>
     client.db(database).collection(name).countDocuments(filter)
   await becomes('the number of people', count('copy', 'staff', { _id: /^[\da-f-]{36}$/ }), 1)
-  await becomes('the number of firms', count('other', 'companies', { _id: { $type: 'binData' } }), 1)
+  await becomes(
+    'the number of firms',
+    count('other', 'companies', { _id: { $type: 'binData' } }),
+    1,
+  )
 
   await kafka.createTopic('orphans')
-  const update = { operationType: 'update', documentKey: { _id: 1 }, updateDescription: { updatedFields: { a: 1 }, removedFields: [] } }
+  const update = {
+    operationType: 'update',
+    documentKey: { _id: 1 },
+    updateDescription: { updatedFields: { a: 1 }, removedFields: [] },
+  }
   await kafka.produce('orphans', JSON.stringify(update))
   await worker.put('orphans', {
     ...connector('Sink', server),
@@ -140,8 +152,13 @@ async function routes({ kafka, worker, log }: Pipeline, server: MongoServer, cli
     topics: 'orphans',
     'change.data.capture.handler': 'ChangeStreamHandler',
   })
-  await becomes('the report of a missing document', async () => /collection lacks.*orphans-0 at offset 0/.test(worker.output), true)
-  for (const name of ['crm', 'crm-in', 'orphans']) await worker.request('DELETE', `/connectors/${name}`)
+  await becomes(
+    'the report of a missing document',
+    async () => /collection lacks.*orphans-0 at offset 0/.test(worker.output),
+    true,
+  )
+  for (const name of ['crm', 'crm-in', 'orphans'])
+    await worker.request('DELETE', `/connectors/${name}`)
 }
 
 /** One copy is made from change events in JSON, and one from whole documents in BSON. */

@@ -98,7 +98,11 @@ async function byteArrays({ kafka, worker, log }: Pipeline, server: S3Server): P
       's3.compression.type': 'gzip',
       's3.compression.level': level,
     })
-    await becomes(`the number of objects of ${name}`, async () => (await server.objects(name)).size, 1)
+    await becomes(
+      `the number of objects of ${name}`,
+      async () => (await server.objects(name)).size,
+      1,
+    )
     await worker.request('DELETE', `/connectors/${name}`)
     for (const [key, bytes] of await server.objects(name))
       log.equal(

@@ -119,11 +119,18 @@ async function aliases({ kafka, worker, log }: Pipeline, server: SearchServer): 
     'drop.invalid.message': 'true',
   }
   await worker.put('absent', { ...config, 'topic.index.map': 'routed:absent' })
-  await becomes('the report of a missing alias', async () => worker.output.includes('no index or alias absent'), true)
+  await becomes(
+    'the report of a missing alias',
+    async () => worker.output.includes('no index or alias absent'),
+    true,
+  )
   await server.request('PUT', 'stock-1', { aliases: { stock: {} } })
   await worker.put('routed', { ...config, 'topic.to.external.resource.mapping': 'routed:stock' })
   await becomes('the index behind the alias', () => documents(server, 'stock-1'), { a: { x: 1 } })
-  log.check('the dropped record is logged', /skipped.*drop.invalid.message.*routed-0 at offset 0/.test(worker.output))
+  log.check(
+    'the dropped record is logged',
+    /skipped.*drop.invalid.message.*routed-0 at offset 0/.test(worker.output),
+  )
   for (const name of ['absent', 'routed']) await worker.request('DELETE', `/connectors/${name}`)
 }
 

@@ -54,9 +54,14 @@ function serverChecks(server: Database, folder: string): Record<string, Check> {
       await rig.sql(
         `CREATE TABLE $t (${types.map(([type], index) => `c${index} ${type}`).join()}); INSERT INTO $t VALUES (${types.map(([, literal]) => literal).join()})`,
       )
-      assert.deepEqual(toJsonStrings(await (await rig.source({ mode: 'bulk', 'time.precision.mode': 'truncate' }))()), [
-        `{${types.map(([, , json], index) => `"c${index}":${json}`).join()}}`,
-      ])
+      assert.deepEqual(
+        toJsonStrings(
+          await (
+            await rig.source({ mode: 'bulk', 'time.precision.mode': 'truncate' })
+          )(),
+        ),
+        [`{${types.map(([, , json], index) => `"c${index}":${json}`).join()}}`],
+      )
     },
     async 'an identity is copied, and a domain cuts no value'(rig) {
       if (server.kind !== 'postgresql') return

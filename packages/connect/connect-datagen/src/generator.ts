@@ -168,7 +168,10 @@ function singleGenerator(
   }
   if (type.kind === 'map') {
     const [keys, values] = [
-      withOptions({ schema: Schema.string(), generate: randomStrings(hints.keys ?? {}) }, hints.keys ?? {}),
+      withOptions(
+        { schema: Schema.string(), generate: randomStrings(hints.keys ?? {}) },
+        hints.keys ?? {},
+      ),
       inner(type.values),
     ]
     const entries = several(hints, (draw) => [keys.generate(draw), values.generate(draw)] as const)

@@ -77,7 +77,9 @@ test('a topic can be mapped to an index', () => {
 
 test('a configuration that asks for TLS needs it for each node', () => {
   const problems = (urls: string) =>
-    findProblems(parseSettings(settings, { 'connection.url': urls, 'elastic.security.protocol': 'SSL' }))
+    findProblems(
+      parseSettings(settings, { 'connection.url': urls, 'elastic.security.protocol': 'SSL' }),
+    )
   assert.deepEqual(problems('https://a,https://b'), {})
   assert.deepEqual(Object.keys(problems('https://a,http://b')), ['connection.url'])
 })

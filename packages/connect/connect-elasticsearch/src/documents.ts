@@ -114,7 +114,7 @@ export interface Mapping {
 export function missingMapping(schema: Schema, existing: Mapping | undefined): Mapping | undefined {
   if (schema.type === 'array') return missingMapping(schema.items, existing)
   const mayGetFields = existing === undefined || existing.properties !== undefined
-if (schema.type === 'struct' && mayGetFields) {
+  if (schema.type === 'struct' && mayGetFields) {
     const known = new Map(Object.entries(existing?.properties ?? {}))
     const added = schema.fields
       .map(({ name, schema: field }) => [name, missingMapping(field, known.get(name))])

@@ -106,8 +106,7 @@ export class ElasticsearchTask implements SinkTask {
    */
   async #prepareIndex({ index, record: { topic, valueSchema: schema } }: Action): Promise<void> {
     if (schema?.type !== 'struct' || this.#mapped.get(schema)?.has(index)) return
-if (this.#config['schema.ignore'] || this.#config['topic.schema.ignore'].includes(topic))
-      return
+    if (this.#config['schema.ignore'] || this.#config['topic.schema.ignore'].includes(topic)) return
     const path = encodeURIComponent(index)
     await retrying(this.#config, this.#context, async () => {
       if ((await this.#send('HEAD', path)).status === 404) {

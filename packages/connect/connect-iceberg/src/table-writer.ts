@@ -167,9 +167,8 @@ export class TableWriter {
   /** The export continues if this fails. */
   async #expire(table: Table): Promise<void> {
     if (!this.#config['iceberg.tables.expire-snapshots-enabled']) return
-const isDue = this.#commits++ % COMMITS_PER_EXPIRY === 0
-if (!isDue)
-      return
+    const isDue = this.#commits++ % COMMITS_PER_EXPIRY === 0
+    if (!isDue) return
     const subject = `expiry of ${this.#name}`
     try {
       this.#use(await expireSnapshots(this.#catalog, table))

@@ -111,7 +111,7 @@ export function checkDate(text: string): void {
     new Date(Date.UTC(2000 + (Number(text.slice(0, 4)) % 400), month - 1, day)).getUTCDate() === day
   // The leap years before Christ have other numbers.
   const isInMonth = isValid || text.endsWith('BC')
-if (month === 0 || day === 0 || !isInMonth)
+  if (month === 0 || day === 0 || !isInMonth)
     throw new DataError(`${text.slice(0, 10)} is not a date`)
 }
 

@@ -46,17 +46,17 @@ export const constraintChecks: Readonly<Record<string, Check>> = {
       (await rig.sink(IMPATIENT))(plain, { topic: parent }),
       /offset 0: .*would cascade.*delete.cascade.enabled=true/,
     )
-    await (await rig.sink({ 'delete.cascade.enabled': 'true' }))(plain, { topic: parent })
+    await (
+      await rig.sink({ 'delete.cascade.enabled': 'true' })
+    )(plain, { topic: parent })
     assert.deepEqual(await rig.rows(), ['3|a|null'])
   },
 
   async 'the changes of a cascade follow its delete'(rig) {
     const [parent, child, grandchild] = await createFamily(rig, 'CASCADE')
-    await (await rig.sink())([
-      logged(parent, 1, 1, null),
-      logged(child, 2, 3, null),
-      logged(grandchild, 3, 4, null),
-    ])
+    await (
+      await rig.sink()
+    )([logged(parent, 1, 1, null), logged(child, 2, 3, null), logged(grandchild, 3, 4, null)])
     assert.deepEqual([await readFamily(rig), rig.skipped], ['2', []])
   },
 
@@ -70,7 +70,9 @@ export const constraintChecks: Readonly<Record<string, Check>> = {
     ])
     assert.deepEqual(await rig.sql('SELECT id FROM $t ORDER BY 1'), ['1', '2', '4', '5'])
     await oneOfTwo([[2, null]])
-    await (await rig.sink())([[4, null]])
+    await (
+      await rig.sink()
+    )([[4, null]])
     assert.deepEqual(await rig.rows(), [])
   },
 
@@ -95,7 +97,9 @@ export const constraintChecks: Readonly<Record<string, Check>> = {
       else names.set(id, name)
       return [id, isTaken ? null : item(name, qty)]
     })
-    await (await rig.sink())(entries)
+    await (
+      await rig.sink()
+    )(entries)
     const expected = await rig.rows()
     for (const from of [0, 13, 29]) {
       const put = await rig.sink()
@@ -103,6 +107,12 @@ export const constraintChecks: Readonly<Record<string, Check>> = {
       assert.deepEqual([await rig.rows(), rig.warnings.get('constraint')], [expected, undefined])
     }
     assert.notDeepEqual(rig.skipped, [])
-    await assert.rejects((await rig.sink({ 'insert.mode': 'insert' }))([[7, item('x')], [7, item('y')]]), /offset 1: .*insert.mode=upsert/)
+    await assert.rejects(
+      (await rig.sink({ 'insert.mode': 'insert' }))([
+        [7, item('x')],
+        [7, item('y')],
+      ]),
+      /offset 1: .*insert.mode=upsert/,
+    )
   },
 }

@@ -99,8 +99,11 @@ export const sourceChecks: Readonly<Record<string, Check>> = {
     const records = await (await rig.source({ ...precise, mode: 'bulk' }))()
     const put = await rig.sink({ 'table.name.format': `${rig.table}c` })
     await put(records.map(({ value }, id) => [id, value]))
-    const copied = await (await rig.source({ ...precise, mode: 'bulk', 'table.whitelist': `${rig.table}c` }))()
-    const times = (list: SourceRecord[]) => list.map(({ value }) => Date.parse(String((value as Struct).get('at'))))
+    const copied = await (
+      await rig.source({ ...precise, mode: 'bulk', 'table.whitelist': `${rig.table}c` })
+    )()
+    const times = (list: SourceRecord[]) =>
+      list.map(({ value }) => Date.parse(String((value as Struct).get('at'))))
     assert.deepEqual(times(copied), times(records))
     assert.equal((copied[2]!.value as Struct).get('at'), '2024-07-01T12:00:02.000001Z')
   },
@@ -115,7 +118,7 @@ export const sourceChecks: Readonly<Record<string, Check>> = {
     ] as const) {
       const config = { ...timed, mode, 'db.timezone': 'Europe/Prague' }
       const records = await (await rig.source(config))()
-      assert.equal(toJsonStrings(records)[0], `{"id":1,"at":${Date.parse('2024-07-01T10:00:01Z')}}`)
+      assert.equal(toJsonStrings(records)[0], '{"id":1,"at":"2024-07-01T10:00:01Z"}')
       const rests = []
       for (const { sourceOffset } of records)
         rests.push(

@@ -17,10 +17,11 @@ const dateFields: Readonly<Record<string, (date: Date) => number>> = {
 
 export function pathFormatProblem(format: string): string | undefined {
   for (const [token, , letter] of format.matchAll(TOKENS)) {
-if (letter === undefined) continue
-const isNumeric = letter in dateFields && !token.startsWith('MMM')
-if (!isNumeric) return `${token} is not supported: use YYYY, MM, dd, HH, mm, ss and 'quoted text'`
-}
+    if (letter === undefined) continue
+    const isNumeric = letter in dateFields && !token.startsWith('MMM')
+    if (!isNumeric)
+      return `${token} is not supported: use YYYY, MM, dd, HH, mm, ss and 'quoted text'`
+  }
   return undefined
 }
 

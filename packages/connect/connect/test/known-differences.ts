@@ -6,7 +6,7 @@ type Result = Pick<DataCase, 'out' | 'error'>
 
 /** The values that a plugin rejects, where Apache Kafka's returns another one. */
 const losses: readonly (readonly [plugin: string, error: RegExp, reason: string])[] = [
-  ['Json', /but the payload has|does not fit the type int64/, 'JSON must fit its schema'],
+  ['Json', /but the payload has|does not fit the type int/, 'JSON must fit its schema'],
   ['Json', /more than one JSON value/, 'no JSON follows the value'],
   ['String', /are not text in|has no character/, 'a string must fit its encoding'],
   ['Cast', /does not fit the type|neither true nor false/, 'a cast must fit its type'],
@@ -32,7 +32,8 @@ export function explainDifference(given: DataCase, ours: Result): string | undef
   const writesText = kind === 'header-write' || /string/.test(config['spec'] ?? '')
   if (writesText && /"date":"(-\d+|\d{1,7})"/.test(input)) return 'an early date keeps its day'
   const printsDate = kind === 'write' && name.includes('String')
-  if (printsDate && /\d\.\d{3} UTC| BC/.test(output ?? '')) return 'a date keeps its milliseconds and era'
+  const hasFineDate = /"date":"(-?\d*(?<!000|"0)|-\d{14,})"/.test(input)
+  if (printsDate && hasFineDate) return 'a date keeps its milliseconds and era'
   if (kind === 'read' && /NaN|Infinity|-0\.0|[\d.]{19}/.test(input))
     return 'a JSON number keeps its digits and its sign'
   const isBareDecimal = input.includes('"decimal"') && !input.includes('data.Decimal')

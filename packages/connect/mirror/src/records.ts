@@ -28,9 +28,8 @@ function recordFormat<K extends MessageSchema, V extends MessageSchema>(
     /** Returns undefined for a tombstone, another version, and a record in another format. */
     decode({ key, value }: Bytes): (Message<K> & Message<V>) | undefined {
       const isVersionZero = value?.[0] === 0 && value[1] === 0
-const isOtherVersion = 'version' in valueSchema.fields && !isVersionZero
-if (key === null || value === null || isOtherVersion)
-        return undefined
+      const isOtherVersion = 'version' in valueSchema.fields && !isVersionZero
+      if (key === null || value === null || isOtherVersion) return undefined
       try {
         return { ...decodeMessage(keySchema, 0, key), ...decodeMessage(valueSchema, 0, value) }
       } catch (error) {

@@ -21,7 +21,17 @@ import type {
   Write,
 } from './database.ts'
 import { Shape } from './shape.ts'
-import { columnList, hexOf, inserted, isUpdatable, selectReferring, tableText, toCascades, toJson, updated } from './sql.ts'
+import {
+  columnList,
+  hexOf,
+  inserted,
+  isUpdatable,
+  selectReferring,
+  tableText,
+  toCascades,
+  toJson,
+  updated,
+} from './sql.ts'
 import { CONNECT_TIMEOUT_MS, withTlsMode } from './tls.ts'
 
 /**
@@ -99,7 +109,9 @@ export async function openMysql(address: ServerAddress): Promise<Database> {
     async write(write) {
       const missing: number[] = []
       for (const [index, sql] of Array.from(buildStatements(write)).entries()) {
-        const result = await run(sql).catch((error: unknown) => explainCollision(write, error, query))
+        const result = await run(sql).catch((error: unknown) =>
+          explainCollision(write, error, query),
+        )
         if (write.operation === 'update' && (result as ResultSetHeader).affectedRows === 0)
           missing.push(index)
       }
@@ -117,7 +129,9 @@ export async function openMysql(address: ServerAddress): Promise<Database> {
     async isReferenced(deletion, cascade) {
       for (const some of limited(deletion.rows.map((row) => matchKey(deletion, row, 'target.')))) {
         const isNamed = some.join(' OR ')
-        await query(`SELECT 1 FROM ${tableText(deletion.table, quote)} AS target WHERE ${isNamed} FOR UPDATE`)
+        await query(
+          `SELECT 1 FROM ${tableText(deletion.table, quote)} AS target WHERE ${isNamed} FOR UPDATE`,
+        )
         // Without a lock it would read the snapshot of its transaction.
         const sql = `${selectReferring(deletion.table, cascade, isNamed, quote)} LOCK IN SHARE MODE`
         if ((await query(sql)).length > 0) return true
@@ -295,7 +309,9 @@ function toLiteral(cell: Cell, columnType: string): string {
 
 function matchKey({ keys }: Write, row: Row, prefix = ''): string {
   return keys
-    .map(({ name, type }, index) => `${prefix}${quote(name)} = ${toLiteral(row[index] ?? null, type)}`)
+    .map(
+      ({ name, type }, index) => `${prefix}${quote(name)} = ${toLiteral(row[index] ?? null, type)}`,
+    )
     .join(' AND ')
 }
 

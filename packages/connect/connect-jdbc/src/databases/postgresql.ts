@@ -160,7 +160,10 @@ export async function openPostgresql(address: ServerAddress): Promise<Database> 
     cascades: async (table) => toCascades((await run(CASCADES, [tableText(table)])).rows),
     async isReferenced(deletion, cascade) {
       const { target, given, sameKey } = buildClauses(deletion)
-      const [isNamed, arrays] = [`EXISTS (SELECT FROM ${given} WHERE ${sameKey})`, toArrays(deletion)]
+      const [isNamed, arrays] = [
+        `EXISTS (SELECT FROM ${given} WHERE ${sameKey})`,
+        toArrays(deletion),
+      ]
       await run(`SELECT FROM ${target} WHERE ${isNamed} FOR UPDATE`, arrays)
       return (await run(selectReferring(deletion.table, cascade, isNamed), arrays)).rows.length > 0
     },

@@ -64,7 +64,9 @@ export function selectReferring(
   quote = doubleQuoted,
 ): string {
   const compare = (side: 0 | 1): string =>
-    cascade.columns.map((pair) => `child.${quote(pair[side])} = target.${quote(pair[1])}`).join(' AND ')
+    cascade.columns
+      .map((pair) => `child.${quote(pair[side])} = target.${quote(pair[1])}`)
+      .join(' AND ')
   const isOther = cascade.isSelf ? ` AND (${compare(1)}) IS NOT TRUE` : ''
   return `SELECT 1 FROM ${tableText(table, quote)} AS target
     JOIN ${tableText(cascade.table, quote)} AS child ON ${compare(0)}${isOther} WHERE ${condition} LIMIT 1`

@@ -73,6 +73,8 @@ export class Cascades {
     const { cascades, hasOneTask } = this.#options
     if (cascades) return true
     if (!hasOneTask || !this.#listFor(step).every(({ isSelf }) => isSelf)) return false
-    return this.#assignment().filter(({ topic }) => topic === step.record.originalTopic).length === 1
+    return (
+      this.#assignment().filter(({ topic }) => topic === step.record.originalTopic).length === 1
+    )
   }
 }

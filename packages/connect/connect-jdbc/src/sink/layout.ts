@@ -43,10 +43,10 @@ export function buildLayout(
     forTopic(options.excluded, record.topic),
   ]
   const isWritten = ({ name }: Source): boolean => {
-const isIncluded = included.length === 0 || included.includes(name)
-const isKey = keys.some((key) => key.name === name)
-return isIncluded && !excluded.includes(name) && !isKey
-}
+    const isIncluded = included.length === 0 || included.includes(name)
+    const isKey = keys.some((key) => key.name === name)
+    return isIncluded && !excluded.includes(name) && !isKey
+  }
   const fields = [...keys, ...all.filter(isWritten)].map(({ name, schema, read }) => ({
     name: toColumnName(name, options),
     schema,

@@ -76,14 +76,19 @@ export class Pass {
     const partition = partitionOf(step.record)
     const { isFull, hasForeignKey } = this.deferredBefore(step)
     const count = this.#deferred.get(partition)?.count ?? 0
-    this.#deferred.set(partition, { count: count + 1, hasForeignKey: hasForeignKey || isForeignKey })
+    this.#deferred.set(partition, {
+      count: count + 1,
+      hasForeignKey: hasForeignKey || isForeignKey,
+    })
     this.#hold(this.#byRow.get(rowOf(step))!)
     const stopsPartition = isFull || this.#operation === 'insert'
     if (count > 0 && !stopsPartition) return
     const ofPartition = this.#byPartition.get(partition)!
     const rest = ofPartition.slice(ofPartition.indexOf(step))
     // What reaches other rows neither overtakes, nor is it overtaken.
-    const from = stopsPartition ? 0 : rest.findIndex((later) => this.#cascades.mayReachOthers(later))
+    const from = stopsPartition
+      ? 0
+      : rest.findIndex((later) => this.#cascades.mayReachOthers(later))
     if (from >= 0) this.#hold(rest.slice(from))
   }
 
@@ -97,6 +102,8 @@ export class Pass {
     if (this.#cascades.existFor(earlier) && !isFromPostgresql(earlier.record)) return false
     if (later.kind === 'delete') return true
     if (later.unchanged !== undefined) return false
-    return earlier.kind === 'delete' ? this.#operation === 'upsert' : later.layout === earlier.layout
+    return earlier.kind === 'delete'
+      ? this.#operation === 'upsert'
+      : later.layout === earlier.layout
   }
 }

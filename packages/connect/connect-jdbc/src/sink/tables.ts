@@ -74,7 +74,8 @@ export class Tables {
   /** The result is not kept, since constraints are often added after the first load. */
   async areIndependent(database: Database, tables: Iterable<string>): Promise<boolean> {
     for (const text of tables)
-      if (!(await database.hasIndependentRows(parseTableName(database, this.#options, text)))) return false
+      if (!(await database.hasIndependentRows(parseTableName(database, this.#options, text))))
+        return false
     return true
   }
 

@@ -188,7 +188,8 @@ export class RowWriter {
       const { record } = steps[0]!
       const { error, sinceMs } = this.#violations.get(steps[0]!)!
       message ??= `The record of ${name} at offset ${record.offset} waits for others: ${error.message}`
-      if (steps.length >= MAX_WAITING || this.#isOver(sinceMs)) paused.set(name, toPartition(record))
+      if (steps.length >= MAX_WAITING || this.#isOver(sinceMs))
+        paused.set(name, toPartition(record))
     }
     resume(before.filter((record) => !paused.has(partitionOf(record))).map(toPartition))
     pause([...paused.values()])
@@ -257,7 +258,8 @@ export class RowWriter {
         missed.push(...(await applyChanges(database, target, this.#options.operation, changes)))
       }
     }
-    const isOneStatement = runs.length === 1 && database.writesAsSet && !this.#cascades.existFor(runs[0]![0])
+    const isOneStatement =
+      runs.length === 1 && database.writesAsSet && !this.#cascades.existFor(runs[0]![0])
     await (isOneStatement ? apply() : inTransaction(database, apply))
     return missed
   }

@@ -50,7 +50,9 @@ export function rowReader(
     const parse = fine[at]?.parse ?? createParser(column, zone)
     if (column.kind === 'float64' && given[at]?.kind === 'decimal') return exactDouble
     const isConnectTime = fine[at] === undefined && /time|instant/.test(column.kind)
-    return isConnectTime && config['time.precision.mode'] !== 'truncate' ? inMilliseconds(parse) : parse
+    return isConnectTime && config['time.precision.mode'] !== 'truncate'
+      ? inMilliseconds(parse)
+      : parse
   })
   return {
     schema,

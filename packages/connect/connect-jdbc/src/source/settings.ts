@@ -223,7 +223,8 @@ export function sourceProblems(config: SourceConfig): Properties {
       !hasTimeColumns && {
         'timestamp.column.name': `The mode ${mode} needs this column`,
       }),
-    ...(needsIdColumn && config['incrementing.column.name'] === '' && {
+    ...(needsIdColumn &&
+      config['incrementing.column.name'] === '' && {
         'incrementing.column.name': `A query in the mode ${mode} needs this column`,
       }),
   }

@@ -19,11 +19,7 @@ export class TablePoller {
   #position: Position | undefined
   #known: { readonly columns: readonly SourceColumn[]; readonly reader: RowReader } | undefined
 
-  constructor(
-    config: SourceConfig,
-    table: TableName | undefined,
-    position: Position | undefined,
-  ) {
+  constructor(config: SourceConfig, table: TableName | undefined, position: Position | undefined) {
     this.#config = config
     this.#table = table
     this.#origin = {

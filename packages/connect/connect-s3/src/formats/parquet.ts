@@ -172,7 +172,8 @@ function toPrimitive(
   if (type === 'BOOLEAN') return typeof value === 'boolean' ? value : undefined
   // A copy, because a view would keep the whole fetch response in memory.
   if (type === 'BYTE_ARRAY') return value instanceof Uint8Array ? new Uint8Array(value) : undefined
-  const isInteger = typeof value === 'bigint' || (typeof value === 'number' && Number.isInteger(value))
-if (type === 'INT64') return isInteger ? BigInt(value) : undefined
+  const isInteger =
+    typeof value === 'bigint' || (typeof value === 'number' && Number.isInteger(value))
+  if (type === 'INT64') return isInteger ? BigInt(value) : undefined
   return typeof value === 'number' ? value : undefined
 }

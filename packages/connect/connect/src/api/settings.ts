@@ -142,8 +142,7 @@ export function parseSetting(
   const initial = described.default
   if (initial === undefined) throw missingRequired(name)
   const isPlainString = typeof initial === 'string' && described.type === 'STRING'
-if (initial === null || isPlainString)
-    return { value: initial, text: initial }
+  if (initial === null || isPlainString) return { value: initial, text: initial }
   return parseValue(name, described.type, String(initial))
 }
 

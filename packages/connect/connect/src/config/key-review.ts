@@ -13,7 +13,13 @@ import type { PluginKind } from '../plugins/plugin.ts'
 import { sinkSettings, sourceSettings, supervisionSettings } from './connector-settings.ts'
 import { aliasesAt, CHAINS, CONVERTERS } from './plugin-validation.ts'
 import type { WorkerConfig } from './worker-config.ts'
-import { distributedSettings, otherDistributedKeys, otherWorkerKeys, standaloneSettings, workerSettings } from './worker-settings.ts'
+import {
+  distributedSettings,
+  otherDistributedKeys,
+  otherWorkerKeys,
+  standaloneSettings,
+  workerSettings,
+} from './worker-settings.ts'
 
 /** The verdict on a key. A setting only gets one if it has a warning. No message has a value. */
 export type Finding =
@@ -25,7 +31,7 @@ interface Section {
   readonly prefix: string
   readonly title: string
   /** Undefined if the worker does not have it, which validation reports. */
-  readonly plugin: PluginDescription | undefined
+  readonly plugin: Pick<PluginDescription, 'settings' | 'otherKeys'> | undefined
   /** The keys that the worker reads there. */
   readonly common: readonly string[]
 }
@@ -66,7 +72,6 @@ export function workerKeyWarnings(plugins: PluginCatalog, config: WorkerConfig):
     prefix: '',
     title: distributed === undefined ? 'standalone worker' : 'distributed worker',
     plugin: {
-      className: 'Worker',
       settings: { ...workerSettings, ...supervisionSettings, ...ofMode },
       otherKeys: distributed === undefined ? otherWorkerKeys : otherDistributedKeys,
     },
@@ -126,7 +131,7 @@ function clientSections(separator: string): Section[] {
   return (['producer', 'consumer', 'admin'] as const).map((kind) => ({
     prefix: kind + separator,
     title: kind,
-    plugin: { className: kind, settings: {} },
+    plugin: { settings: {} },
     common: clientKeyNames(kind).filter((name) => !/^(key|value).?(de)?serializer$/i.test(name)),
   }))
 }

@@ -157,7 +157,7 @@ export class ValidationReport {
       return { value: isHidden ? REDACTED : given, errors: errors.length > 0 ? [message] : [] }
     }
     const isRedacted = described?.type === 'PASSWORD' || isHidden
-if (!isRedacted || value === null) return { value, errors }
+    if (!isRedacted || value === null) return { value, errors }
     return {
       value: REDACTED,
       errors: errors.map((message) =>

@@ -69,7 +69,7 @@ export const booleanConverter = universalConverter('converters.BooleanConverter'
   return {
     write(given, value) {
       const isBoolean = value === null || typeof value === 'boolean'
-if ((given ?? schema).type !== 'boolean' || !isBoolean)
+      if ((given ?? schema).type !== 'boolean' || !isBoolean)
         throw rejection('BooleanConverter', schema, given, value)
       return value === null ? null : Uint8Array.of(Number(value))
     },
@@ -88,8 +88,7 @@ export const byteArrayConverter = universalConverter('converters.ByteArrayConver
   return {
     write(given, value) {
       const isBytes = value === null || value instanceof Uint8Array
-if ((given ?? schema).type === 'bytes' && isBytes)
-        return value
+      if ((given ?? schema).type === 'bytes' && isBytes) return value
       throw rejection('ByteArrayConverter', schema, given, value)
     },
     read: (value) => ({ schema, value }),

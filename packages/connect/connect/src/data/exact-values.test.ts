@@ -124,12 +124,15 @@ test('a transform only rounds if it is told to', async () => {
   assert.deepEqual(await transform('Cast', { spec: 'int32', ...rounds }, price), 19)
   const micros = { 'target.type': 'Timestamp', 'unix.precision': 'microseconds' }
   assert.deepEqual(await transform('TimestampConverter', micros, 1000n), new Date(1))
-  assert.deepEqual(await transform('TimestampConverter', { ...micros, ...rounds }, 1001n), new Date(1))
+  assert.deepEqual(
+    await transform('TimestampConverter', { ...micros, ...rounds }, 1001n),
+    new Date(1),
+  )
 })
 
 test('a float holds the numbers that it is, or is printed as', () => {
   for (const [type, held, rounded] of [
-    ['float16', '0.1 2048 0.09998', '2049 0.1001 1e5'],
+    ['float16', '0.5 2048 0.099975586', '2049 0.1 1e5'],
     ['float32', '0.1 0.100000001 16777216 1.4e-45 0.000', '16777217 1.23456e-44 1e-50 1e39'],
     ['float64', '0.1000000000000000055511 1152921504606846976 5e-324', '9007199254740993 1e-400'],
   ] as const) {

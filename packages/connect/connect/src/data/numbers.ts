@@ -90,14 +90,11 @@ export function floatHolds(type: keyof typeof floats, value: number | bigint | D
   const digits = String(exact.unscaled).replace(/^-|0+$/g, '').length
   if (near === 0 || digits > MAX_PRINTED_DIGITS) return digits === 0
   if (digits <= sureDigits && Math.abs(near) > SMALLEST_NORMAL) return true
-  const spellings = [
-    () => String(near),
-    () => near.toPrecision(digits),
-    // Programs round a last digit of 5 in different directions.
-    () => (type === 'float32' ? near * (1 - 1e-15) : near).toPrecision(digits),
-    () => floatText(type === 'float64' ? type : 'float32', near),
-  ]
-  return spellings.some((spell) => Decimal.parse(spell()).equals(exact))
+  const isExact = (text: string): boolean => Decimal.parse(text).equals(exact)
+  // Programs print a float16 as a float32, and round a last digit of 5 in different directions.
+  if (type !== 'float16' && isExact(near.toPrecision(digits))) return true
+  if (type === 'float32' && isExact((near * (1 - 1e-15)).toPrecision(digits))) return true
+  return isExact(String(near)) || isExact(floatText(type === 'float64' ? type : 'float32', near))
 }
 
 /** The double of a JSON number, unless that would change its digits. */

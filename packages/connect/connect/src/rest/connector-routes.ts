@@ -242,14 +242,14 @@ function list({ services }: Call, expand: readonly string[]): Reply {
   if (expand.length === 0)
     return json(inJavaOrder(connectors.keys(), javaHashCode, javaBucketCount(connectors.size, 1)))
   const expanded = [...connectors].flatMap(([name, stored]) => {
-    const expanded = {
+    const details = {
       ...(expand.includes('status') && { status: connectorStatus(services, name) }),
       ...(expand.includes('owner') && {
         owner: services.config.ownerOf(stored.config)?.principal ?? null,
       }),
       ...(expand.includes('info') && { info: connectorInfo(services, name, stored) }),
     }
-    return Object.values(expanded).includes(undefined) ? [] : [[name, expanded]]
+    return Object.values(details).includes(undefined) ? [] : [[name, details]]
   })
   return json(Object.fromEntries(expanded))
 }

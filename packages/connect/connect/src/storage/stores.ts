@@ -114,8 +114,7 @@ export class Stores {
       (config.isExactlyOnce ? shared.topic : undefined)
     const isSameCluster = config.isOwnCluster(clientProperties('producer')['bootstrap.servers'])
     const isShared = name === undefined || (name === shared.topic && isSameCluster)
-if (distributed === undefined || isShared)
-      return new ConnectorOffsets(connector, shared)
+    if (distributed === undefined || isShared) return new ConnectorOffsets(connector, shared)
     const state = new OffsetState()
     const options = this.#topicOptions('offset', distributed)
     const log = await TopicLog.open(

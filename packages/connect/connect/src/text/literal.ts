@@ -155,8 +155,7 @@ function unify(items: readonly SchemaAndValue[]): Column | undefined {
   if (schemas.length < items.length) return undefined
   const widen = (value: Value): Value => {
     const isNumber = typeof value === 'number' || typeof value === 'bigint'
-if (!isNumberType(type) || !isNumber)
-      return value
+    if (!isNumberType(type) || !isNumber) return value
     return name === undefined ? narrow(type, value) : numberToDate(widest, value)
   }
   const misfits = ({ value }: SchemaAndValue): boolean =>

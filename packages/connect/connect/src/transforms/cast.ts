@@ -109,7 +109,11 @@ function wholeCast(target: Target, toType: Narrow): PartTransform {
   })
 }
 
-function fieldCasts(byField: ReadonlyMap<string, Target>, useDefaults: boolean, toType: Narrow): PartTransform {
+function fieldCasts(
+  byField: ReadonlyMap<string, Target>,
+  useDefaults: boolean,
+  toType: Narrow,
+): PartTransform {
   const planOf = perSchema((schema) => {
     const fields = requireStructSchema(schema).fields.map((field): FieldPlan => {
       const target = byField.get(field.name)
@@ -117,7 +121,8 @@ function fieldCasts(byField: ReadonlyMap<string, Target>, useDefaults: boolean, 
       return {
         name: field.name,
         schema: castSchema(field.schema, target, toType),
-        read: (struct) => castValue(field.schema, readField(struct, field, useDefaults), target, toType),
+        read: (struct) =>
+          castValue(field.schema, readField(struct, field, useDefaults), target, toType),
       }
     })
     return reshape(fields, { ...identityOf(schema), optional: schema.optional })
@@ -130,7 +135,12 @@ function fieldCasts(byField: ReadonlyMap<string, Target>, useDefaults: boolean, 
   }
 }
 
-function castSchema(schema: Schema, target: Target, toType: Narrow, identity?: SchemaOptions): Schema {
+function castSchema(
+  schema: Schema,
+  target: Target,
+  toType: Narrow,
+  identity?: SchemaOptions,
+): Schema {
   return Schema[target]({
     ...identity,
     optional: schema.optional,

@@ -147,9 +147,9 @@ function createConversion(
 
   function toMilliseconds(value: Value): bigint {
     if (value instanceof Date) return BigInt(epochMs(value))
-    const isInt64 = typeof value === 'bigint' || (typeof value === 'number' && typeOf(value) === 'int64')
-if (isInt64)
-      return fromUnits(BigInt(value))
+    const isInt64 =
+      typeof value === 'bigint' || (typeof value === 'number' && typeOf(value) === 'int64')
+    if (isInt64) return fromUnits(BigInt(value))
     if (typeof value !== 'string')
       throw new DataError(
         `TimestampConverter does not support class ${classOf(value)} objects as timestamps`,

@@ -50,7 +50,7 @@ export class Supervisor {
     const follow = async (id: WorkId): Promise<void> => {
       const wanted = work.has(id) ? this.#wanted(id) : undefined
       if (wanted !== undefined && !this.units.has(id)) this.#add(id)
-const unit = this.units.get(id)
+      const unit = this.units.get(id)
       const stopped = unit?.update(wanted)
       if (unit === undefined || wanted !== undefined) return
       await stopped

@@ -170,10 +170,11 @@ export class RemoteTopics {
           this.#copiesConfig(entry.name),
       )
       .map(({ name, value, isDefault }) => {
-const isCopied = copiesDefaults || !isDefault
-return value !== null && isCopied ? { name, operation: 'SET', value } : { name, operation: 'DELETE' }
-}
-      )
+        const isCopied = copiesDefaults || !isDefault
+        return value !== null && isCopied
+          ? { name, operation: 'SET', value }
+          : { name, operation: 'DELETE' }
+      })
   }
 }
 

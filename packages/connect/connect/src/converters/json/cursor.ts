@@ -45,8 +45,8 @@ export class JsonCursor {
     for (const { text } = this; this.at < text.length; this.at++) {
       const code = text.charCodeAt(this.at)
       if (code > 0x20) return code
-const isWhitespace = code === 0x20 || code === 0x0a || code === 0x0d || code === 0x09
-if (!isWhitespace) return code
+      const isWhitespace = code === 0x20 || code === 0x0a || code === 0x0d || code === 0x09
+      if (!isWhitespace) return code
     }
     return -1
   }
@@ -122,10 +122,10 @@ if (!isWhitespace) return code
     let value = 0
     let code = 0
     for (; at < text.length; at++) {
-code = text.charCodeAt(at)
-if (code < 0x30 || code > 0x39) break
-value = value * 10 + (code - 0x30)
-}
+      code = text.charCodeAt(at)
+      if (code < 0x30 || code > 0x39) break
+      value = value * 10 + (code - 0x30)
+    }
     const isShortInteger =
       at > first && at - first <= 15 && code !== 0x2e && code !== 0x45 && code !== 0x65
     if (isShortInteger) {

@@ -2,7 +2,14 @@ import { scaleOf } from '../../data/checks.ts'
 import { isTemporal, numberToDate } from '../../data/dates.ts'
 import { Decimal } from '../../data/decimal.ts'
 import { DataError, inField, LossError } from '../../data/errors.ts'
-import { integerBits, isShortOrCanonical, narrow, narrowExactly, narrowInRange, parseSpecialFloat } from '../../data/numbers.ts'
+import {
+  integerBits,
+  isShortOrCanonical,
+  narrow,
+  narrowExactly,
+  narrowInRange,
+  parseSpecialFloat,
+} from '../../data/numbers.ts'
 import { fieldOf, logicalNames } from '../../data/schema.ts'
 import type { MapSchema, Schema, StructSchema } from '../../data/schema.ts'
 import { Struct } from '../../data/value.ts'
@@ -154,8 +161,7 @@ function dateReader(schema: Schema): ReadPresent {
   return (cursor, kind) => {
     const number = kind === 'NUMBER' ? cursor.number() : undefined
     const isInRange = typeof number === 'number' && (wide || number === (number | 0))
-if (isInRange)
-      return numberToDate(schema, number)
+    if (isInRange) return numberToDate(schema, number)
     if (typeof number === 'bigint' && wide)
       return numberToDate(schema, narrowInRange('int64', number))
     const type = schema.name?.split('.').at(-1)

@@ -94,9 +94,9 @@ function typedWriter(schema: Schema, options: JsonOptions, otherwise: JsonWriter
       return structWriter(schema, options, otherwise)
     default:
       return (out, value) => {
-const isNumber = typeof value === 'number' || typeof value === 'bigint'
-return isNumber && fits(schema, value) ? out.integer(value) : otherwise(out, value)
-}
+        const isNumber = typeof value === 'number' || typeof value === 'bigint'
+        return isNumber && fits(schema, value) ? out.integer(value) : otherwise(out, value)
+      }
   }
 }
 
@@ -145,8 +145,7 @@ function structWriter(
   const fieldWriters = schema.fields.map((field) => jsonWriter(field.schema, options))
   return (out, value) => {
     const isFitting = value instanceof Struct && (value.schema === schema || fits(schema, value))
-if (!isFitting)
-      return otherwise(out, value)
+    if (!isFitting) return otherwise(out, value)
     const { values } = value
     let index = 0
     out.ascii('{')

@@ -246,7 +246,11 @@ describe('the converters for a registry', () => {
   test('a member or a digit that the JSON Schema has no place for is an error', async () => {
     const point = { properties: { x: { type: 'number', 'connect.type': 'float32' } } }
     const lossy = { 'json.fail.unknown.properties': 'false', 'rounding.enabled': 'true' }
-    for (const at of [point, { allOf: [point, { properties: { y: {} } }] }, { anyOf: [point, { type: 'string' }] }])
+    for (const at of [
+      point,
+      { allOf: [point, { properties: { y: {} } }] },
+      { anyOf: [point, { type: 'string' }] },
+    ])
       for (const [value, error] of [
         [{ x: 1, z: 2 }, /member z: .*json.fail.unknown.properties.*in field at/],
         [{ x: 0.123_456_789, z: null }, /rounding.enabled.*in field x/],

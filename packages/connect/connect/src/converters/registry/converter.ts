@@ -60,7 +60,10 @@ export const protobuf = (options: ProtobufOptions): Format => ({
     writer.type === 'PROTOBUF' ? protobufReader(writer, options) : otherFormat(writer),
 })
 
-export const jsonSchema = (options: JsonSchemaOptions & ReadOptions, validate: boolean): Format => ({
+export const jsonSchema = (
+  options: JsonSchemaOptions & ReadOptions,
+  validate: boolean,
+): Format => ({
   type: 'JSON',
   validate,
   mapping: (schema, useDefaults) => jsonSchemaMapping(schema, options, useDefaults),

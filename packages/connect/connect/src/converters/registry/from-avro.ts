@@ -195,8 +195,7 @@ function convertField({ type, default: given }: AvroField, walk: TypeWalk): Inco
   const incoming = convertType(type, walk)
   const kind = incoming.schema.type
   const isComposite = given instanceof Map || Array.isArray(given) || kind === 'struct'
-if (given === undefined || given === null || isComposite)
-    return incoming
+  if (given === undefined || given === null || isComposite) return incoming
   const text = typeof given === 'object' ? given.text : given
   const plain =
     kind === 'bytes'

@@ -66,7 +66,10 @@ const freeForm: Incoming = {
 }
 
 /** Compiles the reader of payloads with this schema. Throws DataError if it is recursive. */
-export function jsonSchemaReader(writer: JsonSchema, options: ReadOptions): (text: string) => SchemaAndValue {
+export function jsonSchemaReader(
+  writer: JsonSchema,
+  options: ReadOptions,
+): (text: string) => SchemaAndValue {
   const root = parseExactly(writer.text) as Keywords
   const incoming = new JsonTypes(writer, options).of(root, root)
   if (incoming === freeForm) return (text) => ({ schema: null, value: fromJsonText(text) })
@@ -107,7 +110,7 @@ class JsonTypes {
       isInAllOf || this.#options.dropsUnknown === true ? incoming : withAllMembers(incoming)
     if (node.$ref !== undefined) return this.of(...this.#follow(node.$ref, document), isInAllOf)
     const { allOf, ...own } = node
-    if (allOf !== undefined) 
+    if (allOf !== undefined)
       return complete(merged([own, ...allOf].map((nested) => this.of(nested, document, true))))
     const types = typesOf(node)
     const branches =
@@ -246,7 +249,11 @@ function fromOther(schema: PrimitiveSchema, plain: Value): Value {
   return schema.name === logicalNames.decimal ? Decimal.fromBytes(bytes, scaleOf(schema)) : bytes
 }
 
-function fromNumber(schema: PrimitiveSchema, number: number | Decimal, { rounds }: ReadOptions): Value {
+function fromNumber(
+  schema: PrimitiveSchema,
+  number: number | Decimal,
+  { rounds }: ReadOptions,
+): Value {
   if (schema.type === 'float32' || schema.type === 'float64')
     return (rounds === true ? narrowInRange : narrowExactly)(schema.type, number)
   if (schema.name === logicalNames.decimal) {
@@ -302,7 +309,8 @@ function union(choices: readonly Incoming[]): Incoming {
       const values = branches.map((branch) => attempt(branch, plain, losses))
       const scores = values.map(score)
       const best = scores.indexOf(Math.max(0, ...scores))
-      if (best < 0) throw losses[0] ?? new DataError(`A JSON ${jsonTypeOf(plain)} fits no branch of its schema`)
+      if (best < 0)
+        throw losses[0] ?? new DataError(`A JSON ${jsonTypeOf(plain)} fits no branch of its schema`)
       return new Struct(
         schema,
         values.map((value, index) => (index === best ? value : null)),
@@ -314,7 +322,8 @@ function union(choices: readonly Incoming[]): Incoming {
 /** `allOf` joins the fields of objects. Otherwise its first subschema with a type decides. */
 function merged(subschemas: readonly Incoming[]): Incoming {
   const objects = subschemas.filter(({ schema }) => schema.type === 'struct')
-  if (objects.length < 2) return objects[0] ?? subschemas.find((subschema) => subschema !== freeForm) ?? freeForm
+  if (objects.length < 2)
+    return objects[0] ?? subschemas.find((subschema) => subschema !== freeForm) ?? freeForm
   const fields = objects.flatMap(({ schema }) => (schema.type === 'struct' ? schema.fields : []))
   const schema = Schema.struct(new Map(fields.map((field) => [field.name, field.schema])))
   const positions = schema.fields.map(({ name }) =>

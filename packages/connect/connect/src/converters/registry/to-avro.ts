@@ -208,7 +208,7 @@ function toAnything(value: Value): Plain {
     }
   const type = typeOf(value)
   const isComposite = type === 'struct' || type === 'array' || type === 'map'
-if (type === undefined || isComposite)
+  if (type === undefined || isComposite)
     throw new DataError(`A value of class ${classOf(value)} needs a schema`)
   return { [primitives[type]]: unsized(value) }
 }

@@ -63,7 +63,7 @@ export function protobufMapping(
   useDefaults: boolean,
 ): Outgoing {
   const isRepeated = root?.type === 'array' || root?.type === 'map'
-if (root === null || isRepeated || logicalOf(root))
+  if (root === null || isRepeated || logicalOf(root))
     throw new DataError(
       `Protobuf needs a struct or a primitive with a schema, not ${root?.name ?? root?.type ?? 'a value without one'}`,
     )

@@ -41,7 +41,7 @@ function isoString({ kind, optional }: SourceColumn, config: SourceConfig): Fine
       if (text.endsWith('infinity')) return text
       checkDate(text)
       const seconds = new Date(zone.fromLocal(parseTimestamp(text))).toISOString().slice(0, -5)
-      return `${seconds}${/\.\d+/.exec(text)?.[0] ?? ''}Z`
+      return `${seconds}${/\.\d*[1-9]/.exec(text)?.[0] ?? ''}Z`
     },
   }
 }

@@ -107,7 +107,8 @@ export const producers: Record<ProducerName, Program> = {
     )
   },
   'samsa produce, acks=0': command('samsa produce --acks 0'),
+  // The tool's own timeout of 1.5 s would break the connection on a busy machine.
   'kafka-console-producer, acks=0': command(
-    'kafka-console-producer --request-required-acks 0 --topic',
+    'kafka-console-producer --request-required-acks 0 --request-timeout-ms 30000 --topic',
   ),
 }

@@ -2,14 +2,18 @@ import { readFileSync } from 'node:fs'
 
 import { root } from './command.ts'
 
-/**
- * Hooks at the top of a file would apply to the other files too. Files that use the module loader,
- * tracing or most of `process` change global state.
- */
-const NEEDS_OWN_PROCESS =
-  /^(before|after)(Each)?\(|\bprocess\.(?!roles|execPath|platform|env\['REWRITE'\])|'node:module'|'@opentelemetry/m
+/** The module loader, tracing and most of `process` are global state. */
+const USES_GLOBAL_STATE =
+  /\bprocess\.(?!roles|execPath|platform|pid|env\['\w+'\](?! = ))|'node:module'|'@opentelemetry/
+
+const HAS_HOOKS_AT_TOP = /^(before|after)(Each)?\(/m
 
 /** Whether a test file, given by its path from the root, may not share a process with others. */
 export function needsOwnProcess(file: string): boolean {
-  return NEEDS_OWN_PROCESS.test(readFileSync(root + file, 'utf8'))
+  return USES_GLOBAL_STATE.test(readFileSync(root + file, 'utf8'))
+}
+
+/** Whether a test file has hooks that would apply to other files, unless it is loaded as a suite. */
+export function hasHooksAtTop(file: string): boolean {
+  return HAS_HOOKS_AT_TOP.test(readFileSync(root + file, 'utf8'))
 }

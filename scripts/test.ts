@@ -10,9 +10,10 @@ import { needsOwnProcess } from './test-isolation.ts'
 import { isPortableTest } from './workspace.ts'
 
 /**
- * Loading a package takes longer than most of its test files, so up to this many share a process.
+ * Loading the packages and warming up their code takes longer than most test files, so up to this
+ * many share a process.
  */
-const FILES_PER_PROCESS = 20
+const FILES_PER_PROCESS = 40
 
 const args = process.argv.slice(2)
 const flags = args.filter((arg) => arg.startsWith('--'))
@@ -39,26 +40,43 @@ process.exitCode = await run(process.execPath, [
 ])
 rmSync(folder, { recursive: true })
 
-/** The files that run alone, and modules that import the others. */
+/** The files that run alone, and modules that load the others. */
 function entryPoints(): string[] {
   const entries = files.filter(needsOwnProcess)
   const others = files.filter((file) => !entries.includes(file))
-  for (const [name, group] of Map.groupBy(others, folderName)) {
-    for (let at = 0; at < group.length; at += FILES_PER_PROCESS) {
-      const entry = join(folder, `${name}-${at}.mjs`)
-      const imports = group
-        .slice(at, at + FILES_PER_PROCESS)
-        .map((file) => `import "${pathToFileURL(root + file).href}"\n`)
-      writeFileSync(entry, imports.join(''))
+  for (const [name, group] of Map.groupBy(others, groupName)) {
+    const count = Math.ceil(group.length / FILES_PER_PROCESS)
+    const size = Math.ceil(group.length / count)
+    for (let index = 0; index < count; index++) {
+      const entry = join(folder, `${name}-${index}.mjs`)
+      const shared = group.slice(index * size, (index + 1) * size)
+      writeFileSync(entry, sharedProcess(shared))
       entries.push(entry)
     }
   }
   return entries
 }
 
+/** The files of such a folder share processes: a group of packages, `scripts` or `tests`. */
+function groupName(file: string): string {
+  return file.split('/', file.startsWith('packages/') ? 2 : 1).join('-')
+}
+
 /**
- * The files of such a folder share processes: `src` or `test` of a package, or a part of `tests`.
+ * A module in which each file is a suite, so that the hooks at its top apply only to its own tests.
+ * No test starts until all are loaded, because loading blocks the event loop.
  */
-function folderName(file: string): string {
-  return file.split('/', file.startsWith('packages/') ? 4 : 3).join('-')
+function sharedProcess(paths: readonly string[]): string {
+  return `import { describe } from 'node:test'
+const all = Promise.withResolvers()
+for (const path of ${JSON.stringify(paths)}) {
+  const file = Promise.withResolvers()
+  describe(path, async () => {
+    await import(${JSON.stringify(pathToFileURL(root))} + path).finally(file.resolve)
+    await all.promise
+  })
+  await file.promise
+}
+all.resolve()
+`
 }

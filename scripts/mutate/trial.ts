@@ -4,7 +4,7 @@ import { createInterface } from 'node:readline'
 import type { Readable } from 'node:stream'
 
 import { compileCache, root } from '../command.ts'
-import { needsOwnProcess } from '../test-isolation.ts'
+import { hasHooksAtTop, needsOwnProcess } from '../test-isolation.ts'
 import type { Source } from '../tidy/sources.ts'
 import { isPortableTest } from '../workspace.ts'
 import type { Mutant } from './mutants.ts'
@@ -77,9 +77,10 @@ export async function runTests(
 /** Neighbours share a process if both may. */
 function splitIntoProcesses(tests: readonly string[]): string[][] {
   const processes: string[][] = []
+  const runsAlone = (test: string): boolean => needsOwnProcess(test) || hasHooksAtTop(test)
   for (const test of tests) {
     const last = processes.at(-1)
-    if (last === undefined || [...last, test].some(needsOwnProcess)) processes.push([test])
+    if (last === undefined || [...last, test].some(runsAlone)) processes.push([test])
     else last.push(test)
   }
   return processes

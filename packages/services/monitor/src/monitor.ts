@@ -2,7 +2,7 @@ import { Cluster } from '@samsa/client'
 import type { ClusterOptions } from '@samsa/client'
 import { RecordCounter } from '@samsa/operations'
 import type { Logger, Timer } from '@samsa/ports'
-import { exponentialDelayMs, messageOf, present } from '@samsa/stdx'
+import { exponentialDelayMs, messageOf, present, sumOf } from '@samsa/stdx'
 import { AlertStore } from './alerts/alert-store.ts'
 import { createChannels } from './alerts/channels.ts'
 import { Incidents } from './alerts/incidents.ts'
@@ -12,6 +12,7 @@ import { GroupWatch } from './collect/group-watch.ts'
 import { topicFlows } from './collect/topic-flows.ts'
 import { TopicWatch } from './collect/topic-watch.ts'
 import { LagHistory } from './lag/lag-history.ts'
+import { RateHistory } from './lag/rate-history.ts'
 import type { WatchedGroup } from './lag/watched-group.ts'
 import type {
   Alert,
@@ -20,6 +21,7 @@ import type {
   LagReports,
   LagSample,
   NewSilence,
+  RateSample,
   Silence,
   TopicFlow,
 } from './reports.ts'
@@ -63,6 +65,8 @@ export class Monitor implements LagReports, AsyncDisposable {
   readonly #groups: GroupWatch
   readonly #counter: RecordCounter
   readonly #history: LagHistory
+  readonly #produced: RateHistory
+  readonly #consumed: RateHistory
   readonly #store: AlertStore
   readonly #silences: Silences
   readonly #incidents: Incidents
@@ -81,6 +85,8 @@ export class Monitor implements LagReports, AsyncDisposable {
     this.#groups = new GroupWatch(cluster, topics, settings)
     this.#counter = new RecordCounter(cluster)
     this.#history = new LagHistory(settings.historyMs)
+    this.#produced = new RateHistory(settings.historyMs)
+    this.#consumed = new RateHistory(settings.historyMs)
     this.#store = new AlertStore(cluster, topics, settings.stateTopic)
     this.#silences = new Silences(cluster.world, this.#store)
     this.#incidents = new Incidents(settings)
@@ -115,6 +121,14 @@ export class Monitor implements LagReports, AsyncDisposable {
 
   history(groupId: string): LagSample[] {
     return this.#history.of(groupId)
+  }
+
+  producedHistory(topics: readonly string[]): RateSample[] {
+    return this.#produced.total(topics)
+  }
+
+  consumedHistory(groupId: string): RateSample[] {
+    return this.#consumed.total([groupId])
   }
 
   alerts(): Alert[] {
@@ -194,7 +208,7 @@ export class Monitor implements LagReports, AsyncDisposable {
     this.watched.updatedAtMs = nowMs
     this.isLoaded = this.#groups.isLoaded
     const summaries = this.groups()
-    this.#history.add(nowMs, summaries)
+    this.#addToHistories(nowMs, summaries)
     const sent = this.#notifiers.flatMap((notifier) => notifier.sent)
     this.#incidents.update(
       nowMs,
@@ -205,5 +219,17 @@ export class Monitor implements LagReports, AsyncDisposable {
     )
     // A slow receiver must not delay the next round.
     for (const notifier of this.#notifiers) void notifier.notify(nowMs)
+  }
+
+  #addToHistories(nowMs: number, groups: readonly GroupSummary[]): void {
+    const { topics } = this.watched
+    const rateOf = (topic: string): number =>
+      sumOf(topics.partitionsOf(topic), ({ produced }) => produced.perSecond)
+    this.#history.add(nowMs, groups)
+    this.#produced.add(nowMs, new Map(topics.names.map((topic) => [topic, rateOf(topic)])))
+    this.#consumed.add(
+      nowMs,
+      new Map(groups.map((group) => [group.groupId, group.consumedPerSecond])),
+    )
   }
 }

@@ -55,6 +55,12 @@ export interface LagSample {
   readonly behindMs: number | null
 }
 
+export interface RateSample {
+  readonly atMs: number
+  /** Over about the minute before. */
+  readonly perSecond: number
+}
+
 export interface Alert {
   /** The same from the start of an incident to its recovery. */
   readonly id: string
@@ -120,6 +126,9 @@ export interface LagReports {
   group(groupId: string): GroupLag | undefined
   /** Oldest first, at most 360 samples. */
   history(groupId: string): LagSample[]
+  /** The sum of the rates at which these topics were written, at the times of `history`. */
+  producedHistory(topics: readonly string[]): RateSample[]
+  consumedHistory(groupId: string): RateSample[]
   /** The open alerts and the last 100 recovered ones, newest first. */
   alerts(): Alert[]
   silences(): Silence[]

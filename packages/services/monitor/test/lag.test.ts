@@ -45,6 +45,8 @@ for (const readCommits of [true, false]) {
         { lag: 60 },
       ])
       assert.equal(monitor.history('gaining').length, 3)
+      assertNear(monitor.producedHistory(['orders', 'missing']).at(-1)?.perSecond, 2)
+      assertNear(monitor.consumedHistory('gaining').at(-1)?.perSecond, 4)
 
       await shop.admin.deleteConsumerGroups(['slow'])
       await shop.admin.deleteConsumerGroupOffsets('stopped', [{ topic: 'orders', partition: 0 }])

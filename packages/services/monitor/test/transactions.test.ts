@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { findOpenTransactions, transactionFindings } from '@samsa/operations'
 import { Shop } from './shop.ts'
 
 const BROKER = {
@@ -43,6 +44,14 @@ test('markers, aborted records and deleted ones are no lag, and an open transact
     assert.deepEqual(await afterRounds(), { idle: 6, halfway: 5, done: 4 })
     assert.match(alertOfDone()?.reason ?? '', /waits for an open transaction in orders-0/)
     assert.equal(monitor.group('done')?.partitions[0]?.nextOffset, 6)
+
+    const findings = async (): Promise<string[]> => {
+      const open = await findOpenTransactions(shop.admin, [record])
+      return transactionFindings(open, shop.world.clock.nowMs()).map(({ problem }) => problem)
+    }
+    assert.deepEqual(await findings(), [])
+    await shop.pause(60_000)
+    assert.match((await findings()).join(), /till has been open for 1 minute.* in orders-0/)
 
     await producer.abortTransaction()
     await shop.admin.deleteRecords([{ ...record, beforeOffset: 1 }])

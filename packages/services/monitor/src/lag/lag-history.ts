@@ -19,10 +19,7 @@ export class LagHistory {
   /** Drops the history of other groups. */
   add(nowMs: number, groups: readonly GroupSummary[]): void {
     const times = this.#times
-    const stepOf = (atMs: number): number => Math.floor((atMs * MAX_SAMPLES) / this.#lengthMs)
-    if (this.#lengthMs === 0 || stepOf(nowMs) === stepOf(times.at(-1) ?? -Infinity)) return
-    times.push(nowMs)
-    while (times.length > MAX_SAMPLES || nowMs - (times[0] ?? nowMs) > this.#lengthMs) times.shift()
+    if (!addSampleTime(times, nowMs, this.#lengthMs)) return
     const append = (column: number[], value: number): void => {
       column.push(value)
       while (column.length > times.length) column.shift()
@@ -45,4 +42,13 @@ export class LagHistory {
       return { atMs, lag: columns.lag[at] ?? 0, behindMs: behindMs < 0 ? null : behindMs }
     })
   }
+}
+
+/** Returns false if it is too early for another sample. Otherwise it also drops the old times. */
+export function addSampleTime(times: number[], nowMs: number, lengthMs: number): boolean {
+  const stepOf = (atMs: number): number => Math.floor((atMs * MAX_SAMPLES) / lengthMs)
+  if (lengthMs === 0 || stepOf(nowMs) === stepOf(times.at(-1) ?? -Infinity)) return false
+  times.push(nowMs)
+  while (times.length > MAX_SAMPLES || nowMs - (times[0] ?? nowMs) > lengthMs) times.shift()
+  return true
 }

@@ -51,7 +51,8 @@ export class ConsoleUser {
     page.on(
       'response',
       (response) =>
-        response.ok() && this.operations.add(new URL(response.url()).pathname.replace('/api/', '')),
+        response.ok() &&
+        this.operations.add(new URL(response.url()).pathname.replace(/.*\/api\//, '')),
     )
   }
 
@@ -112,7 +113,7 @@ export class ConsoleUser {
   field(label: string): Locator {
     return this.front
       .getByLabel(label, { exact: true })
-      .and(this.page.locator('input, select, textarea'))
+      .and(this.page.locator('input, select, textarea, [contenteditable]'))
   }
 
   async fill(values: Values): Promise<void> {

@@ -16,6 +16,8 @@ const SECTIONS = {
   Topics: 'greetings',
   Schemas: 'No schema is registered',
   'Dead letters': 'No topic has dead letters',
+  Delays: 'No topic has delayed delivery',
+  Transactions: 'No transaction is open',
   Streams: 'No Streams application',
   Connectors: 'no connector yet',
   Alerts: 'No group has raised',

@@ -178,10 +178,12 @@ export const protobufCopy: Chapter = async (user, stage) => {
 
 export const sql: Chapter = async (user) => {
   await user.open('/sql', 'Each topic is a table')
-  await user.fill({
-    Query: "select item, max(total) as highest from orders where item = 'lamp' group by item",
-  })
-  await user.press('Run')
+  const editor = user.field('Query')
+  await editor.fill('select item, max(total) as highest from ')
+  await editor.pressSequentially('orde')
+  await user.page.getByRole('option', { name: 'orders' }).click()
+  await editor.pressSequentially(" where item = 'lamp' group by item")
+  await editor.press('Control+Enter')
   await user.sees(/^1 row from/)
   await user.sees('296.5')
   await user.inspect('sql')

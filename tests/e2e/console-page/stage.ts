@@ -1,6 +1,7 @@
 // Two brokers and a Connect worker of the target, with Samsa's registry and console as processes of
 // their own.
-import { writeFileSync } from 'node:fs'
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Kafka } from '@samsa/client'
 import type { Admin, Producer } from '@samsa/client'
@@ -17,6 +18,8 @@ import type { ConsoleUser } from './console-user.ts'
 export interface Stage {
   readonly target: Target
   readonly url: string
+  /** The console's `backup.url`. */
+  readonly backupUrl: string
   readonly cluster: Cluster
   readonly kafka: Kafka
   readonly admin: Admin
@@ -53,9 +56,18 @@ sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule require
  */
 export async function startStage(target: Target, running: AsyncDisposableStack): Promise<Stage> {
   const formatFlags = ['--add-scram', 'SCRAM-SHA-512=[name=console,password=console-secret]']
+  const remoteTier = {
+    'remote.log.storage.system.enable': 'true',
+    'rsm.config.url': `file:${running.use(mkdtempDisposableSync(join(tmpdir(), 'samsa-tier-'))).path}`,
+    'remote.log.manager.task.interval.ms': '1000',
+    'remote.log.metadata.topic.replication.factor': '1',
+    'remote.log.metadata.topic.min.isr': '1',
+    'remote.log.metadata.topic.num.partitions': '1',
+  }
   const cluster = running.use(
     await Cluster.prepare([target, { target, roles: 'broker' }], {
-      settings: SETTINGS,
+      // Apache Kafka would need a plugin.
+      settings: { ...SETTINGS, ...(target === 'samsa' && remoteTier) },
       logDirs: 2,
       formatFlags,
     }),
@@ -79,12 +91,14 @@ export async function startStage(target: Target, running: AsyncDisposableStack):
   const registryUrl = await startService(running, ['registry', '--bootstrap-server', bootstrap])
   const clientConfig = join(worker.dir, 'console.properties')
   writeFileSync(clientConfig, CONSOLE_LOGIN)
+  const backupUrl = `file:${join(worker.dir, 'backup')}`
   const url = await startConsole(running, {
     clusters: 'shop,secured',
     'shop.bootstrap.servers': bootstrap,
     'shop.schema.registry.url': registryUrl,
     'shop.connect.url': worker.url,
     'shop.metrics.urls': target === 'samsa' ? `http://${metrics}/metrics` : '',
+    'shop.backup.url': backupUrl,
     'shop.monitor.interval.ms': '2000',
     'shop.monitor.alert.delay.ms': '0',
     'secured.bootstrap.servers': people.join(),
@@ -95,6 +109,7 @@ export async function startStage(target: Target, running: AsyncDisposableStack):
   return {
     target,
     url,
+    backupUrl,
     cluster,
     kafka,
     admin,

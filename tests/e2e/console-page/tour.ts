@@ -2,6 +2,8 @@ import type { Suite } from '../../harness/suite.ts'
 import * as applications from './applications.ts'
 import * as ksql from './ksql.ts'
 import * as messages from './messages.ts'
+import * as onCall from './on-call.ts'
+import * as records from './records.ts'
 import * as security from './security.ts'
 import * as setup from './setup.ts'
 import { openShop } from './shop.ts'
@@ -19,16 +21,20 @@ export const consoleTour: Suite = {
     const stage = await startStage(target, running)
     await openShop(stage)
     const user = await ConsoleUser.arrive(running.use(await launchBrowser()), stage.url, log)
+    const only = process.env['CHAPTERS']?.split(',')
     for (const [name, chapter] of Object.entries({
       ...views,
       ...topics,
       ...messages,
+      ...records,
       ...applications,
+      ...onCall,
       ...security,
       ...ksql,
       ...setup,
     }))
-      await user.attempt(name, () => chapter(user, stage))
+      if (only?.includes(name) ?? true) await user.attempt(name, () => chapter(user, stage))
+    if (only !== undefined) return
 
     const { operations } =
       await import('../../../packages/services/console/src/operations/catalogue.ts')
@@ -37,7 +43,7 @@ export const consoleTour: Suite = {
     log.equal(
       'the operations that the tour has not used',
       unused,
-      target === 'kafka' ? ['metrics'] : [],
+      target === 'kafka' ? ['brokerTraffic', 'metrics'] : [],
     )
     log.note(
       `${user.inspections} views and forms at two widths; the screenshots are in ${screenshotDir}`,

@@ -14,6 +14,7 @@ const VIEWS: Record<string, string | RegExp> = {
   '/topics/orders': 'picture frame',
   '/topics/orders?message=2-99': '299.5',
   '/topics/orders/partitions': /^100$/,
+  '/topics/clicks/traffic': /[1-9]\/s$/,
   '/topics/orders/writers-and-readers': 'shipping',
   '/topics/orders/settings': 'cleanup.policy',
   '/topics/orders/acls': 'Add ACL',
@@ -42,6 +43,7 @@ const VIEWS: Record<string, string | RegExp> = {
 export const views: Chapter = async (user, { target }) => {
   const ofSamsa = {
     '/cluster/metrics?q=leadercount': 'kafka_server_replicamanager_leadercount',
+    '/cluster/traffic': /^In [1-9]/,
     '/topics/clicks/writers-and-readers': 'checkout',
   }
   for (const [path, expected] of Object.entries({ ...VIEWS, ...(target === 'samsa' && ofSamsa) })) {

@@ -238,6 +238,22 @@ describe('access', () => {
     assert.deepEqual((await page.call('topicClients', { topic: 'shop' })).writers, [])
   })
 
+  test('a transaction whose id is hidden is not aborted as if it hung', async () => {
+    const place = { topic: 'shop', partition: 0 }
+    await using producer = kafka.client().producer({ transactionalId: 'payroll' })
+    await producer.initTransactions()
+    producer.beginTransaction()
+    const { offset: startOffset } = await producer.send({ ...place, value: 'open' })
+    assert.partialDeepStrictEqual(await page.call('transactions'), {
+      open: [{ startOffset, transactionalId: null }],
+    })
+    await assert.rejects(
+      page.call('abortTransaction', { ...place, startOffset }),
+      /403.*still running/,
+    )
+    await producer.commitTransaction()
+  })
+
   test('a read-only console rejects changes', async () => {
     await using reader = await visit(kafka, { 'read.only': 'true' })
     await assert.rejects(

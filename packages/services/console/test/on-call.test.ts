@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
-import { Kafka } from '@samsa/client'
+import { Cluster, Kafka } from '@samsa/client'
 import { Monitor } from '@samsa/monitor'
+import { buildBatch, ProduceRequest, ProduceResponse } from '@samsa/protocol'
 import { startKafka } from '@samsa/testing'
 import type { TestKafka } from '@samsa/testing'
+import type { ExportedRecord } from '../src/index.ts'
 import { visit, world } from './running-console.ts'
 import { typed } from './console-user.ts'
 import type { ConsoleUser } from './console-user.ts'
@@ -26,8 +28,13 @@ describe('on call', () => {
   let page: ConsoleUser
 
   before(async () => {
-    const topics = ['ledger', 'odd', 'copies', 'secrets']
-    kafka = running.use(await startKafka({ topics }))
+    const topics = ['ledger', 'hanging', 'odd', 'copies', 'imported', 'secrets']
+    kafka = running.use(
+      await startKafka({
+        topics,
+        config: { 'transaction.partition.verification.enable': 'false' },
+      }),
+    )
     const { bootstrapServers } = kafka
     client = running.use(new Kafka({ bootstrapServers }))
     const config = { intervalMs: 3_600_000 }
@@ -84,6 +91,29 @@ describe('on call', () => {
     )
   })
 
+  test('a transaction that no coordinator knows is ended by a marker', async () => {
+    await using cluster = new Cluster({ world, bootstrapServers: kafka.bootstrapServers })
+    const leader = await cluster.node(
+      (await cluster.topic('hanging')).partitions[0]?.leaderId ?? -1,
+    )
+    const records = buildBatch(
+      { producerId: 900, producerEpoch: 0, baseSequence: 0, isTransactional: true },
+      [{ timestamp: 1000, key: null, value: null }],
+    )
+    const topicData = [{ name: 'hanging', partitionData: [{ index: 0, records }] }]
+    await leader.call(
+      { request: ProduceRequest, response: ProduceResponse },
+      { transactionalId: 'lost', acks: -1, timeoutMs: 10_000, topicData },
+      // Later versions add the partition to the transaction.
+      { atMost: 11 },
+    )
+    await kafka.produce('hanging', 'behind')
+    const [open] = (await page.call('transactions')).open
+    assert.partialDeepStrictEqual(open, { producerId: 900, transactionalId: null })
+    await page.call('abortTransaction', { topic: 'hanging', partition: 0, startOffset: 0 })
+    assert.deepEqual(await page.values('hanging'), ['behind'])
+  })
+
   test('a copy keeps the bytes of all that is not edited', async () => {
     const source = { topic: 'odd', partition: 0, offset: 0 }
     const copy = async (edit: object): Promise<unknown> =>
@@ -99,6 +129,32 @@ describe('on call', () => {
       headers: ODD.headers.toReversed(),
     })
     await assert.rejects(copy({ topic: 'secrets' }), /403.*masked/)
+  })
+
+  test('an export, its import and a replay keep bytes and times, and take only the hits', async () => {
+    const lines = async (name: string, input: object): Promise<string[]> =>
+      (await (await page.post(name, input)).text()).trim().split('\n')
+    const exported = async (input: object): Promise<ExportedRecord[]> =>
+      (await lines('exportRecords', input)).flatMap((line) => JSON.parse(line).records)
+    await kafka.produce('odd', 'other')
+    const records = await exported({ topic: 'odd', text: 'line' })
+    await page.call('importRecords', { topic: 'imported', records, keepsTimestamps: true })
+    assert.deepEqual(await stored('imported', 0), ODD)
+    assert.deepEqual(await exported({ topic: 'imported' }), records)
+
+    // A replay into its own topic ends.
+    const replayed = await lines('replay', { topic: 'odd', to: 'odd', filter: 'value != "other"' })
+    assert.equal(replayed.at(-1), '{"type":"done","written":1}')
+    assert.deepEqual(await stored('odd', 2), ODD)
+
+    for (const [name, input, error] of [
+      ['exportRecords', { topic: 'secrets' }, /masked/],
+      ['replay', { topic: 'secrets', to: 'copies' }, /masked/],
+      ['replay', { topic: 'odd', to: '_schemas' }, /internal topic/],
+    ] as const)
+      assert.match((await lines(name, input)).join(), error)
+    const invalid = [{ keyBase64: null, valueBase64: 'not base64!' }]
+    await assert.rejects(page.call('importRecords', { topic: 'odd', records: invalid }), /400/)
   })
 
   test('the page and the API work below the path of the url, with or without it', async () => {

@@ -10,7 +10,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { brotliCompressSync, constants, gzipSync } from 'node:zlib'
+import { brotliCompressSync, constants } from 'node:zlib'
 
 import { buildFolder } from '../src/front-end/builds.ts'
 
@@ -42,15 +42,13 @@ async function bundle(outDir: string): Promise<void> {
   })
 }
 
+/** Only this form is kept, to save disk space. The server makes the others when they are needed. */
 function compress(outDir: string): void {
   for (const name of globSync('assets/*', { cwd: outDir })) {
     const path = join(outDir, name)
-    const content = readFileSync(path)
-    writeFileSync(
-      `${path}.br`,
-      brotliCompressSync(content, { params: { [constants.BROTLI_PARAM_QUALITY]: 9 } }),
-    )
-    writeFileSync(`${path}.gzip`, gzipSync(content))
+    const params = { [constants.BROTLI_PARAM_QUALITY]: 9 }
+    writeFileSync(`${path}.br`, brotliCompressSync(readFileSync(path), { params }))
+    rmSync(path)
   }
 }
 

@@ -64,6 +64,7 @@ export async function openCluster(
     connectUrls: buildConnectUrls(ownKeys, (key) => urls(key)?.[0]),
     ksqlUrl: urls('ksqldb.url')?.[0],
     metricsUrls: urls('metrics.urls'),
+    backupUrl: text('backup.url'),
     // A service could take the console's certificate instead of a person's password.
     web: createWeb(
       world,

@@ -30,6 +30,7 @@ export async function start(context: ServiceContext): Promise<HostedService> {
     serviceTopics: reserved.filter(({ type }) => type === 'Topic').map(({ name }) => name),
     registryUrl: settings.text('schema.registry.url') ?? addresses.registry?.url,
     ksqlUrl: settings.text('ksqldb.url') || undefined,
+    backupUrl: settings.text('backup.url') || undefined,
     connectUrls: buildConnectUrls(
       settings.unread.filter((key) => connectClusterOf(key) !== undefined),
       (key) => (key === 'connect.url' ? connectUrl : settings.text(key)),

@@ -1,7 +1,9 @@
 // The contract between the server and the page. This folder has only types and imports nothing from
 // outside.
+import type { BalanceApi } from './balance.ts'
 import type { ClusterApi } from './cluster.ts'
 import type { ConnectApi } from './connect.ts'
+import type { DelaysApi } from './delays.ts'
 import type { GroupsApi } from './groups.ts'
 import type { KsqlApi } from './ksql.ts'
 import type { MessagesApi } from './messages.ts'
@@ -10,11 +12,16 @@ import type { SecurityApi } from './security.ts'
 import type { SessionApi } from './session.ts'
 import type { SetupApi } from './setup.ts'
 import type { SqlApi } from './sql.ts'
+import type { StorageApi } from './storage.ts'
 import type { TopicsApi } from './topics.ts'
+import type { TrafficApi } from './traffic.ts'
 import type { TransactionsApi } from './transactions.ts'
+import type { TransferApi } from './transfer.ts'
 
+export type * from './balance.ts'
 export type * from './cluster.ts'
 export type * from './connect.ts'
+export type * from './delays.ts'
 export type * from './groups.ts'
 export type * from './ksql.ts'
 export type * from './messages.ts'
@@ -23,8 +30,11 @@ export type * from './security.ts'
 export type * from './session.ts'
 export type * from './setup.ts'
 export type * from './sql.ts'
+export type * from './storage.ts'
 export type * from './topics.ts'
+export type * from './traffic.ts'
 export type * from './transactions.ts'
+export type * from './transfer.ts'
 
 /**
  * An operation is `POST /api/NAME?cluster=CLUSTER` with its input as `application/json`. Without
@@ -40,6 +50,11 @@ export interface Api
     MessagesApi,
     GroupsApi,
     TransactionsApi,
+    TrafficApi,
+    StorageApi,
+    DelaysApi,
+    BalanceApi,
+    TransferApi,
     SchemasApi,
     ConnectApi,
     SecurityApi,

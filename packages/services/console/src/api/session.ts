@@ -24,6 +24,7 @@ export interface SessionInfo {
     monitor: boolean
     metrics: boolean
     ksqldb: boolean
+    backup: boolean
     setup: boolean
   }
 }

@@ -3,11 +3,12 @@ import { mkdirSync, mkdtempDisposableSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
+import { brotliCompressSync, brotliDecompressSync, gunzipSync } from 'node:zlib'
 
 import { buildFolder } from './builds.ts'
 import { pageServer } from './serve.ts'
 
-function folderWith(files: Record<string, string>) {
+function folderWith(files: Record<string, string | Buffer>) {
   const folder = mkdtempDisposableSync(join(tmpdir(), 'samsa-page-'))
   for (const [path, text] of Object.entries(files)) {
     mkdirSync(dirname(join(folder.path, path)), { recursive: true })
@@ -22,7 +23,7 @@ function createServer(
   const serve = pageServer(locate)
   return async (path, encodings) => {
     const { status, body, headers = [] } = await serve(path, encodings)
-    return new Response(String(body), {
+    return new Response(typeof body === 'string' ? body : Uint8Array.from(body as Buffer), {
       status,
       headers: headers.flatMap((name, at) => (at % 2 ? [] : [[name, headers[at + 1] ?? '']])),
     })
@@ -42,22 +43,16 @@ test('every address of a view gets the page, and no address gets a file outside 
 })
 
 test('an asset has the best encoding that the browser accepts', async () => {
-  using folder = folderWith({
-    'assets/a.js': 'plain',
-    'assets/a.js.br': 'br',
-    'assets/a.js.gzip': 'gzip',
-  })
+  using folder = folderWith({ 'assets/a.js.br': brotliCompressSync('script') })
   const serve = createServer(async () => folder.path)
-  for (const [accepted, encoding] of [
-    ['gzip, deflate, br', 'br'],
-    ['gzip, br;q=0', 'gzip'],
-    ['', null],
+  for (const [accepted, encoding, decode] of [
+    ['gzip, deflate, br', 'br', brotliDecompressSync],
+    ['gzip, br;q=0', 'gzip', gunzipSync],
+    ['', null, (bytes: Buffer) => bytes],
   ] as const) {
     const response = await serve('/assets/a.js', accepted)
-    assert.deepEqual(
-      [await response.text(), response.headers.get('content-encoding')],
-      [encoding ?? 'plain', encoding],
-    )
+    const body = decode(Buffer.from(await response.arrayBuffer()))
+    assert.deepEqual([String(body), response.headers.get('content-encoding')], ['script', encoding])
     assert.equal(response.headers.get('content-type'), 'text/javascript; charset=utf-8')
   }
 })

@@ -1,10 +1,11 @@
 import { readFile } from 'node:fs/promises'
 import { extname, join } from 'node:path'
+import { brotliDecompressSync, gzipSync } from 'node:zlib'
 import type { ServerReply } from '@samsa/http'
 
 import { builtPage, filesIn } from './builds.ts'
 
-type Files = ReadonlyMap<string, Buffer>
+type Files = Map<string, Buffer>
 /** It does not use `Request` and `Response`, which load all of undici. */
 type Handler = (
   pathname: string,
@@ -71,11 +72,9 @@ function respond(
   const isAsset = pathname.startsWith('/assets/')
   // Every other path is the address of a view.
   const path = isAsset || files.has(pathname) ? pathname : '/index.html'
-  const accepted = acceptEncoding.split(/\s*,\s*/)
-  const encoding = ['br', 'gzip'].find(
-    (name) => accepted.includes(name) && files.has(`${path}.${name}`),
-  )
-  const file = files.get(encoding === undefined ? path : `${path}.${encoding}`)
+  const accepted = files.has(`${path}.br`) ? acceptEncoding.split(/\s*,\s*/) : []
+  const encoding = (['br', 'gzip'] as const).find((name) => accepted.includes(name))
+  const file = encoded(files, path, encoding)
   if (file === undefined) return textReply(404, 'There is no such file.\n')
   // The build has relative addresses, which would depend on the view. The policy forbids <base>.
   const body = path === '/index.html' ? String(file).replaceAll('="./', `="${basePath}/`) : file
@@ -88,6 +87,21 @@ function respond(
     ...(encoding === undefined ? {} : { 'content-encoding': encoding }),
   }
   return { status: 200, body, headers: Object.entries(headers).flat() }
+}
+
+/** A build has its assets only in Brotli, which browsers accept from HTTPS and from localhost. */
+function encoded(
+  files: Files,
+  path: string,
+  encoding: 'br' | 'gzip' | undefined,
+): Buffer | undefined {
+  const name = encoding === undefined ? path : `${path}.${encoding}`
+  const brotli = files.get(`${path}.br`)
+  if (brotli !== undefined && !files.has(name)) {
+    const plain = brotliDecompressSync(brotli)
+    files.set(name, encoding === undefined ? plain : gzipSync(plain))
+  }
+  return files.get(name)
 }
 
 function textReply(status: number, body: string): ServerReply {

@@ -9,6 +9,8 @@ import { Entries } from '../../web/text/entries.ts'
 import { csvLine, messagesAsJsonLines } from '../../web/text/exports.ts'
 import { bytes, counted, duration, exactTime, sumIfKnown } from '../../web/text/figures.ts'
 import { indented, tokenize } from '../../web/text/json.ts'
+import { fieldsOf } from '../../web/text/message-fields.ts'
+import { inChunks, parseExport, parseValues } from '../../web/text/record-files.ts'
 import { buildDraft } from '../../web/views/messages/formats.ts'
 import type { Payload } from '../api/api.ts'
 
@@ -106,4 +108,42 @@ test('a masked or shortened payload is never written back', () => {
     undefined,
     undefined,
   ])
+})
+
+test('the fields of a message have paths, and keep their digits', () => {
+  const value = json(
+    '{"id" : 9007199254740993, "to": {"a\\"b": "x:y", "tags": [{"n": [1]}, []]}, "z": {}}',
+  )
+  const headers = [{ key: 'trace', value: null }]
+  const fields = fieldsOf({
+    partition: 0,
+    offset: 0,
+    timestampMs: 0,
+    key: json('7'),
+    value,
+    headers,
+  })
+  assert.deepEqual(Object.fromEntries(fields), {
+    'value.id': '9007199254740993',
+    'value.to.a"b': 'x:y',
+    'value.to.tags': '[{"n":[1]},[]]',
+    'value.z': '{}',
+    'headers.trace': 'null',
+  })
+})
+
+test('a file keeps the bytes of its lines, and one that is no export is rejected', () => {
+  const records = parseValues(Uint8Array.of(0xff, 13, 10, 10, 0x61, 13))
+  assert.deepEqual(
+    records.map(({ valueBase64 }) => valueBase64),
+    ['/w==', 'YQ0='],
+  )
+  const lines = records.map((record) => `${JSON.stringify(record)}\n`).join('')
+  assert.deepEqual(parseExport(Buffer.from(lines)), records)
+  assert.throws(() => parseExport(Buffer.from(`${lines}{"key":"a","value":"b"}`)), /Line 3/)
+  const many = Array.from({ length: 5001 }, () => ({ keyBase64: null, valueBase64: null }))
+  assert.deepEqual(
+    Array.from(inChunks(many), ({ length }) => length),
+    [5000, 1],
+  )
 })

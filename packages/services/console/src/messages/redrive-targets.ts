@@ -15,6 +15,13 @@ type Origin = Pick<DeadLetterDetails, 'writtenBy' | 'topic' | 'group'> | undefin
 const NAMED_AFTER = new RegExp(`^(.+)${DEAD_LETTER_SUFFIX}$`)
 const MAX_GROUP_LENGTH = 4096
 
+/** Whether the topic has the state of the cluster or of a service. */
+export function isInternalTopic({ site: { settings, cluster } }: Call, topic: string): boolean {
+  return (
+    isStateTopic(topic) || [settings.auditTopic, ...(cluster.serviceTopics ?? [])].includes(topic)
+  )
+}
+
 /** Decides where the letters of one redrive may go. */
 export class RedriveTargets {
   readonly #call: Call
@@ -48,10 +55,7 @@ export class RedriveTargets {
           : 'The record does not name its original topic: choose a topic'
       return { topic: null, status: 'refused', reason }
     }
-    const { settings, cluster } = this.#call.site
-    const isInternal =
-      isStateTopic(topic) || topic === settings.auditTopic || cluster.serviceTopics?.includes(topic)
-    if (isInternal)
+    if (isInternalTopic(this.#call, topic))
       return {
         topic,
         status: 'refused',

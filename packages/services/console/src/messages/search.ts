@@ -1,9 +1,10 @@
 import { partitionForKey } from '@samsa/client'
 import type { Cluster } from '@samsa/client'
 import { rejectWith } from '@samsa/http'
-import type { Message, Place, Search, SearchEvent } from '../api/api.ts'
+import type { Message, Place, Search, SearchEvent, Selection } from '../api/api.ts'
 import type { Call } from '../operations/operation.ts'
 import { isDetectedFormat } from './detected-formats.ts'
+import type { Filter } from './filter.ts'
 import { encode } from './formats.ts'
 import { estimateMemory } from './record-run.ts'
 import type { RawRecord } from './record-run.ts'
@@ -25,9 +26,7 @@ const EVENT_BYTES = 256 * 1024
 export async function* searchMessages(call: Call, search: Search): AsyncGenerator<SearchEvent> {
   const { clock } = call.site
   const isLive = search.order === 'live'
-  const filter = search.filter?.trim()
-    ? new (await import('./filter.ts')).Filter(search.filter)
-    : undefined
+  const filter = await compileFilter(search)
   const matches = compileMatcher(search)
   const decoder = new RecordDecoder(call, search)
   await using cluster = call.clients.newCluster()
@@ -69,6 +68,29 @@ export async function* searchMessages(call: Call, search: Search): AsyncGenerato
     ;[waitingBytes, dueMs] = [0, clock.monotonicMs() + PROGRESS_MS]
   }
   yield event('done')
+}
+
+/**
+ * All hits in pieces, which may be empty. The bytes of a piece are valid until the next is asked
+ * for.
+ */
+export async function* allHits(call: Call, selection: Selection): AsyncGenerator<RawRecord[]> {
+  const search = { ...selection, order: 'oldest' } as const
+  const [filter, matches] = [await compileFilter(search), compileMatcher(search)]
+  const decoder = new RecordDecoder(call, search)
+  await using cluster = call.clients.newCluster()
+  const { ranges } = await findRanges(cluster, await narrowedToKey(cluster, search, decoder))
+  const scan = new HistoryScan(cluster, search, ranges)
+  while (!scan.isDone) {
+    for await (const group of decoder.decode(await scan.next())) {
+      const candidates = group.filter(matches)
+      yield (filter?.select(candidates) ?? candidates).map(({ raw }) => raw)
+    }
+  }
+}
+
+async function compileFilter({ filter }: Search): Promise<Filter | undefined> {
+  return filter?.trim() ? new (await import('./filter.ts')).Filter(filter) : undefined
 }
 
 /** The first record of a search, without its conditions on the contents. */

@@ -1,16 +1,15 @@
 import { configResourceKey } from '@samsa/client'
 import type { QuorumReplica } from '@samsa/client'
-import { rejectWith } from '@samsa/http'
 import { RESPONSE_TIMEOUT_MS, describeBrokers, isRejection } from '@samsa/operations'
-import { compareText, isLoopback, messageOf, redactConfig, sum } from '@samsa/stdx'
+import { compareText, redactConfig, sum } from '@samsa/stdx'
 import * as v from 'valibot'
-import type { Broker, Config, ConfigTarget, Output, QuorumMember } from '../api/api.ts'
-import { passedOn, resultOf } from '../server/failure.ts'
+import type { Broker, Config, ConfigTarget, QuorumMember } from '../api/api.ts'
+import { resultOf } from '../server/failure.ts'
 import { requireOnCluster, untilVisible, visibleTopics } from './lookups.ts'
 import { fields, int32, name, nothing, optional } from './operation.ts'
 import type { Call, Operations } from './operation.ts'
+import { scrape } from './scrape.ts'
 
-const MAX_SAMPLES = 2000
 const target = { type: v.picklist(['TOPIC', 'BROKER', 'GROUP']), name: v.string() }
 
 export const brokerOperations: Operations<
@@ -106,11 +105,9 @@ export const brokerOperations: Operations<
     input: fields({ text: optional(v.string()) }),
     async run(call, { text = '' }) {
       await requireOnCluster(call, 'DESCRIBE')
-      return (
-        await Promise.all(
-          (call.site.cluster.metricsUrls ?? []).map((url) => scrape(call, url, text.toLowerCase())),
-        )
-      ).flat()
+      const matches = (line: string): boolean => line.toLowerCase().includes(text.toLowerCase())
+      const urls = call.site.cluster.metricsUrls ?? []
+      return (await Promise.all(urls.map((url) => scrape(call, url, matches)))).flat()
     },
   },
 }
@@ -161,34 +158,4 @@ async function readBrokers(call: Call): Promise<Broker[]> {
       sizeBytes: stored === undefined ? null : sum(stored.map(({ sizeBytes }) => sizeBytes)),
     }
   })
-}
-
-async function scrape(
-  { site, clients }: Call,
-  url: string,
-  text: string,
-): Promise<Output<'metrics'>> {
-  const { host: source, hostname } = new URL(url)
-  // A secured node asks for a login. Other exporters must not get it unencrypted.
-  const { web } = url.startsWith('https:') || isLoopback(hostname) ? clients : site
-  const { status, body } = await web
-    .request({
-      url,
-      headers: {},
-      timeoutMs: RESPONSE_TIMEOUT_MS,
-      maxResponseBytes: 64 * 1024 * 1024,
-    })
-    .catch((error: unknown) => rejectWith(503, `${source} does not respond: ${messageOf(error)}`))
-  if (status !== 200) rejectWith(passedOn(status), `${source} has responded with status ${status}`)
-  return body
-    .matchAll(/^([\w:]+)(?:\{(.*)\})? (-?\d\S*)/gm)
-    .filter(([line]) => line.toLowerCase().includes(text))
-    .take(MAX_SAMPLES)
-    .map(([, metric = '', labels = '', value]) => ({
-      source,
-      name: metric,
-      labels,
-      value: Number(value),
-    }))
-    .toArray()
 }

@@ -269,10 +269,11 @@ function sumOfPartitions(partitions: Group['partitions'], watched: GroupLag | un
     },
     watched,
   )
+  // The user may not see all partitions.
   const hasRecovered =
     partitions.length >= (watched?.partitions.length ?? Infinity) &&
     partitions.every(({ status }) => (status ?? 'OK') === 'OK')
-  return hasRecovered ? { ...figures, status: 'OK' } : figures
+  return { ...figures, status: watched && hasRecovered ? 'OK' : (watched?.status ?? null) }
 }
 
 function withRates(

@@ -58,6 +58,20 @@ const headerList = optional(
   ),
 )
 const condition = optional(v.pipe(v.string(), v.maxLength(4096)))
+export const selection = {
+  ...source,
+  partitions: optional(v.array(int32)),
+  fromOffset: optional(int64),
+  toOffset: optional(int64),
+  fromTimeMs: optional(int64),
+  toTimeMs: optional(int64),
+  key: condition,
+  onlyKeyPartition: optional(v.boolean()),
+  text: optional(searchText),
+  filter: condition,
+  uncommitted: optional(v.boolean()),
+  cursor: optional(v.string()),
+}
 const letter = fields({
   partition: int32,
   offset: int64,
@@ -77,20 +91,9 @@ export const messageOperations: Operations<keyof MessagesApi> = {
     summary: 'Streams the records of a topic that match a search',
     kind: 'records',
     input: fields({
-      ...source,
+      ...selection,
       order: v.picklist(['newest', 'oldest', 'live']),
-      partitions: optional(v.array(int32)),
-      fromOffset: optional(int64),
-      toOffset: optional(int64),
-      fromTimeMs: optional(int64),
-      toTimeMs: optional(int64),
-      key: condition,
-      onlyKeyPartition: optional(v.boolean()),
-      text: optional(searchText),
-      filter: condition,
-      uncommitted: optional(v.boolean()),
       limit: optional(v.pipe(int32, v.minValue(1), v.maxValue(100_000))),
-      cursor: optional(v.string()),
     }),
     run: searchMessages,
   },

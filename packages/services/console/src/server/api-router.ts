@@ -347,6 +347,7 @@ export class ApiRouter {
       registryUrl,
       connectUrls,
       ksqlUrl,
+      backupUrl,
       monitor,
       metricsUrls = [],
     } = site?.cluster ?? {}
@@ -364,6 +365,7 @@ export class ApiRouter {
         monitor: monitor !== undefined,
         metrics: metricsUrls.length > 0,
         ksqldb: ksqlUrl !== undefined,
+        backup: backupUrl !== undefined,
         setup: this.#maySetUp(site, session),
       },
     }

@@ -71,7 +71,9 @@ export interface ConsoleCluster {
   readonly connectUrls?: ReadonlyMap<string, string> | undefined
   readonly ksqlUrl?: string | undefined
   readonly metricsUrls?: readonly string[] | undefined
-  /** For these URLs; by default that of the world. */
+  /** The store of `samsa backup`, which is read with the credentials of the process. */
+  readonly backupUrl?: string | undefined
+  /** For the URLs of the services; by default that of the world. */
   readonly web?: Web | undefined
   readonly monitor?: LagReports | undefined
 }

@@ -1,7 +1,7 @@
 import { AuthenticationLimiter } from '@samsa/http'
 import type { AdmitAttempt } from '@samsa/http'
 import type { Admin } from '@samsa/client'
-import type { Clock, Web } from '@samsa/ports'
+import type { Clock, Web, World } from '@samsa/ports'
 import { present } from '@samsa/stdx'
 import type { Credential } from '../login/session.ts'
 import { Sessions } from '../login/sessions.ts'
@@ -18,6 +18,7 @@ import type { Settings } from './settings.ts'
 export class Site {
   readonly cluster: ConsoleCluster
   readonly settings: Settings
+  readonly world: World
   readonly clock: Clock
   readonly web: Web
   readonly cookie: string
@@ -34,6 +35,7 @@ export class Site {
     const { world, logger } = options
     this.cluster = cluster
     this.settings = settings
+    this.world = world
     this.clock = world.clock
     this.web = present(cluster.web ?? world.web, 'the world has the Web port')
     this.cookie = `session ${cluster.name}`

@@ -1,7 +1,7 @@
 // Every change goes through this file, so each has the same confirmation, errors and refresh, and
 // none is offered in read-only mode.
 import { messageOf } from '@samsa/stdx'
-import { use, useState } from 'react'
+import { use, useEffect, useState } from 'react'
 import type { ReactNode } from 'react'
 import { useNavigate } from 'react-router'
 
@@ -12,10 +12,17 @@ import { Field } from './fields.tsx'
 import { ErrorNotice, Notice } from './status.tsx'
 import { Announce } from './toast.tsx'
 
+/** For a change that takes long. */
+export interface Task {
+  /** Aborted when the dialog is closed. */
+  signal: AbortSignal
+  report: (progress: string) => void
+}
+
 /** The consequences of a form. Without `run`, the change cannot be made. */
 export interface Preview<Result = void> {
   content: ReactNode
-  run: (() => Promise<Result>) | undefined
+  run: ((task: Task) => Promise<Result>) | undefined
 }
 
 type ActionProps<Result> = {
@@ -39,7 +46,7 @@ type ActionProps<Result> = {
   /** The fields. A checkbox named `keepOpen` keeps the dialog open after a success. */
   children?: ReactNode
 } & (
-  | { run: (form: Entries) => Promise<Result> }
+  | { run: (form: Entries, task: Task) => Promise<Result> }
   | { preview: (form: Entries) => Promise<Preview<Result>> }
 )
 
@@ -105,19 +112,26 @@ type Progress<Result> = {
   preview?: Preview<Result>
   error?: string
   success?: string
+  note?: string
 }
 
 function useSubmission<Result>(action: ActionProps<Result>, onClose: () => void) {
   const [progress, setProgress] = useState<Progress<Result>>({})
   const announce = use(Announce)
   const navigate = useNavigate()
+  const [closing] = useState(() => new AbortController())
+  useEffect(() => () => closing.abort(), [closing])
+  const task: Task = {
+    signal: closing.signal,
+    report: (note) => setProgress((last) => ({ ...last, note })),
+  }
 
   async function step(element: HTMLFormElement): Promise<Progress<Result>> {
     const form = new Entries(new FormData(element))
     if (action.confirmation !== undefined && form.text('confirmation') !== action.confirmation)
       return { error: `Type ${action.confirmation} to confirm.` }
-    if ('run' in action) return finish(form, await action.run(form))
-    if (progress.preview?.run) return finish(form, await progress.preview.run())
+    if ('run' in action) return finish(form, await action.run(form, task))
+    if (progress.preview?.run) return finish(form, await progress.preview.run(task))
     const contents = (): string => JSON.stringify([...new FormData(element)])
     const previewed = contents()
     const preview = await action.preview(form)
@@ -160,7 +174,7 @@ function ActionForm<Result>({
   action: ActionProps<Result>
   onClose: () => void
 }) {
-  const { isBusy, preview, error, success, submit, reset } = useSubmission(action, onClose)
+  const { isBusy, preview, error, success, note, submit, reset } = useSubmission(action, onClose)
   const { loss, confirmation } = action
   const needsPreview = 'preview' in action && preview?.run === undefined
   return (
@@ -187,9 +201,12 @@ function ActionForm<Result>({
       </div>
       <div className="dialog-foot">
         <ErrorNotice text={error} />
-        <div role="status">{success && <Notice tone="good">{success}</Notice>}</div>
+        <div role="status">
+          {success && <Notice tone="good">{success}</Notice>}
+          {note && <Notice tone="note">{note}</Notice>}
+        </div>
         <button type="button" onClick={onClose}>
-          Cancel
+          {note ? 'Stop' : 'Cancel'}
         </button>
         <button className={loss && !needsPreview ? 'primary danger' : 'primary'} aria-busy={isBusy}>
           {needsPreview ? 'Preview' : (action.submit ?? action.label)}

@@ -1,14 +1,14 @@
 import { useId } from 'react'
 import type { ComponentProps, ReactNode } from 'react'
 
-interface Labels {
+export interface Labels {
   label: string
   hint?: ReactNode
   error?: string | undefined
 }
 
 /** Ties a control to its label, hint and error. */
-function Labelled({
+export function Labelled({
   label,
   hint,
   error,

@@ -7,6 +7,7 @@ const PATHS = {
   connectors: 'M9 3v5m6-5v5M6 8h12v3a6 6 0 0 1-12 0zm6 9v4',
   streams: 'M3 10h4v4H3zm14-6h4v4h-4zm0 12h4v4h-4zM7 12h5m5-6h-5v12h5',
   transactions: 'M4 8h15m-4-4 4 4-4 4m5 4H5m4-4-4 4 4 4',
+  delays: 'M6 3h12M6 21h12M7 3c0 9 10 9 10 18M17 3c0 9-10 9-10 18',
   table: 'M3 5h18v14H3zm0 5h18M9 5v14',
   letters: 'M3 6h18v13H3zm0 1 9 7 9-7',
   alerts: 'M4 17h16l-2-3v-4a6 6 0 0 0-12 0v4zm6 4h4',

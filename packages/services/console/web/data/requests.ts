@@ -6,6 +6,9 @@ export type Sent<Name extends keyof Api> = Loose<Input<Name>>
 type Loose<Fields> = {
   [Key in keyof Fields]: Fields[Key] | (undefined extends Fields[Key] ? undefined : never)
 }
+type Streaming = {
+  [Name in keyof Api]: Output<Name> extends AsyncIterable<unknown> ? Name : never
+}[keyof Api]
 type EventOf<Name extends keyof Api> =
   Output<Name> extends AsyncIterable<infer Event> ? Event : never
 
@@ -21,7 +24,7 @@ export async function call<Name extends keyof Api>(
 }
 
 /** Runs an operation that reports events. `signal` also stops the work on the server. */
-export async function* stream<Name extends 'search' | 'analyze' | 'sql' | 'ksqlQuery'>(
+export async function* stream<Name extends Streaming>(
   name: Name,
   input: Sent<Name>,
   signal: AbortSignal,

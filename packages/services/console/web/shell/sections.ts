@@ -16,6 +16,7 @@ const SECTIONS: readonly Section[] = [
   { heading: 'Data', title: 'Schemas', path: '/schemas', icon: 'schemas' },
   { heading: 'Data', title: 'SQL', path: '/sql', icon: 'table' },
   { heading: 'Data', title: 'Dead letters', path: '/dead-letters', icon: 'letters' },
+  { heading: 'Data', title: 'Delays', path: '/delays', icon: 'delays' },
   { heading: 'Applications', title: 'Groups', path: '/groups', icon: 'groups' },
   { heading: 'Applications', title: 'Transactions', path: '/transactions', icon: 'transactions' },
   { heading: 'Applications', title: 'Streams', path: '/streams', icon: 'streams' },

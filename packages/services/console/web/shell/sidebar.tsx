@@ -12,6 +12,7 @@ import { Announce } from '../components/toast.tsx'
 import { GoTo } from './go-to.tsx'
 import { sectionsFor } from './sections.ts'
 import { ThemeChoice } from './theme.tsx'
+import { TimeZoneChoice } from './time-zone.tsx'
 
 export function Sidebar() {
   const { isReadOnly, user, has } = useSession()
@@ -56,7 +57,10 @@ export function Sidebar() {
           )}
         </nav>
         {user !== null && <Account user={user} />}
-        <ThemeChoice />
+        <div className="preferences">
+          <ThemeChoice />
+          <TimeZoneChoice />
+        </div>
       </div>
     </header>
   )

@@ -10,6 +10,7 @@ import { ClusterPage } from '../views/cluster/cluster.tsx'
 import { ConnectorPage } from '../views/connectors/connector.tsx'
 import { ConnectorsPage } from '../views/connectors/connectors.tsx'
 import { DeadLettersPage, DeadLetterTopicsPage } from '../views/dead-letters/dead-letters.tsx'
+import { DelaysPage } from '../views/delays.tsx'
 import { AlertsPage } from '../views/groups/alerts.tsx'
 import { GroupPage } from '../views/groups/group.tsx'
 import { GroupsPage, StreamsPage } from '../views/groups/groups.tsx'
@@ -57,6 +58,7 @@ export function Views() {
       <Route path="transactions" element={<TransactionsPage />} />
       <Route path="streams" element={<StreamsPage />} />
       <Route path="streams/:name" element={<TopologyPage />} />
+      <Route path="delays" element={<DelaysPage />} />
       <Route path="dead-letters" element={<DeadLetterTopicsPage />} />
       <Route path="dead-letters/:name" element={<DeadLettersPage />} />
       <Route

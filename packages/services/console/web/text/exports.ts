@@ -1,4 +1,5 @@
 import type { Message, Payload } from '../data/api.ts'
+import { fieldsOf } from './message-fields.ts'
 
 /**
  * A line of CSV (RFC 4180). Text that a spreadsheet would run as a formula gets a leading
@@ -16,9 +17,11 @@ export function csvLine(cells: readonly (string | number | null | undefined)[]):
 const isShortened = ({ key, value }: Message): boolean =>
   key?.isShortened === true || value?.isShortened === true
 
-export function messagesAsCsv(messages: readonly Message[]): string[] {
+/** `columns` are the paths of fields. */
+export function messagesAsCsv(messages: readonly Message[], columns: readonly string[]): string[] {
   const rows = messages.map((message) => {
     const { partition, offset, timestampMs, key, value, headers } = message
+    const fields = columns.length > 0 ? fieldsOf(message) : undefined
     return [
       partition,
       offset,
@@ -27,10 +30,11 @@ export function messagesAsCsv(messages: readonly Message[]): string[] {
       value?.text,
       JSON.stringify(headers),
       String(isShortened(message)),
+      ...columns.map((path) => fields?.get(path)),
     ]
   })
   return [
-    ['partition', 'offset', 'timestampMs', 'key', 'value', 'headers', 'isShortened'],
+    ['partition', 'offset', 'timestampMs', 'key', 'value', 'headers', 'isShortened', ...columns],
     ...rows,
   ].map(csvLine)
 }

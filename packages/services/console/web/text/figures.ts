@@ -27,24 +27,33 @@ export const atMost = (value: Figure, isUpperBound: boolean): string =>
 
 export const bytes = orDash(formatBytes)
 
+export const byteRate = orDash((perSecond) => `${formatBytes(perSecond)}/s`)
+export const latency = orDash((ms) => (ms < 1000 ? `${short(ms)} ms` : duration(ms)))
+
 export const duration = orDash((ms) => {
   const [unit, unitMs] = TIME_UNITS.find(([, size]) => ms >= size) ?? [ms === 0 ? 's' : 'ms', 1]
   return `${short(ms / unitMs)} ${unit}`
 })
 
-/**
- * `2026-01-31 12:00:00.000` in the browser's time zone. A producer can send a timestamp that is no
- * date.
- */
+/** Times are shown and typed in the browser's time zone, unless this says otherwise. */
+export const timeZone = { isUtc: false }
+
+/** `2026-01-31 12:00:00.000`. A producer can send a timestamp that is no date. */
 export const exactTime = orDash((ms) => {
   if (ms < 0) return UNKNOWN
-  const local = new Date(ms - new Date(ms).getTimezoneOffset() * 60_000)
+  const local = new Date(timeZone.isUtc ? ms : ms - new Date(ms).getTimezoneOffset() * 60_000)
   return Number.isNaN(local.getTime())
     ? String(ms)
     : local.toISOString().replace('T', ' ').replace('Z', '')
 })
 
 export const time = orDash((ms) => exactTime(ms).replace(/\.\d+$/, ''))
+
+/** Reads the value of a field for a date and time. */
+export const parseTime = (text: string): number => Date.parse(timeZone.isUtc ? `${text}Z` : text)
+
+/** The label of a time says if it is in UTC. */
+export const zoned = (label: string): string => (timeZone.isUtc ? `${label} (UTC)` : label)
 
 /** `1 topic`, `2 topics`. */
 export function counted(value: Figure, noun: string): string {

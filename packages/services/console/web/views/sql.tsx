@@ -1,12 +1,13 @@
 import { messageOf } from '@samsa/stdx'
-import { useEffect, useState } from 'react'
+import { useEffect, useMemo, useState } from 'react'
 import type { KeyboardEvent } from 'react'
 
 import { useParameter } from '../data/address.ts'
 import type { SqlResult } from '../data/api.ts'
+import { ONCE, useApi } from '../data/queries.ts'
 import { stream } from '../data/requests.ts'
+import { CodeEditor } from '../components/code-editor.tsx'
 import type { Column } from '../components/columns.tsx'
-import { TextArea } from '../components/fields.tsx'
 import { Page } from '../components/page.tsx'
 import { ErrorNotice, Notice } from '../components/status.tsx'
 import { Table } from '../components/table.tsx'
@@ -20,6 +21,8 @@ const HINT =
 export function SqlPage() {
   const [linked, setLinked] = useParameter('query')
   const [text, setText] = useState(linked || 'show tables')
+  const topics = useApi('topics', {}, ONCE).data
+  const tables = useMemo(() => topics?.map(({ name }) => name), [topics])
   const [running, setRunning] = useState<string>()
   const [{ result, error }, setOutcome] = useState<{ result?: SqlResult; error?: string }>({})
   useEffect(() => {
@@ -50,7 +53,9 @@ export function SqlPage() {
   return (
     <Page title="SQL">
       <div className="card card-body stack">
-        <TextArea
+        <CodeEditor
+          language="sql"
+          tables={tables}
           label="Query"
           hint={HINT}
           rows={6}

@@ -10,7 +10,11 @@ import { Badge, Loaded } from '../../components/status.tsx'
 import { Table, useFilterWord } from '../../components/table.tsx'
 import { bytes, count, decimal, percent, time } from '../../text/figures.ts'
 import { Configuration } from '../configuration.tsx'
+import { ClusterTraffic } from '../traffic.tsx'
+import { Backups } from './backups.tsx'
+import { Balancing } from './balancing.tsx'
 import { Reassignments } from './reassignments.tsx'
+import { Tiers } from './tiers.tsx'
 
 export function ClusterPage() {
   const { has } = useSession()
@@ -20,8 +24,12 @@ export function ClusterPage() {
         base="/cluster"
         tabs={{
           Brokers: <Brokers />,
+          Traffic: <ClusterTraffic />,
           Quorum: <Quorum />,
           Reassignments: <Reassignments />,
+          Balancing: <Balancing />,
+          Tiers: <Tiers />,
+          Backups: <Backups />,
           Settings: <Configuration target={{ type: 'BROKER', name: '' }} />,
           Metrics: has.metrics && <Metrics />,
         }}

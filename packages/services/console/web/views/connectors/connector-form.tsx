@@ -9,6 +9,7 @@ import type { Connector, ConnectorField } from '../../data/api.ts'
 import { ONCE, useApi, useSession } from '../../data/queries.ts'
 import { call } from '../../data/requests.ts'
 import { Action } from '../../components/action.tsx'
+import { CodeEditor } from '../../components/code-editor.tsx'
 import { Checkbox, Field, Select, TextArea } from '../../components/fields.tsx'
 import { Badge, Loaded } from '../../components/status.tsx'
 import type { Entries } from '../../text/entries.ts'
@@ -101,7 +102,8 @@ function Editor({ connect, initial, isNew }: { connect: string; initial: Config;
         onChange={() => setJson(!isJson)}
       />
       {isJson ? (
-        <TextArea
+        <CodeEditor
+          language="json"
           label="Configuration"
           name="config"
           rows={18}

@@ -8,7 +8,7 @@ import { Field, Select } from '../../components/fields.tsx'
 import { ErrorNotice, Notice } from '../../components/status.tsx'
 import { Table } from '../../components/table.tsx'
 import type { Entries } from '../../text/entries.ts'
-import { counted } from '../../text/figures.ts'
+import { counted, parseTime, zoned } from '../../text/figures.ts'
 
 const TARGETS: Record<ResetTarget['kind'], string> = {
   earliest: 'The beginning',
@@ -66,7 +66,7 @@ function TargetFields() {
         onChange={(event) => setKind(event.target.value)}
       />
       {kind === 'time' && (
-        <Field label="Time" name="target" type="datetime-local" step={1} required />
+        <Field label={zoned('Time')} name="target" type="datetime-local" step={1} required />
       )}
       {kind === 'offset' && <Field label="Offset" name="target" type="number" min={0} required />}
       {kind === 'shift' && (
@@ -86,7 +86,7 @@ function TargetFields() {
 function readTarget(form: Entries): ResetTarget {
   const kind = form.choice('kind', ['earliest', 'latest', 'time', 'offset', 'shift', 'group'])
   const text = form.text('target')
-  if (kind === 'time') return { kind, timeMs: Date.parse(text) }
+  if (kind === 'time') return { kind, timeMs: parseTime(text) }
   if (kind === 'offset') return { kind, offset: Number(text) }
   if (kind === 'shift') return { kind, by: Number(text) }
   return kind === 'group' ? { kind, group: text } : { kind }

@@ -3,13 +3,14 @@ import { Link } from 'react-router'
 import { messagePath, pathTo, useName } from '../../data/address.ts'
 import type { Group, GroupPartition, Member } from '../../data/api.ts'
 import { useApi, useSession } from '../../data/queries.ts'
-import { Chart } from '../../components/chart.tsx'
-import { Card, Page, Tabs } from '../../components/page.tsx'
+import { ChartCard } from '../../components/chart.tsx'
+import { Page, Tabs } from '../../components/page.tsx'
 import { Loaded, Notice, State } from '../../components/status.tsx'
 import { Table } from '../../components/table.tsx'
 import { count, counted, duration } from '../../text/figures.ts'
 import { Configuration } from '../configuration.tsx'
 import { Acls } from '../security/acls.tsx'
+import { Throughput } from '../traffic.tsx'
 import { DeleteGroup, DeleteOffsets, ResetOffsets } from './group-actions.tsx'
 import { LAG_COLUMNS, LagFigures, statusBadge } from './lag.tsx'
 
@@ -61,7 +62,7 @@ function GroupLag({ group }: { group: Group }) {
     <>
       <Blockage group={group} />
       <LagFigures lag={group} />
-      {useSession().has.monitor && <History group={group.group} />}
+      {useSession().has.monitor && <History group={group} />}
       <Table
         isMain
         title="Partitions"
@@ -92,6 +93,15 @@ function GroupLag({ group }: { group: Group }) {
   )
 }
 
+const BLOCKAGES = {
+  waiting: ['waits for an open transaction', 'Its consumers continue when the transaction ends.'],
+  stuck: ['is stuck', 'If it commits whole batches, the record that fails may come shortly after.'],
+  stopped: [
+    'has stopped',
+    'No member is running. If they crash at the start, this record may be why.',
+  ],
+} as const
+
 const isStuck = ({ status }: GroupPartition): boolean => status === 'STALL' || status === 'STOP'
 
 /** Leads from a stuck group to the record that it does not get past. */
@@ -101,7 +111,7 @@ function Blockage({ group }: { group: Group }) {
   const { nextOffset: offset } = first
   const isRunning = group.memberCount > 0
   const waits = isRunning && first.waitsForTransaction
-  const state = waits ? 'waits for an open transaction' : isRunning ? 'is stuck' : 'has stopped'
+  const [state, remark] = BLOCKAGES[waits ? 'waiting' : isRunning ? 'stuck' : 'stopped']
   return (
     <Notice tone="critical">
       <div className="problem">
@@ -110,9 +120,7 @@ function Blockage({ group }: { group: Group }) {
             The group {state} at offset {count(offset)} of {first.topic}-{first.partition}
             {others.length > 0 && `, and in ${counted(others.length, 'other partition')}`}.
           </strong>
-          {isRunning && !waits && (
-            <p>A consumer that commits whole batches may fail on a record shortly after it.</p>
-          )}
+          <p>{remark}</p>
         </div>
         <Link className="button" to={messagePath({ ...first, offset })}>
           Open the record
@@ -127,29 +135,33 @@ function Blockage({ group }: { group: Group }) {
   )
 }
 
-function History({ group }: { group: string }) {
+/** The last sample is the figure above the charts, so that they agree. */
+function History({ group }: { group: Group }) {
+  const { lag, timeBehindMs } = group
+  const query = useApi('lagHistory', { group: group.group })
   return (
-    <Loaded query={useApi('lagHistory', { group })}>
-      {(samples) => (
-        <div className="halves">
-          <Card title="Lag over time">
-            <Chart
+    <Loaded query={query}>
+      {(earlier) => {
+        const atMs = Math.max(query.dataUpdatedAt, (earlier.at(-1)?.atMs ?? 0) + 1)
+        const samples = [...earlier, { atMs, lag, timeBehindMs }]
+        return (
+          <div className="thirds">
+            <ChartCard
               label="Lag over time"
+              samples={samples}
+              lines={{ Lag: (sample) => sample.lag }}
               format={count}
-              points={samples.map(({ atMs, lag }) => ({ atMs, value: lag }))}
             />
-          </Card>
-          <Card title="Time behind">
-            <Chart
+            <ChartCard
               label="Time behind"
+              samples={samples}
+              lines={{ Behind: (sample) => sample.timeBehindMs }}
               format={duration}
-              points={samples.flatMap(({ atMs, timeBehindMs }) =>
-                timeBehindMs === null ? [] : { atMs, value: timeBehindMs },
-              )}
             />
-          </Card>
-        </div>
-      )}
+            <Throughput label="Records read" of={{ group: group.group }} />
+          </div>
+        )
+      }}
     </Loaded>
   )
 }

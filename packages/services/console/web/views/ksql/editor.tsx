@@ -9,7 +9,8 @@ import { call, stream } from '../../data/requests.ts'
 import { Action } from '../../components/action.tsx'
 import { Code } from '../../components/code.tsx'
 import type { Column } from '../../components/columns.tsx'
-import { Checkbox, TextArea } from '../../components/fields.tsx'
+import { CodeEditor } from '../../components/code-editor.tsx'
+import { Checkbox } from '../../components/fields.tsx'
 import { Card } from '../../components/page.tsx'
 import { ErrorNotice, Notice } from '../../components/status.tsx'
 import { Table } from '../../components/table.tsx'
@@ -55,7 +56,8 @@ export function Editor() {
   return (
     <>
       <div className="card card-body stack">
-        <TextArea
+        <CodeEditor
+          language="sql"
           label="Statements"
           hint={HINT}
           rows={6}

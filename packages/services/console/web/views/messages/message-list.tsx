@@ -1,10 +1,11 @@
-import { memo, useLayoutEffect, useRef, useState, useSyncExternalStore } from 'react'
+import { memo, useLayoutEffect, useMemo, useRef, useState, useSyncExternalStore } from 'react'
 import type { KeyboardEvent } from 'react'
 import { flushSync } from 'react-dom'
 
 import type { Message, Payload } from '../../data/api.ts'
 import { ColoredJson } from '../../components/code.tsx'
-import { exactTime } from '../../text/figures.ts'
+import { exactTime, zoned } from '../../text/figures.ts'
+import { fieldsOf } from '../../text/message-fields.ts'
 import { idOf } from './search.ts'
 
 const PREVIEW_LENGTH = 160
@@ -20,6 +21,8 @@ function subscribeToWidth(listener: () => void): () => void {
 
 interface MessageListProps {
   messages: readonly Message[]
+  /** The paths of the fields that are shown in place of the value. */
+  columns: readonly string[]
   /**
    * How many have been put in front. A message keeps its *position*, which is its index less this
    * number.
@@ -29,7 +32,7 @@ interface MessageListProps {
 }
 
 /** Renders only the rows in view. The list is one tab stop, and the arrow keys move within it. */
-export function MessageList({ messages, arrived, onOpen }: MessageListProps) {
+export function MessageList({ messages, columns, arrived, onOpen }: MessageListProps) {
   const scroller = useRef<HTMLDivElement>(null)
   const rowHeight = useSyncExternalStore(subscribeToWidth, () => (narrow.matches ? 72 : 34))
   // Both are positions. Without them the list stays at its top.
@@ -69,9 +72,16 @@ export function MessageList({ messages, arrived, onOpen }: MessageListProps) {
   return (
     <>
       <div className="message titles" aria-hidden>
-        {['Time', 'Partition', 'Offset', 'Key', 'Value'].map((title) => (
+        {[zoned('Time'), 'Partition', 'Offset', 'Key'].map((title) => (
           <span key={title}>{title}</span>
         ))}
+        <span className="field-cells">
+          {(columns.length === 0 ? ['Value'] : columns).map((path) => (
+            <span key={path} title={path}>
+              {path.replace(/^value\./, '')}
+            </span>
+          ))}
+        </span>
       </div>
       <div
         ref={scroller}
@@ -99,6 +109,11 @@ export function MessageList({ messages, arrived, onOpen }: MessageListProps) {
                   onClick={() => onOpen(idOf(message))}
                 >
                   <Cells message={message} />
+                  {columns.length === 0 ? (
+                    <Preview part="value" payload={message.value} />
+                  ) : (
+                    <FieldCells message={message} columns={columns} />
+                  )}
                 </button>
               </li>
             )
@@ -121,11 +136,24 @@ const Cells = memo(({ message }: { message: Message }) => (
       {message.offset}
     </span>
     <Preview part="key" payload={message.key} />
-    <Preview part="value" payload={message.value} />
   </>
 ))
 
-function Preview({ part, payload }: { part: string; payload: Payload | null }) {
+function FieldCells({ message, columns }: { message: Message; columns: readonly string[] }) {
+  const fields = useMemo(() => fieldsOf(message), [message])
+  return (
+    <code className="field-cells">
+      {columns.map((path) => (
+        <span key={path}>
+          <span className="unseen">{path} </span>
+          {fields.get(path)?.slice(0, PREVIEW_LENGTH) ?? '–'}
+        </span>
+      ))}
+    </code>
+  )
+}
+
+const Preview = memo(({ part, payload }: { part: string; payload: Payload | null }) => {
   const text =
     (payload?.isOverLimit ? payload.error : payload?.text)?.slice(0, PREVIEW_LENGTH) ?? ''
   return (
@@ -140,4 +168,4 @@ function Preview({ part, payload }: { part: string; payload: Payload | null }) {
       )}
     </code>
   )
-}
+})

@@ -8,11 +8,14 @@ import type { Sent } from '../../data/requests.ts'
 import { ErrorNotice } from '../../components/status.tsx'
 import { Entries } from '../../text/entries.ts'
 import { messagesAsCsv, messagesAsJsonLines } from '../../text/exports.ts'
+import { ColumnChoice, useColumns } from './column-choice.tsx'
 import { MessageDetail } from './message-detail.tsx'
 import { MessageList } from './message-list.tsx'
+import { SavedFilters } from './saved-filters.tsx'
 import { SearchForm, parseSearch } from './search-form.tsx'
 import { SearchErrors, SearchStatus } from './search-status.tsx'
 import { useSearch } from './search.ts'
+import { Export, Replay } from './transfer.tsx'
 
 const WITHOUT_HITS = {
   searching: 'Searching…',
@@ -42,6 +45,7 @@ export function Messages({ topic, isHeld }: { topic: string; isHeld: boolean }) 
   return (
     <>
       <SearchForm address={address} onSearch={submit} />
+      <SavedFilters topic={topic} address={address} onSearch={submit} />
       {results()}
     </>
   )
@@ -51,6 +55,7 @@ function Results({ input, isHeld }: { input: Sent<'search'>; isHeld: boolean }) 
   const { topic, keyFormat, valueFormat } = input
   const [search, state] = useSearch(input)
   const [, open] = useParameter('message')
+  const columns = useColumns()
   const { messages, phase } = state
   const waits = isHeld && !input.uncommitted && phase !== 'searching'
   return (
@@ -61,10 +66,13 @@ function Results({ input, isHeld }: { input: Sent<'search'>; isHeld: boolean }) 
           <SearchStatus search={search} state={state} />
           {messages.length > 0 && (
             <div className="row compact">
+              <ColumnChoice messages={messages} />
+              <Replay search={input} />
+              <Export search={input} />
               <button onClick={() => download(`${topic}.jsonl`, messagesAsJsonLines(messages))}>
                 Save JSON
               </button>
-              <button onClick={() => download(`${topic}.csv`, messagesAsCsv(messages))}>
+              <button onClick={() => download(`${topic}.csv`, messagesAsCsv(messages, columns))}>
                 Save CSV
               </button>
             </div>
@@ -73,7 +81,12 @@ function Results({ input, isHeld }: { input: Sent<'search'>; isHeld: boolean }) 
         {messages.length === 0 ? (
           <p className="empty">{waits ? HELD : WITHOUT_HITS[phase]}</p>
         ) : (
-          <MessageList messages={messages} arrived={state.arrived} onOpen={open} />
+          <MessageList
+            messages={messages}
+            columns={columns}
+            arrived={state.arrived}
+            onOpen={open}
+          />
         )}
       </div>
       <MessageDetail topic={topic} keyFormat={keyFormat} valueFormat={valueFormat} />

@@ -4,7 +4,8 @@ import { useState } from 'react'
 import type { Draft, Header } from '../../data/api.ts'
 import { ONCE, useApi } from '../../data/queries.ts'
 import { Code } from '../../components/code.tsx'
-import { Field, Select, TextArea } from '../../components/fields.tsx'
+import { CodeEditor } from '../../components/code-editor.tsx'
+import { Field, Select } from '../../components/fields.tsx'
 import { Icon } from '../../components/icon.tsx'
 import { Loaded } from '../../components/status.tsx'
 import type { Entries } from '../../text/entries.ts'
@@ -13,6 +14,8 @@ import { indented } from '../../text/json.ts'
 import { FORMATS } from './formats.ts'
 
 type Part = 'key' | 'value'
+
+const JSON_FORMATS = ['json', 'schema', 'msgpack']
 
 /**
  * The text with which the field of a draft starts. Only a schema's JSON can be indented without
@@ -54,7 +57,8 @@ export function DraftFields({
   }
   return (
     <div className="draft">
-      <TextArea
+      <CodeEditor
+        language={JSON_FORMATS.includes(format) ? 'json' : 'text'}
         label={words(part)}
         name={part}
         rows={part === 'key' ? 1 : 10}

@@ -4,7 +4,7 @@ import { useEffect, useRef, useState } from 'react'
 import type { Sent } from '../../data/requests.ts'
 import { Checkbox, Field, Select } from '../../components/fields.tsx'
 import type { Entries } from '../../text/entries.ts'
-import { exactTime } from '../../text/figures.ts'
+import { exactTime, parseTime, zoned } from '../../text/figures.ts'
 import { READ_FORMATS } from './formats.ts'
 
 const ORDERS = { live: 'Live', newest: 'Newest first', oldest: 'Oldest first' }
@@ -13,7 +13,7 @@ const DEFAULTS: Readonly<Record<string, string>> = {
   keyFormat: 'auto',
   valueFormat: 'auto',
 }
-const MAIN_FIELDS = ['order', 'text', 'filter', 'message']
+const MAIN_FIELDS = ['order', 'text', 'filter', 'message', 'column']
 
 /** @throws if a number in the address is malformed. */
 export function parseSearch(topic: string, address: Entries): Sent<'search'> {
@@ -39,11 +39,11 @@ export function parseSearch(topic: string, address: Entries): Sent<'search'> {
 }
 
 /** The address has times in milliseconds, so that it means the same in every time zone. */
-function buildAddress(form: HTMLFormElement): URLSearchParams {
-  const address = new URLSearchParams()
+function buildAddress(form: HTMLFormElement, before: URLSearchParams): URLSearchParams {
+  const address = new URLSearchParams(before.getAll('column').map((path) => ['column', path]))
   for (const [name, value] of new FormData(form)) {
     if (typeof value === 'string' && value !== (DEFAULTS[name] ?? ''))
-      address.set(name, name.endsWith('TimeMs') ? String(Date.parse(value)) : value)
+      address.set(name, name.endsWith('TimeMs') ? String(parseTime(value)) : value)
   }
   return address
 }
@@ -77,7 +77,7 @@ export function SearchForm({
       className="search stack"
       onSubmit={(event) => {
         event.preventDefault()
-        onSearch(buildAddress(event.currentTarget))
+        onSearch(buildAddress(event.currentTarget, address))
       }}
     >
       <div className="row">
@@ -98,8 +98,8 @@ export function SearchForm({
       <details open={startsOpen}>
         <summary>Key, time, offset and formats{optionCount > 0 && ` (${optionCount} set)`}</summary>
         <div className="fields">
-          <Field label="From time" name="fromTimeMs" type="datetime-local" step="any" />
-          <Field label="To time" name="toTimeMs" type="datetime-local" step="any" />
+          <Field label={zoned('From time')} name="fromTimeMs" type="datetime-local" step="any" />
+          <Field label={zoned('To time')} name="toTimeMs" type="datetime-local" step="any" />
           <Field label="From offset" name="fromOffset" type="number" min={0} />
           <Field label="To offset" name="toOffset" type="number" min={0} />
           <Field label="Exact key" name="key" />

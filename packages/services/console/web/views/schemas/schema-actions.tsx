@@ -1,8 +1,11 @@
+import { useState } from 'react'
+
 import { pathTo } from '../../data/address.ts'
 import type { NewSchema, SchemaSettings, SchemaVersion } from '../../data/api.ts'
 import { call } from '../../data/requests.ts'
 import { Action } from '../../components/action.tsx'
 import type { Preview } from '../../components/action.tsx'
+import { CodeEditor } from '../../components/code-editor.tsx'
 import { Checkbox, Field, Select, TextArea } from '../../components/fields.tsx'
 import { Notice } from '../../components/status.tsx'
 import type { Entries } from '../../text/entries.ts'
@@ -25,6 +28,38 @@ const LEVELS_HINT =
 
 export const rulesText = ({ compatibility, mode }: SchemaSettings): string =>
   `Compatibility ${compatibility ?? 'unknown'} · mode ${mode ?? 'unknown'}`
+
+function SchemaFields({ latest }: { latest: SchemaVersion | undefined }) {
+  const [type, setType] = useState<string>(latest?.schemaType ?? TYPES[0])
+  return (
+    <>
+      <div className="fields">
+        <Field
+          label="Subject"
+          name="subject"
+          defaultValue={latest?.subject}
+          readOnly={latest !== undefined}
+          placeholder="TOPIC-value"
+          required
+        />
+        <Select
+          label="Type"
+          name="type"
+          options={TYPES}
+          value={type}
+          onChange={(event) => setType(event.target.value)}
+        />
+      </div>
+      <CodeEditor
+        label="Schema"
+        name="schema"
+        language={type === 'PROTOBUF' ? 'protobuf' : 'json'}
+        rows={14}
+        defaultValue={latest?.schema}
+      />
+    </>
+  )
+}
 
 /** Without `latest`, for a new subject. */
 export function RegisterSchema({ latest }: { latest?: SchemaVersion | undefined }) {
@@ -59,18 +94,7 @@ export function RegisterSchema({ latest }: { latest?: SchemaVersion | undefined 
       preview={preview}
       next={latest ? undefined : (form) => pathTo('schemas', form.text('subject'))}
     >
-      <div className="fields">
-        <Field
-          label="Subject"
-          name="subject"
-          defaultValue={latest?.subject}
-          readOnly={latest !== undefined}
-          placeholder="TOPIC-value"
-          required
-        />
-        <Select label="Type" name="type" options={TYPES} defaultValue={latest?.schemaType} />
-      </div>
-      <TextArea label="Schema" name="schema" rows={14} defaultValue={latest?.schema} required />
+      <SchemaFields latest={latest} />
       <TextArea
         label="References"
         name="references"

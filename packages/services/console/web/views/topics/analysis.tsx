@@ -66,7 +66,8 @@ function Totals({ analysis }: { analysis: Analysis }) {
       <h3>Records per hour</h3>
       <Chart
         label="Records per hour"
-        points={hours.map((hour) => ({ atMs: hour.startMs, value: hour.records }))}
+        samples={hours.map((hour) => ({ ...hour, atMs: hour.startMs }))}
+        lines={{ Records: (hour) => hour.records }}
         format={count}
       />
     </>

@@ -96,7 +96,8 @@ const subjectOf = (topics: TopicSummary[]): string =>
 function describeLoss(topics: TopicSummary[]): string {
   const records = counted(sumIfKnown(topics.map((topic) => topic.records)), 'record')
   const size = sumIfKnown(topics.map((topic) => topic.sizeBytes))
-  return `You lose ${records}${size ? ` (${bytes(size)})` : ''} in ${topics.map(({ name }) => name).join(', ')}. This cannot be undone.`
+  const bound = topics.some(({ isUpperBound }) => isUpperBound) ? 'up to ' : ''
+  return `You lose ${bound}${records}${size ? ` (${bytes(size)})` : ''} in ${topics.map(({ name }) => name).join(', ')}. This cannot be undone.`
 }
 
 export function DeleteTopics({ topics, obstacle, next }: Chosen & { next?: () => string }) {
@@ -180,8 +181,14 @@ export function TrimPartition({ topic, row }: { topic: Topic; row: Partition }) 
   if (startOffset === null || endOffset === null) return null
   const preview = async (form: Entries) => {
     const beforeOffset = form.number('before') ?? startOffset
+    const bound = row.isUpperBound || row.records !== endOffset - startOffset ? 'up to ' : ''
     return {
-      content: <strong>You lose {counted(beforeOffset - startOffset, 'record')}.</strong>,
+      content: (
+        <strong>
+          You lose {bound}
+          {counted(beforeOffset - startOffset, 'record')}.
+        </strong>
+      ),
       run: () => call('deleteRecords', { topic: topic.name, partition, beforeOffset }),
     }
   }

@@ -1,6 +1,6 @@
 import { pathTo, useName } from '../../data/address.ts'
 import type { Topic } from '../../data/api.ts'
-import { useApi } from '../../data/queries.ts'
+import { useApi, useSession } from '../../data/queries.ts'
 import { countColumn } from '../../components/columns.tsx'
 import { Card, Page, Tabs } from '../../components/page.tsx'
 import { Badge, Loaded, Notice } from '../../components/status.tsx'
@@ -10,7 +10,9 @@ import { Reassign } from '../cluster/reassignments.tsx'
 import { Configuration } from '../configuration.tsx'
 import { Messages } from '../messages/messages.tsx'
 import { Produce } from '../messages/produce.tsx'
+import { Import } from '../messages/transfer.tsx'
 import { Acls } from '../security/acls.tsx'
+import { Throughput } from '../traffic.tsx'
 import { HeldPartitions, isHeld } from '../transactions/held-partitions.tsx'
 import { TopicAnalysis } from './analysis.tsx'
 import { Clients } from './clients.tsx'
@@ -29,12 +31,20 @@ export function TopicPage() {
   const name = useName()
   const query = useApi('topic', { topic: name })
   const { data } = query
+  const { has } = useSession()
   return (
     <Page
       title={name}
       parent="topics"
       summary={data && <Summary topic={data} />}
-      actions={data && <Produce topic={name} obstacle={denial(data, 'WRITE')} />}
+      actions={
+        data && (
+          <>
+            <Import topic={name} obstacle={denial(data, 'WRITE')} />
+            <Produce topic={name} obstacle={denial(data, 'WRITE')} />
+          </>
+        )
+      }
     >
       {data && <HeldPartitions topic={data} />}
       <Loaded query={query}>
@@ -48,6 +58,7 @@ export function TopicPage() {
                 <Messages key={topic.id} topic={name} isHeld={topic.partitions.some(isHeld)} />
               ),
               Partitions: <Partitions topic={topic} />,
+              Traffic: has.monitor && <Throughput label="Records written" of={{ topic: name }} />,
               'Writers and readers': <Clients topic={name} />,
               Settings: <Settings topic={topic} />,
               ACLs: <Acls matching={{ resourceType: 'TOPIC', resourceName: name }} />,

@@ -1,0 +1,151 @@
+// Only `code-editor.tsx` imports this file, and only on demand.
+import { autocompletion, closeBrackets } from '@codemirror/autocomplete'
+import type { CompletionSource } from '@codemirror/autocomplete'
+import { defaultKeymap, history, historyKeymap } from '@codemirror/commands'
+import { json } from '@codemirror/lang-json'
+import { PostgreSQL } from '@codemirror/lang-sql'
+import {
+  bracketMatching,
+  HighlightStyle,
+  StreamLanguage,
+  syntaxHighlighting,
+} from '@codemirror/language'
+import { protobuf } from '@codemirror/legacy-modes/mode/protobuf'
+import { Compartment, Transaction } from '@codemirror/state'
+import type { Extension } from '@codemirror/state'
+import { EditorView, keymap, lineNumbers, placeholder } from '@codemirror/view'
+import { tags } from '@lezer/highlight'
+
+export interface EditorOptions {
+  label: string
+  language: 'sql' | 'json' | 'protobuf' | 'text'
+  /** SQL completes these names. */
+  tables?: readonly string[] | undefined
+  placeholder?: string | undefined
+  rows: number
+}
+
+export interface Editor {
+  configure(options: EditorOptions): void
+  /** Replaces the text, without a call of `onEdit`. */
+  show(text: string): void
+  destroy(): void
+}
+
+const COLORS = HighlightStyle.define([
+  { tag: tags.keyword, color: 'var(--warning)' },
+  { tag: tags.string, color: 'var(--accent)' },
+  { tag: [tags.number, tags.bool, tags.null, tags.typeName], color: 'var(--note)' },
+  { tag: [tags.propertyName, tags.comment], color: 'var(--muted)' },
+])
+
+const THEME = EditorView.theme({
+  '&': { maxHeight: '26rem' },
+  '&.cm-focused': { outline: 'none' },
+  '.cm-scroller': { font: 'inherit' },
+  '.cm-content': { padding: '5px 0', caretColor: 'var(--text)' },
+  '.cm-line': { padding: '0 10px' },
+  '.cm-gutters': { border: 'none', background: 'none', color: 'var(--muted)' },
+  '.cm-placeholder': { color: 'var(--muted)' },
+  '.cm-tooltip': { border: '1px solid var(--outline)', background: 'var(--surface)' },
+  '.cm-tooltip.cm-tooltip-autocomplete > ul > li[aria-selected]': {
+    background: 'var(--accent)',
+    color: 'var(--on-accent)',
+  },
+})
+
+/** Tab leaves the editor, and Ctrl+Enter is for the view. */
+const KEYS = keymap.of([
+  ...defaultKeymap.filter(({ key }) => key !== 'Mod-Enter'),
+  ...historyKeymap,
+])
+
+/** Chromium would keep the color of the replaced text in an inline style, which the policy forbids. */
+const REPLACE_SELECTION = EditorView.domEventHandlers({
+  beforeinput(event, view) {
+    const [range] = event.inputType === 'insertText' ? event.getTargetRanges() : []
+    if (range === undefined || range.collapsed || event.data === null) return false
+    const from = view.posAtDOM(range.startContainer, range.startOffset)
+    const to = view.posAtDOM(range.endContainer, range.endOffset)
+    const insert = view.state.toText(event.data)
+    const selection = { anchor: from + insert.length }
+    view.dispatch({ changes: { from, to, insert }, selection, userEvent: 'input.type' })
+    return true
+  },
+})
+
+/**
+ * In a document CodeMirror adds a `style` element, which the content security policy forbids. In a
+ * shadow root it constructs a style sheet.
+ */
+export function mountEditor(host: HTMLElement, onEdit: (text: string) => void): Editor {
+  const root = host.attachShadow({ mode: 'open' })
+  const configuration = new Compartment()
+  const edits = EditorView.updateListener.of(({ docChanged, transactions, state }) => {
+    const isShown = transactions.some((transaction) => transaction.annotation(Transaction.remote))
+    if (docChanged && !isShown) onEdit(state.doc.toString())
+  })
+  const view = new EditorView({
+    root,
+    parent: root,
+    extensions: [
+      configuration.of([]),
+      history(),
+      KEYS,
+      THEME,
+      syntaxHighlighting(COLORS),
+      EditorView.lineWrapping,
+      REPLACE_SELECTION,
+      edits,
+    ],
+  })
+  return {
+    configure: (options) =>
+      view.dispatch({ effects: configuration.reconfigure(extensionsFor(options)) }),
+    show(text) {
+      const { doc } = view.state
+      if (text === doc.toString()) return
+      view.dispatch({
+        changes: { from: 0, to: doc.length, insert: text },
+        // An undo must not empty a field that was filled at its start.
+        annotations: [Transaction.remote.of(true), Transaction.addToHistory.of(doc.length > 0)],
+      })
+    },
+    destroy: () => view.destroy(),
+  }
+}
+
+function extensionsFor(options: EditorOptions): Extension {
+  const { label, language, tables = [], rows } = options
+  const attributes = {
+    'aria-label': label,
+    tabindex: '0',
+    style: `min-height: calc(${rows}lh + 10px)`,
+  }
+  const common = [
+    EditorView.contentAttributes.of(attributes),
+    options.placeholder ? placeholder(options.placeholder) : [],
+    rows > 1 ? lineNumbers() : [],
+  ]
+  if (language === 'text') return common
+  const code = [common, bracketMatching(), closeBrackets()]
+  if (language !== 'sql')
+    return [code, language === 'json' ? json() : StreamLanguage.define(protobuf)]
+  return [
+    code,
+    PostgreSQL.language,
+    autocompletion({ override: [tableNames(tables)], icons: false }),
+  ]
+}
+
+/** Only after FROM and JOIN, so that Enter elsewhere begins a line. */
+function tableNames(tables: readonly string[]): CompletionSource {
+  const options = tables.map((name) => ({
+    label: name,
+    apply: /^[a-z_]\w*$/i.test(name) ? name : `"${name}"`,
+  }))
+  return (context) => {
+    const isTable = context.matchBefore(/\b(from|join)\s+[\w.-]*$/i) !== null
+    return isTable ? { from: context.matchBefore(/[\w.-]+$/)?.from ?? context.pos, options } : null
+  }
+}

@@ -21,6 +21,8 @@ export interface QueryOptions {
   readonly sample?: number
   /** A value that cannot be read becomes NULL with a warning, instead of ending the query. */
   readonly lenient?: boolean
+  /** Reads records whose schemas have rules, though those are not executed. */
+  readonly ignoreRules?: boolean
   /**
    * With an upper limit on `_timestamp`, a partition is only read up to its first record that is
    * later by this time.

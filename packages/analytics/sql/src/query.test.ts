@@ -142,6 +142,15 @@ describe('queries', { concurrency: 2 }, () => {
     assert.match(JSON.stringify(await run(true)), /no registry.*0000019B56C0A000/)
   })
 
+  test('a schema with rules is only read with ignoreRules', async () => {
+    const domainRules = [{ name: 'hide', kind: 'TRANSFORM', mode: 'WRITEREAD', type: 'ENCRYPT' }]
+    const ruled = { schema: '"int"', ruleSet: { domainRules } }
+    const { id } = await registry.register('ruled-value', ruled)
+    await kafka.produce('ruled', { value: Buffer.of(0, 0, 0, 0, id, 14) })
+    await assert.rejects(query('select _value from ruled'), /hide.*--ignore-rules/)
+    assert.deepEqual((await query('select _value from ruled', { ignoreRules: true })).rows, ['7'])
+  })
+
   test('a live query ends when its topic is created again', async () => {
     await kafka.produce('again', ['{"n":1}'])
     await using live = events('select n from again', { followIntervalMs: 10 })

@@ -53,7 +53,7 @@ export async function* runQuery(
       read,
       warn: (message) => pending.push({ kind: 'warning', message }),
     }),
-    ...schemaSource(sources.registry),
+    ...schemaSource(sources.registry, options.ignoreRules === true),
     ...icebergSource(sources.catalog, folder, read),
   }
   try {

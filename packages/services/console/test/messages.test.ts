@@ -4,6 +4,7 @@ import { after, before, describe, test } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { Cluster } from '@samsa/client'
 import { KafkaApplication } from '@samsa/listeners'
+import { SchemaRegistryClient } from '@samsa/serde'
 import { startKafka } from '@samsa/testing'
 import type { TestKafka } from '@samsa/testing'
 import type { Analysis, Search } from '../src/index.ts'
@@ -97,6 +98,22 @@ describe('messages', () => {
       }
       assert.deepEqual(order === 'newest' ? offsets.reverse() : offsets, upTo(30))
     }
+  })
+
+  test('a schema with rules is only read with the setting for that', async () => {
+    const topic = await newTopic('ruled')
+    const domainRules = [{ name: 'hide', kind: 'TRANSFORM', mode: 'WRITEREAD', type: 'ENCRYPT' }]
+    const { registryUrl } = kafka
+    const ruled = { schema: '"int"', ruleSet: { domainRules } }
+    const { id } = await new SchemaRegistryClient({ url: registryUrl }).register(
+      'ruled-value',
+      ruled,
+    )
+    await kafka.produce(topic, { value: Buffer.of(0, 0, 0, 0, id, 14) })
+    await using ignoring = await visit(kafka, { 'schema.ignore.rules': 'true' }, { registryUrl })
+    const [rejected] = (await page.search(topic, {})).messages
+    assert.match(rejected?.value?.error ?? '', /hide.*schema\.ignore\.rules/)
+    assert.deepEqual(await ignoring.values(topic, {}), ['7'])
   })
 
   test('a key that is not stored as text is searched in all partitions', async () => {

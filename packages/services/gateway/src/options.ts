@@ -27,7 +27,14 @@ export interface GatewayOptions {
    */
   readonly limitUser?: ((world: World, user: string) => World) | undefined
   /** For the format `schema`. */
-  readonly registry?: { readonly url: string; readonly web?: Web | undefined } | undefined
+  readonly registry?:
+    | {
+        readonly url: string
+        readonly web?: Web | undefined
+        /** Whether schemas with rules are used, though those are not executed. */
+        readonly ignoreRules?: boolean | undefined
+      }
+    | undefined
   /**
    * The names, besides localhost, under which the gateway responds and whose pages may use it. See
    * `crossSiteError`.
@@ -41,3 +48,5 @@ export interface GatewayOptions {
   readonly masks?: ReadonlyMap<string, string> | undefined
   readonly config?: GatewayConfig | undefined
 }
+
+export const IGNORE_RULES_KEY = 'schema.ignore.rules'

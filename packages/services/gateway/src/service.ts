@@ -3,6 +3,7 @@ import type { Web } from '@samsa/ports'
 import { checkedUrl } from '@samsa/service-kit'
 import type { HttpService, HttpServiceHost } from '@samsa/service-kit'
 import { Gateway } from './gateway.ts'
+import { IGNORE_RULES_KEY } from './options.ts'
 import type { GatewayOptions } from './options.ts'
 
 interface GatewayHost extends HttpServiceHost, Pick<GatewayOptions, 'login' | 'limitUser'> {
@@ -26,10 +27,11 @@ export function startGatewayService(host: GatewayHost): HttpService {
     givenUrl === undefined
       ? ownRegistryUrl
       : checkedUrl(settings.fullKey(REGISTRY_KEY), givenUrl, mustEncrypt)
+  const ignoreRules = settings.flag(IGNORE_RULES_KEY)
   const masks = new Map([...settings.rest(isMaskKey), ...sharedMasks])
   return new Gateway({
     ...options,
-    registry: url === undefined ? undefined : { url, web },
+    registry: url === undefined ? undefined : { url, web, ignoreRules },
     masks,
     config: Object.fromEntries(settings.rest()),
   })

@@ -168,6 +168,28 @@ describe('records', () => {
     assert.match((await stream.next()).data.valueError, /99/)
   })
 
+  test('a schema with rules is only used with the setting for that', async () => {
+    await kafka.createTopic('ruled')
+    const domainRules = [{ name: 'hide', kind: 'TRANSFORM', mode: 'WRITEREAD', type: 'ENCRYPT' }]
+    const url = kafka.registryUrl
+    const ruled = { schema: '"string"', ruleSet: { domainRules } }
+    await new SchemaRegistryClient({ url }).register('ruled-value', ruled)
+    await using ignoring = await startGateway(kafka.bootstrapServers, {
+      registry: { url, ignoreRules: true },
+    })
+    const send = (client: GatewayClient) =>
+      client.send('/topics/ruled/records?valueFormat=schema', { value: 'tea' })
+    const read = async (client: GatewayClient) => {
+      using stream = await client.events('/topics/ruled/events?from=earliest&valueFormat=schema')
+      await stream.next()
+      return (await stream.next()).data
+    }
+    assert.match(await send(web), /^400 .*schema\.ignore\.rules/)
+    assert.match(await send(ignoring), /^200/)
+    assert.match((await read(web)).valueError, /hide.*setting schema\.ignore\.rules/)
+    assert.equal((await read(ignoring)).value, 'tea')
+  })
+
   test('a record that is too large to decode arrives with the reason, and the stream continues', async () => {
     const topic = 'bounded'
     await kafka.createTopic(topic)

@@ -6,10 +6,12 @@ import { QueryError } from '../query-error.ts'
 
 type Registry = serde.SchemaRegistryClient
 
-const WAY_OUT = 'Read the topic with a client that executes them'
+const WAY_OUT =
+  "--ignore-rules, or the console's setting schema.ignore.rules, continues without them"
 
 export function schemaSource(
   open: () => Promise<Registry>,
+  ignoreRules: boolean,
 ): Serving<'schemaById' | 'latestSchema'> {
   let opened: Promise<Registry> | undefined
 
@@ -25,6 +27,7 @@ export function schemaSource(
       const schema = await unlessMissing(
         request(registry).then(async (stored) => {
           const parsed = await parseStored(registry, { subject, ...stored })
+          if (ignoreRules) return parsed
           rejectRules(stored, 'READ', WAY_OUT)
           // Records are read in the shape of the latest version.
           const latest = await unlessMissing(registry.version(subject))

@@ -47,6 +47,7 @@ export function sql(root: Command, terminal: Terminal, exit: (code: number) => v
       2000,
     )
     .option('--lenient', 'a value that cannot be read is NULL, and does not end the query')
+    .option('--ignore-rules', 'use schemas with rules (encryption, CEL), which are not executed')
     .option(
       '--lateness <seconds>',
       'stop reading a partition this long after an upper limit on _timestamp',

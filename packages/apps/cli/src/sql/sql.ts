@@ -24,6 +24,7 @@ export interface SqlOptions extends ConnectionOptions {
   readonly readUncommitted?: boolean
   readonly sample: number
   readonly lenient?: boolean
+  readonly ignoreRules?: boolean
   readonly lateness?: number
   readonly memory: number
   readonly stats?: boolean
@@ -82,6 +83,7 @@ function buildQueryOptions(options: SqlOptions): QueryOptions {
     uncommitted: options.readUncommitted === true,
     sample: options.sample,
     lenient: options.lenient === true,
+    ignoreRules: options.ignoreRules === true,
     latenessMs: options.lateness === undefined ? undefined : options.lateness * 1000,
     memoryMiB: options.memory,
   }

@@ -28,7 +28,7 @@ export async function encodeDraft(
     if (draft.format !== 'schema') return encode(draft.format, draft.text)
     return await (
       await import('./schema-codec.ts')
-    ).encodeWithSchema(await clients.registry(), draft)
+    ).encodeWithSchema(await clients.registry(), draft, site.settings.ignoresRules)
   } catch (error) {
     return rejectWith(
       toHttpStatus(error) === 500 ? 400 : toHttpStatus(error),

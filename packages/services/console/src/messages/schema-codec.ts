@@ -13,6 +13,8 @@ import { fieldsOfSchema } from './field-types.ts'
 import type { FieldMapper } from './field-types.ts'
 import type { Content } from './formats.ts'
 
+const WAY_OUT = "The console's setting schema.ignore.rules continues without them"
+
 export interface SchemaDecoder {
   readonly decoder: Decoder
   fieldsOf(messageName: string | undefined): FieldMapper | undefined
@@ -28,12 +30,13 @@ export async function loadDecoder(
   registry: SchemaRegistryClient,
   id: SchemaId,
   subject: string,
+  ignoresRules: boolean,
 ): Promise<SchemaDecoder> {
   const stored =
     typeof id === 'string'
       ? await registry.schemaByGuid(id)
       : ((await ifAvailable(registry.schemaById(id, subject))) ?? (await registry.schemaById(id)))
-  rejectRules(stored, 'READ', 'Read it with a client that executes them')
+  if (!ignoresRules) rejectRules(stored, 'READ', WAY_OUT)
   const schema = await parseStored(registry, { subject, ...stored })
   const schemaId = typeof id === 'number' ? id : stored.id
   const details = { schemaType: schema.type, ...(schemaId !== undefined && { schemaId }) }
@@ -58,10 +61,11 @@ export async function loadDecoder(
 export async function encodeWithSchema(
   registry: SchemaRegistryClient,
   { text, schemaId, messageName }: Draft,
+  ignoresRules: boolean,
 ): Promise<Buffer> {
   if (schemaId === undefined) rejectWith(400, 'The format schema needs a schemaId')
   const stored = await registry.schemaById(schemaId)
-  rejectRules(stored, 'WRITE', 'Write it with a client that executes them')
+  if (!ignoresRules) rejectRules(stored, 'WRITE', WAY_OUT)
   const schema = await parseStored(registry, stored)
   const { encode, indexes } = compileEncoder(schema, { message: messageName, bigints: true })
   return encode(

@@ -77,6 +77,7 @@ async function executeQuery(call: Call, query: string, signal: AbortSignal): Pro
   const options = {
     cells: 'text',
     lenient: true,
+    ignoreRules: settings.ignoresRules,
     memoryMiB: settings.sql.memoryMiB,
     confinement: CONFINEMENT,
   } as const

@@ -18,6 +18,8 @@ export interface Settings {
   readonly auditsReads: boolean
   readonly masks: readonly MaskRule[]
   readonly plugins: readonly PluginRule[]
+  /** Whether schemas with rules are used, though those are not executed. */
+  readonly ignoresRules: boolean
   readonly sql: {
     readonly maxQueries: number
     readonly timeoutMs: number
@@ -90,6 +92,7 @@ export function readSettings(properties: ReadonlyMap<string, string>): Settings 
     auditsReads: keys.oneOf('audit.reads', ['true', 'false']) === 'true',
     masks: readMaskRules(properties),
     plugins: keys.prefixes(/^serde\.[^.]+/).map((prefix) => pluginRule(keys, prefix)),
+    ignoresRules: keys.oneOf('schema.ignore.rules', ['true', 'false']) === 'true',
     sql: sqlSettings(keys),
     oidc: properties.keys().some((key) => key.startsWith('oidc.'))
       ? oidcSettings(keys, url)

@@ -6,6 +6,7 @@ import { compileDisplayDecoder, compileEncoder, valueOfJson } from '@samsa/schem
 import { parseStored, RegistryError, schemaDeserializer, SchemaRegistryClient } from '@samsa/serde'
 import type { SchemaDeserializer } from '@samsa/serde'
 import { present } from '@samsa/stdx'
+import { IGNORE_RULES_KEY } from '../options.ts'
 import type { GatewayOptions } from '../options.ts'
 import type { Part } from './formats.ts'
 
@@ -20,6 +21,7 @@ const LATEST_MS = 10_000
  */
 export class Schemas {
   readonly #clock: Clock
+  readonly #ignoreRules: boolean
   readonly #registry: SchemaRegistryClient
   readonly #deserializer: SchemaDeserializer<unknown>
   readonly #encoders = new Map<string, Promise<Encode>>()
@@ -28,7 +30,7 @@ export class Schemas {
   /** The registry gets the client's `authorization`, and applies its ACLs. */
   constructor(
     world: World,
-    { url, web = world.web }: NonNullable<GatewayOptions['registry']>,
+    { url, web = world.web, ignoreRules = false }: NonNullable<GatewayOptions['registry']>,
     authorization: string | undefined,
   ) {
     const own = present(web, 'the world has the Web port')
@@ -40,6 +42,7 @@ export class Schemas {
         }),
     }
     this.#clock = world.clock
+    this.#ignoreRules = ignoreRules
     this.#registry = new SchemaRegistryClient({
       url,
       maxRetries: 1,
@@ -48,7 +51,7 @@ export class Schemas {
     this.#deserializer = schemaDeserializer(
       this.#registry,
       undefined,
-      { validate: false, bigints: true, unknownFields: 'drop' },
+      { validate: false, bigints: true, unknownFields: 'drop', ignoreRules },
       compileDisplayDecoder,
     )
   }
@@ -61,11 +64,17 @@ export class Schemas {
   }
 
   decode(topic: string, part: Part, record: BoundedRecord): unknown {
-    return this.#deserializer(record[part], {
-      topic,
-      isKey: part === 'key',
-      headers: record.headers,
-    })
+    try {
+      return this.#deserializer(record[part], {
+        topic,
+        isKey: part === 'key',
+        headers: record.headers,
+      })
+    } catch (error) {
+      if (error instanceof Error)
+        error.message = error.message.replace('option ignoreRules', `setting ${IGNORE_RULES_KEY}`)
+      throw error
+    }
   }
 
   /** For the latest version of the topic's subject. */
@@ -83,8 +92,12 @@ export class Schemas {
 
   async #load(subject: string): Promise<Encode> {
     const stored = await this.#registry.version(subject).catch(passOn)
-    if (Object.values(stored.ruleSet ?? {}).flat().length > 0)
-      rejectWith(400, `The schema of ${subject} has rules, which the gateway does not execute`)
+    const hasRules = Object.values(stored.ruleSet ?? {}).flat().length > 0
+    if (hasRules && !this.#ignoreRules)
+      rejectWith(
+        400,
+        `The schema of ${subject} has rules, which the gateway does not execute. Its setting ${IGNORE_RULES_KEY} continues without them`,
+      )
     const schema = await parseStored(this.#registry, stored)
     const { encode, indexes } = compileEncoder(schema, { bigints: true })
     const prefix = Buffer.concat([encodeSchemaId(stored.id), indexes])

@@ -32,9 +32,6 @@ interface Sample {
   readonly bytes?: Buffer
 }
 
-/** In JSON Schema `\w` means ASCII, and in pydantic any letter. The guide has this limit. */
-const REJECTED = new Set(['pydantic, other letters'])
-
 export const validators: Suite = {
   name: 'validators',
   title:
@@ -131,7 +128,7 @@ async function exchange(
     for (const sample of group) {
       const problem = await findProblem(sample).catch(messageOf)
       const name = `${library}, ${sample.name}`
-      log.check(name, (problem !== undefined) === REJECTED.has(name), problem)
+      log.check(name, problem === undefined, problem)
       if (problem === undefined) accepted++
     }
     log.note(`${library}: ${accepted} of ${group.length}`)

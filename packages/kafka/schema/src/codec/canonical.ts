@@ -1,8 +1,10 @@
 // Keys are compared and partitioned by their bytes, so equal keys must have equal bytes.
-import { orderProperties } from '@samsa/stdx'
+import { mapProperties, orderProperties, withKeptOf } from '@samsa/stdx'
 import { listSubschemas } from '../json/documents.ts'
 import { allReferences } from '../schema.ts'
 import type { Schema } from '../schema.ts'
+import { UnionBranch } from './avro-union.ts'
+import { isObject } from './value-checks.ts'
 
 /**
  * Returns a function that orders a value for its encoder: the properties of JSON as the schema
@@ -13,7 +15,7 @@ export function compileKeyOrder(schema: Schema): (value: unknown) => unknown {
   const schemas = [schema, ...allReferences(schema.references).values()]
   if (schema.type !== 'JSON') {
     const hasMaps = schemas.some(({ text }) => /"map"|\bmap\s*<|struct\.proto/.test(text))
-    return hasMaps ? (value) => orderProperties(value) : (value) => value
+    return hasMaps ? orderMaps : (value) => value
   }
   const lists = schemas.flatMap(listProperties).sort((a, b) => a.length - b.length)
   // The order depends on the names alone, so references and branches need not be resolved.
@@ -27,6 +29,13 @@ export function compileKeyOrder(schema: Schema): (value: unknown) => unknown {
     return [...best, ...names.filter((name) => !best.includes(name)).sort()]
   }
   return (value) => orderProperties(value, order)
+}
+
+function orderMaps(value: unknown): unknown {
+  if (value instanceof UnionBranch) return new UnionBranch(value.name, orderMaps(value.value))
+  if (Array.isArray(value)) return withKeptOf(value, value.map(orderMaps))
+  if (!isObject(value)) return value
+  return withKeptOf(value, mapProperties(value, orderMaps, Object.keys(value).sort()))
 }
 
 /** The names in each `properties` of a schema. */

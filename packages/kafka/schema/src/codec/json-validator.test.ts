@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { compileEncoder, compileKeyOrder, parseSchema } from '../index.ts'
+import { compileEncoder, compileKeyOrder, jsonValidator, parseSchema } from '../index.ts'
 import type { Schema } from '../index.ts'
 
 const json = (schema: object, references: Record<string, Schema> = {}): Schema =>
@@ -56,4 +56,19 @@ test("the properties of a key are in the schema's order, and the others sorted",
     JSON.stringify(order({ z: 1, y: undefined, x: 1, b: 1, a: 1, place: [{ a: 1, b: 1 }] })),
     '{"place":[{"b":1,"a":1}],"a":1,"b":1,"x":1,"z":1}',
   )
+})
+
+test('the classes of a pattern match all scripts only in a schema of pydantic', () => {
+  const accepts = (root: object, pattern: string, name: string): boolean => {
+    const properties = { name: { title: 'Name', type: 'string', pattern } }
+    const schema = json({ ...root, properties })
+    return schema.type === 'JSON' && jsonValidator(schema, false)({ name }) === undefined
+  }
+  const model = { title: 'Person' }
+  assert.ok(accepts(model, String.raw`^\w+ [\d-]+\W$`, 'Žofie ٣-4!'))
+  assert.ok(!accepts(model, String.raw`^\W$`, 'Ž'))
+  assert.ok(accepts(model, String.raw`^\w\_$`, 'a_'))
+  assert.ok(!accepts({}, String.raw`^\w$`, 'Ž'))
+  const declared = { ...model, $schema: 'https://json-schema.org/draft/2020-12/schema' }
+  assert.ok(!accepts(declared, String.raw`^\w$`, 'Ž'))
 })

@@ -1,5 +1,5 @@
 // Validates values against a JSON Schema with Ajv.
-import { messageOf } from '@samsa/stdx'
+import { messageOf, unlessThrown } from '@samsa/stdx'
 import { Ajv, MissingRefError } from 'ajv'
 import type { ErrorObject, KeywordDefinition, Options, ValidateFunction } from 'ajv'
 import draft04 from 'ajv-draft-04'
@@ -12,7 +12,7 @@ import { parseJson, plainJson, textAt } from '../json-text.ts'
 import type { JsonObject } from '../json-text.ts'
 import { listSubschemas } from '../json/documents.ts'
 import { draftAt } from '../json/parse.ts'
-import { respellPattern } from '../json/patterns.ts'
+import { respellPattern, withUnicodeClasses } from '../json/patterns.ts'
 import { UniqueIds } from '../json/unique-ids.ts'
 import { allReferences } from '../schema.ts'
 import type { JsonDraft, JsonSchema, Schema } from '../schema.ts'
@@ -62,6 +62,23 @@ function regExp(written: string, flags: string): RegExp {
 }
 regExp.code = 'regExp'
 
+function unicodeRegExp(written: string, flags: string): RegExp {
+  const widened = unlessThrown(() => regExp(withUnicodeClasses(written), flags))
+  return widened?.unicode === true ? widened : regExp(written, flags)
+}
+unicodeRegExp.code = 'unicodeRegExp'
+
+/** pydantic names no draft, and gives a title to each model and to each field that has no `$ref`. */
+function isFromPydantic({ document }: JsonSchema): boolean {
+  if (!(document instanceof Map) || document.has('$schema')) return false
+  const properties = document.get('properties')
+  const refers = (node: JsonObject): boolean =>
+    node.has('$ref') || listSubschemas(node).some(refers)
+  const isNamed = (field: unknown): boolean =>
+    field instanceof Map && (field.has('title') || refers(field))
+  return document.has('title') && properties instanceof Map && properties.values().every(isNamed)
+}
+
 /**
  * 19.99 is a multiple of 0.01, though not in binary floating point. Ajv's tolerance is absolute,
  * and so rejects large amounts.
@@ -85,7 +102,6 @@ const OPTIONS: Options = {
   validateSchema: false,
   logger: false,
   strictNumbers: true,
-  code: { regExp },
 }
 
 /**
@@ -119,6 +135,7 @@ function compile(schema: JsonSchema, useDefaults: boolean): ValidateFunction {
   )
   const ajv = new validators[draft]({
     ...OPTIONS,
+    code: { regExp: isFromPydantic(schema) ? unicodeRegExp : regExp },
     useDefaults,
     ignoreKeywordsWithRef,
     ownProperties,

@@ -2,7 +2,14 @@
 // through a program.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { compileDecoder, compileEncoder, findOrigin, parseSchema, unionBranch } from '../index.ts'
+import {
+  compileDecoder,
+  compileEncoder,
+  compileKeyOrder,
+  findOrigin,
+  parseSchema,
+  unionBranch,
+} from '../index.ts'
 import type { EncoderOptions, Schema } from '../index.ts'
 
 type Value = Record<string, unknown>
@@ -274,8 +281,8 @@ test('JSON passes on the digits and the spelling of its numbers', () => {
     '{"a": 2.0, "b": 1e3}',
   )
   assert.equal(
-    pass('{"a": 2.0}', (value) => Object.assign(value, { b: 1 })),
-    '{"a":2,"b":1}',
+    pass('{"a": [2.0, 3.0], "c": 1e3}', (value) => Object.assign(value, { b: 2, c: 5 })),
+    '{"a":[2.0,3.0],"c":5,"b":2}',
   )
   assert.deepEqual(decode(schema, encode(schema, { a: 1e20, b: 0.1 + 0.2 })), {
     a: 1e20,
@@ -288,4 +295,11 @@ test('JSON for another version must match both, and has the defaults of its own'
   const target = json({ properties: { unit: { default: 'lb' } } })
   assert.deepEqual(writtenAs(own, { id: 1 }, target), { id: 1, unit: 'kg' })
   assertRejected(() => writtenAs(own, {}, target), /^\$\.id: is missing/)
+})
+
+test('the maps of a key are ordered also within a named branch', () => {
+  const schema = oneField(['int', { type: 'map', values: 'int' }])
+  const order = compileKeyOrder(schema)
+  const named = order({ a: unionBranch('map', { y: 1, x: 2 }) })
+  assert.deepEqual(encode(schema, named), encode(schema, { a: { x: 2, y: 1 } }))
 })

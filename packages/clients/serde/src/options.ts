@@ -53,6 +53,7 @@ export interface SerializerOptions extends DeserializerOptions {
   /**
    * False writes the properties and map entries of a key in the order in which they were created,
    * for topics and stores that already have such keys. By default equal keys have equal bytes.
+   * Unless this is true, a SamsaKeyOrderWarning reports a JSON key whose order changes.
    */
   readonly canonicalKeys?: boolean | undefined
   /** Writes with the latest version of the subject. */

@@ -1,10 +1,11 @@
 import type { SerializerContext } from '@samsa/client'
 import { SCHEMA_ID_HEADERS } from '@samsa/protocol'
+import { compileKeyOrderCheck } from './key-order.ts'
 import { checkOptions } from './options.ts'
 import type { SerializerOptions } from './options.ts'
 import type { Origin } from './origins.ts'
 import { PayloadWriters } from './payload-writers.ts'
-import type { PayloadWriter } from './payload-writers.ts'
+import type { Destination, PayloadWriter } from './payload-writers.ts'
 import type { SchemaRegistryClient } from './registry-client.ts'
 import { toDefinition } from './standard-schema.ts'
 import type { SchemaSource } from './standard-schema.ts'
@@ -60,6 +61,7 @@ export function schemaSerializer<T = unknown>(
   const isInHeader = options.schemaIdLocation === 'header'
   const validator = createValidator(definition, options)
   const complete = definition && validator && compileCompletion(definition, validator, options)
+  const checkKeyOrder = compileKeyOrderCheck(definition, options)
 
   /**
    * Encodes before it waits if the schema is known, because the caller may change the value
@@ -84,6 +86,8 @@ export function schemaSerializer<T = unknown>(
     if (context.headers.length > 0) removeSchemaId(context)
     if (given === null || given === undefined) return null
     const value = complete === undefined ? given : complete(given, context.isKey)
+    const isPublicKey = context.isKey && (context as Destination).isInternal !== true
+    if (isPublicKey) checkKeyOrder?.(context.topic, given, value)
     const origin = writers.findOrigin(value, context)
     const writer = writers.get(context, origin)
     if ('then' in writer) return writeWhenLoaded(writer, value, context, origin)

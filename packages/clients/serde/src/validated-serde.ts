@@ -4,12 +4,14 @@ import type { DeserializerContext } from '@samsa/client'
 import { compileDecoder, compileEncoder } from '@samsa/schema'
 import {
   findDifference,
+  findEnclosedRecord,
   findOrigin,
   isEnvelope,
   isPlainJson,
   StoredValues,
   unlessThrown,
 } from '@samsa/stdx'
+import { compileKeyOrderCheck } from './key-order.ts'
 import type { SerializerOptions } from './options.ts'
 import { parseTree } from './schema-definition.ts'
 import type { SchemaDefinition } from './schema-definition.ts'
@@ -46,15 +48,19 @@ export function withValidator<T>(
     read: (bytes, context) => wire.deserialize(bytes, context),
     addDefaults: definition.isDerived ? compileDefaults(definition.schema as object) : undefined,
   })
+  const checkKeyOrder = compileKeyOrderCheck(definition, options)
   let complete: ReturnType<typeof compileCompletion> | undefined
 
-  const toInput = (output: unknown, { isKey, isTestInput }: Context): unknown => {
+  const toInput = (output: unknown, { topic, isKey, isTestInput }: Context): unknown => {
     if (isTestInput === true) {
       complete ??= compileCompletion(definition, validator, options)
       const input = unlessThrown(() => complete?.(output, isKey))
       if (input !== undefined) return input
     }
-    return (isKey ? validator.invertKey(output) : undefined) ?? validator.invert(output)
+    if (!isKey) return validator.invert(output)
+    const key = validator.invertKey(output) ?? validator.invert(output)
+    checkKeyOrder?.(topic, output, key)
+    return key
   }
 
   const serialize = (value: T, context: Context): Buffer => {
@@ -84,8 +90,10 @@ export function withValidator<T>(
     },
     prepareValue: (value, context) => wire.prepareValue(findOrigin(value)?.input ?? value, context),
     normalizes: () => true,
-    prepareBytes: (bytes, context) =>
-      isEnvelope(bytes) ? undefined : wire.prepareBytes(bytes, context),
+    prepareBytes(bytes, context) {
+      const record = isEnvelope(bytes) ? findEnclosedRecord(bytes) : bytes
+      return record && wire.prepareBytes(record, context)
+    },
   }
 }
 
@@ -96,7 +104,8 @@ function compileExactnessCheck(
 ): (value: unknown) => boolean {
   if (definition.type === 'JSON') return isPlainJson
   const schema = parseTree(definition.type, definition)
-  const codecOptions = { ...options, message: definition.message }
+  // Hidden content is the business of the serializer, which knows the schema that it came with.
+  const codecOptions = { ...options, message: definition.message, unknownFields: 'drop' } as const
   const { encode, indexes } = compileEncoder(schema, codecOptions)
   const decode = compileDecoder(schema, codecOptions)
   return (value) => {

@@ -1,5 +1,5 @@
 // Runs the validator of a schema: where a producer writes a record, and where a program reads one.
-import { compileEncoder, InvalidValueError, jsonValidator } from '@samsa/schema'
+import { compileEncoder, findOrigin, InvalidValueError, jsonValidator } from '@samsa/schema'
 import type { Encoder, JsonValidator, ValueOptions } from '@samsa/schema'
 import { toJsonForm, unlessThrown, Validator } from '@samsa/stdx'
 import type { Carrier } from '@samsa/stdx'
@@ -28,10 +28,15 @@ function createCarrier(definition: SchemaDefinition, options: ValueOptions): Car
     return { createError, revive, carry: (input) => toJsonForm(input, revive && 'text') }
   }
   if (definition.type === 'JSON') return { createError, carry: (input) => toJsonForm(input) }
-  let encoder: Encoder | undefined
+  const schema = parseTree(definition.type, definition)
+  const encoders = new Map<ValueOptions['unknownFields'], Encoder>()
   const carry = (input: unknown): unknown => {
-    const { type, message } = definition
-    encoder ??= compileEncoder(parseTree(type, definition), { ...options, message })
+    // The serializer writes such a value with the schema that it came with.
+    const unknownFields = findOrigin(schema, input) === undefined ? options.unknownFields : 'drop'
+    const encoder =
+      encoders.get(unknownFields) ??
+      compileEncoder(schema, { ...options, unknownFields, message: definition.message })
+    encoders.set(unknownFields, encoder)
     encoder.encode(input)
     return input
   }

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import { partitionForKey } from '@samsa/client'
 
 import type { SimulatedStreams } from '../scenarios/simulated-streams.ts'
-import { QueryableStores, StreamsBuilder } from '../src/index.ts'
+import { QueryableStores, Serdes, StreamsBuilder } from '../src/index.ts'
 import { itemSchema, SimulatedRegistry } from './simulated-registry.ts'
 import { buildTopology, counting, simulated } from './simulated.ts'
 
@@ -183,3 +183,37 @@ simulated(
     assert.deepEqual(await cluster.read('out', 3), ['a=1', 'a=2', 'a=1'])
   },
 )
+
+simulated('a table with the rows of an earlier input topic stops', async (cluster) => {
+  const topology = () =>
+    buildTopology((builder) =>
+      builder.table('in', { store: 'rows', caching: false }).toStream().to('out'),
+    )
+  await cluster.send('in', 'a=x')
+  const first = await cluster.start(topology())
+  await cluster.read('out', 1)
+  await first.close()
+  await recreate(cluster, 'in', 2)
+  await assert.rejects(cluster.start(topology()), /store rows has the rows of the old one.*cleanUp/)
+  const kept = cluster.instance(topology())
+  kept.cleanUp()
+  await kept.start()
+  assert.equal(kept.store(QueryableStores.keyValue('rows')).get('a'), 'x')
+})
+
+simulated('keys in the order of another program are reported, and found', async (cluster) => {
+  const keys = ['a', 'b', 'c', 'd', 'e', 'f'].map((user) => ({ user, shop: 'north' }))
+  for (const key of keys)
+    await cluster.producer.send({ topic: 'in', key: JSON.stringify(key), value: 'x' })
+  const topology = buildTopology((builder) =>
+    builder
+      .table('in', { key: Serdes.json<{ user: string }>(), store: 'rows', caching: false })
+      .toStream(({ user }) => user)
+      .to('out'),
+  )
+  const streams = await cluster.start(topology, { applicationServer: 'tester:1' })
+  await cluster.read('out', keys.length)
+  const rows = QueryableStores.keyValue<object, string>('rows')
+  for (const key of keys) assert.equal(await streams.lookUp(rows.key(key)), 'x')
+  assert.match(cluster.log.join(), /its serde writes \{"shop".*canonicalKeys/)
+})

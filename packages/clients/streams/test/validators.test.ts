@@ -1,7 +1,17 @@
 import assert from 'node:assert/strict'
 import { after, describe, test } from 'node:test'
+import { setImmediate } from 'node:timers/promises'
 
-import { avro, protobuf, SchemaRegistryClient, schemaSerde, standard } from '@samsa/serde'
+import { serializers } from '@samsa/client'
+import {
+  avro,
+  protobuf,
+  SchemaRegistryClient,
+  schemaDeserializer,
+  schemaSerde,
+  schemaSerializer,
+  standard,
+} from '@samsa/serde'
 import { startKafka } from '@samsa/testing'
 import { z } from 'zod'
 
@@ -232,4 +242,83 @@ test('a table that reuses its input topic is restored through the serde', () => 
   assert.ok(restoresByReading({ value: Serdes.list(Serdes.json(euros)) }))
   assert.ok(restoresByReading({ key: Serdes.json() }))
   assert.ok(!restoresByReading({ value: Serdes.json() }))
+})
+
+test('unknown fields survive a validator, a change and a store', async () => {
+  const fields = [{ name: 'cents', type: 'int' }]
+  const note = { name: 'note', type: 'string', default: '' }
+  const message = (more: string) =>
+    protobuf(`syntax = "proto3"; message Payment { int32 cents = 1; ${more} }`)
+  const versions = [
+    [fields, [...fields, note]].map((all) => avro({ type: 'record', name: 'Pay', fields: all })),
+    [message(''), message('string note = 2;')],
+  ]
+  const toBigint = z.codec(z.int(), z.bigint(), { decode: BigInt, encode: Number })
+  for (const [older, newer] of versions)
+    for (const cents of [z.int(), toBigint]) {
+      const options = nextContext()
+      const create = () => schemaSerde(registry, standard(z.object({ cents }), older), options)
+      const [serde, restarted] = [await prepared(create()), create()]
+      const bytes = await schemaSerializer(registry, newer, options)({ cents: 1, note: 'n' }, TOPIC)
+      await serde.prepareBytes?.(bytes as Buffer, TOPIC)
+      const received = serde.deserialize(bytes as Buffer, TOPIC)
+      const changed = { ...received, cents: cents === toBigint ? 2n : 2 }
+      for (const value of [received, changed]) {
+        const stored = serde.serialize(value, STORE)
+        await restarted.prepareBytes(stored, STORE)
+        const restored = restarted.deserialize(stored, STORE)
+        await serde.prepareValue?.(restored, TOPIC)
+        const written = serde.serialize(restored, TOPIC)
+        const arrived = await schemaDeserializer(registry, newer, options).read(written, TOPIC)
+        assert.deepEqual(arrived, { cents: Number(value.cents), note: 'n' })
+      }
+    }
+})
+
+test('a sink does not drop a property that its validator does not list', () => {
+  const serde: Serde<object> = Serdes.json(z.object({ id: z.string(), at: z.coerce.date() }))
+  const written = serde.serialize({ id: 'a', at: new Date(0), extra: 1 }, TOPIC)
+  assert.equal(jsonOf(written).extra, 1)
+})
+
+test('a changed JSON record keeps the spelling of its other numbers', () => {
+  const schema = z.object({ price: z.number(), count: z.number() })
+  for (const value of [Serdes.json<z.infer<typeof schema>>(), Serdes.json(schema)]) {
+    const builder = new StreamsBuilder()
+    builder
+      .stream('in', { value })
+      .mapValues(({ price, count }) => ({ price, count: count + 1 }))
+      .repartition({ value })
+      .to('out')
+    using driver = new TopologyTestDriver(builder.build())
+    driver.createInputTopic('in').pipeInput('k', '{"price":2.0,"count":1}')
+    assert.equal(driver.createOutputTopic('out').readValue(), '{"price":2.0,"count":2}')
+  }
+})
+
+test('a key whose order changes is reported once, unless the program has chosen', async () => {
+  const warnings: string[] = []
+  const note = ({ message }: Error) => /topic order-/.test(message) && warnings.push(message)
+  process.on('warning', note)
+  const schema = z.object({ shop: z.string(), user: z.string() })
+  const write = (topic: string, serialize: (key: never, context: typeof TOPIC) => unknown) =>
+    [1, 2].map(() => serialize({ user: 'u', shop: 's' } as never, { ...TOPIC, topic, isKey: true }))
+  write('order-client', serializers.json)
+  for (const canonicalKeys of [undefined, true, false]) {
+    const serde = schemaSerde(registry, schema, { canonicalKeys })
+    await serde.prepareTopic('order-serde', true)
+    write('order-serde', serde.serialize.bind(serde))
+    const json = Serdes.json(undefined, { canonicalKeys })
+    write('order-json', json.serialize.bind(json))
+    await Promise.all(
+      write('order-producer', schemaSerializer(registry, schema, { canonicalKeys })),
+    )
+  }
+  serializers.json({ shop: 's', user: 'u' }, { topic: 'order-same', isKey: true })
+  await setImmediate()
+  process.off('warning', note)
+  assert.deepEqual(
+    warnings.map((text) => /order-(\w+) has .* user, shop, .* as shop, user/.exec(text)?.[1]),
+    ['client', 'serde', 'json', 'producer'],
+  )
 })

@@ -69,8 +69,8 @@ export {
   stringifyExactJson,
   withJsonSource,
   withKeptOf,
+  withSpellingOf,
 } from './lossless-json.ts'
-export { findOrigin } from './values/validator.ts'
 export { CallLink } from './call-link.ts'
 export type { CallErrors, CallMessage } from './call-link.ts'
 export {
@@ -81,7 +81,14 @@ export {
   printPath,
   toJsonForm,
 } from './values/plain-data.ts'
-export { isEnvelope, readEnvelope, StoredValues, writeEnvelope } from './values/stored-values.ts'
+export {
+  findEnclosedRecord,
+  isEnvelope,
+  readEnvelope,
+  StoredValues,
+  writeEnvelope,
+} from './values/stored-values.ts'
 export { findDifference, isPlainJson, sortDeeply } from './values/typed-json.ts'
-export { printDefaults, restoreDefaults, Validator } from './values/validator.ts'
+export { KeyOrderCheck } from './values/key-order.ts'
+export { findOrigin, printDefaults, restoreDefaults, Validator } from './values/validator.ts'
 export type { Carrier, StandardSchema } from './values/validator.ts'

@@ -1,4 +1,5 @@
 // JSON for the keys and values of records: what is parsed and written again keeps its numbers.
+import { hiddenField } from './hidden-field.ts'
 
 /** TypeScript's library lacks the source text access of ES2026. */
 const json = JSON as unknown as {
@@ -35,24 +36,8 @@ const NUMBER_OR_STRING = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.]*(?:[eE][-+]?\d+)?/g
 const SPELLED_NUMBER = /\.\d*0[\s,}\]]|\d[eE][-+]?\d+[\s,}\]]|-0[\s,}\]]/
 const MAX_PLAIN_DEPTH = 200
 
-/** A constructor that returns its argument lets a subclass add a private field to any object. */
-const Returning = function (target: object) {
-  return target
-} as unknown as new (target: object) => object
-
-/** The text that an object was parsed from. Unlike a property it is invisible, and not copied. */
-class Parsed extends Returning {
-  readonly #text: string
-
-  constructor(target: object, text: string) {
-    super(target)
-    this.#text = text
-  }
-
-  static findText(value: unknown): string | undefined {
-    return typeof value === 'object' && value !== null && #text in value ? value.#text : undefined
-  }
-}
+/** The JSON from which an object was parsed. */
+const sources = hiddenField<string>('samsa.json.source.1')
 
 function significantDigits(number: string): string {
   const digits = number.replace(/[eE].*/, '').replace(/[-.]/g, '')
@@ -85,9 +70,23 @@ export function hasInexactNumbers(text: string, bigints?: boolean): boolean {
   return false
 }
 
-/** Notes the text of a parsed object, so that it is written in the same spelling. */
+/** Notes the JSON of a parsed object, so that its numbers are written in the same spelling. */
 export function withJsonSource(value: unknown, text: string): unknown {
-  return typeof value === 'object' && value !== null ? new Parsed(value, text) : value
+  if (typeof value === 'object' && value !== null) sources.set(value, text)
+  return value
+}
+
+/** Whether a parsed object had a number such as 2.0, which `JSON.stringify` spells differently. */
+export function hasSpelledNumbers(value: unknown): boolean {
+  const source = sources.get(value)
+  return source !== undefined && SPELLED_NUMBER.test(source)
+}
+
+/** Lets a value that was made from a parsed object spell its numbers alike, and returns it. */
+export function withSpellingOf<T>(original: unknown, made: T): T {
+  const source = sources.get(original)
+  if (source === undefined || sources.get(made) !== undefined) return made
+  return SPELLED_NUMBER.test(source) ? (withJsonSource(made, source) as T) : made
 }
 
 /**
@@ -130,9 +129,38 @@ export function stringifyExactJson(
   isPlain = needsNoReplacer(value, 0),
 ): string | undefined {
   const text: string | undefined = JSON.stringify(value, isPlain ? undefined : replace)
-  const source = Parsed.findText(value)
-  if (source === undefined || source === text || !SPELLED_NUMBER.test(source)) return text
-  return JSON.stringify(parseExactJson(source), replace) === text ? source : text
+  const source = sources.get(value)
+  const isSpelled = source !== undefined && source !== text && SPELLED_NUMBER.test(source)
+  if (!isSpelled) return text
+  const unchanged = isPlain
+    ? JSON.stringify(JSON.parse(source))
+    : JSON.stringify(parseExactJson(source), replace)
+  return unchanged === text ? source : respell(value, source)
+}
+
+/** Writes each number as `source` spells it, if that has an equal one at the same place. */
+function respell(root: unknown, source: string): string {
+  const spellings = json.parse(source, (_key, value, context) =>
+    typeof value === 'number' ? new Spelling(context.source ?? '') : value,
+  )
+  const models = new Map<unknown, unknown>()
+  return JSON.stringify(root, function (this: object, key, value: unknown) {
+    const model = models.size === 0 ? spellings : (models.get(this) as Members | null)?.[key]
+    if (typeof value === 'object') models.set(value, model)
+    const replaced = replace.call(this, key, value)
+    const isSame = model instanceof Spelling && Object.is(Number(model.text), replaced)
+    return isSame && !isRoundedByDouble(model.text) ? json.rawJSON(model.text) : replaced
+  })
+}
+
+type Members = Record<string | symbol, unknown>
+
+class Spelling {
+  readonly text: string
+
+  constructor(text: string) {
+    this.text = text
+  }
 }
 
 function replace(this: object, key: string, value: unknown): unknown {
@@ -152,7 +180,7 @@ function needsNoReplacer(value: unknown, depth: number): boolean {
   if (typeof value === 'number') return Number.isFinite(value)
   if (typeof value !== 'object') return typeof value !== 'bigint'
   if (value === null || value instanceof Date) return true
-  const members = value as Record<string | symbol, unknown>
+  const members = value as Members
   if (depth > MAX_PLAIN_DEPTH || members[KEPT] !== undefined) return false
   if (Array.isArray(value)) return value.every((item) => needsNoReplacer(item, depth + 1))
   if (value.constructor !== Object && isCollection(value)) return false

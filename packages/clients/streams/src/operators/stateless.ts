@@ -1,4 +1,4 @@
-import { isThenable } from '@samsa/stdx'
+import { isThenable, withSpellingOf } from '@samsa/stdx'
 import { StreamsError } from '../errors.ts'
 import type { ProcessorContext, ProcessorSupplier } from '../processor/processor.ts'
 import type { StreamRecord } from '../processor/record.ts'
@@ -36,11 +36,11 @@ async function emitLater(
 }
 
 const emitValue: Emit = (context, record, value) =>
-  context.forward(derived(record, record.key, value ?? null))
+  context.forward(derived(record, record.key, withSpellingOf(record.value, value ?? null)))
 
 const emitPair: Emit = (context, record, result) => {
   const pair = asPair(result)
-  context.forward(derived(record, pair[0] ?? null, pair[1] ?? null))
+  context.forward(derived(record, pair[0] ?? null, withSpellingOf(record.value, pair[1] ?? null)))
 }
 
 function emitEach(emit: Emit): Emit {

@@ -118,6 +118,16 @@ export class ClusterQueries {
         async () => await this.#ask(view, request, partition, deadlineMs),
       )
     const rows = (await Promise.all(partitions.map(ask))).flat()
+    const mayBeElsewhere =
+      rows.length === 0 &&
+      partitioner === undefined &&
+      partitions.length === 1 &&
+      view.isPartitionedByOthers
+    if (mayBeElsewhere) {
+      const all = await this.#partitions(view, undefined, undefined)
+      const others = all.filter((partition) => partition !== partitions[0])
+      rows.push(...(await Promise.all(others.map(ask))).flat())
+    }
     const direction = request.descending === true ? -1 : 1
     // The sort is stable, so the windows of a key stay in order.
     rows.sort((a, b) => (a.key === b.key ? 0 : a.key < b.key ? -direction : direction))

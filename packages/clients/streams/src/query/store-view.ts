@@ -4,6 +4,7 @@ import { INTERNAL } from '../serdes/serde.ts'
 import type { Serde } from '../serdes/serde.ts'
 import { InvalidStateStoreError } from '../state/state-errors.ts'
 import type { StoreBuilder } from '../state/store-builder.ts'
+import { sourcesOf } from '../task/source-topics.ts'
 import { ownChangelogName } from '../topology/plan.ts'
 import type { Subtopology, TopologyPlan } from '../topology/plan.ts'
 import { checkedRequest } from './query-messages.ts'
@@ -52,6 +53,17 @@ export class StoreView {
     this.#source = planned.isSourceChangelog ? planned.changelogTopic : undefined
     this.#repartitionTopics = plan.repartitionTopics
     this.#format = format
+  }
+
+  /**
+   * Whether producers may have partitioned a key by other bytes than the serde gives it: with its
+   * properties in another order, or with another schema id.
+   */
+  get isPartitionedByOthers(): boolean {
+    const serde = this.#serde('key')
+    const hasSeveralForms = serde.prepareBytes !== undefined || serde.normalizes?.(true) === true
+    const sources = this.subtopology === undefined ? [] : sourcesOf(this.subtopology)
+    return hasSeveralForms && sources.some((source) => source.isInternal !== true)
   }
 
   /** The bytes by which a key is partitioned. */

@@ -11,7 +11,7 @@ import type { TaskId } from '../task/task-id.ts'
 import type { RestoreEvent } from './events.ts'
 import { fill, fillingTask } from './reprocessing.ts'
 import type { ThreadContext } from './thread-context.ts'
-import { adoptTopics } from './topic-identity.ts'
+import { adoptTableTopics, adoptTopics } from './topic-identity.ts'
 import type { TopicIdentities } from './topic-identity.ts'
 
 type Changelog = TaskState['changelogs'][number]
@@ -74,6 +74,7 @@ export class TaskRestore {
     const describe = async () => await describeExisting(clients.admin, this.#topicNames)
     this.topics = await clients.persist('describe the topics of a task', describe, this.#signal)
     adoptTopics(this.#state, this.topics)
+    adoptTableTopics(this.#state, this.topics)
     await Promise.all(
       this.#changelogs.map(async (changelog) => await this.#restore(changelog, role)),
     )

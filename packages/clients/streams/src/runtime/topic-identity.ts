@@ -2,6 +2,7 @@
 // have nothing to do with those of its predecessor.
 import type { Admin } from '@samsa/client'
 
+import { StreamsError } from '../errors.ts'
 import { describeExisting } from '../group/topic-setup.ts'
 import { StaleStateError } from '../state/state-errors.ts'
 import type { TaskState } from '../state/task-state.ts'
@@ -19,9 +20,26 @@ export type TopicIdentities = ReadonlyMap<
 export function adoptTopics({ changelogs }: TaskState, topics: TopicIdentities): void {
   for (const store of changelogs) {
     const topicId = topics.get(store.changelogTopic)?.topicId
-    if (topicId === undefined || store.adoptTopic(topicId)) continue
+    if (topicId === undefined || store.adoptTopic('topicId', topicId)) continue
     throw new StaleStateError(
       `The topic ${store.changelogTopic} of store ${store.name} was deleted and created again`,
+    )
+  }
+}
+
+/**
+ * Throws a StreamsError if a table has rows of an earlier input topic. Its changelog may be the last
+ * copy of them, so nothing is deleted.
+ */
+export function adoptTableTopics({ changelogs }: TaskState, topics: TopicIdentities): void {
+  for (const store of changelogs) {
+    const { tableTopic = '' } = store.store
+    const topicId = topics.get(tableTopic)?.topicId
+    if (topicId === undefined || store.adoptTopic('tableTopicId', topicId)) continue
+    throw new StreamsError(
+      `The topic ${tableTopic} was deleted and created again, and store ${store.name} has the ` +
+        'rows of the old one. To remove them, reset the application with ' +
+        'kafka-streams-application-reset. To keep them, call cleanUp() before start()',
     )
   }
 }

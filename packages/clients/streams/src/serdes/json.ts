@@ -1,6 +1,7 @@
 import {
   isEnvelope,
   isPlainJson,
+  KeyOrderCheck,
   orderProperties,
   parseExactJson,
   printPath,
@@ -22,7 +23,8 @@ export interface JsonSerdeOptions {
   /**
    * False writes the properties of a key in the order in which they were created, for stores and
    * topics that already have such keys. By default equal keys have equal bytes: their properties
-   * are in the validator's order, or else sorted by name.
+   * are in the validator's order, or else sorted by name. Unless this is true, a
+   * SamsaKeyOrderWarning reports a key whose order changes on its way to an output topic.
    */
   readonly canonicalKeys?: boolean | undefined
 }
@@ -35,11 +37,29 @@ const CARRIER: Carrier = {
 /** `Serdes.json`. */
 export function jsonSerde<T, Input = never>(
   validator?: StandardSchema<T, Input> | ((json: unknown) => T),
-  { canonicalKeys = true }: JsonSerdeOptions = {},
+  { canonicalKeys }: JsonSerdeOptions = {},
 ): ValidatingSerde<T, Input> {
-  if (validator === undefined) return trustingSerde(canonicalKeys)
-  return validatingSerde(new Validator(validator, CARRIER, canonicalKeys)) as Serde<T>
+  const ordersKeys = canonicalKeys !== false
+  const serde =
+    validator === undefined
+      ? trustingSerde<T>(ordersKeys)
+      : (validatingSerde(new Validator(validator, CARRIER, ordersKeys)) as Serde<T>)
+  if (canonicalKeys !== undefined) return serde
+  return {
+    ...serde,
+    serialize(value, context) {
+      const bytes = serde.serialize(value, context)
+      const isOutputKey = context.isKey && !context.isInternal && !context.isTestInput
+      if (isOutputKey) keyOrder.check(context.topic, value, () => read(bytes))
+      return bytes
+    },
+  }
 }
+
+const keyOrder = new KeyOrderCheck(
+  'Set canonicalKeys of Serdes.json to false to keep that order, or to true to accept this one',
+  process,
+)
 
 function trustingSerde<T>(canonicalKeys: boolean): Serde<T> {
   return {

@@ -69,7 +69,7 @@ export class StorePartition implements StoreContext {
   readonly #key = new Scratch()
   readonly #value = new Scratch()
   /** What the stored rows are known to fit. */
-  readonly #origin: { topicId?: string; keySignature?: string }
+  readonly #origin: { topicId?: string; tableTopicId?: string; keySignature?: string }
   readonly #wasSaved: boolean
   #keys: StoreSerde<unknown> | undefined
   #checkpointedOffset: number | undefined
@@ -190,9 +190,9 @@ export class StorePartition implements StoreContext {
    * Ties the store to the topic with this id. Returns false if its rows are from an earlier topic
    * with the same name.
    */
-  adoptTopic(topicId: string): boolean {
-    if (this.#origin.topicId !== undefined) return this.#origin.topicId === topicId
-    this.#origin.topicId = topicId
+  adoptTopic(role: 'topicId' | 'tableTopicId', topicId: string): boolean {
+    if (this.#origin[role] !== undefined) return this.#origin[role] === topicId
+    this.#origin[role] = topicId
     this.#hasNewOrigin ||= this.#wasSaved
     return true
   }

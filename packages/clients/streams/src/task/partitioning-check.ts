@@ -4,8 +4,9 @@ import { inspect } from 'node:util'
 
 import { partitionForKey } from '@samsa/client'
 import { readSchemaId, SCHEMA_ID_HEADERS } from '@samsa/protocol'
-
 import type { RecordHeader } from '@samsa/protocol'
+import { unlessThrown } from '@samsa/stdx'
+
 import { toTopicBytes } from '../serdes/serde.ts'
 import { isWindowedSerde } from '../serdes/windowed.ts'
 import type { SinkNode, TopologyPlan } from '../topology/plan.ts'
@@ -84,6 +85,7 @@ export class PartitioningCheck {
     if (isSample) for (const sink of this.#sinks) this.#compareWithSink(sink, raw, key)
     if (this.#queue.source.isInternal === true) return
     if (this.#hasSchemas) this.#compareSchemas(bytes, raw, key)
+    if (isSample) this.#compareOrder(bytes, raw, key)
     if (!isSample || this.#isHashed(bytes)) return
     this.#report(
       'hash',
@@ -99,6 +101,22 @@ export class PartitioningCheck {
 
   #isHashed(key: Buffer): boolean {
     return partitionForKey(key, this.#partitionCount) === this.#queue.partition
+  }
+
+  /** Its result would be written under other bytes than another program has given that key. */
+  #compareOrder(bytes: Buffer, raw: RawRecord, key: unknown): void {
+    const { source, topic } = this.#queue
+    if (this.#hasSchemas || source.key.normalizes?.(true) !== true) return
+    const context = { topic, isKey: true, headers: [], isInternal: true }
+    const own = unlessThrown(() => source.key.serialize(key, context))
+    if (own === undefined || own.equals(bytes)) return
+    this.#report(
+      'order',
+      false,
+      `${this.#describe(raw, key)} is ${bytes.toString()}, but its serde writes ${own.toString()}. ` +
+        'In output topics it may therefore be in another partition than other programs expect. ' +
+        "Set canonicalKeys to false to keep the producer's order",
+    )
   }
 
   #compareWithSink(sink: SinkNode & { topic: string }, raw: RawRecord, key: unknown): void {

@@ -42,6 +42,8 @@ export class Blueprint {
   readonly stores = new Map<string, StoreDefinition>()
   /** By the name of the store. */
   readonly feeds = new Map<string, StoreFeed>()
+  /** By the name of the store: the input topic of a table. */
+  readonly tableTopics = new Map<string, string>()
   readonly repartitionTopics = new Map<string, number | undefined>()
   /** Groups of nodes whose input topics must have the same number of partitions. */
   readonly copartitioned: (readonly string[])[] = []

@@ -77,6 +77,8 @@ export interface PlannedStore {
    * creates it nor writes to it.
    */
   readonly isSourceChangelog: boolean
+  /** The input topic whose rows the store has, if that is not its changelog. */
+  readonly tableTopic?: string | undefined
   /**
    * Set if restoring must pass the records through this processor and not copy their bytes
    * (KIP-813).

@@ -108,11 +108,15 @@ export function orderProperties(
 /** Orders the properties of `value` like those at the same place in `model`; the others follow. */
 export function orderLike(value: unknown, model: unknown): unknown {
   if (Array.isArray(value) && Array.isArray(model))
-    return value.map((item, index) => orderLike(item, model[index]))
+    return withKeptOf(
+      value,
+      value.map((item, index) => orderLike(item, model[index])),
+    )
   if (!isLiteral(value) || !isLiteral(model)) return value
   const shared = Object.keys(model).filter((name) => Object.hasOwn(value, name))
   const names = [...new Set([...shared, ...Object.keys(value)])]
-  return mapProperties(value, (member, name) => orderLike(member, model[name]), names)
+  const ordered = mapProperties(value, (member, name) => orderLike(member, model[name]), names)
+  return withKeptOf(value, ordered)
 }
 
 /** The two customs for values that JSON lacks. */

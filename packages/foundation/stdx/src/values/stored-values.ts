@@ -3,8 +3,12 @@
 //
 // A value that the serde's own format holds exactly is written in that format. Any other is JSON:
 //   {"$samsa":"output","output":…,"input":…}  typed JSON; `input` if a sink could not derive it
+//   {"$samsa":"output","record":…,"output":…} the input in the serde's format and in base64, if it
+//                                             hides content such as unknown fields
 //   {"$samsa":"input","input":…}              for outputs with instances of the program's classes
-import { parseExactJson, stringifyExactJson } from '../lossless-json.ts'
+import { unlessThrown } from '../errors.ts'
+import { hasSpelledNumbers, parseExactJson, stringifyExactJson } from '../lossless-json.ts'
+import { findHiddenFormat, withHiddenContentOf } from './hidden-content.ts'
 import { isLiteral, listAdditions, mapProperties, toJsonForm } from './plain-data.ts'
 import type { Properties } from './plain-data.ts'
 import { findDifference, fromTypedJson, sortDeeply, toTypedJson, TYPE_TAG } from './typed-json.ts'
@@ -12,6 +16,7 @@ import { findOrigin } from './validator.ts'
 import type { Validator } from './validator.ts'
 
 const ENVELOPE = `{"${TYPE_TAG}":`
+const BEFORE_RECORD = Buffer.from(`${ENVELOPE}"output","record":"`)
 const MAX_SHAPES = 10_000
 
 /** A serde's own format, without its validator. */
@@ -30,12 +35,27 @@ export function isEnvelope(bytes: Buffer): boolean {
   )
 }
 
-/** The envelope of a value that has no validator; undefined if it has instances of classes. */
-export function writeEnvelope(output: unknown, input?: unknown): Buffer | undefined {
+/** The bytes in the serde's own format that an envelope holds, if any. */
+export function findEnclosedRecord(envelope: Buffer): Buffer | undefined {
+  const { length } = BEFORE_RECORD
+  if (!BEFORE_RECORD.equals(envelope.subarray(0, length))) return undefined
+  return Buffer.from(envelope.toString('latin1', length, envelope.indexOf('"', length)), 'base64')
+}
+
+/** Undefined if the output has instances of classes. */
+export function writeEnvelope(
+  output: unknown,
+  input?: unknown,
+  record?: Buffer,
+): Buffer | undefined {
   let hasInstances = false
   const typed = toTypedJson(output, () => (hasInstances = true))
   if (hasInstances) return undefined
-  const members = { output: typed, input: input === undefined ? undefined : toTypedJson(input) }
+  const members = {
+    record: record?.toString('base64'),
+    output: typed,
+    input: input === undefined ? undefined : toTypedJson(input),
+  }
   return Buffer.from(stringifyExactJson({ [TYPE_TAG]: 'output', ...members }) ?? '')
 }
 
@@ -62,20 +82,21 @@ export class StoredValues<Context> {
     const isInputLost = own?.snapshot !== undefined && !this.#onlyAddsDefaults(own.input, output)
     // The input may carry more than its properties, such as unknown fields of Protobuf.
     const plain = own !== undefined && own.snapshot === undefined ? own.input : output
-    return (
-      (isInputLost ? undefined : this.#format.writeExactly(plain, context)) ??
-      writeEnvelope(output, isInputLost ? own.input : undefined) ??
-      this.#writeInput(output)
-    )
+    const exact = isInputLost ? undefined : this.#format.writeExactly(plain, context)
+    if (exact !== undefined) return exact
+    const record = this.#writeHiddenContent(output, own !== undefined, context)
+    const input = isInputLost && record === undefined ? own.input : undefined
+    return writeEnvelope(output, input, record) ?? this.#writeInput(output, record)
   }
 
   readValue(bytes: Buffer, context: Context): unknown {
     if (!isEnvelope(bytes)) return this.#upgrade(this.#format.read(bytes, context))
     const { output: stored, input } = readEnvelope(bytes)
-    if (stored === undefined) return this.#validator.parse(input)
+    const record = findEnclosedRecord(bytes)
+    const carried = record === undefined ? input : this.#format.read(record, context)
+    if (stored === undefined) return this.#validator.parse(carried)
     const output = this.#upgrade(stored)
-    if (input !== undefined) this.#validator.remember(output, input)
-    return output
+    return carried === undefined ? output : this.#validator.remember(output, carried)
   }
 
   /**
@@ -89,7 +110,10 @@ export class StoredValues<Context> {
   }
 
   readKey(bytes: Buffer, context: Context): unknown {
-    if (!isEnvelope(bytes)) return this.#validator.read(this.#format.read(bytes, context))
+    if (!isEnvelope(bytes)) {
+      const carried = this.#format.read(bytes, context)
+      return withHiddenContentOf(carried, this.#validator.read(carried))
+    }
     const { output, input } = readEnvelope(bytes)
     return output === undefined ? this.#validator.read(input) : output
   }
@@ -101,7 +125,23 @@ export class StoredValues<Context> {
     return defaults.length === listAdditions(input, output).length
   }
 
-  #writeInput(output: unknown): Buffer {
+  /** Typed JSON keeps the digits of numbers, but nothing else that a value hides. */
+  #writeHiddenContent(output: unknown, isUnchanged: boolean, context: Context): Buffer | undefined {
+    const source = isUnchanged ? findOrigin(output)?.input : output
+    const hidesFields = (findHiddenFormat(source) ?? 'JSON') !== 'JSON'
+    if (!hidesFields && !(isUnchanged && hasSpelledNumbers(source))) return undefined
+    const input = unlessThrown(() => this.#validator.invert(output))
+    if (input !== undefined) return this.#format.write(input, context)
+    throw this.#validator.carrier.createError(
+      "the value has content that the program's schema does not show, and a store can only keep " +
+        "that in an input of the validator. Use z.codec for its transforms, or set unknownFields to 'drop'",
+      [],
+    )
+  }
+
+  #writeInput(output: unknown, record?: Buffer): Buffer {
+    if (record !== undefined)
+      return Buffer.from(`${BEFORE_RECORD.toString()}${record.toString('base64')}"}`)
     const input = toTypedJson(this.#validator.invert(output))
     return Buffer.from(JSON.stringify({ [TYPE_TAG]: 'input', input }))
   }
@@ -116,7 +156,7 @@ export class StoredValues<Context> {
     const result = this.#validator.readAnyForm(stored)
     const upgraded =
       result === undefined ? (this.#format.addDefaults?.(stored) ?? stored) : merge(stored, result)
-    if (describeShape(upgraded) !== shape) return upgraded
+    if (describeShape(upgraded) !== shape) return withHiddenContentOf(stored, upgraded)
     this.#noteShape(shape)
     return stored
   }

@@ -1,6 +1,9 @@
 // Keeps a validator's input and its output apart. Topics hold the input; programs get the output,
 // which transforms, codecs and defaults have made of it.
 import { messageOf, unlessThrown } from '../errors.ts'
+import { hiddenField } from '../hidden-field.ts'
+import { withSpellingOf } from '../lossless-json.ts'
+import { withHiddenContentOf } from './hidden-content.ts'
 import {
   copyData,
   listAdditions,
@@ -64,9 +67,7 @@ export interface Origin {
   readonly snapshot: unknown
 }
 
-/** Each published package has its own copy of this module. */
-const shared = globalThis as Record<symbol, WeakMap<object, Origin> | undefined>
-const origins = (shared[Symbol.for('samsa.origins.1')] ??= new WeakMap<object, Origin>())
+const origins = hiddenField<Origin>('samsa.origin.1')
 
 /** No validator accepts it as a property that it uses. */
 const PROBE = Symbol('probe')
@@ -74,7 +75,7 @@ const MAX_PATHS = 1000
 
 /** The origin of a validator's output, unless the program has changed that output. */
 export function findOrigin(output: unknown): Origin | undefined {
-  const origin = origins.get(output as object)
+  const origin = origins.get(output)
   if (origin === undefined) return undefined
   const difference =
     origin.snapshot === undefined
@@ -85,7 +86,7 @@ export function findOrigin(output: unknown): Origin | undefined {
 
 /** The defaults that a validator has given an output, as text; undefined if there are none. */
 export function printDefaults(output: unknown): string | undefined {
-  const origin = origins.get(output as object)
+  const origin = origins.get(output)
   if (origin?.snapshot === undefined) return undefined
   const { validator, input, snapshot } = origin
   const entries = validator
@@ -96,7 +97,7 @@ export function printDefaults(output: unknown): string | undefined {
 
 /** Replaces the defaults in an output by earlier ones, the result of {@link printDefaults}. */
 export function restoreDefaults(output: unknown, text: string): unknown {
-  const origin = origins.get(output as object)
+  const origin = origins.get(output)
   if (origin === undefined) return output
   const earlier = new Map(
     (JSON.parse(text) as [Path, unknown][]).map(([path, json]) => [JSON.stringify(path), json]),
@@ -115,7 +116,6 @@ export class Validator {
   readonly carrier: Carrier
   /** By path, whether the validator reads a property of its input. */
   readonly #declared = new Map<string, boolean>()
-
   readonly #ordersKeys: boolean
 
   constructor(source: ValidatorSource, carrier: Carrier, ordersKeys = true) {
@@ -126,9 +126,7 @@ export class Validator {
 
   /** The output for a record that enters the application. Throws if the record is invalid. */
   parse(carried: unknown): unknown {
-    const output = this.read(carried)
-    this.remember(output, carried)
-    return output
+    return this.remember(this.read(carried), carried)
   }
 
   /** Like {@link parse}, for a result that no program gets. */
@@ -137,10 +135,13 @@ export class Validator {
     return this.#validate(this.carrier.revive?.(copy) ?? copy)
   }
 
-  remember(output: unknown, input: unknown): void {
-    if (typeof output !== 'object' || output === null) return
+  /** Returns the output with its origin, and with all that the input hides. */
+  remember(result: unknown, input: unknown): unknown {
+    if (typeof result !== 'object' || result === null) return result
+    const output = withAllOf(input, result) as object
     const snapshot = findDifference(output, input) === undefined ? undefined : toTypedJson(output)
     origins.set(output, { validator: this, input, snapshot })
+    return output
   }
 
   /**
@@ -163,10 +164,13 @@ export class Validator {
   /** The input that readers turn into `output`. Throws if there is none. */
   invert(output: unknown): unknown {
     const origin = findOrigin(output)
-    if (origin?.validator.source === this.source) return this.#withDefaults(origin.input, output)
+    if (origin?.validator.source === this.source) {
+      const { input, snapshot } = origin
+      return snapshot === undefined ? input : withAllOf(input, this.#withDefaults(input, output))
+    }
     const found = this.#search(output, origin)
     if (found instanceof Error) throw found
-    return this.#withDefaults(found.carried, found.result)
+    return withAllOf(output, this.#withDefaults(found.carried, found.result))
   }
 
   /**
@@ -176,10 +180,10 @@ export class Validator {
   invertKey(output: unknown): unknown {
     const found = this.#search(this.#ordersKeys ? sortDeeply(output) : output)
     if (found instanceof Error) return undefined
-    if (!this.#ordersKeys) return found.carried
+    if (!this.#ordersKeys) return withHiddenContentOf(output, found.carried)
     const again = findDifference(found.result, output) && this.#search(found.result)
     const { carried, result } = again === undefined || again instanceof Error ? found : again
-    return orderLike(sortDeeply(carried), result)
+    return withHiddenContentOf(output, orderLike(sortDeeply(carried), result))
   }
 
   /** The result for the first form of an output that the validator accepts, if any does. */
@@ -200,13 +204,15 @@ export class Validator {
   #forms(output: unknown): (() => unknown)[] {
     // Zod runs its codecs backwards.
     const { encode } = this.source as { encode?: unknown }
-    return [
-      ...(typeof encode === 'function' ? [() => encode.call(this.source, output)] : []),
-      () => output,
-      ...(isPlainJson(output)
-        ? []
-        : [() => toJsonForm(output, 'text'), () => toJsonForm(output, 'number')]),
-    ]
+    const encoded = typeof encode === 'function' ? [() => encode.call(this.source, output)] : []
+    return isPlainJson(output)
+      ? [() => output, ...encoded]
+      : [
+          ...encoded,
+          () => output,
+          () => toJsonForm(output, 'text'),
+          () => toJsonForm(output, 'number'),
+        ]
   }
 
   #search(output: unknown, origin?: Origin): { carried: unknown; result: unknown } | Error {
@@ -234,12 +240,20 @@ export class Validator {
       return this.#explain(error)
     }
     const path = findDifference(result, output, true)
-    if (path === undefined) return { result }
+    if (path === undefined) return this.#findDropped(carried, result, output) ?? { result }
     const [written, read] = [output, result].map((value) => show(valueAt(value, path)))
     return this.carrier.createError(
       `the validator would read ${written} as ${read}. ${ADVICE}`,
       path,
     )
+  }
+
+  /** Zod's `encode` strips the properties that its schema does not list. */
+  #findDropped(carried: unknown, result: unknown, output: unknown): Error | undefined {
+    if (carried === output) return undefined
+    const path = listAdditions(result, output).find((at) => valueAt(carried, at) === undefined)
+    const reason = "the topic's validator would drop this property; add it there, or remove it"
+    return path && this.carrier.createError(reason, path)
   }
 
   #explain(error: unknown): Error {
@@ -295,6 +309,10 @@ export class Validator {
     const steps = keys.map((key) => (typeof key === 'number' ? key : String(key)))
     throw this.carrier.createError(message, steps)
   }
+}
+
+function withAllOf(original: unknown, made: unknown): unknown {
+  return withSpellingOf(original, withHiddenContentOf(original, made))
 }
 
 const ADVICE =

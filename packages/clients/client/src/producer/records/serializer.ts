@@ -1,4 +1,4 @@
-import { messageOf, orderProperties, stringifyExactJson } from '@samsa/stdx'
+import { KeyOrderCheck, messageOf, orderProperties, stringifyExactJson } from '@samsa/stdx'
 import type { OutgoingHeader } from './outgoing-record.ts'
 import { shown } from './record-checks.ts'
 
@@ -44,10 +44,10 @@ export const serializers = {
   /**
    * `JSON.stringify` in UTF-8, with bigints as integers. Undefined becomes null; a function, NaN,
    * a Map or a Set throws. The properties of a key are sorted by name, so that equal keys get
-   * the same partition.
+   * the same partition. A SamsaKeyOrderWarning reports it if that changes their order.
    */
-  json: (value: unknown, context?: Pick<SerializerContext, 'isKey'>): Uint8Array | null =>
-    json(context?.isKey === true ? orderProperties(value) : value),
+  json: (value: unknown, context?: Pick<SerializerContext, 'topic' | 'isKey'>): Uint8Array | null =>
+    json(context?.isKey === true ? orderKey(value, context.topic) : value),
   /** A signed integer in 2 bytes, big-endian. Throws a RangeError if it does not fit. */
   short: (value: number | null): Uint8Array | null =>
     sized(value, 2, (buffer, given) => buffer.writeInt16BE(whole(given))),
@@ -103,6 +103,18 @@ function sized<T>(
 function text(value: string | null): Buffer | null {
   return value === null ? null : Buffer.from(must(value, 'string'))
 }
+
+function orderKey(key: unknown, topic: string): unknown {
+  const ordered = orderProperties(key)
+  keyOrder.check(topic, key, () => ordered)
+  return ordered
+}
+
+const keyOrder = new KeyOrderCheck(
+  'To keep that order, set keySerializer to (key) => serializers.json(key). For a new topic, ' +
+    'create the properties in the order of their names',
+  process,
+)
 
 function json(value: unknown): Buffer | null {
   if (value === null || value === undefined) return null

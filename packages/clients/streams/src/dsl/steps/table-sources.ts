@@ -46,6 +46,7 @@ export function tableOfRecords(
       parents,
       isStored ? [store] : [],
     )
+    if (isStored && topic !== undefined) blueprint.tableTopics.set(storeName, topic)
     const reusesSourceTopic =
       isStored && topic !== undefined && optimizations.includes('reuse.ktable.source.topics')
     if (reusesSourceTopic)

@@ -9,7 +9,7 @@ export type { SchemaDeserializer } from './deserializer.ts'
 export type {
   DeserializerOptions,
   SerializerOptions,
-  SubjectFacts,
+  SubjectContext,
   SubjectNameStrategy,
 } from './options.ts'
 export { rejectMigrations, rejectRules } from './rules.ts'

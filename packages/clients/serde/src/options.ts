@@ -2,7 +2,7 @@ import type { ValueOptions } from '@samsa/schema'
 import { nearestName, ownValue } from '@samsa/stdx'
 
 /** What the subject of a schema may depend on. */
-export interface SubjectFacts {
+export interface SubjectContext {
   readonly topic: string
   readonly isKey: boolean
   /** Avro's full name, the full name of the Protobuf message, or the `title` of the JSON Schema. */
@@ -17,7 +17,7 @@ export type SubjectNameStrategy =
   | 'topic'
   | 'record'
   | 'topic-record'
-  | ((details: SubjectFacts) => string)
+  | ((details: SubjectContext) => string)
 
 export interface DeserializerOptions extends ValueOptions {
   /** The registry's context for subjects and ids, for example `.staging`. */
@@ -119,7 +119,7 @@ export function checkOptions(options: SerializerOptions): void {
 
 export function resolveSubject(
   { subjectNameStrategy: strategy = 'topic', context }: SerializerOptions,
-  details: SubjectFacts,
+  details: SubjectContext,
 ): string {
   const { topic, isKey, recordName } = details
   if (typeof strategy === 'function') return inContext(context, strategy(details))

@@ -51,8 +51,8 @@ export class SchemaRegistryClient {
    * Any call of the API. The segments of `path` must be percent-encoded. The response is not
    * checked against `T`.
    */
-  async request<T>(method: Method, path: string, parts: RequestOptions = {}): Promise<T> {
-    return (await this.#transport.request(method, path, parts)) as T
+  async request<T>(method: Method, path: string, options: RequestOptions = {}): Promise<T> {
+    return (await this.#transport.request(method, path, options)) as T
   }
 
   /**

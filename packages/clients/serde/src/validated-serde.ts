@@ -1,6 +1,6 @@
 // A serde of Streams with a validator. Sources run it; sinks write its input again; stores and
 // repartition topics hold its output.
-import type { DeserializerContext } from '@samsa/client'
+import type { DeserializerContext, SerializerContext } from '@samsa/client'
 import { compileDecoder, compileEncoder } from '@samsa/schema'
 import {
   findDifference,
@@ -67,21 +67,18 @@ export function withValidator<T>(
     if (context.isInternal !== true) return wire.serialize(toInput(value, context), context)
     return context.isKey ? stored.writeKey(value, context) : stored.writeValue(value, context)
   }
-  const serializeWithHeaders = wire.serializeWithHeaders?.bind(wire)
+  const serializeWithHeaders = (value: T, given: SerializerContext): Buffer => {
+    const context = given as Context
+    const write = (input: unknown): Buffer =>
+      wire.serializeWithHeaders?.(input, given) ?? wire.serialize(input, context)
+    if (context.isInternal !== true) return write(toInput(value, context))
+    const key = context.isKey ? validator.invertKey(value) : undefined
+    return key === undefined ? serialize(value, context) : write(key)
+  }
   return {
     ...(wire as SchemaSerde<T>),
     serialize,
-    ...(serializeWithHeaders && {
-      serializeWithHeaders(value, context) {
-        const { isKey, isInternal } = context as Context
-        if (isInternal !== true)
-          return serializeWithHeaders(toInput(value, context as Context), context)
-        const key = isKey ? validator.invertKey(value) : undefined
-        return key === undefined
-          ? serialize(value, context as Context)
-          : serializeWithHeaders(key, context)
-      },
-    }),
+    ...('serializeWithHeaders' in wire && { serializeWithHeaders }),
     deserialize(bytes, context: Context) {
       if (context.isInternal !== true) return validator.parse(wire.deserialize(bytes, context)) as T
       return (

@@ -74,7 +74,7 @@ test('keys that a validator makes equal are one key, and JSON keys are sorted', 
     assert.equal(JSON.stringify(record), '{"user":"ada","shop":"north"}')
   }
   const write = (isKey: boolean) =>
-    String(serializers.json({ b: [{ d: 1, c: 2 }], a: 3 }, { isKey }))
+    String(serializers.json({ b: [{ d: 1, c: 2 }], a: 3 }, { topic: 'keys', isKey }))
   assert.equal(write(true), '{"a":3,"b":[{"c":2,"d":1}]}')
   assert.equal(write(false), '{"b":[{"d":1,"c":2}],"a":3}')
 })

@@ -9,7 +9,7 @@ import { createNodeWorld } from '@samsa/node-runtime'
 import { Stores, StreamsBuilder, TopologyTestDriver } from '../src/index.ts'
 import type { KeyValueStore, TableSupplier } from '../src/index.ts'
 import { TaskState } from '../src/state/task-state.ts'
-import { stoppedClock, texts } from '../src/state/test/store-task.ts'
+import { stoppedClock, stringSerdes } from '../src/state/test/store-task.ts'
 import { ThreadState } from '../src/state/thread-state.ts'
 import { generate } from './scenarios/generator.ts'
 import { run } from './scenarios/run.ts'
@@ -18,7 +18,7 @@ import { sqliteTable } from './sqlite-table.ts'
 function open(directory: string, supplier: TableSupplier | undefined) {
   const stores = [
     {
-      builder: Stores.keyValue('s', { ...texts, supplier }),
+      builder: Stores.keyValue('s', { ...stringSerdes, supplier }),
       changelogTopic: 'log',
       isSourceChangelog: false,
       reprocess: undefined,

@@ -236,7 +236,7 @@ test('the lenient policy allows optional properties to come and go', () => {
   )
 })
 
-test('the texts name the new and the old schema in each direction', () => {
+test('the messages name the new and the old schema in each direction', () => {
   const [backward] = incompatibilities(avro(record(x)), avro(record()), 'BACKWARD')
   assert.equal(
     backward?.description,

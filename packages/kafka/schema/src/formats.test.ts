@@ -114,7 +114,7 @@ const rejections: [SchemaType, string, RegExp][] = [
   ['PROTOBUF', 'message M {'.repeat(65), /at most 64 levels/],
 ]
 
-test('an invalid schema is refused with its reason', () => {
+test('an invalid schema is rejected with its reason', () => {
   for (const [type, text, message] of rejections)
     assert.throws(() => parseSchema({ type, text }), { name: 'InvalidSchemaError', message })
   assert.throws(
@@ -128,7 +128,7 @@ test('a stored Avro schema may break the rules for names and defaults', () => {
   assert.equal(parseSchema({ type: 'AVRO', text }, { validate: false }).text, text)
 })
 
-test('a damaged text is refused, or its canonical text can be parsed again', () => {
+test('a damaged schema is rejected, or its canonical text can be parsed again', () => {
   const prng = new Prng(1)
   for (const [name, { type }] of samples) {
     for (let round = 0; round < 60; round += 1) {

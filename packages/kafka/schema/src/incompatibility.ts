@@ -11,11 +11,11 @@ export interface Incompatibility {
   readonly path: string
   /** A sentence for the reviewer of the change. */
   readonly description: string
-  /** The text that the REST API returns. */
+  /** The message that the REST API returns. */
   readonly message: string
 }
 
-/** What the texts call the two schemas. */
+/** What the messages call the two schemas. */
 export interface Roles {
   readonly reader: 'new' | 'old'
   readonly writer: 'new' | 'old'

@@ -12,7 +12,7 @@ export function isStackOverflow(error: unknown): boolean {
 }
 
 /**
- * Runs a walk over a schema. A flat text can chain types by name until the stack ends; such a
+ * Runs a walk over a schema. A flat schema can chain types by name until the stack ends; such a
  * schema is invalid.
  */
 export function withinStack<T>(walk: () => T): T {

@@ -1,4 +1,4 @@
-// The reverse of `printJson`: texts become bytes, Dates and numbers where the schema expects them.
+// The reverse of `printJson`: strings become bytes, Dates and numbers where the schema expects them.
 // The encoder checks the result.
 import { isPlainObject, mapValues } from '@samsa/stdx'
 import { unwrapOptional } from './avro/types.ts'
@@ -30,11 +30,10 @@ function avroValue(type: AvroType, json: unknown): unknown {
   const logical = createConversion(type)?.valueType
   if (logical === 'string') return typeof json === 'number' ? String(json) : json
   if (logical === 'bigint' && typeof json === 'string') return fineTime(type, json)
-  if (logical !== undefined)
-    return typeof json === 'string' ||
-      (typeof json === 'number' && type.kind === 'long' && logical === 'Date')
-      ? new Date(json)
-      : json
+  if (logical !== undefined) {
+    const isEpochMs = typeof json === 'number' && type.kind === 'long' && logical === 'Date'
+    return typeof json === 'string' || isEpochMs ? new Date(json) : json
+  }
   if (type.kind === 'array' && Array.isArray(json))
     return json.map((item) => avroValue(type.items, item))
   if (type.kind === 'map' && isPlainObject(json))
@@ -92,11 +91,12 @@ function protobufValue(type: ProtoField['type'], json: unknown): unknown {
 }
 
 function scalar(kind: string, json: unknown): unknown {
-  if (kind === 'float' || kind === 'double')
-    return typeof json === 'bigint' || json === 'NaN' || json === 'Infinity' || json === '-Infinity'
-      ? Number(json)
-      : json
-  return typeof json === 'string' && (kind === 'bytes' || kind === 'fixed') ? bytesOf(json) : json
+  if (kind === 'float' || kind === 'double') {
+    const isNamed = json === 'NaN' || json === 'Infinity' || json === '-Infinity'
+    return typeof json === 'bigint' || isNamed ? Number(json) : json
+  }
+  const isBinary = kind === 'bytes' || kind === 'fixed'
+  return typeof json === 'string' && isBinary ? bytesOf(json) : json
 }
 
 function bytesOf(base64: string): Buffer {

@@ -3,14 +3,14 @@ import { asBuffer } from '@samsa/stdx'
 const LONG_MAX = 2n ** 63n - 1n
 
 /**
- * Writes big-endian numbers, and texts and lists that begin with their length. Infinity stands for
+ * Writes big-endian numbers, and strings and lists that begin with their length. Infinity stands for
  * the largest long.
  */
 export class DataWriter {
-  readonly #parts: Buffer[] = []
+  readonly #chunks: Buffer[] = []
 
   bytes(bytes: Buffer): this {
-    this.#parts.push(bytes)
+    this.#chunks.push(bytes)
     return this
   }
 
@@ -38,7 +38,7 @@ export class DataWriter {
   }
 
   finish(): Buffer {
-    return Buffer.concat(this.#parts)
+    return Buffer.concat(this.#chunks)
   }
 }
 

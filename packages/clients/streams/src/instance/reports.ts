@@ -69,12 +69,12 @@ export class Reporter {
       metrics.filter(({ name }) => name === 'process-rate'),
       ({ tags }) => tags['processor-node-id'],
     )
-    const parts = [
+    const groups = [
       ...plan.subtopologies,
       ...plan.globalStores.map(({ id, source, processor }) => ({ id, nodes: [source, processor] })),
     ]
-    const nodes = parts.flatMap((part) =>
-      part.nodes.map((node) => reportedNode(node, part.id, rates.get(node.name) ?? [])),
+    const nodes = groups.flatMap((group) =>
+      group.nodes.map((node) => reportedNode(node, group.id, rates.get(node.name) ?? [])),
     )
     const report: StreamsReport = {
       version: 1,

@@ -149,12 +149,12 @@ function collect(
       throw new RangeError(
         `The result has more than ${MAX_RESULT_BYTES} bytes: set a \`limit\` of at most ${rows.length}`,
       )
-    const parts = typeof value === 'string' ? { value } : value
-    const headers = parts.headers?.map((header) => ({
+    const fields = typeof value === 'string' ? { value } : value
+    const headers = fields.headers?.map((header) => ({
       key: header.key,
       value: header.value?.toString('latin1') ?? null,
     }))
-    const row = { ...(typeof key === 'string' ? { key } : key), ...parts, headers }
+    const row = { ...(typeof key === 'string' ? { key } : key), ...fields, headers }
     if (rows.push(row) === limit) break
     bytes += ROW_OVERHEAD_BYTES + row.key.length + row.value.length
     for (const header of headers ?? []) bytes += header.key.length + (header.value?.length ?? 0)

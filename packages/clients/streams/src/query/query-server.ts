@@ -52,7 +52,8 @@ const ROUTES = [
       v.transform((given) => checkedRequest(given)),
     ),
     async handle({ stores, handle }, { body: query }) {
-      if (!stores.some((store) => (typeof store === 'string' ? store : store.name) === query.store))
+      const names = stores.map((store) => (typeof store === 'string' ? store : store.name))
+      if (!names.includes(query.store))
         rejectWith(403, `Store ${query.store} is not among the \`stores\` of serveQueries`)
       return jsonReply(await handle(query))
     },
@@ -60,7 +61,7 @@ const ROUTES = [
   route('GET /openapi.json', openApiDocument),
 ]
 
-/** Answers `POST /v1/query` from the local stores. It never forwards a query. */
+/** Responds to `POST /v1/query` from the local stores. It never forwards a query. */
 export async function listenForQueries(
   { clock, disk }: World,
   { host, port }: HostInfo,

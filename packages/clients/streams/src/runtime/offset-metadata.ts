@@ -14,7 +14,7 @@ export function encodeOffsetMetadata({ partitionTimeMs, processors }: OffsetMeta
   return out.finish().toString('base64')
 }
 
-/** Tools commit offsets with any text. It counts as no metadata. */
+/** Tools commit offsets with any string. It counts as no metadata. */
 export function decodeOffsetMetadata(text: string): OffsetMetadata {
   try {
     const input = new DataReader(Buffer.from(text, 'base64'))

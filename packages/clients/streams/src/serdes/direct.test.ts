@@ -7,11 +7,11 @@ import { Serdes } from './serdes.ts'
 const context = { topic: 't', isKey: false, headers: [] }
 
 test('the direct paths give the bytes, values and errors of their serdes', () => {
-  const texts = new DirectSerializer(Serdes.string)
+  const strings = new DirectSerializer(Serdes.string)
   for (const character of ['a', '\0', '\u0080', 'é', 'Ā', '€', '😀', '\ud800'])
     for (const length of [0, 1, 20, 21, 341, 342, 1024]) {
       const bytes = Serdes.string.serialize(character.repeat(length), context)
-      assert.deepEqual(texts.serialize(character.repeat(length), context), bytes)
+      assert.deepEqual(strings.serialize(character.repeat(length), context), bytes)
       assert.equal(
         deserializeRange(
           Serdes.string,
@@ -27,5 +27,5 @@ test('the direct paths give the bytes, values and errors of their serdes', () =>
   for (const value of [0, -1, 2 ** 40])
     assert.deepEqual(longs.serialize(value, context), Serdes.long.serialize(value, context))
   assert.throws(() => longs.serialize(1.5, context), /cannot serialize the number 1.5/)
-  assert.throws(() => texts.serialize(1 as never, context), /cannot serialize the number 1/)
+  assert.throws(() => strings.serialize(1 as never, context), /cannot serialize the number 1/)
 })

@@ -111,24 +111,24 @@ export class SerializationError extends Error {
 }
 
 /**
- * The `prepare` methods of a serde that embeds the bytes of `inner` at the places that `parts`
+ * The `prepare` methods of a serde that embeds the bytes of `inner` at the places that `findEmbedded`
  * returns.
  */
 export function preparing(
   inner: Serde<unknown>,
-  parts: (bytes: Buffer) => readonly (Buffer | null)[],
+  findEmbedded: (bytes: Buffer) => readonly (Buffer | null)[],
 ): Pick<Serde<unknown>, 'prepareTopic' | 'prepareBytes' | 'normalizes'> {
-  const readableParts: typeof parts = (bytes) => {
+  const findReadable: typeof findEmbedded = (bytes) => {
     try {
-      return parts(bytes)
+      return findEmbedded(bytes)
     } catch {
       // `deserialize` throws the same error, where the exception handler receives it.
       return []
     }
   }
   const prepareBytes = (bytes: Buffer, context: SerdeContext): Promise<unknown> | undefined => {
-    const loading = readableParts(bytes).flatMap(
-      (part) => (part && inner.prepareBytes?.(part, context)) ?? [],
+    const loading = findReadable(bytes).flatMap(
+      (embedded) => (embedded && inner.prepareBytes?.(embedded, context)) ?? [],
     )
     return loading.length === 0 ? undefined : Promise.all(loading)
   }

@@ -9,7 +9,7 @@ import { changelogConfig } from './changelog-config.ts'
 import { PUT_IS_EXPIRED, PUT_IS_LATEST } from './store.ts'
 import type { Rows } from './store.ts'
 import { Stores } from './stores.ts'
-import { StoreTask, texts } from './test/store-task.ts'
+import { StoreTask, stringSerdes } from './test/store-task.ts'
 
 const pairs = (rows: Rows<string | number, string>): string[] =>
   Array.from(rows, ({ key, value }) => `${key}=${value}`)
@@ -25,7 +25,7 @@ for (const [inMemory, caching] of [
   [true, true],
 ]) {
   const variant = `${inMemory ? 'in memory' : 'on disk'}${caching ? ' with a cache' : ''}`
-  const options = { ...texts, inMemory, caching }
+  const options = { ...stringSerdes, inMemory, caching }
 
   test(`a key-value store ${variant} behaves like a sorted map, and is restored from its changelog`, () => {
     const builder = Stores.keyValue('s', options)
@@ -151,7 +151,7 @@ for (const [inMemory, caching] of [
 test('late windows are dropped by time in memory and by segment on disk, and hidden in both', () => {
   for (const inMemory of [true, false]) {
     const task = new StoreTask(
-      Stores.window('w', { ...texts, inMemory, windowSizeMs: 10, retentionMs: 100 }),
+      Stores.window('w', { ...stringSerdes, inMemory, windowSizeMs: 10, retentionMs: 100 }),
     )
     for (const start of [70_000, 69_901, 69_900, 59_999]) task.store.put('a', 'x', start)
     assert.deepEqual(pairs(task.store.fetch('a', 0, Infinity)), ['69901=x', '70000=x'])
@@ -164,7 +164,7 @@ test("changelogs have Java's formats", () => {
     { key: 'h', value: Buffer.from('1') },
     { key: 'é', value: null },
   ]
-  const builder = Stores.keyValueWithHeaders('s', texts)
+  const builder = Stores.keyValueWithHeaders('s', stringSerdes)
   const keyValue = new StoreTask(builder)
   keyValue.store.put('a', { value: 'b', timestamp: 9, headers })
   keyValue.store.delete('c')
@@ -175,11 +175,11 @@ test("changelogs have Java's formats", () => {
     headers,
   })
   const window = new StoreTask(
-    Stores.timestampedWindow('w', { ...texts, windowSizeMs: 1, retentionMs: 1 }),
+    Stores.timestampedWindow('w', { ...stringSerdes, windowSizeMs: 1, retentionMs: 1 }),
   )
   window.store.put('a\0', { value: 'b', timestamp: 9 }, 3)
   assert.deepEqual(window.logged, ['6100000000000000000300000000 62 9'])
-  const session = new StoreTask(Stores.sessionWithHeaders('s', { ...texts, retentionMs: 1 }))
+  const session = new StoreTask(Stores.sessionWithHeaders('s', { ...stringSerdes, retentionMs: 1 }))
   session.store.put({ key: 'a', start: 1, end: 2 }, { value: 'b', headers })
   assert.deepEqual(
     [session.logged, session.changelog[0]?.headers],
@@ -190,7 +190,7 @@ test("changelogs have Java's formats", () => {
 test('a key with many windows is read in pages, among many other keys', () => {
   for (const inMemory of [true, false]) {
     const { store } = new StoreTask(
-      Stores.window('w', { ...texts, inMemory, windowSizeMs: 1, retentionMs: 10_000 }),
+      Stores.window('w', { ...stringSerdes, inMemory, windowSizeMs: 1, retentionMs: 10_000 }),
     )
     const starts = Array.from({ length: 300 }, (_, start) => start)
     for (const value of ['x', null]) {
@@ -211,7 +211,7 @@ test('a key with many windows is read in pages, among many other keys', () => {
 
 test('a duplicate after a restore does not replace an earlier one', () => {
   const builder = Stores.window('w', {
-    ...texts,
+    ...stringSerdes,
     windowSizeMs: 10,
     retentionMs: 10,
     retainDuplicates: true,
@@ -224,7 +224,7 @@ test('a duplicate after a restore does not replace an earlier one', () => {
 })
 
 test('a store with maxEntries deletes the least recently used key, also in its changelog', () => {
-  const task = new StoreTask(Stores.keyValue('s', { ...texts, maxEntries: 2 }))
+  const task = new StoreTask(Stores.keyValue('s', { ...stringSerdes, maxEntries: 2 }))
   task.store.putAll([
     { key: 'a', value: '1' },
     { key: 'b', value: '2' },
@@ -242,7 +242,7 @@ test('a store with maxEntries deletes the least recently used key, also in its c
 
 test('a versioned store returns the version of any time within its retention', () => {
   const builder = Stores.versioned('v', {
-    ...texts,
+    ...stringSerdes,
     historyRetentionMs: 500,
     segmentIntervalMs: 64,
   })
@@ -281,7 +281,7 @@ test('a versioned store returns the version of any time within its retention', (
 
 test('wrong options and arguments are rejected with the name of the store', () => {
   assert.throws(
-    () => Stores.window('w', { ...texts, windowSizeMs: 10, retentionMs: 9 }),
+    () => Stores.window('w', { ...stringSerdes, windowSizeMs: 10, retentionMs: 9 }),
     /retentionMs of store w must be at least 10, not 9/,
   )
   assert.throws(
@@ -289,7 +289,7 @@ test('wrong options and arguments are rejected with the name of the store', () =
     /Store s needs a serde as its option `value`/,
   )
   const { store, state, partition } = new StoreTask(
-    Stores.timestampedWindow('w', { ...texts, windowSizeMs: 1, retentionMs: 1 }),
+    Stores.timestampedWindow('w', { ...stringSerdes, windowSizeMs: 1, retentionMs: 1 }),
   )
   assert.throws(() => store.get(null as never, 0), /A key of store w cannot be null/)
   assert.throws(() => store.put('a', 'plain' as never, 0), /Store w expects \{ value, timestamp \}/)
@@ -303,7 +303,7 @@ test('wrong options and arguments are rejected with the name of the store', () =
 })
 
 test('a changelog outlives the retention of its store, unless the store sets its own', () => {
-  const session = Stores.session('s', { ...texts, retentionMs: 5 })
+  const session = Stores.session('s', { ...stringSerdes, retentionMs: 5 })
   assert.deepEqual(changelogConfig(session, 10, { 'retention.ms': '1' }), {
     'message.timestamp.type': 'CreateTime',
     'cleanup.policy': 'compact,delete',
@@ -314,7 +314,7 @@ test('a changelog outlives the retention of its store, unless the store sets its
     '2',
   )
   assert.equal(
-    changelogConfig(Stores.versioned('v', { ...texts, historyRetentionMs: 5 }))[
+    changelogConfig(Stores.versioned('v', { ...stringSerdes, historyRetentionMs: 5 }))[
       'min.compaction.lag.ms'
     ],
     '86400005',

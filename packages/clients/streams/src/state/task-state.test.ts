@@ -11,10 +11,10 @@ import { StateDirectory } from './state-directory.ts'
 import { CorruptStateError } from './state-errors.ts'
 import type { StoreBuilder } from './store-builder.ts'
 import { Stores } from './stores.ts'
-import { StoreTask, stoppedClock, texts } from './test/store-task.ts'
+import { StoreTask, stoppedClock, stringSerdes } from './test/store-task.ts'
 import type { Changelog } from './test/store-task.ts'
 
-const builder = Stores.keyValue('s', texts)
+const builder = Stores.keyValue('s', stringSerdes)
 const STORE_PATH = '/state/app/0_0/samsa/s'
 
 /** A closed store with a checkpoint after ten keys. */
@@ -90,7 +90,7 @@ test('only the changes after the checkpoint are restored, unless its files canno
     10,
   )
   assert.equal(
-    restoredAfter(() => {}, Stores.timestampedKeyValue('s', texts)),
+    restoredAfter(() => {}, Stores.timestampedKeyValue('s', stringSerdes)),
     10,
   )
 })
@@ -130,7 +130,7 @@ test('a checkpoint keeps the schemas of stored values, the position, and the off
     prepareBytes: (bytes, { noteSchema }) =>
       void (noteSchema ? noteSchema(bytes.readInt32BE(1)) : loaded.push(bytes.toString('hex'))),
   }
-  const [withSchemas, disk] = [Stores.keyValue('s', { ...texts, value }), new MemoryDisk()]
+  const [withSchemas, disk] = [Stores.keyValue('s', { ...stringSerdes, value }), new MemoryDisk()]
   const task = new StoreTask(withSchemas, { disk })
   task.partition.restore(Buffer.from('a'), Buffer.of(0, 0, 0, 0, 1, 9), 0, [])
   task.store.put('b', Buffer.of(0, 0, 0, 0, 2, 9))

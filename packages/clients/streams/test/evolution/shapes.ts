@@ -7,7 +7,7 @@ export interface Key {
   readonly id: string
 }
 
-export interface Parts {
+export interface ShapeContext {
   readonly builder: StreamsBuilder
   /** The prefix of all names. */
   readonly name: string
@@ -18,7 +18,7 @@ export interface Parts {
 export interface Shape {
   /** The number of results of each key at the end, at least. The last has the first value. */
   readonly results: number
-  build(parts: Parts): {
+  build(context: ShapeContext): {
     to(topic: string, serdes: { key: Serde<string>; value: Serde<object> }): void
   }
 }
@@ -28,7 +28,7 @@ const keepFirst = (first: object): object => first
 const keepSecond = (_first: unknown, second: object): object => second
 const toId = ({ id }: Key): string => id
 
-function source({ builder, name, value }: Parts, ...inputs: string[]) {
+function source({ builder, name, value }: ShapeContext, ...inputs: string[]) {
   return builder.stream(
     inputs.map((input) => `${name}-${input}`),
     { value },
@@ -36,38 +36,44 @@ function source({ builder, name, value }: Parts, ...inputs: string[]) {
 }
 
 /** The inputs with keys that have a schema, behind a repartition topic. */
-function keyed(parts: Parts, ...inputs: string[]) {
-  const { name, key, value } = parts
-  return source(parts, ...inputs)
+function keyed(context: ShapeContext, ...inputs: string[]) {
+  const { name, key, value } = context
+  return source(context, ...inputs)
     .selectKey((id): Key => ({ id }))
     .repartition({ name: `${name}-${inputs.join('-')}`, key, value })
 }
 
-function stored({ name, key, value }: Parts, suffix = 'store') {
+function stored({ name, key, value }: ShapeContext, suffix = 'store') {
   return { store: `${name}-${suffix}`, key, value, caching: false }
 }
 
-const grouped = (parts: Parts) => keyed(parts, 'first', 'second').groupByKey()
-const table = (parts: Parts, input: string) => keyed(parts, input).toTable(stored(parts, input))
-const windows = ({ name }: Parts) => ({ timeDifferenceMs: HOUR_MS, graceMs: 0, name, store: name })
+const grouped = (context: ShapeContext) => keyed(context, 'first', 'second').groupByKey()
+const table = (context: ShapeContext, input: string) =>
+  keyed(context, input).toTable(stored(context, input))
+const windows = ({ name }: ShapeContext) => ({
+  timeDifferenceMs: HOUR_MS,
+  graceMs: 0,
+  name,
+  store: name,
+})
 
 export const SHAPES: Readonly<Record<string, Shape>> = {
-  filter: { results: 1, build: (parts) => source(parts, 'first').filter(() => true) },
-  repartition: { results: 1, build: (parts) => keyed(parts, 'first').selectKey(toId) },
+  filter: { results: 1, build: (context) => source(context, 'first').filter(() => true) },
+  repartition: { results: 1, build: (context) => keyed(context, 'first').selectKey(toId) },
   reduce: {
     results: 2,
-    build: (parts) => grouped(parts).reduce(keepFirst, stored(parts)).toStream(toId),
+    build: (context) => grouped(context).reduce(keepFirst, stored(context)).toStream(toId),
   },
   list: {
     results: 2,
-    build: (parts) =>
-      grouped(parts)
+    build: (context) =>
+      grouped(context)
         .aggregate(
           (): object[] => [],
           (_key, added, list) => [...list, added],
           {
-            ...stored(parts),
-            value: Serdes.list(parts.value),
+            ...stored(context),
+            value: Serdes.list(context.value),
           },
         )
         .toStream(toId)
@@ -75,71 +81,72 @@ export const SHAPES: Readonly<Record<string, Shape>> = {
   },
   window: {
     results: 2,
-    build: (parts) =>
-      grouped(parts)
+    build: (context) =>
+      grouped(context)
         .windowedBy({ sizeMs: HOUR_MS, graceMs: 0 })
-        .reduce(keepFirst, stored(parts))
+        .reduce(keepFirst, stored(context))
         .toStream(({ key }) => key.id),
   },
   session: {
     results: 2,
-    build: (parts) =>
-      grouped(parts)
+    build: (context) =>
+      grouped(context)
         .windowedBy({ inactivityGapMs: HOUR_MS, graceMs: 0 })
-        .reduce(keepFirst, stored(parts))
+        .reduce(keepFirst, stored(context))
         .toStream(({ key }) => key.id)
         .filter((_id, value) => value !== null),
   },
   suppress: {
     results: 1,
-    build: (parts) =>
-      grouped(parts)
-        .reduce(keepFirst, stored(parts))
-        .suppress({ untilTimeLimitMs: 500, name: `${parts.name}-buffer` })
+    build: (context) =>
+      grouped(context)
+        .reduce(keepFirst, stored(context))
+        .suppress({ untilTimeLimitMs: 500, name: `${context.name}-buffer` })
         .toStream(toId),
   },
   versioned: {
     results: 1,
-    build: (parts) =>
-      keyed(parts, 'second')
+    build: (context) =>
+      keyed(context, 'second')
         .join(
-          keyed(parts, 'first').toTable({ ...stored(parts), historyRetentionMs: HOUR_MS }),
+          keyed(context, 'first').toTable({ ...stored(context), historyRetentionMs: HOUR_MS }),
           keepSecond,
         )
         .selectKey(toId),
   },
   'stream-join': {
     results: 1,
-    build: (parts) =>
-      keyed(parts, 'first')
-        .leftJoin(keyed(parts, 'second'), keepFirst, windows(parts))
+    build: (context) =>
+      keyed(context, 'first')
+        .leftJoin(keyed(context, 'second'), keepFirst, windows(context))
         .selectKey(toId),
   },
   'table-join': {
     results: 1,
-    build: (parts) => table(parts, 'first').join(table(parts, 'second'), keepFirst).toStream(toId),
+    build: (context) =>
+      table(context, 'first').join(table(context, 'second'), keepFirst).toStream(toId),
   },
   'foreign-key-join': {
     results: 1,
-    build: (parts) =>
-      table(parts, 'first')
-        .join(table(parts, 'second'), (_value, key) => key, keepFirst, {
-          name: parts.name,
-          value: parts.value,
+    build: (context) =>
+      table(context, 'first')
+        .join(table(context, 'second'), (_value, key) => key, keepFirst, {
+          name: context.name,
+          value: context.value,
         })
         .toStream(toId),
   },
   regroup: {
     results: 2,
-    build: (parts) =>
-      keyed(parts, 'first', 'second')
-        .toTable(stored(parts, 'rows'))
+    build: (context) =>
+      keyed(context, 'first', 'second')
+        .toTable(stored(context, 'rows'))
         .groupBy((key, value) => [key, value], {
-          name: parts.name,
-          key: parts.key,
-          value: parts.value,
+          name: context.name,
+          key: context.key,
+          value: context.value,
         })
-        .reduce(keepFirst, (_aggregate, removed) => removed, stored(parts))
+        .reduce(keepFirst, (_aggregate, removed) => removed, stored(context))
         .toStream(toId),
   },
   'source-table': {

@@ -136,7 +136,7 @@ class Generator {
     ])
   }
 
-  /** An existing flow with keys of text, or a new one. */
+  /** An existing flow with string keys, or a new one. */
   #partner(isTable: boolean): Flow {
     const fitting = this.#flows.filter(
       (flow) => flow.isTable === isTable && flow.windows === undefined,

@@ -81,7 +81,7 @@ export function digestOf(outcome: Outcome): string {
   return hash('sha256', comparable(outcome).join('\n')).slice(0, 12)
 }
 
-/** The parts of an outcome as lines, without the orders and the error texts that may differ. */
+/** The parts of an outcome as lines, without the orders and the error messages that may differ. */
 export function comparable({
   describe = [],
   topics = {},

@@ -84,7 +84,7 @@ export function findOrigin(output: unknown): Origin | undefined {
   return difference === undefined ? origin : undefined
 }
 
-/** The defaults that a validator has given an output, as text; undefined if there are none. */
+/** The defaults that a validator has given an output, as JSON; undefined if there are none. */
 export function printDefaults(output: unknown): string | undefined {
   const origin = origins.get(output)
   if (origin?.snapshot === undefined) return undefined

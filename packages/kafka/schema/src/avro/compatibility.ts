@@ -15,7 +15,7 @@ const PROMOTIONS: Partial<Record<AvroType['kind'], readonly string[]>> = {
   bytes: ['string'],
 }
 
-/** The texts of the REST API. */
+/** The messages of the REST API. */
 const wording = ({ reader, writer }: Roles, path: string, detail: string) => ({
   TYPE_MISMATCH: `The type (path '${path}') of a field in the ${reader} schema does not match with the ${writer} schema`,
   NAME_MISMATCH: `The name of the schema has changed (path '${path}')`,

@@ -89,7 +89,8 @@ class AvroParser {
   }
 
   #declare(node: JsonNode | undefined, namespace: string): void {
-    if (typeof node === 'string' && (this.#open.has(node) || !this.#named.has(node)))
+    const isComplete = (name: string): boolean => this.#named.has(name) && !this.#open.has(name)
+    if (typeof node === 'string' && !isComplete(node))
       this.#usedEarly.add(fullName(node, namespace))
     if (Array.isArray(node)) for (const branch of node) this.#declare(branch, namespace)
     if (!(node instanceof Map)) return
@@ -231,8 +232,8 @@ function without(node: JsonObject, keys: readonly string[]): JsonObject {
 
 function strings(node: JsonObject, key: string): string[] | undefined {
   const list = node.get(key)
-  if (list === undefined || (Array.isArray(list) && list.every((item) => typeof item === 'string')))
-    return list
+  if (list === undefined) return undefined
+  if (Array.isArray(list) && list.every((item) => typeof item === 'string')) return list
   return fail(`${key} is not an array of strings`, node)
 }
 
@@ -246,7 +247,8 @@ function buildUnion(branches: readonly AvroType[]): AvroType {
 
 /** JSON has no NaN, so the default of a floating-point field may be a string. */
 function parseDefault({ kind }: AvroType, value: JsonNode | undefined): JsonNode | undefined {
-  if (typeof value !== 'string' || (kind !== 'float' && kind !== 'double')) return value
+  const isFloat = kind === 'float' || kind === 'double'
+  if (typeof value !== 'string' || !isFloat) return value
   const isNumber = /^[+-]?(?:NaN|Infinity|(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?)$/.test(value)
   return isNumber ? new JsonNumber(Number(value).toExponential()) : value
 }

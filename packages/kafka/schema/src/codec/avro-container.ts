@@ -60,7 +60,8 @@ export class AvroContainerReader {
     const known = this.#reads.get(text)
     if (known !== undefined) return known
     this.#schemaCharacters += text.length
-    if (++this.#schemas > MAX_SCHEMAS || this.#schemaCharacters > MAX_SCHEMA_CHARACTERS)
+    this.#schemas++
+    if (this.#schemas > MAX_SCHEMAS || this.#schemaCharacters > MAX_SCHEMA_CHARACTERS)
       fail('the containers have too many or too large schemas')
     const schema = parseSchema({ type: 'AVRO', text })
     const read =

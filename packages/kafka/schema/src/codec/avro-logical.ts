@@ -107,22 +107,14 @@ export function createConversion(type: AvroType): Conversion | undefined {
 }
 
 function decimalConversion(type: AvroType): Conversion | undefined {
-  if (
-    (type.kind !== 'bytes' && type.kind !== 'fixed') ||
-    type.properties.get('logicalType') !== 'decimal'
-  )
-    return undefined
+  const isBinary = type.kind === 'bytes' || type.kind === 'fixed'
+  if (!isBinary || type.properties.get('logicalType') !== 'decimal') return undefined
   const [precision = 0, scale = 0] = ['precision', 'scale'].map((name) =>
     Number(plainJson(type.properties.get(name) ?? null)),
   )
-  if (
-    !Number.isInteger(precision) ||
-    !Number.isInteger(scale) ||
-    precision < 1 ||
-    scale < 0 ||
-    scale > precision
-  )
-    return undefined
+  const hasPrecision = Number.isInteger(precision) && precision >= 1
+  const hasScale = Number.isInteger(scale) && scale >= 0 && scale <= precision
+  if (!hasPrecision || !hasScale) return undefined
   const size = type.kind === 'fixed' ? type.size : undefined
   return {
     valueType: 'string',
@@ -145,9 +137,8 @@ function findTimeUnit(type: AvroType): { nanos: bigint; isTimeOfDay: boolean } |
   const key = typeof name === 'string' ? `${type.kind} ${name}` : ''
   const isTimeOfDay = key === 'int time-millis' || key === 'long time-micros'
   const nanos = UNIT_NANOS[key.replace(/.*\W/, '')]
-  return nanos !== undefined && (isTimeOfDay || conversions.has(key))
-    ? { nanos, isTimeOfDay }
-    : undefined
+  const isKnown = isTimeOfDay || conversions.has(key)
+  return nanos !== undefined && isKnown ? { nanos, isTimeOfDay } : undefined
 }
 
 /**

@@ -178,10 +178,10 @@ function createFitCheck(type: AvroType, logicalTypes: boolean): (value: unknown)
     case 'object':
       return (value) => isObject(value) && 'exact'
     case 'bigint':
-      return (value) =>
-        typeof value === 'bigint'
-          ? 'exact'
-          : (Number.isSafeInteger(value) || value instanceof Date) && 'loose'
+      return (value) => {
+        const isConvertible = Number.isSafeInteger(value) || value instanceof Date
+        return typeof value === 'bigint' ? 'exact' : isConvertible && 'loose'
+      }
   }
   switch (type.kind) {
     case 'null':

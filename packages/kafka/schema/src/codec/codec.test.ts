@@ -437,7 +437,7 @@ test('a large payload or a wide record does not lift the limit on memory', () =>
   )
 })
 
-test('a time keeps its meaning if its unit changes, and a text in a union its spelling', () => {
+test('a time keeps its meaning if its unit changes, and a string in a union its spelling', () => {
   const time = (logicalType: string, type = 'long') => avro({ type, logicalType })
   assert.equal(resolved(time('timestamp-millis'), new Date(5), time('timestamp-micros')), 5000n)
   assert.deepEqual(
@@ -454,7 +454,7 @@ test('a time keeps its meaning if its unit changes, and a text in a union its sp
   both(union, '0.07', '000207')
 })
 
-test('a value that would be written as another one is refused', () => {
+test('a value that would be written as another one is rejected', () => {
   assertRejected(() => encode(json({}), { a: [NaN] }), '$.a[0]: expected a finite number, not NaN')
   assertRejected(
     () => encode(json({}), { a: new Set([1]) }),

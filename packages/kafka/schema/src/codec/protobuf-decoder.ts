@@ -74,12 +74,9 @@ function messageReader(fields: readonly ProtoField[], readers: readonly FieldRea
   const optional: Property[] = []
   for (const [index, field] of fields.entries()) {
     const state = `state${index}`
+    const isFloat = field.type === 'double' || field.type === 'float'
     // V8 keeps a number unboxed if its variable is never undefined.
-    variables.push(
-      field.cardinality === 'implicit' && (field.type === 'double' || field.type === 'float')
-        ? `${state} = 0`
-        : state,
-    )
+    variables.push(field.cardinality === 'implicit' && isFloat ? `${state} = 0` : state)
     // The last member of a oneof replaces the others.
     const chosen = field.oneof === undefined ? undefined : `oneof${oneofs.indexOf(field.oneof)}`
     cases.push(`case ${field.number}:

@@ -201,9 +201,10 @@ function mapWriter(keyType: ProtoScalar, writeEntry: Write): Write {
   }
 }
 
-/** A key that cannot be converted stays text, and its writer rejects it. */
+/** A key that cannot be converted stays a string, and its writer rejects it. */
 function typedKey(type: ProtoScalar, key: string): unknown {
-  if (type === 'bool' && (key === 'true' || key === 'false')) return key === 'true'
+  const isBoolean = key === 'true' || key === 'false'
+  if (type === 'bool' && isBoolean) return key === 'true'
   if (type === 'string' || !/^-?\d+$/.test(key)) return key
   return type.endsWith('64') ? BigInt(key) : Number(key)
 }

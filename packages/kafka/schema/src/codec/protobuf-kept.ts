@@ -114,6 +114,10 @@ function isReadable({ wireType }: WireField, field: ProtoField): boolean {
   )
 }
 
+function isZero({ wireType, content }: WireField): boolean {
+  return wireType === WireType.LEN ? content.length === 0 : content.every((byte) => byte === 0)
+}
+
 function hiddenBytes(
   occurrence: WireField,
   field: ProtoField | undefined,
@@ -121,12 +125,8 @@ function hiddenBytes(
 ): Buffer[] {
   if (field === undefined || !isReadable(occurrence, field)) return [occurrence.bytes]
   const { type, mapKey, cardinality } = field
-  const isSetToZero =
-    cardinality === 'implicit' &&
-    source?.cardinality === 'optional' &&
-    occurrence.content.every((byte) => byte === 0) &&
-    (occurrence.wireType !== WireType.LEN || occurrence.content.length === 0)
-  if (isSetToZero) return [occurrence.bytes]
+  const losesZero = cardinality === 'implicit' && source?.cardinality === 'optional'
+  if (losesZero && isZero(occurrence)) return [occurrence.bytes]
   const isClosedEnum = typeof type !== 'string' && type.kind === 'enum' && type.closed
   if (!isClosedEnum || mapKey !== undefined) return []
   const reader = new ByteReader(occurrence.content, 0, false)

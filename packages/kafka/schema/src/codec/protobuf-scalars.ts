@@ -156,10 +156,8 @@ function enumScalar({ name: enumName, values, closed }: ProtoEnum): Scalar {
       return reader.isStrict ? fail(`the enum ${enumName} has no value ${number}`) : undefined
     },
     write(writer, value) {
-      const number =
-        typeof value === 'number' && (!closed || names.has(value))
-          ? asInt32(value)
-          : numbers.get(value)
+      const isAllowedNumber = typeof value === 'number' && (!closed || names.has(value))
+      const number = isAllowedNumber ? asInt32(value) : numbers.get(value)
       writer.varint64(
         number ?? expected(`one of ${values.map(({ name }) => name).join(', ')}`, value),
       )

@@ -81,10 +81,11 @@ class Comparison {
     field: ProtoField,
     target: ProtoField,
   ): string {
-    const isRival = (other: ProtoField): boolean =>
-      other !== field &&
-      (other.oneof === undefined || other.oneof !== field.oneof) &&
+    const excludesField = (other: ProtoField): boolean =>
+      other === field || (other.oneof !== undefined && other.oneof === field.oneof)
+    const isInTargetOneof = (other: ProtoField): boolean =>
       to.fields.some(({ number, oneof }) => number === other.number && oneof === target.oneof)
+    const isRival = (other: ProtoField): boolean => !excludesField(other) && isInTargetOneof(other)
     const isShared =
       (isList(field) && !isList(target)) ||
       (target.oneof !== undefined && from.fields.some(isRival))

@@ -57,12 +57,8 @@ export function asUint64(value: unknown): bigint | number {
  * properties.
  */
 export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return (
-    typeof value === 'object' &&
-    value !== null &&
-    !(Symbol.iterator in value) &&
-    !(value instanceof Date || value instanceof Promise)
-  )
+  if (typeof value !== 'object' || value === null) return false
+  return !(Symbol.iterator in value || value instanceof Date || value instanceof Promise)
 }
 
 export function asObject(value: unknown): Readonly<Record<string, unknown>> {

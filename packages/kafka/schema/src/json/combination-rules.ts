@@ -10,10 +10,11 @@ export function readsThroughMember(
   writer: DirectShape,
   compare: Compare,
 ): boolean {
-  if ('members' in reader && (reader.kind !== 'allOf' || reader.members.length === 1))
-    return reader.members.some((member) => compare(member, writer).length === 0)
-  if ('members' in writer && (writer.kind === 'allOf' || writer.members.length === 1))
-    return writer.members.some((member) => compare(reader, member).length === 0)
+  const isChoice = 'members' in reader && (reader.kind !== 'allOf' || reader.members.length === 1)
+  if (isChoice) return reader.members.some((member) => compare(member, writer).length === 0)
+  const isIntersection =
+    'members' in writer && (writer.kind === 'allOf' || writer.members.length === 1)
+  if (isIntersection) return writer.members.some((member) => compare(reader, member).length === 0)
   return false
 }
 
@@ -84,8 +85,11 @@ function maximumMatching<T>(
   const pairs = new Map<T, T>()
   const free = new Set(readers)
   const place = (writer: T, tried: Set<T>): boolean => {
-    const canMove = ([reader, holder]: [T, T]): boolean =>
-      !tried.has(reader) && fits(reader, writer) && place(holder, tried.add(reader))
+    const canMove = ([reader, holder]: [T, T]): boolean => {
+      if (tried.has(reader) || !fits(reader, writer)) return false
+      tried.add(reader)
+      return place(holder, tried)
+    }
     const reader =
       free.values().find((candidate) => fits(candidate, writer)) ??
       pairs.entries().find(canMove)?.[0]

@@ -142,7 +142,7 @@ function uncovered(change: string, causes: readonly Problem[]): Problem[] {
     problem(
       `${change}_NOT_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL`,
       '',
-      'refuses values here, where one schema has only its rule for unlisted members',
+      'rejects values here, where one schema has only its rule for unlisted members',
     ),
   ]
 }
@@ -162,8 +162,8 @@ function restProblems(
         'forbids unlisted members, and the other allows them',
       ),
     ]
-  if (writer !== undefined && (writer.node !== true || reader.kind === 'any'))
-    return under(`/${keyword}`, compare(reader, writer))
+  const isComparable = writer !== undefined && (writer.node !== true || reader.kind === 'any')
+  if (isComparable) return under(`/${keyword}`, compare(reader, writer))
   return [
     problem(
       `${constantCase(keyword)}_NARROWED`,

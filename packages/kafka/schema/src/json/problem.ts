@@ -22,7 +22,7 @@ export const problem = (type: string, path: string, words: string): Problem => (
 export const under = (path: string, problems: readonly Problem[]): Problem[] =>
   problems.map((inner) => ({ ...inner, path: path + inner.path }))
 
-/** The texts of the REST API. The first pattern that matches the problem's type applies. */
+/** The messages of the REST API. The first pattern that matches the problem's type applies. */
 const wording = ({ reader, writer }: Roles, path: string): [RegExp, string][] => [
   [/^SCHEMA_ADDED/, ''],
   [
@@ -81,7 +81,7 @@ export function toIncompatibility(
 ): Incompatibility {
   const path = `#${steps || '/'}`
   const text = wording(roles, path).find(([types]) => types.test(type))?.[1] ?? ''
-  // Confluent's registry closes this text with the other kind of quote.
+  // Confluent's registry closes this message with the other kind of quote.
   return {
     type,
     path,

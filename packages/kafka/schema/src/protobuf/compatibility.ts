@@ -26,7 +26,7 @@ const ENCODINGS: Readonly<Record<ProtoScalar, string>> = {
   double: 'double',
 }
 
-/** The texts of the REST API. */
+/** The messages of the REST API. */
 const wording = ({ reader, writer }: Roles, path: string) => ({
   PACKAGE_CHANGED: `The package at '${path}' in the ${reader} schema does not match the package in the ${writer} schema`,
   MESSAGE_REMOVED: `The ${reader} schema is missing a MESSAGE type at path '${path}' in the ${writer} schema`,

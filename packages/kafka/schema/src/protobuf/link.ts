@@ -106,6 +106,10 @@ export class Linker {
     const type = this.#type(field.type)
     const isMessage = typeof type === 'object' && type.kind === 'message'
     const packable = label === 'repeated' && !isMessage && type !== 'string' && type !== 'bytes'
+    const isDelimitedByFeature =
+      isMessage &&
+      mapKey === undefined &&
+      feature('message_encoding', options, file) === 'DELIMITED'
     return {
       name,
       jsonName: constantAt(options, 'json_name') ?? camelCase(name),
@@ -117,11 +121,7 @@ export class Linker {
       mapKey: mapKey !== undefined && isScalar(mapKey) ? mapKey : undefined,
       oneof,
       packed: packable && isPacked(options, file),
-      delimited:
-        field.group !== undefined ||
-        (isMessage &&
-          mapKey === undefined &&
-          feature('message_encoding', options, file) === 'DELIMITED'),
+      delimited: field.group !== undefined || isDelimitedByFeature,
     }
   }
 

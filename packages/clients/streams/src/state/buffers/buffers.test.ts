@@ -3,7 +3,7 @@ import { test } from 'node:test'
 
 import type { RecordContext } from '../../processor/processor.ts'
 import { Serdes } from '../../serdes/serdes.ts'
-import { StoreTask, texts } from '../test/store-task.ts'
+import { StoreTask, stringSerdes } from '../test/store-task.ts'
 import { joinBuffer } from './join-buffer.ts'
 import type { JoinBuffer } from './join-buffer.ts'
 import { suppressionBuffer } from './suppression-buffer.ts'
@@ -21,7 +21,7 @@ const at = (timestamp: number): RecordContext => ({
 
 for (const keepsHeaders of [false, true])
   test(`a restored suppression buffer has the same order, values and size${keepsHeaders ? ', with headers' : ''}`, () => {
-    const builder = suppressionBuffer('s', { ...texts, keepsHeaders })
+    const builder = suppressionBuffer('s', { ...stringSerdes, keepsHeaders })
     const task = new StoreTask<SuppressionBuffer<string, string>>(builder)
     task.store.put(1, 'c', 'c1', null, at(1))
     task.store.put(2, 'b', 'b1', 'b0', at(2))
@@ -53,7 +53,7 @@ for (const keepsHeaders of [false, true])
   })
 
 test('a join buffer releases each record once, by time, also after a restore', () => {
-  const builder = joinBuffer('j', { ...texts, graceMs: 10 })
+  const builder = joinBuffer('j', { ...stringSerdes, graceMs: 10 })
   let task = new StoreTask<JoinBuffer<string, string>>(builder)
   const emitted: string[] = []
   for (const [index, time] of [5, 3, 5, 13, 3, 2, 30].entries()) {

@@ -2,10 +2,12 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 
 import { Stores } from '../stores.ts'
-import { StoreTask, texts } from '../test/store-task.ts'
+import { StoreTask, stringSerdes } from '../test/store-task.ts'
 
 function cached(cacheMaxBytes: number) {
-  const task = new StoreTask(Stores.keyValue('s', { ...texts, caching: true }), { cacheMaxBytes })
+  const task = new StoreTask(Stores.keyValue('s', { ...stringSerdes, caching: true }), {
+    cacheMaxBytes,
+  })
   const forwarded: string[] = []
   task.store.setFlushListener(
     (key, value, old) => forwarded.push(`${key} ${old}>${value} @${task.record.offset}`),

@@ -14,14 +14,14 @@ export function sortedIds(arena: Arena): Int32Array {
   // 0 for a key that has ended, otherwise its byte plus 1.
   const digits = new Uint16Array(ids.length)
   const counts = new Int32Array(257)
-  const parts = [{ start: 0, end: ids.length, depth: 0 }]
-  for (let part = parts.pop(); part !== undefined; part = parts.pop()) {
-    const { start, end } = part
+  const ranges = [{ start: 0, end: ids.length, depth: 0 }]
+  for (let range = ranges.pop(); range !== undefined; range = ranges.pop()) {
+    const { start, end } = range
     if (end - start < INSERTION_SORT_BELOW) {
-      insertionSort(arena, ids, start, end, part.depth)
+      insertionSort(arena, ids, start, end, range.depth)
       continue
     }
-    const depth = commonPrefixBytes(arena, ids, start, end, part.depth)
+    const depth = commonPrefixBytes(arena, ids, start, end, range.depth)
     let lowest = 256
     let highest = 0
     for (let index = start; index < end; index++) {
@@ -35,7 +35,7 @@ export function sortedIds(arena: Arena): Int32Array {
     }
     for (let digit = lowest, at = start; digit <= highest; digit++) {
       const count = counts[digit] as number
-      if (count > 1) parts.push({ start: at, end: at + count, depth: depth + 1 })
+      if (count > 1) ranges.push({ start: at, end: at + count, depth: depth + 1 })
       counts[digit] = at
       at += count
     }

@@ -37,14 +37,18 @@ export class ValueCodec<V> {
   encode(value: V | null | undefined): Buffer | null {
     if (value === null || value === undefined) return null
     if (!this.#hasTimestamp && !this.#hasHeaders) return this.#serde.writeDirect(value)
-    const parts = value as Partial<ValueTimestampHeaders<unknown>>
-    if (this.#hasTimestamp ? !Number.isInteger(parts.timestamp) : parts.headers === undefined)
+    const fields = value as Partial<ValueTimestampHeaders<unknown>>
+    if (this.#hasTimestamp ? !Number.isInteger(fields.timestamp) : fields.headers === undefined)
       throw new TypeError(
         `Store ${this.#context.name} expects { value, ${this.#hasTimestamp ? 'timestamp } with an integer timestamp' : 'headers }'}`,
       )
-    const headers = this.#hasHeaders ? (parts.headers ?? NO_HEADERS) : NO_HEADERS
-    if (parts.value === null || parts.value === undefined) return null
-    return this.#join(this.#serde.writeDirect(parts.value, headers), parts.timestamp ?? -1, headers)
+    const headers = this.#hasHeaders ? (fields.headers ?? NO_HEADERS) : NO_HEADERS
+    if (fields.value === null || fields.value === undefined) return null
+    return this.#join(
+      this.#serde.writeDirect(fields.value, headers),
+      fields.timestamp ?? -1,
+      headers,
+    )
   }
 
   decode(stored: Buffer): V {

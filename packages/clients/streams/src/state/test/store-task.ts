@@ -9,7 +9,7 @@ import type { StorePartition } from '../store-partition.ts'
 import { TaskState } from '../task-state.ts'
 import { ThreadState } from '../thread-state.ts'
 
-export const texts = { key: Serdes.string, value: Serdes.string }
+export const stringSerdes = { key: Serdes.string, value: Serdes.string }
 export const stoppedClock: Clock = {
   nowMs: () => 77,
   monotonicMs: () => 0,

@@ -25,9 +25,15 @@ function createCarrier(definition: SchemaDefinition, options: ValueOptions): Car
   const createError: Carrier['createError'] = (reason, path) => new InvalidValueError(reason, path)
   if (definition.isDerived === true) {
     const revive = compileReviver(definition.schema as object)
-    return { createError, revive, carry: (input) => toJsonForm(input, revive && 'text') }
+    return {
+      isJson: true,
+      createError,
+      revive,
+      carry: (input) => toJsonForm(input, revive && 'text'),
+    }
   }
-  if (definition.type === 'JSON') return { createError, carry: (input) => toJsonForm(input) }
+  if (definition.type === 'JSON')
+    return { isJson: true, createError, carry: (input) => toJsonForm(input) }
   const schema = parseTree(definition.type, definition)
   const encoders = new Map<ValueOptions['unknownFields'], Encoder>()
   const carry = (input: unknown): unknown => {

@@ -30,7 +30,7 @@ interface JsonKept {
 /** The time to read and print an integer grows faster than its length. */
 export const MAX_JSON_DIGITS = 150_000
 /** A double returns any 15 digits. */
-const LONG_NUMBER = /\d[\d.]{15}/
+const LONG_NUMBER_LENGTH = 16
 const NUMBER_OR_STRING = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.]*(?:[eE][-+]?\d+)?/g
 /** Numbers such as 2.0 and 1e3, which other languages read as floats. */
 const SPELLED_NUMBER = /\.\d*0[\s,}\]]|\d[eE][-+]?\d+[\s,}\]]|-0[\s,}\]]/
@@ -60,11 +60,26 @@ function needsBigint(source: string, bigints: boolean | undefined): boolean {
     : String(Number(source)) !== source
 }
 
+function isDigitOrPoint(code: number): boolean {
+  return code <= 0x39 && code >= 0x2e && code !== 0x2f
+}
+
+/** Looks at few characters of most records, unlike a regular expression. */
+function hasLongNumber(text: string): boolean {
+  for (let start = 0; start + LONG_NUMBER_LENGTH <= text.length;) {
+    let at = start + LONG_NUMBER_LENGTH - 1
+    while (at >= start && isDigitOrPoint(text.charCodeAt(at))) at--
+    if (at < start) return true
+    start = at + 1
+  }
+  return false
+}
+
 /** Whether `JSON.parse` would change a number. The text must be valid JSON. */
 export function hasInexactNumbers(text: string, bigints?: boolean): boolean {
-  if (!LONG_NUMBER.test(text)) return false
+  if (!hasLongNumber(text)) return false
   for (const [token] of text.matchAll(NUMBER_OR_STRING)) {
-    if (token.length < 16 || token.startsWith('"')) continue
+    if (token.length < LONG_NUMBER_LENGTH || token.startsWith('"')) continue
     if (needsBigint(token, bigints) || isRoundedByDouble(token)) return true
   }
   return false
@@ -101,7 +116,7 @@ export function parseExactJson(text: string, bigints?: boolean): unknown {
 
 function revive(text: string, bigints: boolean | undefined): unknown {
   return json.parse(text, function (key, value, { source = '' }) {
-    if (typeof value !== 'number' || source.length < 16) return value
+    if (typeof value !== 'number' || source.length < LONG_NUMBER_LENGTH) return value
     if (needsBigint(source, bigints)) return BigInt(source)
     if (isRoundedByDouble(source)) {
       const holder = this as { [KEPT]?: JsonKept }
@@ -184,6 +199,9 @@ function needsNoReplacer(value: unknown, depth: number): boolean {
   if (depth > MAX_PLAIN_DEPTH || members[KEPT] !== undefined) return false
   if (Array.isArray(value)) return value.every((item) => needsNoReplacer(item, depth + 1))
   if (value.constructor !== Object && isCollection(value)) return false
-  for (const key in members) if (!needsNoReplacer(members[key], depth + 1)) return false
+  for (const key in members) {
+    const member = members[key]
+    if (typeof member !== 'string' && !needsNoReplacer(member, depth + 1)) return false
+  }
   return true
 }

@@ -30,6 +30,7 @@ export interface JsonSerdeOptions {
 }
 
 const CARRIER: Carrier = {
+  isJson: true,
   carry: (input) => toJsonForm(input),
   createError: (reason, path) => new SerializationError(`${printPath(path)}: ${reason}`),
 }

@@ -1,5 +1,5 @@
 // Copies, orders and converts trees of plain objects and arrays.
-import { withKeptOf } from '../lossless-json.ts'
+import { KEPT, withKeptOf } from '../lossless-json.ts'
 
 export type Path = readonly (string | number)[]
 export type Properties = Record<string, unknown>
@@ -42,7 +42,15 @@ export function mapProperties(
 export function copyData(value: unknown): unknown {
   if (typeof value !== 'object') return value
   if (Array.isArray(value)) return value.map(copyData)
-  return isLiteral(value) ? mapProperties(value, copyData) : value
+  if (!isLiteral(value)) return value
+  if (KEPT in value) return mapProperties(value, copyData)
+  const copy = { ...value }
+  for (const name in copy) {
+    const member = copy[name]
+    if (typeof member === 'object') copy[name] = copyData(member)
+    else if (member === undefined) delete copy[name]
+  }
+  return copy
 }
 
 export function valueAt(root: unknown, path: Path): unknown {
@@ -61,23 +69,33 @@ export function withValueAt(root: unknown, [step, ...rest]: Path, value: unknown
 /** The paths of the properties that `after` has and `before` lacks. */
 export function listAdditions(before: unknown, after: unknown): Path[] {
   const found: Path[] = []
-  const path: (string | number)[] = []
+  collectAdditions(before, after, [], found)
+  return found
+}
+
+function collectAdditions(
+  before: unknown,
+  after: unknown,
+  path: (string | number)[],
+  found: Path[],
+): void {
   const visit = (step: string | number, old: unknown, now: unknown): void => {
     path.push(step)
-    if (old === undefined && now !== undefined) found.push([...path])
-    else if (typeof old === 'object') compare(old, now)
+    if (old !== undefined) collectAdditions(old, now, path, found)
+    else if (now !== undefined) found.push([...path])
     path.pop()
   }
-  function compare(old: unknown, now: unknown): void {
-    if (Array.isArray(old) && Array.isArray(now)) {
-      if (old.length === now.length) old.forEach((item, index) => visit(index, item, now[index]))
-    } else if (isLiteral(old) && isLiteral(now)) {
-      for (const name of Object.keys(now))
-        visit(name, Object.hasOwn(old, name) ? old[name] : undefined, now[name])
+  if (before === after) return
+  if (Array.isArray(before) && Array.isArray(after)) {
+    if (before.length === after.length)
+      before.forEach((item, index) => visit(index, item, after[index]))
+  } else if (isLiteral(before) && isLiteral(after)) {
+    for (const name in after) {
+      const old = before[name]
+      const now = after[name]
+      if (old !== now) visit(name, Object.hasOwn(before, name) ? old : undefined, now)
     }
   }
-  compare(before, after)
-  return found
 }
 
 /** As a JSONPath, for example `$.items[2].price`. */

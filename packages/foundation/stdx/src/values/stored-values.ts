@@ -9,7 +9,7 @@
 import { unlessThrown } from '../errors.ts'
 import { hasSpelledNumbers, parseExactJson, stringifyExactJson } from '../lossless-json.ts'
 import { findHiddenFormat, withHiddenContentOf } from './hidden-content.ts'
-import { isLiteral, listAdditions, mapProperties, toJsonForm } from './plain-data.ts'
+import { copyData, isLiteral, listAdditions, mapProperties, toJsonForm } from './plain-data.ts'
 import type { Properties } from './plain-data.ts'
 import { findDifference, fromTypedJson, sortDeeply, toTypedJson, TYPE_TAG } from './typed-json.ts'
 import { findOrigin } from './validator.ts'
@@ -69,6 +69,8 @@ export class StoredValues<Context> {
   readonly #format: StoredFormat<Context>
   /** Values of these shapes need no upgrade. */
   readonly #currentShapes = new Set<string>()
+  /** Most values have the shape of this one, which is faster to check than to describe theirs. */
+  #lastNoted: unknown
 
   constructor(validator: Validator, format: StoredFormat<Context>) {
     this.#validator = validator
@@ -76,7 +78,7 @@ export class StoredValues<Context> {
   }
 
   writeValue(output: unknown, context: Context): Buffer {
-    this.#noteShape(describeShape(output))
+    if (!hasShapeOf(this.#lastNoted, output)) this.#noteShape(output)
     const origin = findOrigin(output)
     const own = origin?.validator.source === this.#validator.source ? origin : undefined
     const isInputLost = own?.snapshot !== undefined && !this.#onlyAddsDefaults(own.input, output)
@@ -151,19 +153,21 @@ export class StoredValues<Context> {
    * validator. It gets the defaults and the types of this one, and keeps all that it has.
    */
   #upgrade(stored: unknown): unknown {
+    if (hasShapeOf(this.#lastNoted, stored)) return stored
     const shape = describeShape(stored)
     if (this.#currentShapes.has(shape)) return stored
     const result = this.#validator.readAnyForm(stored)
     const upgraded =
       result === undefined ? (this.#format.addDefaults?.(stored) ?? stored) : merge(stored, result)
     if (describeShape(upgraded) !== shape) return withHiddenContentOf(stored, upgraded)
-    this.#noteShape(shape)
+    this.#noteShape(stored)
     return stored
   }
 
-  #noteShape(shape: string): void {
+  #noteShape(value: unknown): void {
     if (this.#currentShapes.size >= MAX_SHAPES) this.#currentShapes.clear()
-    this.#currentShapes.add(shape)
+    this.#currentShapes.add(describeShape(value))
+    this.#lastNoted = copyData(value)
   }
 }
 
@@ -179,6 +183,18 @@ function merge(stored: unknown, result: unknown): unknown {
   )
   const isSameTime = result instanceof Date && Date.parse(String(stored)) === result.getTime()
   return isSameJson || isSameTime ? result : stored
+}
+
+/** Whether a value has the names and types of `model`, and its items those of the first item. */
+function hasShapeOf(model: unknown, value: unknown): boolean {
+  if (typeof value !== 'object' || value === null)
+    return value === null ? model === null : typeof model === typeof value
+  if (Array.isArray(value))
+    return Array.isArray(model) && value.every((item) => hasShapeOf(model[0], item))
+  if (!isLiteral(value) || !isLiteral(model)) return value.constructor === model?.constructor
+  for (const name in value) if (!hasShapeOf(model[name], value[name])) return false
+  for (const name in model) if (value[name] === undefined) return false
+  return true
 }
 
 /** The names and types of a value's properties. */

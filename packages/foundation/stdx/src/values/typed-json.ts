@@ -133,11 +133,14 @@ export function findDifference(a: unknown, b: unknown, sharedOnly = false): Path
 
 function findDifferentProperty(a: Properties, b: Properties, sharedOnly: boolean) {
   for (const name in a) {
-    if (sharedOnly && b[name] === undefined) continue
-    const path = findDifference(a[name], b[name], sharedOnly)
+    const member = b[name]
+    const isSkipped = sharedOnly && member === undefined
+    if (a[name] === member || isSkipped) continue
+    const path = findDifference(a[name], member, sharedOnly)
     if (path !== undefined) return [name, ...path]
   }
-  if (!sharedOnly)
-    for (const name in b) if (b[name] !== undefined && !Object.hasOwn(a, name)) return [name]
+  if (sharedOnly) return undefined
+  // The members of `a` are equal to those of `b`, so only an additional one can differ.
+  for (const name in b) if (a[name] !== b[name] && !Object.hasOwn(a, name)) return [name]
   return undefined
 }

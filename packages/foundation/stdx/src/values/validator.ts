@@ -52,6 +52,8 @@ export type ValidatorSource = StandardSchema<unknown, unknown> | ((input: unknow
 
 /** How a validator's input travels in records. */
 export interface Carrier {
+  /** Whether it holds all plain JSON as it is. */
+  readonly isJson?: boolean
   /** The value as a record would hold it. Throws if it cannot. */
   readonly carry: (input: unknown) => unknown
   /** Restores the types of a carried value, such as the Date of a string. */
@@ -168,6 +170,7 @@ export class Validator {
       const { input, snapshot } = origin
       return snapshot === undefined ? input : withAllOf(input, this.#withDefaults(input, output))
     }
+    if (origin === undefined && this.#isOwnInput(output)) return output
     const found = this.#search(output, origin)
     if (found instanceof Error) throw found
     return withAllOf(output, this.#withDefaults(found.carried, found.result))
@@ -198,6 +201,17 @@ export class Validator {
   /** The paths of the properties that the input could have had, and that only the output has. */
   listDefaults(carried: unknown, output: unknown): Path[] {
     return listAdditions(carried, output).filter((path) => this.#isDeclared(carried, output, path))
+  }
+
+  /** The usual case, which needs no search: the validator returns this JSON as it is. */
+  #isOwnInput(output: unknown): boolean {
+    if (this.carrier.isJson !== true || !isPlainJson(output)) return false
+    return (
+      findDifference(
+        unlessThrown(() => this.read(output)),
+        output,
+      ) === undefined
+    )
   }
 
   /** The inputs that may have given an output, the most likely one first. */

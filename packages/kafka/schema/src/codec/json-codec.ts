@@ -50,12 +50,22 @@ function checkJson(value: unknown, bigints: boolean, depth: number): boolean {
   const hasNoJsonForm =
     !isPlain && (value instanceof Map || value instanceof Set || value instanceof Promise)
   if (hasNoJsonForm) expected('a JSON value', value)
-  for (const key of Array.isArray(value) ? value.keys() : Object.keys(value)) {
-    try {
-      if (!checkJson(members[key], bigints, depth + 1)) isPlain = false
-    } catch (error) {
-      throw within(error, key)
+  let key: string | number = 0
+  try {
+    if (Array.isArray(value)) {
+      for (let index = 0; index < value.length; key = ++index)
+        isPlain = checkJson(value[index], bigints, depth + 1) && isPlain
+    } else {
+      for (const name in members) {
+        const member = members[name]
+        key = name
+        if (typeof member === 'string' || !Object.prototype.hasOwnProperty.call(members, name))
+          continue
+        isPlain = checkJson(member, bigints, depth + 1) && isPlain
+      }
     }
+  } catch (error) {
+    throw within(error, key)
   }
   return isPlain
 }

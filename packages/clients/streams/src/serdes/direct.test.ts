@@ -29,3 +29,16 @@ test('the direct paths give the bytes, values and errors of their serdes', () =>
   assert.throws(() => longs.serialize(1.5, context), /cannot serialize the number 1.5/)
   assert.throws(() => strings.serialize(1 as never, context), /cannot serialize the number 1/)
 })
+
+test('bytes that are not UTF-8 pass through a string unchanged, and are no JSON', () => {
+  const strings = new DirectSerializer(Serdes.string)
+  for (const hex of ['ff', 'c3a9e9', 'eda080', 'efbfbd80', 'f09f9280f09f92', 'c080'.repeat(20)]) {
+    const bytes = Buffer.from(hex, 'hex')
+    const value = deserializeRange(Serdes.string, bytes, 0, bytes.length, context)
+    assert.equal(value, Serdes.string.deserialize(bytes, context))
+    for (const serializer of [strings, Serdes.string])
+      assert.equal(serializer.serialize(value, context).toString('hex'), hex)
+  }
+  assert.equal(Serdes.string.deserialize(Buffer.from('c3a9e9', 'hex'), context), 'é\udce9')
+  assert.throws(() => Serdes.json().deserialize(Buffer.from('"é"', 'latin1'), context), /UTF-8/)
+})

@@ -6,6 +6,7 @@ import { writeInt64 } from '@samsa/protocol'
 import { SCRATCH_BYTES, Scratch, copySlice } from '../state/engine/bytes.ts'
 import type { Serde, SerdeContext } from './serde.ts'
 import { Serdes } from './serdes.ts'
+import { decodeUtf8, encodeUtf8 } from './utf8.ts'
 
 /** Up to this length a loop is faster than a call into native code. */
 const SHORT_TEXT = 20
@@ -41,7 +42,7 @@ function readString(bytes: Buffer, at: number, end: number): string {
       bits |= codes[index] = bytes[at + index] as number
     if (bits < 0x80) return String.fromCharCode(...codes)
   }
-  return (bytes as Buffer).utf8Slice(at, end)
+  return decodeUtf8(bytes, at, end)
 }
 
 /** Serializes values whose bytes are copied at once. */
@@ -73,6 +74,7 @@ export class DirectSerializer<T> {
       for (let at = 0; at < text.length; at++) bits |= memory[at] = text.charCodeAt(at)
       if (bits < 0x80) return this.#scratch.take(text.length)
     }
+    if (!text.isWellFormed()) return encodeUtf8(text)
     return this.#scratch.take((memory as Buffer).utf8Write(text, 0, SCRATCH_BYTES))
   }
 }

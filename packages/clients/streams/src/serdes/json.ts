@@ -1,3 +1,5 @@
+import { isUtf8 } from 'node:buffer'
+
 import {
   isEnvelope,
   isPlainJson,
@@ -117,5 +119,8 @@ function write(value: unknown): Buffer {
 }
 
 function read(bytes: Buffer): unknown {
-  return parseExactJson(bytes.toString())
+  const text = bytes.toString()
+  if (text.includes('\ufffd') && !isUtf8(bytes))
+    throw new SerializationError('The JSON is not UTF-8: read it with Serdes.bytes, and convert it')
+  return parseExactJson(text)
 }

@@ -4,6 +4,7 @@ import { jsonSerde } from './json.ts'
 import { listSerde } from './list.ts'
 import { SerializationError } from './serde.ts'
 import type { Serde } from './serde.ts'
+import { decodeUtf8, encodeUtf8 } from './utf8.ts'
 import { sessionWindowed, timeWindowed } from './windowed.ts'
 
 function reject(serde: string, value: unknown): never {
@@ -58,8 +59,8 @@ function whole(name: string, size: number): Serde<number> {
 }
 
 const string: Serde<string> = {
-  serialize: (value) => (typeof value === 'string' ? Buffer.from(value) : reject('string', value)),
-  deserialize: (bytes) => bytes.toString(),
+  serialize: (value) => (typeof value === 'string' ? encodeUtf8(value) : reject('string', value)),
+  deserialize: (bytes) => decodeUtf8(bytes),
 }
 
 const long: Serde<number> = {

@@ -5,7 +5,8 @@ import { tmpdir } from 'node:os'
 import { setTimeout } from 'node:timers/promises'
 import { inspect, isDeepStrictEqual } from 'node:util'
 
-import { SchemaRegistryClient, schemaSerde } from '@samsa/serde'
+import { SchemaRegistryClient, schemaSerde, standard } from '@samsa/serde'
+import type { StandardSchema } from '@samsa/serde'
 import { Prng } from '@samsa/stdx'
 import type { startKafka } from '@samsa/testing'
 
@@ -45,6 +46,14 @@ const KEYS = ['a', 'b', 'c', 'd', 'e']
 const START_MS = Math.floor(Date.now() / 3_600_000 - 1) * 3_600_000
 const WAIT = { timeoutMs: 60_000 }
 
+/** Its output has new objects, and a property for which no format has a place. */
+const COPYING_VALIDATOR: StandardSchema<object> = {
+  '~standard': {
+    vendor: 'test',
+    validate: (input) => ({ value: structuredClone({ ...(input as object), seen: new Date(0) }) }),
+  },
+}
+
 /** Runs one application with a random case for each of `shapes`. Its topics begin with the seed. */
 export async function runSeed(
   kafka: Kafka,
@@ -55,7 +64,11 @@ export async function runSeed(
   const registry = new SchemaRegistryClient({ url: kafka.registryUrl })
   const cases = shapes.map((shape, index) => createCase(random, seed, shape, index))
   const partitions = 1 + (seed % 2)
-  const settings = { isOptimized: random.below(2) === 0, keepsFiles: random.below(2) === 0 }
+  const settings = {
+    isOptimized: random.below(2) === 0,
+    keepsFiles: random.below(2) === 0,
+    validates: seed % 3 === 1,
+  }
   const topics = (suffix: string): string[] => cases.map(({ name }) => `${name}-${suffix}`)
   await kafka.createTopics(
     ['first', 'second', 'out'].flatMap(topics).map((name) => ({ name, partitions })),
@@ -69,23 +82,20 @@ export async function runSeed(
     for (const testCase of cases) await produce(kafka, registry, testCase, run)
     const report = (text: string, fields?: object) =>
       void outcome.problems.push(`${text} ${inspect(fields)}`)
-    await using streams = new KafkaStreams(
-      buildTopology(registry, cases, run, settings.isOptimized),
-      {
-        applicationId,
-        bootstrapServers: kafka.bootstrapServers,
-        stateDir: `${stateDir.path}/${settings.keepsFiles ? 0 : run}`,
-        commitIntervalMs: 50,
-        topologyDescriptionPushEnabled: false,
-        logger: createLogger('streams', (level, text, fields) => {
-          if (level === 'error') report(text, fields)
-        }),
-        deserializationExceptionHandler(error, { topic, sourceRawKey }) {
-          rejections.set(`${topic} ${String(sourceRawKey)}`, error.message)
-          return 'continue'
-        },
+    await using streams = new KafkaStreams(buildTopology(registry, cases, run, settings), {
+      applicationId,
+      bootstrapServers: kafka.bootstrapServers,
+      stateDir: `${stateDir.path}/${settings.keepsFiles ? 0 : run}`,
+      commitIntervalMs: 50,
+      topologyDescriptionPushEnabled: false,
+      logger: createLogger('streams', (level, text, fields) => {
+        if (level === 'error') report(text, fields)
+      }),
+      deserializationExceptionHandler(error, { topic, sourceRawKey }) {
+        rejections.set(`${topic} ${String(sourceRawKey)}`, error.message)
+        return 'continue'
       },
-    )
+    })
     try {
       await streams.start()
       await Promise.race([streams.stopped(), drain(kafka, applicationId)])
@@ -118,16 +128,20 @@ function buildTopology(
   registry: SchemaRegistryClient,
   cases: readonly Case[],
   run: 0 | 1,
-  isOptimized: boolean,
+  { isOptimized, validates }: { isOptimized: boolean; validates: boolean },
 ) {
   const builder = new StreamsBuilder()
-  const serde = <T>(format: FormatName, versions: Versions) =>
-    schemaSerde<T>(registry, {
-      type: FORMATS[format].type,
-      schema: FORMATS[format].print(versions[run]),
-    })
+  const define = (format: FormatName, versions: Versions) => ({
+    type: FORMATS[format].type,
+    schema: FORMATS[format].print(versions[run]),
+  })
   for (const { name, shape, format, keyFormat, values, keys } of cases) {
-    const [key, value] = [serde<Key>(keyFormat, keys), serde<object>(format, values)]
+    const key = schemaSerde<Key>(registry, define(keyFormat, keys))
+    const wire = define(format, values)
+    const value = schemaSerde<object>(
+      registry,
+      validates ? standard(COPYING_VALIDATOR, wire) : wire,
+    )
     shape.build({ builder, name, key, value }).to(`${name}-out`, { key: Serdes.string, value })
   }
   return builder.build({

@@ -10,8 +10,8 @@ const keyOrder = new KeyOrderCheck(
 )
 
 /**
- * Returns a function that warns if a JSON key is written in another order than it was given. `input`
- * is what the validator has made of it. Undefined if the program has chosen an order.
+ * Returns a function that warns if a JSON key is written in another order than it was given.
+ * `input` is what the validator has made of it. Undefined if the program has chosen an order.
  */
 export function compileKeyOrderCheck(
   definition: SchemaDefinition | undefined,

@@ -1,5 +1,5 @@
-// The reverse of `printJson`: strings become bytes, Dates and numbers where the schema expects them.
-// The encoder checks the result.
+// The reverse of `printJson`: strings become bytes, Dates and numbers where the schema expects
+// them. The encoder checks the result.
 import { isPlainObject, mapValues } from '@samsa/stdx'
 import { unwrapOptional } from './avro/types.ts'
 import type { AvroType } from './avro/types.ts'

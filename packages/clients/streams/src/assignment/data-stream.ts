@@ -3,8 +3,8 @@ import { asBuffer } from '@samsa/stdx'
 const LONG_MAX = 2n ** 63n - 1n
 
 /**
- * Writes big-endian numbers, and strings and lists that begin with their length. Infinity stands for
- * the largest long.
+ * Writes big-endian numbers, and strings and lists that begin with their length. Infinity stands
+ * for the largest long.
  */
 export class DataWriter {
   readonly #chunks: Buffer[] = []

@@ -28,8 +28,8 @@ export function adoptTopics({ changelogs }: TaskState, topics: TopicIdentities):
 }
 
 /**
- * Throws a StreamsError if a table has rows of an earlier input topic. Its changelog may be the last
- * copy of them, so nothing is deleted.
+ * Throws a StreamsError if a table has rows of an earlier input topic. Its changelog may be the
+ * last copy of them, so nothing is deleted.
  */
 export function adoptTableTopics({ changelogs }: TaskState, topics: TopicIdentities): void {
   for (const store of changelogs) {

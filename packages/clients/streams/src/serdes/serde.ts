@@ -111,8 +111,8 @@ export class SerializationError extends Error {
 }
 
 /**
- * The `prepare` methods of a serde that embeds the bytes of `inner` at the places that `findEmbedded`
- * returns.
+ * The `prepare` methods of a serde that embeds the bytes of `inner` at the places that
+ * `findEmbedded` returns.
  */
 export function preparing(
   inner: Serde<unknown>,

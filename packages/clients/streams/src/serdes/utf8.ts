@@ -1,5 +1,5 @@
-// Strings are the default serde, so binary keys and values get read as strings too. Each byte that is
-// not UTF-8 becomes a lone surrogate, U+DC00 plus the byte, and is written as it was (PEP 383).
+// Strings are the default serde, so binary keys and values get read as strings too. Each byte that
+// is not UTF-8 becomes a lone surrogate, U+DC00 plus the byte, and is written as it was (PEP 383).
 import { isUtf8 } from 'node:buffer'
 
 const ESCAPE_BASE = 0xdc00

@@ -113,7 +113,8 @@ export class PartitioningCheck {
     this.#report(
       'order',
       false,
-      `${this.#describe(raw, key)} is ${bytes.toString()}, but its serde writes ${own.toString()}. ` +
+      `${this.#describe(raw, key)} is ${bytes.toString()}, ` +
+        `but its serde writes ${own.toString()}. ` +
         'In output topics it may therefore be in another partition than other programs expect. ' +
         "Set canonicalKeys to false to keep the producer's order",
     )

@@ -1,6 +1,6 @@
-// A canonical key has other bytes than `JSON.stringify` gives it, unless the program has created its
-// properties in that order. If the topic has earlier keys from such a serializer, equal keys are
-// then in two partitions. Only the user knows, so a serializer tells them.
+// A canonical key has other bytes than `JSON.stringify` gives it, unless the program has created
+// its properties in that order. If the topic has earlier keys from such a serializer, equal keys
+// are then in two partitions. Only the user knows, so a serializer tells them.
 import type { Properties } from './plain-data.ts'
 
 const CHECKED_KEYS = 100

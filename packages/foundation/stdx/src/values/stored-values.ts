@@ -3,7 +3,7 @@
 //
 // A value that the serde's own format holds exactly is written in that format. Any other is JSON:
 //   {"$samsa":"output","output":…,"input":…}  typed JSON; `input` if a sink could not derive it
-//   {"$samsa":"output","record":…,"output":…} the input in the serde's format and in base64, if it
+//   {"$samsa":"output","record":…,"output":…} the input's own bytes in base64, if it
 //                                             hides content such as unknown fields
 //   {"$samsa":"input","input":…}              for outputs with instances of the program's classes
 import { unlessThrown } from '../errors.ts'
@@ -136,7 +136,8 @@ export class StoredValues<Context> {
     if (input !== undefined) return this.#format.write(input, context)
     throw this.#validator.carrier.createError(
       "the value has content that the program's schema does not show, and a store can only keep " +
-        "that in an input of the validator. Use z.codec for its transforms, or set unknownFields to 'drop'",
+        'that in an input of the validator. Use z.codec for its transforms, or set ' +
+        "unknownFields to 'drop'",
       [],
     )
   }

@@ -68,7 +68,7 @@ function unicodeRegExp(written: string, flags: string): RegExp {
 }
 unicodeRegExp.code = 'unicodeRegExp'
 
-/** pydantic names no draft, and gives a title to each model and to each field that has no `$ref`. */
+/** pydantic names no draft, and gives a title to each model and each field without a `$ref`. */
 function isFromPydantic({ document }: JsonSchema): boolean {
   if (!(document instanceof Map) || document.has('$schema')) return false
   const properties = document.get('properties')

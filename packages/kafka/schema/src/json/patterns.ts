@@ -16,7 +16,7 @@ const UNICODE_CLASSES: Readonly<Record<string, string>> = {
   d: String.raw`\p{Nd}`,
 }
 
-/** Lets `\w` and `\d` match the letters and digits of all scripts. The result needs the flag `u`. */
+/** Lets `\w` and `\d` match the letters and digits of all scripts. It needs the flag `u`. */
 export function withUnicodeClasses(pattern: string): string {
   const widen = (escape: string): string => UNICODE_CLASSES[escape.slice(1)] ?? escape
   return pattern.replace(/\[(?:\\.|[^\]\\])*\]|\\./g, (token) => {

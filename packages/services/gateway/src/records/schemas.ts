@@ -96,7 +96,8 @@ export class Schemas {
     if (hasRules && !this.#ignoreRules)
       rejectWith(
         400,
-        `The schema of ${subject} has rules, which the gateway does not execute. Its setting ${IGNORE_RULES_KEY} continues without them`,
+        `The schema of ${subject} has rules, which the gateway does not execute. ` +
+          `Its setting ${IGNORE_RULES_KEY} continues without them`,
       )
     const schema = await parseStored(this.#registry, stored)
     const { encode, indexes } = compileEncoder(schema, { bigints: true })

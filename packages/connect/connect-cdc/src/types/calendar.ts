@@ -35,7 +35,10 @@ export function parseMicros(text: string): number {
   return found[1] === '-' ? -micros : micros
 }
 
-export const padded = (value: number, digits: number): string => String(value).padStart(digits, '0')
+const TWO_DIGITS = Array.from({ length: 100 }, (_, value) => String(value).padStart(2, '0'))
+
+export const padded = (value: number, digits: number): string =>
+  (digits === 2 ? TWO_DIGITS[value] : undefined) ?? String(value).padStart(digits, '0')
 
 /** The date at the start of `text` in ISO 8601, where a year outside 0 to 9999 has a sign. */
 export function isoDate(text: string): string {
@@ -49,12 +52,22 @@ export function isoDate(text: string): string {
 export function isoTime(micros: number, digits?: number): string {
   const ofDay = ((micros % MICROS_PER_DAY) + MICROS_PER_DAY) % MICROS_PER_DAY
   const seconds = Math.floor(ofDay / 1e6)
-  const all = padded(ofDay % 1e6, 6)
-  const fraction = digits === undefined ? all.replace(/0+$/, '') : all.slice(0, digits)
   const clock = `${padded(Math.floor(seconds / 3600), 2)}:${padded(Math.floor(seconds / 60) % 60, 2)}:${padded(seconds % 60, 2)}`
+  return withFraction(clock, padded(ofDay % 1e6, 6), digits)
+}
+
+function withFraction(clock: string, micros: string, digits: number | undefined): string {
+  const fraction = digits === undefined ? micros.replace(/0+$/, '') : micros.slice(0, digits)
   return fraction === '' ? clock : `${clock}.${fraction}`
 }
 
+const USUAL_TIMESTAMP =
+  /^(\d{4}-\d\d-\d\d) ([01]\d:\d\d:\d\d|2[0-3]:\d\d:\d\d)(?:\.(\d{1,6}))?(?:\+00)?$/
+
 /** `text` is a date and time in UTC. */
-export const isoTimestamp = (text: string, digits?: number): string =>
-  `${isoDate(text)}T${isoTime(parseMicros(text), digits)}Z`
+export function isoTimestamp(text: string, digits?: number): string {
+  // Most timestamps need no arithmetic, which would take a tenth of the time of their event.
+  const [, date, clock, fraction = ''] = USUAL_TIMESTAMP.exec(text) ?? []
+  if (date === undefined) return `${isoDate(text)}T${isoTime(parseMicros(text), digits)}Z`
+  return `${date}T${withFraction(clock!, fraction.padEnd(6, '0'), digits)}Z`
+}

@@ -49,7 +49,7 @@ const debezium: readonly KnownDifference[] = [
   },
   {
     suites: ['cdc-postgresql-types'],
-    step: /^(plain|strings).public.shapes$/,
+    step: /public.shapes$/,
     why: "Debezium's schemas do not tell PostgreSQL's own shapes from those of PostGIS",
     replacements: Object.entries({ b: 'BOX', c: 'LSEG', d: 'PATH', e: 'POLYGON' }).map(
       ([field, type]) => [
@@ -57,6 +57,15 @@ const debezium: readonly KnownDifference[] = [
         `"doc":"Geometry","parameters":{"__debezium.source.column.type":"${type}"},"field":"${field}"`,
       ],
     ),
+  },
+  {
+    suites: ['cdc-postgresql-types'],
+    step: /public.defaults$/,
+    why: "Apache Connect's JsonConverter replaces a NULL with the default of its column",
+    replacements: [
+      ['"j":"00000000-0000-0000-0000-000000000000"', '"j":null'],
+      [/"(l|o|aa|ab)":(0|"1970-01-01(T00:00:00(\.000)?)?Z"),/g, '"$1":null,'],
+    ],
   },
   {
     suites: ['cdc-postgresql-types'],

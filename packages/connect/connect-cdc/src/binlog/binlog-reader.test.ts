@@ -71,6 +71,7 @@ for (const server of ['mariadb', 'mysql']) {
       `update ${noted}`,
       `delete ${noted}`,
     ])
+    assert.equal(rowsOf(events)[0]?.source.get('snapshot'), 'false')
     assert.deepEqual(stored, ['CREAT', 'CREAT', 'CREAT', 'ALTER'])
     assert.match(
       events.map(({ type }) => type).join(' '),

@@ -217,7 +217,7 @@ export class BinlogReader implements ChangeLog {
     if (!mapped) return
     const { table, readers } = mapped
     readRows(event, readers, table).forEach(({ before, after }, row) => {
-      const source = buildSource(this.#options.config, table, this.#origin, null, row)
+      const source = buildSource(this.#options.config, table, this.#origin, 'false', row)
       this.#events.push({ type: 'row', ordinal: first + row, table, before, after, source })
     })
   }
@@ -258,14 +258,14 @@ export class BinlogReader implements ChangeLog {
         this.#events.push({
           type: 'schema',
           ordinal,
-          ...buildSchemaChange(config, ddl, effect, origin, null),
+          ...buildSchemaChange(config, ddl, effect, origin, 'false'),
         })
       else if (type === 'TRUNCATE' && definition && this.#isCaptured(definition))
         this.#events.push({
           type: 'truncate',
           ordinal,
           table: buildTable(definition, config),
-          source: buildSource(config, definition, origin, null),
+          source: buildSource(config, definition, origin, 'false'),
         })
       if (effect.table && this.#isCaptured(effect.table))
         for (const change of unloggedChanges(effect, idOf(effect.table), config))

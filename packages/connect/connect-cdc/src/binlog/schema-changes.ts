@@ -90,7 +90,7 @@ export function buildSchemaChange(
   ddl: string,
   effect: Effect,
   origin: Origin,
-  marker: SnapshotMarker | null,
+  marker: SnapshotMarker,
 ): SchemaChange {
   const { type, database, table, definition } = effect
   const source = buildSource(

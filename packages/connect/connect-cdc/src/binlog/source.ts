@@ -53,7 +53,7 @@ export function buildSource(
   config: BinlogConfig,
   table: { readonly namespace: string; readonly name: string | null },
   { time, serverId, gtid, file, pos, thread, query }: Origin,
-  marker: SnapshotMarker | null,
+  marker: SnapshotMarker,
   row = 0,
 ): Struct {
   const { flavor, 'topic.prefix': prefix } = config

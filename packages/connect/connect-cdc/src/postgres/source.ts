@@ -34,7 +34,7 @@ export function buildSource(
   table: TableName,
   transaction: Transaction,
   lsn: number | null,
-  marker: SnapshotMarker | null,
+  marker: SnapshotMarker,
 ): Struct {
   const { time, xid, previousLsn, origin } = transaction
   return new Struct(sourceSchema, [

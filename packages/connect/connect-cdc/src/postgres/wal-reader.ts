@@ -287,7 +287,7 @@ export class WalReader implements ChangeLog {
       table,
       this.#transaction ?? this.#noTransaction(),
       lsn,
-      null,
+      'false',
     )
   }
 

@@ -71,6 +71,21 @@ const postgresChecks: Checks = {
     await rig.expect('docs', [`r 1,0,xx,${long}`, `u 1,1,xx,${PLACEHOLDER}`, `u 1,2,xx,${long}`])
   },
 
+  async 'a row whose snapshot is still to come has no placeholder'(rig) {
+    await createDocs(rig, { text: LONG_TEXT })
+    await rig.sql('CREATE TABLE first (id int PRIMARY KEY); INSERT INTO first VALUES (1)')
+    await rig.capture({ 'table.exclude.list': '.*docs' })
+    await rig.atLeast('first', 1)
+    await rig.connect.stop(rig.name)
+    await rig.sql('UPDATE docs SET n = 1')
+    await rig.connect.request('PATCH', `/connectors/${rig.name}/config`, {
+      'table.exclude.list': '',
+    })
+    await rig.connect.resume(rig.name)
+    const long = 'x'.repeat(3000)
+    await rig.expect('docs', [`u 1,1,${long}`, `r 1,1,${long}`])
+  },
+
   async 'each of many rows gets its own value'(rig) {
     await createDocs(rig, { hstore: `hstore('0', ${LONG_TEXT})` })
     await rig.sql(`DELETE FROM docs;

@@ -1,9 +1,9 @@
 import type { Selection, TableReader } from '../capture/database.ts'
-import { quotedTable, selectStatement } from '../capture/sql.ts'
+import { probeStatement, quotedTable, selectStatement } from '../capture/sql.ts'
 import { tableFilter } from '../capture/table-filter.ts'
 import { idOf } from '../table.ts'
 import type { Row, Table, TableName } from '../table.ts'
-import { dialect } from './connection.ts'
+import { dialect, retryIfOvertaken } from './connection.ts'
 import type { Connection } from './connection.ts'
 import type { ColumnDefinition } from './ddl/column.ts'
 import { Definitions } from './ddl/definitions.ts'
@@ -64,12 +64,13 @@ export class Catalog implements TableReader {
     return tables
   }
 
-  rows(selection: Selection): AsyncIterable<Row[]> {
+  async *rows(selection: Selection): AsyncIterable<Row[]> {
+    await this.#connection.query(probeStatement(dialect, selection)).catch(retryIfOvertaken)
     const kinds = selection.table.columns.map(({ sqlType }) => typeNamed(sqlType.name).kind)
     const encodings = kinds.map((kind) =>
       /binary|bit|vector|point|geometry/.test(kind) ? 'hex' : 'utf8',
     )
-    return this.#connection.rows(selectStatement(dialect, selection), encodings)
+    yield* this.#connection.rows(selectStatement(dialect, selection), encodings)
   }
 
   /**
@@ -120,9 +121,8 @@ export class Catalog implements TableReader {
   }
 
   async #createStatement(table: TableName): Promise<string> {
-    return (
-      (await this.#connection.query(`SHOW CREATE TABLE ${quotedTable(dialect, table)}`))[0]?.[1] ??
-      ''
-    )
+    const sql = `SHOW CREATE TABLE ${quotedTable(dialect, table)}`
+    const [[, statement = ''] = []] = await this.#connection.query(sql).catch(retryIfOvertaken)
+    return statement
   }
 }

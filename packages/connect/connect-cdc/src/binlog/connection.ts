@@ -32,6 +32,12 @@ const SESSION = `SET NAMES utf8mb4, time_zone = '+00:00', sql_mode = '', autocom
 const TRANSIENT = new Set([1040, 1053, 1205, 1213, 1317, 1412, 1927])
 
 /** Errors of the network have no positive number. */
+/** Makes the error for a missing table or column retriable, for a query that DDL has overtaken. */
+export function retryIfOvertaken(error: unknown): never {
+  const { cause, message } = error as ConnectError
+  throw /\(error (1054|1146)\)$/.test(message) ? new RetriableError(message, { cause }) : error
+}
+
 function toConnectError(cause: {
   readonly message: string
   readonly errno?: number | undefined

@@ -71,9 +71,15 @@ export class Reselection {
     )
     // A placeholder refers to the previous event with the same key.
     const isUpdate = before !== undefined && !changesKey
-    const needed = omitted.filter((index) => !isUpdate || !format.placeholders.has(index))
+    const hasPreviousEvent = isUpdate && !this.#awaitsSnapshot(format.id)
+    const needed = omitted.filter((index) => !hasPreviousEvent || !format.placeholders.has(index))
     const wanted = this.#log.reselectsAll ? omitted : needed
     return wanted.length > 0 ? { at, change, after, wanted, needed, changesKey } : undefined
+  }
+
+  #awaitsSnapshot(id: string): boolean {
+    const { snapshot, incremental, stale } = this.#session.progress
+    return [snapshot, incremental, stale].some((tables) => tables.some((table) => table.id === id))
   }
 
   /**

@@ -61,6 +61,17 @@ export function selectStatement(
   return clauses.filter(Boolean).join(' ')
 }
 
+/**
+ * A query that fails if DDL has removed the table or a selected column since they were described.
+ * In a transaction it also keeps further DDL out.
+ */
+export function probeStatement(dialect: Dialect, { table, columns, from }: Selection): string {
+  const names = columnsAt(table, from === undefined ? columns : []).map(({ name }) =>
+    dialect.quote(name),
+  )
+  return `SELECT ${['1', ...names].join(', ')} FROM ${quotedTable(dialect, table)} LIMIT 0`
+}
+
 /** The first two columns of a signal table are its id and type, whatever their names. */
 export function signalStatements(
   dialect: Dialect,

@@ -1,11 +1,11 @@
 import { ConnectError, RetriableError } from '@samsa/connect'
 import type { TableFilter } from '../capture/table-filter.ts'
 import type { CaptureContext, Selection, TableReader } from '../capture/database.ts'
-import { quotedTable, selectStatement } from '../capture/sql.ts'
+import { probeStatement, quotedTable, selectStatement } from '../capture/sql.ts'
 import { filterOf } from '../patterns.ts'
 import { idOf, indexesOf } from '../table.ts'
 import type { Column, Row, Table, TableName } from '../table.ts'
-import { dialect } from './connection.ts'
+import { dialect, retryIfOvertaken } from './connection.ts'
 import type { Connection } from './connection.ts'
 import { parseDefault } from './defaults.ts'
 import { compute, findFormula, typedCell, unnested } from './generated.ts'
@@ -133,6 +133,7 @@ export class Catalog implements TableReader {
   /** The table of the selection is one of `tables`. */
   async *rows(selection: Selection): AsyncIterable<Row[]> {
     const { listed } = selection.table as Table & { listed: ListedTable }
+    await this.#connection.query(probeStatement(dialect, selection)).catch(retryIfOvertaken)
     await this.#access(listed)
     const conditions = [listed.rowFilter, selection.filter].filter(Boolean)
     const select = selectStatement(

@@ -26,6 +26,13 @@ const UNDEFINED_OBJECT = '42704'
 /** The log has reached a change from a time at which the publication did not exist. */
 export class MissingPublication extends ConnectError {}
 
+/** Makes the error for a missing table or column retriable, for a query that DDL has overtaken. */
+export function retryIfOvertaken(error: unknown): never {
+  const { cause, message } = error as ConnectError
+  const isMissing = cause instanceof pg.DatabaseError && /^(42703|42P01)$/.test(cause.code ?? '')
+  throw isMissing ? new RetriableError(message, { cause }) : error
+}
+
 function toConnectError(cause: unknown): ConnectError {
   const message = `PostgreSQL: ${cause instanceof Error ? cause.message || String(Reflect.get(cause, 'code')) : String(cause)}`
   if (!(cause instanceof pg.DatabaseError) || TRANSIENT.test(cause.code ?? ''))

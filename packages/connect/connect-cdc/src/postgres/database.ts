@@ -14,7 +14,7 @@ import { toInstant } from '../events/source.ts'
 import type { Row, Table } from '../table.ts'
 import { idOf } from '../table.ts'
 import { Catalog } from './catalog.ts'
-import { Connection, dialect, MissingPublication } from './connection.ts'
+import { Connection, dialect, MissingPublication, retryIfOvertaken } from './connection.ts'
 import { Coverage } from './coverage.ts'
 import { listTables } from './listing.ts'
 import type { ListedTable } from './listing.ts'
@@ -226,7 +226,7 @@ export class PostgresDatabase implements Database {
  * with a new view.
  */
 async function lockUnchanged(connection: Connection, table: string): Promise<void> {
-  await connection.query(`SELECT FROM ${table} LIMIT 0`)
+  await connection.query(`SELECT FROM ${table} LIMIT 0`).catch(retryIfOvertaken)
   const sql = `SELECT FROM (SELECT $1::regclass UNION SELECT relid FROM pg_partition_tree($1::regclass)) tree (id)
     LEFT JOIN pg_class ON oid = id WHERE relfilenode IS DISTINCT FROM coalesce(pg_relation_filenode(id), 0)`
   if ((await connection.query(sql, table)).length > 0)

@@ -43,6 +43,12 @@ const OWNED: readonly Ownership[] = [
   },
   {
     within: 'packages/',
+    owners: ['packages/apps/platform/src/heap-limit.ts', 'packages/apps/samsa/src/main.ts'],
+    code: /\b(execve|fitHeapToContainer)\b/,
+    what: 'only the samsa command replaces its process to set the limit of the heap',
+  },
+  {
+    within: 'packages/',
     owners: [
       'packages/services/',
       'packages/connect/',

@@ -1,6 +1,10 @@
 import { run } from '@samsa/cli'
 
 async function main(args: readonly string[]): Promise<never> {
+  const [command, tool = ''] = args
+  const startsNode =
+    command === 'start' || (command === 'tool' && tool.startsWith('kafka-server-start'))
+  if (startsNode) (await import('@samsa/platform/heap-limit')).fitHeapToContainer()
   const code = await run(args)
   // Output that a slow reader has not read is still buffered in this process.
   await Promise.all([drained(process.stdout), drained(process.stderr)])

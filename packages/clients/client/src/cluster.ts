@@ -114,6 +114,8 @@ export class Cluster {
   readonly #bootstrap: readonly BrokerAddress[]
   readonly #bootstrapNames: BootstrapNames
   readonly #connections: ConnectionPool
+  /** Those of `connectionTo`, which `anyNode` must not use. */
+  readonly #addressed: ConnectionPool
   readonly #reachability: Reachability
   readonly #metadata: MetadataCache
   readonly #controllers: ControllerEndpoints | undefined
@@ -146,7 +148,7 @@ export class Cluster {
     this.retries = options.retries ?? Infinity
     const checksCluster =
       (options.metadataClusterCheck ?? true) && options.metadataRecoveryStrategy !== 'none'
-    this.#connections = new ConnectionPool({
+    const pooling = {
       world: options.world,
       clientId: this.clientId,
       requestTimeoutMs: this.requestTimeoutMs,
@@ -157,7 +159,9 @@ export class Cluster {
       sasl: options.sasl,
       impersonation: options.impersonation,
       clusterId: () => (checksCluster ? (this.#metadata.clusterId ?? undefined) : undefined),
-    })
+    }
+    this.#connections = new ConnectionPool(pooling)
+    this.#addressed = new ConnectionPool(pooling)
     this.#reachability = new Reachability(options.world.clock, options.warn)
     this.#metadata = new MetadataCache(
       options.world.clock,
@@ -208,6 +212,19 @@ export class Cluster {
       this.#reachability.failed(what, startedMs, message)
       throw new UnreachableError(message, { cause: error })
     }
+  }
+
+  /** The bootstrap servers, after `client.dns.lookup`. */
+  async bootstrapAddresses(): Promise<readonly BrokerAddress[]> {
+    return (await this.#options.resolveBootstrap?.(this.#bootstrap)) ?? this.#bootstrap
+  }
+
+  /**
+   * A connection to whichever node is at the address, also one of another cluster. Each `purpose`
+   * has its own, and no other request of the client uses it.
+   */
+  async connectionTo(address: BrokerAddress, purpose: string): Promise<BrokerConnection> {
+    return await this.#addressed.get(`${purpose} ${address.host}:${address.port}`, address)
   }
 
   /**
@@ -481,7 +498,7 @@ export class Cluster {
     this.#closed = true
     const lastPush = this.metricsPusher.close()
     if (lastPush !== undefined) await lastPush
-    await this.#connections.close()
+    await Promise.all([this.#connections.close(), this.#addressed.close()])
     this.#options.closed?.()
   }
 

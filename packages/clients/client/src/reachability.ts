@@ -19,8 +19,13 @@ const byCode: Readonly<Record<string, string>> = {
 
 /** The address, with the reason why the client cannot connect to it. */
 export function whyUnreachable({ host, port }: BrokerAddress, error: unknown): string {
+  return `${host}:${port}: ${reasonOfFailure(error)}`
+}
+
+/** Why a connection has failed, without its address. */
+export function reasonOfFailure(error: unknown): string {
   const why = error instanceof RpcError && error.code !== undefined ? byCode[error.code] : undefined
-  return `${host}:${port}: ${why ?? asError(error).message}`
+  return why ?? asError(error).message
 }
 
 interface Failing {

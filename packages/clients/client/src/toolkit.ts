@@ -1,5 +1,7 @@
 // The entry point `@samsa/client/toolkit`: internals of the client that Samsa's other packages
 // build on. They may change in any release, since each published package bundles its own copy.
+export type { NodeReport } from '@samsa/protocol'
+export { NodeAdmin } from './admin/node-admin.ts'
 export { partitionsOfTasks } from './admin/streams-groups.ts'
 export { createMissingTopic } from './admin/topics.ts'
 export { backoffMs } from './backoff.ts'
@@ -20,6 +22,7 @@ export { staysIdle } from './consumer/stays-idle.ts'
 export { Wakeup } from './consumer/wakeup.ts'
 export { allKeys as clientKeys } from './kafka.ts'
 export { bindSchemaHeaders, withoutPrematureSchemaHeaders } from './schema-headers.ts'
+export { reasonOfFailure } from './reachability.ts'
 export { isRetriable } from './retry.ts'
 export { clusterOptions } from './cluster-settings.ts'
 export { GroupOffsets } from './group/group-offsets.ts'

@@ -1,6 +1,7 @@
 import type { Clock } from './clock.ts'
 import type { Compute } from './compute.ts'
 import type { Disk } from './disk.ts'
+import type { Heap } from './heap.ts'
 import type { Kerberos } from './kerberos.ts'
 import type { Memory } from './memory.ts'
 import type { Network } from './network.ts'
@@ -19,6 +20,8 @@ export interface World {
   readonly random: Random
   /** Absent in the simulator. */
   readonly memory?: Memory
+  /** Only for a node, which sheds load near the limit. Absent in the simulator. */
+  readonly heap?: Heap
   /** Absent in a simulation. */
   readonly web?: Web
   /** Absent in a simulation. Throws a KerberosError if the machine has no GSS-API library. */

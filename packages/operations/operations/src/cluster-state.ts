@@ -1,6 +1,12 @@
-import { configResourceKey, KafkaClientError, SslAuthenticationError } from '@samsa/client'
-import type { Admin, ClusterDescription, LogDirDescription, QuorumInfo } from '@samsa/client'
-import { partitionName } from '@samsa/stdx'
+import { configResourceKey, KafkaClientError } from '@samsa/client'
+import type { Admin, LogDirDescription, Node, QuorumInfo } from '@samsa/client'
+import { reasonOfFailure } from '@samsa/client/toolkit'
+import type { NodeAdmin, NodeReport } from '@samsa/client/toolkit'
+import { addressText, partitionName } from '@samsa/stdx'
+import type { Finding } from '@samsa/stdx'
+import { compareViews } from './agreement.ts'
+import { controllerClockMs, isRejection, RESPONSE_TIMEOUT_MS, surveyCluster } from './node-views.ts'
+import type { ClockOffset, NodeView, Survey } from './node-views.ts'
 
 /**
  * What a cluster reports about itself. Only Kafka's admin requests are used, so its nodes may also
@@ -10,9 +16,20 @@ export interface ClusterState {
   readonly clusterId: string
   /** All registered brokers. */
   readonly brokers: readonly BrokerState[]
-  /** The voters of the quorum; undefined if no active controller has responded. */
+  /**
+   * The voters of the quorum. Undefined if no active controller has responded: brokers and
+   * partitions may then be out of date.
+   */
   readonly controllers: readonly ControllerState[] | undefined
+  /** False for a cluster with ZooKeeper, whose controller cannot be asked. */
+  readonly hasKRaft?: boolean
   readonly partitions: readonly PartitionState[]
+  /** See `Agreement`. */
+  readonly contradictions?: readonly Finding[]
+  readonly unknowns?: readonly Finding[]
+  /** Of the brokers that have responded and of the active controller, if they are Samsa's. */
+  readonly reports?: readonly NodeReport[]
+  readonly clocks?: readonly ClockOffset[]
 }
 
 export interface BrokerState {
@@ -20,8 +37,17 @@ export interface BrokerState {
   readonly host: string
   readonly port: number
   readonly rack: string | null
-  /** `down`: fenced. `unreachable`: not fenced, but it has not responded. */
-  readonly state: 'up' | 'down' | 'unreachable'
+  /**
+   * - `down`: fenced.
+   * - `unreachable`: not fenced, but it has not responded.
+   * - `isolated`: it responds, but does not follow the active controller, which others reach.
+   * - `unknown`: it responds, but no broker reaches an active controller.
+   */
+  readonly state: 'up' | 'down' | 'unreachable' | 'isolated' | 'unknown'
+  /** Set if it has responded. */
+  readonly isFenced?: boolean
+  /** Why it has not responded. */
+  readonly reason?: string | undefined
   readonly directories: readonly (Omit<LogDirDescription, 'isCordoned'> & {
     readonly isCordoned?: boolean
   })[]
@@ -57,80 +83,117 @@ export interface PartitionState {
   readonly removing: readonly number[]
 }
 
-/** A node that takes longer to respond counts as unreachable. */
-export const RESPONSE_TIMEOUT_MS = 4000
 /** Voters fetch at least twice a second. */
 const SILENT_MS = 3000
+/** A broker that has not had the whole metadata log for this long is not believed. */
+const STALE_MS = 5000
 
-/** Throws if no broker responds, or if the user lacks a permission. */
-export async function readClusterState(admin: Admin): Promise<ClusterState> {
-  const { clusterId, nodes } = await describeBrokers(admin)
-  const unfenced = nodes.filter((node) => node.isFenced !== true).map((node) => node.id)
-  const logDirs = await admin.describeLogDirs(unfenced, { timeoutMs: RESPONSE_TIMEOUT_MS })
-  const brokers = nodes.map(({ id, host, port, rack }): BrokerState => {
-    const response = logDirs.get(id)
-    if (isRejection(response)) throw response
-    if (Array.isArray(response)) return { id, host, port, rack, state: 'up', directories: response }
-    return {
-      id,
-      host,
-      port,
-      rack,
-      state: response === undefined ? 'down' : 'unreachable',
-      directories: [],
+/**
+ * Asks every bootstrap server and every broker. Throws if none responds, or if the user lacks a
+ * permission.
+ */
+export async function readClusterState({ cluster }: Admin): Promise<ClusterState> {
+  return await stateOfSurvey(await surveyCluster(cluster))
+}
+
+/**
+ * Brokers and partitions are those in the metadata of the witness: the broker that the active
+ * controller has seen most recently with the whole metadata log. Throws if the user lacks a
+ * permission.
+ */
+export async function stateOfSurvey(survey: Survey): Promise<ClusterState> {
+  const { views, contradictions, unknowns } = compareViews(survey)
+  const rejection = views.flatMap((view) => [view.directories, view.quorum]).find(isRejection)
+  if (rejection !== undefined) throw rejection
+  const [quorum] = views
+    .flatMap((view) => (view.quorum instanceof Error ? [] : view.quorum))
+    .sort((a, b) => b.leaderEpoch - a.leaderEpoch)
+  const [witness = views[0]] = views.toSorted((a, b) => lagMsOf(a) - lagMsOf(b) || 0)
+  const hasKRaft = !views.every((view) => KafkaClientError.is(view.quorum, 'UNSUPPORTED_VERSION'))
+  const brokers = witness.description.nodes.map((node): BrokerState => {
+    const { id, host, port, rack } = node
+    const view = views.find(({ address }) => address === addressText(node))
+    const reason = whyUnusable(node, view, survey)
+    if (view === undefined || reason !== undefined) {
+      const state = node.isFenced === true ? 'down' : 'unreachable'
+      return { id, host, port, rack, state, directories: [], reason }
     }
+    const directories = view.directories instanceof Error ? [] : view.directories
+    const broker = { id, host, port, rack, directories, isFenced: node.isFenced === true }
+    if (!hasKRaft || lagMsOf(view) <= STALE_MS)
+      return { ...broker, state: broker.isFenced ? 'down' : 'up' }
+    return { ...broker, state: quorum === undefined ? 'unknown' : 'isolated' }
   })
-  const partitions = await readPartitions(admin)
-  const known = { clusterId: clusterId ?? '', brokers }
-  // These requests come last: without a controller they block their connection.
-  try {
-    const controllers = describeControllers(
-      await admin.describeMetadataQuorum({ timeoutMs: RESPONSE_TIMEOUT_MS }),
-    )
-    const moving = await admin.listPartitionReassignments(null, { timeoutMs: RESPONSE_TIMEOUT_MS })
-    const moves = new Map(
-      moving.map((reassignment) => [
-        partitionName(reassignment),
-        { adding: reassignment.addingReplicas, removing: reassignment.removingReplicas },
-      ]),
-    )
-    return {
-      ...known,
-      controllers,
-      partitions: partitions.map((partition) => ({
-        ...partition,
-        ...moves.get(partitionName(partition)),
-      })),
-    }
-  } catch (error) {
-    if (isRejection(error)) throw error
-    return { ...known, controllers: undefined, partitions }
+  const reports = views.flatMap((view) => [view.controllerReport ?? [], view.report ?? []].flat())
+  const clocks = views.flatMap((view) => view.clocks).sort((a, b) => b.errorMs - a.errorMs)
+  const partitions = await readPartitions(witness.admin)
+  // A controller that cannot commit still describes its quorum, but lists no reassignments.
+  const moved = witness.quorum instanceof Error ? partitions : await withMoves(witness, partitions)
+  return {
+    clusterId: witness.description.clusterId ?? '',
+    brokers,
+    controllers: quorum && moved && describeControllers(quorum),
+    hasKRaft,
+    partitions: moved ?? partitions,
+    contradictions,
+    unknowns,
+    reports: lastOfEachNode(reports),
+    clocks: lastOfEachNode(clocks),
   }
 }
 
-/** Includes the fenced brokers, which Kafka reports since 4.0 (KIP-1073). */
-export async function describeBrokers(admin: Admin): Promise<ClusterDescription> {
-  return await admin
-    .describeCluster({ includeFencedBrokers: true })
-    .catch((error: unknown) =>
-      KafkaClientError.is(error, 'UNSUPPORTED_VERSION')
-        ? admin.describeCluster()
-        : Promise.reject(error),
-    )
-}
-
-/** Whether authentication or authorization failed. Another attempt would fail too. */
-export function isRejection(error: unknown): error is Error {
-  return (
-    error instanceof SslAuthenticationError ||
-    (error instanceof KafkaClientError && /AUTHORIZATION|SASL/.test(error.errorName))
+/** For how long the broker's metadata may have been out of date. */
+function lagMsOf({ quorum, description, address, report }: NodeView): number {
+  const hasNoContact = report?.conditions.some(({ cause }) => cause === 'quorum') === true
+  if (quorum instanceof Error || hasNoContact) return Infinity
+  const id = report?.nodeId ?? description.nodes.find((node) => addressText(node) === address)?.id
+  const times = [...quorum.voters, ...quorum.observers].flatMap((replica) =>
+    replica.replicaId === id ? (replica.lastCaughtUpTimestampMs ?? []) : [],
   )
+  // A new controller does not know its followers yet. The broker has reached it, though.
+  return times.length === 0 ? STALE_MS : controllerClockMs(quorum) - Math.max(...times)
 }
 
-async function readPartitions(admin: Admin): Promise<PartitionState[]> {
-  const names = (await admin.listTopics({ includeInternal: true })).map(({ name }) => name)
+/** Why clients cannot use the broker at its advertised address; undefined if they can. */
+function whyUnusable(node: Node, view: NodeView | undefined, survey: Survey): string | undefined {
+  if (view === undefined) {
+    const silence = survey.silences.find(({ address }) => address === addressText(node))
+    return silence === undefined ? 'another cluster responds there' : reasonOfFailure(silence.error)
+  }
+  if (view.directories instanceof Error) return reasonOfFailure(view.directories)
+  const { nodeId } = view.report ?? { nodeId: node.id }
+  return nodeId === node.id ? undefined : `broker ${nodeId} responds there`
+}
+
+function lastOfEachNode<Entry extends { readonly nodeId: number }>(entries: Entry[]): Entry[] {
+  const byNode = new Map(entries.map((entry) => [entry.nodeId, entry]))
+  return [...byNode.values()].sort((a, b) => a.nodeId - b.nodeId)
+}
+
+/** Undefined if the controller does not respond. */
+async function withMoves(
+  { admin }: NodeView,
+  partitions: readonly PartitionState[],
+): Promise<PartitionState[] | undefined> {
+  try {
+    const moving = await admin.listPartitionReassignments({ timeoutMs: RESPONSE_TIMEOUT_MS })
+    const moves = new Map(
+      moving.map((move) => [
+        partitionName(move),
+        { adding: move.addingReplicas, removing: move.removingReplicas },
+      ]),
+    )
+    return partitions.map((partition) => ({ ...partition, ...moves.get(partitionName(partition)) }))
+  } catch (error) {
+    if (isRejection(error)) throw error
+    return undefined
+  }
+}
+
+async function readPartitions(admin: NodeAdmin): Promise<PartitionState[]> {
+  const topics = await admin.describeAllTopics()
+  const names = [...topics.keys()]
   if (names.length === 0) return []
-  const topics = await admin.describeTopics(names)
   const configs = await admin.describeConfigs(
     names.map((name) => ({ type: 'TOPIC', name })),
     { configNames: ['min.insync.replicas'] },

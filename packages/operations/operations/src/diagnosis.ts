@@ -10,13 +10,22 @@ import {
 } from '@samsa/stdx'
 import type { Finding } from '@samsa/stdx'
 import type { ClusterState, PartitionState } from './cluster-state.ts'
+import { clockFindings, reportedFindings } from './node-findings.ts'
 
 /** A volume is nearly full below both limits. */
 const LOW_SPACE = { fraction: 0.05, bytes: 10 * 1024 ** 3 }
 
 /** What is wrong with a cluster and what to do, the worst first. */
 export function diagnose(state: ClusterState): Finding[] {
-  return worstFirst([...failures(state), ...damage(state), ...lowSpace(state), ...risks(state)])
+  return worstFirst([
+    ...failures(state),
+    ...(state.unknowns ?? []),
+    ...reportedFindings(state),
+    ...clockFindings(state),
+    ...damage(state),
+    ...lowSpace(state),
+    ...risks(state),
+  ])
 }
 
 /**
@@ -24,10 +33,24 @@ export function diagnose(state: ClusterState): Finding[] {
  * node.
  */
 export function failures(state: ClusterState): Finding[] {
-  return [...ofControllers(state), ...ofBrokers(state), ...ofPartitions(state)]
+  const { contradictions = [] } = state
+  return [
+    ...contradictions,
+    ...ofControllers(state),
+    ...ofBrokers(state),
+    ...ofPartitions(state),
+    ...ofMajority(state),
+  ]
 }
 
-function* ofControllers({ controllers }: ClusterState): Generator<Finding> {
+function* ofControllers({ controllers, hasKRaft }: ClusterState): Generator<Finding> {
+  if (hasKRaft === false) {
+    yield warning(
+      'The cluster has no KRaft quorum to ask, so it is unknown whether this report is up to date.',
+      'Check ZooKeeper and the controller with their own tools.',
+    )
+    return
+  }
   if (controllers === undefined) {
     yield critical(
       'No active controller responds. Failed leaders are not replaced, topics cannot be changed, and this report may be out of date.',
@@ -52,17 +75,34 @@ function* ofControllers({ controllers }: ClusterState): Generator<Finding> {
   }
 }
 
+/** An active controller resigns only some seconds after it has lost its majority. */
+function* ofMajority({ controllers = [] }: ClusterState): Generator<Finding> {
+  const { length } = controllers.filter(({ state }) => state === 'active' || state === 'standby')
+  if (controllers.length === 0 || length > controllers.length / 2) return
+  yield critical(
+    `Only ${length} of ${controllers.length} controllers follow the metadata log, which is no majority. Failed leaders are not replaced, and topics cannot be changed.`,
+    'Start the controllers: more than half of them must run and reach each other.',
+  )
+}
+
 function startOrRemove(id: number): string {
   return `Start it. If it is running, read its log. If it is gone for good: samsa cluster remove ${id}`
 }
 
 function* ofBrokers({ brokers }: ClusterState): Generator<Finding> {
-  for (const { id, host, port, state, directories } of brokers) {
+  for (const { id, host, port, state, directories, reason, isFenced } of brokers) {
+    const cause = reason === undefined ? '' : ` Connecting to it fails: ${reason}.`
     if (state === 'down')
-      yield warning(`Broker ${id} (${host}:${port}) is down.`, startOrRemove(id))
+      yield warning(`Broker ${id} (${host}:${port}) is down.${cause}`, startOrRemove(id))
+    if (state === 'isolated') {
+      yield critical(
+        `Broker ${id} (${host}:${port}) is cut off from the active controller${isFenced === true ? ', which has fenced it' : ''}. It still responds to clients, with metadata that may be out of date.`,
+        'Check the network and the firewall between it and the controller listeners. If this takes long, stop the broker, so that clients use the others.',
+      )
+    }
     if (state === 'unreachable') {
       yield warning(
-        `Broker ${id} does not respond at ${host}:${port}, but the controller has not fenced it.`,
+        `Broker ${id} does not respond at ${host}:${port}, but the controller has not fenced it.${cause}`,
         'Check that it is running, and that clients can reach the address in its advertised.listeners.',
       )
     }

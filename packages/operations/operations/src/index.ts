@@ -1,4 +1,6 @@
+export * from './agreement.ts'
 export * from './cluster-state.ts'
+export * from './node-views.ts'
 export * from './diagnosis.ts'
 export * from './node-changes.ts'
 export * from './log-ranges.ts'

@@ -1,6 +1,6 @@
 import type { Admin, OffsetSpec, TopicPartition } from '@samsa/client'
 import { partitionName } from '@samsa/stdx'
-import { RESPONSE_TIMEOUT_MS } from './cluster-state.ts'
+import { RESPONSE_TIMEOUT_MS } from './node-views.ts'
 import type { OffsetRange } from './record-counter.ts'
 
 type Place = TopicPartition & { readonly leaderId?: number }

@@ -58,6 +58,8 @@ function hiddenTopics({ brokers, partitions }: ClusterState): string[] {
 /** The reason why the cluster cannot do without the node; undefined if it can. */
 export function rejectRemoval(state: ClusterState, id: number): string | undefined {
   const { brokers, controllers, partitions } = state
+  const [contradiction] = state.contradictions ?? []
+  if (contradiction !== undefined) return contradiction.problem
   if (controllers === undefined)
     return 'no active controller responds. samsa cluster status shows what to do'
   const ids = [...new Set([...brokers, ...controllers].map((node) => node.id))]

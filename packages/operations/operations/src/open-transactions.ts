@@ -2,7 +2,7 @@ import { KafkaClientError } from '@samsa/client'
 import type { Admin, ProducerState, TopicPartition } from '@samsa/client'
 import { counted, critical, listed, partitionName, warning } from '@samsa/stdx'
 import type { Finding } from '@samsa/stdx'
-import { isRejection, RESPONSE_TIMEOUT_MS } from './cluster-state.ts'
+import { isRejection, RESPONSE_TIMEOUT_MS } from './node-views.ts'
 
 /** A transaction in one of its partitions. `read_committed` consumers stop at its start. */
 export interface OpenTransaction extends TopicPartition {

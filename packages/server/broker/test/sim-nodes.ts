@@ -2,7 +2,7 @@ import type { ReservedResource } from '@samsa/auth'
 import { BrokerConfig } from '@samsa/config'
 import { formatDurably } from '@samsa/metadata'
 import { MetricRegistry } from '@samsa/metrics'
-import type { World } from '@samsa/ports'
+import type { Heap, World } from '@samsa/ports'
 import { simLogging, Simulation } from '@samsa/sim'
 import type { SimNode } from '@samsa/sim'
 import { digests, RpcClient } from '@samsa/wire'
@@ -24,6 +24,8 @@ export interface SimNodesOptions {
   readonly hostOf?: (nodeId: number) => string
   /** The port of `/metrics` and `/health`; absent: they are not served. */
   readonly httpPort?: number
+  /** The simulator has no heap of its own. */
+  readonly heapOf?: (nodeId: number) => Heap
   readonly hooksOf?: (nodeId: number) => NodeHooks
   /**
    * These controllers are the first voters of a dynamic quorum (`--initial-controllers`); other
@@ -118,7 +120,7 @@ export function simNodes(
         formatDynamic(world, config, options.initialControllers, hostOf)
       const registry = new MetricRegistry(world.clock.monotonicMs())
       const node = startNode({
-        world,
+        world: options.heapOf === undefined ? world : { ...world, heap: options.heapOf(id) },
         registry,
         reserved: options.reservedOf?.(id) ?? [],
         config,

@@ -307,6 +307,7 @@ export interface PartitionLog {
 
   activeProducers(): ActiveProducer[]
   readonly producerIdCount: number
+  hasProducer(producerId: number): boolean
   /** Drops producers idle for `producer.id.expiration.ms` and old verification states. */
   removeExpiredProducers(nowMs: number): void
   hasOngoingTransaction(producerId: number, producerEpoch: number): boolean

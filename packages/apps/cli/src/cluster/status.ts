@@ -66,8 +66,13 @@ async function examine(
   }
 }
 
-function headline({ clusterId, brokers, partitions }: ClusterState, isHealthy: boolean): string {
-  const up = `${brokers.filter(({ state }) => state === 'up').length} of ${counted(brokers.length, 'broker')} up`
+function headline(cluster: ClusterState, isHealthy: boolean): string {
+  const { clusterId, brokers, controllers, partitions } = cluster
+  const share = (...states: string[]): string =>
+    `${brokers.filter(({ state }) => states.includes(state)).length} of ${counted(brokers.length, 'broker')}`
+  if (controllers === undefined)
+    return `Cluster ${clusterId} needs attention: ${share('up', 'unknown')} respond, but no controller confirms their state.`
+  const up = `${share('up')} up`
   const topics = counted(new Set(partitions.map(({ topic }) => topic)).size, 'topic')
   return `Cluster ${clusterId} ${isHealthy ? 'is healthy' : 'needs attention'}: ${up}, ${topics}, ${counted(partitions.length, 'partition')}.`
 }
@@ -83,17 +88,20 @@ interface NodeRow {
   readonly sizeBytes?: number
 }
 
-function buildNodeRows({ brokers, controllers = [], partitions }: ClusterState): NodeRow[] {
+function buildNodeRows({ brokers, controllers, partitions }: ClusterState): NodeRow[] {
   return [
     ...brokers.map(({ id, host, port, state, directories }): NodeRow => ({
       id,
       role: 'broker',
       address: `${host}:${port}`,
       state,
-      leaders: partitions.filter(({ leaderId }) => leaderId === id).length,
-      replicas: partitions.filter(({ replicas }) => replicas.includes(id)).length,
-      inSync: partitions.filter(({ isr }) => isr.includes(id)).length,
-      ...(state === 'up'
+      // Without a controller these figures may be out of date.
+      ...(controllers && {
+        leaders: partitions.filter(({ leaderId }) => leaderId === id).length,
+        replicas: partitions.filter(({ replicas }) => replicas.includes(id)).length,
+        inSync: partitions.filter(({ isr }) => isr.includes(id)).length,
+      }),
+      ...(directories.length > 0
         ? {
             sizeBytes: directories
               .flatMap(({ replicas }) => replicas)
@@ -101,7 +109,7 @@ function buildNodeRows({ brokers, controllers = [], partitions }: ClusterState):
           }
         : {}),
     })),
-    ...controllers.map(({ id, host, port, state }): NodeRow => ({
+    ...(controllers ?? []).map(({ id, host, port, state }): NodeRow => ({
       id,
       role: 'controller',
       address: `${host}:${port}`,

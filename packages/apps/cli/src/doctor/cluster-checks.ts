@@ -1,7 +1,14 @@
 import { Admin } from '@samsa/client'
 import type { Cluster } from '@samsa/client'
-import { diagnose, isRejection, readClusterState } from '@samsa/operations'
-import { critical, messageOf, note } from '@samsa/stdx'
+import {
+  compareViews,
+  diagnose,
+  isRejection,
+  stateOfSurvey,
+  surveyCluster,
+} from '@samsa/operations'
+import type { ClusterState, Survey } from '@samsa/operations'
+import { addressText, critical, messageOf, note, warning } from '@samsa/stdx'
 import type { Finding } from '@samsa/stdx'
 import { withCluster } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
@@ -11,8 +18,8 @@ import { clusterSlotFindings } from './slot-checks.ts'
 import { longTransactions } from './transaction-checks.ts'
 
 /**
- * Takes the steps of a client, and stops at the first that fails: bootstrap and authentication,
- * each broker, the state of the cluster. Without `connectUrl` it also looks for Connect's workers.
+ * Examines a running cluster as its client: each address, each broker, the state of the cluster,
+ * and its services. Without `connectUrl` it also looks for Connect's workers.
  */
 export async function clusterFindings(
   connection: ConnectionOptions & { readonly connectUrl?: string | undefined },
@@ -37,33 +44,58 @@ export async function clusterFindings(
   }
 }
 
+/** A note, because nothing is known to be broken. */
+export const HEALTH_UNKNOWN = note(
+  'This user may not examine the cluster, so it is unknown whether it is healthy.',
+  'Use the client file of an administrator.',
+)
+
 async function examine(cluster: Cluster, findsWorkers: boolean): Promise<Finding[]> {
-  const { brokers, topics } = await cluster.refresh(null)
-  const advice =
-    'Clients connect to the address that a broker advertises. It must be one that this machine can reach.'
-  const connected = await Promise.allSettled(brokers.map(({ nodeId }) => cluster.node(nodeId)))
-  const unreachable = connected.flatMap((attempt) =>
-    attempt.status === 'rejected' ? critical(messageOf(attempt.reason), advice) : [],
+  const survey = await surveyCluster(cluster)
+  const state = await stateOfSurvey(survey).catch((error: unknown) =>
+    isRejection(error) ? undefined : Promise.reject(error),
   )
-  if (unreachable.length > 0) return unreachable
-  try {
-    const admin = new Admin(cluster)
-    return [
-      ...diagnose(await readClusterState(admin)),
-      ...(await missingReplicas(admin, cluster, topics)),
-      ...(await longTransactions(admin, cluster, topics)),
-      ...(await exposedServices(admin)),
-      ...(findsWorkers ? await clusterSlotFindings(admin) : []),
-    ]
-  } catch (error) {
-    if (!isRejection(error)) throw error
-    return [
-      note(
-        'All brokers respond, but this user may not examine the cluster.',
-        'Use the client file of an administrator.',
+  if (state === undefined) return [...withoutPermissions(survey), HEALTH_UNKNOWN]
+  const findings = diagnose(state)
+  if (!isUsable(state)) return findings
+  const admin = new Admin(cluster)
+  const checks = [
+    missingReplicas(admin, state),
+    longTransactions(admin, state),
+    exposedServices(admin),
+    ...(findsWorkers ? [clusterSlotFindings(admin)] : []),
+  ]
+  const results = await Promise.all(checks.map((check) => check.catch(failedCheck)))
+  return [...findings, ...results.flat()]
+}
+
+/**
+ * The further checks ask any broker. They would wait for one that is missing, or believe one that
+ * is cut off.
+ */
+function isUsable({ brokers, contradictions = [] }: ClusterState): boolean {
+  const isMisleading = brokers.some(({ state }) => state !== 'up' && state !== 'down')
+  return contradictions.length === 0 && !isMisleading
+}
+
+/** It must not hide the other findings. */
+function failedCheck(error: unknown): Finding[] {
+  const advice = hintFor(error) ?? 'Solve the other problems, and run samsa doctor again.'
+  return [(isRejection(error) ? note : warning)(`A check has failed: ${messageOf(error)}`, advice)]
+}
+
+/** What every user can see. */
+function withoutPermissions(survey: Survey): Finding[] {
+  const { views, contradictions, unknowns } = compareViews(survey)
+  const missing = views[0].description.nodes
+    .filter((node) => survey.silences.some(({ address }) => address === addressText(node)))
+    .map((node) =>
+      critical(
+        `Broker ${node.id} does not respond at ${addressText(node)}.`,
+        'Clients connect to the address that a broker advertises. It must be one that this machine can reach.',
       ),
-    ]
-  }
+    )
+  return [...contradictions, ...unknowns, ...missing]
 }
 
 const INTERNAL_TOPICS = [
@@ -78,16 +110,17 @@ const INTERNAL_TOPICS = [
 /** With too few brokers for an internal topic, its clients wait without an error. */
 async function missingReplicas(
   admin: Admin,
-  { brokers }: Cluster,
-  topics: readonly { name: string | null }[],
+  { brokers: all, partitions }: ClusterState,
 ): Promise<Finding[]> {
-  const [nodeId] = brokers.keys()
+  const brokers = new Set(all.filter(({ state }) => state === 'up').map(({ id }) => id))
+  const [nodeId] = brokers
   const [entries = []] = (await admin.describeConfigs([{ type: 'BROKER', name: String(nodeId) }]))
     .all()
     .values()
   return INTERNAL_TOPICS.flatMap(([topic, key, users]) => {
     const replicas = Number(entries.find(({ name }) => name === key)?.value ?? 0)
-    if (replicas <= brokers.size || topics.some(({ name }) => name === topic)) return []
+    if (replicas <= brokers.size || partitions.some((partition) => partition.topic === topic))
+      return []
     const problem = `${users} cannot work: ${topic} needs ${replicas} brokers, and the cluster has ${brokers.size}.`
     return critical(problem, `Start more brokers, or set ${key}=${brokers.size}.`)
   })

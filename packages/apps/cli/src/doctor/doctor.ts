@@ -31,7 +31,7 @@ import { openDataFindings } from '../security/private-data.ts'
 import { localClusterOf } from '../security/target.ts'
 import type { TargetOptions } from '../security/target.ts'
 import { addressFindings } from './address-checks.ts'
-import { clusterFindings } from './cluster-checks.ts'
+import { clusterFindings, HEALTH_UNKNOWN } from './cluster-checks.ts'
 import { dataFindings } from './data-checks.ts'
 import { slotFindings } from './slot-checks.ts'
 
@@ -71,10 +71,12 @@ interface Examined {
 }
 
 async function examineCluster(options: DoctorOptions): Promise<Examined> {
+  const all = await clusterFindings(options)
+  const verdict = all.includes(HEALTH_UNKNOWN) ? 'but its health is unknown' : 'and it is healthy'
   return {
     subject: `the cluster at ${options.bootstrapServer}`,
-    health: 'all brokers respond, and it is healthy',
-    all: await clusterFindings(options),
+    health: `all brokers respond, ${verdict}`,
+    all,
   }
 }
 

@@ -1,20 +1,16 @@
-import type { Admin, Cluster } from '@samsa/client'
+import type { Admin } from '@samsa/client'
 import { findOpenTransactions, transactionFindings } from '@samsa/operations'
-import type { MetadataResponse } from '@samsa/protocol'
+import type { ClusterState } from '@samsa/operations'
 import { messageOf, warning } from '@samsa/stdx'
 import type { Finding } from '@samsa/stdx'
 
 /** The transactions that keep `read_committed` consumers waiting. */
 export async function longTransactions(
   admin: Admin,
-  { world }: Cluster,
-  topics: MetadataResponse['topics'],
+  { partitions }: ClusterState,
 ): Promise<Finding[]> {
-  const led = topics.flatMap(({ name, partitions }) =>
-    partitions
-      .filter(({ leaderId }) => leaderId >= 0)
-      .map(({ partitionIndex }) => ({ topic: name ?? '', partition: partitionIndex })),
-  )
+  const led = partitions.filter(({ leaderId }) => leaderId >= 0)
+  const { world } = admin.cluster
   try {
     return transactionFindings(await findOpenTransactions(admin, led), world.clock.nowMs())
   } catch (error) {

@@ -14,7 +14,7 @@ const FOR_JAVA = [
 ] as const
 const INSTEAD: { readonly [name: string]: string } = {
   HEAP_OPTS:
-    ' (a node keeps no records in the heap; NODE_OPTIONS=--max-old-space-size=… limits the heap)',
+    ' (the heap follows the memory limit of the container; NODE_OPTIONS=--max-old-space-size=… sets it)',
   JMX_PORT: ' (metrics are served over HTTP; http.listener sets the address)',
 }
 const LEVELS: ReadonlySet<string> = new Set<LogLevel>([

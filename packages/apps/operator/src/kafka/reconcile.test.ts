@@ -87,12 +87,18 @@ test('a running cluster', async (t) => {
     },
   )
 
-  await t.test('looks at the cluster once more before a restart', async (sub) => {
+  await t.test('looks at the cluster once more before a restart', async () => {
     setPod('old', true)
     const step = await stepContext()
-    sub.mock.method(admin, 'describeLogDirs', async () => new Map())
+    using _fault = broker.faults.fail('DescribeLogDirs', {
+      error: 'UNKNOWN_SERVER_ERROR',
+      next: Infinity,
+    })
     const node = present(step.nodes[0], 'there is a node')
-    assert.match((await takeStep(step, { action: 'restart', node })).message, /Broker 1 .* is down/)
+    assert.match(
+      (await takeStep(step, { action: 'restart', node })).message,
+      /Broker 1 does not respond/,
+    )
     assert.ok(server.get('Pod', POD))
   })
 

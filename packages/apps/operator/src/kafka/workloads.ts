@@ -84,7 +84,11 @@ export function nodeSet(
         containerPort: port,
       }),
     ),
-    readinessProbe: probe('/health/ready', { periodSeconds: 2, failureThreshold: 5 }),
+    // Brokers serve clients also while the quorum is lost, so the bootstrap service must keep them.
+    readinessProbe: probe('/health/ready?withoutQuorum=true', {
+      periodSeconds: 2,
+      failureThreshold: 5,
+    }),
     // A node responds to this also while it recovers its logs or waits for the quorum.
     livenessProbe: probe('/health/live', { periodSeconds: 10, failureThreshold: 12 }),
   }

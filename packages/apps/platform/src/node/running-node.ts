@@ -7,7 +7,12 @@ import {
 } from '@samsa/broker'
 import type { AppendSpan, Node } from '@samsa/broker'
 import type { BrokerConfig, ProviderAccess } from '@samsa/config'
-import { createNodeWorld, loadIsalCrc32c, loadSystemCodec } from '@samsa/node-runtime'
+import {
+  createNodeHeap,
+  createNodeWorld,
+  loadIsalCrc32c,
+  loadSystemCodec,
+} from '@samsa/node-runtime'
 import type { LoggerLevels } from '@samsa/ports'
 import { offerSystemCodecs, useCrc32c } from '@samsa/protocol'
 import { SetupError } from '@samsa/service-kit'
@@ -75,7 +80,7 @@ export async function runNode(setup: NodeSetup): Promise<RunningNode> {
   const taskAssignors = await loadTaskAssignors(config, logging.logger('samsa'))
 
   await using starting = new AsyncDisposableStack()
-  const world = createNodeWorld()
+  const world = { ...createNodeWorld(), heap: createNodeHeap() }
   starting.defer(() => world.close())
   const registry = processRegistry(world.clock.monotonicMs())
   const failed = Promise.withResolvers<Error>()

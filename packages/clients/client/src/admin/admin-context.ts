@@ -35,7 +35,7 @@ export class AdminContext {
     codesOf: (response: Message<Response>) => Iterable<number>,
   ): Promise<Message<Response>> {
     return await this.attempt(api.request.name, options, async () => {
-      const connection = await this.cluster.controller()
+      const connection = await this.controller()
       options.signal?.throwIfAborted()
       const response = await connection.call(api, body, this.callTimeout(options))
       for (const code of codesOf(response)) {
@@ -65,6 +65,11 @@ export class AdminContext {
       throwError(errorOf(response))
       return response
     })
+  }
+
+  /** A connection for the requests that the controller decides. */
+  async controller(): Promise<BrokerConnection> {
+    return await this.cluster.controller()
   }
 
   /** A connection to any broker, or to any controller with `bootstrap.controllers`. */

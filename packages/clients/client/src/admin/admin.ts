@@ -34,11 +34,14 @@ import * as transactions from './transactions.ts'
  * of the operation) has passed.
  */
 export class Admin {
+  /** The connections and the metadata that this admin uses. */
+  readonly cluster: Cluster
   readonly #context: AdminContext
   readonly #closed: (() => Promise<void>) | undefined
 
   /** `close()` calls `closed`. Without it the caller closes the cluster. */
   constructor(cluster: Cluster, closed?: () => Promise<void>) {
+    this.cluster = cluster
     this.#context = new AdminContext(cluster)
     this.#closed = closed
   }
@@ -70,10 +73,7 @@ export class Admin {
     requireList('createTopics', 'newTopics', newTopics)
     return await topics.createTopics(this.#context, newTopics, options)
   }
-  /**
-   * Deletes topics with all their records: by name, or by id with `{ topicIds }`. Outcomes have the
-   * same keys.
-   */
+  /** Deletes topics with their records. Outcomes are by name, or by id with `{ topicIds }`. */
   async deleteTopics(
     selection: topics.TopicSelection,
     options: topics.DeleteTopicsOptions = {},

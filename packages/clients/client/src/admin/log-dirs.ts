@@ -58,7 +58,7 @@ export interface ReplicaLogDirInfo {
   readonly futureOffsetLag: number
 }
 
-const DESCRIBE_LOG_DIRS = protocol.DESCRIBE_LOG_DIRS_WITH_DAMAGE
+const DESCRIBE_LOG_DIRS = protocol.DESCRIBE_LOG_DIRS_WITH_REPORT
 const ALTER_REPLICA_LOG_DIRS = {
   request: protocol.AlterReplicaLogDirsRequest,
   response: protocol.AlterReplicaLogDirsResponse,
@@ -80,24 +80,31 @@ export async function describeLogDirs(
     what: 'describeLogDirs',
     locate: keysAsNodes,
     ask: async (nodeId, _keys, sink) => {
-      const response = await context.atNode(nodeId, DESCRIBE_LOG_DIRS, { topics }, options)
-      // Before version 3 an empty response means that the caller is not authorized.
-      const connection = await context.node(nodeId, options)
-      const version = connection.versionFor(protocol.DescribeLogDirsRequest) ?? 0
-      if (version < TOP_LEVEL_ERROR_VERSION && response.results.length === 0) {
-        sink.failed(nodeId, new KafkaClientError(errors.CLUSTER_AUTHORIZATION_FAILED.code))
-        return
-      }
-      const described = response.results.map(logDir).map((directory) => {
-        const damagedRanges = response.damagedRanges.filter(
-          (range) => range.logDir === directory.path,
-        )
-        return damagedRanges.length === 0 ? directory : { ...directory, damagedRanges }
-      })
-      if (response.errorCode === 0) sink.done(nodeId, described)
-      else sink.failed(nodeId, new KafkaClientError(response.errorCode))
+      const { directories } = await askLogDirs(context, nodeId, { topics }, options)
+      sink.done(nodeId, directories)
     },
   })
+}
+
+/** One request to one broker. Throws the error of the response. */
+export async function askLogDirs(
+  context: AdminContext,
+  nodeId: number,
+  request: protocol.Input<typeof DESCRIBE_LOG_DIRS.request>,
+  options: AdminOptions,
+): Promise<{ directories: LogDirDescription[]; report: protocol.NodeReport | undefined }> {
+  const response = await context.atNode(nodeId, DESCRIBE_LOG_DIRS, request, options)
+  if (response.errorCode !== 0) throw new KafkaClientError(response.errorCode)
+  // Before version 3 an empty response means that the caller is not authorized.
+  const connection = await context.node(nodeId, options)
+  const version = connection.versionFor(protocol.DescribeLogDirsRequest) ?? 0
+  if (version < TOP_LEVEL_ERROR_VERSION && response.results.length === 0)
+    throw new KafkaClientError(errors.CLUSTER_AUTHORIZATION_FAILED.code)
+  const directories = response.results.map(logDir).map((directory) => {
+    const damagedRanges = response.damagedRanges.filter((range) => range.logDir === directory.path)
+    return damagedRanges.length === 0 ? directory : { ...directory, damagedRanges }
+  })
+  return { directories, report: response.reports[0] }
 }
 
 function logDir(result: protocol.DescribeLogDirsResponse['results'][number]): LogDirDescription {

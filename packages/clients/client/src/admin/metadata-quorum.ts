@@ -30,10 +30,7 @@ export interface RaftVoterEndpoint {
 }
 
 const TOPIC = '__cluster_metadata'
-const DESCRIBE_QUORUM = {
-  request: protocol.DescribeQuorumRequest,
-  response: protocol.DescribeQuorumResponse,
-}
+const DESCRIBE_QUORUM = protocol.DESCRIBE_QUORUM_WITH_REPORT
 const ADD_VOTER = { request: protocol.AddRaftVoterRequest, response: protocol.AddRaftVoterResponse }
 const REMOVE_VOTER = {
   request: protocol.RemoveRaftVoterRequest,
@@ -44,7 +41,16 @@ export async function describeMetadataQuorum(
   context: AdminContext,
   options: AdminOptions,
 ): Promise<QuorumInfo> {
-  const body = { topics: [{ topicName: TOPIC, partitions: [{ partitionIndex: 0 }] }] }
+  return (await askQuorum(context, false, options)).quorum
+}
+
+/** With `wantsReport`, an active controller of Samsa also reports on itself. */
+export async function askQuorum(
+  context: AdminContext,
+  wantsReport: boolean,
+  options: AdminOptions,
+): Promise<{ quorum: QuorumInfo; report: protocol.NodeReport | undefined }> {
+  const body = { topics: [{ topicName: TOPIC, partitions: [{ partitionIndex: 0 }] }], wantsReport }
   const response = await context.atController(DESCRIBE_QUORUM, body, options, (reply) => [
     reply.errorCode,
     ...reply.topics.flatMap((topic) => topic.partitions.map((result) => result.errorCode)),
@@ -54,7 +60,7 @@ export async function describeMetadataQuorum(
   if (partition === undefined || response.topics[0]?.topicName !== TOPIC)
     throw new KafkaClientError(-1, `The response does not contain ${TOPIC}-0.`)
   throwError(partition)
-  return {
+  const quorum = {
     leaderId: partition.leaderId,
     leaderEpoch: partition.leaderEpoch,
     highWatermark: partition.highWatermark,
@@ -67,6 +73,7 @@ export async function describeMetadataQuorum(
       ]),
     ),
   }
+  return { quorum, report: response.reports[0] }
 }
 
 function replica(

@@ -7,6 +7,8 @@ import type {
 } from '@samsa/metadata'
 import type { QuorumReply, QuorumRequest, Voter } from '@samsa/raft'
 import type { ControllerCaller } from './controller-caller.ts'
+import type { NodeHealth } from '../base/node-health.ts'
+import type { HeapRooms } from './heap-rooms.ts'
 
 /** The state of the quorum for DescribeQuorum and other requests. */
 export interface QuorumInfo {
@@ -44,4 +46,6 @@ export interface ActiveController {
   replicaRequest(request: QuorumRequest, reply: (reply: QuorumReply) => void): void
   /** The committed metadata. */
   readonly image: MetadataImage
+  readonly health: NodeHealth
+  readonly heapRooms: HeapRooms
 }

@@ -32,6 +32,8 @@ export interface ControllerCaller {
   readonly throttle?: RequestThrottle | undefined
   /** Set by `withMutationQuota`; see `ControllerContext`. */
   readonly admitsMutations?: (partitions: number) => boolean
+  /** Set by `withHeapAdmission`; see `ControllerContext`. */
+  readonly reserveHeap?: (placements: readonly (readonly number[])[]) => string | undefined
 }
 
 /** The caller of a request that is passed on for a client. */

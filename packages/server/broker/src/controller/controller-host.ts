@@ -18,6 +18,9 @@ import type { ActiveController, QuorumInfo } from './active-controller.ts'
 import { configSchema, configValidator } from './config-rules.ts'
 import type { QuorumHost } from './quorum/quorum-host.ts'
 import type { ControllerCaller } from './controller-caller.ts'
+import type { HeapGuard } from '../base/heap-guard.ts'
+import type { NodeHealth } from '../base/node-health.ts'
+import { HeapRooms } from './heap-rooms.ts'
 
 export interface ControllerHostOptions {
   readonly world: World
@@ -26,6 +29,8 @@ export interface ControllerHostOptions {
   readonly currentConfig: () => BrokerConfig
   readonly clusterId: string
   readonly quorum: QuorumHost
+  readonly health: NodeHealth
+  readonly heap: HeapGuard
   readonly bootstrapRecords: readonly MetadataRecord[]
 }
 
@@ -35,12 +40,16 @@ export class ControllerHost implements ActiveController {
    * Called for each request, with the time for which it has waited and the time of its decision.
    */
   onDecided: ((queueMs: number, processingMs: number) => void) | undefined
+  readonly health: NodeHealth
+  readonly heapRooms: HeapRooms
   readonly #quorum: QuorumHost
   readonly #controller: QuorumController
 
   constructor(options: ControllerHostOptions) {
     const { config, quorum, world } = options
     const { raft, loader } = quorum
+    this.health = options.health
+    this.heapRooms = new HeapRooms(config.nodeId, world.clock, options.heap)
     this.#quorum = quorum
     this.#controller = new QuorumController({
       raft,
@@ -122,6 +131,7 @@ export class ControllerHost implements ActiveController {
       direct: caller.direct === true,
       access: caller.access,
       admitsMutations: caller.admitsMutations,
+      reserveHeap: caller.reserveHeap,
     }
     const timed = (operations: ControllerOperations): ControllerResult<R> => {
       const startMs = this.#quorum.now().steadyMs

@@ -4,14 +4,13 @@ import { apiHandler, LATER } from '../requests/api-handler.ts'
 import { eachOf } from '../security/authorization/needs.ts'
 import type { BrokerContext } from './broker-context.ts'
 import type { Call } from '../requests/call.ts'
-import type {
-  UnverifiedBatches,
-  Verdicts,
-} from '../replicas/partitions/transaction-verification.ts'
+import type { Verdicts } from '../replicas/partitions/transaction-verification.ts'
 import { ownRecords, ProduceAppend } from './produce-append.ts'
 import type { TopicData } from './produce-append.ts'
 import { findRejection, withoutRepeats } from './produced-records.ts'
 import { transactionalBatches } from './produced-transaction.ts'
+import type { TransactionalBatches } from './produced-transaction.ts'
+import { PRODUCER_SHED } from './load-shedding.ts'
 
 const NO_VERDICTS: Verdicts = new Map()
 
@@ -48,10 +47,12 @@ function appendVerified(
   request: ProduceRequest,
   topicData: readonly TopicData[],
   call: Call<typeof ProduceResponse>,
-  batches: UnverifiedBatches,
+  batches: TransactionalBatches,
 ): typeof LATER {
   let data: readonly TopicData[] | undefined = topicData
-  context.verification.verify(batches, (verdicts) => {
+  context.verification.verify(batches, (verified) => {
+    const shed = batches.shed.map((partition) => [partition, PRODUCER_SHED.errorCode] as const)
+    const verdicts: Verdicts = shed.length === 0 ? verified : new Map([...verified, ...shed])
     const result = new ProduceAppend(context, call, request, data ?? [], verdicts).append()
     data = undefined
     if (result !== LATER) call.reply(result)

@@ -264,7 +264,7 @@ function respond(
     })
     if (parameters.follower !== undefined)
       idleOf(scope, parameters)?.onResponse(reads, parameters.follower.brokerId)
-  } else if (scope.isNewSession) {
+  } else if (scope.isNewSession && !shedsSession(context, parameters)) {
     const options = {
       isFollower: parameters.follower !== undefined,
       usesTopicIds: call.apiVersion >= 13,
@@ -424,4 +424,9 @@ function buildReport(read: PartitionRead): ReportedPartition {
     hasPreferredReplica: read.preferredReadReplica >= 0,
     hasDivergingEpoch: read.divergingEpoch !== undefined,
   }
+}
+
+/** A consumer without a session sends full requests. Followers always get one. */
+function shedsSession({ heap }: BrokerContext, { follower }: FetchParameters): boolean {
+  return follower === undefined && heap.sheds('fetch-sessions')
 }

@@ -5,6 +5,8 @@ import type { BrokerContext } from './broker-context.ts'
 import { gatherInTurns } from '../requests/respond-in-turns.ts'
 import { allPartitions, CommitResult } from './commit-result.ts'
 import type { CommitBody } from './commit-result.ts'
+import { code } from '../base/error-codes.ts'
+import { shedsOffsets } from './load-shedding.ts'
 
 /**
  * 3 throttle time · 5 no retention · 6 leader epoch · 7 static members · 8 flexible · 9 consumer
@@ -28,6 +30,8 @@ export const offsetCommit = apiHandler<
     const result = new CommitResult(call.apiVersion >= TOPIC_ID_VERSION)
     const topics = result.existing(context.metadata, call.access, request.topics)
     if (topics.length === 0) return result.body()
+    if (shedsOffsets(context, request.groupId, topics))
+      return result.merge(allPartitions({ topics }, code.COORDINATOR_LOAD_IN_PROGRESS))
     const commit = (piece: typeof topics, done: (body: CommitBody) => void): void => {
       const error = context.groups.ask(request.groupId, (shard, nowMs) =>
         shard.commitOffsets(nowMs, {

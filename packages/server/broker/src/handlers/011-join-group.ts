@@ -5,6 +5,7 @@ import { apiHandler, LATER } from '../requests/api-handler.ts'
 import { one } from '../security/authorization/needs.ts'
 import type { BrokerContext } from './broker-context.ts'
 import { code } from '../base/error-codes.ts'
+import { MEMBER_SHED, shedsMember } from './load-shedding.ts'
 
 const NULLABLE_PROTOCOL_VERSION = 7
 
@@ -26,6 +27,8 @@ export const joinGroup = apiHandler<
     const { groupId, memberId } = request
     if (groupId === '')
       return respond({ memberId, errorCode: code.INVALID_GROUP_ID }, call.apiVersion)
+    if (memberId === '' && shedsMember(context, groupId))
+      return respond({ errorCode: MEMBER_SHED.errorCode }, call.apiVersion)
     // Version 0 has only one timeout.
     const join =
       call.apiVersion === 0 ? { ...request, rebalanceTimeoutMs: request.sessionTimeoutMs } : request

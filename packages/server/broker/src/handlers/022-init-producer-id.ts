@@ -4,6 +4,7 @@ import { apiHandler, LATER } from '../requests/api-handler.ts'
 import { cluster, one } from '../security/authorization/needs.ts'
 import type { BrokerContext } from './broker-context.ts'
 import { code } from '../base/error-codes.ts'
+import { shedsTransactionalId } from './load-shedding.ts'
 
 const NO_PRODUCER = -1
 const NO_EPOCH = -1
@@ -46,6 +47,8 @@ export const initProducerId = apiHandler<
       })
       return LATER
     }
+    if (shedsTransactionalId(context, transactionalId))
+      return failed(code.COORDINATOR_LOAD_IN_PROGRESS)
     context.transactions.initProducerId({
       transactionalId,
       timeoutMs: request.transactionTimeoutMs,

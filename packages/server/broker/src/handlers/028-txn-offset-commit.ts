@@ -10,6 +10,7 @@ import { toCoordinatorError } from '../coordinators/shards/coordinator-error.ts'
 import { code } from '../base/error-codes.ts'
 import { commitSupport } from '../replicas/partitions/transaction-verification.ts'
 import { allPartitions, CommitResult } from './commit-result.ts'
+import { shedsOffsets } from './load-shedding.ts'
 
 /**
  * 2 leader epoch · 3 member, flexible (KIP-447) · 4 TRANSACTION_ABORTABLE · 5 the broker adds the
@@ -53,6 +54,8 @@ function commit(
 ): void {
   const { transactionalId, groupId, producerId, producerEpoch } = request
   if (groupId === '') return respond(allPartitions(request, code.INVALID_GROUP_ID))
+  if (shedsOffsets(context, groupId, request.topics))
+    return respond(allPartitions(request, code.COORDINATOR_LOAD_IN_PROGRESS))
   const index = context.groups.partitionOf(groupId)
   const partition = context.partitions.get(OFFSETS_TOPIC, index)
   if (partition === undefined) {

@@ -1,5 +1,5 @@
 import type { LogDirectoryState, PartitionLog } from '@samsa/log'
-import { DESCRIBE_LOG_DIRS_WITH_DAMAGE, DescribeLogDirsRequest } from '@samsa/protocol'
+import { DESCRIBE_LOG_DIRS_WITH_REPORT } from '@samsa/protocol'
 import type { DescribeLogDirsResponse, Input } from '@samsa/protocol'
 import { apiHandler } from '../requests/api-handler.ts'
 import { cluster } from '../security/authorization/needs.ts'
@@ -15,11 +15,10 @@ const MAX_DAMAGED_RANGES = 100
  */
 export const describeLogDirs = apiHandler<
   BrokerContext,
-  typeof DescribeLogDirsRequest,
-  typeof DESCRIBE_LOG_DIRS_WITH_DAMAGE.response
+  typeof DESCRIBE_LOG_DIRS_WITH_REPORT.request,
+  typeof DESCRIBE_LOG_DIRS_WITH_REPORT.response
 >({
-  request: DescribeLogDirsRequest,
-  response: DESCRIBE_LOG_DIRS_WITH_DAMAGE.response,
+  ...DESCRIBE_LOG_DIRS_WITH_REPORT,
   needs: [cluster('Describe')],
   handle(context, request) {
     const asked =
@@ -43,7 +42,8 @@ export const describeLogDirs = apiHandler<
         isLost,
       }))
     })
-    return { results, damagedRanges: damagedRanges.slice(0, MAX_DAMAGED_RANGES) }
+    const reports = request.wantsReport ? [context.health.report()] : []
+    return { results, damagedRanges: damagedRanges.slice(0, MAX_DAMAGED_RANGES), reports }
   },
 })
 

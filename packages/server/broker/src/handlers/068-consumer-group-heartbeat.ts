@@ -7,6 +7,7 @@ import type { BrokerContext } from './broker-context.ts'
 import { consumerGroupSettings } from '../coordinators/group/group-settings.ts'
 import { code } from '../base/error-codes.ts'
 import { isConsumerProtocolEnabled } from './consumer-protocol.ts'
+import { MEMBER_SHED, shedsMember } from './load-shedding.ts'
 
 /** 0 KIP-848 · 1 regular expressions, member ids made by clients (KIP-1082) */
 export const consumerGroupHeartbeat = apiHandler<
@@ -26,6 +27,7 @@ export const consumerGroupHeartbeat = apiHandler<
     ) {
       return { errorCode: code.TOPIC_AUTHORIZATION_FAILED }
     }
+    if (request.memberEpoch === 0 && shedsMember(context, request.groupId)) return MEMBER_SHED
     const error = context.groups.ask(request.groupId, (shard, nowMs) =>
       shard.heartbeatOfConsumer(nowMs, {
         apiVersion: call.apiVersion,

@@ -5,6 +5,7 @@ import { eachOf, one } from '../security/authorization/needs.ts'
 import type { BrokerContext } from './broker-context.ts'
 import { code } from '../base/error-codes.ts'
 import { isMemberId } from '../coordinators/share/share-requests.ts'
+import { MEMBER_SHED, shedsMember } from './load-shedding.ts'
 
 /** 1 KIP-932 */
 export const shareGroupHeartbeat = apiHandler<
@@ -28,6 +29,7 @@ export const shareGroupHeartbeat = apiHandler<
     const problem = shareHeartbeatProblem(request)
     if (problem !== undefined)
       return { errorCode: problem.errorCode, errorMessage: problem.errorMessage }
+    if (request.memberEpoch === 0 && shedsMember(context, request.groupId)) return MEMBER_SHED
     const sender = { clientId: call.clientId, clientHost: `/${call.session.clientHost}` }
     const errorCode = context.groups.ask(request.groupId, (shard, nowMs) =>
       shard.heartbeatOfShareMember(nowMs, { ...sender, request, to: (body) => call.reply(body) }),

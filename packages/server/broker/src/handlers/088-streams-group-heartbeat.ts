@@ -10,6 +10,7 @@ import { code } from '../base/error-codes.ts'
 import { createThrottle } from '../security/quotas/request-throttle.ts'
 import { isStreamsProtocolEnabled, topicsOfTopology } from './streams-protocol.ts'
 import { buildCaller } from '../controller/controller-caller.ts'
+import { MEMBER_SHED, shedsMember } from './load-shedding.ts'
 
 const FAILURES_SHOWN = 3
 
@@ -34,6 +35,7 @@ export const streamsGroupHeartbeat = apiHandler<
       return { errorCode: code.STREAMS_INVALID_TOPOLOGY, errorMessage }
     if (topics.some((topic) => !call.access.allows('Describe', 'Topic', topic)))
       return { errorCode: code.TOPIC_AUTHORIZATION_FAILED }
+    if (request.memberEpoch === 0 && shedsMember(context, request.groupId)) return MEMBER_SHED
     const to = ({ missingTopics = [], ...body }: StreamsHeartbeatResult): void => {
       const failure =
         missingTopics.length > 0 ? createTopics(context, call, missingTopics) : undefined

@@ -25,6 +25,8 @@ import type { ClientTelemetry } from '../telemetry/client-telemetry.ts'
 import type { BrokerTopicMeters } from '../metrics/topic-meters.ts'
 import type { AutoTopicCreation } from '../controller/auto-topic-creation.ts'
 import type { AppendTracing } from '../telemetry/append-tracing.ts'
+import type { HeapGuard } from '../base/heap-guard.ts'
+import type { NodeHealth } from '../base/node-health.ts'
 
 /** All that the handlers of broker listeners use. Lower layers declare their own dependencies. */
 export interface BrokerContext {
@@ -36,6 +38,8 @@ export interface BrokerContext {
   /** `config.current` is the current configuration. It is replaced when it changes. */
   readonly config: DynamicBrokerConfig
   readonly metadata: MetadataView
+  readonly health: NodeHealth
+  readonly heap: HeapGuard
   readonly store: LogStore
   readonly longWork: LongWork
   readonly schemaValidation: SchemaValidation

@@ -14,6 +14,7 @@ import type { Verdicts } from '../replicas/partitions/transaction-verification.t
 import type { TracedRecord } from '../telemetry/append-tracing.ts'
 import { checkProducedRecords } from './produced-records.ts'
 import { verificationRejection } from './produced-transaction.ts'
+import { PRODUCER_SHED, shedsProducer } from './load-shedding.ts'
 
 export type TopicData = ProduceRequest['topicData'][number]
 type PartitionResult = Mutable<
@@ -172,6 +173,12 @@ export class ProduceAppend {
     if (!isResumed) partition.leader.countRequest()
     if (!this.#isAdminClient && isInternalTopic(partition.topic))
       return this.#reject(index, code.INVALID_TOPIC_EXCEPTION)
+    const isAdmitted = isResumed || verdict !== undefined
+    if (!isAdmitted && shedsProducer(this.#context, partition, records))
+      return {
+        ...this.#reject(index, PRODUCER_SHED.errorCode),
+        errorMessage: PRODUCER_SHED.errorMessage,
+      }
     if (!isResumed && !this.#context.schemaValidation.acceptsAtOnce(partition.topic, records))
       return this.#validate(partition, records)
     if (typeof validated === 'object')

@@ -6,6 +6,8 @@ import { code } from '../base/error-codes.ts'
 import type { UnverifiedBatches } from '../replicas/partitions/transaction-verification.ts'
 import { produceSupport } from '../replicas/partitions/transaction-verification.ts'
 import { checkProducedRecords, readProducer } from './produced-records.ts'
+import type { Partition } from '../replicas/partitions/partition.ts'
+import { PRODUCER_SHED, shedsProducer } from './load-shedding.ts'
 
 type TopicData = ProduceRequest['topicData'][number]
 
@@ -13,6 +15,11 @@ const SEVERAL_PRODUCERS = new Rejection(
   'INVALID_PRODUCER_ID_MAPPING',
   'Transactional records contained more than one producer ID',
 )
+
+export interface TransactionalBatches extends UnverifiedBatches {
+  /** The partitions that take no new producer now. They must not join the transaction. */
+  readonly shed: readonly Partition[]
+}
 
 /**
  * The transactional batches of a request; undefined if it has none. Leaves out partitions that
@@ -23,9 +30,10 @@ export function transactionalBatches(
   transactionalId: string,
   topicData: readonly TopicData[],
   { apiVersion, access }: Call,
-): UnverifiedBatches | Rejection | undefined {
+): TransactionalBatches | Rejection | undefined {
   let producer: { readonly producerId: number; readonly producerEpoch: number } | undefined
   const batches: UnverifiedBatches['batches'][number][] = []
+  const shed: Partition[] = []
   for (const { name, topicId, partitionData } of topicData) {
     const topic =
       apiVersion >= 13 ? context.metadata.topicById(topicId) : context.metadata.topic(name)
@@ -46,8 +54,9 @@ export function transactionalBatches(
       producer = { producerId, producerEpoch }
       const partition = context.partitions.topicById(topic.id)?.partitions[index]
       const log = partition?.leaderLog(-1)
-      if (partition !== undefined && typeof log === 'object')
-        batches.push({ partition, log, baseSequence })
+      if (partition === undefined || typeof log !== 'object') continue
+      if (shedsProducer(context, partition, records)) shed.push(partition)
+      else batches.push({ partition, log, baseSequence })
     }
   }
   if (producer === undefined) return undefined
@@ -56,6 +65,7 @@ export function transactionalBatches(
     ...producer,
     support: produceSupport(apiVersion),
     batches,
+    shed,
     retriesConcurrent: true,
   }
 }
@@ -63,6 +73,8 @@ export function transactionalBatches(
 /** Converts an error of the transaction coordinator to one that clients of this version support. */
 export function verificationRejection(verdict: number, apiVersion: number): Rejection {
   switch (verdict) {
+    case PRODUCER_SHED.errorCode:
+      return PRODUCER_SHED
     case code.INVALID_TXN_STATE:
       return { errorCode: verdict, errorMessage: 'Partition was not added to the transaction' }
     case code.CONCURRENT_TRANSACTIONS:

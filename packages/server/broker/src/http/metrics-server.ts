@@ -6,6 +6,7 @@ import {
   createApp,
   crossSiteError,
   defaultDialect,
+  flagParameter,
   HttpError,
   HttpServer,
   jsonReply,
@@ -30,7 +31,8 @@ export interface MetricsServerOptions {
   readonly guard: HttpGuardContext | undefined
   /** If it is set, other web sites cannot read the metrics. */
   readonly allowedHosts: readonly string[] | undefined
-  readonly health: () => { readonly ready: boolean; readonly state: string }
+  /** The node is ready unless there are `causes`. Anybody may read them. */
+  readonly health: () => { readonly state: string; readonly causes: readonly string[] }
   /** Creates the text while it is read. Parts may be empty. */
   readonly metrics: () => Iterator<string, void>
 }
@@ -41,10 +43,17 @@ const route = routeFactory<MetricsServerOptions, Result, { readonly need: 'nothi
   defaultDialect,
 )
 
+/** `excluded` names the causes that do not make the node unready. */
+function describeHealth({ health }: MetricsServerOptions, excluded: readonly string[] = []) {
+  const { state, causes } = health()
+  const ready = causes.every((cause) => excluded.includes(cause))
+  return { live: true, ready, state, ...(causes.length > 0 && { causes }) }
+}
+
 const liveness = {
   summary: 'Returns the state of the node, always with status 200',
   need: 'nothing',
-  handle: ({ health }: MetricsServerOptions) => jsonReply({ live: true, ...health() }),
+  handle: (options: MetricsServerOptions) => jsonReply(describeHealth(options)),
 } as const
 
 const ROUTES = [
@@ -56,11 +65,13 @@ const ROUTES = [
   route('GET /health', liveness),
   route('GET /health/live', liveness),
   route('GET /health/ready', {
-    summary: 'Returns the state of the node, with status 503 unless it serves clients',
+    summary:
+      'Returns the state of the node, with status 503 unless it runs, is not fenced and has contact with the quorum',
+    query: { withoutQuorum: flagParameter('Also ready without contact with the quorum') },
     need: 'nothing',
-    handle({ health }) {
-      const current = health()
-      return jsonReply({ live: true, ...current }, current.ready ? 200 : 503)
+    handle(options, { query }) {
+      const current = describeHealth(options, query.withoutQuorum ? ['quorum'] : [])
+      return jsonReply(current, current.ready ? 200 : 503)
     },
   }),
   route('GET /openapi.json', { ...openApiDocument, need: 'Describe' }),

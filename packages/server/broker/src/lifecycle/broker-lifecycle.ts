@@ -2,12 +2,7 @@ import type { LogDirectoryState } from '@samsa/log'
 import { metadataVersionSupports } from '@samsa/metadata'
 import type { MetadataDelta, MetadataImage } from '@samsa/metadata'
 import { errorByCode } from '@samsa/protocol'
-import type {
-  BrokerHeartbeatRequest,
-  BrokerHeartbeatResponse,
-  BrokerRegistrationRequest,
-  Input,
-} from '@samsa/protocol'
+import type { BROKER_HEARTBEAT_WITH_HEAP, BrokerRegistrationRequest, Input } from '@samsa/protocol'
 import type { Clock, Logger, Timer } from '@samsa/ports'
 import {
   brokerHeartbeatApi,
@@ -16,6 +11,7 @@ import {
 import type { ControllerChannel } from '../controller/controller-channel.ts'
 import { code } from '../base/error-codes.ts'
 import { ownCaller } from '../controller/controller-caller.ts'
+import type { HeapGuard } from '../base/heap-guard.ts'
 
 export type BrokerState =
   | 'NOT_RUNNING'
@@ -39,6 +35,7 @@ export interface BrokerLifecycleOptions {
   readonly clock: Clock
   readonly logger: Logger
   readonly controller: ControllerChannel
+  readonly heap: HeapGuard
   /** The registration request. The response contains the broker epoch. */
   readonly registration: BrokerRegistrationRequest
   readonly heartbeatIntervalMs: number
@@ -89,6 +86,7 @@ export class BrokerLifecycle {
 
   constructor(options: BrokerLifecycleOptions) {
     this.#options = options
+    options.heap.onChange(() => this.heartbeatNow())
   }
 
   get brokerEpoch(): number {
@@ -231,7 +229,8 @@ export class BrokerLifecycle {
     this.#heartbeatInFlight = true
     const offlineLogDirs = [...this.#options.offlineLogDirs()]
     const cordoned = this.#isReady ? this.#options.cordonedLogDirs() : null
-    const body: BrokerHeartbeatRequest = {
+    const roomBytes = this.#options.heap.roomBytes()
+    const body = {
       brokerId: this.#options.registration.brokerId,
       brokerEpoch: this.#epoch,
       currentMetadataOffset: this.#options.metadataOffset(),
@@ -239,6 +238,7 @@ export class BrokerLifecycle {
       wantShutDown: this.#wantsShutdown,
       offlineLogDirs,
       cordonedLogDirs: cordoned === null ? null : [...cordoned],
+      heapRoomBytes: Number.isFinite(roomBytes) ? roomBytes : -1,
     }
     this.#options.controller.send(brokerHeartbeatApi, ownCaller(2), body, (response) => {
       this.#heartbeatInFlight = false
@@ -248,7 +248,7 @@ export class BrokerLifecycle {
     })
   }
 
-  #onResponse(response: Input<typeof BrokerHeartbeatResponse> | undefined): void {
+  #onResponse(response: Input<typeof BROKER_HEARTBEAT_WITH_HEAP.response> | undefined): void {
     if (this.#state === 'SHUTTING_DOWN') return
     const { logger, heartbeatIntervalMs, retryBackoffMs } = this.#options
     if (response === undefined || (response.errorCode ?? 0) !== 0) {
@@ -269,6 +269,7 @@ export class BrokerLifecycle {
       return
     }
     this.#lastRejection = undefined
+    this.#options.heap.fullBrokerIds = response.fullBrokerIds ?? []
     if (this.#wantsShutdown) {
       this.#expectResponse()
       if (response.shouldShutDown === true) this.#mayStop?.()

@@ -14,6 +14,7 @@ import type {
 import type { Principal } from '@samsa/auth'
 import type { ConnectionLimits } from './connection-limits.ts'
 import { crowdedWarning } from './crowded-warning.ts'
+import type { HeapGuard } from '../base/heap-guard.ts'
 
 export interface ListenerSpecification {
   readonly name: string
@@ -36,6 +37,9 @@ export interface SocketServerOptions {
   readonly tls: ListenerSecurity
   readonly clock: Clock
   readonly logger: Logger
+  readonly heap: HeapGuard
+  /** Whether connections of the listener may be closed when the heap is full. */
+  readonly isForClients: (listener: string) => boolean
   /** Returns the limits of a listener, which it may share with others. */
   readonly limitsOf: (listener: string) => ConnectionLimits
   /**
@@ -52,6 +56,10 @@ export interface SocketServerOptions {
 /** Kafka's acceptor looks for throttled connections at this interval while no others arrive. */
 const MIN_THROTTLE_MS = 500
 const MAX_SWEEP_MS = 10_000
+/** The connections that a full heap still takes, for other brokers and administrators. */
+const SPARE_CONNECTIONS = 100
+/** An address with this many connections makes room for its new one itself. */
+const MANY_CONNECTIONS = 20
 
 /** The listeners of a node and their connections (Kafka's SocketServer). */
 export class SocketServer {
@@ -69,6 +77,8 @@ export class SocketServer {
   readonly #closedGates = new Map<string, Connection[]>()
   readonly #crowded: (open: number) => void
   #nextIndex = 0
+  /** The limit while the heap is full. */
+  #mostConnections = Infinity
   readonly #stopping = new Set<string>()
 
   constructor(options: SocketServerOptions) {
@@ -168,6 +178,7 @@ export class SocketServer {
     }
     const throttleMs = this.#options.throttleMsOf(specification.name, host)
     if (throttleMs > 0) return this.#closeLater(connection, throttleMs)
+    if (this.#options.isForClients(specification.name)) this.#makeRoomInHeap(host)
     const session: Session = {
       connectionId: `${connection.localHost}:${connection.localPort}-${host}:${connection.remotePort}-${this.#nextIndex++}`,
       listenerName: specification.name,
@@ -211,6 +222,25 @@ export class SocketServer {
         own.closed(error)
       },
     }
+  }
+
+  /**
+   * While the heap is full, a new connection replaces the one that was idle for longest. Rejecting
+   * it would also lock out followers, and the administrator who wants to free memory.
+   */
+  #makeRoomInHeap(host: string): void {
+    const { heap, isForClients } = this.#options
+    this.#mostConnections = heap.isShedding('connections')
+      ? Math.min(this.#mostConnections, this.#connections.size + SPARE_CONNECTIONS)
+      : Infinity
+    if (this.#connections.size < this.#mostConnections) return
+    const all = [...this.#connections].filter(({ session }) => isForClients(session.listenerName))
+    const ofHost = all.filter(({ session }) => session.clientHost === host)
+    let oldest: ServerConnection | undefined
+    for (const connection of ofHost.length >= MANY_CONNECTIONS ? ofHost : all)
+      if (connection.lastActiveMs < (oldest?.lastActiveMs ?? Infinity)) oldest = connection
+    heap.count('connections')
+    oldest?.close()
   }
 
   /** With SASL_SSL the authentication gives the principal, not the certificate. */

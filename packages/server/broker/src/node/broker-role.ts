@@ -417,6 +417,8 @@ export class BrokerRole {
       registry,
       config,
       metadata: this.#shared.metadata,
+      health: this.#options.health,
+      heap: this.#options.heap,
       tracing: this.#options.tracing,
       schemaValidation: this.#shared.owned.own(
         new SchemaValidation({ ...this.#options, logger: this.#shared.logger }),

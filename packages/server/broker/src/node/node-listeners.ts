@@ -26,6 +26,7 @@ import type { ClientQuotas } from '../security/quotas/client-quotas.ts'
 import { RequestDispatcher } from '../requests/request-dispatcher.ts'
 import { RequestMeters } from '../metrics/request-meters.ts'
 import type { NodeTls } from '../security/tls/node-tls.ts'
+import type { HeapGuard } from '../base/heap-guard.ts'
 
 export interface BrokerServersOptions {
   readonly world: World
@@ -37,6 +38,7 @@ export interface BrokerServersOptions {
   readonly turns: FairTurns
   readonly tls: NodeTls
   readonly quotas: ClientQuotas
+  readonly heap: HeapGuard
   readonly hooks: NodeHooks
   readonly sasl: NodeSasl
   readonly closed: (connection: ServerConnection) => void
@@ -101,6 +103,8 @@ export class BrokerServers {
       tls: options.tls,
       clock: world.clock,
       logger,
+      heap: options.heap,
+      isForClients: (listener) => this.#limitsOf(listener) === this.#brokerLimits,
       limitsOf: (listenerName) => this.#limitsOf(listenerName),
       throttleMsOf: (listener, host) =>
         this.#limitsOf(listener) === this.#brokerLimits

@@ -29,6 +29,7 @@ import { BrokerRole } from './broker-role.ts'
 import { startControllerRole } from './controller-role.ts'
 import { STOP_GRACE_MS } from './shared-context.ts'
 import type { RoleOptions, SharedContext } from './shared-context.ts'
+import { directoryCondition, membershipConditions } from './node-conditions.ts'
 
 /**
  * Broker and controller of one process, or one of them. Opens what both need (directories,
@@ -115,6 +116,10 @@ export class NodeRoles implements MetadataPublisher {
     this.#quorum = opened.quorum
     const channels = openControllerChannels(link, fixed, opened, this.#owned)
     addQuorumGauges(registry, fixed.nodeId, opened.quorum, world.clock)
+    const { metadata } = this.#shared
+    this.#options.health.add(() =>
+      membershipConditions(fixed.nodeId, opened.quorum, metadata.image),
+    )
     connectAccessControl(this.#options, this.sasl, opened.quorum, channels.forwarding)
     opened.quorum.publishTo(this)
     if (opened.controller !== undefined)
@@ -158,6 +163,8 @@ export class NodeRoles implements MetadataPublisher {
         directory: directory.path,
         error: error.message,
       })
+      const { health } = this.#options
+      health.add(() => [directoryCondition(health.nodeId, directory.path, error)])
       this.#brokerRole.dropOfflineReplicas()
       if (opened?.directories.every((candidate) => candidate.isOffline) === true) {
         this.#fatal(

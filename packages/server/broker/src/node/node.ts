@@ -3,6 +3,7 @@ import { DynamicBrokerConfig, schemaValidationConfig, scrubConfig } from '@samsa
 import type { BrokerConfig, ProviderAccess } from '@samsa/config'
 import type { TaskAssignor } from '@samsa/group'
 import { MetricRegistry } from '@samsa/metrics'
+import { throttledLogger } from '@samsa/ports'
 import type { LoggerLevels, Timer, World } from '@samsa/ports'
 import { Disposables, present } from '@samsa/stdx'
 import { AuthenticationLimiter, FairTurns, readHttpLimits } from '@samsa/wire'
@@ -20,6 +21,8 @@ import { NodeTls } from '../security/tls/node-tls.ts'
 import { AppendTracing } from '../telemetry/append-tracing.ts'
 import type { AppendSpan } from '../telemetry/append-tracing.ts'
 import { NodeStartError } from '../base/node-start-error.ts'
+import { HeapGuard } from '../base/heap-guard.ts'
+import { NodeHealth } from '../base/node-health.ts'
 
 export interface NodeOptions {
   readonly world: World
@@ -109,6 +112,7 @@ class RunningNode implements Node {
   readonly #options: NodeOptions
   readonly #registry: MetricRegistry
   readonly #turns: FairTurns
+  readonly #health: NodeHealth
   readonly #owned = new Disposables()
   #roles: NodeRoles | undefined
   #http: MetricsListener | undefined
@@ -122,6 +126,7 @@ class RunningNode implements Node {
     this.#options = options
     this.#registry = options.registry ?? new MetricRegistry(options.world.clock.monotonicMs())
     this.#turns = new FairTurns(options.world.clock)
+    this.#health = new NodeHealth(options.config.nodeId, options.world.clock)
     this.config = new DynamicBrokerConfig(options.config, options.providers)
     this.ready = this.#start()
   }
@@ -185,6 +190,7 @@ class RunningNode implements Node {
       sasl: () => this.#roles?.sasl,
       authorization: access.authorization,
     }
+    const heap = this.#guardHeap()
     await this.#startHttp(this.#guard)
     for (const name of kafkaLoggerNames) this.#options.logging.logger(name)
     const failed = Promise.withResolvers<never>()
@@ -207,6 +213,8 @@ class RunningNode implements Node {
       ...access,
       hooks: this.#options.hooks ?? {},
       turns: this.#turns,
+      health: this.#health,
+      heap,
       onFatal: (error) => {
         this.#isReady = false
         failed.reject(error)
@@ -218,6 +226,21 @@ class RunningNode implements Node {
     this.#owned.add(() => access.audit?.flush())
     await Promise.race([this.#roles.start(), failed.promise])
     this.#isReady = true
+  }
+
+  #guardHeap(): HeapGuard {
+    const { config, world, logging } = this.#options
+    const { clock, heap } = world
+    const logger = throttledLogger(logging.logger('samsa.memory'), clock)
+    const guard = new HeapGuard({
+      nodeId: config.nodeId,
+      clock,
+      heap,
+      logger,
+      registry: this.#registry,
+    })
+    this.#health.add(() => guard.conditions())
+    return this.#owned.own(guard)
   }
 
   async #startHttp(guard: Omit<HttpGuardContext, 'listener'>): Promise<void> {
@@ -243,7 +266,10 @@ class RunningNode implements Node {
       createServer: http.createServer,
       guard: listener && { ...guard, listener },
       allowedHosts: checksSites ? allowedHosts : undefined,
-      health: () => ({ ready: this.#isReady, state: this.#roles?.state ?? 'STARTING' }),
+      health: () => ({
+        state: this.#roles?.state ?? 'STARTING',
+        causes: this.#isReady ? this.#health.unreadyCauses() : ['not-running'],
+      }),
       metrics: () => this.#registry.exposeInChunks(),
     })
     try {

@@ -15,6 +15,8 @@ import type { GroupCoordinatorOptions } from '../coordinators/group/group-coordi
 import type { MetadataView } from '../base/metadata-view.ts'
 import type { NodeHooks } from './node-hooks.ts'
 import type { NodeTls } from '../security/tls/node-tls.ts'
+import type { HeapGuard } from '../base/heap-guard.ts'
+import type { NodeHealth } from '../base/node-health.ts'
 
 export interface RoleOptions extends AccessControl {
   readonly world: World
@@ -31,6 +33,8 @@ export interface RoleOptions extends AccessControl {
   readonly hooks: NodeHooks
   readonly turns: FairTurns
   readonly tls: NodeTls
+  readonly health: NodeHealth
+  readonly heap: HeapGuard
   readonly onFatal: (error: Error) => void
 }
 

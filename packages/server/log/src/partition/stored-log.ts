@@ -462,6 +462,10 @@ export class StoredLog implements PartitionLog {
     return this.#producers.producers.size
   }
 
+  hasProducer(producerId: number): boolean {
+    return this.#producers.producers.has(producerId)
+  }
+
   activeProducers(): ActiveProducer[] {
     return this.#producers.active()
   }

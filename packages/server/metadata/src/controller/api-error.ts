@@ -1,5 +1,7 @@
 import { errors, Rejection } from '@samsa/protocol'
 import type { ErrorName } from '@samsa/protocol'
+import { isInternalTopic } from '@samsa/stdx'
+import type { ControllerContext } from './types.ts'
 
 /** The error codes of the controller's responses. */
 export { errorCodes as ErrorCode } from '@samsa/protocol'
@@ -25,4 +27,17 @@ export function errorFields(error: Rejection): {
   readonly errorMessage: string | null
 } {
   return { errorCode: error.errorCode, errorMessage: error.errorMessage }
+}
+
+/**
+ * Rejects new partitions for which a node has no room in its heap. Groups and transactions need
+ * their internal topics, so those are always created.
+ */
+export function lackOfHeap(
+  { reserveHeap }: ControllerContext,
+  topic: string,
+  placements: readonly (readonly number[])[],
+): Rejection | undefined {
+  const reason = isInternalTopic(topic) ? undefined : reserveHeap?.(placements)
+  return reason === undefined ? undefined : new Rejection('THROTTLING_QUOTA_EXCEEDED', reason)
 }

@@ -13,6 +13,7 @@ import {
   errorFields,
   MAX_RECORDS_PER_OPERATION,
   noError,
+  lackOfHeap,
   quotaExceeded,
   tooLarge,
 } from './api-error.ts'
@@ -109,6 +110,8 @@ function addPartitions(state: ControllerState, context: ControllerContext, asked
     asked.assignments?.map((assignment) => assignment.brokerIds) ??
     placed(state, additional, replicationFactor)
   if (placements instanceof Rejection) return placements
+  const noRoom = lackOfHeap(context, asked.name, placements)
+  if (noRoom !== undefined) return noRoom
   const records: MetadataRecord[] = []
   for (const [index, replicas] of placements.entries()) {
     const partitionId = present + index

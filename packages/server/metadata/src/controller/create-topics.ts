@@ -14,6 +14,7 @@ import {
   errorFields,
   MAX_RECORDS_PER_OPERATION,
   noError,
+  lackOfHeap,
   quotaExceeded,
   tooLarge,
 } from './api-error.ts'
@@ -141,6 +142,9 @@ function createTopic(
   if (partitions instanceof Rejection) return partitions
   const numPartitions = partitions.partitions.length
   if (context.admitsMutations?.(numPartitions) === false) return quotaExceeded
+  const placements = partitions.partitions.map(({ replicas }) => replicas)
+  const noRoom = lackOfHeap(context, name, placements)
+  if (noRoom !== undefined) return noRoom
   const topicId = randomUuid(state.random)
   const { metadataVersion, elrEnabled } = state
   const records = [

@@ -38,6 +38,13 @@ export interface ControllerContext {
    * allow it (KIP-599).
    */
   readonly admitsMutations?: ((partitions: number) => boolean) | undefined
+  /**
+   * Reserves memory on all nodes for new partitions with these replicas. Returns the reason if one
+   * has no room.
+   */
+  readonly reserveHeap?:
+    | ((placements: readonly (readonly number[])[]) => string | undefined)
+    | undefined
 }
 
 /** What the controller needs to know about configuration keys. For the types see `ResourceType`. */

@@ -55,6 +55,8 @@ export interface Overview {
   /** The first six, with figures of the same moment as the totals. */
   busiestTopics: TopicSummary[]
   slowestGroups: GroupSummary[]
+  /** False if the user may not ask the quorum. Without problems the health is then unknown. */
+  isVerified: boolean
   /** The worst first. */
   problems: Problem[]
 }
@@ -77,7 +79,7 @@ export interface Broker {
   host: string
   port: number
   rack: string | null
-  state: 'up' | 'down' | 'unreachable'
+  state: 'up' | 'down' | 'unreachable' | 'isolated' | 'unknown'
   isActiveController: boolean
   leaders: number
   replicas: number

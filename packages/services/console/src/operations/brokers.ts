@@ -1,10 +1,11 @@
 import { configResourceKey } from '@samsa/client'
 import type { QuorumReplica } from '@samsa/client'
-import { RESPONSE_TIMEOUT_MS, describeBrokers, isRejection } from '@samsa/operations'
+import { RESPONSE_TIMEOUT_MS, describeBrokers, readClusterState } from '@samsa/operations'
+import type { BrokerState } from '@samsa/operations'
 import { compareText, redactConfig, sum } from '@samsa/stdx'
 import * as v from 'valibot'
 import type { Broker, Config, ConfigTarget, QuorumMember } from '../api/api.ts'
-import { resultOf } from '../server/failure.ts'
+import { ifAvailable } from '../server/failure.ts'
 import { requireOnCluster, untilVisible, visibleTopics } from './lookups.ts'
 import { fields, int32, name, nothing, optional } from './operation.ts'
 import type { Call, Operations } from './operation.ts'
@@ -121,22 +122,14 @@ export async function fetchConfigs({ admin }: Call, resource: ConfigTarget): Pro
 }
 
 async function readBrokers(call: Call): Promise<Broker[]> {
-  const { admin } = call
-  const { nodes } = await describeBrokers(admin)
-  const partitions = (await visibleTopics(call)).flatMap((topic) => topic.partitions)
-  const logDirs = await admin.describeLogDirs(
-    nodes.flatMap(({ id, isFenced }) => (isFenced ? [] : [id])),
-    { timeoutMs: RESPONSE_TIMEOUT_MS },
-  )
-  const quorum = await admin
-    .describeMetadataQuorum({ timeoutMs: RESPONSE_TIMEOUT_MS })
-    .catch(() => undefined)
+  const state = await ifAvailable(readClusterState(call.admin))
+  const { brokers, partitions } = state ?? (await unverifiedBrokers(call))
+  const activeId = state?.controllers?.find((controller) => controller.state === 'active')?.id
   const allReplicas = sum(partitions.map(({ replicas }) => replicas.length))
   const skew = (own: number, all: number): number =>
-    all === 0 ? 0 : (own * nodes.length) / all - 1
-  return nodes.map(({ id, host, port, rack, isFenced }) => {
-    const response = logDirs.get(id)
-    const stored = resultOf(response)?.flatMap((directory) => directory.replicas)
+    all === 0 ? 0 : (own * brokers.length) / all - 1
+  return brokers.map(({ id, host, port, rack, state: brokerState, directories }) => {
+    const stored = directories.flatMap((directory) => directory.replicas)
     const leaders = partitions.filter(({ leaderId }) => leaderId === id).length
     const replicas = partitions.filter((partition) => partition.replicas.includes(id)).length
     return {
@@ -144,18 +137,27 @@ async function readBrokers(call: Call): Promise<Broker[]> {
       host,
       port,
       rack,
-      state: isFenced
-        ? 'down'
-        : stored !== undefined || isRejection(response)
-          ? 'up'
-          : 'unreachable',
-      isActiveController: id === quorum?.leaderId,
+      state: brokerState,
+      isActiveController: id === activeId,
       leaders,
       replicas,
       inSyncReplicas: partitions.filter(({ isr }) => isr.includes(id)).length,
       leaderSkew: skew(leaders, partitions.length),
       replicaSkew: skew(replicas, allReplicas),
-      sizeBytes: stored === undefined ? null : sum(stored.map(({ sizeBytes }) => sizeBytes)),
+      sizeBytes: directories.length === 0 ? null : sum(stored.map(({ sizeBytes }) => sizeBytes)),
     }
   })
+}
+
+/** For a user who may not ask the quorum: the metadata of any broker. */
+async function unverifiedBrokers(call: Call) {
+  const { nodes } = await describeBrokers(call.admin)
+  return {
+    brokers: nodes.map((node): BrokerState => ({
+      ...node,
+      state: node.isFenced === true ? 'down' : 'unknown',
+      directories: [],
+    })),
+    partitions: (await visibleTopics(call)).flatMap((topic) => topic.partitions),
+  }
 }

@@ -93,8 +93,8 @@ async function overview(call: Call): Promise<Overview> {
     state === null
       ? [
           note(
-            'The brokers and controllers were not checked.',
-            'This needs the permission DESCRIBE on the cluster, and a cluster with KRaft.',
+            'The brokers and controllers were not checked, so it is unknown whether the cluster is healthy.',
+            'This needs the permission DESCRIBE on the cluster.',
           ),
         ]
       : diagnose(state).map((finding) => ({ ...finding, about: { kind: 'brokers', name: '' } }))
@@ -102,7 +102,7 @@ async function overview(call: Call): Promise<Overview> {
     directories.flatMap((directory) => directory.replicas),
   )
   return {
-    clusterId: clusterId ?? '',
+    clusterId: state?.clusterId ?? clusterId ?? '',
     bootstrapServers: (site.cluster.login ?? site.cluster.own).bootstrapServers,
     metadataVersion: features?.finalized.get('metadata.version')?.maxVersionLevel ?? null,
     counts: {
@@ -112,6 +112,7 @@ async function overview(call: Call): Promise<Overview> {
     },
     sizeBytes: replicas === undefined ? null : sum(replicas.map(({ sizeBytes }) => sizeBytes)),
     ...activity.figures,
+    isVerified: state !== null,
     problems: worstFirst([...ofCluster, ...activity.problems, ...slow.flat()]),
   }
 }

@@ -13,7 +13,7 @@ export function Badge({ tone, children }: { tone?: Tone | undefined; children: R
 
 const STATE_TONES: readonly (readonly [RegExp, Tone])[] = [
   [/^(running|stable|up|done|leader|allow)$/i, 'good'],
-  [/^(failed|down|unreachable|dead|denied|deny|error)$/i, 'critical'],
+  [/^(failed|down|unreachable|isolated|dead|denied|deny|error)$/i, 'critical'],
   [/rebalance|reconciling|assign|restarting|paused|ready|warn|^started$/i, 'warning'],
 ]
 

@@ -33,6 +33,7 @@ export function OverviewPage() {
       <Loaded query={overview}>
         {({
           problems,
+          isVerified,
           counts,
           sizeBytes,
           recordsPerSecond,
@@ -43,7 +44,7 @@ export function OverviewPage() {
           metadataVersion,
         }) => (
           <>
-            <Problems problems={problems} />
+            <Problems problems={problems} isVerified={isVerified} />
             <Details
               isLarge
               details={{
@@ -77,11 +78,11 @@ function pathOf({ kind, name }: NonNullable<Problem['about']>): string {
   return kind === 'transactions' ? '/transactions' : pathTo(SECTION_OF[kind], name)
 }
 
-function Problems({ problems }: { problems: Problem[] }) {
+function Problems({ problems, isVerified }: { problems: Problem[]; isVerified: boolean }) {
   const [limit, setLimit] = useState(TOP_ROWS)
   return (
     <section className="stack tight" aria-label="Problems">
-      {problems.every(({ severity }) => severity === 'note') && (
+      {isVerified && problems.every(({ severity }) => severity === 'note') && (
         <Notice tone="good">
           <strong>The checks have found no problem.</strong>
         </Notice>

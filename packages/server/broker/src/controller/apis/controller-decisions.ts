@@ -17,8 +17,7 @@ import {
   AlterUserScramCredentialsResponse,
   BrokerRegistrationRequest,
   BrokerRegistrationResponse,
-  BrokerHeartbeatRequest,
-  BrokerHeartbeatResponse,
+  BROKER_HEARTBEAT_WITH_HEAP,
   UnregisterBrokerRequest,
   UnregisterBrokerResponse,
   UnregisterControllerRequest,
@@ -54,6 +53,7 @@ import { unknownAclElement } from './acl-elements.ts'
 import { withinTime } from './elapsed-requests.ts'
 import * as errors from './error-responses.ts'
 import { wholeError } from '../../base/request-error.ts'
+import { withHeapAdmission } from './heap-admission.ts'
 
 /** An API that the controller responds with one operation. */
 export function decision<Request extends MessageSchema, Response extends MessageSchema>(
@@ -92,14 +92,16 @@ export function decision<Request extends MessageSchema, Response extends Message
 }
 
 export const createTopicsApi = withinTime(
-  withMutationQuota(
-    6,
-    decision(
-      CreateTopicsRequest,
-      CreateTopicsResponse,
-      [eachOf('Topic', 'Create', 'Create'), found('Topic', 'DescribeConfigs')],
-      (c, context, body) => c.createTopics(context, body),
-      errors.createTopicsError,
+  withHeapAdmission(
+    withMutationQuota(
+      6,
+      decision(
+        CreateTopicsRequest,
+        CreateTopicsResponse,
+        [eachOf('Topic', 'Create', 'Create'), found('Topic', 'DescribeConfigs')],
+        (c, context, body) => c.createTopics(context, body),
+        errors.createTopicsError,
+      ),
     ),
   ),
   ({ timeoutMs, topics }) => timeoutMs <= 0 && topics.length > 0,
@@ -118,14 +120,16 @@ export const deleteTopicsApi = withinTime(
   ({ timeoutMs, topics, topicNames }) => timeoutMs <= 0 && topics.length + topicNames.length > 0,
 )
 export const createPartitionsApi = withinTime(
-  withMutationQuota(
-    3,
-    decision(
-      CreatePartitionsRequest,
-      CreatePartitionsResponse,
-      [eachOf('Topic', 'Alter')],
-      (c, context, body) => c.createPartitions(context, body),
-      errors.createPartitionsError,
+  withHeapAdmission(
+    withMutationQuota(
+      3,
+      decision(
+        CreatePartitionsRequest,
+        CreatePartitionsResponse,
+        [eachOf('Topic', 'Alter')],
+        (c, context, body) => c.createPartitions(context, body),
+        errors.createPartitionsError,
+      ),
     ),
   ),
   ({ timeoutMs, topics }) => timeoutMs <= 0 && topics.length > 0,
@@ -173,12 +177,22 @@ export const brokerRegistrationApi = decision(
   [cluster('ClusterAction')],
   (c, context, body) => c.registerBroker(context, body),
 )
-export const brokerHeartbeatApi = decision(
-  BrokerHeartbeatRequest,
-  BrokerHeartbeatResponse,
+const heartbeatDecision = decision(
+  BROKER_HEARTBEAT_WITH_HEAP.request,
+  BROKER_HEARTBEAT_WITH_HEAP.response,
   [cluster('ClusterAction')],
   (c, context, body) => c.brokerHeartbeat(context, body),
 )
+export const brokerHeartbeatApi: typeof heartbeatDecision = {
+  ...heartbeatDecision,
+  serve(controller, caller, body, done) {
+    const { heapRooms } = controller
+    heapRooms.report(body.brokerId, body.heapRoomBytes)
+    heartbeatDecision.serve(controller, caller, body, (response) =>
+      done(response && { ...response, fullBrokerIds: heapRooms.fullBrokerIds() }),
+    )
+  },
+}
 export const unregisterBrokerApi = decision(
   UnregisterBrokerRequest,
   UnregisterBrokerResponse,

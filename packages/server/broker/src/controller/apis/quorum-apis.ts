@@ -1,7 +1,7 @@
 import {
   AddRaftVoterRequest,
   AddRaftVoterResponse,
-  DescribeQuorumRequest,
+  DESCRIBE_QUORUM_WITH_REPORT,
   DescribeQuorumResponse,
   RemoveRaftVoterRequest,
   RemoveRaftVoterResponse,
@@ -13,11 +13,10 @@ import { wholeError } from '../../base/request-error.ts'
 
 /** The replica of the metadata log decides; here are the rights that a caller needs. */
 export const describeQuorumApi: ControllerApi<
-  typeof DescribeQuorumRequest,
-  typeof DescribeQuorumResponse
+  typeof DESCRIBE_QUORUM_WITH_REPORT.request,
+  typeof DESCRIBE_QUORUM_WITH_REPORT.response
 > = {
-  request: DescribeQuorumRequest,
-  response: DescribeQuorumResponse,
+  ...DESCRIBE_QUORUM_WITH_REPORT,
   needs: [cluster('Describe')],
   errorResponse: (_body, error) => wholeError(DescribeQuorumResponse, error),
   serve(controller, { apiVersion, direct }, body, done) {
@@ -27,7 +26,8 @@ export const describeQuorumApi: ControllerApi<
       // NOT_CONTROLLER.
       const isFollower =
         reply.body.topics?.[0]?.partitions?.[0]?.errorCode === code.NOT_LEADER_OR_FOLLOWER
-      done(isFollower && direct !== true ? undefined : reply.body)
+      if (isFollower && direct !== true) return done(undefined)
+      done({ ...reply.body, reports: body.wantsReport ? [controller.health.report()] : [] })
     })
   },
 }

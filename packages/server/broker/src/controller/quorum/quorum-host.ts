@@ -22,6 +22,9 @@ import { METADATA_FOLDER } from './metadata-log.ts'
 import { QuorumConnections } from './quorum-connections.ts'
 import { QuorumMeters } from './quorum-meters.ts'
 
+/** Longer than an election. */
+const CONTACT_MS = 5000
+
 export interface QuorumHostOptions {
   readonly world: World
   readonly link: NodeLink
@@ -78,6 +81,8 @@ export class QuorumHost {
   /** Steps that were requested during another step, by a publisher for example. */
   #nextSteps: (() => void)[] = []
   #stopped = false
+  /** When this node last was the leader, or fetched from it. */
+  #contactMs = -Infinity
 
   constructor(options: QuorumHostOptions) {
     this.#options = options
@@ -137,6 +142,16 @@ export class QuorumHost {
   /** The address of the active controller; undefined if it is not known. */
   get leader(): Peer | undefined {
     return this.raft.leaderPeer
+  }
+
+  /**
+   * Whether this node is the leader or has just fetched from it, so that its metadata is current. A
+   * leader resigns when the majority stops fetching.
+   */
+  get hasContact(): boolean {
+    const { config, world } = this.#options
+    const limitMs = Math.max(CONTACT_MS, 2 * config.get('controller.quorum.fetch.timeout.ms'))
+    return this.raft.isLeader || world.clock.monotonicMs() - this.#contactMs < limitMs
   }
 
   get hasStopped(): boolean {
@@ -219,7 +234,9 @@ export class QuorumHost {
     } finally {
       this.#isRunning = false
     }
-    this.meters.observe(this.raft, this.#options.world.clock.monotonicMs())
+    const nowMs = this.#options.world.clock.monotonicMs()
+    if (this.raft.isLeader) this.#contactMs = nowMs
+    this.meters.observe(this.raft, nowMs)
     this.#carryOut(effects)
     const next = this.#nextSteps
     this.#nextSteps = []
@@ -256,9 +273,10 @@ export class QuorumHost {
           leaderChanged = true
           break
         case 'send':
-          this.#connections.send(effect.to, effect.request, (response, isRejected) =>
-            this.#step((member) => member.onResponse(this.now(), effect.id, response, isRejected)),
-          )
+          this.#connections.send(effect.to, effect.request, (response, isRejected) => {
+            if (isFromLeader(response)) this.#contactMs = this.#options.world.clock.monotonicMs()
+            this.#step((member) => member.onResponse(this.now(), effect.id, response, isRejected))
+          })
           break
         case 'reply':
           this.#replies.get(effect.to)?.(effect.reply)
@@ -290,4 +308,10 @@ export class QuorumHost {
       this.#step((member) => member.tick(this.now()))
     })
   }
+}
+
+/** Only the leader responds to a fetch without an error. */
+function isFromLeader(response: QuorumResponse | undefined): boolean {
+  if (response?.api !== 'Fetch' || response.body.errorCode !== 0) return false
+  return response.body.responses[0]?.partitions[0]?.errorCode === 0
 }

@@ -25,6 +25,7 @@ export function createLifecycle(
     clock: world.clock,
     logger: logging.logger('kafka.server.BrokerLifecycleManager'),
     controller: channels.heartbeat,
+    heap: options.heap,
     registration: {
       brokerId: fixed.nodeId,
       clusterId,

@@ -14,6 +14,8 @@ import { markClosed, markInUse, wasClosedCleanly } from '../../controller/quorum
 import { MetadataLog, metadataLogConfig } from '../../controller/quorum/metadata-log.ts'
 import { QuorumHost } from '../../controller/quorum/quorum-host.ts'
 import { NodeStartError } from '../../base/node-start-error.ts'
+import type { HeapGuard } from '../../base/heap-guard.ts'
+import type { NodeHealth } from '../../base/node-health.ts'
 
 export interface QuorumContext {
   readonly world: World
@@ -23,6 +25,8 @@ export interface QuorumContext {
   readonly logging: LoggerLevels
   readonly hooks: NodeHooks
   readonly store: LogStore
+  readonly health: NodeHealth
+  readonly heap: HeapGuard
   readonly clusterId: string
   /** Returns the address that is advertised for a listener. */
   readonly advertise: (endpoint: {
@@ -114,6 +118,8 @@ export function openQuorum(context: QuorumContext, owned: Disposables): OpenQuor
     currentConfig: () => config.current,
     clusterId,
     quorum,
+    health: context.health,
+    heap: context.heap,
     bootstrapRecords: loadBootstrapRecords(
       world.disk,
       fixed.metadataLogDir,

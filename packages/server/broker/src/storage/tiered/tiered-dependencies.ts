@@ -9,6 +9,7 @@ import type { MetadataView } from '../../base/metadata-view.ts'
 import type { HostedPartitions } from '../../replicas/partitions/hosted-partitions.ts'
 import type { AutoTopicCreation } from '../../controller/auto-topic-creation.ts'
 import type { ControllerChannel } from '../../controller/controller-channel.ts'
+import type { NodeHealth } from '../../base/node-health.ts'
 
 /** What tiered storage needs of the broker. */
 export interface TieredDependencies {
@@ -16,6 +17,7 @@ export interface TieredDependencies {
   readonly config: DynamicBrokerConfig
   readonly logging: LoggerLevels
   readonly registry: MetricRegistry
+  readonly health: NodeHealth
   readonly metadata: MetadataView
   readonly partitions: HostedPartitions
   readonly turn: ReplyTurn

@@ -18,6 +18,7 @@ import { Pool, Task, Timers } from './tasks.ts'
 import type { Tier } from './tier.ts'
 import { TieredReplica } from './tiered-replica.ts'
 import type { RunningTieredStorage, TieredDependencies } from './tiered-dependencies.ts'
+import { PROBE_MS, WatchedStore } from './watched-store.ts'
 
 const CHUNK_TTL_MS = 60_000
 const SWEEP_MS = 10_000
@@ -50,7 +51,8 @@ class TieredStorage implements RunningTieredStorage {
   readonly #purge: Purge
   readonly #purging: Task
 
-  constructor(dependencies: TieredDependencies, settings: TieredSettings, store: ObjectStore) {
+  constructor(dependencies: TieredDependencies, settings: TieredSettings, opened: ObjectStore) {
+    const store = new WatchedStore(opened, dependencies.world.clock)
     const tier = makeTier(dependencies, settings, store, (partition) =>
       this.#segmentsChanged(partition),
     )
@@ -72,6 +74,8 @@ class TieredStorage implements RunningTieredStorage {
     timers.every(intervalMs, () => this.#requestAll())
     if (retentionMs < intervalMs)
       timers.every(retentionMs, () => this.#all().forEach(({ tasks }) => tasks.retention.request()))
+    dependencies.health.add(() => store.conditions(config.static.nodeId))
+    timers.every(PROBE_MS, () => store.probe())
     timers.every(SWEEP_MS, () => [tier.chunks, tier.indexes].forEach((cache) => cache.sweep()))
     const watchSpace = (): void => {
       guard.check(this.#all())

@@ -1,0 +1,38 @@
+// Only for the `samsa` command: it replaces the process.
+import { readFileSync } from 'node:fs'
+import { containerLimitBytes, startFlag } from '@samsa/node-runtime/process-limits'
+
+const MIB = 2 ** 20
+/** What a node needs besides its heap, before it has buffers and services. */
+const BASE_MIB = 64
+/** Below the first a node cannot start. Beyond the second, memory is better used as page cache. */
+const HEAP_MIB = { least: 48, most: 4096 }
+
+/** The heap for a container: half of what the process does not need anyway. */
+function heapMibFor(containerBytes: number): number {
+  const half = Math.floor((containerBytes / MIB - BASE_MIB) / 2)
+  return Math.min(Math.max(half, HEAP_MIB.least), HEAP_MIB.most)
+}
+
+/**
+ * Gives the heap the limit that fits the container, unless the user has set one. Node's own choice
+ * ignores the limits of parent groups, and exceeds a small container: the kernel would then kill
+ * the node before it sheds load.
+ *
+ * V8 reads the limit only at its start, so this runs the same command again with the flag, in the
+ * same process. It returns if there is nothing to change.
+ */
+export function fitHeapToContainer(): void {
+  const isSet = ['max-old-space-size', 'max-old-space-size-percentage', 'max-heap-size'].some(
+    (name) => startFlag(name) !== undefined,
+  )
+  // The nodes of a local cluster share their container, and would lose the channel to their parent.
+  const containerBytes = isSet || process.connected ? undefined : containerLimitBytes()
+  if (containerBytes === undefined) return
+  const mib = heapMibFor(containerBytes)
+  // A launcher may have changed `process.argv`.
+  const [name = 'node', ...args] = readFileSync('/proc/self/cmdline', 'utf8')
+    .split('\0')
+    .slice(0, -1)
+  process.execve?.(process.execPath, [name, `--max-old-space-size=${mib}`, ...args], process.env)
+}

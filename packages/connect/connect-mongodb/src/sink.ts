@@ -1,7 +1,13 @@
 import { DataError, rejectRecord, RetriableError } from '@samsa/connect'
 import type { SinkRecord, SinkTask, SinkTaskContext } from '@samsa/connect'
 import { BSON, MongoBulkWriteError } from 'mongodb'
-import type { AnyBulkWriteOperation, BulkWriteResult, Collection } from 'mongodb'
+import type {
+  AnyBulkWriteOperation,
+  BulkWriteResult,
+  Collection,
+  Document,
+  ObjectId,
+} from 'mongodb'
 import { createClient, isTransient } from './client.ts'
 import { parseTopicConfig } from './settings.ts'
 import type { SinkConfig } from './settings.ts'
@@ -110,6 +116,9 @@ async function writeInOrder(
   }
 }
 
+/** The driver's types assume that each id is an ObjectId. */
+const idIn = (filter: Document): ObjectId => filter['_id'].$eq
+
 /**
  * A partial update does nothing if its document is missing. The result only has counts, so the
  * documents are looked up.
@@ -122,13 +131,18 @@ async function reportUnmatched(
 ): Promise<void> {
   const deletes = items.flatMap(({ write }) => ('deleteOne' in write ? [write.deleteOne] : []))
   if (matchedCount + upsertedCount + deletes.length >= items.length) return
-  const deleted = new Set(deletes.map(({ filter }) => BSON.EJSON.stringify(filter)))
-  const unmatched = new Set<SinkRecord>()
-  for (const { record, write } of items) {
-    const filter = 'updateOne' in write ? write.updateOne.filter : undefined
-    if (filter === undefined || deleted.has(BSON.EJSON.stringify(filter))) continue
-    if ((await collection.countDocuments(filter)) === 0) unmatched.add(record)
-  }
+  const updates = items.flatMap(({ record, write }) =>
+    'updateOne' in write ? { record, id: idIn(write.updateOne.filter) } : [],
+  )
+  const found = await collection
+    .find({ _id: { $in: updates.map(({ id }) => id) } }, { projection: { _id: 1 } })
+    .toArray()
+  const toKey = (id: unknown): string => BSON.EJSON.stringify(id)
+  const ids = [...found.map(({ _id }) => _id), ...deletes.map(({ filter }) => idIn(filter))]
+  const known = new Set(ids.map(toKey))
+  const unmatched = new Set(
+    updates.flatMap(({ record, id }) => (known.has(toKey(id)) ? [] : record)),
+  )
   for (const record of unmatched)
     skip(
       record,

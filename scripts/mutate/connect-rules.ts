@@ -79,7 +79,7 @@ export const connectRules: Readonly<Record<string, readonly Rule[]>> = {
   'connect-jdbc': [
     {
       line: 'its changes in order',
-      faults: [{ file: 'sink/writer.ts', code: 'return mayReorder ?', broken: 'return true ?' }],
+      faults: [{ file: 'sink/writer.ts', code: '(mayReorder ?', broken: '(true ?' }],
     },
     {
       line: 'an unwritten record',

@@ -51,7 +51,7 @@ export interface SqlType<K extends Kind = Kind> {
   readonly kind: K
   /** The digits of a decimal, or the number of bits. */
   readonly precision?: number | undefined
-  /** Undefined for a decimal whose values each have their own. */
+  /** The digits after the point, of a decimal or of seconds. Undefined if each value has its own. */
   readonly scale?: number | undefined
   readonly items?: SqlType
   /** The type for a new column if the server has it, such as that of an extension. */

@@ -87,7 +87,12 @@ export function columnText(rows: readonly Row[], column: Column, index: number):
   // Joining is much faster than quoting each cell, and is enough for most columns.
   if (cells.every((cell) => typeof cell === 'string' && !NEEDS_ESCAPE.test(cell)))
     return `{"${cells.join('","')}"}`
+  if (cells.every(isInteger)) return `{${cells.join(',')}}`
   return `{${cells.map(toElement).join(',')}}`
+}
+
+function isInteger(cell: Cell): boolean {
+  return typeof cell === 'bigint' || (Number.isInteger(cell) && !Object.is(cell, -0))
 }
 
 function toElement(cell: Cell): string {

@@ -44,7 +44,7 @@ const COLUMNS = `
     CASE typname WHEN 'money' THEN scale(0::money::numeric) ELSE modifier END
   FROM steps JOIN pg_type ON pg_type.oid = type JOIN pg_attribute ON attrelid = to_regclass($1) AND attnum = number
   LEFT JOIN pg_attrdef ON adrelid = attrelid AND adnum = attnum ORDER BY number, depth DESC`
-/** Foreign keys are triggers on both tables. */
+/** Foreign keys are triggers on both tables. The result is NULL for a missing table. */
 const INDEPENDENT = `
   SELECT bool_and(relkind IN ('r', 'p') AND NOT relhasrules
     AND (current_setting('session_replication_role') = 'replica' OR NOT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = c.oid))
@@ -156,7 +156,7 @@ export async function openPostgresql(address: ServerAddress): Promise<Database> 
     findType: async (name) =>
       (await run('SELECT to_regtype($1)', [name])).rows[0]?.[0] === null ? undefined : name,
     hasIndependentRows: async (table) =>
-      (await run(INDEPENDENT, [tableText(table)])).rows[0]?.[0] === 't',
+      (await run(INDEPENDENT, [tableText(table)])).rows[0]?.[0] !== 'f',
     cascades: async (table) => toCascades((await run(CASCADES, [tableText(table)])).rows),
     async isReferenced(deletion, cascade) {
       const { target, given, sameKey } = buildClauses(deletion)

@@ -1,7 +1,7 @@
 // Databases round or cut a value that its column cannot hold, without an error. These checks find
 // such values before they are sent.
 import { DataError, Decimal, floatHolds } from '@samsa/connect'
-import type { Capacity, Cell, Column, Row } from '../databases/database.ts'
+import type { Capacity, Cell, Column, Row, SqlType } from '../databases/database.ts'
 import type { FieldType } from './field-types.ts'
 
 type Holds = (cell: Cell) => boolean
@@ -16,10 +16,8 @@ export function compileCheck(
 ): (row: Row) => void {
   const checks = columns.flatMap((column, index) => {
     const { capacity, isGenerated } = column
-    const { kind } = types[index]!.items ?? types[index]!
-    const isSameFloat =
-      kind.startsWith('float') && kind === capacity?.kind && capacity.scale === undefined
-    if (capacity === undefined || isGenerated || isSameFloat) return []
+    if (capacity === undefined || isGenerated) return []
+    if (holdsAll(capacity, types[index]!.items ?? types[index]!)) return []
     const holdsOne = compileHolds(capacity, column.type)
     const holds: Holds = (cell) =>
       cell === null || (Array.isArray(cell) ? cell.every(holds) : holdsOne(cell))
@@ -29,6 +27,14 @@ export function compileCheck(
     for (const { column, index, holds } of checks)
       if (!holds(row[index] ?? null)) throw new DataError(explain(column))
   }
+}
+
+/** Whether no value of the type needs a check. */
+function holdsAll({ kind, scale }: Capacity, type: SqlType): boolean {
+  if (kind === 'decimal') return /^int\d/.test(type.kind) && (scale ?? 0) >= 0
+  if (kind === 'timestamp')
+    return type.kind === 'timestamp' && (type.scale ?? Infinity) <= (scale ?? 0)
+  return kind.startsWith('float') && kind === type.kind && scale === undefined
 }
 
 function explain({ name, type, capacity }: Column): string {

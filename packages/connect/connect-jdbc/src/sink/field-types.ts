@@ -104,7 +104,7 @@ function sparseText(struct: Struct): string {
 const logicalTypes = new Map<string | undefined, FieldType>([
   [logicalNames.date, { kind: 'date', toCell: fromDate(dayText) }],
   [logicalNames.time, { kind: 'time', toCell: (time: Date) => timeText(msOf(time) * 1000) }],
-  [logicalNames.timestamp, { kind: 'timestamp', toCell: fromDate(timestampText) }],
+  [logicalNames.timestamp, { kind: 'timestamp', scale: 3, toCell: fromDate(timestampText) }],
   [
     'io.debezium.time.IsoDate',
     {
@@ -125,8 +125,8 @@ const logicalTypes = new Map<string | undefined, FieldType>([
     'io.debezium.time.NanoTime',
     { kind: 'time', toCell: (nanos: bigint) => nanosText(Number(nanos)) },
   ],
-  ['io.debezium.time.Timestamp', { kind: 'timestamp', toCell: timestampIn(1n) }],
-  ['io.debezium.time.MicroTimestamp', { kind: 'timestamp', toCell: timestampIn(1000n) }],
+  ['io.debezium.time.Timestamp', { kind: 'timestamp', scale: 3, toCell: timestampIn(1n) }],
+  ['io.debezium.time.MicroTimestamp', { kind: 'timestamp', scale: 6, toCell: timestampIn(1000n) }],
   ['io.debezium.time.NanoTimestamp', { kind: 'timestamp', toCell: timestampIn(1_000_000n) }],
   ['io.debezium.time.ZonedTimestamp', { kind: 'instant', toCell: utcText }],
   ['io.debezium.time.ZonedTime', { kind: 'zonedTime' }],

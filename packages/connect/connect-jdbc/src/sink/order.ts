@@ -19,11 +19,11 @@ export function partitionOf({ originalTopic, originalPartition }: SinkRecord): s
   return `${originalTopic}-${originalPartition}`
 }
 
-/** Groups steps without changing their order. */
-export function toRuns(steps: readonly Step[], rules: RunRules): Run[] {
+/** Groups steps without changing their order. It stops after `maxRuns` and one more. */
+export function toRuns(steps: readonly Step[], rules: RunRules, maxRuns = Infinity): Run[] {
   const runs: [Step, ...Change[]][] = []
   const needsDistinctKeys = rules.writesAsSet && rules.operation !== 'insert'
-  const keys = new Set<string>()
+  const keys = new Set<Key>()
   for (const step of steps) {
     const run = runs.at(-1)
     const key = needsDistinctKeys && step.kind === 'write' ? keyOf(step) : undefined
@@ -32,6 +32,7 @@ export function toRuns(steps: readonly Step[], rules: RunRules): Run[] {
     if (hasRoom && !isRepeated && isAlike(run[0], step)) run.push(step)
     else {
       runs.push([step])
+      if (runs.length > maxRuns) break
       keys.clear()
     }
     if (key !== undefined) keys.add(key)
@@ -51,11 +52,19 @@ function isAlike(first: Step, step: Step): step is Change {
     : first.layout.keyNames === step.layout.keyNames
 }
 
-/** The same key can be a number in one version of a schema and a bigint in the next. */
-export function keyOf({ row, layout: { keyCount } }: Change): string {
-  return keyCount === 1 && typeof row[0] !== 'object'
-    ? String(row[0])
-    : toJson(row.slice(0, keyCount))
+type Key = string | number
+
+/**
+ * The same key can be a number in one version of a schema and a bigint in the next. Integers stay
+ * numbers where that is exact, which a Set finds faster than strings.
+ */
+export function keyOf({ row, layout: { keyCount } }: Change): Key {
+  const cell = row[0]
+  if (keyCount !== 1 || typeof cell === 'object') return toJson(row.slice(0, keyCount))
+  const number = Number(cell)
+  const isInteger =
+    Number.isSafeInteger(number) && (typeof cell !== 'string' || String(number) === cell)
+  return isInteger ? number : String(cell)
 }
 
 /**
@@ -68,16 +77,16 @@ export function condense(steps: readonly Step[], rules: RunRules): Step[] {
   let section: Change[] = []
   let written: Change | undefined
   const endSection = (): void => {
-    const keys = section.map(keyOf)
-    /** For each key, the index of its last change that makes the earlier ones irrelevant. */
-    const validFrom = new Map<string, number>()
-    for (const [index, change] of section.entries()) {
-      if (change.kind === 'delete') result.push(change)
-      if (change.kind === 'delete' || replaces) validFrom.set(keys[index]!, index)
+    /** The keys with a later change that makes the earlier ones irrelevant. */
+    const replaced = new Set<Key>()
+    const writes: Change[] = []
+    for (const change of section.toReversed()) {
+      const key = keyOf(change)
+      if (change.kind === 'write' && !replaced.has(key)) writes.push(change)
+      if (change.kind === 'delete' || replaces) replaced.add(key)
     }
-    for (const [index, change] of section.entries())
-      if (change.kind === 'write' && index >= (validFrom.get(keys[index]!) ?? 0))
-        result.push(change)
+    for (const change of section) if (change.kind === 'delete') result.push(change)
+    for (const change of writes.reverse()) result.push(change)
     section = []
     written = undefined
   }
@@ -107,7 +116,7 @@ export function inSourceOrder(steps: readonly Step[]): readonly Step[] {
       record.originalPartition === first?.originalPartition &&
       record.originalTopic === first.originalTopic,
   )
-  if (isOnePartition) return steps
+  if (isOnePartition || !steps.some(({ record }) => sourceOf(record))) return steps
   const reached = new Map<string, Place>()
   const placed = steps.map((step) => {
     const partition = partitionOf(step.record)

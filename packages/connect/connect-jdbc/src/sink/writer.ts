@@ -219,11 +219,12 @@ export class RowWriter {
   async #plan(database: Database, steps: readonly Step[]): Promise<Run[]> {
     const { operation, batchSize } = this.#options
     const rules = { operation, batchSize, writesAsSet: database.writesAsSet }
-    const runs = toRuns(steps, rules)
-    const tables = new Set(runs.map(([{ table }]) => table))
+    const tables = new Set<string>()
+    for (const { table } of steps) tables.add(table)
+    const runs = toRuns(steps, rules, FEW_RUNS * tables.size)
     if (runs.length <= FEW_RUNS * tables.size) return runs
     const mayReorder = await this.#tables.areIndependent(database, tables)
-    return mayReorder ? toRuns(condense(steps, rules), rules) : runs
+    return toRuns(mayReorder ? condense(steps, rules) : steps, rules)
   }
 
   /** Tables are changed first, because MariaDB commits when it changes one. */

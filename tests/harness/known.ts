@@ -260,8 +260,53 @@ const NULL_RECORDS =
   'Apache Kafka throws again while it builds its error response, and never responds; ' +
   'Samsa responds with INVALID_RECORD'
 
+/** A boolean at the end of the keys of a Connect plugin. */
+const addedKey = (name: string, initial: boolean, importance = 'MEDIUM'): Replacement => {
+  const key = {
+    default_value: String(initial),
+    dependents: [],
+    display_name: name,
+    documentation: '…',
+    group: null,
+    importance,
+    name,
+    order_in_group: -1,
+    required: false,
+    type: 'BOOLEAN',
+    width: 'NONE',
+  }
+  return [/\n\]$/, `,${JSON.stringify([key], null, 1).slice(1)}`]
+}
+
+const keepsNull: Replacement = [/"true"(?=,[^}]*"name": "replace.null.with.default")/, '"false"']
+
+const pluginKeys = (plugins: string, ...replacements: Replacement[]): KnownDifference => ({
+  suites: ['connect-rest'],
+  step: new RegExp(`^GET /connector-plugins/([\\w.]+\\.)?(${plugins})(\\$Value)?/config`),
+  why: 'our plugins change no value unless a key allows it (docs/develop/connect-data.md)',
+  replacements,
+})
+
 const known: readonly KnownDifference[] = [
   ...debezium,
+  pluginKeys(
+    '(Extract|Insert|Mask|Replace)Field|HeaderFrom|SetSchemaMetadata|ValueToKey',
+    keepsNull,
+  ),
+  pluginKeys('Flatten', addedKey('replace.null.with.default', false)),
+  pluginKeys('Cast|TimestampConverter', keepsNull, addedKey('rounding.enabled', false)),
+  pluginKeys(
+    'Json|JsonConverter',
+    keepsNull,
+    addedKey('json.fail.unknown.properties', true, 'LOW'),
+    addedKey('rounding.enabled', false, 'LOW'),
+  ),
+  {
+    suites: ['connect-rest'],
+    step: /^validate .*"producer.override.unknown"/,
+    why: 'an unknown key gets a warning',
+    replacements: [['"offsets.topic"', '"offsets.topic",\n  "Warnings"']],
+  },
   {
     suites: ['connect-rest'],
     step: /^until folder RUNNING,RUNNING$/,

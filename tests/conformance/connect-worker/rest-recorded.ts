@@ -52,7 +52,7 @@ export const restRecorded: Suite = {
           log,
           `${name}: ${step}`,
           withoutWording(actual),
-          withoutWording(keepingNull(result)),
+          withoutWording(keepingValues(step, result)),
         )
       }
       for (const left of (await send(run, 'GET', '/connectors')).body as string[])
@@ -184,12 +184,13 @@ function normalise({ url, folder, topic, connector }: Run, result: unknown): unk
   })
 }
 
-/** Unlike Apache Kafka's, our plugins keep null by default. */
-function keepingNull(result: unknown): unknown {
-  if (result === undefined) return undefined
-  return JSON.parse(JSON.stringify(result), (_key, value) =>
-    value?.name === 'replace.null.with.default' ? { ...value, default_value: 'false' } : value,
-  )
+/** Unlike Apache Kafka's, our Cast keeps null by default, and has a key that lets it round. */
+function keepingValues(step: string, result: unknown): unknown {
+  if (!step.endsWith('Cast$Value/config')) return result
+  const { body, ...rest } = result as { body: readonly [object, object] }
+  const nulls = { ...body[1], default_value: 'false' }
+  const rounding = { ...nulls, name: 'rounding.enabled', display_name: 'rounding.enabled' }
+  return { ...rest, body: [body[0], nulls, rounding] }
 }
 
 /** Removes the messages of errors, and the documentation of keys. */

@@ -280,7 +280,7 @@ const webConsole = [
   ),
   api('monitor', 'directories', { broker: 1 }),
   api('monitor', 'planReassignment'),
-  api('monitor', 'planBalance', { measureMs: 0 }),
+  api('admin', 'planBalance', { measureMs: 0 }),
   api('admin', 'runBalancer', { measureMs: 0 }),
   api('admin', 'setDelays', { ...topic, isEnabled: false }),
   api('monitor', 'backups', {}, NOT_THERE),

@@ -1,7 +1,7 @@
 // Attaches data to objects that belong to others. A private field does that several times faster
 // than a WeakMap, and is just as invisible: it is not listed, compared or copied.
 
-export interface HiddenField<T> {
+interface HiddenField<T> {
   get(holder: unknown): T | undefined
   set(holder: object, value: T): void
 }

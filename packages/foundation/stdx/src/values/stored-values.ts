@@ -3,8 +3,7 @@
 //
 // A value that the serde's own format holds exactly is written in that format. Any other is JSON:
 //   {"$samsa":"output","output":…,"input":…}  typed JSON; `input` if a sink could not derive it
-//   {"$samsa":"output","record":…,"output":…} the input's own bytes in base64, if it
-//                                             hides content such as unknown fields
+//   {"$samsa":"output","record":…,"output":…} the input in the serde's format, in base64
 //   {"$samsa":"input","input":…}              for outputs with instances of the program's classes
 import { unlessThrown } from '../errors.ts'
 import { hasSpelledNumbers, parseExactJson, stringifyExactJson } from '../lossless-json.ts'
@@ -13,7 +12,7 @@ import { copyData, isLiteral, listAdditions, mapProperties, toJsonForm } from '.
 import type { Properties } from './plain-data.ts'
 import { findDifference, fromTypedJson, sortDeeply, toTypedJson, TYPE_TAG } from './typed-json.ts'
 import { findOrigin } from './validator.ts'
-import type { Validator } from './validator.ts'
+import type { Origin, Validator } from './validator.ts'
 
 const ENVELOPE = `{"${TYPE_TAG}":`
 const BEFORE_RECORD = Buffer.from(`${ENVELOPE}"output","record":"`)
@@ -86,7 +85,7 @@ export class StoredValues<Context> {
     const plain = own !== undefined && own.snapshot === undefined ? own.input : output
     const exact = isInputLost ? undefined : this.#format.writeExactly(plain, context)
     if (exact !== undefined) return exact
-    const record = this.#writeHiddenContent(output, own !== undefined, context)
+    const record = this.#writeRecord(output, own, context)
     const input = isInputLost && record === undefined ? own.input : undefined
     return writeEnvelope(output, input, record) ?? this.#writeInput(output, record)
   }
@@ -127,11 +126,16 @@ export class StoredValues<Context> {
     return defaults.length === listAdditions(input, output).length
   }
 
-  /** Typed JSON keeps the digits of numbers, but nothing else that a value hides. */
-  #writeHiddenContent(output: unknown, isUnchanged: boolean, context: Context): Buffer | undefined {
-    const source = isUnchanged ? findOrigin(output)?.input : output
-    const hidesFields = (findHiddenFormat(source) ?? 'JSON') !== 'JSON'
-    if (!hidesFields && !(isUnchanged && hasSpelledNumbers(source))) return undefined
+  /**
+   * The input in the serde's format, if typed JSON would not do: that keeps the digits of numbers
+   * but no other hidden content, and a later schema cannot resolve it.
+   */
+  #writeRecord(output: unknown, origin: Origin | undefined, context: Context): Buffer | undefined {
+    const isNeeded =
+      origin === undefined
+        ? (findHiddenFormat(output) ?? 'JSON') !== 'JSON'
+        : this.#validator.carrier.isJson !== true || hasSpelledNumbers(origin.input)
+    if (!isNeeded) return undefined
     const input = unlessThrown(() => this.#validator.invert(output))
     if (input !== undefined) return this.#format.write(input, context)
     throw this.#validator.carrier.createError(

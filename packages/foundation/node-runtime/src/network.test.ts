@@ -358,10 +358,10 @@ test(
 )
 
 test('a host name is looked up', async () => {
-  assert.equal(
-    await new Promise((found) => createNodeNetwork().lookUp?.('localhost', found)),
-    '127.0.0.1',
+  const addresses = await new Promise<readonly string[]>((found) =>
+    createNodeNetwork().lookUp?.('localhost', found),
   )
+  assert.ok(addresses.includes('127.0.0.1'), addresses.join())
 })
 
 test('the end of a write tells whether its bytes were dropped', async () => {

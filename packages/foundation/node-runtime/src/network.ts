@@ -1,7 +1,7 @@
-import { lookup } from 'node:dns'
-import { connect, createServer } from 'node:net'
-import type { Socket } from 'node:net'
+import { connect, createServer, isIP } from 'node:net'
+import type { LookupFunction, Socket } from 'node:net'
 
+import { NetworkError } from '@samsa/ports'
 import type {
   ConnectionHandler,
   ListenAddress,
@@ -13,6 +13,7 @@ import type {
 
 import { NodeConnection, plainAddress } from './connection.ts'
 import { descriptorLimit } from './descriptors.ts'
+import { nodeNames, passAddresses } from './names/resolver.ts'
 import { networkError } from './network-error.ts'
 import { sharedRead, withSharedRead } from './read-buffer.ts'
 import { AcceptedTlsConnection } from './tls/accepted-tls-connection.ts'
@@ -30,9 +31,7 @@ export function createNodeNetwork(readMode: ReadMode = 'shared'): Network {
     listen: (address, handlers) => listen(address, handlers, readMode),
     connect: connectTo,
     lookUp: (host, found) =>
-      lookup(host, { order: 'ipv4first' }, (error, address) =>
-        found(error === null ? address : undefined),
-      ),
+      isIP(host) === 0 ? nodeNames.lookUp(host, found) : process.nextTick(found, [host]),
     tlsContext: (settings) => new NodeTlsContext(settings),
   }
 }
@@ -60,7 +59,14 @@ function listen(address: ListenAddress, handlers: ListenHandlers, readMode: Read
     start(accepted, address, handlers, readMode, release)
   })
   const { host, port, backlog = 50 } = address
-  server.listen(host === '' ? { port, backlog } : { port, backlog, host })
+  if (host === '') server.listen({ port, backlog })
+  else if (isIP(host) !== 0) server.listen({ port, backlog, host })
+  else
+    nodeNames.lookUp(host, ([first], problem) => {
+      if (closing) return
+      if (first !== undefined) server.listen({ port, backlog, host: first })
+      else server.emit('error', new NetworkError('ENOTFOUND', `ENOTFOUND ${host}: ${problem}`))
+    })
   return {
     close(closed) {
       closing = true
@@ -134,10 +140,21 @@ function connectTo(address: RemoteAddress, handler: ConnectionHandler): NodeConn
   const deliver = (chunk: Uint8Array): void => connection.deliver(chunk)
   const { host, port, tls } = address
   const onread = sharedRead(deliver)
-  const socket =
+  let stopDialing: (() => void) | undefined
+  // Node calls it only for a name, and tries its addresses in turn, each but the last for a moment.
+  const lookup: LookupFunction = (_host, { all }, found) => {
+    stopDialing = nodeNames.dial(host, {
+      resolving: (isResolving) => handler.resolving?.(isResolving),
+      // The socket may have no listener for errors yet.
+      connect: (addresses) => process.nextTick(passAddresses, addresses, all, found),
+      fail: (error) => socket.destroy(error),
+    })
+  }
+  const socket: Socket =
     tls === undefined
-      ? connect({ host, port, onread })
-      : NodeTlsContext.of(tls).connect(host, port, onread)
+      ? connect({ host, port, onread, lookup })
+      : NodeTlsContext.of(tls).connect(host, port, { onread, lookup })
+  for (const event of ['connect', 'close']) socket.once(event, () => stopDialing?.())
   socket.setNoDelay(true).setKeepAlive(true, KEEP_ALIVE_IDLE_MS)
   const connection = new NodeConnection(socket, { host, port, connected: false })
   connection.handler = handler

@@ -1,5 +1,6 @@
 import type { IncomingMessage } from 'node:http'
 import type { Web } from '@samsa/ports'
+import { lookUpCached } from './names/resolver.ts'
 import { NodeTlsContext } from './tls/tls-context.ts'
 
 const MAX_RESPONSE_BYTES = 1024 * 1024
@@ -28,6 +29,7 @@ export const nodeWeb: Web = {
       method,
       headers,
       agent: false,
+      lookup: lookUpCached,
       signal: signal ? AbortSignal.any([timeout, signal]) : timeout,
     }
     const secure = tls === undefined ? {} : { secureContext: new NodeTlsContext(tls).secureContext }

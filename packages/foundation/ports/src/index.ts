@@ -7,6 +7,8 @@ export type { Completion, Disk, File, FileStat, Lock, OpenOptions } from './disk
 export type { Heap, MemoryUsage } from './heap.ts'
 export type { LogFields, Logger, LoggerLevels, LogLevel } from './logger.ts'
 export type { Memory } from './memory.ts'
+export { NameCache } from './name-cache.ts'
+export type { Dialer, Resolved, Resolver } from './name-cache.ts'
 export { NetworkError, withTls } from './network.ts'
 export type {
   Connection,
@@ -23,6 +25,8 @@ export type {
 export { ObjectStoreError } from './object-store.ts'
 export type { ByteRange, ListedObject, ObjectStore } from './object-store.ts'
 export type { Random } from './random.ts'
+export { staggeredRace } from './staggered-race.ts'
+export type { RaceOptions } from './staggered-race.ts'
 export { throttledLogger } from './throttled-logger.ts'
 export { TLS_FAILED, TlsSettingsError } from './tls.ts'
 export type {

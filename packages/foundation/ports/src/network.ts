@@ -14,14 +14,15 @@ export interface Network {
   /**
    * Starts connecting; the handler's `opened` or `closed` is called later. If the other machine
    * vanishes while all that was sent has arrived, TCP's keep-alive closes the connection after
-   * about 20 seconds.
+   * about 20 seconds. Host names are resolved through a `NameCache`.
    */
   connect(address: RemoteAddress, handler: ConnectionHandler): Connection
   /**
-   * Finds the first address of a host name, IPv4 before IPv6; undefined if it has none. Calls
-   * `found` later. Absent without a resolver.
+   * Looks a host name up, which also prepares connections to it. Calls `found` later with its
+   * addresses, or with the last good ones if the lookup fails, or with none. `problem` says what
+   * was wrong, such as "the name server 10.0.0.2 does not respond". Absent without a resolver.
    */
-  lookUp?(host: string, found: (address: string | undefined) => void): void
+  lookUp?(host: string, found: (addresses: readonly string[], problem?: string) => void): void
   /** Loads keys and certificates. Throws a TlsSettingsError. */
   tlsContext(settings: TlsSettings): TlsContext
 }
@@ -35,6 +36,7 @@ export function withTls(network: Network, current: () => TlsContext): Network {
     listen: (address, handlers) => network.listen({ ...address, tls: current }, handlers),
     connect: (address, handler) => network.connect({ ...address, tls: current() }, handler),
     tlsContext: (settings) => network.tlsContext(settings),
+    ...(network.lookUp && { lookUp: network.lookUp.bind(network) }),
   }
 }
 
@@ -84,6 +86,12 @@ export interface Listener {
 }
 
 export interface ConnectionHandler {
+  /**
+   * An outgoing connection begins, or ceases, to wait for the first addresses of its host name.
+   * That time should not count for timeouts; the resolver has its own. It may be called before
+   * `connect` returns.
+   */
+  resolving?(isResolving: boolean): void
   /** An outgoing connection is ready, or an accepted one has completed its TLS handshake. */
   opened?(): void
   /**

@@ -39,7 +39,7 @@ export interface RpcClientOptions {
   readonly clientId: string
   /**
    * The timeout of a request, from the call of `send`. As in Kafka's clients, a timeout closes the
-   * connection.
+   * connection, and the lookup of the host's name counts for no timeout.
    */
   readonly requestTimeoutMs: number
   readonly connectTimeoutMs: number
@@ -115,9 +115,11 @@ export class RpcClient {
   #timer: Timer | undefined
   #timerAtMs = Infinity
   #openDeadlineMs: number
+  /** Set while the connection waits for the addresses of its host. */
+  #resolvingSinceMs: number | undefined
   /** Set while the broker throttles this connection. */
   #throttle: { readonly untilMs: number; readonly timer: Timer } | undefined
-  #hasData = false
+  #reads = 0
   /** The authentication that must be repeated before the first request after `dueMs`. */
   #nextAuthentication:
     | { readonly authentication: RpcAuthentication; readonly dueMs: number }
@@ -144,6 +146,7 @@ export class RpcClient {
     )
     this.#openDeadlineMs = options.clock.monotonicMs() + options.connectTimeoutMs
     const handler: ConnectionHandler = {
+      resolving: (isResolving) => this.#resolving(isResolving),
       opened: () => this.#opened(),
       data: (chunk) => this.#data(chunk),
       closed: (error) => this.#closed(error),
@@ -158,6 +161,11 @@ export class RpcClient {
 
   get isClosed(): boolean {
     return this.#state === 'closed'
+  }
+
+  /** How often bytes have arrived. */
+  get reads(): number {
+    return this.#reads
   }
 
   get inFlight(): number {
@@ -310,9 +318,9 @@ export class RpcClient {
     this.#throttle = { untilMs: nowMs + throttleMs, timer }
   }
 
-  /** Closes the connection. Pending requests fail. */
-  close(): void {
-    this.#end(undefined)
+  /** Closes the connection. Pending requests fail, with `error` if there is one. */
+  close(error?: RpcError): void {
+    this.#end(error)
   }
 
   get #unsettled(): (Pending | Unwritten)[] {
@@ -326,7 +334,8 @@ export class RpcClient {
   }
 
   #deadlineAfter(timeoutMs: number): number {
-    return Math.max(this.#options.clock.monotonicMs(), this.#throttle?.untilMs ?? 0) + timeoutMs
+    const nowMs = this.#resolvingSinceMs ?? this.#options.clock.monotonicMs()
+    return Math.max(nowMs, this.#throttle?.untilMs ?? 0) + timeoutMs
   }
 
   #submit({ apiKey }: MessageSchema, frame: Uint8Array[], pending?: Pending): void {
@@ -381,6 +390,17 @@ export class RpcClient {
     })
   }
 
+  /** The time of all deadlines stands still during the lookup. */
+  #resolving(isResolving: boolean): void {
+    const nowMs = this.#options.clock.monotonicMs()
+    const waitedMs = nowMs - (this.#resolvingSinceMs ?? nowMs)
+    this.#resolvingSinceMs = isResolving ? nowMs : undefined
+    if (isResolving || this.#state === 'closed') return
+    this.#openDeadlineMs += waitedMs
+    this.#watch(this.#openDeadlineMs)
+    for (const call of this.#unsettled) this.#watch((call.deadlineMs += waitedMs))
+  }
+
   #opened(): void {
     if (this.#state !== 'connecting') return
     this.#state = 'open'
@@ -390,10 +410,9 @@ export class RpcClient {
   }
 
   #data(chunk: Uint8Array): void {
-    if (!this.#hasData) {
+    if (this.#reads++ === 0) {
       const foreign = foreignPeer(chunk)
       if (foreign !== undefined) return this.#end(new RpcError('foreign', foreign))
-      this.#hasData = true
     }
     this.#frames.push(chunk)
     const { rejectedBytes } = this.#frames
@@ -472,6 +491,7 @@ export class RpcClient {
 
   #expire(): void {
     this.#timerAtMs = Infinity
+    if (this.#resolvingSinceMs !== undefined) return
     const nowMs = this.#options.clock.monotonicMs()
     let nextMs = this.#openDeadlineMs
     if (nextMs <= nowMs) {

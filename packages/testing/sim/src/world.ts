@@ -1,7 +1,9 @@
+import { NameCache } from '@samsa/ports'
 import type { Clock, Network, Random, World } from '@samsa/ports'
 
 import { SimCompute } from './compute.ts'
 import { MemoryDisk } from './disk/memory-disk.ts'
+import { needsNoLookup } from './network/name-server.ts'
 import { SimTlsContext } from './network/tls.ts'
 import type { SimProcess } from './process.ts'
 import type { Simulation } from './simulation.ts'
@@ -27,9 +29,14 @@ export function createSimWorld(simulation: Simulation, process: SimProcess): Wor
       ),
     }),
   }
+  const names = new NameCache(clock, simulation.network.nameServer.resolverOf(process))
   const network: Network = {
     listen: (address, handlers) => simulation.network.listen(process, address, handlers),
-    connect: (address, handler) => simulation.network.connect(process, address, handler),
+    connect: (address, handler) => simulation.network.connect(process, address, handler, names),
+    lookUp(host, found) {
+      if (!needsNoLookup(host)) return names.lookUp(host, found)
+      process.later(0, 'lookup', () => found([host === 'localhost' ? '127.0.0.1' : host]))
+    },
     tlsContext: (settings) => new SimTlsContext(settings, wallMs),
   }
   const own = prng.fork()

@@ -55,6 +55,7 @@ export function tappedNetwork(network: Network, clock: Clock, listener: WireList
   return {
     listen: (address, handlers) => network.listen(address, handlers),
     tlsContext: (settings) => network.tlsContext(settings),
+    ...(network.lookUp && { lookUp: network.lookUp.bind(network) }),
     connect(address, handler) {
       const tap = new ConnectionTap(address, clock, listener)
       const connection = network.connect(address, tap.handler(handler))
@@ -93,6 +94,7 @@ class ConnectionTap {
 
   handler(inner: ConnectionHandler): ConnectionHandler {
     return {
+      resolving: (isResolving) => inner.resolving?.(isResolving),
       opened: () => inner.opened?.(),
       data: (chunk) => {
         this.#responses.push(chunk)

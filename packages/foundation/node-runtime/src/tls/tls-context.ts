@@ -1,6 +1,6 @@
 import type { X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
-import type { OnReadOpts } from 'node:net'
+import type { LookupFunction, OnReadOpts } from 'node:net'
 import type { ConnectionOptions, SecureContext, TLSSocket } from 'node:tls'
 
 import { TlsSettingsError } from '@samsa/ports'
@@ -85,13 +85,18 @@ export class NodeTlsContext implements TlsContext {
   }
 
   /** Starts a connection. The socket emits `secureConnect` when the server is verified. */
-  connect(host: string, port: number, onread: OnReadOpts): TLSSocket {
+  connect(
+    host: string,
+    port: number,
+    { onread, lookup }: { onread: OnReadOpts; lookup: LookupFunction },
+  ): TLSSocket {
     const server = `${host}:${port}`
     const options = {
       secureContext: this.secureContext,
       session: this.#sessions.get(server),
       // Hosted clusters route by this name (SNI), which must not be an address (RFC 6066, 3).
       servername: isIP(host) === 0 ? host : undefined,
+      lookup,
       ...this.#connectOptions,
       host,
       port,

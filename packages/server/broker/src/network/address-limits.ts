@@ -28,7 +28,8 @@ export class AddressLimits {
     this.#index()
     for (const host of byHost.keys()) {
       if (host === '' || host === 'localhost' || parseAddress(host) !== undefined) continue
-      this.#network.lookUp?.(host, (address) => {
+      this.#network.lookUp?.(host, (addresses) => {
+        const address = addresses.find((found) => !found.includes(':')) ?? addresses[0]
         if (address === undefined)
           this.#logger.warn('A host name in max.connections.per.ip.overrides cannot be resolved', {
             host,

@@ -23,6 +23,8 @@ export class SimEndpoint implements Connection {
   peer: SimEndpoint | undefined
   out: Flow | undefined
   paused = false
+  /** Ends the lookups of an outgoing connection. */
+  stopDialing: (() => void) | undefined
   /** `ending`: this side has ended the connection, and pending bytes are still being sent. */
   state: 'connecting' | 'open' | 'ending' | 'closed' = 'connecting'
   #awaitsDrain = false
@@ -52,6 +54,7 @@ export class SimEndpoint implements Connection {
   opened(): void {
     if (this.state !== 'connecting') return
     this.state = 'open'
+    this.stopDialing?.()
     this.handler.opened?.()
     for (const { chunks, released } of this.#early.splice(0)) this.#send(chunks, released)
     this.#maybeDrained()
@@ -122,6 +125,7 @@ export class SimEndpoint implements Connection {
   close(error: NetworkError | undefined): void {
     if (this.state === 'closed') return
     this.state = 'closed'
+    this.stopDialing?.()
     this.#release(this.out?.dropWaiting() ?? [], true)
     this.#release(
       this.#early.splice(0).flatMap(({ released }) => released ?? []),

@@ -2,6 +2,7 @@ import type {
   ListenAddress,
   Listener,
   ListenHandlers,
+  NameCache,
   RemoteAddress,
   ConnectionHandler,
 } from '@samsa/ports'
@@ -14,6 +15,7 @@ import type { SimProcess } from '../process.ts'
 import type { Trace } from '../trace.ts'
 import { SimEndpoint } from './endpoint.ts'
 import type { Flow } from './flow.ts'
+import { needsNoLookup, SimNameServer } from './name-server.ts'
 import { handshake } from './tls.ts'
 
 export interface NetworkOptions {
@@ -42,6 +44,7 @@ export class SimNetwork {
   latencyMs: { readonly min: number; readonly max: number }
   retransmissionTimeoutMs: number
   connectTimeoutMs: number
+  readonly nameServer: SimNameServer
   readonly #queue: EventQueue
   readonly #prng: Prng
   readonly #trace: Trace
@@ -66,6 +69,7 @@ export class SimNetwork {
     this.#prng = prng
     this.#trace = trace
     this.#nodes = nodes
+    this.nameServer = new SimNameServer(nodes)
     this.latencyMs = options.latencyMs ?? { min: 0.1, max: 2 }
     this.retransmissionTimeoutMs = options.retransmissionTimeoutMs ?? 60_000
     this.connectTimeoutMs = options.connectTimeoutMs ?? 20_000
@@ -148,7 +152,12 @@ export class SimNetwork {
     }
   }
 
-  connect(process: SimProcess, address: RemoteAddress, handler: ConnectionHandler): SimEndpoint {
+  connect(
+    process: SimProcess,
+    address: RemoteAddress,
+    handler: ConnectionHandler,
+    names: NameCache,
+  ): SimEndpoint {
     const endpoint = new SimEndpoint(this, process)
     endpoint.isOutgoing = true
     endpoint.handler = handler
@@ -158,9 +167,18 @@ export class SimNetwork {
     endpoint.localHost = process.node.address
     endpoint.localPort = this.#freePort()
     this.#endpoints.add(endpoint)
-    const target = this.#resolve(process.node, address.host)
-    if (target === undefined) process.later(1, 'connect', () => endpoint.fail('ENOTFOUND'))
-    else this.#synchronise(endpoint, target, this.#queue.nowMs + this.connectTimeoutMs, 1000)
+    const connect = ([host = '']: readonly string[]): void => {
+      const target = this.#resolve(process.node, host)
+      if (target === undefined) process.later(1, 'connect', () => endpoint.fail('EHOSTUNREACH'))
+      else this.#synchronise(endpoint, target, this.#queue.nowMs + this.connectTimeoutMs, 1000)
+    }
+    if (needsNoLookup(address.host)) connect([address.host])
+    else
+      endpoint.stopDialing = names.dial(address.host, {
+        resolving: (isResolving) => handler.resolving?.(isResolving),
+        connect,
+        fail: (error) => endpoint.close(error),
+      })
     return endpoint
   }
 
@@ -359,7 +377,7 @@ export class SimNetwork {
 
   #resolve(from: SimNode, host: string): SimNode | undefined {
     if (host === 'localhost' || host === '127.0.0.1' || host === '::1') return from
-    return this.#nodes.find((node) => node.name === host || node.address === host)
+    return this.#nodes.find((node) => node.address === host)
   }
 
   #freePort(): number {

@@ -75,6 +75,7 @@ export class RunNetwork implements Network {
 
   #watch(connection: Connection | undefined, handler: ConnectionHandler): ConnectionHandler {
     const watched: ConnectionHandler = {
+      resolving: (isResolving) => this.#unlessOver(() => handler.resolving?.(isResolving)),
       opened: () => this.#unlessOver(() => handler.opened?.()),
       data: (chunk) => {
         if (!this.#isOver) handler.data(chunk)

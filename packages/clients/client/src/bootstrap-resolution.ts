@@ -1,3 +1,4 @@
+import type { Network } from '@samsa/ports'
 import type { BrokerAddress } from './bootstrap.ts'
 
 /**
@@ -7,15 +8,18 @@ import type { BrokerAddress } from './bootstrap.ts'
  * then fails.
  */
 export async function canonicalServers(
+  network: Network,
   servers: readonly BrokerAddress[],
 ): Promise<BrokerAddress[]> {
-  const { lookup, reverse } = await import('node:dns/promises')
+  const { reverse } = await import('node:dns/promises')
   const resolved = await Promise.all(
     servers.map(async (server) => {
-      const addresses = await lookup(server.host, { all: true }).catch(() => [])
+      const addresses = await new Promise<readonly string[]>((resolve) =>
+        network.lookUp === undefined ? resolve([]) : network.lookUp(server.host, resolve),
+      )
       if (addresses.length === 0) return [server]
       return await Promise.all(
-        addresses.map(async ({ address }) => {
+        addresses.map(async (address) => {
           const [name] = await reverse(address).catch((): string[] => [])
           return { host: name ?? address, port: server.port }
         }),

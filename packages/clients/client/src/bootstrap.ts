@@ -23,3 +23,8 @@ export function parseBootstrapServers(text: string): BrokerAddress[] {
     return { host, port }
   })
 }
+
+/** `host:port` */
+export function addressKey({ host, port }: BrokerAddress): string {
+  return `${host}:${port}`
+}

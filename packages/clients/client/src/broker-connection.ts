@@ -29,6 +29,10 @@ export interface ConnectionOptions {
   readonly meant?: { readonly clusterId: string; readonly nodeId: number } | undefined
   readonly sasl?: SaslClient | undefined
   readonly impersonation?: string | undefined
+  /** Ends the attempt to connect. It must not be aborted once the connection is open. */
+  readonly signal?: AbortSignal
+  /** Called with each request. */
+  readonly waits?: () => void
 }
 
 /** The features of the cluster, from the ApiVersions response (KIP-584). */
@@ -46,6 +50,8 @@ const API_VERSIONS = { request: ApiVersionsRequest, response: ApiVersionsRespons
 const FIRST_API_VERSIONS = { ...API_VERSIONS, readResponseVersion }
 const IMPERSONATE = { request: SaslAuthenticateRequest, response: SaslAuthenticateResponse }
 const SOFTWARE = { clientSoftwareName: 'samsa', clientSoftwareVersion: VERSION }
+/** JoinGroup may take minutes, but most groups form within this time. */
+const USUAL_JOIN_MS = 5000
 const OURS = parseVersions(ApiVersionsRequest.validVersions)
 
 /** One connection to a broker whose API versions are known. */
@@ -54,6 +60,7 @@ export class BrokerConnection {
   readonly features: BrokerFeatures
   readonly #rpc: RpcClient
   readonly #world: World
+  readonly #waits: (() => void) | undefined
   readonly #versions: ReadonlyMap<number, { readonly lowest: number; readonly highest: number }>
   /**
    * The newest common version by request schema. It does not change during the life of a
@@ -62,17 +69,19 @@ export class BrokerConnection {
   readonly #chosen = new Map<MessageSchema, number | undefined>()
   #hasResponded = false
   #hasCast = false
+  #heldUntilMs = 0
   lastUsedMs: number
 
   private constructor(
     address: BrokerAddress,
     rpc: RpcClient,
-    world: World,
+    { world, waits }: ConnectionOptions,
     versions: ApiVersionsResponse,
   ) {
     this.address = address
     this.#rpc = rpc
     this.#world = world
+    this.#waits = waits
     this.#versions = new Map(
       versions.apiKeys.map((key) => [
         key.apiKey,
@@ -108,7 +117,7 @@ export class BrokerConnection {
       rpc.close()
       throw new KafkaClientError(versions.errorCode)
     }
-    const connection = new BrokerConnection(address, rpc, options.world, versions)
+    const connection = new BrokerConnection(address, rpc, options, versions)
     if (options.sasl !== undefined) {
       await rpc
         .authenticate(saslAuthentication(options.sasl, versions, options.world.random))
@@ -145,6 +154,16 @@ export class BrokerConnection {
   /** The number of requests without a response yet. */
   get inFlight(): number {
     return this.#rpc.inFlight
+  }
+
+  /** A number that grows whenever bytes arrive. */
+  get progress(): number {
+    return this.#rpc.reads
+  }
+
+  /** Whether the broker may still be holding a request on purpose, such as a fetch. */
+  get isHeldByBroker(): boolean {
+    return this.#world.clock.monotonicMs() < this.#heldUntilMs
   }
 
   /**
@@ -184,6 +203,8 @@ export class BrokerConnection {
   ): Promise<Message<Response>> {
     const version = this.#version(api.request, options.atMost)
     this.lastUsedMs = this.#world.clock.monotonicMs()
+    this.#heldUntilMs = Math.max(this.#heldUntilMs, this.lastUsedMs + holdMsOf(body))
+    this.#waits?.()
     const told = clientRequests.start(this.address, api.request, version, this.#world.clock)
     try {
       const response = await this.#rpc.request(api, version, body, options.timeoutMs)
@@ -211,6 +232,7 @@ export class BrokerConnection {
   ): Promise<void> {
     this.lastUsedMs = this.#world.clock.monotonicMs()
     this.#hasCast = true
+    this.#waits?.()
     await this.#rpc.sendWithoutResponse(request, this.#version(request, options.atMost), body)
   }
 
@@ -223,9 +245,9 @@ export class BrokerConnection {
     if (this.#hasCast) await this.call(API_VERSIONS, SOFTWARE)
   }
 
-  /** Closes the socket at once. Requests that have no response yet reject. */
-  close(): void {
-    this.#rpc.close()
+  /** Closes the socket at once. Requests that have no response yet reject, with `error`. */
+  close(error?: RpcError): void {
+    this.#rpc.close(error)
   }
 
   #version(request: MessageSchema, atMost: number | undefined): number {
@@ -280,6 +302,7 @@ async function negotiate(
       if (isAdopted) closed()
     },
   })
+  options.signal?.addEventListener('abort', () => rpc.close())
   const identity =
     options.meant === undefined
       ? {}
@@ -313,6 +336,11 @@ function readResponseVersion(version: number, frame: Uint8Array): number {
     frame.length >= 6 &&
     new DataView(frame.buffer, frame.byteOffset).getInt16(4) === errors.UNSUPPORTED_VERSION.code
   return isRejection ? 0 : version
+}
+
+function holdMsOf(request: object): number {
+  if ('maxWaitMs' in request && typeof request.maxWaitMs === 'number') return request.maxWaitMs
+  return 'protocols' in request ? USUAL_JOIN_MS : 0
 }
 
 function throttleOf(response: object): number {

@@ -8,7 +8,7 @@ import { ConfigError } from './configuration/key.ts'
 import type { ValuesOf } from './configuration/key.ts'
 import { readConfig } from './configuration/reading.ts'
 import { configuredSasl } from './sasl.ts'
-import { worldWithTls } from './tls.ts'
+import { trustOf, worldWithTls } from './tls.ts'
 
 /** The connection settings that all clients have. */
 export type ConnectionValues = ValuesOf<typeof connectionKeys> &
@@ -64,8 +64,9 @@ export function clusterOptions(
     metadataRecoveryStrategy: values.metadataRecoveryStrategy,
     rebootstrapTriggerMs: values.metadataRecoveryRebootstrapTriggerMs,
     ...(values.clientDnsLookup === 'resolve_canonical_bootstrap_servers_only'
-      ? { resolveBootstrap: canonicalServers }
+      ? { resolveBootstrap: async (servers) => await canonicalServers(world.network, servers) }
       : {}),
+    ...(usesTls && { trust: trustOf(values) }),
     ...(usesSasl ? { sasl: configuredSasl(world, values) } : {}),
     impersonation: values.impersonation,
     ...(warn === undefined ? {} : { warn }),

@@ -5,10 +5,16 @@ import { RpcError } from '@samsa/wire'
 import type { SaslClient } from '@samsa/wire'
 import { RETRY_BACKOFF } from './backoff.ts'
 import type { BrokerConnection } from './broker-connection.ts'
-import { parseBootstrapServers } from './bootstrap.ts'
+import { addressKey, parseBootstrapServers } from './bootstrap.ts'
 import type { BrokerAddress } from './bootstrap.ts'
 import { BootstrapNames } from './bootstrap-names.ts'
-import { ConnectionPool } from './connection-pool.ts'
+import { ConnectionPool } from './connections/connection-pool.ts'
+import type { PooledConnection, Target } from './connections/connection-pool.ts'
+import { EarlyLookups } from './connections/early-lookups.ts'
+import { hedged } from './connections/hedged.ts'
+import { NodeSearch } from './connections/node-search.ts'
+import { SharedKnowledge } from './connections/shared-knowledge.ts'
+import { SilenceWatch } from './connections/silence-watch.ts'
 import { ControllerEndpoints } from './controller-endpoints.ts'
 import {
   isAuthenticationFailure,
@@ -72,11 +78,16 @@ export interface ClusterOptions {
   readonly rebootstrapTriggerMs?: number
   /**
    * Resolves the bootstrap servers (`client.dns.lookup`). By default they are used as given, and
-   * the operating system tries every address of a name.
+   * a connection tries every address of its name.
    */
   readonly resolveBootstrap?: (
     servers: readonly BrokerAddress[],
   ) => Promise<readonly BrokerAddress[]>
+  /**
+   * Stands for the way in which `world.network` verifies brokers. Clients of a process share the
+   * addresses of brokers only if this and their bootstrap servers are equal.
+   */
+  readonly trust?: string
   /** Authenticates every connection. */
   readonly sasl?: SaslClient
   /** The key `impersonation`. A broker that does not accept it counts as unreachable. */
@@ -87,10 +98,8 @@ export interface ClusterOptions {
   readonly closed?: () => void
 }
 
-interface Failure {
-  readonly address: BrokerAddress
-  readonly error: unknown
-}
+/** How long a node may take before a second one is asked, if any node can respond. */
+const PATIENCE_MS = 1000
 
 const METADATA = { request: MetadataRequest, response: MetadataResponse }
 const TOPIC_AUTHORIZATION_FAILED = errors.TOPIC_AUTHORIZATION_FAILED.code
@@ -116,6 +125,12 @@ export class Cluster {
   readonly #connections: ConnectionPool
   /** Those of `connectionTo`, which `anyNode` must not use. */
   readonly #addressed: ConnectionPool
+  readonly #knowledge: SharedKnowledge
+  readonly #search: NodeSearch
+  readonly #silence: SilenceWatch
+  readonly #lookups: EarlyLookups
+  /** The addresses that brokers have had. A bootstrap server at another may be a proxy. */
+  readonly #advertised = new Set<string>()
   readonly #reachability: Reachability
   readonly #metadata: MetadataCache
   readonly #controllers: ControllerEndpoints | undefined
@@ -146,8 +161,10 @@ export class Cluster {
     this.apiTimeoutMs = options.apiTimeoutMs ?? 60_000
     this.retryBackoff = options.retryBackoff ?? RETRY_BACKOFF
     this.retries = options.retries ?? Infinity
-    const checksCluster =
-      (options.metadataClusterCheck ?? true) && options.metadataRecoveryStrategy !== 'none'
+    const { clock } = options.world
+    const rebootstraps = options.metadataRecoveryStrategy !== 'none'
+    const knowledge = SharedKnowledge.of(clock, `${options.bootstrapServers} ${options.trust}`)
+    this.#knowledge = knowledge
     const pooling = {
       world: options.world,
       clientId: this.clientId,
@@ -158,10 +175,25 @@ export class Cluster {
       maxIdleMs: options.connectionsMaxIdleMs ?? 540_000,
       sasl: options.sasl,
       impersonation: options.impersonation,
-      clusterId: () => (checksCluster ? (this.#metadata.clusterId ?? undefined) : undefined),
+      knowledge,
+      checksCluster: (options.metadataClusterCheck ?? true) && rebootstraps,
+      clusterId: () => this.#metadata.clusterId ?? undefined,
     }
-    this.#connections = new ConnectionPool(pooling)
-    this.#addressed = new ConnectionPool(pooling)
+    this.#connections = new ConnectionPool({ ...pooling, waits: () => this.#silence.wake() })
+    this.#addressed = new ConnectionPool({ ...pooling, waits() {} })
+    this.#search = new NodeSearch({
+      clock,
+      pool: this.#connections,
+      knowledge,
+      bootstrapNames: this.#bootstrapNames,
+      rebootstraps,
+      known: () => this.#nodes,
+      bootstrap: async () => (await options.resolveBootstrap?.(this.#bootstrap)) ?? this.#bootstrap,
+      connect: async (target, signal) => await this.#connect(target, signal),
+      isClosed: () => this.#closed,
+    })
+    this.#silence = new SilenceWatch(clock, this.#connections, (silent) => this.#findGone(silent))
+    this.#lookups = new EarlyLookups(options.world, knowledge)
     this.#reachability = new Reachability(options.world.clock, options.warn)
     this.#metadata = new MetadataCache(
       options.world.clock,
@@ -189,19 +221,19 @@ export class Cluster {
    */
   async node(nodeId: number, purpose = ''): Promise<BrokerConnection> {
     if (this.#controllers?.nodes.has(nodeId) === false)
-      await this.#controllers.refresh(await this.anyNode())
+      await this.askAnyNode(async (connection) => await this.#controllers?.refresh(connection))
     const address = this.#controllers?.nodes.get(nodeId) ?? this.#metadata.brokers.get(nodeId)
     if (address === undefined)
       throw new UnreachableError(`Node ${nodeId} is not in the metadata of the cluster`)
-    const what = `node ${nodeId}`
+    const [what, key] = [`node ${nodeId}`, `${nodeId}${purpose}`]
     const startedMs = this.world.clock.monotonicMs()
     try {
-      const connection = await this.#connect(`${nodeId}${purpose}`, address)
+      const connection = await this.#connect({ key, address, nodeId, isReserved: purpose !== '' })
       this.#reachability.reached(what)
       return connection
     } catch (error) {
       if (this.#closed || !(error instanceof RpcError)) throw error
-      const servers = this.#bootstrap.map(({ host, port }) => `${host}:${port}`).join(', ')
+      const servers = this.#bootstrap.map(addressKey).join(', ')
       const isBootstrap = this.#bootstrap.some(
         ({ host, port }) => host === address.host && port === address.port,
       )
@@ -224,7 +256,7 @@ export class Cluster {
    * has its own, and no other request of the client uses it.
    */
   async connectionTo(address: BrokerAddress, purpose: string): Promise<BrokerConnection> {
-    return await this.#addressed.get(`${purpose} ${address.host}:${address.port}`, address)
+    return await this.#addressed.get({ key: `${purpose} ${addressKey(address)}`, address })
   }
 
   /**
@@ -252,7 +284,7 @@ export class Cluster {
     if (idle !== undefined) return idle
     const startedMs = this.world.clock.monotonicMs()
     try {
-      const connection = await this.#connectAny()
+      const connection = await this.#search.any()
       this.#reachability.reached('cluster')
       return connection
     } catch (error) {
@@ -262,84 +294,66 @@ export class Cluster {
     }
   }
 
-  async #connectAny(): Promise<BrokerConnection> {
-    const known = this.#controllers?.nodes ?? this.#metadata.brokers
-    const failures: Failure[] = []
-    const candidates: [string, BrokerAddress][] = [...known].map(([nodeId, address]) => [
-      `${nodeId}`,
-      address,
-    ])
-    for (const [key, address] of this.#connections.byReadiness(candidates)) {
-      const connection = await this.#tryNode(key, address, failures)
-      if (connection !== undefined) return connection
-    }
-    if (known.size === 0 || this.#options.metadataRecoveryStrategy !== 'none') {
-      const resolved = (await this.#options.resolveBootstrap?.(this.#bootstrap)) ?? this.#bootstrap
-      const before = failures.length
-      for (const [key, address] of this.#connections.byReadiness(
-        resolved.map((endpoint) => [`${endpoint.host}:${endpoint.port}`, endpoint]),
-      )) {
-        const connection = await this.#tryNode(key, address, failures)
-        if (connection !== undefined) return connection
-      }
-      this.#bootstrapNames.failed(failures.slice(before).map(({ error }) => error))
-    }
-    // A known broker is often a bootstrap server too.
-    const reasons = new Set(failures.map(({ address, error }) => whyUnreachable(address, error)))
-    throw new UnreachableError(`No broker could be reached (${[...reasons].join('; ')})`)
+  /**
+   * Calls `ask` with a connection to any node. If that takes a second, calls it for another node
+   * too, and returns the first result. So `ask` must be safe to run twice.
+   */
+  async askAnyNode<T>(ask: (connection: BrokerConnection) => Promise<T>): Promise<T> {
+    const first = await this.anyNode()
+    if (this.#nodes.size === 1) return await ask(first)
+    return await hedged(this.world.clock, PATIENCE_MS, ask(first), async (signal) => {
+      const result = await ask(await this.#search.other([first.address], signal))
+      if (!signal.aborted) this.#connections.overtaken(first)
+      return result
+    })
   }
 
   /**
    * If a different broker than expected responds at the address, the client starts again from the
    * bootstrap servers.
    */
-  async #connect(key: string, address: BrokerAddress): Promise<BrokerConnection> {
+  async #connect(target: Target, signal?: AbortSignal): Promise<BrokerConnection> {
     try {
-      const connection = await this.#connections.get(key, address)
+      const connection = await this.#connections.get(target, signal)
       this.metricsPusher.connected(connection)
       return connection
     } catch (error) {
       if (isAuthenticationFailure(error)) this.#authenticationFailure = error
       if (!KafkaClientError.is(error, 'REBOOTSTRAP_REQUIRED')) throw error
-      this.#rebootstrap()
+      // What another client has found is out of date.
+      if (target.clusterId !== undefined) this.#knowledge.cluster = undefined
+      else this.#rebootstrap()
       throw new UnreachableError(
-        `${address.host}:${address.port} now belongs to another cluster or node; starting again from the bootstrap servers`,
+        `${addressKey(target.address)} now belongs to another cluster or node; starting again from the bootstrap servers`,
       )
     }
   }
 
-  async #tryNode(
-    key: string,
-    address: BrokerAddress,
-    failures: Failure[],
-  ): Promise<BrokerConnection | undefined> {
-    try {
-      return await this.#connect(key, address)
-    } catch (error) {
-      const isPermanent = error instanceof KafkaClientError && !error.retriable
-      if (this.#closed || isPermanent) throw error
-      failures.push({ address, error })
-      return undefined
-    }
-  }
-
   /**
-   * The node for controller requests: the controller in the metadata, or any node if there is none,
-   * since brokers forward these requests (KIP-590).
+   * The node for controller requests: the controller in the metadata, or any node if there is none
+   * or it is slow to connect, since brokers forward these requests (KIP-590).
    */
   async controller(): Promise<BrokerConnection> {
-    if (this.#controllers !== undefined)
-      return await this.node(await this.#controllers.activeId(async () => await this.anyNode()))
-    if (!this.#metadata.brokers.has(this.#metadata.controllerId)) await this.refresh([])
-    const controllerId = this.#metadata.controllerId
-    if (!this.#metadata.brokers.has(controllerId)) return await this.anyNode()
-    try {
-      return await this.node(controllerId)
-    } catch (error) {
+    const controllers = this.#controllers
+    if (controllers === undefined && !this.#nodes.has(this.#metadata.controllerId))
+      await this.refresh([])
+    const controllerId =
+      (await controllers?.activeId(async (ask) => await this.askAnyNode(ask))) ??
+      this.#metadata.controllerId
+    const address = this.#nodes.get(controllerId)
+    if (address === undefined) return await this.anyNode()
+    const named = this.node(controllerId).catch((error: unknown) => {
       // The node may have failed. New metadata can name another one.
       this.forgetController()
       throw error
-    }
+    })
+    if (controllers !== undefined || this.#nodes.size === 1) return await named
+    return await hedged(
+      this.world.clock,
+      PATIENCE_MS,
+      named,
+      async (signal) => await this.#search.other([address], signal),
+    )
   }
 
   /** After NOT_CONTROLLER: the next call of `controller()` requests new metadata. */
@@ -383,11 +397,12 @@ export class Cluster {
     const startedMs = this.world.clock.monotonicMs()
     let requested: BrokerAddress | undefined
     try {
-      const connection = await this.anyNode()
-      requested = connection.address
-      const response = await connection.call(METADATA, {
-        topics: topics === null ? null : topics.map((name) => ({ name })),
-        allowAutoTopicCreation: options.autoCreate ?? false,
+      const response = await this.askAnyNode(async (connection) => {
+        requested ??= connection.address
+        return await connection.call(METADATA, {
+          topics: topics === null ? null : topics.map((name) => ({ name })),
+          allowAutoTopicCreation: options.autoCreate ?? false,
+        })
       })
       if (response.errorCode === REBOOTSTRAP_REQUIRED) {
         this.#rebootstrap()
@@ -398,7 +413,7 @@ export class Cluster {
       if (response.errorCode !== 0) throw new KafkaClientError(response.errorCode)
       this.#metadataFailingSinceMs = undefined
       this.#reachability.reached('metadata')
-      this.#metadata.update(response)
+      this.#update(response)
       return response
     } catch (error) {
       this.#metadataFailingSinceMs ??= this.world.clock.monotonicMs()
@@ -496,6 +511,8 @@ export class Cluster {
    */
   async close(): Promise<void> {
     this.#closed = true
+    this.#silence.stop()
+    this.#lookups.stop()
     const lastPush = this.metricsPusher.close()
     if (lastPush !== undefined) await lastPush
     await Promise.all([this.#connections.close(), this.#addressed.close()])
@@ -505,6 +522,38 @@ export class Cluster {
   /** Calls {@link close} at the end of an `await using` block. */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.close()
+  }
+
+  /** The brokers, or with `bootstrap.controllers` the controllers. */
+  get #nodes(): ReadonlyMap<number, BrokerAddress> {
+    return this.#controllers?.nodes ?? this.#metadata.brokers
+  }
+
+  #update(response: MetadataResponse): void {
+    this.#metadata.update(response)
+    const { clusterId, brokers } = this.#metadata
+    if (this.#closed || brokers.size === 0) return
+    for (const address of brokers.values()) this.#advertised.add(addressKey(address))
+    if (clusterId !== null) this.#knowledge.cluster = { id: clusterId, brokers }
+    this.#lookups.brokersKnown(brokers)
+  }
+
+  /** Asks another node which of these have left the cluster, or no longer lead the quorum. */
+  async #findGone(silent: readonly PooledConnection[]): Promise<PooledConnection[]> {
+    const suspects = silent.filter(
+      ({ nodeId, address }) => nodeId !== undefined || this.#advertised.has(addressKey(address)),
+    )
+    if (suspects.length === 0) return []
+    const witness = await this.#search.other(suspects.map(({ address }) => address))
+    if (this.#controllers !== undefined) {
+      const activeId = await this.#controllers.refresh(witness)
+      return suspects.filter(({ nodeId }) => activeId >= 0 && nodeId !== activeId)
+    }
+    const response = await witness.call(METADATA, { topics: [], allowAutoTopicCreation: false })
+    if (response.errorCode !== 0 || response.brokers.length === 0) return []
+    this.#update(response)
+    const present = new Set(response.brokers.map(addressKey))
+    return suspects.filter(({ address }) => !present.has(addressKey(address)))
   }
 
   /** Combines all topics that are requested in the same turn of the event loop into one request. */

@@ -12,13 +12,17 @@ export class ControllerEndpoints {
   #activeId = -1
 
   /** The id of the active controller. It is requested if it is not known. */
-  async activeId(anyNode: () => Promise<BrokerConnection>): Promise<number> {
-    if (!this.nodes.has(this.#activeId)) await this.refresh(await anyNode())
+  async activeId(
+    askAnyNode: (ask: (connection: BrokerConnection) => Promise<number>) => Promise<number>,
+  ): Promise<number> {
+    if (!this.nodes.has(this.#activeId))
+      await askAnyNode(async (connection) => await this.refresh(connection))
     if (!this.nodes.has(this.#activeId)) throw new KafkaClientError(errors.NOT_CONTROLLER.code)
     return this.#activeId
   }
 
-  async refresh(connection: BrokerConnection): Promise<void> {
+  /** Returns the id of the active controller, or -1. */
+  async refresh(connection: BrokerConnection): Promise<number> {
     const response = await connection.call(DESCRIBE_CLUSTER, { endpointType: CONTROLLERS })
     if (response.errorCode !== 0)
       throw new KafkaClientError(response.errorCode, response.errorMessage)
@@ -26,6 +30,7 @@ export class ControllerEndpoints {
       response.brokers.map(({ brokerId, host, port, rack }) => [brokerId, { host, port, rack }]),
     )
     this.#activeId = response.controllerId
+    return this.#activeId
   }
 
   forget(): void {

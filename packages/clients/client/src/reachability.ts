@@ -1,31 +1,13 @@
 import type { Clock } from '@samsa/ports'
-import { asError } from '@samsa/stdx'
-import { RpcError } from '@samsa/wire'
+import { reasonOfFailure } from '@samsa/wire'
 import type { BrokerAddress } from './bootstrap.ts'
 
 const FAILURES_BEFORE_WARNING = 3
 const MS_BEFORE_WARNING = 3000
 
-/** Explanations of the error codes of the operating system. */
-const byCode: Readonly<Record<string, string>> = {
-  ECONNREFUSED: 'nothing listens there (ECONNREFUSED)',
-  ENOTFOUND: 'the host name does not exist (ENOTFOUND)',
-  EAI_AGAIN: 'the host name could not be resolved (EAI_AGAIN)',
-  EHOSTUNREACH: 'there is no route to the host (EHOSTUNREACH)',
-  ENETUNREACH: 'there is no route to the network (ENETUNREACH)',
-  ETIMEDOUT: 'the host does not respond (ETIMEDOUT)',
-  ECONNRESET: 'it reset the connection (ECONNRESET)',
-}
-
 /** The address, with the reason why the client cannot connect to it. */
 export function whyUnreachable({ host, port }: BrokerAddress, error: unknown): string {
   return `${host}:${port}: ${reasonOfFailure(error)}`
-}
-
-/** Why a connection has failed, without its address. */
-export function reasonOfFailure(error: unknown): string {
-  const why = error instanceof RpcError && error.code !== undefined ? byCode[error.code] : undefined
-  return why ?? asError(error).message
 }
 
 interface Failing {

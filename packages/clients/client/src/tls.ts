@@ -41,3 +41,14 @@ export function worldWithTls(
   current()
   return { ...world, network: withTls(network, current) }
 }
+
+/** The settings that decide which brokers a client believes, as a string without secrets. */
+export function trustOf(config: SslConfig & { readonly ssl: boolean | SslOptions }): string {
+  const { ca, rejectUnauthorized, checkServerIdentity, servername } =
+    typeof config.ssl === 'object' ? config.ssl : {}
+  return JSON.stringify([
+    [config.sslTruststoreLocation, config.sslTruststoreCertificates],
+    [config.sslEndpointIdentificationAlgorithm, ca, rejectUnauthorized, servername],
+    checkServerIdentity !== undefined,
+  ])
+}

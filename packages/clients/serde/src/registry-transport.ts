@@ -1,5 +1,5 @@
 import { createNodeWorld } from '@samsa/node-runtime'
-import { sleep } from '@samsa/ports'
+import { sleep, staggeredRace } from '@samsa/ports'
 import type { Clock, Random, TlsSettings, Web, WebResponse, World } from '@samsa/ports'
 import { basicAuthorization, exponentialDelayMs, urlAuthorization } from '@samsa/stdx'
 import { RegistryError, RegistryUnavailableError } from './registry-errors.ts'
@@ -53,6 +53,8 @@ interface RegistryNode {
 const MEDIA_TYPE = 'application/vnd.schemaregistry.v1+json'
 const MAX_RESPONSE_BYTES = 256 * 1024 * 1024
 const LONGEST_WAIT_MS = 20_000
+/** How long a node may take before the next one is asked too. */
+const PATIENCE_MS = 1000
 
 /** Sends a request to the node that responded last, then to the others, and retries. */
 export class RegistryTransport {
@@ -84,17 +86,23 @@ export class RegistryTransport {
   ): Promise<unknown> {
     const { maxRetries = 3, retriesWaitMs = 250 } = this.#config
     const target = path + queryString(query)
+    const ask = (node: RegistryNode) => async (signal: AbortSignal) => {
+      const result = readResult(await this.#send(node, method, target, body, signal))
+      if (!signal.aborted) this.#nodes = [node, ...this.#nodes.filter((other) => other !== node)]
+      return result
+    }
+    const race = {
+      // To register or look up a schema twice is harmless. A second DELETE would fail.
+      delayMs: method === 'GET' || method === 'POST' ? PATIENCE_MS : Infinity,
+      isFatal: (error: unknown) => error instanceof RegistryError && !isRetriable(error.status),
+    }
     let failure: unknown
     for (let attempt = 0; ; attempt++) {
-      for (const node of this.#nodes) {
-        try {
-          const result = readResult(await this.#send(node, method, target, body))
-          this.#nodes = [node, ...this.#nodes.filter((other) => other !== node)]
-          return result
-        } catch (error) {
-          if (error instanceof RegistryError && !isRetriable(error.status)) throw error
-          failure = error
-        }
+      try {
+        return await staggeredRace(this.clock, this.#nodes.map(ask), race)
+      } catch (error) {
+        if (!(error instanceof AggregateError)) throw error
+        failure = error.errors.at(-1)
       }
       if (attempt >= maxRetries) break
       const waitMs = this.#random.below(
@@ -114,6 +122,7 @@ export class RegistryTransport {
     method: Method,
     target: string,
     body: unknown,
+    signal: AbortSignal,
   ): Promise<WebResponse> {
     const { headers, timeoutMs = 10_000, tls } = this.#config
     const authorization = (await this.#authorization()) ?? node.authorization
@@ -131,6 +140,7 @@ export class RegistryTransport {
       timeoutMs,
       maxResponseBytes: MAX_RESPONSE_BYTES,
       tls,
+      signal,
     })
   }
 

@@ -49,4 +49,4 @@ export type { AdmitAttempt, Attempt, Exemption, Outcome } from './http/authentic
 export { ConnectionBudget } from './http/connection-budget.ts'
 export { defaultHttpLimits, readHttpLimits } from './http/http-limits.ts'
 export type { HttpLimits } from './http/http-limits.ts'
-export { whyUnreachable } from './why-unreachable.ts'
+export { reasonOfFailure } from './failure-reason.ts'

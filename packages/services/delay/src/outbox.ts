@@ -216,11 +216,10 @@ export class Outbox {
 }
 
 async function newProducerId(cluster: Cluster): Promise<number> {
-  const node = await cluster.anyNode()
-  const { errorCode, producerId } = await node.call(INIT_PRODUCER_ID, {
-    transactionalId: null,
-    transactionTimeoutMs: 2 ** 31 - 1,
-  })
+  const request = { transactionalId: null, transactionTimeoutMs: 2 ** 31 - 1 }
+  const { errorCode, producerId } = await cluster.askAnyNode((node) =>
+    node.call(INIT_PRODUCER_ID, request),
+  )
   if (errorCode !== 0) throw new KafkaClientError(errorCode)
   return producerId
 }

@@ -49,8 +49,8 @@ export class AdminContext {
   }
 
   /**
-   * Sends a request to any node. `codeOf` returns the top-level error code of the response: a
-   * retriable error is retried, others are thrown.
+   * Sends a request that changes nothing to any node. `errorOf` returns the top-level error of the
+   * response: a retriable error is retried, others are thrown.
    */
   async atAnyNode<Request extends MessageSchema, Response extends MessageSchema>(
     api: RpcApi<Request, Response>,
@@ -59,9 +59,10 @@ export class AdminContext {
     errorOf: (response: Message<Response>) => TopLevelError = () => NONE,
   ): Promise<Message<Response>> {
     return await this.attempt(api.request.name, options, async () => {
-      const connection = await this.anyNode()
-      options.signal?.throwIfAborted()
-      const response = await connection.call(api, body, this.callTimeout(options))
+      const response = await this.askAnyNode(async (connection) => {
+        options.signal?.throwIfAborted()
+        return await connection.call(api, body, this.callTimeout(options))
+      })
       throwError(errorOf(response))
       return response
     })
@@ -77,6 +78,13 @@ export class AdminContext {
     return this.cluster.isControllers
       ? await this.cluster.controller()
       : await this.cluster.anyNode()
+  }
+
+  /** As `Cluster.askAnyNode`, but with `bootstrap.controllers` it asks the active controller. */
+  async askAnyNode<T>(ask: (connection: BrokerConnection) => Promise<T>): Promise<T> {
+    return this.cluster.isControllers
+      ? await ask(await this.cluster.controller())
+      : await this.cluster.askAnyNode(ask)
   }
 
   async atNode<Request extends MessageSchema, Response extends MessageSchema>(

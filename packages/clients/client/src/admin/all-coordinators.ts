@@ -32,14 +32,19 @@ export async function fromAllCoordinators<T>(
     ...options,
     timeoutMs: Math.ceil(deadlineMs - clock.monotonicMs()),
   })
-  const gap = ({ partitionIndex }: Leader, problem: string): Error =>
+  const incomplete = (problem: string): Error =>
     new KafkaClientError(
       errors.COORDINATOR_NOT_AVAILABLE.code,
-      `The list of ${kind}s is incomplete: ${partitionKey(topic, partitionIndex)} ${problem}`,
+      `The list of ${kind}s is incomplete: ${problem}`,
     )
-  const askBroker = async (nodeId: number): Promise<T[] | Error> => {
+  const gap = ({ partitionIndex }: Leader, problem: string): Error =>
+    incomplete(`${partitionKey(topic, partitionIndex)} ${problem}`)
+  /** Resolves to undefined if the broker leaves the cluster, whose other brokers then take over. */
+  const askBroker = async (nodeId: number): Promise<T[] | Error | undefined> => {
+    const attempt = async (): Promise<T[] | undefined> =>
+      cluster.brokers.has(nodeId) ? await ask(nodeId) : undefined
     try {
-      return await cluster.retrying(`broker ${nodeId}`, async () => await ask(nodeId), rest())
+      return await cluster.retrying(`broker ${nodeId}`, attempt, rest())
     } catch (error) {
       if (!(error instanceof KafkaClientError) && !mayPass(error)) throw error
       return asError(error)
@@ -49,7 +54,13 @@ export async function fromAllCoordinators<T>(
   let leaders = await findLeaders(cluster, topic, options)
   for (let round = 1; ; round++) {
     const offline = leaders.find(({ leaderId }) => !cluster.brokers.has(leaderId))
-    const lists = await Promise.all(Array.from(cluster.brokers.keys(), askBroker))
+    const results = await Promise.all(Array.from(cluster.brokers.keys(), askBroker))
+    const lists = results.filter((result) => result !== undefined)
+    if (lists.length < results.length) {
+      if (round >= ROUNDS) return [...lists, incomplete('brokers keep leaving. Try again.')]
+      leaders = await findLeaders(cluster, topic, rest())
+      continue
+    }
     if (offline !== undefined)
       return [...lists, gap(offline, 'has no leader. Start the brokers that have its replicas.')]
     if (leaders.length === 0 || lists.some((list) => list instanceof Error)) return lists

@@ -37,49 +37,53 @@ export async function describeCluster(
   context: AdminContext,
   options: DescribeClusterOptions,
 ): Promise<ClusterDescription> {
-  return await context.attempt('describeCluster', options, async () => {
-    const connection = await context.anyNode()
-    if (connection.versionFor(protocol.DescribeClusterRequest) === undefined) {
-      // Brokers before 2.8 return the same in the Metadata response.
-      const response = await connection.call(METADATA, {
-        topics: [],
-        includeClusterAuthorizedOperations: options.includeAuthorizedOperations ?? false,
-      })
-      const nodes = response.brokers.map(({ nodeId, host, port, rack }) => ({
-        id: nodeId,
-        host,
-        port,
-        rack,
-      }))
-      return description(
-        response.clusterId,
-        nodes,
-        response.controllerId,
-        response.clusterAuthorizedOperations,
-        options,
-      )
-    }
-    const response = await connection.call(DESCRIBE_CLUSTER, {
-      includeClusterAuthorizedOperations: options.includeAuthorizedOperations ?? false,
-      endpointType: context.cluster.isControllers ? CONTROLLERS : BROKERS,
-      includeFencedBrokers: options.includeFencedBrokers ?? false,
-    })
-    throwError(response)
-    const nodes = response.brokers.map(({ brokerId, host, port, rack, isFenced }) => ({
-      id: brokerId,
-      host,
-      port,
-      rack,
-      ...(options.includeFencedBrokers === true ? { isFenced } : {}),
-    }))
-    return description(
-      response.clusterId,
-      nodes,
-      response.controllerId,
-      response.clusterAuthorizedOperations,
-      options,
-    )
-  })
+  return await context.attempt(
+    'describeCluster',
+    options,
+    async () =>
+      await context.askAnyNode(async (connection) => {
+        if (connection.versionFor(protocol.DescribeClusterRequest) === undefined) {
+          // Brokers before 2.8 return the same in the Metadata response.
+          const response = await connection.call(METADATA, {
+            topics: [],
+            includeClusterAuthorizedOperations: options.includeAuthorizedOperations ?? false,
+          })
+          const nodes = response.brokers.map(({ nodeId, host, port, rack }) => ({
+            id: nodeId,
+            host,
+            port,
+            rack,
+          }))
+          return description(
+            response.clusterId,
+            nodes,
+            response.controllerId,
+            response.clusterAuthorizedOperations,
+            options,
+          )
+        }
+        const response = await connection.call(DESCRIBE_CLUSTER, {
+          includeClusterAuthorizedOperations: options.includeAuthorizedOperations ?? false,
+          endpointType: context.cluster.isControllers ? CONTROLLERS : BROKERS,
+          includeFencedBrokers: options.includeFencedBrokers ?? false,
+        })
+        throwError(response)
+        const nodes = response.brokers.map(({ brokerId, host, port, rack, isFenced }) => ({
+          id: brokerId,
+          host,
+          port,
+          rack,
+          ...(options.includeFencedBrokers === true ? { isFenced } : {}),
+        }))
+        return description(
+          response.clusterId,
+          nodes,
+          response.controllerId,
+          response.clusterAuthorizedOperations,
+          options,
+        )
+      }),
+  )
 }
 
 function description(

@@ -102,9 +102,7 @@ export async function describeConfigs(
         new Map(keys.map((key) => [key, findBroker(byKey.get(key)) ?? ANY_NODE])),
       ),
     ask: async (nodeId, keys, sink) => {
-      const connection =
-        nodeId === ANY_NODE ? await context.anyNode() : await context.node(nodeId, options)
-      const response = await connection.call(DESCRIBE_CONFIGS, {
+      const request = {
         resources: keys.flatMap((key) => {
           const resource = byKey.get(key)
           if (resource === undefined) return []
@@ -119,7 +117,11 @@ export async function describeConfigs(
         }),
         includeSynonyms: options.includeSynonyms ?? false,
         includeDocumentation: options.includeDocumentation ?? false,
-      })
+      }
+      const response =
+        nodeId === ANY_NODE
+          ? await context.askAnyNode(async (node) => await node.call(DESCRIBE_CONFIGS, request))
+          : await (await context.node(nodeId, options)).call(DESCRIBE_CONFIGS, request)
       for (const result of response.results) {
         const key = `${configResourceTypes.name(result.resourceType)} ${result.resourceName}`
         const { errorCode, errorMessage } = result

@@ -1,5 +1,6 @@
 import * as protocol from '@samsa/protocol'
 import type { AdminContext, AdminOptions } from './admin-context.ts'
+import { throwError } from './admin-context.ts'
 
 export interface Principal {
   /** `User` */
@@ -46,7 +47,7 @@ export async function createDelegationToken(
   context: AdminContext,
   options: CreateDelegationTokenOptions,
 ): Promise<DelegationToken> {
-  const response = await context.atAnyNode(
+  const response = await context.atController(
     CREATE,
     {
       ...(options.owner === undefined
@@ -56,8 +57,9 @@ export async function createDelegationToken(
       maxLifetimeMs: options.maxLifetimeMs ?? -1,
     },
     options,
-    (result) => ({ errorCode: result.errorCode }),
+    ({ errorCode }) => [errorCode],
   )
+  throwError(response)
   return {
     tokenId: response.tokenId,
     hmac: response.hmac,
@@ -80,9 +82,9 @@ export async function renewDelegationToken(
   options: AdminOptions & { readonly renewPeriodMs?: number },
 ): Promise<number> {
   const body = { hmac, renewPeriodMs: options.renewPeriodMs ?? -1 }
-  return (
-    await context.atAnyNode(RENEW, body, options, (response) => ({ errorCode: response.errorCode }))
-  ).expiryTimestampMs
+  const response = await context.atController(RENEW, body, options, ({ errorCode }) => [errorCode])
+  throwError(response)
+  return response.expiryTimestampMs
 }
 
 /** By default (-1) the token expires immediately. */
@@ -92,11 +94,9 @@ export async function expireDelegationToken(
   options: AdminOptions & { readonly expiryPeriodMs?: number },
 ): Promise<number> {
   const body = { hmac, expiryTimePeriodMs: options.expiryPeriodMs ?? -1 }
-  return (
-    await context.atAnyNode(EXPIRE, body, options, (response) => ({
-      errorCode: response.errorCode,
-    }))
-  ).expiryTimestampMs
+  const response = await context.atController(EXPIRE, body, options, ({ errorCode }) => [errorCode])
+  throwError(response)
+  return response.expiryTimestampMs
 }
 
 /** Describes the tokens of these owners, or all tokens that the caller is allowed to see. */

@@ -1,5 +1,6 @@
 import * as protocol from '@samsa/protocol'
 import { VERSION } from '@samsa/stdx'
+import type { BrokerConnection } from '../broker-connection.ts'
 import { KafkaClientError } from '../kafka-client-error.ts'
 import type { AdminContext, AdminOptions } from './admin-context.ts'
 import { outcome } from './admin-context.ts'
@@ -45,14 +46,15 @@ export async function describeFeatures(
   options: AdminOptions & { readonly nodeId?: number },
 ): Promise<FeatureMetadata> {
   return await context.attempt('describeFeatures', options, async () => {
-    const connection =
+    const ask = async (connection: BrokerConnection): Promise<protocol.ApiVersionsResponse> =>
+      await connection.call(API_VERSIONS, {
+        clientSoftwareName: 'samsa',
+        clientSoftwareVersion: VERSION,
+      })
+    const response =
       options.nodeId === undefined
-        ? await context.anyNode()
-        : await context.node(options.nodeId, options)
-    const response = await connection.call(API_VERSIONS, {
-      clientSoftwareName: 'samsa',
-      clientSoftwareVersion: VERSION,
-    })
+        ? await context.askAnyNode(ask)
+        : await ask(await context.node(options.nodeId, options))
     if (response.errorCode !== 0) throw new KafkaClientError(response.errorCode)
     return {
       finalized: new Map(

@@ -1,4 +1,5 @@
 import { FindCoordinatorRequest, FindCoordinatorResponse, errors } from '@samsa/protocol'
+import type { BrokerConnection } from '../broker-connection.ts'
 import type { Cluster } from '../cluster.ts'
 import { KafkaClientError } from '../kafka-client-error.ts'
 import type { TopicPartition } from '../topic-partition.ts'
@@ -33,8 +34,19 @@ export async function findCoordinators(
   kind: CoordinatorKind,
   keys: readonly string[],
 ): Promise<Found[]> {
-  const connection = await cluster.anyNode()
-  const keyType = KEY_TYPES[kind]
+  const found = await cluster.askAnyNode(
+    async (connection) => await askForCoordinators(connection, KEY_TYPES[kind], keys),
+  )
+  for (const { nodeId, host, port, errorCode } of found)
+    if (errorCode === 0) cluster.learnNode(nodeId, { host, port })
+  return found
+}
+
+async function askForCoordinators(
+  connection: BrokerConnection,
+  keyType: number,
+  keys: readonly string[],
+): Promise<Found[]> {
   const found: Found[] = []
   if ((connection.versionFor(FindCoordinatorRequest) ?? 0) >= BATCHED_VERSION) {
     const response = await connection.call(FIND_COORDINATOR, { keyType, coordinatorKeys: keys })
@@ -48,8 +60,6 @@ export async function findCoordinators(
       found.push({ key, nodeId, host, port, errorCode, errorMessage })
     }
   }
-  for (const { nodeId, host, port, errorCode } of found)
-    if (errorCode === 0) cluster.learnNode(nodeId, { host, port })
   return found
 }
 

@@ -37,6 +37,10 @@ class PinnedContext extends AdminContext {
     return this.cluster.connectionTo(this.#address, 'own')
   }
 
+  override async askAnyNode<T>(ask: (connection: BrokerConnection) => Promise<T>): Promise<T> {
+    return await ask(await this.anyNode())
+  }
+
   override node(): Promise<BrokerConnection> {
     return this.anyNode()
   }

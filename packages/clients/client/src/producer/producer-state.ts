@@ -103,11 +103,10 @@ export class IdempotentState implements ProducerState {
 
   async #ask(): Promise<void> {
     await this.#cluster.retrying('a producer id', async () => {
-      const connection = await this.#cluster.anyNode()
-      const response = await connection.call(INIT_PRODUCER_ID, {
-        transactionalId: null,
-        transactionTimeoutMs: 0x7fffffff,
-      })
+      const request = { transactionalId: null, transactionTimeoutMs: 0x7fffffff }
+      const response = await this.#cluster.askAnyNode(
+        async (connection) => await connection.call(INIT_PRODUCER_ID, request),
+      )
       if (response.errorCode !== 0) throw new KafkaClientError(response.errorCode)
       this.#identity = { producerId: response.producerId, producerEpoch: response.producerEpoch }
     })

@@ -12,7 +12,7 @@ const byCode: Readonly<Record<string, string>> = {
 }
 
 /** Why a connection has failed, in words for an operator. */
-export function whyUnreachable(error: unknown): string {
+export function reasonOfFailure(error: unknown): string {
   const code = error instanceof RpcError ? error.code : undefined
   if (code === 'EAI_AGAIN')
     return `the host name could not be resolved (EAI_AGAIN): ${messageOf(error)}`

@@ -1,0 +1,62 @@
+import type { Clock, Timer } from '@samsa/ports'
+import type { ConnectionPool, PooledConnection } from './connection-pool.ts'
+
+const TICK_MS = 1000
+/** Other brokers are asked after this many ticks of silence: at each tick, and later less often. */
+const ASK_AFTER_TICKS = 2
+const EAGER_TICKS = 15
+const LATE_INTERVAL_TICKS = 5
+
+/**
+ * Notices connections that owe a response and receive nothing. A broker whose machine has vanished
+ * sends no reset, so its requests would wait for `request.timeout.ms`, long after the cluster has
+ * moved its partitions. Silence alone proves nothing, as the broker may be busy. So the connection
+ * is closed only when another broker reports that this one has left the cluster.
+ */
+export class SilenceWatch {
+  readonly #clock: Clock
+  readonly #pool: ConnectionPool
+  readonly #findGone: (silent: readonly PooledConnection[]) => Promise<readonly PooledConnection[]>
+  #timer: Timer | undefined
+  #isAsking = false
+  #isStopped = false
+
+  constructor(
+    clock: Clock,
+    pool: ConnectionPool,
+    findGone: (silent: readonly PooledConnection[]) => Promise<readonly PooledConnection[]>,
+  ) {
+    this.#clock = clock
+    this.#pool = pool
+    this.#findGone = findGone
+  }
+
+  /** A connection has begun to wait for its broker. */
+  wake(): void {
+    if (this.#timer === undefined && !this.#isStopped)
+      this.#timer = this.#clock.after(TICK_MS, () => this.#tick())
+  }
+
+  stop(): void {
+    this.#isStopped = true
+    this.#timer?.cancel()
+  }
+
+  #tick(): void {
+    this.#timer = undefined
+    const waiting = this.#pool.tick()
+    if (waiting.length > 0) this.wake()
+    const silent = waiting.filter(({ silentTicks }) => silentTicks >= ASK_AFTER_TICKS)
+    const isDue = ({ silentTicks }: PooledConnection): boolean =>
+      silentTicks <= EAGER_TICKS || silentTicks % LATE_INTERVAL_TICKS === 0
+    if (!this.#isAsking && silent.some(isDue)) void this.#ask(silent)
+  }
+
+  async #ask(silent: readonly PooledConnection[]): Promise<void> {
+    this.#isAsking = true
+    // Without a second opinion, the timeouts of the requests apply.
+    const gone = await this.#findGone(silent).catch(() => [])
+    this.#isAsking = false
+    for (const pooled of gone) this.#pool.abandon(pooled)
+  }
+}

@@ -11,6 +11,7 @@ import { RpcClient, RpcError } from '@samsa/wire'
 import type { RpcApi, Traffic } from '@samsa/wire'
 import type { BrokerConfig } from '@samsa/config'
 import type { MetadataView } from '../base/metadata-view.ts'
+import type { PeerConnections } from './peer-connections.ts'
 
 export interface HostAndPort {
   readonly host: string
@@ -25,6 +26,7 @@ export interface NodeLink {
   readonly network: Network
   readonly clock: Clock
   readonly traffic?: Traffic
+  readonly peers?: PeerConnections
   /** Starts the SASL authentication of a new connection, if the listener requires one. */
   readonly authenticate?: (
     connection: RpcClient,
@@ -138,8 +140,8 @@ export class NodeConnections {
     const known = this.#open.get(address)
     if (known !== undefined) return known
     const { link, clientId, requestTimeoutMs } = this.#options
-    const { network, clock, traffic } = link
-    const client = new RpcClient({
+    const { network, clock, traffic, peers } = link
+    const client: RpcClient = new RpcClient({
       network,
       clock,
       traffic,
@@ -149,8 +151,12 @@ export class NodeConnections {
       requestTimeoutMs,
       connectTimeoutMs: requestTimeoutMs,
       reusesMemory: this.#options.reusesMemory ?? false,
-      closed: () => this.#open.delete(address),
+      closed: (error) => {
+        this.#open.delete(address)
+        peers?.closed(client, clientId, error)
+      },
     })
+    peers?.opened(client, address)
     const connection: OpenConnection = { client, versions: undefined, waiting: [] }
     this.#open.set(address, connection)
     const about = { clientSoftwareName: 'samsa', clientSoftwareVersion: VERSION }
@@ -160,6 +166,7 @@ export class NodeConnections {
       about,
       (error, response) => {
         if (response !== undefined) {
+          peers?.reached(address)
           connection.versions = new Map(
             response.apiKeys.map(({ apiKey, maxVersion }) => [apiKey, maxVersion]),
           )

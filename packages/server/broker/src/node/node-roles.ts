@@ -10,6 +10,8 @@ import type { ServerConnection } from '@samsa/wire'
 import { connectAccessControl } from './start/access-control.ts'
 import { NodeSasl } from '../security/authentication/node-sasl.ts'
 import { AwakeClock } from '../base/awake-clock.ts'
+import { PeerConnections } from '../network/peer-connections.ts'
+import { PeerNames } from '../network/peer-names.ts'
 import { BrokerServers } from './node-listeners.ts'
 import type { BrokerProbes } from '../controller/broker-probes.ts'
 import { openControllerChannels } from './start/controller-channels.ts'
@@ -31,6 +33,8 @@ import { STOP_GRACE_MS } from './shared-context.ts'
 import type { RoleOptions, SharedContext } from './shared-context.ts'
 import { directoryCondition, membershipConditions } from './node-conditions.ts'
 
+const NETWORK_LOGGER = 'org.apache.kafka.clients.NetworkClient'
+
 /**
  * Broker and controller of one process, or one of them. Opens what both need (directories,
  * listeners, quorum), and then starts the roles.
@@ -43,6 +47,7 @@ export class NodeRoles implements MetadataPublisher {
   readonly #owned = new Disposables()
   readonly #shared: SharedContext
   readonly #brokerRole: BrokerRole
+  readonly #peers: PeerConnections
   #clusterId: string | undefined
   #quorum: QuorumHost | undefined
   #probes: BrokerProbes | undefined
@@ -61,7 +66,8 @@ export class NodeRoles implements MetadataPublisher {
       this.#brokerRole.connectionClosed(connection)
       this.#probes?.closed(connection)
     }
-    const sasl = new NodeSasl({ ...options, image: () => metadata.image })
+    this.#peers = new PeerConnections(world.clock, logging.logger(NETWORK_LOGGER))
+    const sasl = new NodeSasl({ ...options, peers: this.#peers, image: () => metadata.image })
     const servers = new BrokerServers({ ...options, sasl, pool, turn, closed })
     const fatal = (error: Error): void => this.#fatal(error)
     this.sasl = sasl
@@ -122,6 +128,8 @@ export class NodeRoles implements MetadataPublisher {
     )
     connectAccessControl(this.#options, this.sasl, opened.quorum, channels.forwarding)
     opened.quorum.publishTo(this)
+    const logger = this.#options.logging.logger(NETWORK_LOGGER)
+    opened.quorum.publishTo(this.#owned.own(new PeerNames(world, logger, fixed, opened.quorum)))
     if (opened.controller !== undefined)
       this.#probes = startControllerRole(
         this.#options,
@@ -151,6 +159,7 @@ export class NodeRoles implements MetadataPublisher {
       this.#shared.metadata.replace(image)
       applyBrokerConfigs(this.#options.config, this.#logger, delta, image)
       this.#brokerRole.metadataApplied(delta, image)
+      this.#peers.metadataApplied(delta, image)
     })
   }
 

@@ -1,5 +1,6 @@
 // Fetches the subjects and texts of a schema from any registry with Confluent's REST API.
 import type { Properties } from '@samsa/config'
+import { staggeredRace } from '@samsa/ports'
 import type { CertificateStore, World } from '@samsa/ports'
 import type { SchemaId } from '@samsa/protocol'
 import type { RegistrySchema, SchemaText } from './batch-check.ts'
@@ -19,12 +20,14 @@ interface StoredSchema {
 }
 
 const TIMEOUT_MS = 5000
+/** How long a URL may take before the next one is asked too. */
+const PATIENCE_MS = 1000
 const MAX_RESPONSE_BYTES = 4 * 1024 * 1024
 const MAX_REFERENCE_DEPTH = 100
 
 /** Tries the URLs in their order. Errors do not contain them, because they may have passwords. */
 export function registryGet(
-  { web, disk }: World,
+  { web, disk, clock }: World,
   urls: readonly string[],
   properties: Properties,
 ): Get {
@@ -40,33 +43,35 @@ export function registryGet(
   }
   return async (path) => {
     if (web === undefined) throw new Error('this node has no HTTP client')
-    let failure: unknown = new Error(
-      'this node has no registry, and schema.validation.registry.url is not set',
-    )
-    for (const url of urls) {
-      try {
-        const { status, body } = await web.request({
-          url: url.replace(/\/$/, '') + path,
-          headers: { accept: 'application/json' },
-          timeoutMs: TIMEOUT_MS,
-          maxResponseBytes: MAX_RESPONSE_BYTES,
-          tls: url.startsWith('https:')
-            ? { keystore: store('keystore'), truststore: store('truststore') }
-            : undefined,
-        })
-        if (status === 200) return JSON.parse(body)
-        // A proxy or a wrong URL returns 404 too, but none of the registry's codes. Older
-        // registries have no guids.
-        const isUnknownSchema =
-          status === 404 &&
-          (/"error_code"\s*:\s*404\d\d/.test(body) || path.startsWith('/schemas/guids/'))
-        if (isUnknownSchema) return undefined
-        failure = new Error(`GET ${path} returned the HTTP status ${status}`)
-      } catch (error) {
-        failure = error instanceof AggregateError ? error.errors[0] : error
-      }
+    if (urls.length === 0)
+      throw new Error('this node has no registry, and schema.validation.registry.url is not set')
+    const ask = (url: string) => async (signal: AbortSignal) => {
+      const { status, body } = await web.request({
+        url: url.replace(/\/$/, '') + path,
+        headers: { accept: 'application/json' },
+        timeoutMs: TIMEOUT_MS,
+        maxResponseBytes: MAX_RESPONSE_BYTES,
+        tls: url.startsWith('https:')
+          ? { keystore: store('keystore'), truststore: store('truststore') }
+          : undefined,
+        signal,
+      })
+      if (status === 200) return JSON.parse(body)
+      // A proxy or a wrong URL returns 404 too, but none of the registry's codes. Older
+      // registries have no guids.
+      const isUnknownSchema =
+        status === 404 &&
+        (/"error_code"\s*:\s*404\d\d/.test(body) || path.startsWith('/schemas/guids/'))
+      if (isUnknownSchema) return undefined
+      throw new Error(`GET ${path} returned the HTTP status ${status}`)
     }
-    throw failure
+    try {
+      return await staggeredRace(clock, urls.map(ask), { delayMs: PATIENCE_MS })
+    } catch (error) {
+      const last: unknown = error instanceof AggregateError ? error.errors.at(-1) : error
+      // Node reports an error for each address of a name.
+      throw last instanceof AggregateError ? last.errors[0] : last
+    }
   }
 }
 

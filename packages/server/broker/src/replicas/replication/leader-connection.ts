@@ -168,8 +168,9 @@ export class LeaderConnection {
 
   #failed(): void {
     const { logger, leaderId, turnContext } = this.#options
+    // `PeerConnections` logs the address and the reason, but not for each attempt.
     if (!this.#isClosed)
-      logger.info('no response from the leader of replicated partitions', {
+      logger.debug('no response from the leader of replicated partitions', {
         leaderId,
         partitions: this.#fetcher.size,
       })

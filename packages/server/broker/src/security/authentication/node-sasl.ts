@@ -14,6 +14,7 @@ import {
 import type { BuiltInClient, SaslListener } from '@samsa/wire'
 import type { AuditLog } from '../audit/audit-log.ts'
 import type { NodeLink } from '../../network/node-connections.ts'
+import type { PeerConnections } from '../../network/peer-connections.ts'
 import type { NodeTls } from '../tls/node-tls.ts'
 import { AuthenticationMeters } from './authentication-meters.ts'
 import { serverMechanism } from './server-mechanisms.ts'
@@ -29,6 +30,7 @@ export interface NodeSaslOptions {
   readonly tls: NodeTls
   readonly audit: AuditLog | undefined
   readonly image: () => MetadataImage
+  readonly peers: PeerConnections
 }
 
 export interface NodeSaslListener extends SaslListener {
@@ -102,6 +104,7 @@ export class NodeSasl {
     return {
       network: this.#options.tls.networkOf(listenerName),
       clock,
+      peers: this.#options.peers,
       authenticate: (connection, versions, { host, port }) => {
         const client = this.#mechanisms.clients.get(listenerName)
         if (client === undefined) return

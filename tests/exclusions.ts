@@ -8,7 +8,7 @@ export type Exclusions = Readonly<Record<string, string>>
 const NO_BROKER = {
   'it compares one of our libraries with a peer, and uses no broker': `
     avro-values avro-compatibility protoc connect-data streams-scenarios streams-recorded
-    connect-data-recorded
+    connect-data-recorded incident-resolver
   `,
   'it runs the tasks of a connector against a database, without a broker':
     'jdbc-postgresql jdbc-mariadb jdbc-mysql',

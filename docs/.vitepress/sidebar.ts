@@ -91,6 +91,7 @@ const operate = [
   group('Keep data', 'operate', [
     'backup',
     'mirror-maker',
+    'network',
     'self-healing',
     'tiered-storage',
     'balance',

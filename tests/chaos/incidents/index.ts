@@ -1,7 +1,15 @@
 import type { Suite } from '../../harness/suite.ts'
+import { changedAddress } from './changed-address.ts'
+import { deadNameServer } from './dead-name-server.ts'
+import { resolver } from './resolver.ts'
 import { silentHost } from './silent-host.ts'
+import { silentHostServices } from './silent-host-services.ts'
 
 export const incidentSuites: readonly Suite[] = [
   // Names and addresses
+  resolver,
+  deadNameServer,
+  changedAddress,
   silentHost,
+  silentHostServices,
 ]

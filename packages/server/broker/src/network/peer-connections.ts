@@ -1,6 +1,6 @@
 import type { MetadataDelta, MetadataImage } from '@samsa/metadata'
 import type { Clock, Logger } from '@samsa/ports'
-import { whyUnreachable } from '@samsa/wire'
+import { reasonOfFailure } from '@samsa/wire'
 import type { RpcClient, RpcError } from '@samsa/wire'
 
 /** How often a failure is logged again while it lasts. */
@@ -66,7 +66,7 @@ export class PeerConnections {
     const nowMs = this.#clock.monotonicMs()
     const peer: Peer = this.#peers.get(address) ?? { outage: undefined, loggedAtMs: new Map() }
     this.#peers.set(address, peer)
-    const reason = whyUnreachable(error)
+    const reason = reasonOfFailure(error)
     const outage = (peer.outage ??= { sinceMs: nowMs, failures: 0, reason, isLogged: false })
     outage.reason = reason
     const failures = ++outage.failures

@@ -35,6 +35,7 @@ export const NOT_ON_KAFKA: Exclusions = {
   "it replays Apache Kafka's recorded responses": 'security-recorded connect-rest-recorded',
   "it tests a function that only Samsa's nodes have": `
     copy-random-* self-healing gateway-tls serializers registry-guide prometheus traces client-telemetry streams-custom-assignor tiered-small-disk
+    incident-shared-machine
   `,
   "it measures the time or memory of Samsa's processes": 'sasl-storm console-scale',
 }

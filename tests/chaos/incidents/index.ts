@@ -2,6 +2,8 @@ import type { Suite } from '../../harness/suite.ts'
 import { changedAddress } from './changed-address.ts'
 import { deadNameServer } from './dead-name-server.ts'
 import { resolver } from './resolver.ts'
+import { backupUnclean } from './backup-unclean.ts'
+import { sharedMachine } from './shared-machine.ts'
 import { silentHost } from './silent-host.ts'
 import { silentHostServices } from './silent-host-services.ts'
 
@@ -12,4 +14,7 @@ export const incidentSuites: readonly Suite[] = [
   changedAddress,
   silentHost,
   silentHostServices,
+  // Backups and failure domains
+  backupUnclean,
+  sharedMachine,
 ]

@@ -36,6 +36,7 @@ export {
 export { isDay } from './day.ts'
 export { parseDurationMs } from './duration.ts'
 export * from './findings.ts'
+export * from './failure-domains.ts'
 export { counted, formatBytes, listed } from './words.ts'
 export { addressGroup, addressText, isLoopback } from './hosts.ts'
 export {

@@ -1,6 +1,6 @@
 import { Admin } from '@samsa/client'
 import type { Cluster } from '@samsa/client'
-import { failures, isMoving, readClusterState, STATE_TOPICS } from '@samsa/operations'
+import { failures, isCordoned, isMoving, readClusterState, STATE_TOPICS } from '@samsa/operations'
 import type { Assignment, BrokerState, ClusterState } from '@samsa/operations'
 import { sleep } from '@samsa/ports'
 import { formatBytes, listed, partitionName, sumOf } from '@samsa/stdx'
@@ -102,12 +102,13 @@ export class Survey {
     const { networkCapacity, diskCapacity } = this.settings
     const leaving = this.#leaving(state)
     const models = state.brokers.map((broker): BrokerModel => {
-      const { id, rack } = broker
+      const { id, rack, machine } = broker
       const role = leaving.includes(id) ? 'leaving' : broker.state === 'up' ? 'open' : 'closed'
       const capacity = Math.min(diskCapacity, storedOn(broker) + freeOn(broker))
       return {
         id,
         rack,
+        machine,
         role,
         networkCapacity,
         diskCapacity: capacity === Infinity ? undefined : capacity,
@@ -192,10 +193,7 @@ export class Survey {
   /** A broker whose directories are all cordoned (KIP-1066) is leaving too. */
   #leaving({ brokers }: ClusterState): number[] {
     const { remove = [], add = [] } = this.request
-    const cordoned = brokers.filter(
-      ({ directories }) =>
-        directories.length > 0 && directories.every((directory) => directory.isCordoned === true),
-    )
+    const cordoned = brokers.filter(isCordoned)
     return [
       ...remove,
       ...this.journal.leaving.filter((id) => !add.includes(id)),

@@ -37,6 +37,8 @@ export interface BrokerState {
   readonly host: string
   readonly port: number
   readonly rack: string | null
+  /** Equal for brokers on one machine. */
+  readonly machine?: string | undefined
   /**
    * - `down`: fenced.
    * - `unreachable`: not fenced, but it has not responded.
@@ -111,15 +113,15 @@ export async function stateOfSurvey(survey: Survey): Promise<ClusterState> {
   const [witness = views[0]] = views.toSorted((a, b) => lagMsOf(a) - lagMsOf(b) || 0)
   const hasKRaft = !views.every((view) => KafkaClientError.is(view.quorum, 'UNSUPPORTED_VERSION'))
   const brokers = witness.description.nodes.map((node): BrokerState => {
-    const { id, host, port, rack } = node
+    const { id, host, port, rack, machine } = node
     const view = views.find(({ address }) => address === addressText(node))
     const reason = whyUnusable(node, view, survey)
     if (view === undefined || reason !== undefined) {
       const state = node.isFenced === true ? 'down' : 'unreachable'
-      return { id, host, port, rack, state, directories: [], reason }
+      return { id, host, port, rack, machine, state, directories: [], reason }
     }
     const directories = view.directories instanceof Error ? [] : view.directories
-    const broker = { id, host, port, rack, directories, isFenced: node.isFenced === true }
+    const broker = { id, host, port, rack, machine, directories, isFenced: node.isFenced === true }
     if (!hasKRaft || lagMsOf(view) <= STALE_MS)
       return { ...broker, state: broker.isFenced ? 'down' : 'up' }
     return { ...broker, state: quorum === undefined ? 'unknown' : 'isolated' }

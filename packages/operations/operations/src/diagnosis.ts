@@ -11,6 +11,7 @@ import {
 import type { Finding } from '@samsa/stdx'
 import type { ClusterState, PartitionState } from './cluster-state.ts'
 import { clockFindings, reportedFindings } from './node-findings.ts'
+import { sharedDomains } from './shared-domains.ts'
 
 /** A volume is nearly full below both limits. */
 const LOW_SPACE = { fraction: 0.05, bytes: 10 * 1024 ** 3 }
@@ -24,6 +25,7 @@ export function diagnose(state: ClusterState): Finding[] {
     ...clockFindings(state),
     ...damage(state),
     ...lowSpace(state),
+    ...sharedDomains(state),
     ...risks(state),
   ])
 }

@@ -155,10 +155,10 @@ export async function describeBrokers(
   admin: Pick<NodeAdmin, 'describeCluster'>,
 ): Promise<ClusterDescription> {
   return await admin
-    .describeCluster({ ...IMPATIENT, includeFencedBrokers: true })
+    .describeCluster({ ...IMPATIENT, includeFencedBrokers: true, includeMachines: true })
     .catch((error: unknown) =>
       KafkaClientError.is(error, 'UNSUPPORTED_VERSION')
-        ? admin.describeCluster(IMPATIENT)
+        ? admin.describeCluster({ ...IMPATIENT, includeMachines: true })
         : Promise.reject(error),
     )
 }

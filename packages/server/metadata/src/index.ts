@@ -50,6 +50,7 @@ export { DIRECTORY_LOST, DIRECTORY_UNASSIGNED, isOnlineDirectory } from './image
 export { emptyImage } from './image/empty-image.ts'
 export { imageRecords } from './image/image-records.ts'
 export { configKey, ResourceType, scramKey } from './image/keys.ts'
+export { machineFeatures, machinesOf } from './placement/machines.ts'
 export { placeReplicas } from './placement/striped-replica-placer.ts'
 export { randomUuid } from './records/random-uuid.ts'
 export { MetadataLoader } from './loader/metadata-loader.ts'

@@ -171,13 +171,15 @@ function unmetText({ unmet }: BalancePlan): string {
 
 function loadTable({ brokers }: BalancePlan): string {
   const rate = (bytes: number): string => `${formatBytes(bytes)}/s`
-  const rows = brokers.map(({ id, rack, role, before, after }) => {
+  const hasMachines = new Set(brokers.map(({ machine }) => machine)).size > 1
+  const rows = brokers.map(({ id, rack, machine, role, before, after }) => {
     const cell = (key: keyof BrokerLoad, text: (value: number) => string = String): string =>
       [...new Set([text(before[key]), text(after[key])])].join(' -> ')
     const name = role === 'open' ? `${id}` : `${id} (${role === 'closed' ? 'down' : role})`
     return [
       name,
       rack ?? '-',
+      ...(hasMachines ? [machine ?? '-'] : []),
       cell('replicas'),
       cell('leaders'),
       cell('diskBytes', formatBytes),
@@ -185,7 +187,19 @@ function loadTable({ brokers }: BalancePlan): string {
       cell('networkOut', rate),
     ]
   })
-  return table(['BROKER', 'RACK', 'REPLICAS', 'LEADERS', 'DISK', 'IN', 'OUT'], rows)
+  return table(
+    [
+      'BROKER',
+      'RACK',
+      ...(hasMachines ? ['MACHINE'] : []),
+      'REPLICAS',
+      'LEADERS',
+      'DISK',
+      'IN',
+      'OUT',
+    ],
+    rows,
+  )
 }
 
 async function withKeys(

@@ -34,9 +34,13 @@ export async function generate(
     )
   const present = await placesOfTopics(admin, topics)
   const dirs = await readLogDirs(admin, present)
-  const brokers = (await javaFuture(admin.describeCluster())).nodes
+  const brokers = (await javaFuture(admin.describeCluster({ includeMachines: true }))).nodes
     .filter((node) => ids.includes(node.id))
-    .map(({ id, rack }) => ({ id, rack: options.rackAware ? (rack ?? null) : null, fenced: false }))
+    .map(({ id, rack, machine }) => ({
+      id,
+      fenced: false,
+      ...(options.rackAware ? { rack, machine } : { rack: null }),
+    }))
   const rackless = brokers.filter((broker) => broker.rack === null).length
   if (options.rackAware && rackless !== 0 && rackless !== brokers.length) {
     throw operationFailed(

@@ -19,7 +19,7 @@ const STORES = {
 }
 /** Keys that the operator sets, or that would undo what it sets. */
 const RESERVED =
-  /^(node\.id|broker\.id|process\.roles|(advertised\.)?listeners|listener\.security\.protocol\.map|listener\.name\.(controller|replication)\..*|controller\.quorum\.(voters|bootstrap\.servers|auto\.join\.enable)|(metadata\.)?log\.dirs?|security\.inter\.broker\.protocol|authorizer\.class\.name|super\.users|ssl\.(keystore\..*|truststore\..*|client\.auth|principal\.mapping\.rules))$/
+  /^(node\.id|broker\.(id|machine)|process\.roles|(advertised\.)?listeners|listener\.security\.protocol\.map|listener\.name\.(controller|replication)\..*|controller\.quorum\.(voters|bootstrap\.servers|auto\.join\.enable)|(metadata\.)?log\.dirs?|security\.inter\.broker\.protocol|authorizer\.class\.name|super\.users|ssl\.(keystore\..*|truststore\..*|client\.auth|principal\.mapping\.rules))$/
 const INTERNAL_USERS = (['node', 'operator', 'connect', 'canary'] as const).map(
   (component) => `User:${subjectOf(component)}`,
 )

@@ -2,7 +2,7 @@
 import { Balancer, balanceSettings, forgetBroker } from '@samsa/balance'
 import { KafkaClientError } from '@samsa/client'
 import type { Admin } from '@samsa/client'
-import { obstacleToRestart, readClusterState } from '@samsa/operations'
+import { obstacleToRestart, readClusterState, sharedDomains } from '@samsa/operations'
 import type { ClusterState } from '@samsa/operations'
 import { sleep } from '@samsa/ports'
 import { counted } from '@samsa/stdx'
@@ -192,10 +192,12 @@ async function settle({ kafka, admin, state }: StepContext): Promise<Outcome> {
       (await admin.incrementalAlterConfigs([{ type: 'BROKER', name: '', configs }])).all()
   }
   const message = `${counted(brokers.length, 'broker')} and ${counted(controllers.length, 'controller')} are up, and all replicas are in sync.`
+  // Kubernetes may have moved a pod to the machine of another one.
+  const [shared] = sharedDomains(state)
   return {
     isReady: true,
-    reason: 'Ready',
-    message,
+    reason: shared === undefined ? 'Ready' : 'SharedFailureDomain',
+    message: shared === undefined ? message : `${message} ${shared.problem}`,
     status: { balancedBrokers: brokers.map(({ id }) => id) },
   }
 }

@@ -140,6 +140,8 @@ function nodeVariables(
       name: 'SAMSA_NODE_ID',
       valueFrom: { fieldRef: { fieldPath: "metadata.labels['apps.kubernetes.io/pod-index']" } },
     },
+    // Each pod has a host name of its own, also if two run on one machine.
+    { name: 'SAMSA_BROKER_MACHINE', valueFrom: { fieldRef: { fieldPath: 'spec.nodeName' } } },
     { name: 'SAMSA_ADVERTISED_LISTENERS', value: advertised.join() },
     { name: 'SAMSA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS', ...quorum },
     { name: 'CLUSTER_ID', value: clusterId },

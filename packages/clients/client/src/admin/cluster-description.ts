@@ -1,4 +1,5 @@
 import * as protocol from '@samsa/protocol'
+import { machinesByHost } from '@samsa/stdx'
 import { KafkaClientError } from '../kafka-client-error.ts'
 import type { AdminContext, AdminOptions } from './admin-context.ts'
 import { throwError } from './admin-context.ts'
@@ -15,12 +16,10 @@ export interface ClusterDescription {
 export interface DescribeClusterOptions extends AdminOptions {
   readonly includeAuthorizedOperations?: boolean
   readonly includeFencedBrokers?: boolean
+  /** Adds `machine` to the nodes. */
+  readonly includeMachines?: boolean
 }
 
-const DESCRIBE_CLUSTER = {
-  request: protocol.DescribeClusterRequest,
-  response: protocol.DescribeClusterResponse,
-}
 const METADATA = { request: protocol.MetadataRequest, response: protocol.MetadataResponse }
 const UNREGISTER_BROKER = {
   request: protocol.UnregisterBrokerRequest,
@@ -62,18 +61,23 @@ export async function describeCluster(
             options,
           )
         }
-        const response = await connection.call(DESCRIBE_CLUSTER, {
+        const response = await connection.call(protocol.DESCRIBE_CLUSTER_WITH_MACHINES, {
+          includeMachines: options.includeMachines ?? false,
           includeClusterAuthorizedOperations: options.includeAuthorizedOperations ?? false,
           endpointType: context.cluster.isControllers ? CONTROLLERS : BROKERS,
           includeFencedBrokers: options.includeFencedBrokers ?? false,
         })
         throwError(response)
+        const machines = new Map(
+          response.machines.map(({ brokerId, machine }) => [brokerId, machine]),
+        )
         const nodes = response.brokers.map(({ brokerId, host, port, rack, isFenced }) => ({
           id: brokerId,
           host,
           port,
           rack,
           ...(options.includeFencedBrokers === true ? { isFenced } : {}),
+          ...(machines.has(brokerId) && { machine: machines.get(brokerId) }),
         }))
         return description(
           response.clusterId,
@@ -93,9 +97,13 @@ function description(
   operations: number,
   options: DescribeClusterOptions,
 ): ClusterDescription {
+  const byHost = (): Node[] => {
+    const machines = machinesByHost(new Map(nodes.map(({ id, host }) => [id, [host]])))
+    return nodes.map((node) => ({ machine: machines.get(node.id), ...node }))
+  }
   return {
     clusterId,
-    nodes: nodes.toSorted((a, b) => a.id - b.id),
+    nodes: (options.includeMachines === true ? byHost() : nodes).toSorted((a, b) => a.id - b.id),
     controller: nodes.find((node) => node.id === controllerId),
     authorizedOperations:
       options.includeAuthorizedOperations === true ? authorizedOperations(operations) : undefined,

@@ -171,4 +171,9 @@ export interface Node {
   readonly rack: string | null
   /** Whether the broker is registered but fenced. Only present if fenced brokers were requested. */
   readonly isFenced?: boolean
+  /**
+   * Equal for brokers on one machine. Only present if machines were requested. Samsa reports it to
+   * a user who may describe the cluster; otherwise it follows from `host`.
+   */
+  readonly machine?: string | undefined
 }

@@ -11,6 +11,10 @@ export const ownKeys: ReadonlyMap<string, string> = new Map([
     'What the audit log records: any of denials, changes, logins and data. The default is all but data.',
   ],
   [
+    'broker.machine',
+    'The machine of this broker, if its advertised hosts do not show that. Replicas of a partition are spread over racks, and then over machines (docs/operate/cluster.md).',
+  ],
+  [
     'log.scrub.enable',
     'false turns off the checks and repairs of stored records (docs/operate/self-healing.md). The default is true.',
   ],

@@ -1,4 +1,4 @@
-import { present, sumOf } from '@samsa/stdx'
+import { FailureDomains, present, sumOf } from '@samsa/stdx'
 import { GOALS, HARD_GOALS } from './goals.ts'
 import type { Goal } from './goals.ts'
 import type { BrokerModel, ClusterModel, PartitionModel, PlannerOptions, Reason } from './model.ts'
@@ -34,9 +34,9 @@ export class Layout {
   readonly goals: readonly Goal[]
   /** The partitions that were changed, in the order of their first change. */
   readonly reasons = new Map<Draft, Reason[]>()
+  /** It knows the brokers by their indexes. */
+  readonly domains: FailureDomains
   readonly #held: Set<Draft>[]
-  readonly #racks: readonly number[]
-  readonly #fewestPairs = [0]
 
   constructor({ brokers, partitions }: ClusterModel, options: PlannerOptions) {
     const known = new Set(brokers.map(({ id }) => id))
@@ -50,8 +50,9 @@ export class Layout {
     const indexes = new Map(all.map(({ id }, at) => [id, at]))
     this.brokers = all
     this.open = all.flatMap(({ role }, at) => (role === 'open' ? at : []))
-    this.#racks = all.map(({ rack }, at) =>
-      rack === null ? at : all.findIndex((other) => other.rack === rack),
+    this.domains = new FailureDomains(
+      all.map((broker, id) => ({ ...broker, id })),
+      this.open,
     )
     this.#held = all.map(() => new Set())
     this.drafts = partitions.map((model, index) => ({
@@ -91,15 +92,6 @@ export class Layout {
         draft,
         draft.model.replicas.map((id) => present(indexes.get(id), 'each broker has an index')),
       )
-    for (const spread: number[] = []; spread.length < this.open.length;) {
-      const free = this.open.filter((broker) => !spread.includes(broker))
-      spread.push(
-        free.reduce((best, broker) =>
-          this.inRackOf(broker, spread) < this.inRackOf(best, spread) ? broker : best,
-        ),
-      )
-      this.#fewestPairs.push(this.#pairs(spread))
-    }
   }
 
   idOf(broker: number): number {
@@ -114,21 +106,12 @@ export class Layout {
     return Math.round(this.goals[rank]?.weight(model, isLeader) ?? 0)
   }
 
-  inRackOf(broker: number, replicas: readonly number[]): number {
-    return sumOf(replicas, (other) => Number(this.#racks[other] === this.#racks[broker]))
-  }
-
-  /** How many more pairs of replicas share a rack than the open brokers make necessary. */
-  rackCost(replicas: readonly number[]): number {
-    return Math.max(0, this.#pairs(replicas) - (this.#fewestPairs[replicas.length] ?? Infinity))
-  }
-
   breaksHardGoal(changes: readonly Change[]): boolean {
     return (
       changes.some(
         ({ draft, replicas }) =>
           replicas.length >= draft.replicas.length &&
-          this.rackCost(replicas) > this.rackCost(draft.replicas),
+          this.domains.excess(replicas) > this.domains.excess(draft.replicas),
       ) || HARD_GOALS.some((_, rank) => this.effect(rank, changes) > 0)
     )
   }
@@ -185,10 +168,6 @@ export class Layout {
       )
     })
     draft.replicas = replicas
-  }
-
-  #pairs(replicas: readonly number[]): number {
-    return sumOf(replicas, (broker) => this.inRackOf(broker, replicas) - 1) / 2
   }
 }
 

@@ -1,11 +1,9 @@
 // The input and the output of the planner. Traffic is in bytes per second.
 import type { Assignment } from '@samsa/operations'
+import type { BrokerLocation } from '@samsa/stdx'
 import type { GoalName } from './goals.ts'
 
-export interface BrokerModel {
-  readonly id: number
-  /** A broker without a rack counts as a rack of its own. */
-  readonly rack: string | null
+export interface BrokerModel extends BrokerLocation {
   /** A `leaving` broker is emptied. A `closed` one keeps its replicas, but gets no more. */
   readonly role: 'open' | 'leaving' | 'closed'
   /** The bytes of its logs and its free space together. Undefined: unlimited. */

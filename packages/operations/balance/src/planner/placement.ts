@@ -1,5 +1,6 @@
-// The hard goals that concern one partition: its number of replicas, leaving brokers, and racks.
-import { counted, sumOf } from '@samsa/stdx'
+// The hard goals that concern one partition: its number of replicas, leaving brokers, racks and
+// machines.
+import { counted } from '@samsa/stdx'
 import { ledBy } from './layout.ts'
 import type { Draft, Layout } from './layout.ts'
 import type { Reason } from './model.ts'
@@ -34,15 +35,14 @@ export function placeReplica(layout: Layout, draft: Draft, fixesRacks: boolean):
       free().map((to) => [...replicas, to]),
       count,
     )
-  const cost = layout.rackCost(replicas)
-  if (!fixesRacks || cost === 0) return false
-  const crowded = replicas.reduce((most, replica) =>
-    layout.inRackOf(replica, replicas) > layout.inRackOf(most, replicas) ? replica : most,
-  )
-  const text = `${layout.inRackOf(crowded, replicas)} of its replicas are in rack ${layout.brokers[crowded]?.rack}`
+  const { domains } = layout
+  const shared = fixesRacks ? domains.avoidablyShared(replicas) : undefined
+  if (shared === undefined) return false
+  const where = shared.level === 'rack' ? 'in rack' : 'on machine'
+  const text = `${shared.replicas.length} of its replicas are ${where} ${shared.name}`
   const better = replicas
     .flatMap((_, at) => replacing(at))
-    .filter((option) => layout.rackCost(option) < cost)
+    .filter((option) => domains.excess(option) < domains.excess(replicas))
   return choose(layout, draft, better, { goal: 'racks', text })
 }
 
@@ -56,9 +56,10 @@ export function placementProblem(layout: Layout, { replicas, wanted }: Draft): R
     }
   if (replicas.length !== wanted)
     return { goal: 'replica-count', text: `the brokers cannot hold ${counted(wanted, 'replica')}` }
-  return layout.rackCost(replicas) > 0
-    ? { goal: 'racks', text: 'no broker in another rack has room for the replicas' }
-    : undefined
+  const shared = layout.domains.avoidablyShared(replicas)
+  if (shared === undefined) return undefined
+  const where = shared.level === 'rack' ? 'in another rack' : 'on another machine'
+  return { goal: 'racks', text: `no broker ${where} has room for the replicas` }
 }
 
 function withEachLeader(replicas: readonly number[]): number[][] {
@@ -66,8 +67,8 @@ function withEachLeader(replicas: readonly number[]): number[][] {
 }
 
 /**
- * Applies the choice with the best spread over racks, and then with the least burdened brokers,
- * that breaks no hard goal.
+ * Applies the choice with the best spread over racks and machines, and then with the least
+ * burdened brokers, that breaks no hard goal.
  */
 function choose(
   layout: Layout,
@@ -91,7 +92,7 @@ function choose(
     const staying = replicas.filter((broker) => layout.brokers[broker]?.role !== 'leaving')
     // A closed broker may be down, so it should not lead.
     const isLed = layout.brokers[replicas[0] ?? 0]?.role === 'open'
-    const flaws = sumOf(staying, (broker) => layout.inRackOf(broker, staying)) + (isLed ? 0 : 1)
+    const flaws = 2 * layout.domains.crowding(staying) + (isLed ? 0 : 1)
     return {
       replicas,
       flaws,

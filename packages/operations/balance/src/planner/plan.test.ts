@@ -58,6 +58,23 @@ test('one broker grows to three with even leaders, and a fourth copies only its 
   )
 })
 
+test('a second broker on a machine gets only replicas of the first, and crowded ones are separated', () => {
+  const brokers = brokersIn(null, null, null, null).map((broker) => ({
+    ...broker,
+    machine: `m${broker.id % 3}`,
+  }))
+  const partitions = Array.from({ length: 12 }, (_, partition) => {
+    const replicas = partition === 0 ? [1, 4, 2] : [1, 2, 3]
+    return { topic: 't', partition, replicas, sizeBytes: 0, trafficIn: 0, trafficOut: 0 }
+  })
+  const plan = planBalance({ brokers, partitions })
+  assert.deepEqual(
+    plan.brokers.map(({ after }) => after.replicas),
+    [6, 12, 12, 6],
+  )
+  assert.equal(plan.moves[0]?.reasons[0]?.text, '2 of its replicas are on machine m1')
+})
+
 test('a leaving broker is replaced in its rack, and other partitions stay', () => {
   const brokers: BrokerModel[] = [...brokersIn('a', 'a', 'b'), { id: 9, rack: 'c', role: 'closed' }]
   const partitions = topicOf(2, (at) => ({ replicas: at === 0 ? [1, 4] : [3, 9] }))
@@ -120,6 +137,7 @@ const models = fc.integer({ min: 2, max: 7 }).chain((count) => {
     fc.oneof(fc.constant(0), fc.nat(10), fc.nat(100)).map((units) => units * unit)
   const broker = fc.record({
     rack: fc.constantFrom('a', 'b', 'c', null),
+    machine: fc.constantFrom('x', 'y', undefined),
     role: fc.constantFrom('open', 'open', 'open', 'leaving' as const),
     diskCapacity: fc.constantFrom(undefined, 200 * GIB, 1000 * GIB),
     networkCapacity: fc.constantFrom(undefined, 300 * MIB),

@@ -1,4 +1,6 @@
-import { DescribeClusterRequest, DescribeClusterResponse } from '@samsa/protocol'
+import { CLUSTER_NAME } from '@samsa/auth'
+import { machinesOf } from '@samsa/metadata'
+import { DESCRIBE_CLUSTER_WITH_MACHINES } from '@samsa/protocol'
 import { apiHandler } from '../requests/api-handler.ts'
 import { clusterOperations } from '../security/authorization/authorized-operations.ts'
 import type { BrokerContext } from './broker-context.ts'
@@ -8,11 +10,10 @@ import { BROKER_ENDPOINT, endpointTypeProblem } from './endpoint-type.ts'
 /** 1 endpoint type (KIP-919) · 2 fenced brokers (KIP-1073). */
 export const describeCluster = apiHandler<
   BrokerContext,
-  typeof DescribeClusterRequest,
-  typeof DescribeClusterResponse
+  typeof DESCRIBE_CLUSTER_WITH_MACHINES.request,
+  typeof DESCRIBE_CLUSTER_WITH_MACHINES.response
 >({
-  request: DescribeClusterRequest,
-  response: DescribeClusterResponse,
+  ...DESCRIBE_CLUSTER_WITH_MACHINES,
   needs: [],
   handle(context, request, call) {
     const problem = endpointTypeProblem(request.endpointType, BROKER_ENDPOINT, call.apiVersion)
@@ -37,7 +38,12 @@ export const describeCluster = apiHandler<
       })
     }
     const alive = brokers.filter((broker) => !broker.isFenced)
+    // Machines may be named by the hosts of other listeners, which not every client may know.
+    const hasMachines =
+      request.includeMachines && call.access.allows('Describe', 'Cluster', CLUSTER_NAME)
+    const machines = hasMachines ? [...machinesOf(context.metadata.image)] : []
     return {
+      machines: machines.map(([brokerId, machine]) => ({ brokerId, machine })),
       clusterId: context.clusterId,
       controllerId: alive[context.world.random.below(Math.max(1, alive.length))]?.brokerId ?? -1,
       clusterAuthorizedOperations: clusterOperations(

@@ -10,6 +10,7 @@ import { emptyImage } from '../image/empty-image.ts'
 import { configKey, ResourceType } from '../image/keys.ts'
 import { MetadataDelta } from '../image/metadata-delta.ts'
 import type { BrokerRegistration, MetadataImage, TopicImage } from '../image/metadata-image.ts'
+import { machinesOf } from '../placement/machines.ts'
 import type { UsableBroker } from '../placement/striped-replica-placer.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
 import { BrokerHeartbeats } from './broker-heartbeats.ts'
@@ -154,14 +155,15 @@ export class ControllerState {
   }
 
   usableBrokers(): UsableBroker[] {
+    const machines = machinesOf(this.#image)
     const usable: UsableBroker[] = []
     for (const broker of this.#image.cluster.brokers.values()) {
       // A broker that has completed its shutdown counts like any fenced one, so that topics can be
       // created during a rolling restart.
       const takesNoReplicas = (broker.inControlledShutdown && !broker.fenced) || isCordoned(broker)
       if (takesNoReplicas) continue
-      const host = broker.listeners.map((listener) => listener.host).join()
-      usable.push({ id: broker.id, rack: broker.rack, fenced: broker.fenced, host })
+      const { id, rack, fenced } = broker
+      usable.push({ id, rack, fenced, machine: machines.get(id) })
     }
     return usable
   }

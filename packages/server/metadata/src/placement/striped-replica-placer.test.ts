@@ -100,7 +100,7 @@ test('replicas are on different machines if these run several brokers, and every
     id,
     rack: null,
     fenced: false,
-    host: `machine${id >> 2}`,
+    machine: `machine${id >> 2}`,
   }))
   const all = placed(twelve, 600, 3, seededRandom(1))
   for (const replicas of all) assert.equal(new Set(replicas.map((id) => id >> 2)).size, 3)

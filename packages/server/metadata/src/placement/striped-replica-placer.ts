@@ -1,12 +1,10 @@
 import type { Random } from '@samsa/ports'
+import { FailureDomains } from '@samsa/stdx'
+import type { BrokerLocation } from '@samsa/stdx'
 
 /** A broker that may get replicas. Fenced brokers get them only if there are not enough others. */
-export interface UsableBroker {
-  readonly id: number
-  readonly rack: string | null
+export interface UsableBroker extends BrokerLocation {
   readonly fenced: boolean
-  /** Equal for brokers on the same machine; absent if it is not known. */
-  readonly host?: string
 }
 
 /** The brokers of one rack. Each partition starts with the next broker. */
@@ -152,36 +150,31 @@ export function placeReplicas(
       'or some brokers have all their log directories cordoned.'
     )
   const racks = new RackList(brokers, random)
-  const hosts = new Set(brokers.map(({ host }) => host)).size
-  if (hosts === 1 || hosts === brokers.length)
-    return Array.from({ length: count }, () => racks.place(replicationFactor))
-  const byId = new Map(brokers.map((broker) => [broker.id, broker]))
+  const unfenced = brokers.filter(({ fenced }) => !fenced).map(({ id }) => id)
+  const domains = new FailureDomains(brokers, unfenced)
   return Array.from({ length: count }, () =>
-    separateHosts(
-      racks.place(replicationFactor).flatMap((id) => byId.get(id) ?? []),
-      brokers,
-      random,
-    ),
+    separate(racks.place(replicationFactor), domains, unfenced, random),
   )
 }
 
 /**
  * A machine with many cores runs several brokers, which Kafka's placement does not consider.
- * Replaces each replica that shares its machine with an earlier one by a broker of the same rack on
- * another machine, if there is one.
+ * Replaces followers while that spreads the replicas better.
  */
-function separateHosts(
-  replicas: UsableBroker[],
-  brokers: readonly UsableBroker[],
+function separate(
+  placed: number[],
+  domains: FailureDomains,
+  unfenced: readonly number[],
   random: Random,
 ): number[] {
-  for (const [at, replica] of replicas.entries()) {
-    if (replicas.findIndex(({ host }) => host === replica.host) === at) continue
-    const free = brokers.filter(
-      ({ rack, host, fenced }) =>
-        !fenced && rack === replica.rack && !replicas.some((candidate) => candidate.host === host),
-    )
-    if (free.length > 0) replicas[at] = free[random.below(free.length)] ?? replica
+  let replicas = placed
+  for (let at = replicas.length - 1; at > 0 && domains.excess(replicas) > 0; at--) {
+    const present = replicas
+    const choices = unfenced.filter((id) => !present.includes(id)).map((id) => present.with(at, id))
+    const least = Math.min(...choices.map((choice) => domains.crowding(choice)))
+    if (least >= domains.crowding(present)) continue
+    const best = choices.filter((choice) => domains.crowding(choice) === least)
+    replicas = best[random.below(best.length)] ?? present
   }
-  return replicas.map(({ id }) => id)
+  return replicas
 }

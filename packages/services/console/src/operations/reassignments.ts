@@ -125,12 +125,17 @@ async function plan(
   call: Call,
   { topics, brokers, replicationFactor }: Input<'planReassignment'>,
 ): Promise<Move[]> {
-  const { nodes } = await call.admin.describeCluster()
+  const { nodes } = await call.admin.describeCluster({ includeMachines: true })
   const chosen =
     brokers?.map(
       (id) => nodes.find((node) => node.id === id) ?? rejectWith(400, `Broker ${id} does not run`),
     ) ?? nodes
-  const open = [...new Set(chosen)].map(({ id, rack }) => ({ id, rack, role: 'open' as const }))
+  const open = [...new Set(chosen)].map(({ id, rack, machine }) => ({
+    id,
+    rack,
+    machine,
+    role: 'open' as const,
+  }))
   const all = new Map((await visibleTopics(call)).map((topic) => [topic.name, topic.partitions]))
   const moving = new Set((await call.admin.listPartitionReassignments()).map(partitionName))
   const present = [...new Set(topics ?? all.keys())]

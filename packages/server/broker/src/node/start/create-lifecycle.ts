@@ -1,6 +1,6 @@
 import { securityProtocolId } from '@samsa/config'
 import type { LogStore } from '@samsa/log'
-import { randomUuid } from '@samsa/metadata'
+import { machineFeatures, randomUuid } from '@samsa/metadata'
 import { reservationFeatures } from '../../security/authorization/reserved-resources.ts'
 import { registeredFeatures } from '../../security/authorization/token-groups.ts'
 import type { ControllerChannels } from './controller-channels.ts'
@@ -20,7 +20,11 @@ export function createLifecycle(
   const { world, logging, config } = options
   const { static: fixed } = config
   const reserved = options.authorization === undefined ? [] : options.reserved
-  const features = new Map([...registeredFeatures(fixed), ...reservationFeatures(reserved)])
+  const features = new Map([
+    ...registeredFeatures(fixed),
+    ...reservationFeatures(reserved),
+    ...machineFeatures(fixed.properties.get('broker.machine')?.trim()),
+  ])
   return new BrokerLifecycle({
     clock: world.clock,
     logger: logging.logger('kafka.server.BrokerLifecycleManager'),

@@ -140,7 +140,8 @@ class PartitionBackup {
         `${this.#name} was compacted, and its last run is older than delete.retention.ms. A restore may have keys that were deleted since.`,
       )
     }
-    const wasPlain = before.hasTransactions === false && unreported.length === 0
+    const isKnown = unreported.length === 0 && this.#truncations.length === 0
+    const wasPlain = isKnown && before.hasTransactions === false
     const end: RunPartition = {
       endOffset: this.#offset,
       openProducers: [...this.#isOpen].flatMap(([id, isOpen]) => (isOpen ? id : [])),

@@ -7,6 +7,7 @@ import type {
   ConnectionHandler,
 } from '@samsa/ports'
 import { NetworkError } from '@samsa/ports'
+import { present } from '@samsa/stdx'
 import type { Prng } from '@samsa/stdx'
 
 import type { EventQueue } from '../event-queue.ts'
@@ -16,6 +17,8 @@ import type { Trace } from '../trace.ts'
 import { SimEndpoint } from './endpoint.ts'
 import type { Flow } from './flow.ts'
 import { needsNoLookup, SimNameServer } from './name-server.ts'
+import { Middleboxes, SIDECAR_ADDRESS } from './middleboxes.ts'
+import type { Refusal, Sidecar } from './middleboxes.ts'
 import { handshake } from './tls.ts'
 
 export interface NetworkOptions {
@@ -56,6 +59,7 @@ export class SimNetwork {
   readonly #stalled = new Set<Flow>()
   /** The blocked directions, as pairs of node names. */
   readonly #cut = new Set<string>()
+  readonly #middleboxes = new Middleboxes()
   #nextPort = 40_000
 
   constructor(
@@ -123,6 +127,46 @@ export class SimNetwork {
     endpoint.peer?.fail('ECONNRESET')
     endpoint.fail('ECONNRESET')
     return true
+  }
+
+  /** Resets the connections between two groups of nodes, whichever side has opened them. */
+  resetBetween(some: readonly string[], others: readonly string[]): void {
+    this.#resetWhere(
+      (from, to) =>
+        (some.includes(from) && others.includes(to)) ||
+        (some.includes(to) && others.includes(from)),
+    )
+  }
+
+  /** Adds a rule to a firewall. Returns the function that removes it. */
+  refuse(rule: Refusal): () => void {
+    this.#middleboxes.refusals.add(rule)
+    this.#trace.add(this.#queue.nowMs, 'refuse', rule.from.join('+'), rule.to.length)
+    return () => void this.#middleboxes.refusals.delete(rule)
+  }
+
+  /** Puts a proxy between a node and the others, for the connections that are opened from now on. */
+  addSidecar(name: string, isOutbound: boolean): Sidecar {
+    const sidecar = { isOutbound, isRunning: true }
+    this.#middleboxes.sidecars.set(name, sidecar)
+    return sidecar
+  }
+
+  /** Kills the sidecar of a node with its connections. Set its `isRunning` to start it again. */
+  stopSidecar(name: string): void {
+    const sidecar = present(this.#middleboxes.sidecars.get(name), 'the node has a sidecar')
+    sidecar.isRunning = false
+    this.#resetWhere((from, to) => to === name || (from === name && sidecar.isOutbound))
+  }
+
+  /** `matches` gets the names of the client's node and of the server's. */
+  #resetWhere(matches: (from: string, to: string) => boolean): void {
+    for (const endpoint of this.#endpoints) {
+      const { isOutgoing, owner, peer } = endpoint
+      if (peer === undefined || peer.owner.node === owner.node) continue
+      const [own, other] = [owner.node.name, peer.owner.node.name]
+      if (isOutgoing ? matches(own, other) : matches(other, own)) endpoint.fail('ECONNRESET')
+    }
   }
 
   listen(process: SimProcess, address: ListenAddress, handlers: ListenHandlers): Listener {
@@ -324,15 +368,33 @@ export class SimNetwork {
         return
       }
       const listener = this.#listeners.get(`${target.name}:${endpoint.remotePort}`)
-      if (listener === undefined)
-        this.#queue.after(this.#latency(target, node), () => endpoint.fail('ECONNREFUSED'))
-      else this.#accept(endpoint, listener)
+      const verdict = this.#middleboxes.verdict(
+        node.name,
+        target.name,
+        endpoint.remotePort,
+        listener !== undefined,
+      )
+      if (verdict === 'accept' && listener !== undefined) return this.#accept(endpoint, listener)
+      this.#queue.after(this.#latency(target, node), () =>
+        verdict === 'refuse' ? endpoint.fail('ECONNREFUSED') : this.#openAndClose(endpoint),
+      )
+    })
+  }
+
+  #openAndClose(endpoint: SimEndpoint): void {
+    endpoint.owner.later(0, 'proxy', () => {
+      // A handshake would need the server behind the proxy.
+      if (endpoint.tlsContext !== undefined) return endpoint.fail('ECONNRESET')
+      endpoint.opened()
+      endpoint.close(undefined)
     })
   }
 
   #accept(client: SimEndpoint, listener: SimListener): void {
     const server = new SimEndpoint(this, listener.process)
-    server.remoteHost = client.localHost
+    const { node } = listener.process
+    const isProxied = node !== client.owner.node && this.#middleboxes.sidecars.has(node.name)
+    server.remoteHost = isProxied ? SIDECAR_ADDRESS : client.localHost
     server.remotePort = client.localPort
     server.localHost = listener.process.node.address
     server.localPort = listener.port

@@ -11,6 +11,7 @@ const SCENARIO_FILES = {
   cluster: 'tests/simulation/cluster.sim.ts',
   interleaved: 'tests/simulation/interleaved.sim.ts',
   tiered: 'tests/simulation/tiered.sim.ts',
+  fencing: 'packages/server/broker/scenarios/fencing.sim.ts',
   groups: 'packages/server/broker/scenarios/groups.sim.ts',
   transactions: 'packages/server/broker/scenarios/transactions.sim.ts',
 }

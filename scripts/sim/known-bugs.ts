@@ -1,6 +1,7 @@
 import { locate, plant } from '../mutate/plant.ts'
 import { coordinatorFaults } from './coordinator-faults.ts'
 import type { PlantedFault } from './coordinator-faults.ts'
+import { fencingFaults } from './fencing-faults.ts'
 import { tieredFaults } from './tiered-faults.ts'
 
 /** A bug that Apache Kafka had, as a change of Samsa's code. */
@@ -121,7 +122,7 @@ const kafkaBugs: Readonly<Record<string, KnownBug>> = {
     what: 'the leader of the quorum leads the same epoch again after a restart',
     fixedIn: '05f9803d72b',
     file: 'server/raft/src/roles/role-changes.ts',
-    code: 'new Resigned(replica, this, [], electionAtMs)',
+    code: 'new Resigned(replica, this, successors, electionAtMs)',
     broken: 'new Leader(replica, this, nowMs)',
     seed: 3,
   },
@@ -138,6 +139,7 @@ const kafkaBugs: Readonly<Record<string, KnownBug>> = {
 export const knownBugs: Readonly<Record<string, PlantedFault>> = {
   ...kafkaBugs,
   ...coordinatorFaults,
+  ...fencingFaults,
   ...tieredFaults,
 }
 

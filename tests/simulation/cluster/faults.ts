@@ -74,6 +74,18 @@ const networkFaults: Record<string, Fault> = {
     const names = schedule.prng.shuffle(schedule.cluster.simulation.nodes.map(({ name }) => name))
     return schedule.cut(names.splice(0, names.length / 2), names)
   },
+  'refused connections'(schedule, id, { name }) {
+    const { prng, cluster } = schedule
+    const { network } = cluster.simulation
+    const others = someOf(prng, otherNodes(schedule, id), 1, cluster.nodes.ids.length)
+    const directions = [
+      { from: [name], to: others },
+      { from: others, to: [name] },
+    ]
+    const ends = someOf(prng, directions, 1, 2).map((rule) => network.refuse(rule))
+    network.resetBetween([name], others)
+    return () => ends.forEach((end) => end())
+  },
   'lost packets'({ cluster, prng }) {
     cluster.simulation.network.losePackets(prng.pick([0.1, 0.3]), prng.pick([300, 3000]))
     return () => {}

@@ -50,6 +50,7 @@ const CONFIG = {
   'controller.quorum.request.timeout.ms': 1000,
   'controller.quorum.retry.backoff.ms': 60,
   'controller.socket.timeout.ms': 2000,
+  'fast.failover.delay.ms': 250,
   'request.timeout.ms': 2000,
   'replica.socket.timeout.ms': 2000,
   'replica.fetch.backoff.ms': 200,

@@ -48,6 +48,8 @@ export { loadBrokerConfig, unknownKeys } from './sources/loading.ts'
 export type { ConfigSources, LoadedConfig, UnknownKey } from './sources/loading.ts'
 export { parseProperties } from './sources/properties-file.ts'
 export type { ProviderAccess } from './sources/config-providers.ts'
+export { failoverConfig } from './extensions/failover-config.ts'
+export type { FailoverConfig } from './extensions/failover-config.ts'
 export { scrubConfig } from './extensions/scrub-config.ts'
 export type { ScrubConfig } from './extensions/scrub-config.ts'
 export {

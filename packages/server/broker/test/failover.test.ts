@@ -7,7 +7,7 @@ import {
   MetadataRequest,
   MetadataResponse,
 } from '@samsa/protocol'
-import { encodeBatch, produce } from './sim-cluster.ts'
+import { encodeBatch, produce, simCluster } from './sim-cluster.ts'
 import { simNodes } from './sim-nodes.ts'
 import type { SimNodes } from './sim-nodes.ts'
 
@@ -24,9 +24,10 @@ const roles = {
  * Broker 4 leads partition 0, and broker 5 is next. Broker 5 leads the idle partition 1, so it
  * holds a fetch of broker 6.
  */
-async function settledCluster(seed: number): Promise<SimNodes> {
+async function settledCluster(seed: number, lines: string[] = []): Promise<SimNodes> {
   const cluster = simNodes(seed, roles, {
     config: { 'replica.fetch.wait.max.ms': '5000', 'broker.heartbeat.interval.ms': '4000' },
+    print: (line) => void lines.push(line),
   })
   await cluster.ready()
   await cluster.client(async (connect) => {
@@ -44,7 +45,12 @@ async function settledCluster(seed: number): Promise<SimNodes> {
   return cluster
 }
 
-async function assertNextLeaderCommitsSoon(cluster: SimNodes): Promise<void> {
+function activeController(cluster: SimNodes): number {
+  const metric = 'kafka_controller_kafkacontroller_activecontrollercount'
+  return cluster.ids.find((id) => cluster.metric(id, metric) === 1) ?? -1
+}
+
+async function assertNextLeaderCommitsSoon(cluster: SimNodes, limitMs: number): Promise<void> {
   const tookMs = await cluster.client(async (connect, { clock }) => {
     const beganMs = clock.monotonicMs()
     const rpc = connect(5)
@@ -53,50 +59,67 @@ async function assertNextLeaderCommitsSoon(cluster: SimNodes): Promise<void> {
     }
     return clock.monotonicMs() - beganMs
   })
-  assert.ok(tookMs < 200, `it took ${tookMs} ms`)
+  assert.ok(tookMs < limitMs, `it took ${tookMs} ms`)
 }
 
 test('after a clean stop the next leader commits without waiting for a held fetch', async () => {
   const cluster = await settledCluster(1)
   void cluster.node(4).stop()
-  await assertNextLeaderCommitsSoon(cluster)
+  await assertNextLeaderCommitsSoon(cluster, 200)
 })
 
-test('a leader that is killed soon after the active controller is replaced at once', async () => {
-  const cluster = await settledCluster(2)
-  const active = cluster.ids.find(
-    (id) => cluster.metric(id, 'kafka_controller_kafkacontroller_activecontrollercount') === 1,
-  )
-  cluster.machine(active ?? 0).kill()
-  await cluster.simulation.run(1000)
+test('a leader that is killed soon after the active controller is replaced, and all is logged', async () => {
+  const lines: string[] = []
+  const cluster = await settledCluster(2, lines)
+  const active = activeController(cluster)
+  lines.length = 0
+  cluster.machine(active).kill()
+  await cluster.simulation.run(2000)
   cluster.machine(4).kill()
-  await assertNextLeaderCommitsSoon(cluster)
+  await assertNextLeaderCommitsSoon(cluster, 1500)
+  const cause = 'cause="broker 4 is silent, and node4:9092 refuses connections from broker [56] '
+  for (const expected of [
+    `leader of the quorum leaderId=\\d epoch=\\d cause="the leader ${active} refused connections`,
+    `fenced a broker brokerId=4 brokerEpoch=\\d+ ${cause}`,
+    `elected a leader from=4 to=5 ${cause}.* count=1 partitions="events-0"`,
+    `changed the ISR left=\\[4\\] ${cause}.* count=2 partitions="events-0,events-1"`,
+  ])
+    assert.match(lines.join('\n'), new RegExp(expected))
+})
+
+test('refusals that only the controller sees fence nobody', async () => {
+  const lines: string[] = []
+  const cluster = await settledCluster(4, lines)
+  const { network } = cluster.simulation
+  const [from, to] = [[`node${activeController(cluster)}`], ['node4']]
+  lines.length = 0
+  network.refuse({ from, to })
+  network.refuse({ from: to, to: from })
+  network.resetBetween(from, to)
+  await cluster.simulation.run(4000)
+  assert.doesNotMatch(lines.join('\n'), /fenced a broker/)
 })
 
 test('Metadata after the death of a leader waits for its successor, but not for long', async () => {
   const cluster = await settledCluster(3)
   await cluster.client(async (connect, { clock }) => {
     const rpc = connect(6)
-    const leaderAfterKilling = async (
-      nodeId: number,
-      decisionMs: number,
-    ): Promise<number | undefined> => {
-      for (const controller of [1, 2, 3].map((id) => cluster.machine(id))) {
-        controller.pause()
-        cluster.simulation.after(decisionMs, () => controller.resume())
-      }
+    const leaderAfterKilling = async (nodeId: number): Promise<number | undefined> => {
       cluster.machine(nodeId).kill()
-      await sleep(clock, 20)
-      const { topics } = await rpc.request(
-        { request: MetadataRequest, response: MetadataResponse },
-        12,
-        { topics: null },
-        600,
-      )
+      await sleep(clock, 700)
+      const api = { request: MetadataRequest, response: MetadataResponse }
+      const { topics } = await rpc.request(api, 12, { topics: null }, 1400)
       return topics[0]?.partitions[0]?.leaderId
     }
-    assert.equal(await leaderAfterKilling(4, 100), 5)
-    await sleep(clock, 1000)
-    assert.equal(await leaderAfterKilling(5, 5000), 5)
+    assert.equal(await leaderAfterKilling(4), 5)
+    // A second broker keeps its session.
+    assert.equal(await leaderAfterKilling(5), 5)
   })
+})
+
+test('an invalid fast.failover.delay.ms fails the start', async () => {
+  const cluster = simCluster(1, { 'fast.failover.delay.ms': '0' })
+  await assert.rejects(cluster.ready(), (error: Error) =>
+    /fast.failover.delay.ms is '0'/.test(`${error.message} ${String(error.cause)}`),
+  )
 })

@@ -127,12 +127,13 @@ test('a broker whose machine falls silent is fenced after its session, and comes
   assert.deepEqual(await aliveAt(cluster, 3), [1, 2, 3])
 })
 
-test('a broker whose process dies is fenced at once, and can register again at once', async () => {
+test('a broker whose process dies is fenced before its session expires, and can register again at once', async () => {
   const cluster = simNodes(6, oneController)
   await cluster.ready()
+  await cluster.client((connect) => create(connect(1), 'replicated', 3, 3))
   await cluster.simulation.run(1000)
   cluster.machine(3).kill()
-  await cluster.simulation.run(100)
+  await cluster.simulation.run(1500)
   assert.deepEqual(await aliveAt(cluster, 2), [1, 2])
   const beganMs = cluster.simulation.nowMs
   cluster.machine(3).start()

@@ -124,6 +124,8 @@ export type RaftEffect =
       readonly leaderId: number
       readonly epoch: number
       readonly isLocal: boolean
+      /** Why, for the log. The replica that began the election knows the most. */
+      readonly cause: string
     }
   /**
    * The log starts after a snapshot: load it (`RaftNode.snapshot`) before the records that follow

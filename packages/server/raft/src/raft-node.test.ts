@@ -88,7 +88,7 @@ describe('a quorum of one', () => {
     const { node, disk, log } = quorum(staticVoters)
     const effects = node.start(at(10))
     assert.deepEqual(effects, [
-      { do: 'leader', leaderId: 1, epoch: 1, isLocal: true },
+      { do: 'leader', leaderId: 1, epoch: 1, isLocal: true, cause: 'this node has started' },
       { do: 'flush', endOffset: 1 },
     ])
     assert.equal(node.highWatermark, 0, 'nothing is committed before it is durable')

@@ -200,8 +200,7 @@ export class RaftNode {
 
   /**
    * Handles the response to the request of a `send` effect; undefined if the replica could not be
-   * reached or did not respond. `isRejected`: the connection was refused, so the process of the
-   * replica has died.
+   * reached or did not respond. `isRejected`: the connection was refused.
    */
   onResponse(
     now: Moment,
@@ -219,7 +218,7 @@ export class RaftNode {
     if (response === undefined && role.name === 'leader')
       takeVersions(nowMs, this.#replica, role, from, undefined)
     if (isRejected) {
-      if (role.name === 'follower' && role.leader.id === from) role.leaderDied(nowMs)
+      if (role.name === 'follower' && role.leader.id === from) role.leaderRefused(nowMs)
       else if (role.name === 'prospective') role.votes.record(from, false)
     }
     const isOfUse =
@@ -234,7 +233,8 @@ export class RaftNode {
   /** Resigns as leader, so that another voter can be elected without waiting for a timeout. */
   resign(now: Moment): readonly RaftEffect[] {
     const nowMs = this.#enter(now)
-    if (this.isLeader && !this.#replica.isOnlyVoter) this.#roles.toResigned(nowMs)
+    if (this.isLeader && !this.#replica.isOnlyVoter)
+      this.#roles.toResigned(nowMs, 'this node shuts down')
     return this.#settle(nowMs)
   }
 

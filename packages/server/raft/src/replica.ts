@@ -22,9 +22,11 @@ export interface QuorumTiming {
   readonly retryBackoffMs: number
   readonly fetchMaxBytes: number
   readonly fetchSnapshotMaxBytes: number
+  /** `fast.failover.delay.ms`: a leader that refuses connections for this long counts as dead. */
+  readonly fastFailoverDelayMs: number
 }
 
-/** Kafka's defaults. */
+/** The defaults. */
 export const usualTiming: QuorumTiming = {
   electionTimeoutMs: 1000,
   fetchTimeoutMs: 2000,
@@ -33,6 +35,7 @@ export const usualTiming: QuorumTiming = {
   retryBackoffMs: 20,
   fetchMaxBytes: 1024 * 1024,
   fetchSnapshotMaxBytes: 1024 * 1024,
+  fastFailoverDelayMs: 1300,
 }
 
 export interface RaftOptions {

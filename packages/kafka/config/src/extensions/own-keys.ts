@@ -15,6 +15,10 @@ export const ownKeys: ReadonlyMap<string, string> = new Map([
     'The machine of this broker, if its advertised hosts do not show that. Replicas of a partition are spread over racks, and then over machines (docs/operate/cluster.md).',
   ],
   [
+    'fast.failover.delay.ms',
+    'How long a node must refuse connections before it is replaced without waiting for a timeout (docs/operate/cluster.md). The default is 1300.',
+  ],
+  [
     'log.scrub.enable',
     'false turns off the checks and repairs of stored records (docs/operate/self-healing.md). The default is true.',
   ],

@@ -62,3 +62,16 @@ test('an hour in which the process did not run expires no session', () => {
   clock.run(100)
   assert.ok(firedMs > 0)
 })
+
+test('each time that the process stands still for half a second is reported', () => {
+  const clock = new StoppableClock()
+  const blocks: number[] = []
+  const awake = new AwakeClock(clock, (blockedMs) => blocks.push(blockedMs))
+  for (const stoppedMs of [200, 500, 20_000]) {
+    clock.run(1000)
+    clock.stop(stoppedMs)
+  }
+  awake.stop()
+  assert.equal(blocks.length, 2)
+  assert.ok((blocks[1] ?? 0) >= 19_750)
+})

@@ -1,6 +1,8 @@
 import type { Clock, Timer } from '@samsa/ports'
 
-const LOOK_MS = 500
+const LOOK_MS = 250
+/** A timer that is this late is reported. So is every block of twice this time. */
+const BLOCKED_MS = 250
 /**
  * If two readings of the clock are further apart, the process did not run in between. The gap then
  * counts as this time.
@@ -14,12 +16,15 @@ const MAX_GAP_MS = 1000
  */
 export class AwakeClock implements Clock {
   readonly #clock: Clock
+  readonly #onBlocked: (blockedMs: number) => void
   #seenMs: number
   #sleptMs = 0
   #timer: Timer | undefined
 
-  constructor(clock: Clock) {
+  /** `onBlocked` is called after the event loop has stood still for at least `blockedMs`. */
+  constructor(clock: Clock, onBlocked: (blockedMs: number) => void = () => {}) {
     this.#clock = clock
+    this.#onBlocked = onBlocked
     this.#seenMs = clock.monotonicMs()
     this.#look()
   }
@@ -53,7 +58,10 @@ export class AwakeClock implements Clock {
   }
 
   #look(): void {
+    const dueMs = this.#clock.monotonicMs() + LOOK_MS
     this.#timer = this.#clock.after(LOOK_MS, () => {
+      const lateMs = this.#clock.monotonicMs() - dueMs
+      if (lateMs >= BLOCKED_MS) this.#onBlocked(lateMs)
       this.monotonicMs()
       this.#look()
     })

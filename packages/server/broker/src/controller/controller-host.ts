@@ -15,6 +15,7 @@ import type { QuorumReply, QuorumRequest } from '@samsa/raft'
 import { digests } from '@samsa/wire'
 import { code } from '../base/error-codes.ts'
 import type { ActiveController, QuorumInfo } from './active-controller.ts'
+import type { ChangeLog } from './change-log.ts'
 import { configSchema, configValidator } from './config-rules.ts'
 import type { QuorumHost } from './quorum/quorum-host.ts'
 import type { ControllerCaller } from './controller-caller.ts'
@@ -32,6 +33,7 @@ export interface ControllerHostOptions {
   readonly health: NodeHealth
   readonly heap: HeapGuard
   readonly bootstrapRecords: readonly MetadataRecord[]
+  readonly changeLog: ChangeLog
 }
 
 /** Runs the controller of this process (Kafka's ControllerServer) and passes requests to it. */
@@ -56,6 +58,7 @@ export class ControllerHost implements ActiveController {
       loader,
       bootstrapRecords: options.bootstrapRecords,
       maxIdleIntervalMs: config.get('metadata.max.idle.interval.ms'),
+      onCommitted: (records, before) => options.changeLog.committed(records, before),
       controller: {
         nodeId: config.nodeId,
         ...(config.isBroker ? { localBrokerId: config.nodeId } : {}),

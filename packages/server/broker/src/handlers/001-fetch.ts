@@ -1,3 +1,4 @@
+import { CLUSTER_NAME } from '@samsa/auth'
 import type { FileRange } from '@samsa/ports'
 import { FetchRequest, FetchResponse } from '@samsa/protocol'
 import type { Input } from '@samsa/protocol'
@@ -47,7 +48,10 @@ export const fetch = apiHandler<BrokerContext, typeof FetchRequest, typeof Fetch
       return rejectFetch(request, call.apiVersion, code.UNKNOWN_SERVER_ERROR)
     }
     const parameters = readParameters(context, request, call)
-    call.trace.isOfFollower = parameters.follower !== undefined
+    const { follower } = parameters
+    call.trace.isOfFollower = follower !== undefined
+    if (follower !== undefined && call.access.has('ClusterAction', 'Cluster', CLUSTER_NAME))
+      context.witness.fetchedBy(follower.brokerId, call.connection)
     const targets = idleOf(scope, parameters)?.arrived(scope.targets, nowMs) ?? scope.targets
     readTargets(context, targets, parameters, (reads) =>
       serve(context, call, scope, parameters, reads),
@@ -181,7 +185,8 @@ export function rejectFetch(
   return { errorCode, sessionId, responses }
 }
 
-function replicaIdOf(request: FetchRequest, apiVersion: number): number {
+/** The node that sends the fetch; negative for a consumer. */
+export function replicaIdOf(request: FetchRequest, apiVersion: number): number {
   return apiVersion < 15 ? request.replicaId : request.replicaState.replicaId
 }
 

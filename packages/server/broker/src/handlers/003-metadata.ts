@@ -31,7 +31,7 @@ export const metadata = apiHandler<BrokerContext, typeof MetadataRequest, typeof
     found('Topic', 'Describe'),
   ],
   handle(context, request, call) {
-    context.failovers.whenDecided(() =>
+    context.witness.failovers.whenDecided(() =>
       respondInTurns(context, call, respond(context, request, call)),
     )
     return LATER

@@ -18,7 +18,7 @@ import type { MarkerWriter } from '../coordinators/transaction/marker-writer.ts'
 import type { TransactionVerification } from '../replicas/partitions/transaction-verification.ts'
 import type { ProducerIds } from '../coordinators/transaction/producer-ids.ts'
 import type { ClientQuotas } from '../security/quotas/client-quotas.ts'
-import type { PendingFailovers } from '../replicas/replication/pending-failovers.ts'
+import type { FailureWitness } from '../replicas/replication/failure-witness.ts'
 import type { SchemaValidation } from '../schema-validation/schema-validation.ts'
 import type { ShareGroups } from '../coordinators/share/share-groups.ts'
 import type { ClientTelemetry } from '../telemetry/client-telemetry.ts'
@@ -45,7 +45,7 @@ export interface BrokerContext {
   readonly schemaValidation: SchemaValidation
   readonly partitions: HostedPartitions
   readonly logMoves: LogMoves
-  readonly failovers: PendingFailovers
+  readonly witness: FailureWitness
   readonly controller: ControllerChannel
   readonly fetchSessions: FetchSessionCache
   readonly waitingFetches: WaitingFetches

@@ -5,13 +5,13 @@ import type { Authorization } from '../security/authorization/authorization.ts'
 import type { TurnContext } from '../base/in-turns.ts'
 import type { ClientQuotas } from '../security/quotas/client-quotas.ts'
 import type { ActiveController } from '../controller/active-controller.ts'
-import type { BrokerProbes } from '../controller/broker-probes.ts'
+import type { FastFailover } from '../controller/fast-failover.ts'
 
 /** All that the handlers of controller listeners use. */
 export interface ControllerRoleContext extends TurnContext {
   readonly nodeId: number
   readonly controller: ActiveController
-  readonly probes: BrokerProbes
+  readonly fastFailover: FastFailover
   readonly clock: Clock
   readonly config: DynamicBrokerConfig
   readonly logging: LoggerLevels

@@ -215,9 +215,11 @@ export const controllerHandlers: readonly ApiHandler<ControllerRoleContext>[] = 
   direct(describeQuorumApi),
   direct(decisions.alterPartitionApi),
   direct(decisions.updateFeaturesApi),
-  direct(decisions.brokerRegistrationApi),
-  direct(decisions.brokerHeartbeatApi, ({ probes }, contact, { connection }) =>
-    probes.heartbeat(connection, contact),
+  direct(decisions.brokerRegistrationApi, ({ fastFailover }, request, { connection }) =>
+    fastFailover.registration(connection.connection, request),
+  ),
+  direct(decisions.brokerHeartbeatApi, ({ fastFailover }, request, { connection }) =>
+    fastFailover.heartbeat(connection.connection, request),
   ),
   direct(decisions.unregisterBrokerApi),
   direct(decisions.unregisterControllerApi),

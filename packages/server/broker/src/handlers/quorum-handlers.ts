@@ -18,7 +18,7 @@ import { apiHandler, LATER } from '../requests/api-handler.ts'
 import { cluster } from '../security/authorization/needs.ts'
 import type { ApiHandler, HandlerDefinition } from '../requests/api-handler.ts'
 import type { ControllerRoleContext } from './controller-context.ts'
-import { rejectFetch } from './001-fetch.ts'
+import { rejectFetch, replicaIdOf } from './001-fetch.ts'
 
 /** The requests between the replicas of the metadata log (KIP-595, KIP-853). */
 export const quorumHandlers: readonly ApiHandler<ControllerRoleContext>[] = [
@@ -77,15 +77,14 @@ function asked<Request extends MessageSchema, Response extends MessageSchema>(
     response,
     needs: [cluster('ClusterAction')],
     errorResponse,
-    handle({ controller }, body, call) {
+    handle({ controller, fastFailover }, body, call) {
       call.throttle?.exempt()
-      controller.replicaRequest(
-        { ...question(body, call.apiVersion), listener: call.listenerName },
-        (reply) => {
-          const result = bodyOf(reply)
-          if (result !== undefined && !call.isGone) call.reply(result)
-        },
-      )
+      const sent = question(body, call.apiVersion)
+      if (sent.api === 'Fetch') fastFailover.heard(replicaIdOf(sent.body, call.apiVersion))
+      controller.replicaRequest({ ...sent, listener: call.listenerName }, (reply) => {
+        const result = bodyOf(reply)
+        if (result !== undefined && !call.isGone) call.reply(result)
+      })
       return LATER
     },
   })

@@ -2,7 +2,12 @@ import type { LogDirectoryState } from '@samsa/log'
 import { metadataVersionSupports } from '@samsa/metadata'
 import type { MetadataDelta, MetadataImage } from '@samsa/metadata'
 import { errorByCode } from '@samsa/protocol'
-import type { BROKER_HEARTBEAT_WITH_HEAP, BrokerRegistrationRequest, Input } from '@samsa/protocol'
+import type {
+  EXTENDED_HEARTBEAT,
+  BrokerRegistrationRequest,
+  ExtendedHeartbeatRequest,
+  Input,
+} from '@samsa/protocol'
 import type { Clock, Logger, Timer } from '@samsa/ports'
 import {
   brokerHeartbeatApi,
@@ -50,6 +55,8 @@ export interface BrokerLifecycleOptions {
    * them. Called after the broker has caught up with the metadata.
    */
   readonly cordonedLogDirs: () => readonly string[] | null
+  /** Returns the other brokers that seem to be dead. */
+  readonly refusingBrokers: () => ExtendedHeartbeatRequest['refusingBrokers']
   /** Called with a message if this broker must stop. */
   readonly fatal: (message: string) => void
 }
@@ -239,6 +246,7 @@ export class BrokerLifecycle {
       offlineLogDirs,
       cordonedLogDirs: cordoned === null ? null : [...cordoned],
       heapRoomBytes: Number.isFinite(roomBytes) ? roomBytes : -1,
+      refusingBrokers: this.#options.refusingBrokers(),
     }
     this.#options.controller.send(brokerHeartbeatApi, ownCaller(2), body, (response) => {
       this.#heartbeatInFlight = false
@@ -248,7 +256,7 @@ export class BrokerLifecycle {
     })
   }
 
-  #onResponse(response: Input<typeof BROKER_HEARTBEAT_WITH_HEAP.response> | undefined): void {
+  #onResponse(response: Input<typeof EXTENDED_HEARTBEAT.response> | undefined): void {
     if (this.#state === 'SHUTTING_DOWN') return
     const { logger, heartbeatIntervalMs, retryBackoffMs } = this.#options
     if (response === undefined || (response.errorCode ?? 0) !== 0) {

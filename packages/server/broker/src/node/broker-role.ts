@@ -1,3 +1,4 @@
+import { failoverConfig } from '@samsa/config'
 import { LongWork } from '@samsa/log'
 import type { LogStore } from '@samsa/log'
 import { supportedFeatures } from '@samsa/metadata'
@@ -35,6 +36,7 @@ import { PartitionApplier } from '../replicas/partitions/partition-applier.ts'
 import { reportStrayPartitions } from '../replicas/partitions/stray-partitions.ts'
 import { TransactionVerification } from '../replicas/partitions/transaction-verification.ts'
 import { ProducerIds } from '../coordinators/transaction/producer-ids.ts'
+import { FailureWitness } from '../replicas/replication/failure-witness.ts'
 import { Replication } from '../replicas/replication/replication.ts'
 import { ShareGroups } from '../coordinators/share/share-groups.ts'
 import { ClientTelemetry } from '../telemetry/client-telemetry.ts'
@@ -50,7 +52,7 @@ const REPLICA_LOGGER = 'kafka.server.ReplicaManager'
 
 type ShareField = 'shares' | 'longWork' | 'autoTopicCreation'
 type CoordinatorField = 'groups' | 'transactions' | 'markers' | 'producerIds'
-type ReplicaField = 'clusterId' | 'store' | 'logMoves' | 'failovers' | 'controller'
+type ReplicaField = 'clusterId' | 'store' | 'logMoves' | 'controller'
 
 interface ReplicaComponents {
   readonly assignments: DirectoryAssignments
@@ -72,6 +74,7 @@ export class BrokerRole {
   readonly #shared: SharedContext
   readonly #topicMeters: BrokerTopicMeters
   readonly #waitingFetches: WaitingFetches
+  readonly #witness: FailureWitness
   #lifecycle: BrokerLifecycle | undefined
   #replication: Replication | undefined
   #shares: ShareGroups | undefined
@@ -87,6 +90,14 @@ export class BrokerRole {
     this.#shared = shared
     this.#topicMeters = new BrokerTopicMeters(options.registry)
     this.#waitingFetches = new WaitingFetches(options.world.clock, shared.turn)
+    this.#witness = new FailureWitness({
+      world: options.world,
+      logger: options.logging.logger('broker.fast-failover'),
+      metadata: shared.metadata,
+      listenerName: options.config.static.interBrokerListenerName,
+      delayMs: failoverConfig(options.config.static.properties).delayMs,
+      onChange: () => this.#lifecycle?.heartbeatNow(),
+    })
   }
 
   /** Undefined until the metadata log has been read, and on a node that is only a controller. */
@@ -114,7 +125,7 @@ export class BrokerRole {
     this.#shared.owned.add(() => limit.cancel())
     await this.#whenImage((image) => image.features.metadataVersion !== undefined)
     const lifecycle = this.#shared.owned.own(
-      createLifecycle(this.#options, this.#shared, store, channels, clusterId),
+      createLifecycle(this.#options, this.#shared, store, channels, clusterId, this.#witness),
     )
     this.#lifecycle = lifecycle
     // A new controller notices the death of this broker only if it has a connection from it.
@@ -157,6 +168,7 @@ export class BrokerRole {
 
   connectionClosed(connection: ServerConnection): void {
     this.#waitingFetches.drop(connection)
+    this.#witness.connectionClosed(connection)
     this.#shares?.sessions.connectionClosed(connection)
   }
 
@@ -237,9 +249,9 @@ export class BrokerRole {
       if (now.text('cordoned.log.dirs') !== before.text('cordoned.log.dirs'))
         lifecycle.heartbeatNow()
     })
-    const replicas = { store, logMoves, failovers: replication.failovers }
     return this.#completeContext({
-      ...replicas,
+      store,
+      logMoves,
       ...sharing,
       ...coordinators,
       clusterId,
@@ -367,6 +379,7 @@ export class BrokerRole {
       partitions: this.partitions,
       brokerEpoch,
       link: this.#betweenBrokers.link,
+      witness: this.#witness,
     }
     this.#replication = this.#shared.owned.own(
       new Replication({
@@ -430,6 +443,7 @@ export class BrokerRole {
         () => random.below(0x7fffffff) + 1,
       ),
       waitingFetches: this.#waitingFetches,
+      witness: this.#witness,
       verification: new TransactionVerification({
         clock: world.clock,
         turn,

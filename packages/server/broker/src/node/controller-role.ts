@@ -1,8 +1,9 @@
+import { failoverConfig } from '@samsa/config'
 import { supportedFeatures } from '@samsa/metadata'
-import { BrokerProbes } from '../controller/broker-probes.ts'
 import type { ControllerChannel } from '../controller/controller-channel.ts'
 import type { ControllerHost } from '../controller/controller-host.ts'
 import { ControllerRegistration } from '../controller/controller-registration.ts'
+import { FastFailover } from '../controller/fast-failover.ts'
 import type { OpenQuorum } from './start/open-quorum.ts'
 import { addControllerGauges } from '../controller/quorum/quorum-gauges.ts'
 import { STOP_GRACE_MS } from './shared-context.ts'
@@ -10,15 +11,15 @@ import type { RoleOptions, SharedContext } from './shared-context.ts'
 
 /**
  * Registers this controller with the quorum and serves its listeners (Kafka's ControllerServer).
- * Returns its probes of dead brokers.
+ * Returns the component that must learn of closed connections.
  */
 export function startControllerRole(
   options: RoleOptions,
-  { owned, servers, turn }: SharedContext,
+  { owned, servers, turn, awake }: SharedContext,
   controller: ControllerHost,
   { quorum, localEndpoints }: OpenQuorum,
   channel: ControllerChannel,
-): BrokerProbes {
+): FastFailover {
   const { world, config, logging, registry, turns } = options
   const logger = logging.logger('kafka.server.ControllerRegistrationManager')
   const registration = { world, config: config.static, channel, endpoints: localEndpoints, logger }
@@ -26,21 +27,22 @@ export function startControllerRole(
   owned.add(() => controller.resign(STOP_GRACE_MS))
   const { network, clock } = world
   addControllerGauges(registry, controller, quorum, clock)
-  const listenerName = config.static.interBrokerListenerName
-  const probes = new BrokerProbes({
-    nodeId: config.static.nodeId,
-    network,
-    clock,
-    controller,
-    listenerName,
-    logger: logging.logger('broker.probes'),
-  })
-  quorum.publishTo(probes)
-  quorum.onLeaderChange(() => probes.leaderChanged())
+  const fastFailover = owned.own(
+    new FastFailover({
+      nodeId: config.static.nodeId,
+      world: { network, clock: awake },
+      logger: logging.logger('broker.fast-failover'),
+      controller,
+      listenerName: config.static.interBrokerListenerName,
+      delayMs: failoverConfig(config.static.properties).delayMs,
+      sessionTimeoutMs: config.static.get('broker.session.timeout.ms'),
+    }),
+  )
+  quorum.onLeaderChange(() => fastFailover.leaderChanged())
   servers.serveController({
     nodeId: config.static.nodeId,
     controller,
-    probes,
+    fastFailover,
     clock,
     config,
     logging,
@@ -52,5 +54,5 @@ export function startControllerRole(
     turns,
     world,
   })
-  return probes
+  return fastFailover
 }

@@ -13,7 +13,7 @@ import { AwakeClock } from '../base/awake-clock.ts'
 import { PeerConnections } from '../network/peer-connections.ts'
 import { PeerNames } from '../network/peer-names.ts'
 import { BrokerServers } from './node-listeners.ts'
-import type { BrokerProbes } from '../controller/broker-probes.ts'
+import type { FastFailover } from '../controller/fast-failover.ts'
 import { openControllerChannels } from './start/controller-channels.ts'
 import { checkMetadataLog } from '../controller/quorum/lost-metadata.ts'
 import { wasClosedCleanly } from '../controller/quorum/metadata-in-use.ts'
@@ -34,6 +34,8 @@ import type { RoleOptions, SharedContext } from './shared-context.ts'
 import { directoryCondition, membershipConditions } from './node-conditions.ts'
 
 const NETWORK_LOGGER = 'org.apache.kafka.clients.NetworkClient'
+/** After this time the quorum replaces its leader, and heartbeats are overdue. */
+const LONG_BLOCK_MS = 2000
 
 /**
  * Broker and controller of one process, or one of them. Opens what both need (directories,
@@ -50,21 +52,23 @@ export class NodeRoles implements MetadataPublisher {
   readonly #peers: PeerConnections
   #clusterId: string | undefined
   #quorum: QuorumHost | undefined
-  #probes: BrokerProbes | undefined
+  #fastFailover: FastFailover | undefined
   #isServing = false
 
   constructor(options: RoleOptions) {
     this.#options = options
     const { world, logging } = options
     const owned = this.#owned
-    const awake = owned.own(new AwakeClock(world.clock))
+    const awake = owned.own(
+      new AwakeClock(world.clock, (blockedMs) => this.#loopBlocked(blockedMs)),
+    )
     const pool = owned.own(new BufferPool(world))
     const turn = new ReplyTurn()
     const metadata = new MetadataView(emptyImage)
     this.#logger = logging.logger('kafka.server.BrokerServer')
     const closed = (connection: ServerConnection): void => {
       this.#brokerRole.connectionClosed(connection)
-      this.#probes?.closed(connection)
+      this.#fastFailover?.closed(connection.connection)
     }
     this.#peers = new PeerConnections(world.clock, logging.logger(NETWORK_LOGGER))
     const sasl = new NodeSasl({ ...options, peers: this.#peers, image: () => metadata.image })
@@ -131,7 +135,7 @@ export class NodeRoles implements MetadataPublisher {
     const logger = this.#options.logging.logger(NETWORK_LOGGER)
     opened.quorum.publishTo(this.#owned.own(new PeerNames(world, logger, fixed, opened.quorum)))
     if (opened.controller !== undefined)
-      this.#probes = startControllerRole(
+      this.#fastFailover = startControllerRole(
         this.#options,
         this.#shared,
         opened.controller,
@@ -201,6 +205,13 @@ export class NodeRoles implements MetadataPublisher {
     host: host === '' ? this.#options.hostName : host,
     port: port === 0 ? (this.#shared.servers.port(listenerName) ?? 0) : port,
   })
+
+  #loopBlocked(blockedMs: number): void {
+    const level = blockedMs < LONG_BLOCK_MS ? 'info' : 'warn'
+    this.#logger[level]('the event loop was blocked: a slow disk, long work or a paused process', {
+      blockedMs: Math.round(blockedMs),
+    })
+  }
 
   #fatal(error: Error): void {
     this.#logger.error('fatal error, stopping the node', { error: error.message })

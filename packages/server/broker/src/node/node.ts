@@ -1,5 +1,10 @@
 import type { ReservedResource } from '@samsa/auth'
-import { DynamicBrokerConfig, schemaValidationConfig, scrubConfig } from '@samsa/config'
+import {
+  DynamicBrokerConfig,
+  failoverConfig,
+  schemaValidationConfig,
+  scrubConfig,
+} from '@samsa/config'
 import type { BrokerConfig, ProviderAccess } from '@samsa/config'
 import type { TaskAssignor } from '@samsa/group'
 import { MetricRegistry } from '@samsa/metrics'
@@ -161,6 +166,7 @@ class RunningNode implements Node {
     const [problem] = [
       ...schemaValidationConfig(config.properties).problems,
       ...scrubConfig(config.properties).problems,
+      ...failoverConfig(config.properties).problems,
     ]
     if (problem !== undefined) throw new NodeStartError(problem)
     const limits = readHttpLimits(

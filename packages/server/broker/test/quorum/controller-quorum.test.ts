@@ -29,11 +29,11 @@ const isolated = {
   5: 'broker',
 } as const
 
-async function create(rpc: RpcClient, name: string): Promise<number> {
+async function create(rpc: RpcClient, name: string, replicationFactor = 1): Promise<number> {
   const response = await rpc.request(
     createTopicsApi,
     7,
-    { topics: [{ name, numPartitions: 2, replicationFactor: 1 }], timeoutMs: 30_000 },
+    { topics: [{ name, numPartitions: 2, replicationFactor }], timeoutMs: 30_000 },
     60_000,
   )
   return response.topics[0]?.errorCode ?? -1
@@ -141,7 +141,7 @@ test('metrics report the active controller and the state of the brokers', async 
     'a broker has no metrics of controllers',
   )
   cluster.machine(5).kill()
-  await cluster.simulation.run(1000)
+  await cluster.simulation.run(10_000)
   for (const id of [1, 2, 3]) {
     assert.deepEqual(
       [controller(id, 'ActiveBrokerCount'), controller(id, 'FencedBrokerCount')],
@@ -152,7 +152,6 @@ test('metrics report the active controller and the state of the brokers', async 
   const applied =
     cluster.metric(4, 'kafka_server_broker_metadata_metrics_last_applied_record_offset') ?? 0
   assert.ok(applied > 10)
-  await cluster.simulation.run(10_000)
   const raft = (nodeId: number, name: string): number =>
     cluster.metric(nodeId, `kafka_server_raft_${name}`) ?? NaN
   for (const name of ['append_records_rate', 'commit_latency_avg', 'election_latency_max'])
@@ -241,9 +240,11 @@ test('the next controller fences the broker that died with the last one at once'
   await cluster.ready()
   const first = await leaderBy(cluster, 1)
   const [other = 0] = cluster.ids.filter((id) => id !== first)
+  for (const name of ['a', 'b']) await cluster.client((connect) => create(connect(1), name, 3))
+  await cluster.simulation.run(1000)
   cluster.machine(first).kill()
-  // A fetch timeout lasts two seconds, and a session nine.
-  await cluster.simulation.run(500)
+  // A session lasts nine seconds.
+  await cluster.simulation.run(1800)
   const alive = await cluster.client(async (connect) => {
     const rpc = connect(other)
     const { brokers } = await rpc.request(metadataApi, 12, { topics: [] })

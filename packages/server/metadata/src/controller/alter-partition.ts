@@ -1,4 +1,9 @@
-import type { AlterPartitionRequest, AlterPartitionResponse, Input } from '@samsa/protocol'
+import type {
+  AlterPartitionRequest,
+  AlterPartitionResponse,
+  Input,
+  PartitionChangeRecord,
+} from '@samsa/protocol'
 import type { PartitionRegistration, TopicImage } from '../image/metadata-image.ts'
 import {
   LeaderRecoveryState,
@@ -72,7 +77,7 @@ function alterOne(
     election: state.uncleanElectionEnabled(topic.name) ? 'unclean' : 'online',
   })
   if (record !== undefined) {
-    records.push(record)
+    records.push({ ...record, cause: isrChangeCause(partition, members, record.data) })
     // The new ISR completed a reassignment that removed the leader from the replicas. The old
     // leader must read the new metadata first.
     if (record.data.leader !== leaderId && record.data.leader !== NO_LEADER_CHANGE)
@@ -88,6 +93,18 @@ function alterOne(
     leaderRecoveryState: now.leaderRecoveryState,
     partitionEpoch: now.partitionEpoch,
   }
+}
+
+/** A leader asks for a smaller ISR only if followers lag, and for a larger one if they caught up. */
+function isrChangeCause(
+  { leader, isr }: PartitionRegistration,
+  members: readonly IsrMember[],
+  { replicas }: PartitionChangeRecord,
+): string {
+  if (replicas !== null) return 'a reassignment is complete'
+  return members.length < isr.length
+    ? `a follower lags behind the leader ${leader} (replica.lag.time.max.ms)`
+    : `a follower has caught up with the leader ${leader}`
 }
 
 function reject(

@@ -81,7 +81,7 @@ test('a dead broker is fenced once, by its own epoch, and its successor register
   cluster.failOver()
   assert.equal(cluster.register(2), code.DUPLICATE_BROKER_REGISTRATION)
   const fence = (epoch: number): boolean =>
-    cluster.apply(cluster.controller.fenceDeadBroker(context, 2, epoch))
+    cluster.apply(cluster.controller.fenceDeadBroker(context, 2, epoch, 'dead'))
   assert.deepEqual([0, cluster.epochOf(2), cluster.epochOf(2)].map(fence), [false, true, false])
   assert.equal(cluster.partitionOf('t')?.leader, 1)
   assert.equal(cluster.register(2), 0)
@@ -262,7 +262,8 @@ test('a fenced broker does not delay the controlled shutdown of another', () => 
     cluster.heartbeat(3)
     heartbeat(1, true)
     heartbeat(2, false)
-    if (isDead) cluster.apply(cluster.controller.fenceDeadBroker(context, 3, cluster.epochOf(3)))
+    if (isDead)
+      cluster.apply(cluster.controller.fenceDeadBroker(context, 3, cluster.epochOf(3), 'dead'))
     else cluster.replay(cluster.controller.tick(11_000))
     assert.equal(heartbeat(1, true), true)
   }

@@ -16,7 +16,7 @@ import { pushAll } from '@samsa/stdx'
 import { KRAFT_VERSION_FEATURE, METADATA_VERSION_FEATURE } from '../features/feature.ts'
 import { metadataVersionSupports, recordVersions } from '../features/metadata-version.ts'
 import { isReservedDirectory } from '../image/directory-id.ts'
-import { makeRecord } from '../records/make-record.ts'
+import { because, makeRecord } from '../records/make-record.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
 import { ErrorCode, errorFields } from './api-error.ts'
 import type { ControllerState } from './controller-state.ts'
@@ -72,7 +72,9 @@ export function registerBroker(
   if (!amends) {
     const isCleanShutdown =
       context.apiVersion >= 3 && (existing?.epoch ?? -2) === request.previousBrokerEpoch
-    pushAll(records, cleanUpIncarnation(state, brokerId, isCleanShutdown))
+    const shutdown = isCleanShutdown ? 'a clean' : 'an unclean'
+    const cause = `broker ${brokerId} has restarted after ${shutdown} shutdown`
+    pushAll(records, because(cause, cleanUpIncarnation(state, brokerId, isCleanShutdown)))
   }
   const brokerEpoch = amends ? existing.epoch : nextOffset
   const { metadataVersion } = state
@@ -144,6 +146,14 @@ function unsupportedFeature(
     : undefined
 }
 
+/** The records that bring a broker into each state, and what its heartbeat has stated. */
+const STATE_CHANGES = {
+  UNFENCED: { change: unfenceBroker, cause: 'is ready and sends heartbeats' },
+  FENCED: { change: fenceBroker, cause: 'asked to be fenced' },
+  CONTROLLED_SHUTDOWN: { change: startControlledShutdown, cause: 'shuts down' },
+  SHUTDOWN_NOW: { change: fenceBroker, cause: 'shuts down' },
+}
+
 /**
  * BrokerHeartbeat (63). `nextOffset`: as in `registerBroker`. A broker in controlled shutdown may
  * stop when every active broker has read the records that moved its leaderships to other brokers.
@@ -168,10 +178,8 @@ export function heartbeat(
   )
   const records: MetadataRecord[] = []
   if (before !== after) {
-    if (after === 'UNFENCED') pushAll(records, unfenceBroker(state, brokerId, brokerEpoch))
-    else if (after === 'CONTROLLED_SHUTDOWN')
-      pushAll(records, startControlledShutdown(state, brokerId, brokerEpoch))
-    else pushAll(records, fenceBroker(state, brokerId, brokerEpoch))
+    const { change, cause } = STATE_CHANGES[after]
+    pushAll(records, because(`broker ${brokerId} ${cause}`, change(state, brokerId, brokerEpoch)))
   }
   const isFenced = after === 'FENCED' || after === 'SHUTDOWN_NOW'
   state.heartbeats.touch(brokerId, isFenced, request.currentMetadataOffset)
@@ -205,7 +213,8 @@ export function fenceStaleBroker(
   if (broker === undefined || broker.epoch !== stale.epoch || broker.fenced) return []
   const records = fenceBroker(state, stale.id, stale.epoch)
   state.heartbeats.touch(stale.id, true, -1)
-  return records
+  const timeout = `${state.options.brokerSessionTimeoutMs} ms (broker.session.timeout.ms)`
+  return because(`broker ${stale.id} sent no heartbeat for ${timeout}`, records)
 }
 
 /** Fences a broker whose process has died, before its session expires. */
@@ -213,12 +222,13 @@ export function fenceDeadBroker(
   state: ControllerState,
   brokerId: number,
   brokerEpoch: number,
+  cause: string,
 ): ControllerResult<boolean> {
   const broker = state.broker(brokerId)
   if (broker === undefined || broker.epoch !== brokerEpoch)
     return { records: [], atomic: false, response: false }
   state.heartbeats.end(brokerId, brokerEpoch)
-  const records = broker.fenced ? [] : fenceBroker(state, brokerId, brokerEpoch)
+  const records = broker.fenced ? [] : because(cause, fenceBroker(state, brokerId, brokerEpoch))
   state.heartbeats.touch(brokerId, true, -1)
   return { records, atomic: false, response: !broker.fenced }
 }
@@ -236,7 +246,10 @@ export function unregister(
     return { records: [], atomic: false, response: errorFields(error) }
   }
   return {
-    records: unregisterBroker(state, broker.id, broker.epoch),
+    records: because(
+      `broker ${broker.id} was unregistered`,
+      unregisterBroker(state, broker.id, broker.epoch),
+    ),
     atomic: false,
     response: { errorCode: ErrorCode.NONE, errorMessage: null },
   }

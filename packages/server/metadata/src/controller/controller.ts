@@ -166,8 +166,13 @@ export class Controller implements ControllerOperations {
   brokerHeartbeat(context: ControllerContext, request: protocol.BrokerHeartbeatRequest) {
     return heartbeat(this.#state, context, request, this.#nextOffset)
   }
-  fenceDeadBroker(_context: ControllerContext, brokerId: number, brokerEpoch: number) {
-    return fenceDeadBroker(this.#state, brokerId, brokerEpoch)
+  fenceDeadBroker(
+    _context: ControllerContext,
+    brokerId: number,
+    brokerEpoch: number,
+    cause: string,
+  ) {
+    return fenceDeadBroker(this.#state, brokerId, brokerEpoch, cause)
   }
   unregisterBroker(_context: ControllerContext, request: protocol.UnregisterBrokerRequest) {
     return unregister(this.#state, request)

@@ -8,6 +8,7 @@ import { metadataVersionSupports } from '../features/metadata-version.ts'
 import { isOnlineDirectory } from '../image/directory-id.ts'
 import type { PartitionRegistration } from '../image/metadata-image.ts'
 import { directoryOf } from '../image/partition-registration.ts'
+import { because } from '../records/make-record.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
 import { ErrorCode } from './api-error.ts'
 import { staleEpoch } from './brokers.ts'
@@ -72,7 +73,11 @@ export function assignReplicasToDirs(
     })),
   }))
   pushAll(records, leaderAndIsrUpdates(state, { remove: brokerId }, offline))
-  return { records, atomic: false, response: { errorCode: ErrorCode.NONE, directories } }
+  return {
+    records: because(`broker ${brokerId} reported the directories of its replicas`, records),
+    atomic: false,
+    response: { errorCode: ErrorCode.NONE, directories },
+  }
 }
 
 /**

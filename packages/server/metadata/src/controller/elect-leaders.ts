@@ -1,6 +1,7 @@
 import { Rejection } from '@samsa/protocol'
 import type { ElectLeadersRequest, ElectLeadersResponse, Input } from '@samsa/protocol'
 import { NO_LEADER, preferredReplica } from '../image/partition-registration.ts'
+import { because } from '../records/make-record.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
 import {
   ErrorCode,
@@ -56,7 +57,12 @@ export function electLeaders(
       .filter(({ errorCode }) => !everywhere || errorCode !== ErrorCode.ELECTION_NOT_NEEDED),
   }))
   if (records.length > MAX_RECORDS_PER_OPERATION) return failAll(request, tooLarge)
-  return { records, atomic: false, response: { errorCode: ErrorCode.NONE, replicaElectionResults } }
+  const kind = electionType === UNCLEAN ? 'an unclean' : 'a preferred'
+  return {
+    records: because(`a client asked for ${kind} election`, records),
+    atomic: false,
+    response: { errorCode: ErrorCode.NONE, replicaElectionResults },
+  }
 }
 
 function failAll(request: ElectLeadersRequest, error: Rejection): ControllerResult<Response> {
@@ -118,7 +124,7 @@ export function balanceLeaders(state: ControllerState): MetadataRecord[] {
     })
     if (record !== undefined) records.push(record)
   }
-  return records
+  return because('the preferred replica is in sync (auto.leader.rebalance.enable)', records)
 }
 
 /**
@@ -135,5 +141,5 @@ export function electUncleanLeaders(state: ControllerState): MetadataRecord[] {
     if (state.uncleanElectionEnabled(topic.name))
       electLeader(state, topic.name, partitionId, UNCLEAN, records)
   }
-  return records
+  return because('no in-sync replica is available (unclean.leader.election.enable)', records)
 }

@@ -2,7 +2,7 @@ import { pushAll } from '@samsa/stdx'
 import { isReservedDirectory } from '../image/directory-id.ts'
 import type { PartitionRegistration, TopicImage } from '../image/metadata-image.ts'
 import { directoryOf, NO_LEADER } from '../image/partition-registration.ts'
-import { makeRecord } from '../records/make-record.ts'
+import { because, makeRecord } from '../records/make-record.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
 import type { ControllerState } from './controller-state.ts'
 import { changePartition } from './partition-change.ts'
@@ -179,7 +179,7 @@ export function takeDirectoriesOffline(
   }
   const logDirs = directories.filter((directory) => !offline.includes(directory))
   records.push(registrationChange(2, { brokerId, brokerEpoch, logDirs }))
-  return records
+  return because(`a log directory of broker ${brokerId} has failed`, records)
 }
 
 export function cordonDirectories(

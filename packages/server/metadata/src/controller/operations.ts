@@ -102,12 +102,13 @@ export interface ControllerOperations {
   ): Result<typeof BrokerHeartbeatResponse>
   /**
    * Fences a broker whose process has died. This is not a request: the controller itself finds such
-   * brokers. Returns whether the broker was unfenced.
+   * brokers, and `cause` states its evidence. Returns whether the broker was unfenced.
    */
   fenceDeadBroker(
     context: ControllerContext,
     brokerId: number,
     brokerEpoch: number,
+    cause: string,
   ): ControllerResult<boolean>
   unregisterBroker(
     context: ControllerContext,

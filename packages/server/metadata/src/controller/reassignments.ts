@@ -8,6 +8,7 @@ import type {
 } from '@samsa/protocol'
 import type { TopicImage } from '../image/metadata-image.ts'
 import { isReassigning } from '../image/partition-registration.ts'
+import { because } from '../records/make-record.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
 import { ErrorCode, errorFields, noError } from './api-error.ts'
 import type { ControllerState } from './controller-state.ts'
@@ -42,7 +43,7 @@ export function alterPartitionReassignments(
     allowReplicationFactorChange,
     responses,
   }
-  return { records, atomic: true, response }
+  return { records: because('a client changed a reassignment', records), atomic: true, response }
 }
 
 type Outcome = { readonly record: MetadataRecord | undefined } | Rejection

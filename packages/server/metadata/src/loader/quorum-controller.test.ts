@@ -419,7 +419,7 @@ test('the host gets the effects that the controller has acted on itself', () => 
   assert.deepEqual(
     effects.filter((effect) => effect.do !== 'wake'),
     [
-      { do: 'leader', leaderId: 1, epoch: 1, isLocal: true },
+      { do: 'leader', leaderId: 1, epoch: 1, isLocal: true, cause: 'this node has started' },
       { do: 'committed', highWatermark: 1 },
       { do: 'committed', highWatermark: 6 },
     ],

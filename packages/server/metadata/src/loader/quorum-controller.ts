@@ -27,6 +27,11 @@ export interface QuorumControllerOptions {
    * never.
    */
   readonly maxIdleIntervalMs: number
+  /**
+   * Called when records with a cause that this controller has written are committed. `before` is
+   * the state that they change.
+   */
+  readonly onCommitted?: (records: readonly MetadataRecord[], before: MetadataImage) => void
 }
 
 /** The response to an operation, or the error if this node could not run it. */
@@ -197,7 +202,12 @@ export class QuorumController {
       'a controller decided before it was activated in this epoch',
     )
     const baseOffset = this.#raft.endOffset
-    const { effects } = this.#raft.append(now, values, atomic)
+    const { lastOffset, effects } = this.#raft.append(now, values, atomic)
+    if (records.some(({ cause }) => cause !== undefined)) {
+      const before = this.image
+      const respond = (): void => this.#options.onCommitted?.(records, before)
+      this.#pending.push({ offset: lastOffset, respond, reject: () => {} })
+    }
     this.#controller.replay(records, baseOffset, this.#raft.epoch, now.wallMs)
     this.#lastAppendMs = now.steadyMs
     return effects

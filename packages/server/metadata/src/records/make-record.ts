@@ -14,6 +14,12 @@ export function makeRecord(type: MetadataRecordName, version: number, data: unkn
   return { type, version, data }
 }
 
+/** Returns the records with `cause` on the first one. */
+export function because(cause: string, records: readonly MetadataRecord[]): MetadataRecord[] {
+  const [first] = records
+  return first === undefined ? [] : records.with(0, { ...first, cause })
+}
+
 /** A PartitionChangeRecord without changes. */
 export function emptyPartitionChange(topicId: string, partitionId: number): PartitionChangeRecord {
   return {

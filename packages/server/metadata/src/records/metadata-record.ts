@@ -67,5 +67,10 @@ export type MetadataRecord = {
     readonly type: Name
     readonly version: number
     readonly data: MetadataRecordTypes[Name]
+    /**
+     * Why the controller fences a broker or changes leaders and ISRs, without the names of topics
+     * or users. It also holds for the following records of the same decision.
+     */
+    readonly cause?: string
   }
 }[MetadataRecordName]

@@ -32,7 +32,7 @@ export class Candidate implements Role {
       return nowMs
     }
     if (nowMs >= this.electionAtMs) {
-      this.#transitions.toProspective(nowMs)
+      this.#transitions.toProspective(nowMs, 'the last election had no winner')
       return nowMs
     }
     // After a lost election the candidate waits for its timeout. A new election now would only

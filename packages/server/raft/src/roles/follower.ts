@@ -13,7 +13,7 @@ import type { LeaderPlace, Role, Transitions } from './role.ts'
  * The time after which a voter replaces a dead leader. The other voters need the delay to notice it
  * too, and the random part keeps elections apart.
  */
-const SUCCESSION_DELAY_MS = 50
+const SUCCESSION_DELAY_MS = 30
 const SUCCESSION_SPREAD_MS = 100
 
 /**
@@ -27,8 +27,10 @@ export class Follower implements Role {
   readonly #replica: Replica
   readonly #transitions: Transitions
   #timeoutAtMs: number
+  #hasLeaderResigned = false
   #hasFetched = false
-  /** Connections to the leader are rejected, so its process has died. */
+  /** The first refused connection since the leader last responded. */
+  #refusedAtMs: number | undefined
   #isLeaderDead = false
   #isDescribed = false
   /** When to look again whether the voters are right about this replica. */
@@ -63,12 +65,21 @@ export class Follower implements Role {
   poll(nowMs: number): number {
     const replica = this.#replica
     if (replica.isVoter && nowMs >= this.#timeoutAtMs) {
-      this.#transitions.toProspective(nowMs)
+      this.#transitions.toProspective(nowMs, this.#electionCause)
       return nowMs
     }
     this.#correctVoters(nowMs)
     const fetchAtMs = this.#fetch(nowMs)
     return replica.isVoter ? Math.min(fetchAtMs, this.#timeoutAtMs) : fetchAtMs
+  }
+
+  get #electionCause(): string {
+    const { fetchTimeoutMs, fastFailoverDelayMs } = this.#replica.options.timing
+    const leader = `the leader ${this.leader.id}`
+    if (this.#hasLeaderResigned) return `${leader} has resigned`
+    return this.#isLeaderDead
+      ? `${leader} refused connections for ${fastFailoverDelayMs} ms`
+      : `${leader} did not respond for ${fetchTimeoutMs} ms`
   }
 
   #correctVoters(nowMs: number): void {
@@ -103,18 +114,21 @@ export class Follower implements Role {
   /** The leader responded to a fetch, with or without an error. */
   heard(nowMs: number): void {
     this.#hasFetched = true
+    this.#refusedAtMs = undefined
     this.#isLeaderDead = false
     this.#timeoutAtMs = nowMs + this.#replica.options.timing.fetchTimeoutMs
   }
 
   /**
-   * The leader's process has died. All voters notice this, so they elect a new leader before the
-   * fetch timeout.
+   * The leader refused a connection. A firewall or a proxy may do that for a moment, so it counts
+   * as dead only if this lasts. Even then the pre-vote fails unless a majority has seen the same.
    */
-  leaderDied(nowMs: number): void {
-    if (this.#isLeaderDead) return
+  leaderRefused(nowMs: number): void {
+    const { random, timing } = this.#replica.options
+    this.#refusedAtMs ??= nowMs
+    if (this.#isLeaderDead || nowMs - this.#refusedAtMs < timing.fastFailoverDelayMs) return
     this.#isLeaderDead = true
-    const delayMs = SUCCESSION_DELAY_MS + this.#replica.options.random.below(SUCCESSION_SPREAD_MS)
+    const delayMs = SUCCESSION_DELAY_MS + random.below(SUCCESSION_SPREAD_MS)
     this.#timeoutAtMs = Math.min(this.#timeoutAtMs, nowMs + delayMs)
   }
 
@@ -131,6 +145,7 @@ export class Follower implements Role {
 
   /** The leader resigned: this replica may start an election after `delayMs`. */
   leaderResigned(nowMs: number, delayMs: number): void {
+    this.#hasLeaderResigned = true
     this.#timeoutAtMs = nowMs + delayMs
   }
 

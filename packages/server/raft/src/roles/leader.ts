@@ -68,7 +68,10 @@ export class Leader implements Role {
   poll(nowMs: number): number {
     const quorumUntilMs = this.#replica.voters.voters.size > 1 ? this.#quorumUntilMs : Infinity
     if (nowMs >= quorumUntilMs || this.#isRemoved) {
-      this.#transitions.toResigned(nowMs)
+      const cause = this.#isRemoved
+        ? 'this node was removed from the voters'
+        : `no majority of the voters fetched for ${this.#checkQuorumMs} ms`
+      this.#transitions.toResigned(nowMs, cause)
       return nowMs
     }
     this.#replica.flush()
@@ -117,7 +120,10 @@ export class Leader implements Role {
     if (!voters.isVoter(key)) return
     this.#heard.add(key.id)
     const others = Math.floor(voters.voters.size / 2) + (isVoter ? 0 : 1)
-    if (this.#heard.size < others) return
+    if (this.#heard.size >= others) this.#expectMajority(nowMs)
+  }
+
+  #expectMajority(nowMs: number): void {
     this.#heard = new Set()
     this.#quorumUntilMs = nowMs + this.#checkQuorumMs
   }
@@ -155,6 +161,9 @@ export class Leader implements Role {
 
   /** Appends a record with the new voters, which count from now on. Returns its offset. */
   appendVoters(nowMs: number, voters: VoterSet): number {
+    // An only voter has heard from nobody, so its time ran out long ago. The new majority gets the
+    // whole time to fetch.
+    this.#expectMajority(nowMs)
     const offset = this.#replica.appendControl([{ type: 'KRAFT_VOTERS', value: voters.toRecord() }])
     this.respondToWaiting(nowMs)
     return offset

@@ -20,6 +20,8 @@ export class RoleChanges implements Transitions {
   readonly #replica: Replica
   #current: AnyRole
   #reported = { leaderId: -1, epoch: 0 }
+  /** Why the leader changes, as far as this replica knows. */
+  #cause = 'this node has started'
 
   constructor(replica: Replica) {
     this.#replica = replica
@@ -60,8 +62,9 @@ export class RoleChanges implements Transitions {
     const leaderId = keepsLeader ? state.leaderId : -1
     if (leaderId === replica.key.id) {
       // It may have lost records of this epoch that others have. So it neither leads nor votes in
-      // this epoch again.
-      this.#become(nowMs, new Resigned(replica, this, [], electionAtMs))
+      // this epoch again. Without successors, all other voters would wait for the longest backoff.
+      const successors = replica.otherVoters().map(({ key }) => key)
+      this.#become(nowMs, new Resigned(replica, this, successors, electionAtMs))
     } else if (vote !== undefined && vote.id === replica.key.id && replica.isVoter) {
       this.#become(nowMs, new Candidate(replica, this, electionAtMs))
     } else {
@@ -80,6 +83,8 @@ export class RoleChanges implements Transitions {
       epoch > this.#replica.epoch || last.name === 'prospective',
       'a replica leaves its leader only for a higher epoch',
     )
+    if (epoch > this.#replica.epoch && last.name !== 'resigned')
+      this.#cause = 'another voter has begun an election'
     const vote = this.#enter(epoch)
     // The time of the next election stays. Otherwise a replica with short timeouts could prevent
     // the elections of all others.
@@ -98,14 +103,16 @@ export class RoleChanges implements Transitions {
       epoch > this.#replica.epoch || this.#current.name !== 'leader',
       'an epoch has one leader',
     )
+    this.#cause = `node ${leader.id} has won the election`
     const vote = this.#enter(epoch)
     this.#become(nowMs, new Follower(this.#replica, this, leader, vote, nowMs))
     this.#remember()
   }
 
   /** Writes nothing to disk, because epoch and vote do not change. */
-  toProspective(nowMs: number): void {
+  toProspective(nowMs: number, cause: string): void {
     assert(this.#replica.isVoter, 'only voters stand for election')
+    this.#cause = cause
     this.#become(
       nowMs,
       new Prospective(
@@ -139,9 +146,10 @@ export class RoleChanges implements Transitions {
     replica.appendControl(this.#epochRecords(grantingVoters))
   }
 
-  toResigned(nowMs: number): void {
+  toResigned(nowMs: number, cause: string): void {
     const leader = this.#current
     assert(leader.name === 'leader', 'only a leader resigns')
+    this.#cause = cause
     this.#become(
       nowMs,
       new Resigned(
@@ -186,7 +194,8 @@ export class RoleChanges implements Transitions {
     const { epoch } = this.#replica
     if (leaderId === this.#reported.leaderId && epoch === this.#reported.epoch) return
     this.#reported = { leaderId, epoch }
-    this.#replica.effect({ do: 'leader', leaderId, epoch, isLocal: role.name === 'leader' })
+    const isLocal = role.name === 'leader'
+    this.#replica.effect({ do: 'leader', leaderId, epoch, isLocal, cause: this.#cause })
   }
 
   #remember(): void {

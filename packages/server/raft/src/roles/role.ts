@@ -41,10 +41,11 @@ export interface Transitions {
   /** Becomes `unattached`, in this epoch or a higher one. */
   toUnattached(nowMs: number, epoch: number, leader?: LeaderPlace): void
   toFollower(nowMs: number, epoch: number, leader: LeaderPlace): void
-  toProspective(nowMs: number): void
+  /** `cause`: why this replica wants an election, for the log. */
+  toProspective(nowMs: number, cause: string): void
   toCandidate(nowMs: number): void
   toLeader(nowMs: number, grantingVoters: readonly number[]): void
-  toResigned(nowMs: number): void
+  toResigned(nowMs: number, cause: string): void
 }
 
 /** Whether a replica without a leader grants a vote (KIP-996). */

@@ -39,7 +39,7 @@ export class Unattached implements Role {
   poll(nowMs: number): number {
     const { isVoter } = this.#replica
     if (isVoter && nowMs >= this.electionAtMs) {
-      this.#transitions.toProspective(nowMs)
+      this.#transitions.toProspective(nowMs, 'no leader was known within the election timeout')
       return nowMs
     }
     const fetchAtMs = this.#replica.flushBeforeFetch()

@@ -17,7 +17,7 @@ import {
   AlterUserScramCredentialsResponse,
   BrokerRegistrationRequest,
   BrokerRegistrationResponse,
-  BROKER_HEARTBEAT_WITH_HEAP,
+  EXTENDED_HEARTBEAT,
   UnregisterBrokerRequest,
   UnregisterBrokerResponse,
   UnregisterControllerRequest,
@@ -178,8 +178,8 @@ export const brokerRegistrationApi = decision(
   (c, context, body) => c.registerBroker(context, body),
 )
 const heartbeatDecision = decision(
-  BROKER_HEARTBEAT_WITH_HEAP.request,
-  BROKER_HEARTBEAT_WITH_HEAP.response,
+  EXTENDED_HEARTBEAT.request,
+  EXTENDED_HEARTBEAT.response,
   [cluster('ClusterAction')],
   (c, context, body) => c.brokerHeartbeat(context, body),
 )

@@ -1,3 +1,4 @@
+import { failoverConfig } from '@samsa/config'
 import type { BrokerConfig } from '@samsa/config'
 import { MetadataLoader } from '@samsa/metadata'
 import type { MetadataPublisher } from '@samsa/metadata'
@@ -108,6 +109,7 @@ export class QuorumHost {
         retryBackoffMs: config.get('controller.quorum.retry.backoff.ms'),
         fetchMaxBytes: config.get('controller.quorum.fetch.max.bytes'),
         fetchSnapshotMaxBytes: config.get('controller.quorum.fetch.snapshot.max.bytes'),
+        fastFailoverDelayMs: failoverConfig(config.properties).delayMs,
       },
       random: world.random,
       snapshotPolicy: {
@@ -269,6 +271,7 @@ export class QuorumHost {
           this.#options.logger.info('leader of the quorum', {
             leaderId: effect.leaderId,
             epoch: effect.epoch,
+            cause: effect.cause,
           })
           leaderChanged = true
           break

@@ -6,6 +6,7 @@ import { registeredFeatures } from '../../security/authorization/token-groups.ts
 import type { ControllerChannels } from './controller-channels.ts'
 import { BrokerLifecycle } from '../../lifecycle/broker-lifecycle.ts'
 import { cordonedDirectoryIds } from '../../replicas/partitions/cordoned-directories.ts'
+import type { FailureWitness } from '../../replicas/replication/failure-witness.ts'
 import { previousBrokerEpoch } from '../start/open-logs.ts'
 import type { RoleOptions, SharedContext } from '../shared-context.ts'
 
@@ -16,6 +17,7 @@ export function createLifecycle(
   store: LogStore,
   channels: ControllerChannels,
   clusterId: string,
+  witness: FailureWitness,
 ): BrokerLifecycle {
   const { world, logging, config } = options
   const { static: fixed } = config
@@ -60,6 +62,7 @@ export function createLifecycle(
         .filter((directory) => directory.isOffline)
         .map((directory) => directory.directoryId),
     cordonedLogDirs: () => cordonedDirectoryIds(config, store, metadata.image),
+    refusingBrokers: () => witness.refusingBrokers,
     fatal: (message) => fatal(new Error(message)),
   })
 }

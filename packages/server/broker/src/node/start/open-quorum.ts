@@ -9,6 +9,7 @@ import type { AwakeClock } from '../../base/awake-clock.ts'
 import { loadBootstrapRecords, readDirectoryId } from '../start/directory-identity.ts'
 import type { NodeLink } from '../../network/node-connections.ts'
 import type { NodeHooks } from '../node-hooks.ts'
+import { ChangeLog } from '../../controller/change-log.ts'
 import { ControllerHost } from '../../controller/controller-host.ts'
 import { markClosed, markInUse, wasClosedCleanly } from '../../controller/quorum/metadata-in-use.ts'
 import { MetadataLog, metadataLogConfig } from '../../controller/quorum/metadata-log.ts'
@@ -120,6 +121,7 @@ export function openQuorum(context: QuorumContext, owned: Disposables): OpenQuor
     quorum,
     health: context.health,
     heap: context.heap,
+    changeLog: owned.own(new ChangeLog(logging.logger('state.change.logger'), world.clock)),
     bootstrapRecords: loadBootstrapRecords(
       world.disk,
       fixed.metadataLogDir,

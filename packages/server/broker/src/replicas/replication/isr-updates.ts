@@ -6,6 +6,7 @@ import type { ReplyTurn } from '@samsa/wire'
 import { alterPartitionApi } from '../../controller/apis/controller-decisions.ts'
 import type { ControllerChannel } from '../../controller/controller-channel.ts'
 import type { MetadataView } from '../../base/metadata-view.ts'
+import { PartitionLines } from '../../base/partition-lines.ts'
 import type { Partition } from '../partitions/partition.ts'
 import { LedReplicas } from './led-replicas.ts'
 import { ownCaller } from '../../controller/controller-caller.ts'
@@ -40,6 +41,7 @@ export class IsrUpdates {
   /** Until the controller has responded. */
   readonly #changes = new Map<Partition, IsrChange>()
   readonly #meters: Readonly<Record<IsrChange['kind'] | 'failed', Meter>>
+  readonly #lines: PartitionLines
   #isSending = false
   #lagTimer: Timer | undefined
   #retryTimer: Timer | undefined
@@ -49,6 +51,7 @@ export class IsrUpdates {
     const { brokerId, brokerEpoch, maxLagMs, metadata } = options
     this.#options = options
     this.turn = options.turn
+    this.#lines = new PartitionLines(options.logger, options.clock)
     this.cluster = { brokerId, brokerEpoch, maxLagMs, broker: (id) => metadata.broker(id) }
     const meter = (name: string): Meter => options.registry.meter(`${BEAN},name=${name}`)
     this.#meters = {
@@ -62,6 +65,7 @@ export class IsrUpdates {
     this.#isStopped = true
     this.#lagTimer?.cancel()
     this.#retryTimer?.cancel()
+    this.#lines.stop()
   }
 
   /** This broker leads a partition that has other replicas. */
@@ -163,18 +167,19 @@ export class IsrUpdates {
     if (outcome === 'retry') return false
     if (this.#changes.get(partition) === change) this.#changes.delete(partition)
     this.#meters[outcome === 'changed' ? change.kind : 'failed'].mark()
-    const { logger } = this.#options
-    const fields = {
-      partition: partition.name,
-      [change.kind === 'expand' ? 'joined' : 'left']: change.brokerIds,
-    }
+    const { logger, maxLagMs } = this.#options
+    const fields =
+      change.kind === 'expand'
+        ? { joined: change.brokerIds, cause: 'caught up' }
+        : { left: change.brokerIds, cause: `behind for ${maxLagMs} ms (replica.lag.time.max.ms)` }
     if (outcome === 'changed')
-      logger.info('the ISR has changed', {
+      this.#lines.add('info', 'the ISR has changed', fields, partition.name)
+    else
+      logger.debug('the ISR has not changed', {
+        partition: partition.name,
         ...fields,
-        isr: result.isr,
-        partitionEpoch: result.partitionEpoch,
+        errorCode: result.errorCode,
       })
-    else logger.debug('the ISR has not changed', { ...fields, errorCode: result.errorCode })
     return true
   }
 

@@ -18,6 +18,7 @@ import { inTurns } from '../../base/in-turns.ts'
 import type { TurnContext } from '../../base/in-turns.ts'
 import { NodeConnections } from '../../network/node-connections.ts'
 import type { HostAndPort, NodeLink } from '../../network/node-connections.ts'
+import type { FailureWitness } from './failure-witness.ts'
 
 export interface LeaderConnectionOptions {
   readonly turnContext: TurnContext & { readonly world: World }
@@ -33,8 +34,7 @@ export interface LeaderConnectionOptions {
   /** `replica.socket.timeout.ms` */
   readonly requestTimeoutMs: number
   readonly onResult: (result: FetchResult) => void
-  /** Called when the leader closes a connection on which it has responded to fetches. */
-  readonly lost: () => void
+  readonly witness: Pick<FailureWitness, 'heard' | 'lost'>
 }
 
 const fetch = { request: FetchRequest, response: FetchResponse }
@@ -56,7 +56,6 @@ export class LeaderConnection {
   #isBusy = false
   #timer: Timer | undefined
   #isClosed = false
-  #hasResponded = false
   /** The fetch in flight: until when the leader may hold it, and the timer that gives it up. */
   #sent: { readonly heldUntilMs: number; abandon?: Timer } | undefined
 
@@ -137,7 +136,7 @@ export class LeaderConnection {
   }
 
   #send(to: HostAndPort, { api, body }: FetcherRequest): void {
-    const { brokerId: replicaId, brokerEpoch } = this.#options
+    const { brokerId: replicaId, brokerEpoch, leaderId, witness } = this.#options
     if (api === 'ListOffsets') {
       const ask = { replicaId, isolationLevel: 0, ...body }
       this.#connections.send(to, listOffsets, ask, (response) =>
@@ -158,9 +157,8 @@ export class LeaderConnection {
       this.#sent.abandon?.cancel()
       this.#sent = undefined
       const isClosedByLeader = error?.reason === 'closed' || error?.code === 'ECONNREFUSED'
-      const wasWorking = this.#hasResponded && !this.#isClosed
-      if (wasWorking && isClosedByLeader) this.#options.lost()
-      this.#hasResponded = response !== undefined
+      if (response !== undefined) witness.heard(leaderId)
+      else if (isClosedByLeader && !this.#isClosed) witness.lost(leaderId)
       if (response === undefined) this.#failed()
       else this.#fetched(response)
     })

@@ -1,50 +1,44 @@
 import type { Clock, Timer } from '@samsa/ports'
-import type { MetadataView } from '../../base/metadata-view.ts'
 
-/** Long enough for the election of a controller and the fencing of a dead broker. */
-const FAILOVER_MS = 500
+/** Long enough for the election of a controller and the fencing of a reported broker. */
+const DECISION_MS = 600
 
 /**
- * Leaders that have just closed their connection to this broker, and are probably dead. Their
- * clients notice that at the same moment and request metadata. A response with the dead leader
- * would cost librdkafka up to a second until it asks again, so these requests wait for the
- * controller's decision.
+ * Brokers that are probably dead, and about to be fenced. Their clients request metadata meanwhile.
+ * A response with the dead leader would cost librdkafka up to a second until it asks again, so these
+ * requests wait for the controller's decision.
  */
 export class PendingFailovers {
   readonly #clock: Clock
-  readonly #metadata: Pick<MetadataView, 'isAlive'>
-  readonly #leaderIds = new Set<number>()
+  readonly #brokerIds = new Set<number>()
   #timer: Timer | undefined
   readonly #waiting: (() => void)[] = []
 
-  constructor(clock: Clock, metadata: Pick<MetadataView, 'isAlive'>) {
+  constructor(clock: Clock) {
     this.#clock = clock
-    this.#metadata = metadata
   }
 
-  add(leaderId: number): void {
-    if (!this.#metadata.isAlive(leaderId)) return
-    this.#leaderIds.add(leaderId)
-    this.#timer ??= this.#clock.after(FAILOVER_MS, () => this.release())
+  /** The broker will be reported in `delayMs`. Requests wait for it only once until `remove`. */
+  add(brokerId: number, delayMs: number): void {
+    if (this.#brokerIds.has(brokerId)) return
+    this.#brokerIds.add(brokerId)
+    this.#timer ??= this.#clock.after(delayMs + DECISION_MS, () => this.#release())
   }
 
-  /**
-   * Calls `proceed` at once if no failover is pending, otherwise when the leaders are fenced, after
-   * `FAILOVER_MS` at most.
-   */
+  /** The broker was fenced, or is alive. */
+  remove(brokerId: number): void {
+    if (this.#brokerIds.delete(brokerId) && this.#brokerIds.size === 0) this.#release()
+  }
+
+  /** Calls `proceed` at once if no failover is pending, otherwise when it is decided or overdue. */
   whenDecided(proceed: () => void): void {
     if (this.#timer === undefined) proceed()
     else this.#waiting.push(proceed)
   }
 
-  brokersChanged(): void {
-    if (![...this.#leaderIds].some((id) => this.#metadata.isAlive(id))) this.release()
-  }
-
-  release(): void {
+  #release(): void {
     this.#timer?.cancel()
     this.#timer = undefined
-    this.#leaderIds.clear()
     for (const proceed of this.#waiting.splice(0)) proceed()
   }
 }

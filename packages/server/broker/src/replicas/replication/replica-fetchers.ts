@@ -11,8 +11,8 @@ import type { NodeLink } from '../../network/node-connections.ts'
 import type { HostedPartitions } from '../partitions/hosted-partitions.ts'
 import type { Partition } from '../partitions/partition.ts'
 import { ReplicationMeters } from '../../metrics/topic-meters.ts'
+import type { FailureWitness } from './failure-witness.ts'
 import { LeaderConnection } from './leader-connection.ts'
-import type { PendingFailovers } from './pending-failovers.ts'
 
 export interface ReplicaFetchersOptions {
   readonly turnContext: TurnContext & { readonly world: World }
@@ -23,7 +23,7 @@ export interface ReplicaFetchersOptions {
   readonly metadata: MetadataView
   readonly partitions: HostedPartitions
   readonly brokerEpoch: () => number
-  readonly failovers: PendingFailovers
+  readonly witness: FailureWitness
 }
 
 /**
@@ -142,7 +142,7 @@ export class ReplicaFetchers {
       },
       requestTimeoutMs: fixed.get('replica.socket.timeout.ms'),
       onResult: (result) => this.#fetched(result),
-      lost: () => this.#options.failovers.add(leaderId),
+      witness: this.#options.witness,
     })
     this.#connections.set(key, connection)
     return connection

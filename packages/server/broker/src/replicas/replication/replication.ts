@@ -7,8 +7,8 @@ import type { TurnContext } from '../../base/in-turns.ts'
 import type { MetadataView } from '../../base/metadata-view.ts'
 import type { NodeLink } from '../../network/node-connections.ts'
 import type { HostedPartitions } from '../partitions/hosted-partitions.ts'
+import type { FailureWitness } from './failure-witness.ts'
 import { IsrUpdates } from './isr-updates.ts'
-import { PendingFailovers } from './pending-failovers.ts'
 import { ReplicaFetchers } from './replica-fetchers.ts'
 import { addReplicationGauges } from './replication-gauges.ts'
 import { ReplicationThrottles } from './throttles.ts'
@@ -23,6 +23,7 @@ export interface ReplicationOptions {
   readonly partitions: HostedPartitions
   readonly controller: ControllerChannel
   readonly brokerEpoch: () => number
+  readonly witness: FailureWitness
 }
 
 /**
@@ -30,10 +31,10 @@ export interface ReplicationOptions {
  * no timer and no connection here.
  */
 export class Replication {
-  readonly failovers: PendingFailovers
   readonly isrUpdates: IsrUpdates
   readonly fetchers: ReplicaFetchers
   readonly throttles: ReplicationThrottles
+  readonly #witness: FailureWitness
 
   constructor({
     turnContext,
@@ -45,9 +46,9 @@ export class Replication {
     partitions,
     controller,
     brokerEpoch,
+    witness,
   }: ReplicationOptions) {
-    const failovers = new PendingFailovers(turnContext.world.clock, metadata)
-    this.failovers = failovers
+    this.#witness = witness
     this.isrUpdates = new IsrUpdates({
       turn: turnContext.turn,
       clock: turnContext.world.clock,
@@ -69,7 +70,7 @@ export class Replication {
       metadata,
       partitions,
       brokerEpoch,
-      failovers,
+      witness,
     })
     this.throttles = new ReplicationThrottles(turnContext.world.clock, config.static)
     this.throttles.configure(metadata.image)
@@ -83,7 +84,7 @@ export class Replication {
   stop(): void {
     this.isrUpdates.stop()
     this.fetchers.stop()
-    this.failovers.release()
+    this.#witness.stop()
   }
 
   /** After the partitions have taken over the change. */
@@ -91,7 +92,7 @@ export class Replication {
     if (delta.changedConfigs.size > 0) this.throttles.configure(image)
     if (delta.changedBrokers.size > 0) {
       this.isrUpdates.brokersChanged()
-      this.failovers.brokersChanged()
+      this.#witness.brokersChanged()
     }
     this.fetchers.closeIdle()
   }

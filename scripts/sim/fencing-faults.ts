@@ -1,0 +1,47 @@
+import type { PlantedFault } from './coordinator-faults.ts'
+
+const FAST_FAILOVER = 'server/broker/src/controller/fast-failover.ts'
+
+/** Faults that get a live node replaced, or a dead one replaced late. */
+export const fencingFaults: Readonly<Record<string, PlantedFault>> = {
+  'no-failover-delay': {
+    what: 'a moment of refused connections counts as a death',
+    file: 'kafka/config/src/extensions/failover-config.ts',
+    code: 'const DEFAULT_MS = 1300',
+    broken: 'const DEFAULT_MS = 100',
+    scenario: 'fencing',
+    seed: 1,
+  },
+  'fenced-together': {
+    what: 'a broker is fenced early although another one is missing too',
+    file: FAST_FAILOVER,
+    code: 'isMissing && other.id !== suspect.id',
+    broken: 'false',
+    scenario: 'fencing',
+    seed: 1,
+  },
+  'trusted-proxy': {
+    what: "a sidecar's refusal counts as that of its broker",
+    file: FAST_FAILOVER,
+    code: 'isWitnessLocal && !isSuspectLocal',
+    broken: 'false',
+    scenario: 'fencing',
+    seed: 1,
+  },
+  'no-witness': {
+    what: 'brokers do not report a dead one',
+    file: 'server/broker/src/node/start/create-lifecycle.ts',
+    code: 'witness.refusingBrokers',
+    broken: '[]',
+    scenario: 'fencing',
+    seed: 1,
+  },
+  'unseated-by-join': {
+    what: 'an only voter resigns when a second one joins',
+    file: 'server/raft/src/roles/leader.ts',
+    code: 'this.#expectMajority(nowMs)\n    const offset',
+    broken: 'const offset',
+    scenario: 'fencing',
+    seed: 1,
+  },
+}

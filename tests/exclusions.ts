@@ -31,11 +31,12 @@ export const NOT_ON_KAFKA: Exclusions = {
     connect-s3 connect-opensearch connect-elasticsearch connect-mongodb connect-iceberg iceberg-engines console-cluster
   `,
   'it starts both implementations itself':
-    'sasl-cluster mixed-validation self-healing-mixed tiered-handover mirror delays-mixed',
+    'sasl-cluster mixed-validation self-healing-mixed tiered-handover mirror delays-mixed incident-kafka-*',
   "it replays Apache Kafka's recorded responses": 'security-recorded connect-rest-recorded',
   "it tests a function that only Samsa's nodes have": `
     copy-random-* self-healing gateway-tls serializers registry-guide prometheus traces client-telemetry streams-custom-assignor tiered-small-disk
     incident-shared-machine
+    incident-killed-broker incident-frozen-broker
   `,
   "it measures the time or memory of Samsa's processes": 'sasl-storm console-scale',
 }

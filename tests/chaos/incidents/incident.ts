@@ -1,6 +1,7 @@
 import { debianProgram, kafkaJars, kcat } from '../../harness/artifacts.ts'
-import { Lab } from '../../harness/lab/lab.ts'
+import { hasSidecars, Lab } from '../../harness/lab/lab.ts'
 import type { LabOptions } from '../../harness/lab/lab.ts'
+import { envoy } from '../../harness/lab/sidecar.ts'
 import type { Suite, SuiteContext } from '../../harness/suite.ts'
 
 export interface Incident extends LabOptions {
@@ -21,6 +22,7 @@ export const incident = (described: Incident): Suite => ({
   async isolateAfter() {
     await debianProgram('iptables', 'iptables')
     if (described.ownClocks) await debianProgram('faketime', 'faketime')
+    if (hasSidecars(described)) await envoy()
     await Promise.all([kcat(), kafkaJars(), described.install?.()])
   },
   async run(context) {

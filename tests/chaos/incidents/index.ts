@@ -4,6 +4,13 @@ import { deadNameServer } from './dead-name-server.ts'
 import { resolver } from './resolver.ts'
 import { backupUnclean } from './backup-unclean.ts'
 import { sharedMachine } from './shared-machine.ts'
+import { frozenBroker, killedBroker } from './failed-broker.ts'
+import {
+  firewallReload,
+  kafkaBroker,
+  kafkaController,
+  sidecarRestart,
+} from './refused-connections.ts'
 import { silentHost } from './silent-host.ts'
 import { silentHostServices } from './silent-host-services.ts'
 
@@ -17,4 +24,11 @@ export const incidentSuites: readonly Suite[] = [
   // Backups and failure domains
   backupUnclean,
   sharedMachine,
+  // Failover
+  firewallReload,
+  sidecarRestart,
+  killedBroker,
+  frozenBroker,
+  kafkaBroker,
+  kafkaController,
 ]

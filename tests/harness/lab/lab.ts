@@ -11,6 +11,7 @@ import { isIsolated } from '../isolation.ts'
 import type { BrokerNode, Target } from '../nodes.ts'
 import { BRIDGE, Host } from './host.ts'
 import { NameServer } from './name-server.ts'
+import { Sidecar } from './sidecar.ts'
 
 const SUBNET = '10.9.0'
 /** The search domain of all hosts: the name servers know `kafka1` as `kafka1.lab.test`. */
@@ -21,13 +22,19 @@ export const SUITE_ADDRESS = `${SUBNET}.100`
 export interface LabOptions {
   /** Makes `host.setClock` work. It slows down each reading of the clock. */
   ownClocks?: boolean
+  /** Puts Envoy beside each node. `LAB_SIDECARS=1` does so in all labs. */
+  sidecars?: boolean
 }
+
+export const hasSidecars = (options: LabOptions): boolean =>
+  options.sidecars ?? process.env['LAB_SIDECARS'] === '1'
 
 export class Lab implements AsyncDisposable {
   /** The hosts ask the first one, and the second one after 5 seconds without a response. */
   readonly nameServers: readonly [NameServer, NameServer]
   readonly #zone: Map<string, readonly string[]>
   readonly #hosts = new Map<string, Host>()
+  readonly #sidecars = new Map<string, Sidecar>()
   readonly #dir = mkdtempSync(join(tmpdir(), 'samsa-lab-'))
   readonly #options: LabOptions
   #cluster: Cluster | undefined
@@ -86,6 +93,16 @@ export class Lab implements AsyncDisposable {
     return host
   }
 
+  get hasSidecars(): boolean {
+    return hasSidecars(this.#options)
+  }
+
+  sidecar(node: BrokerNode): Sidecar {
+    const sidecar = this.#sidecars.get(this.host(node).name)
+    assert(sidecar, `node ${node.id} has no sidecar`)
+    return sidecar
+  }
+
   /** Its address ends in `number`, which is from 1 to 52. */
   async addHost(name: string, number: number): Promise<Host> {
     const dir = join(this.#dir, name)
@@ -116,6 +133,7 @@ export class Lab implements AsyncDisposable {
     const placed: Member[] = []
     for (const member of members) {
       const { name, prefix } = await this.addHost(`kafka${placed.length + 1}`, placed.length + 1)
+      if (this.hasSidecars) this.#sidecars.set(name, await Sidecar.inject(this.host(name)))
       const own = typeof member === 'string' ? { target: member } : member
       placed.push({ host: name, ports: [9092, 9093], ...own, prefix })
     }

@@ -334,6 +334,12 @@ const known: readonly KnownDifference[] = [
   },
   {
     suites: ['jdbc-debezium'],
+    step: /^defaults$/,
+    why: "Apache Kafka's JsonConverter replaces null with the default of its field",
+    replacements: [['"b":"x"', '"b":null']],
+  },
+  {
+    suites: ['jdbc-debezium'],
     step: /^whole_decimal$/,
     why: 'Debezium rounds it to tens: findings/debezium-whole-decimals.sh',
     replacements: [

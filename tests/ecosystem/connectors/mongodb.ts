@@ -252,7 +252,10 @@ async function replication(
     await change(round)
     if (victim === worker) await worker.start()
     const expected = await contents('shop', 'orders')
-    for (const name of ['events', 'whole'])
+    for (const name of ['events', 'whole']) {
+      // Comparing the contents takes time from the broker, which runs in this process.
+      const copy = client.db('copy').collection(name)
+      await becomes(`the size of ${name}`, () => copy.countDocuments(), expected.size)
       await becomes(
         `the difference of ${name} in round ${round}`,
         async () => [
@@ -260,6 +263,7 @@ async function replication(
         ],
         [],
       )
+    }
   }
 
   await orders.drop()

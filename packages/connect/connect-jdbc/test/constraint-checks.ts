@@ -76,6 +76,17 @@ export const constraintChecks: Readonly<Record<string, Check>> = {
     assert.deepEqual(await rig.rows(), [])
   },
 
+  async 'a foreign key counts from the batch after its creation'(rig) {
+    const put = await rig.sink(IMPATIENT)
+    await put([
+      [1, item('a')],
+      [2, null],
+    ])
+    await rig.sql(`CREATE TABLE $tc (id INT, FOREIGN KEY (id) REFERENCES $t (id) ON DELETE CASCADE);
+      INSERT INTO $tc VALUES (1)`)
+    await assert.rejects(put([[1, null]]), /would cascade/)
+  },
+
   async 'a cascade does not overtake a record that waits'(rig) {
     const [parent, child] = await createFamily(rig, 'CASCADE')
     const put = await rig.sink({ 'delete.cascade.enabled': 'true' })

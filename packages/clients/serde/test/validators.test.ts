@@ -7,6 +7,7 @@ import { z } from 'zod'
 import {
   schemaDeserializer,
   SchemaRegistryClient,
+  schemaSerde,
   schemaSerializer,
   standard,
 } from '../src/index.ts'
@@ -77,4 +78,18 @@ test('keys that a validator makes equal are one key, and JSON keys are sorted', 
     String(serializers.json({ b: [{ d: 1, c: 2 }], a: 3 }, { topic: 'keys', isKey }))
   assert.equal(write(true), '{"a":3,"b":[{"c":2,"d":1}]}')
   assert.equal(write(false), '{"b":[{"d":1,"c":2}],"a":3}')
+})
+
+test("a serde takes a test's record as an input, and a sink's as an output", async () => {
+  const cents = z.codec(z.int(), z.number(), {
+    decode: (amount) => amount / 100,
+    encode: (amount) => amount * 100,
+  })
+  const serde = schemaSerde(registry, z.object({ amount: cents }))
+  await serde.prepareTopic('prices', false)
+  const write = (isTestInput: boolean) => {
+    const context = { topic: 'prices', isKey: false, headers: [], isTestInput }
+    return String(serde.serialize({ amount: 3 }, context).subarray(5))
+  }
+  assert.deepEqual([write(true), write(false)], ['{"amount":3}', '{"amount":300}'])
 })

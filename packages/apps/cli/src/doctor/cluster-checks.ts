@@ -8,7 +8,7 @@ import {
   surveyCluster,
 } from '@samsa/operations'
 import type { ClusterState, Survey } from '@samsa/operations'
-import { addressText, critical, messageOf, note, warning } from '@samsa/stdx'
+import { addressText, critical, listed, messageOf, note, warning } from '@samsa/stdx'
 import type { Finding } from '@samsa/stdx'
 import { withCluster } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
@@ -51,12 +51,12 @@ export const HEALTH_UNKNOWN = note(
 )
 
 async function examine(cluster: Cluster, findsWorkers: boolean): Promise<Finding[]> {
-  const survey = await surveyCluster(cluster)
+  const [survey, ofNames] = await Promise.all([surveyCluster(cluster), nameFindings(cluster)])
   const state = await stateOfSurvey(survey).catch((error: unknown) =>
     isRejection(error) ? undefined : Promise.reject(error),
   )
-  if (state === undefined) return [...withoutPermissions(survey), HEALTH_UNKNOWN]
-  const findings = diagnose(state)
+  if (state === undefined) return [...ofNames, ...withoutPermissions(survey), HEALTH_UNKNOWN]
+  const findings = [...diagnose(state), ...ofNames]
   if (!isUsable(state)) return findings
   const admin = new Admin(cluster)
   const checks = [
@@ -76,6 +76,29 @@ async function examine(cluster: Cluster, findsWorkers: boolean): Promise<Finding
 function isUsable({ brokers, contradictions = [] }: ClusterState): boolean {
   const isMisleading = brokers.some(({ state }) => state !== 'up' && state !== 'down')
   return contradictions.length === 0 && !isMisleading
+}
+
+/** Problems with the names of the given addresses, as clients on this machine have them. */
+async function nameFindings(cluster: Cluster): Promise<Finding[]> {
+  const { network } = cluster.world
+  const hosts = new Set((await cluster.bootstrapAddresses()).map(({ host }) => host))
+  const byProblem = new Map<string, string[]>()
+  const lookUp = (host: string): Promise<string | undefined> =>
+    new Promise((resolve) =>
+      network.lookUp
+        ? network.lookUp(host, (_found, problem) => resolve(problem))
+        : resolve(undefined),
+    )
+  for (const [host, lookup] of Array.from(hosts, (name) => [name, lookUp(name)] as const)) {
+    const problem = await lookup
+    if (problem !== undefined) byProblem.set(problem, [...(byProblem.get(problem) ?? []), host])
+  }
+  return Array.from(byProblem, ([problem, names]) =>
+    warning(
+      `This machine has a problem with the name of ${listed(names)}: ${problem}.`,
+      'Clients here connect slowly, or not at all. Repair the name server, or the name.',
+    ),
+  )
 }
 
 /** It must not hide the other findings. */

@@ -4,7 +4,7 @@ import type { HeapGuard } from '../base/heap-guard.ts'
 
 /** What a partition needs in the heap of every node, and in addition on each of its brokers. */
 const PARTITION_BYTES = 1024
-const REPLICA_BYTES = 6 * 1024
+const REPLICA_BYTES = 7 * 1024
 /** Until then a heartbeat may not yet include the partitions that were admitted. */
 const RESERVED_MS = 10_000
 /** A broker that has not reported for this long has stopped. */

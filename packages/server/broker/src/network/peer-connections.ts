@@ -1,13 +1,22 @@
 import type { MetadataDelta, MetadataImage } from '@samsa/metadata'
 import type { Clock, Logger } from '@samsa/ports'
+import type { NodeCondition } from '@samsa/protocol'
+import { note, warning } from '@samsa/stdx'
 import { reasonOfFailure } from '@samsa/wire'
 import type { RpcClient, RpcError } from '@samsa/wire'
+import { condition } from '../base/node-health.ts'
 
 /** How often a failure is logged again while it lasts. */
 const REPEAT_MS = 60_000
+/** How long `conditions` reports an outage after its last failure. */
+const REPORT_MS = 120_000
+/** Longer than a restart of a sidecar, and than the pause between two attempts. */
+const LASTING_MS = 5000
+const ADVICE = 'If that node runs, check the firewalls and sidecars between the two.'
 
 interface Outage {
   readonly sinceMs: number
+  lastMs: number
   failures: number
   reason: string
   isLogged: boolean
@@ -16,6 +25,8 @@ interface Outage {
 interface Peer {
   /** The failures since the node last responded. */
   outage: Outage | undefined
+  /** The last outage with several failures, also after its end. */
+  recent?: Outage | undefined
   /** When each kind of failure was last logged. It outlasts an outage, as a link may flap. */
   readonly loggedAtMs: Map<string, number>
 }
@@ -36,11 +47,26 @@ export class PeerConnections {
     this.#logger = logger
   }
 
-  /** The addresses whose last connection has failed. */
-  get outages(): Map<string, Readonly<Outage>> {
-    return new Map(
-      [...this.#peers].flatMap(([address, { outage }]) => (outage ? [[address, outage]] : [])),
-    )
+  /**
+   * The addresses at which connections have failed repeatedly in the last minutes, unless their
+   * node was fenced or restarted afterwards. Only one that still fails is more than a note.
+   */
+  *conditions(nodeId: number): Generator<NodeCondition> {
+    const nowMs = this.#clock.monotonicMs()
+    for (const [address, { outage, recent }] of this.#peers) {
+      if (recent === undefined || nowMs - recent.lastMs > REPORT_MS) continue
+      const { sinceMs, lastMs, reason } = recent
+      const isLasting = lastMs - sinceMs >= LASTING_MS && nowMs - lastMs < LASTING_MS
+      const seconds = Math.round((nowMs - lastMs) / 1000)
+      const finding =
+        isLasting && outage === recent
+          ? warning(`Node ${nodeId} cannot connect to ${address}: ${reason}.`, ADVICE)
+          : note(
+              `Node ${nodeId} could not connect to ${address} ${seconds} s ago: ${reason}.`,
+              ADVICE,
+            )
+      yield condition('connection', finding, address)
+    }
   }
 
   opened(client: RpcClient, address: string): void {
@@ -67,9 +93,17 @@ export class PeerConnections {
     const peer: Peer = this.#peers.get(address) ?? { outage: undefined, loggedAtMs: new Map() }
     this.#peers.set(address, peer)
     const reason = reasonOfFailure(error)
-    const outage = (peer.outage ??= { sinceMs: nowMs, failures: 0, reason, isLogged: false })
+    const outage = (peer.outage ??= {
+      sinceMs: nowMs,
+      lastMs: nowMs,
+      failures: 0,
+      reason,
+      isLogged: false,
+    })
     outage.reason = reason
+    outage.lastMs = nowMs
     const failures = ++outage.failures
+    if (failures > 1) peer.recent = outage
     const kind = `${error.reason} ${error.code}`
     if (nowMs - (peer.loggedAtMs.get(kind) ?? -Infinity) < REPEAT_MS) return
     peer.loggedAtMs.set(kind, nowMs)
@@ -83,6 +117,14 @@ export class PeerConnections {
   }
 
   metadataApplied(delta: MetadataDelta, image: MetadataImage): void {
+    const { brokers, controllers } = image.cluster
+    for (const id of [...delta.changedBrokers, ...delta.changedControllers]) {
+      const listeners = [brokers, controllers].flatMap((nodes) => nodes.get(id)?.listeners ?? [])
+      for (const { host, port } of listeners) {
+        const peer = this.#peers.get(`${host}:${port}`)
+        if (peer !== undefined) peer.recent = undefined
+      }
+    }
     for (const id of delta.changedBrokers) {
       const broker = image.cluster.brokers.get(id)
       if (broker?.fenced !== true) continue

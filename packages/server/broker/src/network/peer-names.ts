@@ -1,10 +1,14 @@
 import type { BrokerConfig } from '@samsa/config'
 import type { MetadataDelta, MetadataImage, MetadataPublisher } from '@samsa/metadata'
 import type { Logger, Timer, World } from '@samsa/ports'
+import type { NodeCondition } from '@samsa/protocol'
 import type { Voter } from '@samsa/raft'
+import { listed, warning } from '@samsa/stdx'
 import { addressOn } from '../base/metadata-view.ts'
+import { condition } from '../base/node-health.ts'
 
-const INTERVAL_MS = 30_000
+/** A problem must reach `samsa doctor` within 30 s, including the time of the lookup. */
+const INTERVAL_MS = 15_000
 
 interface Quorum {
   readonly info: { readonly voters: readonly Voter[] }
@@ -56,6 +60,19 @@ export class PeerNames implements MetadataPublisher {
     for (const host of this.#hosts)
       if (!before.has(host) || changed.includes(host)) this.#lookUp(host)
     if (this.#timer === undefined) this.#repeat()
+  }
+
+  *conditions(): Generator<NodeCondition> {
+    for (const [problem, entries] of Map.groupBy(this.problems, (entry) => entry[1])) {
+      const hosts = listed(entries.map(([host]) => host))
+      yield condition(
+        'name-lookup',
+        warning(
+          `Node ${this.#config.nodeId} has a problem with the name of ${hosts}: ${problem}.`,
+          'It keeps the last good addresses, but new clients may fail. Repair the name server, or the name.',
+        ),
+      )
+    }
   }
 
   stop(): void {

@@ -133,7 +133,9 @@ export class NodeRoles implements MetadataPublisher {
     connectAccessControl(this.#options, this.sasl, opened.quorum, channels.forwarding)
     opened.quorum.publishTo(this)
     const logger = this.#options.logging.logger(NETWORK_LOGGER)
-    opened.quorum.publishTo(this.#owned.own(new PeerNames(world, logger, fixed, opened.quorum)))
+    const names = this.#owned.own(new PeerNames(world, logger, fixed, opened.quorum))
+    opened.quorum.publishTo(names)
+    this.#options.health.add(() => [...names.conditions(), ...this.#peers.conditions(fixed.nodeId)])
     if (opened.controller !== undefined)
       this.#fastFailover = startControllerRole(
         this.#options,

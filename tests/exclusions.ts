@@ -37,6 +37,7 @@ export const NOT_ON_KAFKA: Exclusions = {
     copy-random-* self-healing gateway-tls serializers registry-guide prometheus traces client-telemetry streams-custom-assignor tiered-small-disk
     incident-shared-machine
     incident-killed-broker incident-frozen-broker
+    incident-one-sided-refusal incident-failing-store incident-full-disk incident-heap-*
   `,
   "it measures the time or memory of Samsa's processes": 'sasl-storm console-scale',
 }

@@ -1,4 +1,5 @@
 import { eventually } from '../../harness/eventually.ts'
+import { checkDoctorNames } from './doctor.ts'
 import { incident } from './incident.ts'
 
 export const changedAddress = incident({
@@ -14,6 +15,7 @@ export const changedAddress = incident({
     await host.moveTo(oldAddress.replace(/\d+$/, '33'))
     // Nothing responds at the old address, not even with an error.
     await using _silence = await (await lab.addHost('successor', 3)).silence()
+    await checkDoctorNames(lab, log, /problem with the name of kafka3: .*/)
     await eventually('the node has been fenced', async () => {
       const { nodes } = await cluster.admin.describeCluster({ timeoutMs: 5000 })
       return nodes.length === 2 ? undefined : `${nodes.length} brokers`

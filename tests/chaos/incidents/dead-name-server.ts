@@ -1,6 +1,7 @@
 import { Kafka } from '@samsa/client'
 import { sleep } from '../../harness/children.ts'
 import { eventually } from '../../harness/eventually.ts'
+import { checkDoctorNames } from './doctor.ts'
 import { incident } from './incident.ts'
 
 const PARTITIONS = [0, 1, 2]
@@ -24,6 +25,10 @@ export const deadNameServer = incident({
     await write()
     const [first, second] = lab.nameServers
     first.state = 'dead'
+    // Nodes of Apache Kafka do not report on themselves.
+    const who = target === 'samsa' ? 'Node \\d' : 'This machine'
+    const cause = `${who} has a problem with .*: the name server ${first.address} does not respond`
+    await checkDoctorNames(lab, log, new RegExp(cause))
     const listed = await lab.operator.samsa('topics', 'list', '-b', lab.bootstrap)
     log.check('a new command uses the second name server', listed.code === 0, listed.stderr)
     second.delayMs = 3000

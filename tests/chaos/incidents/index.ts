@@ -13,6 +13,9 @@ import {
 } from './refused-connections.ts'
 import { silentHost } from './silent-host.ts'
 import { silentHostServices } from './silent-host-services.ts'
+import { clockSkew, failingStore, fullDisk } from './failing-machine.ts'
+import { fullHeap } from './full-heap.ts'
+import { isolatedBroker, lostQuorum, oneSidedRefusal, twoClusters } from './lost-contact.ts'
 
 export const incidentSuites: readonly Suite[] = [
   // Names and addresses
@@ -31,4 +34,13 @@ export const incidentSuites: readonly Suite[] = [
   frozenBroker,
   kafkaBroker,
   kafkaController,
+  // What the tools report
+  isolatedBroker,
+  oneSidedRefusal,
+  lostQuorum,
+  twoClusters,
+  clockSkew,
+  failingStore,
+  fullDisk,
+  ...fullHeap,
 ]

@@ -1,6 +1,7 @@
 import { eventually } from '../../harness/eventually.ts'
 import type { Lab } from '../../harness/lab/lab.ts'
 import { BrokerNode } from '../../harness/nodes.ts'
+import { checkDoctorNames } from './doctor.ts'
 import { incident } from './incident.ts'
 
 /** Each has a timeout of 10 s or more, which a connection to the silent host would use up. */
@@ -38,6 +39,7 @@ export const silentHost = incident({
     const lost = cluster.node(3)
     await using _silence = await lab.host(lost).silence()
     await lost.kill()
+    await checkDoctorNames(lab, log, /Broker 3 \S+ is down\. .*does not respond/)
     await eventually('the cluster has fenced it', async () => {
       const { nodes } = await cluster.admin.describeCluster({ timeoutMs: 5000 })
       return nodes.length === 2 ? undefined : `${nodes.length} brokers`

@@ -310,6 +310,8 @@ const lostQuorum = guideSuite(
     await shell.run('ssh kafka3 systemctl stop samsa')
     await untilStatus(shell, /Broker 3 .* is down/)
     await shell.run('samsa cluster remove 3')
+    await untilStatus(shell, /was given, but no broker responds there/)
+    await shell.run('export SAMSA_BOOTSTRAP_SERVERS=${SAMSA_BOOTSTRAP_SERVERS%,*}')
     await untilStatus(shell, /is healthy: 3 of 3(?![^]*controller 3 )/)
     await shell.run(
       'kill -STOP $(cat kafka1/samsa.pid kafka2/samsa.pid)',

@@ -14,7 +14,8 @@ import type { Suite, Transcript } from '../../harness/suite.ts'
 
 const read = (path: string): string => readFileSync(join(repositoryDir, path), 'utf8')
 /** They need a SASL listener, or a recent election or load. */
-const OCCASIONAL = /authentication|expired_connections|election_latency|partition_load_time/
+const OCCASIONAL =
+  /memory_container|authentication|expired_connections|election_latency|partition_load_time/
 /** These nodes have no tiered storage. */
 const TIERED = /remote(?!time)/
 

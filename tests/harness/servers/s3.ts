@@ -11,6 +11,10 @@ import { condaPackage, Server } from './server.ts'
 
 const Bucket = 'lake'
 
+/** Resolves to the folder of the package. */
+export const installMinio = (): Promise<string> =>
+  condaPackage('minio-server', '2025.01.20.14.49.07')
+
 /** MinIO with one bucket. */
 export class S3Server extends Server {
   readonly url = `http://127.0.0.1:${this.port}`
@@ -77,7 +81,7 @@ export class S3Server extends Server {
   protected async command() {
     const { accessKeyId, secretAccessKey } = this.#credentials
     return {
-      program: `${await condaPackage('minio-server', '2025.01.20.14.49.07')}/bin/minio`,
+      program: `${await installMinio()}/bin/minio`,
       args: [
         'server',
         '--quiet',

@@ -76,6 +76,19 @@ groups:
         annotations:
           summary: Less than a tenth is free in {{ $labels.logDirectory }} of {{ $labels.instance }}.
           description: Add space, or lower the retention of large topics.
+      - alert: SamsaHeapNearLimit
+        expr: samsa_memory_heap_held_bytes / samsa_memory_heap_limit_bytes > 0.6
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The heap of {{ $labels.instance }} is {{ $value | humanizePercentage }} full.
+          description: At 70 % the node rejects new load. Give it more memory, or add brokers.
+      - alert: SamsaSheddingLoad
+        expr: samsa_memory_guard_shedding == 1
+        labels: { severity: critical }
+        annotations:
+          summary: '{{ $labels.instance }} lacks memory, and rejects new partitions, groups and producers.'
+          description: Give it more memory, or delete topics and groups.
       - alert: SamsaCompactionFails
         expr: kafka_log_logcleanermanager_uncleanable_partitions_count > 0
         for: 15m

@@ -3,6 +3,15 @@ import { kafkaMetrics, withoutLabels } from './kafka-metrics.ts'
 import { attributeName, gaugeName, histogramName, meterName } from './prometheus-name.ts'
 import { tieredMetrics } from './tiered-metrics.ts'
 
+const MEMORY_METRICS = {
+  samsa_memory_heap_limit_bytes: 'the size at which V8 aborts the node',
+  samsa_memory_heap_held_bytes: 'the heap in use; from 60 % of the limit on, without garbage',
+  samsa_memory_container_limit_bytes: 'the limit of the cgroup; absent without one',
+  samsa_memory_container_used_bytes: 'the memory of the process that the kernel cannot reclaim',
+  samsa_memory_guard_shedding: '1 while the node rejects new load',
+  samsa_memory_guard_rejections_total: 'what it has rejected, by the label `load`',
+}
+
 /** The text of `docs/reference/metrics.md`: Kafka's metrics and their names in `/metrics`. */
 export function metricsReference(): string {
   const rows: string[] = []
@@ -30,6 +39,14 @@ export function metricsReference(): string {
     '| Kafka | kind | Prometheus | labels |',
     '|---|---|---|---|',
     ...rows,
+    '',
+    '## Memory',
+    '',
+    'Only Samsa has these. [Memory](../operate/production.md#memory) explains the limits.',
+    '',
+    '| Prometheus | meaning |',
+    '|---|---|',
+    ...Object.entries(MEMORY_METRICS).map(([name, meaning]) => `| \`${name}\` | ${meaning} |`),
     '',
     '## What Samsa lacks',
     ...ABSENT_METRICS.map(

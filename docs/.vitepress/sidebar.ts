@@ -69,7 +69,7 @@ const develop = [
 ]
 
 const operate = [
-  group('Operate', 'operate', ['index', 'troubleshooting']),
+  group('Operate', 'operate', ['index', 'troubleshooting', 'timeline']),
   group('Deploy', 'operate', [
     'platform',
     'cluster',

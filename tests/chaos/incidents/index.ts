@@ -16,6 +16,7 @@ import { silentHostServices } from './silent-host-services.ts'
 import { clockSkew, failingStore, fullDisk } from './failing-machine.ts'
 import { fullHeap } from './full-heap.ts'
 import { isolatedBroker, lostQuorum, oneSidedRefusal, twoClusters } from './lost-contact.ts'
+import { timeline } from './timeline.ts'
 
 export const incidentSuites: readonly Suite[] = [
   // Names and addresses
@@ -24,9 +25,10 @@ export const incidentSuites: readonly Suite[] = [
   changedAddress,
   silentHost,
   silentHostServices,
-  // Backups and failure domains
+  // Backups, failure domains and the timeline
   backupUnclean,
   sharedMachine,
+  timeline,
   // Failover
   firewallReload,
   sidecarRestart,

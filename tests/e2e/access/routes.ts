@@ -260,6 +260,7 @@ const webConsole = [
     'overview',
     'brokers',
     'alerts',
+    'timeline',
     'transactions',
     'throughput',
     'tiers',

@@ -56,6 +56,15 @@ export const alerts: Chapter = async (user) => {
   await user.button('Silence shipping').waitFor()
 }
 
+export const timeline: Chapter = async (user, { target }) => {
+  await user.open('/timeline', target === 'samsa' ? 'A rebalance began' : 'keep no history')
+  await user.inspect('view /timeline')
+  await user.fill({ Kind: 'Alert', Group: 'shipping' })
+  await user.sees('An alert began')
+  await user.fill({ Group: 'nobody' })
+  await user.sees('No event matches')
+}
+
 export const schemas: Chapter = async (user, { registry }) => {
   const subject = 'invoices-value'
   const withField = (field: object) => ({

@@ -4,6 +4,7 @@ import type { Terminal } from '@samsa/terminal'
 import { access } from './access/command-line.ts'
 import { asCode } from './as-code/command-line.ts'
 import { balance } from './balance/command-line.ts'
+import { events } from './events/command-line.ts'
 import { backup } from './backup/command-line.ts'
 import { canary } from './canary/command-line.ts'
 import { cluster } from './cluster/command-line.ts'
@@ -52,6 +53,7 @@ export function program(terminal: Terminal, exit: (code: number) => void): Comma
   balance(root, terminal, exit)
   secure(root, terminal)
   doctor(root, terminal, exit)
+  events(root, terminal)
   canary(root, terminal, exit)
   storage(root, terminal, exit)
   topics(root, terminal, exit)

@@ -35,6 +35,7 @@ export {
 } from './java-regex.ts'
 export { isDay } from './day.ts'
 export { parseDurationMs } from './duration.ts'
+export * from './cluster-events.ts'
 export * from './findings.ts'
 export * from './failure-domains.ts'
 export { counted, formatBytes, listed } from './words.ts'

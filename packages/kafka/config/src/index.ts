@@ -23,7 +23,7 @@ export type {
 export { ConfigException, ConfigProblems } from './value/index.ts'
 export { resolveVariables } from './sources/config-providers.ts'
 export type { ConfigKey } from './definition.ts'
-export { definitionOf } from './definitions.ts'
+export { brokerKeyType, definitionOf } from './definitions.ts'
 export type { BrokerKeyName, BrokerValue, TopicKeyName } from './definitions.ts'
 export {
   describeBroker,

@@ -5,6 +5,7 @@ import type { GroupSettings } from './group-settings.ts'
 import type { GroupTable } from './group-table.ts'
 import type { GroupTopics } from './metadata/group-topics.ts'
 import type { TopicHashes } from './metadata/metadata-hash.ts'
+import type { Rebalance } from './rebalance-reports.ts'
 import type { GroupTimers } from './timers.ts'
 
 /** The context of a decision about a group. */
@@ -12,6 +13,7 @@ export interface Scope {
   readonly decision: Decision
   readonly settings: GroupSettings
   readonly counters: GroupCounters
+  readonly onRebalance: (rebalance: Rebalance) => void
   readonly timers: GroupTimers
   readonly groups: GroupTable
   readonly topics: GroupTopics

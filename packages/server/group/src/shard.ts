@@ -84,6 +84,7 @@ export interface TopicsChange {
 export class GroupShard {
   readonly #settings: GroupSettings
   readonly #counters: GroupCounters
+  readonly #onRebalance: Scope['onRebalance']
   readonly #groups = new GroupTable()
   readonly #offsets = new OffsetStore()
   readonly #timers = new GroupTimers()
@@ -99,7 +100,9 @@ export class GroupShard {
     settings: GroupSettings,
     counters: GroupCounters = newGroupCounters(),
     topics: GroupTopics = noTopics,
+    onRebalance: Scope['onRebalance'] = () => {},
   ) {
+    this.#onRebalance = onRebalance
     this.#settings = settings
     this.#counters = counters
     this.#topics = topics
@@ -424,6 +427,7 @@ export class GroupShard {
         decision,
         settings: this.#settings,
         counters: this.#counters,
+        onRebalance: this.#onRebalance,
         timers: this.#timers,
         groups: this.#groups,
         topics: this.#topics,

@@ -78,7 +78,8 @@ export function resumeGroups(scope: Scope): void {
     const { groupId } = group
     if (group.type === 'classic') {
       for (const member of group.members.values()) rescheduleHeartbeat(scope, group, member)
-      if (group.members.size > settings.maxSize) prepareRebalance(scope, group)
+      if (group.members.size > settings.maxSize)
+        prepareRebalance(scope, group, 'it has more members than group.max.size')
       continue
     }
     if (group.type === 'share') {

@@ -3,6 +3,7 @@ import type { ClusterOptions } from '@samsa/client'
 import { RecordCounter } from '@samsa/operations'
 import type { Logger, Timer } from '@samsa/ports'
 import { exponentialDelayMs, messageOf, present, sumOf } from '@samsa/stdx'
+import { AlertHistory } from './alerts/alert-history.ts'
 import { AlertStore } from './alerts/alert-store.ts'
 import { createChannels } from './alerts/channels.ts'
 import { Incidents } from './alerts/incidents.ts'
@@ -68,6 +69,7 @@ export class Monitor implements LagReports, AsyncDisposable {
   readonly #produced: RateHistory
   readonly #consumed: RateHistory
   readonly #store: AlertStore
+  readonly #alertHistory: AlertHistory | undefined
   readonly #silences: Silences
   readonly #incidents: Incidents
   readonly #notifiers: readonly Notifier[]
@@ -88,6 +90,7 @@ export class Monitor implements LagReports, AsyncDisposable {
     this.#produced = new RateHistory(settings.historyMs)
     this.#consumed = new RateHistory(settings.historyMs)
     this.#store = new AlertStore(cluster, topics, settings.stateTopic)
+    if (settings.alertHistoryEnable) this.#alertHistory = new AlertHistory(this.#store, logger)
     this.#silences = new Silences(cluster.world, this.#store)
     this.#incidents = new Incidents(settings)
     const parts = {
@@ -132,7 +135,11 @@ export class Monitor implements LagReports, AsyncDisposable {
   }
 
   alerts(): Alert[] {
-    return [...this.#incidents.open.values(), ...this.#incidents.recovered]
+    const { open, recovered } = this.#incidents
+    const earlier =
+      this.#alertHistory?.stored.filter(({ recoveredAtMs }) => recoveredAtMs !== null) ?? []
+    const all = [...earlier, ...open.values(), ...recovered]
+    return [...new Map(all.map((incident) => [incident.id, incident])).values()]
       .map((incident) => ({ ...incident, isSilenced: this.#silences.covers(incident.groupId) }))
       .sort((a, b) => b.startedAtMs - a.startedAtMs)
   }
@@ -209,7 +216,10 @@ export class Monitor implements LagReports, AsyncDisposable {
     this.isLoaded = this.#groups.isLoaded
     const summaries = this.groups()
     this.#addToHistories(nowMs, summaries)
-    const sent = this.#notifiers.flatMap((notifier) => notifier.sent)
+    const sent = [
+      ...(this.#alertHistory?.stored.filter(({ recoveredAtMs }) => recoveredAtMs === null) ?? []),
+      ...this.#notifiers.flatMap((notifier) => notifier.sent),
+    ]
     this.#incidents.update(
       nowMs,
       summaries,
@@ -219,6 +229,7 @@ export class Monitor implements LagReports, AsyncDisposable {
     )
     // A slow receiver must not delay the next round.
     for (const notifier of this.#notifiers) void notifier.notify(nowMs)
+    void this.#alertHistory?.save(this.#incidents)
   }
 
   #addToHistories(nowMs: number, groups: readonly GroupSummary[]): void {

@@ -68,7 +68,11 @@ export const monitorKeys = {
   'allowed.lag': int(0, LONG, "A partition with at most this lag is OK (Burrow's allowed-lag)."),
   'state.topic': string(
     '_samsa-monitor',
-    'The topic for silences and sent alerts. It is created with the first of them.',
+    'The topic for silences and alerts. It is created with the first of them.',
+  ),
+  'alert.history.enable': toolkit.boolean(
+    true,
+    'Stores the open alerts and the last 100 recovered ones in that topic, for the timeline.',
   ),
   'alert.status': oneOf('WARN', ['WARN', 'ERR'], 'The lowest status of a group that is an alert.'),
   'alert.behind.ms': int(

@@ -86,3 +86,18 @@ test('an invalid setting is named, and a URL is not shown', () => {
   )
   assert.throws(() => readSettings({ alertMailTo: 'a@b' }, assert.fail), /need both/)
 })
+
+test('a monitor without a channel stores its alerts for the timeline and the next monitor', () =>
+  Shop.run(async (shop) => {
+    const quiet = { intervalMs: 1000, alertDelayMs: 3000 }
+    await shop.produce(10)
+    await shop.commit({ billing: 3 })
+    const first = await shop.monitor(quiet)
+    await shop.pause(6000)
+    await shop.commit({ billing: 10 })
+    await shop.pause(3000)
+    await first.close()
+    const second = await shop.monitor(quiet)
+    assert.equal(second.alerts().length, 1)
+    assert.deepEqual(second.alerts(), first.alerts())
+  }))

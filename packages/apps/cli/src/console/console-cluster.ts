@@ -48,9 +48,11 @@ export async function openCluster(
     .filter((key) => key.startsWith(prefix))
     .map((key) => key.slice(prefix.length))
   const monitorKeys = file.unread.filter((key) => key.startsWith(`${prefix}monitor.`))
-  const config = Object.fromEntries(
-    monitorKeys.map((key) => [key.slice(`${prefix}monitor.`.length), file.text(key)]),
-  )
+  const config = Object.fromEntries([
+    // A console that only looks at a cluster must not create a topic there.
+    ['alert.history.enable', 'false'],
+    ...monitorKeys.map((key) => [key.slice(`${prefix}monitor.`.length), file.text(key)]),
+  ])
   return {
     name,
     own,

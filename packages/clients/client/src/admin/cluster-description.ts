@@ -61,7 +61,7 @@ export async function describeCluster(
             options,
           )
         }
-        const response = await connection.call(protocol.DESCRIBE_CLUSTER_WITH_MACHINES, {
+        const response = await connection.call(protocol.DESCRIBE_CLUSTER_WITH_DETAILS, {
           includeMachines: options.includeMachines ?? false,
           includeClusterAuthorizedOperations: options.includeAuthorizedOperations ?? false,
           endpointType: context.cluster.isControllers ? CONTROLLERS : BROKERS,

@@ -1,19 +1,24 @@
 import { CLUSTER_NAME } from '@samsa/auth'
 import { machinesOf } from '@samsa/metadata'
-import { DESCRIBE_CLUSTER_WITH_MACHINES } from '@samsa/protocol'
+import { DESCRIBE_CLUSTER_WITH_DETAILS } from '@samsa/protocol'
 import { apiHandler } from '../requests/api-handler.ts'
+import { respondInTurns } from '../requests/respond-in-turns.ts'
+import { readEventPage } from '../timeline/event-page.ts'
 import { clusterOperations } from '../security/authorization/authorized-operations.ts'
 import type { BrokerContext } from './broker-context.ts'
 import { addressOn } from '../base/metadata-view.ts'
 import { BROKER_ENDPOINT, endpointTypeProblem } from './endpoint-type.ts'
 
-/** 1 endpoint type (KIP-919) · 2 fenced brokers (KIP-1073). */
+/**
+ * 1 endpoint type (KIP-919) · 2 fenced brokers (KIP-1073). Tagged fields of Samsa's own ask for the
+ * machines of the brokers, and for the events of the timeline.
+ */
 export const describeCluster = apiHandler<
   BrokerContext,
-  typeof DESCRIBE_CLUSTER_WITH_MACHINES.request,
-  typeof DESCRIBE_CLUSTER_WITH_MACHINES.response
+  typeof DESCRIBE_CLUSTER_WITH_DETAILS.request,
+  typeof DESCRIBE_CLUSTER_WITH_DETAILS.response
 >({
-  ...DESCRIBE_CLUSTER_WITH_MACHINES,
+  ...DESCRIBE_CLUSTER_WITH_DETAILS,
   needs: [],
   handle(context, request, call) {
     const problem = endpointTypeProblem(request.endpointType, BROKER_ENDPOINT, call.apiVersion)
@@ -42,7 +47,7 @@ export const describeCluster = apiHandler<
     const hasMachines =
       request.includeMachines && call.access.allows('Describe', 'Cluster', CLUSTER_NAME)
     const machines = hasMachines ? [...machinesOf(context.metadata.image)] : []
-    return {
+    const response = {
       machines: machines.map(([brokerId, machine]) => ({ brokerId, machine })),
       clusterId: context.clusterId,
       controllerId: alive[context.world.random.below(Math.max(1, alive.length))]?.brokerId ?? -1,
@@ -53,5 +58,14 @@ export const describeCluster = apiHandler<
       brokers,
       endpointType: BROKER_ENDPOINT,
     }
+    const [query] = request.eventQueries
+    if (query === undefined) return response
+    const withEvents = function* () {
+      return {
+        ...response,
+        eventPages: [yield* readEventPage(context.journal, query, call.access)],
+      }
+    }
+    return respondInTurns(context, call, withEvents())
   },
 })

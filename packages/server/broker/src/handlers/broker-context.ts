@@ -11,6 +11,7 @@ import type { TransactionCoordinator } from '../coordinators/transaction/transac
 import type { FetchSessionCache } from '../replicas/fetch/fetch-session.ts'
 import type { RecordBuffers } from '../replicas/fetch/record-buffers.ts'
 import type { WaitingFetches } from '../replicas/fetch/waiting-fetches.ts'
+import type { Journal } from '../timeline/journal.ts'
 import type { MetadataView } from '../base/metadata-view.ts'
 import type { HostedPartitions } from '../replicas/partitions/hosted-partitions.ts'
 import type { LogMoves } from '../replicas/partitions/log-moves.ts'
@@ -31,6 +32,7 @@ import type { NodeHealth } from '../base/node-health.ts'
 /** All that the handlers of broker listeners use. Lower layers declare their own dependencies. */
 export interface BrokerContext {
   readonly nodeId: number
+  readonly journal: Journal
   readonly clusterId: string
   readonly world: World
   readonly logging: LoggerLevels

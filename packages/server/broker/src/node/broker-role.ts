@@ -8,6 +8,7 @@ import type { World } from '@samsa/ports'
 import type { ServerConnection } from '@samsa/wire'
 import { AutoTopicCreation } from '../controller/auto-topic-creation.ts'
 import { addBrokerGauges } from './broker-gauges.ts'
+import type { Journal } from '../timeline/journal.ts'
 import type { BrokerContext } from '../handlers/broker-context.ts'
 import type { ControllerChannels } from './start/controller-channels.ts'
 import type { ControllerChannel } from '../controller/controller-channel.ts'
@@ -52,7 +53,7 @@ const REPLICA_LOGGER = 'kafka.server.ReplicaManager'
 
 type ShareField = 'shares' | 'longWork' | 'autoTopicCreation'
 type CoordinatorField = 'groups' | 'transactions' | 'markers' | 'producerIds'
-type ReplicaField = 'clusterId' | 'store' | 'logMoves' | 'controller'
+type ReplicaField = 'clusterId' | 'journal' | 'store' | 'logMoves' | 'controller'
 
 interface ReplicaComponents {
   readonly assignments: DirectoryAssignments
@@ -110,6 +111,7 @@ export class BrokerRole {
     quorum: QuorumHost,
     channels: ControllerChannels,
     clusterId: string,
+    journal: Journal,
   ): Promise<void> {
     const { world, registry, config, hooks } = this.#options
     const { nodeId } = config.static
@@ -138,7 +140,7 @@ export class BrokerRole {
       (image) => (image.cluster.brokers.get(nodeId)?.epoch ?? -1) >= lifecycle.brokerEpoch,
     )
     checkLogDirCount(config.static, this.#shared.metadata.image)
-    const context = await this.#loadLogs(store, channels, lifecycle, clusterId)
+    const context = await this.#loadLogs(store, channels, lifecycle, { clusterId, journal })
     const tiered = await startTieredStorage(
       { ...context, sasl: this.#shared.sasl, brokerEpoch: () => lifecycle.brokerEpoch },
       hooks.tieredStorage,
@@ -207,7 +209,7 @@ export class BrokerRole {
     store: LogStore,
     channels: ControllerChannels,
     lifecycle: BrokerLifecycle,
-    clusterId: string,
+    given: Pick<BrokerContext, 'clusterId' | 'journal'>,
   ): Promise<BrokerContext> {
     const { world, logging, registry, config } = this.#options
     const { owned, turn, metadata, servers } = this.#shared
@@ -228,6 +230,7 @@ export class BrokerRole {
     const { shares } = sharing
     const coordinators = this.#createCoordinators(shares, channels.forwarding, brokerEpoch)
     const { groups, transactions } = coordinators
+    groups.onRebalance = given.journal.addRebalance
     owned.add(() => this.#waitingFetches.completeAll())
     turn.run(() => {
       applier.applyImage(metadata.image)
@@ -254,7 +257,7 @@ export class BrokerRole {
       logMoves,
       ...sharing,
       ...coordinators,
-      clusterId,
+      ...given,
       controller: channels.forwarding,
     })
   }

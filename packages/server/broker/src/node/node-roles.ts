@@ -27,6 +27,7 @@ import type { BrokerState } from '../lifecycle/broker-lifecycle.ts'
 import { MetadataView } from '../base/metadata-view.ts'
 import { isOnlyController } from './start/node-checks.ts'
 import { openLogs } from './start/open-logs.ts'
+import { openTimeline } from './start/open-timeline.ts'
 import { BrokerRole } from './broker-role.ts'
 import { startControllerRole } from './controller-role.ts'
 import { STOP_GRACE_MS } from './shared-context.ts'
@@ -144,8 +145,10 @@ export class NodeRoles implements MetadataPublisher {
         opened,
         channels.registration,
       )
+    const journal = fixed.isBroker ? openTimeline(this.#options, opened.quorum) : undefined
     opened.start()
-    if (fixed.isBroker) await this.#brokerRole.start(store, opened.quorum, channels, clusterId)
+    if (journal !== undefined)
+      await this.#brokerRole.start(store, opened.quorum, channels, clusterId, journal)
     this.#isServing = true
     this.#logger.info('ready', {
       nodeId: fixed.nodeId,

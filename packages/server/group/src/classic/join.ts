@@ -108,7 +108,7 @@ function addMember(scope: Scope, group: ClassicGroup, join: Join, memberId: stri
   // A new member has no session yet; but its join must not be parked for ever, or retries of
   // vanished clients would pile up.
   rescheduleHeartbeat(scope, group, member, scope.settings.newMemberJoinTimeoutMs)
-  prepareRebalanceOrCompleteJoin(scope, group)
+  prepareRebalanceOrCompleteJoin(scope, group, { member, action: 'joined' })
 }
 
 function joinExisting(scope: Scope, group: ClassicGroup, join: Join): void {
@@ -152,7 +152,7 @@ function joinExisting(scope: Scope, group: ClassicGroup, join: Join): void {
 
 function rejoin(scope: Scope, group: ClassicGroup, join: Join, member: ClassicMember): void {
   group.updateMember(member, join.request, join.to)
-  prepareRebalanceOrCompleteJoin(scope, group)
+  prepareRebalanceOrCompleteJoin(scope, group, { member, action: 'rejoined' })
 }
 
 function replyCurrentGeneration(
@@ -197,7 +197,7 @@ function replaceMember(
   switch (group.state) {
     case 'Stable':
       if (group.protocolName !== group.selectProtocol()) {
-        prepareRebalanceOrCompleteJoin(scope, group)
+        prepareRebalanceOrCompleteJoin(scope, group, { member, action: 'replaced' })
         return
       }
       scope.decision.persist(
@@ -219,7 +219,7 @@ function replaceMember(
       return
     case 'CompletingRebalance':
       // The leader may be assigning to the old id at this moment.
-      prepareRebalance(scope, group)
+      prepareRebalance(scope, group, { member, action: 'replaced' })
       return
     case 'PreparingRebalance':
       completeJoinPhaseIfReady(scope, group)

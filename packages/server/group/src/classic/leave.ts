@@ -48,9 +48,11 @@ export function leaveClassicGroup(
     groupInstanceId: member.groupInstanceId,
     errorCode: leaveOne(scope, group, member.memberId, member.groupInstanceId),
   }))
-  if (results.some((result) => result.errorCode === 0)) {
+  const gone = results.find((result) => result.errorCode === 0)
+  if (gone !== undefined) {
+    const member = { memberId: gone.memberId || (gone.groupInstanceId ?? '') }
     if (group.state === 'Stable' || group.state === 'CompletingRebalance')
-      prepareRebalanceOrCompleteJoin(scope, group)
+      prepareRebalanceOrCompleteJoin(scope, group, { member, action: 'left' })
     else if (group.state === 'PreparingRebalance') completeJoinPhaseIfReady(scope, group)
   }
   return { members: results }

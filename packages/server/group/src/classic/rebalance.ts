@@ -1,5 +1,7 @@
 import { errors } from '@samsa/protocol'
 import { assert } from '@samsa/stdx'
+import { reportRebalance } from '../rebalance-reports.ts'
+import type { RebalanceCause } from '../rebalance-reports.ts'
 import type { Scope } from '../scope.ts'
 import type { ClassicGroup } from './classic-group.ts'
 import { NO_ASSIGNMENT } from './classic-member.ts'
@@ -19,8 +21,12 @@ export function rescheduleHeartbeat(
 }
 
 /** Starts a rebalance, or tries to complete the join phase of the one in progress. */
-export function prepareRebalanceOrCompleteJoin(scope: Scope, group: ClassicGroup): void {
-  if (group.canRebalance) prepareRebalance(scope, group)
+export function prepareRebalanceOrCompleteJoin(
+  scope: Scope,
+  group: ClassicGroup,
+  cause: RebalanceCause,
+): void {
+  if (group.canRebalance) prepareRebalance(scope, group, cause)
   else completeJoinPhaseIfReady(scope, group)
 }
 
@@ -35,7 +41,8 @@ export function completeJoinPhaseIfReady(scope: Scope, group: ClassicGroup): voi
   completeJoinPhase(scope, group)
 }
 
-export function prepareRebalance(scope: Scope, group: ClassicGroup): void {
+export function prepareRebalance(scope: Scope, group: ClassicGroup, cause: RebalanceCause): void {
+  reportRebalance(scope, group, cause)
   const { decision, settings, timers } = scope
   if (group.state === 'CompletingRebalance')
     resetAssignments(scope, group, errors.REBALANCE_IN_PROGRESS.code)
@@ -162,12 +169,13 @@ function respondToSyncs(scope: Scope, group: ClassicGroup, errorCode: number): v
 /** Removes the members that have not sent SyncGroup within the rebalance timeout (KAFKA-9752). */
 export function expirePendingSync(scope: Scope, group: ClassicGroup): void {
   if (group.state !== 'CompletingRebalance' && group.state !== 'Stable') return
-  if (group.pendingSyncMembers.size === 0) return
+  const [lateId] = group.pendingSyncMembers
+  if (lateId === undefined) return
   for (const memberId of [...group.pendingSyncMembers]) {
     group.remove(memberId)
     scope.timers.cancelHeartbeat(scope.decision, group.groupId, memberId)
   }
-  prepareRebalance(scope, group)
+  prepareRebalance(scope, group, { member: { memberId: lateId }, action: 'slow' })
 }
 
 export function expireHeartbeat(scope: Scope, group: ClassicGroup, memberId: string): void {
@@ -181,7 +189,7 @@ export function expireHeartbeat(scope: Scope, group: ClassicGroup, memberId: str
   if (member === undefined || member.hasSatisfiedHeartbeat) return
   expel(scope, group, member)
   if (group.state === 'Stable' || group.state === 'CompletingRebalance')
-    prepareRebalance(scope, group)
+    prepareRebalance(scope, group, { member, action: 'silent' })
   else completeIfAllJoined(scope, group)
 }
 

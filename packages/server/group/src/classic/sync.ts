@@ -10,6 +10,7 @@ import {
   propagateAssignments,
   resetAssignments,
 } from './rebalance.ts'
+import { reportGeneration } from '../rebalance-reports.ts'
 import type { Scope } from '../scope.ts'
 
 export interface Sync {
@@ -85,9 +86,10 @@ function storeAssignments(scope: Scope, group: ClassicGroup, request: SyncGroupR
         propagateAssignments(later, group, assignments)
         group.transitionTo('Stable', decision.nowMs)
         scope.counters.completedRebalances++
+        reportGeneration(scope, group)
       } else {
         resetAssignments(later, group, errorCode)
-        prepareRebalanceOrCompleteJoin(later, group)
+        prepareRebalanceOrCompleteJoin(later, group, 'its assignment could not be stored')
       }
     },
     { mayTimeOut: true },

@@ -2,6 +2,7 @@ import { once } from '@samsa/coordinator'
 import { downgrade, mayDowngradeWithout, undoDowngrade } from '../migration/downgrade.ts'
 import type { Decision } from '../effect.ts'
 import type { GroupRecord } from '../record.ts'
+import { reportRebalance } from '../rebalance-reports.ts'
 import type { Scope } from '../scope.ts'
 import type { TimerEvent } from '../timers.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
@@ -20,6 +21,7 @@ export function fenceMembers(
   group: ConsumerGroup,
   members: readonly ConsumerMember[],
   done: (later: Decision, errorCode: number) => void,
+  action: 'left' | 'silent' | 'slow' = 'left',
 ): void {
   const { decision, hashes, timers, topics } = scope
   const { groupId } = group
@@ -58,6 +60,7 @@ export function fenceMembers(
     records.push(regexRecord(groupId, regex, undefined))
     subscriptions.replaceMatches(group.resolvedRegexes.get(regex)?.topics ?? [], [])
   }
+  for (const member of members) reportRebalance(scope, group, { member, action })
   const groupEpoch = group.groupEpoch + 1
   records.push(
     groupEpochRecord(groupId, groupEpoch, hashes.hashOf(topics, subscriptions.topics.keys())),
@@ -108,7 +111,8 @@ export function fenceMember(scope: Scope, event: MemberEvent): void {
   if (group === undefined || member === undefined) return
   // It gave up its partitions in time, and moved on from that epoch.
   if (event.on === 'revocation' && member.memberEpoch !== event.memberEpoch) return
-  fenceMembers(scope, group, [member], (later, errorCode) => {
+  const done = (later: Decision, errorCode: number): void => {
     if (errorCode !== 0) scope.timers.set(later, event, RETRY_MS)
-  })
+  }
+  fenceMembers(scope, group, [member], done, event.on === 'session' ? 'silent' : 'slow')
 }

@@ -7,6 +7,7 @@ import { inCopiedSetOrder } from '../assignors/java-order.ts'
 import { assignUniformly } from '../assignors/uniform.ts'
 import type { GroupTopics } from '../metadata/group-topics.ts'
 import type { GroupRecord } from '../record.ts'
+import { reportRebalance, TOPICS_CHANGED } from '../rebalance-reports.ts'
 import type { Scope } from '../scope.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
 import { isReconciledTo, regexOf, sameMember } from './consumer-member.ts'
@@ -49,6 +50,9 @@ export function updateGroupEpoch(scope: Scope, change: MemberChange, isNeeded: b
     groupEpoch++
     records.push(groupEpochRecord(groupId, groupEpoch, hash))
     counters.consumerRebalances++
+    const { after: member } = change
+    const action = group.members.has(member.memberId) ? 'changed' : 'joined'
+    reportRebalance(scope, group, isNeeded ? { member, action } : TOPICS_CHANGED)
   }
   group.metadataRefreshed(decision.nowMs, groupEpoch)
   if (group.hasPartitionMetadataRecord) records.push(partitionMetadataTombstone(groupId))

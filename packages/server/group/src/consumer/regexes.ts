@@ -1,6 +1,7 @@
 import { elapsedMs } from '@samsa/coordinator'
 import { Rejection } from '@samsa/protocol'
 import type { GroupRecord } from '../record.ts'
+import { reportRebalance, TOPICS_CHANGED } from '../rebalance-reports.ts'
 import type { Scope } from '../scope.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
 import { regexOf } from './consumer-member.ts'
@@ -107,11 +108,8 @@ export function resolveRegexes(scope: Scope, group: ConsumerGroup): void {
   storeMatches(scope, group, search)
 }
 
-function storeMatches(
-  { decision, counters, hashes, topics }: Scope,
-  group: ConsumerGroup,
-  search: RegexSearch,
-): void {
+function storeMatches(scope: Scope, group: ConsumerGroup, search: RegexSearch): void {
+  const { decision, counters, hashes, topics } = scope
   const { groupId } = group
   const subscriptions = new Subscriptions(group.subscribedTopics)
   const records: GroupRecord[] = []
@@ -137,6 +135,7 @@ function storeMatches(
     const groupEpoch = group.groupEpoch + 1
     records.push(groupEpochRecord(groupId, groupEpoch, hash))
     counters.consumerRebalances++
+    reportRebalance(scope, group, TOPICS_CHANGED)
     group.metadataRefreshed(decision.nowMs, groupEpoch)
   }
   if (records.length > 0) decision.append(records, () => {})

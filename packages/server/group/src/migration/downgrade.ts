@@ -86,7 +86,7 @@ export function downgrade(
   records.push(classic.record(classic.assignments()))
   groups.set(classic)
   for (const member of classic.members.values()) rescheduleHeartbeat(scope, classic, member)
-  if (isStale) prepareRebalance(scope, classic)
+  if (isStale) prepareRebalance(scope, classic, 'it became a classic group again')
   return classic
 }
 

@@ -11,6 +11,7 @@ import { listed, samePartitions } from '../consumer/partitions.ts'
 import type { Decision } from '../effect.ts'
 import { respondWith, invalid, isBlank, RETRY_MS, unknownMember } from '../modern/heartbeats.ts'
 import type { GroupRecord } from '../record.ts'
+import { reportRebalance } from '../rebalance-reports.ts'
 import type { Scope } from '../scope.ts'
 import { rebalance } from './rebalance.ts'
 import { groupEpochRecord, memberRecord, memberTombstones, targetEpochRecord } from './records.ts'
@@ -140,7 +141,7 @@ function leave(
   const group = asShareGroup(scope.groups.get(groupId), groupId)
   if (group instanceof Rejection) return group
   if (!group.members.has(memberId)) return unknownMember(group, memberId)
-  remove(scope, group, memberId, (later, errorCode) =>
+  remove(scope, group, memberId, 'left', (later, errorCode) =>
     later.reply(to, errorCode === 0 ? { memberId, memberEpoch } : { errorCode }),
   )
   return undefined
@@ -149,17 +150,19 @@ function leave(
 /** Removes a member whose session has expired, if it is still in the group. */
 export function expireShareMember(scope: Scope, groupId: string, memberId: string): void {
   const group = scope.groups.share(groupId)
-  if (group?.members.has(memberId) === true) remove(scope, group, memberId, () => {})
+  if (group?.members.has(memberId) === true) remove(scope, group, memberId, 'silent', () => {})
 }
 
 function remove(
   scope: Scope,
   group: ShareGroup,
   memberId: string,
+  action: 'left' | 'silent',
   done: (later: Decision, errorCode: number) => void,
 ): void {
   const { decision, hashes, timers, topics } = scope
   const { groupId } = group
+  reportRebalance(scope, group, { member: group.members.get(memberId) ?? { memberId }, action })
   const groupEpoch = group.groupEpoch + 1
   const hash = hashes.hashOf(topics, group.subscribedTopicsWith(memberId, []).keys())
   const records = [

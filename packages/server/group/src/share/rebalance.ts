@@ -5,6 +5,7 @@ import type { SubscriptionCounts } from '../consumer/subscriptions.ts'
 import type { GroupTopics } from '../metadata/group-topics.ts'
 import { isOldEnough } from '../modern/heartbeats.ts'
 import type { GroupRecord } from '../record.ts'
+import { reportRebalance, TOPICS_CHANGED } from '../rebalance-reports.ts'
 import type { Scope } from '../scope.ts'
 import {
   currentAssignmentRecord,
@@ -44,9 +45,10 @@ export function rebalance(scope: Scope, change: MemberChange): ShareMember {
 }
 
 function updateGroupEpoch(
-  { decision, counters, hashes, topics }: Scope,
-  { group, subscribed, hasNewTopics, records }: MemberChange,
+  scope: Scope,
+  { group, member, subscribed, hasNewTopics, records }: MemberChange,
 ): number {
+  const { decision, counters, hashes, topics } = scope
   let { groupEpoch } = group
   const isNeeded =
     hasNewTopics || (group.target.epoch >= groupEpoch && hasUnassignedPartitions(group, topics))
@@ -55,6 +57,8 @@ function updateGroupEpoch(
   if (isNeeded || hash !== group.metadataHash) {
     records.push(groupEpochRecord(group.groupId, ++groupEpoch, hash))
     counters.shareRebalances++
+    const action = group.members.has(member.memberId) ? 'changed' : 'joined'
+    reportRebalance(scope, group, hasNewTopics ? { member, action } : TOPICS_CHANGED)
   }
   group.metadataRefreshed(decision.nowMs, groupEpoch)
   return groupEpoch

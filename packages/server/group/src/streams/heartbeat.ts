@@ -4,6 +4,7 @@ import type { Result } from '@samsa/coordinator'
 import { LEAVE_STATIC_EPOCH } from '../consumer/consumer-member.ts'
 import { respondWith, invalid, knownMember } from '../modern/heartbeats.ts'
 import type { GroupRecord } from '../record.ts'
+import { reportRebalance } from '../rebalance-reports.ts'
 import type { Scope } from '../scope.ts'
 import { reportProblem, streamsHeartbeatProblem } from './heartbeat-checks.ts'
 import { heartbeatResult } from './heartbeat-result.ts'
@@ -176,6 +177,9 @@ function leave(
         activeSince: new Map(),
       }),
     )
-  } else records.push(...removalRecords(group, member))
+  } else {
+    reportRebalance(scope, group, { member, action: 'left' })
+    records.push(...removalRecords(group, member))
+  }
   return { memberId, memberEpoch }
 }

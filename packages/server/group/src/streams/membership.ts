@@ -3,6 +3,7 @@ import type { StreamsGroupHeartbeatRequest } from '@samsa/protocol'
 import { LEAVE_STATIC_EPOCH } from '../consumer/consumer-member.ts'
 import { fencedEpoch, knownMember, RETRY_MS, unreleasedInstance } from '../modern/heartbeats.ts'
 import type { GroupRecord } from '../record.ts'
+import { reportRebalance } from '../rebalance-reports.ts'
 import type { Scope } from '../scope.ts'
 import type { TimerEvent } from '../timers.ts'
 import {
@@ -145,6 +146,10 @@ export function expireStreamsMember(
     event.on === 'streamsRevocation' &&
     (member.memberEpoch !== event.memberEpoch || member.revoking.size === 0)
   if (isStaleTimer) return
+  reportRebalance(scope, group, {
+    member,
+    action: event.on === 'streamsSession' ? 'silent' : 'slow',
+  })
   scope.decision.append(removalRecords(group, member), (later, errorCode) => {
     if (errorCode !== 0) scope.timers.set(later, event, RETRY_MS)
   })

@@ -3,6 +3,7 @@ import { messageOf } from '@samsa/stdx'
 import type { StreamsGroupConfig } from '../group-settings.ts'
 import { assignorFailed, isOldEnough } from '../modern/heartbeats.ts'
 import type { GroupRecord } from '../record.ts'
+import { reportRebalance, TOPICS_CHANGED } from '../rebalance-reports.ts'
 import type { Scope } from '../scope.ts'
 import { layOut } from './layout.ts'
 import type { Layout } from './layout.ts'
@@ -61,7 +62,7 @@ export function beginChange(
  * configuration.
  */
 export function updateGroupEpoch(
-  { counters }: Scope,
+  scope: Scope,
   { group, config, topology, layout, records }: GroupChange,
   hasMemberChanged: boolean,
 ): number {
@@ -77,7 +78,8 @@ export function updateGroupEpoch(
     validatedTopologyEpoch === metadata.validatedTopologyEpoch &&
     sameData(lastAssignmentConfigs, metadata.lastAssignmentConfigs)
   if (isCurrent && !hasMemberChanged) return metadata.epoch
-  counters.streamsRebalances++
+  scope.counters.streamsRebalances++
+  reportRebalance(scope, group, hasMemberChanged ? 'a member joined or changed' : TOPICS_CHANGED)
   records.push(
     nextEpochRecord(group, { metadataHash, validatedTopologyEpoch, lastAssignmentConfigs }),
   )

@@ -2,7 +2,13 @@ import { assert } from '@samsa/stdx'
 import type { MetadataRecord } from '../records/metadata-record.ts'
 import { ClusterDelta } from './cluster-delta.ts'
 import { ResourceType } from './keys.ts'
-import type { MetadataImage, Provenance } from './metadata-image.ts'
+import type {
+  MetadataImage,
+  Provenance,
+  ResourceConfigs,
+  StandardAcl,
+  TopicImage,
+} from './metadata-image.ts'
 import { SecurityDelta } from './security-delta.ts'
 import { ClientQuotasDelta, ConfigsDelta, FeaturesDelta } from './settings-delta.ts'
 import { TopicsDelta } from './topics-delta.ts'
@@ -65,6 +71,18 @@ export class MetadataDelta {
   get tokensChanged(): boolean {
     return this.#security?.tokensChanged ?? false
   }
+
+  /** These three return the state after the records so far, without building an image. */
+  topic(id: string): TopicImage | undefined {
+    return this.#topics === undefined ? this.base.topics.byId.get(id) : this.#topics.current(id)
+  }
+  configs(key: string): ResourceConfigs | undefined {
+    return this.#configs === undefined ? this.base.configs.get(key) : this.#configs.current(key)
+  }
+  acl(id: string): StandardAcl | undefined {
+    return this.#security === undefined ? this.base.acls.get(id) : this.#security.currentAcl(id)
+  }
+
   /**
    * Call it before the records of a snapshot, and `finishSnapshot` after them. Everything that is
    * not in the snapshot is then removed.

@@ -60,6 +60,10 @@ export class SecurityDelta {
     this.#scram.delete(key)
   }
 
+  currentAcl(id: string): StandardAcl | undefined {
+    return this.#acls.get(id)
+  }
+
   addAcl(record: AccessControlEntryRecord): void {
     this.changedAcls.add(record.id)
     this.#acls.set(record.id, { ...record })

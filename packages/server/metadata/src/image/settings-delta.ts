@@ -32,6 +32,10 @@ export class ConfigsDelta {
     for (const key of this.#base.keys()) this.changed.add(key)
   }
 
+  current(key: string): ResourceConfigs | undefined {
+    return this.#configs.get(key)
+  }
+
   set(record: ConfigRecord): void {
     const resource = { type: record.resourceType, name: record.resourceName }
     const key = configKey(resource)

@@ -46,6 +46,14 @@ export class TopicsDelta {
     return this.#touched
   }
 
+  /** The topic after the records so far. Its partitions change with the next ones. */
+  current(id: string): TopicImage | undefined {
+    const touched = this.#touched.get(id)
+    return touched
+      ? { id, name: touched.name, partitions: touched.registrations }
+      : this.#byId.get(id)
+  }
+
   startSnapshot(): void {
     assert(this.#touched.size === 0 && this.deleted.size === 0, 'a snapshot starts a delta')
     this.#byId = PersistentMap.empty<string, TopicImage>().builder()

@@ -8,12 +8,20 @@ import type { MetadataRecord } from '../records/metadata-record.ts'
 import { decodeMetadataRecord } from '../records/record-serde.ts'
 import type { Manifest, MetadataPublisher } from './publisher.ts'
 
+/** Sees the records of the log one by one, but not those of a snapshot. */
+export interface RecordObserver {
+  /** `state` does not have the record yet. */
+  beforeRecord(record: MetadataRecord, state: MetadataDelta): void
+  afterBatch(batch: LogBatch): void
+}
+
 /**
  * Builds images from committed batches and snapshots, and passes them to the publishers. The
  * records of a metadata transaction (KIP-868) become visible when it ends; those of an aborted one
  * never do.
  */
 export class MetadataLoader {
+  observer: RecordObserver | undefined
   readonly #publishers: MetadataPublisher[]
   #image: MetadataImage = emptyImage
   #delta: MetadataDelta | undefined
@@ -95,6 +103,7 @@ export class MetadataLoader {
       this.#pendingBytes += batch.sizeBytes
       if (batch.kind === 'data') for (const record of decodeRecords(batch)) this.#replay(record)
       else this.#applyControl(batch)
+      this.observer?.afterBatch(batch)
     }
     if (last === undefined) return
     const provenance: Provenance = {
@@ -143,6 +152,7 @@ export class MetadataLoader {
 
   #apply(record: MetadataRecord): void {
     this.#delta ??= new MetadataDelta(this.#image)
+    this.observer?.beforeRecord(record, this.#delta)
     this.#delta.replay(record)
   }
 

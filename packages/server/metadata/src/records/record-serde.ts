@@ -1,10 +1,18 @@
 import * as protocol from '@samsa/protocol'
-import { decodeMessageAt, encodeMessage, hasVersion } from '@samsa/protocol'
+import {
+  decodeMessageAt,
+  encodeMessage,
+  hasVersion,
+  unknownTaggedFields,
+  unknownTags,
+} from '@samsa/protocol'
 import type { MessageSchema } from '@samsa/protocol'
 import { messageOf } from '@samsa/stdx'
 import type { MetadataRecord, MetadataRecordName } from './metadata-record.ts'
 
 const FRAME_VERSION = 1
+/** The cause of a record is a tagged field, which Apache Kafka skips (KIP-482). */
+const CAUSE_TAG = 10_000
 
 const schemas: Record<MetadataRecordName, MessageSchema> = {
   RegisterBrokerRecord: protocol.RegisterBrokerRecord,
@@ -52,10 +60,12 @@ export function encodeMetadataRecord(record: MetadataRecord): Uint8Array {
   const head = [FRAME_VERSION]
   pushVarint(head, schema.apiKey ?? 0)
   pushVarint(head, record.version)
-  return Buffer.concat([
-    Uint8Array.from(head),
-    ...encodeMessage(schema, record.version, record.data),
-  ])
+  const { cause } = record
+  const data =
+    cause === undefined
+      ? record.data
+      : { ...record.data, [unknownTags]: [{ tag: CAUSE_TAG, data: Buffer.from(cause) }] }
+  return Buffer.concat([Uint8Array.from(head), ...encodeMessage(schema, record.version, data)])
 }
 
 /**
@@ -87,7 +97,9 @@ export function decodeMetadataRecord(bytes: Uint8Array): MetadataRecord {
     throw new MetadataParseError(
       `Found ${bytes.length - decoded.end} byte(s) of garbage after ${apiKey}`,
     )
-  return asRecord(schema.name, version, decoded.message)
+  const record = asRecord(schema.name, version, decoded.message)
+  const cause = unknownTaggedFields(record.data).find(({ tag }) => tag === CAUSE_TAG)
+  return cause === undefined ? record : { ...record, cause: Buffer.from(cause.data).toString() }
 }
 
 function decodeBody(

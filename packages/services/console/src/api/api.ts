@@ -13,6 +13,7 @@ import type { SessionApi } from './session.ts'
 import type { SetupApi } from './setup.ts'
 import type { SqlApi } from './sql.ts'
 import type { StorageApi } from './storage.ts'
+import type { TimelineApi } from './timeline.ts'
 import type { TopicsApi } from './topics.ts'
 import type { TrafficApi } from './traffic.ts'
 import type { TransactionsApi } from './transactions.ts'
@@ -31,6 +32,7 @@ export type * from './session.ts'
 export type * from './setup.ts'
 export type * from './sql.ts'
 export type * from './storage.ts'
+export type * from './timeline.ts'
 export type * from './topics.ts'
 export type * from './traffic.ts'
 export type * from './transactions.ts'
@@ -46,6 +48,7 @@ export interface Api
   extends
     SessionApi,
     ClusterApi,
+    TimelineApi,
     TopicsApi,
     MessagesApi,
     GroupsApi,

@@ -15,11 +15,8 @@ export const alertOperations: Operations<'alerts' | 'silence' | 'endSilence'> = 
     input: nothing,
     async run(call) {
       const { monitor } = call.site.cluster
-      const { groups, gap } = await listGroups(call)
-      const listed = new Set(groups.map(({ groupId }) => groupId))
-      const seesAll = await mayUseCluster(call, 'DESCRIBE')
-      if (gap !== undefined && !seesAll) throw gap
-      const isVisible = ({ group }: { group: string }): boolean => seesAll || listed.has(group)
+      const maySee = await groupFilter(call)
+      const isVisible = ({ group }: { group: string }): boolean => maySee(group)
       const alerts = alertsFor(call, await visibleTopics(call)).map(
         ({ id, groupId, reason, startedAtMs, recoveredAtMs, isSilenced }) => ({
           id,
@@ -61,6 +58,21 @@ export const alertOperations: Operations<'alerts' | 'silence' | 'endSilence'> = 
       await monitor.unsilence(id)
     },
   },
+}
+
+async function groupFilter(call: Call): Promise<(groupId: string) => boolean> {
+  const { groups, gap } = await listGroups(call)
+  const listed = new Set(groups.map(({ groupId }) => groupId))
+  const seesAll = await mayUseCluster(call, 'DESCRIBE')
+  if (gap !== undefined && !seesAll) throw gap
+  return (groupId) => seesAll || listed.has(groupId)
+}
+
+/** The alerts of the groups that the user may see. */
+export async function visibleAlerts(call: Call): Promise<Alert[]> {
+  if ((call.site.cluster.monitor?.alerts().length ?? 0) === 0) return []
+  const maySee = await groupFilter(call)
+  return alertsFor(call, await visibleTopics(call)).filter(({ groupId }) => maySee(groupId))
 }
 
 /**

@@ -14,6 +14,7 @@ import { reassignmentOperations } from './reassignments.ts'
 import { schemaOperations } from './schemas.ts'
 import { sqlOperations } from './sql.ts'
 import { storageOperations } from './storage.ts'
+import { timelineOperations } from './timeline.ts'
 import { topicOperations } from './topics.ts'
 import { trafficOperations } from './traffic.ts'
 import { transactionOperations } from './transactions.ts'
@@ -30,6 +31,7 @@ export const operations: Operations<Exclude<keyof Api, keyof SessionApi | keyof 
   ...ksqlOperations,
   ...groupOperations,
   ...alertOperations,
+  ...timelineOperations,
   ...transactionOperations,
   ...trafficOperations,
   ...storageOperations,

@@ -11,6 +11,7 @@ const PATHS = {
   table: 'M3 5h18v14H3zm0 5h18M9 5v14',
   letters: 'M3 6h18v13H3zm0 1 9 7 9-7',
   alerts: 'M4 17h16l-2-3v-4a6 6 0 0 0-12 0v4zm6 4h4',
+  timeline: 'M6 3v18M4 7h4m-4 5h4m-4 5h4m4-10h8m-8 5h5m-5 5h7',
   brokers: 'M4 4h16v6H4zm0 10h16v6H4zm4-7h1M8 17h1',
   security: 'm12 3 8 3c0 8-3 12-8 15-5-3-8-7-8-15z',
   audit: 'M5 3h14v18H5zm4 5h6m-6 4h6m-6 4h3',

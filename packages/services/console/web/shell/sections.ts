@@ -23,6 +23,7 @@ const SECTIONS: readonly Section[] = [
   { heading: 'Applications', title: 'ksqlDB', path: '/ksqldb', icon: 'terminal', needs: 'ksqldb' },
   { heading: 'Applications', title: 'Connectors', path: '/connectors', icon: 'connectors' },
   { heading: 'Operations', title: 'Alerts', path: '/alerts', icon: 'alerts' },
+  { heading: 'Operations', title: 'Timeline', path: '/timeline', icon: 'timeline' },
   { heading: 'Operations', title: 'Cluster', path: '/cluster', icon: 'brokers' },
   { heading: 'Operations', title: 'Security', path: '/security', icon: 'security' },
   { heading: 'Operations', title: 'Audit log', path: '/audit', icon: 'audit' },

@@ -20,6 +20,7 @@ import { SchemaIdPage, SubjectsPage } from '../views/schemas/subjects.tsx'
 import { AuditPage } from '../views/security/audit.tsx'
 import { SecurityPage } from '../views/security/security.tsx'
 import { SqlPage } from '../views/sql.tsx'
+import { TimelinePage } from '../views/timeline.tsx'
 import { TopicPage } from '../views/topics/topic.tsx'
 import { TopicsPage } from '../views/topics/topics.tsx'
 import { TransactionsPage } from '../views/transactions/transactions.tsx'
@@ -65,6 +66,7 @@ export function Views() {
         path="alerts"
         element={has.monitor ? <AlertsPage /> : missing('Alerts', 'a lag monitor')}
       />
+      <Route path="timeline" element={<TimelinePage />} />
       <Route path="cluster/*" element={<ClusterPage />} />
       <Route path="brokers" element={<Navigate to="/cluster" replace />} />
       <Route path="brokers/:name/*" element={<BrokerPage />} />

@@ -9,18 +9,19 @@ import type { Incident } from './incidents.ts'
 export type ChannelName = 'webhook' | 'mail'
 
 /** The values by table. A channel's table has the open incidents that it has sent. */
-type Tables = { silence: Silence } & Record<
+type Tables = { silence: Silence; alert: { readonly incident: Incident } } & Record<
   ChannelName,
   { readonly incident: Incident; readonly sentAtMs: number }
 >
 
 /**
- * Silences and sent alerts, which outlive a monitor in a compacted topic. A key is `TABLE/ID`, and
+ * Silences and alerts, which outlive a monitor in a compacted topic. A key is `TABLE/ID`, and
  * a value is JSON.
  */
 export class AlertStore {
   readonly tables: { readonly [Name in keyof Tables]: Map<string, Tables[Name]> } = {
     silence: new Map(),
+    alert: new Map(),
     webhook: new Map(),
     mail: new Map(),
   }
@@ -75,7 +76,7 @@ export class AlertStore {
   /** A tombstone and a value that is not ours both delete. */
   #apply(key: string, text: string): void {
     const [, table, id = ''] = /^(\w+)\/(.*)$/s.exec(key) ?? []
-    if (table !== 'silence' && table !== 'webhook' && table !== 'mail') return
+    if (!this.#isTable(table)) return
     this.tables[table].delete(id)
     try {
       const value = JSON.parse(text)
@@ -84,6 +85,10 @@ export class AlertStore {
     } catch {
       // Already deleted.
     }
+  }
+
+  #isTable(name = ''): name is keyof Tables {
+    return Object.hasOwn(this.tables, name)
   }
 
   async #create(): Promise<void> {

@@ -2,7 +2,7 @@ import type { Alert, GroupLag, GroupSummary } from '../reports.ts'
 import type { Settings } from '../settings.ts'
 import { explain, isInTrouble } from './trouble.ts'
 
-const MAX_RECOVERED = 100
+export const MAX_RECOVERED = 100
 
 /** An alert, apart from silences. */
 export type Incident = Omit<Alert, 'isSilenced'>

@@ -69,6 +69,8 @@ export class QuorumHost {
   readonly raft: RaftNode
   readonly loader = new MetadataLoader()
   readonly meters = new QuorumMeters()
+  /** Called when the leader changes, with the cause. */
+  onLeaderEffect: ((effect: Extract<RaftEffect, { do: 'leader' }>) => void) | undefined
   readonly #options: QuorumHostOptions
   readonly #connections: QuorumConnections
   /** The functions that send the responses to requests of other replicas. */
@@ -273,6 +275,7 @@ export class QuorumHost {
             epoch: effect.epoch,
             cause: effect.cause,
           })
+          this.onLeaderEffect?.(effect)
           leaderChanged = true
           break
         case 'send':

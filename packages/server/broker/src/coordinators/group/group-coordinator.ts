@@ -5,6 +5,7 @@ import type {
   Effect,
   GroupRecord,
   GroupSettings,
+  Rebalance,
   ShareStateRequest,
   TaskAssignor,
 } from '@samsa/group'
@@ -61,6 +62,7 @@ export class GroupCoordinator {
   readonly #options: GroupCoordinatorOptions
   readonly #topic: CoordinatorTopic
   readonly #shards: HostedShards<GroupRecord, ShareStateRequest, GroupShard>
+  onRebalance: ((rebalance: Rebalance) => void) | undefined
   readonly counters = newGroupCounters()
   readonly loadTimes: LoadTimes
 
@@ -159,7 +161,9 @@ export class GroupCoordinator {
       share: shareGroupSettings(config, metadata),
       streams: streamsGroupSettings(config, metadata, this.#options.taskAssignors),
     }
-    const shard = new GroupShard(settings, this.counters, groupTopics(metadata))
+    const shard = new GroupShard(settings, this.counters, groupTopics(metadata), (rebalance) =>
+      this.onRebalance?.(rebalance),
+    )
     return new HostedShard(partition, {
       clock,
       logger,

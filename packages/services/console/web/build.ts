@@ -38,7 +38,15 @@ async function bundle(outDir: string): Promise<void> {
     base: './',
     configFile: false,
     logLevel: 'error',
-    build: { outDir, reportCompressedSize: false, license: { fileName: 'licenses.md' } },
+    build: {
+      outDir,
+      reportCompressedSize: false,
+      license: { fileName: 'licenses.md' },
+      // The modules of stdx that the page does not use may need Node's globals when they load.
+      rolldownOptions: {
+        treeshake: { moduleSideEffects: [{ test: /[\\/]stdx[\\/]/, sideEffects: false }] },
+      },
+    },
   })
 }
 

@@ -21,7 +21,7 @@ export function withHiddenContentOf(original: unknown, made: unknown): unknown {
     const partners = made.map((item, index) => {
       const isEqual = (at: number): boolean =>
         unused.has(at) && findDifference(original[at], item, true) === undefined
-      const partner = isEqual(index) ? index : unused.values().find(isEqual)
+      const partner = isEqual(index) ? index : findIn(unused, isEqual)
       if (partner !== undefined) unused.delete(partner)
       return partner
     })
@@ -35,4 +35,10 @@ export function withHiddenContentOf(original: unknown, made: unknown): unknown {
   if (!isLiteral(original) || !isLiteral(made)) return made
   const copy = mapProperties(made, (member, name) => withHiddenContentOf(original[name], member))
   return withKeptOf(original, copy)
+}
+
+/** The console's page is checked with this package, and without the helpers of iterators. */
+function findIn(indexes: Set<number>, matches: (index: number) => boolean): number | undefined {
+  for (const index of indexes) if (matches(index)) return index
+  return undefined
 }

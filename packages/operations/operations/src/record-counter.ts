@@ -39,7 +39,15 @@ interface Tally {
 }
 
 /** The limits of one `update`. */
-const UPDATE = { fetches: 200, bytes: 4 * 1024 * 1024, ms: 2000 }
+export interface CountLimits {
+  readonly fetches: number
+  readonly bytes: number
+  readonly ms: number
+}
+
+/** For a caller that updates again and again while somebody waits. */
+const DEFAULT_LIMITS: CountLimits = { fetches: 200, bytes: 4 * 1024 * 1024, ms: 2000 }
+const MAX_BATCH_BYTES = 4 * 1024 * 1024
 /** A range that seems to be larger is only read up to its first record. */
 const RANGE_BYTES = { plain: 128 * 1024, withGaps: 2 * 1024 * 1024 }
 const FETCH_BYTES = { first: 16 * 1024, later: 256 * 1024 }
@@ -55,23 +63,25 @@ const RETRY_DENIED_MS = 600_000
  */
 export class RecordCounter {
   readonly #cluster: Cluster
+  readonly #limits: CountLimits
   readonly #tallies = new Map<string, Tally>()
   /** By partition. */
   readonly #fetchedAtMs = new Map<string, number>()
   /** By topic. */
   readonly #deniedAtMs = new Map<string, number>()
 
-  constructor(cluster: Cluster) {
+  constructor(cluster: Cluster, limits: Partial<CountLimits> = {}) {
     this.#cluster = cluster
+    this.#limits = { ...DEFAULT_LIMITS, ...limits }
   }
 
   /**
-   * Reads at most 4 MiB in 200 fetches and 2 s. Partitions take turns, and the shortest ranges come
-   * first, since a marker matters most there. It does not reject.
+   * By default it reads at most 4 MiB in 200 fetches and 2 s. Partitions take turns, and the
+   * shortest ranges come first, since a marker matters most there. It does not reject.
    */
   async update(ranges: readonly OffsetRange[]): Promise<void> {
     const { clock } = this.#cluster.world
-    const startMs = clock.monotonicMs()
+    const [limits, startMs] = [this.#limits, clock.monotonicMs()]
     this.#forgetOld(startMs)
     const turnOf = (range: OffsetRange): number => this.#fetchedAtMs.get(partitionName(range)) ?? -1
     const queue = ranges
@@ -79,8 +89,8 @@ export class RecordCounter {
       .sort((a, b) => turnOf(a) - turnOf(b) || a.to - a.from - (b.to - b.from))
     let [fetches, bytes] = [0, 0]
     for (const range of queue) {
-      const leftMs = startMs + UPDATE.ms - clock.monotonicMs()
-      const isExhausted = fetches >= UPDATE.fetches || bytes >= UPDATE.bytes || leftMs <= 0
+      const leftMs = startMs + limits.ms - clock.monotonicMs()
+      const isExhausted = fetches >= limits.fetches || bytes >= limits.bytes || leftMs <= 0
       if (isExhausted) return
       // Several groups can have the same range.
       if (!this.#isDue(range, startMs)) continue
@@ -183,7 +193,7 @@ function addBatches(tally: Tally, fetched: FetchedRecords, to: number): void {
     if (batch.baseOffset >= to) break
     tally.hasGaps ||= batch.isTransactional
     const isWhole = batch.baseOffset >= tally.position && batch.lastOffset < to
-    const cursor = isWhole && tally.first ? undefined : batch.cursorWithin(UPDATE.bytes)
+    const cursor = isWhole && tally.first ? undefined : batch.cursorWithin(MAX_BATCH_BYTES)
     if (cursor === undefined) {
       const offset = Math.max(batch.baseOffset, tally.position)
       const records = Math.min(batch.recordCount, Math.min(batch.nextOffset, to) - offset)

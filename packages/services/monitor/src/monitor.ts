@@ -85,7 +85,8 @@ export class Monitor implements LagReports, AsyncDisposable {
     const topics = new TopicWatch(cluster, settings.windowSize)
     this.#logger = logger
     this.#groups = new GroupWatch(cluster, topics, settings)
-    this.#counter = new RecordCounter(cluster)
+    // Thousands of groups can stand before a marker, and must be counted before their alerts open.
+    this.#counter = new RecordCounter(cluster, { fetches: 2000 })
     this.#history = new LagHistory(settings.historyMs)
     this.#produced = new RateHistory(settings.historyMs)
     this.#consumed = new RateHistory(settings.historyMs)

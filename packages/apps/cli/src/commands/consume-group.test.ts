@@ -57,3 +57,19 @@ test(
     assert.equal(await consumeBeside('two', 1000), 'a\n')
   },
 )
+
+test('the lag of a group has no markers, and names an open transaction', async () => {
+  const place = { topic: 'one', partition: 0 }
+  await using producer = kafka.producer({ transactionalId: 'till' })
+  await producer.initTransactions()
+  await producer.transaction((transaction) => transaction.send({ ...place, value: 'read' }))
+  producer.beginTransaction()
+  await producer.send({ ...place, value: 'open' })
+  await kafka.admin().alterConsumerGroupOffsets('books', [{ ...place, offset: 1 }])
+  const { out, err } = await samsa(
+    `groups describe books --output json -b ${broker.bootstrapServers}`,
+  )
+  assert.match(out, /"logEnd":3,"lag":1,/)
+  assert.match(err, /behind an open transaction, which begins at offset 2/)
+  await producer.abortTransaction()
+})

@@ -23,6 +23,9 @@ export interface GroupsOptions extends ConnectionOptions {
   readonly output: string
 }
 
+/** A command counts only once. */
+const COUNT_LIMITS = { fetches: Infinity, bytes: 64 * 1024 * 1024, ms: 5000 }
+
 type Verb = (
   terminal: Terminal,
   admin: Admin,
@@ -101,7 +104,7 @@ async function describe(
     return
   }
   const rows: (string | number | null)[][] = []
-  const counter = new RecordCounter(cluster)
+  const counter = new RecordCounter(cluster, COUNT_LIMITS)
   for (const group of described.values()) {
     const owners = new Map(
       group.members.flatMap((member) =>

@@ -86,5 +86,6 @@ function placesText(first: PartitionLag, others: readonly PartitionLag[]): strin
 
 function durationText(ms: number): string {
   if (ms < 120_000) return `${Math.round(ms / 1000)} s`
+  if (ms >= 172_800_000) return `${Math.round(ms / 86_400_000)} d`
   return ms < 7_200_000 ? `${Math.round(ms / 60_000)} min` : `${Math.round(ms / 3_600_000)} h`
 }

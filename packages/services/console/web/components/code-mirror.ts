@@ -63,8 +63,11 @@ const KEYS = keymap.of([
 /** Chromium would keep the color of the replaced text in an inline style, which the policy forbids. */
 const REPLACE_SELECTION = EditorView.domEventHandlers({
   beforeinput(event, view) {
-    const [range] = event.inputType === 'insertText' ? event.getTargetRanges() : []
-    if (range === undefined || range.collapsed || event.data === null) return false
+    // Only Chromium has this method. In a shadow root the event has no target ranges.
+    const selected: Selection | undefined = Object(view.root).getSelection?.()
+    const isTyping = event.inputType === 'insertText' && selected?.type === 'Range'
+    if (!isTyping || event.data === null) return false
+    const range = selected.getRangeAt(0)
     const from = view.posAtDOM(range.startContainer, range.startOffset)
     const to = view.posAtDOM(range.endContainer, range.endOffset)
     const insert = view.state.toText(event.data)

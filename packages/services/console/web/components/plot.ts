@@ -1,7 +1,7 @@
 // Only `chart.tsx` imports this file, and only on demand.
 import uPlot from 'uplot'
 
-import { time, timeZone } from '../text/figures.ts'
+import { byteRate, duration, time, timeZone } from '../text/figures.ts'
 
 interface PlotOptions {
   lineCount: number
@@ -19,6 +19,18 @@ export interface Plot {
 const HEIGHT = 170
 const MINUTE_MS = 60_000
 const DAY_MS = 86_400_000
+/** The distances of the labels, where powers of ten would not be round. */
+const STEPS = new Map<unknown, number[]>([
+  [
+    duration,
+    [
+      [1, 10, 100, 500, 1000, 2000, 5000, 10_000, 30_000],
+      [1, 2, 5, 10, 30, 60, 120, 360, 720].map((minutes) => minutes * MINUTE_MS),
+      [1, 2, 5, 10, 50, 100, 500, 1000, 10_000].map((days) => days * DAY_MS),
+    ].flat(),
+  ],
+  [byteRate, Array.from({ length: 40 }, (_, power) => 2 ** power)],
+])
 /** The second line is also dashed, for those who do not see the difference of the colors. */
 const LINES = [
   { color: 'accent', dash: [] },
@@ -31,6 +43,7 @@ export function mountPlot(host: HTMLElement, { lineCount, format, onPoint }: Plo
     host.style.color = `var(--${name})`
     return getComputedStyle(host).color
   }
+  const steps = STEPS.get(format)
   const axis = {
     stroke: colorOf('muted'),
     font: '11px Inter, system-ui, sans-serif',
@@ -63,6 +76,7 @@ export function mountPlot(host: HTMLElement, { lineCount, format, onPoint }: Plo
           ...axis,
           size: widthOfLabels,
           space: 30,
+          ...(steps && { incrs: steps }),
           values: (_plot, splits) => withoutRepeats(splits.map(format)),
         },
       ],
@@ -90,10 +104,11 @@ function timeRange(timesMs: ArrayLike<number>): [number, number] {
   return [Math.min(timesMs[0] ?? 0, lastMs - MINUTE_MS), lastMs]
 }
 
+/** With the date if they span a day, and with seconds if they need them. */
 function timeLabels(_plot: uPlot, splits: number[]): string[] {
-  const [firstMs = 0, secondMs = firstMs] = splits
-  const start = (splits.at(-1) ?? 0) - firstMs >= DAY_MS ? 5 : 11
-  return splits.map((ms) => time(ms).slice(start, secondMs - firstMs < MINUTE_MS ? 19 : 16))
+  const start = (splits.at(-1) ?? 0) - (splits[0] ?? 0) >= DAY_MS ? 5 : 11
+  const end = splits.every((ms) => ms % MINUTE_MS === 0) ? 16 : 19
+  return splits.map((ms) => time(ms).slice(start, end))
 }
 
 function widthOfLabels(_plot: uPlot, labels: (string | null)[] | null): number {

@@ -98,7 +98,7 @@ const BLOCKAGES = {
   stuck: ['is stuck', 'If it commits whole batches, the record that fails may come shortly after.'],
   stopped: [
     'has stopped',
-    'No member is running. If they crash at the start, this record may be why.',
+    'No member is running. If its consumers crash, this record may be the cause.',
   ],
 } as const
 

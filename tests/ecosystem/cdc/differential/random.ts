@@ -1,5 +1,5 @@
 // Random DDL and DML go through change capture, three formats and the JDBC sink, while the worker,
-// the broker and the database are killed in turn. After each kill the copies must equal the source.
+// the broker and the database are killed. After each kill the copies must equal the source.
 import { randomInt } from 'node:crypto'
 import type { ConnectWorker } from '../../../harness/connect-worker.ts'
 import { Database } from '../../../harness/databases.ts'
@@ -15,15 +15,15 @@ import { Dice } from './dice.ts'
 import { Workload } from './workload.ts'
 import type { Statement } from './workload.ts'
 
-const SHORT = { rounds: 3, statements: 20 }
+const SHORT = { rounds: 1, statements: 25 }
 const LONG = { rounds: 45, statements: 100 }
 const SETTLE_MS = 90_000
 
-/** A killed worker and its consumers leave their groups soon. */
+/** A killed worker and its consumers leave their groups soon. A starved one must stay. */
 const WORKER_SETTINGS = {
-  'session.timeout.ms': '3000',
+  'session.timeout.ms': '6000',
   'heartbeat.interval.ms': '500',
-  'consumer.session.timeout.ms': '3000',
+  'consumer.session.timeout.ms': '6000',
   'consumer.heartbeat.interval.ms': '500',
 }
 
@@ -74,6 +74,8 @@ async function awaitMark(
       if (late.length > 0) return `${copy} lacks those of ${late.map(({ name }) => name).join()}`
     }
     return undefined
+  }).catch((error: unknown) => {
+    throw new Error(`${String(error)}\n${worker.output.slice(-8000)}`)
   })
   if (permanent.length > 0) throw new Error(permanent.join('\n'))
 }
@@ -134,17 +136,22 @@ export function randomSuite(allTypes: Dialect): Suite {
         await worker.put(format, sourceConfig(route, 't\\d+'))
         await worker.put(copy, { ...sinkConfig(route), 'flush.max.retries': '1000' })
       }
-      const victims = Object.entries({ worker, broker: node, database: server })
+      const servers = { worker, broker: node, database: server }
+      const names = ['worker', 'broker', 'database'] as const
+      // The short form has time for one restart, so it kills all three at once.
+      const turns = nightly ? names.map((name) => [name]) : [names]
       for (let round = 0; round <= Number(COPY_ROUNDS ?? size.rounds); round++) {
         // The first round changes the tables while the snapshots run, and kills nothing.
-        const [name, victim] = round === 0 ? [] : victims[(round - 1) % victims.length]!
+        const victims = round === 0 ? [] : turns[(round - 1) % turns.length]!
         await work()
-        await victim?.kill()
-        if (victim !== server) await work()
-        await victim?.start()
+        await Promise.all(victims.map((name) => servers[name].kill()))
+        if (victims.includes('database')) await server.start()
+        await work()
+        if (victims.includes('broker')) await node.start()
+        if (victims.includes('worker')) await worker.start()
         await work()
         const found = await differences(-1 - round)
-        const subject = `round ${round}${name ? `, with a kill of the ${name}` : ''}`
+        const subject = `round ${round}, which kills: ${victims.join(', ') || 'nothing'}`
         log.check(subject, found.length === 0, found.slice(0, 40).join('\n'))
         if (found.length > 0) return
       }

@@ -26,7 +26,7 @@ export function fitHeapToContainer(): void {
   const isSet = ['max-old-space-size', 'max-old-space-size-percentage', 'max-heap-size'].some(
     (name) => startFlag(name) !== undefined,
   )
-  // The nodes of a local cluster share their container, and would lose the channel to their parent.
+  // A process of a local cluster would lose the channel to its parent. It inherits the flag.
   const containerBytes = isSet || process.connected ? undefined : containerLimitBytes()
   if (containerBytes === undefined) return
   const mib = heapMibFor(containerBytes)

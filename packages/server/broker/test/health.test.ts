@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { simNodes } from './sim-nodes.ts'
 import type { SimNodes } from './sim-nodes.ts'
+import { TieredCluster } from './tiered/tiered-cluster.ts'
 
 /** The status and the causes, such as `503 quorum`. */
 function readiness(nodes: SimNodes, nodeId: number, query = ''): Promise<string> {
@@ -42,4 +43,21 @@ test('a node is ready only while it has contact with the quorum', async () => {
   simulation.network.partition(['node2'], ['node3'])
   await simulation.run(10_000)
   for (const id of nodes.ids) assert.equal(await readiness(nodes, id), '503 quorum')
+})
+
+test('a broker reports a failing object store, also while it has nothing to copy', async () => {
+  const cluster = await TieredCluster.with([1])
+  const problems = (): string[] =>
+    cluster
+      .context(2)
+      .health.report()
+      .conditions.map(({ problem }) => problem)
+  cluster.bucket.state = 'down'
+  await cluster.run(11_000)
+  assert.deepEqual(problems(), [
+    'The object store sim: fails for broker 2: Cannot reach sim:/probe',
+  ])
+  cluster.bucket.state = 'up'
+  await cluster.run(11_000)
+  assert.deepEqual(problems(), [])
 })

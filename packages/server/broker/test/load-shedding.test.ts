@@ -16,6 +16,7 @@ const FIND = {
 }
 const COMMIT = { request: protocol.OffsetCommitRequest, response: protocol.OffsetCommitResponse }
 const INIT = { request: protocol.InitProducerIdRequest, response: protocol.InitProducerIdResponse }
+const VERSIONS = { request: protocol.ApiVersionsRequest, response: protocol.ApiVersionsResponse }
 const DELETE = { request: protocol.DeleteGroupsRequest, response: protocol.DeleteGroupsResponse }
 
 /** A heap whose state and garbage the test sets, as fractions of the limit. */
@@ -128,4 +129,26 @@ test('the controller and the leaders protect another broker whose heap is full',
     )
     assert.match((await create(rpc, 'u', 1)).errorMessage ?? '', /heap of node 2 is too full/)
   })
+})
+
+test('with a full heap, a new connection replaces an idle one of its own address', async () => {
+  const heap = new GivenHeap()
+  const nodes = simNodes(1, { 1: 'broker,controller' }, { heapOf: () => heap })
+  await nodes.ready()
+  const open = async (connect: (nodeId: number) => RpcClient): Promise<RpcClient> => {
+    const rpc = connect(1)
+    await rpc.request(VERSIONS, 0, {})
+    return rpc
+  }
+  const bystander = await nodes.client(open)
+  heap.state = 0.72
+  await nodes.simulation.run(2000)
+  const flood = await nodes.client(async (connect) => {
+    const opened: RpcClient[] = []
+    while (opened.length < 105) opened.push(await open(connect))
+    return opened
+  })
+  await nodes.simulation.run(100)
+  const closed = flood.flatMap((rpc, index) => (rpc.isClosed ? index : []))
+  assert.deepEqual([closed, bystander.isClosed], [[0, 1, 2, 3, 4], false])
 })

@@ -9,8 +9,8 @@ import { DESCRIBE_LOG_DIRS_WITH_DAMAGE } from './damaged-ranges.ts'
 /** A problem that a node has noticed itself. */
 export interface NodeCondition {
   /**
-   * `quorum`, `fenced`, `heap`, `object-store`, `log-directory`, `name-lookup` or `connection`.
-   * Later versions may add others.
+   * `quorum`, `fenced`, `heap`, `object-store`, `log-directory`, `name-lookup`, `connection` or
+   * `pause`. Later versions may add others.
    */
   readonly cause: string
   /** `critical`, `warning` or `note`. */

@@ -234,13 +234,21 @@ export class SocketServer {
       ? Math.min(this.#mostConnections, this.#connections.size + SPARE_CONNECTIONS)
       : Infinity
     if (this.#connections.size < this.#mostConnections) return
-    const all = [...this.#connections].filter(({ session }) => isForClients(session.listenerName))
-    const ofHost = all.filter(({ session }) => session.clientHost === host)
-    let oldest: ServerConnection | undefined
-    for (const connection of ofHost.length >= MANY_CONNECTIONS ? ofHost : all)
-      if (connection.lastActiveMs < (oldest?.lastActiveMs ?? Infinity)) oldest = connection
+    const idlerOf = (a: ServerConnection | undefined, b: ServerConnection): ServerConnection =>
+      a !== undefined && a.lastActiveMs <= b.lastActiveMs ? a : b
+    let idlest: ServerConnection | undefined
+    let idlestOfHost: ServerConnection | undefined
+    let countOfHost = 0
+    for (const connection of this.#connections) {
+      if (!isForClients(connection.session.listenerName)) continue
+      idlest = idlerOf(idlest, connection)
+      if (connection.session.clientHost !== host) continue
+      idlestOfHost = idlerOf(idlestOfHost, connection)
+      countOfHost++
+    }
     heap.count('connections')
-    oldest?.close()
+    const replaced = countOfHost >= MANY_CONNECTIONS ? idlestOfHost : idlest
+    replaced?.close()
   }
 
   /** With SASL_SSL the authentication gives the principal, not the certificate. */

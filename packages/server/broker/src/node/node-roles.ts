@@ -32,7 +32,7 @@ import { BrokerRole } from './broker-role.ts'
 import { startControllerRole } from './controller-role.ts'
 import { STOP_GRACE_MS } from './shared-context.ts'
 import type { RoleOptions, SharedContext } from './shared-context.ts'
-import { directoryCondition, membershipConditions } from './node-conditions.ts'
+import { directoryCondition, LongPauses, membershipConditions } from './node-conditions.ts'
 
 const NETWORK_LOGGER = 'org.apache.kafka.clients.NetworkClient'
 /** After this time the quorum replaces its leader, and heartbeats are overdue. */
@@ -49,6 +49,7 @@ export class NodeRoles implements MetadataPublisher {
   readonly #logger: Logger
   readonly #owned = new Disposables()
   readonly #shared: SharedContext
+  readonly #pauses: LongPauses
   readonly #brokerRole: BrokerRole
   readonly #peers: PeerConnections
   #clusterId: string | undefined
@@ -60,6 +61,8 @@ export class NodeRoles implements MetadataPublisher {
     this.#options = options
     const { world, logging } = options
     const owned = this.#owned
+    this.#pauses = new LongPauses(options.health.nodeId, world.clock)
+    options.health.add(() => this.#pauses.conditions())
     const awake = owned.own(
       new AwakeClock(world.clock, (blockedMs) => this.#loopBlocked(blockedMs)),
     )
@@ -212,6 +215,7 @@ export class NodeRoles implements MetadataPublisher {
   })
 
   #loopBlocked(blockedMs: number): void {
+    this.#pauses.add(blockedMs)
     const level = blockedMs < LONG_BLOCK_MS ? 'info' : 'warn'
     this.#logger[level]('the event loop was blocked: a slow disk, long work or a paused process', {
       blockedMs: Math.round(blockedMs),

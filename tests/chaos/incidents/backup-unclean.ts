@@ -1,4 +1,5 @@
 import { eventually } from '../../harness/eventually.ts'
+import { checkDoctorNames } from './doctor.ts'
 import { incident } from './incident.ts'
 
 export const backupUnclean = incident({
@@ -33,6 +34,7 @@ export const backupUnclean = incident({
     const before = new Date().toISOString()
 
     await cluster.node(2).kill()
+    await checkDoctorNames(lab, log, /No leader for .*ledger-0/)
     await write('other', 'saved')
     const partial = await save()
     log.check(

@@ -11,6 +11,8 @@ export interface DoctorRun {
   host?: Host
   /** By default `-b` with all brokers. */
   args?: readonly string[]
+  /** The incident has ended, so its cause may be a note that leaves the exit code at 0. */
+  isOver?: boolean
 }
 
 /**
@@ -21,13 +23,13 @@ export async function checkDoctorNames(
   lab: Lab,
   log: Transcript,
   cause: RegExp,
-  { host = lab.operator, args = ['-b', lab.bootstrap] }: DoctorRun = {},
+  { host = lab.operator, args = ['-b', lab.bootstrap], isOver = false }: DoctorRun = {},
 ): Promise<string> {
   const beganMs = performance.now()
   for (;;) {
     const { code, stdout, stderr } = await host.samsa('doctor', ...args)
     const tookMs = performance.now() - beganMs
-    const isNamed = code === 1 && cause.test(stdout)
+    const isNamed = (code === 1 || isOver) && cause.test(stdout)
     if (isNamed || tookMs > LIMIT_MS) {
       const took = `after ${(tookMs / 1000).toFixed(1)} s`
       log.check(

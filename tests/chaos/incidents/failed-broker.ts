@@ -1,5 +1,6 @@
 import { eventually } from '../../harness/eventually.ts'
 import type { BrokerNode } from '../../harness/nodes.ts'
+import { checkDoctorNames } from './doctor.ts'
 import { incident } from './incident.ts'
 import { timeFailover } from './steady-writer.ts'
 
@@ -26,6 +27,8 @@ export const killedBroker = incident({
         await untilLogged(active, new RegExp(`${event} .*broker ${killed.id} ${evidence}`))
       if (role === 'controller')
         await untilLogged(active, new RegExp(`leader of the quorum .*the leader ${id} `))
+      const cause = `Broker ${killed.id} \\S+ is down\\. Connecting to it fails: .*`
+      await checkDoctorNames(lab, log, new RegExp(cause))
       await killed.start()
       await cluster.inSync()
     }
@@ -35,13 +38,15 @@ export const killedBroker = incident({
 export const frozenBroker = incident({
   name: 'frozen-broker',
   title: 'The process of a broker stands still. Both it and the controller log that',
-  async play(lab) {
+  async play(lab, { log }) {
     const cluster = await lab.startCluster(['samsa', 'samsa', 'samsa'])
     const active = await cluster.activeController()
     const frozen = cluster.node((active.id % 3) + 1)
     frozen.signal('SIGSTOP')
     await untilLogged(active, new RegExp(`fenced a broker .*broker ${frozen.id} sent no heartbeat`))
+    await checkDoctorNames(lab, log, /Broker \d \S+ is down\. .*it does not respond/)
     frozen.signal('SIGCONT')
+    await checkDoctorNames(lab, log, /Node \d stood still for \d+ s/, { isOver: true })
     await untilLogged(frozen, /WARN .*the event loop was blocked.*blockedMs=\d{4}/)
     await cluster.inSync()
     await untilLogged(active, /changed the ISR .*joined=.*a follower has caught up/)

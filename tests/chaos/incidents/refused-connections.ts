@@ -1,5 +1,6 @@
 import { sleep } from '../../harness/children.ts'
 import type { Host } from '../../harness/lab/host.ts'
+import { checkDoctorNames } from './doctor.ts'
 import { incident } from './incident.ts'
 import { checkNothingMoves, timeFailover } from './steady-writer.ts'
 
@@ -7,6 +8,9 @@ const REFUSALS = {
   incoming: 'INPUT -i eth0 -p tcp --syn -j REJECT --reject-with tcp-reset',
   outgoing: 'OUTPUT -o eth0 -p tcp --syn -j REJECT --reject-with tcp-reset',
 }
+
+const REFUSED = /Node \d (cannot|could not) connect to kafka\d:909\d.*/
+const DEAD = /Broker 3 \S+ is down\. Connecting to it fails: .*/
 
 /** Refuses new connections and resets the open ones. One script does it, to keep to the time. */
 async function reload(host: Host, seconds: number, ...rules: string[]): Promise<void> {
@@ -31,6 +35,7 @@ export const firewallReload = incident({
       )
       for (const [direction, rule] of Object.entries(REFUSALS))
         await checkNothingMoves(lab, log, `the ${role}, ${direction}`, () => reload(host, 3, rule))
+      if (target === 'samsa') await checkDoctorNames(lab, log, REFUSED, { isOver: true })
     }
   },
 })
@@ -51,6 +56,7 @@ export const sidecarRestart = incident({
         await sleep(2500)
         await sidecar.start()
       })
+      if (target === 'samsa') await checkDoctorNames(lab, log, REFUSED, { isOver: true })
     }
     const seconds = await timeFailover(lab, ((await cluster.activeController()).id % 3) + 1)
     log.check('the session of a killed broker expires', seconds < 15, `${seconds} s`)
@@ -71,6 +77,7 @@ export const kafkaBroker = incident({
       reload(lab.host('kafka3'), 4, REFUSALS.incoming),
     )
     log.note(`its death stalls a producer for ${(await timeFailover(lab, 3)).toFixed(1)} s`)
+    await checkDoctorNames(lab, log, DEAD)
     const isEarly = lab.cluster.node(1).output().includes('broker 3 is silent, and')
     log.check('it is fenced before its session expires', isEarly || lab.hasSidecars)
   },
@@ -84,6 +91,7 @@ export const kafkaController = incident({
     const witness = (await lab.startCluster(['kafka', broker, broker])).node(2)
     const logged = witness.output().length
     log.note(`a killed leader stalls a producer for ${(await timeFailover(lab, 3)).toFixed(1)} s`)
+    await checkDoctorNames(lab, log, DEAD)
     const lines = witness.output().slice(logged)
     log.check(
       'the other broker reports it',

@@ -1,3 +1,4 @@
+import { checkDoctorNames } from './doctor.ts'
 import { incident } from './incident.ts'
 
 export const sharedMachine = incident({
@@ -20,10 +21,9 @@ export const sharedMachine = incident({
     }
     const isNamed = (text: string): boolean =>
       text.includes('The machine big has more than one replica')
-    for (const command of [['doctor'], ['cluster', 'status']]) {
-      const { stdout } = await samsa(...command)
-      log.check(`${command.join(' ')} names the machine`, isNamed(stdout), stdout)
-    }
+    await checkDoctorNames(lab, log, /The machine big has more than one replica/)
+    const before = await samsa('cluster', 'status')
+    log.check('cluster status names the machine', isNamed(before.stdout), before.stdout)
     await samsa('topics', 'create', 'fresh', '--partitions', '12', '--replication-factor', '3')
     log.equal('new partitions on both brokers', await countOnBoth('fresh'), 0)
     const grown = await samsa('cluster', 'grow')

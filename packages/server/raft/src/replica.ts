@@ -83,6 +83,7 @@ export class Replica {
   /** The end of the log when the current flush began; undefined if no flush is in progress. */
   #flushingOffset: number | undefined
   #effects: RaftEffect[] = []
+  readonly #askedAtMs = new Map<string, number>()
 
   constructor(options: RaftOptions) {
     const { timing } = options
@@ -159,14 +160,22 @@ export class Replica {
   }
 
   /**
-   * The replicas that may know the leader: the configured bootstrap servers, or the other voters if
-   * none are configured.
+   * The replicas that may know the leader: the configured bootstrap servers, and the other voters.
    */
   bootstrapPeers(): readonly Peer[] {
-    const { bootstrapServers } = this.options
-    if (bootstrapServers.length > 0)
-      return bootstrapServers.map(({ host, port }, at) => ({ id: -2 - at, host, port }))
-    return this.otherVoters().flatMap((voter) => this.peerOf(voter) ?? [])
+    const servers = this.options.bootstrapServers.map(({ host, port }, at) => ({
+      id: -2 - at,
+      host,
+      port,
+    }))
+    const configured = new Set(servers.map(addressOf))
+    const voters = this.otherVoters().flatMap((voter) => this.peerOf(voter) ?? [])
+    return [...servers, ...voters.filter((voter) => !configured.has(addressOf(voter)))]
+  }
+
+  /** When the last request went to the peer's address, under whichever id. */
+  lastAskedMs(peer: Peer): number {
+    return this.#askedAtMs.get(addressOf(peer)) ?? -Infinity
   }
 
   otherVoters(): readonly Voter[] {
@@ -184,6 +193,7 @@ export class Replica {
   /** Sends the request if the peer is ready for one. Returns the time at which to try again. */
   send(nowMs: number, to: Peer, request: () => OutgoingRequest): number {
     if (this.peers.readyAtMs(to.id, nowMs) <= nowMs) {
+      this.#askedAtMs.set(addressOf(to), nowMs)
       this.effect({ do: 'send', id: this.peers.sent(to.id, nowMs), to, request: request() })
     }
     return this.peers.readyAtMs(to.id, nowMs)
@@ -305,3 +315,5 @@ export class Replica {
     this.effect({ do: 'committed', highWatermark: offset })
   }
 }
+
+const addressOf = ({ host, port }: Peer): string => `${host}:${port}`

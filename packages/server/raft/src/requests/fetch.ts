@@ -61,15 +61,17 @@ export function fetchRequest(replica: Replica): OutgoingRequest {
 }
 
 /**
- * Asks a bootstrap server or another voter for the leader, unless a request is in flight. Returns
- * the time at which to ask again.
+ * Asks a bootstrap server or another voter for the leader, unless a request is in flight. They take
+ * turns, so a silent one is not asked twice in a row. Returns the time at which to ask again.
  */
 export function fetchFromBootstrap(replica: Replica, nowMs: number): number {
   const idleAtMs = replica.peers.idleAtMs(nowMs)
   if (idleAtMs > nowMs) return idleAtMs
   const peers = replica.bootstrapPeers()
   const ready = peers.filter(({ id }) => replica.peers.readyAtMs(id, nowMs) <= nowMs)
-  const chosen = ready[ready.length > 1 ? replica.options.random.below(ready.length) : 0]
+  const oldestMs = Math.min(...ready.map((peer) => replica.lastAskedMs(peer)))
+  const due = ready.filter((peer) => replica.lastAskedMs(peer) === oldestMs)
+  const chosen = due[due.length > 1 ? replica.options.random.below(due.length) : 0]
   if (chosen === undefined)
     return Math.min(Infinity, ...peers.map(({ id }) => replica.peers.readyAtMs(id, nowMs)))
   return replica.send(nowMs, chosen, () => fetchRequest(replica))

@@ -89,6 +89,16 @@ function startWriters(cluster: DefaultCluster): void {
     return () =>
       producer.transaction(() => Promise.all(records.map((record) => producer.send(record))))
   })
+  // A commit waits for the silent replica at a live broker, and the idle connections of this client
+  // include one to the silent broker.
+  cluster.repeat('resetter', async (world) => {
+    const admin = cluster.kafka(world).admin()
+    const offsets = [{ topic: TOPIC, partition: 0, offset: 0 }]
+    return async () => {
+      const groupId = `idle-${world.random.below(100)}`
+      return (await admin.alterConsumerGroupOffsets(groupId, offsets)).all()
+    }
+  })
   cluster.repeat('operator', async (world) => {
     const admin = cluster.kafka(world).admin()
     const quotas = [{ entity: { user: 'alice' }, ops: { producer_byte_rate: 1e9 } }]

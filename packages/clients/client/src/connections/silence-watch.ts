@@ -18,7 +18,6 @@ export class SilenceWatch {
   readonly #pool: ConnectionPool
   readonly #findGone: (silent: readonly PooledConnection[]) => Promise<readonly PooledConnection[]>
   #timer: Timer | undefined
-  #isAsking = false
   #isStopped = false
 
   constructor(
@@ -49,14 +48,13 @@ export class SilenceWatch {
     const silent = waiting.filter(({ silentTicks }) => silentTicks >= ASK_AFTER_TICKS)
     const isDue = ({ silentTicks }: PooledConnection): boolean =>
       silentTicks <= EAGER_TICKS || silentTicks % LATE_INTERVAL_TICKS === 0
-    if (!this.#isAsking && silent.some(isDue)) void this.#ask(silent)
+    // An earlier question may still be open: it may have gone to the broker that has vanished.
+    if (silent.some(isDue)) void this.#ask(silent)
   }
 
   async #ask(silent: readonly PooledConnection[]): Promise<void> {
-    this.#isAsking = true
     // Without a second opinion, the timeouts of the requests apply.
     const gone = await this.#findGone(silent).catch(() => [])
-    this.#isAsking = false
     for (const pooled of gone) this.#pool.abandon(pooled)
   }
 }

@@ -371,7 +371,8 @@ describe('a snapshot that is being fetched', () => {
   }
   const halfFetched = (): Replica => {
     const replica = new Replica(1)
-    replica.bootstrapServers = [{ host: 'replica-2', port: 9093 }]
+    // A second name of the leader.
+    replica.bootstrapServers = [{ host: 'quorum', port: 9093 }]
     replica.restart()
     replica.follow(2, 2)
     replica.flushed(1)

@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { ConnectWorker } from '../../harness/connect-worker.ts'
 import { eventually } from '../../harness/eventually.ts'
 import { SamsaProcess } from '../../harness/samsa-process.ts'
+import { checkDoctorNames } from './doctor.ts'
 import { incident } from './incident.ts'
 
 /** Does something that needs all partitions of `t`, or the whole cluster. Rejects if it fails. */
@@ -129,5 +130,6 @@ export const silentHostServices = incident({
       log.note(`${name} worked after ${tookMs} ms`)
       log.check(`${name} does not wait for a timeout`, tookMs < LIMIT_MS, `${tookMs} ms`)
     }
+    await checkDoctorNames(lab, log, /Broker 3 \S+ is down\. .*does not respond/)
   },
 })

@@ -1,5 +1,6 @@
 import { BrokerNode } from '../../harness/nodes.ts'
 import { eventually } from '../../harness/eventually.ts'
+import { checkDoctorNames } from './doctor.ts'
 import { incident } from './incident.ts'
 
 export const timeline = incident({
@@ -34,6 +35,7 @@ export const timeline = incident({
     }
     await eventually('the follower has the failover', async () => lacking(followed))
     follower.kill()
+    await checkDoctorNames(lab, log, new RegExp(`Controller ${lost.id} \\S+ is down`))
     log.note(followed)
     if (target !== 'samsa') return
 

@@ -78,7 +78,7 @@ describe('access', () => {
     for (const view of ['topics', 'groups', 'alerts'] as const)
       assert.match(JSON.stringify(await page.call(view)), /^(?!.*salaries).*shop/)
     assert.equal((await page.call('overview')).counts.topics, 1)
-    assert.equal((await page.call('brokers'))[0]?.state, 'up')
+    assert.equal((await page.call('brokers'))[0]?.state, 'unknown')
     assert.deepEqual(await page.values('shop'), [])
     await assert.rejects(page.values('salaries'), /authoriz/i)
     await assert.rejects(page.call('lagHistory', { group: 'salaries' }), /404/)

@@ -130,6 +130,8 @@ const responses = (host: string, port: number): Promise<boolean> =>
     }
     socket.setTimeout(2000, () => finish(false))
     socket.on('error', () => finish(false))
+    // A proxy accepts before the node listens, and then closes.
+    socket.on('close', () => finish(false))
     // ApiVersions v0 with a null client id, correlation 1.
     socket.on('connect', () => socket.write(Buffer.from('0000000a0012000000000001ffff', 'hex')))
     socket.on('data', () => finish(true))

@@ -57,8 +57,10 @@ export const alerts: Chapter = async (user) => {
 }
 
 export const timeline: Chapter = async (user, { target }) => {
-  await user.open('/timeline', target === 'samsa' ? 'A rebalance began' : 'keep no history')
+  await user.open('/timeline', target === 'samsa' ? 'Cause' : 'keep no history')
   await user.inspect('view /timeline')
+  await user.fill({ Kind: 'Rebalance' })
+  if (target === 'samsa') await user.sees('A rebalance began')
   await user.fill({ Kind: 'Alert', Group: 'shipping' })
   await user.sees('An alert began')
   await user.fill({ Group: 'nobody' })

@@ -136,6 +136,8 @@ test('a point in time has the transactions that were committed by then, and the 
     'h',
   ])
   assert.deepEqual(await it.values('first', { runMs }), ['a'])
+  const { warnings } = await it.restore({ runMs, atMs, names: new Map([['timed', 'first']]) })
+  assert.match(warnings.join(), /backup of timed ends before that time/)
   await assert.rejects(
     it.values('then'),
     /then-0 has the records of a restore from another run or time/,

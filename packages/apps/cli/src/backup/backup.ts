@@ -142,7 +142,9 @@ async function list(terminal: Terminal, store: ObjectStore, flags: Flags): Promi
   return 0
 }
 
-/** Returns 1 for a backup that is damaged or contradicts the cluster, and 3 for one with omissions. */
+/**
+ * Returns 1 for a backup that is damaged or contradicts the cluster, and 3 for one with omissions.
+ */
 async function verify(
   terminal: Terminal,
   store: ObjectStore,

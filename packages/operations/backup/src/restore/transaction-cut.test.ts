@@ -50,7 +50,10 @@ function buildLogs({
   )
 }
 
-/** The number of restored transactions. It asserts that each is whole, and none before it is missing. */
+/**
+ * The number of restored transactions. It asserts that each is whole, and none before it is
+ * missing.
+ */
 async function countRestored(
   logs: readonly RecordBatch[][],
   atMs: number,

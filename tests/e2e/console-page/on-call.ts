@@ -14,7 +14,7 @@ export const stoppedGroup: Chapter = async (user) => {
   await user.follow('Open the record')
   await user.sees('120.5')
   await user.open('/', 'shipping has stopped')
-  await user.follow('Open the next record')
+  await user.follow('Open the next record of shipping')
   await user.sees('Offset 40 of partition 0')
 }
 

@@ -98,7 +98,11 @@ function Problems({ problems, isVerified }: { problems: Problem[]; isVerified: b
               <p>{advice}</p>
             </div>
             {record && (
-              <Link className="button" to={messagePath(record)}>
+              <Link
+                className="button"
+                aria-label={`Open the next record of ${about?.name}`}
+                to={messagePath(record)}
+              >
                 Open the next record
               </Link>
             )}

@@ -1,5 +1,5 @@
 import { keepPreviousData } from '@tanstack/react-query'
-import { Fragment, useState } from 'react'
+import { useState } from 'react'
 
 import { useParameter } from '../data/address.ts'
 import type { TimelineEvent } from '../data/api.ts'
@@ -171,10 +171,9 @@ function Subject({ event: { group, topics } }: { event: TimelineEvent }) {
   const links = topics
     .toSorted((a, b) => Number(a.name.startsWith('_')) - Number(b.name.startsWith('_')))
     .map(({ name, partitions }) => (
-      <Fragment key={name}>
+      <div key={name} className="timeline-topic">
         <NameLink section="topics" name={name} /> {partitionsText(partitions)}
-        <br />
-      </Fragment>
+      </div>
     ))
   return (
     <>

@@ -22,7 +22,7 @@ async function run(seed: number, print?: (line: string) => void): Promise<void> 
   const victim = cluster.nodes.machine(prng.pick(ids) ?? 1)
   startReaders(cluster, victim.name)
   startWriters(cluster)
-  await simulation.run(5000 + prng.below(2000))
+  await simulation.run(3000 + prng.below(2000))
   cluster.checkStalls(() => Infinity)
 
   const fault = prng.pick(['losePower', 'pause', 'cut'] as const) ?? 'cut'
@@ -30,7 +30,7 @@ async function run(seed: number, print?: (line: string) => void): Promise<void> 
   const others = simulation.nodes.flatMap((node) => (node === victim ? [] : node.name))
   if (fault === 'cut') simulation.network.partition([victim.name], others)
   else victim[fault]()
-  await simulation.run(FAILOVER_MS + 5000)
+  await simulation.run(FAILOVER_MS + 1000)
   const limitsMs: Record<string, number> = {
     command: ANY_BROKER_MS,
     dashboard: ANY_BROKER_MS,

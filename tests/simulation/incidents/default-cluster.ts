@@ -10,7 +10,7 @@ import type { Roles, SimNodes } from '../../../packages/server/broker/test/sim-n
 
 export const TOPIC = 'events'
 export const PARTITIONS = [0, 1, 2]
-const PAUSE_MS = 200
+const PAUSE_MS = 500
 
 const CONFIG = {
   'default.replication.factor': '3',

@@ -179,7 +179,7 @@ function Subject({ event: { group, topics } }: { event: TimelineEvent }) {
     <>
       {links.slice(0, SHOWN.topics)}
       {links.length > SHOWN.topics && (
-        <details>
+        <details className="timeline-topic">
           <summary>{links.length - SHOWN.topics} more</summary>
           {links.slice(SHOWN.topics)}
         </details>

@@ -71,7 +71,7 @@ export function mountPlot(host: HTMLElement, { lineCount, format, onPoint }: Plo
         y: { range: (_plot, _min, max) => [0, Math.max(2, 1.1 * max)] },
       },
       axes: [
-        { ...axis, size: 24, space: 90, grid: { show: false }, values: timeLabels },
+        { ...axis, size: 24, space: spaceOfTimes, grid: { show: false }, values: timeLabels },
         {
           ...axis,
           size: widthOfLabels,
@@ -102,6 +102,11 @@ export function mountPlot(host: HTMLElement, { lineCount, format, onPoint }: Plo
 function timeRange(timesMs: ArrayLike<number>): [number, number] {
   const lastMs = timesMs[timesMs.length - 1] ?? 0
   return [Math.min(timesMs[0] ?? 0, lastMs - MINUTE_MS), lastMs]
+}
+
+/** With more space, a narrow chart of a few minutes would have no label. */
+function spaceOfTimes(_plot: uPlot, _axis: number, fromMs: number, toMs: number): number {
+  return toMs - fromMs >= DAY_MS ? 90 : 56
 }
 
 /** With the date if they span a day, and with seconds if they need them. */

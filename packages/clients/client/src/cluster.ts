@@ -300,7 +300,8 @@ export class Cluster {
    */
   async askAnyNode<T>(ask: (connection: BrokerConnection) => Promise<T>): Promise<T> {
     const first = await this.anyNode()
-    if (this.#nodes.size === 1) return await ask(first)
+    // Before the first metadata, a single known node is only a coordinator among several brokers.
+    if (this.#advertised.size > 0 && this.#nodes.size === 1) return await ask(first)
     return await hedged(this.world.clock, PATIENCE_MS, ask(first), async (signal) => {
       const result = await ask(await this.#search.other([first.address], signal))
       if (!signal.aborted) this.#connections.overtaken(first)

@@ -46,14 +46,15 @@ export class NodeSearch {
     return await this.#search
   }
 
-  /** Tries the known nodes except these, or the bootstrap servers if no node is known. */
+  /** Tries the known nodes except these, or the bootstrap servers if there are no others. */
   async other(except: readonly BrokerAddress[], signal?: AbortSignal): Promise<BrokerConnection> {
     const { known, pool } = this.#options
     const excluded = new Set(except.map(addressKey))
     const isOther = (address: BrokerAddress): boolean => !excluded.has(addressKey(address))
     const open = pool.leastBusy(isOther)
     if (open !== undefined) return open
-    const targets = known().size > 0 ? nodeTargets(known()) : await this.#bootstrapTargets()
+    const nodes = nodeTargets(known()).filter(({ address }) => isOther(address))
+    const targets = nodes.length > 0 ? nodes : await this.#bootstrapTargets()
     signal?.throwIfAborted()
     const failures: Failure[] = []
     const others = targets.filter(({ address }) => isOther(address))

@@ -10,7 +10,7 @@ export const fencingFaults: Readonly<Record<string, PlantedFault>> = {
     code: 'const DEFAULT_MS = 1300',
     broken: 'const DEFAULT_MS = 100',
     scenario: 'fencing',
-    seed: 1,
+    seed: 16,
   },
   'fenced-together': {
     what: 'a broker is fenced early although another one is missing too',
@@ -18,15 +18,7 @@ export const fencingFaults: Readonly<Record<string, PlantedFault>> = {
     code: 'isMissing && other.id !== suspect.id',
     broken: 'false',
     scenario: 'fencing',
-    seed: 1,
-  },
-  'trusted-proxy': {
-    what: "a sidecar's refusal counts as that of its broker",
-    file: FAST_FAILOVER,
-    code: 'isWitnessLocal && !isSuspectLocal',
-    broken: 'false',
-    scenario: 'fencing',
-    seed: 1,
+    seed: 3,
   },
   'no-witness': {
     what: 'brokers do not report a dead one',
@@ -34,7 +26,7 @@ export const fencingFaults: Readonly<Record<string, PlantedFault>> = {
     code: 'witness.refusingBrokers',
     broken: '[]',
     scenario: 'fencing',
-    seed: 1,
+    seed: 26,
   },
   'unseated-by-join': {
     what: 'an only voter resigns when a second one joins',

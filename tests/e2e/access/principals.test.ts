@@ -136,7 +136,7 @@ test('a backup says which topics of services its user cannot save', async () => 
   const { code, err } = await samsa(`${backup} --command-config ${platform.user('app').file}`)
   assert.match(
     err,
-    /Not saved, if they exist: _schemas, _samsa-connect-configs.*_schemas was in the last run/s,
+    /Not saved, if they exist: _samsa-connect-configs.*Cannot read the topic _schemas/s,
   )
   assert.equal(code, 3)
 })

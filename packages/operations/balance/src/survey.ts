@@ -209,7 +209,7 @@ function storedOn({ directories }: BrokerState): number {
 /** Infinity if the broker does not report it. */
 export function freeOn({ directories }: BrokerState): number {
   const usable = directories.filter(
-    ({ isCordoned, error }) => isCordoned !== true && error === undefined,
+    (directory) => directory.isCordoned !== true && directory.error === undefined,
   )
   return usable.length === 0 ? Infinity : sumOf(usable, ({ usableBytes = Infinity }) => usableBytes)
 }

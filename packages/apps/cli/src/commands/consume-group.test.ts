@@ -19,8 +19,12 @@ const broker = await startKafka({
   },
 })
 const folder = mkdtempDisposableSync(join(tmpdir(), 'samsa-consume-'))
-after(() => broker.close().finally(() => folder.remove()))
 const kafka = new Kafka({ bootstrapServers: broker.bootstrapServers })
+after(async () => {
+  await kafka.close()
+  await broker.close()
+  folder.remove()
+})
 const clientFile = join(folder.path, 'client.properties')
 writeFileSync(clientFile, 'group.protocol=consumer\n')
 

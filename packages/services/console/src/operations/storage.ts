@@ -28,7 +28,7 @@ export const storageOperations: Operations<keyof StorageApi> = {
     run: backups,
   },
   verifyBackup: {
-    summary: 'Reads the whole backup, and streams the progress and what is damaged',
+    summary: 'Reads the whole backup, and streams the progress and what is damaged or missing',
     kind: 'trial',
     input: nothing,
     async run(call) {
@@ -121,8 +121,8 @@ async function* verify(call: Call, url: string): Output<'verifyBackup'> {
       }),
     )
   const progress = () => ({ type: 'progress', ...read, problems: [] }) as const
-  const { problems } = yield* withProgress(call.site.clock, check, progress)
-  yield { type: 'done', ...read, problems }
+  const { problems, omissions } = yield* withProgress(call.site.clock, check, progress)
+  yield { type: 'done', ...read, problems: [...problems, ...omissions] }
 }
 
 function backupUrlOf({ site }: Call): string {

@@ -201,13 +201,17 @@ function describeElection(before: PartitionRoles, after: PartitionRoles): EventC
       summary: `No leader follows broker ${before.leader}.`,
     }
   const elected = `Broker ${leader} became the leader${before.leader < 0 ? '' : ` instead of ${before.leader}`}`
+  return isCleanElection(before, after)
+    ? { ...election, severity: 'note', summary: `${elected}.` }
+    : { ...election, severity: 'critical', summary: `${elected}, and may lack records.` }
+}
+
+/** Whether the new leader of a partition has all committed records. */
+export function isCleanElection(before: PartitionRoles, after: PartitionRoles): boolean {
   const { replicas, isr, elr = replicas } = before
   // The replica that completes a reassignment joins the ISR and becomes the leader at once.
   const isHandover = before.leader >= 0 && !after.replicas.includes(before.leader)
-  const hasAllRecords = isHandover || [...isr, ...elr].includes(leader)
-  return hasAllRecords || replicas.length === 1
-    ? { ...election, severity: 'note', summary: `${elected}.` }
-    : { ...election, severity: 'critical', summary: `${elected}, and may lack records.` }
+  return isHandover || replicas.length === 1 || [...isr, ...elr].includes(after.leader)
 }
 
 function without(ids: readonly number[], others: readonly number[]): number[] {

@@ -1,4 +1,4 @@
-import { NO_LEADER_CHANGE } from '@samsa/metadata'
+import { mergePartition, NO_LEADER_CHANGE } from '@samsa/metadata'
 import type {
   MetadataImage,
   MetadataRecord,
@@ -6,6 +6,7 @@ import type {
   PartitionRegistration,
 } from '@samsa/metadata'
 import type { Clock, Logger } from '@samsa/ports'
+import { isCleanElection } from '@samsa/stdx'
 import { PartitionLines } from '../base/partition-lines.ts'
 
 /** Logs each fencing, election and ISR change of the active controller, with its cause. */
@@ -46,13 +47,14 @@ export class ChangeLog {
   #partitionChanged(
     name: string,
     before: PartitionRegistration,
-    { leader, isr }: MetadataRecordTypes['PartitionChangeRecord'],
+    change: MetadataRecordTypes['PartitionChangeRecord'],
     cause: string,
   ): void {
+    const { leader, isr } = change
     if (leader !== NO_LEADER_CHANGE && leader !== before.leader) {
       const fields = { from: before.leader, to: leader, cause }
       if (leader < 0) this.#lines.add('info', 'no leader can be elected', fields, name)
-      else if (hasAllRecords(before, leader))
+      else if (isCleanElection(before, mergePartition(before, change)))
         this.#lines.add('info', 'elected a leader', fields, name)
       else this.#lines.add('warn', 'elected a leader that may lack records', fields, name)
     }
@@ -62,8 +64,4 @@ export class ChangeLog {
     const fields = { ...(left.length > 0 && { left }), ...(joined.length > 0 && { joined }), cause }
     if (left.length + joined.length > 0) this.#lines.add('info', 'changed the ISR', fields, name)
   }
-}
-
-function hasAllRecords({ replicas, isr, elr }: PartitionRegistration, brokerId: number): boolean {
-  return replicas.length === 1 || [...isr, ...elr].includes(brokerId)
 }

@@ -23,8 +23,3 @@ export function parseBootstrapServers(text: string): BrokerAddress[] {
     return { host, port }
   })
 }
-
-/** `host:port` */
-export function addressKey({ host, port }: BrokerAddress): string {
-  return `${host}:${port}`
-}

@@ -1,11 +1,12 @@
 import { MetadataRequest, MetadataResponse, ZERO_UUID, errors } from '@samsa/protocol'
 import type { World } from '@samsa/ports'
+import { addressText } from '@samsa/stdx'
 import type { Backoff } from '@samsa/stdx'
 import { RpcError } from '@samsa/wire'
 import type { SaslClient } from '@samsa/wire'
 import { RETRY_BACKOFF } from './backoff.ts'
 import type { BrokerConnection } from './broker-connection.ts'
-import { addressKey, parseBootstrapServers } from './bootstrap.ts'
+import { parseBootstrapServers } from './bootstrap.ts'
 import type { BrokerAddress } from './bootstrap.ts'
 import { BootstrapNames } from './bootstrap-names.ts'
 import { ConnectionPool } from './connections/connection-pool.ts'
@@ -233,7 +234,7 @@ export class Cluster {
       return connection
     } catch (error) {
       if (this.#closed || !(error instanceof RpcError)) throw error
-      const servers = this.#bootstrap.map(addressKey).join(', ')
+      const servers = this.#bootstrap.map(addressText).join(', ')
       const isBootstrap = this.#bootstrap.some(
         ({ host, port }) => host === address.host && port === address.port,
       )
@@ -256,7 +257,7 @@ export class Cluster {
    * has its own, and no other request of the client uses it.
    */
   async connectionTo(address: BrokerAddress, purpose: string): Promise<BrokerConnection> {
-    return await this.#addressed.get({ key: `${purpose} ${addressKey(address)}`, address })
+    return await this.#addressed.get({ key: `${purpose} ${addressText(address)}`, address })
   }
 
   /**
@@ -325,7 +326,7 @@ export class Cluster {
       if (target.clusterId !== undefined) this.#knowledge.cluster = undefined
       else this.#rebootstrap()
       throw new UnreachableError(
-        `${addressKey(target.address)} now belongs to another cluster or node; starting again from the bootstrap servers`,
+        `${addressText(target.address)} now belongs to another cluster or node; starting again from the bootstrap servers`,
       )
     }
   }
@@ -534,7 +535,7 @@ export class Cluster {
     this.#metadata.update(response)
     const { clusterId, brokers } = this.#metadata
     if (this.#closed || brokers.size === 0) return
-    for (const address of brokers.values()) this.#advertised.add(addressKey(address))
+    for (const address of brokers.values()) this.#advertised.add(addressText(address))
     if (clusterId !== null) this.#knowledge.cluster = { id: clusterId, brokers }
     this.#lookups.brokersKnown(brokers)
   }
@@ -542,7 +543,7 @@ export class Cluster {
   /** Asks another node which of these have left the cluster, or no longer lead the quorum. */
   async #findGone(silent: readonly PooledConnection[]): Promise<PooledConnection[]> {
     const suspects = silent.filter(
-      ({ nodeId, address }) => nodeId !== undefined || this.#advertised.has(addressKey(address)),
+      ({ nodeId, address }) => nodeId !== undefined || this.#advertised.has(addressText(address)),
     )
     if (suspects.length === 0) return []
     const witness = await this.#search.other(suspects.map(({ address }) => address))
@@ -553,8 +554,8 @@ export class Cluster {
     const response = await witness.call(METADATA, { topics: [], allowAutoTopicCreation: false })
     if (response.errorCode !== 0 || response.brokers.length === 0) return []
     this.#update(response)
-    const present = new Set(response.brokers.map(addressKey))
-    return suspects.filter(({ address }) => !present.has(addressKey(address)))
+    const present = new Set(response.brokers.map(addressText))
+    return suspects.filter(({ address }) => !present.has(addressText(address)))
   }
 
   /** Combines all topics that are requested in the same turn of the event loop into one request. */

@@ -1,4 +1,4 @@
-// What fails together. The controller, the balancer, the status and the operator all judge the
+// What fails together. The controller, the balancer, the status and the operator all rate the
 // replicas of a partition by this.
 
 /** Where a broker runs. One whose rack or machine is not known shares that with no other. */

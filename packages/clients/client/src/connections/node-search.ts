@@ -1,6 +1,6 @@
 import { staggeredRace } from '@samsa/ports'
 import type { Clock } from '@samsa/ports'
-import { addressKey } from '../bootstrap.ts'
+import { addressText } from '@samsa/stdx'
 import type { BrokerAddress } from '../bootstrap.ts'
 import type { BootstrapNames } from '../bootstrap-names.ts'
 import type { BrokerConnection } from '../broker-connection.ts'
@@ -49,8 +49,8 @@ export class NodeSearch {
   /** Tries the known nodes except these, or the bootstrap servers if there are no others. */
   async other(except: readonly BrokerAddress[], signal?: AbortSignal): Promise<BrokerConnection> {
     const { known, pool } = this.#options
-    const excluded = new Set(except.map(addressKey))
-    const isOther = (address: BrokerAddress): boolean => !excluded.has(addressKey(address))
+    const excluded = new Set(except.map(addressText))
+    const isOther = (address: BrokerAddress): boolean => !excluded.has(addressText(address))
     const open = pool.leastBusy(isOther)
     if (open !== undefined) return open
     const nodes = nodeTargets(known()).filter(({ address }) => isOther(address))
@@ -95,7 +95,7 @@ export class NodeSearch {
 
   async #bootstrapTargets(): Promise<Target[]> {
     const servers = await this.#options.bootstrap()
-    return servers.map((address) => ({ key: addressKey(address), address }))
+    return servers.map((address) => ({ key: addressText(address), address }))
   }
 
   /** The brokers that other clients of this process have found behind the same servers. */
@@ -103,7 +103,7 @@ export class NodeSearch {
     const { cluster } = this.#options.knowledge
     if (cluster === undefined) return []
     return nodeTargets(cluster.brokers)
-      .filter(({ address }) => !servers.some(({ key }) => key === addressKey(address)))
+      .filter(({ address }) => !servers.some(({ key }) => key === addressText(address)))
       .map((target) => ({ ...target, clusterId: cluster.id }))
   }
 

@@ -1,6 +1,6 @@
 import type { Clock } from '@samsa/ports'
+import { addressText } from '@samsa/stdx'
 import type { BrokerAddress } from '../bootstrap.ts'
-import { addressKey } from '../bootstrap.ts'
 
 /** How long an address is tried last after a failure. */
 const TROUBLED_MS = 60_000
@@ -38,16 +38,16 @@ export class SharedKnowledge {
 
   /** A connection to the address has failed, or was slower than another one. */
   troubled(address: BrokerAddress): void {
-    this.#troubledAtMs.set(addressKey(address), this.#clock.monotonicMs())
+    this.#troubledAtMs.set(addressText(address), this.#clock.monotonicMs())
   }
 
   reached(address: BrokerAddress): void {
-    this.#troubledAtMs.delete(addressKey(address))
+    this.#troubledAtMs.delete(addressText(address))
   }
 
   /** 0 without recent trouble; otherwise the more recent, the larger. */
   trouble(address: BrokerAddress): number {
-    const atMs = this.#troubledAtMs.get(addressKey(address)) ?? -Infinity
+    const atMs = this.#troubledAtMs.get(addressText(address)) ?? -Infinity
     return Math.max(0, atMs + TROUBLED_MS - this.#clock.monotonicMs())
   }
 

@@ -1,8 +1,9 @@
-import { Admin, KafkaClientError } from '@samsa/client'
+import { Admin } from '@samsa/client'
 import type { Cluster, Node } from '@samsa/client'
 import { endsWithin, sleep } from '@samsa/ports'
 import { filterEvent, messageOf } from '@samsa/stdx'
 import type { ClusterEvent, EventFilter } from '@samsa/stdx'
+import { describeBrokers } from '../node-views.ts'
 import { alertEvents } from './alert-events.ts'
 import type { TimelineAlert } from './alert-events.ts'
 import { fetchJournal } from './journal-request.ts'
@@ -103,7 +104,7 @@ export class Timeline {
   ): Promise<TimelinePage> {
     const { limit = DEFAULT_LIMIT } = query
     const gaps: string[] = []
-    const brokers = await this.#listBrokers()
+    const { nodes: brokers } = await describeBrokers(new Admin(this.#cluster))
     const withoutJournal: number[] = []
     const ask = async (broker: Node): Promise<JournalPage[]> => {
       const { id, isFenced } = broker
@@ -145,19 +146,6 @@ export class Timeline {
     const others = [...observed, ...alerts].flatMap((event) => filterEvent(event, query) ?? [])
     const events = merge([...pages.flatMap((page) => page.events), ...others])
     return { events, hasMore: pages.some((page) => page.hasMore), gaps: gaps.sort() }
-  }
-
-  /** Apache Kafka lists its fenced brokers since 4.0 (KIP-1073). */
-  async #listBrokers(): Promise<readonly Node[]> {
-    const admin = new Admin(this.#cluster)
-    const { nodes } = await admin
-      .describeCluster({ includeFencedBrokers: true })
-      .catch((error: unknown) =>
-        KafkaClientError.is(error, 'UNSUPPORTED_VERSION')
-          ? admin.describeCluster()
-          : Promise.reject(error),
-      )
-    return nodes
   }
 
   async #observe(gaps: string[]): Promise<readonly ClusterEvent[]> {

@@ -31,7 +31,7 @@ export interface CommitBody {
 /**
  * The response to OffsetCommit and TxnOffsetCommit. It has one entry per topic, with the partitions
  * that were rejected before the coordinator got the request, followed by those that the coordinator
- * given a response.
+ * has handled.
  */
 export class CommitResult {
   readonly #byId: boolean

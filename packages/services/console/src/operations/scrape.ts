@@ -14,7 +14,7 @@ export async function scrape(
   matches: (line: string) => boolean,
 ): Promise<Output<'metrics'>> {
   const { host: source, hostname } = new URL(url)
-  // A secured node asks for a login. Other exporters must not get it unencrypted.
+  // A secured node asks for credentials. Other exporters must not get them unencrypted.
   const { web } = url.startsWith('https:') || isLoopback(hostname) ? clients : site
   const { status, body } = await web
     .request({

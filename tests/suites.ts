@@ -18,6 +18,7 @@ import { incidentSuites } from './chaos/incidents/index.ts'
 import { client } from './ecosystem/client/client.ts'
 import { clientGroups } from './ecosystem/client/client-groups.ts'
 import { clientLeaders } from './ecosystem/client/client-leaders.ts'
+import { clientPartitioners } from './ecosystem/client/client-partitioners.ts'
 import { clientSoak } from './ecosystem/client/client-soak.ts'
 import { franzGoTests } from './ecosystem/client-tests/franz-go.ts'
 import { kafkaGoTests } from './ecosystem/client-tests/kafka-go.ts'
@@ -134,6 +135,7 @@ export const suites: readonly Suite[] = [
   clientGroups,
   clientTrouble,
   clientLeaders,
+  clientPartitioners,
   clientSoak,
   ...mixedClusterSuites,
   rollingRestart,

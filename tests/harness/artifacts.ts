@@ -288,6 +288,9 @@ export const franzLogin = (): Promise<string> => goProgram('franz-login', 'go/lo
 /** Members of groups by franz-go and sarama, built through the Go module proxy. */
 export const goMember = (): Promise<string> => goProgram('member', 'members/go')
 
+/** Writes keys with sarama's default partitioner. */
+export const saramaKeys = (): Promise<string> => goProgram('sarama-keys', 'members/go/keys')
+
 /** The folder with Debezium's connectors for PostgreSQL, MariaDB and MySQL. */
 export const debeziumJars = (): Promise<string> =>
   fetched('debezium/pom.xml', 'debezium-libs', /^debezium-connector-mariadb-/)

@@ -67,7 +67,9 @@ export {
   SslAuthenticationError,
   UnreachableError,
 } from './kafka-client-error.ts'
-export { murmur2, partitionForKey } from './producer/murmur2.ts'
+export { murmur2 } from '@samsa/stdx'
+export { keyPartitioners, partitionForKey } from './producer/key-partitions.ts'
+export type { KeyPartitioner } from './producer/key-partitions.ts'
 export type { OutgoingHeader, ProducerRecord } from './producer/records/outgoing-record.ts'
 export type { BatchRecord, Data } from './producer/records/outgoing-record.ts'
 export type { RecordMetadata } from './producer/records/record-metadata.ts'

@@ -42,6 +42,12 @@ export function doctor(root: Command, terminal: Terminal, exit: (code: number) =
         'a Connect worker to ask for abandoned replication slots; by default those of the cluster',
       ).env('CONNECT_URL'),
     )
+    .addOption(
+      new Option(
+        '--topic <name>',
+        "only tell from the keys of this topic which client's partitioner has written it",
+      ).conflicts(['config', 'dir']),
+    )
     .addOption(outputOption())
     .action(async (config: string | undefined, options: DoctorOptions) => {
       const { doctor: run } = await import('./doctor.ts')

@@ -23,7 +23,7 @@ import {
 } from '@samsa/stdx'
 import type { Finding } from '@samsa/stdx'
 import type { Terminal } from '@samsa/terminal'
-import { clientProperties } from '../connection.ts'
+import { clientProperties, withCluster } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
 import { readableByAll, storeFindings } from '../security/certificate-checks.ts'
 import { openSettings } from '../security/open-settings.ts'
@@ -33,11 +33,13 @@ import type { TargetOptions } from '../security/target.ts'
 import { addressFindings } from './address-checks.ts'
 import { clusterFindings, HEALTH_UNKNOWN } from './cluster-checks.ts'
 import { dataFindings } from './data-checks.ts'
+import { partitionerFinding } from './partitioner-check.ts'
 import { slotFindings } from './slot-checks.ts'
 
 export interface DoctorOptions extends TargetOptions, ConnectionOptions {
   readonly override: readonly string[]
   readonly output: string
+  readonly topic?: string | undefined
   readonly connectUrl?: string | undefined
 }
 
@@ -45,18 +47,11 @@ const SECRET_KEY = /(password|secret|secret\.key|keystore\.key|passphrase)$|sasl
 const SECRET_IN_JAAS = /(password|secret|user_\S+)\s*=\s*(?!"?\$\{)/i
 
 /** `samsa doctor`. Returns 0 if nothing is broken or open, otherwise 1. */
-export async function doctor(terminal: Terminal, given: DoctorOptions): Promise<number> {
-  // The examination of the cluster reports an invalid client file.
-  const client = await clientProperties(given).catch(() => undefined)
-  const url = given.connectUrl ?? client?.['connect.url']
-  const options = { ...given, connectUrl: url }
-  const slots = url === undefined ? [] : await slotFindings({ ...options, url })
-  const { subject, health, all } = await (options.bootstrapServer === undefined
-    ? examineNodes(options)
-    : examineCluster(options))
-  const findings = worstFirst(
-    new Map([...all, ...slots].map((finding) => [finding.problem, finding])).values(),
-  )
+export async function doctor(terminal: Terminal, options: DoctorOptions): Promise<number> {
+  const { subject, health, all } = await (options.topic === undefined
+    ? examinePlatform(options)
+    : examineTopic(options, options.topic))
+  const findings = worstFirst(new Map(all.map((finding) => [finding.problem, finding])).values())
   const { length } = findings.filter(isProblem)
   const text = `Checked ${subject}: ${length === 0 ? health : counted(length, 'problem')}.\n${findingsText(findings)}`
   await terminal.out(options.output === 'json' ? `${JSON.stringify(findings)}\n` : text)
@@ -68,6 +63,23 @@ interface Examined {
   /** The verdict if there is no problem. */
   readonly health: string
   readonly all: readonly Finding[]
+}
+
+async function examineTopic(options: DoctorOptions, topic: string): Promise<Examined> {
+  const finding = await withCluster(options, (cluster) => partitionerFinding(cluster, topic))
+  return { subject: `the keys of ${topic}`, health: 'no problem', all: [finding] }
+}
+
+async function examinePlatform(given: DoctorOptions): Promise<Examined> {
+  // The examination of the cluster reports an invalid client file.
+  const client = await clientProperties(given).catch(() => undefined)
+  const url = given.connectUrl ?? client?.['connect.url']
+  const options = { ...given, connectUrl: url }
+  const slots = url === undefined ? [] : await slotFindings({ ...options, url })
+  const examined = await (options.bootstrapServer === undefined
+    ? examineNodes(options)
+    : examineCluster(options))
+  return { ...examined, all: [...examined.all, ...slots] }
 }
 
 async function examineCluster(options: DoctorOptions): Promise<Examined> {

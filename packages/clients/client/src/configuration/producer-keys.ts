@@ -1,4 +1,5 @@
 import { compressionTypes } from '@samsa/protocol'
+import { keyPartitioners } from '../producer/key-partitions.ts'
 import type { Partitioner, PartitionerName } from '../producer/partitioner.ts'
 import type { ProducerInterceptor } from '../producer/interceptor.ts'
 import { serializers } from '../producer/records/serializer.ts'
@@ -134,16 +135,13 @@ export const producerKeys = {
   >(
     'partitioner',
     undefined,
-    'a function, default, or roundRobin',
-    'Chooses the partition of a record that does not specify one. The default is the same as in Java: the murmur2 hash of the key, or the sticky partitioner (KIP-794) for records without a key.',
+    `a function, ${keyPartitioners.join(', ')}, or roundRobin`,
+    'Chooses the partition of a record that does not specify one. The default is the same as in Java: the murmur2 hash of the key, or the sticky partitioner (KIP-794) for records without a key. `librdkafka`, `sarama` and `platformatic` hash keys as those clients do by default.',
     (given) => {
       if (typeof given === 'function') return given
       const name = typeof given === 'string' ? given.replace(/^.*\./, '') : ''
-      return name === 'default'
-        ? 'default'
-        : /^(roundRobin|RoundRobinPartitioner)$/.test(name)
-          ? 'roundRobin'
-          : undefined
+      if (/^(roundRobin|RoundRobinPartitioner)$/.test(name)) return 'roundRobin'
+      return keyPartitioners.find((known) => known === name)
     },
     { initialText: '`default`' },
   ),

@@ -1,4 +1,5 @@
 import type { Random } from '@samsa/ports'
+import type { KeyPartitioner } from './key-partitions.ts'
 
 /** The input of a custom partitioner. */
 export interface PartitionerInput {
@@ -15,7 +16,7 @@ export interface PartitionerInput {
 
 /** Returns the partition, from 0 to partitionCount - 1. */
 export type Partitioner = (input: PartitionerInput) => number
-export type PartitionerName = 'default' | 'roundRobin'
+export type PartitionerName = KeyPartitioner | 'roundRobin'
 
 /** The load of the partitions of a topic. */
 export interface PartitionLoad {

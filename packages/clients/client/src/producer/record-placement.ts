@@ -1,4 +1,5 @@
-import { partitionForKey } from './murmur2.ts'
+import { partitionForKey } from './key-partitions.ts'
+import type { KeyPartitioner } from './key-partitions.ts'
 import type { BatchRecord } from './records/outgoing-record.ts'
 import type { PartitionQueue } from './batches/partition-queue.ts'
 import { RoundRobin, availablePartitions } from './partitioner.ts'
@@ -14,12 +15,14 @@ import type { TopicQueues } from './batches/topic-queues.ts'
 export class RecordPlacement {
   readonly #custom: Partitioner | undefined
   readonly #roundRobin: RoundRobin | undefined
+  readonly #byKey: KeyPartitioner
   readonly #ignoresKeys: boolean
 
   constructor(values: ProducerValues) {
     const given = values.partitionerClass
     this.#custom = typeof given === 'function' ? given : undefined
     this.#roundRobin = given === 'roundRobin' ? new RoundRobin() : undefined
+    this.#byKey = typeof given === 'string' && given !== 'roundRobin' ? given : 'default'
     this.#ignoresKeys = values.partitionerIgnoreKeys
   }
 
@@ -45,7 +48,7 @@ export class RecordPlacement {
       return checkPartition(partition, topic.name, partitionCount)
     }
     if (this.#roundRobin !== undefined) return this.#roundRobin.partition(topic.name, topic)
-    if (key !== null && !this.#ignoresKeys) return partitionForKey(key, partitionCount)
+    if (this.#isHashed(key)) return partitionForKey(key, partitionCount, this.#byKey)
     return topic.sticky.current(topic)
   }
 
@@ -58,9 +61,14 @@ export class RecordPlacement {
     leastBytes: number,
   ): void {
     const hasPartitioner = this.#custom !== undefined || this.#roundRobin !== undefined
-    const isPlacedByKey = key !== null && !this.#ignoresKeys
-    if (hasPartitioner || isPlacedByKey) return
+    if (hasPartitioner || this.#isHashed(key)) return
     if (leastBytes > 0) topic.sticky.count(bytes, queue.hasClosed, topic, leastBytes)
     else topic.sticky.count(queue.packedBytes(bytes), queue.hasClosed, topic)
+  }
+
+  /** librdkafka treats an empty key as none. */
+  #isHashed(key: Uint8Array | null): key is Uint8Array {
+    if (key === null || this.#ignoresKeys) return false
+    return key.length > 0 || this.#byKey !== 'librdkafka'
   }
 }

@@ -192,13 +192,15 @@ export interface ProducerSettings {
   /**
    * Chooses the partition of a record that does not specify one. The default is the same as in
    * Java: the murmur2 hash of the key, or the sticky partitioner (KIP-794) for records without a
-   * key. Default: `default`.
+   * key. `librdkafka`, `sarama` and `platformatic` hash keys as those clients do by default.
+   * Default: `default`.
    */
   readonly partitionerClass?: Keys['partitionerClass']
   /**
    * Chooses the partition of a record that does not specify one. The default is the same as in
    * Java: the murmur2 hash of the key, or the sticky partitioner (KIP-794) for records without a
-   * key. Default: `default`.
+   * key. `librdkafka`, `sarama` and `platformatic` hash keys as those clients do by default.
+   * Default: `default`.
    */
   readonly 'partitioner.class'?: Keys['partitioner.class']
   /**

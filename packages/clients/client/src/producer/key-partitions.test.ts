@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { murmur2, partitionForKey } from './murmur2.ts'
+import { murmur2 } from '@samsa/stdx'
+import { partitionForKey } from './key-partitions.ts'
 
 test("murmur2 equals the values of Kafka's own unit tests", () => {
   const vectors: [string, number][] = [

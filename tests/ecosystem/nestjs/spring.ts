@@ -1,13 +1,17 @@
 // @samsa/listeners beside `java/spring-peer/Job.java`: each continues the other's retries, and
 // responds to the other's requests.
+import { Kafka, readDeadLetter } from '@samsa/client'
 import { KafkaApplication } from '@samsa/listeners'
+import { SamsaServerKafka } from '@samsa/nestjs'
 import { frameworkClassPath } from '../../harness/artifacts.ts'
 import { eventually } from '../../harness/eventually.ts'
 import { BrokerNode, CHEAP_JVM } from '../../harness/nodes.ts'
-import type { Suite, SuiteContext } from '../../harness/suite.ts'
+import type { Suite, SuiteContext, Transcript } from '../../harness/suite.ts'
 import { Program } from './program.ts'
 
 const DELAY_MS = 1500
+/** Every record of these topics becomes a dead letter, with or without retry topics. */
+const FAILING = ['spring-once', 'samsa-once', 'spring-retried', 'samsa-retried']
 const TOPICS = [
   'orders',
   'orders-retry-1500',
@@ -15,6 +19,9 @@ const TOPICS = [
   'orders-dlt',
   'to-spring',
   'to-samsa',
+  'to-nest',
+  'spring-retried-retry',
+  ...FAILING.flatMap((topic) => [topic, `${topic}-dlt`]),
 ]
 
 async function run({ target, log }: SuiteContext): Promise<void> {
@@ -45,7 +52,12 @@ async function run({ target, log }: SuiteContext): Promise<void> {
   app.listen({ topics: 'to-samsa', groupId: 'samsa-server', replyTo: true }, ({ value }) =>
     String(value).toUpperCase(),
   )
+  const retryTopics = { attempts: 3, delayMs: 1 }
+  app.listen({ topics: 'samsa-once', groupId: 'samsa-once' }, fail)
+  app.listen({ topics: 'samsa-retried', groupId: 'samsa-retried', retryTopics }, fail)
   await app.start()
+  await app.template.sendAll(FAILING.map((topic) => ({ topic, value: 'x' })))
+  await using _nest = await startNestServer(node.bootstrap)
   using spring = new Program('java', [
     ...CHEAP_JVM,
     '-Dorg.slf4j.simpleLogger.defaultLogLevel=warn',
@@ -55,7 +67,7 @@ async function run({ target, log }: SuiteContext): Promise<void> {
     node.bootstrap,
   ])
   await spring.printed('reply')
-  log.equal("our reply to Spring's request", spring.lines, ['reply FROM SPRING'])
+  log.equal("our replies to Spring's requests", spring.lines, ['reply FROM SPRING 12'])
   const reply = await app.template.request(
     { topic: 'to-spring', value: 'from samsa' },
     { timeoutMs: 120_000 },
@@ -100,6 +112,47 @@ async function run({ target, log }: SuiteContext): Promise<void> {
     spring.lines.includes('dead samsa 1'),
     spring.lines.join('; '),
   )
+  await compareDeadLetters(node.bootstrap, log)
+}
+
+function fail(): never {
+  throw new Error('fails')
+}
+
+async function startNestServer(bootstrap: string): Promise<AsyncDisposable> {
+  const server = new SamsaServerKafka({
+    client: { brokers: bootstrap.split(','), logLevel: 0 },
+    subscribe: { fromBeginning: true },
+  })
+  server.addHandler('to-nest', async () => '12')
+  await server.listen(() => undefined)
+  return { [Symbol.asyncDispose]: () => server.close() }
+}
+
+async function compareDeadLetters(bootstrapServers: string, log: Transcript): Promise<void> {
+  await using kafka = new Kafka({ bootstrapServers })
+  const describe = async (source: string) => {
+    await using consumer = kafka.consumer({})
+    consumer.assign([{ topic: `${source}-dlt`, partition: 0, offset: 0 }])
+    const [record] = await consumer.poll({ timeoutMs: 60_000 })
+    const headers = (record?.headers ?? []).filter(({ key }) => !key.startsWith('samsa-'))
+    const { topic, group, partition, offset, attempts, errorMessage, errorName } =
+      readDeadLetter({ headers }) ?? {}
+    log.equal(
+      `the origin in ${source}-dlt`,
+      [topic, group, partition, offset],
+      [source, source, 0, 0],
+    )
+    log.check(
+      `the message in ${source}-dlt`,
+      errorMessage?.endsWith('fails') === true,
+      errorMessage,
+    )
+    log.check(`the error in ${source}-dlt`, /^Error$|IllegalState/.test(errorName ?? ''), errorName)
+    return { attempts, names: [...new Set(headers.map(({ key }) => key))].sort() }
+  }
+  for (const form of ['once', 'retried'])
+    log.equal(`headers, ${form}`, await describe(`samsa-${form}`), await describe(`spring-${form}`))
 }
 
 export const listenersSpring: Suite = {

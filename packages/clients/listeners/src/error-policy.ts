@@ -1,4 +1,5 @@
-import { RecordDeserializationError } from '@samsa/client'
+import { RecordDeserializationError, retryHeaders } from '@samsa/client'
+import type { OutgoingHeader } from '@samsa/client'
 import * as toolkit from '@samsa/client/toolkit'
 import { printDefaults, unlessThrown } from '@samsa/stdx'
 import type { Environment } from './environment.ts'
@@ -82,7 +83,7 @@ export class ErrorPolicy {
    */
   async forward(failure: Failure, to: 'retry-topic' | 'dead-letter'): Promise<void> {
     const { clock, producers, topics } = this.#environment
-    const { groupId, springHeaders, deadLetterTopic } = this.#settings
+    const { groupId, springHeaders, deadLetterTopic, retryTopics } = this.#settings
     const { topic: origin, round } = failure
     const next =
       to === 'retry-topic' ? this.rounds[Math.min(round, this.rounds.length - 1)] : undefined
@@ -101,21 +102,18 @@ export class ErrorPolicy {
       attempt: round + (next ? 1 : 0),
       notBeforeMs: next && clock.nowMs() + next.delayMs,
     }
+    const dueMs = details.notBeforeMs ?? clock.nowMs()
+    const forSpring = (record: AnyRecord): OutgoingHeader[] => {
+      const retry = { round, dueMs, originalTimestampMs: originalTimestampMs(record, round) }
+      return buildSpringHeaders(record, { error, groupId, retry: retryTopics ? retry : undefined })
+    }
     await producer.sendAll(
       failure.records.map((record) => ({
         topic,
         ...(record.partition < partitions && { partition: record.partition }),
         key: new Serialized(record.keyBytes),
         value: new Serialized(record.valueBytes),
-        headers: [
-          ...toolkit
-            .failureHeaders(record, details)
-            .filter((header) => !isStaleSpringHeader(header) && header.key !== DEFAULTS_HEADER),
-          ...defaultsHeaders(record),
-          ...(springHeaders === true
-            ? buildSpringHeaders(record, details, originalTimestampMs(record, round))
-            : []),
-        ],
+        headers: buildHeaders(record, details, springHeaders === true ? forSpring(record) : []),
       })),
     )
   }
@@ -134,6 +132,19 @@ export class ErrorPolicy {
     }
     return deadLetterTopic === false ? 'stop' : 'dead-letter'
   }
+}
+
+/** Ours follow those for Spring, because readers take the last set and ours says more. */
+function buildHeaders(
+  record: AnyRecord,
+  details: toolkit.FailureDetails,
+  forSpring: readonly OutgoingHeader[],
+): OutgoingHeader[] {
+  const headers = toolkit
+    .failureHeaders(record, details)
+    .filter((header) => !isStaleSpringHeader(header) && header.key !== DEFAULTS_HEADER)
+  const ofFailure = headers.findIndex(({ key }) => key === retryHeaders.attempt)
+  return [...headers.toSpliced(ofFailure, 0, ...forSpring), ...defaultsHeaders(record)]
 }
 
 /** Reading the value throws if that is why the record has failed. */

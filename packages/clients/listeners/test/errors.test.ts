@@ -255,3 +255,30 @@ test('invalid options are rejected with the name of the listener', async (t) => 
   )
   rejected({ id: 'second' }, /would each get only a part of orders/)
 })
+
+test('a retry that Spring has begun ends in a dead letter with its origin, for both', async (t) => {
+  const { kafka, application } = await fixture(t)
+  const app = application()
+  const retryTopics = { attempts: 2, delayMs: 1, multiplier: 1 }
+  app.listen({ topics: 'orders', retryTopics, springHeaders: true }, () => {
+    throw new RangeError('no stock')
+  })
+  await app.start()
+  await kafka.produce('orders-retry', {
+    value: '1',
+    headers: {
+      'kafka_original-topic': 'orders',
+      'kafka_original-offset': Buffer.of(0, 0, 0, 0, 0, 0, 0, 9),
+      'retry_topic-attempts': Buffer.of(0, 0, 0, 2),
+    },
+  })
+  const [letter = assert.fail()] = await kafka.records('orders-dlt', { atLeast: 1 })
+  const origin = { topic: 'orders', offset: 9, errorName: 'RangeError' }
+  assert.partialDeepStrictEqual(readDeadLetter(letter), { writtenBy: 'client', ...origin })
+  const headers = Object.entries(letter.headers).filter(([name]) => !name.startsWith('samsa-'))
+  assert.partialDeepStrictEqual(readDeadLetter({ headers: Object.fromEntries(headers) }), {
+    writtenBy: 'spring',
+    attempts: 2,
+    ...origin,
+  })
+})

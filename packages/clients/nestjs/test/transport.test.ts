@@ -140,3 +140,28 @@ test('close waits for events that nobody has awaited, also before the client has
   await client.close()
   assert.equal((await broker.records('batch')).length, 2)
 })
+
+test("a reply has the bytes of its request's id, in the partition that Spring names", async (t) => {
+  const broker = await startKafka({ topics: ['prices', { name: 'replies', partitions: 9 }] })
+  const server = new SamsaServerKafka({
+    client: { brokers: [broker.bootstrapServers], logLevel: 0 },
+    subscribe: { fromBeginning: true },
+  })
+  t.after(() => server.close().then(() => broker.close()))
+  server.addHandler('prices', async () => '12')
+  await server.listen(() => undefined)
+  const ids = [Buffer.of(0xff, 0x80), Buffer.of(0, 1), Buffer.from('hex:00'), Buffer.from('[ 1]')]
+  const address = { kafka_replyTopic: 'replies', kafka_replyPartition: Buffer.of(0, 0, 0, 7) }
+  await broker.produce(
+    'prices',
+    ids.map((id) => ({ value: 'tea', headers: { ...address, kafka_correlationId: id } })),
+  )
+  const replies = await broker.records('replies', { atLeast: ids.length })
+  assert.deepEqual(new Set(replies.map(({ partition }) => partition)), new Set([7]))
+  await using reader = broker.client().consumer({})
+  reader.assign([{ topic: 'replies', partition: 7, offset: 0 }])
+  const returned = []
+  for await (const reply of reader)
+    if (returned.push(reply.header('kafka_correlationId')) === ids.length) break
+  assert.deepEqual(returned, ids)
+})

@@ -19,3 +19,14 @@ export function int32Bytes(value: number): Buffer {
   bytes.writeInt32BE(value)
   return bytes
 }
+
+/**
+ * Reads an int, a long or a BigInteger of Java that counts something. Undefined if there are no
+ * bytes or more than eight, or if the number is negative or too large to be exact.
+ */
+export function parseBigEndian(bytes: Uint8Array | null | undefined): number | undefined {
+  if (!bytes?.length || bytes.length > 8) return undefined
+  const isNegative = (bytes[0] ?? 0) >= 0x80
+  const value = bytes.reduce((sum, byte) => sum * 256 + byte, 0)
+  return isNegative || !Number.isSafeInteger(value) ? undefined : value
+}

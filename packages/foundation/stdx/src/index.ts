@@ -10,7 +10,7 @@ export { asError, messageOf, unlessThrown } from './errors.ts'
 export { basicAuthorization, urlAuthorization } from './basic-authorization.ts'
 export { exponentialDelayMs } from './backoff.ts'
 export type { Backoff } from './backoff.ts'
-export { asBuffer, int32Bytes, isBytes } from './bytes.ts'
+export { asBuffer, int32Bytes, isBytes, parseBigEndian } from './bytes.ts'
 export { murmur2 } from './murmur2.ts'
 export { nearestName } from './nearest-name.ts'
 export {

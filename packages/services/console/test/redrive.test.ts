@@ -7,7 +7,14 @@ import { visit } from './running-console.ts'
 import { typed } from './console-user.ts'
 import type { ConsoleUser } from './console-user.ts'
 
-const DIALECTS = ['samsa-original-', '__connect.errors.', '__streams.errors.', '__dlq.errors.']
+const DIALECTS = [
+  'samsa-original-',
+  '__connect.errors.',
+  '__streams.errors.',
+  '__dlq.errors.',
+  'kafka_dlt-original-',
+  'kafka_original-',
+]
 
 describe('targets of a redrive', () => {
   const running = new AsyncDisposableStack()
@@ -56,8 +63,18 @@ describe('targets of a redrive', () => {
       )
       assert.equal(await redrive(place, { confirmedTargets: ['wages'] }), 'sent to wages')
     }
-    assert.match(await redrive(await letter('kafka_dlt-original-', 'wages')), /choose a topic/)
+    assert.match(await redrive(await letter('unknown-', 'wages')), /choose a topic/)
     assert.equal((await kafka.records('wages')).length, 1 + DIALECTS.length)
+  })
+
+  test("Spring's binary numbers are shown", async () => {
+    const headers = {
+      'kafka_original-topic': 'shop',
+      'kafka_original-partition': Buffer.of(0, 0, 1, 200),
+    }
+    await kafka.produce('jobs-dlt', { value: '', headers })
+    const found = await page.call('deadLetterTopics', {})
+    assert.equal(found.find(({ topic: name }) => name === 'jobs-dlt')?.last.partition, 456)
   })
 
   test('an internal topic is rejected, however it is named', async () => {

@@ -76,3 +76,46 @@ test('dead letters are found, selected and redriven once', async () => {
   await assert.rejects(run('redrive rides-dlt'), { errorName: 'TOPIC_AUTHORIZATION_FAILED' })
   await assert.rejects(run('list ridse-dlt'), /'ridse-dlt' does not exist/)
 })
+
+// The suite listeners-spring compares these headers with those of Spring for Apache Kafka 4.2.0.
+test("Spring's dead letters are listed and redriven, but not its waiting retries", async () => {
+  const others = ['rides-dlt', 'rides-retry-10', 'rides-later']
+  await using kafka = await startKafka({ topics: [{ name: 'rides', partitions: 2 }, ...others] })
+  const run = (line: string) => samsa(`dead-letters ${line} -b ${kafka.bootstrapServers}`)
+  const long = (value: number) => Buffer.from(value.toString(16).padStart(16, '0'), 'hex')
+  const failure = (prefix: string) => ({
+    [`${prefix}key-exception-message`]: 'no driver',
+    [`${prefix}original-topic`]: 'rides',
+    [`${prefix}original-partition`]: Buffer.of(0, 0, 0, 1),
+    [`${prefix}original-offset`]: long(300),
+    'kafka_dlt-original-consumer-group': 'dispatch',
+  })
+  const retried = (dueMs: number) => ({
+    value: 'retried',
+    headers: {
+      // From an earlier attempt in one of our listeners.
+      [retryHeaders.notBefore]: '1',
+      ...failure('kafka_'),
+      'retry_topic-attempts': Buffer.of(0, 0, 0, 4),
+      'retry_topic-backoff-timestamp': long(dueMs),
+    },
+  })
+  await kafka.produce('rides-dlt', [{ value: 'once', headers: failure('kafka_dlt-') }, retried(1)])
+  await kafka.produce('rides-retry-10', retried(1))
+  await kafka.produce('rides-later', retried(Date.now() + 3_600_000))
+
+  assert.match((await run('list')).out, /^.*\nrides-dlt +2 +rides +no driver\n$/)
+  assert.equal((await run('list rides-dlt')).out.match(/ waiting +rides .* no driver/g)?.length, 2)
+  assert.equal((await run('redrive rides-dlt')).out, 'Sent 2 letters to rides.\n')
+  assert.deepEqual(
+    (await kafka.records('rides')).map(({ partition, value, headers }) => [
+      partition,
+      value,
+      headers,
+    ]),
+    [
+      [1, 'once', {}],
+      [1, 'retried', {}],
+    ],
+  )
+})

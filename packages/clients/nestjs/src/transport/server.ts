@@ -6,6 +6,7 @@ import { isObservable } from 'rxjs'
 import { createKafka } from './kafka-client.ts'
 import type { TransportOptions } from './kafka-client.ts'
 import { lazyContext } from './lazy-context.ts'
+import { restoreCorrelationId, withTextAddress } from './reply-address.ts'
 
 type Payload = Parameters<ServerKafka['handleMessage']>[0]
 
@@ -66,6 +67,13 @@ export class SamsaServerKafka extends ServerKafka {
     return []
   }
 
+  /** @internal */
+  override assignCorrelationIdHeader(
+    ...[id, message]: Parameters<ServerKafka['assignCorrelationIdHeader']>
+  ): void {
+    Object.assign(message.headers ?? {}, { [CORRELATION_ID]: restoreCorrelationId(id) })
+  }
+
   /** Nest 11 needs the client at once, and Nest 12 awaits it. */
   override createClient(): never {
     return createKafka(
@@ -106,7 +114,7 @@ export class SamsaServerKafka extends ServerKafka {
 
   /** @internal */
   override handleMessage(payload: Payload | Outcome): Promise<unknown> {
-    if (!(payload instanceof Outcome)) return super.handleMessage(payload)
+    if (!(payload instanceof Outcome)) return super.handleMessage(withTextAddress(payload))
     return super.handleEvent(
       payload as never,
       { pattern: payload, data: undefined },

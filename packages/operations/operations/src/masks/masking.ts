@@ -29,11 +29,11 @@ export function maskData(
 }
 
 export function maskHeaders(rules: readonly MaskRule[], headers: readonly Header[]): Header[] {
-  return headers.flatMap(({ key, value }) => {
+  return headers.flatMap((header) => {
+    const { key, value } = header
     const action = ERROR_TEXT.test(key) ? 'replace' : actionFor(rules, key)
-    return action === 'remove'
-      ? []
-      : [{ key, value: action === undefined ? value : substitute(action, value) }]
+    if (action === undefined) return [header]
+    return action === 'remove' ? [] : [{ key, value: substitute(action, value) }]
   })
 }
 

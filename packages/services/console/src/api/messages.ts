@@ -172,7 +172,7 @@ export interface DeadLetterDetails
       >
     >,
     Partial<Record<'partition' | 'offset' | 'timestamp' | 'attempts', number | undefined>> {
-  writtenBy: 'client' | 'connect' | 'streams' | 'share-group'
+  writtenBy: 'client' | 'connect' | 'streams' | 'share-group' | 'spring'
   /** The last redrive in the audit log. */
   redrivenAtMs?: number | undefined
 }

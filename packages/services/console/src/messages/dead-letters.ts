@@ -3,7 +3,7 @@ import { readDeadLetter, retryHeaders } from '@samsa/client'
 import type { ProducerRecord, RecordHeader } from '@samsa/client'
 import { rejectWith } from '@samsa/http'
 import { logRanges } from '@samsa/operations'
-import { messageOf, partitionName } from '@samsa/stdx'
+import { messageOf, parseBigEndian, partitionName } from '@samsa/stdx'
 import type {
   DeadLetterDetails,
   DeadLetterTopic,
@@ -28,7 +28,8 @@ import { firstRecord, recordAt } from './search.ts'
 
 const USUAL_NAME = /dead|dl[qt]|error|fail/i
 const FAILURE_HEADER =
-  /^samsa-(original-|retry-|error|group$)|^__(connect|streams|dlq)\.errors\.|^retry_topic-|^kafka_(dlt-)?(original|exception)-/
+  /^samsa-(original-|retry-|error|group$)|^__(connect|streams|dlq)\.errors\.|^retry_topic-|^kafka_(dlt-)?(original|(key-)?exception)-/
+const SPRING_RETRY_TOPIC = /-retry(-\d+)?$/
 /** In a large cluster, topics with other names are examined over several calls. */
 const OTHER_TOPICS_PER_CALL = 50
 const EXAMINE_AGAIN_MS = 600_000
@@ -72,7 +73,7 @@ export async function deadLetterTopics(call: Call): Promise<DeadLetterTopic[]> {
       if (others > OTHER_TOPICS_PER_CALL) continue
     }
     const raw = await ifAvailable(firstRecord(clients.cluster, { topic, order: 'newest' }))
-    const isLetter = raw && isDeadLetter(raw)
+    const isLetter = raw && isDeadLetter(topic, raw)
     examinedAtMs.set(topic, isLetter ? 0 : nowMs)
     const last =
       isLetter &&
@@ -96,7 +97,7 @@ export async function waitingLetter(
   const scan = new HistoryScan(cluster, search, (await findRanges(cluster, search)).ranges)
   while (!scan.isDone && scan.scanned < MAX_SKIPPED_RECORDS) {
     const raw = (await scan.next()).find(
-      (record) => !redrives.has(letterKey(record)) && isDeadLetter(record),
+      (record) => !redrives.has(letterKey(record)) && isDeadLetter(topic, record),
     )
     if (raw !== undefined)
       return (await new RecordDecoder(call, { topic }).one({ ...raw, key: null, value: null }))
@@ -106,11 +107,16 @@ export async function waitingLetter(
 }
 
 /** A record that waits for its next attempt has the same headers. */
-export function isDeadLetter(record: RawRecord): boolean {
-  return (
-    readDeadLetter(record) !== undefined &&
-    !record.headers.some(({ key }) => key === retryHeaders.notBefore)
-  )
+export function isDeadLetter(topic: string, record: RawRecord): boolean {
+  const writtenBy = readDeadLetter(record)?.writtenBy
+  const header = (name: string) => record.headers.findLast(({ key }) => key === name)?.value
+  if (writtenBy === 'client') return header(retryHeaders.notBefore) === undefined
+  if (writtenBy !== 'spring') return writtenBy !== undefined
+  // Spring also gives a dead letter a due time: that of its failure. A short delay can be over
+  // before the record is written, and then only the topic's name tells.
+  const dueMs = parseBigEndian(header('retry_topic-backoff-timestamp'))
+  if (dueMs === undefined || topic.endsWith('-dlt')) return true
+  return dueMs <= record.timestampMs && !SPRING_RETRY_TOPIC.test(topic)
 }
 
 export async function redriveHeaders(call: Call, place: Place): Promise<Header[] | null> {

@@ -16,6 +16,7 @@ import type { Formats, Header, Message, Payload, ReadFormat } from '../api/api.t
 import type { Call } from '../operations/operation.ts'
 import { toHttpStatus } from '../server/failure.ts'
 import { formatDetector, isDetectedFormat, readerLoaders } from './detected-formats.ts'
+import { encodeHeader } from './drafts.ts'
 import type { PartReader } from './detected-formats.ts'
 import type { FieldMapper } from './field-types.ts'
 import { Content, decode, guess, overLimitDetails } from './formats.ts'
@@ -129,12 +130,8 @@ export class RecordDecoder {
       value: toPayload(value, raw.value, maxLength),
       headers,
     }
-    const letter = readDeadLetter({
-      headers: headers.map((header) => ({
-        key: header.key,
-        value: header.value === null ? null : Buffer.from(header.value),
-      })),
-    })
+    // From the shown headers, so that their masks apply.
+    const letter = readDeadLetter({ headers: headers.map(encodeHeader) })
     if (letter === undefined) return message
     const atMs = (await (this.#redrives ??= this.#call.site.audit.redrives(this.#topic))).get(
       letterKey(raw),

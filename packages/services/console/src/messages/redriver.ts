@@ -55,7 +55,7 @@ export class Redriver implements AsyncDisposable {
     await site.audit.entries(clients, '').next()
     const decoder = new RecordDecoder(this.#call, { topic })
     while (!scan.isDone) {
-      for (const raw of (await scan.next()).filter(isDeadLetter)) {
+      for (const raw of (await scan.next()).filter((record) => isDeadLetter(topic, record))) {
         const { deadLetter, ...message } = await decoder.one(raw)
         if (deadLetter !== undefined) yield { ...message, deadLetter }
       }

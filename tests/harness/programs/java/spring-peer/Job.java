@@ -19,6 +19,8 @@ import org.springframework.kafka.core.DefaultKafkaConsumerFactory;
 import org.springframework.kafka.core.DefaultKafkaProducerFactory;
 import org.springframework.kafka.core.KafkaTemplate;
 import org.springframework.kafka.listener.ContainerProperties;
+import org.springframework.kafka.listener.DeadLetterPublishingRecoverer;
+import org.springframework.kafka.listener.DefaultErrorHandler;
 import org.springframework.kafka.listener.KafkaMessageListenerContainer;
 import org.springframework.kafka.requestreply.ReplyingKafkaTemplate;
 import org.springframework.kafka.support.KafkaHeaders;
@@ -49,6 +51,17 @@ public class Job {
             System.out.println("> dead " + record.value() + " " + offset);
         }
 
+        @RetryableTopic(attempts = "3", backOff = @BackOff(delay = 1), autoCreateTopics = "false")
+        @KafkaListener(topics = "spring-retried", groupId = "spring-retried")
+        public void retried(String text) {
+            throw new IllegalStateException("fails");
+        }
+
+        @KafkaListener(topics = "spring-once", groupId = "spring-once")
+        public void once(String text) {
+            throw new IllegalStateException("fails");
+        }
+
         @KafkaListener(topics = "to-spring", groupId = "spring-server")
         @SendTo
         public String upperCase(String text) {
@@ -74,6 +87,7 @@ public class Job {
         var factory = new ConcurrentKafkaListenerContainerFactory<String, String>();
         factory.setConsumerFactory(consumers());
         factory.setReplyTemplate(kafkaTemplate());
+        factory.setCommonErrorHandler(new DefaultErrorHandler(new DeadLetterPublishingRecoverer(kafkaTemplate())));
         return factory;
     }
 
@@ -85,7 +99,8 @@ public class Job {
         var caller = new ReplyingKafkaTemplate<>(producers(), new KafkaMessageListenerContainer<>(consumers(), replies));
         caller.start();
         var reply = caller.sendAndReceive(new ProducerRecord<String, String>("to-samsa", "from spring"), Duration.ofMinutes(2)).get();
-        System.out.println("> reply " + reply.value());
+        var ofNest = caller.sendAndReceive(new ProducerRecord<String, String>("to-nest", "tea"), Duration.ofMinutes(2)).get();
+        System.out.println("> reply " + reply.value() + " " + ofNest.value());
         new Scanner(System.in).hasNext();
         System.exit(0);
     }

@@ -1,4 +1,5 @@
 import type { RecordHeader } from '@samsa/protocol'
+import { parseBigEndian } from '@samsa/stdx'
 import { HEADERS } from './run-options.ts'
 
 /**
@@ -8,9 +9,9 @@ import { HEADERS } from './run-options.ts'
 export interface DeadLetter {
   /**
    * The software that wrote the dead letter: `consumer.run`, a sink connector of Kafka Connect, a
-   * Kafka Streams application or a share group.
+   * Kafka Streams application, a share group, or Spring for Apache Kafka.
    */
-  readonly writtenBy: 'client' | 'connect' | 'streams' | 'share-group'
+  readonly writtenBy: 'client' | 'connect' | 'streams' | 'share-group' | 'spring'
   /** The topic of the original record. */
   readonly topic: string | undefined
   readonly partition: number | undefined
@@ -33,7 +34,7 @@ export interface DeadLetter {
   readonly stage: string | undefined
   /**
    * For the client the number of times the record went through the retry topic, for a share group
-   * the number of deliveries.
+   * and for Spring's retry topics the number of deliveries.
    */
   readonly attempts: number | undefined
   /**
@@ -47,11 +48,13 @@ export interface DeadLetter {
 
 type HeaderField = Exclude<keyof DeadLetter, 'writtenBy'>
 
-/** The header of each field, by writer. All values are UTF-8 text; numbers are decimal. */
-const forms: Readonly<
-  Record<DeadLetter['writtenBy'], Readonly<Partial<Record<HeaderField, string>>>>
-> = {
-  client: {
+/** The header of each field. Of several names, the first that the record has applies. */
+type Form = Pick<DeadLetter, 'writtenBy'> &
+  Readonly<Partial<Record<HeaderField, string | readonly string[]>>>
+
+const FORMS: readonly Form[] = [
+  {
+    writtenBy: 'client',
     topic: HEADERS.topic,
     partition: HEADERS.partition,
     offset: HEADERS.offset,
@@ -63,7 +66,8 @@ const forms: Readonly<
     stage: HEADERS.stage,
     attempts: HEADERS.attempt,
   },
-  connect: {
+  {
+    writtenBy: 'connect',
     topic: '__connect.errors.topic',
     partition: '__connect.errors.partition',
     offset: '__connect.errors.offset',
@@ -75,7 +79,8 @@ const forms: Readonly<
     taskId: '__connect.errors.task.id',
     className: '__connect.errors.class.name',
   },
-  streams: {
+  {
+    writtenBy: 'streams',
     topic: '__streams.errors.topic',
     partition: '__streams.errors.partition',
     offset: '__streams.errors.offset',
@@ -83,7 +88,8 @@ const forms: Readonly<
     errorMessage: '__streams.errors.message',
     errorStack: '__streams.errors.stacktrace',
   },
-  'share-group': {
+  {
+    writtenBy: 'share-group',
     topic: '__dlq.errors.topic',
     partition: '__dlq.errors.partition',
     offset: '__dlq.errors.offset',
@@ -91,10 +97,38 @@ const forms: Readonly<
     errorMessage: '__dlq.errors.message',
     attempts: '__dlq.errors.delivery.count',
   },
+  // An error handler's DeadLetterPublishingRecoverer, and @RetryableTopic.
+  springForm('kafka_dlt-'),
+  { ...springForm('kafka_'), attempts: 'retry_topic-attempts' },
+]
+
+function springForm(prefix: string): Form {
+  const exception = (name: string): string[] => [
+    `${prefix}exception-${name}`,
+    `${prefix}key-exception-${name}`,
+  ]
+  return {
+    writtenBy: 'spring',
+    topic: `${prefix}original-topic`,
+    partition: `${prefix}original-partition`,
+    offset: `${prefix}original-offset`,
+    timestamp: `${prefix}original-timestamp`,
+    group: 'kafka_dlt-original-consumer-group',
+    // Spring wraps whatever a listener throws, so the cause says more.
+    errorName: [`${prefix}exception-cause-fqcn`, ...exception('fqcn')],
+    errorMessage: exception('message'),
+    errorStack: exception('stacktrace'),
+  }
 }
-const writers = ['client', 'connect', 'streams', 'share-group'] as const
-const writerOf = new Map(
-  writers.flatMap((writer) => Object.values(forms[writer]).map((name) => [name, writer] as const)),
+
+/** Without the group, which has the same header in both forms of Spring. */
+const formByHeader = new Map(
+  FORMS.flatMap((form) => {
+    const { writtenBy: _writer, group: _group, ...names } = form
+    return Object.values(names)
+      .flat()
+      .map((name) => [name, form] as const)
+  }),
 )
 
 type Value = Uint8Array | string | null | undefined
@@ -103,23 +137,11 @@ export type HeadersOfRecord =
   | readonly RecordHeader[]
   | Readonly<Record<string, Value | readonly Value[]>>
 
-function toList(
-  headers: HeadersOfRecord,
-): { readonly key: string; readonly value: string | undefined }[] {
-  const pairs: readonly (readonly [string, Value])[] = isList(headers)
-    ? headers.map(({ key, value }) => [key, value])
-    : Object.entries(headers).flatMap(([key, given]) =>
-        (isList(given) ? given : [given]).map((value) => [key, value] as const),
-      )
-  return pairs.map(([key, value]) => ({
-    key,
-    value:
-      value === null || value === undefined
-        ? undefined
-        : typeof value === 'string'
-          ? value
-          : Buffer.from(value).toString(),
-  }))
+function toList(headers: HeadersOfRecord): readonly { key: string; value: Value }[] {
+  if (isList(headers)) return headers
+  return Object.entries(headers).flatMap(([key, given]) =>
+    (isList(given) ? given : [given]).map((value) => ({ key, value })),
+  )
 }
 
 function isList<T>(
@@ -129,26 +151,28 @@ function isList<T>(
 }
 
 /**
- * Reads the headers of a dead letter of `consumer.run`, Kafka Connect, Kafka Streams or a share
- * group. Returns undefined if the record is not a dead letter. If a record became a dead letter
- * several times, it has several sets of headers, and the last set applies.
+ * Reads the headers of a dead letter of `consumer.run`, Kafka Connect, Kafka Streams, a share group
+ * or Spring for Apache Kafka. Returns undefined if the record is not a dead letter. If a record
+ * became a dead letter several times, it has several sets of headers, and the last set applies.
  */
 export function readDeadLetter(record: {
   readonly headers?: HeadersOfRecord | undefined
 }): DeadLetter | undefined {
   const headers = toList(record.headers ?? [])
-  const writtenBy = writerOf.get(headers.findLast(({ key }) => writerOf.has(key))?.key ?? '')
-  if (writtenBy === undefined) return undefined
-  const form = forms[writtenBy]
-  const text = (field: HeaderField): string | undefined => {
-    const name = form[field]
-    return name === undefined ? undefined : headers.findLast(({ key }) => key === name)?.value
+  const form = formByHeader.get(headers.findLast(({ key }) => formByHeader.has(key))?.key ?? '')
+  if (form === undefined) return undefined
+  const { writtenBy } = form
+  const bytes = (field: HeaderField): Buffer | undefined => {
+    for (const name of [form[field] ?? []].flat()) {
+      const value = headers.findLast(({ key }) => key === name)?.value
+      if (value !== null && value !== undefined) return Buffer.from(value)
+    }
+    return undefined
   }
-  // Streams sets -1 if the record does not come from a topic.
-  const number = (field: HeaderField): number | undefined => {
-    const given = text(field)
-    return given !== undefined && /^\d+$/.test(given) ? Number(given) : undefined
-  }
+  const text = (field: HeaderField): string | undefined => bytes(field)?.toString()
+  const number = (field: HeaderField): number | undefined =>
+    writtenBy === 'spring' ? parseBigEndian(bytes(field)) : parseDecimal(text(field))
+  const attempts = number('attempts')
   return {
     writtenBy,
     topic: text('topic'),
@@ -160,9 +184,15 @@ export function readDeadLetter(record: {
     errorMessage: text('errorMessage'),
     errorStack: text('errorStack'),
     stage: text('stage'),
-    attempts: number('attempts'),
+    // Spring writes the number of the next delivery.
+    attempts: writtenBy === 'spring' && attempts ? attempts - 1 : attempts,
     connector: text('connector'),
     taskId: number('taskId'),
     className: text('className'),
   }
+}
+
+/** Streams sets -1 if the record does not come from a topic. */
+function parseDecimal(text = ''): number | undefined {
+  return /^\d+$/.test(text) ? Number(text) : undefined
 }

@@ -1,6 +1,7 @@
 import type { OutgoingHeader } from '../../producer/records/outgoing-record.ts'
 import type { ConsumerRecord } from '../records/consumer-record.ts'
 import { RecordDeserializationError } from '../records/deserializer.ts'
+import { readDeadLetter } from './dead-letter.ts'
 import { findCause } from './retriable.ts'
 import { HEADERS } from './run-options.ts'
 import type { RecordSink } from './run-options.ts'
@@ -98,8 +99,8 @@ export function failureHeaders(
   record: ConsumerRecord<unknown, unknown>,
   { error, attempt, groupId, notBeforeMs }: FailureDetails,
 ): OutgoingHeader[] {
-  const kept = record.headers.filter((header) => !CHANGING.has(header.key))
-  const isFirst = !kept.some((header) => header.key === HEADERS.topic)
+  const kept: OutgoingHeader[] = record.headers.filter((header) => !CHANGING.has(header.key))
+  if (!kept.some(({ key }) => key === HEADERS.topic)) kept.push(...originHeaders(record))
   // The origin that a record brings along may be that of an earlier life, and masks depend on the
   // topics that it has been in.
   const isNamed = kept.some(
@@ -107,16 +108,9 @@ export function failureHeaders(
       (key === HEADERS.topic || key === HEADERS.errorTopic) && String(value) === record.topic,
   )
   const isRetry = record.header(HEADERS.notBefore) !== undefined
-  const origin = [
-    { key: HEADERS.topic, value: record.topic },
-    { key: HEADERS.partition, value: `${record.partition}` },
-    { key: HEADERS.offset, value: `${record.offset}` },
-    { key: HEADERS.timestamp, value: `${record.timestamp}` },
-  ]
   return [
     ...kept,
-    ...(isFirst ? origin : []),
-    ...(isFirst || isNamed || isRetry ? [] : [{ key: HEADERS.errorTopic, value: record.topic }]),
+    ...(isNamed || isRetry ? [] : [{ key: HEADERS.errorTopic, value: record.topic }]),
     { key: HEADERS.attempt, value: `${attempt}` },
     ...(groupId === undefined ? [] : [{ key: HEADERS.group, value: groupId }]),
     ...errorHeaders(error).map(({ key, value }) => ({
@@ -125,6 +119,15 @@ export function failureHeaders(
     })),
     ...(notBeforeMs === undefined ? [] : [{ key: HEADERS.notBefore, value: `${notBeforeMs}` }]),
   ]
+}
+
+/** A record that Spring has sent to a retry topic comes from the topic that Spring names. */
+function originHeaders(record: ConsumerRecord<unknown, unknown>): OutgoingHeader[] {
+  const earlier = readDeadLetter(record)
+  const origin = earlier?.writtenBy === 'spring' && earlier.topic !== undefined ? earlier : record
+  return (['topic', 'partition', 'offset', 'timestamp'] as const)
+    .filter((field) => origin[field] !== undefined)
+    .map((field) => ({ key: HEADERS[field], value: String(origin[field]) }))
 }
 
 /**

@@ -34,7 +34,7 @@ import * as transactions from './transactions.ts'
  * of the operation) has passed.
  */
 export class Admin {
-  /** The connections and the metadata that this admin uses. */
+  /** @internal In the declarations, it would make two installed copies of Admin incompatible. */
   readonly cluster: Cluster
   readonly #context: AdminContext
   readonly #closed: (() => Promise<void>) | undefined

@@ -14,7 +14,7 @@ const REAL_SERVERS = [
 ]
 
 const node = process.execPath
-const passed = await runSteps([
+const failed = await runSteps([
   ['dependencies', 'npm', ['run', '--silent', 'deps:check']],
   ['format', 'npm', ['run', '--silent', 'format:check']],
   ['lint', 'npx', ['oxlint', '--quiet']],
@@ -44,4 +44,6 @@ const passed = await runSteps([
 ])
 console.log('\n== tests')
 const tests = await run(node, ['scripts/test.ts'])
-process.exitCode = tests === 0 && passed ? 0 : 1
+// Thousands of lines of tests have followed the report of the steps.
+if (failed.length > 0) console.log(`== FAILED before the tests: ${failed.join(', ')}`)
+process.exitCode = tests === 0 && failed.length === 0 ? 0 : 1

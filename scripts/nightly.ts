@@ -53,7 +53,7 @@ if (unknown.length > 0) {
   console.log(JSON.stringify(names))
 } else {
   const chosen = jobs.filter(([name]) => positionals.length === 0 || positionals.includes(name))
-  if (!(await runSteps(chosen))) process.exitCode = 1
+  if ((await runSteps(chosen)).length > 0) process.exitCode = 1
 }
 
 /** Runs Node with these arguments, and with variables such as `NAME=value`. */

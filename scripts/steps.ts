@@ -4,9 +4,9 @@ import { run } from './command.ts'
 export type Step = readonly [name: string, program: string, args: readonly string[]]
 
 /**
- * Runs all steps, also after a failure, and prints how long each took. Returns whether all passed.
+ * Runs all steps, also after a failure, and prints how long each took. Returns those that failed.
  */
-export async function runSteps(steps: readonly Step[]): Promise<boolean> {
+export async function runSteps(steps: readonly Step[]): Promise<string[]> {
   const failed: string[] = []
   const times: string[] = []
   for (const [name, program, args] of steps) {
@@ -20,5 +20,5 @@ export async function runSteps(steps: readonly Step[]): Promise<boolean> {
   }
   console.log(`\n== ${times.join(', ')}`)
   if (failed.length > 0) console.log(`== FAILED: ${failed.join(', ')}; see above`)
-  return failed.length === 0
+  return failed
 }

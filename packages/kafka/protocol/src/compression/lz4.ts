@@ -1,4 +1,5 @@
 import { asBuffer, messageOf } from '@samsa/stdx'
+import { encodeLz4Block } from './block-encoders.ts'
 import { CompressionError } from './compression-error.ts'
 import type { DecompressionBuffer } from './decompression-buffer.ts'
 import { decodeLz4Block } from './lz4-block.ts'
@@ -75,8 +76,9 @@ function compressBlock(block: Uint8Array, target: Uint8Array, level: number): nu
   const codec = systemCodec('lz4Block', level === DEFAULT_LEVEL ? block.length : Infinity)
   if (codec !== undefined) return codec.compress(block, target, level)
   const packed = lz4Module()?.compressSync(asBuffer(block))
+  if (packed === undefined) return encodeLz4Block(block, target)
   // The module puts the uncompressed size, four bytes, before the block.
-  if (packed === undefined || packed.length - 4 > target.length) return 0
+  if (packed.length - 4 > target.length) return 0
   target.set(packed.subarray(4))
   return packed.length - 4
 }

@@ -1,8 +1,7 @@
 /**
  * The prebuilt native codecs, loaded when first needed: a broker decompresses only to check, so
  * most never load them, and each costs memory and start-up time (snappy's and lz4's start threads
- * of their own). Where a platform has none, decoders in JavaScript serve, and compression writes
- * literals only: larger, but valid.
+ * of their own). Where one is not installed, our codecs in JavaScript do its work.
  */
 interface SnappyModule {
   compressSync(input: Uint8Array, options?: { copyOutputData?: boolean }): Buffer

@@ -1,4 +1,5 @@
 import { messageOf } from '@samsa/stdx'
+import { encodeSnappyBlock } from './block-encoders.ts'
 import { CompressionError } from './compression-error.ts'
 import type { DecompressionBuffer } from './decompression-buffer.ts'
 import { snappyModule } from './native.ts'
@@ -148,26 +149,8 @@ const COPIED = { copyOutputData: true }
 function compressBlock(bytes: Uint8Array, target: Buffer): number {
   const length = systemCodec('snappyBlock', bytes.length)?.compress(bytes, target, 0) ?? 0
   if (length > 0) return length
-  const block = snappyModule()?.compressSync(bytes, COPIED) ?? literalBlock(bytes)
+  const block = snappyModule()?.compressSync(bytes, COPIED)
+  if (block === undefined) return encodeSnappyBlock(bytes, target)
   target.set(block)
   return block.length
-}
-
-/**
- * A valid block without any compression; at most 32 KiB, so the length takes three bytes and the
- * tag two more.
- */
-function literalBlock(bytes: Uint8Array): Buffer {
-  const size = bytes.length
-  const preamble =
-    size < 0x80
-      ? [size]
-      : size < 0x4000
-        ? [(size & 0x7f) | 0x80, size >>> 7]
-        : [(size & 0x7f) | 0x80, ((size >>> 7) & 0x7f) | 0x80, size >>> 14]
-  if (size === 0) return Buffer.from(preamble)
-  return Buffer.concat([
-    Buffer.from([...preamble, 61 << 2, (size - 1) & 0xff, (size - 1) >>> 8]),
-    bytes,
-  ])
 }

@@ -1,4 +1,12 @@
 import type { Clock, Timer } from '@samsa/ports'
+import {
+  clearImmediate,
+  clearTimeout,
+  Date,
+  performance,
+  setImmediate,
+  setTimeout,
+} from './real-timers.ts'
 
 /** The longest delay of setTimeout, 2^31 - 1 ms. Longer delays use several timeouts. */
 const LONGEST_LEG_MS = 0x7fff_ffff

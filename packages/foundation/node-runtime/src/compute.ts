@@ -4,6 +4,7 @@ import type { Compute } from '@samsa/ports'
 import { asError } from '@samsa/stdx'
 
 import type { ComputeReply, ComputeRequest } from './compute-message.ts'
+import { clearTimeout, setTimeout } from './real-timers.ts'
 
 interface Task {
   readonly request: ComputeRequest

@@ -13,6 +13,7 @@ import { keepTime } from './clock.ts'
 import { FileSender } from './file-sender.ts'
 import { networkError } from './network-error.ts'
 import { systemSendFile } from './system-sendfile.ts'
+import { nextTick } from './real-timers.ts'
 
 /**
  * Up to this size the writes of a turn are copied together, which is cheaper than a gathered write
@@ -156,7 +157,7 @@ export class NodeConnection implements Connection {
     if (this.#queuedBytes >= FLUSH_BYTES) this.#flush()
     else if (!this.#flushScheduled) {
       this.#flushScheduled = true
-      process.nextTick(flushLater, this)
+      nextTick(flushLater, this)
     }
   }
 

@@ -6,6 +6,7 @@ import type { FileRange, OutgoingBytes } from '@samsa/ports'
 import { nodeMemory } from './memory.ts'
 import { descriptorOf } from './read-buffer.ts'
 import { systemSendFile } from './system-sendfile.ts'
+import { nextTick, performance, setImmediate } from './real-timers.ts'
 
 /**
  * The size of a piece that is written normally when the socket is full. Its completion shows that
@@ -98,7 +99,7 @@ export class FileSender {
     // A current read still uses the piece.
     if (this.#piece !== undefined && !this.#isReading) putAway(this.#piece)
     this.#piece = undefined
-    process.nextTick(done)
+    nextTick(done)
   }
 
   readonly #continue = (): void => {

@@ -18,6 +18,7 @@ import { networkError } from './network-error.ts'
 import { sharedRead, withSharedRead } from './read-buffer.ts'
 import { AcceptedTlsConnection } from './tls/accepted-tls-connection.ts'
 import { NodeTlsContext } from './tls/tls-context.ts'
+import { nextTick, setImmediate } from './real-timers.ts'
 
 /**
  * How sockets are read: `shared` uses one buffer (see read-buffer.ts), `plain` uses Node's `'data'`
@@ -31,7 +32,7 @@ export function createNodeNetwork(readMode: ReadMode = 'shared'): Network {
     listen: (address, handlers) => listen(address, handlers, readMode),
     connect: connectTo,
     lookUp: (host, found) =>
-      isIP(host) === 0 ? nodeNames.lookUp(host, found) : process.nextTick(found, [host]),
+      isIP(host) === 0 ? nodeNames.lookUp(host, found) : nextTick(found, [host]),
     tlsContext: (settings) => new NodeTlsContext(settings),
   }
 }
@@ -146,7 +147,7 @@ function connectTo(address: RemoteAddress, handler: ConnectionHandler): NodeConn
     stopDialing = nodeNames.dial(host, {
       resolving: (isResolving) => handler.resolving?.(isResolving),
       // The socket may have no listener for errors yet.
-      connect: (addresses) => process.nextTick(passAddresses, addresses, all, found),
+      connect: (addresses) => nextTick(passAddresses, addresses, all, found),
       fail: (error) => socket.destroy(error),
     })
   }

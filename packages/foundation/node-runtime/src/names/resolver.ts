@@ -16,6 +16,7 @@ import { systemCode } from '../disk/disk-error.ts'
 import { networkError } from '../network-error.ts'
 import { queryDns } from './dns-query.ts'
 import { planLookup } from './resolver-files.ts'
+import { nextTick } from '../real-timers.ts'
 
 /** The variables with which a process changes what the C library does. */
 const RESOLVER_VARIABLES = ['LOCALDOMAIN', 'RES_OPTIONS', 'HOSTALIASES']
@@ -31,7 +32,7 @@ export const nodeNames = new NameCache(nodeClock, (host, done) => {
 export const lookUpCached: LookupFunction = (host, { all }, found) => {
   const stop = nodeNames.dial(host, {
     connect: (addresses) =>
-      process.nextTick(() => {
+      nextTick(() => {
         stop()
         passAddresses(addresses, all, found)
       }),

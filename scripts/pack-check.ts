@@ -4,7 +4,15 @@
 // docs/develop/recipes.md must work as the pages say. Needs the npm registry. `--short` is for
 // every change: one Node, no test runners, no pages.
 import { execFileSync, spawnSync } from 'node:child_process'
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 
@@ -33,6 +41,8 @@ const COMPILERS = [
   },
   { version: '7.0.2', settings: ['node16 node16', 'nodenext nodenext', 'bundler esnext'] },
 ]
+/** Of all files that `npm install` brings with the package. */
+const MAX_INSTALLED_BYTES: Readonly<Record<string, number>> = { '@samsa/client': 4e6, samsa: 50e6 }
 const LIMIT_MS = 600_000
 
 const isShort = process.argv.includes('--short')
@@ -71,6 +81,8 @@ function checkAlone(
   const oldest = Number.parseInt(needed)
   const project = newProject(`alone-${fileName}`)
   run(project, 'npm', ...INSTALL, ...tarballs(fileName))
+  checkSize(name, project)
+  if (name === 'samsa') checkOptionalFeature(project)
   for (const [file, text] of Object.entries(loadingPrograms(name)))
     writeFileSync(join(project, file), text)
   const programs = [
@@ -101,6 +113,27 @@ function checkAlone(
     }
     console.log(`${name} ${isOld ? 'refuses' : 'runs on'} Node ${version}`)
   }
+}
+
+function checkSize(name: string, project: string): void {
+  const bytes = readdirSync(join(project, 'node_modules'), { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .reduce((sum, file) => sum + statSync(join(file.parentPath, file.name)).size, 0)
+  console.log(`${name} installs ${(bytes / 1e6).toFixed(1)} MB`)
+  const maxBytes = MAX_INSTALLED_BYTES[name] ?? Infinity
+  if (bytes > maxBytes) throw new Error(`${name} may install only ${maxBytes / 1e6} MB`)
+}
+
+/** SQL fails with the command that installs it, and works after that command. */
+function checkOptionalFeature(project: string): void {
+  const query = ['node_modules/.bin/samsa', 'sql', 'select 6 * 7']
+  const options = { cwd: project, encoding: 'utf8', timeout: LIMIT_MS } as const
+  const { stderr } = spawnSync(process.execPath, query, options)
+  const packages = /npm install (.+)/.exec(stderr)?.[1]
+  if (packages === undefined) throw new Error(`samsa sql without DuckDB prints ${stderr}`)
+  run(project, 'npm', ...INSTALL, ...packages.split(' '))
+  const output = execFileSync(process.execPath, query, options)
+  if (!output.includes('42')) throw new Error(`samsa sql prints ${output}`)
 }
 
 /**

@@ -21,7 +21,7 @@ const OWN_NODES = {
     console-secured console-connects connect-security delays-secured lag-alerts
   `,
   'it tests something else, and its broker is that of @samsa/testing':
-    'cdc-postgresql-short copy-types-* copy-samples copy-verify connect-registry console-ldap mirror-guide',
+    'cdc-postgresql-short copy-types-* copy-samples copy-verify connect-registry console-ldap mirror-guide toolchains',
 }
 
 export const NOT_ON_KAFKA: Exclusions = {

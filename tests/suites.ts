@@ -19,6 +19,7 @@ import { client } from './ecosystem/client/client.ts'
 import { clientGroups } from './ecosystem/client/client-groups.ts'
 import { clientLeaders } from './ecosystem/client/client-leaders.ts'
 import { clientPartitioners } from './ecosystem/client/client-partitioners.ts'
+import { toolchains } from './ecosystem/client/toolchains.ts'
 import { clientSoak } from './ecosystem/client/client-soak.ts'
 import { franzGoTests } from './ecosystem/client-tests/franz-go.ts'
 import { kafkaGoTests } from './ecosystem/client-tests/kafka-go.ts'
@@ -137,6 +138,7 @@ export const suites: readonly Suite[] = [
   clientLeaders,
   clientPartitioners,
   clientSoak,
+  toolchains,
   ...mixedClusterSuites,
   rollingRestart,
   chaosSmoke,

@@ -1,10 +1,13 @@
 import { existsSync } from 'node:fs'
 
 import { rolldown } from 'rolldown'
-import type { InputOptions, OutputOptions, Plugin } from 'rolldown'
+import type { InputOptions, OutputChunk, OutputOptions, Plugin } from 'rolldown'
 
 import { root } from '../command.ts'
-import { CONNECT, isConnectPlugin } from './manifest.ts'
+import { INLINED, KEYSTORES, lazyKeystores, writeNotices } from './inlined-packages.ts'
+import { CONNECT, foreignDependencies, isConnectPlugin } from './manifest.ts'
+import { isOptionalFeature, optionalFeatures } from './optional-features.ts'
+import { portableCode } from './portable-code.ts'
 import { hostModules, WorkerModules } from './worker-modules.ts'
 import { packageFolder } from '../workspace.ts'
 
@@ -35,27 +38,42 @@ export async function bundle(folder: string, target: string, banner: string): Pr
   const source = `${root}${packageFolder(folder)}/src`
   const entries = ['index', 'main'].filter((name) => existsSync(`${source}/${name}.ts`))
   const isLibrary = !entries.includes('main') && !isConnectPlugin(folder)
-  const external = (id: string): boolean =>
-    isForeign(id) || (id === CONNECT && isConnectPlugin(folder))
+  const external = (id: string): boolean => {
+    if (INLINED.has(id) || isOptionalFeature(folder, id)) return false
+    return isForeign(id) || (id === CONNECT && isConnectPlugin(folder))
+  }
   const workerModules = new WorkerModules()
-  const plugins = [hostModules, workerModules.plugin, sharedClasses]
+  const features = optionalFeatures(folder, foreignDependencies())
+  const plugins = [hostModules, workerModules.plugin, sharedClasses, lazyKeystores, features]
   const input = Object.fromEntries(
     entries.map((name) => [name, `${isLibrary ? LIBRARY : ''}${source}/${name}.ts`]),
   )
   const intro: OutputOptions['intro'] = (chunk) => (entries.includes(chunk.name) ? banner : '')
-  let code = await write(
+  const chunks = await write(
     { input, plugins, external },
     { dir: target, chunkFileNames: '[name].js', intro },
   )
-  for (const [file, entry] of workerModules.entries())
-    code += await write({ input: entry, plugins, external }, { file: `${target}/${file}` })
+  for (const [file, entry] of workerModules.entries()) {
+    const output = { file: `${target}/${file}`, codeSplitting: false }
+    chunks.push(...(await write({ input: entry, plugins, external }, output)))
+  }
   workerModules.writeJobFiles(target)
+  const code = chunks.map((chunk) => chunk.code).join('\n')
+  if (code.includes(KEYSTORES.file))
+    chunks.push(
+      ...(await write({ input: KEYSTORES.entry }, { file: `${target}/${KEYSTORES.file}` })),
+    )
+  writeNotices(
+    chunks.flatMap(({ moduleIds }) => moduleIds),
+    target,
+  )
   return code
 }
 
-async function write(input: InputOptions, output: OutputOptions): Promise<string> {
+async function write(input: InputOptions, output: OutputOptions): Promise<OutputChunk[]> {
   const build = await rolldown({
     ...input,
+    plugins: [input.plugins, portableCode],
     platform: 'node',
     // Newer syntax is written in that of the oldest Node.
     transform: { target: 'node22' },
@@ -63,7 +81,8 @@ async function write(input: InputOptions, output: OutputOptions): Promise<string
       throw new Error(`${level} of the bundler: ${log.message}`)
     },
   })
-  const written = await build.write({ ...output, format: 'cjs', sourcemap: true })
+  // The docstrings are in the declarations.
+  const written = await build.write({ ...output, format: 'cjs', comments: { jsdoc: false } })
   await build.close()
-  return written.output.map((file) => (file.type === 'chunk' ? file.code : '')).join('\n')
+  return written.output.filter((file) => file.type === 'chunk')
 }

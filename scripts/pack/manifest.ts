@@ -3,6 +3,8 @@ import { readFileSync } from 'node:fs'
 
 import { root } from '../command.ts'
 import { packageFolder, packageFolders } from '../workspace.ts'
+import { INLINED } from './inlined-packages.ts'
+import { isOptionalFeature } from './optional-features.ts'
 
 export interface Manifest {
   readonly name: string
@@ -49,6 +51,8 @@ const ACCELERATORS: ReadonlySet<string> = new Set(['@node-rs/crc32', 'lz4-napi',
  * npm warn.
  */
 const PEERS: Readonly<Record<string, string>> = { '@opentelemetry/api': '^1.0.0', koffi: '^3.0.0' }
+/** Optional peers of the two clients, whose size they would double. */
+const NOT_IN_CLIENTS: ReadonlySet<string> = new Set(['@types/node', 'snappy'])
 
 export function readManifest(folder: string): Manifest {
   const manifest: Manifest = JSON.parse(
@@ -77,24 +81,23 @@ export function publishedManifest(
   bin: Readonly<Record<string, string>>,
 ): object {
   const { name, version, license, peerDependencies } = readManifest(publication.folder)
-  const used = Object.entries(foreignDependencies()).filter(
-    ([dependency]) => code.includes(`"${dependency}"`) || code.includes(`("${dependency}/`),
-  )
-  // A package that brings the SDK needs the API of that SDK, whichever version the program has.
-  const hasSdk = used.some(([dependency]) => dependency === '@opentelemetry/sdk-trace')
-  // Few tests need a broker that tiers to S3, and Amazon's SDK is larger than all the rest.
-  const optional: typeof PEERS =
-    publication.folder === 'testing' ? { ...PEERS, '@aws-sdk/client-s3': '^3.0.0' } : PEERS
-  const isPeer = (dependency: string): boolean =>
-    dependency in optional && !(hasSdk && dependency === '@opentelemetry/api')
-  const peers = used
-    .filter(([dependency]) => isPeer(dependency))
-    .map(([dependency]) => [dependency, optional[dependency]])
+  const used = Object.entries(foreignDependencies())
+    .filter(([dependency]) => code.includes(`"${dependency}"`) || code.includes(`("${dependency}/`))
+    .filter(([dependency]) => !INLINED.has(dependency))
+    .map(([dependency, wanted]): [string, string] => [
+      dependency,
+      PEERS[dependency] ?? `^${wanted}`,
+    ])
+    .concat(Object.entries(TYPES))
+  const isClient = ['client', 'kafkajs'].includes(publication.folder)
+  const isPeer = (dependency: string): boolean => {
+    if (isClient && NOT_IN_CLIENTS.has(dependency)) return true
+    return dependency in PEERS || isOptionalFeature(publication.folder, dependency)
+  }
+  const peers = used.filter(([dependency]) => isPeer(dependency))
   if (isConnectPlugin(publication.folder)) peers.push([CONNECT, `^${version}`])
   if (code.includes(`("${TESTING}")`)) peers.push([TESTING, `^${version}`])
-  const others = used
-    .filter(([dependency]) => !isPeer(dependency))
-    .map(([dependency, wanted]) => [dependency, `^${wanted}`])
+  const others = used.filter(([dependency]) => !isPeer(dependency))
   const isOptional = ([dependency = '']: readonly (string | undefined)[]): boolean =>
     ACCELERATORS.has(dependency)
   const hasCommands = Object.keys(bin).length > 0
@@ -115,7 +118,7 @@ export function publishedManifest(
     },
     ...(hasCommands ? { bin } : {}),
     files: hasCommands ? ['dist', 'bin'] : ['dist'],
-    dependencies: { ...Object.fromEntries(others.filter((other) => !isOptional(other))), ...TYPES },
+    dependencies: Object.fromEntries(others.filter((other) => !isOptional(other))),
     optionalDependencies: Object.fromEntries(others.filter(isOptional)),
     peerDependencies: { ...peerDependencies, ...Object.fromEntries(peers) },
     peerDependenciesMeta: Object.fromEntries(
@@ -145,7 +148,7 @@ function origin(folder: string): object {
 }
 
 /** The third-party dependencies of our packages, with versions. */
-function foreignDependencies(): Record<string, string> {
+export function foreignDependencies(): Record<string, string> {
   const manifests = [...packageFolders.keys()].map(readManifest)
   const all = manifests.flatMap(({ dependencies, optionalDependencies }) =>
     Object.entries({ ...dependencies, ...optionalDependencies }),

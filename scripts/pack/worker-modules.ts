@@ -58,7 +58,6 @@ export class WorkerModules {
           ;(isJob ? this.#jobs : this.#workers).add(module)
           return `new URL('./${isJob ? jobFile(module) : workerFile(module)}', import.meta.url).href`
         })
-        // Line numbers do not change, so source maps stay correct.
         return { code: changed, map: null }
       },
     },

@@ -13,8 +13,9 @@ import { eventually } from '../../tests/harness/eventually.ts'
 import { freePort } from '../../tests/harness/nodes.ts'
 import { root } from '../command.ts'
 import { loadingPrograms } from '../pack/loading.ts'
-import { CONNECT, isConnectPlugin, readManifest } from '../pack/manifest.ts'
+import { CONNECT, foreignDependencies, isConnectPlugin, readManifest } from '../pack/manifest.ts'
 import type { Manifest, Publication } from '../pack/manifest.ts'
+import { featurePackages } from '../pack/optional-features.ts'
 import type { PackageManager } from './package-managers.ts'
 import type { PassedSteps } from './passed-steps.ts'
 
@@ -227,6 +228,7 @@ async function useCommand(
       ),
       /userid/,
     )
+    await project.run(manager.add, ...featurePackages('SQL', foreignDependencies()))
     const query = 'select upper(_value) as word from words'
     assert.match(
       await project.run(samsa, 'sql', query, '--bootstrap-server', String(project.env['KAFKA'])),

@@ -33,12 +33,7 @@ export function tracingApi(): Api | undefined {
   if (typeof registry !== 'object' || registry === null || !('trace' in registry)) return undefined
   if (api !== undefined || isLoading) return api
   isLoading = true
-  import('@opentelemetry/api').then(
-    (loaded) => {
-      api = loaded
-    },
-    () => undefined,
-  )
+  void loadTracing()
   return undefined
 }
 
@@ -55,7 +50,12 @@ export function isTracingPending(): boolean {
 
 /** Loads the OpenTelemetry API if an SDK is registered, so that the first record is traced too. */
 export async function loadTracing(): Promise<void> {
-  if (isTracingPending()) api = await import('@opentelemetry/api').catch(() => undefined)
+  if (!isTracingPending()) return
+  try {
+    api = await import('@opentelemetry/api')
+  } catch {
+    // The package is optional. Bundlers know that by the `try`, and not by `.catch()`.
+  }
 }
 
 /** Whether there is a trace provider or a subscriber of `samsa:client:send`. */

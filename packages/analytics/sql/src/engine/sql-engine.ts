@@ -1,9 +1,7 @@
 // The main module of a query's process.
 import { rmSync } from 'node:fs'
 import { messageOf } from '@samsa/stdx'
-import { follow } from './follow.ts'
 import { host } from './host.ts'
-import { Query } from './prepared-query.ts'
 
 const MEMORY_CHECK_MS = 20
 /** An error can quote a value of any size. */
@@ -28,6 +26,9 @@ function finish(outcome: { readonly error: string } | { readonly records: number
 }
 
 async function run(): Promise<number> {
+  // Loaded here, so that a missing DuckDB is an error of the query.
+  const { Query } = await import('./prepared-query.ts')
+  const { follow } = await import('./follow.ts')
   const query = await Query.open(sql, { memoryMiB: 1024, ...options }, folder)
   if (options.followIntervalMs === undefined) await query.print()
   else await follow(query, options.followIntervalMs)

@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs'
 import { pathToFileURL } from 'node:url'
 import { Worker } from 'node:worker_threads'
 
@@ -56,7 +57,12 @@ export class WorkerThread implements ThreadHandle {
       metrics: [],
       hosts: [],
     }
-    this.#worker = new Worker(new URL(import.meta.resolve('./stream-worker.ts')), {
+    const entry = new URL(import.meta.resolve('./stream-worker.ts'))
+    if (!existsSync(entry))
+      throw new StreamsError(
+        'Worker threads need the files of @samsa/streams, which a bundle lacks: mark the package as external in your bundler, or leave out topology.module',
+      )
+    this.#worker = new Worker(entry, {
       workerData: { samsaStreamThread: workerData },
       name,
     })

@@ -1,0 +1,28 @@
+import { globSync, mkdirSync, mkdtempDisposableSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { repositoryDir } from './artifacts.ts'
+import { mustRun } from './children.ts'
+
+const timeoutMs = 600_000
+
+/**
+ * A temporary project that has installed the tarballs of `ours` (names of folders), and the
+ * packages `others`. No node_modules is visible from the folder above it, which is temporary too.
+ */
+export async function createPackedProject(
+  ours: readonly string[],
+  others: readonly string[],
+): Promise<Disposable & { readonly path: string }> {
+  using cleanup = new DisposableStack()
+  const folder = cleanup.use(mkdtempDisposableSync(join(tmpdir(), 'samsa-packed-')))
+  const [packed, path] = [join(folder.path, 'packed'), join(folder.path, 'project')]
+  const pack = [join(repositoryDir, 'scripts/pack.ts'), '--out', packed, ...ours]
+  await mustRun(process.execPath, pack, { timeoutMs })
+  mkdirSync(path)
+  writeFileSync(join(path, 'package.json'), '{ "private": true }')
+  const install = ['install', '--ignore-scripts', '--no-audit', '--no-fund', '--prefer-offline']
+  const packages = [...globSync(`${packed}/*.tgz`), ...others]
+  await mustRun('npm', [...install, ...packages], { cwd: path, timeoutMs })
+  return Object.assign(cleanup.move(), { path })
+}

@@ -1,0 +1,3 @@
+import { runJob } from './job.mjs'
+
+runJob().then(console.log)

@@ -1,0 +1,10 @@
+// For Jest and Vitest. The timers are faked before or after the libraries are loaded.
+const runner = globalThis.vi ?? import.meta.jest
+
+test('the job runs while time stands still', async () => {
+  const isBefore = process.env.JOB.endsWith('before')
+  if (isBefore) runner.useFakeTimers()
+  const { runJob } = await import('./job.mjs')
+  if (!isBefore) runner.useFakeTimers()
+  expect(await runJob()).toBe('LAMP 1')
+}, 90_000)

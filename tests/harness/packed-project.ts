@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { repositoryDir } from './artifacts.ts'
 import { mustRun } from './children.ts'
 
-const timeoutMs = 600_000
+const TIMEOUT_MS = 600_000
 
 /**
  * A temporary project that has installed the tarballs of `ours` (names of folders), and the
@@ -18,11 +18,11 @@ export async function createPackedProject(
   const folder = cleanup.use(mkdtempDisposableSync(join(tmpdir(), 'samsa-packed-')))
   const [packed, path] = [join(folder.path, 'packed'), join(folder.path, 'project')]
   const pack = [join(repositoryDir, 'scripts/pack.ts'), '--out', packed, ...ours]
-  await mustRun(process.execPath, pack, { timeoutMs })
+  await mustRun(process.execPath, pack, { timeoutMs: TIMEOUT_MS })
   mkdirSync(path)
   writeFileSync(join(path, 'package.json'), '{ "private": true }')
   const install = ['install', '--ignore-scripts', '--no-audit', '--no-fund', '--prefer-offline']
   const packages = [...globSync(`${packed}/*.tgz`), ...others]
-  await mustRun('npm', [...install, ...packages], { cwd: path, timeoutMs })
+  await mustRun('npm', [...install, ...packages], { cwd: path, timeoutMs: TIMEOUT_MS })
   return Object.assign(cleanup.move(), { path })
 }

@@ -26,7 +26,9 @@ export async function runJob() {
     await app.template.send({ topic: loud, key: value.toUpperCase(), value: 1 })
   })
   const counted = new Promise((resolve) =>
-    app.listen({ topics: counts, groupId: counts }, ({ key, value }) => resolve(`${key} ${value}`)),
+    app.listen({ topics: counts, groupId: counts }, ({ key, value }) =>
+      resolve([key, value].join(' ')),
+    ),
   )
   await app.start()
 

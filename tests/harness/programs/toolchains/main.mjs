@@ -1,3 +1,3 @@
 import { runJob } from './job.mjs'
 
-runJob().then(console.log)
+void runJob().then(console.log)

@@ -17,7 +17,7 @@ const LOADERS = {
   cjs: (name: string) => `const { Kafka } = require('${name}')`,
   mjs: (name: string) => `import { Kafka } from '${name}'`,
 }
-const REPORT = '.then(() => { console.log(performance.now()); process.exit() })'
+const REPORT = '.then(() => { console.log(process.uptime() * 1000); process.exit() })'
 
 using project = await createPackedProject(['client'], ['kafkajs@2.2.4'])
 await using kafka = await startKafka({ topics: ['first'] })

@@ -4,6 +4,7 @@ import { rolldown } from 'rolldown'
 import type { InputOptions, OutputChunk, OutputOptions, Plugin } from 'rolldown'
 
 import { root } from '../command.ts'
+import { fastLoading } from './fast-loading.ts'
 import { INLINED, KEYSTORES, lazyKeystores, writeNotices } from './inlined-packages.ts'
 import { CONNECT, foreignDependencies, isConnectPlugin } from './manifest.ts'
 import { isOptionalFeature, optionalFeatures } from './optional-features.ts'
@@ -73,7 +74,7 @@ export async function bundle(folder: string, target: string, banner: string): Pr
 async function write(input: InputOptions, output: OutputOptions): Promise<OutputChunk[]> {
   const build = await rolldown({
     ...input,
-    plugins: [input.plugins, portableCode],
+    plugins: [input.plugins, fastLoading, portableCode],
     platform: 'node',
     // Newer syntax is written in that of the oldest Node.
     transform: { target: 'node22' },

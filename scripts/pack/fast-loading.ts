@@ -1,0 +1,44 @@
+// Loading the client is half of the time until a short program has sent its first record. Measure
+// changes with bench/src/first-record.ts.
+import { pathToFileURL } from 'node:url'
+import { isDeepStrictEqual } from 'node:util'
+
+import type { Plugin } from 'rolldown'
+
+/** Modules of Node that take milliseconds to load, and that many programs never call. */
+const RARE_MODULE =
+  /^let (\w+) = (require\("node:(?:zlib|worker_threads|dns|dns\/promises|os)"\));$/gm
+
+export const fastLoading: Plugin = {
+  name: 'fast loading',
+  // The protocol's messages are data, and V8 parses JSON much faster than object literals.
+  load: {
+    filter: { id: /\/protocol\/src\/messages\/\d+-[\w-]+\.ts$/ },
+    async handler(id) {
+      const exported = Object.entries(await import(pathToFileURL(id).href))
+      if (!isDeepStrictEqual(exported, JSON.parse(JSON.stringify(exported)))) return undefined
+      const literal = (value: unknown): string => JSON.stringify(JSON.stringify(value))
+      return exported
+        .map(
+          ([name, value]) => `export const ${name} = /*@__PURE__*/ JSON.parse(${literal(value)})`,
+        )
+        .join('\n')
+    },
+  },
+  // One character beyond ASCII makes V8 hold the whole file in UTF-16.
+  generateBundle(_options, files) {
+    for (const file of Object.values(files))
+      if (file.type === 'chunk') file.code = file.code.replaceAll('…', '\\u2026')
+  },
+  renderChunk: loadAtFirstUse,
+}
+
+function loadAtFirstUse(code: string): string {
+  for (const [declaration, name = '', load] of code.matchAll(RARE_MODULE)) {
+    const lazy = code.replace(declaration, `let ${name};`)
+    const uses = lazy.match(new RegExp(`\\b${name}\\b(?!\\.)`, 'g'))
+    // Apart from its declaration, the module must only be used for its members.
+    if (uses?.length === 1) code = lazy.replaceAll(`${name}.`, `(${name} ??= ${load}).`)
+  }
+  return code
+}

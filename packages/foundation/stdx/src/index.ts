@@ -65,6 +65,7 @@ export { isPlainObject, parseJson, printJson } from './exact-json.ts'
 export {
   hasInexactNumbers,
   isRoundedByDouble,
+  isInvalidDate,
   KEPT,
   MAX_JSON_DIGITS,
   parseExactJson,

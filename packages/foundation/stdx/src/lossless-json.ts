@@ -136,8 +136,8 @@ function findKeptDigits(holder: object, key: string, value: number): string | un
 
 /**
  * `JSON.stringify` with bigints, and with the digits that {@link parseExactJson} has kept. Throws a
- * TypeError for NaN, infinities, Maps and Sets, which would become null and {}. `isPlain` saves a
- * pass over a value that is known to have none of all these.
+ * TypeError for NaN, infinities, invalid Dates, Maps and Sets, which would become null and {}.
+ * `isPlain` saves a pass over a value that is known to have none of all these.
  */
 export function stringifyExactJson(
   value: unknown,
@@ -182,10 +182,22 @@ function replace(this: object, key: string, value: unknown): unknown {
   if (typeof value === 'bigint') return json.rawJSON(String(value))
   const digits = typeof value === 'number' ? findKeptDigits(this, key, value) : undefined
   if (digits !== undefined) return json.rawJSON(digits)
-  const isLost = typeof value === 'number' ? !Number.isFinite(value) : isCollection(value)
-  if (!isLost) return value
-  const shown = typeof value === 'number' ? value : 'a Map or Set'
+  // A replacer gets the result of `toJSON`.
+  const shown = describeLost(value ?? (this as Members)[key])
+  if (shown === undefined) return value
   throw new TypeError(`JSON cannot represent ${shown}${key && ` in "${key}"`}; convert it first`)
+}
+
+/** Undefined if JSON can hold the value. */
+function describeLost(value: unknown): string | undefined {
+  if (typeof value === 'number') return Number.isFinite(value) ? undefined : String(value)
+  if (isInvalidDate(value)) return 'an invalid Date'
+  return isCollection(value) ? 'a Map or Set' : undefined
+}
+
+/** Whether it is a Date without a time, which `JSON.stringify` writes as null. */
+export function isInvalidDate(value: unknown): boolean {
+  return value instanceof Date && Number.isNaN(value.getTime())
 }
 
 const isCollection = (value: unknown): boolean => value instanceof Map || value instanceof Set
@@ -194,7 +206,7 @@ const isCollection = (value: unknown): boolean => value instanceof Map || value 
 function needsNoReplacer(value: unknown, depth: number): boolean {
   if (typeof value === 'number') return Number.isFinite(value)
   if (typeof value !== 'object') return typeof value !== 'bigint'
-  if (value === null || value instanceof Date) return true
+  if (value === null || value instanceof Date) return !isInvalidDate(value)
   const members = value as Members
   if (depth > MAX_PLAIN_DEPTH || members[KEPT] !== undefined) return false
   if (Array.isArray(value)) return value.every((item) => needsNoReplacer(item, depth + 1))

@@ -1,5 +1,5 @@
 // Copies, orders and converts trees of plain objects and arrays.
-import { KEPT, withKeptOf } from '../lossless-json.ts'
+import { isInvalidDate, KEPT, withKeptOf } from '../lossless-json.ts'
 
 export type Path = readonly (string | number)[]
 export type Properties = Record<string, unknown>
@@ -151,6 +151,7 @@ export function toJsonForm(value: unknown, style?: JsonStyle): unknown {
   if (typeof value !== 'object' || value === null) return value
   const visit = (member: unknown): unknown => toJsonForm(member, style)
   if (Array.isArray(value)) return withKeptOf(value, value.map(visit))
+  if (isInvalidDate(value)) return value
   if (value instanceof Date && style === 'number') return value.getTime()
   if (hasToJson(value)) return visit(value.toJSON())
   if (value instanceof Map && style === 'number') return visit(Object.fromEntries(value))

@@ -61,6 +61,7 @@ test('values are written and read as by JSON.stringify and JSON.parse, and valid
     )
   }
   assert.throws(() => compileEncoder(schema).encode({ a: NaN }), /\$\.a: expected a finite number/)
+  assert.throws(() => compileEncoder(schema).encode({ a: new Date(NaN) }), /\$\.a: .*invalid Date/)
   assert.throws(() => compileEncoder(schema).encode({ count: 0.5 }), /\$\.count: must be integer/)
   assert.throws(
     () => compileDecoder(schema)(Buffer.from('{"count":0.5}'), 0),

@@ -4,6 +4,7 @@ import {
   checkJsonSize,
   DecodeLimitError,
   hasInexactNumbers,
+  isInvalidDate,
   KEPT,
   MAX_JSON_DIGITS,
   messageOf,
@@ -43,7 +44,8 @@ function checkJson(value: unknown, bigints: boolean, depth: number): boolean {
   if (typeof value !== 'object') return typeof value === 'string' || typeof value === 'boolean'
   if (value === null) return true
   const members = value as Record<string, unknown>
-  if (typeof members['toJSON'] === 'function') return false
+  if (typeof members['toJSON'] === 'function')
+    return isInvalidDate(value) && expected('a JSON value', value)
   if (depth >= MAX_DEPTH)
     fail(`the value contains itself or is nested more than ${MAX_DEPTH} levels deep`)
   let isPlain = (Array.isArray(value) || value.constructor === Object) && !(KEPT in value)

@@ -303,3 +303,16 @@ test('the maps of a key are ordered also within a named branch', () => {
   const named = order({ a: unionBranch('map', { y: 1, x: 2 }) })
   assert.deepEqual(encode(schema, named), encode(schema, { a: { x: 2, y: 1 } }))
 })
+
+test('a decimal and a string are read as each other by their digits', () => {
+  const text = oneField('string')
+  const big = { type: 'bytes', logicalType: 'big-decimal' }
+  for (const amount of [decimal(2), ['null', decimal(2)], big].map(oneField)) {
+    for (const a of ['0.65', '-19.90']) {
+      assert.deepEqual(decode(amount, encode(amount, { a }), text), { a })
+      assert.deepEqual(decode(text, encode(text, { a }), amount), { a })
+    }
+    assertRejected(() => decode(text, encode(text, { a: 'free' }), amount), /^\$\.a: /)
+  }
+  assertRejected(() => decode(text, encode(text, { a: '0.655' }), oneField(decimal(2))), /2 digits/)
+})

@@ -10,9 +10,14 @@ const losses: readonly (readonly [plugin: string, error: RegExp, reason: string]
   ['Json', /more than one JSON value/, 'no JSON follows the value'],
   ['String', /are not text in|has no character/, 'a string must fit its encoding'],
   ['Cast', /does not fit the type|neither true nor false/, 'a cast must fit its type'],
-  ['TimestampConverter', /is no value for|ignores the offset/, 'a time must fit its format'],
+  [
+    'TimestampConverter',
+    /is no value for|format ignores the|below a millisecond/,
+    'a time must fit its format',
+  ],
   ['TimestampConverter', /does not fit the type int64/, 'a time must fit 64 bits'],
   ['Flatten', /Two fields/, 'names stay distinct'],
+  ['ReplaceField', /is nested/, 'a nested field is not missed'],
   ['ReplaceField', /Two fields/, 'names stay distinct'],
 ]
 
@@ -31,6 +36,8 @@ export function explainDifference(given: DataCase, ours: Result): string | undef
   if (kind === 'header-write' && hasDefault && input.includes('null')) return 'null stays null'
   const writesText = kind === 'header-write' || /string/.test(config['spec'] ?? '')
   if (writesText && /"date":"(-\d+|\d{1,7})"/.test(input)) return 'an early date keeps its day'
+  if (/ss\.S{4}/.test(config['format'] ?? config['timestamp.format'] ?? ''))
+    return 'seconds have a decimal fraction'
   const printsDate = kind === 'write' && name.includes('String')
   const hasFineDate = /"date":"(-?\d*(?<!000|"0)|-\d{14,})"/.test(input)
   if (printsDate && hasFineDate) return 'a date keeps its milliseconds and era'

@@ -183,7 +183,8 @@ function damaged(random: Prng, text: string, insertions: readonly string[]): str
 
 function dateCase(random: Prng): DataCase {
   const format = random.pick(formats)!
-  const text = datePattern(format)
+  // As Java pads the milliseconds.
+  const text = datePattern(format.replace('SSSSSS', '000SSS'))
     .format(random.between(-1e11, 4e12))
     .replace(/Z$|UTC|\+0000/, (zone) => random.pick([zone, '+02:00', '-0330', 'GMT+1:00', 'PST']))
   return {

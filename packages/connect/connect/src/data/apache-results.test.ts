@@ -25,7 +25,8 @@ test("transforms, predicates and converters give Apache Kafka's results for rand
   // The counts keep a reason from covering more cases than it was written for.
   assert.deepEqual(differences, {
     'a cast must fit its type': 36,
-    'a time must fit its format': 16,
+    'a time must fit its format': 36,
+    'seconds have a decimal fraction': 25,
     'an early date keeps its day': 15,
     'a header keeps its text': 98,
     'no JSON follows the value': 14,

@@ -158,3 +158,53 @@ test('a date as a string keeps its milliseconds and its era', () => {
   assert.equal(displayText(new Date(-995)), 'Wed Dec 31 23:59:59.005 UTC 1969')
   assert.match(displayText(new Date('-000043-03-15')), / 44 BC$/)
 })
+
+test('the digits after the seconds are a decimal fraction', async () => {
+  const convert = (format: string, value: Value, more?: Properties) =>
+    transform('TimestampConverter', { format, 'target.type': 'Timestamp', ...more }, value)
+  for (const [format, text, ms] of [
+    ['ss.S', '00.5', 500],
+    ['ss.S', '00.005', 5],
+    ['ss,SS', '00,07', 70],
+    ['ss.SSSSSS', '00.042000', 42],
+    ['ss S', '00 5', 5],
+  ] as const) {
+    assert.deepEqual(await convert(format, text), new Date(ms))
+    assert.equal(await convert(format, new Date(ms), { 'target.type': 'string' }), text)
+  }
+  await assert.rejects(convert('ss.SSSSSS', '00.000042'), /rounding.enabled/)
+  assert.deepEqual(
+    await convert('ss.SSS', '00.007042', { 'rounding.enabled': 'true' }),
+    new Date(7),
+  )
+})
+
+test('a format that would read another time is an error', async () => {
+  for (const [format, a, advice] of [
+    ['YYYY-MM-dd', '2024-06-15', 'y for Y'],
+    ['yyyy-MM-DD', '2024-06-15', 'd for D'],
+    ['hh:mm', '12:30', 'H for h'],
+    ['hh:mm', '03:30 PM', 'h and a'],
+    ['HH:mm', '03:30 CET', 'add z'],
+  ] as const)
+    await assert.rejects(
+      transform('TimestampConverter', { field: 'a', format, 'target.type': 'unix' }, { a }),
+      new RegExp(`${advice}.*in field a`),
+    )
+})
+
+test('a transform of top-level fields rejects the path of a nested one', async () => {
+  const inner = Schema.struct({ b: Schema.int64() })
+  const struct = new Struct(Schema.struct({ a: inner }), [new Struct(inner, [1n])])
+  for (const [name, properties] of Object.entries({
+    Cast: { spec: 'a.b:string' },
+    MaskField: { fields: 'a.b' },
+    ReplaceField: { exclude: 'a.b' },
+    TimestampConverter: { field: 'a.b', 'target.type': 'Timestamp' },
+  })) {
+    for (const value of [struct, { a: { b: 1n } }])
+      await assert.rejects(transform(name, properties, value), /a\.b is nested.*Flatten/, name)
+    for (const value of [{ 'a.b': 1n, a: { b: 1n } }, { a: { c: 1n } }])
+      await assert.doesNotReject(transform(name, properties, value), name)
+  }
+})

@@ -8,6 +8,15 @@ export type PatternPart = string | PatternField
 interface PatternField {
   readonly letter: string
   readonly width: number
+  /** An `S` after the seconds and a decimal separator. Elsewhere it counts milliseconds. */
+  readonly isFraction?: boolean
+}
+
+export interface ParseOptions {
+  /** Throws DataError for a text that would be read as another time. */
+  readonly isStrict?: boolean
+  /** Lets a strict parser drop the digits below a millisecond. */
+  readonly rounds?: boolean
 }
 
 /** The numbers that were read, by pattern letter, in the order of the text. */
@@ -36,7 +45,7 @@ export function parseDate(
   parts: readonly PatternPart[],
   text: string,
   nowMs: number,
-  isStrict = false,
+  { isStrict = false, rounds = false }: ParseOptions = {},
 ): number | undefined {
   const fields: Fields = new Map()
   let shortYear: string | undefined
@@ -56,13 +65,21 @@ export function parseDate(
     if (reading === undefined) return undefined
     const [value, length] = reading
     const { letter, width } = part
+    const mustKeepDigits = isStrict && !rounds && part.isFraction === true
+    if (mustKeepDigits && /[1-9]/.test(rest.slice(start + 3, start + length)))
+      throw new LossError(
+        `The time "${text}" has digits below a millisecond: keep the string, or set rounding.enabled=true`,
+      )
     const isTwoDigitYear = 'yY'.includes(letter) && width <= 2 && length === 2 && value >= 0
     if (isTwoDigitYear) shortYear = letter
     fields.set(synonyms[letter] ?? letter, value === zeros[letter] ? 0 : value)
     rest = rest.slice(start + length)
   }
   if (rest === text) return undefined
-  if (isStrict) checkExact(text, fields, rest)
+  if (isStrict) {
+    checkExact(text, fields, rest)
+    checkLetters(text, parts, fields, rest)
+  }
   return shortYear === undefined ? toInstant(fields) : inCenturyAround(nowMs, fields, shortYear)
 }
 
@@ -89,6 +106,28 @@ function checkExact(text: string, fields: Fields, rest: string): void {
   if (hasOffset) throw new LossError(`The format ignores the offset of "${text}": add XXX or Z`)
 }
 
+/** Finds letters that are missing, or mistaken for those of the other case. */
+function checkLetters(
+  text: string,
+  parts: readonly PatternPart[],
+  fields: Fields,
+  rest: string,
+): void {
+  const reject = (what: string, advice: string): never => {
+    throw new LossError(`The format ignores the ${what} of "${text}": ${advice}`)
+  }
+  const hasWeekYearOnly = lastOf(fields, 'yY') === 'Y' && !fields.has('w')
+  if (hasWeekYearOnly && lastOf(fields, 'MdD')) reject('date', 'write y for Y')
+  const isReadAsJanuary = lastOf(fields, 'dD') === 'D' && fields.get('D')! <= 31
+  if (isReadAsJanuary && (fields.get('M') ?? 1) > 1) reject('month', 'write d for D')
+  const isTwelve =
+    fields.get('K') === 0 && parts.some((part) => typeof part === 'object' && part.letter === 'h')
+  if (isTwelve && !lastOf(fields, 'aH')) reject('hour 12', 'write H for h, or add a')
+  const word = /^(?:\.\d+)? ?([a-z]+)/i.exec(rest)?.[1]?.toUpperCase() ?? ''
+  if (word === 'PM') reject('PM', 'use h and a')
+  if (zoneHours[word] && !fields.has('Z')) reject('zone', 'add z')
+}
+
 function isNumeric(part: PatternPart | undefined): boolean {
   return (
     typeof part === 'object' &&
@@ -97,6 +136,10 @@ function isNumeric(part: PatternPart | undefined): boolean {
 }
 
 function readField(field: PatternField, text: string): Reading {
+  if (field.isFraction) {
+    const digits = /^\d+/.exec(text)?.[0]
+    return digits === undefined ? undefined : [Number(`${digits}00`.slice(0, 3)), digits.length]
+  }
   if (isNumeric(field)) {
     const digits = /^-?\d{1,15}/.exec(text)?.[0]
     return digits === undefined ? undefined : [Number(digits) | 0, digits.length]

@@ -9,11 +9,11 @@ import {
   weekdayOf,
 } from './calendar.ts'
 import { parseDate } from './date-parser.ts'
-import type { PatternPart } from './date-parser.ts'
+import type { ParseOptions, PatternPart } from './date-parser.ts'
 
 /**
  * A pattern of Java's SimpleDateFormat, in UTC and with English names. Times are milliseconds since
- * 1970.
+ * 1970. Unlike in Java, `ss.S` is a decimal fraction with any number of digits.
  */
 export interface DatePattern {
   /** Formats milliseconds since 1970, in UTC. */
@@ -21,9 +21,9 @@ export interface DatePattern {
   /**
    * As lenient as Java: fields carry over, and text after the last one is ignored. Returns
    * undefined if the text does not match. A year of two digits lies within 80 years before and 20
-   * after `nowMs`. With `isStrict`, a field out of its range or an ignored offset throws DataError.
+   * after `nowMs`.
    */
-  parse(text: string, nowMs?: number, isStrict?: boolean): number | undefined
+  parse(text: string, nowMs?: number, options?: ParseOptions): number | undefined
 }
 
 type Moment = ReturnType<typeof fromEpochDay> & { readonly day: number; readonly timeMs: number }
@@ -66,13 +66,14 @@ const letters: Readonly<Record<string, (moment: Moment, width: number) => string
 export function datePattern(pattern: string): DatePattern {
   const parts = Array.from(
     pattern.matchAll(/([a-zA-Z])\1*|''|'((?:[^']|'')+)'|[^]/g),
-    ([text, letter, quoted]): PatternPart => {
+    ({ 0: text, 1: letter, 2: quoted, index }): PatternPart => {
       if (text === "'")
         throw new ConfigException(`The date pattern ${pattern} has an unterminated quote`)
       if (letter === undefined) return (quoted ?? text).replaceAll("''", "'")
       if (!(letter in letters) || text.startsWith('XXXX'))
         throw new ConfigException(`The date pattern ${pattern} has the unknown field ${text}`)
-      return { letter, width: text.length }
+      const isFraction = letter === 'S' && /s'?[.,]'?$/.test(pattern.slice(0, index))
+      return { letter, width: text.length, isFraction }
     },
   )
   return {
@@ -81,13 +82,15 @@ export function datePattern(pattern: string): DatePattern {
       const moment = { day, timeMs, ...fromEpochDay(day) }
       return parts.map((part) => formatPart(part, moment)).join('')
     },
-    parse: (text, nowMs = 0, isStrict = false) => parseDate(parts, text, nowMs, isStrict),
+    parse: (text, nowMs = 0, options = {}) => parseDate(parts, text, nowMs, options),
   }
 }
 
 function formatPart(part: PatternPart, moment: Moment): string {
   if (typeof part === 'string') return part
   const field = letters[part.letter]!(moment, part.width)
+  if (part.isFraction)
+    return String(field).padStart(3, '0').replace(/0+$/, '').padEnd(part.width, '0')
   return typeof field === 'string'
     ? field
     : `${field < 0 ? '-' : ''}${String(Math.abs(field)).padStart(part.width, '0')}`

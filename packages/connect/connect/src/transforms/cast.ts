@@ -11,6 +11,7 @@ import { sized, typeOf, unsized } from '../data/value.ts'
 import type { Value } from '../data/value.ts'
 import { literalText } from '../text/display.ts'
 import {
+  compileNestingCheck,
   planCopy,
   identityOf,
   keyAndValue,
@@ -127,7 +128,9 @@ function fieldCasts(
     })
     return reshape(fields, { ...identityOf(schema), optional: schema.optional })
   })
+  const checkNesting = compileNestingCheck(byField.keys())
   return (schema, value) => {
+    checkNesting(value)
     if (schema !== null) return planOf(schema)(requireStruct(value, PURPOSE))
     return withEntries(requireMap(value, PURPOSE), byField.keys(), (entry, name) =>
       castValue(null, entry, byField.get(name)!, toType),

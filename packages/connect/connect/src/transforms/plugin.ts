@@ -6,7 +6,7 @@ import type { TransformPlugin } from '../api/transform.ts'
 import { checkedStruct, classOf } from '../data/checks.ts'
 import { DataError, inField, LossError } from '../data/errors.ts'
 import type { ConnectRecord, Header } from '../data/record.ts'
-import { Schema } from '../data/schema.ts'
+import { fieldOf, Schema } from '../data/schema.ts'
 import type { Field, SchemaOptions, StructSchema } from '../data/schema.ts'
 import { asMap, Struct } from '../data/value.ts'
 import type { SchemaAndValue, Value } from '../data/value.ts'
@@ -154,6 +154,28 @@ export function withEntries(
     }
   }
   return { schema: null, value: copy }
+}
+
+/**
+ * For transforms that only reach top-level fields. Returns a function that throws DataError if one
+ * of the names is the path of a nested field, which the transform would miss.
+ */
+export function compileNestingCheck(names: Iterable<string>): (value: Value) => void {
+  const paths = Array.from(names).filter((name) => name.includes('.'))
+  return (value) => {
+    for (const path of paths) {
+      if (findMember(value, path) !== undefined) continue
+      if (path.split('.').reduce(findMember, value) !== undefined)
+        throw new LossError(
+          `The field ${path} is nested, and this transform only reaches top-level fields: put Flatten before it, or ExtractNewRecordState for change events`,
+        )
+    }
+  }
+}
+
+function findMember(parent: Value | undefined, name: string): Value | undefined {
+  if (parent instanceof Struct) return fieldOf(parent.schema, name) && parent.get(name)
+  return asMap(parent ?? null)?.get(name)
 }
 
 /** Splits `from:to`. Like Java's `split`, it drops empty parts at the end. */

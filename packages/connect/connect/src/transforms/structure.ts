@@ -8,6 +8,7 @@ import type { StructSchema } from '../data/schema.ts'
 import { Struct, typeOf } from '../data/value.ts'
 import type { Value } from '../data/value.ts'
 import {
+  compileNestingCheck,
   planCopy,
   identityOf,
   keyAndValue,
@@ -102,7 +103,13 @@ export const replaceField = keyAndValue('ReplaceField', replaceSettings, (config
     })
     return reshape(fields, identityOf(schema))
   })
+  const checkNesting = compileNestingCheck([
+    ...config.exclude,
+    ...config.include,
+    ...oldNames.values(),
+  ])
   return (schema, value) => {
+    checkNesting(value)
     if (value === null) return { schema, value }
     if (schema !== null) {
       const struct = requireStruct(value, purpose)

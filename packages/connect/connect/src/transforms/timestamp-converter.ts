@@ -11,6 +11,7 @@ import { sized, Struct, typeOf } from '../data/value.ts'
 import type { Value } from '../data/value.ts'
 import { datePattern } from '../text/date-pattern.ts'
 import {
+  compileNestingCheck,
   planCopy,
   identityOf,
   keyAndValue,
@@ -74,7 +75,7 @@ const settings = {
   ...nullSettings,
   'rounding.enabled': setting.boolean({
     default: false,
-    doc: 'Whether the digits of an integer below a millisecond are dropped. Otherwise such a value is an error.',
+    doc: 'Whether the digits below a millisecond are dropped. Otherwise such a value is an error.',
   }),
 }
 
@@ -113,7 +114,9 @@ export const timestampConverter = keyAndValue(
           : undefined
       return reshape(fields, { ...identityOf(schema), optional: schema.optional, defaultValue })
     })
+    const checkNesting = compileNestingCheck([name])
     return (schema, value) => {
+      checkNesting(value)
       if (schema === null)
         return name === '' || value === null
           ? { schema, value: convert(value) }
@@ -154,7 +157,7 @@ function createConversion(
       throw new DataError(
         `TimestampConverter does not support class ${classOf(value)} objects as timestamps`,
       )
-    const ms = pattern.parse(value, nowMs, true)
+    const ms = pattern.parse(value, nowMs, { isStrict: true, rounds: config['rounding.enabled'] })
     if (ms === undefined)
       throw new DataError(
         `Could not parse timestamp: value (${value}) does not match pattern (${format})`,

@@ -36,6 +36,7 @@ const ownTypes = {
     ['tinyint unsigned', '255', '255'],
     ['bigint unsigned', '18446744073709551615', '18446744073709551615'],
     ['timestamp(4) NULL', "'1970-01-01 00:00:01.0019'", '1001'],
+    ['double(9, 2)', '1.14', '1.14'],
     ['year', '2024', '2024'],
     ["enum('a')", "'a'", '"a"'],
     ['json', "'[1]'", '"[1]"'],
@@ -62,6 +63,14 @@ function serverChecks(server: Database, folder: string): Record<string, Check> {
         ),
         [`{${types.map(([, , json], index) => `"c${index}":${json}`).join()}}`],
       )
+    },
+    async 'the source reads a vector as text'(rig) {
+      if (server.kind !== 'mysql') return
+      await rig.sql(
+        "CREATE TABLE $t (v vector(2)); INSERT INTO $t VALUES (TO_VECTOR('[1,2]')), (NULL)",
+      )
+      const poll = await rig.source({ mode: 'bulk' })
+      assert.deepEqual(toJsonStrings(await poll()), ['{"v":"[1,2]"}', '{"v":null}'])
     },
     async 'an identity is copied, and a domain cuts no value'(rig) {
       if (server.kind !== 'postgresql') return

@@ -128,6 +128,15 @@ export interface TimeZone {
 
 export const UTC: TimeZone = { toLocal: (ms) => ms, fromLocal: (ms) => ms }
 
+/** Like `fromLocal`, but throws DataError for a time that the zone's clocks have skipped. */
+export function toInstant(zone: TimeZone, localMs: number): number {
+  const ms = zone.fromLocal(localMs)
+  if (zone === UTC || zone.toLocal(ms) === localMs) return ms
+  throw new DataError(
+    `${timestampText(localMs)} does not exist in the zone of db.timezone: correct the value or the zone`,
+  )
+}
+
 /** Throws RangeError for an unknown name. */
 export function parseTimeZone(timeZone: string): TimeZone {
   if (timeZone === 'UTC') return UTC

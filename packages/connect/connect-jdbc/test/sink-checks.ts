@@ -169,6 +169,21 @@ export const sinkChecks: Readonly<Record<string, Check>> = {
     )
   },
 
+  async 'a column without a time zone rejects a time with an offset'(rig) {
+    if (rig.product !== 'postgresql') return
+    for (const [type, time] of [
+      ['TIMESTAMP', '2024-06-15T10:00:00'],
+      ['TIME', '10:00:00.5'],
+    ]) {
+      await rig.sql(
+        `DROP TABLE IF EXISTS $t; CREATE TABLE $t (id INT PRIMARY KEY, name ${type}, qty INT)`,
+      )
+      const put = await rig.sink()
+      for (const utc of ['', 'Z', '+00:00']) await put([[1, item(`${time}${utc}`)]])
+      await assert.rejects(put([[1, item(`${time}-03:30`)]]), /column name .* drop the offset/)
+    }
+  },
+
   async 'a column that would round a value rejects it'(rig) {
     const micros = Schema.int64({ name: 'io.debezium.time.MicroTimestamp' })
     const timestamp = rig.product === 'postgresql' ? 'TIMESTAMP' : 'DATETIME'

@@ -48,6 +48,12 @@ export const sourceChecks: Readonly<Record<string, Check>> = {
     )
   },
 
+  async 'a float keeps all of its digits'(rig) {
+    await rig.sql('CREATE TABLE $t (n FLOAT4); INSERT INTO $t VALUES (7654321)')
+    const [record] = await (await rig.source({ mode: 'bulk' }))()
+    assert.equal((record!.value as Struct).get('n'), 7_654_321)
+  },
+
   async 'patterns choose the tables and their columns, and a suffix limits each query'(rig) {
     await createTimed(rig)
     const config = {

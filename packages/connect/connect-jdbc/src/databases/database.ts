@@ -73,6 +73,8 @@ export interface Capacity {
     | 'string'
   /** The digits after the point, of a number or of seconds. */
   readonly scale?: number | undefined
+  /** Whether the database ignores the offset in the text of a time. */
+  readonly dropsOffset?: boolean
   /** The characters of a string. */
   readonly length?: number | undefined
 }

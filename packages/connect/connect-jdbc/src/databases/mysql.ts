@@ -45,6 +45,7 @@ const TABLES = `SELECT table_schema, table_name, table_type FROM information_sch
   AND table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')`
 /** Stays below every default of max_allowed_packet. */
 const MAX_STATEMENT_LENGTH = 1_000_000
+const MAX_SCALE = 30
 const UNSIGNED_FLAG = 32
 const BINARY_CHARSET = 63
 
@@ -83,6 +84,7 @@ const kinds: Readonly<Record<number, readonly [BasicKind, BasicKind?]>> = {
   [Types.DATETIME]: ['timestamp'],
   [Types.TIMESTAMP]: ['instant'],
   [Types.JSON]: ['string'],
+  [Types.VECTOR]: ['string'],
   [Types.GEOMETRY]: ['string'],
 }
 
@@ -227,16 +229,20 @@ async function* readPages(
   pageRows: number,
 ): AsyncGenerator<Page> {
   let columns: ResultColumn[] = []
+  let scaled: [index: number, FieldPacket][] = []
   let rows: Row[] = []
-  const query = connection
-    .query(sql)
-    .on('fields', (fields: FieldPacket[]) => (columns = fields.map(resultColumn)))
+  // A prepared statement has binary results. As text, the server sends only six digits of a FLOAT.
+  const query = connection.execute(sql).on('fields', (fields: FieldPacket[]) => {
+    columns = fields.map(resultColumn)
+    scaled = [...fields.entries()].filter(([, field]) => hasScale(field))
+  })
   const stream = query.stream({ highWaterMark: pageRows })
   // The driver reports a lost connection only to queries that have a callback.
   const fail = (error: Error): void => void stream.destroy(error)
   connection.on('error', fail)
   try {
     for await (const row of stream) {
+      for (const [index, { decimals }] of scaled) row[index] &&= withScale(row[index], decimals)
       if (rows.push(row) < pageRows) continue
       yield { columns, rows }
       rows = []
@@ -245,8 +251,24 @@ async function* readPages(
     rethrow(error as QueryError)
   } finally {
     connection.off('error', fail)
+    connection.unprepare(sql)
   }
   yield { columns, rows }
+}
+
+function hasScale({ columnType, decimals }: FieldPacket): boolean {
+  if (decimals === 0 || decimals > MAX_SCALE) return false
+  return [Types.DOUBLE, Types.TIME, Types.DATETIME, Types.TIMESTAMP].includes(columnType ?? -1)
+}
+
+/**
+ * Gives a binary result the digits that the server prints. A `DOUBLE(9, 2)` stores 1.14 as
+ * 1.1400000000000001, and a condition can miss a `TIME` that is spelled without its last zeros.
+ */
+function withScale(cell: number | string, scale: number): Cell {
+  if (typeof cell === 'number') return Number(cell.toFixed(scale))
+  const [seconds, fraction = ''] = cell.split('.')
+  return `${seconds}.${fraction.padEnd(scale, '0')}`
 }
 
 function resultColumn({

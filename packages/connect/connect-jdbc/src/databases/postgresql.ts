@@ -257,8 +257,9 @@ function parseCapacity(type: string, modifier: number): Capacity | undefined {
     return { kind: 'string', length: modifier - 4 }
   // The precision of an interval is in the low bits, and all of them are set if it has none.
   const scale = Math.min(modifier & 0xffff, 6)
-  if (type.startsWith('timestamp') || type === 'interval') return { kind: 'timestamp', scale }
-  if (/^time(tz)?$/.test(type)) return { kind: 'time', scale }
+  if (type === 'timestamp' || type === 'time') return { kind: type, scale, dropsOffset: true }
+  if (type === 'timestamptz' || type === 'interval') return { kind: 'timestamp', scale }
+  if (type === 'timetz') return { kind: 'time', scale }
   if (type === 'numeric' && modifier >= 0)
     return { kind: 'decimal', scale: ((modifier - 4) << 21) >> 21 }
   if (type === 'money') return { kind: 'decimal', scale: modifier }

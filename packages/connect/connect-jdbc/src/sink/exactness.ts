@@ -8,6 +8,7 @@ type Holds = (cell: Cell) => boolean
 
 const HAS_DATE = /^\d{4,}-\d/
 const HAS_TIME_OF_DAY = /[ T](?!00:00(:00(\.0+)?)?(Z|\+00(:?00)?| BC)?$)\d\d:/
+const HAS_OFFSET = /:\d\d(\.\d+)? ?[+-][0:]*[1-9]/
 
 /** Returns a function that throws DataError for a row with a value that its column would change. */
 export function compileCheck(
@@ -20,12 +21,13 @@ export function compileCheck(
     if (holdsAll(capacity, types[index]!.items ?? types[index]!)) return []
     const holdsOne = compileHolds(capacity, column.type)
     const holds: Holds = (cell) =>
-      cell === null || (Array.isArray(cell) ? cell.every(holds) : holdsOne(cell))
+      cell === null ||
+      (Array.isArray(cell) ? cell.every(holds) : holdsOne(cell) && !losesOffset(capacity, cell))
     return { column, index, holds }
   })
   return (row) => {
     for (const { column, index, holds } of checks)
-      if (!holds(row[index] ?? null)) throw new DataError(explain(column))
+      if (!holds(row[index] ?? null)) throw new DataError(explain(column, row[index] ?? null))
   }
 }
 
@@ -37,7 +39,13 @@ function holdsAll({ kind, scale }: Capacity, type: SqlType): boolean {
   return kind.startsWith('float') && kind === type.kind && scale === undefined
 }
 
-function explain({ name, type, capacity }: Column): string {
+function losesOffset(capacity: Capacity | undefined, cell: Cell): boolean {
+  return capacity?.dropsOffset === true && HAS_OFFSET.test(String(cell))
+}
+
+function explain({ name, type, capacity }: Column, cell: Cell): string {
+  if (losesOffset(capacity, cell))
+    return `The column ${name} (${type}) would drop the offset of the value: give the column a time zone, or convert the value to UTC`
   if (capacity?.length !== undefined)
     return `The value is longer than the ${capacity.length} characters of the column ${name}: widen the column`
   const digits = capacity?.scale === undefined ? '' : `, ${capacity.scale} digits after the point`

@@ -3,7 +3,7 @@
 import { DataError, Schema } from '@samsa/connect'
 import type { Value } from '@samsa/connect'
 import type { Cell } from '../databases/database.ts'
-import { checkDate, nanosOf, parseTimestamp, parseTimeZone, UTC } from '../times.ts'
+import { checkDate, nanosOf, parseTimestamp, parseTimeZone, toInstant, UTC } from '../times.ts'
 import type { SourceColumn } from './row-reader.ts'
 import type { SourceConfig } from './settings.ts'
 
@@ -40,7 +40,7 @@ function isoString({ kind, optional }: SourceColumn, config: SourceConfig): Fine
       if (kind === 'time') return `${text}Z`
       if (text.endsWith('infinity')) return text
       checkDate(text)
-      const seconds = new Date(zone.fromLocal(parseTimestamp(text))).toISOString().slice(0, -5)
+      const seconds = new Date(toInstant(zone, parseTimestamp(text))).toISOString().slice(0, -5)
       return `${seconds}${/\.\d*[1-9]/.exec(text)?.[0] ?? ''}Z`
     },
   }
@@ -59,7 +59,7 @@ function granularTimestamp({ kind, optional }: SourceColumn, config: SourceConfi
       const isNumber = typeof cell === 'bigint'
       const text = isNumber ? new Date(Number(cell)).toISOString() : String(cell)
       checkDate(text)
-      const ms = (isNumber ? UTC : columnZone).fromLocal(parseTimestamp(text))
+      const ms = toInstant(isNumber ? UTC : columnZone, parseTimestamp(text))
       const fraction = String(nanosOf(text)).padStart(9, '0').slice(0, digits)
       if (form.includes('iso'))
         return new Date(zone.toLocal(ms)).toISOString().slice(0, -4) + fraction

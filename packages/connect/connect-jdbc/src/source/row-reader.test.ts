@@ -54,3 +54,16 @@ test('digits below a millisecond are an error, unless they are kept or may be cu
     assert.equal(openReader(kind, { 'time.precision.mode': 'isostring' })(text), iso)
   }
 })
+
+test('a time that db.timezone has skipped is an error', () => {
+  for (const form of [
+    {},
+    { 'time.precision.mode': 'isostring' },
+    { 'timestamp.granularity': 'micros_long' },
+  ]) {
+    const read = openReader('timestamp', { 'db.timezone': 'Europe/Prague', ...form })
+    assert.throws(() => read('2024-03-31 02:30:00'), /column v .*id=7: .*db.timezone/)
+    for (const text of ['03-31 01:59:59', '03-31 03:00:00', '10-27 01:30:00', '10-27 02:30:00'])
+      assert.doesNotThrow(() => read(`2024-${text}`), text)
+  }
+})

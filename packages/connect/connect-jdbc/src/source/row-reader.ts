@@ -7,6 +7,7 @@ import {
   MINUS_INFINITY,
   parseTimestamp,
   parseTimeZone,
+  toInstant,
   usualTimestamp,
   UTC,
 } from '../times.ts'
@@ -188,9 +189,9 @@ function dateParser(kind: BasicKind, zone: TimeZone): Parser {
     const text = textOf(cell)
     checkDate(text)
     const usualMs = usualTimestamp(text)
-    if (usualMs !== undefined) return dateAt(zone.fromLocal(usualMs))
+    if (usualMs !== undefined) return dateAt(toInstant(zone, usualMs))
     if (text === 'infinity') return dateAt(kind === 'date' ? (2 ** 31 - 1) * DAY_MS : INFINITY)
     if (text === '-infinity') return dateAt(kind === 'date' ? -(2 ** 31) * DAY_MS : MINUS_INFINITY)
-    return dateAt(zone.fromLocal(parseTimestamp(text)))
+    return dateAt(toInstant(zone, parseTimestamp(text)))
   }
 }

@@ -182,8 +182,6 @@ export class TableReader {
     const name = this.#quoted(column)
     const family = familyOf(product, column.type)
     if (product === 'mysql') {
-      // The server prints only six digits of a FLOAT.
-      if (family === 'float32') return `${name} + 0e0`
       if (family === 'bits') return `BIN(${name})`
       if (family === 'geometry')
         return `CONCAT(ST_SRID(${name}), ':', LOWER(SUBSTR(HEX(${name}), 9)))`

@@ -130,7 +130,7 @@ describe('messages', () => {
     assert.ok((await page.search('orders', { order: 'newest', limit: 5 })).bytesRead < 50_000)
     const times = { fromTimeMs: startMs + 500, toTimeMs: startMs + 502 }
     assert.deepEqual(
-      [await numbers(times), (await page.search('orders', times)).total],
+      [await numbers(times), (await page.search('orders', { ...times, order: 'newest' })).total],
       [[500, 501, 502], 3],
     )
     const byKey = await page.search('orders', { key: 'k77', onlyKeyPartition: true })

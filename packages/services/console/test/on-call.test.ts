@@ -28,7 +28,7 @@ describe('on call', () => {
   let page: ConsoleUser
 
   before(async () => {
-    const topics = ['ledger', 'hanging', 'odd', 'copies', 'imported', 'secrets']
+    const topics = ['ledger', 'hanging', 'odd', 'copies', 'imported', 'secrets', 'late']
     kafka = running.use(
       await startKafka({
         topics,
@@ -155,6 +155,17 @@ describe('on call', () => {
       assert.match((await lines(name, input)).join(), error)
     const invalid = [{ keyBase64: null, valueBase64: 'not base64!' }]
     await assert.rejects(page.call('importRecords', { topic: 'odd', records: invalid }), /400/)
+  })
+
+  test('a period includes the records that were written after a newer one', async () => {
+    const [topic, startMs] = ['late', world.clock.nowMs()]
+    await using producer = client.producer()
+    for (const ms of [0, 1, 5, 2, 3, 6])
+      await producer.send({ topic, value: `${ms}`, timestampMs: startMs + ms })
+    const period = { fromTimeMs: startMs + 1, toTimeMs: startMs + 3 }
+    assert.deepEqual(await page.values(topic, period), ['1', '2', '3'])
+    await (await page.post('replay', { topic, to: topic, ...period })).text()
+    assert.deepEqual(await page.values(topic, { fromOffset: 6 }), ['1', '2', '3'])
   })
 
   test('the page and the API work below the path of the url, with or without it', async () => {

@@ -87,6 +87,7 @@ export interface Search extends Formats {
   fromOffset?: number
   toOffset?: number
   fromTimeMs?: number
+  /** `newest` begins before the first record after this time, and misses those written later. */
   toTimeMs?: number
   /** The whole text of the key. */
   key?: string

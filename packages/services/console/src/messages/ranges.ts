@@ -11,8 +11,9 @@ export interface Range {
 }
 
 /**
- * Turns the bounds of a search into offsets with the brokers' indexes, so that no record outside
- * them is searched.
+ * Turns the bounds of a search into offsets with the brokers' indexes. Timestamps may be out of
+ * order, and no index knows the last record of a period. So `toTimeMs` only tells `newest` where to
+ * begin, and `oldest` reads to the end.
  */
 export async function findRanges(
   cluster: Cluster,
@@ -35,7 +36,9 @@ export async function findRanges(
   const [starts, ends, after] = await Promise.all([
     lookUp(fromTimeMs === undefined ? 'earliest' : { atOrAfterMs: fromTimeMs }),
     lookUp('latest'),
-    toTimeMs === undefined ? undefined : lookUp({ atOrAfterMs: toTimeMs + 1 }),
+    toTimeMs === undefined || order !== 'newest'
+      ? undefined
+      : lookUp({ atOrAfterMs: toTimeMs + 1 }),
   ])
   const left = search.cursor === undefined ? undefined : parseCursor(search.cursor)
   const ranges = partitions.map((partition): Range => {

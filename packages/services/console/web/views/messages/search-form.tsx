@@ -99,7 +99,13 @@ export function SearchForm({
         <summary>Key, time, offset and formats{optionCount > 0 && ` (${optionCount} set)`}</summary>
         <div className="fields">
           <Field label={zoned('From time')} name="fromTimeMs" type="datetime-local" step="any" />
-          <Field label={zoned('To time')} name="toTimeMs" type="datetime-local" step="any" />
+          <Field
+            label={zoned('To time')}
+            name="toTimeMs"
+            type="datetime-local"
+            step="any"
+            hint="Only Oldest first also finds records that arrived late."
+          />
           <Field label="From offset" name="fromOffset" type="number" min={0} />
           <Field label="To offset" name="toOffset" type="number" min={0} />
           <Field label="Exact key" name="key" />

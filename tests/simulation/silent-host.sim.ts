@@ -18,9 +18,10 @@ async function run(seed: number, print?: (line: string) => void): Promise<void> 
   const prng = new Prng(seed).fork()
   const cluster = new DefaultCluster(seed, print)
   const { simulation, ids } = cluster.nodes
-  await cluster.start()
+  const active = await cluster.start()
   const victim = cluster.nodes.machine(prng.pick(ids) ?? 1)
   startReaders(cluster, victim.name)
+  if (victim !== cluster.nodes.machine(active)) startControllerReaders(cluster)
   startWriters(cluster)
   await simulation.run(3000 + prng.below(2000))
   cluster.checkStalls(() => Infinity)
@@ -34,6 +35,7 @@ async function run(seed: number, print?: (line: string) => void): Promise<void> 
   const limitsMs: Record<string, number> = {
     command: ANY_BROKER_MS,
     dashboard: ANY_BROKER_MS,
+    forwarded: ANY_BROKER_MS,
     service: 2 * ANY_BROKER_MS,
   }
   cluster.checkStalls((name) => limitsMs[name] ?? FAILOVER_MS)
@@ -76,6 +78,21 @@ function startReaders(cluster: DefaultCluster, victim: string): void {
         await consumer.commitSync()
       }
     })
+}
+
+/** Any broker forwards these. Each client chooses one at random, so there are several. */
+function startControllerReaders(cluster: DefaultCluster): void {
+  cluster.repeat('forwarded', async (world) => {
+    const admins = Array.from({ length: 4 }, () => cluster.kafka(world).admin())
+    return () =>
+      Promise.all(
+        admins.flatMap((admin) => [
+          admin.describeMetadataQuorum(),
+          admin.listPartitionReassignments(),
+          admin.describeUserScramCredentials(),
+        ]),
+      )
+  })
 }
 
 function startWriters(cluster: DefaultCluster): void {

@@ -300,7 +300,22 @@ export class Cluster {
    * too, and returns the first result. So `ask` must be safe to run twice.
    */
   async askAnyNode<T>(ask: (connection: BrokerConnection) => Promise<T>): Promise<T> {
-    const first = await this.anyNode()
+    return await this.#askHedged(await this.anyNode(), ask)
+  }
+
+  /**
+   * As `askAnyNode`, but begins with `controller()`. With `bootstrap.controllers` no second node is
+   * asked, since only brokers forward requests.
+   */
+  async askController<T>(ask: (connection: BrokerConnection) => Promise<T>): Promise<T> {
+    const first = await this.controller()
+    return this.isControllers ? await ask(first) : await this.#askHedged(first, ask)
+  }
+
+  async #askHedged<T>(
+    first: BrokerConnection,
+    ask: (connection: BrokerConnection) => Promise<T>,
+  ): Promise<T> {
     // Before the first metadata, a single known node is only a coordinator among several brokers.
     if (this.#advertised.size > 0 && this.#nodes.size === 1) return await ask(first)
     return await hedged(this.world.clock, PATIENCE_MS, ask(first), async (signal) => {

@@ -12,6 +12,13 @@ import type { OperationOptions } from '../retry.ts'
  */
 export type AdminOptions = OperationOptions
 
+/** These change nothing, so they may be sent through a second broker while the first is silent. */
+const CONTROLLER_READS: ReadonlySet<string> = new Set([
+  'DescribeQuorumRequest',
+  'DescribeUserScramCredentialsRequest',
+  'ListPartitionReassignmentsRequest',
+])
+
 /** Sends the requests of an admin to the right node and retries them. */
 export class AdminContext {
   readonly cluster: Cluster
@@ -34,8 +41,7 @@ export class AdminContext {
     options: AdminOptions,
     codesOf: (response: Message<Response>) => Iterable<number>,
   ): Promise<Message<Response>> {
-    return await this.attempt(api.request.name, options, async () => {
-      const connection = await this.controller()
+    const ask = async (connection: BrokerConnection): Promise<Message<Response>> => {
       options.signal?.throwIfAborted()
       const response = await connection.call(api, body, this.callTimeout(options))
       for (const code of codesOf(response)) {
@@ -45,7 +51,13 @@ export class AdminContext {
         }
       }
       return response
-    })
+    }
+    const { name } = api.request
+    return await this.attempt(name, options, async () =>
+      CONTROLLER_READS.has(name)
+        ? await this.askController(ask)
+        : await ask(await this.controller()),
+    )
   }
 
   /**
@@ -71,6 +83,10 @@ export class AdminContext {
   /** A connection for the requests that the controller decides. */
   async controller(): Promise<BrokerConnection> {
     return await this.cluster.controller()
+  }
+
+  async askController<T>(ask: (connection: BrokerConnection) => Promise<T>): Promise<T> {
+    return await this.cluster.askController(ask)
   }
 
   /** A connection to any broker, or to any controller with `bootstrap.controllers`. */

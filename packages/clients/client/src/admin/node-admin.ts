@@ -41,6 +41,10 @@ class PinnedContext extends AdminContext {
     return await ask(await this.anyNode())
   }
 
+  override async askController<T>(ask: (connection: BrokerConnection) => Promise<T>): Promise<T> {
+    return await ask(await this.controller())
+  }
+
   override node(): Promise<BrokerConnection> {
     return this.anyNode()
   }

@@ -46,7 +46,10 @@ export class NodeSearch {
     return await this.#search
   }
 
-  /** Tries the known nodes except these, or the bootstrap servers if there are no others. */
+  /**
+   * Tries the known nodes except these, or the bootstrap servers if there are no others. A client
+   * that knows no node then tries the brokers that other clients have found.
+   */
   async other(except: readonly BrokerAddress[], signal?: AbortSignal): Promise<BrokerConnection> {
     const { known, pool } = this.#options
     const excluded = new Set(except.map(addressText))
@@ -58,7 +61,13 @@ export class NodeSearch {
     signal?.throwIfAborted()
     const failures: Failure[] = []
     const others = targets.filter(({ address }) => isOther(address))
-    return (await this.#race(others, failures, signal)) ?? fail(failures)
+    const hearsay = known().size === 0 ? this.#hearsayTargets(targets) : []
+    const lastResort = hearsay.filter(({ address }) => isOther(address))
+    return (
+      (await this.#race(others, failures, signal)) ??
+      (await this.#race(lastResort, [], signal)) ??
+      fail(failures)
+    )
   }
 
   async #any(): Promise<BrokerConnection> {

@@ -43,6 +43,7 @@ const KNOWN_ERRORS = new Set([
   'BalanceError',
   'ResourceError',
   'ConnectRestError',
+  'HttpError',
   'KafkaClientError',
   'KafkaTimeoutError',
   'UnreachableError',

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict'
-import { execFileSync } from 'node:child_process'
+import { execFile, execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { test } from 'node:test'
+import { promisify } from 'node:util'
+import { startKafka } from '@samsa/testing'
 
 test('each tool is a command that npm links, with and without .sh', () => {
   const main = fileURLToPath(new URL('main.ts', import.meta.url))
@@ -21,5 +23,18 @@ test('each tool is a command that npm links, with and without .sh', () => {
   assert.deepEqual(
     Object.keys(manifest.bin).toSorted(),
     ['samsa', ...tools.flatMap(({ tool }) => [tool, `${tool}.sh`])].toSorted(),
+  )
+})
+
+test('dead-letters names a partition without a leader, and prints no stack trace', async () => {
+  await using kafka = await startKafka({
+    brokers: 2,
+    topics: [{ name: 'letters', replicationFactor: 1 }],
+  })
+  await (await kafka.leaderOf('letters', 0)).stop()
+  const samsa = fileURLToPath(new URL('../bin/samsa', import.meta.url))
+  await assert.rejects(
+    promisify(execFile)(samsa, ['dead-letters', 'list', 'letters', '-b', kafka.bootstrapServers]),
+    { code: 1, stderr: /^samsa: Partition 0 of letters has no leader.*\n$/ },
   )
 })

@@ -30,6 +30,10 @@ const jobs: readonly Step[] = [
     'cluster-simulator',
     `scripts/sim.ts cluster --seed ${seed + 20_000} --seeds 10000 --seconds 14400 --jobs 2`,
   ),
+  job(
+    'windows-simulator',
+    `scripts/sim.ts --windows --seed ${seed} --seeds 2000 --seconds 3600 --jobs 2`,
+  ),
   job('quorum', `--test ${QUORUM_TEST}`, 'RAFT_SEEDS=1000'),
   job('fairness', `--test ${FAIRNESS_TEST}`, 'LOAD_PARTITIONS=20000'),
   job('known-bugs', 'scripts/sim-bugs.ts'),

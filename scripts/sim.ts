@@ -2,7 +2,7 @@
 // the scenarios of packages/*/*/{src,test,scenarios}/**/*.sim.ts and tests/simulation from seeds, N
 // at a time. A failing seed is printed with the command that runs it again, and kept as a test
 // (sim/kept-seeds.txt) if it is short. `--bail` stops at the first failure. `--bug NAME` plants one
-// of sim/known-bugs.ts first.
+// of sim/known-bugs.ts first. `--windows` gives the disks the rules of Windows.
 import { globSync } from 'node:fs'
 import { parseArgs } from 'node:util'
 
@@ -23,6 +23,7 @@ const { values, positionals } = parseArgs({
     stride: { type: 'string', default: '1' },
     trace: { type: 'boolean', default: false },
     bail: { type: 'boolean', default: false },
+    windows: { type: 'boolean', default: false },
     bug: { type: 'string' },
   },
 })
@@ -32,11 +33,13 @@ const stride = numberOption('stride', values.stride, 1)
 const count = numberOption('seeds', values.seeds ?? (values.seed === undefined ? '100' : '1'), 1)
 const limitMs = numberOption('seconds', values.seconds, 1) * 1000
 const jobs = numberOption('jobs', values.jobs, 1)
-const bugArguments = values.bug === undefined ? [] : ['--bug', values.bug]
+const modeArguments = values.bug === undefined ? [] : ['--bug', values.bug]
+if (values.windows) modeArguments.push('--windows')
 let failures = 0
 /** Of the seeds that have passed, in the scenarios that report it. */
 const simulatedMs = new Map<string, number>()
 if (values.bug !== undefined) plantBug(values.bug)
+if (values.windows) (await import('@samsa/sim')).simulateWindows()
 
 if (jobs > 1) await inProcesses()
 else await here()
@@ -49,7 +52,7 @@ async function inProcesses(): Promise<void> {
     values.seconds,
     '--stride',
     `${jobs}`,
-    ...bugArguments,
+    ...modeArguments,
   ]
   if (values.trace) passed.push('--trace')
   if (values.bail) passed.push('--bail')
@@ -134,10 +137,10 @@ async function runSeed(scenario: Scenario, file: string, seed: number): Promise<
   const startMs = performance.now()
   const failed = (cause: unknown): void => {
     failures += 1
-    const again = [scenario.name, '--seed', seed, ...bugArguments].join(' ')
+    const again = [scenario.name, '--seed', seed, ...modeArguments].join(' ')
     console.error(`${scenario.name}: seed ${seed} FAILED; again: npm run sim -- ${again}`)
     console.error(cause)
-    if (values.bug !== undefined) return
+    if (modeArguments.length > 0) return
     if (performance.now() - startMs > MAX_KEPT_SEED_MS)
       console.error('The seed is too slow for npm test, so it is not kept.')
     else keepSeed({ file, seed, failure: String(cause).split('\n')[0] ?? '' })

@@ -1,4 +1,5 @@
 import { closeSync, openSync, readFileSync } from 'node:fs'
+import { devNull } from 'node:os'
 import { systemCode } from './disk/disk-error.ts'
 
 /**
@@ -21,7 +22,7 @@ export function holdSpareDescriptors(): void {
 function fill(): void {
   refill = undefined
   try {
-    while (spares.length < SPARES) spares.push(openSync('/dev/null', 'r'))
+    while (spares.length < SPARES) spares.push(openSync(devNull, 'r'))
   } catch {
     refillLater()
   }
@@ -72,5 +73,5 @@ function readLimit(): number {
   return UNKNOWN_LIMIT
 }
 
-/** The lowest limit on macOS after Node has raised the soft limit. */
-const UNKNOWN_LIMIT = 10_240
+/** That of Windows's C library, or the lowest on macOS after Node has raised the soft limit. */
+const UNKNOWN_LIMIT = process.platform === 'win32' ? 8192 : 10_240

@@ -7,7 +7,7 @@ const PIECE_BYTES = 512 * 1024
 
 export function checkKey(key: string): void {
   const hasBadName = key
-    .split('/')
+    .split(/[/\\]/)
     .some((name) => name === '' || name === '.' || name === '..' || name.includes('\0'))
   if (hasBadName)
     throw new ObjectStoreError(

@@ -1,6 +1,7 @@
 import { ObjectStoreError } from '@samsa/ports'
 import type { ObjectStore } from '@samsa/ports'
 
+import { localPath } from '@samsa/stdx'
 import { FolderStore } from './folder-store.ts'
 import type { FolderWorld } from './folder-store.ts'
 import type { S3Options } from './s3-options.ts'
@@ -16,7 +17,7 @@ export type StoreLocation =
  */
 export function parseStoreUrl(url: string): StoreLocation {
   const path = /^file:(?:\/\/(?=\/))?(?!\/\/)(.+)$/.exec(url)?.[1]
-  if (path !== undefined) return { kind: 'folder', path }
+  if (path !== undefined) return { kind: 'folder', path: localPath(path) }
   const [, bucket, prefix = ''] = /^s3:\/\/([\w.-]+)(?:\/+(.*?)\/*)?$/.exec(url) ?? []
   if (bucket !== undefined) return { kind: 's3', bucket, prefix: prefix === '' ? '' : `${prefix}/` }
   const shown = url.replace(/\/\/.*@/, '//…@')

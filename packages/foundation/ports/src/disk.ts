@@ -12,6 +12,11 @@ export interface Disk {
   open(path: string, options?: OpenOptions): File
   /** Returns undefined if the path does not exist. */
   stat(path: string): FileStat | undefined
+  /**
+   * Whether the last name of the path leads to an entry that is spelled in another case, as it can
+   * on Windows and macOS.
+   */
+  hasOtherCase?(path: string): boolean
   /** Names (not paths) in a directory, sorted. */
   list(path: string): string[]
   /** Creates the directory and its missing parents. No error if it exists. `mode` as in chmod. */

@@ -1,4 +1,4 @@
-import { NameCache } from '@samsa/ports'
+import { NameCache, windowsDisk } from '@samsa/ports'
 import type { Clock, Network, Random, World } from '@samsa/ports'
 
 import { SimCompute } from './compute.ts'
@@ -10,6 +10,13 @@ import type { Simulation } from './simulation.ts'
 
 /** The virtual clock starts here: 2026-01-01T00:00:00Z. */
 const EPOCH_MS = 1_767_225_600_000
+
+let hasWindowsRules = false
+
+/** Gives all simulated processes that start from now on the disk that they would have on Windows. */
+export function simulateWindows(): void {
+  hasWindowsRules = true
+}
 
 /** Creates the ports of one simulated process. */
 export function createSimWorld(simulation: Simulation, process: SimProcess): World {
@@ -48,7 +55,8 @@ export function createSimWorld(simulation: Simulation, process: SimProcess): Wor
     },
     below: (bound) => own.below(bound),
   }
-  const disk = new MemoryDisk(node.volume, {
+  const mounted = new MemoryDisk(node.volume, {
+    hasWindowsRules,
     nowMs: wallMs,
     defer(operation, finish) {
       const transferMs = operation.bytes / node.diskBytesPerMs
@@ -59,5 +67,8 @@ export function createSimWorld(simulation: Simulation, process: SimProcess): Wor
       )
     },
   })
+  const disk = hasWindowsRules
+    ? windowsDisk(mounted, (run) => mounted.background({ action: 'sync', path: '', bytes: 0 }, run))
+    : mounted
   return { clock, network, disk, random, compute: new SimCompute(process, disk, prng) }
 }

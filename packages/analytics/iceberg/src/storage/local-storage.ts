@@ -13,6 +13,7 @@ import {
 } from 'node:fs/promises'
 import { dirname, join, resolve, sep } from 'node:path'
 import { promisify } from 'node:util'
+import { localPath } from '@samsa/stdx'
 import { IcebergError, UnavailableError } from '../errors.ts'
 import type { Storage } from './storage.ts'
 
@@ -26,7 +27,7 @@ const PASSING_ERRORS: ReadonlySet<unknown> = new Set([
 ])
 
 const codeOf = (error: unknown): unknown => (error as NodeJS.ErrnoException).code
-const pathOf = (location: string): string => resolve(location.replace(/^file:\/*/, '/'))
+const pathOf = (location: string): string => resolve(localPath(location.replace(/^file:\/*/, '/')))
 
 /** The files below one folder. Its file system must have hard links. */
 export class LocalStorage implements Storage {
@@ -123,6 +124,8 @@ async function publish(
   } finally {
     await rm(scratch, { recursive: true, force: true })
   }
+  // Windows cannot flush a directory that is open for reading.
+  if (process.platform === 'win32') return
   for (let changed = folder; ; changed = dirname(changed)) {
     // By the descriptor, because of findings/yarn-pnp-file-handle.sh.
     const handle = await open(changed, 'r')

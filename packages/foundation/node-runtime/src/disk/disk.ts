@@ -1,9 +1,7 @@
 import {
   close,
-  closeSync,
   constants,
   existsSync,
-  fsyncSync,
   mkdirSync,
   openSync,
   readdirSync,
@@ -15,8 +13,10 @@ import {
   unlinkSync,
   writeFileSync,
 } from 'node:fs'
-import { dirname } from 'node:path'
+import { basename, dirname } from 'node:path'
+import { setImmediate } from 'node:timers'
 
+import { windowsDisk } from '@samsa/ports'
 import type { Disk, Lock } from '@samsa/ports'
 
 import { descriptorLimit, holdSpareDescriptors, withSpareDescriptors } from '../descriptors.ts'
@@ -25,6 +25,7 @@ import { lockFile } from './file-lock.ts'
 import { syncLater } from './later-syncs.ts'
 import { NodeFile } from './file.ts'
 import { syncVolumeLater } from './volume-sync.ts'
+import { flushDirectory, IS_WINDOWS, whenNotInUse } from './windows.ts'
 
 const { O_CREAT, O_RDONLY, O_RDWR } = constants
 
@@ -45,6 +46,7 @@ const LARGE_FILE_BYTES = 16 * 1024 * 1024
  * thread pool, so that this does not block the event loop.
  */
 function holdingLarge(paths: readonly string[], remove: () => void): void {
+  if (IS_WINDOWS) return whenNotInUse(remove)
   const held: number[] = []
   for (const path of paths) {
     try {
@@ -66,8 +68,7 @@ function filesIn(path: string): string[] {
   return readdirSync(path).map((name) => `${path}/${name}`)
 }
 
-/** The operating system's file system. */
-export const nodeDisk: Disk = {
+const systemDisk: Disk = {
   open(path, options) {
     const flags =
       (options?.readOnly === true ? O_RDONLY : O_RDWR) | (options?.create === true ? O_CREAT : 0)
@@ -90,6 +91,10 @@ export const nodeDisk: Disk = {
     }
   },
 
+  hasOtherCase(path) {
+    return existsSync(path) && !systemDisk.list(dirname(path)).includes(basename(path))
+  },
+
   list(path) {
     return attempt(path, 'cannot list', () => readdirSync(path).sort())
   },
@@ -99,7 +104,7 @@ export const nodeDisk: Disk = {
   },
 
   rename(from, to) {
-    attempt(from, `cannot rename to ${to}:`, () => renameSync(from, to))
+    attempt(from, `cannot rename to ${to}:`, () => whenNotInUse(() => renameSync(from, to)))
   },
 
   remove(path) {
@@ -122,14 +127,7 @@ export const nodeDisk: Disk = {
   },
 
   syncDirectory(path) {
-    attempt(path, 'cannot flush directory', () => {
-      const descriptor = openSync(path, O_RDONLY)
-      try {
-        fsyncSync(descriptor)
-      } finally {
-        closeSync(descriptor)
-      }
-    })
+    attempt(path, 'cannot flush directory', () => flushDirectory(path))
   },
 
   syncDirectoryLater: syncLater,
@@ -152,6 +150,9 @@ export const nodeDisk: Disk = {
     return lockFile(path)
   },
 }
+
+/** The operating system's file system. */
+export const nodeDisk = IS_WINDOWS ? windowsDisk(systemDisk, setImmediate) : systemDisk
 
 /** Node's `recursive` option can hang instead of failing. */
 function makeWithParents(path: string, mode: number): void {

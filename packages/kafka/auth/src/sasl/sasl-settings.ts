@@ -1,5 +1,5 @@
 import type { Disk } from '@samsa/ports'
-import { messageOf } from '@samsa/stdx'
+import { localPath, messageOf } from '@samsa/stdx'
 import { parseJaasConfig, parseJaasFile, SaslConfigError } from './jaas.ts'
 import type { JaasModule } from './jaas.ts'
 import { textOf } from './sasl-server.ts'
@@ -75,7 +75,9 @@ export class SaslSettings {
     try {
       return textOf(
         this.#source.disk.readFile(
-          location.startsWith('file:') ? decodeURIComponent(new URL(location).pathname) : location,
+          location.startsWith('file:')
+            ? localPath(decodeURIComponent(new URL(location).pathname))
+            : location,
         ),
       )
     } catch (error) {

@@ -215,6 +215,18 @@ function connectionLimits(text: string): ReadonlyMap<string, number> {
 
 /** The absolute path as in Java's `File.getAbsolutePath`, which does not resolve `.` and `..`. */
 function absolutePath(path: string, workingDirectory: string): string {
+  if (WINDOWS_ROOT.test(workingDirectory)) return windowsPath(path, workingDirectory)
   const joined = path.startsWith('/') ? path : `${workingDirectory}/${path}`
   return joined.replaceAll(/\/{2,}/g, '/').replace(/(?<=.)\/$/, '')
+}
+
+/** A drive, or a share of a server. */
+const WINDOWS_ROOT = /^(?:[a-z]:|\\\\[^\\]+\\[^\\]+)/i
+
+/** The absolute path on Windows, with the forward slashes that the Disk port expects. */
+function windowsPath(given: string, workingDirectory: string): string {
+  const path = given.replaceAll('/', '\\')
+  const base = path.startsWith('\\') ? WINDOWS_ROOT.exec(workingDirectory)?.[0] : workingDirectory
+  const joined = WINDOWS_ROOT.test(path) ? path : `${base}\\${path}`
+  return joined.replaceAll(/^\\|\\+/g, '/').replace(/(?<!:)\/$/, '')
 }

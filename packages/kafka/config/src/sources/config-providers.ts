@@ -117,7 +117,7 @@ function makeProvider(
       }
     case `${PACKAGE_NAME}DirectoryConfigProvider`:
       return (path, key) => {
-        const file = path !== '' && !key.includes('/') ? allowed(`${path}/${key}`) : undefined
+        const file = path !== '' && !/[/\\]/.test(key) ? allowed(`${path}/${key}`) : undefined
         return file === undefined ? undefined : access.readFile?.(file)
       }
     default:
@@ -144,5 +144,7 @@ function allowedPath(
   const roots = allowedPaths
     .split(',')
     .flatMap((root) => (root.trim() === '' ? [] : (realPath?.(root.trim()) ?? [])))
-  return roots.some((root) => root === '/' || `${real}/`.startsWith(`${root}/`)) ? real : undefined
+  const separator = real.startsWith('/') ? '/' : '\\'
+  const asFolder = (name: string): string => (name.endsWith(separator) ? name : name + separator)
+  return roots.some((root) => asFolder(real).startsWith(asFolder(root))) ? real : undefined
 }

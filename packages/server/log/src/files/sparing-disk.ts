@@ -21,6 +21,7 @@ export function sparingDisk(disk: Disk, files: OpenFiles): Disk {
     maxOpenFiles: disk.maxOpenFiles,
     stat: (path) => disk.stat(path),
     makeDirectory: (path) => disk.makeDirectory(path),
+    hasOtherCase: (path) => whileDescriptorsLast(files, () => disk.hasOtherCase?.(path) === true),
     rename: (from, to) => disk.rename(from, to),
     remove: (path) => disk.remove(path),
     space: (path) => disk.space(path),

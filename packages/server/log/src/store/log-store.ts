@@ -196,6 +196,12 @@ class DirectoryLogStore implements LogStore {
       isFuture,
     }
     try {
+      // The new log would overwrite that of the other topic.
+      if (disk.hasOtherCase?.(`${directory.path}/${name}`) === true)
+        return new Rejection(
+          'KAFKA_STORAGE_ERROR',
+          `${directory.path} ignores case, and has a topic whose name differs from ${topic} only in case. Delete ${topic}, and choose another name`,
+        )
       disk.makeDirectory(place.path)
       const { topicId, config } = options
       const opening = openStoredLog(this.#context, {

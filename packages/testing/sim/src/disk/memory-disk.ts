@@ -23,6 +23,11 @@ export interface MountOptions {
    * microtask or the next call of `settle`.
    */
   readonly defer?: (operation: Background, finish: () => void) => void
+  /**
+   * These fail with EPERM: a flush without write access, replacing or removing an open file, and
+   * renaming a directory with one. Only the files of this process count.
+   */
+  readonly hasWindowsRules?: boolean
 }
 
 /** The Disk port in memory, for one process. `new MemoryDisk()` has a new volume. */
@@ -30,6 +35,7 @@ export class MemoryDisk implements Disk, Mount {
   readonly volume: MemoryVolume
   /** The open files. */
   readonly openFiles = new Set<MemoryFile>()
+  readonly hasWindowsRules: boolean
   readonly #options: MountOptions
   #alive = true
   #unfinished: (() => void)[] = []
@@ -37,6 +43,7 @@ export class MemoryDisk implements Disk, Mount {
   constructor(volume: MemoryVolume = new MemoryVolume(), options: MountOptions = {}) {
     this.volume = volume
     this.#options = options
+    this.hasWindowsRules = options.hasWindowsRules === true
     volume.mounted(this)
   }
 
@@ -140,6 +147,8 @@ export class MemoryDisk implements Disk, Mount {
     if (source.entry === undefined) throw missing(from)
     if (source.entry === target.entry) return
     this.#replaceable(source.entry, target.entry, to)
+    if (source.entry.kind === 'directory') this.#checkNotInUse(source.entry, from)
+    if (target.entry !== undefined) this.#checkNotInUse(target.entry, to)
     target.parent.move(source.parent, source.name, source.entry, target.name)
     if (target.entry?.kind === 'file') target.entry.unlinked()
   }
@@ -150,6 +159,7 @@ export class MemoryDisk implements Disk, Mount {
     if (entry === undefined) throw missing(path)
     if (entry.kind === 'directory')
       throw new DiskError('EISDIR', path, `cannot remove ${path}: it is a directory`)
+    this.#checkNotInUse(entry, path)
     parent.drop(name)
     entry.unlinked()
   }
@@ -159,6 +169,7 @@ export class MemoryDisk implements Disk, Mount {
     if (this.#find(path) === undefined) return
     const { parent, name, entry } = this.volume.resolve(path)
     if (entry === undefined) return
+    this.#checkNotInUse(entry, path)
     if (entry.kind === 'directory') {
       for (const child of entry.entries.keys()) this.removeTree(`${path}/${child}`)
     } else entry.unlinked()
@@ -277,6 +288,11 @@ export class MemoryDisk implements Disk, Mount {
     if (entry === undefined) throw missing(path)
     if (entry.kind === 'file') throw new DiskError('ENOTDIR', path, `${path}: not a directory`)
     return entry
+  }
+
+  #checkNotInUse(entry: Stored, path: string): void {
+    if (this.hasWindowsRules && this.openFiles.values().some((file) => file.isWithin(entry)))
+      throw new DiskError('EPERM', path, `${path} is in use`)
   }
 
   /** Checks the rule of POSIX: a file can replace a file, and a directory an empty directory. */

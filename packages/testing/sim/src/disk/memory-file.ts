@@ -4,6 +4,7 @@ import { assert } from '@samsa/stdx'
 
 import type { MemoryDisk } from './memory-disk.ts'
 import type { DiskAction } from './memory-volume.ts'
+import type { Stored } from './stored-directory.ts'
 import type { StoredFile } from './stored-file.ts'
 
 /** An open file of one process. */
@@ -21,6 +22,13 @@ export class MemoryFile implements File {
     this.path = path
     this.#readOnly = readOnly
     disk.openFiles.add(this)
+  }
+
+  /** Whether this is the file, or a file below the directory. */
+  isWithin(entry: Stored): boolean {
+    return entry.kind === 'file'
+      ? entry === this.#file
+      : entry.entries.values().some((child) => this.isWithin(child))
   }
 
   size(): number {
@@ -99,7 +107,7 @@ export class MemoryFile implements File {
 
   #check(action: DiskAction): void {
     this.#assertOpen()
-    this.#disk.check(action, this.path)
+    this.#checkDisk(action)
     const changesFile = action === 'write' || action === 'truncate'
     if (this.#readOnly && changesFile) {
       throw new DiskError(
@@ -110,9 +118,16 @@ export class MemoryFile implements File {
     }
   }
 
+  #checkDisk(action: DiskAction): void {
+    this.#disk.check(action, this.path)
+    const flushesReadOnly = action === 'sync' && this.#readOnly
+    if (flushesReadOnly && this.#disk.hasWindowsRules)
+      throw new DiskError('EPERM', this.path, `cannot flush ${this.path}: opened for reading only`)
+  }
+
   #failure(action: DiskAction): DiskError | undefined {
     try {
-      this.#disk.check(action, this.path)
+      this.#checkDisk(action)
       return undefined
     } catch (cause) {
       if (cause instanceof DiskError) return cause

@@ -74,6 +74,8 @@ export class RunDisk implements Disk {
     return this.#disk.stat(path)
   }
 
+  hasOtherCase = (path: string): boolean => this.#disk.hasOtherCase?.(path) === true
+
   list: Disk['list'] = (path) => {
     this.check(path)
     return this.#disk.list(path)

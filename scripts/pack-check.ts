@@ -100,7 +100,7 @@ function checkAlone(
         timeout: LIMIT_MS,
       })
       const sentence = new RegExp(
-        `^(Error: )?${name} needs Node ${oldest}[.\\d]* or newer, this is Node ${version.slice(1)}$`,
+        `^(Error: )?Install Node ${oldest}[.\\d]* or newer from \\S+ ${name} cannot run on Node ${version.slice(1)}$`,
         'm',
       )
       const isUnexpected = isOld

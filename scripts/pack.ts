@@ -1,7 +1,7 @@
 // node scripts/pack.ts [--out FOLDER] [package …]: the packages that users install, a tarball each,
 // in FOLDER (.publish). Each holds all of our code that it uses (docs/internals/adr/0016), so that
 // one tarball is enough.
-import { execFile } from 'node:child_process'
+import { exec } from 'node:child_process'
 import {
   chmodSync,
   cpSync,
@@ -50,10 +50,8 @@ declare(
 const archiving: Promise<unknown>[] = []
 for (const publication of chosen) {
   const cwd = await layOut(publication)
-  // npm compresses while the next package is bundled.
-  archiving.push(
-    promisify(execFile)('npm', ['pack', '--pack-destination', out, '--loglevel', 'error'], { cwd }),
-  )
+  // npm compresses while the next package is bundled. On Windows it needs a shell.
+  archiving.push(promisify(exec)('npm pack --pack-destination ../.. --loglevel error', { cwd }))
 }
 await Promise.all(archiving)
 for (const { tarball } of chosen) console.log(relative(process.cwd(), join(out, tarball)))
@@ -103,7 +101,7 @@ function withoutLinks(markdown: string): string {
 function versionCheck(name: string, needed: string): string {
   const [major, minor] = needed.split('.')
   return `var node = globalThis.process.versions.node.split('.').map(Number)
-if (node[0] < ${major} || (node[0] === ${major} && node[1] < ${minor})) throw new Error('${name} needs Node ${needed} or newer, this is Node ' + globalThis.process.versions.node)`
+if (node[0] < ${major} || (node[0] === ${major} && node[1] < ${minor})) throw new Error('Install Node ${needed} or newer from https://nodejs.org: ${name} cannot run on Node ' + globalThis.process.versions.node)`
 }
 
 /**
@@ -119,7 +117,7 @@ function launcher(target: string, command: string, needed: string): string {
       : `process.argv.splice(2, 0, 'tool', '${tool}')`
   const text = `#!/usr/bin/env node
 if (Number(process.versions.node.split('.')[0]) < ${parseInt(needed)}) {
-  console.error('samsa needs Node ${parseInt(needed)} or newer, this is Node ' + process.versions.node)
+  console.error('Install Node ${parseInt(needed)} or newer from https://nodejs.org: samsa cannot run on Node ' + process.versions.node)
   process.exit(1)
 }
 const v8 = require('node:v8')

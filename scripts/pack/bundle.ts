@@ -17,7 +17,7 @@ import { packageFolder } from '../workspace.ts'
  * syntax, such as `using`, are.
  */
 const isForeign = (id: string): boolean =>
-  !/^[./\0]|^jobs:|^library:|^@samsa\/|^@oxc-project\/runtime\//.test(id)
+  !/^[./\0]|^\w:|^jobs:|^library:|^@samsa\/|^@oxc-project\/runtime\//.test(id)
 
 const LIBRARY = 'library:'
 
@@ -27,7 +27,7 @@ const sharedClasses: Plugin = {
   resolveId: (id) => (id.startsWith(LIBRARY) ? id : undefined),
   load(id) {
     if (!id.startsWith(LIBRARY)) return undefined
-    return `import '${root}scripts/pack/shared-classes.ts'\nexport * from '${id.slice(LIBRARY.length)}'`
+    return `import ${JSON.stringify(`${root}scripts/pack/shared-classes.ts`)}\nexport * from ${JSON.stringify(id.slice(LIBRARY.length))}`
   },
 }
 

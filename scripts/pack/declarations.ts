@@ -40,7 +40,9 @@ export function declare(out: string, folders: readonly string[]): void {
     exclude: NOT_PUBLISHED,
   }
   writeFileSync(config, JSON.stringify(options))
-  execFileSync(join(root, 'node_modules/.bin/tsc'), ['-p', config], { stdio: 'inherit' })
+  execFileSync(process.execPath, [join(root, 'node_modules/typescript/bin/tsc'), '-p', config], {
+    stdio: 'inherit',
+  })
 }
 
 /**

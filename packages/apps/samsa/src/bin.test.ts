@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { execFile, execFileSync } from 'node:child_process'
+import { execFile, execFileSync, spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { test } from 'node:test'
@@ -37,4 +37,15 @@ test('dead-letters names a partition without a leader, and prints no stack trace
     promisify(execFile)(samsa, ['dead-letters', 'list', 'letters', '-b', kafka.bootstrapServers]),
     { code: 1, stderr: /^samsa: Partition 0 of letters has no leader.*\n$/ },
   )
+})
+
+test('with an old Node, the only line says what to install', () => {
+  const program = `Object.defineProperty(process.versions, 'node', { value: '22.1.0' })
+    require('../bin/samsa.cjs')`
+  const { status, stderr } = spawnSync(process.execPath, ['-e', program], {
+    cwd: import.meta.dirname,
+    encoding: 'utf8',
+  })
+  assert.equal(status, 1)
+  assert.match(stderr, /^Install Node 24 or newer .* Node 22\.1\.0\n$/)
 })

@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import type { Readable } from 'node:stream'
 import type { Producer } from '@samsa/client'
-import { onStopSignal } from '@samsa/node-runtime'
+import { acceptStopRequests, onStopSignal } from '@samsa/node-runtime'
 import { unlessAborted } from '@samsa/ports'
 import { ToolExit } from './tool-exit.ts'
 
@@ -25,6 +25,7 @@ let isPatient = false
 
 /** For a node, which needs more time to stop than a command: only a second Ctrl-C ends it early. */
 export function stopInOwnTime(): void {
+  if (!isPatient) acceptStopRequests()
   isPatient = true
 }
 

@@ -1,14 +1,13 @@
 import { hostname } from 'node:os'
-import { join, resolve } from 'node:path'
+import { resolve } from 'node:path'
 import { authorizerProblem, isOnlyController } from '@samsa/broker'
 import type { BrokerConfig, LoadedConfig } from '@samsa/config'
 import { planServices } from '@samsa/platform/node'
 import {
   defaultFile,
-  holderOf,
   isWildcard,
   listensOn,
-  providerAccess,
+  lockHolder,
   readConfiguration,
   readProperties,
 } from '@samsa/platform/setup'
@@ -119,10 +118,7 @@ async function ofMachine(
   givenFile: string | undefined,
   connectUrl: string | undefined,
 ): Promise<Finding[]> {
-  const locks = config.logDirs.flatMap(
-    (directory) => providerAccess.realPath?.(join(directory, '.lock')) ?? [],
-  )
-  const pid = holderOf(new Set(locks))
+  const pid = lockHolder(config.logDirs)
   const open = config.brokerListeners.find(
     ({ securityProtocol, port }) => securityProtocol === 'PLAINTEXT' && pid && listensOn(pid, port),
   )

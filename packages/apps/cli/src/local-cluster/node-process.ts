@@ -2,6 +2,7 @@ import { fork } from 'node:child_process'
 import type { ChildProcess } from 'node:child_process'
 import { closeSync, copyFileSync, openSync, readFileSync, statSync, truncateSync } from 'node:fs'
 import { resolve } from 'node:path'
+import { requestStop } from '@samsa/node-runtime'
 import { OWNER_ONLY } from '@samsa/platform/setup'
 import { exponentialDelayMs, messageOf } from '@samsa/stdx'
 import { hasData } from './local-cluster.ts'
@@ -93,8 +94,7 @@ export class NodeProcess {
       clearTimeout(this.#timer)
       if (this.#child === undefined) this.#stopped.resolve()
       else this.#timer = setTimeout(() => this.#child?.kill('SIGKILL'), KILL_AFTER_MS)
-      this.#child?.kill('SIGTERM')
-      this.#child?.kill('SIGCONT')
+      if (this.#child !== undefined) terminate(this.#child)
     }
     await this.#stopped.promise
   }
@@ -155,6 +155,16 @@ export class NodeProcess {
       this.#timer = setTimeout(() => this.start(), delayMs)
       this.#changed(`${name} starts again in ${delayMs / 1000} s. It has failed with ${failure}`)
     }
+  }
+}
+
+function terminate(child: ChildProcess): void {
+  if (process.platform !== 'win32') {
+    child.kill('SIGTERM')
+    child.kill('SIGCONT')
+  } else if (child.pid !== undefined) {
+    // A process that does not accept requests yet has not opened its data.
+    requestStop(child.pid).catch(() => child.kill())
   }
 }
 

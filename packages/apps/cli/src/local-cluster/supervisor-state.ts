@@ -3,7 +3,7 @@
 import { existsSync, readFileSync, renameSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { createNodeWorld } from '@samsa/node-runtime'
+import { createNodeWorld, requestStop, whenNotInUse } from '@samsa/node-runtime'
 import type { Lock } from '@samsa/ports'
 import { counted, critical, note, warning } from '@samsa/stdx'
 import type { Finding } from '@samsa/stdx'
@@ -96,7 +96,7 @@ async function replaceProcess(cluster: LocalCluster, id: number): Promise<Proces
   const before = processOf(cluster, id)
   if (before === undefined)
     throw new CommandError(`Node ${id} is not a process of the cluster in ${cluster.folder}`)
-  if (before.pid !== undefined) process.kill(before.pid, 'SIGTERM')
+  if (before.pid !== undefined) await requestStop(before.pid)
   await until(`Node ${id} has not stopped`, () => processOf(cluster, id)?.pid !== before.pid)
   return before
 }
@@ -119,7 +119,7 @@ export async function removeProcess(
   cluster.updateClientFile()
   await until(`Node ${id} has not stopped`, () => processOf(cluster, id) === undefined)
   const kept = `${folder}.removed-${Date.now()}`
-  renameSync(folder, kept)
+  whenNotInUse(() => renameSync(folder, kept))
   return kept
 }
 
@@ -127,7 +127,7 @@ export async function removeProcess(
 export async function stopSupervisor(cluster: LocalCluster): Promise<boolean> {
   const state = supervisorState(cluster)
   if (state === undefined) return false
-  process.kill(state.pid, 'SIGTERM')
+  await requestStop(state.pid)
   await until('The cluster has not stopped', () => supervisorState(cluster) === undefined)
   return true
 }

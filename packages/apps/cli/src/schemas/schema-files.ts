@@ -1,5 +1,5 @@
 import { globSync, readFileSync, statSync } from 'node:fs'
-import { join, parse } from 'node:path'
+import { join, parse, sep } from 'node:path'
 import { parseSchemaFiles } from '@samsa/schema'
 import type { Schema } from '@samsa/schema'
 import { listed } from '@samsa/stdx'
@@ -57,5 +57,6 @@ function filesIn(path: string): string[] {
     ? globSync('**/*.{avsc,json,proto}', { cwd: path }).map((name) => join(path, name))
     : [join(path)]
   if (files.length === 0) throw new CommandError(`${path} has no .avsc, .json or .proto files`)
-  return files.sort()
+  // Imports and references have forward slashes, also on Windows.
+  return files.map((file) => file.replaceAll(sep, '/')).sort()
 }

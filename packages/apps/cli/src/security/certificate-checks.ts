@@ -99,7 +99,8 @@ function isValidFor({ subject, alternativeNames }: Certificate, host: string): b
 }
 
 export function* readableByAll(path: string, contents: string): Generator<Finding> {
-  if ((statSync(path).mode & 0o004) !== 0)
+  // Windows reports this bit for every file.
+  if (process.platform !== 'win32' && (statSync(path).mode & 0o004) !== 0)
     yield warning(
       `All users of this machine can read ${path}, which contains ${contents}.`,
       `chmod o-r ${path}`,

@@ -1,18 +1,22 @@
+import { resolve } from 'node:path'
 import type { BrokerConfig, LoadedConfig } from '@samsa/config'
 import { createLogging, honorThreadHeapLimits, limitYoungGeneration } from '@samsa/node-runtime'
 import { planServices, runNode } from '@samsa/platform/node'
 import type { PlanOptions } from '@samsa/platform/node'
 import {
+  announceNode,
   choosePorts,
   DEFAULT_LISTENERS,
   defaultFile,
+  HAS_PROC,
   listenersOn,
   parsePort,
   providerAccess,
   QUICK_GROUPS,
   readConfiguration,
 } from '@samsa/platform/setup'
-import type { LoggerLevels } from '@samsa/ports'
+import type { Logger, LoggerLevels } from '@samsa/ports'
+import { messageOf } from '@samsa/stdx'
 import { CommandError, stopInOwnTime, untilInterrupted } from '@samsa/terminal'
 import type { Terminal } from '@samsa/terminal'
 import { applyLogLevels, hasLogLevels, variablesWithoutEffect } from './container-variables.ts'
@@ -55,6 +59,7 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
   await using spans = exportsSpans(env)
     ? (await import('@samsa/platform/span-export')).exportSpans(config.nodeId, logger)
     : undefined
+  announce(config, options, [], logger)
   const starting = runNode({
     config,
     logging,
@@ -78,6 +83,7 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
       `CLUSTER_ID=${newClusterId} is ignored: the data in ${config.logDirs.join(', ')} belongs to cluster ${node.clusterId}`,
     )
   const { listeners, clusterId, urls, metricsUrl } = node
+  announce(config, options, [...listeners, ...urls.values()], logger)
   logger.info('Ready for clients', {
     listeners: listeners.join(','),
     clusterId,
@@ -110,6 +116,24 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
   await node.close()
   if (isTerminal && fatal === undefined) await terminal.out('\nSamsa has stopped.\n')
   return fatal === undefined ? 0 : 1
+}
+
+/** Lets `samsa stop` and `samsa doctor` find this process. */
+function announce(
+  { logDirs }: BrokerConfig,
+  { config }: StartOptions,
+  addresses: readonly string[],
+  logger: Logger,
+): void {
+  if (HAS_PROC) return
+  const ports = addresses
+    .flatMap((address) => /:(\d+)(?:\/|$)/.exec(address)?.[1] ?? [])
+    .map(Number)
+  try {
+    announceNode({ configPath: config && resolve(config), logDirs, ports })
+  } catch (error) {
+    logger.warn(`samsa stop will not find this node: ${messageOf(error)}`)
+  }
 }
 
 /** Creates the loggers, and logs the warnings about the configuration. */
@@ -145,7 +169,7 @@ function exportsSpans(env: NodeJS.ProcessEnv): boolean {
 
 function stopWithParent({ interrupted }: Terminal): void {
   // A second signal would end a node that is already stopping.
-  const stop = (): void => void (interrupted.aborted || process.kill(process.pid, 'SIGTERM'))
+  const stop = (): void => void (interrupted.aborted || process.emit('SIGTERM', 'SIGTERM'))
   if (process.connected) process.once('disconnect', stop)
   else stop()
 }

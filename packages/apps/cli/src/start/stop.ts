@@ -1,8 +1,8 @@
-import { existsSync, realpathSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { createNodeWorld } from '@samsa/node-runtime'
-import { defaultFile, holderOf, readConfiguration } from '@samsa/platform/setup'
+import { createNodeWorld, requestStop } from '@samsa/node-runtime'
+import { defaultFile, isRunning, lockHolder, readConfiguration } from '@samsa/platform/setup'
 import { CommandError } from '@samsa/terminal'
 import type { Terminal } from '@samsa/terminal'
 import { DEFAULT_FOLDER, LocalCluster } from '../local-cluster/local-cluster.ts'
@@ -25,9 +25,9 @@ export async function stop(
   const locks = config.logDirs
     .map((directory) => join(directory, '.lock'))
     .filter((path) => existsSync(path))
-  const pid = holderOf(new Set(locks.map((path) => realpathSync(path))))
+  const pid = lockHolder(config.logDirs)
   if (pid !== undefined) {
-    await endProcess(Number(pid))
+    await endProcess(pid)
     return await terminal.out('Samsa has stopped.\n')
   }
   if (locks.some(isLocked))
@@ -50,9 +50,9 @@ export async function stop(
  * The node releases its lock before its last ports, so this waits until the process has no open
  * file.
  */
-async function endProcess(pid: number): Promise<void> {
-  process.kill(pid, 'SIGTERM')
-  for (let waitedMs = 0; existsSync(`/proc/${pid}/exe`); waitedMs += POLL_MS) {
+async function endProcess(pid: string): Promise<void> {
+  await requestStop(Number(pid))
+  for (let waitedMs = 0; isRunning(pid); waitedMs += POLL_MS) {
     if (waitedMs > PATIENCE_MS)
       throw new CommandError(
         `Process ${pid} has not stopped within ${PATIENCE_MS / 60_000} minutes`,

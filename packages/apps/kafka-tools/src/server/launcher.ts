@@ -6,7 +6,7 @@ import { basename, normalize } from 'node:path'
  * and one for each tool.
  */
 export function impliedArguments(script: string): string[] | undefined {
-  const name = basename(script).replace(/\.(sh|js)$/, '')
-  if (name === 'samsa' || normalize(script).endsWith('/samsa/src/main.ts')) return []
+  const name = basename(script).replace(/\.(sh|c?js)$/, '')
+  if (name === 'samsa' || normalize(script).endsWith(normalize('/samsa/src/main.ts'))) return []
   return /^(kafka|connect)-/.test(name) ? ['tool', name] : undefined
 }

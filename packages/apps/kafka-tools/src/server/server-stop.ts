@@ -1,5 +1,7 @@
 import { readFileSync, readdirSync, readlinkSync } from 'node:fs'
 import { basename, resolve } from 'node:path'
+import { requestStop } from '@samsa/node-runtime'
+import { announcedNodes, HAS_PROC } from '@samsa/platform/setup'
 import { readPropertyFile } from '../text/property-file.ts'
 import type { Tool } from '../tool-io.ts'
 import { impliedArguments } from './launcher.ts'
@@ -23,14 +25,15 @@ export const serverStop: Tool = async (io, args) => {
     io.out(`Error: Invalid argument '${name}'\n`)
     return 1
   }
-  const servers = serverProcesses()
+  const servers = HAS_PROC ? serverProcesses() : announcedNodes()
   if (servers.length === 0) {
     io.out('No kafka server to stop\n')
     return 1
   }
   const signal = signalNamed(process.env['SIGNAL'] ?? 'TERM')
   for (const server of servers.filter((candidate) => matches(candidate, wanted)))
-    process.kill(server.pid, signal)
+    if (signal === 'SIGTERM') await requestStop(server.pid)
+    else process.kill(server.pid, signal)
   return 0
 }
 

@@ -1,3 +1,4 @@
+export { announcedNodes, announceNode, HAS_PROC } from './announced-nodes.ts'
 export { SERVICES } from './catalog.ts'
 export type { ServiceName } from './catalog.ts'
 export { compileNodeAhead } from './compile-cache.ts'
@@ -17,7 +18,7 @@ export {
 } from './configuration.ts'
 export { isWildcard, listenAddress } from './listen-address.ts'
 export type { HostAndPort } from './listen-address.ts'
-export { holderOf, listensOn, portHolder } from './port-holder.ts'
+export { isRunning, listensOn, lockHolder, portHolder } from './port-holder.ts'
 export {
   choosePorts,
   isFree,

@@ -1,5 +1,7 @@
-import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
-import { basename } from 'node:path'
+import { existsSync, readdirSync, readFileSync, readlinkSync, realpathSync } from 'node:fs'
+import { basename, join } from 'node:path'
+import { unlessThrown } from '@samsa/stdx'
+import { announcedNodes, HAS_PROC } from './announced-nodes.ts'
 
 const LISTENING = '0A'
 /** How many words of a command line are shown. */
@@ -7,19 +9,47 @@ const WORDS = 3
 
 /**
  * The process that listens on a TCP port, as `java (process 4711)`; undefined if the system does
- * not show it to this user. Linux only.
+ * not show it to this user. Other systems than Linux show only nodes of Samsa.
  */
 export function portHolder(port: number): string | undefined {
+  if (!HAS_PROC) {
+    const node = announcedNodes().find(({ ports }) => ports.includes(port))
+    return node && `samsa start (process ${node.pid})`
+  }
   const pid = holderOf(listeningSockets(port))
   return pid && `${readCommand(pid)} (process ${pid})`
 }
 
 export function listensOn(pid: string, port: number): boolean {
-  return hasOpen(pid, listeningSockets(port))
+  return HAS_PROC
+    ? hasOpen(pid, listeningSockets(port))
+    : announcedNodes().some((node) => String(node.pid) === pid && node.ports.includes(port))
+}
+
+/** False as soon as the process of a node has closed its files and ports. */
+export function isRunning(pid: string): boolean {
+  return HAS_PROC
+    ? existsSync(`/proc/${pid}/exe`)
+    : announcedNodes().some((node) => String(node.pid) === pid)
+}
+
+/** The id of the process that uses one of these log directories. */
+export function lockHolder(logDirs: readonly string[]): string | undefined {
+  const locks = lockFiles(logDirs)
+  if (HAS_PROC) return holderOf(locks)
+  return announcedNodes()
+    .find((node) => !locks.isDisjointFrom(lockFiles(node.logDirs)))
+    ?.pid.toString()
+}
+
+function lockFiles(logDirs: readonly string[]): Set<string> {
+  return new Set(
+    logDirs.flatMap((path) => unlessThrown(() => realpathSync.native(join(path, '.lock'))) ?? []),
+  )
 }
 
 /** The id of a process that has one of these files open. */
-export function holderOf(realPaths: ReadonlySet<string>): string | undefined {
+function holderOf(realPaths: ReadonlySet<string>): string | undefined {
   return realPaths.size === 0
     ? undefined
     : entries('/proc').find((pid) => /^\d+$/.test(pid) && hasOpen(pid, realPaths))

@@ -10,6 +10,7 @@ import {
 } from 'node:fs'
 import { parseProperties } from '@samsa/config'
 import type { Properties } from '@samsa/config'
+import { whenNotInUse } from '@samsa/node-runtime'
 import { SetupError } from '@samsa/service-kit'
 import { messageOf } from '@samsa/stdx'
 
@@ -77,7 +78,7 @@ export function replaceFile(path: string, text: string, mode?: number): void {
   writeFileSync(temporary, text, { mode: mode ?? old?.mode ?? 0o644, flush: true })
   // The user of a service must still be able to read a file that root has changed.
   if (old !== undefined && process.getuid?.() === 0) chownSync(temporary, old.uid, old.gid)
-  renameSync(temporary, target)
+  whenNotInUse(() => renameSync(temporary, target))
 }
 
 /**

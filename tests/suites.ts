@@ -80,6 +80,7 @@ import { mixedGroups } from './conformance/groups/mixed-groups.ts'
 import { pipelineSuites } from './ecosystem/pipelines/index.ts'
 import { platformSuites } from './e2e/platform/index.ts'
 import { productionSuites } from './e2e/production/index.ts'
+import { arm64, wine } from './e2e/systems/emulated.ts'
 import { platformatic } from './ecosystem/other-clients/platformatic.ts'
 import { realInput } from './conformance/storage/real-input.ts'
 import { mixedValidation } from './conformance/registry/mixed-validation.ts'
@@ -227,6 +228,8 @@ export const suites: readonly Suite[] = [
   ...tieredSuites,
   ...platformSuites,
   ...productionSuites,
+  wine,
+  arm64,
   ...exampleSuites,
   ...gatewaySuites,
   apacheTests,

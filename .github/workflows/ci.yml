@@ -37,6 +37,28 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
       - run: npm run ci
 
+  systems:
+    name: ${{ matrix.system }}
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [windows-latest, macos-latest, ubuntu-24.04-arm]
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: '24'
+          package-manager-cache: false
+      - run: npm ci
+      - run: node --test tests/e2e/systems/walkthrough.nightly.test.ts
+      - run: npm run project -- ../shop
+      - run: npm test
+        working-directory: ../shop
+
   workflows:
     runs-on: ubuntu-latest
     timeout-minutes: 5

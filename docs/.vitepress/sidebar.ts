@@ -75,6 +75,7 @@ const operate = [
     'cluster',
     'production',
     'kubernetes',
+    'systems',
     'as-code',
     'registry',
   ]),

@@ -45,11 +45,15 @@ const ADMIN_FILES = ['samsa-cluster/security/admin.properties', 'samsa-security/
 export function hintFor(error: unknown, folder = '.'): string | undefined {
   if (!(error instanceof Error) || error instanceof CommandError) return undefined
   if (error.name === 'SetupError') return undefined
-  const adminFile = error.message.includes('may expect TLS')
-    ? ADMIN_FILES.find((file) => existsSync(join(folder, file)))
-    : undefined
+  const lacksSecurity = /requires (TLS|SASL)/.test(error.message)
+  const adminFile =
+    lacksSecurity || error.message.includes('may expect TLS')
+      ? ADMIN_FILES.find((file) => existsSync(join(folder, file)))
+      : undefined
   if (adminFile !== undefined)
     return `The cluster in this folder needs credentials. For its admin: export SAMSA_COMMAND_CONFIG=${adminFile}`
+  if (lacksSecurity)
+    return 'Name a client file with these settings: --command-config FILE, or SAMSA_COMMAND_CONFIG.'
   const isUnreachable =
     error.name === 'UnreachableError' ||
     (error.cause instanceof Error && error.cause.name === 'UnreachableError')

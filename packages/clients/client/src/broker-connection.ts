@@ -33,6 +33,8 @@ export interface ConnectionOptions {
   readonly signal?: AbortSignal
   /** Called with each request. */
   readonly waits?: () => void
+  /** Called with the outcome of the first request after ApiVersions, or after authentication. */
+  readonly firstRequestEnded?: (error?: unknown) => void
 }
 
 /** The features of the cluster, from the ApiVersions response (KIP-584). */
@@ -61,6 +63,7 @@ export class BrokerConnection {
   readonly #rpc: RpcClient
   readonly #world: World
   readonly #waits: (() => void) | undefined
+  readonly #firstRequestEnded: ConnectionOptions['firstRequestEnded']
   readonly #versions: ReadonlyMap<number, { readonly lowest: number; readonly highest: number }>
   /**
    * The newest common version by request schema. It does not change during the life of a
@@ -75,13 +78,14 @@ export class BrokerConnection {
   private constructor(
     address: BrokerAddress,
     rpc: RpcClient,
-    { world, waits }: ConnectionOptions,
+    { world, waits, firstRequestEnded }: ConnectionOptions,
     versions: ApiVersionsResponse,
   ) {
     this.address = address
     this.#rpc = rpc
     this.#world = world
     this.#waits = waits
+    this.#firstRequestEnded = firstRequestEnded
     this.#versions = new Map(
       versions.apiKeys.map((key) => [
         key.apiKey,
@@ -127,6 +131,7 @@ export class BrokerConnection {
             : error
         })
       connection.#hasResponded = true
+      options.firstRequestEnded?.()
     }
     if (options.impersonation !== undefined) await connection.#impersonate(options.impersonation)
     return connection
@@ -211,11 +216,13 @@ export class BrokerConnection {
       this.lastUsedMs = this.#world.clock.monotonicMs()
       const throttleTimeMs = throttleOf(response)
       if (throttleTimeMs > 0) this.#rpc.throttle(throttleTimeMs)
+      if (!this.#hasResponded) this.#firstRequestEnded?.()
       this.#hasResponded = true
       told?.end(undefined)
       return response
     } catch (thrown) {
       const error = this.#hasResponded ? thrown : closedEarly(thrown, AFTER_VERSIONS)
+      if (!this.#hasResponded) this.#firstRequestEnded?.(error)
       told?.end(error)
       throw error
     }

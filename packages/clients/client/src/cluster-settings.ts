@@ -42,6 +42,8 @@ export function clusterOptions(
     )
   const usesSasl = values.sasl !== undefined || values.securityProtocol.startsWith('SASL')
   const usesTls = values.ssl !== false || values.securityProtocol.endsWith('SSL')
+  const tlsProbe = (): World =>
+    worldWithTls(world, { ...sslConfigOf(new Map()), ssl: { rejectUnauthorized: false } })
   return {
     world: usesTls ? worldWithTls(world, values, warn) : world,
     bootstrapServers: (controllers.length > 0 ? controllers : values.bootstrapServers).join(','),
@@ -66,7 +68,7 @@ export function clusterOptions(
     ...(values.clientDnsLookup === 'resolve_canonical_bootstrap_servers_only'
       ? { resolveBootstrap: async (servers) => await canonicalServers(world.network, servers) }
       : {}),
-    ...(usesTls && { trust: trustOf(values) }),
+    ...(usesTls ? { trust: trustOf(values) } : { tlsProbe }),
     ...(usesSasl ? { sasl: configuredSasl(world, values) } : {}),
     impersonation: values.impersonation,
     ...(warn === undefined ? {} : { warn }),

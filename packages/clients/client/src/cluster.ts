@@ -91,6 +91,8 @@ export interface ClusterOptions {
   readonly trust?: string
   /** Authenticates every connection. */
   readonly sasl?: SaslClient
+  /** For a client without TLS: a world with TLS, only to find out whether a listener needs it. */
+  readonly tlsProbe?: () => World
   /** The key `impersonation`. A broker that does not accept it counts as unreachable. */
   readonly impersonation?: string | undefined
   /** Called once when the cluster or one of its nodes cannot be reached for a while. */
@@ -175,6 +177,7 @@ export class Cluster {
       reconnectBackoff: options.reconnectBackoff ?? { firstMs: 50, largestMs: 1000 },
       maxIdleMs: options.connectionsMaxIdleMs ?? 540_000,
       sasl: options.sasl,
+      tlsProbe: options.tlsProbe,
       impersonation: options.impersonation,
       knowledge,
       checksCluster: (options.metadataClusterCheck ?? true) && rebootstraps,

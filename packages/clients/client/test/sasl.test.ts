@@ -69,10 +69,15 @@ function tokenFor(seconds: number, { clock }: World): string {
 
 workload('a wrong password fails every kind of client at once', async ({ kafka }) => {
   const wrong = kafka({ sasl: { ...ALICE, password: 'wrong' } })
-  await assert.rejects(wrong.admin().listTopics(), {
-    ...REJECTED,
-    message: 'Authentication failed: Invalid username or password',
-  })
+  await assertAllRejected(wrong, /^Authentication failed: Invalid username or password$/)
+})
+
+workload('missing credentials fail every kind of client at once', async ({ kafka }) => {
+  await assertAllRejected(kafka({}), /broker:9092 requires SASL authentication \(PLAIN, SCRAM/)
+})
+
+async function assertAllRejected(wrong: Kafka, message: RegExp): Promise<void> {
+  await assert.rejects(wrong.admin().listTopics({ timeoutMs: 1000 }), { ...REJECTED, message })
   await assert.rejects(wrong.producer().send({ topic: 't', value: 'v' }), REJECTED)
   await assert.rejects(wrong.producer({ transactionalId: 'x' }).initTransactions(), REJECTED)
   for (const groupProtocol of ['classic', 'consumer'] as const) {
@@ -86,7 +91,10 @@ workload('a wrong password fails every kind of client at once', async ({ kafka }
   const assigned = wrong.consumer()
   assigned.assign([{ topic: 't', partition: 0 }])
   await assert.rejects(assigned.poll({ timeoutMs: 5000 }), REJECTED)
-})
+  const sharing = wrong.shareConsumer({ groupId: 's' })
+  sharing.subscribe(['t'])
+  await assert.rejects(sharing.poll({ timeoutMs: 5000 }), REJECTED)
+}
 
 workload('errors name the mistake in the settings', async ({ kafka }) => {
   const list = async (config: KafkaConfig): Promise<unknown> =>

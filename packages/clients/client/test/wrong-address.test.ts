@@ -3,6 +3,8 @@ import { createServer as createHttpServer } from 'node:http'
 import { createServer } from 'node:net'
 import type { AddressInfo, Server, Socket } from 'node:net'
 import { test } from 'node:test'
+import { createServer as createTlsServer } from 'node:tls'
+import { createCa } from '@samsa/node-runtime/certificates'
 import type { Logger } from '@samsa/ports'
 import { ApiVersionsResponse, decodeRequestHeader, encodeResponseFrame } from '@samsa/protocol'
 import { startKafka } from '@samsa/testing'
@@ -108,6 +110,19 @@ for (const [name, server, reason] of servers) {
     assert.ok(logger.lines[0]?.includes(peer.address))
   })
 }
+
+test('a client without TLS fails at once at a broker with TLS', async () => {
+  const { key, certificate } = await createCa({ subject: 'CN=test', nowMs: Date.now(), days: 1 })
+  const broker = responding(versionsOnly)
+  await using peer = await listening(
+    createTlsServer({ key, cert: certificate }, (socket) => broker.emit('connection', socket)),
+  )
+  await using admin = new Kafka({ bootstrapServers: peer.address, logger: new Warnings() }).admin()
+  await assert.rejects(admin.listTopics(), {
+    name: 'SslAuthenticationError',
+    message: /requires TLS/,
+  })
+})
 
 test('the address of a controller is recognized', async () => {
   await using peer = await listening(

@@ -6,8 +6,9 @@ import { RpcError } from '@samsa/wire'
 import type { SaslClient } from '@samsa/wire'
 import { backoffMs } from '../backoff.ts'
 import type { BrokerAddress } from '../bootstrap.ts'
-import { BrokerConnection } from '../broker-connection.ts'
+import type { BrokerConnection } from '../broker-connection.ts'
 import { UnreachableError } from '../kafka-client-error.ts'
+import { FirstContact } from './first-contact.ts'
 import type { SharedKnowledge } from './shared-knowledge.ts'
 
 export interface ConnectionPoolOptions {
@@ -20,6 +21,7 @@ export interface ConnectionPoolOptions {
   /** -1 keeps idle connections. */
   readonly maxIdleMs: number
   readonly sasl: SaslClient | undefined
+  readonly tlsProbe?: (() => World) | undefined
   readonly impersonation: string | undefined
   readonly knowledge: SharedKnowledge
   /** Whether brokers get the expected cluster id and node id (KIP-1242). */
@@ -77,11 +79,13 @@ export class ConnectionPool {
   readonly #options: ConnectionPoolOptions
   readonly #held = new Map<string, Held>()
   readonly #failures = new Map<string, Failures>()
+  readonly #firstContact: FirstContact
   #idleTimer: Timer | undefined
   #closed = false
 
   constructor(options: ConnectionPoolOptions) {
     this.#options = options
+    this.#firstContact = new FirstContact(options.tlsProbe)
   }
 
   /**
@@ -237,7 +241,7 @@ export class ConnectionPool {
     }
     const startedMs = world.clock.monotonicMs()
     try {
-      return await BrokerConnection.open(address, options, () => this.#closedByPeer(key))
+      return await this.#firstContact.open(address, options, () => this.#closedByPeer(key))
     } catch (error) {
       const nowMs = world.clock.monotonicMs()
       if (!signal.aborted || nowMs - startedMs >= SLOW_MS) knowledge.troubled(address)

@@ -77,3 +77,12 @@ test('the lag of a group has no markers, and names an open transaction', async (
   assert.match(err, /behind an open transaction, which begins at offset 2/)
   await producer.abortTransaction()
 })
+
+test('reading a missing topic fails, and does not create it', async () => {
+  for (const options of ['--until-end', '-g typo --until-end', '-g typo --timeout-ms 100'])
+    await assert.rejects(
+      samsa(`consume typo ${options} -b ${broker.bootstrapServers}`),
+      /Topic 'typo' does not exist/,
+    )
+  assert.ok((await kafka.admin().listTopics()).every(({ name }) => name !== 'typo'))
+})

@@ -28,12 +28,17 @@ export async function consumeInGroup(
   const kafka = new Kafka({ ...(await clientProperties(options)), logger: clientWarnings })
   await using consumer = kafka.consumer({
     groupId: group,
+    allowAutoCreateTopics: false,
     autoOffsetReset: chooseStart(options),
     enableAutoCommit: false,
     isolationLevel: options.readCommitted ? 'read_committed' : 'read_uncommitted',
   })
   await using admin = kafka.admin()
-  const ends = options.untilEnd ? await readEndOffsets(consumer, topic) : undefined
+  // This fails for a missing topic, for which a subscription would wait.
+  const partitions = await consumer.partitionsFor(topic)
+  const ends = options.untilEnd
+    ? await consumer.endOffsets(partitions.map(({ partition }) => ({ topic, partition })))
+    : undefined
   const member = { isSettled: false }
   consumer.subscribe([topic], {
     assigned: () => void (member.isSettled = true),
@@ -100,14 +105,6 @@ function chooseStart({ from, fromBeginning }: ConsumeOptions): 'earliest' | 'lat
   throw new CommandError(
     `--from ${from} cannot be used with --group: use earliest or latest, or change the group's offsets with 'samsa groups reset'`,
   )
-}
-
-async function readEndOffsets(
-  consumer: Consumer,
-  topic: string,
-): Promise<ReadonlyMap<string, number>> {
-  const partitions = await consumer.partitionsFor(topic)
-  return await consumer.endOffsets(partitions.map(({ partition }) => ({ topic, partition })))
 }
 
 /** Whether this member has read its partitions up to the ends. */

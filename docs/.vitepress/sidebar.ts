@@ -74,6 +74,7 @@ const operate = [
     'platform',
     'cluster',
     'production',
+    'docker',
     'kubernetes',
     'systems',
     'as-code',

@@ -3,8 +3,8 @@ import { join } from 'node:path'
 
 /** What packing and releasing write. */
 const OWN = /^(declared|packages|provenance\.json|samsa.*\.tgz)$/
-/** The result of `scripts/image.ts`, and the file of macOS's Finder. */
-const KEPT = /^(image|\.DS_Store)$/
+/** The file of macOS's Finder. */
+const KEPT = '.DS_Store'
 
 /**
  * Creates the folder, or removes the results of an earlier run from it. Throws if it has anything
@@ -12,7 +12,7 @@ const KEPT = /^(image|\.DS_Store)$/
  */
 export function prepareOutput(folder: string): void {
   mkdirSync(folder, { recursive: true })
-  const names = readdirSync(folder).filter((name) => !KEPT.test(name))
+  const names = readdirSync(folder).filter((name) => name !== KEPT)
   const other = names.find((name) => !OWN.test(name))
   if (other !== undefined)
     throw new Error(

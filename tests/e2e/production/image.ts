@@ -1,182 +1,109 @@
-// The image, read by skopeo and umoci and started by runc.
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+// The Dockerfile and the compose files in Docker. kcat is the client outside the containers.
+import { rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { cacheDir, debianProgram, repositoryDir } from '../../harness/artifacts.ts'
-import { exited, mustRun, run, start } from '../../harness/children.ts'
+import { cacheDir, kcat } from '../../harness/artifacts.ts'
 import { eventually } from '../../harness/eventually.ts'
 import { readBlocks } from '../../harness/guide.ts'
-import { condaPackage } from '../../harness/servers/server.ts'
 import type { Suite, Transcript } from '../../harness/suite.ts'
+import { installDocker, shell, startDocker } from './docker.ts'
+import { buildImage } from './image-build.ts'
 
-export const IMAGE = join(cacheDir, 'image')
-export const VERSION: string = JSON.parse(
-  readFileSync(join(repositoryDir, 'packages/apps/samsa/package.json'), 'utf8'),
-).version
+const TARBALL = join(cacheDir, 'image.tar')
+const CLUSTER = 'docker compose -f deploy/compose-cluster/compose.yaml'
+/** Prints the peers of `samsa` that are not installed. */
+const MISSING_PEERS = `Object.keys(require("./samsa/package.json").peerDependencies)
+  .filter((name) => !fs.existsSync(name)).join()`
 
-/** Returns the digest. */
-export async function buildImage(folder: string, ...flags: string[]): Promise<string> {
-  const args = [join(repositoryDir, 'scripts/image.ts'), '--out', folder, ...flags]
-  return (await mustRun(process.execPath, args, { timeoutMs: 900_000 })).stdout.trim()
-}
-
-const skopeoFolder = async (): Promise<string> =>
-  join(await condaPackage('skopeo', '1.22.0'), 'bin')
+const produce = (value: string, port = 9092): Promise<string> =>
+  shell(`echo ${value} | kcat -P -b localhost:${port} -t orders -p 0 -X enable.idempotence=true`)
+const consume = (port = 9092): Promise<string> =>
+  shell(`kcat -C -b localhost:${port} -t orders -p 0 -e -f '%s '`)
+const follow = (heading: string): Promise<string> =>
+  shell(readBlocks('operate/docker.md', heading).join('\n'))
 
 export const containerImage: Suite = {
   name: 'image',
-  title:
-    'the container image: reproducible, without root, with a read-only root, health and signals',
+  title: "docs/operate/docker.md, and compose files for Apache Kafka's and Confluent's images",
   ownNode: true,
   async isolateAfter() {
-    await skopeoFolder()
-    for (const name of ['umoci', 'runc']) await debianProgram(name, name)
-    const digest = await buildImage(IMAGE)
-    const mask = process.umask(0o077)
-    const other = mkdtempSync(join(tmpdir(), 'samsa-image-'))
-    const again = await buildImage(other).finally(() => {
-      process.umask(mask)
-      rmSync(other, { recursive: true })
-    })
-    if (again !== digest) throw new Error(`two builds have the digests ${digest} and ${again}`)
+    await kcat()
+    await installDocker()
+    rmSync(TARBALL, { force: true })
+    await buildImage(`docker-archive:${TARBALL}:samsa:latest`)
   },
   async run({ log }) {
-    const dir = mkdtempSync(join(tmpdir(), 'samsa-container-'))
-    const skopeo = join(await skopeoFolder(), 'skopeo')
-    // The copy checks all digests. A folder stands in for the registry.
-    const [, copy = ''] = (
-      readBlocks('operate/production.md', 'The container image')[0] ?? ''
-    ).split('\n')
-    const command = copy
-      .replace('skopeo', `${skopeo} --insecure-policy`)
-      .replace('.publish/image', IMAGE)
-    await mustRun('sh', ['-c', command.replace('docker://$REPOSITORY', 'oci:pushed')], {
-      cwd: dir,
-      timeoutMs: 300_000,
-    })
-    const inspect = async (...flags: string[]) =>
-      JSON.parse(
-        (await mustRun(skopeo, ['inspect', ...flags, `oci:${dir}/pushed:${VERSION}`])).stdout,
-      )
-    const sizes: number[] = (await inspect()).LayersData.map(({ Size }: { Size: number }) => Size)
-    log.note(`layers of ${sizes.map((size) => (size / 2 ** 20).toFixed(1)).join(' + ')} MiB`)
-    await mustRun('umoci', ['unpack', '--image', `pushed:${VERSION}`, 'bundle'], {
-      cwd: dir,
-      timeoutMs: 300_000,
-    })
-    await runContainer(
-      log,
-      dir,
-      (await inspect('--config', '--raw')).config.Healthcheck.Test.slice(1),
-    )
+    await startDocker()
+    await shell(`docker load -i '${TARBALL}'`)
+    log.note(await shell("docker images samsa --format 'the image has {{.Size}}'"))
+    const others = ['apache', 'confluent', 'zookeeper'].map(writtenFor)
+    for (const scene of [withoutPrivileges, oneNode, threeNodes, ...others]) {
+      try {
+        await scene(log)
+      } catch (error) {
+        const logs = await shell('docker ps -aq | xargs -rn 1 docker logs --tail 15 2>&1')
+        log.check(String(error), false, logs)
+      }
+      await shell('docker ps -aq | xargs -r docker rm --force --volumes')
+    }
   },
 }
 
-async function runContainer(
-  log: Transcript,
-  dir: string,
-  healthCheck: readonly string[],
-): Promise<void> {
-  await mustRun('cp', ['-a', 'bundle/rootfs/var/lib/samsa', 'volume'], { cwd: dir })
-  const file = join(dir, 'bundle/config.json')
-  const config = JSON.parse(readFileSync(file, 'utf8'))
-  config.root.readonly = true
-  config.process = {
-    ...config.process,
-    terminal: false,
-    capabilities: {},
-    rlimits: [],
-    noNewPrivileges: true,
-  }
-  config.linux.namespaces = config.linux.namespaces.filter(
-    ({ type }: { type: string }) => type !== 'network',
+async function withoutPrivileges(log: Transcript): Promise<void> {
+  const state = (field: string) => shell(`docker inspect -f '{{.State.${field}}}' samsa`)
+  const inside = (command: string) => shell(`docker exec samsa ${command}`)
+  await follow('Without Compose')
+  await eventually(
+    'the container is healthy',
+    async () => ((await state('Health.Status')) === 'healthy' ? undefined : 'it is not'),
+    120_000,
   )
-  config.mounts = [
-    ...config.mounts.filter(
-      ({ destination }: { destination: string }) => destination !== '/var/lib/samsa',
-    ),
-    {
-      destination: '/var/lib/samsa',
-      type: 'bind',
-      source: join(dir, 'volume'),
-      options: ['rbind'],
-    },
-    { destination: '/etc/hosts', type: 'bind', source: '/etc/hosts', options: ['rbind', 'ro'] },
-  ]
-  writeFileSync(file, JSON.stringify(config))
-  const runc = ['--root', join(dir, 'state')]
-  const name = `samsa-${dir.slice(-6)}`
-  const inside = (args: readonly string[], stdin = '') =>
-    run('runc', [...runc, 'exec', name, ...args], { stdin })
-  const script = async (code: string): Promise<string> =>
-    (await inside(['node', '-p', code])).stdout.trim()
+  await produce('first')
+  log.equal('the records', await consume(), 'first')
+  const status = await inside('cat /proc/1/status')
+  log.check('no root and no capabilities', /Uid:\t1000\t[^]*CapEff:\t0+\n/.test(status), status)
+  log.check('process 1 uses ISA-L', (await inside('cat /proc/1/maps')).includes('libisal'))
+  await inside('samsa canary')
+  const peers = `docker exec -w /opt/samsa/node_modules samsa node -p '${MISSING_PEERS}'`
+  log.equal('missing peers', await shell(peers), '')
+  await shell('docker stop samsa')
+  log.equal('the exit code after SIGTERM', await state('ExitCode'), '0')
+  await shell('docker cp samsa:/var/lib/kafka/data/.kafka_cleanshutdown -')
+  const output = await shell('docker logs samsa 2>&1')
+  log.check('the log has no warning', !/WARN|ERROR/.test(output), output)
+}
 
-  for (const round of [1, 2]) {
-    const container = start('runc', [...runc, 'run', '--bundle', join(dir, 'bundle'), name])
-    let output = ''
-    for (const stream of [container.stdout, container.stderr])
-      stream.on('data', (chunk) => (output += chunk))
-    try {
-      await eventually(
-        'the health check succeeds',
-        async () => ((await inside(healthCheck)).code === 0 ? undefined : output),
-        60_000,
-      )
-      await inside(['samsa', 'produce', 'orders'], `record ${round}\n`)
-      const { stdout } = await inside([
-        'samsa',
-        'consume',
-        'orders',
-        '--from-beginning',
-        '--until-end',
-        '--quiet',
-      ])
-      log.equal(
-        `the records after start ${round}`,
-        stdout,
-        round === 1 ? 'record 1\n' : 'record 1\nrecord 2\n',
-      )
-      if (round === 2) {
-        const status = await script("fs.readFileSync('/proc/1/status', 'utf8')")
-        log.check(
-          'the node is process 1, without root and capabilities',
-          /Uid:\t10001\t[^]*CapEff:\t0+\n/.test(status),
-          status,
-        )
-        log.equal(
-          'a write to the root',
-          await script("try { fs.writeFileSync('/tmp/x', '') } catch (error) { error.code }"),
-          'EROFS',
-        )
-        log.check(
-          'the node uses ISA-L',
-          (await script("fs.readFileSync('/proc/1/maps', 'utf8')")).includes('libisal'),
-        )
-        log.equal('the canary', (await inside(['samsa', 'canary'])).code, 0)
-        const topics = await inside([
-          'kafka-topics.sh',
-          '--bootstrap-server',
-          'localhost:9092',
-          '--list',
-        ])
-        log.check("Kafka's tools are there", topics.stdout.includes('orders'), topics.stderr)
-        log.note(`${/VmRSS:\s*(\d+)/.exec(status)?.[1]} KiB resident`)
-      }
-      await mustRun('runc', [...runc, 'kill', name, 'TERM'])
-      await eventually(
-        'the container ends',
-        () => (container.exitCode === null ? output : undefined),
-        60_000,
-      )
-      log.equal('the exit code after SIGTERM', await exited(container), 0)
-      log.equal(
-        'the stop is clean',
-        (await run('test', ['-f', join(dir, 'volume/data/.kafka_cleanshutdown')])).code,
-        0,
-      )
-      log.check('the log has no warning', !/WARN|ERROR/.test(output), output)
-    } finally {
-      await run('runc', [...runc, 'delete', '--force', name])
-    }
+async function oneNode(log: Transcript): Promise<void> {
+  const inside = 'docker compose exec -T samsa'
+  await follow('One node')
+  await survivesRecreation(log, 'docker compose')
+  for (const [command, expected] of [
+    ['curl -fsS localhost:8080', /<html/],
+    ['curl -fsS localhost:8083/connector-plugins', /Iceberg/],
+    [`${inside} curl -fsS samsa:8081/subjects`, /^\[\]$/],
+    [`${inside} samsa sql 'select count(*) * 111 from orders'`, /222/],
+  ] as const) {
+    const output = await shell(command)
+    log.check(command, expected.test(output), output)
   }
+}
+
+async function threeNodes(log: Transcript): Promise<void> {
+  await follow('Three nodes')
+  await produce('first')
+  await shell(`${CLUSTER} kill samsa-1`)
+  await produce('second', 9192)
+  log.equal('the records without a node', await consume(9292), 'first second')
+}
+
+function writtenFor(name: string): (log: Transcript) => Promise<void> {
+  const compose = `docker compose -p ${name} -f tests/e2e/production/compose/${name}.yaml`
+  return (log) => survivesRecreation(log, compose)
+}
+
+async function survivesRecreation(log: Transcript, compose: string): Promise<void> {
+  await shell(`${compose} config --quiet && ${compose} up --wait`)
+  await produce('first')
+  await shell(`${compose} down && ${compose} up --wait`)
+  await produce('second')
+  log.equal(`the records of ${compose}`, await consume(), 'first second')
 }

@@ -1,10 +1,10 @@
-import { cpSync, symlinkSync } from 'node:fs'
+import { cpSync, rmSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { present } from '@samsa/stdx'
-import { kafkaJars, repositoryDir } from '../../harness/artifacts.ts'
+import { cacheDir, kafkaJars, repositoryDir } from '../../harness/artifacts.ts'
 import type { Suite } from '../../harness/suite.ts'
 import { canaryUser, connectors, entities, install, mistakes, upgrade } from './chart-scenes.ts'
-import { buildImage, IMAGE, VERSION } from './image.ts'
+import { buildImage, VERSION } from './image-build.ts'
 import {
   attempt,
   installKubernetes,
@@ -16,6 +16,7 @@ import {
 } from './kubernetes-cluster.ts'
 import { maintenance, ownCluster, scaling } from './pool-scenes.ts'
 
+const IMAGE = join(cacheDir, 'image')
 const REPOSITORY = 'localhost/samsa'
 const SHORT = [install, entities, canaryUser, connectors, upgrade]
 const ALL = [...SHORT, mistakes, ownCluster, scaling, maintenance]
@@ -43,7 +44,8 @@ export const kubernetes: Suite = {
   async isolateAfter() {
     await installKubernetes()
     await kafkaJars()
-    await buildImage(IMAGE, '--uncompressed')
+    rmSync(IMAGE, { recursive: true, force: true })
+    await buildImage(`oci:${IMAGE}:${VERSION}`)
   },
   async run({ log, nightly }) {
     await startKubernetes()

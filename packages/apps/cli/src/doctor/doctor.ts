@@ -8,7 +8,7 @@ import {
   isWildcard,
   listensOn,
   lockHolder,
-  readConfiguration,
+  readStartConfiguration,
   readProperties,
 } from '@samsa/platform/setup'
 import {
@@ -96,7 +96,7 @@ async function examineNodes(options: DoctorOptions): Promise<Examined> {
   const file = options.config ?? defaultFile()
   const all: Finding[] = []
   for (const node of local?.nodes() ?? [{ file, folder: '.' }]) {
-    const loaded = readConfiguration(node.file, options.override, resolve(node.folder))
+    const loaded = readStartConfiguration(node.file, options.override, resolve(node.folder))
     if (loaded.config !== undefined)
       all.push(
         ...(await ofMachine(

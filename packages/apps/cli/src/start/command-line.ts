@@ -15,7 +15,7 @@ export function start(root: Command, terminal: Terminal, exit: (code: number) =>
       collect,
       [],
     )
-    .option('-c, --config <file>', "Kafka's own server.properties")
+    .option('-c, --config <file>', "Kafka's own server.properties, or only the keys to change")
     .option(
       '--override <key=value...>',
       'set a configuration key; this overrides the file and the environment',
@@ -29,7 +29,7 @@ export function start(root: Command, terminal: Terminal, exit: (code: number) =>
     )
     .option(
       '--with <parts>',
-      'add such parts to a node with -c, which has at most the registry by default',
+      'add such parts to a node with a whole server.properties, which has at most the registry by default',
       collect,
     )
     .option('--demo', 'also run a small shop with orders, payments and a Streams application')

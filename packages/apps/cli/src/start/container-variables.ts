@@ -12,7 +12,9 @@ const FOR_JAVA = [
   'JMX_HOSTNAME',
   'LOG4J_OPTS',
 ] as const
+const USED_OPTIONS = /-Djava\.security\.(auth\.login\.config|krb5\.conf)=\S+/g
 const INSTEAD: { readonly [name: string]: string } = {
+  OPTS: ' (only the files that it names for JAAS and Kerberos are read)',
   HEAP_OPTS:
     ' (the heap follows the memory limit of the container; NODE_OPTIONS=--max-old-space-size=… sets it)',
   JMX_PORT: ' (metrics are served over HTTP; http.listener sets the address)',
@@ -31,7 +33,9 @@ export type Environment = Readonly<Record<string, string | undefined>>
 
 /** A warning for each variable that is set and has no effect, with the reason. */
 export function variablesWithoutEffect(environment: Environment): string[] {
-  return FOR_JAVA.filter((name) => (environment[`KAFKA_${name}`] ?? '') !== '').map(
+  const unused = (name: string): string =>
+    (environment[`KAFKA_${name}`] ?? '').replaceAll(USED_OPTIONS, '').trim()
+  return FOR_JAVA.filter((name) => unused(name) !== '').map(
     (name) =>
       `KAFKA_${name} has no effect: it configures a JVM, and Samsa runs without one${ownValue(INSTEAD, name) ?? ''}`,
   )

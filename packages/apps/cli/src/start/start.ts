@@ -13,7 +13,7 @@ import {
   parsePort,
   providerAccess,
   QUICK_GROUPS,
-  readConfiguration,
+  readStartConfiguration,
 } from '@samsa/platform/setup'
 import type { Logger, LoggerLevels } from '@samsa/ports'
 import { messageOf } from '@samsa/stdx'
@@ -54,7 +54,8 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
     process.stdout.isTTY && env['SAMSA_LOG_FORMAT'] === undefined && !hasLogLevels(env)
   const logging = openLogging(terminal, isTerminal, loaded, options)
   const logger = logging.logger('samsa')
-  const plan = planServices(config, options)
+  const nodeFile = loaded.isDefaultNode ? undefined : options.config
+  const plan = planServices(config, { ...options, config: nodeFile })
   const newClusterId = env['CLUSTER_ID']?.trim() || undefined
   await using spans = exportsSpans(env)
     ? (await import('@samsa/platform/span-export')).exportSpans(config.nodeId, logger)
@@ -89,7 +90,7 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
     clusterId,
     nodeId: config.nodeId,
   })
-  if (isTerminal || options.config === undefined) {
+  if (isTerminal || nodeFile === undefined) {
     const reasons = Array.from(
       node.notServed,
       ([name, reason]) => [name, `not served: ${reason}`] as const,
@@ -182,13 +183,16 @@ async function configure({
   config = defaultFile(),
   override,
   port: given = [],
-}: StartOptions): Promise<{ loaded: LoadedConfig; httpPort?: number }> {
+}: StartOptions): Promise<{
+  loaded: ReturnType<typeof readStartConfiguration>
+  httpPort?: number
+}> {
   const port = parsePort(given)
-  const loaded = readConfiguration(config, override, process.cwd(), QUICK_GROUPS)
-  if (config === undefined && loaded.properties.get('listeners') === DEFAULT_LISTENERS) {
+  const loaded = readStartConfiguration(config, override, process.cwd(), QUICK_GROUPS)
+  if (loaded.isDefaultNode && loaded.properties.get('listeners') === DEFAULT_LISTENERS) {
     const ports = await choosePorts(port)
     return {
-      loaded: readConfiguration(
+      loaded: readStartConfiguration(
         config,
         override,
         process.cwd(),

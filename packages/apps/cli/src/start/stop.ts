@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { createNodeWorld, requestStop } from '@samsa/node-runtime'
-import { defaultFile, isRunning, lockHolder, readConfiguration } from '@samsa/platform/setup'
+import { defaultFile, isRunning, lockHolder, readStartConfiguration } from '@samsa/platform/setup'
 import { CommandError } from '@samsa/terminal'
 import type { Terminal } from '@samsa/terminal'
 import { DEFAULT_FOLDER, LocalCluster } from '../local-cluster/local-cluster.ts'
@@ -19,7 +19,10 @@ export async function stop(
   terminal: Terminal,
   options: { readonly config?: string; readonly override: readonly string[] },
 ): Promise<void> {
-  const { config, problems } = readConfiguration(options.config ?? defaultFile(), options.override)
+  const { config, problems } = readStartConfiguration(
+    options.config ?? defaultFile(),
+    options.override,
+  )
   if (config === undefined)
     throw new CommandError(`The configuration is invalid: ${problems.join('; ')}`)
   const locks = config.logDirs

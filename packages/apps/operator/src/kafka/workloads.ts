@@ -21,7 +21,7 @@ export const CONTAINER = 'samsa'
 const CONFIG_ANNOTATION = 'samsa.io/properties'
 const CONFIG = '/etc/samsa/config'
 const FILE = `${CONFIG}/samsa.properties`
-const USER_ID = 10_001
+const USER_ID = 1000
 
 export interface Blueprint {
   readonly names: Names
@@ -250,6 +250,8 @@ function podTemplate({ names, image }: Blueprint, program: Program): object {
   const container = {
     name: CONTAINER,
     image,
+    command: ['samsa'],
+    workingDir: DATA,
     ...program.container,
     env: [...(program.env ?? []), ...env],
     resources: program.resources,

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { readConfiguration } from './configuration.ts'
+import { readConfiguration, readStartConfiguration, validConfiguration } from './configuration.ts'
 
 function resolveRack(
   variable: string,
@@ -35,4 +35,27 @@ test('allowed.paths applies to the real path of a file', (context) => {
 
 test('members of Object are not environment variables', () => {
   assert.equal(resolveRack('${p:constructor}', 'EnvVar'), '${p:constructor}')
+})
+
+test('a file with only tuning keys changes the default node, unless that is secured', (context) => {
+  const [before, root] = [process.cwd(), mkdtempSync(join(tmpdir(), 'samsa-tuning-'))]
+  process.chdir(root)
+  context.after(() => {
+    process.chdir(before)
+    rmSync(root, { recursive: true })
+  })
+  writeFileSync('tuning', 'num.partitions=6\nbroker.rack=a')
+  const { config, isDefaultNode } = readStartConfiguration('tuning', ['broker.rack=b'])
+  assert.deepEqual(
+    [isDefaultNode, config?.get('num.partitions'), config?.get('broker.rack'), config?.logDirs],
+    [true, 6, 'b', ['samsa-data']],
+  )
+  assert.throws(() => validConfiguration('tuning'), /needs a whole server\.properties/)
+
+  writeFileSync('member', 'node.id=2')
+  assert.match(readStartConfiguration('member', []).problems.join(), /process\.roles/)
+
+  mkdirSync('samsa-security')
+  writeFileSync('samsa-security/server.properties', '')
+  assert.throws(() => readStartConfiguration('tuning', []), /is secured/)
 })

@@ -1,10 +1,11 @@
 import { readFileSync, realpathSync, statSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { loadBrokerConfig } from '@samsa/config'
+import { loadBrokerConfig, parseProperties } from '@samsa/config'
 import type { BrokerConfig, LoadedConfig, Properties, ProviderAccess } from '@samsa/config'
 import type { StorageConfig } from '@samsa/metadata'
 import { SetupError } from '@samsa/service-kit'
 import { messageOf, unlessThrown } from '@samsa/stdx'
+import { loadInImage, namesQuorum } from './image-configuration.ts'
 
 /** The listeners of `samsa start` without a configuration. */
 export const DEFAULT_LISTENERS = 'PLAINTEXT://127.0.0.1:9092,CONTROLLER://127.0.0.1:9093'
@@ -53,11 +54,51 @@ export function readConfiguration(
   workingDirectory?: string,
   defaults: Properties = new Map(),
 ): LoadedConfig {
-  const sources = { overrides, workingDirectory, ...providerAccess }
-  if (file === undefined)
-    return loadBrokerConfig({ ...sources, defaults: new Map([...DEFAULTS, ...defaults]) })
+  const propertiesText = file === undefined ? '' : readText(file)
+  const sources = { propertiesText, overrides, workingDirectory, ...providerAccess }
+  const singleNode = new Map([...DEFAULTS, ...defaults])
+  if (process.env['SAMSA_IN_IMAGE'] === 'true') return loadInImage(sources, singleNode)
+  return loadBrokerConfig(file === undefined ? { ...sources, defaults: singleNode } : sources)
+}
+
+/**
+ * The same for the node of `samsa start`. A file that does not say which node it is only tunes the
+ * default node.
+ */
+export function readStartConfiguration(
+  file: string | undefined,
+  overrides: readonly string[],
+  workingDirectory?: string,
+  defaults: Properties = new Map(),
+): LoadedConfig & { readonly isDefaultNode: boolean } {
+  const loaded = readConfiguration(file, overrides, workingDirectory, defaults)
+  if (file === undefined || namesNode(loaded.properties))
+    return { ...loaded, isDefaultNode: file === undefined }
+  // The defaults would open the data of the secured node to everyone.
+  if (defaultFile() !== undefined)
+    throw new SetupError(
+      `${file} has no process.roles, and the node of this folder is secured: add the keys to ${SECURED_NODE_FILE}, and leave out -c`,
+    )
+  const tuned = new Map([...defaults, ...parseProperties(readText(file))])
+  const logDir = tuned.get('log.dir')
+  if (logDir !== undefined && !tuned.has('log.dirs')) tuned.set('log.dirs', logDir)
+  return {
+    ...readConfiguration(undefined, overrides, workingDirectory, tuned),
+    isDefaultNode: true,
+  }
+}
+
+function namesNode(properties: Properties): boolean {
+  const keys = ['node.id', 'broker.id', 'zookeeper.connect']
+  return namesQuorum(properties) || keys.some((key) => properties.has(key))
+}
+
+function readText(file: string): string {
   try {
-    return loadBrokerConfig({ ...sources, propertiesText: readFileSync(file, 'utf8') })
+    const text = readFileSync(file, 'utf8')
+    // An invalid escape is reported with the name of the file.
+    parseProperties(text)
+    return text
   } catch (error) {
     throw new SetupError(`Cannot read the configuration file ${file}: ${messageOf(error)}`)
   }
@@ -82,7 +123,15 @@ export function validConfiguration(
   workingDirectory = '.',
   overrides: readonly string[] = [],
 ): BrokerConfig {
-  const { config, problems } = readConfiguration(file, overrides, resolve(workingDirectory))
+  const { config, problems, properties } = readConfiguration(
+    file,
+    overrides,
+    resolve(workingDirectory),
+  )
+  if (!namesNode(properties))
+    throw new SetupError(
+      `${file} only tunes a node. This command needs a whole server.properties, with process.roles, node.id and listeners: see docs/operate/cluster.md`,
+    )
   if (config === undefined)
     throw new SetupError(
       `The configuration in ${file} is invalid:${problems.map((problem) => `\n  ${problem}`).join('')}`,

@@ -10,6 +10,7 @@ export {
   providerAccess,
   QUICK_GROUPS,
   readConfiguration,
+  readStartConfiguration,
   SECRETS_FOLDER,
   SECURED_NODE_FILE,
   SINGLE_NODE_DATA,

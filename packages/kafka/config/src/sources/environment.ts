@@ -19,6 +19,7 @@ const excluded: ReadonlySet<string> = new Set([
   'LOG_LEVEL',
   'BOOTSTRAP_SERVERS',
   'COMMAND_CONFIG',
+  'IN_IMAGE',
 ])
 
 /**

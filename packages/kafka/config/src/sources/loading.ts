@@ -92,8 +92,10 @@ function containerProperties(
   const found = new Map<string, string>()
   for (const [name, value] of environmentProperties(environment, 'KAFKA_')) {
     const isKnown = isBrokerKey(name) || isForPlugin(name, below)
+    // An empty algorithm turns off the check of host names. Other empty variables count as unset.
+    const isSet = value !== '' || name.endsWith('ssl.endpoint.identification.algorithm')
     const isMeantForBroker =
-      value !== '' && (isKnown || nearestName(name, brokerDefinition.keys.keys()) !== undefined)
+      isSet && (isKnown || nearestName(name, brokerDefinition.keys.keys()) !== undefined)
     if (isMeantForBroker) found.set(name, value)
   }
   const jaasFile = jaasFileOf(environment)

@@ -72,8 +72,9 @@ export function traceSend(
   topic: string,
   headers: readonly OutgoingHeader[],
   clientId: string,
+  hasSpan: boolean,
 ): SendTrace | undefined {
-  const otel = tracingApi()
+  const otel = hasSpan ? tracingApi() : undefined
   if (otel === undefined && !sends.hasSubscribers) return undefined
   let span: Span | undefined
   let traced = headers

@@ -89,6 +89,12 @@ test('with a registered SDK every record has a span and contains its traceparent
       'messaging.kafka.offset': 0,
     })
     assert.ok(span.isEnded)
+
+    await using untraced = new Kafka({ bootstrapServers: broker.bootstrapServers }).producer({
+      enableTracing: false,
+    })
+    await untraced.send({ topic: 't', value: 'y' })
+    assert.equal(spans.length, 1)
   } finally {
     trace.disable()
     propagation.disable()

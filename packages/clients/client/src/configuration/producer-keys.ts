@@ -34,6 +34,11 @@ export const producerKeys = {
       isOwn: true,
     },
   ),
+  'enable.tracing': boolean(
+    true,
+    "Whether each record gets a span and the trace context in its headers, if the program has registered OpenTelemetry's SDK. Turn it off if something else traces the sends.",
+    { isOwn: true },
+  ),
   acks: custom<-1 | 0 | 1, 'all' | -1 | 0 | 1>(
     'string',
     -1,

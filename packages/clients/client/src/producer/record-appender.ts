@@ -37,12 +37,14 @@ export class RecordAppender {
   readonly #dependencies: Dependencies
   readonly #placement: RecordPlacement
   readonly #maxRequestBytes: number
+  readonly #hasSpans: boolean
   isClosed = false
 
   constructor(values: ProducerValues, dependencies: Dependencies) {
     this.#dependencies = dependencies
     this.#placement = new RecordPlacement(values)
     this.#maxRequestBytes = values.maxRequestSize
+    this.#hasSpans = values.enableTracing
   }
 
   turn(topic: TopicQueues, isBulk = false): Turn {
@@ -71,7 +73,9 @@ export class RecordAppender {
     checkSize(key, value, sent, this.#maxRequestBytes)
     const queue = topic.queue(this.#placement.partition(topic, record, key, value))
     transactions?.core.use(queue.key)
-    const trace = turn.isWatched ? traceSend(topic.name, sent, cluster.clientId) : undefined
+    const trace = turn.isWatched
+      ? traceSend(topic.name, sent, cluster.clientId, this.#hasSpans)
+      : undefined
     if (trace !== undefined) sent = trace.headers
     const receiver = trace === undefined ? delivery : traced(delivery, trace)
     const bytes = queue.add(key, value, sent, timestampMs, turn.monotonicMs, receiver, turn.isBulk)

@@ -16,6 +16,18 @@ export interface ProducerSettings {
    */
   readonly 'allow.auto.create.topics'?: Keys['allow.auto.create.topics']
   /**
+   * Whether each record gets a span and the trace context in its headers, if the program has
+   * registered OpenTelemetry's SDK. Turn it off if something else traces the sends. Default:
+   * `true`.
+   */
+  readonly enableTracing?: Keys['enableTracing']
+  /**
+   * Whether each record gets a span and the trace context in its headers, if the program has
+   * registered OpenTelemetry's SDK. Turn it off if something else traces the sends. Default:
+   * `true`.
+   */
+  readonly 'enable.tracing'?: Keys['enable.tracing']
+  /**
    * Which replicas must have a record before the broker acknowledges it: `all` in-sync replicas, or
    * only the leader (`1`). With `0` the producer does not wait for an acknowledgement. Default:
    * `all`.

@@ -29,7 +29,7 @@ const RUNNERS = ['kafkajs@2.2.4', 'vitest@5.1.1', 'jest@30.5.2', '@jest/globals@
 const OPEN_TELEMETRY = [
   '@opentelemetry/instrumentation-kafkajs@0.33.0',
   '@opentelemetry/instrumentation@0.300.0',
-  '@opentelemetry/sdk-trace-base@2.12.1',
+  '@opentelemetry/sdk-trace@3.1.2',
   '@opentelemetry/api@1.10.0',
 ]
 const OTHER_NODES = ['20.20.2', '22.15.0', '22.24.0', '26.15.0']
@@ -202,7 +202,6 @@ function checkInstrumentation(): void {
     project,
     'npm',
     ...INSTALL,
-    '--legacy-peer-deps',
     `kafkajs@${name}`,
     ...tarballs('samsa-testing'),
     ...OPEN_TELEMETRY,

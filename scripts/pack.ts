@@ -1,28 +1,20 @@
 // node scripts/pack.ts [--out FOLDER] [package …]: the packages that users install, a tarball each,
 // in FOLDER (.publish). Each holds all of our code that it uses (docs/internals/adr/0016), so that
 // one tarball is enough.
-import { exec } from 'node:child_process'
-import {
-  chmodSync,
-  cpSync,
-  globSync,
-  mkdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs'
-import { dirname, join, relative, resolve } from 'node:path'
-import { parseArgs, promisify } from 'node:util'
+import { chmodSync, cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join, relative, resolve } from 'node:path'
+import { parseArgs } from 'node:util'
 
 import { builtPage } from '../packages/services/console/src/front-end/builds.ts'
 import { root } from './command.ts'
 import { bundle } from './pack/bundle.ts'
 import { bundleDeclarations, declare } from './pack/declarations.ts'
+import { completeKafkajs } from './pack/kafkajs.ts'
 import { readManifest, publishedManifest } from './pack/manifest.ts'
 import type { Publication } from './pack/manifest.ts'
 import { prepareOutput } from './pack/output-folder.ts'
 import { publications } from './pack/publications.ts'
-import { packageFolder } from './workspace.ts'
+import { runTool } from './pack/tool.ts'
 
 const PUBLICATIONS = publications()
 
@@ -50,8 +42,10 @@ declare(
 const archiving: Promise<unknown>[] = []
 for (const publication of chosen) {
   const cwd = await layOut(publication)
-  // npm compresses while the next package is bundled. On Windows it needs a shell.
-  archiving.push(promisify(exec)('npm pack --pack-destination ../.. --loglevel error', { cwd }))
+  // npm compresses while the next package is bundled.
+  archiving.push(
+    runTool('npm', ['pack', '--pack-destination', out, '--loglevel', 'error'], { cwd }),
+  )
 }
 await Promise.all(archiving)
 for (const { tarball } of chosen) console.log(relative(process.cwd(), join(out, tarball)))
@@ -64,9 +58,6 @@ async function layOut(publication: Publication): Promise<string> {
   const target = join(out, 'packages', folder)
   const code = await bundle(folder, join(target, 'dist'), versionCheck(name, publication.node))
   await bundleDeclarations(declared, folder, join(target, 'dist'))
-  copyPackages(join(root, packageFolder(folder), 'src'), join(target, 'dist'))
-  if (folder === 'nestjs')
-    copyPackages(join(root, 'packages/clients/kafkajs/src'), join(target, 'dist'))
   if (folder === 'samsa') cpSync(await builtPage(), join(target, 'dist/web'), { recursive: true })
   writeFileSync(
     join(target, 'README.md'),
@@ -80,13 +71,8 @@ async function layOut(publication: Publication): Promise<string> {
     join(target, 'package.json'),
     `${JSON.stringify(publishedManifest(publication, code, commands), undefined, 2)}\n`,
   )
+  if (folder === 'kafkajs') await completeKafkajs(target, publication.version)
   return target
-}
-
-/** Packages within the sources, which others look for by name, are JavaScript already. */
-function copyPackages(source: string, target: string): void {
-  for (const manifest of globSync('**/node_modules/*/package.json', { cwd: source }))
-    cpSync(join(source, dirname(manifest)), join(target, dirname(manifest)), { recursive: true })
 }
 
 /** Links to files of the repository lead nowhere in a package: their text stays. */

@@ -6,6 +6,7 @@ import type { InputOptions, OutputChunk, OutputOptions, Plugin } from 'rolldown'
 import { root } from '../command.ts'
 import { fastLoading } from './fast-loading.ts'
 import { INLINED, KEYSTORES, lazyKeystores, writeNotices } from './inlined-packages.ts'
+import { instrumentedFiles } from './kafkajs.ts'
 import { CONNECT, foreignDependencies, isConnectPlugin } from './manifest.ts'
 import { isOptionalFeature, optionalFeatures } from './optional-features.ts'
 import { portableCode } from './portable-code.ts'
@@ -45,7 +46,14 @@ export async function bundle(folder: string, target: string, banner: string): Pr
   }
   const workerModules = new WorkerModules()
   const features = optionalFeatures(folder, foreignDependencies())
-  const plugins = [hostModules, workerModules.plugin, sharedClasses, lazyKeystores, features]
+  const plugins = [
+    hostModules,
+    workerModules.plugin,
+    sharedClasses,
+    lazyKeystores,
+    features,
+    instrumentedFiles,
+  ]
   const input = Object.fromEntries(
     entries.map((name) => [name, `${isLibrary ? LIBRARY : ''}${source}/${name}.ts`]),
   )

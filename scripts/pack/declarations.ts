@@ -40,9 +40,8 @@ export function declare(out: string, folders: readonly string[]): void {
     exclude: NOT_PUBLISHED,
   }
   writeFileSync(config, JSON.stringify(options))
-  execFileSync(process.execPath, [join(root, 'node_modules/typescript/bin/tsc'), '-p', config], {
-    stdio: 'inherit',
-  })
+  const tsc = join(root, 'node_modules/typescript/bin/tsc')
+  execFileSync(process.execPath, [tsc, '-p', config], { stdio: 'inherit' })
 }
 
 /**

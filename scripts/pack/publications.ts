@@ -5,6 +5,7 @@ import { existsSync } from 'node:fs'
 import { root } from '../command.ts'
 import { isConnectPlugin, readManifest } from './manifest.ts'
 import type { Publication } from './manifest.ts'
+import { publishedVersion } from '../release/versions.ts'
 import { packageFolder, packageFolders } from '../workspace.ts'
 
 const LIBRARY_NODE = '22.15'
@@ -33,7 +34,9 @@ export function publications(): Publication[] {
 }
 
 function buildPublication(folder: string): Publication {
-  const { name, version, description, keywords = [], engines, samsa } = readManifest(folder)
+  const manifest = readManifest(folder)
+  const { name, description, keywords = [], engines, samsa } = manifest
+  const version = publishedVersion(folder, manifest.version)
   const isPlugin = isConnectPlugin(folder)
   const guides = [samsa?.guide ?? `docs/develop/${folder}.md`, `${packageFolder(folder)}/README.md`]
   return {

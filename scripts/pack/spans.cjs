@@ -3,13 +3,15 @@
 const { registerInstrumentations } = require('@opentelemetry/instrumentation')
 const { KafkaJsInstrumentation } = require('@opentelemetry/instrumentation-kafkajs')
 const {
-  BasicTracerProvider,
+  TracerProvider,
   InMemorySpanExporter,
   SimpleSpanProcessor,
-} = require('@opentelemetry/sdk-trace-base')
+} = require('@opentelemetry/sdk-trace')
 
 const spans = new InMemorySpanExporter()
-const tracerProvider = new BasicTracerProvider({ spanProcessors: [new SimpleSpanProcessor(spans)] })
+const tracerProvider = new TracerProvider({
+  spanProcessors: [new SimpleSpanProcessor({ exporter: spans })],
+})
 registerInstrumentations({ tracerProvider, instrumentations: [new KafkaJsInstrumentation()] })
 
 const { Kafka } = require('kafkajs')

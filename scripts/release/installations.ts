@@ -18,6 +18,7 @@ import type { Manifest, Publication } from '../pack/manifest.ts'
 import { featurePackages } from '../pack/optional-features.ts'
 import type { PackageManager } from './package-managers.ts'
 import type { PassedSteps } from './passed-steps.ts'
+import { publishedVersion } from './versions.ts'
 
 const LIMIT_MS = 600_000
 
@@ -69,7 +70,7 @@ export async function checkInstallations({
           )
           await project.run(
             manager.add,
-            `${publication.name}@${version}`,
+            `${publication.name}@${publishedVersion(publication.folder, version)}`,
             ...findCompanions(publication, version),
           )
           await usePackage(project, manager, publication)

@@ -9,7 +9,7 @@ import { VERSION } from '@samsa/stdx'
 import { root } from '../command.ts'
 import { publications } from '../pack/publications.ts'
 import { releasedChangelog } from './changelog.ts'
-import { nextVersion, setVersion } from './versions.ts'
+import { nextVersion, publishedVersion, setVersion } from './versions.ts'
 
 test('the next version is a step, or any version that is not lower', () => {
   const wishes = ['major', 'minor', 'patch', '1.9.3', '1.10.0-rc.1']
@@ -77,5 +77,15 @@ test('libraries, plugins and the command are published with one version, and the
   for (const name of ['@samsa/log', '@samsa/broker', '@samsa/sim'])
     assert.ok(!names.includes(name), name)
   assert.equal(names.at(-1), 'samsa')
-  assert.deepEqual([...new Set(publications().map(({ version }) => version))], [VERSION])
+  assert.deepEqual(
+    [...new Set(publications().map(({ version }) => version))],
+    [VERSION, publishedVersion('kafkajs', VERSION)],
+  )
+})
+
+test('@samsa/kafkajs is published as kafkajs 2, in the order of our versions', () => {
+  assert.deepEqual(
+    ['0.1.0', '0.12.3', '1.0.0-rc.1'].map((version) => publishedVersion('kafkajs', version)),
+    ['2.1001.0', '2.1012.3', '2.2000.0-rc.1'],
+  )
 })

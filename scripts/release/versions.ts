@@ -1,4 +1,4 @@
-// All packages have one version.
+// All packages have one version, from which that of `@samsa/kafkajs` is derived.
 import { globSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 
@@ -23,6 +23,16 @@ export function nextVersion(current: string, wanted: string): string {
   if (at >= 0 && (after[at] ?? 0) < (before[at] ?? 0))
     throw new Error(`${next} is lower than the current version, ${current}`)
   return next
+}
+
+/**
+ * Plugins and tracers require kafkajs 2, so `@samsa/kafkajs` is published as 2.x, above kafkajs's
+ * own releases: 0.1.0 is 2.1001.0, and 1.2.3 is 2.2002.3.
+ */
+export function publishedVersion(folder: string, version: string): string {
+  if (folder !== 'kafkajs') return version
+  const [major, minor] = parseVersion(version)
+  return version.replace(/^\d+\.\d+/, `2.${(major + 1) * 1000 + minor}`)
 }
 
 export function isPrerelease(version: string): boolean {
@@ -74,8 +84,12 @@ export function setVersion(root: string, from: string, to: string): void {
     return `${JSON.stringify(lock, undefined, 2)}\n`
   })
   edit('packages/foundation/stdx/src/version.ts', (text) => text.replace(`'${from}'`, `'${to}'`))
+  const kafkajsTarball = (version: string): string =>
+    `samsa-kafkajs-${publishedVersion('kafkajs', version)}.tgz`
   for (const path of globSync(['README.md', 'docs/**/*.md'], { cwd: root }))
     edit(path, (text) =>
-      text.replace(new RegExp(`\\b(samsa(?:-[a-z][a-z\\d]*)*)-${old}\\.tgz`, 'g'), `$1-${to}.tgz`),
+      text
+        .replace(new RegExp(`\\b(samsa(?:-[a-z][a-z\\d]*)*)-${old}\\.tgz`, 'g'), `$1-${to}.tgz`)
+        .replaceAll(kafkajsTarball(from), kafkajsTarball(to)),
     )
 }

@@ -1,6 +1,5 @@
 import type { Kafka as NativeKafka } from '@samsa/client'
 import type { CommitMarks } from './consumer/commit-marks.ts'
-import type { ClusterInfo } from './instrumented-package.ts'
 import type { Logger } from './logger.ts'
 import type { RetryOptions } from './retry.ts'
 import type { WireListener } from './wire/wire-tap.ts'
@@ -18,7 +17,10 @@ export interface ClientEnvironment {
   readonly marks: CommitMarks
   readonly clientId: string
   readonly saslMechanism: string | undefined
-  readonly cluster: ClusterInfo
+  /** Where tracers read the cluster's id. It is undefined until a client has connected. */
+  readonly cluster: {
+    readonly brokerPool: { readonly metadata: { clusterId: string | undefined } }
+  }
   readonly requestTimeoutMs: number
   /** The retry options of the `Kafka`. Clients use them to connect, even if they have their own. */
   readonly retry: RetryOptions

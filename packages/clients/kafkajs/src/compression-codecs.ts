@@ -25,10 +25,12 @@ const codec = (name: CodecName) => (): CompressionCodec => ({
  * The native client contains all codecs. Codecs that a program registers here are stored but not
  * used.
  */
-export const CompressionCodecs: { [Type in Exclude<CompressionTypes, 0>]: () => CompressionCodec } =
-  {
-    [CompressionTypes.GZIP]: codec('gzip'),
-    [CompressionTypes.Snappy]: codec('snappy'),
-    [CompressionTypes.LZ4]: codec('lz4'),
-    [CompressionTypes.ZSTD]: codec('zstd'),
-  }
+export const CompressionCodecs: {
+  // oxlint-disable-next-line typescript/no-explicit-any -- as in kafkajs, whose programs must compile
+  [Type in Exclude<CompressionTypes, 0>]: () => any
+} = {
+  [CompressionTypes.GZIP]: codec('gzip'),
+  [CompressionTypes.Snappy]: codec('snappy'),
+  [CompressionTypes.LZ4]: codec('lz4'),
+  [CompressionTypes.ZSTD]: codec('zstd'),
+}

@@ -3,6 +3,19 @@ import type { TopicOffsets } from './producer/types.ts'
 
 // The arguments of event listeners, by the name of the event.
 
+export type ValueOf<T> = T[keyof T]
+
+/** For a listener of several kinds of events. */
+// oxlint-disable-next-line typescript/no-explicit-any -- as in kafkajs, whose programs must compile
+export type AnyEvent = InstrumentationEvent<any>
+
+/** The event with this name, or any event if `Name` is a union. */
+export type NamedEvent<Types, Name, Names = Name> = Name extends keyof Types
+  ? [Names] extends [Name]
+    ? Types[Name]
+    : AnyEvent
+  : never
+
 export type ConnectEvent = InstrumentationEvent<null>
 export type DisconnectEvent = InstrumentationEvent<null>
 
@@ -11,105 +24,105 @@ export type DisconnectEvent = InstrumentationEvent<null>
  * is that of the response.
  */
 export type RequestEvent = InstrumentationEvent<{
-  readonly apiKey: number
-  readonly apiName: string
-  readonly apiVersion: number
-  readonly broker: string
-  readonly clientId: string
-  readonly correlationId: number
-  readonly createdAt: number
-  readonly duration: number
-  readonly pendingDuration: number
-  readonly sentAt: number
-  readonly size: number
+  apiKey: number
+  apiName: string
+  apiVersion: number
+  broker: string
+  clientId: string
+  correlationId: number
+  createdAt: number
+  duration: number
+  pendingDuration: number
+  sentAt: number
+  size: number
 }>
 
 export type RequestTimeoutEvent = InstrumentationEvent<{
-  readonly apiKey: number
-  readonly apiName: string
-  readonly apiVersion: number
-  readonly broker: string
-  readonly clientId: string
-  readonly correlationId: number
-  readonly createdAt: number
-  readonly pendingDuration: number
-  readonly sentAt: number
+  apiKey: number
+  apiName: string
+  apiVersion: number
+  broker: string
+  clientId: string
+  correlationId: number
+  createdAt: number
+  pendingDuration: number
+  sentAt: number
 }>
 
 /** The number of requests of a connection that have no response yet. */
 export type RequestQueueSizeEvent = InstrumentationEvent<{
-  readonly broker: string
-  readonly clientId: string
-  readonly queueSize: number
+  broker: string
+  clientId: string
+  queueSize: number
 }>
 
 interface Membership {
-  readonly groupId: string
-  readonly memberId: string
-  readonly groupGenerationId: number
+  groupId: string
+  memberId: string
+  groupGenerationId: number
 }
 
 export type ConsumerHeartbeatEvent = InstrumentationEvent<Membership>
 export type ConsumerCommitOffsetsEvent = InstrumentationEvent<
-  Membership & { readonly topics: readonly TopicOffsets[] }
+  Membership & { topics: TopicOffsets[] }
 >
 
 export interface IMemberAssignment {
-  readonly [topic: string]: number[]
+  [topic: string]: number[]
 }
 
 export type ConsumerGroupJoinEvent = InstrumentationEvent<{
-  readonly duration: number
-  readonly groupId: string
-  readonly isLeader: boolean
-  readonly leaderId: string
-  readonly groupProtocol: string
-  readonly memberId: string
-  readonly memberAssignment: IMemberAssignment
+  duration: number
+  groupId: string
+  isLeader: boolean
+  leaderId: string
+  groupProtocol: string
+  memberId: string
+  memberAssignment: IMemberAssignment
 }>
 
 /** `nodeId` is a string, as in the events of kafkajs, although its types declare a number. */
-export type ConsumerFetchStartEvent = InstrumentationEvent<{ readonly nodeId: string }>
+export type ConsumerFetchStartEvent = InstrumentationEvent<{ nodeId: number }>
 export type ConsumerFetchEvent = InstrumentationEvent<{
-  readonly numberOfBatches: number
-  readonly duration: number
-  readonly nodeId: string
+  numberOfBatches: number
+  duration: number
+  nodeId: number
 }>
 
-interface BatchInfo {
-  readonly topic: string
-  readonly partition: number
-  readonly highWatermark: string
-  readonly offsetLag: string
-  readonly offsetLagLow: string
-  readonly batchSize: number
-  readonly firstOffset: string
-  readonly lastOffset: string
+export interface IBatchProcessEvent {
+  topic: string
+  partition: number
+  highWatermark: string
+  offsetLag: string
+  offsetLagLow: string
+  batchSize: number
+  firstOffset: string
+  lastOffset: string
 }
 
-export type ConsumerStartBatchProcessEvent = InstrumentationEvent<BatchInfo>
+export type ConsumerStartBatchProcessEvent = InstrumentationEvent<IBatchProcessEvent>
 export type ConsumerEndBatchProcessEvent = InstrumentationEvent<
-  BatchInfo & { readonly duration: number }
+  IBatchProcessEvent & { duration: number }
 >
 
 export type ConsumerCrashEvent = InstrumentationEvent<{
-  readonly error: Error
-  readonly groupId: string
-  readonly restart: boolean
+  error: Error
+  groupId: string
+  restart: boolean
 }>
 
 export type ConsumerRebalancingEvent = InstrumentationEvent<{
-  readonly groupId: string
-  readonly memberId: string
+  groupId: string
+  memberId: string
 }>
 
 export type ConsumerReceivedUnsubcribedTopicsEvent = InstrumentationEvent<{
-  readonly groupId: string
-  readonly generationId: number
-  readonly memberId: string
-  readonly assignedTopics: string[]
-  readonly topicsSubscribed: string[]
-  readonly topicsNotSubscribed: string[]
+  groupId: string
+  generationId: number
+  memberId: string
+  assignedTopics: string[]
+  topicsSubscribed: string[]
+  topicsNotSubscribed: string[]
 }>
 
 export interface AdminEventTypes {

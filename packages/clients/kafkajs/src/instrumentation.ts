@@ -4,10 +4,11 @@ import { KafkaJSNonRetriableError } from './errors/errors.ts'
 import { clock } from './world.ts'
 
 export interface InstrumentationEvent<T> {
-  readonly id: number
-  readonly type: string
-  readonly timestamp: number
-  readonly payload: T
+  /** Declared as in kafkajs. In both packages the value is a number. */
+  id: string
+  type: string
+  timestamp: number
+  payload: T
 }
 
 export type RemoveInstrumentationEventListener<_Name = unknown> = () => void
@@ -60,7 +61,7 @@ export class Instrumentation {
   async #call(
     eventName: string,
     listener: (event: never) => unknown,
-    event: InstrumentationEvent<unknown>,
+    event: object,
   ): Promise<void> {
     try {
       // A listener receives the event type with which it was registered.

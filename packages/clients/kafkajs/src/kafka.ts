@@ -12,7 +12,7 @@ import {
   KafkaJSNotImplemented,
 } from './errors/errors.ts'
 import { givenBoolean, givenNumber, givenText, shown } from './given-values.ts'
-import { instrumentedClient } from './instrumented-package.ts'
+import { instrumentedConsumer, instrumentedProducer } from './instrumented/index.cjs'
 import { createLogger } from './logger.ts'
 import type { Logger, logCreator, logLevel } from './logger.ts'
 import { createProducer } from './producer/producer.ts'
@@ -23,24 +23,24 @@ import { nativeSasl } from './sasl.ts'
 import type { ISocketFactory, Mechanism, SASLOptions, SslOptions } from './security-types.ts'
 import { listeningWorld } from './world.ts'
 
-export type BrokersFunction = () => readonly string[] | Promise<readonly string[]>
+export type BrokersFunction = () => string[] | Promise<string[]>
 
 export interface KafkaConfig {
-  readonly brokers: readonly string[] | BrokersFunction
+  brokers: string[] | BrokersFunction
   /** `true`, or options of Node's `tls.connect`. */
-  readonly ssl?: SslOptions
+  ssl?: SslOptions
   /** A built-in mechanism with its credentials, or a custom one. */
-  readonly sasl?: SASLOptions | Mechanism
-  readonly clientId?: string
-  readonly connectionTimeout?: number
-  readonly authenticationTimeout?: number
-  readonly reauthenticationThreshold?: number
-  readonly requestTimeout?: number
-  readonly enforceRequestTimeout?: boolean
-  readonly retry?: RetryOptions
-  readonly socketFactory?: ISocketFactory
-  readonly logLevel?: logLevel
-  readonly logCreator?: logCreator
+  sasl?: SASLOptions | Mechanism
+  clientId?: string
+  connectionTimeout?: number
+  authenticationTimeout?: number
+  reauthenticationThreshold?: number
+  requestTimeout?: number
+  enforceRequestTimeout?: boolean
+  retry?: RetryOptions
+  socketFactory?: ISocketFactory
+  logLevel?: logLevel
+  logCreator?: logCreator
 }
 
 const REQUEST_TIMEOUT_MS = 30_000
@@ -62,6 +62,8 @@ export class Kafka {
   /**
    * This is not a private field, because programs wrap a Kafka in a Proxy or inherit from one with
    * Object.create.
+   *
+   * @internal
    */
   private readonly [shared]: Shared
 
@@ -79,7 +81,7 @@ export class Kafka {
     const { environment, config: own } = this[shared]
     const create = () =>
       createProducer(environment, config ?? {}, retryOptions(own.retry, config?.retry))
-    return instrumentedClient('producer', { cluster: environment.cluster, create })
+    return instrumentedProducer({ cluster: environment.cluster, create })
   }
 
   /**
@@ -95,7 +97,7 @@ export class Kafka {
         given ?? {},
         retryOptions(own.retry, given?.retry ?? { retries: 5 }),
       )
-    return instrumentedClient('consumer', { cluster: environment.cluster, create })
+    return instrumentedConsumer({ cluster: environment.cluster, create })
   }
 
   /** Creates an admin with its own connections. `config.retry` overrides that of this `Kafka`. */
@@ -119,14 +121,18 @@ function createEnvironment(config: KafkaConfig): ClientEnvironment {
   // Authentication has the timeout of a request, and is repeated after 85 to 95 % of its session.
   givenNumber('authenticationTimeout', config.authenticationTimeout)
   givenNumber('reauthenticationThreshold', config.reauthenticationThreshold)
+  const logger = createLogger(config.logLevel ?? undefined, config.logCreator ?? undefined)
+  // kafkajs runs with the result of `parseInt` for an empty setting.
+  const isUnset = Number.isNaN(config.requestTimeout)
+  if (isUnset) logger.warn(`requestTimeout is NaN; using ${REQUEST_TIMEOUT_MS} ms`)
   const isEnforced = givenBoolean(config.enforceRequestTimeout, true)
   const requestTimeoutMs = isEnforced
-    ? givenNumber('requestTimeout', config.requestTimeout) || REQUEST_TIMEOUT_MS
+    ? givenNumber('requestTimeout', isUnset ? undefined : config.requestTimeout) ||
+      REQUEST_TIMEOUT_MS
     : NO_TIMEOUT_MS
   const connectionTimeoutMs =
     givenNumber('connectionTimeout', config.connectionTimeout) || CONNECTION_TIMEOUT_MS
   const name = givenText('clientId', clientId) ?? 'kafkajs'
-  const logger = createLogger(config.logLevel ?? undefined, config.logCreator ?? undefined)
   return {
     logger,
     saslMechanism: sasl?.mechanism,

@@ -10,14 +10,15 @@ export type logLevel = (typeof logLevel)[keyof typeof logLevel]
 export interface LoggerEntryContent {
   readonly timestamp: string
   readonly message: string
-  readonly [key: string]: unknown
+  // oxlint-disable-next-line typescript/no-explicit-any -- as in kafkajs, whose programs must compile
+  [key: string]: any
 }
 
 export interface LogEntry {
-  readonly namespace: string
-  readonly level: logLevel
-  readonly label: string
-  readonly log: LoggerEntryContent
+  namespace: string
+  level: logLevel
+  label: string
+  log: LoggerEntryContent
 }
 
 export type LogFunction = (entry: LogEntry) => void
@@ -42,7 +43,7 @@ export interface Logger {
  * Writes one JSON object per line: errors and warnings to standard error, other entries to standard
  * output.
  */
-function consoleLogCreator(): LogFunction {
+export function consoleLogCreator(): LogFunction {
   return ({ namespace, level, label, log }) => {
     const line = JSON.stringify({
       level: label,

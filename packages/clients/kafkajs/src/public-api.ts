@@ -1,4 +1,4 @@
-import { instrumentedKafka } from './instrumented-package.ts'
+import { instrumentedKafka } from './instrumented/index.cjs'
 import { Kafka as OwnKafka } from './kafka.ts'
 
 /**
@@ -41,6 +41,7 @@ export { logLevel } from './logger.ts'
 export type { LogEntry, Logger, LoggerEntryContent, logCreator } from './logger.ts'
 export type { InstrumentationEvent, RemoveInstrumentationEventListener } from './instrumentation.ts'
 export type { RetryOptions } from './retry.ts'
+export type * from './broker-types.ts'
 export type * from './event-types.ts'
 export type * from './security-types.ts'
 export type * from './admin/types.ts'

@@ -5,16 +5,16 @@ import { random } from './world.ts'
 
 /** The retry options of kafkajs. Times are in milliseconds. */
 export interface RetryOptions {
-  readonly maxRetryTime?: number
-  readonly initialRetryTime?: number
-  readonly factor?: number
-  readonly multiplier?: number
-  readonly retries?: number
+  maxRetryTime?: number
+  initialRetryTime?: number
+  factor?: number
+  multiplier?: number
+  retries?: number
   /**
    * Decides whether a consumer restarts after it has crashed with a retriable error. It restarts
    * without this function, and if the function rejects.
    */
-  readonly restartOnFailure?: (error: Error) => Promise<boolean>
+  restartOnFailure?: (error: Error) => Promise<boolean>
 }
 
 const numbers = ['maxRetryTime', 'initialRetryTime', 'factor', 'multiplier', 'retries'] as const

@@ -9,7 +9,7 @@ export interface OauthbearerProviderResponse {
   extensions?: Record<string, string>
 }
 
-interface SaslMechanismOptions {
+export interface SASLMechanismOptionsMap {
   plain: { username: string; password: string }
   'scram-sha-256': { username: string; password: string }
   'scram-sha-512': { username: string; password: string }
@@ -19,25 +19,33 @@ interface SaslMechanismOptions {
     secretAccessKey: string
     sessionToken?: string
   }
-  oauthbearer: { oauthBearerProvider: () => Promise<OauthbearerProviderResponse> }
+  oauthbearer: {
+    /** Resolves to the token with which a connection authenticates. */
+    oauthBearerProvider: () => Promise<OauthbearerProviderResponse>
+  }
 }
 
-export type SASLMechanism = keyof SaslMechanismOptions
-export type SASLOptions = {
-  [Name in SASLMechanism]: { mechanism: Name } & SaslMechanismOptions[Name]
-}[SASLMechanism]
+export type SASLMechanism = keyof SASLMechanismOptionsMap
+export type SASLMechanismOptions<Name> = Name extends SASLMechanism
+  ? { mechanism: Name } & SASLMechanismOptionsMap[Name]
+  : never
+export type SASLOptions = SASLMechanismOptions<SASLMechanism>
+
+export interface SaslAuthenticationRequest {
+  /** Returns the bytes to send. */
+  encode: () => Buffer | Promise<Buffer>
+}
+
+export interface SaslAuthenticationResponse<ParseResult> {
+  /** Receives the broker's bytes, and returns those for `parse`. */
+  decode: (rawResponse: Buffer) => Buffer | Promise<Buffer>
+  /** Returns the result of `saslAuthenticate`. */
+  parse: (data: Buffer) => ParseResult
+}
 
 export interface SaslAuthenticateArgs<ParseResult> {
-  request: {
-    /** Returns the bytes to send. */
-    encode: () => Buffer | Promise<Buffer>
-  }
-  response?: {
-    /** Receives the broker's bytes, and returns those for `parse`. */
-    decode: (rawResponse: Buffer) => Buffer | Promise<Buffer>
-    /** Returns the result of `saslAuthenticate`. */
-    parse: (data: Buffer) => ParseResult
-  }
+  request: SaslAuthenticationRequest
+  response?: SaslAuthenticationResponse<ParseResult>
 }
 
 export interface Authenticator {
@@ -55,7 +63,7 @@ export interface AuthenticationProviderArgs {
    */
   saslAuthenticate: <ParseResult>(
     args: SaslAuthenticateArgs<ParseResult>,
-  ) => Promise<ParseResult | undefined>
+  ) => Promise<ParseResult | void>
 }
 
 /** A custom SASL mechanism. */

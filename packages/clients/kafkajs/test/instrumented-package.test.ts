@@ -20,7 +20,7 @@ test(
       const [, file] = id.split('node_modules/kafkajs/')
       if (file === undefined) return loaded
       seen.push(file)
-      if (!file.startsWith('src/')) return loaded
+      if (!file.endsWith('/index.js')) return loaded
       assert.ok(typeof loaded === 'function')
       return (given: { cluster: (typeof clusters)[number] }): unknown => {
         clusters.push(given.cluster)
@@ -38,10 +38,11 @@ test(
       assert.equal(clusters[0]?.brokerPool.metadata.clusterId, broker.clusterId)
       await producer.disconnect()
       assert.deepEqual(seen, [
+        'src/producer/index.js',
+        'src/producer/messageProducer.js',
+        'src/consumer/index.js',
         'face.js',
         'index.js',
-        'src/producer/index.js',
-        'src/consumer/index.js',
       ])
     } finally {
       Module.prototype.require = original

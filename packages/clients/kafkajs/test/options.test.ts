@@ -169,7 +169,7 @@ describe('options', { timeout: 120_000, concurrency: true }, () => {
       /does not host this topic-partition/,
     )
     const consumer = kafka.consumer({ groupId: 'absent', allowAutoTopicCreation: false })
-    await consumer.subscribe({ topic: 'absent' })
+    await assert.rejects(consumer.subscribe({ topic: 'absent' }), /does not host/)
     const running = consumer.run({ eachMessage: async () => {} }).catch(() => undefined)
     await new Promise((resolve) => setTimeout(resolve, 300))
     const admin = kafka.admin()

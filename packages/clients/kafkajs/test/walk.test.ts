@@ -54,8 +54,8 @@ test(
     const seen: string[] = []
     await consumer.run({
       eachMessage: async ({ topic, message }) => {
-        assert.equal(String(message.headers['one']), 'a')
-        assert.deepEqual(String(message.headers['many']), 'b,c')
+        assert.equal(String(message.headers?.['one']), 'a')
+        assert.deepEqual(String(message.headers?.['many']), 'b,c')
         seen.push(`${topic} ${String(message.key)} ${String(message.value)}`)
       },
     })

@@ -44,19 +44,19 @@ export async function describeConfigs(
         )
         return {
           errorCode: 0,
-          errorMessage: null,
+          errorMessage: declaredString(null),
           resourceName: name,
           resourceType: type,
           configEntries: entries.map((entry): ConfigEntries => ({
             configName: entry.name,
-            configValue: entry.value,
+            configValue: declaredString(entry.value),
             isDefault: entry.isDefault,
             configSource: sources[entry.source] ?? ConfigSource.UNKNOWN,
             isSensitive: entry.isSensitive,
             readOnly: entry.isReadOnly,
             configSynonyms: entry.synonyms.map((synonym) => ({
               configName: synonym.name,
-              configValue: synonym.value,
+              configValue: declaredString(synonym.value),
               configSource: sources[synonym.source] ?? ConfigSource.UNKNOWN,
             })),
           })),
@@ -125,4 +125,9 @@ export async function alterConfigs(
       resourceType: type,
     })),
   }
+}
+
+/** kafkajs returns null in some fields that it declares as strings. Programs rely on both. */
+function declaredString(value: string | null): string {
+  return value as string
 }

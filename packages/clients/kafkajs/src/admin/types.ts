@@ -8,176 +8,178 @@ import type {
   ResourcePatternTypes,
 } from '../enums.ts'
 import type { KafkaJSProtocolError } from '../errors/errors.ts'
-import type { AdminEventTypes } from '../event-types.ts'
+import type { AnyEvent, AdminEventTypes, NamedEvent } from '../event-types.ts'
 import type { RemoveInstrumentationEventListener } from '../instrumentation.ts'
 import type { Logger } from '../logger.ts'
 import type { PartitionMetadata, PartitionOffset } from '../producer/types.ts'
 import type { RetryOptions } from '../retry.ts'
 
 export interface AdminConfig {
-  readonly retry?: RetryOptions
+  retry?: RetryOptions
 }
 
 export interface IResourceConfigEntry {
-  readonly name: string
-  readonly value: string
+  name: string
+  value: string
 }
 
 export interface ReplicaAssignment {
-  readonly partition: number
-  readonly replicas: number[]
+  partition: number
+  replicas: number[]
 }
 
 export interface ITopicConfig {
-  readonly topic: string
-  readonly numPartitions?: number
-  readonly replicationFactor?: number
-  readonly replicaAssignment?: readonly ReplicaAssignment[]
-  readonly configEntries?: readonly IResourceConfigEntry[]
+  topic: string
+  numPartitions?: number
+  replicationFactor?: number
+  replicaAssignment?: ReplicaAssignment[]
+  configEntries?: IResourceConfigEntry[]
 }
 
 export interface ITopicPartitionConfig {
-  readonly topic: string
-  readonly count: number
-  readonly assignments?: readonly number[][]
+  topic: string
+  count: number
+  assignments?: number[][]
 }
 
 export interface ITopicMetadata {
-  readonly name: string
-  readonly partitions: PartitionMetadata[]
+  name: string
+  partitions: PartitionMetadata[]
 }
 
 export type SeekEntry = PartitionOffset
-export type FetchOffsetsPartition = PartitionOffset & { readonly metadata: string | null }
+export type FetchOffsetsPartition = PartitionOffset & { metadata: string | null }
 
 export interface ResourceConfigQuery {
-  readonly type: ConfigResourceTypes
-  readonly name: string
-  readonly configNames?: readonly string[]
+  type: ConfigResourceTypes
+  name: string
+  configNames?: string[]
 }
 
 export interface IResourceConfig {
-  readonly type: ConfigResourceTypes
-  readonly name: string
-  readonly configEntries: readonly IResourceConfigEntry[]
+  type: ConfigResourceTypes
+  name: string
+  configEntries: IResourceConfigEntry[]
 }
 
 export interface ConfigSynonyms {
-  readonly configName: string
-  readonly configValue: string | null
-  readonly configSource: ConfigSource
+  configName: string
+  /** Declared as in kafkajs. In both packages it is null if it is sensitive or not set. */
+  configValue: string
+  configSource: ConfigSource
 }
 
 export interface ConfigEntries {
-  readonly configName: string
-  readonly configValue: string | null
-  readonly isDefault: boolean
-  readonly configSource: ConfigSource
-  readonly isSensitive: boolean
-  readonly readOnly: boolean
-  readonly configSynonyms: ConfigSynonyms[]
+  configName: string
+  /** Declared as in kafkajs. In both packages it is null if it is sensitive or not set. */
+  configValue: string
+  isDefault: boolean
+  configSource: ConfigSource
+  isSensitive: boolean
+  readOnly: boolean
+  configSynonyms: ConfigSynonyms[]
 }
 
 export interface DescribeConfigResponse {
-  readonly throttleTime: number
-  readonly resources: {
-    readonly configEntries: ConfigEntries[]
-    readonly errorCode: number
-    readonly errorMessage: string | null
-    readonly resourceName: string
-    readonly resourceType: ConfigResourceTypes
+  throttleTime: number
+  resources: {
+    configEntries: ConfigEntries[]
+    errorCode: number
+    errorMessage: string
+    resourceName: string
+    resourceType: ConfigResourceTypes
   }[]
 }
 
 export interface AlterConfigsResponse {
-  readonly throttleTime: number
-  readonly resources: {
-    readonly errorCode: number
-    readonly errorMessage: string | null
-    readonly resourceName: string
-    readonly resourceType: ConfigResourceTypes
+  throttleTime: number
+  resources: {
+    errorCode: number
+    errorMessage: string | null
+    resourceName: string
+    resourceType: ConfigResourceTypes
   }[]
 }
 
 export interface Acl {
-  readonly principal: string
-  readonly host: string
-  readonly operation: AclOperationTypes
-  readonly permissionType: AclPermissionTypes
+  principal: string
+  host: string
+  operation: AclOperationTypes
+  permissionType: AclPermissionTypes
 }
 
 export interface AclResource {
-  readonly resourceType: AclResourceTypes
-  readonly resourceName: string
-  readonly resourcePatternType: ResourcePatternTypes
+  resourceType: AclResourceTypes
+  resourceName: string
+  resourcePatternType: ResourcePatternTypes
 }
 
 export type AclEntry = Acl & AclResource
 
 export interface AclFilter {
-  readonly resourceType: AclResourceTypes
-  readonly resourceName?: string
-  readonly resourcePatternType: ResourcePatternTypes
-  readonly principal?: string
-  readonly host?: string
-  readonly operation: AclOperationTypes
-  readonly permissionType: AclPermissionTypes
+  resourceType: AclResourceTypes
+  resourceName?: string
+  resourcePatternType: ResourcePatternTypes
+  principal?: string
+  host?: string
+  operation: AclOperationTypes
+  permissionType: AclPermissionTypes
 }
 
-export type DescribeAclResource = AclResource & { readonly acls: Acl[] }
+export type DescribeAclResource = AclResource & { acls: Acl[] }
 
 export interface DescribeAclResponse {
-  readonly throttleTime: number
-  readonly errorCode: number
-  readonly errorMessage?: string
-  readonly resources: DescribeAclResource[]
+  throttleTime: number
+  errorCode: number
+  errorMessage?: string
+  resources: DescribeAclResource[]
 }
 
-export type MatchingAcl = AclEntry & { readonly errorCode: number; readonly errorMessage?: string }
+export type MatchingAcl = AclEntry & { errorCode: number; errorMessage?: string }
 
 export interface DeleteAclFilterResponses {
-  readonly errorCode: number
-  readonly errorMessage?: string
-  readonly matchingAcls: MatchingAcl[]
+  errorCode: number
+  errorMessage?: string
+  matchingAcls: MatchingAcl[]
 }
 
 export interface DeleteAclResponse {
-  readonly throttleTime: number
-  readonly filterResponses: DeleteAclFilterResponses[]
+  throttleTime: number
+  filterResponses: DeleteAclFilterResponses[]
 }
 
 export interface GroupOverview {
-  readonly groupId: string
-  readonly protocolType: string
-  readonly state?: ConsumerGroupState
+  groupId: string
+  protocolType: string
+  state?: ConsumerGroupState
 }
 
 export interface DeleteGroupsResult {
-  readonly groupId: string
-  readonly errorCode?: number
-  readonly error?: KafkaJSProtocolError
+  groupId: string
+  errorCode?: number
+  error?: KafkaJSProtocolError
 }
 
 export interface PartitionReassignment {
-  readonly topic: string
-  readonly partitionAssignment: readonly ReplicaAssignment[]
+  topic: string
+  partitionAssignment: ReplicaAssignment[]
 }
 
 export interface OngoingPartitionReassignment {
-  readonly partition: number
-  readonly partitionIndex: number
-  readonly replicas: number[]
-  readonly addingReplicas: number[]
-  readonly removingReplicas: number[]
+  partition?: number
+  partitionIndex: number
+  replicas: number[]
+  addingReplicas?: number[]
+  removingReplicas?: number[]
 }
 
 export interface OngoingTopicReassignment {
-  readonly topic: string
-  readonly partitions: OngoingPartitionReassignment[]
+  topic: string
+  partitions: OngoingPartitionReassignment[]
 }
 
 export interface ListPartitionReassignmentsResponse {
-  readonly topics: OngoingTopicReassignment[]
+  topics: OngoingTopicReassignment[]
 }
 
 /** The names of the events for {@link Admin.on}. */
@@ -203,45 +205,38 @@ export interface Admin {
    * reject with a {@link KafkaJSAggregateError}.
    */
   createTopics(options: {
-    readonly validateOnly?: boolean
-    readonly waitForLeaders?: boolean
-    readonly timeout?: number
-    readonly topics: readonly ITopicConfig[]
+    validateOnly?: boolean
+    waitForLeaders?: boolean
+    timeout?: number
+    topics: ITopicConfig[]
   }): Promise<boolean>
   /**
    * Deletes topics with their records. Rejects with the first error. `timeout` is in milliseconds.
    */
-  deleteTopics(options: {
-    readonly topics: readonly string[]
-    readonly timeout?: number
-  }): Promise<void>
+  deleteTopics(options: { topics: string[]; timeout?: number }): Promise<void>
   /** Raises the number of partitions of each topic to `count`. Rejects with the first error. */
   createPartitions(options: {
-    readonly validateOnly?: boolean
-    readonly timeout?: number
-    readonly topicPartitions: readonly ITopicPartitionConfig[]
+    validateOnly?: boolean
+    timeout?: number
+    topicPartitions: ITopicPartitionConfig[]
   }): Promise<boolean>
   /**
    * The leader, replicas and ISR of each partition of these topics, by default of all. Rejects if a
    * topic does not exist.
    */
-  fetchTopicMetadata(options?: {
-    readonly topics?: readonly string[]
-  }): Promise<{ readonly topics: ITopicMetadata[] }>
+  fetchTopicMetadata(options?: { topics?: string[] }): Promise<{ topics: ITopicMetadata[] }>
   /**
    * The committed offsets of a group, as strings; `'-1'` if a partition has none. `resolveOffsets`
    * turns the -1 and -2 of {@link resetOffsets} into real offsets and commits them, which needs a
    * group without members.
    */
   fetchOffsets(options: {
-    readonly groupId: string
-    readonly topics?: readonly string[]
-    readonly resolveOffsets?: boolean
-  }): Promise<{ readonly topic: string; readonly partitions: FetchOffsetsPartition[] }[]>
+    groupId: string
+    topics?: string[]
+    resolveOffsets?: boolean
+  }): Promise<{ topic: string; partitions: FetchOffsetsPartition[] }[]>
   /** The log start offset (`low`) and the high watermark (`high`, `offset`) of each partition. */
-  fetchTopicOffsets(
-    topic: string,
-  ): Promise<(SeekEntry & { readonly high: string; readonly low: string })[]>
+  fetchTopicOffsets(topic: string): Promise<(SeekEntry & { high: string; low: string })[]>
   /**
    * The offset of the first message at or after `timestamp` (milliseconds since 1970) in each
    * partition, or the end offset if there is none.
@@ -249,78 +244,72 @@ export interface Admin {
   fetchTopicOffsetsByTimestamp(topic: string, timestamp?: number | string): Promise<SeekEntry[]>
   /** The cluster id, the brokers, and the id that they report as the controller's. */
   describeCluster(): Promise<{
-    readonly brokers: { readonly nodeId: number; readonly host: string; readonly port: number }[]
-    readonly controller: number | null
-    readonly clusterId: string
+    brokers: { nodeId: number; host: string; port: number }[]
+    controller: number | null
+    clusterId: string
   }>
   /** Commits offsets for a group. Rejects while the group has members. */
-  setOffsets(options: {
-    readonly groupId: string
-    readonly topic: string
-    readonly partitions: readonly SeekEntry[]
-  }): Promise<void>
+  setOffsets(options: { groupId: string; topic: string; partitions: SeekEntry[] }): Promise<void>
   /**
    * Commits -2 (`earliest`) or -1 (the end) for all partitions of a topic. Rejects while the group
    * has members. Other clients treat these as missing offsets.
    */
-  resetOffsets(options: {
-    readonly groupId: string
-    readonly topic: string
-    readonly earliest?: boolean
-  }): Promise<void>
+  resetOffsets(options: { groupId: string; topic: string; earliest?: boolean }): Promise<void>
   /** The settings of topics or brokers: all, or those in `configNames`. */
   describeConfigs(configs: {
-    readonly resources: readonly ResourceConfigQuery[]
-    readonly includeSynonyms?: boolean
+    resources: ResourceConfigQuery[]
+    includeSynonyms?: boolean
   }): Promise<DescribeConfigResponse>
   /**
    * Replaces all dynamic settings of each resource: those that are not listed return to their
    * defaults.
    */
   alterConfigs(configs: {
-    readonly validateOnly?: boolean
-    readonly resources: readonly IResourceConfig[]
+    validateOnly?: boolean
+    resources: IResourceConfig[]
   }): Promise<AlterConfigsResponse>
   /** The groups of all brokers. Rejects if a broker fails, rather than return a partial list. */
-  listGroups(): Promise<{ readonly groups: GroupOverview[] }>
+  listGroups(): Promise<{ groups: GroupOverview[] }>
   /**
    * Deletes groups without members. Rejects with a {@link KafkaJSDeleteGroupsError} if any fails.
    */
-  deleteGroups(groupIds: readonly string[]): Promise<DeleteGroupsResult[]>
+  deleteGroups(groupIds: string[]): Promise<DeleteGroupsResult[]>
   /** The state and members of each group. {@link AssignerProtocol} decodes their assignments. */
-  describeGroups(groupIds: readonly string[]): Promise<GroupDescriptions>
+  describeGroups(groupIds: string[]): Promise<GroupDescriptions>
   /** The ACLs that match the filter, grouped by resource. */
   describeAcls(options: AclFilter): Promise<DescribeAclResponse>
   /** Deletes the ACLs that match any filter, and returns them for each filter. */
-  deleteAcls(options: { readonly filters: readonly AclFilter[] }): Promise<DeleteAclResponse>
+  deleteAcls(options: { filters: AclFilter[] }): Promise<DeleteAclResponse>
   /**
    * Adds ACLs and resolves to true. Rejects with the first error; the others may have been added.
    */
-  createAcls(options: { readonly acl: readonly AclEntry[] }): Promise<boolean>
+  createAcls(options: { acl: AclEntry[] }): Promise<boolean>
   /**
    * Deletes the messages before each offset; `'-1'` stands for the end of the partition. Rejects
    * with a {@link KafkaJSDeleteTopicRecordsError} if a partition fails.
    */
-  deleteTopicRecords(options: {
-    readonly topic: string
-    readonly partitions: readonly SeekEntry[]
-  }): Promise<void>
+  deleteTopicRecords(options: { topic: string; partitions: SeekEntry[] }): Promise<void>
   /** Starts moving partitions to these replicas, without waiting for the move (KIP-455). */
   alterPartitionReassignments(request: {
-    readonly topics: readonly PartitionReassignment[]
-    readonly timeout?: number
+    topics: PartitionReassignment[]
+    timeout?: number
   }): Promise<void>
   /** The unfinished reassignments of these partitions, by default of all. */
   listPartitionReassignments(request?: {
-    readonly topics?: readonly TopicPartitions[]
-    readonly timeout?: number
+    topics?: TopicPartitions[]
+    timeout?: number
   }): Promise<ListPartitionReassignmentsResponse>
   /** The logger of this client, with the namespace `Admin`. */
   logger(): Logger
   /** Calls `listener` for one of {@link events}. Returns a function that removes it. */
   on<Name extends keyof AdminEventTypes>(
     eventName: Name,
-    listener: (event: AdminEventTypes[Name]) => void,
+    listener: (event: NamedEvent<AdminEventTypes, Name>) => void,
   ): RemoveInstrumentationEventListener<Name>
+  /** The same, for a listener that declares its own type of event. */
+  on(
+    eventName: keyof AdminEventTypes,
+    listener: (event: AnyEvent) => void,
+  ): RemoveInstrumentationEventListener
   readonly events: AdminEvents
 }

@@ -2,17 +2,17 @@
 // (ConsumerProtocolSubscription and ConsumerProtocolAssignment), in the same way as kafkajs.
 
 export interface MemberMetadata {
-  readonly version: number
-  readonly topics: readonly string[]
-  readonly userData?: Uint8Array
+  version: number
+  topics: string[]
+  userData: Buffer
 }
 
-export type Assignment = Readonly<Record<string, readonly number[]>>
+export type Assignment = Record<string, number[]>
 
 export interface MemberAssignment {
-  readonly version: number
-  readonly assignment: Assignment
-  readonly userData?: Uint8Array
+  version: number
+  assignment: Assignment
+  userData: Buffer
 }
 
 export interface ISerializer<T> {
@@ -21,6 +21,8 @@ export interface ISerializer<T> {
   /** Reads what {@link encode} has written; null if the bytes hold no value. */
   decode(buffer: Buffer): T | null
 }
+
+type Encodable<T> = Omit<T, 'userData'> & { userData?: Uint8Array }
 
 class Writer {
   readonly #parts: Buffer[] = []
@@ -93,13 +95,13 @@ class Reader {
 export const AssignerProtocol = {
   MemberMetadata: {
     /** Returns the bytes of a subscription, which a member sends in JoinGroup. */
-    encode({ version, topics, userData = Buffer.alloc(0) }: MemberMetadata): Buffer {
+    encode({ version, topics, userData = Buffer.alloc(0) }: Encodable<MemberMetadata>): Buffer {
       const writer = new Writer().int16(version).int32(topics.length)
       for (const topic of topics) writer.string(topic)
       return writer.bytes(userData).end()
     },
     /** Reads a subscription. Throws a RangeError if the bytes are cut off. */
-    decode(bytes: Buffer): Required<MemberMetadata> {
+    decode(bytes: Buffer): MemberMetadata {
       const reader = new Reader(bytes)
       return {
         version: reader.int16(),
@@ -110,7 +112,11 @@ export const AssignerProtocol = {
   },
   MemberAssignment: {
     /** Returns the bytes of a member's partitions by topic, which the leader sends in SyncGroup. */
-    encode({ version, assignment, userData = Buffer.alloc(0) }: MemberAssignment): Buffer {
+    encode({
+      version,
+      assignment,
+      userData = Buffer.alloc(0),
+    }: Encodable<MemberAssignment>): Buffer {
       const topics = Object.entries(assignment)
       const writer = new Writer().int16(version).int32(topics.length)
       for (const [topic, partitions] of topics) {
@@ -120,7 +126,7 @@ export const AssignerProtocol = {
       return writer.bytes(userData).end()
     },
     /** Reads a member's partitions by topic. Returns null if it has no assignment. */
-    decode(bytes: Buffer): Required<MemberAssignment> | null {
+    decode(bytes: Buffer): MemberAssignment | null {
       if (bytes.length < 2) return null
       const reader = new Reader(bytes)
       const version = reader.int16()

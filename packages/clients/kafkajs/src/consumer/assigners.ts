@@ -4,33 +4,30 @@ import type { Logger } from '../logger.ts'
 import type { PartitionMetadata } from '../producer/types.ts'
 
 export interface GroupMember {
-  readonly memberId: string
-  readonly memberMetadata: Buffer
+  memberId: string
+  memberMetadata: Buffer
 }
 
 export interface GroupMemberAssignment {
-  readonly memberId: string
-  readonly memberAssignment: Buffer
+  memberId: string
+  memberAssignment: Buffer
 }
 
 export interface Assigner {
-  readonly name: string
-  readonly version: number
+  name: string
+  version: number
   /**
    * Runs on the group's leader in each rebalance, and returns assignments that
    * {@link AssignerProtocol} has encoded. A member that is left out gets no partitions.
    */
-  assign(group: {
-    readonly members: GroupMember[]
-    readonly topics: string[]
-  }): Promise<GroupMemberAssignment[]>
+  assign(group: { members: GroupMember[]; topics: string[] }): Promise<GroupMemberAssignment[]>
   /** Returns this member's encoded subscription. Its `userData` reaches the leader's `assign`. */
-  protocol(subscription: { readonly topics: string[] }): GroupState
+  protocol(subscription: { topics: string[] }): GroupState
 }
 
 export interface GroupState {
-  readonly name: string
-  readonly metadata: Buffer
+  name: string
+  metadata: Buffer
 }
 
 /** The methods of the cluster that an assigner can call. */
@@ -135,7 +132,7 @@ export function nativeAssignor(
           memberId,
           memberMetadata: AssignerProtocol.MemberMetadata.encode({
             version: assigner.version,
-            topics: subscription.topics,
+            topics: [...subscription.topics],
             ...(subscription.userData === null ? {} : { userData: subscription.userData }),
           }),
         })),

@@ -1,3 +1,4 @@
+import { KafkaClientError } from '@samsa/client'
 import type {
   Admin as NativeAdmin,
   Consumer as NativeConsumer,
@@ -170,6 +171,23 @@ class KafkaJsConsumer implements Consumer {
           if (new RegExp(topic).test(name)) this.#topics.set(name, { fromBeginning })
       }
     }
+    // As in kafkajs, the subscription remains if this fails: programs then create the topic.
+    await this.#checkTopics(wanted.filter((topic) => typeof topic === 'string'))
+  }
+
+  /** Rejects for a topic that is invalid, forbidden, or missing and not created by the consumer. */
+  async #checkTopics(topics: string[]): Promise<void> {
+    if (topics.length === 0) return
+    await this.#withAdmin(async (admin) => {
+      const described = await admin.describeTopics([...new Set(topics)])
+      for (const topic of topics) {
+        const outcome = described.get(topic)
+        const isMissing =
+          outcome instanceof KafkaClientError && outcome.errorName === 'UNKNOWN_TOPIC_OR_PARTITION'
+        const willBeCreated = isMissing && this.#settings.allowAutoTopicCreation
+        if (outcome instanceof Error && !willBeCreated) throw outcome
+      }
+    })
   }
 
   /** Resolves when the consumer has joined its group. */

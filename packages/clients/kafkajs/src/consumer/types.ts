@@ -1,49 +1,58 @@
 import type { PartitionAssigner } from './assigners.ts'
-import type { ConsumerEventTypes } from '../event-types.ts'
+import type { AnyEvent, ConsumerEventTypes, NamedEvent } from '../event-types.ts'
 import type { RemoveInstrumentationEventListener } from '../instrumentation.ts'
 import type { Logger } from '../logger.ts'
 import type { IHeaders, Offsets } from '../producer/types.ts'
 import type { RetryOptions } from '../retry.ts'
 
 export interface ConsumerConfig {
-  readonly groupId: string
-  readonly partitionAssigners?: readonly PartitionAssigner[]
-  readonly metadataMaxAge?: number
-  readonly sessionTimeout?: number
-  readonly rebalanceTimeout?: number
-  readonly heartbeatInterval?: number
-  readonly maxBytesPerPartition?: number
-  readonly minBytes?: number
-  readonly maxBytes?: number
-  readonly maxWaitTimeInMs?: number
-  readonly retry?: RetryOptions
-  readonly allowAutoTopicCreation?: boolean
-  readonly maxInFlightRequests?: number
-  readonly readUncommitted?: boolean
-  readonly rackId?: string
+  groupId: string
+  partitionAssigners?: PartitionAssigner[]
+  metadataMaxAge?: number
+  sessionTimeout?: number
+  rebalanceTimeout?: number
+  heartbeatInterval?: number
+  maxBytesPerPartition?: number
+  minBytes?: number
+  maxBytes?: number
+  maxWaitTimeInMs?: number
+  retry?: RetryOptions
+  allowAutoTopicCreation?: boolean
+  maxInFlightRequests?: number
+  readUncommitted?: boolean
+  rackId?: string
 }
 
 /**
  * The message that handlers receive. 64-bit numbers are strings. A header that occurs several times
  * is a list.
  */
-export interface KafkaMessage {
-  readonly key: Buffer | null
-  readonly value: Buffer | null
-  readonly timestamp: string
-  readonly attributes: number
+export interface RecordBatchEntry {
+  key: Buffer | null
+  value: Buffer | null
+  timestamp: string
+  attributes: number
   /** Always 2, regardless of the format on the broker. */
-  readonly magicByte: number
-  readonly isControlRecord: boolean
-  readonly offset: string
-  readonly headers: IHeaders
+  magicByte?: number
+  isControlRecord?: boolean
+  offset: string
+  headers: IHeaders
+  size?: never
 }
 
+/** A message in the format before Kafka 0.11. Consumers of this package never return one. */
+export interface MessageSetEntry extends Omit<RecordBatchEntry, 'headers' | 'size'> {
+  size: number
+  headers?: never
+}
+
+export type KafkaMessage = RecordBatchEntry | MessageSetEntry
+
 export interface Batch {
-  readonly topic: string
-  readonly partition: number
-  readonly highWatermark: string
-  readonly messages: KafkaMessage[]
+  topic: string
+  partition: number
+  highWatermark: string
+  messages: KafkaMessage[]
   /** Whether the batch has no messages. */
   isEmpty(): boolean
   /** The offset of the first message; null if there is none. */
@@ -57,43 +66,43 @@ export interface Batch {
 }
 
 export interface EachMessagePayload {
-  readonly topic: string
-  readonly partition: number
-  readonly message: KafkaMessage
+  topic: string
+  partition: number
+  message: KafkaMessage
   /**
    * Reports progress in a long handler. Rejects with REBALANCE_IN_PROGRESS during a rebalance: let
    * that error pass, and the consumer joins again.
    */
-  readonly heartbeat: () => Promise<void>
+  heartbeat: () => Promise<void>
   /** Pauses this partition. Returns a function that resumes it. */
-  readonly pause: () => () => void
+  pause: () => () => void
 }
 
 export interface EachBatchPayload {
-  readonly batch: Batch
+  batch: Batch
   /**
    * Marks the messages up to this offset as processed, for the next commit. Ignored if the batch is
    * stale.
    */
-  readonly resolveOffset: (offset: string) => void
+  resolveOffset: (offset: string) => void
   /**
    * Reports progress in a long handler. During a rebalance it commits the resolved offsets and
    * rejects with REBALANCE_IN_PROGRESS: let that error pass.
    */
-  readonly heartbeat: () => Promise<void>
+  heartbeat: () => Promise<void>
   /** Pauses this partition. Returns a function that resumes it. */
-  readonly pause: () => () => void
+  pause: () => () => void
   /**
    * Commits `offsets` at once. Without them it commits the resolved offsets, if
    * `autoCommitInterval` or `autoCommitThreshold` is reached.
    */
-  readonly commitOffsetsIfNecessary: (offsets?: Offsets) => Promise<void>
+  commitOffsetsIfNecessary: (offsets?: Offsets) => Promise<void>
   /** The offsets that are resolved but not committed, for {@link commitOffsetsIfNecessary}. */
-  readonly uncommittedOffsets: () => OffsetsByTopicPartition
+  uncommittedOffsets: () => OffsetsByTopicPartition
   /** False once the consumer is stopping. The handler should then return. */
-  readonly isRunning: () => boolean
+  isRunning: () => boolean
   /** Whether the remaining messages should be skipped, for example after a `seek`. */
-  readonly isStale: () => boolean
+  isStale: () => boolean
 }
 
 /** A type name of @types/kafkajs. */
@@ -104,48 +113,48 @@ export type EachMessageHandler = (payload: EachMessagePayload) => Promise<void>
 export type EachBatchHandler = (payload: EachBatchPayload) => Promise<void>
 
 export interface ConsumerRunConfig {
-  readonly autoCommit?: boolean
-  readonly autoCommitInterval?: number | null
-  readonly autoCommitThreshold?: number | null
-  readonly eachBatchAutoResolve?: boolean
-  readonly partitionsConsumedConcurrently?: number
-  readonly eachBatch?: EachBatchHandler
-  readonly eachMessage?: EachMessageHandler
+  autoCommit?: boolean
+  autoCommitInterval?: number | null
+  autoCommitThreshold?: number | null
+  eachBatchAutoResolve?: boolean
+  partitionsConsumedConcurrently?: number
+  eachBatch?: EachBatchHandler
+  eachMessage?: EachMessageHandler
 }
 
 export interface ConsumerSubscribeTopics {
-  readonly topics: readonly (string | RegExp)[]
-  readonly fromBeginning?: boolean
+  topics: (string | RegExp)[]
+  fromBeginning?: boolean
 }
 
 /** The older argument of `subscribe`. */
 export interface ConsumerSubscribeTopic {
-  readonly topic: string | RegExp
-  readonly fromBeginning?: boolean
+  topic: string | RegExp
+  fromBeginning?: boolean
 }
 
 export interface TopicPartition {
-  readonly topic: string
-  readonly partition: number
+  topic: string
+  partition: number
 }
 
-export type TopicPartitionOffset = TopicPartition & { readonly offset: string }
+export type TopicPartitionOffset = TopicPartition & { offset: string }
 export type TopicPartitionOffsetAndMetadata = TopicPartitionOffset & {
-  readonly metadata?: string | null
+  metadata?: string | null
 }
 export type OffsetsByTopicPartition = Offsets
 
 export interface TopicPartitions {
-  readonly topic: string
-  readonly partitions: number[]
+  topic: string
+  partitions: number[]
 }
 
 export interface MemberDescription {
-  readonly clientHost: string
-  readonly clientId: string
-  readonly memberId: string
-  readonly memberAssignment: Buffer
-  readonly memberMetadata: Buffer
+  clientHost: string
+  clientId: string
+  memberId: string
+  memberAssignment: Buffer
+  memberMetadata: Buffer
 }
 
 export type ConsumerGroupState =
@@ -157,16 +166,16 @@ export type ConsumerGroupState =
   | 'Empty'
 
 export interface GroupDescription {
-  readonly errorCode: number
-  readonly groupId: string
-  readonly members: MemberDescription[]
-  readonly protocol: string
-  readonly protocolType: string
-  readonly state: ConsumerGroupState
+  errorCode?: number
+  groupId: string
+  members: MemberDescription[]
+  protocol: string
+  protocolType: string
+  state: ConsumerGroupState
 }
 
 export interface GroupDescriptions {
-  readonly groups: GroupDescription[]
+  groups: GroupDescription[]
 }
 
 /** The names of the events for {@link Consumer.on}. */
@@ -220,7 +229,7 @@ export interface Consumer {
    */
   run(config?: ConsumerRunConfig): Promise<void>
   /** Commits offsets, each that of the next message to read. Rejects before {@link run}. */
-  commitOffsets(topicPartitions: readonly TopicPartitionOffsetAndMetadata[]): Promise<void>
+  commitOffsets(topicPartitions: TopicPartitionOffsetAndMetadata[]): Promise<void>
   /**
    * Continues a partition at an offset; `'-2'` is its beginning and `'-1'` its end. Throws before
    * {@link run}.
@@ -232,16 +241,21 @@ export interface Consumer {
    * Stops delivering these partitions, or whole topics, until {@link resume} or {@link stop}.
    * Throws before {@link run}.
    */
-  pause(topics: readonly { readonly topic: string; readonly partitions?: number[] }[]): void
+  pause(topics: { topic: string; partitions?: number[] }[]): void
   /** The assigned partitions that are paused, by topic. */
   paused(): TopicPartitions[]
   /** Ends a {@link pause} of these partitions or topics. Throws before {@link run}. */
-  resume(topics: readonly { readonly topic: string; readonly partitions?: number[] }[]): void
+  resume(topics: { topic: string; partitions?: number[] }[]): void
   /** Calls `listener` for one of {@link events}. Returns a function that removes it. */
   on<Name extends keyof ConsumerEventTypes>(
     eventName: Name,
-    listener: (event: ConsumerEventTypes[Name]) => void,
+    listener: (event: NamedEvent<ConsumerEventTypes, Name>) => void,
   ): RemoveInstrumentationEventListener<Name>
+  /** The same, for a listener that declares its own type of event. */
+  on(
+    eventName: keyof ConsumerEventTypes,
+    listener: (event: AnyEvent) => void,
+  ): RemoveInstrumentationEventListener
   /** The logger of this client, with the namespace `Consumer`. */
   logger(): Logger
   readonly events: ConsumerEvents

@@ -1,5 +1,7 @@
 // The error classes of kafkajs with the same names, fields and base classes, so that `instanceof`
-// and `error.name` still work.
+// and `error.name` still work. Fields with `declare` have kafkajs's types, which promise more
+// than the constructors require.
+import type { PartitionMetadata } from '../producer/types.ts'
 
 interface Described {
   readonly message: string
@@ -7,20 +9,21 @@ interface Described {
 }
 
 export interface KafkaJSErrorMetadata {
-  readonly retriable?: boolean
-  readonly cause?: unknown
-  readonly topic?: string
-  readonly partitionId?: number
+  retriable?: boolean
+  cause?: unknown
+  topic?: string
+  partitionId?: number
+  metadata?: PartitionMetadata
 }
 
 /** The base of most errors of this package. `retriable` states whether a retry can succeed. */
 export class KafkaJSError extends Error {
   readonly retriable: boolean
-  readonly helpUrl: string | undefined
+  readonly helpUrl?: string | undefined
   override readonly cause?: Error
 
   constructor(
-    error: Error | string | Described,
+    error: Error | string | Described = '',
     { retriable = true, cause }: KafkaJSErrorMetadata = {},
   ) {
     super(typeof error === 'string' ? error : error.message)
@@ -33,7 +36,7 @@ export class KafkaJSError extends Error {
 
 /** An error that a retry would repeat, such as an invalid argument. */
 export class KafkaJSNonRetriableError extends KafkaJSError {
-  constructor(error: Error | string | Described, { cause }: { readonly cause?: unknown } = {}) {
+  constructor(error?: Error | string | Described, { cause }: { readonly cause?: unknown } = {}) {
     super(error, { retriable: false, cause })
     this.name = 'KafkaJSNonRetriableError'
   }
@@ -81,8 +84,8 @@ export class KafkaJSOffsetOutOfRange extends KafkaJSProtocolError {
 }
 
 export interface KafkaJSOffsetOutOfRangeMetadata {
-  readonly topic: string
-  readonly partition: number
+  topic: string
+  partition: number
 }
 
 /** A member must join again with the returned id. Exported for compatibility; never thrown. */
@@ -122,6 +125,7 @@ export class KafkaJSAlterPartitionReassignmentsError extends KafkaJSProtocolErro
 
 /** A retriable error has remained after the last retry. `cause` is that error. */
 export class KafkaJSNumberOfRetriesExceeded extends KafkaJSNonRetriableError {
+  override readonly stack: string
   readonly retryCount: number
   readonly retryTime: number
   constructor(
@@ -140,27 +144,27 @@ export class KafkaJSNumberOfRetriesExceeded extends KafkaJSNonRetriableError {
 }
 
 export interface KafkaJSNumberOfRetriesExceededMetadata {
-  readonly retryCount: number
-  readonly retryTime: number
+  retryCount: number
+  retryTime: number
 }
 
 /**
  * No connection could be made, its TLS handshake has failed, or the `brokers` function has thrown.
  */
 export class KafkaJSConnectionError extends KafkaJSError {
-  readonly broker: string | undefined
+  declare readonly broker: string
   readonly code: string | undefined
   constructor(error: Error | string, { broker, code }: KafkaJSConnectionErrorMetadata = {}) {
     super(error)
     this.name = 'KafkaJSConnectionError'
-    this.broker = broker
+    Object.assign(this, { broker })
     this.code = code
   }
 }
 
 export interface KafkaJSConnectionErrorMetadata {
-  readonly broker?: string
-  readonly code?: string
+  broker?: string
+  code?: string
 }
 
 /** A broker has closed a connection. Exported for compatibility; never thrown. */
@@ -180,29 +184,34 @@ export class KafkaJSConnectionClosedError extends KafkaJSConnectionError {
 
 /** A request has had no response in time. Exported for compatibility; never thrown. */
 export class KafkaJSRequestTimeoutError extends KafkaJSError {
-  readonly broker: string | undefined
-  readonly correlationId: number | undefined
-  readonly createdAt: number | undefined
-  readonly sentAt: number | undefined
-  readonly pendingDuration: number | undefined
-  constructor(error: Error | string, details: Partial<KafkaJSRequestTimeoutErrorMetadata> = {}) {
+  declare readonly broker: string
+  declare readonly correlationId: number
+  declare readonly createdAt: number
+  declare readonly sentAt: number
+  declare readonly pendingDuration: number
+  constructor(
+    error: Error | string,
+    {
+      broker,
+      correlationId,
+      createdAt,
+      sentAt,
+      pendingDuration,
+    }: Partial<KafkaJSRequestTimeoutErrorMetadata> = {},
+  ) {
     super(error)
     this.name = 'KafkaJSRequestTimeoutError'
-    this.broker = details.broker
-    this.correlationId = details.correlationId
-    this.createdAt = details.createdAt
-    this.sentAt = details.sentAt
-    this.pendingDuration = details.pendingDuration
+    Object.assign(this, { broker, correlationId, createdAt, sentAt, pendingDuration })
   }
 }
 
 export interface KafkaJSRequestTimeoutErrorMetadata {
-  readonly broker: string
-  readonly clientId: string
-  readonly correlationId: number
-  readonly createdAt: number
-  readonly sentAt: number
-  readonly pendingDuration: number
+  broker: string
+  clientId: string
+  correlationId: number
+  createdAt: number
+  sentAt: number
+  pendingDuration: number
 }
 
 /** The cluster's metadata is missing. Exported for compatibility; never thrown. */
@@ -215,24 +224,24 @@ export class KafkaJSMetadataNotLoaded extends KafkaJSError {
 
 /** A topic's metadata is missing. Exported for compatibility; never thrown. */
 export class KafkaJSTopicMetadataNotLoaded extends KafkaJSMetadataNotLoaded {
-  readonly topic: string | undefined
+  declare readonly topic: string
   constructor(
     error: Error | string,
     { topic }: Partial<KafkaJSTopicMetadataNotLoadedMetadata> = {},
   ) {
     super(error)
     this.name = 'KafkaJSTopicMetadataNotLoaded'
-    this.topic = topic
+    Object.assign(this, { topic })
   }
 }
 
 export interface KafkaJSTopicMetadataNotLoadedMetadata {
-  readonly topic: string
+  topic: string
 }
 
 /** An assignment has unknown partitions. Exported for compatibility; never thrown. */
 export class KafkaJSStaleTopicMetadataAssignment extends KafkaJSError {
-  readonly topic: string | undefined
+  declare readonly topic: string
   readonly unknownPartitions: readonly unknown[] | undefined
   constructor(
     error: Error | string,
@@ -240,61 +249,60 @@ export class KafkaJSStaleTopicMetadataAssignment extends KafkaJSError {
   ) {
     super(error)
     this.name = 'KafkaJSStaleTopicMetadataAssignment'
-    this.topic = topic
+    Object.assign(this, { topic })
     this.unknownPartitions = unknownPartitions
   }
 }
 
 export interface KafkaJSStaleTopicMetadataAssignmentMetadata {
-  readonly topic: string
-  readonly unknownPartitions: readonly unknown[]
+  topic: string
+  unknownPartitions: PartitionMetadata[]
 }
 
 export interface KafkaJSDeleteGroupsErrorGroups {
-  readonly groupId: string
-  readonly errorCode: number
-  readonly error: KafkaJSError
+  groupId: string
+  errorCode: number
+  error: KafkaJSError
 }
 
 /** `deleteGroups` has failed for the groups in `groups`. The others are deleted. */
 export class KafkaJSDeleteGroupsError extends KafkaJSError {
-  readonly groups: readonly KafkaJSDeleteGroupsErrorGroups[]
-  constructor(error: Error | string, groups: readonly KafkaJSDeleteGroupsErrorGroups[] = []) {
+  declare readonly groups: { groupId: string; errorCode?: number; error?: KafkaJSProtocolError }[]
+  constructor(error: Error | string, groups: KafkaJSDeleteGroupsErrorGroups[] = []) {
     super(error)
     this.name = 'KafkaJSDeleteGroupsError'
-    this.groups = groups
+    Object.assign(this, { groups })
   }
 }
 
 /** A broker lacks an API. Exported for compatibility; never thrown. */
 export class KafkaJSServerDoesNotSupportApiKey extends KafkaJSNonRetriableError {
-  readonly apiKey: number | undefined
-  readonly apiName: string | undefined
+  declare readonly apiKey: number
+  declare readonly apiName: string
   constructor(
     error: Error | string,
     { apiKey, apiName }: Partial<KafkaJSServerDoesNotSupportApiKeyMetadata> = {},
   ) {
     super(error)
     this.name = 'KafkaJSServerDoesNotSupportApiKey'
-    this.apiKey = apiKey
-    this.apiName = apiName
+    Object.assign(this, { apiKey, apiName })
   }
 }
 
 export interface KafkaJSServerDoesNotSupportApiKeyMetadata {
-  readonly apiKey: number
-  readonly apiName: string
+  apiKey: number
+  apiName: string
 }
 
 export interface KafkaJSDeleteTopicRecordsErrorPartition {
-  readonly partition: number
-  readonly offset: string
-  readonly error: KafkaJSError
+  partition: number
+  offset: string
+  error: KafkaJSError
 }
 
 export interface KafkaJSDeleteTopicRecordsErrorTopic {
-  readonly topic?: string
-  readonly partitions: readonly KafkaJSDeleteTopicRecordsErrorPartition[]
+  topic: string
+  partitions: KafkaJSDeleteTopicRecordsErrorPartition[]
 }
 
 /** `deleteTopicRecords` has failed for `partitions`. It is retriable if all their errors are. */
@@ -351,8 +359,8 @@ export class KafkaJSUnsupportedMagicByteInMessageSet extends KafkaJSNonRetriable
 
 /** Several topics or partitions of one admin call have failed. `errors` has one for each. */
 export class KafkaJSAggregateError extends Error {
-  readonly errors: readonly (Error | string)[]
-  constructor(message: Error | string, errors: readonly (Error | string)[]) {
+  readonly errors: (Error | string)[]
+  constructor(message: Error | string, errors: (Error | string)[]) {
     super(typeof message === 'string' ? message : message.message)
     this.name = 'KafkaJSAggregateError'
     this.errors = errors

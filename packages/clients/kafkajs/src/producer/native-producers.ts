@@ -120,6 +120,8 @@ export class NativeProducers {
         : maxInFlightRequests
     return {
       lingerMs: 0,
+      // The instrumentations of kafkajs create the spans.
+      enableTracing: false,
       maxRequestSize: MOST_REQUEST_BYTES,
       allowAutoCreateTopics: allowAutoTopicCreation,
       // Transactions need idempotence, which needs retries.

@@ -35,7 +35,7 @@ function keyBytes({ key }: Message): Uint8Array | undefined {
  * The hash function of kafkajs 1: murmur2 with floating-point numbers, which rounds instead of
  * overflowing, and uses the last bytes twice. It is needed so that keys stay on their partitions.
  */
-function legacyMurmur2(key: Uint8Array): number {
+export function legacyMurmur2(key: Uint8Array): number {
   const multiplier = 0x5bd1e995
   const at = (index: number): number => key[index] ?? 0
   let hash = 0x9747b28c ^ key.length

@@ -11,6 +11,7 @@ import { KafkaJSError, KafkaJSNonRetriableError, KafkaJSProtocolError } from '..
 import { shown } from '../given-values.ts'
 import { Instrumentation } from '../instrumentation.ts'
 import type { RemoveInstrumentationEventListener } from '../instrumentation.ts'
+import { instrumentedSendBatch } from '../instrumented/index.cjs'
 import type { Logger } from '../logger.ts'
 import { NativeProducers, parseAcks } from './native-producers.ts'
 import { NetworkEvents } from '../wire/network-events.ts'
@@ -146,14 +147,14 @@ class KafkaJsProducer implements Producer {
     } as ProducerBatch)
   }
 
-  async sendBatch(batch: ProducerBatch): Promise<RecordMetadata[]> {
+  readonly sendBatch = instrumentedSendBatch(async (batch: ProducerBatch) => {
     const topicMessages = this.#checked(batch)
     return await this.#sending(async () => {
       const written = await this.#write(await this.#producers.for(batch), topicMessages)
       // With acks=0 the offsets are not known.
       return parseAcks(batch.acks) === 0 ? [] : written
     })
-  }
+  })
 
   async transaction(): Promise<Transaction> {
     const { transactionalId } = this.#settings
@@ -172,10 +173,10 @@ class KafkaJsProducer implements Producer {
     this.#transaction = createTransaction({
       producer,
       marks: this.#environment.marks,
-      write: async (batch) => {
+      write: instrumentedSendBatch(async (batch: ProducerBatch) => {
         const topicMessages = this.#checked(batch)
         return await this.#sending(async () => await this.#write(producer, topicMessages))
-      },
+      }),
     })
     return this.#transaction
   }

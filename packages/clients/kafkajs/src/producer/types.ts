@@ -1,35 +1,35 @@
 import type { CompressionTypes } from '../enums.ts'
 import type { Logger } from '../logger.ts'
-import type { ProducerEventTypes } from '../event-types.ts'
+import type { AnyEvent, ProducerEventTypes, NamedEvent } from '../event-types.ts'
 import type { RemoveInstrumentationEventListener } from '../instrumentation.ts'
 import type { RetryOptions } from '../retry.ts'
 
 export interface IHeaders {
-  readonly [key: string]: Buffer | string | (Buffer | string)[] | undefined
+  [key: string]: Buffer | string | (Buffer | string)[] | undefined
 }
 
 export interface Message {
-  readonly key?: Buffer | string | null
-  readonly value: Buffer | string | null
-  readonly partition?: number | null
-  readonly headers?: IHeaders
+  key?: Buffer | string | null
+  value: Buffer | string | null
+  partition?: number
+  headers?: IHeaders
   /** Milliseconds since 1970, as a string. */
-  readonly timestamp?: string
+  timestamp?: string
 }
 
 export interface PartitionMetadata {
-  readonly partitionErrorCode: number
-  readonly partitionId: number
-  readonly leader: number
-  readonly replicas: number[]
-  readonly isr: number[]
-  readonly offlineReplicas?: number[]
+  partitionErrorCode: number
+  partitionId: number
+  leader: number
+  replicas: number[]
+  isr: number[]
+  offlineReplicas?: number[]
 }
 
 export interface PartitionerArgs {
-  readonly topic: string
-  readonly partitionMetadata: PartitionMetadata[]
-  readonly message: Message
+  topic: string
+  partitionMetadata: PartitionMetadata[]
+  message: Message
 }
 
 export type ICustomPartitioner = () => (args: PartitionerArgs) => number
@@ -38,60 +38,60 @@ export type DefaultPartitioner = ICustomPartitioner
 export type LegacyPartitioner = ICustomPartitioner
 
 export interface ProducerConfig {
-  readonly createPartitioner?: ICustomPartitioner
-  readonly retry?: RetryOptions
-  readonly metadataMaxAge?: number
-  readonly allowAutoTopicCreation?: boolean
-  readonly idempotent?: boolean
-  readonly transactionalId?: string
-  readonly transactionTimeout?: number
-  readonly maxInFlightRequests?: number
+  createPartitioner?: ICustomPartitioner
+  retry?: RetryOptions
+  metadataMaxAge?: number
+  allowAutoTopicCreation?: boolean
+  idempotent?: boolean
+  transactionalId?: string
+  transactionTimeout?: number
+  maxInFlightRequests?: number
 }
 
 export interface ProducerRecord {
-  readonly topic: string
-  readonly messages: readonly Message[]
-  readonly acks?: number
-  readonly timeout?: number
-  readonly compression?: CompressionTypes
+  topic: string
+  messages: Message[]
+  acks?: number
+  timeout?: number
+  compression?: CompressionTypes
 }
 
 export interface TopicMessages {
-  readonly topic: string
-  readonly messages: readonly Message[]
+  topic: string
+  messages: Message[]
 }
 
 export interface ProducerBatch {
-  readonly acks?: number
-  readonly timeout?: number
-  readonly compression?: CompressionTypes
-  readonly topicMessages?: readonly TopicMessages[]
+  acks?: number
+  timeout?: number
+  compression?: CompressionTypes
+  topicMessages?: TopicMessages[]
 }
 
 /** The offsets of the messages: one entry per partition. 64-bit numbers are strings. */
 export interface RecordMetadata {
-  readonly topicName: string
-  readonly partition: number
-  readonly errorCode: number
-  readonly offset?: string
-  readonly timestamp?: string
-  readonly baseOffset?: string
-  readonly logAppendTime?: string
-  readonly logStartOffset?: string
+  topicName: string
+  partition: number
+  errorCode: number
+  offset?: string
+  timestamp?: string
+  baseOffset?: string
+  logAppendTime?: string
+  logStartOffset?: string
 }
 
 export interface PartitionOffset {
-  readonly partition: number
-  readonly offset: string
+  partition: number
+  offset: string
 }
 
 export interface TopicOffsets {
-  readonly topic: string
-  readonly partitions: readonly PartitionOffset[]
+  topic: string
+  partitions: PartitionOffset[]
 }
 
 export interface Offsets {
-  readonly topics: readonly TopicOffsets[]
+  topics: TopicOffsets[]
 }
 
 export interface Sender {
@@ -110,7 +110,7 @@ export interface Sender {
 
 export interface Transaction extends Sender {
   /** Commits a group's offsets with the transaction. Each is that of the next message to read. */
-  sendOffsets(offsets: Offsets & { readonly consumerGroupId: string }): Promise<void>
+  sendOffsets(offsets: Offsets & { consumerGroupId: string }): Promise<void>
   /** Waits for the messages of the transaction, and makes them visible to consumers together. */
   commit(): Promise<void>
   /** Discards the transaction. Only consumers with `readUncommitted` see its messages. */
@@ -140,8 +140,13 @@ export interface Producer extends Sender {
   /** Calls `listener` for one of {@link events}. Returns a function that removes it. */
   on<Name extends keyof ProducerEventTypes>(
     eventName: Name,
-    listener: (event: ProducerEventTypes[Name]) => void,
+    listener: (event: NamedEvent<ProducerEventTypes, Name>) => void,
   ): RemoveInstrumentationEventListener<Name>
+  /** The same, for a listener that declares its own type of event. */
+  on(
+    eventName: keyof ProducerEventTypes,
+    listener: (event: AnyEvent) => void,
+  ): RemoveInstrumentationEventListener
   /** Begins a transaction (KIP-98). Rejects without a `transactionalId`, or while one is active. */
   transaction(): Promise<Transaction>
   /** The logger of this client, with the namespace `Producer`. */

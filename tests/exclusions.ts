@@ -6,6 +6,7 @@ import { matchesGlob } from 'node:path'
 export type Exclusions = Readonly<Record<string, string>>
 
 const NO_BROKER = {
+  'it only installs and loads packages': 'kafkajs-installation',
   'it compares one of our libraries with a peer, and uses no broker': `
     avro-values avro-compatibility protoc connect-data streams-scenarios streams-recorded
     connect-data-recorded incident-resolver
@@ -45,6 +46,8 @@ export const NOT_ON_KAFKA: Exclusions = {
 export const NOT_ON_THREE: Exclusions = {
   ...NO_BROKER,
   ...OWN_NODES,
+  "kafkajs's createTopics fails if another broker does not know the topic yet":
+    'kafkajs-applications',
   'it starts a cluster itself': `
     mixed-brokers mixed-controllers mixed-quorum mixed-roll-* mixed-access mixed-validation rolling-restart chaos* client-leaders
     librdkafka-tests-* sarama-tests franz-go-tests apache-tests pipelines-cluster flink spark spring iceberg connect-cluster sasl-cluster

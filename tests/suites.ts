@@ -61,7 +61,12 @@ import { jdbcDebezium } from './ecosystem/jdbc/debezium.ts'
 import { jdbcGuide } from './ecosystem/jdbc/guide.ts'
 import { jdbcServers } from './ecosystem/jdbc/servers.ts'
 import { kafkaJs } from './ecosystem/kafkajs/kafkajs.ts'
-import { kafkaJsPrograms } from './ecosystem/kafkajs/kafkajs-programs.ts'
+import { kafkaJsInstallation } from './ecosystem/kafkajs/kafkajs-installation.ts'
+import {
+  kafkaJsApplications,
+  kafkaJsPrograms,
+  kafkaJsTracers,
+} from './ecosystem/kafkajs/kafkajs-programs.ts'
 import { kafkaJsSpecs } from './ecosystem/kafkajs/kafkajs-specs.ts'
 import { kcatSuite } from './ecosystem/other-clients/kcat.ts'
 import { saslCluster } from './conformance/authentication/sasl-cluster.ts'
@@ -130,6 +135,9 @@ export const suites: readonly Suite[] = [
   franzGo,
   kafkaJs,
   kafkaJsPrograms,
+  kafkaJsApplications,
+  kafkaJsTracers,
+  kafkaJsInstallation,
   kafkaJsSpecs,
   platformatic,
   client,

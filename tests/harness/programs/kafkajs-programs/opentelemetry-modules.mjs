@@ -3,15 +3,13 @@
 import { register } from 'node:module'
 import { registerInstrumentations } from '@opentelemetry/instrumentation'
 import { KafkaJsInstrumentation } from '@opentelemetry/instrumentation-kafkajs'
-import {
-  BasicTracerProvider,
-  InMemorySpanExporter,
-  SimpleSpanProcessor,
-} from '@opentelemetry/sdk-trace-base'
+import { TracerProvider, InMemorySpanExporter, SimpleSpanProcessor } from '@opentelemetry/sdk-trace'
 
 register('@opentelemetry/instrumentation/hook.mjs', import.meta.url)
 const spans = new InMemorySpanExporter()
-const tracerProvider = new BasicTracerProvider({ spanProcessors: [new SimpleSpanProcessor(spans)] })
+const tracerProvider = new TracerProvider({
+  spanProcessors: [new SimpleSpanProcessor({ exporter: spans })],
+})
 registerInstrumentations({ tracerProvider, instrumentations: [new KafkaJsInstrumentation()] })
 
 const { Kafka } = await import('kafkajs')

@@ -6,13 +6,15 @@ const { W3CTraceContextPropagator } = require('@opentelemetry/core')
 const { registerInstrumentations } = require('@opentelemetry/instrumentation')
 const { KafkaJsInstrumentation } = require('@opentelemetry/instrumentation-kafkajs')
 const {
-  BasicTracerProvider,
+  TracerProvider,
   InMemorySpanExporter,
   SimpleSpanProcessor,
-} = require('@opentelemetry/sdk-trace-base')
+} = require('@opentelemetry/sdk-trace')
 
 const spans = new InMemorySpanExporter()
-const tracerProvider = new BasicTracerProvider({ spanProcessors: [new SimpleSpanProcessor(spans)] })
+const tracerProvider = new TracerProvider({
+  spanProcessors: [new SimpleSpanProcessor({ exporter: spans })],
+})
 context.setGlobalContextManager(new AsyncLocalStorageContextManager().enable())
 propagation.setGlobalPropagator(new W3CTraceContextPropagator())
 registerInstrumentations({ tracerProvider, instrumentations: [new KafkaJsInstrumentation()] })

@@ -15,11 +15,18 @@ export const asBytes = (value: unknown): Uint8Array =>
 export const asArray = (value: unknown): readonly unknown[] =>
   Array.isArray(value) ? value : expected('an array', value)
 
-/** A float rounds, but must not overflow. */
+/** A float rounds a fraction. It must not overflow, become zero, or change an integer. */
 export function asFloat(value: unknown): number {
   const number = asNumber(value)
-  const overflows = Number.isFinite(number) && !Number.isFinite(Math.fround(number))
-  return overflows ? expected('a number in the range of a float', value) : number
+  const rounded = Math.fround(number)
+  if (Object.is(rounded, number)) return number
+  if (rounded === 0 || !Number.isFinite(rounded))
+    return expected('a number in the range of a float', value)
+  if (!Number.isSafeInteger(number)) return number
+  // 3e10 is the usual spelling of a float, though no float equals it.
+  const digits = String(Math.abs(number)).replace(/0+$/, '').length
+  if (Number(rounded.toPrecision(digits)) === number) return number
+  return fail(`a float would change ${number} to ${rounded}: declare a double, or use Math.fround`)
 }
 
 export function isUtf8(bytes: Uint8Array): boolean {

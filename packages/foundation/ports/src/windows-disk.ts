@@ -16,7 +16,7 @@ interface Context {
 /**
  * Keeps the promises of `Disk` on a file system with the rules of Windows: a flush needs write
  * access, an open file cannot be replaced and may keep its name when it is removed, and a directory
- * with an open file cannot be renamed (docs/internals/adr/0066).
+ * with an open file cannot be renamed (docs/internals/adr/0064).
  *
  * Flushes and cold reads block, because a file that the thread pool uses could not be closed for a
  * rename. `later` runs their completions in a later turn.

@@ -13,7 +13,7 @@ interface PatternField {
 }
 
 export interface ParseOptions {
-  /** Throws DataError for a text that would be read as another time. */
+  /** Throws DataError for a string that would be read as another time. */
   readonly isStrict?: boolean
   /** Lets a strict parser drop the digits below a millisecond. */
   readonly rounds?: boolean

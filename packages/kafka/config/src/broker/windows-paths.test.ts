@@ -10,8 +10,8 @@ test('log directories on Windows are absolute, with forward slashes', () => {
     ['controller.quorum.voters', '2@localhost:9093'],
     ['log.dirs', String.raw`a\b\,D:\c,d:/e,/tmp/f,\\server\share\g`],
   ])
-  assert.deepEqual(new BrokerConfig(properties, 'C:\\work').logDirs, [
-    'C:/work/a/b',
+  assert.deepEqual(new BrokerConfig(properties, 'C:\\shop').logDirs, [
+    'C:/shop/a/b',
     'D:/c',
     'd:/e',
     'C:/tmp/f',

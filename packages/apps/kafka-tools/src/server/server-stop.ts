@@ -1,7 +1,5 @@
 import { readFileSync, readdirSync, readlinkSync } from 'node:fs'
 import { basename, resolve } from 'node:path'
-import { requestStop } from '@samsa/node-runtime'
-import { announcedNodes, HAS_PROC } from '@samsa/platform/setup'
 import { readPropertyFile } from '../text/property-file.ts'
 import type { Tool } from '../tool-io.ts'
 import { impliedArguments } from './launcher.ts'
@@ -25,6 +23,8 @@ export const serverStop: Tool = async (io, args) => {
     io.out(`Error: Invalid argument '${name}'\n`)
     return 1
   }
+  const { requestStop } = await import('@samsa/node-runtime')
+  const { announcedNodes, HAS_PROC } = await import('@samsa/platform/setup')
   const servers = HAS_PROC ? serverProcesses() : announcedNodes()
   if (servers.length === 0) {
     io.out('No kafka server to stop\n')

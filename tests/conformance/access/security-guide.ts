@@ -75,7 +75,8 @@ async function lostPassword(shell: GuideShell, block = ''): Promise<void> {
 async function rejectsUnauthenticated(shell: GuideShell, address: string): Promise<void> {
   await shell.rejects(
     `echo default.api.timeout.ms=1000 > open.properties; samsa topics list -b ${address} --command-config open.properties`,
-    /No broker|Timed out/,
+    // The timeout can end before the client has found the reason.
+    /requires (TLS|SASL)|No broker|Timed out/,
   )
 }
 

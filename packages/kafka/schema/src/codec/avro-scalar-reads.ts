@@ -27,14 +27,14 @@ export function convertingReader(
   if (units === 'unrelated')
     return () => fail('a time of day and a timestamp cannot be read as each other')
   // Avro lets strings and bytes be read as each other, but a decimal's bytes are not its digits.
-  if (isDecimal(from) && to.kind === 'string') {
+  if (logicalTypes && isDecimal(from) && to.kind === 'string') {
     const decimal = createConversion(from)!
     return logicalReader(decimal, from, (reader) => reader.raw(reader.zigzag32()))
   }
-  if (from.kind === 'string' && isDecimal(to)) {
+  if (logicalTypes && from.kind === 'string' && isDecimal(to)) {
     const decimal = createConversion(to)!
     const readRaw: Read = (reader) => decimal.toRaw(String(read(reader)))
-    return logicalTypes ? logicalReader(decimal, to, readRaw) : readRaw
+    return logicalReader(decimal, to, readRaw)
   }
   const conversion = logicalTypes ? createConversion(to) : undefined
   if (units !== undefined)

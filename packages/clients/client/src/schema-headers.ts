@@ -2,6 +2,7 @@
 // forward all headers to pass on a trace, and readers would decode the new payload with the old
 // schema. So a consumed header is only sent with the bytes that it came with.
 import { crc32c, SCHEMA_ID_HEADERS } from '@samsa/protocol'
+import { isBytes } from '@samsa/stdx'
 import type { OutgoingHeader } from './producer/records/outgoing-record.ts'
 
 type Part = 'key' | 'value'
@@ -21,7 +22,7 @@ function describedPart({ key }: OutgoingHeader): Part | undefined {
 }
 
 function describedChecksum({ value }: OutgoingHeader): number | undefined {
-  return value instanceof Uint8Array ? Reflect.get(value, DESCRIBES) : undefined
+  return isBytes(value) ? Reflect.get(value, DESCRIBES) : undefined
 }
 
 /** Notes which bytes the schema headers of a consumed record describe, and returns `headers`. */
@@ -31,7 +32,7 @@ export function bindSchemaHeaders<Headers extends readonly OutgoingHeader[]>(
 ): Headers {
   for (const header of headers) {
     const part = describedPart(header)
-    if (part !== undefined && header.value instanceof Uint8Array)
+    if (part !== undefined && isBytes(header.value))
       Object.defineProperty(header.value, DESCRIBES, {
         value: checksum(part === 'key' ? record.keyBytes : record.valueBytes),
       })

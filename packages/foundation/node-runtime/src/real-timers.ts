@@ -2,8 +2,16 @@
 // keep real time, so a client on a stopped clock would never send or heartbeat.
 
 /**
- * Fakes that are installed after this module has loaded do not reach it. Those of Jest and Vitest
- * can come earlier. Both use @sinonjs/fake-timers, whose clock keeps each original.
+ * Jest runs tests with globals of their own. Its legacy fake timers replace them without a trace,
+ * and its environment `jsdom` has those of a browser. These are Node's.
+ */
+const nodeGlobals: typeof globalThis = process
+  .getBuiltinModule('node:vm')
+  .runInThisContext('globalThis')
+
+/**
+ * Fakes that are installed after this module has loaded do not reach it. Those of Vitest can come
+ * earlier. It uses @sinonjs/fake-timers, whose clock keeps each original.
  */
 function original<Owner extends object, Name extends keyof Owner & string>(
   owner: Owner,
@@ -14,10 +22,10 @@ function original<Owner extends object, Name extends keyof Owner & string>(
   return fake.clock?.[`_${name}`] ?? current
 }
 
-export const setTimeout = original(globalThis, 'setTimeout')
-export const clearTimeout = original(globalThis, 'clearTimeout')
-export const setImmediate = original(globalThis, 'setImmediate')
-export const clearImmediate = original(globalThis, 'clearImmediate')
-export const nextTick = original(process, 'nextTick')
-export const performance = original(globalThis, 'performance')
-export const Date = original(globalThis, 'Date')
+export const setTimeout = original(nodeGlobals, 'setTimeout')
+export const clearTimeout = original(nodeGlobals, 'clearTimeout')
+export const setImmediate = original(nodeGlobals, 'setImmediate')
+export const clearImmediate = original(nodeGlobals, 'clearImmediate')
+export const nextTick = original(nodeGlobals.process, 'nextTick')
+export const performance = original(nodeGlobals, 'performance')
+export const Date = original(nodeGlobals, 'Date')

@@ -22,8 +22,8 @@ export const nodeWeb: Web = {
     signal,
   }) {
     const { request } = url.startsWith('https:')
-      ? await import('node:https')
-      : await import('node:http')
+      ? process.getBuiltinModule('node:https')
+      : process.getBuiltinModule('node:http')
     const timeout = AbortSignal.timeout(timeoutMs)
     const options = {
       method,

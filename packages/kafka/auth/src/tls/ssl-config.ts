@@ -77,7 +77,7 @@ function loadKeystore(config: SslConfig, disk: Disk): CertificateStore | undefin
       )
     return {
       name: 'in ssl.keystore.key',
-      bytes: new TextEncoder().encode(`${key}\n${chain}`),
+      bytes: Buffer.from(`${key}\n${chain}`),
       ...passwords,
     }
   }
@@ -98,7 +98,7 @@ function loadTruststore(config: SslConfig, disk: Disk): CertificateStore | undef
       throw new TlsSettingsError(
         'ssl.truststore.certificates and ssl.truststore.location cannot both be set: remove one of them',
       )
-    return { name: 'in ssl.truststore.certificates', bytes: new TextEncoder().encode(certificates) }
+    return { name: 'in ssl.truststore.certificates', bytes: Buffer.from(certificates) }
   }
   if (path) return { name: path, bytes: read(disk, 'ssl.truststore.location', path), password }
   if (password)

@@ -1,3 +1,5 @@
+import { types } from 'node:util'
+
 /** A header of a record; text is sent as UTF-8. */
 export interface OutgoingHeader {
   readonly key: string
@@ -25,7 +27,7 @@ export function toBytes(value: unknown, part: string): Uint8Array | null {
   if (value === null || value === undefined) return null
   if (typeof value === 'string') return Buffer.from(value)
   if (ArrayBuffer.isView(value))
-    return value instanceof Uint8Array
+    return types.isUint8Array(value)
       ? value
       : new Uint8Array(value.buffer, value.byteOffset, value.byteLength)
   throw new TypeError(

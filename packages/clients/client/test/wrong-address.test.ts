@@ -124,6 +124,17 @@ test('a client without TLS fails at once at a broker with TLS', async () => {
   })
 })
 
+test('a client with TLS is told that a listener may not use it', async () => {
+  await using broker = await startKafka()
+  await using resetting = await listening(responding((socket) => socket.resetAndDestroy()))
+  const checks = [broker.bootstrapServers, resetting.address].map(async (bootstrapServers) => {
+    const logger = new Warnings()
+    await using admin = new Kafka({ bootstrapServers, securityProtocol: 'SSL', logger }).admin()
+    await assert.rejects(admin.listTopics({ timeoutMs: 1000 }), /the listener may not use TLS/)
+  })
+  await Promise.all(checks)
+})
+
 test('the address of a controller is recognized', async () => {
   await using peer = await listening(
     responding((socket, request) => versionsOnly(socket, request, [18, 60])),

@@ -14,6 +14,9 @@ import { FrameReader } from './frame-reader.ts'
 import { OwnedMemory, ReusedMemory } from './response-memory.ts'
 import { Traffic } from './traffic.ts'
 
+/** The message of an RpcError if the peer has closed the connection in an orderly way. */
+export const PEER_CLOSED = 'the peer closed the connection'
+
 /**
  * The reason why a request got no response. `timeout`, `malformed` and `foreign` (the peer uses
  * another protocol) have also closed the connection.
@@ -451,7 +454,7 @@ export class RpcClient {
     const reason = this.#state === 'connecting' ? 'connect' : 'closed'
     this.#finish(
       error === undefined
-        ? new RpcError(reason, 'the peer closed the connection')
+        ? new RpcError(reason, PEER_CLOSED)
         : new RpcError(reason, error.message, error.code),
     )
   }

@@ -1,7 +1,7 @@
 import type { World } from '@samsa/ports'
 import { errors, SaslHandshakeRequest, SaslHandshakeResponse } from '@samsa/protocol'
 import { addressText } from '@samsa/stdx'
-import { RpcError } from '@samsa/wire'
+import { PEER_CLOSED, RpcError } from '@samsa/wire'
 import type { BrokerAddress } from '../bootstrap.ts'
 import { BrokerConnection } from '../broker-connection.ts'
 import type { ConnectionOptions } from '../broker-connection.ts'
@@ -10,6 +10,8 @@ import { KafkaClientError, SslAuthenticationError } from '../kafka-client-error.
 const HANDSHAKE = { request: SaslHandshakeRequest, response: SaslHandshakeResponse }
 const CLOSES_BEFORE_PROBE = 2
 const PROBE_TIMEOUT_MS = 2000
+const IN_HANDSHAKE =
+  'it closed the connection during the TLS handshake: the listener may not use TLS (check security.protocol and the port)'
 
 /**
  * A listener just closes the connection of a client that lacks TLS or SASL, as a broker does when
@@ -45,6 +47,8 @@ export class FirstContact {
     try {
       return await BrokerConnection.open(address, { ...options, firstRequestEnded }, closed)
     } catch (error) {
+      if (this.#withTls === undefined && isClosedInHandshake(error))
+        throw new RpcError('connect', IN_HANDSHAKE)
       if (!isHangUp(error) || options.signal?.aborted === true) throw error
       this.#closesAtOnce++
       if (speaksTls !== true) throw error
@@ -61,6 +65,12 @@ export class FirstContact {
 
 function isHangUp(error: unknown): boolean {
   return error instanceof RpcError && ['closed', 'foreign'].includes(error.reason)
+}
+
+/** There is no probe for this case, since a client with TLS must send nothing in the clear. */
+function isClosedInHandshake(error: unknown): boolean {
+  if (!(error instanceof RpcError) || error.reason !== 'connect') return false
+  return error.code === 'ECONNRESET' || error.message === PEER_CLOSED
 }
 
 /** A listener with SASL responds to an unknown mechanism with its own. */

@@ -4,6 +4,7 @@ import { rolldown } from 'rolldown'
 import type { InputOptions, OutputChunk, OutputOptions, Plugin } from 'rolldown'
 
 import { root } from '../command.ts'
+import { splitChunks } from './deferred-chunks.ts'
 import { fastLoading } from './fast-loading.ts'
 import { INLINED, KEYSTORES, lazyKeystores, writeNotices } from './inlined-packages.ts'
 import { instrumentedFiles } from './kafkajs.ts'
@@ -21,6 +22,8 @@ const isForeign = (id: string): boolean =>
   !/^[./\0]|^\w:|^jobs:|^library:|^@samsa\/|^@oxc-project\/runtime\//.test(id)
 
 const LIBRARY = 'library:'
+/** The packages that short programs use to send a few records. */
+const QUICK_TO_LOAD: ReadonlySet<string> = new Set(['client', 'kafkajs'])
 
 /** Makes `instanceof` work across packages, each of which has its own copy of the classes. */
 const sharedClasses: Plugin = {
@@ -61,6 +64,7 @@ export async function bundle(folder: string, target: string, banner: string): Pr
   const chunks = await write(
     { input, plugins, external },
     { dir: target, chunkFileNames: '[name].js', intro },
+    QUICK_TO_LOAD.has(folder),
   )
   for (const [file, entry] of workerModules.entries()) {
     const output = { file: `${target}/${file}`, codeSplitting: false }
@@ -79,19 +83,32 @@ export async function bundle(folder: string, target: string, banner: string): Pr
   return code
 }
 
-async function write(input: InputOptions, output: OutputOptions): Promise<OutputChunk[]> {
+async function write(
+  input: InputOptions,
+  output: OutputOptions,
+  isSplit = false,
+): Promise<OutputChunk[]> {
   const build = await rolldown({
     ...input,
     plugins: [input.plugins, fastLoading, portableCode],
     platform: 'node',
+    ...(isSplit && { preserveEntrySignatures: 'allow-extension' }),
     // Newer syntax is written in that of the oldest Node.
     transform: { target: 'node22' },
     onLog(level, log) {
       throw new Error(`${level} of the bundler: ${log.message}`)
     },
   })
+  const split = isSplit && {
+    codeSplitting: splitChunks((await build.generate({ format: 'esm' })).output[0]),
+  }
   // The docstrings are in the declarations.
-  const written = await build.write({ ...output, format: 'cjs', comments: { jsdoc: false } })
+  const written = await build.write({
+    ...output,
+    ...split,
+    format: 'cjs',
+    comments: { jsdoc: false },
+  })
   await build.close()
   return written.output.filter((file) => file.type === 'chunk')
 }

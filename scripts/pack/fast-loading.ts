@@ -7,13 +7,18 @@ import type { Plugin } from 'rolldown'
 
 /** Modules of Node that take milliseconds to load, and that many programs never call. */
 const RARE_MODULE =
-  /^let (\w+) = (require\("node:(?:zlib|worker_threads|dns|dns\/promises|os)"\));$/gm
+  /^let (\w+) = (require\("node:(?:crypto|zlib|worker_threads|dns|dns\/promises|os)"\));$/gm
+
+/** See deferred-chunks.ts. */
+const DEFERRED_CHUNK = /^const (\w+) = (require\("\.\/deferred-\w+\.js"\));$/gm
+const EXPORT_GETTER =
+  /^Object\.defineProperty\(exports, ["']([\w$]+)["'], \{\s+enumerable: true,\s+get: function ?\(\) \{\s+return ([\w$]+);\s+\}\s+\}\);$/gm
 
 export const fastLoading: Plugin = {
   name: 'fast loading',
-  // The protocol's messages are data, and V8 parses JSON much faster than object literals.
+  // The protocol's messages and errors are data, and V8 parses JSON faster than object literals.
   load: {
-    filter: { id: /\/protocol\/src\/messages\/\d+-[\w-]+\.ts$/ },
+    filter: { id: /\/protocol\/src\/(messages\/\d+-[\w-]+|errors\/\w+-errors)\.ts$/ },
     async handler(id) {
       const exported = Object.entries(await import(pathToFileURL(id).href))
       if (!isDeepStrictEqual(exported, JSON.parse(JSON.stringify(exported)))) return undefined
@@ -30,11 +35,21 @@ export const fastLoading: Plugin = {
     for (const file of Object.values(files))
       if (file.type === 'chunk') file.code = file.code.replaceAll('…', '\\u2026')
   },
-  renderChunk: loadAtFirstUse,
+  renderChunk: (code, { isEntry }) => loadAtFirstUse(isEntry ? code : withoutGetters(code)),
+}
+
+/** Getters are slow to define and to call, and only a variable that changes needs one. */
+function withoutGetters(code: string): string {
+  const changing = new Set(code.match(/(?<=^let )[\w$]+/gm))
+  return code.replace(EXPORT_GETTER, (getter, name: string, variable: string) =>
+    changing.has(variable) ? getter : `exports.${name} = ${variable};`,
+  )
 }
 
 function loadAtFirstUse(code: string): string {
-  for (const [declaration, name = '', load] of code.matchAll(RARE_MODULE)) {
+  for (const [declaration, name = '', load] of [RARE_MODULE, DEFERRED_CHUNK].flatMap((pattern) => [
+    ...code.matchAll(pattern),
+  ])) {
     const lazy = code.replace(declaration, `let ${name};`)
     const uses = lazy.match(new RegExp(`\\b${name}\\b(?!\\.)`, 'g'))
     // Apart from its declaration, the module must only be used for its members.

@@ -14,6 +14,7 @@ const LIBRARIES = ['client', 'kafkajs', 'listeners', 'serde', 'streams']
 const TOOLS = [
   'esbuild@0.28.2',
   'jest@30.5.2',
+  'jest-environment-jsdom@30.5.2',
   'next@16.5.3',
   'vite@8.4.6',
   'vitest@5.1.1',
@@ -30,9 +31,11 @@ const BUNDLERS = {
   vite: 'vite build --ssr main.mjs && node dist/main.mjs',
   'vite-inlined': `node -e "require('vite').build({ ssr: { noExternal: true }, build: { ssr: 'main.mjs', outDir: '../v' } })" && node ../v/main.mjs`,
 }
+const JEST = 'NODE_OPTIONS=--experimental-vm-modules jest --forceExit --transform {}'
 const TEST_RUNNERS = {
-  jest: 'NODE_OPTIONS=--experimental-vm-modules jest --forceExit --transform {}',
-  vitest: 'vitest run --globals',
+  jest: `${JEST} timers`,
+  'jest-legacy': `${JEST} timers`,
+  vitest: 'vitest run --globals timers',
 }
 const TRUSTSTORE = `openssl req -x509 -newkey rsa:2048 -nodes -keyout /dev/null -subj /CN=ca |
   openssl pkcs12 -export -nokeys -out ../trust.p12 -passout pass:secret`
@@ -62,6 +65,8 @@ async function runAll({ log }: SuiteContext): Promise<void> {
   for (const [name, command] of Object.entries(BUNDLERS)) await check(name, command, RESULT)
   for (const [name, command] of Object.entries(TEST_RUNNERS))
     for (const moment of ['before', 'after']) await check(`${name}-${moment}`, command)
+  await check('jest-jsdom', `${JEST} jsdom --env jsdom`)
+  await check('first-record', 'node first-record.cjs', '[]')
   if (!(await check('next', 'next build'))) return
   const port = String(await freePort())
   const options = { cwd, env: environment('next'), stdio: 'inherit' } as const

@@ -78,7 +78,7 @@ export class Kafka {
     const { warnings } = readConfig(allKeys, common)
     for (const warning of warnings) process.emitWarning(warning, 'SamsaConfigWarning')
     this.#common = camelConfig(common)
-    this.#world = world ?? createNodeWorld()
+    this.#world = world ?? createNodeWorld({ usesMathRandom: true })
     // Not in a simulation: there the compressed bytes must not depend on what the process did
     // before.
     if (world === undefined) offerSystemCodecs(loadSystemCodec)

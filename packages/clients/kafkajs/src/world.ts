@@ -3,7 +3,7 @@ import type { World } from '@samsa/ports'
 import { tappedNetwork } from './wire/wire-tap.ts'
 import type { WireListener } from './wire/wire-tap.ts'
 
-const world = createNodeWorld()
+const world = createNodeWorld({ usesMathRandom: true })
 
 /** The clock and the random numbers of the process. As in kafkajs, they cannot be replaced. */
 export const { clock, random } = world

@@ -31,6 +31,9 @@ const nodeRandom: Random = {
   below: (bound) => randomInt(bound),
 }
 
+/** The random bytes are still those of the operating system. */
+const jitterRandom: Random = { ...nodeRandom, below: (bound) => Math.floor(Math.random() * bound) }
+
 export interface NodeWorldOptions {
   /**
    * The maximum number of worker threads; 16 by default. They are started when they are needed, so
@@ -38,6 +41,11 @@ export interface NodeWorldOptions {
    */
   readonly computeWorkers?: number
   readonly readMode?: ReadMode
+  /**
+   * Makes `random.below` predictable, which saves the milliseconds that loading `node:crypto` takes.
+   * For clients, which use it only for jitter and to spread their load.
+   */
+  readonly usesMathRandom?: boolean
 }
 
 export interface NodeWorld extends World {
@@ -53,7 +61,7 @@ export function createNodeWorld(options: NodeWorldOptions = {}): NodeWorld {
     network: createNodeNetwork(options.readMode),
     disk: nodeDisk,
     compute,
-    random: nodeRandom,
+    random: options.usesMathRandom === true ? jitterRandom : nodeRandom,
     memory: nodeMemory,
     web: nodeWeb,
     kerberos: systemKerberos,

@@ -1,4 +1,5 @@
-export { apiByKey, apiKeys, apis } from './apis.ts'
+export { apiKeys } from './api-keys.ts'
+export { apiByKey, apis } from './apis.ts'
 export type { Api, ApiKey, ApiName } from './apis.ts'
 export { decodeInSteps, decodeMessage, decodeMessageAt, encodeMessage } from './codec/codec.ts'
 export type { Decoded } from './codec/codec.ts'

@@ -2,9 +2,17 @@ import { ConfigError } from './key.ts'
 import type { Definition, InputOf, ValuesOf } from './key.ts'
 import { suggestedName } from './other-names.ts'
 
+/** Creating a client converts each of some hundred names several times. */
+const camelNames = new Map<string, string>()
+const MAX_CAMEL_NAMES = 1000
+
 /** `linger.ms` to `lingerMs`. */
 export function camelName(name: string): string {
-  return name.replace(/\.([a-z0-9])/g, (_dot, letter: string) => letter.toUpperCase())
+  const known = camelNames.get(name)
+  if (known !== undefined) return known
+  const camel = name.replace(/\.([a-z0-9])/g, (_dot, letter: string) => letter.toUpperCase())
+  if (camelNames.size < MAX_CAMEL_NAMES) camelNames.set(name, camel)
+  return camel
 }
 
 export interface ReadConfig<D extends Definition> {

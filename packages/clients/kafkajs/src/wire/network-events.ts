@@ -1,4 +1,4 @@
-import { apiByKey } from '@samsa/protocol'
+import { apiKeys } from '@samsa/protocol'
 import type { Instrumentation } from '../instrumentation.ts'
 import type { SeenRequest, WireListener } from './wire-tap.ts'
 import { clock } from '../world.ts'
@@ -58,8 +58,10 @@ export class NetworkEvents implements WireListener {
   }
 }
 
+const API_NAMES = new Map<number, string>(Object.entries(apiKeys).map(([name, key]) => [key, name]))
+
 /** kafkajs uses the API names of the protocol, with one exception. */
 function nameOf(apiKey: number): string {
-  const name = apiByKey(apiKey)?.name ?? String(apiKey)
+  const name = API_NAMES.get(apiKey) ?? String(apiKey)
   return name === 'FindCoordinator' ? 'GroupCoordinator' : name
 }

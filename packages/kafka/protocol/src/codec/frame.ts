@@ -1,5 +1,6 @@
 import { assert } from '@samsa/stdx'
-import { apiByKey, apiKeys } from '../apis.ts'
+import { apiKeys } from '../api-keys.ts'
+import { apiByKey } from '../apis.ts'
 import { RequestHeader, ResponseHeader } from '../messages/headers.ts'
 import type { Input, MessageSchema } from '../schema/message.ts'
 import { inVersions } from '../schema/versions.ts'

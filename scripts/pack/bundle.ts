@@ -92,6 +92,8 @@ async function write(
     ...input,
     plugins: [input.plugins, fastLoading, portableCode],
     platform: 'node',
+    // On a busy machine this warning would fail the build.
+    checks: { bundlerTimings: false },
     ...(isSplit && { preserveEntrySignatures: 'allow-extension' }),
     // Newer syntax is written in that of the oldest Node.
     transform: { target: 'node22' },

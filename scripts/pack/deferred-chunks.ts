@@ -1,5 +1,5 @@
-// V8 scans all of a file before it runs any of it, at about 25 ms for a megabyte. So the code that a
-// producer does not need for its first record goes into chunks that are loaded at their first use.
+// V8 scans all of a file before it runs any of it, at about 25 ms for a megabyte. So the code that
+// a producer does not need for its first record goes into chunks that are loaded at first use.
 import { parseSync, visitorKeys } from 'oxc-parser'
 import type { Node } from 'oxc-parser'
 import type { OutputChunk, OutputOptions } from 'rolldown'
@@ -59,6 +59,26 @@ export function splitChunks(whole: OutputChunk): NonNullable<OutputOptions['code
       { name: 'core', test: (id) => id !== whole.facadeModuleId },
     ],
   }
+}
+
+/**
+ * Makes a deferred chunk a function, to which the core passes the other chunks. With `require` it
+ * would get a second core after `jest.resetModules()`, whose classes and state are different ones.
+ */
+export function linkChunk(code: string, name: string, chunks: { name: string }[]): string {
+  const deferred = chunks.map((chunk) => chunk.name).filter((other) => /^deferred-/.test(other))
+  const linked = code.replace(/require\("\.\/(core|deferred-\w+)\.js"\)/g, 'loadChunk("$1")')
+  // The parentheses make V8 compile the function at once, instead of scanning it twice.
+  if (deferred.includes(name))
+    return `module.exports = (function (exports, loadChunk) {\n${linked}\nreturn exports;\n});`
+  if (name !== 'core' || deferred.length === 0) return code
+  // The paths are literal, so that bundlers follow them.
+  return `const chunkFiles = {
+${deferred.map((other) => `\t"${other}": () => require("./${other}.js"),`).join('\n')}
+};
+const loadedChunks = { core: exports };
+const loadChunk = (name) => loadedChunks[name] ??= chunkFiles[name]()({}, loadChunk);
+${linked}`
 }
 
 function namesDeclared(statement: Node): string[] {

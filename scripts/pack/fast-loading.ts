@@ -5,12 +5,14 @@ import { isDeepStrictEqual } from 'node:util'
 
 import type { Plugin } from 'rolldown'
 
+import { linkChunk } from './deferred-chunks.ts'
+
 /** Modules of Node that take milliseconds to load, and that many programs never call. */
 const RARE_MODULE =
   /^let (\w+) = (require\("node:(?:crypto|zlib|worker_threads|dns|dns\/promises|os)"\));$/gm
 
 /** See deferred-chunks.ts. */
-const DEFERRED_CHUNK = /^const (\w+) = (require\("\.\/deferred-\w+\.js"\));$/gm
+const DEFERRED_CHUNK = /^const (\w+) = (loadChunk\("deferred-\w+"\));$/gm
 const EXPORT_GETTER =
   /^Object\.defineProperty\(exports, ["']([\w$]+)["'], \{\s+enumerable: true,\s+get: function ?\(\) \{\s+return ([\w$]+);\s+\}\s+\}\);$/gm
 
@@ -35,7 +37,8 @@ export const fastLoading: Plugin = {
     for (const file of Object.values(files))
       if (file.type === 'chunk') file.code = file.code.replaceAll('…', '\\u2026')
   },
-  renderChunk: (code, { isEntry }) => loadAtFirstUse(isEntry ? code : withoutGetters(code)),
+  renderChunk: (code, { name, isEntry }, _options, { chunks }) =>
+    loadAtFirstUse(isEntry ? code : linkChunk(withoutGetters(code), name, Object.values(chunks))),
 }
 
 /** Getters are slow to define and to call, and only a variable that changes needs one. */

@@ -42,8 +42,8 @@ export interface NodeWorldOptions {
   readonly computeWorkers?: number
   readonly readMode?: ReadMode
   /**
-   * Makes `random.below` predictable, which saves the milliseconds that loading `node:crypto` takes.
-   * For clients, which use it only for jitter and to spread their load.
+   * Makes `random.below` predictable, which saves the milliseconds that loading `node:crypto`
+   * takes. For clients, which use it only for jitter and to spread their load.
    */
   readonly usesMathRandom?: boolean
 }

@@ -7,5 +7,7 @@ test('the job runs while time stands still', async () => {
   if (isBefore) runner.useFakeTimers(options)
   const { runJob } = await import('./job.mjs')
   if (!isBefore) runner.useFakeTimers(options)
+  // The clients load parts of their code later.
+  if (!isBefore) runner.resetModules()
   expect(await runJob()).toBe('LAMP 1')
 }, 90_000)

@@ -66,7 +66,9 @@ export function splitChunks(whole: OutputChunk): NonNullable<OutputOptions['code
  * would get a second core after `jest.resetModules()`, whose classes and state are different ones.
  */
 export function linkChunk(code: string, name: string, chunks: { name: string }[]): string {
-  const deferred = chunks.map((chunk) => chunk.name).filter((other) => /^deferred-/.test(other))
+  const deferred = chunks
+    .map((chunk) => chunk.name)
+    .filter((other) => other.startsWith('deferred-'))
   const linked = code.replace(/require\("\.\/(core|deferred-\w+)\.js"\)/g, 'loadChunk("$1")')
   // The parentheses make V8 compile the function at once, instead of scanning it twice.
   if (deferred.includes(name))

@@ -20,9 +20,8 @@ test('both clients send and receive', async () => {
     break
   }
   await reader.subscribe({ topic, fromBeginning: true })
-  const copy = await new Promise((resolve) =>
-    reader.run({ eachMessage: async ({ message }) => message.key && resolve(message) }),
-  )
-  expect(String(copy.value)).toBe('lamp')
+  const copy = Promise.withResolvers()
+  await reader.run({ eachMessage: async ({ message }) => message.key && copy.resolve(message) })
+  expect(String((await copy.promise).value)).toBe('lamp')
   await Promise.all([kafka.close(), writer.disconnect(), reader.disconnect()])
 }, 90_000)

@@ -1,7 +1,7 @@
 // The Dockerfile and the compose files in Docker. kcat is the client outside the containers.
-import { rmSync } from 'node:fs'
+import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { cacheDir, kcat } from '../../harness/artifacts.ts'
+import { cacheDir, installFromDebian, kcat } from '../../harness/artifacts.ts'
 import { eventually } from '../../harness/eventually.ts'
 import { readBlocks } from '../../harness/guide.ts'
 import type { Suite, Transcript } from '../../harness/suite.ts'
@@ -28,6 +28,7 @@ export const containerImage: Suite = {
   async isolateAfter() {
     await kcat()
     await installDocker()
+    if (!existsSync('/usr/share/java/zookeeper.jar')) await installFromDebian('libzookeeper-java')
     rmSync(TARBALL, { force: true })
     await buildImage(`docker-archive:${TARBALL}:samsa:latest`)
   },
@@ -35,7 +36,7 @@ export const containerImage: Suite = {
     await startDocker()
     await shell(`docker load -i '${TARBALL}'`)
     log.note(await shell("docker images samsa --format 'the image has {{.Size}}'"))
-    const others = ['apache', 'confluent', 'zookeeper'].map(writtenFor)
+    const others = [...['apache', 'confluent'].map(writtenFor), withZooKeeper]
     for (const scene of [withoutPrivileges, oneNode, threeNodes, ...others]) {
       try {
         await scene(log)
@@ -95,9 +96,22 @@ async function threeNodes(log: Transcript): Promise<void> {
   log.equal('the records without a node', await consume(9292), 'first second')
 }
 
+function composeFor(name: string): string {
+  return `docker compose -p ${name} -f tests/e2e/production/compose/${name}.yaml`
+}
+
 function writtenFor(name: string): (log: Transcript) => Promise<void> {
-  const compose = `docker compose -p ${name} -f tests/e2e/production/compose/${name}.yaml`
-  return (log) => survivesRecreation(log, compose)
+  return (log) => survivesRecreation(log, composeFor(name))
+}
+
+async function withZooKeeper(log: Transcript): Promise<void> {
+  const compose = composeFor('zookeeper')
+  process.env['JAVA_FOLDER'] = await shell('dirname "$(dirname "$(realpath "$(which java)")")"')
+  await survivesRecreation(log, compose)
+  const output = await shell(`! timeout 60 ${compose} run --rm -T second 2>&1`)
+  log.check('a second broker fails', output.includes('another broker (broker.id=1)'), output)
+  await shell(`${compose} up --wait --force-recreate --no-deps kafka`)
+  log.equal('the first broker restarts', await consume(), 'first second')
 }
 
 async function survivesRecreation(log: Transcript, compose: string): Promise<void> {

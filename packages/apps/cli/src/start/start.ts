@@ -14,6 +14,7 @@ import {
   providerAccess,
   QUICK_GROUPS,
   readStartConfiguration,
+  requireOnlyBroker,
 } from '@samsa/platform/setup'
 import type { Logger, LoggerLevels } from '@samsa/ports'
 import { messageOf } from '@samsa/stdx'
@@ -189,6 +190,7 @@ async function configure({
 }> {
   const port = parsePort(given)
   const loaded = readStartConfiguration(config, override, process.cwd(), QUICK_GROUPS)
+  if (loaded.zooKeeper !== undefined) await requireOnlyBroker(loaded.zooKeeper)
   if (loaded.isDefaultNode && loaded.properties.get('listeners') === DEFAULT_LISTENERS) {
     const ports = await choosePorts(port)
     return {

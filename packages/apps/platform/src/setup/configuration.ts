@@ -1,11 +1,12 @@
 import { readFileSync, realpathSync, statSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { loadBrokerConfig, parseProperties } from '@samsa/config'
-import type { BrokerConfig, LoadedConfig, Properties, ProviderAccess } from '@samsa/config'
+import type { BrokerConfig, Properties, ProviderAccess } from '@samsa/config'
 import type { StorageConfig } from '@samsa/metadata'
 import { SetupError } from '@samsa/service-kit'
 import { messageOf, unlessThrown } from '@samsa/stdx'
 import { loadInImage, namesQuorum } from './image-configuration.ts'
+import type { NodeConfig } from './image-configuration.ts'
 
 /** The listeners of `samsa start` without a configuration. */
 export const DEFAULT_LISTENERS = 'PLAINTEXT://127.0.0.1:9092,CONTROLLER://127.0.0.1:9093'
@@ -53,7 +54,7 @@ export function readConfiguration(
   overrides: readonly string[] = [],
   workingDirectory?: string,
   defaults: Properties = new Map(),
-): LoadedConfig {
+): NodeConfig {
   const propertiesText = file === undefined ? '' : readText(file)
   const sources = { propertiesText, overrides, workingDirectory, ...providerAccess }
   const singleNode = new Map([...DEFAULTS, ...defaults])
@@ -70,7 +71,7 @@ export function readStartConfiguration(
   overrides: readonly string[],
   workingDirectory?: string,
   defaults: Properties = new Map(),
-): LoadedConfig & { readonly isDefaultNode: boolean } {
+): NodeConfig & { readonly isDefaultNode: boolean } {
   const loaded = readConfiguration(file, overrides, workingDirectory, defaults)
   if (file === undefined || namesNode(loaded.properties))
     return { ...loaded, isDefaultNode: file === undefined }

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { DEFAULTS } from './configuration.ts'
 import { loadInImage } from './image-configuration.ts'
+import { requireOnlyBroker } from './zookeeper.ts'
 
 function load(environment: Record<string, string>, files: Record<string, string> = {}) {
   const readFile = (path: string) => files[path]
@@ -18,9 +19,25 @@ const ZOOKEEPER = {
 test('the only broker of a ZooKeeper becomes its own controller, and one of several fails', () => {
   const { config, problems, warnings } = load(ZOOKEEPER)
   assert.deepEqual([problems, config?.nodeId, config?.isController], [[], 0, true])
-  assert.match(warnings.join(), /does not use ZooKeeper/)
-  for (const variable of ['KAFKA_BROKER_ID', 'KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR'])
-    assert.throws(() => load({ ...ZOOKEEPER, [variable]: '2' }), /one of several/)
+  assert.match(warnings.join(), /no metadata in ZooKeeper/)
+  const replicated = { ...ZOOKEEPER, KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: '2' }
+  assert.throws(() => load(replicated), /one of several/)
+})
+
+test('ZooKeeper knows a broker by its id, or else by its address', () => {
+  assert.deepEqual(load(ZOOKEEPER).zooKeeper, { connect: 'keeper:2181', broker: 'broker.id=0' })
+  const { zooKeeper, problems } = load({ ...ZOOKEEPER, KAFKA_BROKER_ID: '-1' })
+  assert.deepEqual(
+    [problems, zooKeeper?.broker],
+    [[], 'advertised.listeners=PLAINTEXT://kafka:9093'],
+  )
+})
+
+test('a broker does not start if its ZooKeeper cannot be asked', async () => {
+  await assert.rejects(
+    requireOnlyBroker({ connect: '127.0.0.1:1/kafka', broker: 'broker.id=0' }, 1),
+    /ECONNREFUSED.*remove KAFKA_ZOOKEEPER_CONNECT/,
+  )
 })
 
 test('a member of a cluster gets no defaults of a single node', () => {

@@ -3,6 +3,8 @@
 import { environmentProperties, loadBrokerConfig } from '@samsa/config'
 import type { ConfigSources, LoadedConfig, Properties } from '@samsa/config'
 import { SetupError } from '@samsa/service-kit'
+import { ZOOKEEPER_ADVICE } from './zookeeper.ts'
+import type { ZooKeeperClaim } from './zookeeper.ts'
 
 const SECRETS = '/etc/kafka/secrets'
 const VOLUME = '/var/lib/kafka/data'
@@ -18,6 +20,11 @@ const QUORUM_KEYS = [
   'controller.quorum.bootstrap.servers',
 ]
 
+export interface NodeConfig extends LoadedConfig {
+  /** Set if the settings were written for ZooKeeper. The start must call `requireOnlyBroker`. */
+  readonly zooKeeper?: ZooKeeperClaim | undefined
+}
+
 /** Whether the settings say anything about controllers. */
 export function namesQuorum(properties: Properties): boolean {
   return QUORUM_KEYS.some((key) => properties.has(key))
@@ -27,16 +34,17 @@ export function namesQuorum(properties: Properties): boolean {
  * Loads the configuration of a node in the image. Without settings for a quorum the node runs
  * alone, with `singleNode` as its defaults. Throws a SetupError.
  */
-export function loadInImage(sources: ConfigSources, singleNode: Properties): LoadedConfig {
+export function loadInImage(sources: ConfigSources, singleNode: Properties): NodeConfig {
   const environment = withSecrets(sources)
   const variables = environmentProperties(environment, 'KAFKA_')
   const given = loadBrokerConfig({ ...sources, environment }).properties
   const isAlone = !namesQuorum(given)
   const warnings: string[] = []
-  if (isAlone && (given.has('zookeeper.connect') || variables.has('zookeeper.connect'))) {
-    requireOnlyBroker(given)
-    warnings.push('Samsa does not use ZooKeeper: this node is a cluster of its own')
-  }
+  const connect = given.get('zookeeper.connect') ?? variables.get('zookeeper.connect')
+  const zooKeeper =
+    isAlone && connect ? claimOf(connect, given, environment['HOSTNAME']) : undefined
+  if (zooKeeper !== undefined)
+    warnings.push('Samsa keeps no metadata in ZooKeeper: this node is a cluster of its own')
   const unknown = [...variables].flatMap(([key, value]) => (value && !given.has(key) ? [key] : []))
   if (unknown.length > 0)
     warnings.push(`The KAFKA_ variables for these unknown keys are ignored: ${unknown.join(', ')}`)
@@ -51,7 +59,7 @@ export function loadInImage(sources: ConfigSources, singleNode: Properties): Loa
     ]),
     overrides: [...(sources.overrides ?? []), ...(isAlone ? ownController(given) : [])],
   })
-  return { ...loaded, warnings: [...warnings, ...loaded.warnings] }
+  return { ...loaded, zooKeeper, warnings: [...warnings, ...loaded.warnings] }
 }
 
 /** Replaces the variables that name files in SECRETS with those of Kafka's keys. */
@@ -73,27 +81,35 @@ function withSecrets({ environment = {}, readFile }: ConfigSources): NodeJS.Proc
   return { ...kept, ...replaced }
 }
 
-/** Brokers that found each other through ZooKeeper must not become separate clusters. */
-function requireOnlyBroker(given: Properties): void {
-  const hasOneReplica = Number(given.get('offsets.topic.replication.factor')) === 1
-  if (hasOneReplica && Number(given.get('broker.id') ?? 1) <= 1) return
-  throw new SetupError(
-    'Samsa does not use ZooKeeper, and this broker seems to be one of several. If it is the only ' +
-      'one, remove KAFKA_ZOOKEEPER_CONNECT. A cluster needs KAFKA_PROCESS_ROLES and ' +
-      'KAFKA_CONTROLLER_QUORUM_VOTERS: see docs/operate/docker.md.',
-  )
+/** Throws if the settings alone show that there are several brokers. */
+function claimOf(connect: string, given: Properties, host = ''): ZooKeeperClaim {
+  const replicas = Number(given.get('offsets.topic.replication.factor'))
+  if (replicas > 1)
+    throw new SetupError(
+      `Samsa cannot form a cluster through ZooKeeper, and with ${replicas} replicas of the ` +
+        `offsets this broker is one of several. ${ZOOKEEPER_ADVICE}`,
+    )
+  const key = hasBrokerId(given) ? 'broker.id' : 'advertised.listeners'
+  return { connect, broker: given.has(key) ? `${key}=${given.get(key)}` : `host ${host}` }
+}
+
+/** With -1, ZooKeeper would choose the id. */
+function hasBrokerId(given: Properties): boolean {
+  return Number(given.get('broker.id')) >= 0
 }
 
 /** The overrides that add a controller to the settings of a broker. */
 function ownController(given: Properties): string[] {
   const protocols = given.get('listener.security.protocol.map') ?? PROTOCOLS
+  const id = given.get('node.id') ?? (hasBrokerId(given) ? given.get('broker.id') : 1)
   const overrides = [
-    `node.id=${given.get('node.id') ?? given.get('broker.id') ?? 1}`,
+    `node.id=${id}`,
     `listeners=${given.get('listeners') ?? 'PLAINTEXT://:9092'},OWN_CONTROLLER://${CONTROLLER}`,
     `listener.security.protocol.map=${protocols},OWN_CONTROLLER:PLAINTEXT`,
     'controller.listener.names=OWN_CONTROLLER',
     `controller.quorum.bootstrap.servers=${CONTROLLER}`,
   ]
+  if (given.get('broker.id') === '-1') overrides.push(`broker.id=${id}`)
   if (!given.has('listeners') && !given.has('advertised.listeners'))
     overrides.push('advertised.listeners=PLAINTEXT://localhost:9092')
   if (given.get('authorizer.class.name') === 'kafka.security.authorizer.AclAuthorizer')

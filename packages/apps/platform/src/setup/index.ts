@@ -41,3 +41,4 @@ export {
 export type { PropertyChanges } from './properties-file.ts'
 export { connectResources, hostedResources, registryResources } from './service-resources.ts'
 export { buildConnectUrls } from './service-urls.ts'
+export { requireOnlyBroker } from './zookeeper.ts'

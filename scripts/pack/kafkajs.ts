@@ -16,6 +16,12 @@ const MAIN_PATHS = [
   'types/index.d.ts',
 ]
 
+const OTHER_FILE = `throw new Error(
+  '@samsa/kafkajs does not have this file of kafkajs/src. Use the public API, @samsa/client, ' +
+    'or kafkajs/src/cluster to read without a group. See docs/develop/kafkajs.md.',
+)
+`
+
 /** Tracers recognise these files by their paths, so they are copied beside a bundle. */
 export const instrumentedFiles: Plugin = {
   name: 'files that tracers wrap',
@@ -53,7 +59,8 @@ export async function completeKafkajs(target: string, version: string): Promise<
 async function writeDeepImports(target: string): Promise<string[][]> {
   const { deepImports } = await import('@samsa/kafkajs')
   mkdirSync(join(target, 'dist/deep'))
-  return Object.entries(deepImports).flatMap(([path, load]) => {
+  writeFileSync(join(target, 'dist/deep/other.js'), OTHER_FILE)
+  const known = Object.entries(deepImports).flatMap(([path, load]) => {
     const file = `./dist/deep/${path.replaceAll('/', '-')}.js`
     const code = `module.exports = require('../index.js').deepImports['${path}']()
 // Node reads the names for \`import\` from this line.
@@ -63,6 +70,7 @@ async function writeDeepImports(target: string): Promise<string[][]> {
     const name = `./src/${path}`
     return [name, `${name}.js`, name.replace(/\/index$/, '')].map((alias) => [alias, file])
   })
+  return [...known, ['./src/*', './dist/deep/other.js']]
 }
 
 /**

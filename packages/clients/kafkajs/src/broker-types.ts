@@ -1,5 +1,5 @@
 // Types of kafkajs's internal objects. Programs import them, but never receive such objects from
-// this package.
+// the public API.
 import type { PartitionMetadata } from './producer/types.ts'
 
 export type ApiVersions = Record<number, { minVersion: number; maxVersion: number }>

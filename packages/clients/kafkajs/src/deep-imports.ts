@@ -2,6 +2,14 @@ import { KafkaClientError, murmur2 } from '@samsa/client'
 import { sleep } from '@samsa/ports'
 import * as errors from './errors/errors.ts'
 import { protocolError } from './errors/protocol-messages.ts'
+import { Broker } from './internals/broker.ts'
+import { Cluster } from './internals/cluster.ts'
+import { Decoder } from './internals/decoder.ts'
+import { Encoder } from './internals/encoder.ts'
+import { filterAbortedMessages } from './internals/fetched-messages.ts'
+import { RequestQueue } from './internals/missing.ts'
+import { createRetrier } from './internals/retrier.ts'
+import { defaultSocketFactory } from './internals/socket-factory.ts'
 import { consoleLogCreator, createLogger } from './logger.ts'
 import { legacyMurmur2 } from './producer/partitioners.ts'
 import * as api from './public-api.ts'
@@ -25,15 +33,20 @@ export const deepImports: Readonly<Record<string, () => object>> = {
     isKafkaJSError: (error: unknown) => error instanceof errors.KafkaJSError,
     isRebalancing: ({ type }: api.KafkaJSProtocolError) => REBALANCING.includes(type),
   }),
+  'broker/index': () => Broker,
+  'cluster/index': () => Cluster,
   'consumer/assignerProtocol': () => api.AssignerProtocol,
   'consumer/assigners/index': () => api.PartitionAssigners,
   'consumer/assigners/roundRobinAssigner/index': () => api.PartitionAssigners.roundRobin,
+  'consumer/filterAbortedMessages': () => filterAbortedMessages,
   'loggers/console': () => consoleLogCreator,
   'loggers/index': () => ({
     LEVELS: api.logLevel,
     createLogger: (options: { level?: api.logLevel; logCreator: api.logCreator }) =>
       createLogger(options.level, options.logCreator),
   }),
+  'network/requestQueue/index': () => RequestQueue,
+  'network/socketFactory': () => () => defaultSocketFactory,
   'producer/partitioners/index': () => api.Partitioners,
   'producer/partitioners/default/index': () => api.Partitioners.DefaultPartitioner,
   'producer/partitioners/default/murmur2': () => (key: unknown) => murmur2(keyBytes(key)),
@@ -44,10 +57,13 @@ export const deepImports: Readonly<Record<string, () => object>> = {
   'protocol/aclResourceTypes': () => api.AclResourceTypes,
   'protocol/configResourceTypes': () => api.ConfigResourceTypes,
   'protocol/configSource': () => api.ConfigSource,
+  'protocol/decoder': () => Decoder,
+  'protocol/encoder': () => Encoder,
   'protocol/error': protocolErrors,
   'protocol/isolationLevel': () => ({ READ_UNCOMMITTED: 0, READ_COMMITTED: 1 }),
   'protocol/message/compression/index': compression,
   'protocol/resourcePatternTypes': () => api.ResourcePatternTypes,
+  'retry/index': () => createRetrier,
   'utils/sleep': () => async (durationMs: number) => await sleep(clock, durationMs),
   'utils/waitFor': () => waitFor,
 }

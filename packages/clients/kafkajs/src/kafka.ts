@@ -13,6 +13,7 @@ import {
 } from './errors/errors.ts'
 import { givenBoolean, givenNumber, givenText, shown } from './given-values.ts'
 import { instrumentedConsumer, instrumentedProducer } from './instrumented/index.cjs'
+import { defaultSocketFactory } from './internals/socket-factory.ts'
 import { createLogger } from './logger.ts'
 import type { Logger, logCreator, logLevel } from './logger.ts'
 import { createProducer } from './producer/producer.ts'
@@ -112,16 +113,18 @@ export class Kafka {
   }
 }
 
-function createEnvironment(config: KafkaConfig): ClientEnvironment {
+export function createEnvironment(
+  config: KafkaConfig,
+  logger = createLogger(config.logLevel ?? undefined, config.logCreator ?? undefined),
+): ClientEnvironment {
   const { ssl, sasl, socketFactory, clientId } = config
-  if (isGiven(socketFactory))
+  if (isGiven(socketFactory) && socketFactory !== defaultSocketFactory)
     throw new KafkaJSNotImplemented(
       'socketFactory is not supported: the client creates its own sockets',
     )
   // Authentication has the timeout of a request, and is repeated after 85 to 95 % of its session.
   givenNumber('authenticationTimeout', config.authenticationTimeout)
   givenNumber('reauthenticationThreshold', config.reauthenticationThreshold)
-  const logger = createLogger(config.logLevel ?? undefined, config.logCreator ?? undefined)
   // kafkajs runs with the result of `parseInt` for an empty setting.
   const isUnset = Number.isNaN(config.requestTimeout)
   if (isUnset) logger.warn(`requestTimeout is NaN; using ${REQUEST_TIMEOUT_MS} ms`)

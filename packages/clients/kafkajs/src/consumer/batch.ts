@@ -1,4 +1,4 @@
-import type { ConsumerRecord, PartitionRecords } from '@samsa/client'
+import type { ConsumerRecord, PartitionRecords, RecordHeader } from '@samsa/client'
 import * as toolkit from '@samsa/client/toolkit'
 import type { Batch, KafkaMessage } from './types.ts'
 import type { IHeaders } from '../producer/types.ts'
@@ -79,16 +79,20 @@ export function toMessage(record: NativeRecord): KafkaMessage {
   }
 }
 
-/**
- * A header that occurs several times is a list. A header without a value is null, as in kafkajs,
- * although its types do not include null.
- */
 function convertHeaders(record: NativeRecord): IHeaders {
   const copies = record.headers.map(({ key, value }) => ({
     key,
     value: value && Buffer.from(value),
   }))
-  const byName = Map.groupBy(toolkit.bindSchemaHeaders(copies, record), ({ key }) => key)
+  return headersByName(toolkit.bindSchemaHeaders(copies, record))
+}
+
+/**
+ * A header that occurs several times is a list. A header without a value is null, as in kafkajs,
+ * although its types do not include null.
+ */
+export function headersByName(headers: readonly RecordHeader[]): IHeaders {
+  const byName = Map.groupBy(headers, ({ key }) => key)
   const entries = Array.from(byName, ([name, given]) => {
     const values = given.map(({ value }) => value)
     return [name, values.length === 1 ? values[0] : values]

@@ -68,7 +68,7 @@ export class KafkaJSProtocolError extends KafkaJSError {
   }
 }
 
-/** A fetch offset is outside the log. Exported for compatibility; never thrown. */
+/** A fetch offset is outside the log. Only the `fetch` of `kafkajs/src/broker` throws it. */
 export class KafkaJSOffsetOutOfRange extends KafkaJSProtocolError {
   readonly topic: string
   readonly partition: number
@@ -214,7 +214,7 @@ export interface KafkaJSRequestTimeoutErrorMetadata {
   pendingDuration: number
 }
 
-/** The cluster's metadata is missing. Exported for compatibility; never thrown. */
+/** The cluster's metadata is missing. Only `kafkajs/src/cluster` throws it. */
 export class KafkaJSMetadataNotLoaded extends KafkaJSError {
   constructor(error: Error | string = 'Metadata is not loaded') {
     super(error)
@@ -376,10 +376,10 @@ export class KafkaJSInvariantViolation extends KafkaJSNonRetriableError {
   }
 }
 
-/** A variable-length integer is malformed. Exported for compatibility; never thrown. */
+/** A variable-length integer is malformed. Only `kafkajs/src/protocol/decoder` throws it. */
 export class KafkaJSInvalidVarIntError extends KafkaJSNonRetriableError {}
 
-/** A variable-length long is malformed. Exported for compatibility; never thrown. */
+/** A variable-length long is malformed. Only `kafkajs/src/protocol/decoder` throws it. */
 export class KafkaJSInvalidLongError extends KafkaJSNonRetriableError {}
 
 /** The brokers to fetch from have changed. Exported for compatibility; never thrown. */

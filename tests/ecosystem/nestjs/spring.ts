@@ -12,6 +12,7 @@ import { Program } from './program.ts'
 const DELAY_MS = 1500
 /** Every record of these topics becomes a dead letter, with or without retry topics. */
 const FAILING = ['spring-once', 'samsa-once', 'spring-retried', 'samsa-retried']
+const replyHeaders = { correlationId: 'request', topic: 'to', partition: 'at' }
 const TOPICS = [
   'orders',
   'orders-retry-1500',
@@ -20,6 +21,8 @@ const TOPICS = [
   'to-spring',
   'to-samsa',
   'to-nest',
+  'renamed-to-samsa',
+  'renamed-to-spring',
   'spring-retried-retry',
   ...FAILING.flatMap((topic) => [topic, `${topic}-dlt`]),
 ]
@@ -58,6 +61,7 @@ async function run({ target, log }: SuiteContext): Promise<void> {
   await app.start()
   await app.template.sendAll(FAILING.map((topic) => ({ topic, value: 'x' })))
   await using _nest = await startNestServer(node.bootstrap)
+  await using renamed = await startRenamed(node.bootstrap)
   using spring = new Program('java', [
     ...CHEAP_JVM,
     '-Dorg.slf4j.simpleLogger.defaultLogLevel=warn',
@@ -67,12 +71,15 @@ async function run({ target, log }: SuiteContext): Promise<void> {
     node.bootstrap,
   ])
   await spring.printed('reply')
-  log.equal("our replies to Spring's requests", spring.lines, ['reply FROM SPRING 12'])
+  log.equal("our replies to Spring's requests", spring.lines, ['reply FROM SPRING 12 RENAMED 12'])
   const reply = await app.template.request(
     { topic: 'to-spring', value: 'from samsa' },
     { timeoutMs: 120_000 },
   )
   log.equal("Spring's reply to our request", reply.valueBytes?.toString(), 'FROM SAMSA')
+  const request = { topic: 'renamed-to-spring', value: 'renamed' }
+  const { valueBytes } = await renamed.template.request(request, { timeoutMs: 120_000 })
+  log.equal("Spring's reply with another correlation header", valueBytes?.toString(), 'RENAMED')
 
   // A record that waited for a consumer to start would not show that its delay is kept.
   await app.ready()
@@ -119,11 +126,30 @@ function fail(): never {
   throw new Error('fails')
 }
 
-async function startNestServer(bootstrap: string): Promise<AsyncDisposable> {
-  const server = new SamsaServerKafka({
-    client: { brokers: bootstrap.split(','), logLevel: 0 },
-    subscribe: { fromBeginning: true },
+async function startRenamed(bootstrapServers: string): Promise<KafkaApplication> {
+  const app = new KafkaApplication({
+    client: { bootstrapServers },
+    topics: [{ name: 'renamed-replies', partitions: 1 }],
+    replyTopic: 'renamed-replies',
+    replyHeaders,
+    producer: { valueSerializer: 'string' },
+    listeners: { consumer: { valueDeserializer: 'string' } },
   })
+  app.listen({ topics: 'renamed-to-samsa', groupId: 'renamed', replyTo: true }, ({ value }) =>
+    String(value).toUpperCase(),
+  )
+  await app.start()
+  return app
+}
+
+async function startNestServer(bootstrap: string): Promise<AsyncDisposable> {
+  const server = new SamsaServerKafka(
+    {
+      client: { brokers: bootstrap.split(','), logLevel: 0 },
+      subscribe: { fromBeginning: true },
+    },
+    { replyHeaders },
+  )
   server.addHandler('to-nest', async () => '12')
   await server.listen(() => undefined)
   return { [Symbol.asyncDispose]: () => server.close() }

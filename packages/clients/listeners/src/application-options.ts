@@ -1,6 +1,7 @@
 import type { KafkaConfig, ProducerConfig } from '@samsa/client'
 import type { TopicMap, TopicSerdes } from '@samsa/serde'
 import type { ListenerDefaults } from './listener-options.ts'
+import type { ReplyHeaderNames } from './replies.ts'
 import type { DeclaredTopic } from './topic-setup.ts'
 
 /**
@@ -47,6 +48,8 @@ export interface ApplicationOptions<Topics extends TopicMap = TopicMap> {
   readonly transactionalIdPrefix?: string | undefined
   /** The topic on which `template.request` receives replies. Instances may share it. */
   readonly replyTopic?: string | undefined
+  /** Other names for the headers of requests and replies, for the template and all listeners. */
+  readonly replyHeaders?: ReplyHeaderNames | undefined
   /** How long `close` waits for running handlers, and then for unsent records; 10000 by default. */
   readonly shutdownTimeoutMs?: number | undefined
   /** `console` by default. */
@@ -63,6 +66,7 @@ export const applicationOptionNames: readonly (keyof ApplicationOptions)[] = [
   'createTopics',
   'transactionalIdPrefix',
   'replyTopic',
+  'replyHeaders',
   'shutdownTimeoutMs',
   'logger',
 ]

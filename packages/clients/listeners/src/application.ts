@@ -18,7 +18,7 @@ import { defaultNames, readSettings } from './listener-options.ts'
 import type { ListenerOptions, ListenerSettings } from './listener-options.ts'
 import { Producers } from './producers.ts'
 import type { HandlerOf } from './record-types.ts'
-import { ReplyInbox } from './replies.ts'
+import { replyHeaderNames, ReplyInbox } from './replies.ts'
 import { KafkaTemplate } from './template.ts'
 import { TopicSetup } from './topic-setup.ts'
 
@@ -58,6 +58,7 @@ export class KafkaApplication<const Topics extends TopicMap = TopicMap> implemen
       throw new TypeError(
         "Set the option client, for example { bootstrapServers: 'localhost:9092' }",
       )
+    const headerNames = replyHeaderNames(options.replyHeaders)
     const { client, producer = {}, logger = console } = options
     const kafka = new Kafka({
       ...(options.logger !== undefined && { logger: clientLogger(logger) }),
@@ -81,6 +82,7 @@ export class KafkaApplication<const Topics extends TopicMap = TopicMap> implemen
         options.transactionalIdPrefix,
       ),
       topics: new TopicSetup(this.admin, options.createTopics ?? true),
+      headerNames,
       shutdownTimeoutMs: options.shutdownTimeoutMs ?? 10_000,
       emit: (event) => this.#emit(event),
     }

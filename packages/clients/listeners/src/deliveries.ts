@@ -205,12 +205,12 @@ export class Deliveries {
     })
     const [first] = records
     if (first === undefined) return this.#isManual ? context.ack() : undefined
-    if (replyTo === true) checkReplyTopic(first, settings.allowedReplyTopics)
+    if (replyTo === true) checkReplyTopic(environment, first, settings.allowedReplyTopics)
     const result = await handler(batch === true ? records : first, context)
     const sendsReply =
       replyTo !== undefined &&
       !(context instanceof ManualContext && context.redeliveryMs !== undefined)
-    if (sendsReply) await sendReply(environment.producers.current, first, replyTo, result)
+    if (sendsReply) await sendReply(environment, first, replyTo, result)
   }
 
   /**
@@ -263,7 +263,7 @@ export class Deliveries {
     const [request] = call.records
     if (settings.replyTo !== true || action === 'retry-topic' || request === undefined) return
     await sendErrorReply(
-      environment.producers.plain,
+      environment,
       request,
       explained(failure.error),
       settings.allowedReplyTopics,

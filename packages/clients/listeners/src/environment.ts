@@ -4,6 +4,7 @@ import type { ApplicationLogger } from './application-options.ts'
 import type { ListenerEvent } from './events.ts'
 import type { Formats } from './formats.ts'
 import type { Producers } from './producers.ts'
+import type { HeaderNames } from './replies.ts'
 import type { TopicSetup } from './topic-setup.ts'
 
 /** What the listeners and the template of an application share. */
@@ -15,6 +16,7 @@ export interface Environment {
   readonly formats: Formats
   readonly producers: Producers
   readonly topics: TopicSetup
+  readonly headerNames: HeaderNames
   readonly shutdownTimeoutMs: number
   emit(event: ListenerEvent): void
 }

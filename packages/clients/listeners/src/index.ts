@@ -15,7 +15,9 @@ export type {
 } from './listener-options.ts'
 export type { HandlerOf, RecordOf } from './record-types.ts'
 export { ReplyError, ReplyTimeoutError, replyHeaders } from './replies.ts'
-export type { RequestOptions } from './replies.ts'
+/** @internal */
+export { replyHeaderNames } from './replies.ts'
+export type { ReplyHeaderNames, RequestOptions } from './replies.ts'
 export type { RetryTopicOptions } from './retry-topics.ts'
 export { KafkaTemplate } from './template.ts'
 export type { TemplateHeaders, TemplateRecord } from './template.ts'

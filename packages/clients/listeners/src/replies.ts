@@ -1,12 +1,11 @@
 // Request and reply, with the headers that Spring for Apache Kafka and NestJS both use.
-import { NotRetriableError } from '@samsa/client'
+import { NotRetriableError, toolkit } from '@samsa/client'
 import type { Consumer, OutgoingHeader, ProducerRecord } from '@samsa/client'
 import { sleep, unlessAborted } from '@samsa/ports'
 import { int32Bytes, messageOf, replyTopicProblem } from '@samsa/stdx'
 import type { Environment } from './environment.ts'
 import { Serialized } from './formats.ts'
 import type { AnyRecord } from './listener-options.ts'
-import type { AnyProducer } from './producers.ts'
 
 /**
  * The names of the headers of requests and replies. Except for `error`, they are those of Spring
@@ -20,6 +19,28 @@ export const replyHeaders = {
   /** In a reply: the request has failed, with this message. */
   error: 'samsa-reply-error',
 } as const
+
+/** Other names for the headers, as with Spring's `setCorrelationHeaderName` and its siblings. */
+export interface ReplyHeaderNames {
+  readonly correlationId?: string | undefined
+  readonly topic?: string | undefined
+  readonly partition?: string | undefined
+}
+
+export type HeaderNames = Readonly<Record<keyof ReplyHeaderNames, string>>
+
+/** @internal Fills in the default names. Throws a TypeError. */
+export function replyHeaderNames(given: ReplyHeaderNames = {}): HeaderNames {
+  toolkit.checkOptions('replyHeaders', given, ['correlationId', 'topic', 'partition'])
+  const {
+    correlationId = replyHeaders.correlationId,
+    topic = replyHeaders.topic,
+    partition = replyHeaders.partition,
+  } = given
+  const valid = [correlationId, topic, partition].filter((name) => typeof name === 'string' && name)
+  if (new Set(valid).size < 3) throw new TypeError('replyHeaders needs three different names')
+  return { correlationId, topic, partition }
+}
 
 export interface RequestOptions {
   /** 5000 by default. */
@@ -45,63 +66,68 @@ const RETRY_MS = 1000
  * The caller chooses the topic, but the service writes with its own permissions. Throws a
  * NotRetriableError.
  */
-export function checkReplyTopic(request: AnyRecord, allowed: readonly string[] | undefined): void {
-  const topic = request.header(replyHeaders.topic)?.toString()
+export function checkReplyTopic(
+  { headerNames }: Environment,
+  request: AnyRecord,
+  allowed: readonly string[] | undefined,
+): void {
+  const topic = request.header(headerNames.topic)?.toString()
   const problem = topic === undefined ? undefined : replyTopicProblem(topic, allowed)
   if (problem !== undefined) throw new NotRetriableError(problem)
 }
 
 /** The reply to a request, without its value; undefined if the request names no topic. */
 function addressReply(
+  { headerNames }: Environment,
   request: AnyRecord,
   replyTo: true | string,
 ): Omit<ProducerRecord<unknown, unknown>, 'value'> | undefined {
-  const topic = replyTo === true ? request.header(replyHeaders.topic)?.toString() : replyTo
+  const topic = replyTo === true ? request.header(headerNames.topic)?.toString() : replyTo
   if (topic === undefined) return undefined
-  const correlationId = request.header(replyHeaders.correlationId)
-  const bytes = replyTo === true ? request.header(replyHeaders.partition) : undefined
+  const correlationId = request.header(headerNames.correlationId)
+  const bytes = replyTo === true ? request.header(headerNames.partition) : undefined
   const partition =
     bytes && (bytes.length === 4 && bytes[0] === 0 ? bytes.readInt32BE() : Number(bytes.toString()))
   if (Number.isNaN(partition))
-    throw new NotRetriableError(`The header ${replyHeaders.partition} is not a number`)
+    throw new NotRetriableError(`The header ${headerNames.partition} is not a number`)
   return {
     topic,
     key: new Serialized(request.keyBytes),
-    headers: correlationId ? [{ key: replyHeaders.correlationId, value: correlationId }] : [],
+    headers: correlationId ? [{ key: headerNames.correlationId, value: correlationId }] : [],
     ...(typeof partition === 'number' && { partition }),
   }
 }
 
 /** A caller always gets a reply. A fixed topic gets no record if the result is undefined. */
 export async function sendReply(
-  producer: AnyProducer,
+  environment: Environment,
   request: AnyRecord,
   replyTo: true | string,
   result: unknown,
 ): Promise<void> {
-  const address = addressReply(request, replyTo)
+  const address = addressReply(environment, request, replyTo)
   const needsReply = result !== undefined || replyTo === true
   if (address === undefined || !needsReply) return
-  await producer.send(
+  await environment.producers.current.send(
     { ...address, value: result },
     replyTo === true ? { timeoutMs: REPLY_METADATA_TIMEOUT_MS } : {},
   )
 }
 
 export async function sendErrorReply(
-  producer: AnyProducer,
+  environment: Environment,
   request: AnyRecord,
   error: unknown,
   allowed: readonly string[] | undefined,
 ): Promise<void> {
-  checkReplyTopic(request, allowed)
-  const address = addressReply(request, true)
+  checkReplyTopic(environment, request, allowed)
+  const address = addressReply(environment, request, true)
   if (address === undefined) return
   const headers = [
     ...(address.headers ?? []),
     { key: replyHeaders.error, value: messageOf(error).slice(0, 4000) },
   ]
-  await producer.send(
+  await environment.producers.plain.send(
     { ...address, headers, value: new Serialized(null) },
     { timeoutMs: REPLY_METADATA_TIMEOUT_MS },
   )
@@ -142,7 +168,7 @@ export class ReplyInbox {
     count: number,
     options: RequestOptions,
   ): Promise<AnyRecord[]> {
-    const { clock, random } = this.#environment
+    const { clock, random, headerNames } = this.#environment
     const { timeoutMs = 5000, signal } = options
     signal?.throwIfAborted()
     const id = Buffer.from(random.bytes(16)).toString('hex')
@@ -154,9 +180,9 @@ export class ReplyInbox {
       const partition = await this.open()
       if (!this.#waiting.has(id)) return
       await send([
-        { key: replyHeaders.correlationId, value: id },
-        { key: replyHeaders.topic, value: this.#topic },
-        { key: replyHeaders.partition, value: int32Bytes(partition) },
+        { key: headerNames.correlationId, value: id },
+        { key: headerNames.topic, value: this.#topic },
+        { key: headerNames.partition, value: int32Bytes(partition) },
       ])
     }
     try {
@@ -198,12 +224,12 @@ export class ReplyInbox {
   }
 
   async #read(consumer: Consumer<unknown, unknown>): Promise<void> {
-    const { clock, logger } = this.#environment
+    const { clock, logger, headerNames } = this.#environment
     const { signal } = this.#closing
     while (!signal.aborted) {
       try {
         for await (const reply of consumer)
-          this.#waiting.get(reply.header(replyHeaders.correlationId)?.toString() ?? '')?.(reply)
+          this.#waiting.get(reply.header(headerNames.correlationId)?.toString() ?? '')?.(reply)
       } catch (error) {
         if (signal.aborted) return
         logger.error(`Replies cannot be read from ${this.#topic}: ${messageOf(error)}`)

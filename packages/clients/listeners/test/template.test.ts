@@ -228,3 +228,18 @@ test('a request cannot name an internal reply topic, or one that is not allowed'
   )
   assert.deepEqual(counts, [0, 1, 3])
 })
+
+test('requests and replies can have other names for their headers', async (t) => {
+  const { kafka, application } = await fixture(t, { topics: ['orders', 'replies'] })
+  const replyHeaders = { correlationId: 'id', topic: 'to', partition: 'at' }
+  const app = application({ replyTopic: 'replies', replyHeaders })
+  app.listen({ topics: 'orders', replyTo: true, allowedReplyTopics: ['replies'] }, (record) =>
+    record.headers.map(({ key }) => key),
+  )
+  await app.start()
+  await kafka.produce('orders', [{ value: '0', headers: { to: 'orders' } }])
+  const reply = await app.template.request({ topic: 'orders', value: 1 }, { timeoutMs: 30_000 })
+  assert.deepEqual([reply.value, reply.headers.map(({ key }) => key)], [['id', 'to', 'at'], ['id']])
+  assert.equal((await kafka.records('orders-dlt', { atLeast: 1 })).length, 1)
+  assert.throws(() => application({ replyHeaders: { topic: '' } }), /three different names/)
+})

@@ -165,3 +165,21 @@ test("a reply has the bytes of its request's id, in the partition that Spring na
     if (returned.push(reply.header('kafka_correlationId')) === ids.length) break
   assert.deepEqual(returned, ids)
 })
+
+test('a request can have other names for its headers', async (t) => {
+  const broker = await startKafka({ topics: ['prices', { name: 'replies', partitions: 9 }] })
+  const server = new SamsaServerKafka(
+    {
+      client: { brokers: [broker.bootstrapServers], logLevel: 0 },
+      subscribe: { fromBeginning: true },
+    },
+    { replyHeaders: { correlationId: 'id', topic: 'to', partition: 'at' } },
+  )
+  t.after(() => server.close().then(() => broker.close()))
+  server.addHandler('prices', async () => '12')
+  await server.listen(() => undefined)
+  const headers = { id: 'a', to: 'replies', at: Buffer.of(0, 0, 0, 7) }
+  await broker.produce('prices', [{ value: 'an event' }, { value: 'tea', headers }])
+  const [reply] = await broker.records('replies', { atLeast: 1 })
+  assert.deepEqual([reply?.partition, reply?.headers['id']], [7, 'a'])
+})

@@ -2,6 +2,7 @@
 // random bytes as the correlation id and four as the partition, so these pass through Nest encoded.
 import { KafkaHeaders } from '@nestjs/microservices'
 import type { ServerKafka } from '@nestjs/microservices'
+import type { ReplyHeaderNames } from '@samsa/listeners'
 
 type Payload = Parameters<ServerKafka['handleMessage']>[0]
 
@@ -9,6 +10,18 @@ const { CORRELATION_ID, REPLY_PARTITION, REPLY_TOPIC } = KafkaHeaders
 const ENCODED = 'hex:'
 /** Printable ASCII, but not what Nest 11 would parse as JSON. */
 const PLAIN_ID = /^(?![[{]|hex:)[ -~]*$/
+
+/** A copy of a message that has the headers with these names also under Nest's names. */
+export function withNestNames(payload: Payload, names: ReplyHeaderNames): Payload {
+  const headers = { ...payload.message.headers }
+  for (const [own, nest] of [
+    [names.correlationId, CORRELATION_ID],
+    [names.topic, REPLY_TOPIC],
+    [names.partition, REPLY_PARTITION],
+  ] as const)
+    if (own !== undefined && own in headers) headers[nest] = headers[own]
+  return { ...payload, message: Object.assign({ ...payload.message }, { headers }) }
+}
 
 /** A copy of a request whose reply headers are text. An event is returned as it is. */
 export function withTextAddress(payload: Payload): Payload {

@@ -1,12 +1,14 @@
 import { KafkaHeaders, ServerKafka } from '@nestjs/microservices'
 import type { KafkaContext, MessageHandler, ReadPacket } from '@nestjs/microservices'
 import * as kafkajs from '@samsa/kafkajs'
+import { replyHeaderNames } from '@samsa/listeners'
+import type { ReplyHeaderNames } from '@samsa/listeners'
 import { replyTopicProblem } from '@samsa/stdx'
 import { isObservable } from 'rxjs'
 import { createKafka } from './kafka-client.ts'
 import type { TransportOptions } from './kafka-client.ts'
 import { lazyContext } from './lazy-context.ts'
-import { restoreCorrelationId, withTextAddress } from './reply-address.ts'
+import { restoreCorrelationId, withNestNames, withTextAddress } from './reply-address.ts'
 
 type Payload = Parameters<ServerKafka['handleMessage']>[0]
 
@@ -44,17 +46,26 @@ export class SamsaServerKafka extends ServerKafka {
     startHook: this.onProcessingStartHook,
   }
   readonly #allowedReplyTopics: readonly string[] | undefined
+  readonly #headerNames: ReplyHeaderNames | undefined
 
   /**
    * `allowedReplyTopics` are the topics that a request may name; by default all but internal ones.
-   * Other replies are logged and dropped.
+   * Other replies are logged and dropped. `replyHeaders` are further names for the headers of a
+   * request, for callers such as a Spring service with `setCorrelationHeaderName`.
    */
   constructor(
     options: TransportOptions = {},
-    { allowedReplyTopics }: { readonly allowedReplyTopics?: readonly string[] } = {},
+    {
+      allowedReplyTopics,
+      replyHeaders,
+    }: {
+      readonly allowedReplyTopics?: readonly string[]
+      readonly replyHeaders?: ReplyHeaderNames
+    } = {},
   ) {
     super(options)
     this.#allowedReplyTopics = allowedReplyTopics
+    this.#headerNames = replyHeaders && replyHeaderNames(replyHeaders)
   }
 
   /** @internal */
@@ -71,7 +82,8 @@ export class SamsaServerKafka extends ServerKafka {
   override assignCorrelationIdHeader(
     ...[id, message]: Parameters<ServerKafka['assignCorrelationIdHeader']>
   ): void {
-    Object.assign(message.headers ?? {}, { [CORRELATION_ID]: restoreCorrelationId(id) })
+    for (const name of [CORRELATION_ID, this.#headerNames?.correlationId ?? CORRELATION_ID])
+      Object.assign(message.headers ?? {}, { [name]: restoreCorrelationId(id) })
   }
 
   /** Nest 11 needs the client at once, and Nest 12 awaits it. */
@@ -95,7 +107,9 @@ export class SamsaServerKafka extends ServerKafka {
    */
   override getMessageHandler(): (payload: Payload) => Promise<unknown> {
     const general = super.getMessageHandler() as (payload: Payload | Outcome) => Promise<unknown>
-    return (payload) => {
+    const names = this.#headerNames
+    return (received) => {
+      const payload = names === undefined ? received : withNestNames(received, names)
       const handler = this.#routes.get(payload.topic)
       const { parser } = this
       const { value } = payload.message

@@ -67,6 +67,13 @@ public class Job {
         public String upperCase(String text) {
             return text.toUpperCase();
         }
+
+        /** Spring's listeners have no setting for the names of the other two headers. */
+        @KafkaListener(topics = "renamed-to-spring", groupId = "spring-renamed", containerFactory = "renamedFactory")
+        @SendTo("!{source.headers['to']}")
+        public String renamed(String text) {
+            return text.toUpperCase();
+        }
     }
 
     static DefaultKafkaProducerFactory<String, String> producers() {
@@ -91,6 +98,15 @@ public class Job {
         return factory;
     }
 
+    @Bean
+    ConcurrentKafkaListenerContainerFactory<String, String> renamedFactory() {
+        var factory = new ConcurrentKafkaListenerContainerFactory<String, String>();
+        factory.setConsumerFactory(consumers());
+        factory.setReplyTemplate(kafkaTemplate());
+        factory.setCorrelationHeaderName("request");
+        return factory;
+    }
+
     public static void main(String[] args) throws Exception {
         config = Map.of("bootstrap.servers", args[0], "auto.offset.reset", "earliest");
         new AnnotationConfigApplicationContext(Job.class, ThreadPoolTaskScheduler.class, Listener.class);
@@ -100,7 +116,12 @@ public class Job {
         caller.start();
         var reply = caller.sendAndReceive(new ProducerRecord<String, String>("to-samsa", "from spring"), Duration.ofMinutes(2)).get();
         var ofNest = caller.sendAndReceive(new ProducerRecord<String, String>("to-nest", "tea"), Duration.ofMinutes(2)).get();
-        System.out.println("> reply " + reply.value() + " " + ofNest.value());
+        caller.setCorrelationHeaderName("request");
+        caller.setReplyTopicHeaderName("to");
+        caller.setReplyPartitionHeaderName("at");
+        var renamed = caller.sendAndReceive(new ProducerRecord<String, String>("renamed-to-samsa", "renamed"), Duration.ofMinutes(2)).get();
+        var renamedOfNest = caller.sendAndReceive(new ProducerRecord<String, String>("to-nest", "tea"), Duration.ofMinutes(2)).get();
+        System.out.println("> reply " + String.join(" ", reply.value(), ofNest.value(), renamed.value(), renamedOfNest.value()));
         new Scanner(System.in).hasNext();
         System.exit(0);
     }

@@ -97,6 +97,8 @@ async function write(
     ...(isSplit && { preserveEntrySignatures: 'allow-extension' }),
     // Newer syntax is written in that of the oldest Node.
     transform: { target: 'node22' },
+    // Each warning fails the build, and a slow machine would cause this one.
+    checks: { pluginTimings: false },
     onLog(level, log) {
       throw new Error(`${level} of the bundler: ${log.message}`)
     },

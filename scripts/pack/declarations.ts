@@ -68,6 +68,8 @@ export async function bundleDeclarations(
   const build = await rolldown({
     input: { index: join(declared, packageFolder(folder), 'src/index.d.ts') },
     external: [/^node:/, /^@nestjs\//, ...(isConnectPlugin(folder) ? [CONNECT] : [])],
+    // Rolldown would read the one of `declare`, and cannot follow its `extends` to a drive letter.
+    tsconfig: false,
     checks: { pluginTimings: false },
     plugins: [
       ownPackages,

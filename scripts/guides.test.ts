@@ -10,6 +10,8 @@ import { startKafka } from '@samsa/testing'
 
 import { root } from './command.ts'
 
+const skip = process.platform === 'win32' && 'it needs sh'
+
 /** A block of code, and the block of output after it. */
 const BLOCK = /^```(sh|ts)\n([^]*?)^```\n(?:\n```text\n([^]*?)^```)?/gm
 /** The test has a broker and a project already. */
@@ -18,7 +20,7 @@ const SETUP = /^npm (ci|run project)/
 const read = (path: string): string => readFileSync(root + path, 'utf8')
 
 for (const name of ['quick-start', 'first-application']) {
-  test(`the steps of ${name}.md print what the page shows`, async () => {
+  test(`the steps of ${name}.md print what the page shows`, { skip }, async () => {
     await using kafka = await startKafka()
     using project = mkdtempDisposableSync(join(tmpdir(), 'samsa-guide-'))
     symlinkSync(`${root}node_modules`, join(project.path, 'node_modules'))

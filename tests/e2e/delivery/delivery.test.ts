@@ -56,10 +56,11 @@ test('the guide shows the tables', () => {
 })
 
 for (const column of COLUMNS) {
-  describe(column, { concurrency: true }, () => {
+  const isSignalled = column === 'SIGTERM' || column === 'kill -9'
+  const skip = process.platform === 'win32' && isSignalled && 'it needs signals'
+  describe(column, { concurrency: true, skip }, () => {
     const producing = cellsIn<ProducerName, Written>(PRODUCING, column)
     const consuming = cellsIn<ConsumerName, Repeated>(CONSUMING, column)
-    const isSignalled = column === 'SIGTERM' || column === 'kill -9'
     before(async () => {
       await Promise.all([
         ...producing.map(({ topic }) => broker.createTopic(topic)),

@@ -32,11 +32,12 @@ test('dead-letters names a partition without a leader, and prints no stack trace
     topics: [{ name: 'letters', replicationFactor: 1 }],
   })
   await (await kafka.leaderOf('letters', 0)).stop()
-  const samsa = fileURLToPath(new URL('../bin/samsa', import.meta.url))
-  await assert.rejects(
-    promisify(execFile)(samsa, ['dead-letters', 'list', 'letters', '-b', kafka.bootstrapServers]),
-    { code: 1, stderr: /^samsa: Partition 0 of letters has no leader.*\n$/ },
-  )
+  const samsa = fileURLToPath(new URL('../bin/samsa.cjs', import.meta.url))
+  const args = ['dead-letters', 'list', 'letters', '-b', kafka.bootstrapServers]
+  await assert.rejects(promisify(execFile)(process.execPath, [samsa, ...args]), {
+    code: 1,
+    stderr: /^samsa: Partition 0 of letters has no leader.*\n$/,
+  })
 })
 
 test('with an old Node, the only line says what to install', () => {

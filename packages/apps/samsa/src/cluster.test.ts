@@ -83,8 +83,8 @@ function createMember(file: string, port: number): Member {
   return {
     port,
     async start() {
-      const command = fileURLToPath(new URL('../bin/samsa', import.meta.url))
-      const started = spawn(command, ['start', '-c', file], {
+      const command = fileURLToPath(new URL('../bin/samsa.cjs', import.meta.url))
+      const started = spawn(process.execPath, [command, 'start', '-c', file], {
         env: { ...process.env, CLUSTER_ID },
         stdio: ['ignore', 'ignore', 'pipe'],
       })

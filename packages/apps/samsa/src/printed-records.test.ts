@@ -24,8 +24,8 @@ function consoleConsumer(
     '--from-beginning',
     ...more,
   ]
-  const samsa = fileURLToPath(new URL('../bin/samsa', import.meta.url))
-  return spawn(samsa, ['tool', 'kafka-console-consumer', ...args], {
+  const samsa = fileURLToPath(new URL('../bin/samsa.cjs', import.meta.url))
+  return spawn(process.execPath, [samsa, 'tool', 'kafka-console-consumer', ...args], {
     stdio: ['ignore', 'pipe', 'ignore'],
     timeout: 60_000,
   })

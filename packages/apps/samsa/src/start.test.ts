@@ -9,36 +9,42 @@ import { test } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 
+const skip = process.platform === 'win32' && 'it needs signals'
+
 const MAIN = fileURLToPath(new URL('main.ts', import.meta.url))
 const CLUSTER_ID = 'MkU3OEVBNTcwNTJENDM2Qk'
 
-test('a node started with the variables of Kafka’s container image takes its cluster id and configurations', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'samsa-start-'))
-  try {
-    const log = await startUntilReady(folder, ['--port', '0'], {
-      CLUSTER_ID,
-      KAFKA_NUM_PARTITIONS: '3',
-      KAFKA_HEAP_OPTS: '-Xmx1g',
-    })
-    assert.match(
-      readFileSync(join(folder, 'samsa-data/meta.properties'), 'utf8'),
-      new RegExp(`^cluster\\.id=${CLUSTER_ID}$`, 'm'),
-    )
-    assert.match(log, /KAFKA_HEAP_OPTS has no effect/)
-    assert.doesNotMatch(log, /is not used/)
-    const again = await startUntilReady(folder, ['--port', '0'], {
-      CLUSTER_ID: 'AnotherClusterAAAAAAAA',
-    })
-    assert.match(
-      again,
-      new RegExp(
-        `CLUSTER_ID=AnotherClusterAAAAAAAA is ignored: the data in .* belongs to cluster ${CLUSTER_ID}`,
-      ),
-    )
-  } finally {
-    rmSync(folder, { recursive: true })
-  }
-})
+test(
+  'a node started with the variables of Kafka’s container image takes its cluster id and configurations',
+  { skip },
+  async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'samsa-start-'))
+    try {
+      const log = await startUntilReady(folder, ['--port', '0'], {
+        CLUSTER_ID,
+        KAFKA_NUM_PARTITIONS: '3',
+        KAFKA_HEAP_OPTS: '-Xmx1g',
+      })
+      assert.match(
+        readFileSync(join(folder, 'samsa-data/meta.properties'), 'utf8'),
+        new RegExp(`^cluster\\.id=${CLUSTER_ID}$`, 'm'),
+      )
+      assert.match(log, /KAFKA_HEAP_OPTS has no effect/)
+      assert.doesNotMatch(log, /is not used/)
+      const again = await startUntilReady(folder, ['--port', '0'], {
+        CLUSTER_ID: 'AnotherClusterAAAAAAAA',
+      })
+      assert.match(
+        again,
+        new RegExp(
+          `CLUSTER_ID=AnotherClusterAAAAAAAA is ignored: the data in .* belongs to cluster ${CLUSTER_ID}`,
+        ),
+      )
+    } finally {
+      rmSync(folder, { recursive: true })
+    }
+  },
+)
 
 test('samsa stop ends the node of its folder', { skip: process.platform !== 'linux' }, async () => {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'samsa-stop-'))

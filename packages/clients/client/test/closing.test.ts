@@ -6,6 +6,8 @@ import { test } from 'node:test'
 import { startKafka } from '@samsa/testing'
 import { Kafka } from '../src/index.ts'
 
+const skip = process.platform === 'win32' && 'it needs signals'
+
 /** A program that reads topic `t` as the only member of group `g` and prints the records. */
 function program(bootstrapServers: string, extra: string): ChildProcess {
   const source = `
@@ -30,47 +32,55 @@ async function ended(
   return [code, by]
 }
 
-test('with closeOnSignals a consumer leaves its group at Ctrl-C, and the next one receives records at once', async () => {
-  await using broker = await startKafka({ topics: ['t'] })
-  await using admin = new Kafka({ bootstrapServers: broker.bootstrapServers }).admin()
-  const members = async (): Promise<number> =>
-    (await admin.describeConsumerGroups(['g'])).one('g').members.length
-  for (const signal of ['SIGINT', 'SIGTERM'] as const) {
-    await broker.produce('t', [{ value: signal }])
-    const child = program(broker.bootstrapServers, 'closeOnSignals(kafka)')
-    assert.ok(child.stdout)
-    const [printed] = await once(child.stdout, 'data')
-    assert.equal(String(printed), `${signal}\n`)
-    // The signal terminates the process, as without the client.
-    assert.deepEqual(await ended(child, signal), [null, signal])
-    assert.equal(await members(), 0)
-  }
-  const vanishing = program(broker.bootstrapServers, '')
-  await broker.produce('t', [{ value: 'last' }])
-  assert.ok(vanishing.stdout)
-  await once(vanishing.stdout, 'data')
-  await ended(vanishing, 'SIGINT')
-  assert.equal(await members(), 1, 'without it the member remains until the session timeout')
-})
+test(
+  'with closeOnSignals a consumer leaves its group at Ctrl-C, and the next one receives records at once',
+  { skip },
+  async () => {
+    await using broker = await startKafka({ topics: ['t'] })
+    await using admin = new Kafka({ bootstrapServers: broker.bootstrapServers }).admin()
+    const members = async (): Promise<number> =>
+      (await admin.describeConsumerGroups(['g'])).one('g').members.length
+    for (const signal of ['SIGINT', 'SIGTERM'] as const) {
+      await broker.produce('t', [{ value: signal }])
+      const child = program(broker.bootstrapServers, 'closeOnSignals(kafka)')
+      assert.ok(child.stdout)
+      const [printed] = await once(child.stdout, 'data')
+      assert.equal(String(printed), `${signal}\n`)
+      // The signal terminates the process, as without the client.
+      assert.deepEqual(await ended(child, signal), [null, signal])
+      assert.equal(await members(), 0)
+    }
+    const vanishing = program(broker.bootstrapServers, '')
+    await broker.produce('t', [{ value: 'last' }])
+    assert.ok(vanishing.stdout)
+    await once(vanishing.stdout, 'data')
+    await ended(vanishing, 'SIGINT')
+    assert.equal(await members(), 1, 'without it the member remains until the session timeout')
+  },
+)
 
-test('with closeOnSignals an endless poll loop does not terminate the process before all is closed', async () => {
-  await using broker = await startKafka({ topics: ['t', 'out'] })
-  await broker.produce('t', 'v')
-  const child = program(
-    broker.bootstrapServers,
-    `closeOnSignals(kafka)
+test(
+  'with closeOnSignals an endless poll loop does not terminate the process before all is closed',
+  { skip },
+  async () => {
+    await using broker = await startKafka({ topics: ['t', 'out'] })
+    await broker.produce('t', 'v')
+    const child = program(
+      broker.bootstrapServers,
+      `closeOnSignals(kafka)
     void kafka.producer({ lingerMs: 60_000 }).send({ topic: 'out', value: 'waits' })
     consumer.subscribe('t')
     for (;;) for (const { value } of await consumer.poll()) console.log(value)`,
-  )
-  assert.ok(child.stdout)
-  await once(child.stdout, 'data')
-  assert.deepEqual(await ended(child, 'SIGTERM'), [null, 'SIGTERM'])
-  assert.deepEqual(
-    [await broker.groups.lag('g', 't'), (await broker.records('out')).length],
-    [0, 1],
-  )
-})
+    )
+    assert.ok(child.stdout)
+    await once(child.stdout, 'data')
+    assert.deepEqual(await ended(child, 'SIGTERM'), [null, 'SIGTERM'])
+    assert.deepEqual(
+      [await broker.groups.lag('g', 't'), (await broker.records('out')).length],
+      [0, 1],
+    )
+  },
+)
 
 test('closing a Kafka waits for a producer that is already closing', async () => {
   await using broker = await startKafka({ topics: ['t'] })

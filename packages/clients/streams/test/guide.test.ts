@@ -10,6 +10,8 @@ import { test } from 'node:test'
 
 import { startKafka } from '@samsa/testing'
 
+const skip = process.platform === 'win32' && 'it needs signals'
+
 const folder = join(import.meta.dirname, 'guide')
 
 test('docs/develop/streams.md shows the samples as they are', () => {
@@ -26,7 +28,7 @@ test('docs/develop/streams.md shows the samples as they are', () => {
   )
 })
 
-test('app.ts counts words and ends on Ctrl-C', async () => {
+test('app.ts counts words and ends on Ctrl-C', { skip }, async () => {
   await using kafka = await startKafka({ topics: ['lines', 'word-counts'] })
   using cwd = mkdtempDisposableSync(join(tmpdir(), 'samsa-guide-'))
   await kafka.produce('lines', 'Hello, hello')

@@ -9,6 +9,8 @@ import { createNodeWorld } from '@samsa/node-runtime'
 import { startKafka } from '@samsa/testing'
 import { icebergSink } from './index.ts'
 
+const skip = process.platform === 'win32' && 'it needs symbolic links'
+
 test('the records of an aborted transaction are not exported', async () => {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'samsa-iceberg-'))
   await using kafka = await startKafka({ topics: ['orders'] })
@@ -38,7 +40,7 @@ test('the records of an aborted transaction are not exported', async () => {
   assert.deepEqual(await lowestIds(), [2n])
 })
 
-test('a link in the warehouse does not lead out of the listed folders', async () => {
+test('a link in the warehouse does not lead out of the listed folders', { skip }, async () => {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'samsa-iceberg-'))
   const [lake, outside] = [join(folder.path, 'lake'), join(folder.path, 'outside')]
   for (const path of [lake, outside]) mkdirSync(path)

@@ -4,7 +4,9 @@ import { test } from 'node:test'
 
 import { keepTime, nodeClock } from './clock.ts'
 
-test('the first signal requests a stop, the second exits', async () => {
+const skip = process.platform === 'win32' && 'it needs signals'
+
+test('the first signal requests a stop, the second exits', { skip }, async () => {
   const program = `import { onStopSignal } from ${JSON.stringify(import.meta.resolve('./process-signals.ts'))}
     onStopSignal((signal) => console.log('stop', signal)); setInterval(() => {}, 1000); console.log('ready')`
   const child = spawn(process.execPath, ['--input-type=module', '-e', program], {

@@ -109,7 +109,7 @@ test(
       !readFileSync(auditFile, 'utf8').includes('created ACL ALLOW User:cid All on Topic:LITERAL:t')
     )
       await setTimeout(20, undefined, { signal })
-    assert.equal(statSync(auditFile).mode & 0o777, 0o600)
+    if (process.platform !== 'win32') assert.equal(statSync(auditFile).mode & 0o777, 0o600)
   },
 )
 

@@ -38,7 +38,7 @@ test('samsa connect deploys, explains a failure, and moves offsets', async () =>
   await using kafka = await startKafka({ topics: ['lines'] })
   await using connect = await testConnect(kafka)
   const write = (name: string, text: string): void =>
-    writeFileSync(join(folder.path, name), text.replace('DIR', folder.path))
+    writeFileSync(join(folder.path, name), text.replace('DIR', folder.path.replaceAll('\\', '/')))
   const samsa = (line: string): Promise<string> =>
     samsaConnect(
       connect.worker.url,

@@ -112,6 +112,6 @@ test('certificates are checked for names, dates and permissions, and a renewal k
   assert.match(after(80), /WARNING .* expires on/)
   assert.match(after(101), /CRITICAL .* has expired/)
   chmodSync(stores.keystore, 0o644)
-  assert.match(after(0), /All users .* a private key/)
+  if (process.platform !== 'win32') assert.match(after(0), /All users .* a private key/)
   await assert.rejects(ca.issue('a b', [], 1), /not a host name/)
 })

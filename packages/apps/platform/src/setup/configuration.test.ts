@@ -5,6 +5,8 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { readConfiguration, readStartConfiguration, validConfiguration } from './configuration.ts'
 
+const skip = process.platform === 'win32' && 'it needs symbolic links'
+
 function resolveRack(
   variable: string,
   provider: string,
@@ -19,7 +21,7 @@ function resolveRack(
   return readConfiguration(undefined, overrides).config?.get('broker.rack')
 }
 
-test('allowed.paths applies to the real path of a file', (context) => {
+test('allowed.paths applies to the real path of a file', { skip }, (context) => {
   const root = mkdtempSync(join(tmpdir(), 'samsa-providers-'))
   context.after(() => rmSync(root, { recursive: true }))
   mkdirSync(`${root}/racks`)

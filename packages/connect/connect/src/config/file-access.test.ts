@@ -7,6 +7,8 @@ import type { Properties } from '../api/settings.ts'
 import { WorkerConfig } from './worker-config.ts'
 import type { Surroundings } from './worker-config.ts'
 
+const skip = process.platform === 'win32' && 'it needs symbolic links'
+
 const WORKER = {
   'bootstrap.servers': 'broker:9092',
   'key.converter': 'StringConverter',
@@ -41,7 +43,7 @@ const waysToName = (path: string): Properties[] => [
   { topic: `\${dir:${path.replace(/\/(?=[^/]*$)/, ':')}}` },
 ]
 
-test('the files of connectors', async (t) => {
+test('the files of connectors', { skip }, async (t) => {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'files-'))
   const at = (path: string): string => `${folder.path}/${path}`
   for (const path of [

@@ -71,8 +71,10 @@ test('errors have the code of the operating system and the path', () => {
   nodeDisk.writeFile(none, Buffer.from('x'))
   const file = nodeDisk.open(none, { readOnly: true })
   assert.throws(() => file.write([Buffer.from('y')], 0), code('EBADF'))
+  file.close()
   assert.equal(nodeDisk.stat(join(none, 'below')), undefined)
-  assert.throws(() => nodeDisk.open(folder), code('EISDIR'))
+  // Windows opens a directory.
+  if (process.platform !== 'win32') assert.throws(() => nodeDisk.open(folder), code('EISDIR'))
 })
 
 test('directories are created with their parents, listed in order, renamed and removed with their contents', () => {

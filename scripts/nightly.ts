@@ -37,6 +37,7 @@ const jobs: readonly Step[] = [
   job('quorum', `--test ${QUORUM_TEST}`, 'RAFT_SEEDS=1000'),
   job('fairness', `--test ${FAIRNESS_TEST}`, 'LOAD_PARTITIONS=20000'),
   job('known-bugs', 'scripts/sim-bugs.ts'),
+  job('sql-scans', '--test packages/analytics/sql/test/direct-reader.nightly.test.ts'),
   job('confluent-client', '--test bench/src/clients/confluent.nightly.test.ts'),
   job('packages', 'scripts/pack-check.ts'),
   job('release', 'scripts/release-check.ts'),

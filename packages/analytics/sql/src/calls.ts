@@ -72,7 +72,8 @@ export interface Range {
 
 /** Part of a range: record batches, which can reach beyond it, or single records. */
 export interface Piece extends Range {
-  readonly batches: readonly Uint8Array[]
+  /** The size of the batches, which are attached to the reply. */
+  readonly batchBytes: number
   readonly records: readonly PlainRecord[]
 }
 
@@ -123,9 +124,22 @@ export type Call = {
 }[keyof HostCalls]
 export type Reply = { readonly result: unknown } | { readonly error: string }
 
+/** A result with bytes that follow its frame as they are, which saves two copies of them. */
+export class Attached<Result> {
+  readonly result: Result
+  readonly bytes: readonly Uint8Array[]
+
+  constructor(result: Result, bytes: readonly Uint8Array[]) {
+    this.result = result
+    this.bytes = bytes
+  }
+}
+
 /** The calls in `Names`, as the host implements them. */
 export type Serving<Names extends keyof HostCalls> = {
   [Name in Names]: (
     ...args: Parameters<HostCalls[Name]>
-  ) => ReturnType<HostCalls[Name]> | Promise<ReturnType<HostCalls[Name]>>
+  ) =>
+    | ReturnType<HostCalls[Name]>
+    | Promise<ReturnType<HostCalls[Name]> | Attached<ReturnType<HostCalls[Name]>>>
 }

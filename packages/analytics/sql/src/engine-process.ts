@@ -71,8 +71,10 @@ export class EngineProcess implements AsyncDisposable {
     throw this.#failure()
   }
 
-  send(reply: Reply): void {
-    for (const part of encodeFrame(reply)) this.#link.write(part)
+  send(reply: Reply, attached: readonly Uint8Array[]): void {
+    this.#link.cork()
+    for (const part of [...encodeFrame(reply), ...attached]) this.#link.write(part)
+    this.#link.uncork()
   }
 
   unlessEnded<T>(work: Promise<T>): Promise<T> {

@@ -189,6 +189,39 @@ describe('queries', { concurrency: 2 }, () => {
     )
   })
 
+  test('only rewritten records reach a query, and it cannot change its settings', async () => {
+    await kafka.produce('cards', [{ key: 'secret', value: '{"card":"secret"}' }])
+    const masked = { key: Buffer.from('*'), value: Buffer.from('{"card":"**"}') }
+    const sources: QuerySources = {
+      cluster,
+      registry: () => Promise.resolve(registry),
+      rewrite: (_topic, _partition, record) => Promise.resolve({ ...record, ...masked }),
+    }
+    const sql = "select card, _key, current_setting('lock_configuration') from cards"
+    const all = await Array.fromAsync(
+      runQuery(sql, sources, { cells: 'text' }, new AbortController().signal),
+    )
+    assert.deepEqual(all.find((event) => event.kind === 'rows')?.rows, [['**', '*', 'true']])
+  })
+
+  test('records that are read directly and records that are decoded keep their rows', async () => {
+    const values = [
+      '{"n":1,"s":"more than 12 bytes"}',
+      '{"\\u006e":2,"s":"decoded, and also long"}',
+      '{"n":0,"s":"a\\tb","n":9007199254740993}',
+      '{"n":4,"s":"not JSON",}',
+      '{"s":"é, the last long one"}',
+    ]
+    await kafka.produce('mixed', values)
+    assert.deepEqual((await query('select n, s from mixed', { lenient: true })).rows, [
+      '1|more than 12 bytes',
+      '2|decoded, and also long',
+      '9007199254740993|a\tb',
+      '|',
+      '|é, the last long one',
+    ])
+  })
+
   test('a confined query reads no file', async () => {
     const confinement = { diskMiB: 1, maxRows: 1, maxCharacters: 100 }
     await assert.rejects(

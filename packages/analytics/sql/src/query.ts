@@ -5,6 +5,7 @@ import type { Cluster } from '@samsa/client'
 import type { Catalog } from '@samsa/iceberg'
 import type { SchemaRegistryClient } from '@samsa/serde'
 import { messageOf } from '@samsa/stdx'
+import { Attached } from './calls.ts'
 import type { HostCalls, QueryEvent, QueryOptions, Reply, Serving } from './calls.ts'
 import { EngineProcess } from './engine-process.ts'
 import { QueryError } from './query-error.ts'
@@ -64,21 +65,22 @@ export async function* runQuery(
         return yield { kind: 'end', ...outcome, ...read }
       }
       const [name, ...args] = call
-      const reply = await engine.unlessEnded(
+      const [reply, attached] = await engine.unlessEnded(
         replyTo(() => (host[name] as (...all: unknown[]) => unknown)(...args)),
       )
       yield* pending.splice(0)
-      engine.send(reply)
+      engine.send(reply, attached)
     }
   } finally {
     timer?.cancel()
   }
 }
 
-async function replyTo(call: () => unknown): Promise<Reply> {
+async function replyTo(call: () => unknown): Promise<[Reply, attached: readonly Uint8Array[]]> {
   try {
-    return { result: await call() }
+    const result = await call()
+    return result instanceof Attached ? [{ result: result.result }, result.bytes] : [{ result }, []]
   } catch (error) {
-    return { error: messageOf(error) }
+    return [{ error: messageOf(error) }, []]
   }
 }

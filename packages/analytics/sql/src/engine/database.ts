@@ -6,7 +6,7 @@ import type { QueryOptions } from '../calls.ts'
 export const quotedName = (name: string): string => `"${name.replaceAll('"', '""')}"`
 export const quotedText = (text: string): string => `'${text.replaceAll("'", "''")}'`
 
-/** A database in memory that never loads an extension, and whose settings a query cannot change. */
+/** A database in memory that never loads an extension. No query may run before `lockSettings`. */
 export async function openDatabase(
   { memoryMiB, confinement }: QueryOptions,
   folder: string,
@@ -25,8 +25,13 @@ export async function openDatabase(
   const connection = await database.connect()
   await connection.run("set global TimeZone = 'UTC'")
   if (confinement !== undefined) await connection.run('set enable_external_access = false')
-  await connection.run('set lock_configuration = true')
   return database
+}
+
+/** After this, a query cannot change the settings. */
+export async function lockSettings(connection: DuckDBConnection, isSerial: boolean): Promise<void> {
+  if (isSerial) await connection.run('set threads = 1')
+  await connection.run('set lock_configuration = true')
 }
 
 /** The text that a function of DuckDB returns for a query. */

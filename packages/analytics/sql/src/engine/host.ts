@@ -14,7 +14,8 @@ export function host<Name extends keyof HostCalls>(
 ): ReturnType<HostCalls[Name]> {
   for (const part of encodeFrame([name, ...args]))
     for (let at = 0; at < part.length;) at += writeSync(LINK_FD, part, at)
-  const reply: Reply = deserialize(readExactly(readExactly(LENGTH_BYTES).readUInt32BE()))
+  const length = readInto(Buffer.alloc(LENGTH_BYTES)).readUInt32BE()
+  const reply: Reply = deserialize(readInto(Buffer.allocUnsafeSlow(length)))
   if ('error' in reply) throw new QueryError(reply.error)
   return reply.result as ReturnType<HostCalls[Name]>
 }
@@ -23,8 +24,9 @@ export function warn(message: string): void {
   host('emit', { kind: 'warning', message })
 }
 
-function readExactly(length: number): Buffer {
-  const bytes = Buffer.allocUnsafeSlow(length)
+/** Fills `bytes` from the link. The bytes that are attached to a reply must be read at once. */
+export function readInto(bytes: Buffer): Buffer {
+  const { length } = bytes
   for (let at = 0; at < length;) {
     const count = readSync(LINK_FD, bytes, at, length - at, null)
     if (count === 0) throw new Error('The process that has started the query has ended')

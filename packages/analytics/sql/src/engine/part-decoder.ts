@@ -100,6 +100,15 @@ export class PartDecoder {
     return header === undefined ? decode(bytes, start) : decode(bytes, 0, header.subarray(start))
   }
 
+  /** The size of the schema id before a value, if JSON is known to follow it; otherwise 0. */
+  jsonPrefixBytes(bytes: Buffer, at: number, length: number): number {
+    const id = readSchemaId(bytes, at, length)
+    if (id === undefined) return 0
+    const writer = this.#writers.get(id)
+    const isJson = writer?.schema.type === 'JSON' && writer.formats.size > 0
+    return isJson ? schemaIdBytes(id) : 0
+  }
+
   #idHeader({ headers }: PlainRecord): Buffer | undefined {
     return headers.findLast(({ key }) => key === SCHEMA_ID_HEADERS[this.#part])?.value ?? undefined
   }

@@ -2,7 +2,8 @@ import type { DuckDBConnection, DuckDBInstance } from '@duckdb/node-api'
 import type { QueryOptions, ResultColumn } from '../calls.ts'
 import { QueryError } from '../query-error.ts'
 import { freeName } from '../values/column-type.ts'
-import { openDatabase, quotedText } from './database.ts'
+import { Widened } from './chunk-builder.ts'
+import { lockSettings, openDatabase, quotedText } from './database.ts'
 import { host } from './host.ts'
 import { explainQuery } from './plan.ts'
 import type { Plan } from './plan.ts'
@@ -11,7 +12,6 @@ import { scanFunction } from './scan-function.ts'
 import type { Scannable } from './scan-function.ts'
 import { parseStatement } from './statement.ts'
 import { Tables } from './tables.ts'
-import { Widened } from './topic-table.ts'
 
 /**
  * The only table functions of a confined query. Others read files, change settings or run text that
@@ -67,6 +67,9 @@ export class Query {
     const query = new Query(database, connection, text, options)
     const { topics, icebergs } = query.tables
     await query.tables.add(connection, statement, options, /\b_value\b/i.test(sql))
+    // A topic is scanned by one thread, and DuckDB's calling thread would spin while it waits.
+    const scansOnlyTopics = topics.size > 0 && icebergs.size === 0
+    await lockSettings(connection, scansOnlyTopics && options.followIntervalMs === undefined)
     const scannables = new Map<string, Scannable>()
     for (const table of topics.values()) scannables.set(table.topic, table)
     for (const table of icebergs.values()) scannables.set(table.key, table)

@@ -2,14 +2,18 @@ import { DuckDBTableFunction, VARCHAR } from '@duckdb/node-api'
 import type { DuckDBDataChunk, DuckDBType } from '@duckdb/node-api'
 import duckdb from '@duckdb/node-bindings'
 import { messageOf } from '@samsa/stdx'
-import type { ColumnType } from '../values/column-type.ts'
 import { SCAN_FUNCTION } from './plan.ts'
-import { writeVector } from './vectors.ts'
+import type { Cells } from './vectors.ts'
 
 export const CHUNK_ROWS = duckdb.vector_size()
 
-/** The cells of up to CHUNK_ROWS rows, by column. */
-export type Chunk = readonly { readonly type: ColumnType; readonly cells: readonly unknown[] }[]
+/** Up to CHUNK_ROWS rows. They are moved to DuckDB before the next chunk is requested. */
+export interface Chunk {
+  readonly rows: number
+  readonly columns: readonly Cells[]
+}
+
+const END: Chunk = { rows: 0, columns: [] }
 
 export interface Scannable {
   /** DuckDB reads the first column for `count(*)`, so it should be cheap. */
@@ -43,7 +47,7 @@ export function scanFunction(
     },
     mainFunction(info, output) {
       try {
-        write((info.initData as Iterator<Chunk, void>).next().value ?? [], output)
+        write((info.initData as Iterator<Chunk, void>).next().value ?? END, output)
       } catch (error) {
         onError(error)
         info.setError(messageOf(error))
@@ -52,8 +56,8 @@ export function scanFunction(
   })
 }
 
-function write(chunk: Chunk, output: DuckDBDataChunk): void {
-  output.rowCount = chunk[0]?.cells.length ?? 0
-  for (const [index, { type, cells }] of chunk.entries())
-    writeVector(duckdb.data_chunk_get_vector(output.chunk, index), type, cells)
+function write({ rows, columns }: Chunk, output: DuckDBDataChunk): void {
+  output.rowCount = rows
+  for (const [index, cells] of columns.entries())
+    cells.moveTo(duckdb.data_chunk_get_vector(output.chunk, index), rows)
 }

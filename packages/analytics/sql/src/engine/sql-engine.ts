@@ -1,5 +1,6 @@
 // The main module of a query's process.
 import { rmSync } from 'node:fs'
+import { flushCompileCache } from 'node:module'
 import { messageOf } from '@samsa/stdx'
 import { host } from './host.ts'
 
@@ -29,6 +30,8 @@ async function run(): Promise<number> {
   // Loaded here, so that a missing DuckDB is an error of the query.
   const { Query } = await import('./prepared-query.ts')
   const { follow } = await import('./follow.ts')
+  // Node would write the cache at its exit, but this process is killed.
+  flushCompileCache()
   const query = await Query.open(sql, { memoryMiB: 1024, ...options }, folder)
   if (options.followIntervalMs === undefined) await query.print()
   else await follow(query, options.followIntervalMs)

@@ -5,15 +5,15 @@ import { fieldReader } from '../values/cells.ts'
 import { freeName, isStruct, merged } from '../values/column-type.ts'
 import type { ColumnType } from '../values/column-type.ts'
 import { PartDecoder } from './part-decoder.ts'
-import { readBatches } from './record-cursor.ts'
+import { readBatches, recordsOf } from './record-cursor.ts'
 import type { TopicRecord } from './record-cursor.ts'
 
 export interface TopicColumn {
   readonly name: string
   /** It is widened when a value does not fit. */
   type: ColumnType
-  /** It is a field of the value. */
-  readonly isField: boolean
+  /** Its name in the value, if it is a field of that. */
+  readonly field: string | undefined
   /** `fields` is the decoded value, if the column is one of its fields. */
   readonly read: (record: TopicRecord, fields: Readonly<Record<string, unknown>>) => unknown
 }
@@ -49,11 +49,11 @@ export class TopicColumns {
     this.values = new PartDecoder(topic, 'value', lenient)
     for (const ranges of sampleRanges(extent, sampleSize))
       for (const batch of readBatches(topic, ranges))
-        for (const record of batch) this.#learn(record)
+        for (const record of recordsOf(batch)) this.#learn(record)
     // Compaction and aborted transactions can leave the sampled offsets without records.
     if (this.sampled === 0)
       for (const batch of readBatches(topic, extent)) {
-        for (const record of batch) this.#learn(record)
+        for (const record of recordsOf(batch)) this.#learn(record)
         if (this.sampled >= sampleSize) break
       }
     if (this.sampled === 0) {
@@ -67,7 +67,7 @@ export class TopicColumns {
     const own = (name: string, type: ColumnType, read: TopicColumn['read']): TopicColumn => ({
       name,
       type,
-      isField: false,
+      field: undefined,
       read,
     })
     const metadata = [
@@ -85,7 +85,7 @@ export class TopicColumns {
       this.all.push({
         name: freeName(name, taken),
         type,
-        isField: true,
+        field: name,
         read: (_record, value) => read(value),
       })
     }

@@ -7,22 +7,18 @@ import { merged } from '../values/column-type.ts'
 import { inferredType } from '../values/json.ts'
 import { computeBounds } from './bounds.ts'
 import type { Bounds } from './bounds.ts'
+import { ChunkBuilder, Widened } from './chunk-builder.ts'
+import type { Converted } from './chunk-builder.ts'
 import { quotedName, quotedText } from './database.ts'
+import { toDuckType } from './duck-types.ts'
 import { host, warn } from './host.ts'
 import { SCAN_FUNCTION } from './plan.ts'
 import { readBatches } from './record-cursor.ts'
-import type { TopicRecord } from './record-cursor.ts'
-import { CHUNK_ROWS } from './scan-function.ts'
+import type { Batch, TopicRecord } from './record-cursor.ts'
 import type { Chunk, Scannable } from './scan-function.ts'
 import { TopicColumns } from './topic-columns.ts'
 import type { TopicColumn } from './topic-columns.ts'
-import { toDuckType } from './vectors.ts'
 
-/** A column has become wider, and the statement must run again. */
-export class Widened extends Error {}
-
-/** A chunk ends early after this many bytes of keys and values. */
-const CHUNK_BYTES = 8 * 2 ** 20
 const NO_FIELDS = {}
 
 export class TopicTable implements Scannable {
@@ -123,27 +119,15 @@ export class TopicTable implements Scannable {
     const columns = names.flatMap((name) =>
       this.#columns.all.filter((column) => column.name === name),
     )
-    let records: TopicRecord[] = []
-    let bytes = 0
-    // DuckDB can end a LIMIT after any chunk, so the first ones are small.
-    let rows = 64
+    const chunk = new ChunkBuilder(columns, this.#columns.values)
+    const finished = (): Chunk => chunk.finish((records) => this.#convert(records, columns))
+    const bounds = this.#bounds
     for (const batch of readBatches(this.topic, this.#ranges)) {
-      this.#records += batch.length
-      const { minTimeMs = -Infinity, maxTimeMs = Infinity } =
-        this.#bounds.get(batch[0]?.partition ?? -1) ?? {}
-      for (const record of batch) {
-        if (record.timestamp < minTimeMs || record.timestamp > maxTimeMs) continue
-        if (record.overLimit !== undefined) this.#reject(record, record.overLimit)
-        bytes += (record.value?.length ?? 0) + (record.key?.length ?? 0)
-        records.push(record)
-        if (records.length < rows && bytes < CHUNK_BYTES) continue
-        yield this.#buildChunk(records, columns)
-        records = []
-        bytes = 0
-        rows = Math.min(2 * rows, CHUNK_ROWS)
-      }
+      this.#records += batch.count
+      const { minTimeMs = -Infinity, maxTimeMs = Infinity } = bounds.get(batch.partition) ?? {}
+      while (this.#fill(chunk, batch, minTimeMs, maxTimeMs)) yield finished()
     }
-    if (records.length > 0) yield this.#buildChunk(records, columns)
+    if (chunk.rows > 0) yield finished()
   }
 
   /** Reports how many values were replaced. */
@@ -176,8 +160,23 @@ export class TopicTable implements Scannable {
     })
   }
 
-  #buildChunk(records: readonly TopicRecord[], columns: readonly TopicColumn[]): Chunk {
-    const values = columns.some(({ isField }) => isField)
+  /** Adds records of the batch. Returns true when the chunk is full, and false at their end. */
+  #fill(chunk: ChunkBuilder, batch: Batch, minTimeMs: number, maxTimeMs: number): boolean {
+    while (batch.next()) {
+      if (batch.timestamp < minTimeMs || batch.timestamp > maxTimeMs) continue
+      if (!chunk.addDirectly(batch)) {
+        const record = batch.record()
+        if (record.overLimit !== undefined) this.#reject(record, record.overLimit)
+        chunk.addForDecoding(record)
+      }
+      if (chunk.isFull) return true
+    }
+    return false
+  }
+
+  /** Decodes whole records. Only this rejects a value or widens a column. */
+  #convert(records: readonly TopicRecord[], columns: readonly TopicColumn[]): Converted {
+    const values = columns.some(({ field }) => field !== undefined)
       ? records.map((record) => this.#decodeFields(record))
       : []
     let isWidened = false

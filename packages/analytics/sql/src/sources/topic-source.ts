@@ -2,6 +2,7 @@ import { KafkaClientError, offsetsFor, PartitionReader } from '@samsa/client'
 import type { Cluster, FetchedRecords } from '@samsa/client'
 import { boundedRecords } from '@samsa/protocol'
 import { awaitedLater, messageOf, present, sumOf } from '@samsa/stdx'
+import { Attached } from '../calls.ts'
 import type { Piece, PlainRecord, Range, Serving } from '../calls.ts'
 import { QueryError } from '../query-error.ts'
 
@@ -17,6 +18,8 @@ interface Options {
   readonly read: { bytes: number }
   readonly warn: (message: string) => void
 }
+
+type FetchedPiece = Piece & { readonly batches: readonly Uint8Array[] }
 
 /** Fetches grow between these sizes, so that a sample or a LIMIT reads little. */
 const FIRST_FETCH_BYTES = 64 * 1024
@@ -64,7 +67,16 @@ export function topicSource(
       scans.set(++lastScan, new Scan(cluster, topic, ranges, options))
       return lastScan
     },
-    nextPieces: (id) => present(scans.get(id), 'the scan is open').next(),
+    async nextPieces(id) {
+      const pieces = await present(scans.get(id), 'the scan is open').next()
+      return (
+        pieces &&
+        new Attached(
+          pieces.map(({ batches: _attached, ...piece }) => piece),
+          pieces.flatMap(({ batches }) => batches),
+        )
+      )
+    },
     closeScan: (id) => void scans.delete(id),
   }
 }
@@ -84,7 +96,7 @@ class Scan {
   readonly #options: Options
   #ranges: readonly Range[]
   #fetchBytes = FIRST_FETCH_BYTES
-  #ahead: Promise<Piece[] | undefined> | undefined
+  #ahead: Promise<FetchedPiece[] | undefined> | undefined
 
   constructor(cluster: Cluster, topic: string, ranges: readonly Range[], options: Options) {
     this.#cluster = cluster
@@ -93,15 +105,16 @@ class Scan {
     this.#options = options
   }
 
-  async next(): Promise<Piece[] | undefined> {
+  async next(): Promise<FetchedPiece[] | undefined> {
     const isFirst = this.#fetchBytes === FIRST_FETCH_BYTES
-    const read = (): Promise<Piece[] | undefined> => explained(this.#topic, () => this.#read())
+    const read = (): Promise<FetchedPiece[] | undefined> =>
+      explained(this.#topic, () => this.#read())
     const pieces = await (this.#ahead ?? read())
     this.#ahead = isFirst ? undefined : awaitedLater(read())
     return pieces
   }
 
-  async #read(): Promise<Piece[] | undefined> {
+  async #read(): Promise<FetchedPiece[] | undefined> {
     const [topic, { clock }] = [this.#topic, this.#cluster.world]
     const maxBytes = this.#fetchBytes
     const readCommitted = this.#options.uncommitted !== true
@@ -118,7 +131,7 @@ class Scan {
       )
       const fetched = await reader.poll().catch((error: unknown) => this.#skipDeleted(error))
       const before = new Map(this.#ranges.map((range) => [range.partition, range]))
-      const pieces: Piece[] = []
+      const pieces: FetchedPiece[] = []
       const budget = { bytes: REWRITTEN_BYTES }
       for (const result of fetched)
         if (budget.bytes > 0)
@@ -147,13 +160,16 @@ class Scan {
     fetched: FetchedRecords,
     wanted: Range,
     budget: { bytes: number },
-  ): Promise<Piece> {
+  ): Promise<FetchedPiece> {
     const range = { ...wanted, to: Math.min(wanted.to, fetched.nextOffset) }
     const { rewrite, read } = this.#options
     read.bytes += fetched.sizeBytes
     const batches = [...fetched.batches()].filter((batch) => batch.baseOffset < range.to)
-    if (rewrite === undefined)
-      return { ...range, batches: batches.map((batch) => batch.bytes), records: [] }
+    if (rewrite === undefined) {
+      const parts = batches.map((batch) => batch.bytes)
+      const batchBytes = sumOf(parts, ({ length }) => length)
+      return { ...range, batchBytes, batches: parts, records: [] }
+    }
     const records: PlainRecord[] = []
     for (const { offset, timestamp, key, value, headers, overLimit } of boundedRecords(
       batches,
@@ -173,9 +189,10 @@ class Scan {
         [record, ...record.headers],
         (part) => OBJECT_BYTES + (part.key?.length ?? 0) + (part.value?.length ?? 0),
       )
-      if (budget.bytes <= 0) return { ...range, to: offset + 1, batches: [], records }
+      if (budget.bytes <= 0)
+        return { ...range, to: offset + 1, batchBytes: 0, batches: [], records }
     }
-    return { ...range, batches: [], records }
+    return { ...range, batchBytes: 0, batches: [], records }
   }
 
   /** Retention can delete records while a query runs. */

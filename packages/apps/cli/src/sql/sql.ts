@@ -1,6 +1,7 @@
 import { statSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { text as readAll } from 'node:stream/consumers'
+import { setFlagsFromString } from 'node:v8'
 import type { Catalog } from '@samsa/iceberg'
 import { readProperties } from '@samsa/platform/setup'
 import type { World } from '@samsa/ports'
@@ -40,6 +41,9 @@ export async function sqlCommand(
 ): Promise<number> {
   if (options.from === 'latest' && options.follow !== true)
     throw new CommandError('--from latest needs --follow')
+  // Fetched bytes count towards the small heap's limit, and would cause a full collection for each
+  // 20 MB.
+  setFlagsFromString('--heap-growing-percent=400')
   const query = given === '-' ? await readAll(terminal.stdin) : given
   const { interrupted } = terminal
   const registry = async () =>

@@ -26,7 +26,38 @@ const { values, positionals } = parseArgs({
 })
 const [records, rounds] = [Number(values.records), Number(values.rounds)]
 const BATCH = 10_000
-const QUERY = 'select count(*) as orders from (select customer, sum(total) from SOURCE group by 1)'
+const [WIDE_FIELDS, WIDE_SHARE] = [40, 10]
+/** `columns` is what the pipe is told to read. Each query returns `expected`. */
+const SHAPES = [
+  {
+    name: 'group by',
+    topic: 'orders',
+    sql: 'select count(*) from (select customer, sum(total) from SOURCE group by 1)',
+    columns: "customer: 'varchar', total: 'double'",
+    expected: 1000,
+  },
+  {
+    name: 'one column',
+    topic: 'orders',
+    sql: 'select max(id) from SOURCE',
+    columns: "id: 'bigint'",
+    expected: records - 1,
+  },
+  {
+    name: 'count(*)',
+    topic: 'orders',
+    sql: 'select count(*) from SOURCE',
+    columns: "id: 'bigint'",
+    expected: records,
+  },
+  {
+    name: 'wide records',
+    topic: 'wide',
+    sql: 'select max(id) from SOURCE where field21 is not null',
+    columns: "id: 'bigint', field21: 'varchar'",
+    expected: records / WIDE_SHARE - 1,
+  },
+]
 
 await using running = new AsyncDisposableStack()
 const settings = {
@@ -38,14 +69,23 @@ const node = running.adopt(await BrokerNode.start('samsa', { settings }), (start
   started.kill().then(() => started.remove()),
 )
 const producer = running.use(new Kafka({ bootstrapServers: node.bootstrap })).producer()
-for (let first = 0; first < records; first += BATCH) {
-  const valueOf = (id: number): string =>
-    `{"id":${id},"customer":"customer-${id % 1000}","total":${id % 500}.5,"isPaid":true,"note":"Parcel ${id} at the door"}`
-  await producer.sendBatch(
-    'orders',
-    Array.from({ length: BATCH }, (_, n) => ({ value: valueOf(first + n) })),
-  )
+
+async function fill(topic: string, count: number, toValue: (id: number) => string): Promise<void> {
+  for (let first = 0; first < count; first += BATCH) {
+    const length = Math.min(BATCH, count - first)
+    await producer.sendBatch(
+      topic,
+      Array.from({ length }, (_, n) => ({ value: toValue(first + n) })),
+    )
+  }
 }
+
+await fill(
+  'orders',
+  records,
+  (id) =>
+    `{"id":${id},"customer":"customer-${id % 1000}","total":${id % 500}.5,"isPaid":true,"note":"Parcel ${id} at the door"}`,
+)
 
 function report(name: string, seconds: number, cpuSeconds: number, mib?: number): void {
   console.log(
@@ -54,29 +94,46 @@ function report(name: string, seconds: number, cpuSeconds: number, mib?: number)
 }
 
 /** bash reports the times of all processes of a command. */
-async function query(name: string, command: string): Promise<void> {
+async function cpuSecondsOf(command: string, expected: number): Promise<number> {
   const { stdout, stderr } = await mustRun(
     'bash',
-    ['-c', `TIMEFORMAT='%R %U %S'; time (${command})`],
-    { timeoutMs: 600_000 },
+    ['-c', `TIMEFORMAT='%U %S'; time (${command})`],
+    {
+      timeoutMs: 600_000,
+    },
   )
-  assert.match(stdout, /\b1000\b/)
-  const [seconds = NaN, user = NaN, system = NaN] =
-    stderr.trim().split('\n').at(-1)?.split(' ').map(Number) ?? []
-  report(name, seconds, user + system)
+  assert.match(stdout, new RegExp(`\\b${expected}\\b`))
+  const [user = NaN, system = NaN] = stderr.trim().split('\n').at(-1)?.split(' ').map(Number) ?? []
+  return user + system
+}
+
+function wideValue(id: number): string {
+  const fields = Array.from({ length: WIDE_FIELDS }, (_, n) =>
+    n % 2 === 0 ? `"field${n}":${id * n}` : `"field${n}":"some text of ${id + n}"`,
+  )
+  return `{"id":${id},${fields.join(',')}}`
 }
 
 async function queries(): Promise<void> {
-  const inPython = `import duckdb; print(duckdb.execute(\\"${QUERY.replace('SOURCE', "read_ndjson('/dev/stdin', columns = {customer: 'varchar', total: 'double'})")}\\").fetchall())`
-  for (let round = 0; round < rounds; round++) {
-    await query(
-      'samsa sql',
-      `${BrokerNode.samsa(['sql', '-b', node.bootstrap]).join(' ')} "${QUERY.replace('SOURCE', 'orders')}"`,
-    )
-    await query(
-      'kcat and DuckDB',
-      `${await kcat()} -b ${node.bootstrap} -t orders -C -e -q | ${await icebergPython()} -c "${inPython}"`,
-    )
+  await fill('wide', records / WIDE_SHARE, wideValue)
+  const samsa = BrokerNode.samsa(['sql', '-b', node.bootstrap]).join(' ')
+  // The first run fills Node's compile cache.
+  await cpuSecondsOf(`${samsa} "select 1"`, 1)
+  console.log(
+    `Start of samsa sql: ${(await cpuSecondsOf(`${samsa} "select 1"`, 1)).toFixed(2)} s\n`,
+  )
+  console.log('| CPU, s | samsa sql | kcat and DuckDB | ratio |\n|---|---|---|---|')
+  for (const { name, topic, sql, columns, expected } of SHAPES) {
+    const piped = sql.replace('SOURCE', `read_ndjson('/dev/stdin', columns = {${columns}})`)
+    const inPython = `import duckdb; print(duckdb.execute(\\"${piped}\\").fetchall())`
+    const pipe = `${await kcat()} -b ${node.bootstrap} -t ${topic} -C -e -q | ${await icebergPython()} -c "${inPython}"`
+    const ours = { command: `${samsa} "${sql.replace('SOURCE', topic)}"`, seconds: 0 }
+    const theirs = { command: pipe, seconds: 0 }
+    for (let round = 0; round < rounds; round++)
+      for (const side of round % 2 === 0 ? [ours, theirs] : [theirs, ours])
+        side.seconds += (await cpuSecondsOf(side.command, expected)) / rounds
+    const cells = [ours.seconds, theirs.seconds, ours.seconds / theirs.seconds]
+    console.log(`| ${name} | ${cells.map((cell) => cell.toFixed(2)).join(' | ')} |`)
   }
 }
 
@@ -121,6 +178,7 @@ async function exportWith(
 }
 
 async function exports(): Promise<void> {
+  console.log('| | s | CPU, s | records per CPU second | memory, MiB |\n|---|---|---|---|---|')
   const jars = [
     await fileConnectorJars(),
     /:(.*)\/\*$/.exec(await frameworkClassPath('iceberg'))?.[1] ?? '',
@@ -139,5 +197,4 @@ async function exports(): Promise<void> {
   }
 }
 
-console.log('| | s | CPU, s | records per CPU second | memory, MiB |\n|---|---|---|---|---|')
 await (positionals[0] === 'export' ? exports() : queries())

@@ -1,8 +1,8 @@
 import { statSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { text as readAll } from 'node:stream/consumers'
-import { setFlagsFromString } from 'node:v8'
 import type { Catalog } from '@samsa/iceberg'
+import { tuneForScans } from '@samsa/node-runtime'
 import { readProperties } from '@samsa/platform/setup'
 import type { World } from '@samsa/ports'
 import { QueryError, runQuery } from '@samsa/sql'
@@ -41,9 +41,7 @@ export async function sqlCommand(
 ): Promise<number> {
   if (options.from === 'latest' && options.follow !== true)
     throw new CommandError('--from latest needs --follow')
-  // Fetched bytes count towards the small heap's limit, and would cause a full collection for each
-  // 20 MB.
-  setFlagsFromString('--heap-growing-percent=400')
+  tuneForScans()
   const query = given === '-' ? await readAll(terminal.stdin) : given
   const { interrupted } = terminal
   const registry = async () =>

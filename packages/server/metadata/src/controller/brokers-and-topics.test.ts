@@ -331,3 +331,24 @@ test('a deleted configuration leaves the others of its resource', () => {
   }
   assert.deepEqual(cluster.controller.image.configs.get('4:')?.values, new Map([['b', '2']]))
 })
+
+test('a broker that shuts down hands its partitions to another machine if it can', () => {
+  const cluster = new Cluster().begin()
+  for (const [id, host] of [
+    [1, 'a'],
+    [2, 'a'],
+    [3, 'b'],
+  ] as const) {
+    cluster.register(id, {
+      listeners: [{ name: 'PLAINTEXT', host, port: id, securityProtocol: 0 }],
+    })
+    cluster.heartbeat(id)
+  }
+  const topics = { spread: [1, 2, 3], local: [1, 2], followed: [2, 1, 3] }
+  for (const [name, replicas] of Object.entries(topics)) cluster.create(name, replicas)
+  cluster.heartbeat(1, { wantShutDown: true })
+  assert.deepEqual(
+    Object.keys(topics).map((name) => cluster.partitionOf(name)?.leader),
+    [3, 2, 2],
+  )
+})

@@ -2,6 +2,7 @@ import { pushAll } from '@samsa/stdx'
 import { isReservedDirectory } from '../image/directory-id.ts'
 import type { PartitionRegistration, TopicImage } from '../image/metadata-image.ts'
 import { directoryOf, NO_LEADER } from '../image/partition-registration.ts'
+import { machinesOf } from '../placement/machines.ts'
 import { because, makeRecord } from '../records/make-record.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
 import type { ControllerState } from './controller-state.ts'
@@ -61,6 +62,8 @@ interface BrokerChange {
   readonly add?: number
   /** This broker may have lost records that it had not flushed, so it leaves ISR and ELR. */
   readonly uncleanShutdown?: number
+  /** These brokers become leaders only if no other in-sync replica can. */
+  readonly lastChoices?: ReadonlySet<number>
 }
 
 /** The changes of leaders and ISRs that follow from a change of one broker. */
@@ -70,13 +73,14 @@ export function leaderAndIsrUpdates(
   partitions: Iterable<PartitionRef>,
 ): MetadataRecord[] {
   const records: MetadataRecord[] = []
-  const { remove, add, uncleanShutdown } = change
+  const { remove, add, uncleanShutdown, lastChoices } = change
   const isAcceptable = (replica: number) =>
     replica !== remove &&
     replica !== uncleanShutdown &&
     (replica === add || state.isActive(replica))
   for (const ref of partitions) {
-    const record = changePartition(ref.partition, partitionContext(state, ref, isAcceptable), {
+    const context = partitionContext(state, ref, isAcceptable)
+    const record = changePartition(ref.partition, avoiding(lastChoices, ref.partition, context), {
       isr: ref.partition.isr.filter((replica) => replica !== remove && replica !== uncleanShutdown),
       election: state.uncleanElectionEnabled(ref.topic.name) ? 'unclean' : 'online',
       ...(uncleanShutdown === undefined ? {} : { uncleanShutdown: [uncleanShutdown] }),
@@ -84,6 +88,17 @@ export function leaderAndIsrUpdates(
     if (record !== undefined) records.push(record)
   }
   return records
+}
+
+function avoiding(
+  lastChoices: ReadonlySet<number> | undefined,
+  { leader, isr }: PartitionRegistration,
+  context: PartitionContext,
+): PartitionContext {
+  if (lastChoices === undefined || context.isAcceptableLeader(leader)) return context
+  const isAcceptableLeader = (replica: number): boolean =>
+    !lastChoices.has(replica) && context.isAcceptableLeader(replica)
+  return isr.some(isAcceptableLeader) ? { ...context, isAcceptableLeader } : context
 }
 
 function inIsr(state: ControllerState, brokerId: number): IterableIterator<PartitionRef> {
@@ -123,9 +138,14 @@ export function startControlledShutdown(
   brokerEpoch: number,
 ): MetadataRecord[] {
   const begun = state.broker(brokerId)?.inControlledShutdown === true
+  // The other brokers of its machine are probably about to stop too.
+  const machines = machinesOf(state.image)
+  const lastChoices = new Set(
+    machines.keys().filter((id) => machines.get(id) === machines.get(brokerId)),
+  )
   return [
     ...(begun ? [] : [registrationChange(1, { brokerId, brokerEpoch, inControlledShutdown: 1 })]),
-    ...leaderAndIsrUpdates(state, { remove: brokerId }, inIsr(state, brokerId)),
+    ...leaderAndIsrUpdates(state, { remove: brokerId, lastChoices }, inIsr(state, brokerId)),
   ]
 }
 

@@ -107,3 +107,14 @@ test('replicas are on different machines if these run several brokers, and every
   for (const { id } of twelve)
     assert.ok(Math.abs(all.filter((replicas) => replicas.includes(id)).length - 150) < 25)
 })
+
+test('a machine that is down gets its replicas, so that no other machine gets two', () => {
+  const six = Array.from({ length: 6 }, (_, id) => ({
+    ...broker(id, null, id >= 3),
+    machine: `machine${id >> 1}`,
+  }))
+  for (const replicas of placed(six, 100, 3, seededRandom(1))) {
+    assert.equal(new Set(replicas.map((id) => id >> 1)).size, 3)
+    assert.ok(!replicas.includes(3) && (replicas[0] ?? 3) < 3, String(replicas))
+  }
+})

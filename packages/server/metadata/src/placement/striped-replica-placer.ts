@@ -150,31 +150,39 @@ export function placeReplicas(
       'or some brokers have all their log directories cordoned.'
     )
   const racks = new RackList(brokers, random)
-  const unfenced = brokers.filter(({ fenced }) => !fenced).map(({ id }) => id)
-  const domains = new FailureDomains(brokers, unfenced)
+  const domains = new FailureDomains(
+    brokers,
+    brokers.map(({ id }) => id),
+  )
   return Array.from({ length: count }, () =>
-    separate(racks.place(replicationFactor), domains, unfenced, random),
+    separate(racks.place(replicationFactor), domains, brokers, random),
   )
 }
 
 /**
  * A machine with many cores runs several brokers, which Kafka's placement does not consider.
- * Replaces followers while that spreads the replicas better.
+ * Replaces followers while that spreads the replicas better. As with racks, a fenced broker is
+ * chosen if no other spreads them as well: its machine may only be restarting.
  */
 function separate(
   placed: number[],
   domains: FailureDomains,
-  unfenced: readonly number[],
+  brokers: readonly UsableBroker[],
   random: Random,
 ): number[] {
   let replicas = placed
   for (let at = replicas.length - 1; at > 0 && domains.excess(replicas) > 0; at--) {
     const present = replicas
-    const choices = unfenced.filter((id) => !present.includes(id)).map((id) => present.with(at, id))
-    const least = Math.min(...choices.map((choice) => domains.crowding(choice)))
+    const crowdingWith = ({ id }: UsableBroker): number => domains.crowding(present.with(at, id))
+    const choices = brokers.filter(({ id }) => !present.includes(id))
+    const least = Math.min(...choices.map(crowdingWith))
     if (least >= domains.crowding(present)) continue
-    const best = choices.filter((choice) => domains.crowding(choice) === least)
-    replicas = best[random.below(best.length)] ?? present
+    const best = choices.filter((choice) => crowdingWith(choice) === least)
+    const preferred = best.some(({ fenced }) => !fenced)
+      ? best.filter(({ fenced }) => !fenced)
+      : best
+    const chosen = preferred[random.below(preferred.length)]
+    if (chosen !== undefined) replicas = present.with(at, chosen.id)
   }
   return replicas
 }

@@ -2,7 +2,13 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { broker, cluster, controller, partition, withDirectory } from '../test/cluster-state.ts'
 import type { ClusterState, ControllerState } from './cluster-state.ts'
-import { obstacleToRestart, rejectRemoval, restartOrder } from './node-changes.ts'
+import {
+  obstacleToRestart,
+  outageWithout,
+  rejectRemoval,
+  restartOrder,
+  restartOrderByHost,
+} from './node-changes.ts'
 
 const quorum = (third: Partial<ControllerState>) => ({
   controllers: [controller(1), controller(2), controller(3, third)],
@@ -62,4 +68,20 @@ test('a node is removed only if the quorum and all replicas can do without it', 
   ])
     assert.equal(rejection(changes), undefined)
   assert.equal(rejection(quorum({ state: 'down' }), 4), undefined, 'it has no vote')
+})
+
+test('the nodes of a host restart together, those beside the active controller last', () => {
+  const brokers = [1, 2, 3, 1001, 1002].map((id) => broker(id, { host: `node-${id % 1000}` }))
+  assert.deepEqual(
+    restartOrderByHost(cluster({ brokers })).map((members) => members.map(({ id }) => id)),
+    [[3], [2, 1002], [1001, 1]],
+  )
+})
+
+test('nodes restart together only if that stops no more than one of them would', () => {
+  const withReplicas = (...isr: number[]) => cluster({ partitions: [partition({ isr })] })
+  assert.equal(outageWithout(withReplicas(1, 2, 3), [1, 4]), undefined)
+  assert.equal(outageWithout(withReplicas(1, 4), [1, 4]), undefined)
+  assert.match(outageWithout(withReplicas(1, 2, 4), [1, 4]) ?? '', /left of orders-0/)
+  assert.match(outageWithout(cluster({ partitions: [] }), [1, 2]) ?? '', /lose its majority/)
 })

@@ -28,6 +28,31 @@ export function restartOrder({ brokers, controllers = [] }: ClusterState): Clust
   return [...members.values()].sort((a, b) => Number(a.id === activeId) - Number(b.id === activeId))
 }
 
+/** The nodes of each host, for a command that restarts them together. The order is the same. */
+export function restartOrderByHost(state: ClusterState): ClusterMember[][] {
+  // A group has the place of its last node.
+  const byHost = Map.groupBy(restartOrder(state).toReversed(), ({ host }) => host)
+  return Array.from(byHost.values(), (members) => members.toReversed()).toReversed()
+}
+
+/**
+ * What would stop without all these nodes, but not without any one of them; undefined if they may
+ * restart together.
+ */
+export function outageWithout(
+  { controllers = [], partitions }: ClusterState,
+  ids: readonly number[],
+): string | undefined {
+  const isLost = (members: readonly number[], needed: number): boolean =>
+    members.length > needed && members.filter((id) => !ids.includes(id)).length < needed
+  const voters = controllers.map(({ id }) => id)
+  if (isLost(voters, Math.floor(voters.length / 2) + 1))
+    return 'the quorum would lose its majority. Move controllers to other machines'
+  const stopped = partitions.filter(({ isr, minIsr }) => isLost(isr, minIsr))
+  if (stopped.length === 0) return undefined
+  return `too few in-sync replicas would be left of ${listed(stopped.map(partitionName))}. With enough machines, samsa balance run separates them`
+}
+
 /**
  * The reason why no node may be restarted `now`; undefined if all nodes are up and all replicas are
  * in sync. A controller that has just stopped looks healthy for a few seconds, so each one must

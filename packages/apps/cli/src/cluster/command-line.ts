@@ -14,6 +14,7 @@ import type { ClusterSession, SessionOptions } from './cluster-session.ts'
 import type { GrowOptions } from './grow.ts'
 import type { RecoverOptions } from './recover.ts'
 import type { MoveOptions } from './replica-moves.ts'
+import type { RestartOptions } from './rolling-restart.ts'
 import type { StatusOptions } from './status.ts'
 
 const brokerCount = integerFrom(1, 128)
@@ -86,19 +87,24 @@ function statusAndRestart(parent: Command, terminal: Terminal, exit: (code: numb
       exit(await status(await openSession(terminal, options), options))
     })
   sessionCommand(parent, 'restart')
-    .description('restart one node at a time, each when all replicas are in sync')
+    .description('restart one node or machine at a time, each when all replicas are in sync')
     .argument('[ids...]', 'only these nodes', nodeIds)
     .option(
       '--exec <command>',
-      'the shell command that restarts node {id} on {host}; a local cluster needs none',
+      'the shell command that restarts node {id} on {host}, or without {id} all nodes there; a local cluster needs none',
+    )
+    .option(
+      '--allow-outage',
+      'restart a machine even if writes or the quorum stop without it',
+      false,
     )
     .addHelpText(
       'after',
       "\nExample:\n  samsa cluster restart -b kafka1:9092 --exec 'ssh {host} sudo systemctl restart samsa'",
     )
-    .action(async (ids: number[], options: SessionOptions & { exec?: string }) => {
+    .action(async (ids: number[], options: SessionOptions & RestartOptions) => {
       const { rollingRestart } = await import('./rolling-restart.ts')
-      await rollingRestart(await openSession(terminal, options), ids, options.exec)
+      await rollingRestart(await openSession(terminal, options), ids, options)
     })
 }
 

@@ -1,4 +1,4 @@
-import { diagnose, isRejection } from '@samsa/operations'
+import { diagnose, failures, isRejection } from '@samsa/operations'
 import type { ClusterState } from '@samsa/operations'
 import { SetupError } from '@samsa/service-kit'
 import {
@@ -48,7 +48,7 @@ async function examine(
 ): Promise<{ state?: ClusterState; findings: Finding[] }> {
   const { local } = session
   // After the timeout the report shows what is wrong.
-  const awaited = wait ? await session.healthy().catch(() => undefined) : undefined
+  const awaited = wait ? await session.until(awaitedProblem).catch(() => undefined) : undefined
   const ofProcesses = local === undefined ? [] : processFindings(local)
   if (local !== undefined && supervisorState(local) === undefined) return { findings: ofProcesses }
   try {
@@ -64,6 +64,11 @@ async function examine(
       findings: [critical(`No broker responds: ${messageOf(error)}`, advice), ...ofProcesses],
     }
   }
+}
+
+/** A node that has never started is known only by its address among the bootstrap servers. */
+function awaitedProblem(state: ClusterState): string | undefined {
+  return (failures(state)[0] ?? state.unknowns?.find(isProblem))?.problem
 }
 
 function headline(cluster: ClusterState, isHealthy: boolean): string {

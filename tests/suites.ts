@@ -28,6 +28,7 @@ import { librdkafkaSecuredTests } from './ecosystem/client-tests/librdkafka-secu
 import { saramaTests } from './ecosystem/client-tests/sarama.ts'
 import { clientTrouble } from './ecosystem/client/client-trouble.ts'
 import { clusterGuideSuites } from './e2e/cluster/cluster-guide.ts'
+import { machinesGuide } from './e2e/cluster/machines-guide.ts'
 import { connectorSuites } from './ecosystem/connectors/index.ts'
 import { connectWorkerSuites } from './conformance/connect-worker/index.ts'
 import { copier } from './conformance/transactions/copier.ts'
@@ -243,6 +244,7 @@ export const suites: readonly Suite[] = [
   apacheTests,
   ...cdcSuites,
   ...clusterGuideSuites,
+  machinesGuide,
   ...securityGuideSuites,
   ...toolSuites,
 ]

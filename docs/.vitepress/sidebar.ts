@@ -74,6 +74,8 @@ const operate = [
     'platform',
     'cluster',
     'production',
+    'machines',
+    'sizing',
     'docker',
     'kubernetes',
     'systems',

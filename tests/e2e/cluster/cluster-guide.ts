@@ -27,7 +27,7 @@ export function guideSuite(name: string, title: string, workload: Workload): Sui
   }
 }
 
-async function untilStatus(shell: GuideShell, pattern: RegExp): Promise<void> {
+export async function untilStatus(shell: GuideShell, pattern: RegExp): Promise<void> {
   await eventually(`the status matches ${pattern}`, async () => {
     const { stdout } = await shell.attempt('samsa cluster status')
     return pattern.test(stdout) ? undefined : stdout

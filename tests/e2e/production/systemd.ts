@@ -97,6 +97,7 @@ export const systemd: Suite = {
         60_000,
       )
       await useUnit(log, inside)
+      await useSeveralBrokers(log, inside)
     } catch (error) {
       log.note(await inside('journalctl -u samsa -n 40').catch(String))
       throw error
@@ -159,6 +160,54 @@ async function useUnit(
     await inside('samsa canary --timeout 1 2>/dev/null || echo $?'),
     '1',
   )
+}
+
+/** The same unit and the same data, with `broker.processes`. */
+async function useSeveralBrokers(
+  log: Transcript,
+  inside: (script: string) => Promise<string>,
+): Promise<void> {
+  const property = (name: string): Promise<string> =>
+    inside(`systemctl show samsa --value -p ${name}`)
+  const served = (): Promise<void> =>
+    eventually('both brokers are up', async () => {
+      const status = await inside('samsa cluster status')
+      return status.includes('is healthy: 2 of 2') ? undefined : status
+    })
+  /** The process ids, in the order of the brokers. */
+  const brokers = async (): Promise<number[]> => {
+    const state = JSON.parse(await inside('cat /var/lib/samsa/brokers/supervisor.json'))
+    return state.nodes.map(({ pid }: { pid: number }) => pid)
+  }
+  await inside('echo broker.processes=2 >> /etc/samsa/server.properties && systemctl start samsa')
+  await served()
+  const [first, second] = await brokers()
+  await inside(`kill -9 ${second}`)
+  await eventually('the broker has a new process', async () =>
+    [second, undefined].includes((await brokers())[1]) ? 'not yet' : undefined,
+  )
+  await served()
+  log.equal('the process of the other broker', (await brokers())[0], first)
+  log.check(
+    'the journal has the lines of the second broker',
+    /Ready for clients.*process=1001/.test(await inside('journalctl -u samsa -o cat')),
+  )
+
+  await inside(`kill -9 ${await property('MainPID')}`)
+  await eventually('the unit has restarted', async () =>
+    (await brokers())[0] === first ? 'not yet' : undefined,
+  )
+  await served()
+  log.equal('the brokers that run', await inside("pgrep -fc -- '[-]-supervised'"), '2')
+  log.equal(
+    'the record with two brokers',
+    await inside('samsa consume orders --from-beginning --until-end --quiet'),
+    'tea',
+  )
+  await inside(
+    'systemctl stop samsa && ls /var/lib/samsa/.kafka_cleanshutdown /var/lib/samsa/brokers/1001/.kafka_cleanshutdown',
+  )
+  log.equal('the result of a stop with two brokers', await property('Result'), 'success')
 }
 
 function prepareRoot(): string {

@@ -6,7 +6,7 @@ export const launchers: Launchers = {
   async node(io, config, override) {
     const { startNodeCommand } = await import('./start/start.ts')
     try {
-      return await startNodeCommand(processTerminal(), { config, override })
+      return await startNodeCommand(processTerminal(), { config, override, isKafkaTool: true })
     } catch (error) {
       const { SetupError } = await import('@samsa/service-kit')
       if (!(error instanceof CommandError || error instanceof SetupError)) throw error

@@ -1,5 +1,6 @@
 // Only for the `samsa` command: it replaces the process.
 import { readFileSync } from 'node:fs'
+import { totalmem } from 'node:os'
 import { containerLimitBytes, startFlag } from '@samsa/node-runtime/process-limits'
 
 const MIB = 2 ** 20
@@ -14,6 +15,31 @@ function heapMibFor(containerBytes: number): number {
   return Math.min(Math.max(half, HEAP_MIB.least), HEAP_MIB.most)
 }
 
+function heapFlag(containerBytes: number): string {
+  return `--max-old-space-size=${heapMibFor(containerBytes)}`
+}
+
+function hasHeapFlag(): boolean {
+  return ['max-old-space-size', 'max-old-space-size-percentage', 'max-heap-size'].some(
+    (name) => startFlag(name) !== undefined,
+  )
+}
+
+/**
+ * The flags of Node for one of `count` children that divide the memory of this container or
+ * machine. A limit that the user has set applies to each of them.
+ */
+export function flagsForShare(count: number): string[] {
+  const wholeBytes = containerLimitBytes() ?? totalmem()
+  const wasFitted =
+    containerLimitBytes() !== undefined && process.execArgv[0] === heapFlag(wholeBytes)
+  if (hasHeapFlag() && !wasFitted) return process.execArgv
+  return [
+    heapFlag((wholeBytes - BASE_MIB * MIB) / count),
+    ...process.execArgv.slice(wasFitted ? 1 : 0),
+  ]
+}
+
 /**
  * Gives the heap the limit that fits the container, unless the user has set one. Node's own choice
  * ignores the limits of parent groups, and exceeds a small container: the kernel would then kill
@@ -23,16 +49,12 @@ function heapMibFor(containerBytes: number): number {
  * same process. It returns if there is nothing to change.
  */
 export function fitHeapToContainer(): void {
-  const isSet = ['max-old-space-size', 'max-old-space-size-percentage', 'max-heap-size'].some(
-    (name) => startFlag(name) !== undefined,
-  )
   // A process of a local cluster would lose the channel to its parent. It inherits the flag.
-  const containerBytes = isSet || process.connected ? undefined : containerLimitBytes()
+  const containerBytes = hasHeapFlag() || process.connected ? undefined : containerLimitBytes()
   if (containerBytes === undefined) return
-  const mib = heapMibFor(containerBytes)
   // A launcher may have changed `process.argv`.
   const [name = 'node', ...args] = readFileSync('/proc/self/cmdline', 'utf8')
     .split('\0')
     .slice(0, -1)
-  process.execve?.(process.execPath, [name, `--max-old-space-size=${mib}`, ...args], process.env)
+  process.execve?.(process.execPath, [name, heapFlag(containerBytes), ...args], process.env)
 }

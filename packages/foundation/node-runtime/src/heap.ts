@@ -20,8 +20,11 @@ function heapLimitBytes(): number {
   return Math.max(bytes - 3 * SEMI_SPACE.mib * MIB, bytes / (1 + 3 * SEMI_SPACE.fraction))
 }
 
-/** The heap of this thread. It sets no flag of V8. */
-export function createNodeHeap(): Heap {
+/**
+ * The heap of this thread. It sets no flag of V8. `processes` is the number of processes that
+ * divide the memory of the container equally.
+ */
+export function createNodeHeap(processes = 1): Heap {
   const limitBytes = heapLimitBytes()
   const containerBytes = containerLimitBytes()
   return {
@@ -31,6 +34,6 @@ export function createNodeHeap(): Heap {
     containerUsage: () =>
       containerBytes === undefined
         ? undefined
-        : { usedBytes: anonymousBytes(), limitBytes: containerBytes },
+        : { usedBytes: anonymousBytes(), limitBytes: Math.floor(containerBytes / processes) },
   }
 }

@@ -50,6 +50,8 @@ export { parseProperties } from './sources/properties-file.ts'
 export type { ProviderAccess } from './sources/config-providers.ts'
 export { failoverConfig } from './extensions/failover-config.ts'
 export type { FailoverConfig } from './extensions/failover-config.ts'
+export { BROKERS_FOLDER, processesConfig } from './extensions/processes-config.ts'
+export type { ProcessesConfig } from './extensions/processes-config.ts'
 export { scrubConfig } from './extensions/scrub-config.ts'
 export type { ScrubConfig } from './extensions/scrub-config.ts'
 export {

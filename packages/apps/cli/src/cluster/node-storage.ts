@@ -39,10 +39,10 @@ export function buildVoter(config: BrokerConfig, directoryId: string): Voter {
 }
 
 /**
- * Formats the empty directories of a controller of a dynamic quorum. Without `initialVoters` it
- * cannot begin a cluster.
+ * Formats the empty directories of a broker, or of a controller of a dynamic quorum. Without
+ * `initialVoters` it cannot begin a cluster.
  */
-export function formatController(
+export function formatNode(
   config: BrokerConfig,
   clusterId: string,
   initialVoters?: readonly Voter[],
@@ -53,10 +53,10 @@ export function formatController(
       clusterId,
       directories: [...new Set([...config.logDirs, config.metadataLogDir])],
       metadataLogDirectory: config.metadataLogDir,
-      isController: true,
+      isController: config.isController,
       ignoreFormatted: true,
       unstableFeatureVersionsEnabled: config.get('unstable.feature.versions.enable'),
-      hasDynamicQuorum: true,
+      hasDynamicQuorum: config.isController || config.quorumVoters.length === 0,
       ...(initialVoters === undefined ? {} : { initialVoters }),
     },
     { ...storageWorld(), print() {} },

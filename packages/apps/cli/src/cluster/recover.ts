@@ -12,7 +12,7 @@ import type { Terminal } from '@samsa/terminal'
 import { configOf, LocalCluster } from '../local-cluster/local-cluster.ts'
 import type { LocalNode } from '../local-cluster/local-cluster.ts'
 import { supervisorState } from '../local-cluster/supervisor-state.ts'
-import { formatController, lockDirectories, buildVoter } from './node-storage.ts'
+import { formatNode, lockDirectories, buildVoter } from './node-storage.ts'
 
 export interface RecoverOptions {
   readonly config?: string
@@ -90,8 +90,7 @@ export async function recover(terminal: Terminal, options: RecoverOptions): Prom
     return await terminal.out(
       '\nNothing was changed. Check that all nodes are stopped and that none has a newer copy, then add --execute.\n',
     )
-  if (readMeta(disk, config.metadataLogDir) === undefined)
-    formatController(config, newest.clusterId)
+  if (readMeta(disk, config.metadataLogDir) === undefined) formatNode(config, newest.clusterId)
   const voters = [
     buildVoter(
       config,

@@ -2,11 +2,13 @@ import { accessSync, constants, existsSync, readdirSync, statfsSync } from 'node
 import { hostname } from 'node:os'
 import { dirname, join } from 'node:path'
 import { isOnlyController } from '@samsa/broker'
+import { BROKERS_FOLDER } from '@samsa/config'
 import type { BrokerConfig } from '@samsa/config'
 import { readProperties } from '@samsa/platform/setup'
 import { critical, formatBytes, messageOf, warning } from '@samsa/stdx'
 import type { Finding } from '@samsa/stdx'
 
+const NOT_DATA = ['lost+found', BROKERS_FOLDER]
 const LITTLE_SPACE_BYTES = 256 * 1024 * 1024
 
 /** What keeps a node from using its directories. Nothing is changed. */
@@ -58,7 +60,7 @@ function* ofDisk(directory: string): Generator<Finding> {
 function* unformatted(config: BrokerConfig, directory: string): Generator<Finding> {
   const hasFiles =
     existsSync(directory) &&
-    readdirSync(directory).some((name) => !name.startsWith('.') && name !== 'lost+found')
+    readdirSync(directory).some((name) => !name.startsWith('.') && !NOT_DATA.includes(name))
   if (hasFiles)
     yield critical(
       `${directory} has files, but no meta.properties.`,

@@ -33,6 +33,7 @@ import { addressFindings } from './address-checks.ts'
 import { clusterFindings, HEALTH_UNKNOWN } from './cluster-checks.ts'
 import { dataFindings } from './data-checks.ts'
 import { partitionerFinding } from './partitioner-check.ts'
+import { processFindings } from './process-checks.ts'
 import { slotFindings } from './slot-checks.ts'
 
 export interface DoctorOptions extends TargetOptions, ConnectionOptions {
@@ -124,7 +125,7 @@ async function ofMachine(
   )
   const bootstrapServer =
     open && addressText({ host: isWildcard(open.host) ? 'localhost' : open.host, port: open.port })
-  const findings = [...dataFindings(config)]
+  const findings = [...dataFindings(config), ...(await Array.fromAsync(processFindings(config)))]
   for await (const finding of addressFindings(
     config,
     planServices(config, { config: givenFile }),

@@ -1,7 +1,8 @@
 import { randomInt } from 'node:crypto'
 import { readdirSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { environmentProperties, unknownKeys } from '@samsa/config'
+import { environmentProperties, processesConfig, unknownKeys } from '@samsa/config'
+import type { Properties } from '@samsa/config'
 import { readMetaProperties } from '@samsa/log'
 import { imageRecords, randomUuid, readMetadataCopy, writeQuorumSnapshot } from '@samsa/metadata'
 import { createNodeWorld } from '@samsa/node-runtime'
@@ -17,7 +18,7 @@ import {
 import type { Voter } from '@samsa/raft'
 import { present } from '@samsa/stdx'
 import { CommandError } from '@samsa/terminal'
-import { formatController, lockDirectories, buildVoter } from '../cluster/node-storage.ts'
+import { formatNode, lockDirectories, buildVoter } from '../cluster/node-storage.ts'
 import { minIsrFor, replicationDefaults, USUAL_REPLICAS } from '../cluster/replication-defaults.ts'
 import { keyAndValue } from '../options.ts'
 import { configOf, ID_FILE, LocalCluster, listPorts } from './local-cluster.ts'
@@ -66,7 +67,7 @@ export async function createCluster(folder: string, shape: Shape): Promise<Local
     const voters = cluster
       .controllers()
       .map((node) => buildVoter(configOf(node), randomUuid(random)))
-    for (const node of cluster.controllers()) formatController(configOf(node), clusterId, voters)
+    for (const node of cluster.controllers()) formatNode(configOf(node), clusterId, voters)
     if (shape.from !== undefined) completeAdoption = adopt(cluster, shape.from, voters)
   } catch (error) {
     for (const path of [cluster.clientFile, ...cluster.nodes().map((node) => node.folder)])
@@ -163,6 +164,14 @@ function portSupply(reserved: readonly number[]): (from: number) => Promise<numb
   }
 }
 
+/** Throws if the settings of a node ask for further brokers, which nothing would start. */
+export function requireOneProcess(properties: Properties): void {
+  if (processesConfig(properties).count > 1)
+    throw new CommandError(
+      'broker.processes is only for samsa start. A local cluster gets more brokers with --brokers',
+    )
+}
+
 /** Writes `key=value` into the files of all nodes, if the result is valid for all of them. */
 export function applyOverrides(cluster: LocalCluster, overrides: readonly string[]): void {
   const changes = new Map(overrides.map((text) => keyAndValue('--override', text)))
@@ -178,6 +187,7 @@ export function applyOverrides(cluster: LocalCluster, overrides: readonly string
         `${key} cannot be set for all nodes by ${source}: change it in the server.properties of a node`,
       )
   }
+  for (const properties of Object.values(sources)) requireOneProcess(properties)
   const [unknown] = unknownKeys(changes)
   if (unknown !== undefined)
     throw new CommandError(`Unknown configuration ${unknown.name}${unknown.hint}`)

@@ -1,30 +1,40 @@
 import { fork } from 'node:child_process'
 import type { ChildProcess } from 'node:child_process'
 import { closeSync, copyFileSync, openSync, readFileSync, statSync, truncateSync } from 'node:fs'
-import { resolve } from 'node:path'
 import { requestStop } from '@samsa/node-runtime'
 import { OWNER_ONLY } from '@samsa/platform/setup'
 import { exponentialDelayMs, messageOf } from '@samsa/stdx'
-import { hasData } from './local-cluster.ts'
-import type { LocalCluster, LocalNode } from './local-cluster.ts'
 import type { ProcessState } from './supervisor-state.ts'
+
+export interface SupervisedNode {
+  readonly id: number
+  /** Controllers stop last, and half of them must start. */
+  readonly role: 'broker' | 'controller'
+  readonly name: string
+  /** Without one, its process writes to the standard error of this one. */
+  readonly logFile?: string
+  /** How long it may take to stop. */
+  readonly killAfterMs: number
+  /** Throws if it must not start. */
+  spawn(): ChildProcess
+}
 
 const BACKOFF = { firstMs: 500, largestMs: 30_000 }
 /** A process that has run for this time starts again with the first backoff. */
 const STABLE_MS = 10_000
-const KILL_AFTER_MS = 60_000
+const STANDARD_ERROR = 2
 const MAX_LOG_BYTES = 32 * 1024 * 1024
 
 /**
  * Runs `samsa` with these arguments in its own process group, so that Ctrl-C does not reach it. It
- * can send messages to this process.
+ * can send messages to this process. Without `logFile` it shares the standard error of this one.
  */
 export function forkSamsa(
   args: readonly string[],
-  logFile: string,
-  options: { cwd?: string; env?: NodeJS.ProcessEnv } = {},
+  logFile: string | undefined,
+  options: { cwd?: string; env?: NodeJS.ProcessEnv; execArgv?: string[] } = {},
 ): ChildProcess {
-  const log = openSync(logFile, 'a', OWNER_ONLY)
+  const log = logFile === undefined ? STANDARD_ERROR : openSync(logFile, 'a', OWNER_ONLY)
   try {
     return fork(process.argv[1] ?? '', args, {
       ...options,
@@ -32,7 +42,7 @@ export function forkSamsa(
       stdio: ['ignore', log, log, 'ipc'],
     })
   } finally {
-    closeSync(log)
+    if (logFile !== undefined) closeSync(log)
   }
 }
 
@@ -49,10 +59,9 @@ export function lastError(logFile: string, fromByte: number): string | undefined
   )
 }
 
-/** One node of a local cluster. It is started again whenever it ends, until `stop` is called. */
+/** The process of a node. It is started again whenever it ends, until `stop` is called. */
 export class NodeProcess {
-  readonly node: LocalNode
-  readonly #cluster: LocalCluster
+  readonly node: SupervisedNode
   readonly #changed: (event?: string) => void
   readonly #stopped = Promise.withResolvers<void>()
   #child: ChildProcess | undefined
@@ -64,8 +73,7 @@ export class NodeProcess {
   #lastFailure: string | undefined
 
   /** `changed` is called when `state` has changed, with a sentence if the user should know. */
-  constructor(cluster: LocalCluster, node: LocalNode, changed: (event?: string) => void) {
-    this.#cluster = cluster
+  constructor(node: SupervisedNode, changed: (event?: string) => void) {
     this.node = node
     this.#changed = changed
   }
@@ -93,7 +101,7 @@ export class NodeProcess {
       this.#isStopping = true
       clearTimeout(this.#timer)
       if (this.#child === undefined) this.#stopped.resolve()
-      else this.#timer = setTimeout(() => this.#child?.kill('SIGKILL'), KILL_AFTER_MS)
+      else this.#timer = setTimeout(() => this.#child?.kill('SIGKILL'), this.node.killAfterMs)
       if (this.#child !== undefined) terminate(this.#child)
     }
     await this.#stopped.promise
@@ -102,22 +110,16 @@ export class NodeProcess {
   /** Keeps one older log. The file is copied, because the process keeps it open. */
   rotateLog(): void {
     const { logFile } = this.node
-    if (sizeOf(logFile) < MAX_LOG_BYTES) return
+    if (logFile === undefined || sizeOf(logFile) < MAX_LOG_BYTES) return
     copyFileSync(logFile, `${logFile}.1`)
     truncateSync(logFile)
   }
 
   #spawn(): void {
-    const { name, role, file, folder, logFile } = this.node
-    if (role === 'controller' && !hasData(this.node)) requireMetadata(this.#cluster)
-    const logStart = sizeOf(logFile)
+    const { name, logFile } = this.node
+    const logStart = logFile === undefined ? 0 : sizeOf(logFile)
     const startMs = performance.now()
-    // With the cluster id, a node formats its empty directory by itself.
-    const env = { ...process.env, CLUSTER_ID: this.#cluster.clusterId }
-    const child = forkSamsa(['start', '--supervised', '-c', resolve(file)], logFile, {
-      cwd: folder,
-      env,
-    })
+    const child = this.node.spawn()
     this.#child = child
     child.once('message', () => {
       this.#isReady = true
@@ -128,11 +130,9 @@ export class NodeProcess {
     child.on('error', (error) => this.#changed(`${name}: ${error.message}`))
     child.once('close', (code, signal) => {
       if (performance.now() - startMs > STABLE_MS) this.#failuresInRow = 0
-      this.#ended(
-        code === 0
-          ? undefined
-          : (signal ?? `exit code ${code}: ${lastError(logFile, logStart) ?? `see ${logFile}`}`),
-      )
+      const reason = (): string =>
+        logFile === undefined ? '' : `: ${lastError(logFile, logStart) ?? `see ${logFile}`}`
+      this.#ended(code === 0 ? undefined : (signal ?? `exit code ${code}${reason()}`))
     })
     this.#changed()
   }
@@ -166,15 +166,4 @@ function terminate(child: ChildProcess): void {
     // A process that does not accept requests yet has not opened its data.
     requestStop(child.pid).catch(() => child.kill())
   }
-}
-
-/**
- * A single controller without its data would begin an empty cluster, and the brokers would set all
- * their partitions aside.
- */
-function requireMetadata(cluster: LocalCluster): void {
-  if (cluster.controllers().some(hasData)) return
-  throw new Error(
-    `No controller has its data. Stop the cluster, and restore the metadata from the brokers: ${cluster.command('recover')}`,
-  )
 }

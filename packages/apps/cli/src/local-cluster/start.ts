@@ -1,16 +1,17 @@
 import { once } from 'node:events'
 import { existsSync } from 'node:fs'
-import { join } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
+import { join, resolve as absolute } from 'node:path'
 import { parsePort, readProperties, SINGLE_NODE_DATA } from '@samsa/platform/setup'
 import { counted } from '@samsa/stdx'
 import { CommandError, stopInOwnTime, untilInterrupted } from '@samsa/terminal'
 import type { Terminal } from '@samsa/terminal'
 import { pageOf } from '../start/start-page.ts'
-import { applyOverrides, createCluster } from './creation.ts'
-import { DEFAULT_FOLDER, LocalCluster, listPorts } from './local-cluster.ts'
+import { applyOverrides, createCluster, requireOneProcess } from './creation.ts'
+import { DEFAULT_FOLDER, hasData, LocalCluster, listPorts } from './local-cluster.ts'
+import type { LocalNode } from './local-cluster.ts'
 import { forkSamsa, lastError, sizeOf } from './node-process.ts'
-import { lockCluster, supervisorState } from './supervisor-state.ts'
+import type { SupervisedNode } from './node-process.ts'
+import { acquireLock, supervisorState } from './supervisor-state.ts'
 import { Supervisor } from './supervisor.ts'
 
 export interface ClusterStartOptions {
@@ -27,7 +28,7 @@ export interface ClusterStartOptions {
 
 /** The message of a detached supervisor after its lines of progress. */
 const READY = 'ready'
-const LOCK_ATTEMPTS = 5
+const KILL_AFTER_MS = 60_000
 
 /** `samsa cluster start`: runs the cluster in the folder, and creates it first if there is none. */
 export async function startCluster(
@@ -95,10 +96,7 @@ function alreadyRunning(cluster: LocalCluster): CommandError {
 
 async function supervise(terminal: Terminal, cluster: LocalCluster): Promise<void> {
   stopInOwnTime()
-  // Other commands take the lock for a moment to see whether it is free.
-  let lock = lockCluster(cluster)
-  for (let attempt = 1; lock === undefined && attempt < LOCK_ATTEMPTS; attempt++)
-    lock = await sleep(50).then(() => lockCluster(cluster))
+  const lock = await acquireLock(cluster)
   if (lock === undefined) throw alreadyRunning(cluster)
   // The terminal may be closed before the nodes have stopped.
   process.stderr.on('error', () => {})
@@ -111,7 +109,8 @@ async function supervise(terminal: Terminal, cluster: LocalCluster): Promise<voi
     terminal.err(line)
     sendToParent(line)
   }
-  const supervisor = new Supervisor(cluster, say)
+  const nodes = (): SupervisedNode[] => cluster.nodes().map((node) => supervised(cluster, node))
+  const supervisor = new Supervisor({ folder: cluster.folder, nodes }, say)
   say(
     `Starting ${counted(cluster.brokers().length, 'broker')} and ${counted(cluster.controllers().length, 'controller')}`,
   )
@@ -128,6 +127,32 @@ async function supervise(terminal: Terminal, cluster: LocalCluster): Promise<voi
     lock.release()
   }
   say('The cluster has stopped')
+}
+
+function supervised(cluster: LocalCluster, node: LocalNode): SupervisedNode {
+  return {
+    ...node,
+    killAfterMs: KILL_AFTER_MS,
+    spawn() {
+      if (node.role === 'controller' && !hasData(node)) requireMetadata(cluster)
+      requireOneProcess(readProperties(node.file))
+      // With the cluster id, a node formats its empty directory by itself.
+      const env = { ...process.env, CLUSTER_ID: cluster.clusterId }
+      const args = ['start', '--supervised', '-c', absolute(node.file)]
+      return forkSamsa(args, node.logFile, { cwd: node.folder, env })
+    },
+  }
+}
+
+/**
+ * A single controller without its data would begin an empty cluster, and the brokers would set all
+ * their partitions aside.
+ */
+function requireMetadata(cluster: LocalCluster): void {
+  if (cluster.controllers().some(hasData)) return
+  throw new Error(
+    `No controller has its data. Stop the cluster, and restore the metadata from the brokers: ${cluster.command('recover')}`,
+  )
 }
 
 /**

@@ -24,23 +24,35 @@ export interface ProcessState {
   readonly lastFailure: string | undefined
 }
 
+/** A local cluster, or the brokers of a machine. */
+type Supervised = Pick<LocalCluster, 'folder'>
+
 const POLL_MS = 50
+const LOCK_ATTEMPTS = 5
 const PATIENCE_MS = 600_000
 
-export function stateFile({ folder }: LocalCluster): string {
+export function stateFile({ folder }: Supervised): string {
   return join(folder, 'supervisor.json')
 }
 
 /** The lock that a supervisor holds while it runs; undefined if it is taken. */
-export function lockCluster({ folder }: LocalCluster): Lock | undefined {
+function lockCluster({ folder }: Supervised): Lock | undefined {
   return createNodeWorld().disk.lock(join(folder, '.lock'))
+}
+
+/** Takes that lock for a new supervisor. Other commands hold it for a moment to test it. */
+export async function acquireLock(cluster: Supervised): Promise<Lock | undefined> {
+  let lock = lockCluster(cluster)
+  for (let attempt = 1; lock === undefined && attempt < LOCK_ATTEMPTS; attempt++)
+    lock = await sleep(POLL_MS).then(() => lockCluster(cluster))
+  return lock
 }
 
 /**
  * Undefined if no supervisor is running. The lock decides, because the process ids in an old file
  * may belong to other programs by now.
  */
-export function supervisorState(cluster: LocalCluster): SupervisorState | undefined {
+export function supervisorState(cluster: Supervised): SupervisorState | undefined {
   if (!existsSync(stateFile(cluster))) return undefined
   const lock = lockCluster(cluster)
   lock?.release()
@@ -65,14 +77,24 @@ export function processFindings(cluster: LocalCluster): Finding[] {
         `Start it: ${cluster.command('start')}`,
       ),
     ]
-  return cluster.nodes().flatMap(({ id, name, logFile }) => {
-    const found = state.nodes.find((node) => node.id === id)
-    if (found?.lastFailure === undefined) return []
-    const problem = `The process of ${name} has failed ${counted(found.failures, 'time')}, last with ${found.lastFailure}`
-    return found.isReady
-      ? note(problem, `It is running again. Its log is ${logFile}`)
-      : warning(problem, `The supervisor keeps starting it. Its log is ${logFile}`)
-  })
+  return cluster
+    .nodes()
+    .flatMap(({ id, name, logFile }) => failureFindings(state, id, name, `Its log is ${logFile}`))
+}
+
+/** The failures of one node's process. `whereLogged` is a sentence about its log. */
+export function failureFindings(
+  { nodes }: SupervisorState,
+  id: number,
+  name: string,
+  whereLogged: string,
+): Finding[] {
+  const found = nodes.find((node) => node.id === id)
+  if (found?.lastFailure === undefined) return []
+  const problem = `The process of ${name} has failed ${counted(found.failures, 'time')}, last with ${found.lastFailure}`
+  return found.isReady
+    ? [note(problem, `It is running again. ${whereLogged}`)]
+    : [warning(problem, `The supervisor keeps starting it. ${whereLogged}`)]
 }
 
 /** Stops a node cleanly, and waits until the supervisor has started it again. */
@@ -124,7 +146,7 @@ export async function removeProcess(
 }
 
 /** Returns false if it was not running. */
-export async function stopSupervisor(cluster: LocalCluster): Promise<boolean> {
+export async function stopSupervisor(cluster: Supervised): Promise<boolean> {
   const state = supervisorState(cluster)
   if (state === undefined) return false
   await requestStop(state.pid)

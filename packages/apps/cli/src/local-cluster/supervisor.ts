@@ -1,28 +1,33 @@
 import { replaceFile } from '@samsa/platform/setup'
 import { messageOf } from '@samsa/stdx'
 import { CommandError } from '@samsa/terminal'
-import type { LocalCluster } from './local-cluster.ts'
 import { NodeProcess } from './node-process.ts'
+import type { SupervisedNode } from './node-process.ts'
 import { stateFile } from './supervisor-state.ts'
 import type { SupervisorState } from './supervisor-state.ts'
+
+/** The nodes of a local cluster, or the brokers of a machine. */
+export interface NodeGroup {
+  /** The folder for the state of the supervisor. */
+  readonly folder: string
+  /** The nodes that should run now. */
+  nodes(): readonly SupervisedNode[]
+}
 
 const SCAN_MS = 500
 const REMIND_MS = 15_000
 
-/**
- * Keeps one process running for each node in the folder of a cluster, also for nodes that are added
- * later.
- */
+/** Keeps one process running for each node of a group, also for nodes that are added later. */
 export class Supervisor {
-  readonly #cluster: LocalCluster
+  readonly #group: NodeGroup
   readonly #say: (event: string) => void
   readonly #processes = new Map<number, NodeProcess>()
   readonly #ready = Promise.withResolvers<void>()
   #scans: NodeJS.Timeout | undefined
   #lastProblem: string | undefined
 
-  constructor(cluster: LocalCluster, say: (event: string) => void) {
-    this.#cluster = cluster
+  constructor(group: NodeGroup, say: (event: string) => void) {
+    this.#group = group
     this.#say = say
   }
 
@@ -45,13 +50,10 @@ export class Supervisor {
   }
 
   #scan(): void {
-    const nodes = this.#cluster.nodes()
+    const nodes = this.#group.nodes()
     const added = nodes.filter(({ id }) => !this.#processes.has(id))
     for (const node of added)
-      this.#processes.set(
-        node.id,
-        new NodeProcess(this.#cluster, node, (event) => this.#changed(event)),
-      )
+      this.#processes.set(node.id, new NodeProcess(node, (event) => this.#changed(event)))
     for (const { id } of added.toReversed()) this.#processes.get(id)?.start()
     for (const [id, child] of this.#processes) {
       if (nodes.some((node) => node.id === id)) child.rotateLog()
@@ -62,7 +64,7 @@ export class Supervisor {
   #changed(event?: string): void {
     const nodes = Array.from(this.#processes.values(), ({ state }) => state)
     const state: SupervisorState = { pid: process.pid, nodes }
-    this.#surviving(() => replaceFile(stateFile(this.#cluster), `${JSON.stringify(state)}\n`))
+    this.#surviving(() => replaceFile(stateFile(this.#group), `${JSON.stringify(state)}\n`))
     if (event !== undefined) this.#say(event)
     const fatal = this.#failed('controller', 0.5) ?? this.#failed('broker', 1)
     if (fatal !== undefined)
@@ -83,7 +85,8 @@ export class Supervisor {
 
   #reportStarting(): void {
     for (const { node, state } of this.#processes.values())
-      if (!state.isReady) this.#say(`${node.name} is still starting: see ${node.logFile}`)
+      if (!state.isReady)
+        this.#say(`${node.name} is still starting: see ${node.logFile ?? 'its log'}`)
   }
 
   #withRole(role: string): NodeProcess[] {

@@ -36,7 +36,7 @@ export function start(root: Command, terminal: Terminal, exit: (code: number) =>
     .addOption(new Option('--supervised').hideHelp())
     .addHelpText(
       'after',
-      "\nThe environment can also set every key: SAMSA_LOG_DIRS or, as in Kafka's container image, KAFKA_LOG_DIRS sets log.dirs. CLUSTER_ID is the id of a new cluster.",
+      "\nThe environment can also set every key: SAMSA_LOG_DIRS or, as in Kafka's container image, KAFKA_LOG_DIRS sets log.dirs. CLUSTER_ID is the id of a new cluster.\nWith broker.processes=N in a server.properties, it runs N brokers of a cluster on this machine.",
     )
     .action(
       async (options: {

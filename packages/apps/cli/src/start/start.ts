@@ -1,4 +1,5 @@
 import { resolve } from 'node:path'
+import { processesConfig } from '@samsa/config'
 import type { BrokerConfig, LoadedConfig } from '@samsa/config'
 import { createLogging, honorThreadHeapLimits, limitYoungGeneration } from '@samsa/node-runtime'
 import { planServices, runNode } from '@samsa/platform/node'
@@ -20,6 +21,7 @@ import type { Logger, LoggerLevels } from '@samsa/ports'
 import { messageOf } from '@samsa/stdx'
 import { CommandError, stopInOwnTime, untilInterrupted } from '@samsa/terminal'
 import type { Terminal } from '@samsa/terminal'
+import { strandedData } from '../machine/broker-directories.ts'
 import { applyLogLevels, hasLogLevels, variablesWithoutEffect } from './container-variables.ts'
 import { startPage, terminalText } from './start-page.ts'
 
@@ -33,6 +35,8 @@ export interface StartOptions extends PlanOptions {
    * stops when it ends.
    */
   readonly supervised?: boolean
+  /** The command is `kafka-server-start`, which runs one node. */
+  readonly isKafkaTool?: boolean
 }
 
 /** Runs a node until SIGTERM or Ctrl-C. Returns the exit code. */
@@ -49,10 +53,16 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
       `The configuration is invalid:\n${loaded.problems.map((problem) => `  ${problem}`).join('\n')}`,
     )
   }
+  const isOneOfSeveral = processesConfig(config.properties).count > 1
+  if (options.supervised !== true) {
+    const [stranded] = strandedData(config)
+    if (stranded !== undefined) throw new CommandError(`${stranded.problem}\n  ${stranded.advice}`)
+    if (isOneOfSeveral) return await startBrokers(terminal, config, loaded.isDefaultNode, options)
+  }
   const { env } = process
   // With a log format or log levels in the environment, the terminal shows Kafka's log lines.
-  const isTerminal =
-    process.stdout.isTTY && env['SAMSA_LOG_FORMAT'] === undefined && !hasLogLevels(env)
+  const wantsLog = isOneOfSeveral || env['SAMSA_LOG_FORMAT'] !== undefined || hasLogLevels(env)
+  const isTerminal = process.stdout.isTTY && !wantsLog
   const logging = openLogging(terminal, isTerminal, loaded, options)
   const logger = logging.logger('samsa')
   const nodeFile = loaded.isDefaultNode ? undefined : options.config
@@ -120,6 +130,30 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
   return fatal === undefined ? 0 : 1
 }
 
+/** Runs the brokers of `broker.processes`. Returns the exit code. */
+async function startBrokers(
+  terminal: Terminal,
+  config: BrokerConfig,
+  isDefaultNode: boolean,
+  options: StartOptions,
+): Promise<number> {
+  const file = options.config ?? defaultFile()
+  if (file === undefined || isDefaultNode)
+    throw new CommandError(
+      'broker.processes needs a whole server.properties: see docs/operate/machines.md. samsa cluster start needs none',
+    )
+  if (options.isKafkaTool === true)
+    throw new CommandError(`broker.processes needs another command: samsa start -c ${file}`)
+  const serviceArgs = [
+    ...(options.with ?? []).map((names) => `--with=${names}`),
+    ...(options.without ?? []).map((names) => `--without=${names}`),
+    ...(options.demo === true ? ['--demo'] : []),
+  ]
+  const { runBrokers } = await import('../machine/run-brokers.ts')
+  await runBrokers(terminal, config, { file, override: options.override, serviceArgs })
+  return 0
+}
+
 /** Lets `samsa stop` and `samsa doctor` find this process. */
 function announce(
   { logDirs }: BrokerConfig,
@@ -146,8 +180,11 @@ function openLogging(
   options: StartOptions,
 ): LoggerLevels {
   const { env } = process
+  // The brokers of a machine share one log.
+  const isShared = processesConfig(loaded.properties).count > 1
+  const fields = isShared ? { process: loaded.config?.nodeId } : undefined
   const logging = createLogging(
-    isTerminal ? { sink: (line) => terminal.err(terminalText(line)) } : {},
+    isTerminal ? { sink: (line) => terminal.err(terminalText(line)) } : { fields },
   )
   const logger = logging.logger('samsa')
   for (const warning of [

@@ -7,12 +7,13 @@ import { CommandError } from '@samsa/terminal'
 import type { Terminal } from '@samsa/terminal'
 import { DEFAULT_FOLDER, LocalCluster } from '../local-cluster/local-cluster.ts'
 import { stopSupervisor } from '../local-cluster/supervisor-state.ts'
+import { supervisorFolder } from '../machine/broker-directories.ts'
 
 const POLL_MS = 50
 const PATIENCE_MS = 600_000
 
 /**
- * `samsa stop`: stops the node whose data the configuration names, or else the local cluster of
+ * `samsa stop`: stops the nodes whose data the configuration names, or else the local cluster of
  * this folder, and waits for its end.
  */
 export async function stop(
@@ -25,6 +26,8 @@ export async function stop(
   )
   if (config === undefined)
     throw new CommandError(`The configuration is invalid: ${problems.join('; ')}`)
+  if (await stopSupervisor({ folder: supervisorFolder(config) }))
+    return await terminal.out('The brokers have stopped.\n')
   const locks = config.logDirs
     .map((directory) => join(directory, '.lock'))
     .filter((path) => existsSync(path))

@@ -6,6 +6,7 @@ import {
   startNode,
 } from '@samsa/broker'
 import type { AppendSpan, Node } from '@samsa/broker'
+import { processesConfig } from '@samsa/config'
 import type { BrokerConfig, ProviderAccess } from '@samsa/config'
 import {
   createNodeHeap,
@@ -80,7 +81,8 @@ export async function runNode(setup: NodeSetup): Promise<RunningNode> {
   const taskAssignors = await loadTaskAssignors(config, logging.logger('samsa'))
 
   await using starting = new AsyncDisposableStack()
-  const world = { ...createNodeWorld(), heap: createNodeHeap() }
+  const heap = createNodeHeap(processesConfig(config.properties).count)
+  const world = { ...createNodeWorld(), heap }
   starting.defer(() => world.close())
   const registry = processRegistry(world.clock.monotonicMs())
   const failed = Promise.withResolvers<Error>()

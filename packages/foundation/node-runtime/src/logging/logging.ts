@@ -1,6 +1,6 @@
 import { writeSync } from 'node:fs'
 
-import type { LoggerLevels, LogLevel } from '@samsa/ports'
+import type { LogFields, LoggerLevels, LogLevel } from '@samsa/ports'
 
 import { systemCode } from '../disk/disk-error.ts'
 import { jsonLine, textLine } from './log-line.ts'
@@ -17,6 +17,8 @@ export interface LoggingOptions {
    * standard output.
    */
   readonly descriptor?: number
+  /** Fields for each line on the file descriptor, if several processes write to it. */
+  readonly fields?: LogFields | undefined
   /** Receives the lines instead of the file descriptor. */
   readonly sink?: (line: LogLine) => void
 }
@@ -24,7 +26,10 @@ export interface LoggingOptions {
 /** Creates the loggers of the process. They write synchronously, so that a crash loses no lines. */
 export function createLogging(options: LoggingOptions = {}): LoggerLevels {
   const format = options.format ?? (process.env['SAMSA_LOG_FORMAT'] === 'json' ? 'json' : 'text')
-  const write = format === 'json' ? jsonLine : textLine
+  const { fields } = options
+  const formatLine = format === 'json' ? jsonLine : textLine
+  const write = (line: LogLine): string =>
+    formatLine(fields === undefined ? line : { ...line, fields: { ...line.fields, ...fields } })
   const descriptor = options.descriptor ?? 2
   const sink =
     options.sink ?? ((line: LogLine): void => writeFully(descriptor, Buffer.from(write(line))))

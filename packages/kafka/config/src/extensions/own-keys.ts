@@ -15,6 +15,15 @@ export const ownKeys: ReadonlyMap<string, string> = new Map([
     'The machine of this broker, if its advertised hosts do not show that. Replicas of a partition are spread over racks, and then over machines (docs/operate/cluster.md).',
   ],
   [
+    'broker.processes',
+    'The number of brokers that samsa start runs with this configuration, each in its own process (docs/operate/machines.md). The default is 1.',
+  ],
+  [
+    'broker.processes.id.step',
+    'What each further broker adds to the node id of the one before it. The default is 1000.',
+  ],
+  ['broker.processes.port.step', 'The same for each of its ports. The default is 10.'],
+  [
     'fast.failover.delay.ms',
     'How long a node must refuse connections before it is replaced without waiting for a timeout (docs/operate/cluster.md). The default is 1300.',
   ],

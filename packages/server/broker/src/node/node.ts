@@ -2,6 +2,7 @@ import type { ReservedResource } from '@samsa/auth'
 import {
   DynamicBrokerConfig,
   failoverConfig,
+  processesConfig,
   schemaValidationConfig,
   scrubConfig,
 } from '@samsa/config'
@@ -167,6 +168,7 @@ class RunningNode implements Node {
       ...schemaValidationConfig(config.properties).problems,
       ...scrubConfig(config.properties).problems,
       ...failoverConfig(config.properties).problems,
+      ...processesConfig(config.properties).problems,
     ]
     if (problem !== undefined) throw new NodeStartError(problem)
     const limits = readHttpLimits(

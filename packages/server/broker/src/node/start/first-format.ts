@@ -1,3 +1,4 @@
+import { BROKERS_FOLDER } from '@samsa/config'
 import type { BrokerConfig } from '@samsa/config'
 import { completeFormatting, formatDurably, randomUuid } from '@samsa/metadata'
 import type { Disk, Logger, World } from '@samsa/ports'
@@ -7,13 +8,14 @@ import { isOnlyController } from './node-checks.ts'
 import { NodeStartError } from '../../base/node-start-error.ts'
 import { makeDurableDirectory } from '../../base/durable-directory.ts'
 
+/** Files that do not belong to the node, and that a formatting leaves alone. */
+const KEPT: ReadonlySet<string> = new Set(['lost+found', '.lock', BROKERS_FOLDER])
 /**
  * Files that an unformatted directory may contain, including those of an interrupted formatting
  * that had not written `meta.properties` yet.
  */
 const IGNORED: ReadonlySet<string> = new Set([
-  'lost+found',
-  '.lock',
+  ...KEPT,
   '.formatting.tmp',
   'meta.properties.tmp',
   'bootstrap.checkpoint',
@@ -33,8 +35,7 @@ function isUntouched(disk: Disk, path: string): boolean {
 }
 
 function removeRemains(disk: Disk, path: string): void {
-  for (const name of disk.list(path))
-    if (name !== 'lost+found' && name !== '.lock') disk.removeTree(`${path}/${name}`)
+  for (const name of disk.list(path)) if (!KEPT.has(name)) disk.removeTree(`${path}/${name}`)
   disk.syncDirectory(path)
 }
 

@@ -146,7 +146,9 @@ async function changeCount({ shell }: Scene): Promise<void> {
 
 async function checkPlacement({ log, bootstrapServers }: Scene): Promise<void> {
   await using kafka = new Kafka({ bootstrapServers })
-  const topics = await kafka.admin().describeAllTopics()
+  const admin = kafka.admin()
+  const listings = await admin.listTopics({ includeInternal: true })
+  const topics = await admin.describeTopics(listings.map(({ name }) => name))
   const partitions = [...topics.values()].flatMap((topic) => {
     if (topic instanceof Error) throw topic
     return topic.partitions

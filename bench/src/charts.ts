@@ -1,4 +1,4 @@
-// node bench/src/charts.ts: draws bench/charts/*.svg from the tables of bench/results.md.
+// Draws bench/charts/*.svg from the tables of bench/results.md, also when it is run by itself.
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 
 interface Bar {
@@ -12,6 +12,8 @@ interface Chart {
   readonly title: string
   readonly bars: readonly Bar[]
 }
+
+export const RESULTS_PAGE = new URL('../results.md', import.meta.url)
 
 const WIDTH = 760
 const ROW_HEIGHT = 20
@@ -97,7 +99,7 @@ function escapeXml(text: string): string {
 
 /** The SVG of each chart, by its file. */
 export function drawCharts(): Map<URL, string> {
-  const page = readFileSync(new URL('../results.md', import.meta.url), 'utf8')
+  const page = readFileSync(RESULTS_PAGE, 'utf8')
   return new Map(
     parseCharts(page).map((chart) => {
       const name = chart.subject.toLowerCase().replaceAll(' ', '-')
@@ -106,7 +108,9 @@ export function drawCharts(): Map<URL, string> {
   )
 }
 
-if (import.meta.main) {
+export function writeCharts(): void {
   mkdirSync(new URL('../charts', import.meta.url), { recursive: true })
   for (const [file, svg] of drawCharts()) writeFileSync(file, svg)
 }
+
+if (import.meta.main) writeCharts()

@@ -1,13 +1,17 @@
 // Groups and transactions: how fast they form, commit and load.
 import { partitionForId } from '@samsa/coordinator'
 import { kafkaJars } from '../../tests/harness/artifacts.ts'
-import { mustRun, sleep } from '../../tests/harness/children.ts'
+import { run, sleep } from '../../tests/harness/children.ts'
 import { batch } from '../../tests/harness/wire/batch.ts'
 import type { Body } from '../../tests/harness/wire/exchange.ts'
 import { Peer } from './peer.ts'
 import type { Row } from './row.ts'
 import { INITIAL_DELAY_MS, OFFSETS_PARTITIONS } from './session.ts'
 import type { Measures, Session } from './session.ts'
+import { ALL_CORES } from './tuning.ts'
+
+/** It has six partitions. */
+export const TRANSACTIONS_TOPIC = 't-transactions'
 
 const timed = async (action: () => Promise<void>): Promise<number> => {
   const began = performance.now()
@@ -99,7 +103,7 @@ const consumerGroups: Row = {
     const partitions = 100
     await session.createTopic('t-members', partitions)
     await awaitCoordinator(session, 'g848')
-    const run = async (mode: string, times: number): Promise<Measures> =>
+    const generate = async (mode: string, times: number): Promise<Measures> =>
       await generated(session, 'consumerGroups', [
         mode,
         session.node.port,
@@ -108,9 +112,9 @@ const consumerGroups: Row = {
         50,
         times,
       ])
-    await run('one', quick ? 9 : 31)
-    const one = await run('one', quick ? 9 : 31)
-    const beats = await session.measured(async () => await run('beat', quick ? 3 : 8))
+    await generate('one', quick ? 9 : 31)
+    const one = await generate('one', quick ? 9 : 31)
+    const beats = await session.measured(async () => await generate('beat', quick ? 3 : 8))
     return {
       'consumer group of 50 forms ms': figure(one, 'formMs'),
       'consumer group of 50 gains one ms': figure(one, 'gainMs'),
@@ -217,7 +221,7 @@ const measureTransactions = async (
             records: [{ value: 'x'.repeat(100) }],
           })
           const topicData = [
-            { name: 't-transactions', partitionData: [{ index: index % 6, records }] },
+            { name: TRANSACTIONS_TOPIC, partitionData: [{ index: index % 6, records }] },
           ]
           const produced = await peer.ask('Produce', 12, {
             transactionalId,
@@ -253,41 +257,95 @@ const measureTransactions = async (
   return { perSecond: count / measured.seconds, cpuMs: (measured.cpuSeconds * 1000) / count }
 }
 
+/** So many transactions of one record by one producer, and so many by each of ten. */
+export async function singleRecordTransactions(
+  session: Session,
+  ofOne: number,
+  ofTen: number,
+): Promise<Measures> {
+  const one = await measureTransactions(session, 1, ofOne)
+  const ten = await measureTransactions(session, 10, ofTen)
+  return {
+    'transactions /s, one producer': one.perSecond,
+    'transactions /s, ten producers': ten.perSecond,
+    'transactions CPU ms each': ten.cpuMs,
+  }
+}
+
+/** Transactions of prepared batches that each stay open for `durationMs`. */
+export async function timedTransactions(
+  session: Session,
+  durationMs: number,
+  forSeconds: number,
+): Promise<Measures> {
+  const args = [
+    session.node.port,
+    `bench-${durationMs}`,
+    TRANSACTIONS_TOPIC,
+    6,
+    durationMs,
+    forSeconds,
+  ]
+  const measured = await session.measured(() => generated(session, 'transactions', args))
+  const [seconds, records] = [
+    figure(measured.result, 'seconds'),
+    figure(measured.result, 'records'),
+  ]
+  const label = `transactions of ${durationMs} ms`
+  return {
+    [`${label} /s`]: figure(measured.result, 'transactions') / seconds,
+    [`${label} records/s`]: records / seconds,
+    [`${label} CPU µs a record`]: (measured.cpuSeconds * 1e6) / records,
+    [`${label} broker's core`]: measured.cpuSeconds / measured.seconds,
+  }
+}
+
+/** Java's ProducerPerformance. The first half of the records warms up its JVM. */
+export async function transactionsOfJava(
+  session: Session,
+  topic: string,
+  durationMs: number,
+  count: number,
+): Promise<Measures> {
+  const command = [
+    ...['-c', session.options.pinned ? '1' : ALL_CORES],
+    ...['java', '-cp', `${await kafkaJars()}/*`, 'org.apache.kafka.tools.ProducerPerformance'],
+    ...['--topic', topic, '--record-size', '100', '--throughput', '-1'],
+    ...['--num-records', String(count), '--warmup-records', String(count / 2)],
+    ...['--transactional-id', `perf-${durationMs}`, '--transaction-duration-ms', `${durationMs}`],
+    ...['--producer-props', `bootstrap.servers=${session.node.bootstrap}`],
+    ...['linger.ms=0', 'transaction.timeout.ms=60000'],
+  ]
+  const attempt = () => session.measured(() => run('taskset', command, { timeoutMs: 240_000 }))
+  let measured = await attempt()
+  // On any broker, Java's producer may commit before it has sent the only record of a transaction.
+  for (let left = 3; left > 0 && measured.result.stderr.includes('InvalidTxnState'); left--)
+    measured = await attempt()
+  if (measured.result.code !== 0)
+    throw new Error(`ProducerPerformance: ${measured.result.stderr.slice(-2000)}`)
+  const found = /([\d.]+) records\/sec \([^)]*\), ([\d.]+) ms avg latency[^\n]*\n*$/.exec(
+    measured.result.stdout.trimEnd(),
+  )
+  if (found === null) throw new Error(`ProducerPerformance: ${measured.result.stdout.slice(-500)}`)
+  const label = `Java's transactions of ${durationMs} ms`
+  return {
+    [`${label} records/s`]: Number(found[1]),
+    [`${label} broker's core`]: measured.cpuSeconds / measured.seconds,
+  }
+}
+
 const transactions: Row = {
   name: 'transactions',
   title: 'transactions of one record; records per second in transactions of 1, 10 and 100 ms',
   async run(session) {
     const { quick } = session.options
-    await session.createTopic('t-transactions', 6)
+    await session.createTopic(TRANSACTIONS_TOPIC, 6)
     await measureTransactions(session, 1, 200)
-    const one = await measureTransactions(session, 1, quick ? 500 : 2000)
-    const ten = await measureTransactions(session, 10, quick ? 200 : 1000)
-    const result: Measures = {
-      'transactions /s, one producer': one.perSecond,
-      'transactions /s, ten producers': ten.perSecond,
-      'transactions CPU ms each': ten.cpuMs,
-    }
-    const run = async (durationMs: number, seconds: number): Promise<Measures> =>
-      await generated(session, 'transactions', [
-        session.node.port,
-        `bench-${durationMs}`,
-        't-transactions',
-        6,
-        durationMs,
-        seconds,
-      ])
+    const result = await singleRecordTransactions(session, quick ? 500 : 2000, quick ? 200 : 1000)
     await session.touchMemory()
-    await run(10, quick ? 3 : 8)
-    for (const durationMs of [1, 10, 100]) {
-      const measured = await session.measured(async () => await run(durationMs, quick ? 3 : 8))
-      const seconds = figure(measured.result, 'seconds')
-      const label = `transactions of ${durationMs} ms`
-      result[`${label} /s`] = figure(measured.result, 'transactions') / seconds
-      result[`${label} records/s`] = figure(measured.result, 'records') / seconds
-      result[`${label} CPU µs a record`] =
-        (measured.cpuSeconds * 1e6) / figure(measured.result, 'records')
-      result[`${label} broker's core`] = measured.cpuSeconds / measured.seconds
-    }
+    await timedTransactions(session, 10, quick ? 3 : 8)
+    for (const durationMs of [1, 10, 100])
+      Object.assign(result, await timedTransactions(session, durationMs, quick ? 3 : 8))
     return result
   },
 }
@@ -296,53 +354,12 @@ const javaTransactions: Row = {
   name: 'java-transactions',
   title: 'records per second in transactions of 1, 10 and 100 ms by the Java producer',
   async run(session) {
-    await session.createTopic('t-java-transactions', 6)
-    const jars = await kafkaJars()
+    const topic = 't-java-transactions'
+    await session.createTopic(topic, 6)
+    const count = session.options.quick ? 400_000 : 1_500_000
     const result: Measures = {}
-    for (const durationMs of [1, 10, 100]) {
-      const settings = [
-        `bootstrap.servers=${session.node.bootstrap}`,
-        'linger.ms=0',
-        'transaction.timeout.ms=60000',
-      ]
-      const count = session.options.quick ? 400_000 : 1_500_000
-      const measured = await session.measured(
-        async () =>
-          await mustRun(
-            'taskset',
-            [
-              ...[
-                '-c',
-                session.options.pinned ? '1' : '0,1',
-                'java',
-                '-cp',
-                `${jars}/*`,
-                'org.apache.kafka.tools.ProducerPerformance',
-              ],
-              ...['--topic', 't-java-transactions', '--record-size', '100', '--throughput', '-1'],
-              // The first part is for the JVM to become warm, and does not count.
-              ...['--num-records', String(count), '--warmup-records', String(count / 2)],
-              ...[
-                '--transactional-id',
-                `perf-${durationMs}`,
-                '--transaction-duration-ms',
-                String(durationMs),
-                '--producer-props',
-                ...settings,
-              ],
-            ],
-            { timeoutMs: 240_000 },
-          ),
-      )
-      const found = /([\d.]+) records\/sec \([^)]*\), ([\d.]+) ms avg latency[^\n]*\n*$/.exec(
-        measured.result.stdout.trimEnd(),
-      )
-      if (found === null)
-        throw new Error(`ProducerPerformance: ${measured.result.stdout.slice(-500)}`)
-      const label = `Java's transactions of ${durationMs} ms`
-      result[`${label} records/s`] = Number(found[1])
-      result[`${label} broker's core`] = measured.cpuSeconds / measured.seconds
-    }
+    for (const durationMs of [1, 10, 100])
+      Object.assign(result, await transactionsOfJava(session, topic, durationMs, count))
     return result
   },
 }

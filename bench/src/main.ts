@@ -1,89 +1,59 @@
-// `npm run bench [--quick [--twice]] [--rows name,…] [--target kafka|samsa|both] [--unpinned]
-// [--json file]`: one workload on both brokers, A B B A, one alive at a time.
-import { writeFileSync } from 'node:fs'
-import { parseArgs } from 'node:util'
-import { mustRun } from '../../tests/harness/children.ts'
-import type { Target } from '../../tests/harness/nodes.ts'
-import { threeNodes } from './cluster/rows.ts'
-import { buildGenerator } from './generator.ts'
-import type { Row, Setup } from './row.ts'
-import { oneNode } from './rows.ts'
-import { securedNode } from './security/rows.ts'
-import type { Measures, Session } from './session.ts'
-import { table } from './table.ts'
+// npm run bench                          runs every benchmark, and draws the charts
+// npm run bench -- --list                lists them
+// npm run bench -- NAME [ARGUMENTS]      runs one
+// npm run bench -- --rows … | --quick    short for `npm run bench -- brokers …`
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { repositoryDir } from '../../tests/harness/artifacts.ts'
+import { listBenchmarks } from './benchmarks.ts'
+import type { Benchmark } from './benchmarks.ts'
+import { writeCharts } from './charts.ts'
 
-const { values } = parseArgs({
-  options: {
-    quick: { type: 'boolean', default: false },
-    twice: { type: 'boolean', default: false },
-    rows: { type: 'string', default: '' },
-    target: { type: 'string', default: 'both' },
-    unpinned: { type: 'boolean', default: false },
-    json: { type: 'string' },
-    list: { type: 'boolean', default: false },
-  },
-})
-const setups: readonly Setup[] = [oneNode, threeNodes, securedNode]
-if (values.list) {
-  for (const { name, rows } of setups)
-    console.log([name, ...rows.map((row) => `  ${row.name.padEnd(20)} ${row.title}`)].join('\n'))
-  process.exit(0)
-}
-const wanted = values.rows === '' ? setups.map(({ name }) => name) : values.rows.split(',')
-const wrong = wanted.filter(
-  (name) =>
-    !setups.some((setup) => setup.name === name || setup.rows.some((row) => row.name === name)),
-)
-if (wrong.length > 0 || !['kafka', 'samsa', 'both'].includes(values.target)) {
-  console.error(
-    wrong.length > 0
-      ? `no such row: ${wrong.join(', ')}; --list shows them`
-      : '--target is kafka, samsa or both',
-  )
+const benchmarks = listBenchmarks()
+
+function find(name: string): Benchmark {
+  const benchmark = benchmarks.find((candidate) => candidate.name === name)
+  if (benchmark) return benchmark
+  console.error(`There is no benchmark "${name}". npm run bench -- --list shows them.`)
   process.exit(2)
 }
-const both: Target[] =
-  values.quick && !values.twice ? ['kafka', 'samsa'] : ['kafka', 'samsa', 'samsa', 'kafka']
-const order = values.target === 'both' ? both : both.filter((target) => target === values.target)
 
-const generator = await buildGenerator()
-// Some rows generate their load in this process.
-if (!values.unpinned)
-  await mustRun('taskset', ['-acp', '1', String(process.pid)], { timeoutMs: 5000 })
-const rounds: { target: Target; measures: Measures }[] = []
+/** Returns the exit code. */
+async function run({ file }: Benchmark, args: readonly string[]): Promise<number> {
+  const child = spawn(process.execPath, [file, ...args], { cwd: repositoryDir, stdio: 'inherit' })
+  const stop = (): never => {
+    child.kill()
+    process.exit(130)
+  }
+  process.once('SIGTERM', stop)
+  await once(child, 'exit')
+  process.off('SIGTERM', stop)
+  return child.exitCode ?? 1
+}
 
-async function runRound(target: Target, session: Session, rows: readonly Row[]): Promise<void> {
-  const measures: Measures = {}
-  rounds.push({ target, measures })
-  for (const row of rows) {
-    const began = performance.now()
-    try {
-      Object.assign(measures, await row.run(session))
-    } catch (error) {
-      process.exitCode = 1
-      console.error(
-        `${target} ${row.name}: ${error instanceof Error ? error.message : String(error)}`,
-      )
-      const dead = session.nodes.find((node) => !node.running)
-      if (dead) throw new Error(`${target} died\n${dead.output().slice(-2000)}`, { cause: error })
+/** A benchmark that fails does not stop the others. */
+async function runAll(selected: readonly Benchmark[]): Promise<number> {
+  const failed: string[] = []
+  for (const benchmark of selected) {
+    for (const args of benchmark.runs) {
+      const title = [benchmark.name, ...args].join(' ')
+      console.log(`\n## ${title}\n`)
+      if ((await run(benchmark, args)) !== 0) failed.push(title)
     }
-    console.error(`${target} ${row.name}: ${((performance.now() - began) / 1000).toFixed(1)} s`)
-    // After each row, so that an interrupted run keeps its figures.
-    if (values.json) writeFileSync(values.json, JSON.stringify(rounds, null, 1))
   }
+  writeCharts()
+  if (failed.length > 0) console.error(`These benchmarks failed: ${failed.join(', ')}`)
+  return failed.length > 0 ? 1 : 0
 }
 
-for (const setup of setups) {
-  const isWanted = (row: Row): boolean => wanted.includes(setup.name) || wanted.includes(row.name)
-  if (!setup.rows.some(isWanted)) continue
-  const rows = setup.rows.filter((row) => isWanted(row) || row.isImplied)
-  for (const target of order) {
-    await using session = await setup.open(target, generator, {
-      quick: values.quick,
-      pinned: !values.unpinned,
-    })
-    await runRound(target, session, rows)
+async function dispatch([first, ...rest]: readonly string[]): Promise<number> {
+  if (first === undefined) return await runAll(benchmarks)
+  if (first === '--list') {
+    for (const { name, file } of benchmarks) console.log(`${name.padEnd(22)} ${file}`)
+    console.log('\nEach file begins with its arguments. The groups and rows of brokers are:\n')
   }
+  if (first.startsWith('--')) return await run(find('brokers'), [first, ...rest])
+  return rest.length === 0 ? await runAll([find(first)]) : await run(find(first), rest)
 }
-console.log(table(rounds))
-process.exit()
+
+process.exitCode = await dispatch(process.argv.slice(2))

@@ -14,6 +14,10 @@ export interface Row<On extends Session = Session> {
 /** Rows that run one after the other on the same nodes. */
 export interface Setup<On extends Session = Session> {
   name: string
+  /** The sections of results.md that have its figures. */
+  sections: readonly string[]
+  /** The broker and the generator may use all cores. */
+  isUnpinned?: boolean
   open(target: Target, generator: Generator, options: SessionOptions): Promise<On>
   rows: readonly Row<On>[]
 }

@@ -263,4 +263,9 @@ const rows: readonly Row[] = [
   tenThousandPartitions,
 ]
 
-export const oneNode: Setup = { name: 'node', open: (...args) => Session.open(...args), rows }
+export const oneNode: Setup = {
+  name: 'node',
+  sections: ['Start and memory', 'Throughput', 'CPU', 'Latency', 'Groups', 'Transactions'],
+  open: (...args) => Session.open(...args),
+  rows,
+}

@@ -1,17 +1,19 @@
-// node bench/src/share-groups.ts [--smoke]: share groups on Apache Kafka and on Samsa, in
-// alternating rounds, with our client as the generator.
+// node bench/src/share-groups.ts [--smoke]: share groups on Apache Kafka and on Samsa, in the
+// order A B B A, with our client as the generator. It writes its figures into results.md.
 import { Kafka } from '@samsa/client'
 import type { ShareConsumer, ShareConsumerConfig } from '@samsa/client'
-import { mustRun, sleep } from '../../tests/harness/children.ts'
+import { sleep } from '../../tests/harness/children.ts'
 import { BrokerNode } from '../../tests/harness/nodes.ts'
 import { readUsage } from './process-tree.ts'
+import { publish } from './results.ts'
+import type { Measures } from './session.ts'
+import { table } from './table.ts'
+import type { Round } from './table.ts'
+import { TUNED_SETTINGS, pin, warmUp } from './tuning.ts'
 
 const isSmoke = process.argv.includes('--smoke')
 const BACKLOG = isSmoke ? 60_000 : 3_000_000
-const ROUND_MS = isSmoke ? 300 : 2000
-const ROUNDS = isSmoke ? 1 : 3
-/** The JVM needs these to warm up. */
-const WARM_UP_ROUNDS = { kafka: 12, samsa: isSmoke ? 0 : 2 }
+const ROUND_MS = isSmoke ? 300 : 1500
 const PARTITIONS = 6
 const MEMBERS = 8
 const settings = {
@@ -22,12 +24,20 @@ const settings = {
   'group.share.assignment.interval.ms': '0',
 }
 
-type Figures = Record<string, number>
+const TEN_A_FETCH = { maxPollRecords: 10, shareAcquireMode: 'record_limit' } as const
+/**
+ * For each fetch, Apache Kafka reads the header of every batch within `fetch.max.bytes`, however
+ * few records it delivers. The default is 50 MiB.
+ */
+const TUNED_BACKLOGS = {
+  '500 a fetch, tuned': { fetchMaxBytes: 131_072 },
+  '10 a fetch, tuned': { ...TEN_A_FETCH, fetchMaxBytes: 16_384 },
+}
+const ALL_BACKLOGS = { ...TUNED_BACKLOGS, '500 a fetch': {}, '10 a fetch': TEN_A_FETCH }
 
 class Side {
   readonly node: BrokerNode
   readonly kafka: Kafka
-  readonly rounds: Figures[] = []
   #groups = 0
 
   constructor(node: BrokerNode) {
@@ -51,19 +61,21 @@ class Side {
     }
   }
 
-  async round(): Promise<Figures> {
-    const [large, small, live] = await Promise.all([
-      this.#join('backlog'),
-      this.#join('backlog', { maxPollRecords: 10, shareAcquireMode: 'record_limit' }),
-      this.#join('live'),
-    ])
-    const figures = {
-      ...(await this.#drain('500 a fetch', large)),
-      ...(await this.#drain('10 a fetch', small)),
-      ...(await this.#tail(live)),
+  async round(backlogs: Record<string, ShareConsumerConfig>): Promise<Measures> {
+    const isFirst = this.#groups === 0
+    const groups = new Map<string, ShareConsumer[]>()
+    for (const [name, config] of Object.entries(backlogs))
+      groups.set(name, await this.#join('backlog', config))
+    const live = await this.#join('live')
+    await sleep(isFirst ? 2000 : 600)
+    const measures: Measures = {}
+    for (const [name, members] of groups) {
+      Object.assign(measures, await this.#drain(name, members))
+      await Promise.all(members.map((member) => member.close()))
     }
-    await Promise.all([...large, ...small, ...live].map((member) => member.close()))
-    return figures
+    Object.assign(measures, await this.#tail(live))
+    await Promise.all(live.map((member) => member.close()))
+    return measures
   }
 
   async #join(topic: string, config: ShareConsumerConfig = {}): Promise<ShareConsumer[]> {
@@ -77,15 +89,13 @@ class Side {
       },
     ] as const
     ;(await admin.incrementalAlterConfigs([{ type: 'GROUP', name: groupId, configs }])).all()
-    const members = Array.from({ length: MEMBERS }, () =>
+    return Array.from({ length: MEMBERS }, () =>
       this.kafka.shareConsumer({ ...config, groupId, checkCrcs: false }).subscribe(topic),
     )
-    await sleep(this.#groups <= 3 ? 2000 : 600)
-    return members
   }
 
   /** Each poll accepts the records of the one before. It ends before any partition runs empty. */
-  async #drain(name: string, members: readonly ShareConsumer[]): Promise<Figures> {
+  async #drain(name: string, members: readonly ShareConsumer[]): Promise<Measures> {
     const { cpuSeconds } = readUsage(this.node.pid)
     const startMs = performance.now()
     let count = 0
@@ -98,10 +108,10 @@ class Side {
     await Promise.all(members.map(consume))
     const seconds = (performance.now() - startMs) / 1000
     await Promise.all(members.map((member) => member.commit()))
+    const usedSeconds = readUsage(this.node.pid).cpuSeconds - cpuSeconds
     return {
-      [`${name}, records/s`]: count / seconds,
-      [`${name}, broker CPU s per million`]:
-        ((readUsage(this.node.pid).cpuSeconds - cpuSeconds) * 1e6) / count,
+      [`${name}: thousand records/s`]: count / seconds / 1000,
+      [`${name}: CPU µs a record`]: (usedSeconds * 1e6) / count,
     }
   }
 
@@ -109,7 +119,7 @@ class Side {
    * One record each millisecond: the times from sending it to its delivery, and to the confirmation
    * of its acknowledgement.
    */
-  async #tail(members: readonly ShareConsumer[]): Promise<Figures> {
+  async #tail(members: readonly ShareConsumer[]): Promise<Measures> {
     await using producer = this.kafka.producer({ lingerMs: 0 })
     const delivered: number[] = []
     const confirmed: number[] = []
@@ -137,9 +147,9 @@ class Side {
     }
     await Promise.all(work)
     return {
-      'delivery, p50 ms': quantile(delivered, 0.5),
-      'delivery, p99 ms': quantile(delivered, 0.99),
-      'confirmation, p99 ms': quantile(confirmed, 0.99),
+      'a record each ms: p50 until delivery, ms': quantile(delivered, 0.5),
+      'a record each ms: p99 until delivery, ms': quantile(delivered, 0.99),
+      'a record each ms: p99 until confirmation, ms': quantile(confirmed, 0.99),
     }
   }
 }
@@ -151,25 +161,22 @@ function quantile(values: readonly number[], share: number): number {
 const sides: Side[] = []
 try {
   for (const target of isSmoke ? (['samsa'] as const) : (['kafka', 'samsa'] as const)) {
-    const side = new Side(await BrokerNode.start(target, { settings, heapMb: 1024 }))
+    const node = await BrokerNode.start(target, {
+      settings: { ...settings, ...TUNED_SETTINGS[target] },
+      heapMb: 1024,
+      prefix: ['taskset', '-c', '0'],
+    })
+    const side = new Side(node)
     sides.push(side)
     await side.fill()
-    for (let round = 0; round < WARM_UP_ROUNDS[target]; round++) await side.round()
-    await mustRun('taskset', ['-apc', '0', `${side.node.pid}`])
+    if (!isSmoke) await warmUp(node, () => side.round(TUNED_BACKLOGS))
   }
-  await mustRun('taskset', ['-apc', '1', `${process.pid}`])
-  for (let round = 0; round < ROUNDS; round++)
-    for (const side of sides) side.rounds.push(await side.round())
-  console.log(`| | ${sides.map(({ node }) => node.target).join(' | ')} | ratio of medians |`)
-  for (const name of Object.keys(sides[0]?.rounds[0] ?? {})) {
-    const values = sides.map(({ rounds }) =>
-      rounds.map((figures) => Number(figures[name]?.toPrecision(3))),
-    )
-    const [reference = NaN, ours = NaN] = values.map((value) => quantile(value, 0.5))
-    console.log(
-      `| ${name} | ${values.map((value) => value.join(', ')).join(' | ')} | ${(ours / reference).toFixed(2)} |`,
-    )
-  }
+  await pin(process.pid, '1')
+  const rounds: Round[] = []
+  for (const side of isSmoke ? sides : [...sides, ...sides.toReversed()])
+    rounds.push({ target: side.node.target, measures: await side.round(ALL_BACKLOGS) })
+  console.log(table(rounds))
+  if (!isSmoke) publish(['Share groups'], rounds)
 } finally {
   for (const { kafka, node } of sides) {
     await kafka.close()

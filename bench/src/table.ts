@@ -61,6 +61,7 @@ const goals: readonly [RegExp, string][] = [
   [/^rebalances .*\/s/, '≥ 1.3'],
   [/heartbeats \/s/, '≥ 1.0'],
   [/^offset commits \/s/, '≥ 1.0'],
+  [/tuned/, ''],
   // No broker can do more than ten of these in a second.
   [/^transactions of 100 ms \/s/, ''],
   [/^transactions .*\/s/, '≥ 1.3'],
@@ -80,22 +81,38 @@ const goals: readonly [RegExp, string][] = [
   [/^quota: neighbour/, '100 %'],
 ]
 
-export const table = (rounds: readonly { target: Target; measures: Measures }[]): string => {
-  const names = [...new Set(rounds.flatMap((round) => Object.keys(round.measures)))]
-  const lines = [
-    `| measure | Apache Kafka ${kafkaVersion()} | Samsa | ratio | goal |`,
-    '|---|---|---|---|---|',
-  ]
-  for (const name of names) {
+/** What one broker measured in one round. */
+export interface Round {
+  target: Target
+  measures: Measures
+}
+
+/** The cells of each measure. A cell without a figure is `-`. */
+export function compare(
+  rounds: readonly Round[],
+): { name: string; kafka: string; samsa: string; ratio: string }[] {
+  const names = new Set(rounds.flatMap((round) => Object.keys(round.measures)))
+  return Array.from(names, (name) => {
     const of = (target: Target): number[] =>
       rounds
         .filter((round) => round.target === target)
         .flatMap((round) => round.measures[name] ?? [])
     const [kafka, samsa] = [of('kafka'), of('samsa')]
-    const ratio = kafka.length > 0 && samsa.length > 0 ? figure(median(samsa) / median(kafka)) : '-'
-    lines.push(
-      `| ${name} | ${cell(kafka)} | ${cell(samsa)} | ${ratio} | ${goals.find(([pattern]) => pattern.test(name))?.[1] ?? ''} |`,
-    )
-  }
-  return lines.join('\n')
+    const ratio = median(samsa) / median(kafka)
+    // The charts need the digits of a small ratio.
+    const text = ratio > 0 && ratio < 0.1 ? ratio.toPrecision(2) : figure(ratio)
+    return { name, kafka: cell(kafka), samsa: cell(samsa), ratio: text }
+  })
+}
+
+export const table = (rounds: readonly Round[]): string => {
+  const lines = compare(rounds).map(({ name, kafka, samsa, ratio }) => {
+    const goal = goals.find(([pattern]) => pattern.test(name))?.[1] ?? ''
+    return `| ${name} | ${kafka} | ${samsa} | ${ratio} | ${goal} |`
+  })
+  return [
+    `| measure | Apache Kafka ${kafkaVersion()} | Samsa | ratio | goal |`,
+    '|---|---|---|---|---|',
+    ...lines,
+  ].join('\n')
 }

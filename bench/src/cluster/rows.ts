@@ -125,6 +125,7 @@ const manyPartitions: Row<ClusterSession> = {
 
 export const threeNodes: Setup<ClusterSession> = {
   name: 'cluster',
+  sections: ['Three nodes'],
   open: (...args) => ClusterSession.open(...args),
   rows: [
     warmUp,

@@ -6,7 +6,7 @@ const SOURCES = 'packages/server/broker/src/'
 /** A folder imports only from itself and from earlier rows. This also applies to types. */
 const LAYERS: readonly (readonly string[])[] = [
   ['base'],
-  ['metrics', 'network', 'schema-validation', 'timeline'],
+  ['io-threads', 'metrics', 'network', 'schema-validation', 'timeline'],
   ['security'],
   ['requests', 'http'],
   ['controller', 'telemetry'],

@@ -1,9 +1,10 @@
 import { Worker } from 'node:worker_threads'
 
-import type { Compute } from '@samsa/ports'
+import type { Compute, PoolJob, ThreadPool, ThreadPoolOptions } from '@samsa/ports'
 import { asError } from '@samsa/stdx'
 
 import type { ComputeReply, ComputeRequest } from './compute-message.ts'
+import { NodeThreadPool } from './pool/thread-pool.ts'
 import { clearTimeout, setTimeout } from './real-timers.ts'
 
 interface Task {
@@ -50,6 +51,10 @@ export class NodeCompute implements Compute {
     const queue = isSerial ? this.#waitingSerial : this.#waiting
     queue.push({ request, isSerial, timeoutMs, done: typed, progress })
     this.#next()
+  }
+
+  openPool(job: PoolJob, options: ThreadPoolOptions): ThreadPool {
+    return new NodeThreadPool(job, options)
   }
 
   /** Ends the workers. `done` of unfinished jobs is not called. */

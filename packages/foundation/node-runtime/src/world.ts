@@ -1,4 +1,5 @@
 import { randomBytes, randomInt } from 'node:crypto'
+import { availableParallelism } from 'node:os'
 import type { Random, World } from '@samsa/ports'
 
 import { nodeClock } from './clock.ts'
@@ -62,6 +63,10 @@ export function createNodeWorld(options: NodeWorldOptions = {}): NodeWorld {
     disk: nodeDisk,
     compute,
     random: options.usesMathRandom === true ? jitterRandom : nodeRandom,
+    // Clients do not ask, and so need not load `node:os`.
+    get cores() {
+      return availableParallelism()
+    },
     memory: nodeMemory,
     web: nodeWeb,
     kerberos: systemKerberos,

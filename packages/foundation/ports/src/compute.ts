@@ -1,4 +1,5 @@
 import type { Disk } from './disk.ts'
+import type { PoolJob, ThreadPool, ThreadPoolOptions } from './thread-pool.ts'
 
 /**
  * A pure function over structured-cloneable input, run in a worker thread (in the simulator: later,
@@ -44,4 +45,6 @@ export interface Compute {
     done: (error: Error | undefined, output: Output | undefined) => void,
     progress?: (fraction: number) => void,
   ): void
+  /** Starts no thread yet. Absent in the simulator. */
+  openPool?(job: PoolJob, options: ThreadPoolOptions): ThreadPool
 }

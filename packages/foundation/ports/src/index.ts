@@ -1,5 +1,15 @@
 export type { Clock, Timer } from './clock.ts'
 export type { Compute, Job, JobContext, JobFunction } from './compute.ts'
+export type {
+  PoolJob,
+  PoolJobFactory,
+  PoolJobFunction,
+  PoolOutput,
+  SystemCodec,
+  SystemLibraries,
+  ThreadPool,
+  ThreadPoolOptions,
+} from './thread-pool.ts'
 export { incomplete, isPassing } from './disk-fault.ts'
 export { syncFileNow } from './disk-sync.ts'
 export { DiskError } from './disk.ts'

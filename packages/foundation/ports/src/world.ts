@@ -18,6 +18,8 @@ export interface World {
   readonly disk: Disk
   readonly compute: Compute
   readonly random: Random
+  /** The number of cores that the process may use. 1 in the simulator. */
+  readonly cores: number
   /** Absent in the simulator. */
   readonly memory?: Memory
   /** Only for a node, which sheds load near the limit. Absent in the simulator. */

@@ -203,6 +203,8 @@ export type {
   ControlRecordType,
   EndTxnMarkerOptions,
 } from './records/control-record.ts'
+export { summarizeBatch } from './records/batch-summary.ts'
+export type { BatchSummary } from './records/batch-summary.ts'
 export { validateBriefly, validateProducedBatch } from './records/produce-validation.ts'
 export type {
   InvalidProduce,

@@ -31,6 +31,8 @@ export type {
   ServerMechanism,
 } from './sasl/server-authenticator.ts'
 export type { BearerToken } from './sasl/token-retrieval.ts'
+export type { RequestPreparer } from './early-requests.ts'
+export { parseRequestHeader } from './request-header.ts'
 export { ServerConnection } from './server-connection.ts'
 export type { ServerEnvironment } from './server-connection.ts'
 export type { ResponseReceiver, RequestTrace, ServerRequest } from './server-request.ts'

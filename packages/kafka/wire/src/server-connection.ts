@@ -4,9 +4,12 @@ import type {
   Logger,
   NetworkError,
   OutgoingBytes,
+  PoolOutput,
 } from '@samsa/ports'
 import { apiKeys } from '@samsa/protocol'
 import type { BufferPool } from './buffer-pool.ts'
+import { EarlyRequests } from './early-requests.ts'
+import type { RequestPreparer } from './early-requests.ts'
 import { SHARE_MS } from './fair-turns.ts'
 import type { FairTurns, TurnTaker } from './fair-turns.ts'
 import { FrameReader } from './frame-reader.ts'
@@ -91,11 +94,15 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
   readonly session: Session
   /** When bytes were last received or sent, on the monotonic clock. */
   lastActiveMs: number
+  /** While it is set, requests are read ahead and prepared. */
+  preparer: RequestPreparer | undefined
   readonly #environment: ServerEnvironment
   readonly #authenticator: Authenticator | undefined
   readonly #traffic: Traffic
   readonly #frames: FrameReader
   readonly #unserved: UnservedBytes
+  /** Created when there first is a preparer. */
+  #early: EarlyRequests | undefined
   #current: ServerRequest | undefined
   #serving = false
   /** The turn to which `#usedMs` belongs. */
@@ -169,7 +176,7 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
     turn.begin()
     try {
       const served =
-        this.#unserved.byteLength === 0 && this.#mayServe
+        this.#unserved.byteLength === 0 && this.#mayTakeFrames
           ? this.#serveFrom(chunk, this.lastActiveMs)
           : 0
       if (served < chunk.byteLength && !this.#closed && !this.#ending)
@@ -192,12 +199,16 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
     turn.begin()
     try {
       while (this.#mayServe && !this.#isShareUsed) {
-        const bytes = this.#unserved.first
-        if (bytes === undefined) break
-        const served = this.#serveFrom(bytes, this.#environment.monotonicMs())
-        if (this.#closed || this.#ending) break
-        this.#unserved.drop(served)
-        budget.give(served)
+        const bytes = this.#mayTakeFrames ? this.#unserved.first : undefined
+        if (bytes !== undefined) {
+          const served = this.#serveFrom(bytes, this.#environment.monotonicMs())
+          if (this.#closed || this.#ending) break
+          this.#unserved.drop(served)
+          budget.give(served)
+        } else if (this.#early?.isFirstReady === true) {
+          this.#startedMs = this.#environment.monotonicMs()
+          this.#early.serveFirst((frame, prepared) => this.#serveInShare(frame, false, prepared))
+        } else break
       }
     } finally {
       turn.end()
@@ -205,9 +216,9 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
     this.#goOn()
   }
 
-  /** The last progress of the incomplete request. */
+  /** The last progress of the incomplete request. One behind early requests is not at fault. */
   progressMs(): number {
-    return this.lastActiveMs
+    return this.#early?.isEmpty === false ? this.#environment.monotonicMs() : this.lastActiveMs
   }
 
   /** There may be memory for the incomplete request. */
@@ -380,13 +391,17 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
     )
   }
 
+  get #mayTakeFrames(): boolean {
+    return this.#mayServe && this.#early?.isFull !== true
+  }
+
   /**
    * Whether a Produce with acks=0 may be unfinished. None is expected behind a request that
    * producers do not send, such as a long poll.
    */
   get #mayHaveRecords(): boolean {
     if (this.#ending || this.#authenticator?.isAuthenticated === false) return false
-    const hasMore = this.#unserved.byteLength > 0
+    const hasMore = this.#unserved.byteLength > 0 || this.#early?.isEmpty === false
     if (this.#current === undefined) return hasMore
     return this.#isOneWay || (hasMore && PRODUCER_APIS.has(this.#current.apiKey))
   }
@@ -421,13 +436,22 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
 
   #frame(frame: Uint8Array, gathered: boolean): void {
     if (this.#closed) return
+    const { pool, budget } = this.#environment
+    const ownsFrame = gathered && !pool.reuses(frame.byteLength)
+    if (this.preparer !== undefined)
+      this.#early ??= new EarlyRequests(pool, budget, () => this.#mayServe && this.takeTurn())
+    if (this.#early?.offer(frame, ownsFrame, this.preparer) !== true)
+      this.#serveInShare(frame, ownsFrame, undefined)
+    if (gathered) budget.release(this)
+    if (!this.#mayTakeFrames || this.#isShareUsed) this.#frames.hold()
+  }
+
+  #serveInShare(frame: Uint8Array, ownsFrame: boolean, prepared: PoolOutput | undefined): void {
     this.#serving = true
-    const endedMs = this.#serve(frame, gathered && !this.#environment.pool.reuses(frame.byteLength))
+    const endedMs = this.#serve(frame, ownsFrame, prepared)
     this.#serving = false
-    if (gathered) this.#environment.budget.release(this)
     this.#charge(endedMs - this.#startedMs, 0)
     this.#startedMs = endedMs
-    if (!this.#mayServe || this.#isShareUsed) this.#frames.hold()
   }
 
   #admit(frameBytes: number): boolean {
@@ -455,8 +479,9 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
       return this.#environment.closed(this, this.#peerEnd.error)
     }
     const hadShare = this.#isShareUsed
-    const needsAnotherTurn = this.#mayServe && (this.#unserved.byteLength > 0 || hadShare)
-    if (needsAnotherTurn) {
+    const hasFrames = this.#unserved.byteLength > 0 && this.#mayTakeFrames
+    const hasWork = hasFrames || hadShare || this.#early?.isFirstReady === true
+    if (this.#mayServe && hasWork) {
       this.#awaitsTurn = true
       this.#environment.turns.add(this, hadShare)
     }
@@ -474,7 +499,7 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
   }
 
   /** Serves a request. Returns the time at which its handler returned. */
-  #serve(frame: Uint8Array, ownsFrame: boolean): number {
+  #serve(frame: Uint8Array, ownsFrame: boolean, prepared: PoolOutput | undefined): number {
     const isBare = this.#authenticator?.expectsBareMessage === true
     const header = isBare
       ? BARE_MESSAGE
@@ -495,6 +520,7 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
       bodyOffset: header.bodyOffset,
       frame,
       ownsFrame,
+      prepared,
       trace: {
         receivedMs: this.#unserved.byteLength === 0 ? this.lastActiveMs : servedMs,
         servedMs,
@@ -517,6 +543,7 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
     budget.release(this)
     budget.give(this.#unserved.byteLength)
     this.#unserved.clear()
+    this.#early?.clear()
   }
 
   #tearDown(): void {

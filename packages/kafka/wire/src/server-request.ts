@@ -1,4 +1,4 @@
-import type { OutgoingBytes } from '@samsa/ports'
+import type { OutgoingBytes, PoolOutput } from '@samsa/ports'
 import type { RequestHeader } from './request-header.ts'
 
 /** A received request. `frame` is borrowed memory, which is valid until `receive` returns. */
@@ -6,6 +6,8 @@ export interface ServerRequest extends RequestHeader {
   readonly frame: Uint8Array
   /** The frame is too large for the pool, so it stays valid without a copy. */
   readonly ownsFrame?: boolean
+  /** What the connection's `RequestPreparer` has found out about the frame. */
+  readonly prepared?: PoolOutput | undefined
   readonly trace: RequestTrace
   /**
    * Receives the response instead of the connection. Used by code between the connection and the

@@ -1,5 +1,5 @@
 import type { FileRange } from '@samsa/ports'
-import type { Rejection } from '@samsa/protocol'
+import type { BatchSummary, Rejection } from '@samsa/protocol'
 import type { LogConfig } from './log-config.ts'
 import type { LogTier } from './log-tier-api.ts'
 import type { CheckedRecords } from './partition/records-check.ts'
@@ -24,6 +24,8 @@ export interface AppendOptions {
    * otherwise.
    */
   readonly transactionVersion?: number
+  /** What a thread has found out about a client's batch. */
+  readonly summary?: BatchSummary | undefined
 }
 
 export interface AppendedBatch {

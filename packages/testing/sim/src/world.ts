@@ -70,5 +70,5 @@ export function createSimWorld(simulation: Simulation, process: SimProcess): Wor
   const disk = hasWindowsRules
     ? windowsDisk(mounted, (run) => mounted.background({ action: 'sync', path: '', bytes: 0 }, run))
     : mounted
-  return { clock, network, disk, random, compute: new SimCompute(process, disk, prng) }
+  return { clock, network, disk, random, cores: 1, compute: new SimCompute(process, disk, prng) }
 }

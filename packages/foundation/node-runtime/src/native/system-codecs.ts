@@ -1,16 +1,9 @@
+import { isMainThread } from 'node:worker_threads'
+
+import type { SystemCodec } from '@samsa/ports'
+
 import { loadKoffi } from './koffi.ts'
 import type { Koffi, Library } from './koffi.ts'
-
-/** The shape of protocol's `SystemCodec`. */
-export interface SystemCodec {
-  /** Compresses `source` into `target`. Returns the length, or 0 if it does not fit. */
-  compress(source: Uint8Array, target: Uint8Array, level: number): number
-  /**
-   * Decompresses `source` into `target`. Returns the length, or a negative number if `source` is
-   * malformed, has further data or does not fit.
-   */
-  decompress(source: Uint8Array, target: Uint8Array): number
-}
 
 /** `compression.lz4.level` of LZ4's plain compressor; others are LZ4 HC's, as in Kafka. */
 const LZ4_PLAIN_LEVEL = 9
@@ -54,6 +47,11 @@ function first(
   return undefined
 }
 
+/** The state of a codec is native memory, which would outlive a worker thread. */
+function freeWithThread(free: () => void): void {
+  if (!isMainThread) process.once('exit', free)
+}
+
 function bindGzip(library: Library): SystemCodec {
   const allocate = library.func('void *libdeflate_alloc_compressor(int level)')
   const compress = library.func(
@@ -64,6 +62,11 @@ function bindGzip(library: Library): SystemCodec {
   )
   const decompressor = library.func('void *libdeflate_alloc_decompressor()')()
   const compressors = new Map<number, unknown>()
+  freeWithThread(() => {
+    library.func('void libdeflate_free_decompressor(void *decompressor)')(decompressor)
+    const free = library.func('void libdeflate_free_compressor(void *compressor)')
+    for (const compressor of compressors.values()) free(compressor)
+  })
   const read = new BigUint64Array(1)
   const written = new BigUint64Array(1)
   return {
@@ -102,6 +105,10 @@ function bindZstd(library: Library): SystemCodec {
   )
   const compression = library.func('void *ZSTD_createCCtx()')()
   const decompression = library.func('void *ZSTD_createDCtx()')()
+  freeWithThread(() => {
+    library.func('size_t ZSTD_freeCCtx(void *context)')(compression)
+    library.func('size_t ZSTD_freeDCtx(void *context)')(decompression)
+  })
   // Error codes are very large numbers.
   const orFault = (length: number, target: Uint8Array, fault: number): number =>
     length <= target.length ? length : fault

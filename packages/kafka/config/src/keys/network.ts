@@ -133,11 +133,10 @@ export const networkKeys = {
   'num.io.threads': int(
     8,
     'HIGH',
-    'Request threads in Kafka. Samsa handles requests on one event loop.',
+    'The most threads that check and decompress the compressed batches of producers. They start under load. Samsa uses at most one for each core, and none on a single core.',
     {
       valid: atLeast(1),
       update: 'cluster-wide',
-      pending: 'Java threads',
     },
   ),
   'background.threads': int(

@@ -109,10 +109,10 @@ test('all invalid values are reported, with the allowed values', () => {
 test('keys without an effect are reported', () => {
   const loaded = loadBrokerConfig({
     propertiesText: file,
-    overrides: ['num.io.threads=4', 'ssl.keystore.location=/k'],
+    overrides: ['background.threads=4', 'ssl.keystore.location=/k'],
   })
   assert.deepEqual(loaded.notes, [
-    'num.io.threads is accepted but has no effect yet (Samsa runs on one event loop)',
+    'background.threads is accepted but has no effect yet (Samsa runs on one event loop)',
   ])
 })
 

@@ -29,7 +29,7 @@ export function openContent(
   batch: RecordBatch,
   source: CompressionType,
   maxBytes: number,
-  options: ProduceValidationOptions,
+  options: Pick<ProduceValidationOptions, 'scratch'>,
 ): Content | InvalidProduce | 'large' {
   if (source === 'none' || batch.recordCount === 0)
     return { payload: batch.buffer, start: batch.start + RECORD_BATCH_OVERHEAD, limit: batch.end }

@@ -2,6 +2,7 @@ import type { ErrorCode } from '../errors/errors.ts'
 import type { CompressionType } from '../compression/compression-type.ts'
 import type { DecompressionBuffer } from '../compression/decompression-buffer.ts'
 import type { TimestampType } from './batch-layout.ts'
+import type { BatchSummary } from './batch-summary.ts'
 import type { RecordBatch } from './record-batch.ts'
 
 /**
@@ -47,6 +48,8 @@ export interface ProduceValidationOptions {
   readonly maxWholeBytes?: number
   /** Memory for compressed batches; the module's own if absent. */
   readonly scratch?: DecompressionBuffer
+  /** The result of `summarizeBatch` for these bytes, which usually saves reading them. */
+  readonly summary?: BatchSummary | undefined
 }
 
 export interface ValidProduce {

@@ -22,7 +22,7 @@ const SHOWN_RECORD_ERRORS = 3
 /** Whether the smallest or largest timestamp requires a check of each record. */
 export function timestampsMayBeOut(
   batch: RecordBatch,
-  walk: RecordWalk,
+  walk: Pick<RecordWalk, 'minTimestampDelta' | 'maxTimestampDelta'>,
   options: ProduceValidationOptions,
 ): boolean {
   const isLogAppendTime = batch.timestampType === 'LogAppendTime'

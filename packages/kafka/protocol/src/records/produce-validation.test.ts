@@ -8,6 +8,7 @@ import {
   errors,
   INT64_MAX,
   RecordBatch,
+  summarizeBatch,
   validateProducedBatch,
 } from '../index.ts'
 import type { BatchOptions, ProduceValidationOptions } from '../index.ts'
@@ -228,6 +229,54 @@ describe('the log validator', () => {
       fc.property(fc.uint8Array({ maxLength: 200 }), (random) => {
         assert.notEqual(validateProducedBatch(random, defaults).errorCode, 0)
       }),
+    )
+  })
+})
+
+describe('a summary from another thread', () => {
+  const records = fc.array(
+    fc.record({
+      timestamp: fc.oneof(fc.integer({ min: NOW - 200, max: NOW + 200 }), fc.constant(0)),
+      key: fc.constantFrom(null, Buffer.from('k'), Buffer.from('key')),
+      value: fc.uint8Array({ maxLength: 200, size: 'large' }),
+    }),
+    { minLength: 1, maxLength: 4 },
+  )
+  const topic = fc.record({
+    isCompacted: fc.boolean(),
+    timestampType: fc.constantFrom('CreateTime', 'LogAppendTime'),
+    timestampBeforeMaxMs: fc.constantFrom(INT64_MAX, 100),
+    timestampAfterMaxMs: fc.constantFrom(INT64_MAX, 100),
+    compressionType: fc.constantFrom('producer', 'producer', 'uncompressed', 'gzip'),
+    maxRecordBytes: fc.constantFrom(Infinity, 100),
+  })
+  const damagedAt = fc.option(fc.nat(), { freq: 2 })
+
+  test('never changes the outcome, also for damaged batches', () => {
+    const codec = fc.constantFrom(...compressionTypes)
+    fc.assert(
+      fc.property(codec, records, topic, damagedAt, (compression, sent, rules, at) => {
+        const bytes = buildBatch({ compression }, sent)
+        if (at !== null) bytes[at % bytes.length]! ^= 1
+        const summary = summarizeBatch(bytes, 1_000_000)
+        assert.deepEqual(
+          validateProducedBatch(Buffer.from(bytes), { ...defaults, ...rules, summary }),
+          validateProducedBatch(Buffer.from(bytes), { ...defaults, ...rules }),
+        )
+      }),
+      { numRuns: 2000 },
+    )
+  })
+
+  test('saves reading the records, unless it is of another batch', () => {
+    const bytes = batch({ compression: 'gzip' })
+    const summary = summarizeBatch(bytes, 1000)
+    const other = summarizeBatch(batch({ compression: 'gzip' }, 4), 1000)
+    bytes.fill(0, bytes.length - 10)
+    assert.equal(validateProducedBatch(Buffer.from(bytes), { ...defaults, summary }).errorCode, 0)
+    assert.equal(
+      validateProducedBatch(bytes, { ...defaults, summary: other }).errorCode,
+      errors.CORRUPT_MESSAGE.code,
     )
   })
 })

@@ -3,6 +3,7 @@ import type { CompressionType } from '../compression/compression-type.ts'
 import { errors } from '../errors/errors.ts'
 import { LOG_OVERHEAD, MAGIC_AT, NO_TIMESTAMP, RECORD_BATCH_OVERHEAD } from './batch-layout.ts'
 import { batchSizeAt } from './batch-reader.ts'
+import type { BatchSummary } from './batch-summary.ts'
 import { cursorOver, invalid, openContent, walkContent, walkPieces } from './produce-content.ts'
 import type {
   InvalidProduce,
@@ -70,6 +71,9 @@ function validate(
   if (rejected !== undefined) return rejected
   const source = batch.compressionType as CompressionType
   const count = batch.recordCount
+  const { summary } = options
+  if (summary?.crc === batch.crc && isSummaryEnough(batch, source, summary, options))
+    return assign(batch, batch, summary, count, options)
   const content = openContent(batch, source, maxWholeBytes, options)
   if (content === 'large' && isBrief) return undefined
   if (content !== 'large' && 'errorCode' in content) return content
@@ -83,9 +87,7 @@ function validate(
   const target = targetOf(options.compressionType, source)
   const keepsCodec = source === target || (source === 'none' && batch.isControlBatch)
   const isInPlace = keepsCodec && walk.isInOrder
-  const needsRecordChecks =
-    (options.isCompacted && walk.keylessCount > 0) || timestampsMayBeOut(batch, walk, options)
-  if (needsRecordChecks) {
+  if (needsRecordChecks(batch, walk, options)) {
     if (isBrief && count > BRIEF.records) return undefined
     const iterator =
       content === 'large' ? recordsInPieces(batch, options) : cursorOver(content, count)
@@ -127,6 +129,26 @@ function validate(
   return assign(batch, rebuilt, walk, count, options)
 }
 
+/** Whether the batch is stored as it is, and none of its records can break a rule of the topic. */
+function isSummaryEnough(
+  batch: RecordBatch,
+  source: CompressionType,
+  summary: BatchSummary,
+  options: ProduceValidationOptions,
+): boolean {
+  if (targetOf(options.compressionType, source) !== source) return false
+  if (summary.decompressedBytes > (options.maxRecordBytes ?? Infinity)) return false
+  return !needsRecordChecks(batch, summary, options)
+}
+
+function needsRecordChecks(
+  batch: RecordBatch,
+  walk: RecordWalk | BatchSummary,
+  options: ProduceValidationOptions,
+): boolean {
+  return (options.isCompacted && walk.keylessCount > 0) || timestampsMayBeOut(batch, walk, options)
+}
+
 /** Checks size, base offset and CRC, as for every appended batch. */
 function checkBytes(
   buffer: Buffer,
@@ -152,7 +174,7 @@ function checkBytes(
       `The record batch size in the append to ${options.topicPartition} is ${size} bytes which exceeds the maximum configured value of ${options.maxMessageBytes}).`,
     )
   }
-  if (!batch.isCrcValid) {
+  if (options.summary?.crc !== batch.crc && !batch.isCrcValid) {
     return invalid(
       errors.CORRUPT_MESSAGE.code,
       `Record is corrupt (stored crc = ${batch.crc}) in topic partition ${options.topicPartition}.`,
@@ -210,7 +232,7 @@ function headerFault(
 function assign(
   batch: RecordBatch,
   accepted: RecordBatch,
-  walk: RecordWalk,
+  walk: RecordWalk | BatchSummary,
   count: number,
   options: ProduceValidationOptions,
 ): ProduceValidation {

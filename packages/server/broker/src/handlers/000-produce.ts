@@ -6,8 +6,8 @@ import type { BrokerContext } from './broker-context.ts'
 import type { Call } from '../requests/call.ts'
 import type { Verdicts } from '../replicas/partitions/transaction-verification.ts'
 import { ownRecords, ProduceAppend } from './produce-append.ts'
-import type { TopicData } from './produce-append.ts'
-import { findRejection, withoutRepeats } from './produced-records.ts'
+import { findRejection, withoutRepeats, withSummaries } from './produced-records.ts'
+import type { TopicData } from './produced-records.ts'
 import { transactionalBatches } from './produced-transaction.ts'
 import type { TransactionalBatches } from './produced-transaction.ts'
 import { PRODUCER_SHED } from './load-shedding.ts'
@@ -29,7 +29,7 @@ export const produce = apiHandler<BrokerContext, typeof ProduceRequest, typeof P
     const { acks } = request
     call.throttle?.produced(call.requestBytes)
     const rejection = findRejection(request, call.access)
-    const topicData = withoutRepeats(request.topicData)
+    const topicData = withoutRepeats(withSummaries(request.topicData, call.prepared))
     if (rejection !== undefined) return rejectAll(topicData, acks, call, rejection)
     if (request.transactionalId !== null) {
       const batches = transactionalBatches(context, request.transactionalId, topicData, call)

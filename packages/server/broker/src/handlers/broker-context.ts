@@ -27,6 +27,7 @@ import type { BrokerTopicMeters } from '../metrics/topic-meters.ts'
 import type { AutoTopicCreation } from '../controller/auto-topic-creation.ts'
 import type { AppendTracing } from '../telemetry/append-tracing.ts'
 import type { HeapGuard } from '../base/heap-guard.ts'
+import type { IoThreads } from '../io-threads/io-threads.ts'
 import type { NodeHealth } from '../base/node-health.ts'
 
 /** All that the handlers of broker listeners use. Lower layers declare their own dependencies. */
@@ -44,6 +45,7 @@ export interface BrokerContext {
   readonly heap: HeapGuard
   readonly store: LogStore
   readonly longWork: LongWork
+  readonly ioThreads: IoThreads
   readonly schemaValidation: SchemaValidation
   readonly partitions: HostedPartitions
   readonly logMoves: LogMoves

@@ -1,4 +1,10 @@
-import type { AppendedBatch, AppendOptions, CheckedRecords, RejectedBatch } from '@samsa/log'
+import type {
+  AppendedBatch,
+  AppendOptions,
+  AppendOutcome,
+  CheckedRecords,
+  RejectedBatch,
+} from '@samsa/log'
 import type { Timer } from '@samsa/ports'
 import type { ProduceRequest, ProduceResponse, Input } from '@samsa/protocol'
 import { assert, isInternalTopic } from '@samsa/stdx'
@@ -7,16 +13,17 @@ import type { BrokerContext } from './broker-context.ts'
 import type { Call } from '../requests/call.ts'
 import { code } from '../base/error-codes.ts'
 import type { NodeAddress } from '../base/metadata-view.ts'
+import { isCompressed } from '../io-threads/summary-job.ts'
 import type { HostedTopic } from '../replicas/partitions/hosted-partitions.ts'
 import type { Partition } from '../replicas/partitions/partition.ts'
 import type { PartitionLeader } from '../replicas/partitions/partition-leader.ts'
 import type { Verdicts } from '../replicas/partitions/transaction-verification.ts'
 import type { TracedRecord } from '../telemetry/append-tracing.ts'
 import { checkProducedRecords } from './produced-records.ts'
+import type { PartitionData, TopicData } from './produced-records.ts'
 import { verificationRejection } from './produced-transaction.ts'
 import { PRODUCER_SHED, shedsProducer } from './load-shedding.ts'
 
-export type TopicData = ProduceRequest['topicData'][number]
 type PartitionResult = Mutable<
   NonNullable<
     NonNullable<Input<typeof ProduceResponse>['responses']>[number]['partitionResponses']
@@ -56,6 +63,8 @@ export class ProduceAppend {
   #partitionAt = 0
   #isOwned = false
   #turnEndsMs = 0
+  /** The time that the accepted compressed batches took on the event loop. */
+  #compressedMs = 0
   /** The result if a worker has checked the next batch. */
   #checked: CheckedRecords | undefined
   /** The result if the next batch has waited for its schema validation. */
@@ -104,10 +113,8 @@ export class ProduceAppend {
       const results = this.#responses[this.#topicAt]?.partitionResponses
       for (; this.#partitionAt < data.partitionData.length; this.#partitionAt++) {
         if (this.#isTurnOver(clock.monotonicMs())) return this.#pause()
-        const { index, records } = data.partitionData[
-          this.#partitionAt
-        ] as TopicData['partitionData'][number]
-        const result = this.#partition(data, hosted, index, records)
+        const sent = data.partitionData[this.#partitionAt] as PartitionData
+        const result = this.#partition(data, hosted, sent)
         if (result === undefined) return false
         results?.push(result)
       }
@@ -150,8 +157,7 @@ export class ProduceAppend {
   #partition(
     data: TopicData,
     hosted: HostedTopic | undefined,
-    index: number,
-    records: Uint8Array | null,
+    { index, records, summary }: PartitionData,
   ): PartitionResult | undefined {
     const checked = this.#checked
     const validated = this.#validated
@@ -188,9 +194,10 @@ export class ProduceAppend {
       origin: 'client',
       leaderEpoch: partition.leaderEpoch,
       nowMs: this.#nowMs,
+      summary,
       ...guard,
     }
-    const outcome = partition.leader.produce(records, checked, options, this.#acks)
+    const outcome = this.#produce(partition.leader, records, checked, options)
     if (outcome === undefined) return this.#checkElsewhere(partition, records, options)
     const result =
       'baseOffset' in outcome
@@ -198,6 +205,20 @@ export class ProduceAppend {
         : this.#rejected(partition, outcome)
     this.#context.tracing?.collect((this.#traced ??= []), partition.topic, records, result)
     return result
+  }
+
+  #produce(
+    leader: PartitionLeader,
+    records: Uint8Array,
+    checked: CheckedRecords | undefined,
+    options: AppendOptions,
+  ): AppendOutcome | undefined {
+    if (!isCompressed(records)) return leader.produce(records, checked, options, this.#acks)
+    const { clock } = this.#context.world
+    const startedMs = clock.monotonicMs()
+    const outcome = leader.produce(records, checked, options, this.#acks)
+    if (outcome?.errorCode === 0) this.#compressedMs += clock.monotonicMs() - startedMs
+    return outcome
   }
 
   /** An unknown topic id has no name that could be denied. It gets its own error. */
@@ -245,6 +266,8 @@ export class ProduceAppend {
   }
 
   #finish(): Input<typeof ProduceResponse> | typeof LATER {
+    const threadMs = this.#compressedMs > 0 ? (this.#call.prepared?.workMs ?? 0) : 0
+    this.#context.ioThreads.served(this.#call.connection, this.#compressedMs + threadMs)
     if (this.#uncommitted === 0) {
       this.#context.tracing?.end(this.#traced ?? [], this.#call)
       if (this.#acks === 0) {

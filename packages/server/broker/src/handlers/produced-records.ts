@@ -1,4 +1,5 @@
 import type { Access } from '@samsa/auth'
+import type { PoolOutput } from '@samsa/ports'
 import {
   batchHeader,
   HEADER_UP_TO_MAGIC,
@@ -6,8 +7,9 @@ import {
   readInt32,
   Rejection,
 } from '@samsa/protocol'
-import type { ProduceRequest } from '@samsa/protocol'
+import type { BatchSummary, ProduceRequest } from '@samsa/protocol'
 import { code } from '../base/error-codes.ts'
+import { readSummaries } from '../io-threads/summary-job.ts'
 
 const MIN_RECORD_BYTES = 14
 const ZSTD = 4
@@ -70,15 +72,39 @@ function corrupt(errorMessage: string): Rejection {
   return new Rejection('CORRUPT_MESSAGE', errorMessage)
 }
 
-type TopicData = ProduceRequest['topicData'][number]
+type SentTopic = ProduceRequest['topicData'][number]
+
+export type PartitionData = SentTopic['partitionData'][number] & {
+  readonly summary?: BatchSummary | undefined
+}
+
+export interface TopicData extends Omit<SentTopic, 'partitionData'> {
+  readonly partitionData: PartitionData[]
+}
+
+/** Adds to each partition what an I/O thread has found out about its batch. */
+export function withSummaries(
+  topicData: readonly SentTopic[],
+  prepared: PoolOutput | undefined,
+): readonly TopicData[] {
+  if (prepared === undefined) return topicData
+  const summaries = readSummaries(prepared.numbers)
+  let position = 0
+  return topicData.map(({ name, topicId, partitionData }) => ({
+    name,
+    topicId,
+    partitionData: partitionData.map(({ index, records }) => ({
+      index,
+      records,
+      summary: summaries[position++],
+    })),
+  }))
+}
 
 /** Removes repeated partitions. Only the last entry of a partition is used. */
 export function withoutRepeats(topicData: readonly TopicData[]): readonly TopicData[] {
   if (!hasRepeats(topicData)) return topicData
-  const topics = new Map<
-    string,
-    { topic: TopicData; partitions: Map<number, TopicData['partitionData'][number]> }
-  >()
+  const topics = new Map<string, { topic: TopicData; partitions: Map<number, PartitionData> }>()
   for (const topic of topicData) {
     const key = `${topic.topicId}:${topic.name}`
     const merged = topics.get(key) ?? { topic, partitions: new Map() }

@@ -1,15 +1,13 @@
 import { errorByCode, NO_PRODUCER_ID, Rejection } from '@samsa/protocol'
-import type { ProduceRequest } from '@samsa/protocol'
 import type { BrokerContext } from './broker-context.ts'
 import type { Call } from '../requests/call.ts'
 import { code } from '../base/error-codes.ts'
 import type { UnverifiedBatches } from '../replicas/partitions/transaction-verification.ts'
 import { produceSupport } from '../replicas/partitions/transaction-verification.ts'
 import { checkProducedRecords, readProducer } from './produced-records.ts'
+import type { TopicData } from './produced-records.ts'
 import type { Partition } from '../replicas/partitions/partition.ts'
 import { PRODUCER_SHED, shedsProducer } from './load-shedding.ts'
-
-type TopicData = ProduceRequest['topicData'][number]
 
 const SEVERAL_PRODUCERS = new Rejection(
   'INVALID_PRODUCER_ID_MAPPING',

@@ -43,6 +43,7 @@ import { ShareGroups } from '../coordinators/share/share-groups.ts'
 import { ClientTelemetry } from '../telemetry/client-telemetry.ts'
 import { startTieredStorage } from '../storage/tiered/start-tiered-storage.ts'
 import { BrokerTopicMeters } from '../metrics/topic-meters.ts'
+import { IoThreads } from '../io-threads/io-threads.ts'
 import { SchemaValidation } from '../schema-validation/schema-validation.ts'
 import { STOP_GRACE_MS } from './shared-context.ts'
 import type { RoleOptions, SharedContext } from './shared-context.ts'
@@ -438,6 +439,9 @@ export class BrokerRole {
       tracing: this.#options.tracing,
       schemaValidation: this.#shared.owned.own(
         new SchemaValidation({ ...this.#options, logger: this.#shared.logger }),
+      ),
+      ioThreads: this.#shared.owned.own(
+        new IoThreads({ world, config, turn, logger: this.#shared.logger }),
       ),
       partitions: this.partitions,
       fetchSessions: new FetchSessionCache(

@@ -1,5 +1,5 @@
 import type { Access } from '@samsa/auth'
-import type { FileRange, OutgoingBytes } from '@samsa/ports'
+import type { FileRange, OutgoingBytes, PoolOutput } from '@samsa/ports'
 import {
   encodeResponseFrame,
   encodeResponseInSteps,
@@ -33,6 +33,8 @@ export class Call<Response extends MessageSchema = MessageSchema> {
   /** The size of the request without its length field. */
   readonly requestBytes: number
   readonly trace: RequestTrace
+  /** What a thread has found out about the request. */
+  readonly prepared: PoolOutput | undefined
   /** What the client may do. */
   readonly access: Access
   /** Undefined while no client has a quota. */
@@ -56,6 +58,7 @@ export class Call<Response extends MessageSchema = MessageSchema> {
     this.clientId = request.clientId
     this.requestBytes = request.frame.byteLength
     this.trace = request.trace
+    this.prepared = request.prepared
     this.access = access
     this.throttle = throttle
     this.#responses = request.responses ?? connection
@@ -125,6 +128,7 @@ export class Call<Response extends MessageSchema = MessageSchema> {
     const { servedMs, handledMs, isOfFollower } = this.trace
     if (isExempt(this.apiKey, isOfFollower, this.access)) throttle.exempt()
     throttle.worked((handledMs < 0 ? throttle.nowMs : handledMs) - servedMs)
+    if (this.prepared !== undefined) throttle.worked(this.prepared.workMs)
     throttle.enforce(this.connection)
     return (this.trace.throttleMs = throttle.throttleMs)
   }

@@ -33,6 +33,7 @@ export function validationOptions(
     compressionType: config.compressionType,
     maxMessageBytes: config.maxMessageBytes,
     maxRecordBytes: config.maxDecompressedMessageBytes,
+    summary: options.summary,
     ...(level === undefined ? {} : { compressionLevel: level }),
   }
 }

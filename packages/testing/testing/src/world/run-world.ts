@@ -42,6 +42,7 @@ export class RunWorld {
       network: this.network,
       disk: this.#disk,
       random: options.random,
+      cores: 1,
       web: nodeWeb,
       kerberos: systemKerberos,
       compute: {

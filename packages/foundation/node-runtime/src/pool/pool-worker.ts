@@ -1,0 +1,64 @@
+import { parentPort, workerData } from 'node:worker_threads'
+
+import type { PoolJobFactory } from '@samsa/ports'
+
+import { loadIsalCrc32c } from '../native/isal.ts'
+import { loadSystemCodec } from '../native/system-codecs.ts'
+import {
+  backlog,
+  CLAIMED,
+  copyBytes,
+  IS_ANNOUNCED,
+  IS_STOPPED,
+  READY,
+  SLOTS,
+  SUBMITTED,
+} from './shared-queue.ts'
+import type { SharedQueue } from './shared-queue.ts'
+
+/** While there is more work, outputs are collected for this long. Waking the loop is expensive. */
+const COLLECT_MS = 1
+
+const { queue, module }: { queue: SharedQueue; module: string } = workerData
+const { counters } = queue
+const createJob: PoolJobFactory = (await import(module)).default
+const job = createJob({ loadCrc32c: loadIsalCrc32c, loadCodec: loadSystemCodec })
+/** Native codecs do not take shared memory, so the job gets a copy. */
+let scratch = Buffer.allocUnsafeSlow(0)
+let collectsSinceMs: number | undefined
+
+Atomics.add(counters, READY, 1)
+for (;;) {
+  const claimed = Atomics.load(counters, CLAIMED)
+  const submitted = Atomics.load(counters, SUBMITTED)
+  if (Atomics.load(counters, IS_STOPPED) === 1) break
+  if (claimed === submitted) {
+    announce()
+    Atomics.wait(counters, SUBMITTED, submitted)
+  } else if (Atomics.compareExchange(counters, CLAIMED, claimed, claimed + 1) === claimed) {
+    // The loop must refill the queue before the threads run out of work.
+    const isRunningOut = backlog(queue) === 0
+    if (isRunningOut || performance.now() - (collectsSinceMs ?? Infinity) >= COLLECT_MS) announce()
+    run(claimed & (SLOTS - 1))
+    collectsSinceMs ??= performance.now()
+  }
+}
+
+function run(slot: number): void {
+  const startedMs = performance.now()
+  const start = queue.starts[slot]!
+  const length = queue.inputLengths[slot]!
+  if (scratch.length < length) scratch = Buffer.allocUnsafeSlow(2 * length)
+  copyBytes(queue.bytes.subarray(start, start + length), scratch, 0)
+  const output = job(scratch.subarray(0, length))
+  const fits = 8 * output.length <= length
+  if (fits) queue.numbers.set(output, start / 8)
+  queue.workMicroseconds[slot] = (performance.now() - startedMs) * 1000
+  Atomics.store(queue.outputLengths, slot, fits ? output.length : 0)
+}
+
+function announce(): void {
+  if (collectsSinceMs === undefined) return
+  collectsSinceMs = undefined
+  if (Atomics.exchange(counters, IS_ANNOUNCED, 1) === 0) parentPort?.postMessage(null)
+}

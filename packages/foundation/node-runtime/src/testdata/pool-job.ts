@@ -1,0 +1,18 @@
+import { threadId } from 'node:worker_threads'
+
+import type { PoolJobFunction } from '@samsa/ports'
+
+/** The first byte of an input that ends the thread, and of one that takes a while. */
+export const EXITS = 255
+export const SLEEPS = 254
+
+/** Returns the sum of the bytes, and its thread. */
+export default function createJob(): PoolJobFunction {
+  return (input) => {
+    if (input[0] === EXITS) process.exit(3)
+    if (input[0] === SLEEPS) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5)
+    let sum = 0
+    for (const byte of input) sum += byte
+    return [sum, threadId]
+  }
+}

@@ -1,13 +1,16 @@
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { zstdCompressSync } from 'node:zlib'
+import { gzipSync, zstdCompressSync } from 'node:zlib'
 import { batch } from '../../tests/harness/wire/batch.ts'
 import { requestFrame } from '../../tests/harness/wire/exchange.ts'
 import { values } from './clients/values.ts'
 import { cacheDir } from './generator.ts'
 import type { Cost, Session } from './session.ts'
 
-const ZSTD = 4
+const CODECS = {
+  gzip: { attributes: 1, compress: (bytes: Uint8Array) => gzipSync(bytes) },
+  zstd: { attributes: 4, compress: (bytes: Uint8Array) => zstdCompressSync(bytes) },
+}
 
 interface Replay {
   topic: string
@@ -18,7 +21,7 @@ interface Replay {
   perBatch: number
   /** The number of requests. */
   times: number
-  isZstd?: boolean
+  codec?: keyof typeof CODECS | undefined
 }
 
 /**
@@ -27,7 +30,7 @@ interface Replay {
  */
 export async function replayProduce(
   session: Session,
-  { topic, partitions, size, perBatch, times, isZstd }: Replay,
+  { topic, partitions, size, perBatch, times, codec }: Replay,
 ): Promise<Cost> {
   const texts = values(size, true)
   const frames = Array.from({ length: partitions }, (_, index) => {
@@ -36,7 +39,7 @@ export async function replayProduce(
       records: Array.from({ length: perBatch }, (_record, at) => ({
         value: String(texts[at % texts.length]),
       })),
-      ...(isZstd && { attributes: ZSTD, compress: (bytes) => zstdCompressSync(bytes) }),
+      ...(codec && CODECS[codec]),
     })
     return requestFrame('Produce', 9, {
       acks: -1,

@@ -61,7 +61,7 @@ const replay = (size: number, label: string, isZstd = false): Row => ({
       size,
       perBatch,
       times,
-      isZstd,
+      codec: isZstd ? 'zstd' : undefined,
     })
     await session.mustHold(topic, PARTITIONS, times * perBatch)
     await session.deleteTopic(topic)

@@ -92,13 +92,11 @@ async function write(
     ...input,
     plugins: [input.plugins, fastLoading, portableCode],
     platform: 'node',
-    // On a busy machine this warning would fail the build.
-    checks: { bundlerTimings: false },
     ...(isSplit && { preserveEntrySignatures: 'allow-extension' }),
     // Newer syntax is written in that of the oldest Node.
     transform: { target: 'node22' },
     // Each warning fails the build, and a slow machine would cause this one.
-    checks: { pluginTimings: false },
+    checks: { bundlerTimings: false },
     onLog(level, log) {
       throw new Error(`${level} of the bundler: ${log.message}`)
     },

@@ -26,6 +26,7 @@ const MAX_BATCHES = 1000
 /** The output has these numbers for each batch that was summarized. */
 const NUMBERS = 7
 
+/** @public Threads load it by the address of this module. */
 export default function createJob({ loadCrc32c, loadCodec }: SystemLibraries): PoolJobFunction {
   const crc32c = loadCrc32c()
   if (crc32c !== undefined) useCrc32c(crc32c)

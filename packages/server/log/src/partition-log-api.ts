@@ -310,8 +310,11 @@ export interface PartitionLog {
   activeProducers(): ActiveProducer[]
   readonly producerIdCount: number
   hasProducer(producerId: number): boolean
-  /** Drops producers idle for `producer.id.expiration.ms` and old verification states. */
-  removeExpiredProducers(nowMs: number): void
+  /**
+   * Drops producers idle for `producer.id.expiration.ms` and old verification states. A call checks
+   * a few thousand producers. If there are more, it returns the `afterId` for the next call.
+   */
+  removeExpiredProducers(nowMs: number, afterId?: number): number | undefined
   hasOngoingTransaction(producerId: number, producerEpoch: number): boolean
   /**
    * Start of the oldest open transaction whose end is not yet below the high watermark; undefined

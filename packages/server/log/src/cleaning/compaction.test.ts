@@ -143,7 +143,7 @@ class Model {
       case 'roll':
         return world.log.roll(world.clock.timeMs)
       case 'expire':
-        return world.log.removeExpiredProducers(world.clock.timeMs)
+        return void world.log.removeExpiredProducers(world.clock.timeMs)
       case 'restart':
         assert.ok(world.log.close())
         world.crash()

@@ -127,13 +127,12 @@ function findDuplicate(
   state: ProducerState,
 ): BatchMetadata | undefined {
   const first = batchHeader.baseSequence(bytes, at)
-  return state.producers
-    .get(producerId)
-    ?.findDuplicate(
-      batchHeader.producerEpoch(bytes, at),
-      first,
-      batchHeader.lastSequence(bytes, at),
-    )
+  return state.producers.findDuplicate(
+    producerId,
+    batchHeader.producerEpoch(bytes, at),
+    first,
+    batchHeader.lastSequence(bytes, at),
+  )
 }
 
 /**

@@ -470,8 +470,8 @@ export class StoredLog implements PartitionLog {
     return this.#producers.active()
   }
 
-  removeExpiredProducers(nowMs: number): void {
-    this.#producers.removeExpired(nowMs)
+  removeExpiredProducers(nowMs: number, afterId?: number): number | undefined {
+    return this.#producers.removeExpired(nowMs, afterId)
   }
 
   hasOngoingTransaction(producerId: number, producerEpoch: number): boolean {

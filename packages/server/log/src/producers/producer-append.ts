@@ -131,7 +131,6 @@ export class ProducerAppend {
   }
 
   #checkSequence(epoch: number, first: number, offset: number): Rejection | undefined {
-    const where = `at offset ${offset} in partition ${this.#topicPartition}`
     const verification = this.#verification
     const mustStartAtZero =
       verification !== undefined &&
@@ -140,20 +139,20 @@ export class ProducerAppend {
       this.#current.isEmpty
     if (mustStartAtZero) {
       return outOfOrder(
-        `Invalid sequence number for producer ${this.producerId} ${where}: ${first} (incoming seq. number). ` +
+        `Invalid sequence number for producer ${this.producerId} ${this.#where(offset)}: ${first} (incoming seq. number). ` +
           'Expected sequence 0 for transactions v2 idempotent producer with no existing state.',
       )
     }
     if (verification !== undefined && first > verification.lowestSequence) {
       return outOfOrder(
-        `Out of order sequence number for producer ${this.producerId} ${where}: ${first} (incoming seq. number), ` +
+        `Out of order sequence number for producer ${this.producerId} ${this.#where(offset)}: ${first} (incoming seq. number), ` +
           `${verification.lowestSequence} (earliest seen sequence)`,
       )
     }
     if (epoch !== this.updated.producerEpoch) {
       if (first === 0 || this.updated.producerEpoch === -1) return undefined
       return outOfOrder(
-        `Invalid sequence number for new epoch of producer ${this.producerId}${where}: ${epoch} (request epoch), ` +
+        `Invalid sequence number for new epoch of producer ${this.producerId}${this.#where(offset)}: ${epoch} (request epoch), ` +
           `${first} (seq. number), ${this.updated.producerEpoch} (current producer epoch)`,
       )
     }
@@ -168,8 +167,12 @@ export class ProducerAppend {
     const isNext = first === last + 1 || (first === 0 && last === 2147483647)
     if (hasNoRecords || isNext) return undefined
     return outOfOrder(
-      `Out of order sequence number for producer ${this.producerId} ${where}: ${first} (incoming seq. number), ${last} (current end sequence number)`,
+      `Out of order sequence number for producer ${this.producerId} ${this.#where(offset)}: ${first} (incoming seq. number), ${last} (current end sequence number)`,
     )
+  }
+
+  #where(offset: number): string {
+    return `at offset ${offset} in partition ${this.#topicPartition}`
   }
 
   #checkCoordinatorEpoch(marker: EndMarker, offset: number): Rejection | undefined {

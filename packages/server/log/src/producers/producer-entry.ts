@@ -1,5 +1,5 @@
 /** How many batches are remembered for duplicates: Kafka's limit of requests in flight. */
-const BATCHES_KEPT = 5
+export const BATCHES_KEPT = 5
 
 export interface BatchMetadata {
   readonly lastSequence: number
@@ -8,9 +8,11 @@ export interface BatchMetadata {
   readonly timestampMs: number
 }
 
+const NO_BATCHES: readonly BatchMetadata[] = []
+
 /**
  * A partition's state for one producer id (Kafka's ProducerStateEntry). -1 means "none" in every
- * number.
+ * number. It is a working copy: `ProducerTable` stores the state.
  */
 export class ProducerEntry {
   readonly producerId: number
@@ -19,7 +21,8 @@ export class ProducerEntry {
   lastTimestampMs = -1
   /** First offset of the open transaction. */
   transactionStart = -1
-  #batches: BatchMetadata[] = []
+  /** The oldest first. */
+  batches = NO_BATCHES
 
   constructor(producerId: number) {
     this.producerId = producerId
@@ -36,20 +39,20 @@ export class ProducerEntry {
   }
 
   get isEmpty(): boolean {
-    return this.#batches.length === 0
+    return this.batches.length === 0
   }
 
   get lastBatch(): BatchMetadata | undefined {
-    return this.#batches.at(-1)
+    return this.batches.at(-1)
   }
 
   get lastSequence(): number {
-    return this.#batches.at(-1)?.lastSequence ?? -1
+    return this.batches.at(-1)?.lastSequence ?? -1
   }
 
   addBatch(producerEpoch: number, batch: BatchMetadata): void {
     this.#moveToEpoch(producerEpoch)
-    this.#remember(batch)
+    this.batches = this.isEmpty ? [batch] : [...this.batches.slice(1 - BATCHES_KEPT), batch]
     this.lastTimestampMs = batch.timestampMs
   }
 
@@ -61,41 +64,9 @@ export class ProducerEntry {
     this.lastTimestampMs = timestampMs
   }
 
-  /** Takes over what an append's working copy gathered. */
-  merge(next: ProducerEntry): void {
-    this.#moveToEpoch(next.producerEpoch)
-    for (const batch of next.#batches) this.#remember(batch)
-    this.coordinatorEpoch = next.coordinatorEpoch
-    this.transactionStart = next.transactionStart
-    this.lastTimestampMs = next.lastTimestampMs
-  }
-
-  /** A remembered batch with exactly these sequences. */
-  findDuplicate(
-    producerEpoch: number,
-    firstSequence: number,
-    lastSequence: number,
-  ): BatchMetadata | undefined {
-    if (producerEpoch !== this.producerEpoch) return undefined
-    return this.#batches.find(
-      (batch) => batch.lastSequence === lastSequence && firstSequenceOf(batch) === firstSequence,
-    )
-  }
-
   #moveToEpoch(producerEpoch: number): void {
     if (this.producerEpoch === producerEpoch) return
-    this.#batches = []
+    this.batches = NO_BATCHES
     this.producerEpoch = producerEpoch
   }
-
-  #remember(batch: BatchMetadata): void {
-    if (this.#batches.length === BATCHES_KEPT) this.#batches.shift()
-    this.#batches.push(batch)
-  }
-}
-
-/** Sequences wrap at 2^31. */
-function firstSequenceOf(batch: BatchMetadata): number {
-  const first = batch.lastSequence - batch.offsetDelta
-  return first >= 0 ? first : first + 2147483648
 }

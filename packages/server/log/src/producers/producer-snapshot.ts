@@ -15,7 +15,10 @@ const ENTRY_BYTES = 46
 const VERSION = 1
 
 /** The bytes of a `.snapshot` file. Of each producer only the last batch is kept, as in Kafka. */
-export function encodeProducerSnapshot(entries: ReadonlyMap<number, ProducerEntry>): Uint8Array {
+export function encodeProducerSnapshot(entries: {
+  readonly size: number
+  values(): Iterable<ProducerEntry>
+}): Uint8Array {
   const bytes = new Uint8Array(HEADER_BYTES + entries.size * ENTRY_BYTES)
   writeInt16(bytes, 0, VERSION)
   writeInt32(bytes, 6, entries.size)

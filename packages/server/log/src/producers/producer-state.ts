@@ -6,10 +6,14 @@ import { ProducerAppend } from './producer-append.ts'
 import type { CompletedTransaction } from './producer-append.ts'
 import { ProducerEntry } from './producer-entry.ts'
 import { decodeProducerSnapshot, encodeProducerSnapshot } from './producer-snapshot.ts'
+import { ProducerTable } from './producer-table.ts'
 import { SparseMap } from './sparse-map.ts'
 
 /** A transaction counts as hanging when it is open for its maximum and these 5 minutes. */
 const LATE_TRANSACTION_BUFFER_MS = 5 * 60 * 1000
+
+/** Removing so many expired producers takes about a millisecond. */
+const PRODUCERS_PER_CHECK = 4096
 
 interface Transaction {
   readonly producerId: number
@@ -42,7 +46,7 @@ export interface ProducerStateOptions {
 export class ProducerState {
   mapEndOffset = 0
   readonly #options: ProducerStateOptions
-  readonly #producers = new Map<number, ProducerEntry>()
+  #producers = new ProducerTable()
   readonly #verifications = new SparseMap<Verification>()
   /** By first offset, in order: transactions begin in log order. */
   readonly #ongoing = new SparseMap<Transaction>()
@@ -59,7 +63,7 @@ export class ProducerState {
     return this.#producers.size === 0 && this.#unreplicated.size === 0
   }
 
-  get producers(): ReadonlyMap<number, ProducerEntry> {
+  get producers(): Omit<ProducerTable, 'merge' | 'removeIdle'> {
     return this.#producers
   }
 
@@ -125,9 +129,7 @@ export class ProducerState {
   apply(appends: readonly ProducerAppend[]): void {
     const started: Transaction[] = []
     for (const { producerId, updated, startedTransactions } of appends) {
-      const current = this.#producers.get(producerId)
-      if (current === undefined) this.#producers.set(producerId, updated)
-      else current.merge(updated)
+      this.#producers.merge(updated)
       for (const firstOffset of startedTransactions)
         started.push({ producerId, firstOffset, lastOffset: -1 })
     }
@@ -168,14 +170,15 @@ export class ProducerState {
     this.#lastSnapshotOffset = this.latestSnapshotOffset ?? logStartOffset
   }
 
-  removeExpired(nowMs: number): void {
-    for (const [producerId, entry] of this.#producers) {
-      if (this.#isExpired(entry, nowMs)) this.#producers.delete(producerId)
-    }
+  /** See `PartitionLog.removeExpiredProducers`. */
+  removeExpired(nowMs: number, afterId = -Infinity): number | undefined {
+    const untilMs = nowMs - this.#options.expirationMs()
+    const lastId = this.#producers.removeIdle(untilMs, afterId, PRODUCERS_PER_CHECK)
+    if (lastId !== undefined) return lastId
     for (const [producerId, verification] of this.#verifications.entries()) {
-      if (nowMs - verification.createdMs >= this.#options.expirationMs())
-        this.#verifications.delete(producerId)
+      if (verification.createdMs <= untilMs) this.#verifications.delete(producerId)
     }
+    return undefined
   }
 
   verificationGuard(producerId: number): { readonly producerId: number } | undefined {
@@ -334,7 +337,7 @@ export class ProducerState {
    * records, so they may be active and repeat a batch.
    */
   #adopt(entries: readonly ProducerEntry[]): void {
-    for (const entry of entries) this.#producers.set(entry.producerId, entry)
+    for (const entry of entries) this.#producers.merge(entry)
     const open = entries
       .filter((entry) => entry.transactionStart >= 0)
       .sort((left, right) => left.transactionStart - right.transactionStart)
@@ -347,19 +350,13 @@ export class ProducerState {
     }
   }
 
-  #isExpired(entry: ProducerEntry, nowMs: number): boolean {
-    return (
-      entry.transactionStart < 0 && nowMs - entry.lastTimestampMs >= this.#options.expirationMs()
-    )
-  }
-
   #firstOngoing(): Transaction | undefined {
     for (const first of this.#ongoing.values()) return first
     return undefined
   }
 
   #clear(): void {
-    this.#producers.clear()
+    this.#producers = new ProducerTable()
     this.#ongoing.clear()
     this.#unreplicated.clear()
   }

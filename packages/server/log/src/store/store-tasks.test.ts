@@ -20,7 +20,7 @@ test('a log is flushed when flush.ms has passed since its last flush', () => {
   assert.equal(log.recoveryPoint, 1)
 })
 
-test('idle producers expire periodically', () => {
+test('idle producers expire periodically, also more than one step checks', () => {
   const world = new StoreWorld(
     ['/a'],
     {},
@@ -28,16 +28,12 @@ test('idle producers expire periodically', () => {
   )
   const log = world.create('words', 0, TOPIC_ID)
   const nowMs = world.clock.timeMs
-  log.append(
-    buildTestBatch({ values: ['one'], producerId: 0, producerEpoch: 0, baseSequence: 0 }, nowMs),
-    {
-      origin: 'client',
-      leaderEpoch: 0,
-      nowMs,
-    },
-  )
+  for (let producerId = 0; producerId < 4100; producerId++) {
+    const batch = { values: ['one'], producerId, producerEpoch: 0, baseSequence: 0 }
+    log.append(buildTestBatch(batch, nowMs), { origin: 'client', leaderEpoch: 0, nowMs })
+  }
   world.pass(90)
-  assert.equal(log.producerIdCount, 1)
+  assert.equal(log.producerIdCount, 4100)
   world.pass(20)
   assert.equal(log.producerIdCount, 0)
 })

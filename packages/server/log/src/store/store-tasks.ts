@@ -80,7 +80,18 @@ export class StoreTasks {
   }
 
   #removeExpiredProducers(): void {
-    for (const log of this.#host.logs()) log.removeExpiredProducers(this.#nowMs())
+    const nowMs = this.#nowMs()
+    const logs = Array.from(this.#host.logs())
+    function* steps(): Generator<void, void> {
+      for (const log of logs) {
+        let afterId: number | undefined
+        do {
+          afterId = log.removeExpiredProducers(nowMs, afterId)
+          yield
+        } while (afterId !== undefined)
+      }
+    }
+    runSliced(this.#options.world.clock, steps(), () => {})
   }
 
   #flushByTime(): void {

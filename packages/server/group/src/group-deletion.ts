@@ -1,6 +1,6 @@
 import { errors } from '@samsa/protocol'
 import type { DeleteGroupsResponse, Input } from '@samsa/protocol'
-import { pushAll } from '@samsa/stdx'
+import { pushAll, sumOf } from '@samsa/stdx'
 import { groupTombstones } from './consumer/records.ts'
 import type { Result } from '@samsa/coordinator'
 import type { Group } from './group.ts'
@@ -13,6 +13,12 @@ import { shareGroupTombstones } from './share/records.ts'
 import { deleteState, topicsWithState } from './share/state-partitions.ts'
 import { streamsGroupTombstones } from './streams/records.ts'
 import { classicGroupTombstone } from './classic/classic-group.ts'
+
+/**
+ * A step of the check for expired offsets ends after so many groups and offsets. The shards of a
+ * broker are loaded together, so their steps often fall into the same turn of the event loop.
+ */
+const EXPIRATION_STEP = { entries: 500, pauseMs: 50 }
 
 export type DeletedGroups = NonNullable<Input<typeof DeleteGroupsResponse>['results']>[number][]
 
@@ -79,14 +85,20 @@ function writeTombstones(
 
 /**
  * Deletes expired offsets, and groups that have neither members nor offsets. Share groups do not
- * expire.
+ * expire. A large shard is checked in steps, each of which continues with the `remaining` groups.
  */
 export function expireGroups(
   { decision, settings, counters, groups, timers }: Scope,
   offsets: OffsetStore,
+  remaining: Iterator<Group, unknown> = groups.all.values(),
 ): void {
   const records: GroupRecord[] = []
-  for (const group of groups.all.values()) {
+  let checked = 0
+  while (checked < EXPIRATION_STEP.entries) {
+    const { done, value: group } = remaining.next()
+    if (done === true) break
+    checked +=
+      1 + sumOf(offsets.committed.ofGroup(group.groupId)?.values() ?? [], ({ size }) => size)
     if (group.type === 'share') continue
     const before = records.length
     const isNoneLeft = expireOffsets(
@@ -99,7 +111,9 @@ export function expireGroups(
     counters.offsetExpirations += records.length - before
     if (isNoneLeft && group.state === 'Empty') records.push(...buildTombstones(group))
   }
-  timers.set(decision, { on: 'expiration' }, settings.offsetsRetentionCheckIntervalMs)
+  if (checked < EXPIRATION_STEP.entries)
+    timers.set(decision, { on: 'expiration' }, settings.offsetsRetentionCheckIntervalMs)
+  else timers.set(decision, { on: 'expiration', remaining }, EXPIRATION_STEP.pauseMs)
   if (records.length > 0) decision.append(records, () => {}, { isSplittable: true })
 }
 

@@ -169,7 +169,7 @@ export class GroupShard {
     const event = this.#timers.take(key)
     if (event === undefined) return []
     return this.#decide(nowMs, (scope) => {
-      if (event.on === 'expiration') expireGroups(scope, this.#offsets)
+      if (event.on === 'expiration') expireGroups(scope, this.#offsets, event.remaining)
       else wakeGroup(scope, event)
     })
   }

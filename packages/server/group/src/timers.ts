@@ -1,5 +1,6 @@
 import { Timers } from '@samsa/coordinator'
 import type { Decision } from './effect.ts'
+import type { Group } from './group.ts'
 
 /** The events of a shard's timers. */
 export type TimerEvent =
@@ -12,7 +13,8 @@ export type TimerEvent =
       readonly remainingMs: number
     }
   | { readonly on: 'sync'; readonly groupId: string }
-  | { readonly on: 'expiration' }
+  /** `remaining` are the groups that a check has not reached yet. */
+  | { readonly on: 'expiration'; readonly remaining?: Iterator<Group, unknown> }
   // Of consumer groups, whose members may change to the classic protocol and back while timers run.
   | { readonly on: 'session'; readonly groupId: string; readonly memberId: string }
   | {

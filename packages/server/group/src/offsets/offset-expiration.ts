@@ -1,7 +1,8 @@
 import type { Group } from '../group.ts'
 import type { GroupRecord } from '../record.ts'
 import { offsetTombstone } from './offset-delete.ts'
-import type { CommittedOffset, OffsetStore } from './offset-store.ts'
+import type { OffsetStore } from './offset-store.ts'
+import type { CommittedOffset } from './partition-offsets.ts'
 
 /**
  * Adds tombstones for offsets older than `retentionMs` (KIP-211). For an empty group the time
@@ -27,7 +28,7 @@ export function expireOffsets(
       isNoneLeft = false
       continue
     }
-    for (const [partition, committed] of partitions) {
+    for (const [partition, committed] of partitions.entries()) {
       const isExpired =
         committed.expireTimestampMs === undefined
           ? nowMs - since(committed) >= retentionMs

@@ -1,7 +1,8 @@
 import { errors, ZERO_UUID } from '@samsa/protocol'
 import type { Input, OffsetFetchRequest, OffsetFetchResponse } from '@samsa/protocol'
 import type { Group } from '../group.ts'
-import type { CommittedOffset, OffsetStore } from './offset-store.ts'
+import type { OffsetStore } from './offset-store.ts'
+import type { CommittedOffset } from './partition-offsets.ts'
 
 export type OffsetFetchGroup = OffsetFetchRequest['groups'][number]
 export type FetchedGroup = NonNullable<Input<typeof OffsetFetchResponse>['groups']>[number]
@@ -42,7 +43,7 @@ export function fetchOffsets(
     const topics = Array.from(found ?? [], ([name, partitions]) => ({
       name,
       topicId: ZERO_UUID,
-      partitions: Array.from(partitions, ([index, committed]) => respond(name, index, committed)),
+      partitions: partitions.entries().map(([index, committed]) => respond(name, index, committed)),
     }))
     return { groupId, topics }
   }

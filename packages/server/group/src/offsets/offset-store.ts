@@ -1,26 +1,13 @@
 import { ZERO_UUID } from '@samsa/protocol'
 import type { OffsetCommitKey, OffsetCommitValue } from '@samsa/protocol'
+import { SmallMap } from '../small-map.ts'
+import { PartitionOffsets } from './partition-offsets.ts'
+import type { CommittedOffset } from './partition-offsets.ts'
 import { PendingOffsets } from './pending-offsets.ts'
-
-/** An offset that a group has committed. */
-export interface CommittedOffset {
-  /** Where its record is in the log: of a transactional and a plain commit the later one counts. */
-  readonly recordOffset: number
-  readonly offset: number
-  readonly leaderEpoch: number
-  readonly metadata: string
-  readonly commitTimestampMs: number
-  /** Only of old clients that gave a retention. */
-  readonly expireTimestampMs: number | undefined
-  /** Zero in records of old versions. */
-  readonly topicId: string
-}
-
-export type TopicOffsets = Map<string, Map<number, CommittedOffset>>
 
 /** Committed offsets by group, topic and partition. Empty entries are removed. */
 class OffsetTable {
-  readonly #groups = new Map<string, TopicOffsets>()
+  readonly #groups = new Map<string, SmallMap<string, PartitionOffsets>>()
   #size = 0
 
   /** Offsets of all groups. */
@@ -28,7 +15,9 @@ class OffsetTable {
     return this.#size
   }
 
-  ofGroup(groupId: string): ReadonlyMap<string, ReadonlyMap<number, CommittedOffset>> | undefined {
+  ofGroup(
+    groupId: string,
+  ): ReadonlyMap<string, Omit<PartitionOffsets, 'set' | 'delete'>> | undefined {
     return this.#groups.get(groupId)
   }
 
@@ -42,11 +31,13 @@ class OffsetTable {
 
   set({ group, topic, partition }: OffsetCommitKey, committed: CommittedOffset): void {
     let topics = this.#groups.get(group)
-    if (topics === undefined) this.#groups.set(group, (topics = new Map()))
+    if (topics === undefined) this.#groups.set(group, (topics = new SmallMap()))
     let partitions = topics.get(topic)
-    if (partitions === undefined) topics.set(topic, (partitions = new Map()))
-    if (!partitions.has(partition)) this.#size++
+    if (partitions === undefined)
+      topics.set(topic, (partitions = new PartitionOffsets(committed.topicId)))
+    const sizeBefore = partitions.size
     partitions.set(partition, committed)
+    this.#size += partitions.size - sizeBefore
   }
 
   delete({ group, topic, partition }: OffsetCommitKey): void {
@@ -61,7 +52,7 @@ class OffsetTable {
   *all(): IterableIterator<readonly [OffsetCommitKey, CommittedOffset]> {
     for (const [group, topics] of this.#groups) {
       for (const [topic, partitions] of topics) {
-        for (const [partition, committed] of partitions)
+        for (const [partition, committed] of partitions.entries())
           yield [{ group, topic, partition }, committed]
       }
     }
@@ -157,7 +148,7 @@ export class OffsetStore {
     const keys: OffsetCommitKey[] = []
     for (const table of [this.committed, ...this.#pending.values()]) {
       for (const group of table.groupIds()) {
-        for (const [partition, committed] of table.ofGroup(group)?.get(topic) ?? []) {
+        for (const [partition, committed] of table.ofGroup(group)?.get(topic)?.entries() ?? []) {
           if (committed.topicId === ZERO_UUID || committed.topicId === topicId)
             keys.push({ group, topic, partition })
         }

@@ -10,6 +10,7 @@ import type { EndMarker } from './end-marker.ts'
 import type { Partition } from '../../replicas/partitions/partition.ts'
 import { toCoordinatorError } from './coordinator-error.ts'
 import type { CoordinatorShard, RecordFormat } from './coordinator-shard.ts'
+import { LoadTurns } from './load-turns.ts'
 import { RecordBatches } from './record-batches.ts'
 import { ShardLoader } from './shard-loader.ts'
 import { ShardTimers } from './shard-timers.ts'
@@ -81,7 +82,7 @@ export class HostedShard<Record, Outside, Shard extends CoordinatorShard<Record,
   }
 
   /** Loads the log. Until this is complete, requests get COORDINATOR_LOAD_IN_PROGRESS. */
-  load(): void {
+  load(turns = new LoadTurns()): void {
     const { clock, logger, turn, format, subject, count } = this.#options
     const startedMs = clock.monotonicMs()
     const loader = new ShardLoader(
@@ -89,6 +90,7 @@ export class HostedShard<Record, Outside, Shard extends CoordinatorShard<Record,
       format,
       () => this.partition.log,
       clock,
+      turns,
       (problem) => {
         this.#loader = undefined
         const partition = this.partition.name

@@ -6,6 +6,7 @@ import type { Partition } from '../../replicas/partitions/partition.ts'
 import type { CoordinatorEffect } from '@samsa/coordinator'
 import type { CoordinatorShard } from './coordinator-shard.ts'
 import type { HostedShard } from './hosted-shard.ts'
+import { LoadTurns } from './load-turns.ts'
 
 /**
  * The shards of one coordinator on this node. There is one for each partition of the coordinator's
@@ -16,6 +17,7 @@ export class HostedShards<Record, Outside, Shard extends CoordinatorShard<Record
   readonly #partitions: HostedPartitions
   readonly #make: (partition: Partition) => HostedShard<Record, Outside, Shard>
   readonly #shards = new Map<number, HostedShard<Record, Outside, Shard>>()
+  readonly #loadTurns = new LoadTurns()
   #isStopped = false
 
   constructor(
@@ -125,7 +127,7 @@ export class HostedShards<Record, Outside, Shard extends CoordinatorShard<Record
       if (partition.log === undefined) continue
       const shard = this.#make(partition)
       this.#shards.set(partition.index, shard)
-      shard.load()
+      shard.load(this.#loadTurns)
     }
   }
 }

@@ -4,6 +4,7 @@ import type { RecordBatch } from '@samsa/protocol'
 import type { Clock, Timer } from '@samsa/ports'
 import { code } from '../../base/error-codes.ts'
 import type { CoordinatorShard, RecordFormat } from './coordinator-shard.ts'
+import type { LoadTurns } from './load-turns.ts'
 
 /**
  * The bytes that are read and applied in one turn of the event loop. This takes about two
@@ -22,6 +23,7 @@ export class ShardLoader<Record> {
   /** Called for each slice, because the log may be moved to another directory meanwhile. */
   readonly #logOf: () => PartitionLog | undefined
   readonly #clock: Clock
+  readonly #turns: LoadTurns
   /**
    * Called with undefined when all records are applied, or with the reason if the log cannot be
    * read.
@@ -37,12 +39,14 @@ export class ShardLoader<Record> {
     format: RecordFormat<Record>,
     logOf: () => PartitionLog | undefined,
     clock: Clock,
+    turns: LoadTurns,
     done: (problem: string | undefined) => void,
   ) {
     this.#shard = shard
     this.#format = format
     this.#logOf = logOf
     this.#clock = clock
+    this.#turns = turns
     this.#done = done
   }
 
@@ -51,7 +55,9 @@ export class ShardLoader<Record> {
   }
 
   start(): void {
-    this.#timer = this.#clock.after(0, () => this.#step())
+    const isLarge = (this.#logOf()?.sizeInBytes ?? 0) > SLICE_BYTES
+    if (isLarge) this.#turns.enqueue(this.#clock, () => this.#step())
+    else this.#timer = this.#clock.after(0, () => this.#step())
   }
 
   cancel(): void {

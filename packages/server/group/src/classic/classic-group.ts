@@ -5,6 +5,7 @@ import type { Result } from '@samsa/coordinator'
 import type { Decision } from '../effect.ts'
 import type { CommitIdentity } from '../group.ts'
 import type { GroupRecord } from '../record.ts'
+import { SmallMap, SmallSet } from '../small-map.ts'
 import { ClassicMember } from './classic-member.ts'
 import type { ClassicProtocol, JoinBody, SyncBody } from './classic-member.ts'
 
@@ -25,6 +26,7 @@ const PREVIOUS_STATES: Readonly<Record<ClassicGroupState, readonly ClassicGroupS
 }
 
 const CONSUMER_PROTOCOL = 'consumer'
+const NO_TOPICS: ReadonlySet<string> = new Set()
 
 /**
  * A group of the classic protocol: its members, their waiting requests and the state of the
@@ -45,18 +47,18 @@ export class ClassicGroup {
   leaderId: string | null = null
   /** A member joined during the initial rebalance: it may be delayed further. */
   newMemberAdded = false
-  readonly members = new Map<string, ClassicMember>()
+  readonly members = new SmallMap<string, ClassicMember>()
   /** Member ids that were given out (KIP-394) and have not joined yet. */
-  readonly pendingMembers = new Set<string>()
+  readonly pendingMembers = new SmallSet<string>()
   /** Members of this generation that have not sent SyncGroup yet. */
-  readonly pendingSyncMembers = new Set<string>()
+  readonly pendingSyncMembers = new SmallSet<string>()
   /**
    * Topics of all subscriptions, undefined if this is not a consumer group or a subscription cannot
    * be read.
    */
   subscribedTopics: ReadonlySet<string> | undefined
-  readonly #staticMembers = new Map<string, string>()
-  readonly #supporters = new Map<string, number>()
+  readonly #staticMembers = new SmallMap<string, string>()
+  readonly #supporters = new SmallMap<string, number>()
   #awaitingJoinCount = 0
 
   constructor(groupId: string, stateTimestampMs: number | undefined) {
@@ -339,13 +341,13 @@ export class ClassicGroup {
 
   #support(member: ClassicMember, by: 1 | -1): void {
     // A client may name a protocol twice.
-    for (const name of new Set(member.protocols.map((protocol) => protocol.name))) {
+    for (const name of new Set(member.protocolNames)) {
       this.#supporters.set(name, (this.#supporters.get(name) ?? 0) + by)
     }
   }
 
   #readSubscriptions(): ReadonlySet<string> | undefined {
-    if (this.members.size === 0) return new Set()
+    if (this.members.size === 0) return NO_TOPICS
     if (this.protocolName === null) return undefined
     const topics = new Set<string>()
     for (const member of this.members.values()) {

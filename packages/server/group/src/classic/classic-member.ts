@@ -23,13 +23,14 @@ export class ClassicMember {
   readonly protocolType: string
   rebalanceTimeoutMs: number
   sessionTimeoutMs: number
-  /** In the member's order of preference. */
-  protocols: readonly ClassicProtocol[]
-  assignment: Uint8Array
   /** The member has not received a generation yet. It can expire while its JoinGroup waits. */
   isNew = false
   awaitingJoin: Result<JoinBody> | undefined
   awaitingSync: Result<SyncBody> | undefined
+  // Bytes are kept as strings. A view would keep its whole request or slice of the log in memory,
+  // and a copy costs 200 bytes more and may lie outside the heap, where no limit applies.
+  #protocols: readonly { readonly name: string; readonly metadata: string }[] = []
+  #assignment = ''
 
   constructor(member: {
     readonly memberId: string
@@ -51,6 +52,27 @@ export class ClassicMember {
     this.sessionTimeoutMs = member.sessionTimeoutMs
     this.protocols = member.protocols
     this.assignment = member.assignment ?? NO_ASSIGNMENT
+  }
+
+  /** In the member's order of preference. */
+  get protocols(): readonly ClassicProtocol[] {
+    return this.#protocols.map(({ name, metadata }) => ({ name, metadata: toBytes(metadata) }))
+  }
+
+  set protocols(protocols: readonly ClassicProtocol[]) {
+    this.#protocols = protocols.map(({ name, metadata }) => ({ name, metadata: toText(metadata) }))
+  }
+
+  get protocolNames(): string[] {
+    return this.#protocols.map(({ name }) => name)
+  }
+
+  get assignment(): Uint8Array {
+    return toBytes(this.#assignment)
+  }
+
+  set assignment(bytes: Uint8Array) {
+    this.#assignment = toText(bytes)
   }
 
   /** The same member under another id, with nothing parked. */
@@ -84,35 +106,39 @@ export class ClassicMember {
   }
 
   metadata(protocolName: string | null): Uint8Array {
-    const protocol = this.protocols.find((candidate) => candidate.name === protocolName)
+    const protocol = this.#protocols.find((candidate) => candidate.name === protocolName)
     assert(
       protocol !== undefined,
       `member ${this.memberId} does not support protocol ${protocolName}`,
     )
-    return protocol.metadata
+    return toBytes(protocol.metadata)
   }
 
   /** Whether it offers exactly these protocols, in this order, with this data. */
   matches(protocols: readonly ClassicProtocol[]): boolean {
-    if (protocols.length !== this.protocols.length) return false
+    if (protocols.length !== this.#protocols.length) return false
     return protocols.every((protocol, index) => {
-      const own = this.protocols[index]
+      const own = this.#protocols[index]
       return (
         own !== undefined &&
         own.name === protocol.name &&
-        sameBytes(own.metadata, protocol.metadata)
+        own.metadata === toText(protocol.metadata)
       )
     })
   }
 
   /** The first of its protocols that all members know. */
   vote(candidates: ReadonlySet<string>): string {
-    const choice = this.protocols.find((protocol) => candidates.has(protocol.name))
+    const choice = this.#protocols.find((protocol) => candidates.has(protocol.name))
     assert(choice !== undefined, `member ${this.memberId} supports none of the candidate protocols`)
     return choice.name
   }
 }
 
-function sameBytes(a: Uint8Array, b: Uint8Array): boolean {
-  return a.length === b.length && Buffer.compare(a, b) === 0
+function toText(bytes: Uint8Array): string {
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1')
+}
+
+function toBytes(text: string): Uint8Array {
+  return text === '' ? NO_ASSIGNMENT : Buffer.from(text, 'latin1')
 }

@@ -169,9 +169,9 @@ function respondToSyncs(scope: Scope, group: ClassicGroup, errorCode: number): v
 /** Removes the members that have not sent SyncGroup within the rebalance timeout (KAFKA-9752). */
 export function expirePendingSync(scope: Scope, group: ClassicGroup): void {
   if (group.state !== 'CompletingRebalance' && group.state !== 'Stable') return
-  const [lateId] = group.pendingSyncMembers
+  const [lateId] = group.pendingSyncMembers.keys()
   if (lateId === undefined) return
-  for (const memberId of [...group.pendingSyncMembers]) {
+  for (const memberId of [...group.pendingSyncMembers.keys()]) {
     group.remove(memberId)
     scope.timers.cancelHeartbeat(scope.decision, group.groupId, memberId)
   }

@@ -61,7 +61,7 @@ test('a response with an assignment has the chosen protocol, and one with an err
     errorCode: 0,
     protocolType: 'consumer',
     protocolName: 'range',
-    assignment: Uint8Array.of(1),
+    assignment: Buffer.of(1),
   })
   const errorCode = errors.REBALANCE_IN_PROGRESS.code
   assert.deepEqual(syncOfLeader(true), {

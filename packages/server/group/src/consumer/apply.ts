@@ -3,6 +3,7 @@ import type {
   ConsumerGroupMemberMetadataValue,
 } from '@samsa/protocol'
 import type { ConsumerGroupRecord } from '../record.ts'
+import { SmallMap } from '../small-map.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
 import { LEAVE_EPOCH, memberStates, newMember } from './consumer-member.ts'
 import type { ConsumerMember, MemberState } from './consumer-member.ts'
@@ -38,7 +39,7 @@ export function applyConsumerRecord(group: ConsumerGroup, record: ConsumerGroupR
         const topics = record.value.topicPartitions
         group.target.set(
           record.key.memberId,
-          new Map(topics.map(({ topicId, partitions }) => [topicId, new Set(partitions)])),
+          new SmallMap(topics.map(({ topicId, partitions }) => [topicId, new Set(partitions)])),
         )
       }
       return
@@ -126,7 +127,8 @@ function buildEpochs(
   topics: ConsumerGroupCurrentMemberAssignmentValue['assignedPartitions'],
   memberEpoch: number,
 ): PartitionEpochs {
-  const result = new Map<string, ReadonlyMap<number, number>>()
+  if (topics.length === 0) return NO_PARTITION_EPOCHS
+  const result = new SmallMap<string, ReadonlyMap<number, number>>()
   for (const { topicId, partitions, assignmentEpochs } of topics) {
     const epochs = assignmentEpochs?.length === partitions.length ? assignmentEpochs : undefined
     result.set(

@@ -1,6 +1,7 @@
 import { errors } from '@samsa/protocol'
 import type { CommitIdentity, CommitVerdict } from '../group.ts'
 import { ModernGroup } from '../modern/modern-group.ts'
+import { SmallMap } from '../small-map.ts'
 import { isReconciledTo, regexOf } from './consumer-member.ts'
 import type { ConsumerMember } from './consumer-member.ts'
 import { PartitionOwners } from './partition-owners.ts'
@@ -26,15 +27,15 @@ export class ConsumerGroup extends ModernGroup {
   hasPartitionMetadataRecord = false
   readonly target = new TargetAssignment()
   readonly owners = new PartitionOwners()
-  readonly #members = new Map<string, ConsumerMember>()
-  readonly #staticMembers = new Map<string, string>()
-  readonly #assignors = new Map<string, number>()
-  readonly #regexes = new Map<string, number>()
-  readonly #resolvedRegexes = new Map<string, ResolvedRegex>()
+  readonly #members = new SmallMap<string, ConsumerMember>()
+  readonly #staticMembers = new SmallMap<string, string>()
+  readonly #assignors = new SmallMap<string, number>()
+  readonly #regexes = new SmallMap<string, number>()
+  readonly #resolvedRegexes = new SmallMap<string, ResolvedRegex>()
   readonly #subscriptions = new Subscriptions()
   /** The members that have reached their target assignment, by member epoch. */
-  readonly #stableByEpoch = new Map<number, number>()
-  readonly #classicProtocols = new Map<string, number>()
+  readonly #stableByEpoch = new SmallMap<number, number>()
+  readonly #classicProtocols = new SmallMap<string, number>()
   #classicCount = 0
 
   get members(): ReadonlyMap<string, ConsumerMember> {
@@ -83,7 +84,7 @@ export class ConsumerGroup extends ModernGroup {
    * one, then to the last by name, as with Java's hash order.
    */
   preferredAssignor(before?: ConsumerMember, after?: ConsumerMember): string | undefined {
-    const counts = new Map(this.#assignors)
+    const counts = new SmallMap(this.#assignors)
     addCount(counts, before?.serverAssignor, -1)
     addCount(counts, after?.serverAssignor, 1)
     const rank = (name: string): number => Number(!this.#assignors.has(name))

@@ -4,6 +4,7 @@ import type { Decision } from '../effect.ts'
 import type { GroupRecord } from '../record.ts'
 import { reportRebalance } from '../rebalance-reports.ts'
 import type { Scope } from '../scope.ts'
+import { SmallMap } from '../small-map.ts'
 import type { TimerEvent } from '../timers.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
 import { regexOf } from './consumer-member.ts'
@@ -50,7 +51,7 @@ export function fenceMembers(
     memberTombstones(groupId, memberId),
   )
   const subscriptions = new Subscriptions(group.subscribedTopics)
-  const regexCounts = new Map<string, number>()
+  const regexCounts = new SmallMap<string, number>()
   for (const member of members) {
     subscriptions.replaceNames(member.subscribedTopicNames, [])
     addCount(regexCounts, regexOf(member), 1)

@@ -1,3 +1,4 @@
+import { SmallMap } from '../small-map.ts'
 import type { ConsumerMember } from './consumer-member.ts'
 import type { PartitionEpochs } from './partitions.ts'
 
@@ -6,7 +7,7 @@ import type { PartitionEpochs } from './partitions.ts'
  * most one owner.
  */
 export class PartitionOwners {
-  readonly #epochs = new Map<string, Map<number, number>>()
+  readonly #epochs = new SmallMap<string, Map<number, number>>()
 
   isFree(topicId: string, partition: number): boolean {
     return this.#epochs.get(topicId)?.has(partition) !== true

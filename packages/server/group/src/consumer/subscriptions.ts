@@ -1,3 +1,4 @@
+import { SmallMap } from '../small-map.ts'
 import type { ConsumerMember } from './consumer-member.ts'
 import { regexOf } from './consumer-member.ts'
 
@@ -16,10 +17,10 @@ const NONE: SubscriptionCount = { byName: 0, byRegex: 0 }
  * expressions.
  */
 export class Subscriptions {
-  readonly #topics: Map<string, SubscriptionCount>
+  readonly #topics: SmallMap<string, SubscriptionCount>
 
   constructor(topics: SubscriptionCounts = new Map()) {
-    this.#topics = new Map(topics)
+    this.#topics = new SmallMap(topics)
   }
 
   get topics(): SubscriptionCounts {
@@ -53,14 +54,14 @@ export function countRegexes(
   const oldRegex = regexOf(before)
   const newRegex = regexOf(after)
   if (oldRegex === newRegex) return counts
-  const next = new Map(counts)
+  const next = new SmallMap(counts)
   addCount(next, oldRegex, -1)
   addCount(next, newRegex, 1)
   return next
 }
 
 export function addCount(
-  counts: Map<string, number>,
+  counts: SmallMap<string, number>,
   key: string | undefined | null,
   by: 1 | -1,
 ): void {

@@ -1,3 +1,4 @@
+import { SmallMap } from '../small-map.ts'
 import { NO_PARTITIONS } from './partitions.ts'
 import type { Partitions } from './partitions.ts'
 
@@ -7,8 +8,8 @@ export class TargetAssignment {
   epoch = 1
   /** When it was computed; 0 if unknown. */
   timestampMs = 0
-  readonly #members = new Map<string, Partitions>()
-  readonly #owners = new Map<string, Map<number, string>>()
+  readonly #members = new SmallMap<string, Partitions>()
+  readonly #owners = new SmallMap<string, Map<number, string>>()
 
   get members(): ReadonlyMap<string, Partitions> {
     return this.#members

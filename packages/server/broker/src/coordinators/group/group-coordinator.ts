@@ -188,18 +188,7 @@ export class GroupCoordinator {
 
 const groupRecords: RecordFormat<GroupRecord> = {
   encode: encodeGroupRecord,
-  decode(key, value) {
-    const record = decodeGroupRecord(key, value)
-    // The group keeps subscriptions and assignments. They are copied, because views would keep the
-    // whole slice in memory.
-    if (record?.type === 'GroupMetadata') {
-      for (const member of record.value?.members ?? []) {
-        member.subscription = Buffer.from(member.subscription)
-        member.assignment = Buffer.from(member.assignment)
-      }
-    }
-    return record
-  },
+  decode: decodeGroupRecord,
 }
 
 function readSettings(config: BrokerConfig): Omit<GroupSettings, 'consumer' | 'share' | 'streams'> {

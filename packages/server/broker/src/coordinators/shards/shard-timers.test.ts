@@ -100,3 +100,12 @@ test('fireDue fires due timers before the clock does, in the order of their time
   assert.deepEqual(fired, ['a@12', 'b@12', 'd@12', 'c@23'])
   assert.equal(clock.running, 0)
 })
+
+test('timers fire in order when many others were cancelled', () => {
+  const { clock, timers, fired } = scene()
+  for (let index = 1; index <= 300; index++) timers.set(`t${index}`, index)
+  timers.set('t1', 250)
+  for (let index = 2; index <= 300; index++) if (index % 100 !== 0) timers.cancel(`t${index}`)
+  clock.advance(1000)
+  assert.deepEqual(fired, ['t100@100', 't200@200', 't1@250', 't300@300'])
+})

@@ -1,6 +1,9 @@
 import type { Clock, Timer } from '@samsa/ports'
 import { Heap } from '@samsa/stdx'
 
+/** The queue is rebuilt when it has this many more cancelled timers than pending ones. */
+const SPARE_TIMERS = 64
+
 interface Pending {
   readonly key: string
   readonly sequence: number
@@ -44,7 +47,12 @@ export class ShardTimers {
   }
 
   cancel(key: string): void {
-    if (this.#pending.delete(key)) this.#arm()
+    if (!this.#pending.delete(key)) return
+    if (this.#queue.size > 2 * this.#pending.size + SPARE_TIMERS) {
+      this.#queue.clear()
+      for (const pending of this.#pending.values()) this.#queue.push(pending)
+    }
+    this.#arm()
   }
 
   cancelAll(): void {

@@ -93,11 +93,12 @@ export class ProducerTable {
   removeIdle(untilMs: number, afterId: number, limit: number): number | undefined {
     const rows = this.#rows
     let producerId = afterId
-    for (let checked = 0; rows.findAfter(producerId); checked++) {
+    for (let checked = 0, hasRow = rows.findAfter(afterId); hasRow; checked++) {
       if (checked === limit) return producerId
       producerId = rows.key
-      if (rows.value(TRANSACTION_START) < 0 && rows.value(LAST_TIMESTAMP) <= untilMs)
-        rows.delete(producerId)
+      const isIdle = rows.value(TRANSACTION_START) < 0 && rows.value(LAST_TIMESTAMP) <= untilMs
+      if (isIdle) rows.delete(producerId)
+      hasRow = isIdle ? rows.findAfter(producerId) : rows.next()
     }
     return undefined
   }

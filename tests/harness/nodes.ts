@@ -137,9 +137,11 @@ const responses = (host: string, port: number): Promise<boolean> =>
     socket.on('data', () => finish(true))
   })
 
-const samsaCommand = (checkout = repositoryDir): string[] => [
-  join(checkout, 'packages/apps/samsa/bin/samsa'),
-]
+/** Older checkouts have their packages in one folder. */
+const samsaCommand = (checkout = repositoryDir): string[] => {
+  const older = join(checkout, 'packages/samsa/bin/samsa')
+  return [existsSync(older) ? older : join(checkout, 'packages/apps/samsa/bin/samsa')]
+}
 
 export class BrokerNode {
   /** The implementation of the next start. Both use the same directories. */
@@ -450,7 +452,7 @@ export class BrokerNode {
   }
 
   /** Runs a command of Samsa's own command line. */
-  static samsa(args: readonly string[]): string[] {
-    return [...samsaCommand(), ...args]
+  static samsa(args: readonly string[], checkout?: string): string[] {
+    return [...samsaCommand(checkout), ...args]
   }
 }

@@ -11,7 +11,13 @@ export class SamsaProcess implements AsyncDisposable {
   readonly dir = mkdtempSync(join(tmpdir(), 'samsa-process-'))
   /** Standard output and error of the last start. */
   output = ''
+  readonly #checkout: string | undefined
   #child: ReturnType<typeof start> | undefined
+
+  /** `checkout` is another checkout of Samsa, which runs instead of this one. */
+  constructor(checkout?: string) {
+    this.#checkout = checkout
+  }
 
   get pid(): number {
     return this.#child?.pid ?? -1
@@ -27,7 +33,7 @@ export class SamsaProcess implements AsyncDisposable {
     ready = /Ctrl-C/,
     variables: NodeJS.ProcessEnv = {},
   ): Promise<void> {
-    const [command = '', ...rest] = BrokerNode.samsa(args)
+    const [command = '', ...rest] = BrokerNode.samsa(args, this.#checkout)
     const child = (this.#child = start(command, rest, {
       cwd: this.dir,
       env: { ...process.env, ...variables },
@@ -47,7 +53,7 @@ export class SamsaProcess implements AsyncDisposable {
 
   /** Runs another command in the folder. */
   run(...args: string[]): Promise<Outcome> {
-    const [command = '', ...rest] = BrokerNode.samsa(args)
+    const [command = '', ...rest] = BrokerNode.samsa(args, this.#checkout)
     return run(command, rest, { cwd: this.dir, timeoutMs: 300_000 })
   }
 

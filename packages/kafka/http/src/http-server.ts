@@ -138,7 +138,7 @@ export class HttpServer {
 }
 
 async function sendStream(
-  chunks: AsyncIterable<string>,
+  chunks: AsyncIterable<string | Uint8Array>,
   response: ServerResponse,
   client: ServedConnection,
 ): Promise<void> {

@@ -10,7 +10,7 @@ export interface Reply {
 
 /** A stream is read as fast as the client takes it, and is ended when the client leaves. */
 export interface ServerReply extends Omit<Reply, 'body'> {
-  readonly body: string | Uint8Array | AsyncIterable<string>
+  readonly body: string | Uint8Array | AsyncIterable<string | Uint8Array>
 }
 
 export function jsonReply(value: unknown, status = 200, headers: readonly string[] = []): Reply {

@@ -29,6 +29,7 @@ import { authenticate, failureReply, rejectUnknown, replyToError, ROUTES, serve 
 import type { RouteContext } from './routes.ts'
 import { gatewayKeys } from './settings.ts'
 import { Backlog } from './streams/backlog.ts'
+import { SharedWrites } from './streams/shared-writes.ts'
 import { SocketClient } from './streams/socket-client.ts'
 
 const SWEEP_MS = 250
@@ -61,6 +62,7 @@ export class Gateway implements AsyncDisposable {
     const { values: settings, warnings } = toolkit.readConfig(gatewayKeys, config)
     for (const warning of warnings) logger.warn(warning)
     const sessions = new Sessions(options, settings)
+    const streams = new Counts(settings.maxStreams, settings.maxStreamsPerUser)
     const rules = readMaskRules(options.masks ?? new Map())
     this.#context = {
       clock: world.clock,
@@ -72,12 +74,13 @@ export class Gateway implements AsyncDisposable {
         options.admitAttempt ?? new AuthenticationLimiter(world.clock, options.httpLimits).admit,
       ),
       quotas: new Quotas(sessions.own.cluster, logger),
-      streams: new Counts(settings.maxStreams, settings.maxStreamsPerUser),
+      streams,
       newMasks:
         rules.length === 0
           ? undefined
           : () => new TopicMasks(rules, new Admin(sessions.own.cluster)),
       backlog: new Backlog(world.clock, settings.maxBufferedBytes),
+      writes: new SharedWrites(streams),
       totals: { sent: 0, produced: 0, stalled: 0, rejectedConnections: 0 },
       metrics: () => this.#metrics(),
     }

@@ -9,20 +9,26 @@ import type {
   Released,
   TlsSession,
 } from '@samsa/ports'
+import { present } from '@samsa/stdx'
 import type { CallLink } from '@samsa/stdx'
 import type { ServiceName } from '../setup/catalog.ts'
+import { WriteBatches } from './write-batches.ts'
+import type { CrossingWrite } from './write-batches.ts'
 
 /** In each direction of a connection, the sender pauses when this much is on its way. */
 const WINDOW_BYTES = 256 * 1024
+/** While a worker has this much on its way, each of its connections pauses after every write. */
+const BUSY_BYTES = 4 * 1024 * 1024
 
 type NetworkName = 'http' | 'brokers'
 type Ends = Pick<Connection, 'remoteHost' | 'remotePort' | 'localHost' | 'localPort'>
+/** The oldest write of this connection is with the kernel, or was dropped. */
+type Release = readonly [id: number, isDropped: boolean | undefined]
 
 /** Accepted connections have positive ids, and those that the worker opens negative ones. */
 export type SocketMethods = {
   connect(id: number, network: NetworkName, host: string, port: number): void
-  /** Resolves to true if the bytes were dropped. */
-  write(id: number, bytes: Uint8Array): Promise<boolean | undefined>
+  write(writes: readonly CrossingWrite[]): void
   hangUp(id: number, how: 'end' | 'destroy'): void
 }
 
@@ -30,6 +36,7 @@ export type SocketEvents = {
   accepted(id: number, service: ServiceName, ends: Ends): void
   opened(id: number, tls: TlsSession | undefined): void
   data(id: number, bytes: Uint8Array): Promise<void> | undefined
+  released(releases: readonly Release[]): void
   closed(id: number, error: Pick<NetworkError, 'code' | 'message'> | undefined): void
 }
 
@@ -38,6 +45,7 @@ export class LentSockets {
   readonly methods: SocketMethods
   readonly #link: CallLink<SocketEvents>
   readonly #open = new Map<number, Connection>()
+  readonly #releases: Release[] = []
   #lastId = 0
 
   constructor(link: CallLink<SocketEvents>, networks: Readonly<Record<NetworkName, Network>>) {
@@ -45,8 +53,7 @@ export class LentSockets {
     this.methods = {
       connect: (id, network, host, port) =>
         void this.#open.set(id, networks[network].connect({ host, port }, this.#createHandler(id))),
-      write: (id, bytes) =>
-        new Promise((released) => this.#open.get(id)?.write([bytes], released) ?? released(true)),
+      write: (writes) => writes.forEach((write) => this.#write(write)),
       hangUp: (id, how) => this.#open.get(id)?.[how](),
     }
   }
@@ -61,6 +68,17 @@ export class LentSockets {
 
   close(): void {
     for (const connection of this.#open.values()) connection.destroy()
+  }
+
+  #write([id, parts]: CrossingWrite): void {
+    const released: Released = (isDropped) => {
+      if (this.#releases.push([id, isDropped]) === 1) setImmediate(() => this.#reportReleases())
+    }
+    if (this.#open.get(id)?.write(parts, released) === undefined) released(true)
+  }
+
+  #reportReleases(): void {
+    if (this.#releases.length > 0) this.#link.notify('released', this.#releases.splice(0))
   }
 
   #createHandler(id: number): ConnectionHandler {
@@ -83,20 +101,30 @@ export class LentSockets {
       },
       closed: (error) => {
         this.#open.delete(id)
+        this.#reportReleases()
         this.#link.notify('closed', id, error && { code: error.code, message: error.message })
       },
     }
   }
 }
 
+/** What the connections of a worker share. */
+interface Outlet {
+  readonly link: CallLink<SocketMethods>
+  readonly batches: WriteBatches
+  /** Of all connections together. */
+  pendingBytes: number
+}
+
 /** The side of the worker. */
 export class BorrowedSockets {
-  readonly #link: CallLink<SocketMethods>
+  readonly #outlet: Outlet
   readonly #open = new Map<number, BorrowedConnection>()
   #lastId = 0
 
   constructor(link: CallLink<SocketMethods>) {
-    this.#link = link
+    const batches = new WriteBatches((writes) => link.notify('write', writes))
+    this.#outlet = { link, batches, pendingBytes: 0 }
   }
 
   events(
@@ -106,13 +134,17 @@ export class BorrowedSockets {
       accepted: (id, service, ends) =>
         void this.#open.set(
           id,
-          new BorrowedConnection(this.#link, id, ends, (connection) => accept(service, connection)),
+          new BorrowedConnection(this.#outlet, id, ends, (connection) =>
+            accept(service, connection),
+          ),
         ),
       opened: (id, tls) => this.#open.get(id)?.opened(tls),
       data: (id, bytes) => this.#open.get(id)?.deliver(bytes),
+      released: (releases) => {
+        for (const [id, isDropped] of releases) this.#open.get(id)?.release(isDropped)
+      },
       closed: (id, error) => {
-        this.#open.get(id)?.resume()
-        this.#open.get(id)?.handler.closed(error && new NetworkError(error.code, error.message))
+        this.#open.get(id)?.closed(error && new NetworkError(error.code, error.message))
         this.#open.delete(id)
       },
     }
@@ -122,13 +154,13 @@ export class BorrowedSockets {
     return ({ host, port }, handler) => {
       const id = --this.#lastId
       const connection = new BorrowedConnection(
-        this.#link,
+        this.#outlet,
         id,
         { remoteHost: host, remotePort: port },
         () => handler,
       )
       this.#open.set(id, connection)
-      this.#link.notify('connect', id, network, host, port)
+      this.#outlet.link.notify('connect', id, network, host, port)
       return connection
     }
   }
@@ -143,19 +175,22 @@ class BorrowedConnection implements Connection {
   readonly handler: ConnectionHandler
   tls: TlsSession | undefined
   pendingBytes = 0
-  readonly #link: CallLink<SocketMethods>
+  readonly #outlet: Outlet
   readonly #id: number
+  /** The writes that are not released yet, the oldest first. */
+  readonly #writes: { readonly bytes: number; readonly released: Released | undefined }[] = []
   #resumed: PromiseWithResolvers<void> | undefined
   #awaitsDrain = false
+  #isClosed = false
 
   constructor(
-    link: CallLink<SocketMethods>,
+    outlet: Outlet,
     id: number,
     ends: Partial<Ends>,
     handlerOf: (connection: Connection) => ConnectionHandler,
   ) {
     Object.assign(this, ends)
-    this.#link = link
+    this.#outlet = outlet
     this.#id = id
     this.handler = handlerOf(this)
   }
@@ -172,19 +207,34 @@ class BorrowedConnection implements Connection {
   }
 
   write(chunks: readonly OutgoingBytes[], released?: Released): boolean {
-    const bytes = new Uint8Array(
-      Buffer.concat(chunks.filter((chunk) => chunk instanceof Uint8Array)),
-    )
-    this.pendingBytes += bytes.length
-    void this.#link.call('write', this.#id, bytes).then((isDropped) => {
-      this.pendingBytes -= bytes.length
-      released?.(isDropped)
-      if (!this.#awaitsDrain || this.pendingBytes > 0) return
-      this.#awaitsDrain = false
-      this.handler.drained?.()
-    })
-    this.#awaitsDrain ||= this.pendingBytes > WINDOW_BYTES
+    if (this.#isClosed) {
+      released?.(true)
+      return true
+    }
+    const parts = chunks.filter((chunk) => chunk instanceof Uint8Array)
+    const bytes = parts.reduce((sum, { length }) => sum + length, 0)
+    this.#writes.push({ bytes, released })
+    this.#countPending(bytes)
+    this.#outlet.batches.add(this.#id, parts)
+    this.#awaitsDrain ||= this.pendingBytes > WINDOW_BYTES || this.#outlet.pendingBytes > BUSY_BYTES
     return !this.#awaitsDrain
+  }
+
+  release(isDropped: boolean | undefined): void {
+    const { bytes, released } = present(this.#writes.shift(), 'a write is released once')
+    this.#countPending(-bytes)
+    released?.(isDropped)
+    if (!this.#awaitsDrain || this.#writes.length > 0) return
+    this.#awaitsDrain = false
+    this.handler.drained?.()
+  }
+
+  closed(error: NetworkError | undefined): void {
+    this.#isClosed = true
+    this.#awaitsDrain = false
+    while (this.#writes.length > 0) this.release(true)
+    this.resume()
+    this.handler.closed(error)
   }
 
   pause(): void {
@@ -197,10 +247,20 @@ class BorrowedConnection implements Connection {
   }
 
   end(): void {
-    this.#link.notify('hangUp', this.#id, 'end')
+    this.#hangUp('end')
   }
 
   destroy(): void {
-    this.#link.notify('hangUp', this.#id, 'destroy')
+    this.#hangUp('destroy')
+  }
+
+  #hangUp(how: 'end' | 'destroy'): void {
+    this.#outlet.batches.flush()
+    this.#outlet.link.notify('hangUp', this.#id, how)
+  }
+
+  #countPending(bytes: number): void {
+    this.pendingBytes += bytes
+    this.#outlet.pendingBytes += bytes
   }
 }

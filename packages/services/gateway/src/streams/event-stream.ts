@@ -4,7 +4,8 @@ import * as toolkit from '@samsa/client/toolkit'
 import type { HttpError } from '@samsa/http'
 import type { Context } from '../context.ts'
 import { toHttpError } from '../errors.ts'
-import type { StreamEvent, Subscription } from './subscription.ts'
+import type { Encoding, StreamEvent } from './shared-writes.ts'
+import type { Subscription } from './subscription.ts'
 
 /** `X-Accel-Buffering` stops nginx from collecting the events. */
 export const STREAM_HEADERS = [
@@ -26,6 +27,10 @@ export const ENDED_ID = 'ended'
  * cannot be read.
  */
 const FINAL_STATUSES = [404, 422]
+const ENCODING: Encoding = {
+  key: 'event-stream',
+  encode: (events) => Buffer.from(events.map(printEvent).join('')),
+}
 
 /** EventSource has its own event with the name `error`. */
 export function failureEvent(failure: HttpError): string {
@@ -39,17 +44,17 @@ export async function* eventStream(
   context: Context,
   subscription: Subscription,
   socket: Duplex,
-): AsyncGenerator<string> {
+): AsyncGenerator<string | Buffer> {
   const stalled = (): void => {
     if (!socket.destroyed) context.totals.stalled++
     socket.destroy()
   }
   socket.once('close', () => subscription.close())
   try {
-    for await (const text of texts(context, subscription, stalled)) {
+    for await (const part of parts(context, subscription, stalled)) {
       const timer = context.clock.after(context.settings.stallTimeoutMs, stalled)
       try {
-        yield text
+        yield part
       } finally {
         timer.cancel()
       }
@@ -59,21 +64,21 @@ export async function* eventStream(
   }
 }
 
-async function* texts(
+async function* parts(
   { clock, settings }: Context,
   subscription: Subscription,
   stalled: () => void,
-): AsyncGenerator<string> {
+): AsyncGenerator<string | Buffer> {
   const { position } = subscription
   // With this id, a client that loses its connection before the first record misses none.
   yield `${RETRY}event: ready\nid: ${position}\ndata: ${JSON.stringify({ position })}\n\n`
-  const events = subscription.events(stalled)
+  const writes = subscription.writes(ENCODING, stalled)
   const wakeup = new toolkit.Wakeup(clock)
   const ring = (): void => wakeup.ring()
   try {
     for (;;) {
       wakeup.hasRung = false
-      const next = events.next()
+      const next = writes.next()
       next.then(ring, ring)
       while (!wakeup.hasRung) {
         await wakeup.wait(settings.heartbeatMs)
@@ -81,7 +86,7 @@ async function* texts(
       }
       const { done, value } = await next
       if (done === true) return
-      yield value.map(printEvent).join('')
+      yield value
     }
   } catch (error) {
     const failure = toHttpError(error)

@@ -18,7 +18,7 @@ export interface PrintedRecord {
 }
 
 /**
- * Records that are sent in one write. The next slice is printed when the first stream asks for it.
+ * Records that are printed together. The next slice is printed when the first stream asks for it.
  */
 export interface Slice {
   readonly records: readonly PrintedRecord[]

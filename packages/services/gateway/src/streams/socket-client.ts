@@ -10,8 +10,10 @@ import { toHttpError } from '../errors.ts'
 import { decodeMessage, fields, parse, parseMessage, topicSchema, wholeNumber } from '../input.ts'
 import { formatOptions, formatsIn } from '../records/formats.ts'
 import { produce, recordFields } from '../records/produce.ts'
+import type { Encoding } from './shared-writes.ts'
 import { buildStreamRequest, streamOptions } from './stream-request.ts'
 import { Subscription } from './subscription.ts'
+import { textFrames } from './text-frames.ts'
 
 /** The client chooses it, and gets it back in each response. */
 type Id = string | number | null
@@ -126,16 +128,10 @@ export class SocketClient {
   }
 
   async #forward(id: Id, subscription: Subscription, isCurrent: () => boolean): Promise<void> {
-    const idText = JSON.stringify(id)
     try {
-      for await (const events of subscription.events(() => this.#stalled())) {
+      for await (const frames of subscription.writes(encodingFor(id), () => this.#stalled())) {
         if (!isCurrent()) return
-        await this.#send(
-          events.map(
-            ({ type, position, json }) =>
-              `{"type":"${type}","id":${idText},"position":"${position}","${type}":${json}}`,
-          ),
-        )
+        await this.#send(frames)
       }
     } catch (error) {
       if (!isCurrent()) return
@@ -163,18 +159,18 @@ export class SocketClient {
   }
 
   #reply(type: string, id: Id, content: object): Promise<void> {
-    return this.#send([JSON.stringify({ type, id, ...content })])
+    return this.#send(textFrames([JSON.stringify({ type, id, ...content })]))
   }
 
   /**
    * Resolves when the connection has taken the messages, or is closed. The messages of one turn are
-   * one write.
+   * one write. Without compression `ws` writes its own frames at once, so all stay in order.
    */
-  #send(messages: readonly string[]): Promise<void> {
+  #send(frames: Buffer): Promise<void> {
+    if (this.#socket.readyState !== this.#socket.OPEN) return Promise.resolve()
     const { promise, resolve } = Promise.withResolvers<void>()
     this.#stream.cork()
-    for (const [index, message] of messages.entries())
-      this.#socket.send(message, index === messages.length - 1 ? () => resolve() : undefined)
+    this.#stream.write(frames, () => resolve())
     process.nextTick(() => this.#stream.uncork())
     // While the socket is not read, its pongs cannot show that it is alive.
     return this.#socket.isPaused ? promise.then(() => this.#markAlive()) : promise
@@ -202,6 +198,20 @@ export class SocketClient {
   /** The close code is 4000 plus the status. */
   #end({ status, message }: HttpError): void {
     this.#socket.close(4000 + status, message)
+  }
+}
+
+function encodingFor(id: Id): Encoding {
+  const idText = JSON.stringify(id)
+  return {
+    key: `socket ${idText}`,
+    encode: (events) =>
+      textFrames(
+        events.map(
+          ({ type, position, json }) =>
+            `{"type":"${type}","id":${idText},"position":"${position}","${type}":${json}}`,
+        ),
+      ),
   }
 }
 

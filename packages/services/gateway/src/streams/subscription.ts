@@ -8,16 +8,10 @@ import { toHttpError } from '../errors.ts'
 import { freshTopic } from '../fresh-topic.ts'
 import { usesSchemas } from '../records/formats.ts'
 import type { Waiting } from './backlog.ts'
-import type { Page, Slice } from './shared-fetches.ts'
+import type { Page } from './shared-fetches.ts'
+import type { Encoding, StreamEvent } from './shared-writes.ts'
 import { printPosition } from './stream-request.ts'
 import type { StreamRequest } from './stream-request.ts'
-
-export interface StreamEvent {
-  readonly type: 'record' | 'gap'
-  /** A stream that starts after this position continues with the next event. */
-  readonly position: string
-  readonly json: string
-}
 
 interface Arrival {
   readonly partitions: readonly number[]
@@ -25,8 +19,6 @@ interface Arrival {
   readonly error?: unknown
 }
 
-/** With many partitions the positions are much longer than the records. */
-const WRITE_CHARACTERS = 128 * 1024
 const RETRY_MS = 250
 
 /**
@@ -95,10 +87,10 @@ export class Subscription {
   }
 
   /**
-   * Each list is one write. Ends after `close()`, and throws an HttpError for every other end.
+   * Each buffer is one write. Ends after `close()`, and throws an HttpError for every other end.
    * `disconnect` is called if it holds too much.
    */
-  async *events(disconnect: () => void): AsyncGenerator<StreamEvent[], void> {
+  async *writes(encoding: Encoding, disconnect: () => void): AsyncGenerator<Buffer, void> {
     const { signal } = this.#stop
     const { clock, backlog } = this.#context
     const heldBytes = (): number =>
@@ -115,8 +107,8 @@ export class Subscription {
         if (arrival === undefined) continue
         waiting.sinceMs = clock.monotonicMs()
         if (!signal.aborted) backlog.waiting.add(waiting)
-        if (arrival.page === undefined) yield await this.#skipDeleted(arrival)
-        else yield* this.#streamEvents(arrival.page, waiting)
+        if (arrival.page === undefined) yield encoding.encode(await this.#skipDeleted(arrival))
+        else yield* this.#pageWrites(arrival.page, encoding, waiting)
         backlog.waiting.delete(waiting)
         this.#arrivals.shift()
         for (const partition of arrival.partitions) this.#busy.delete(partition)
@@ -179,8 +171,9 @@ export class Subscription {
     }
   }
 
-  async *#streamEvents(page: Page, waiting: Waiting): AsyncGenerator<StreamEvent[]> {
-    const { clock, quotas } = this.#context
+  async *#pageWrites(page: Page, encoding: Encoding, waiting: Waiting): AsyncGenerator<Buffer> {
+    const { clock, quotas, writes } = this.#context
+    const reader = { request: this.#request, encoding, nextOffsets: this.#nextOffsets }
     for (let slice = await page.next(); slice !== undefined; slice = await page.next()) {
       page.next = slice.next
       await quotas.admit(
@@ -189,30 +182,18 @@ export class Subscription {
         slice.bytes,
         this.#stop.signal,
       )
-      for (const events of this.#groupWrites(slice)) {
+      for (let sent = 0; sent < slice.records.length;) {
         this.#stop.signal.throwIfAborted()
         this.#grant.check('Read', this.#request.topic)
-        this.#context.totals.sent += events.length
-        yield events
+        const { bytes, recordCount, nextOffsets } = writes.at(slice, sent, reader)
+        for (const [partition, offset] of nextOffsets) this.#nextOffsets.set(partition, offset)
+        sent += recordCount
+        this.#context.totals.sent += recordCount
+        yield bytes
         waiting.sinceMs = clock.monotonicMs()
       }
     }
     for (const [partition, offset] of page.nextOffsets) this.#nextOffsets.set(partition, offset)
-  }
-
-  *#groupWrites({ records }: Slice): Generator<StreamEvent[]> {
-    let events: StreamEvent[] = []
-    let characters = 0
-    for (const { partition, offset, json } of records) {
-      this.#nextOffsets.set(partition, offset + 1)
-      const { position } = this
-      events.push({ type: 'record', position, json })
-      characters += position.length + json.length
-      if (characters < WRITE_CHARACTERS) continue
-      yield events
-      ;[events, characters] = [[], 0]
-    }
-    if (events.length > 0) yield events
   }
 
   /**

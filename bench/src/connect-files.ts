@@ -1,18 +1,14 @@
 // node bench/src/connect-files.ts [--lines N] [--rounds N] [--target samsa|kafka]: the file
 // connectors of Apache's worker and of ours.
-// node bench/src/connect-files.ts --idle 50: the memory of our worker with idle connectors.
-import { appendFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { appendFileSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { Kafka } from '@samsa/client'
 import { fileConnectorJars } from '../../tests/harness/artifacts.ts'
-import { sleep } from '../../tests/harness/children.ts'
 import { ConnectWorker } from '../../tests/harness/connect-worker.ts'
-import { eventually } from '../../tests/harness/eventually.ts'
 import type { Target } from '../../tests/harness/nodes.ts'
 import { quickBroker, SCHEMALESS } from '../../tests/conformance/connect-worker/setup.ts'
 import { JVM_FLAGS, measure } from './connect-run.ts'
-import { readUsage } from './process-tree.ts'
 
 const LINE_BYTES = 100
 
@@ -21,7 +17,6 @@ const { values } = parseArgs({
     lines: { type: 'string', default: '3000000' },
     rounds: { type: 'string', default: '3' },
     target: { type: 'string' },
-    idle: { type: 'string' },
   },
 })
 const lines = Number(values.lines)
@@ -29,7 +24,7 @@ const lines = Number(values.lines)
 await using broker = await quickBroker()
 await using kafka = new Kafka({ bootstrapServers: broker.bootstrap })
 const admin = kafka.admin()
-await (values.idle === undefined ? compare() : idle(Number(values.idle)))
+await compare()
 
 async function startWorker(target: Target): Promise<ConnectWorker> {
   const settings = { ...SCHEMALESS, 'group.id': target, 'offset.flush.interval.ms': '60000' }
@@ -90,31 +85,4 @@ async function compare(): Promise<void> {
     }
   }
   console.table(rows)
-}
-
-/** Half are sources and half sinks. Each has handled a record. */
-async function idle(count: number): Promise<void> {
-  await using worker = await startWorker('samsa')
-  const empty = readUsage(worker.pid)
-  writeFileSync(join(worker.dir, 'input'), 'one line\n')
-  for (let at = 0; at < count; at++) {
-    const source = { 'connector.class': 'FileStreamSource', topic: 'idle', file: 'input' }
-    await worker.put(
-      `c${at}`,
-      at % 2 === 0
-        ? source
-        : { 'connector.class': 'FileStreamSink', topics: 'idle', file: 'output' },
-    )
-  }
-  for (let at = 0; at < count; at++)
-    await eventually(`c${at} runs`, async () =>
-      (await worker.states(`c${at}`))[1]?.state === 'RUNNING' ? undefined : 'not yet',
-    )
-  const started = readUsage(worker.pid)
-  await sleep(30_000)
-  console.table({
-    'no connectors': empty,
-    [`${count} just started`]: started,
-    'after 30 s': readUsage(worker.pid),
-  })
 }

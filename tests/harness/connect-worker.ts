@@ -20,6 +20,8 @@ export interface WorkerOptions {
   readonly jars?: readonly string[]
   /** `CHEAP_JVM` by default. */
   readonly jvmFlags?: readonly string[]
+  /** Another checkout of Samsa, which runs instead of this one. */
+  readonly checkout?: string | undefined
 }
 
 interface State {
@@ -68,7 +70,7 @@ export class ConnectWorker implements AsyncDisposable {
       [...topics, ...Object.entries(settings).map((entry) => entry.join('='))].join('\n'),
     )
     if (target === 'samsa')
-      worker.#command = BrokerNode.samsa(['tool', 'connect-distributed', file])
+      worker.#command = BrokerNode.samsa(['tool', 'connect-distributed', file], options.checkout)
     else {
       const classPath = [await kafkaJars(), ...(options.jars ?? [])]
         .map((folder) => `${folder}/*`)

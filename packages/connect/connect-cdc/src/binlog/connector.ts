@@ -14,6 +14,7 @@ function binlogConnector(flavor: Flavor, name: string): SourceConnector<typeof b
     otherKeys: otherBinlogKeys,
     task: async (config, context) =>
       (await import('./task.ts')).startTask({ ...config, flavor }, context),
+    needsOwnThread: (config) => config['snapshot.mode'] === 'always',
     validate: (config, context) =>
       validateCapture(config, async () =>
         (await import('./task.ts')).checkServer({ ...config, flavor }, context),

@@ -11,6 +11,7 @@ export const postgresConnector = sourceConnector({
   settings: postgresSettings,
   otherKeys: otherPostgresKeys,
   task: async (config, context) => (await import('./task.ts')).startTask(config, context),
+  needsOwnThread: (config) => config['slot.drop.on.stop'] || config['snapshot.mode'] === 'always',
   stateTopics: (config) => signalTopics(config),
   validate: (config, { signal }) =>
     validateCapture(config, async () => (await import('./task.ts')).checkServer(config, signal)),

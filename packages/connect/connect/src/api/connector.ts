@@ -105,6 +105,11 @@ export interface ConnectorDescription<S extends Settings> extends PluginDescript
    */
   stateTopics?(config: ConfigOf<S>): readonly string[]
   /**
+   * Whether a restart of a task loses or repeats much. A task that shares a thread is restarted
+   * when another fails there. Only `task.isolation=auto` asks, and only for Samsa's own plugins.
+   */
+  needsOwnThread?(config: ConfigOf<S>): boolean
+  /**
    * Runs once after the connector was deleted and its tasks have stopped. Removes what it has
    * created in the other system.
    */

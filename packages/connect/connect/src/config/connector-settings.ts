@@ -164,9 +164,9 @@ export const sinkSettings = {
 
 /** Samsa's own keys. A worker sets them for all connectors, and a connector for itself. */
 export const supervisionSettings = {
-  'task.isolation': setting.choice(['thread', 'process', 'none'], {
-    default: 'thread',
-    doc: "Where a task runs: in its own thread, in its own process, or in the worker's main thread.",
+  'task.isolation': setting.choice(['auto', 'shared', 'thread', 'process', 'none'], {
+    default: 'auto',
+    doc: "Where a task runs: in a thread with other tasks, in its own thread, in its own process, or in the worker's main thread. With auto, tasks that use only Samsa's plugins share threads, and others have their own.",
   }),
   'task.heap.max.mb': setting.int({
     default: 512,

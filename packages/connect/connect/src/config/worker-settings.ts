@@ -44,6 +44,11 @@ export const workerSettings = {
     default: 5000,
     doc: 'How long the commit of a sink may take.',
   }),
+  'task.shared.threads': setting.int({
+    default: null,
+    valid: valid.atLeast(1),
+    doc: 'How many threads start before tasks of one owner share them. More start when these are busy. By default one for each core, and at most 4.',
+  }),
   'task.shutdown.graceful.timeout.ms': setting.long({
     default: 5000,
     doc: 'A task that has not stopped after this time is terminated.',

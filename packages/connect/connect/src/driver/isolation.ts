@@ -1,36 +1,51 @@
 import { fork } from 'node:child_process'
 import { readFile } from 'node:fs/promises'
-import { startLimitedWorker, WORKER_MEMORY_CODES } from '@samsa/node-runtime'
 import type { World } from '@samsa/ports'
 import { CallLink } from '@samsa/stdx'
+import { parseSettings } from '../api/settings.ts'
 import type { Supervision } from '../config/worker-config.ts'
-import type { LinkToDriver, LinkToTask } from '../task/calls.ts'
-import { TASK_ERRORS, listTransferables } from '../task/link.ts'
+import { isOwnModule } from '../plugins/discovery.ts'
+import type { LinkToDriver, LinkToTask, TaskSpec } from '../task/calls.ts'
+import { TASK_ERRORS } from '../task/link.ts'
 import { TaskHost } from '../task/task-host.ts'
 import { sleepUntilAbort } from '../task/waiting.ts'
+import type { Services } from '../worker/services.ts'
+import { NODE_FLAGS, TASK_ENTRY } from './isolate.ts'
+import type { Isolate, IsolateEvents, Placement } from './isolate.ts'
+import { TaskThread } from './task-thread.ts'
 
-const ENTRY = new URL(import.meta.resolve('../task/connect-task.ts'))
-const NODE_FLAGS = ['--disable-warning=ExperimentalWarning']
-const YOUNG_GENERATION_MB = 48
 const MEMORY_CHECK_MS = 100
 
-/** Where the plugins of one task run. */
-export interface Isolate {
-  readonly link: LinkToTask
-  /** Ends it at once, whatever its code is doing. */
-  kill(): void
+/** Finds or starts the thread or process that `task.isolation` asks for. */
+export function startIsolate(
+  services: Services,
+  spec: TaskSpec,
+  placement: Placement,
+  events: IsolateEvents,
+): Isolate {
+  const { config, world, sharedThreads } = services
+  const limits = config.parseSupervision(spec.properties)
+  const isolation = limits['task.isolation']
+  const hasObjects = spec.plugins.some(({ source }) => 'kind' in source)
+  if (hasObjects || isolation === 'none') return inThisThread(world)
+  if (isolation === 'process') return inProcess(limits, world, events.ended)
+  services.beforeTaskThread?.()
+  const mayShare =
+    isolation === 'shared' || (isolation === 'auto' && sharesByDefault(services, spec))
+  const thread =
+    mayShare && placement === 'shared'
+      ? sharedThreads.choose(spec, limits)
+      : new TaskThread(limits, world.clock)
+  return thread.add(spec.connectorName, events)
 }
 
-/** `ended` is called if the thread or process ends, also after `kill`. */
-export function startIsolate(
-  limits: Supervision,
-  world: World,
-  ended: (reason: string) => void,
-): Isolate {
-  if (limits['task.isolation'] === 'none') return inThisThread(world)
-  return limits['task.isolation'] === 'thread'
-    ? inThread(limits, ended)
-    : inProcess(limits, world, ended)
+/** Other plugins may keep state in their modules, or rely on the end of their thread. */
+function sharesByDefault(services: Services, { plugins, properties }: TaskSpec): boolean {
+  const { plugin } = services.plugins.findConnector(properties)
+  return (
+    plugins.every(({ source }) => 'module' in source && isOwnModule(source.module)) &&
+    plugin.needsOwnThread?.(parseSettings(plugin.settings, properties)) !== true
+  )
 }
 
 function inThisThread(world: World): Isolate {
@@ -46,35 +61,11 @@ function inThisThread(world: World): Isolate {
   back.serve(host)
   return {
     link,
-    kill() {
+    release() {
       host.abort()
       back.close(new Error('The task has ended'))
     },
   }
-}
-
-function inThread(limits: Supervision, ended: (reason: string) => void): Isolate {
-  const { 'task.heap.max.mb': heapMb, 'task.memory.max.mb': buffersMb } = limits
-  const resourceLimits = { maxYoungGenerationSizeMb: YOUNG_GENERATION_MB }
-  const thread = startLimitedWorker(
-    ENTRY,
-    { heapMb, buffersMb },
-    { resourceLimits, execArgv: NODE_FLAGS },
-  )
-  const link: LinkToTask = new CallLink(
-    (message) => thread.postMessage(message, listTransferables(message)),
-    TASK_ERRORS,
-  )
-  thread.on('message', link.receive)
-  const reasons: Readonly<Record<string, string>> = {
-    [WORKER_MEMORY_CODES.heap]: `The task has used up its heap of ${heapMb} MiB (task.heap.max.mb)`,
-    [WORKER_MEMORY_CODES.buffers]: `The task has used up its memory of ${buffersMb} MiB (task.memory.max.mb)`,
-  }
-  thread.on('error', (error: NodeJS.ErrnoException) =>
-    ended(reasons[error.code ?? ''] ?? String(error.stack)),
-  )
-  thread.on('exit', (code) => ended(`The thread of the task has ended with exit code ${code}`))
-  return { link, kill: () => void thread.terminate() }
 }
 
 function inProcess(
@@ -83,7 +74,7 @@ function inProcess(
   ended: (reason: string) => void,
 ): Isolate {
   const { 'task.heap.max.mb': heapMb, 'task.memory.max.mb': memoryMb } = limits
-  const child = fork(ENTRY, {
+  const child = fork(TASK_ENTRY, {
     serialization: 'advanced',
     execArgv: [...NODE_FLAGS, `--max-old-space-size=${heapMb}`],
   })
@@ -108,7 +99,7 @@ function inProcess(
     ended(`The process of the task has ended with ${signal ?? `exit code ${code}`}${hint}`)
   })
   void watch()
-  return { link, kill }
+  return { link, release: kill }
 }
 
 /** On Linux this also works while the task is busy. */

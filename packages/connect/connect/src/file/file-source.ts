@@ -41,6 +41,8 @@ export const fileSource = sourceConnector({
     }),
   },
   exactlyOnce: ({ file }) => Boolean(file),
+  // A restart would lose what the task has read ahead from standard input.
+  needsOwnThread: ({ file }) => !file,
 
   alterOffsets({ file }, offsets) {
     if (!file)

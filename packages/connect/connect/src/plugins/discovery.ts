@@ -68,6 +68,15 @@ export function ownLocations(): PluginLocation[] {
   )
 }
 
+let ownModules: ReadonlySet<string> | undefined
+
+/** Whether a module of plugins is built in, or one of Samsa's own connector packages. */
+export function isOwnModule(module: string): boolean {
+  if (Object.hasOwn(BUILT_IN, module)) return true
+  ownModules ??= new Set(ownLocations().map((location) => location.module))
+  return ownModules.has(module)
+}
+
 /**
  * Yarn's Plug'n'Play has no `node_modules`. These are the dependencies of the workspace in which
  * the process runs.

@@ -10,8 +10,13 @@ export const TASK_ERRORS: CallErrors = { encode: toFailure, decode: errorOf, uno
  * further use for it.
  */
 export function listTransferables(message: CallMessage): ArrayBuffer[] {
-  if (!('method' in message) || !['put', 'produceEach', 'produceTogether'].includes(message.method))
-    return []
-  const { bytes, numbers } = message.args[0] as PackedRecords
-  return [bytes.buffer, numbers.buffer]
+  const records = recordsIn(message)
+  return records === undefined ? [] : [records.bytes.buffer, records.numbers.buffer]
+}
+
+/** The records that a message carries to a sink, or from a source. */
+export function recordsIn(message: CallMessage): PackedRecords | undefined {
+  return 'method' in message && ['put', 'produceEach', 'produceTogether'].includes(message.method)
+    ? (message.args[0] as PackedRecords)
+    : undefined
 }

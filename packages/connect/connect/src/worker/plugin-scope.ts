@@ -3,8 +3,8 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 const scope = new AsyncLocalStorage<(error: unknown) => void>()
 
 /**
- * Runs code of a connector in the main thread. `fail` receives what its timers and callbacks throw
- * later.
+ * Runs code of a plugin in a thread that it shares. `fail` receives what its timers and callbacks
+ * throw later.
  */
 export function inPluginScope<T>(fail: (error: unknown) => void, work: () => T): T {
   return scope.run(fail, work)

@@ -9,6 +9,7 @@ import type { Properties } from '../api/settings.ts'
 import { checkPath } from '../config/file-rules.ts'
 import { matching } from '../config/worker-config.ts'
 import type { RawConfig, WorkerConfig } from '../config/worker-config.ts'
+import { SharedThreads } from '../driver/shared-threads.ts'
 import { PluginCatalog } from '../plugins/catalog.ts'
 import type { Installed } from '../plugins/catalog.ts'
 import type { Connector } from '../plugins/plugin.ts'
@@ -38,6 +39,7 @@ export class Services {
   readonly plugins = new PluginCatalog()
   /** Signals each change of configurations, statuses and membership. */
   readonly changes: Conditions
+  readonly sharedThreads: SharedThreads
   readonly beforeTaskThread: WorkerOptions['beforeTaskThread']
   readonly #busy = new Map<string, Promise<unknown>>()
 
@@ -62,6 +64,7 @@ export class Services {
       logger: logging.logger('samsa.connect.client'),
     })
     this.stores = new Stores({ config, clock, kafka: this.kafka, log: this.log })
+    this.sharedThreads = new SharedThreads(clock, config.values['task.shared.threads'])
     this.changes = new Conditions(clock)
   }
 

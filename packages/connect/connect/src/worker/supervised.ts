@@ -1,6 +1,7 @@
 import type { Clock, Logger, Timer } from '@samsa/ports'
 import { exponentialDelayMs, messageOf, Sequence } from '@samsa/stdx'
 import type { Supervision } from '../config/worker-config.ts'
+import type { IsolateEvents, Placement } from '../driver/isolate.ts'
 import type { TargetState } from '../storage/config-state.ts'
 import type { State } from '../storage/status-state.ts'
 import type { Sample } from '../task/calls.ts'
@@ -32,6 +33,7 @@ export interface RunEvents {
   readonly progressed: () => void
   /** Its warnings have changed. */
   readonly warned: () => void
+  readonly move: IsolateEvents['move']
 }
 
 export interface Wanted {
@@ -46,7 +48,7 @@ export interface SupervisedContext {
   readonly log: Logger
   readonly policy: () => Supervision
   /** May throw. */
-  readonly launch: (events: RunEvents) => Run
+  readonly launch: (events: RunEvents, placement: Placement) => Run
   readonly report: (state: State, trace?: string) => void
 }
 
@@ -69,6 +71,8 @@ export class Supervised {
   #failuresInRow = 0
   #startedAtMs: number | undefined
   #hasProgressed = false
+  /** Lasts until a user restarts the work, or changes it. */
+  #placement: Placement = 'shared'
   #timer: Timer | undefined
 
   constructor(context: SupervisedContext) {
@@ -94,6 +98,7 @@ export class Supervised {
   #replace(): Promise<void> {
     const epoch = this.#end()
     this.#failuresInRow = 0
+    this.#placement = 'shared'
     return this.#steps.run(async () => this.#begin(epoch))
   }
 
@@ -119,8 +124,10 @@ export class Supervised {
     const warned = (): void => {
       if (this.#startedAtMs !== undefined && this.state !== 'FAILED') this.#reportHealthy()
     }
+    const move: RunEvents['move'] = (to, reason) =>
+      epoch === this.#epoch ? this.#move(to, reason) : undefined
     const start = async (): Promise<void> => {
-      this.run = launch({ failed, progressed, warned })
+      this.run = launch({ failed, progressed, warned, move }, this.#placement)
       await this.run.start()
       if (epoch !== this.#epoch) return
       this.#startedAtMs = clock.monotonicMs()
@@ -129,6 +136,14 @@ export class Supervised {
     }
     this.startCount++
     start().catch(failed)
+  }
+
+  #move(to: Placement, reason: string): void {
+    const thread = to === 'own' ? 'a thread of its own' : 'another thread'
+    this.#context.log.warn(`The task restarts in ${thread}`, { reason })
+    this.#placement = to
+    const epoch = this.#end()
+    void this.#steps.run(async () => this.#begin(epoch))
   }
 
   #fail(error: unknown): void {

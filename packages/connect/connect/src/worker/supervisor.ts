@@ -133,14 +133,20 @@ export class Supervisor {
       log: services.logs.createLogger(connector, task),
       policy: () => this.#resolvePolicy(connector),
       report: (state, trace) => this.#reporter.report(id, state, trace),
-      launch: (events) => {
+      launch: (events, placement) => {
         services.secrets.refresh(connector)
         return task === CONNECTOR
           ? new ConnectorRun(services, this.#leader, connector, events)
-          : new TaskRun(services, this.#leader, buildTaskSpec(services, connector, task), {
-              ...events,
-              usedTopic,
-            })
+          : new TaskRun(
+              services,
+              this.#leader,
+              buildTaskSpec(services, connector, task),
+              placement,
+              {
+                ...events,
+                usedTopic,
+              },
+            )
       },
     })
     this.units.set(id, unit)

@@ -1,8 +1,7 @@
 import { messageOf } from '@samsa/stdx'
-import type { Supervision } from '../config/worker-config.ts'
 import type { Driver } from '../driver/driver.ts'
+import type { Isolate, Placement } from '../driver/isolate.ts'
 import { startIsolate } from '../driver/isolation.ts'
-import type { Isolate } from '../driver/isolation.ts'
 import { SinkDriver } from '../driver/sink-driver.ts'
 import { SourceDriver } from '../driver/source-driver.ts'
 import type { DriverCalls, Sample, TaskSpec } from '../task/calls.ts'
@@ -35,26 +34,27 @@ export class TaskRun implements Run {
   #driving: Promise<void> | undefined
   #hasDied = false
 
-  constructor(services: Services, leader: Leader, spec: TaskSpec, events: TaskEvents) {
+  constructor(
+    services: Services,
+    leader: Leader,
+    spec: TaskSpec,
+    placement: Placement,
+    events: TaskEvents,
+  ) {
     this.#services = services
     this.#leader = leader
     this.#spec = spec
     this.#events = events
     this.#log = services.logs.createLogger(spec.connectorName, spec.taskId)
-    const configured = services.config.parseSupervision(spec.properties)
-    const hasObjects = spec.plugins.some(({ source }) => 'kind' in source)
-    const limits: Supervision = hasObjects
-      ? { ...configured, 'task.isolation': 'none' }
-      : configured
-    if (limits['task.isolation'] === 'thread') services.beforeTaskThread?.()
-    this.#isolate = startIsolate(limits, services.world, (message) => {
+    const ended = (message: string): void => {
       // A restart cures a leak. A crash at one record comes again, and then before any commit.
       const retriable = this.#driver?.hasCommitted === true
       const reason = errorOf({ message, stack: message, retriable })
       this.#hasDied = true
       this.#isolate.link.close(reason)
       events.failed(reason)
-    })
+    }
+    this.#isolate = startIsolate(services, spec, placement, { ended, move: events.move })
     this.#isolate.link.serve({
       log: this.#log.write,
       warning: (subject, message) => this.#warn(subject, message),
@@ -134,19 +134,22 @@ export class TaskRun implements Run {
     this.#stopping.abort()
     // A sink has half of the time for its last put and flush, before its signal aborts.
     const timer = clock.after(graceMs / 2, () => link.notify('abort'))
-    await within(
+    const hasStopped = await within(
       clock,
       graceMs,
       finish(),
       `It was terminated after ${graceMs} ms (task.shutdown.graceful.timeout.ms)`,
-    ).catch((error: unknown) => {
-      if (!this.#hasDied)
-        this.#log.warn('The task has not stopped cleanly', { reason: messageOf(error) })
-    })
+    ).then(
+      () => true,
+      (error: unknown) => {
+        if (!this.#hasDied)
+          this.#log.warn('The task has not stopped cleanly', { reason: messageOf(error) })
+        return false
+      },
+    )
     timer.cancel()
     link.close(new Error('The task has ended'))
-    this.#isolate.kill()
-    await this.#driver?.release()
+    await Promise.all([this.#isolate.release(hasStopped), this.#driver?.release()])
   }
 
   #warn(subject: string, message: string | undefined): void {

@@ -29,8 +29,8 @@ export interface WorkerOptions extends RestOptions {
   /** For a simulation, together with `task.isolation=none`. */
   readonly world?: World
   /**
-   * Called before the thread of each task starts. A worker sets no flags of V8, since they apply to
-   * the whole process. The `samsa` command sets its own here.
+   * Called before each task that runs in a thread. A worker sets no flags of V8, since they apply
+   * to the whole process. The `samsa` command sets its own here.
    */
   readonly beforeTaskThread?: (() => void) | undefined
 }

@@ -11,12 +11,12 @@ import { touchMemory } from './touched-memory.ts'
 
 const PARTITIONS = 6
 
-/** A turn takes about half a second. 127 records of 1 KiB are a batch of 128 KiB. */
+/** A turn takes about a second. 127 records of 1 KiB are a batch of 128 KiB. */
 const rows = {
-  gzip: { codec: 'gzip', size: 1024, perBatch: 127, times: 2400 },
-  zstd: { codec: 'zstd', size: 1024, perBatch: 127, times: 3000 },
-  'zstd-16k': { codec: 'zstd', size: 1024, perBatch: 15, times: 12_000 },
-  'zstd-1m': { codec: 'zstd', size: 1024, perBatch: 1000, times: 420 },
+  gzip: { codec: 'gzip', size: 1024, perBatch: 127, times: 4200 },
+  zstd: { codec: 'zstd', size: 1024, perBatch: 127, times: 4800 },
+  'zstd-16k': { codec: 'zstd', size: 1024, perBatch: 15, times: 18_000 },
+  'zstd-1m': { codec: 'zstd', size: 1024, perBatch: 1000, times: 600 },
   'gzip-single': { codec: 'gzip', size: 100, perBatch: 1, times: 30_000 },
   single: { size: 100, perBatch: 1, times: 30_000 },
 } as const
@@ -55,13 +55,11 @@ for (const [name, row] of Object.entries(rows)) {
     const topic = `t-${turns++}`
     const replay = { ...row, topic, partitions: PARTITIONS }
     await session.createTopic(topic, PARTITIONS)
-    await touchMemory(400)
-    // Threads begin after a quarter of a second of load.
-    await replayProduce(session, replay)
+    await touchMemory(600)
     const before = mainThreadSeconds(session)
     const { seconds, cpuSeconds } = await replayProduce(session, replay)
     const mainSeconds = mainThreadSeconds(session) - before
-    await session.mustHold(topic, PARTITIONS, 2 * row.times * row.perBatch)
+    await session.mustHold(topic, PARTITIONS, row.times * row.perBatch)
     await session.deleteTopic(topic, 50)
     return {
       [`${name}, throughput`]: 1 / seconds,

@@ -267,7 +267,7 @@ export class ProduceAppend {
 
   #finish(): Input<typeof ProduceResponse> | typeof LATER {
     const threadMs = this.#compressedMs > 0 ? (this.#call.prepared?.workMs ?? 0) : 0
-    this.#context.ioThreads.served(this.#call.connection, this.#compressedMs + threadMs)
+    this.#context.ioThreads.served(this.#call.connection, Math.max(this.#compressedMs, threadMs))
     if (this.#uncommitted === 0) {
       this.#context.tracing?.end(this.#traced ?? [], this.#call)
       if (this.#acks === 0) {

@@ -6,12 +6,14 @@ import { SUMMARY_JOB } from './summary-job.ts'
 
 /** Below these sizes a handover costs the event loop about as much as it saves. */
 const MIN_FRAME_BYTES = 2048
-const MIN_COST_MS = 0.03
+const MIN_COST_MS = 0.08
 
-/** The load is the share of this time that compressed batches take. */
-const WINDOW_MS = 250
-const START_LOAD = 0.2
-const STOP_LOAD = 0.05
+/**
+ * A leaky bucket: the loop can spare this share of its time for compressed batches. Threads are
+ * used from when the excess fills the bucket until it is empty again.
+ */
+const SPARE_SHARE = 0.15
+const BUCKET_MS = 50
 
 export interface IoThreadsOptions {
   readonly world: World
@@ -29,8 +31,8 @@ export class IoThreads implements RequestPreparer {
   readonly #options: IoThreadsOptions
   #pool: ThreadPool | undefined
   #isLoaded = false
-  #windowStartMs = 0
-  #windowCostMs = 0
+  #excessMs = 0
+  #lastServedMs = 0
 
   constructor(options: IoThreadsOptions) {
     this.#options = options
@@ -42,7 +44,7 @@ export class IoThreads implements RequestPreparer {
   }
 
   /**
-   * Counts the time that the accepted compressed batches of a request took, on the loop and in a
+   * Counts the time that the accepted compressed batches of a request took, on the loop or in a
    * thread. The next requests of a connection are prepared if this one was worth it, so a client
    * that may not write gets no threads.
    */
@@ -53,13 +55,10 @@ export class IoThreads implements RequestPreparer {
       return
     }
     const nowMs = this.#options.world.clock.monotonicMs()
-    const elapsedMs = nowMs - this.#windowStartMs
-    this.#windowCostMs += costMs
-    if (elapsedMs >= WINDOW_MS) {
-      this.#isLoaded = this.#windowCostMs / elapsedMs >= (this.#isLoaded ? STOP_LOAD : START_LOAD)
-      this.#windowStartMs = nowMs
-      this.#windowCostMs = 0
-    }
+    const leftMs = Math.max(0, this.#excessMs - (nowMs - this.#lastServedMs) * SPARE_SHARE)
+    this.#lastServedMs = nowMs
+    this.#excessMs = Math.min(BUCKET_MS, leftMs + costMs)
+    this.#isLoaded = this.#excessMs === BUCKET_MS || (this.#isLoaded && leftMs > 0)
     connection.preparer = this.#isLoaded ? this : undefined
   }
 

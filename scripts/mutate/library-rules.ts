@@ -412,6 +412,20 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
       line: 'Timers do not wait',
       faults: [{ file: 'clock.ts', code: 'if (pending.has(timer)) timer.fire()', broken: '{}' }],
     },
+    {
+      line: 'A network thread reads ahead',
+      faults: [
+        {
+          file: 'threads/served-connection.ts',
+          code: 'this.#isWindowFull = isFull',
+          broken: 'this.#isWindowFull = false',
+        },
+      ],
+    },
+    {
+      line: 'A network thread that dies',
+      faults: [{ file: 'threads/network-thread.ts', code: 'connection.lose(error)', broken: '{}' }],
+    },
     { line: 'A file write returns', heldBy: 'disk/disk.test.ts' },
     { line: 'A log line is written', heldBy: 'logging/logging.test.ts' },
     { line: 'No native library', heldBy: 'isal.system.test.ts, system-codecs.system.test.ts' },

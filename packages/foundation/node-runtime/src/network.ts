@@ -9,6 +9,7 @@ import type {
   ListenHandlers,
   Network,
   RemoteAddress,
+  TlsContext,
 } from '@samsa/ports'
 
 import { NodeConnection, plainAddress } from './connection.ts'
@@ -16,6 +17,8 @@ import { descriptorLimit } from './descriptors.ts'
 import { nodeNames, passAddresses } from './names/resolver.ts'
 import { networkError } from './network-error.ts'
 import { sharedRead, withSharedRead } from './read-buffer.ts'
+import { NetworkThreads } from './threads/network-threads.ts'
+import { ThreadConnection } from './threads/thread-connection.ts'
 import { AcceptedTlsConnection } from './tls/accepted-tls-connection.ts'
 import { NodeTlsContext } from './tls/tls-context.ts'
 import { nextTick, setImmediate } from './real-timers.ts'
@@ -27,9 +30,12 @@ import { nextTick, setImmediate } from './real-timers.ts'
 export type ReadMode = 'shared' | 'plain'
 
 /** The Network port with `node:net` and `node:tls`. */
-export function createNodeNetwork(readMode: ReadMode = 'shared'): Network {
+export function createNodeNetwork(
+  readMode: ReadMode = 'shared',
+  threads = new NetworkThreads(),
+): Network {
   return {
-    listen: (address, handlers) => listen(address, handlers, readMode),
+    listen: (address, handlers) => listen(address, handlers, readMode, threads),
     connect: connectTo,
     lookUp: (host, found) =>
       isIP(host) === 0 ? nodeNames.lookUp(host, found) : nextTick(found, [host]),
@@ -37,7 +43,15 @@ export function createNodeNetwork(readMode: ReadMode = 'shared'): Network {
   }
 }
 
-function listen(address: ListenAddress, handlers: ListenHandlers, readMode: ReadMode): Listener {
+let listenerCount = 0
+
+function listen(
+  address: ListenAddress,
+  handlers: ListenHandlers,
+  readMode: ReadMode,
+  threads: NetworkThreads,
+): Listener {
+  const listenerId = listenerCount++
   const server = createServer({ noDelay: true, keepAlive: true, pauseOnConnect: true })
   let settled = false
   let closing = false
@@ -57,7 +71,12 @@ function listen(address: ListenAddress, handlers: ListenHandlers, readMode: Read
     // A connection that its peer has reset has no address.
     const release = host === undefined ? undefined : admit(handlers, host)
     if (release === undefined) return void accepted.destroy()
-    start(accepted, address, handlers, readMode, release)
+    const connection =
+      address.tls === undefined
+        ? plainConnection(accepted, readMode, release)
+        : tlsConnection(accepted, { ...address, tls: address.tls, listenerId }, threads, release)
+    connection.handler = handlers.accepted(connection)
+    connection.start()
   })
   const { host, port, backlog = 50 } = address
   if (host === '') server.listen({ port, backlog })
@@ -97,19 +116,24 @@ function admitShared(handlers: ListenHandlers): (() => void) | undefined {
   return () => sharedCount--
 }
 
-function start(
+function tlsConnection(
   accepted: Socket,
-  { tls, allowsPlaintext = false }: ListenAddress,
-  handlers: ListenHandlers,
-  readMode: ReadMode,
+  address: ListenAddress & { readonly tls: () => TlsContext; readonly listenerId: number },
+  threads: NetworkThreads,
   release: () => void,
-): void {
-  const connection =
-    tls === undefined
-      ? plainConnection(accepted, readMode, release)
-      : new AcceptedTlsConnection(accepted.once('close', release), tls, allowsPlaintext)
-  connection.handler = handlers.accepted(connection)
-  connection.start()
+): AcceptedTlsConnection | ThreadConnection {
+  const { listenerId, allowsPlaintext = false } = address
+  const current = (): NodeTlsContext => NodeTlsContext.of(address.tls())
+  const policy = address.threads?.()
+  const context = policy && current().serverOptions
+  const thread = policy && context && threads.choose(policy)
+  const { load } = threads
+  if (context !== undefined && thread !== undefined) {
+    const origin = { listenerId, context, allowsPlaintext, load, release }
+    return new ThreadConnection(accepted, thread, origin)
+  }
+  accepted.once('close', release)
+  return new AcceptedTlsConnection(accepted, current, allowsPlaintext, policy && load)
 }
 
 function plainConnection(

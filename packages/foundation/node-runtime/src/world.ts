@@ -9,6 +9,7 @@ import { systemKerberos } from './kerberos/kerberos.ts'
 import { nodeMemory } from './memory.ts'
 import { createNodeNetwork } from './network.ts'
 import type { ReadMode } from './network.ts'
+import { NetworkThreads } from './threads/network-threads.ts'
 import { nodeWeb } from './web.ts'
 
 /**
@@ -50,16 +51,20 @@ export interface NodeWorldOptions {
 }
 
 export interface NodeWorld extends World {
-  /** Ends the worker threads. Does not close connections, listeners, files and timers. */
+  /**
+   * Ends the worker threads, and the connections that they serve. Does not close other connections,
+   * listeners, files and timers.
+   */
   close(): Promise<void>
 }
 
 /** Creates the ports with Node and the operating system. */
 export function createNodeWorld(options: NodeWorldOptions = {}): NodeWorld {
   const compute = new NodeCompute(options.computeWorkers ?? 16)
+  const threads = new NetworkThreads()
   return {
     clock: nodeClock,
-    network: createNodeNetwork(options.readMode),
+    network: createNodeNetwork(options.readMode, threads),
     disk: nodeDisk,
     compute,
     random: options.usesMathRandom === true ? jitterRandom : nodeRandom,
@@ -70,6 +75,6 @@ export function createNodeWorld(options: NodeWorldOptions = {}): NodeWorld {
     memory: nodeMemory,
     web: nodeWeb,
     kerberos: systemKerberos,
-    close: () => compute.close(),
+    close: async () => void (await Promise.all([compute.close(), threads.close()])),
   }
 }

@@ -31,6 +31,7 @@ export type {
   OutgoingBytes,
   Released,
   RemoteAddress,
+  ThreadPolicy,
 } from './network.ts'
 export { ObjectStoreError } from './object-store.ts'
 export type { ByteRange, ListedObject, ObjectStore } from './object-store.ts'

@@ -1,4 +1,5 @@
 import type { File } from './disk.ts'
+import type { Logger } from './logger.ts'
 import type { TlsContext, TlsSession, TlsSettings } from './tls.ts'
 
 /**
@@ -52,6 +53,21 @@ export interface ListenAddress {
    * `tls`.
    */
   readonly allowsPlaintext?: boolean
+  /**
+   * With `tls`: lets other threads do the handshake and the encryption. Called for each new
+   * connection. Its handler is called as always, on the event loop. Simulations ignore it.
+   */
+  readonly threads?: () => ThreadPolicy
+}
+
+/** When a new TLS connection goes to a network thread, where it stays until it closes (ADR 0066). */
+export interface ThreadPolicy {
+  /** The most threads; 0 for none. The listeners of a network share them. */
+  readonly count: number
+  /** If false, only while there are many handshakes or many bytes in large reads and writes. */
+  readonly isAlways: boolean
+  /** Is told when a thread starts or fails. */
+  readonly logger: Logger
 }
 
 export interface RemoteAddress {
@@ -106,7 +122,10 @@ export interface ConnectionHandler {
    * none follows.
    */
   readTarget?(): Uint8Array | undefined
-  /** The kernel has accepted all pending bytes after `write` returned false. */
+  /**
+   * The kernel has accepted all pending bytes after `write` returned false; with a network thread,
+   * all but a few kilobytes.
+   */
   drained?(): void
   /**
    * The connection was closed by either side or by an error. Called exactly once, as the last

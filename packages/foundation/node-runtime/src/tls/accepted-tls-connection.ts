@@ -7,8 +7,8 @@ import type {
   Connection,
   ConnectionHandler,
   OutgoingBytes,
+  Released,
   Timer,
-  TlsContext,
   TlsSession,
 } from '@samsa/ports'
 import { assert } from '@samsa/stdx'
@@ -18,11 +18,12 @@ import { NodeConnection, plainAddress } from '../connection.ts'
 import { messageOf } from '../disk/disk-error.ts'
 import { networkError } from '../network-error.ts'
 import { descriptorOf, readDecrypted } from '../read-buffer.ts'
+import type { TlsLoad } from '../threads/tls-load.ts'
 import { formatSubject } from './distinguished-name.ts'
 import { HandshakeQueue } from './handshake-queue.ts'
 import type { Handshake } from './handshake-queue.ts'
 import { nodeTls } from './node-modules.ts'
-import { NodeTlsContext } from './tls-context.ts'
+import type { ServerContext } from './tls-context.ts'
 
 /** The default of `socket.connection.setup.timeout.max.ms`, after which Kafka's clients give up. */
 const HANDSHAKE_TIMEOUT_MS = 30_000
@@ -31,7 +32,7 @@ const HANDSHAKE_RECORD = 22
 /** A record with the fatal alert `bad_certificate` (RFC 8446, 6). */
 const BAD_CERTIFICATE = Uint8Array.of(21, 3, 3, 0, 2, 2, 42)
 
-/** All listeners share the event loop, and so one queue. */
+/** One queue for each thread, whose time all listeners share. */
 const handshakes = new HandshakeQueue(nodeClock)
 
 /**
@@ -47,7 +48,8 @@ export class AcceptedTlsConnection implements Connection {
   readonly remotePort: number
   readonly localHost: string
   readonly localPort: number
-  readonly #context: () => TlsContext
+  readonly #context: () => ServerContext
+  readonly #load: TlsLoad | undefined
   readonly #allowsPlaintext: boolean
   /** The TCP socket, and from the start of the handshake the TLS socket around it. */
   #socket: Socket
@@ -58,7 +60,13 @@ export class AcceptedTlsConnection implements Connection {
   #error: NetworkError | undefined
   #timeout: Timer | undefined
 
-  constructor(socket: Socket, context: () => TlsContext, allowsPlaintext: boolean) {
+  constructor(
+    socket: Socket,
+    context: () => ServerContext,
+    allowsPlaintext: boolean,
+    load?: TlsLoad,
+  ) {
+    this.#load = load
     this.#allowsPlaintext = allowsPlaintext
     this.#socket = socket
     this.#context = context
@@ -81,8 +89,9 @@ export class AcceptedTlsConnection implements Connection {
     this.#socket.on('readable', this.#readable)
   }
 
-  write(chunks: readonly OutgoingBytes[], released?: () => void): boolean {
+  write(chunks: readonly OutgoingBytes[], released?: Released): boolean {
     assert(this.#secured !== undefined, 'a TLS listener writes only after the handshake')
+    for (const chunk of chunks) this.#load?.countBytes(chunk.byteLength)
     return this.#secured.write(chunks, released)
   }
 
@@ -123,7 +132,7 @@ export class AcceptedTlsConnection implements Connection {
   readonly #handshake: Handshake = (ended) => {
     if (this.#socket.destroyed) return ended()
     this.#state = 'started'
-    const { secureContext, clientAuth } = NodeTlsContext.of(this.#context())
+    const { secureContext, clientAuth } = this.#context()
     const isRequired = clientAuth === 'required'
     const options = {
       isServer: true,
@@ -160,7 +169,10 @@ export class AcceptedTlsConnection implements Connection {
     })
     this.#secured = secured
     secured.handler = this.handler
-    readDecrypted(socket, (chunk) => secured.deliver(chunk))
+    readDecrypted(socket, (chunk) => {
+      this.#load?.countBytes(chunk.length)
+      secured.deliver(chunk)
+    })
     if (this.#isPaused) secured.pause()
     else socket.resume()
     this.handler.opened?.()

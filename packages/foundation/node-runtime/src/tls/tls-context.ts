@@ -1,7 +1,7 @@
 import type { X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
 import type { LookupFunction, OnReadOpts } from 'node:net'
-import type { ConnectionOptions, SecureContext, TLSSocket } from 'node:tls'
+import type { ConnectionOptions, SecureContext, SecureContextOptions, TLSSocket } from 'node:tls'
 
 import { TlsSettingsError } from '@samsa/ports'
 import type { Certificate, TlsContext, TlsSettings } from '@samsa/ports'
@@ -13,6 +13,17 @@ import { cipherOptions } from './cipher-suites.ts'
 import { formatSubject } from './distinguished-name.ts'
 import { nodeCrypto, nodeTls } from './node-modules.ts'
 
+/** What the handshake of a listener needs. */
+export type ServerContext = Pick<NodeTlsContext, 'secureContext' | 'clientAuth'>
+
+/** The same as data, from which another thread builds its own context. */
+export interface ServerOptions {
+  readonly secureOptions: SecureContextOptions
+  readonly clientAuth: ServerContext['clientAuth']
+}
+
+const TICKET_KEYS_BYTES = 48
+
 /**
  * A TlsContext with `node:tls`. Sessions are resumed only within one context, so a new truststore
  * applies to every new connection.
@@ -22,6 +33,8 @@ export class NodeTlsContext implements TlsContext {
   readonly trusted: readonly Certificate[]
   readonly secureContext: SecureContext
   readonly clientAuth: NonNullable<TlsSettings['clientAuth']>
+  /** Undefined with `nodeOptions`, which may contain functions. */
+  readonly serverOptions: ServerOptions | undefined
   readonly #chain: readonly X509Certificate[]
   readonly #trusted: readonly X509Certificate[] | undefined
   readonly #connectOptions: ConnectionOptions
@@ -48,7 +61,7 @@ export class NodeTlsContext implements TlsContext {
     try {
       this.chain = this.#chain.map(described)
       this.trusted = this.#trusted?.map(described) ?? []
-      this.secureContext = nodeTls().createSecureContext({
+      const secureOptions = {
         ...ciphers,
         ...(identity && {
           key: identity.key.export({ format: 'pem', type: 'pkcs8' }),
@@ -60,8 +73,11 @@ export class NodeTlsContext implements TlsContext {
         secureOptions: nodeCrypto().constants.SSL_OP_NO_RENEGOTIATION,
         sessionIdContext: 'samsa',
         dhparam: 'auto',
-        ...nodeOptions,
-      })
+        // With the same keys, a session of one thread can be resumed in another.
+        ticketKeys: nodeCrypto().randomBytes(TICKET_KEYS_BYTES),
+      }
+      this.secureContext = nodeTls().createSecureContext({ ...secureOptions, ...nodeOptions })
+      this.serverOptions = nodeOptions === undefined ? { secureOptions, clientAuth } : undefined
     } catch (error) {
       throw new TlsSettingsError(`The TLS settings cannot be used: ${messageOf(error)}`)
     }

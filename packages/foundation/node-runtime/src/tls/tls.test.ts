@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { connect } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { test } from 'node:test'
+import { after, test as nodeTest } from 'node:test'
 import type { TestContext } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 
@@ -22,9 +22,15 @@ import type {
 } from '@samsa/ports'
 
 import { nodeDisk } from '../disk/disk.ts'
+import { createLogging } from '../logging/logging.ts'
 import { createNodeNetwork } from '../network.ts'
+import { NetworkThreads } from '../threads/network-threads.ts'
 
-const network = createNodeNetwork()
+const threads = new NetworkThreads()
+after(() => threads.close())
+const network = createNodeNetwork('shared', threads)
+const logger = createLogging({ level: 'ERROR' }).logger('test')
+const IN_THREAD = ', in a thread'
 const period = { nowMs: Date.now(), days: 1 }
 const ca = await createCa({ subject: 'CN=authority', ...period })
 const otherCa = await createCa({ subject: 'CN=stranger', ...period })
@@ -47,6 +53,12 @@ async function keystore(
   return store(key + certificate + issuer.certificate)
 }
 
+/** Runs a test with its connections on the event loop, and again with them in a network thread. */
+function test(name: string, body: (t: TestContext) => Promise<void>): void {
+  nodeTest(name, body)
+  nodeTest(`${name}${IN_THREAD}`, body)
+}
+
 const sendBack = (connection: Connection, chunk: Uint8Array): void =>
   void connection.write([Buffer.from(chunk)])
 
@@ -57,11 +69,12 @@ async function echoServer(
   response = sendBack,
 ) {
   const context = network.tlsContext({ keystore: node, truststore, ...settings })
+  const policy = { count: t.name.endsWith(IN_THREAD) ? 1 : 0, isAlways: true, logger }
   const sessions: (TlsSession | undefined)[] = []
   const bound = Promise.withResolvers<number>()
   const firstEnd = Promise.withResolvers<NetworkError | undefined>()
   const listener = network.listen(
-    { host: '127.0.0.1', port: 0, backlog: 500, tls: () => context },
+    { host: '127.0.0.1', port: 0, backlog: 500, tls: () => context, threads: () => policy },
     {
       listening: bound.resolve,
       failed: bound.reject,

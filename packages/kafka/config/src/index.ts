@@ -52,6 +52,10 @@ export { failoverConfig } from './extensions/failover-config.ts'
 export type { FailoverConfig } from './extensions/failover-config.ts'
 export { BROKERS_FOLDER, processesConfig } from './extensions/processes-config.ts'
 export type { ProcessesConfig } from './extensions/processes-config.ts'
+export {
+  networkThreadsConfig,
+  networkThreadsProblems,
+} from './extensions/network-threads-config.ts'
 export { scrubConfig } from './extensions/scrub-config.ts'
 export type { ScrubConfig } from './extensions/scrub-config.ts'
 export {

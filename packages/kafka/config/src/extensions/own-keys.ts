@@ -40,6 +40,10 @@ export const ownKeys: ReadonlyMap<string, string> = new Map([
     'The rate of these checks on an idle broker; a busy one takes an eighth. The default is 16 MiB. Dynamic.',
   ],
   [
+    'network.threads.mode',
+    'When a new TLS connection goes to a network thread: under-load, always or never (docs/operate/tls.md). The default is under-load. Dynamic.',
+  ],
+  [
     'schema.validation.value.TOPIC',
     'What the broker checks in the values of a topic: none, id or payload (docs/develop/schemas.md). Dynamic.',
   ],

@@ -123,11 +123,10 @@ export const networkKeys = {
   'num.network.threads': int(
     3,
     'HIGH',
-    'Network threads per listener in Kafka. Samsa serves all sockets from one event loop.',
+    'The most threads for TLS handshakes and encryption, which all listeners share. If it is not set, Samsa uses at most one less than the number of cores. They start under load; see network.threads.mode. A change applies to new connections.',
     {
       valid: atLeast(1),
       update: 'cluster-wide',
-      pending: 'Java threads',
     },
   ),
   'num.io.threads': int(

@@ -8,6 +8,7 @@ import type {
   Listener,
   Logger,
   Network,
+  ThreadPolicy,
   Timer,
   TlsSession,
 } from '@samsa/ports'
@@ -47,6 +48,8 @@ export interface SocketServerOptions {
    * which it must be closed.
    */
   readonly throttleMsOf: (listener: string, host: string) => number
+  /** Returns the network threads for a new TLS connection of a listener. */
+  readonly threadsOf: (listener: string) => ThreadPolicy
   /** Returns the environment for the connections of a listener. */
   readonly environmentOf: (listener: ListenerSpecification) => ServerEnvironment
   /** `connections.max.idle.ms`; negative: idle connections are not closed. */
@@ -99,9 +102,11 @@ export class SocketServer {
   bind(specification: ListenerSpecification): Promise<number> {
     this.#stopping.delete(specification.name)
     this.#closedGates.set(specification.name, [])
+    const { name, host, port: wanted, backlog } = specification
+    const threads = (): ThreadPolicy => this.#options.threadsOf(name)
     return new Promise((resolve, reject) => {
       const listener = this.#options.tls.networkOf(specification.name).listen(
-        { host: specification.host, port: specification.port, backlog: specification.backlog },
+        { host, port: wanted, backlog, threads },
         {
           listening: (port) => {
             this.#ports.set(specification.name, port)

@@ -1,3 +1,4 @@
+import { networkThreadsConfig, networkThreadsProblems } from '@samsa/config'
 import type { BrokerConfig, DynamicBrokerConfig, Endpoint } from '@samsa/config'
 import type { MetricRegistry } from '@samsa/metrics'
 import { throttledLogger } from '@samsa/ports'
@@ -99,6 +100,7 @@ export class BrokerServers {
         this.#server.forget(connection)
       },
     }
+    config.addCheck((next) => networkThreadsProblems(next.properties)[0])
     this.#server = new SocketServer({
       tls: options.tls,
       clock: world.clock,
@@ -110,6 +112,10 @@ export class BrokerServers {
         this.#limitsOf(listener) === this.#brokerLimits
           ? options.quotas.connectionThrottleMs(host)
           : 0,
+      threadsOf: (listener) => ({
+        ...networkThreadsConfig(config.current, listener, world.cores),
+        logger,
+      }),
       maxIdleMs: config.static.get('connections.max.idle.ms'),
       environmentOf: ({ name }) => {
         const known = this.#environments.get(name)

@@ -3,6 +3,7 @@ import {
   DynamicBrokerConfig,
   failoverConfig,
   processesConfig,
+  networkThreadsProblems,
   schemaValidationConfig,
   scrubConfig,
 } from '@samsa/config'
@@ -166,6 +167,7 @@ class RunningNode implements Node {
     const { config, world } = this.#options
     const [problem] = [
       ...schemaValidationConfig(config.properties).problems,
+      ...networkThreadsProblems(config.properties),
       ...scrubConfig(config.properties).problems,
       ...failoverConfig(config.properties).problems,
       ...processesConfig(config.properties).problems,

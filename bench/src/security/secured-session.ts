@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { createCa, issueCertificate } from '@samsa/node-runtime/certificates'
 import { BrokerNode, freePort } from '../../../tests/harness/nodes.ts'
-import type { Target } from '../../../tests/harness/nodes.ts'
+import type { NodeOptions, Target } from '../../../tests/harness/nodes.ts'
 import type { Generator } from '../generator.ts'
 import { Session } from '../session.ts'
 import type { SessionOptions } from '../session.ts'
@@ -32,8 +32,10 @@ export class SecuredSession extends Session {
     target: Target,
     generator: Generator,
     options: SessionOptions,
+    { settings, ...nodeOptions }: NodeOptions = {},
   ): Promise<SecuredSession> {
     const node = await BrokerNode.prepare(target, {
+      ...nodeOptions,
       heapMb: 1024,
       prefix: options.pinned ? ['taskset', '-c', '0'] : [],
     })
@@ -59,6 +61,7 @@ export class SecuredSession extends Session {
       'listener.name.sasl.scram-sha-256.sasl.jaas.config':
         'org.apache.kafka.common.security.scram.ScramLoginModule required;',
       'log.segment.delete.delay.ms': '500',
+      ...settings,
     })
     await node.format([
       '--standalone',

@@ -1,6 +1,6 @@
-// `node bench/src/network-threads.ts [CHECKOUT] [--mode always] [--pairs N] [--rows name,…]`: TLS on
-// a node of this build, beside one of another checkout or one without network threads (ADR 0066).
-// The nodes and the generator share all cores.
+// `node bench/src/network-threads.ts [CHECKOUT] [--mode always] [--pairs N] [--rows name,…]`: TLS
+// on a node of this build, beside one of another checkout or one without network threads
+// (ADR 0066). The nodes and the generator share all cores.
 import { readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { createSecureContext } from 'node:tls'
@@ -161,8 +161,8 @@ const handshakes: Row = {
   },
 }
 
-// Small requests come first, while the node has seen no load. The warm-up of a later row is the load
-// under which the connections of its turns are accepted.
+// Small requests come first, while the node has seen no load. The warm-up of a later row is the
+// load under which the connections of its turns are accepted.
 const rows = new Map([
   ['small-1', small(1)],
   ['small-32', small(32)],

@@ -35,7 +35,7 @@ function collectWorkers(): Worker[] {
   return workers
 }
 
-test('threads can be turned on, and one that dies amid requests loses and repeats no record', async () => {
+test('a thread can be turned on, and its death loses and repeats no record', async () => {
   const workers = collectWorkers()
   await using broker = await startKafka({
     ...options,
@@ -67,7 +67,7 @@ test('threads can be turned on, and one that dies amid requests loses and repeat
   )
 })
 
-test('a consumer gets its records from a thread, which does not keep the process alive', async () => {
+test('a thread serves a consumer, and does not keep the process alive', async () => {
   const program = `
     import { startKafka } from '${import.meta.resolve('@samsa/testing')}'
     import { Kafka } from '${import.meta.resolve('../src/index.ts')}'

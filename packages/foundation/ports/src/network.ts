@@ -60,7 +60,7 @@ export interface ListenAddress {
   readonly threads?: () => ThreadPolicy
 }
 
-/** When a new TLS connection goes to a network thread, where it stays until it closes (ADR 0066). */
+/** When a new TLS connection goes to a network thread, where it then stays (ADR 0066). */
 export interface ThreadPolicy {
   /** The most threads; 0 for none. The listeners of a network share them. */
   readonly count: number

@@ -74,7 +74,7 @@ export class Channel<Sent extends readonly unknown[], Received extends readonly 
     this.#port.postMessage([event], [socket])
   }
 
-  /** Sends a copy of the bytes, in one event with those that the connection has sent just before. */
+  /** Sends a copy of the bytes, in one event with the connection's previous ones if it can. */
   sendBytes(id: number, bytes: Uint8Array): void {
     if (id !== this.#pieceId) this.#seal()
     for (let at = 0; at < bytes.length;) {

@@ -43,8 +43,8 @@ export type Report =
   | readonly ['closed', id: number, error: { code: string; message: string } | undefined]
 
 /**
- * `write` returns false from this number of pending bytes on. `drained` follows below half of it, so
- * a thread can report fewer bytes than that with its next message.
+ * `write` returns false from this number of pending bytes on. `drained` follows below half of it,
+ * so a thread can report fewer bytes than that with its next message.
  */
 export const WRITE_WINDOW_BYTES = 64 * 1024
 

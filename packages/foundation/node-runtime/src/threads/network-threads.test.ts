@@ -107,7 +107,7 @@ async function listen(t: TestContext, threads = sharedThreads, more: Partial<Lis
   return Object.assign(server, { port, accept, open })
 }
 
-test('a thread starts for the first connection under load, and the count limits them', async (t) => {
+test('threads start for connections under load, up to their count', async (t) => {
   const workers: Worker[] = []
   const collect = (worker: Worker): number => workers.push(worker)
   process.on('worker', collect)
@@ -185,7 +185,7 @@ test('a write is pending until a slow peer takes it, and `end` sends it first', 
   assert.deepEqual(releases, [false])
 })
 
-test('a peer that leaves without reading closes a paused connection, and drops its writes', async (t) => {
+test('a peer that leaves unread writes closes even a paused connection', async (t) => {
   const own = await (await listen(t)).open()
   const releases: unknown[] = []
   own.connection.pause()
@@ -197,7 +197,7 @@ test('a peer that leaves without reading closes a paused connection, and drops i
   assert.deepEqual(releases, [true])
 })
 
-test('new certificates apply to new connections, and sessions are shared with the event loop', async (t) => {
+test('a thread resumes sessions of the loop, and gets new certificates', async (t) => {
   const server = await listen(t)
   server.policy.count = 0
   const onLoop = connect({ host: '127.0.0.1', port: server.port, ca: ca.certificate }).resume()
@@ -211,7 +211,7 @@ test('new certificates apply to new connections, and sessions are shared with th
   assert.equal(renewed.client.getPeerCertificate().subject.CN, 'second')
 })
 
-test('plaintext is served where it is allowed, and a rejected connection frees its descriptor', async (t) => {
+test('plaintext can be allowed, and a rejection frees the descriptor', async (t) => {
   const server = await listen(t, sharedThreads, { allowsPlaintext: true })
   const plain = connectPlain(server.port, '127.0.0.1').end('GET /')
   const own = await server.accept(plain.resume())

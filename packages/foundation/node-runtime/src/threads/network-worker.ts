@@ -1,5 +1,5 @@
-// The program of a network thread. It computes handshakes, encrypts and decrypts, and reads the file
-// ranges of responses. It knows nothing of requests.
+// The program of a network thread. It computes handshakes, encrypts and decrypts, and reads the
+// file ranges of responses. It knows nothing of requests.
 import { parentPort } from 'node:worker_threads'
 
 import { assert } from '@samsa/stdx'

@@ -11,12 +11,12 @@ import type { Command, DescriptorRange, Report } from './events.ts'
 const READ_WINDOW_BYTES = 2 * 1024 * 1024
 /** When all connections of a thread are ahead by this much, each gets the smallest window. */
 const THREAD_WINDOW_BYTES = 16 * 1024 * 1024
-/** The interval of reports about a write that takes long. The broker closes peers without progress. */
+/** The interval of reports about a long write. The broker may close a peer without progress. */
 const PROGRESS_MS = 200
 
 let threadAheadBytes = 0
 
-/** A connection in a network thread. It passes what happens to the event loop's `ThreadConnection`. */
+/** A connection in a network thread. Its other side is a `ThreadConnection` on the event loop. */
 export class ServedConnection implements ConnectionHandler {
   readonly #id: number
   readonly #connection: AcceptedTlsConnection

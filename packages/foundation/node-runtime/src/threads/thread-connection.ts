@@ -47,7 +47,7 @@ export class ThreadConnection implements Connection {
   /** Until `start` moves it. */
   #socket: Socket | undefined
   #id = 0
-  /** `ending`: `end` or `destroy` was called. `gone`: only held bytes are left of the connection. */
+  /** `ending`: `end` or `destroy` was called. `gone`: the socket is closed, but bytes are held. */
   #state: 'handshake' | 'open' | 'ending' | 'gone' | 'closed' = 'handshake'
   #error: NetworkError | undefined
   #isPaused = false

@@ -17,9 +17,9 @@ const MAX_SPARE_BYTES = 4 * 1024 * 1024
 const LATER_MS = 10
 
 /** A worker or its parent port. Node's types do not list sockets as transferable yet. */
-interface Port {
+interface Port<Event> {
   postMessage(events: unknown, moved: unknown): void
-  on(name: 'message', listener: (events: never) => void): unknown
+  on(name: 'message', listener: (events: readonly Event[]) => void): unknown
 }
 
 /**
@@ -27,7 +27,7 @@ interface Port {
  * one message, in order, because waking a thread costs more than a small request.
  */
 export class Channel<Sent extends readonly unknown[], Received extends readonly unknown[]> {
-  readonly #port: Port
+  readonly #port: Port<Received | BytesEvent | SpareEvent>
   readonly #receive: (event: Received | BytesEvent) => void
   readonly #spares = new Map(BUFFER_SIZES.map((size): [number, ArrayBuffer[]] => [size, []]))
   #events: (Sent | BytesEvent | SpareEvent)[] = []
@@ -43,7 +43,10 @@ export class Channel<Sent extends readonly unknown[], Received extends readonly 
   /** Is told the size of each buffer with bytes that is sent. */
   onBytes: ((id: number, bufferBytes: number) => void) | undefined
 
-  constructor(port: Port, receive: (event: Received | BytesEvent) => void) {
+  constructor(
+    port: Port<Received | BytesEvent | SpareEvent>,
+    receive: (event: Received | BytesEvent) => void,
+  ) {
     this.#port = port
     this.#receive = receive
     port.on('message', (events) => this.#received(events))

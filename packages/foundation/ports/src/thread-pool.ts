@@ -32,6 +32,8 @@ export interface SystemCodec {
    * malformed, has further data or does not fit.
    */
   decompress(source: Uint8Array, target: Uint8Array): number
+  /** Releases native memory, which would outlive a thread. No call may follow. */
+  free?(): void
 }
 
 export interface PoolOutput {

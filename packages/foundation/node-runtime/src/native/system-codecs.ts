@@ -1,5 +1,3 @@
-import { isMainThread } from 'node:worker_threads'
-
 import type { SystemCodec } from '@samsa/ports'
 
 import { loadKoffi } from './koffi.ts'
@@ -47,11 +45,6 @@ function first(
   return undefined
 }
 
-/** The state of a codec is native memory, which would outlive a worker thread. */
-function freeWithThread(free: () => void): void {
-  if (!isMainThread) process.once('exit', free)
-}
-
 function bindGzip(library: Library): SystemCodec {
   const allocate = library.func('void *libdeflate_alloc_compressor(int level)')
   const compress = library.func(
@@ -62,11 +55,6 @@ function bindGzip(library: Library): SystemCodec {
   )
   const decompressor = library.func('void *libdeflate_alloc_decompressor()')()
   const compressors = new Map<number, unknown>()
-  freeWithThread(() => {
-    library.func('void libdeflate_free_decompressor(void *decompressor)')(decompressor)
-    const free = library.func('void libdeflate_free_compressor(void *compressor)')
-    for (const compressor of compressors.values()) free(compressor)
-  })
   const read = new BigUint64Array(1)
   const written = new BigUint64Array(1)
   return {
@@ -93,6 +81,11 @@ function bindGzip(library: Library): SystemCodec {
       // Input with several members is not supported.
       return fault === 0 && Number(read[0]) === source.length ? Number(written[0]) : -1
     },
+    free() {
+      library.func('void libdeflate_free_decompressor(void *decompressor)')(decompressor)
+      const free = library.func('void libdeflate_free_compressor(void *compressor)')
+      for (const compressor of compressors.values()) free(compressor)
+    },
   }
 }
 
@@ -105,10 +98,6 @@ function bindZstd(library: Library): SystemCodec {
   )
   const compression = library.func('void *ZSTD_createCCtx()')()
   const decompression = library.func('void *ZSTD_createDCtx()')()
-  freeWithThread(() => {
-    library.func('size_t ZSTD_freeCCtx(void *context)')(compression)
-    library.func('size_t ZSTD_freeDCtx(void *context)')(decompression)
-  })
   // Error codes are very large numbers.
   const orFault = (length: number, target: Uint8Array, fault: number): number =>
     length <= target.length ? length : fault
@@ -121,6 +110,10 @@ function bindZstd(library: Library): SystemCodec {
       ),
     decompress: (source, target) =>
       orFault(decompress(decompression, target, target.length, source, source.length), target, -1),
+    free() {
+      library.func('size_t ZSTD_freeCCtx(void *context)')(compression)
+      library.func('size_t ZSTD_freeDCtx(void *context)')(decompression)
+    },
   }
 }
 

@@ -1,6 +1,6 @@
 import { parentPort, workerData } from 'node:worker_threads'
 
-import type { PoolJobFactory } from '@samsa/ports'
+import type { PoolJobFactory, SystemCodec } from '@samsa/ports'
 
 import { loadIsalCrc32c } from '../native/isal.ts'
 import { loadSystemCodec } from '../native/system-codecs.ts'
@@ -22,7 +22,14 @@ const COLLECT_MS = 1
 const { queue, module }: { queue: SharedQueue; module: string } = workerData
 const { counters } = queue
 const createJob: PoolJobFactory = (await import(module)).default
-const job = createJob({ loadCrc32c: loadIsalCrc32c, loadCodec: loadSystemCodec })
+const codecs: (SystemCodec | undefined)[] = []
+const job = createJob({
+  loadCrc32c: loadIsalCrc32c,
+  loadCodec(name) {
+    codecs.push(loadSystemCodec(name))
+    return codecs.at(-1)
+  },
+})
 /** Native codecs do not take shared memory, so the job gets a copy. */
 let scratch = Buffer.allocUnsafeSlow(0)
 let collectsSinceMs: number | undefined
@@ -43,6 +50,7 @@ for (;;) {
     collectsSinceMs ??= performance.now()
   }
 }
+for (const codec of codecs) codec?.free?.()
 
 function run(slot: number): void {
   const startedMs = performance.now()

@@ -222,6 +222,23 @@ describe('queries', { concurrency: 2 }, () => {
     ])
   })
 
+  test('half a surrogate pair is the replacement character, also in a JSON column', async () => {
+    const values = [String.raw`{"s":"\ud800","j":["\udc00\\ud800😀"]}`, '{"s":"","j":1}']
+    await kafka.produce('halves', values)
+    const { rows } = await query('select s, j from halves', { cells: 'json' })
+    assert.deepEqual(rows, [String.raw`"�"|["�\\ud800😀"]`, '""|1'])
+  })
+
+  test('a query with a second source keeps the threads of DuckDB', async () => {
+    await kafka.produce('threads', ['{"n":1}'])
+    const sql = "select current_setting('threads')"
+    const all = await Promise.all(
+      [`${sql} from threads`, `${sql} from threads, range(1)`, sql].map((text) => query(text)),
+    )
+    const [alone, joined, usual] = all.map(({ rows }) => rows)
+    assert.deepEqual([alone, joined], [['1'], usual])
+  })
+
   test('a confined query reads no file', async () => {
     const confinement = { diskMiB: 1, maxRows: 1, maxCharacters: 100 }
     await assert.rejects(

@@ -17,6 +17,8 @@ import { damagedObjects, integers, numbers, objects, strings, times } from './js
 
 const seed = Number(process.env['SEED'] ?? 1)
 const RECORDS = 3000
+/** Of a topic, without its aborted transaction. */
+const ROWS = 2 + (5 * RECORDS) / 6
 const COLUMNS = 'n, x, s, b, t, o, l, _key, _partition, _offset, _timestamp, _headers'
 
 const typed = fc
@@ -85,7 +87,7 @@ async function outcome(
   rewrite?: QuerySources['rewrite'],
 ): Promise<string[]> {
   const sources = { cluster, registry: () => Promise.resolve(registry), rewrite }
-  const all = { cells: 'text', sample: 2, ...options } as const
+  const all = { cells: 'json', sample: 2, ...options } as const
   const lines: string[] = []
   try {
     for await (const event of runQuery(sql, sources, all, new AbortController().signal))
@@ -109,14 +111,15 @@ async function compare(sql: string, options: Partial<QueryOptions> = {}): Promis
 test('values that fit their columns', async () => {
   await fill('fitting', fitting)
   const lines = await compare(`select ${COLUMNS} from fitting`)
-  assert.equal(lines.filter((line) => line.startsWith('[')).length, 2 + (5 * RECORDS) / 6)
+  assert.equal(lines.filter((line) => line.startsWith('[')).length, ROWS)
   await compare('select s, count(*) from fitting where _offset > 77 group by 1 order by 1')
 })
 
 test('values that widen their columns or cannot be read', async () => {
   await fill('anything', anything)
   const lines = await compare(`select ${COLUMNS} from anything`, { lenient: true })
-  assert.ok(lines.length > 2000, lines.at(-1))
+  assert.equal(lines.filter((line) => line.startsWith('[')).length, ROWS, lines.at(-1))
+  await compare(`select ${COLUMNS} from anything`, { lenient: true, cells: 'text' })
   assert.match((await compare('select n, s from anything')).at(-1) ?? '', /cannot be read/)
   await compare('from anything', { lenient: true, sample: 500, uncommitted: true })
 })

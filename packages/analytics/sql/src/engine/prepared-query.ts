@@ -10,7 +10,7 @@ import type { Plan } from './plan.ts'
 import { Printer } from './printer.ts'
 import { scanFunction } from './scan-function.ts'
 import type { Scannable } from './scan-function.ts'
-import { parseStatement } from './statement.ts'
+import { isOnePass, parseStatement } from './statement.ts'
 import { Tables } from './tables.ts'
 
 /**
@@ -68,8 +68,8 @@ export class Query {
     const { topics, icebergs } = query.tables
     await query.tables.add(connection, statement, options, /\b_value\b/i.test(sql))
     // A topic is scanned by one thread, and DuckDB's calling thread would spin while it waits.
-    const scansOnlyTopics = topics.size > 0 && icebergs.size === 0
-    await lockSettings(connection, scansOnlyTopics && options.followIntervalMs === undefined)
+    const scansTopicOnce = topics.size === 1 && options.followIntervalMs === undefined
+    await lockSettings(connection, scansTopicOnce && isOnePass(statement))
     const scannables = new Map<string, Scannable>()
     for (const table of topics.values()) scannables.set(table.topic, table)
     for (const table of icebergs.values()) scannables.set(table.key, table)

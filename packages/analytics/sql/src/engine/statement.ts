@@ -10,11 +10,13 @@ export interface Statement {
   /** The names that WITH defines, in lower case. */
   readonly localNames: ReadonlySet<string>
   readonly tableFunctions: readonly string[]
+  readonly hasWindow: boolean
   readonly isShowTables: boolean
 }
 
 interface Node {
   readonly type?: unknown
+  readonly class?: unknown
   readonly catalog_name?: string
   readonly schema_name?: string
   readonly table_name?: string
@@ -56,8 +58,15 @@ export async function parseStatement(
     tableFunctions: nodes
       .filter(({ type }) => type === 'TABLE_FUNCTION')
       .map((node) => node.function?.function_name ?? ''),
+    hasWindow: nodes.some((node) => node.class === 'WINDOW'),
     isShowTables: /^\s*show\s+(tables|topics)[\s;]*$/i.test(sql),
   }
+}
+
+/** Without a second source or a window function, nearly all the work is done during the scan. */
+export function isOnePass({ tables, tableFunctions, hasWindow }: Statement): boolean {
+  const hasOneSource = tables.length === 1 && tableFunctions.length === 0
+  return hasOneSource && !hasWindow
 }
 
 function* walkNodes(value: unknown): Generator<Node> {

@@ -1,6 +1,6 @@
 // Converts decoded values to cells, which have DuckDB's units: days, microseconds, unscaled
 // decimals. A struct becomes an array of its fields' cells, and a map an array of pairs.
-import { formatDecimal, toUnscaled } from '@samsa/schema'
+import { formatDecimal, toUnscaled } from '@samsa/schema/values'
 import { isDay, isPlainObject, printJson } from '@samsa/stdx'
 import type { ColumnType, Scalar } from './column-type.ts'
 import { microsOfText } from './json.ts'
@@ -43,6 +43,16 @@ function asDays(value: unknown): number | null | undefined {
   return ms % DAY_MS === 0 ? ms / DAY_MS : undefined
 }
 
+/** The escape of half a surrogate pair, which is the only use of these escapes by JSON.stringify. */
+const LONE_SURROGATE = /\\\\|(\\ud[89a-f]..)/g
+
+/** DuckDB's JSON functions reject half a surrogate pair. It becomes U+FFFD, as in a VARCHAR. */
+function asJson(value: unknown): string {
+  const text = printJson(value)
+  if (!text.includes('\\ud')) return text
+  return text.replaceAll(LONE_SURROGATE, (all, half?: string) => (half ? '\uFFFD' : all))
+}
+
 const SCALARS: Readonly<Record<Scalar, ToCell>> = {
   unknown: (value) => (typeof value === 'string' ? value : printJson(value)),
   boolean: (value) => (typeof value === 'boolean' ? value : undefined),
@@ -74,7 +84,7 @@ const SCALARS: Readonly<Record<Scalar, ToCell>> = {
   timestamp: asMicros,
   timestamptz: asMicros,
   timestamp_ns: (value) => (typeof value === 'bigint' ? asLong(value) : undefined),
-  json: printJson,
+  json: asJson,
 }
 
 export function cellConverter(type: ColumnType): ToCell {
@@ -100,7 +110,7 @@ function forPresent(type: ColumnType): ToCell {
         ? ifAllFit(Object.entries(value).map(([key, member]) => ifAllFit([key, item(member)])))
         : undefined
   }
-  if (type.fields.size === 0) return printJson
+  if (type.fields.size === 0) return asJson
   const fields = Array.from(type.fields, ([name, inner]) => ({
     read: fieldReader(name),
     convert: cellConverter(inner),

@@ -30,6 +30,22 @@ test('what is accepted has the fields that JSON.parse finds, whatever bytes foll
   assert.ok(accepted > 600, `only ${accepted} were accepted`)
 })
 
+test('a record that differs in one byte from the one before is checked again', () => {
+  const fields = new JsonFields(['id', 'total', 'totaL'])
+  const usual = Buffer.from(`{"id":1, "total" : 2,"":3,"${'long'.repeat(20)}":4}`)
+  const outcome = (finder: JsonFields, bytes: Buffer): unknown =>
+    finder.find(bytes, 0, bytes.length) && [...finder.starts]
+  for (let at = 0; at < usual.length; at++)
+    for (const byte of Buffer.from('L ",:{\n')) {
+      assert.deepEqual(outcome(fields, usual), [6, 19, -1])
+      for (const other of [Buffer.from(usual).fill(byte, at, at + 1), usual.subarray(0, at)])
+        assert.deepEqual(
+          outcome(fields, other),
+          outcome(new JsonFields(['id', 'total', 'totaL']), other),
+        )
+    }
+})
+
 test('a string is accepted exactly if it is UTF-8 without a control character', () => {
   const fields = new JsonFields([])
   const seconds = [0x1f, 0x20, 0x7f, 0x80, 0x8f, 0x90, 0x9f, 0xa0, 0xbf, 0xc0]

@@ -1,5 +1,6 @@
 // Checks the bytes of a JSON object (RFC 8259) and finds some of its fields, without creating a
 // string or an object. The functions take the position of something and return the one after it.
+import { KnownLeads } from './known-leads.ts'
 
 /** No byte has this position, so each later step fails too. */
 const FAILED = 2 ** 30 - 2 ** 20
@@ -36,10 +37,13 @@ export class JsonFields {
   readonly #names: readonly Buffer[]
   /** By a length in bytes: the indexes of the names that have it. */
   readonly #byLength: number[][] = []
+  readonly #leads = new KnownLeads()
   #bytes: Buffer = Buffer.alloc(0)
   #view: DataView = new DataView(this.#bytes.buffer, 0, 0)
   #end = 0
   #hasEscape = false
+  /** Of the last checked name, or -1. */
+  #index = -1
 
   constructor(names: readonly string[]) {
     this.starts = new Int32Array(names.length)
@@ -60,27 +64,44 @@ export class JsonFields {
     this.#end = end
     const { starts, ends, escapes } = this
     for (let index = 0; index < starts.length; index++) starts[index] = -1
-    let at = afterSpace(bytes, start)
-    if (bytes[at] !== OPEN_BRACE) return false
+    const leads = this.#leads
+    const view = this.#view
+    let at = start
+    let member = 0
     do {
-      const nameAt = afterSpace(bytes, at + 1)
+      const known = leads.match(member, view, at, end)
+      const leadEnd = known > 0 ? at + known : this.#afterLead(at, member)
+      const index = known > 0 ? leads.indexes[member]! : this.#index
+      const valueAt = afterSpace(bytes, leadEnd)
       this.#hasEscape = false
-      const nameEnd = this.#afterString(nameAt)
-      if (nameEnd >= end || this.#hasEscape) return false
-      const valueAt = afterColon(bytes, nameEnd)
       const valueEnd = this.#afterValue(valueAt, 0)
-      const index = this.#indexOf(nameAt + 1, nameEnd - 1)
       if (index >= 0) {
         starts[index] = valueAt
         ends[index] = valueEnd
         escapes[index] = Number(this.#hasEscape)
       }
       at = afterSpace(bytes, valueEnd)
+      member++
     } while (bytes[at] === COMMA)
     if (bytes[at++] !== CLOSE_BRACE) return false
     while (at < end && isSpace(bytes[at]!)) at++
     // The steps may run past the end, but never go back. So this check covers them all.
     return at === end
+  }
+
+  /** Checks the brace or the comma, the name and the colon, and sets `#index`. */
+  #afterLead(start: number, member: number): number {
+    const bytes = this.#bytes
+    const at = afterSpace(bytes, start)
+    if (member === 0 && bytes[at] !== OPEN_BRACE) return FAILED
+    const nameAt = afterSpace(bytes, at + 1)
+    this.#hasEscape = false
+    const nameEnd = this.#afterString(nameAt)
+    const end = afterColon(bytes, nameEnd)
+    if (end >= this.#end || this.#hasEscape) return FAILED
+    this.#index = this.#indexOf(nameAt + 1, nameEnd - 1)
+    this.#leads.learn(member, this.#view, start, end, this.#index)
+    return end
   }
 
   #indexOf(start: number, end: number): number {

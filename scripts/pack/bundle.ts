@@ -35,6 +35,16 @@ const sharedClasses: Plugin = {
   },
 }
 
+/** The bundler follows `require`, but not `createRequire`. */
+const lazySchemas: Plugin = {
+  name: 'lazy schemas',
+  transform: {
+    order: 'pre',
+    filter: { id: /schema-package\.ts$/ },
+    handler: (code) => code.replace('createRequire(import.meta.url)(', 'require('),
+  },
+}
+
 /**
  * Packages with all of ours that they use, as CommonJS: `require` and `import` get the same module.
  * Returns the code.
@@ -54,6 +64,7 @@ export async function bundle(folder: string, target: string, banner: string): Pr
     workerModules.plugin,
     sharedClasses,
     lazyKeystores,
+    lazySchemas,
     features,
     instrumentedFiles,
   ]

@@ -1,5 +1,5 @@
-import { Cluster, clusterOptionsOf } from '@samsa/client'
 import type { ClusterOptions } from '@samsa/client'
+import { Cluster, clusterOptionsOf } from '@samsa/client/reading'
 import { createNodeWorld } from '@samsa/node-runtime'
 import type { NodeWorld } from '@samsa/node-runtime'
 import { messageOf } from '@samsa/stdx'

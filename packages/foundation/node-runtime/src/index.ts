@@ -14,12 +14,7 @@ export type { NodeWorld, NodeWorldOptions } from './world.ts'
 export { systemKerberos } from './kerberos/kerberos.ts'
 export { nodeWeb } from './web.ts'
 export { NodeTlsContext } from './tls/tls-context.ts'
-export {
-  honorThreadHeapLimits,
-  limitYoungGeneration,
-  tuneForConnectorTasks,
-  tuneForScans,
-} from './v8-flags.ts'
+export { honorThreadHeapLimits, limitYoungGeneration, tuneForConnectorTasks } from './v8-flags.ts'
 export { startLimitedWorker, WORKER_MEMORY_CODES } from './limited-worker.ts'
 export { createNodeHeap } from './heap.ts'
 export { whenNotInUse } from './disk/windows.ts'

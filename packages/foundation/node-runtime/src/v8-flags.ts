@@ -76,11 +76,3 @@ export function tuneForConnectorTasks(): void {
   // For the collection after a task's start.
   setFlagsFromString('--expose-gc')
 }
-
-/**
- * For a command that passes many fetched bytes on. They count towards the limit of its small heap,
- * and would cause a full collection for each 20 MB.
- */
-export function tuneForScans(): void {
-  setFlagsFromString('--heap-growing-percent=400')
-}

@@ -1,6 +1,6 @@
 // The fast path of a scan (ADR 0069): from the bytes of a record to the cells that a query needs.
 // It never rejects a value or widens a column. It declines the record, which is then decoded whole.
-import { RECORD_LIMITS, SCHEMA_ID_HEADERS } from '@samsa/protocol'
+import { RECORD_LIMITS, SCHEMA_ID_HEADERS } from '@samsa/protocol/reading'
 import type { RecordCursor } from '@samsa/protocol'
 import { MAX_JSON_DIGITS, MAX_PROCESSED_ELEMENTS } from '@samsa/stdx'
 import { cellConverter } from '../values/cells.ts'

@@ -1,21 +1,15 @@
 import { isUtf8 } from 'node:buffer'
-import { readSchemaId, SCHEMA_ID_HEADERS, schemaIdBytes } from '@samsa/protocol'
+import { readSchemaId, SCHEMA_ID_HEADERS, schemaIdBytes } from '@samsa/protocol/reading'
 import type { SchemaId } from '@samsa/protocol'
-import {
-  compileDecoder,
-  findMessage,
-  indexedMessageName,
-  InvalidSchemaError,
-  InvalidValueError,
-  parseSchema,
-} from '@samsa/schema'
 import type { Decoder, Schema } from '@samsa/schema'
+import { InvalidValueError } from '@samsa/schema/values'
 import { checkJsonSize, DecodeLimitError, MAX_PROCESSED_ELEMENTS, messageOf } from '@samsa/stdx'
 import type { PlainRecord, SchemaText } from '../calls.ts'
 import { QueryError } from '../query-error.ts'
 import { isStruct } from '../values/column-type.ts'
 import type { ColumnType } from '../values/column-type.ts'
 import { inferredType, parseJson } from '../values/json.ts'
+import { schemas } from '../values/schema-package.ts'
 import { typeOfSchema } from '../values/schema-types.ts'
 import { host, warn } from './host.ts'
 
@@ -92,7 +86,7 @@ export class PartDecoder {
     const prefixed = header ?? bytes
     const message =
       writer.schema.type === 'PROTOBUF' && prefixed[start] !== 0
-        ? indexedMessageName(writer.schema, prefixed.subarray(start))
+        ? schemas().indexedMessageName(writer.schema, prefixed.subarray(start))
         : undefined
     const format = writer.formats.get(message) ?? this.#compile(writer, message)
     const decode = isAsWritten ? format.decodeAsWritten : format.decode
@@ -163,7 +157,8 @@ export class PartDecoder {
   }
 
   #compile({ schema, formats }: Writer, given: string | undefined): Format {
-    const message = schema.type === 'PROTOBUF' ? findMessage(schema, given).message.name : undefined
+    const message =
+      schema.type === 'PROTOBUF' ? schemas().findMessage(schema, given).message.name : undefined
     const latest = this.#latestSchema()
     const reader = latest !== undefined && isVersionOf(latest, schema, message) ? latest : schema
     // A Date would drop the microseconds of Protobuf's timestamps.
@@ -173,16 +168,18 @@ export class PartDecoder {
       logicalTypes: schema.type !== 'PROTOBUF',
       maxElements: MAX_PROCESSED_ELEMENTS,
     }
-    const own = compileDecoder(schema, options)
+    const own = schemas().compileDecoder(schema, options)
     const resolved =
-      reader.text === schema.text ? own : compileDecoder(schema, { ...options, reader, message })
+      reader.text === schema.text
+        ? own
+        : schemas().compileDecoder(schema, { ...options, reader, message })
     const type = typeOfSchema(reader, message)
     const isFreeFormJson = schema.type === 'JSON' && isStruct(type) && type.fields.size === 0
     const format: Format = {
       decode: resolved === own ? own : withFallback(resolved, own),
       decodeAsWritten: options.logicalTypes
         ? own
-        : compileDecoder(schema, { maxElements: MAX_PROCESSED_ELEMENTS }),
+        : schemas().compileDecoder(schema, { maxElements: MAX_PROCESSED_ELEMENTS }),
       type: type === 'unknown' || isFreeFormJson ? undefined : type,
     }
     formats.set(given, format)
@@ -191,7 +188,7 @@ export class PartDecoder {
 }
 
 function parsed({ type, text, references }: SchemaText): Schema {
-  return parseSchema(
+  return schemas().parseSchema(
     {
       type,
       text,
@@ -211,10 +208,10 @@ function isVersionOf(latest: Schema, writer: Schema, message: string | undefined
       ('aliases' in latest.root && latest.root.aliases.includes(writer.name ?? ''))
     )
   try {
-    findMessage(latest, message)
+    schemas().findMessage(latest, message)
     return true
   } catch (error) {
-    if (error instanceof InvalidSchemaError) return false
+    if (error instanceof schemas().InvalidSchemaError) return false
     throw error
   }
 }

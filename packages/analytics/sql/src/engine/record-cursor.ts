@@ -4,7 +4,7 @@ import {
   RECORD_LIMITS,
   RecordBatch,
   RecordCursor,
-} from '@samsa/protocol'
+} from '@samsa/protocol/reading'
 import { sumOf } from '@samsa/stdx'
 import type { PlainRecord, Range } from '../calls.ts'
 import { QueryError } from '../query-error.ts'

@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer'
-import { InvalidValueError } from '@samsa/schema'
+import { InvalidValueError } from '@samsa/schema/values'
 import type { QueryOptions, Range } from '../calls.ts'
 import { fieldReader } from '../values/cells.ts'
 import { freeName, isStruct, merged } from '../values/column-type.ts'

@@ -1,4 +1,4 @@
-import { InvalidValueError } from '@samsa/schema'
+import { InvalidValueError } from '@samsa/schema/values'
 import { counted, DecodeLimitError, isPlainObject, printJson } from '@samsa/stdx'
 import type { Condition, QueryOptions, Range } from '../calls.ts'
 import { QueryError } from '../query-error.ts'

@@ -1,5 +1,10 @@
-import { KafkaClientError, offsetsFor, PartitionReader } from '@samsa/client'
 import type { Cluster, FetchedRecords } from '@samsa/client'
+import {
+  KafkaClientError,
+  offsetsFor,
+  PartitionReader,
+  recycleResponse,
+} from '@samsa/client/reading'
 import { boundedRecords } from '@samsa/protocol'
 import { awaitedLater, messageOf, present, sumOf } from '@samsa/stdx'
 import { Attached } from '../calls.ts'
@@ -97,6 +102,8 @@ class Scan {
   #ranges: readonly Range[]
   #fetchBytes = FIRST_FETCH_BYTES
   #ahead: Promise<FetchedPiece[] | undefined> | undefined
+  /** The responses that the last reply came from. */
+  #sent = new Set<ArrayBufferLike>()
 
   constructor(cluster: Cluster, topic: string, ranges: readonly Range[], options: Options) {
     this.#cluster = cluster
@@ -106,10 +113,13 @@ class Scan {
   }
 
   async next(): Promise<FetchedPiece[] | undefined> {
+    // The engine reads a whole reply before its next call.
+    for (const memory of this.#sent) recycleResponse(memory)
     const isFirst = this.#fetchBytes === FIRST_FETCH_BYTES
     const read = (): Promise<FetchedPiece[] | undefined> =>
       explained(this.#topic, () => this.#read())
     const pieces = await (this.#ahead ?? read())
+    this.#sent = new Set(pieces?.flatMap(({ batches }) => batches.map(({ buffer }) => buffer)))
     this.#ahead = isFirst ? undefined : awaitedLater(read())
     return pieces
   }

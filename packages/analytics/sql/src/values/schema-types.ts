@@ -1,9 +1,9 @@
 // The SQL types of schemas. A type that contains itself is JSON from its second level on.
-import { createConversion, findMessage, plainJson, buildShape } from '@samsa/schema'
 import type { AvroType, ProtoField, ProtoMessage, ProtoScalar, Schema, Shape } from '@samsa/schema'
 import { MAX_DEPTH, MAX_PRECISION, merged, buildStruct } from './column-type.ts'
 import type { ColumnType } from './column-type.ts'
 import { inferredType } from './json.ts'
+import { schemas } from './schema-package.ts'
 
 const AVRO_TYPES = {
   null: 'unknown',
@@ -61,8 +61,8 @@ const PROTOBUF_MESSAGES: ReadonlyMap<string, ColumnType> = new Map<string, Colum
 export function typeOfSchema(schema: Schema, message: string | undefined): ColumnType {
   if (schema.type === 'AVRO') return ofAvro(schema.root, [])
   return schema.type === 'JSON'
-    ? ofShape(buildShape(schema), [])
-    : ofMessage(findMessage(schema, message).message, [])
+    ? ofShape(schemas().buildShape(schema), [])
+    : ofMessage(schemas().findMessage(schema, message).message, [])
 }
 
 const isTooDeep = (node: object, parents: readonly object[]): boolean =>
@@ -82,10 +82,10 @@ function ofAvro(type: AvroType, parents: readonly AvroType[]): ColumnType {
   if (type.kind === 'array') return { kind: 'list', items: inner(type.items) }
   if (type.kind === 'map') return { kind: 'map', values: inner(type.values) }
   const [logicalType, precision, scale] = ['logicalType', 'precision', 'scale'].map((name) =>
-    plainJson(type.properties.get(name) ?? null),
+    schemas().plainJson(type.properties.get(name) ?? null),
   )
   const logical = AVRO_LOGICAL_TYPES.get(`${type.kind} ${String(logicalType)}`)
-  if (logical !== undefined || createConversion(type) === undefined)
+  if (logical !== undefined || schemas().createConversion(type) === undefined)
     return logical ?? AVRO_TYPES[type.kind]
   if (logicalType !== 'decimal')
     return logicalType === 'uuid' ? 'uuid' : inferredType({ months: 0, days: 0, milliseconds: 0 })
@@ -141,7 +141,9 @@ function ofShape(shape: Shape, parents: readonly Shape[]): ColumnType {
     }
     case 'enum':
     case 'const':
-      return shape.values.map((value) => inferredType(plainJson(value))).reduce(merged, 'unknown')
+      return shape.values
+        .map((value) => inferredType(schemas().plainJson(value)))
+        .reduce(merged, 'unknown')
     case 'array':
       return { kind: 'list', items: [...shape.tuple, shape.items].map(inner).reduce(merged) }
     case 'object': {

@@ -2,8 +2,6 @@ import { statSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { text as readAll } from 'node:stream/consumers'
 import type { Catalog } from '@samsa/iceberg'
-import { tuneForScans } from '@samsa/node-runtime'
-import { readProperties } from '@samsa/platform/setup'
 import type { World } from '@samsa/ports'
 import { QueryError, runQuery } from '@samsa/sql'
 import type { QueryOptions } from '@samsa/sql'
@@ -41,7 +39,6 @@ export async function sqlCommand(
 ): Promise<number> {
   if (options.from === 'latest' && options.follow !== true)
     throw new CommandError('--from latest needs --follow')
-  tuneForScans()
   const query = given === '-' ? await readAll(terminal.stdin) : given
   const { interrupted } = terminal
   const registry = async () =>
@@ -94,17 +91,18 @@ function buildQueryOptions(options: SqlOptions): QueryOptions {
 async function catalogAt(place: string, world: World): Promise<Catalog> {
   const { openCatalog } = await import('@samsa/iceberg')
   try {
-    return openCatalog(catalogProperties(place), world, '/')
+    return openCatalog(await catalogProperties(place), world, '/')
   } catch (error) {
     throw new CommandError(`Invalid --iceberg: ${messageOf(error)}`)
   }
 }
 
 /** A file can be the configuration of the connector, whose keys have a prefix. */
-function catalogProperties(place: string): Record<string, string> {
+async function catalogProperties(place: string): Promise<Record<string, string>> {
   if (/^https?:/.test(place)) return { uri: place }
   if (/^(s3[an]?|file):/.test(place)) return { warehouse: place }
   if (statSync(place).isDirectory()) return { warehouse: resolve(place) }
+  const { readProperties } = await import('@samsa/platform/setup')
   const entries = [...readProperties(place)]
   const prefixed = entries
     .filter(([key]) => key.startsWith(CATALOG_PREFIX))

@@ -1,5 +1,5 @@
-// node bench/src/analytics.ts sql|export [--records N] [--rounds N]: `samsa sql` against kcat with
-// DuckDB, or the Iceberg sink against Apache Iceberg's.
+// node bench/src/analytics.ts sql|export [--records N] [--rounds N] [--shape NAME]: `samsa sql`
+// against kcat with DuckDB, or the Iceberg sink against Apache Iceberg's.
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
@@ -22,6 +22,7 @@ const { values, positionals } = parseArgs({
   options: {
     records: { type: 'string', default: '2000000' },
     rounds: { type: 'string', default: '2' },
+    shape: { type: 'string' },
   },
 })
 const [records, rounds] = [Number(values.records), Number(values.rounds)]
@@ -30,34 +31,37 @@ const [WIDE_FIELDS, WIDE_SHARE] = [40, 10]
 /** `columns` is what the pipe is told to read. Each query returns `expected`. */
 const SHAPES = [
   {
-    name: 'group by',
+    name: 'group-by',
     topic: 'orders',
     sql: 'select count(*) from (select customer, sum(total) from SOURCE group by 1)',
     columns: "customer: 'varchar', total: 'double'",
     expected: 1000,
   },
   {
-    name: 'one column',
+    name: 'one-column',
     topic: 'orders',
     sql: 'select max(id) from SOURCE',
     columns: "id: 'bigint'",
     expected: records - 1,
   },
   {
-    name: 'count(*)',
+    name: 'count',
     topic: 'orders',
     sql: 'select count(*) from SOURCE',
     columns: "id: 'bigint'",
     expected: records,
   },
   {
-    name: 'wide records',
+    name: 'wide',
     topic: 'wide',
     sql: 'select max(id) from SOURCE where field21 is not null',
     columns: "id: 'bigint', field21: 'varchar'",
     expected: records / WIDE_SHARE - 1,
   },
 ]
+const shapes = SHAPES.filter(({ name }) => name === (values.shape ?? name))
+assert.ok(shapes.length > 0, `--shape is one of ${SHAPES.map(({ name }) => name).join(', ')}`)
+const isRead = (name: string): boolean => shapes.some(({ topic }) => topic === name)
 
 await using running = new AsyncDisposableStack()
 const settings = {
@@ -80,12 +84,8 @@ async function fill(topic: string, count: number, toValue: (id: number) => strin
   }
 }
 
-await fill(
-  'orders',
-  records,
-  (id) =>
-    `{"id":${id},"customer":"customer-${id % 1000}","total":${id % 500}.5,"isPaid":true,"note":"Parcel ${id} at the door"}`,
-)
+const orderValue = (id: number): string =>
+  `{"id":${id},"customer":"customer-${id % 1000}","total":${id % 500}.5,"isPaid":true,"note":"Parcel ${id} at the door"}`
 
 function report(name: string, seconds: number, cpuSeconds: number, mib?: number): void {
   console.log(
@@ -115,7 +115,8 @@ function wideValue(id: number): string {
 }
 
 async function queries(): Promise<void> {
-  await fill('wide', records / WIDE_SHARE, wideValue)
+  if (isRead('orders')) await fill('orders', records, orderValue)
+  if (isRead('wide')) await fill('wide', records / WIDE_SHARE, wideValue)
   const samsa = BrokerNode.samsa(['sql', '-b', node.bootstrap]).join(' ')
   // The first run fills Node's compile cache.
   await cpuSecondsOf(`${samsa} "select 1"`, 1)
@@ -123,7 +124,7 @@ async function queries(): Promise<void> {
     `Start of samsa sql: ${(await cpuSecondsOf(`${samsa} "select 1"`, 1)).toFixed(2)} s\n`,
   )
   console.log('| CPU, s | samsa sql | kcat and DuckDB | ratio |\n|---|---|---|---|')
-  for (const { name, topic, sql, columns, expected } of SHAPES) {
+  for (const { name, topic, sql, columns, expected } of shapes) {
     const piped = sql.replace('SOURCE', `read_ndjson('/dev/stdin', columns = {${columns}})`)
     const inPython = `import duckdb; print(duckdb.execute(\\"${piped}\\").fetchall())`
     const pipe = `${await kcat()} -b ${node.bootstrap} -t ${topic} -C -e -q | ${await icebergPython()} -c "${inPython}"`
@@ -178,6 +179,7 @@ async function exportWith(
 }
 
 async function exports(): Promise<void> {
+  await fill('orders', records, orderValue)
   console.log('| | s | CPU, s | records per CPU second | memory, MiB |\n|---|---|---|---|---|')
   const jars = [
     await fileConnectorJars(),

@@ -58,6 +58,6 @@ test('and lists with more items than a chunk has rows', async () => {
   assert.deepEqual(await sorted({ kind: 'list', items: 'string' }, lists), lists)
 })
 
-test('bytes that are not UTF-8 in a VARCHAR end the query, before any pointer is written', async () => {
+test('a VARCHAR that is not UTF-8 ends the query, before any pointer is written', async () => {
   await assert.rejects(sorted('string', [Buffer.alloc(20, 0xff)]), /has taken the strings|UTF-8/)
 })

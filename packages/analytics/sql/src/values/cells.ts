@@ -43,7 +43,7 @@ function asDays(value: unknown): number | null | undefined {
   return ms % DAY_MS === 0 ? ms / DAY_MS : undefined
 }
 
-/** The escape of half a surrogate pair, which is the only use of these escapes by JSON.stringify. */
+/** JSON.stringify escapes a surrogate only if it is alone. An escaped backslash is skipped. */
 const LONE_SURROGATE = /\\\\|(\\ud[89a-f]..)/g
 
 /** DuckDB's JSON functions reject half a surrogate pair. It becomes U+FFFD, as in a VARCHAR. */

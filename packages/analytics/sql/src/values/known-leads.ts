@@ -14,7 +14,7 @@ export class KnownLeads {
   /** Four bytes each. The last word of a lead ends with it, and can overlap the one before. */
   readonly #words = new Int32Array(MAX_MEMBERS * MAX_WORDS)
 
-  /** The length of the member's lead, if the bytes from `start` and before `limit` begin with it; else 0. */
+  /** The length of the member's lead if `view[start, limit)` begins with it; otherwise 0. */
   match(member: number, view: DataView, start: number, limit: number): number {
     const length = member < MAX_MEMBERS ? this.#lengths[member]! : 0
     const last = start + length - 4

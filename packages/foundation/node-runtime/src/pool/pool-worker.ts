@@ -1,6 +1,6 @@
 import { parentPort, workerData } from 'node:worker_threads'
 
-import type { PoolJobFactory, SystemCodec } from '@samsa/ports'
+import type { PoolJobFactory, PoolJobFunction, SystemCodec } from '@samsa/ports'
 
 import { loadIsalCrc32c } from '../native/isal.ts'
 import { loadSystemCodec } from '../native/system-codecs.ts'
@@ -21,38 +21,43 @@ const COLLECT_MS = 1
 
 const { queue, module }: { queue: SharedQueue; module: string } = workerData
 const { counters } = queue
-const createJob: PoolJobFactory = (await import(module)).default
-const codecs: (SystemCodec | undefined)[] = []
-const job = createJob({
-  loadCrc32c: loadIsalCrc32c,
-  loadCodec(name) {
-    codecs.push(loadSystemCodec(name))
-    return codecs.at(-1)
-  },
-})
 /** Native codecs do not take shared memory, so the job gets a copy. */
 let scratch = Buffer.allocUnsafeSlow(0)
 let collectsSinceMs: number | undefined
 
-Atomics.add(counters, READY, 1)
-for (;;) {
-  const claimed = Atomics.load(counters, CLAIMED)
-  const submitted = Atomics.load(counters, SUBMITTED)
-  if (Atomics.load(counters, IS_STOPPED) === 1) break
-  if (claimed === submitted) {
-    announce()
-    Atomics.wait(counters, SUBMITTED, submitted)
-  } else if (Atomics.compareExchange(counters, CLAIMED, claimed, claimed + 1) === claimed) {
-    // The loop must refill the queue before the threads run out of work.
-    const isRunningOut = backlog(queue) === 0
-    if (isRunningOut || performance.now() - (collectsSinceMs ?? Infinity) >= COLLECT_MS) announce()
-    run(claimed & (SLOTS - 1))
-    collectsSinceMs ??= performance.now()
-  }
-}
-for (const codec of codecs) codec?.free?.()
+// Packed, this is CommonJS, which has no `await` at its top level.
+void import(module).then((loaded) => serve(loaded.default))
 
-function run(slot: number): void {
+function serve(createJob: PoolJobFactory): void {
+  const codecs: (SystemCodec | undefined)[] = []
+  const job = createJob({
+    loadCrc32c: loadIsalCrc32c,
+    loadCodec(name) {
+      codecs.push(loadSystemCodec(name))
+      return codecs.at(-1)
+    },
+  })
+  Atomics.add(counters, READY, 1)
+  for (;;) {
+    const claimed = Atomics.load(counters, CLAIMED)
+    const submitted = Atomics.load(counters, SUBMITTED)
+    if (Atomics.load(counters, IS_STOPPED) === 1) break
+    if (claimed === submitted) {
+      announce()
+      Atomics.wait(counters, SUBMITTED, submitted)
+    } else if (Atomics.compareExchange(counters, CLAIMED, claimed, claimed + 1) === claimed) {
+      // The loop must refill the queue before the threads run out of work.
+      const isRunningOut = backlog(queue) === 0
+      if (isRunningOut || performance.now() - (collectsSinceMs ?? Infinity) >= COLLECT_MS)
+        announce()
+      run(job, claimed & (SLOTS - 1))
+      collectsSinceMs ??= performance.now()
+    }
+  }
+  for (const codec of codecs) codec?.free?.()
+}
+
+function run(job: PoolJobFunction, slot: number): void {
   const startedMs = performance.now()
   const start = queue.starts[slot]!
   const length = queue.inputLengths[slot]!

@@ -82,7 +82,10 @@ function checkAlone(
   const project = newProject(`alone-${fileName}`)
   run(project, 'npm', ...INSTALL, ...tarballs(fileName))
   checkSize(name, project)
-  if (name === 'samsa') checkOptionalFeature(project)
+  if (name === 'samsa') {
+    checkToolSettings(project)
+    checkOptionalFeature(project)
+  }
   for (const [file, text] of Object.entries(loadingPrograms(name)))
     writeFileSync(join(project, file), text)
   const programs = [
@@ -122,6 +125,19 @@ function checkSize(name: string, project: string): void {
   console.log(`${name} installs ${(bytes / 1e6).toFixed(1)} MB`)
   const maxBytes = MAX_INSTALLED_BYTES[name] ?? Infinity
   if (bytes > maxBytes) throw new Error(`${name} may install only ${maxBytes / 1e6} MB`)
+}
+
+/** A tool reads its file of settings, and names the error of a broker that is not there. */
+function checkToolSettings(project: string): void {
+  writeFileSync(
+    join(project, 'tool.properties'),
+    'request.timeout.ms=100\ndefault.api.timeout.ms=200',
+  )
+  const command =
+    'kafka-topics --bootstrap-server 127.0.0.1:1 --command-config tool.properties --list'
+  const options = { cwd: project, encoding: 'utf8', timeout: LIMIT_MS } as const
+  const { stderr } = spawnSync(process.execPath, `node_modules/.bin/${command}`.split(' '), options)
+  if (!stderr.includes('TimeoutException')) throw new Error(`${command} prints ${stderr}`)
 }
 
 /** SQL fails with the command that installs it, and works after that command. */

@@ -10,9 +10,10 @@ const packages = new Map()
 let tool = 'the tools'
 registerHooks({ load(url, context, next) {
   const name = /\\/packages\\/[^/]+\\/([^/]+)\\//.exec(url)?.[1]
-  // The parser of single values is a small entry point of its own.
-  const isValueParser = url.includes('/config/src/value/')
-  if (name !== undefined && !isValueParser && !packages.has(name)) packages.set(name, tool)
+  // These are small entry points of their own.
+  const small = ['/config/src/value/', '/sources/properties-file.ts', '/protocol/src/errors/']
+  const isSmall = small.some((path) => url.includes(path))
+  if (name !== undefined && !isSmall && !packages.has(name)) packages.set(name, tool)
   return next(url, context)
 } })
 const { runTool } = await import(${JSON.stringify(new URL('run-tool.ts', import.meta.url).href)})

@@ -1,8 +1,8 @@
 import type { KafkaClientError } from '@samsa/client'
 import type { ErrorName } from '@samsa/protocol'
+import { errorByCode, errorCodes, errors } from '@samsa/protocol/errors'
 import { messageOf } from '@samsa/stdx'
 import { executionException, JavaError, runtimeError } from '../java/java-error.ts'
-import { protocol } from '../lazy-protocol.ts'
 
 /** An error of the protocol as its Java exception. */
 export class KafkaError extends JavaError {
@@ -14,13 +14,13 @@ export class KafkaError extends JavaError {
   }
 
   get retriable(): boolean {
-    return protocol().errorByCode(this.code).retriable
+    return errorByCode(this.code).retriable
   }
 }
 
 /** The exception for an error code, with the broker's message if there is one. */
 export function kafkaError(code: number | ErrorName, message?: string | null): KafkaError {
-  const error = typeof code === 'number' ? protocol().errorByCode(code) : protocol().errors[code]
+  const error = typeof code === 'number' ? errorByCode(code) : errors[code]
   return new KafkaError(
     error.code,
     error.exception ?? 'UnknownServerException',
@@ -69,11 +69,7 @@ const apiName = (name: string): string => name.replaceAll(/([a-z])([A-Z])/g, '$1
 export function asJavaError(error: unknown, call?: string): JavaError {
   if (error instanceof JavaError) return error
   if (error instanceof Error && error.name === 'SslAuthenticationError')
-    return new KafkaError(
-      protocol().errorCodes.INVALID_CONFIG,
-      'SslAuthenticationException',
-      error.message,
-    )
+    return new KafkaError(errorCodes.INVALID_CONFIG, 'SslAuthenticationException', error.message)
   if (isClientError(error)) return kafkaError(error.code, unsupportedApi(error) ?? error.message)
   const isTimeout =
     error instanceof Error &&

@@ -16,3 +16,6 @@ export function uuidProblem(text: string): string | undefined {
   if (length === 16) return undefined
   return `Input string \`${text}\` decoded as ${length} bytes, which is not equal to the expected 16 bytes of a base64-encoded UUID`
 }
+
+/** Java's `Uuid.ZERO_UUID`. Importing that of the protocol would slow down the help of a tool. */
+export const ZERO_UUID = 'AAAAAAAAAAAAAAAAAAAAAA'

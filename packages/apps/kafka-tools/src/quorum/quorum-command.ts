@@ -6,8 +6,7 @@ import { withAccess } from '../cluster/access.ts'
 import type { Access } from '../cluster/cluster-access.ts'
 import { asJavaError, javaFuture } from '../cluster/kafka-error.ts'
 import { JavaError, stackTrace, terse, TERSE } from '../java/java-error.ts'
-import { uuidProblem } from '../java/uuid.ts'
-import { protocol } from '../lazy-protocol.ts'
+import { uuidProblem, ZERO_UUID } from '../java/uuid.ts'
 import { ArgumentError, HelpShown, parseArguments } from '../options/argparse.ts'
 import type { Arguments } from '../options/argparse.ts'
 import { readPropertyFile } from '../text/property-file.ts'
@@ -205,7 +204,7 @@ async function describeStatus(io: ToolIo, admin: Admin): Promise<void> {
 function replicasText(quorum: QuorumInfo, replicas: readonly QuorumReplica[]): string {
   const texts = replicas.map(({ replicaId, replicaDirectoryId }) => {
     const directory =
-      replicaDirectoryId === protocol().ZERO_UUID ? '' : `, "directoryId": "${replicaDirectoryId}"`
+      replicaDirectoryId === ZERO_UUID ? '' : `, "directoryId": "${replicaDirectoryId}"`
     const endpoints = (quorum.nodes.get(replicaId) ?? []).map(
       (endpoint) => `"${endpoint.name}://${addressText(endpoint)}"`,
     )

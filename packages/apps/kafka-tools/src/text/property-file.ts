@@ -1,9 +1,7 @@
 import { readFileSync } from 'node:fs'
-import { createRequire } from 'node:module'
+import { parseProperties } from '@samsa/config/properties'
 import { messageOf } from '@samsa/stdx'
 import { JavaError } from '../java/java-error.ts'
-
-const require = createRequire(import.meta.url)
 
 /** Reads a file of properties. Throws Java's exception if it does not exist. */
 export function readPropertyFile(path: string): Map<string, string> {
@@ -13,9 +11,7 @@ export function readPropertyFile(path: string): Map<string, string> {
   } catch (error) {
     throw fileError(path, error)
   }
-  // Loaded here because most command lines have no file.
-  const config: typeof import('@samsa/config') = require('@samsa/config')
-  return new Map(config.parseProperties(text))
+  return new Map(parseProperties(text))
 }
 
 /** NoSuchFileException and its like, whose message is the path. */

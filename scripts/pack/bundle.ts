@@ -4,7 +4,7 @@ import { rolldown } from 'rolldown'
 import type { InputOptions, OutputChunk, OutputOptions, Plugin } from 'rolldown'
 
 import { root } from '../command.ts'
-import { splitChunks } from './deferred-chunks.ts'
+import { chunkFileNames, splitChunks } from './deferred-chunks.ts'
 import { fastLoading } from './fast-loading.ts'
 import { INLINED, KEYSTORES, lazyKeystores, writeNotices } from './inlined-packages.ts'
 import { instrumentedFiles } from './kafkajs.ts'
@@ -113,6 +113,7 @@ async function write(
     },
   })
   const split = isSplit && {
+    chunkFileNames,
     codeSplitting: splitChunks((await build.generate({ format: 'esm' })).output[0]),
   }
   // The docstrings are in the declarations.

@@ -1,8 +1,10 @@
 // V8 scans all of a file before it runs any of it, at about 25 ms for a megabyte. So the code that
 // a producer does not need for its first record goes into chunks that are loaded at first use.
+import { sep } from 'node:path'
+
 import { parseSync, visitorKeys } from 'oxc-parser'
 import type { Node } from 'oxc-parser'
-import type { OutputChunk, OutputOptions } from 'rolldown'
+import type { OutputChunk, OutputOptions, RenderedChunk } from 'rolldown'
 
 /** The modules of each deferred chunk. All others are in the chunk `core`. */
 const DEFERRABLE = Object.entries({
@@ -14,8 +16,47 @@ const DEFERRABLE = Object.entries({
   // Without the modules that a producer of kafkajs's API uses.
   admin: /\/(client|kafkajs)\/src\/admin\/(?!admin-context|cluster-description\.)/,
   consumer: /\/(client|kafkajs)\/src\/(consumer|group|share)\/(?!commit-marks)/,
+  internals: /\/kafkajs\/src\/internals\/(?!socket-factory)/,
   rare: /\/(interpreter-\w+|legacy-message|file-sender|page-cache|lossless-json|otlp-metrics)\.ts$/,
 })
+
+const withSlashes = (path: string): string => path.replaceAll(sep, '/')
+const isDeferred = ({ name }: { name: string }): boolean => name.startsWith('deferred-')
+
+/** With the hash, a running program cannot load the chunk of a version installed in the meantime. */
+export const chunkFileNames = (chunk: { name: string }): string =>
+  isDeferred(chunk) ? '[name]-[hash].js' : '[name].js'
+
+/**
+ * Goes into the core. At its first use a chunk's file may be out of reach: the process has no free
+ * descriptor, or a deployment has removed the file. So the bytes are read at the start, which is
+ * cheap. `require` is preferred, since bundlers and test runners replace it.
+ */
+const CHUNK_LOADER = `
+const spareCopies = {};
+try {
+	const { readFileSync } = process.getBuiltinModule("node:fs");
+	for (const [name, { file }] of Object.entries(chunkFiles))
+		spareCopies[name] = readFileSync(__dirname + "/" + file);
+} catch {
+	// A bundler has inlined the chunks.
+}
+function compileChunk(name) {
+	try {
+		return chunkFiles[name].load();
+	} catch (error) {
+		if (spareCopies[name] === undefined) throw error;
+		const { compileFunction } = process.getBuiltinModule("node:vm");
+		const options = { filename: __dirname + "/" + chunkFiles[name].file };
+		const spare = {};
+		const requireOwn = process.getBuiltinModule("node:module").createRequire(options.filename);
+		compileFunction(String(spareCopies[name]), ["module", "require"], options)(spare, requireOwn);
+		return spare.exports;
+	}
+}
+const loadedChunks = { core: exports };
+const loadChunk = (name) => loadedChunks[name] ??= compileChunk(name)({}, loadChunk);
+`
 
 /**
  * Divides the modules of a build, given as one ES module. A deferrable module is only deferred if
@@ -26,7 +67,7 @@ export function splitChunks(whole: OutputChunk): NonNullable<OutputOptions['code
   const modules = Object.entries(whole.modules).map(([id, { code }]) => {
     const { body } = parseSync('module.js', code ?? '').program
     // shared-classes.ts reads all of the client's exports, through the getters of a namespace.
-    const areFunctionsCalled = id.endsWith('/client/src/index.ts')
+    const areFunctionsCalled = withSlashes(id).endsWith('/client/src/index.ts')
     const read = body.flatMap((statement) => namesRead(statement, areFunctionsCalled))
     return { id, declared: body.flatMap(namesDeclared), read }
   })
@@ -37,7 +78,8 @@ export function splitChunks(whole: OutputChunk): NonNullable<OutputOptions['code
     .module.staticExports.flatMap(({ entries }) => entries)
     .map(({ localName }) => localName.name ?? '')
   const ownersOf = (names: string[]) => names.flatMap((name) => owners.get(name) ?? [])
-  const chunkOf = (id: string) => DEFERRABLE.findIndex(([, pattern]) => pattern.test(id))
+  const chunkOf = (id: string) =>
+    DEFERRABLE.findIndex(([, pattern]) => pattern.test(withSlashes(id)))
   const core = new Set([
     ...ownersOf(exported),
     ...modules.filter(({ id }) => chunkOf(id) === -1),
@@ -65,22 +107,20 @@ export function splitChunks(whole: OutputChunk): NonNullable<OutputOptions['code
  * Makes a deferred chunk a function, to which the core passes the other chunks. With `require` it
  * would get a second core after `jest.resetModules()`, whose classes and state are different ones.
  */
-export function linkChunk(code: string, name: string, chunks: { name: string }[]): string {
-  const deferred = chunks
-    .map((chunk) => chunk.name)
-    .filter((other) => other.startsWith('deferred-'))
-  const linked = code.replace(/require\("\.\/(core|deferred-\w+)\.js"\)/g, 'loadChunk("$1")')
+export function linkChunk(code: string, name: string, chunks: RenderedChunk[]): string {
+  const linked = code.replace(/require\("\.\/(core|deferred-\w+)[^"]*\.js"\)/g, 'loadChunk("$1")')
   // The parentheses make V8 compile the function at once, instead of scanning it twice.
-  if (deferred.includes(name))
+  if (isDeferred({ name }))
     return `module.exports = (function (exports, loadChunk) {\n${linked}\nreturn exports;\n});`
-  if (name !== 'core' || deferred.length === 0) return code
+  if (name !== 'core') return code
   // The paths are literal, so that bundlers follow them.
-  return `const chunkFiles = {
-${deferred.map((other) => `\t"${other}": () => require("./${other}.js"),`).join('\n')}
-};
-const loadedChunks = { core: exports };
-const loadChunk = (name) => loadedChunks[name] ??= chunkFiles[name]()({}, loadChunk);
-${linked}`
+  const files = chunks
+    .filter(isDeferred)
+    .map(
+      ({ name: chunk, fileName }) =>
+        `\t"${chunk}": { file: "${fileName}", load: () => require("./${fileName}") },\n`,
+    )
+  return `const chunkFiles = {\n${files.join('')}};${CHUNK_LOADER}${linked}`
 }
 
 function namesDeclared(statement: Node): string[] {

@@ -67,6 +67,7 @@ async function runAll({ log }: SuiteContext): Promise<void> {
     for (const moment of ['before', 'after']) await check(`${name}-${moment}`, command)
   await check('jest-jsdom', `${JEST} jsdom --env jsdom`)
   await check('first-record', 'node first-record.cjs', '[]')
+  await check('no-descriptors', 'ulimit -n 100 && node no-descriptors.cjs', 'lamp')
   if (!(await check('next', 'next build'))) return
   const port = String(await freePort())
   const options = { cwd, env: environment('next'), stdio: 'inherit' } as const

@@ -17,6 +17,8 @@ const DEFERRABLE = Object.entries({
   admin: /\/(client|kafkajs)\/src\/admin\/(?!admin-context|cluster-description\.)/,
   consumer: /\/(client|kafkajs)\/src\/(consumer|group|share)\/(?!commit-marks)/,
   internals: /\/kafkajs\/src\/internals\/(?!socket-factory)/,
+  // What only a server uses.
+  threads: /\/node-runtime\/src\/(pool\/|threads\/(?!network-threads|tls-load))/,
   rare: /\/(interpreter-\w+|legacy-message|file-sender|page-cache|lossless-json|otlp-metrics)\.ts$/,
 })
 

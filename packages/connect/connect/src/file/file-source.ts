@@ -1,4 +1,12 @@
-import { closeSync, createReadStream, existsSync, fstatSync, openSync, readSync } from 'node:fs'
+import {
+  closeSync,
+  createReadStream,
+  existsSync,
+  fstatSync,
+  openSync,
+  readSync,
+  statSync,
+} from 'node:fs'
 import { setting } from '../api/settings.ts'
 import { sourceConnector } from '../api/source.ts'
 import type { SourceOffset, SourceTaskContext } from '../api/source.ts'
@@ -118,8 +126,13 @@ function fileInput(path: string, { warning, checkPath }: SourceTaskContext): Inp
     read(position) {
       if (descriptor === undefined && !existsSync(path))
         return void warning('file', `The task waits for the file ${path} to be created`)
-      if (descriptor === undefined) checkPath(path)
-      descriptor ??= openSync(path, 'r')
+      if (descriptor === undefined) {
+        checkPath(path)
+        // Opening it would block the thread, which other tasks may share.
+        if (statSync(path).isFIFO())
+          throw new ConnectError(`${path} is a named pipe, which cannot be read from an offset`)
+        descriptor = openSync(path, 'r')
+      }
       const length = readSync(descriptor, chunk, { position })
       const isTruncated = length === 0 && fstatSync(descriptor).size < position
       warning(

@@ -1,0 +1,46 @@
+import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
+import { constants, mkdtempDisposableSync, openSync } from 'node:fs'
+import { Socket } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { startKafka } from '@samsa/testing'
+import { testConnect } from '../src/index.ts'
+
+test('named pipes block no thread', { skip: process.platform === 'win32' }, async (t) => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'samsa-pipes-'))
+  const file = join(folder.path, 'pipe')
+  execFileSync('mkfifo', [file])
+  await using kafka = await startKafka({ topics: ['lines'] })
+  await using connect = await testConnect(kafka, {
+    properties: { 'value.converter': 'StringConverter', 'connector.file.directories': folder.path },
+  })
+  const create = (name: string, config: object) =>
+    connect.request('PUT', `/connectors/${name}/config`, { file, ...config })
+  const reports = async (path: string, text: string): Promise<boolean> =>
+    (await (await connect.request('GET', `/connectors/${path}`)).text()).includes(text)
+
+  await t.test('a source rejects one', async () => {
+    await create('in', { 'connector.class': 'FileStreamSource', topic: 'lines' })
+    await connect.until(() => reports('in/status', 'is a named pipe'))
+  })
+
+  await t.test('a sink waits for a reader, and then for room', async () => {
+    // Each is larger than a pipe, and the reader is in the task's thread.
+    const values = ['a', 'b', 'c'].map((letter) => letter.repeat(100_000))
+    await kafka.produce(
+      'lines',
+      values.map((value) => ({ value, key: '1' })),
+    )
+    await create('out', { 'connector.class': 'FileStreamSink', topics: 'lines' })
+    await connect.until(() => reports('out/diagnostics', 'waits for a reader'))
+    const fd = openSync(file, constants.O_RDWR | constants.O_NONBLOCK)
+    const reader = new Socket({ fd, writable: false })
+    t.after(() => reader.destroy())
+    let text = ''
+    reader.on('data', (bytes) => (text += bytes.toString()))
+    await connect.until(() => text.endsWith('c\n'))
+    assert.equal(text, `${values.join('\n')}\n`)
+  })
+})

@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises'
 import { parentPort, workerData } from 'node:worker_threads'
 
 import type { PoolJobFactory, PoolJobFunction, SystemCodec } from '@samsa/ports'
@@ -18,6 +19,8 @@ import type { SharedQueue } from './shared-queue.ts'
 
 /** While there is more work, outputs are collected for this long. Waking the loop is expensive. */
 const COLLECT_MS = 1
+/** Addons may leave their clean-up to the thread's event loop, which runs this often. */
+const TURN_MS = 5
 
 const { queue, module }: { queue: SharedQueue; module: string } = workerData
 const { counters } = queue
@@ -28,7 +31,7 @@ let collectsSinceMs: number | undefined
 // Packed, this is CommonJS, which has no `await` at its top level.
 void import(module).then((loaded) => serve(loaded.default))
 
-function serve(createJob: PoolJobFactory): void {
+async function serve(createJob: PoolJobFactory): Promise<void> {
   const codecs: (SystemCodec | undefined)[] = []
   const job = createJob({
     loadCrc32c: loadIsalCrc32c,
@@ -38,7 +41,12 @@ function serve(createJob: PoolJobFactory): void {
     },
   })
   Atomics.add(counters, READY, 1)
+  let turnEndsMs = 0
   for (;;) {
+    if (performance.now() >= turnEndsMs) {
+      await setImmediate()
+      turnEndsMs = performance.now() + TURN_MS
+    }
     const claimed = Atomics.load(counters, CLAIMED)
     const submitted = Atomics.load(counters, SUBMITTED)
     if (Atomics.load(counters, IS_STOPPED) === 1) break

@@ -38,7 +38,7 @@ test('each call gets its own output, while the ring fills and wraps', async (con
   const memory = Buffer.alloc(1 << 20)
   for (let call = 0; call < 1000; call++) {
     const byte = call % 97 === 0 ? SLEEPS : call % 200
-    const bytes = call > 400 && call % 10 === 0 ? 600_000 + call : 16 + ((call * 7919) % 5000)
+    const bytes = call > 400 && call % 10 === 0 ? 600_000 + call : 24 + ((call * 7919) % 5000)
     const { output } = await submit(memory.fill(byte, 0, bytes).subarray(0, bytes))
     checks.push(output.then((found) => assert.equal(found?.numbers[0], byte * bytes)))
   }
@@ -48,42 +48,49 @@ test('each call gets its own output, while the ring fills and wraps', async (con
 test('threads are added while calls wait, up to the size', async (context) => {
   const { pool, submit } = open(context, 2)
   assert.equal(pool.threads, 0)
-  for (let call = 0; call < 5; call++) await (await submit(Buffer.alloc(16))).output
+  for (let call = 0; call < 5; call++) await (await submit(Buffer.alloc(24))).output
   assert.equal(pool.threads, 1)
   const threads = new Set<number | undefined>()
   while (threads.size < 2) {
-    const calls = await Promise.all([1, 2, 3, 4, 5].map(() => submit(Buffer.alloc(16, SLEEPS))))
+    const calls = await Promise.all([1, 2, 3, 4, 5].map(() => submit(Buffer.alloc(24, SLEEPS))))
     for (const { output } of calls) threads.add((await output)?.numbers[1])
   }
-  await Promise.all([1, 2, 3, 4, 5].map(() => submit(Buffer.alloc(16, SLEEPS))))
+  await Promise.all([1, 2, 3, 4, 5].map(() => submit(Buffer.alloc(24, SLEEPS))))
   assert.equal(pool.threads, 2)
 })
 
 test('after a thread has died its calls end without outputs, and the pool starts again', async (context) => {
   const { failures, submit } = open(context, 1)
-  const calls = [await submit(Buffer.alloc(16, EXITS)), await submit(Buffer.alloc(16, 1))]
+  const calls = [await submit(Buffer.alloc(24, EXITS)), await submit(Buffer.alloc(24, 1))]
   assert.deepEqual(await Promise.all(calls.map(({ output }) => output)), [undefined, undefined])
   assert.deepEqual(failures, ['the thread ended with code 3'])
-  assert.equal((await (await submit(Buffer.alloc(16, 1))).output)?.numbers[0], 16)
+  assert.equal((await (await submit(Buffer.alloc(24, 1))).output)?.numbers[0], 24)
 })
 
 test('idle threads end, which is no failure', async (context) => {
   const { pool, failures } = open(context, 1, 20)
-  pool.submit(Buffer.alloc(16), () => {})
+  pool.submit(Buffer.alloc(24), () => {})
   assert.equal(pool.threads, 1)
   while (pool.threads > 0) await sleep(5)
   assert.deepEqual(failures, [])
 })
 
+test('a busy thread runs its event loop, where addons may clean up', async (context) => {
+  const { submit } = open(context, 1)
+  const calls = await Promise.all([1, 2, 3, 4, 5].map(() => submit(Buffer.alloc(24, SLEEPS))))
+  const outputs = await Promise.all(calls.map(({ output }) => output))
+  assert.ok(outputs.some((output) => Number(output?.numbers[2]) > 0))
+})
+
 test('an output that is larger than its input is dropped', async (context) => {
   const { submit } = open(context, 1)
-  assert.equal(await (await submit(Buffer.alloc(15))).output, undefined)
+  assert.equal(await (await submit(Buffer.alloc(23))).output, undefined)
 })
 
 test('closing ends the calls in a later turn, and for good', async (context) => {
   const { pool, submit } = open(context, 1)
-  const { output } = await submit(Buffer.alloc(16, SLEEPS))
+  const { output } = await submit(Buffer.alloc(24, SLEEPS))
   pool.close()
   assert.equal(await output, undefined)
-  assert.deepEqual([pool.submit(Buffer.alloc(16), () => {}), pool.threads], [false, 0])
+  assert.deepEqual([pool.submit(Buffer.alloc(24), () => {}), pool.threads], [false, 0])
 })

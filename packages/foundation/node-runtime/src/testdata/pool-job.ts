@@ -6,13 +6,15 @@ import type { PoolJobFunction } from '@samsa/ports'
 export const EXITS = 255
 export const SLEEPS = 254
 
-/** Returns the sum of the bytes, and its thread. */
+/** Returns the sum of the bytes, its thread, and the calls whose later work has been done. */
 export default function createJob(): PoolJobFunction {
+  let cleanedUp = 0
   return (input) => {
+    setImmediate(() => cleanedUp++)
     if (input[0] === EXITS) process.exit(3)
     if (input[0] === SLEEPS) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5)
     let sum = 0
     for (const byte of input) sum += byte
-    return [sum, threadId]
+    return [sum, threadId, cleanedUp]
   }
 }

@@ -132,7 +132,7 @@ export const networkKeys = {
   'num.io.threads': int(
     8,
     'HIGH',
-    'The most threads that check and decompress the compressed batches of producers. They start under load. Samsa uses at most one for each core, and none on a single core.',
+    'The most threads that check and decompress the compressed batches of producers. They start under load. Samsa uses at most one for each core and for each 512 MiB of a container, and none on a single core.',
     {
       valid: atLeast(1),
       update: 'cluster-wide',

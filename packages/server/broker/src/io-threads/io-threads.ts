@@ -15,6 +15,9 @@ const MIN_COST_MS = 0.08
 const SPARE_SHARE = 0.15
 const BUCKET_MS = 50
 
+/** Without the system's codecs, a busy thread has about 110 MiB, most of it garbage. */
+const CONTAINER_BYTES_PER_THREAD = 512 * 1024 * 1024
+
 export interface IoThreadsOptions {
   readonly world: World
   readonly config: DynamicBrokerConfig
@@ -75,9 +78,11 @@ export class IoThreads implements RequestPreparer {
   #openPool(): void {
     const { world, config, turn, logger } = this.#options
     this.stop()
-    if (world.cores === 1) return
+    const containerBytes = world.heap?.containerUsage()?.limitBytes ?? Infinity
+    const affordable = Math.floor(containerBytes / CONTAINER_BYTES_PER_THREAD)
+    if (world.cores === 1 || affordable === 0) return
     this.#pool = world.compute.openPool?.(SUMMARY_JOB, {
-      size: Math.min(config.current.get('num.io.threads'), world.cores),
+      size: Math.min(config.current.get('num.io.threads'), world.cores, affordable),
       together: (callbacks) => turn.run(callbacks),
       failed: (error) =>
         logger.error('an I/O thread has died; the event loop does its work for now', { error }),

@@ -7,7 +7,7 @@ import { test } from 'node:test'
 import type { TestContext } from 'node:test'
 import { BrokerConfig } from '@samsa/config'
 import { createLogging, createNodeWorld } from '@samsa/node-runtime'
-import type { Compute, ThreadPool } from '@samsa/ports'
+import type { Compute, Heap, ThreadPool } from '@samsa/ports'
 import {
   buildBatch,
   CreateTopicsRequest,
@@ -27,7 +27,7 @@ const batch = (compression: CompressionType, key: Buffer | null = Buffer.from('k
   buildBatch({ compression }, [{ timestamp: Date.now(), key, value: VALUE }])
 
 /** A node with real threads, sockets and files, and a compacted topic with two partitions. */
-async function start(context: TestContext, cores: number) {
+async function start(context: TestContext, cores: number, containerMib = Infinity) {
   const directory = mkdtempSync(join(tmpdir(), 'samsa-io-threads-'))
   const real = createNodeWorld()
   const pools: { size: number; pool: ThreadPool }[] = []
@@ -46,6 +46,11 @@ async function start(context: TestContext, cores: number) {
       return pool
     },
   }
+  const heap: Heap = {
+    usage: () => ({ usedBytes: 0, limitBytes: 2 ** 30 }),
+    collect: (done) => done(),
+    containerUsage: () => ({ usedBytes: 0, limitBytes: containerMib * 2 ** 20 }),
+  }
   const settings = {
     'process.roles': 'broker,controller',
     'node.id': '1',
@@ -56,7 +61,7 @@ async function start(context: TestContext, cores: number) {
     'num.io.threads': '2',
   }
   const node = startNode({
-    world: { ...real, compute, cores },
+    world: { ...real, compute, cores, heap },
     config: new BrokerConfig(new Map(Object.entries(settings))),
     logging: createLogging({ level: 'ERROR' }),
   })
@@ -153,7 +158,8 @@ test('threads begin under load, and change neither order nor errors nor bytes', 
   assert.equal(at, log.length)
 })
 
-test('a node on one core has no threads', async (context) => {
-  const { pools } = await start(context, 1)
-  assert.deepEqual(pools, [])
+test('a single core or a small container limits the threads', async (context) => {
+  const sizes = async (cores: number, containerMib: number): Promise<number[]> =>
+    (await start(context, cores, containerMib)).pools.map(({ size }) => size)
+  assert.deepEqual([await sizes(1, 4096), await sizes(4, 500), await sizes(4, 1000)], [[], [], [1]])
 })

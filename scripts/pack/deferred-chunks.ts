@@ -25,7 +25,7 @@ const DEFERRABLE = Object.entries({
 const withSlashes = (path: string): string => path.replaceAll(sep, '/')
 const isDeferred = ({ name }: { name: string }): boolean => name.startsWith('deferred-')
 
-/** With the hash, a running program cannot load the chunk of a version installed in the meantime. */
+/** The hash keeps a running program from loading the chunk of a version installed later. */
 export const chunkFileNames = (chunk: { name: string }): string =>
   isDeferred(chunk) ? '[name]-[hash].js' : '[name].js'
 

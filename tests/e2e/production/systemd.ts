@@ -46,7 +46,8 @@ export const systemd: Suite = {
       '--register=no',
       '--keep-unit',
       '--private-network',
-      '--console=passive',
+      // systemd blocks once a console that nobody reads is full.
+      '--console=read-only',
       '--kill-signal=SIGRTMIN+3',
       ...binds,
     ]
@@ -68,7 +69,8 @@ export const systemd: Suite = {
       ...command,
     ])
     let output = ''
-    machine.stderr.on('data', (chunk) => (output += chunk))
+    for (const stream of [machine.stdout, machine.stderr])
+      stream.on('data', (chunk) => (output += chunk))
     const inside = async (script: string): Promise<string> => {
       const init = (await run('pgrep', ['-P', String(machine.pid)])).stdout.trim()
       const shell = [
@@ -193,10 +195,17 @@ async function useSeveralBrokers(
     /Ready for clients.*process=1001/.test(await inside('journalctl -u samsa -o cat')),
   )
 
+  // In a container with cgroup v1, systemd is not told that the brokers which it has killed are
+  // gone, and waits for the timeout of a stop.
+  const dropIns = '/run/systemd/system/samsa.service.d'
+  await inside(`mkdir -p ${dropIns}
+    printf '[Service]\\nTimeoutStopSec=5\\n' > ${dropIns}/stop.conf
+    systemctl daemon-reload`)
   await inside(`kill -9 ${await property('MainPID')}`)
   await eventually('the unit has restarted', async () =>
     (await brokers())[0] === first ? 'not yet' : undefined,
   )
+  await inside(`rm -r ${dropIns} && systemctl daemon-reload`)
   await served()
   log.equal('the brokers that run', await inside("pgrep -fc -- '[-]-supervised'"), '2')
   log.equal(

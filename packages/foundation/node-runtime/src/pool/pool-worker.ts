@@ -6,7 +6,6 @@ import type { PoolJobFactory, PoolJobFunction, SystemCodec } from '@samsa/ports'
 import { loadIsalCrc32c } from '../native/isal.ts'
 import { loadSystemCodec } from '../native/system-codecs.ts'
 import {
-  backlog,
   CLAIMED,
   copyBytes,
   IS_ANNOUNCED,
@@ -17,8 +16,6 @@ import {
 } from './shared-queue.ts'
 import type { SharedQueue } from './shared-queue.ts'
 
-/** While there is more work, outputs are collected for this long. Waking the loop is expensive. */
-const COLLECT_MS = 1
 /** Addons may leave their clean-up to the thread's event loop, which runs this often. */
 const TURN_MS = 5
 
@@ -26,7 +23,6 @@ const { queue, module }: { queue: SharedQueue; module: string } = workerData
 const { counters } = queue
 /** Native codecs do not take shared memory, so the job gets a copy. */
 let scratch = Buffer.allocUnsafeSlow(0)
-let collectsSinceMs: number | undefined
 
 // Packed, this is CommonJS, which has no `await` at its top level.
 void import(module).then((loaded) => serve(loaded.default))
@@ -51,15 +47,11 @@ async function serve(createJob: PoolJobFactory): Promise<void> {
     const submitted = Atomics.load(counters, SUBMITTED)
     if (Atomics.load(counters, IS_STOPPED) === 1) break
     if (claimed === submitted) {
-      announce()
       Atomics.wait(counters, SUBMITTED, submitted)
     } else if (Atomics.compareExchange(counters, CLAIMED, claimed, claimed + 1) === claimed) {
-      // The loop must refill the queue before the threads run out of work.
-      const isRunningOut = backlog(queue) === 0
-      if (isRunningOut || performance.now() - (collectsSinceMs ?? Infinity) >= COLLECT_MS)
-        announce()
       run(job, claimed & (SLOTS - 1))
-      collectsSinceMs ??= performance.now()
+      // One message covers all outputs until the loop has looked.
+      if (Atomics.exchange(counters, IS_ANNOUNCED, 1) === 0) parentPort?.postMessage(null)
     }
   }
   for (const codec of codecs) codec?.free?.()
@@ -76,10 +68,4 @@ function run(job: PoolJobFunction, slot: number): void {
   if (fits) queue.numbers.set(output, start / 8)
   queue.workMicroseconds[slot] = (performance.now() - startedMs) * 1000
   Atomics.store(queue.outputLengths, slot, fits ? output.length : 0)
-}
-
-function announce(): void {
-  if (collectsSinceMs === undefined) return
-  collectsSinceMs = undefined
-  if (Atomics.exchange(counters, IS_ANNOUNCED, 1) === 0) parentPort?.postMessage(null)
 }

@@ -1,4 +1,4 @@
-// `node bench/src/io-threads.ts CHECKOUT|kafka [--pairs N] [--rows name,…] [--pinned]`: compressed
+// `node bench/src/io-threads.ts CHECKOUT|kafka [--pairs N] [--rows name,…] [--connections N] [--pinned]`: compressed
 // produce on all cores, beside another checkout of Samsa in which `npm ci` has run, or Apache Kafka.
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
@@ -26,10 +26,12 @@ const { values, positionals } = parseArgs({
   options: {
     pairs: { type: 'string', default: '8' },
     rows: { type: 'string', default: Object.keys(rows).join() },
+    connections: { type: 'string', default: '1' },
     pinned: { type: 'boolean', default: false },
   },
 })
 const [peer = 'kafka'] = positionals
+const connections = Number(values.connections)
 const wanted = values.rows.split(',')
 if (!(Number(values.pairs) >= 1) || !wanted.every((name) => name in rows)) {
   console.error(`--pairs is a number, and --rows has some of ${Object.keys(rows).join()}`)
@@ -53,7 +55,7 @@ for (const [name, row] of Object.entries(rows)) {
   if (!wanted.includes(name)) continue
   const ratios = await compareInPairs([other, ours], Number(values.pairs), async (session) => {
     const topic = `t-${turns++}`
-    const replay = { ...row, topic, partitions: PARTITIONS }
+    const replay = { ...row, topic, partitions: PARTITIONS, connections }
     await session.createTopic(topic, PARTITIONS)
     await touchMemory(600)
     const before = mainThreadSeconds(session)

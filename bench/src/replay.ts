@@ -21,16 +21,18 @@ interface Replay {
   perBatch: number
   /** The number of requests. */
   times: number
+  /** They share the requests. One by default. */
+  connections?: number
   codec?: keyof typeof CODECS | undefined
 }
 
 /**
  * Sends prepared Produce requests, so that the broker is the limit: one batch in each, to the
- * partitions in turn, six in flight.
+ * partitions in turn, six in flight on each connection.
  */
 export async function replayProduce(
   session: Session,
-  { topic, partitions, size, perBatch, times, codec }: Replay,
+  { topic, partitions, size, perBatch, times, codec, connections = 1 }: Replay,
 ): Promise<Cost> {
   const texts = values(size, true)
   const frames = Array.from({ length: partitions }, (_, index) => {
@@ -49,10 +51,13 @@ export async function replayProduce(
   })
   const file = join(cacheDir, `replay-${process.pid}`)
   writeFileSync(file, Buffer.concat(frames))
-  const args = ['127.0.0.1', String(session.node.port), file, String(times), '6']
+  const args = ['127.0.0.1', String(session.node.port), file, String(times / connections), '6']
+  const send = async (): Promise<number> => {
+    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the generator's own format
+    return (JSON.parse(await session.generate('replay', args)) as { seconds: number }).seconds
+  }
   const { result, cpuSeconds } = await session
-    .measured(() => session.generate('replay', args))
+    .measured(() => Promise.all(Array.from({ length: connections }, send)))
     .finally(() => rmSync(file))
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the generator's own format
-  return { ...(JSON.parse(result) as { seconds: number }), cpuSeconds }
+  return { seconds: Math.max(...result), cpuSeconds }
 }

@@ -104,7 +104,9 @@ const DIFFERENT = ['KafkaJSStaleTopicMetadataAssignment']
 /** Each type that kafkajs declares must be assignable to ours, and ours to it. */
 async function checkTypes(cwd: string): Promise<void> {
   cpSync(programs, cwd, { recursive: true })
-  writeJson(join(cwd, 'package.json'), { dependencies: { kafkajs: '2.2.4' } })
+  writeJson(join(cwd, 'package.json'), {
+    dependencies: { kafkajs: '2.2.4', '@types/node': '24.19.1' },
+  })
   await move(cwd, process.env)
   const original = readFileSync(
     fileURLToPath(import.meta.resolve('kafkajs/types/index.d.ts')),

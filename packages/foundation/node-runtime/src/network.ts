@@ -133,7 +133,7 @@ function tlsConnection(
     return new ThreadConnection(accepted, thread, origin)
   }
   accepted.once('close', release)
-  return new AcceptedTlsConnection(accepted, current, allowsPlaintext, policy && load)
+  return new AcceptedTlsConnection(accepted, current, address, policy && load)
 }
 
 function plainConnection(

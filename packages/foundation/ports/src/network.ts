@@ -54,6 +54,11 @@ export interface ListenAddress {
    */
   readonly allowsPlaintext?: boolean
   /**
+   * With `tls`: a client may choose between HTTP/2 and HTTP/1.1 in the handshake (ALPN, RFC 7301).
+   * Not with `threads`.
+   */
+  readonly offersHttp2?: boolean
+  /**
    * With `tls`: lets other threads do the handshake and the encryption. Called for each new
    * connection. Its handler is called as always, on the event loop. Simulations ignore it.
    */

@@ -4,8 +4,9 @@ import type { Clock, Connection, ConnectionHandler, Timer } from '@samsa/ports'
 import { defaultHttpLimits } from '@samsa/wire'
 import type { FairTurns, HttpLimits } from '@samsa/wire'
 import type { HttpApp } from './app.ts'
+import { detectHttp2, Http2Connection } from './http2-connection.ts'
 import { createServer } from './node-http.ts'
-import { responseText } from './reply.ts'
+import { isStream, responseText, sentHeaders } from './reply.ts'
 import type { Reply } from './reply.ts'
 import { BodyBudget, ServedConnection } from './served-connection.ts'
 
@@ -20,15 +21,17 @@ type Upgrade = (
   head: Buffer,
 ) => Promise<Reply | undefined>
 
-/** Serves an app with HTTP/1.1 on the connections that it is given. */
+/** Serves an app on the connections that it is given: with HTTP/1.1, and HTTP/2 if it is offered. */
 export class HttpServer {
   readonly #server: Server
   readonly #clients = new Map<Duplex, ServedConnection>()
+  readonly #http2Clients = new Map<Duplex, Http2Connection>()
   readonly #clock: Clock
   readonly #app: HttpApp
   readonly #turns: FairTurns | undefined
   readonly #limits: HttpLimits
   readonly #bodies: BodyBudget
+  #offersHttp2 = false
   #timer: Timer | undefined
   #turn: Promise<void> | undefined
 
@@ -63,9 +66,33 @@ export class HttpServer {
     const { stream } = client
     this.#clients.set(stream, client)
     if (this.#timer === undefined) this.#sweep()
-    stream.once('close', () => this.#clients.delete(stream))
-    this.#server.emit('connection', stream)
-    return client.handler
+    stream.once('close', () => {
+      this.#clients.delete(stream)
+      this.#http2Clients.delete(stream)
+    })
+    if (!this.#offersHttp2) {
+      this.#server.emit('connection', stream)
+      return client.handler
+    }
+    stream.on('error', () => {})
+    return detectHttp2(client.handler, (isHttp2) => {
+      if (stream.destroyed) return
+      if (!isHttp2) return void this.#server.emit('connection', stream)
+      client.isUpgraded = true
+      const server = { clock: this.#clock, app: this.#app, limits: this.#limits }
+      this.#http2Clients.set(
+        stream,
+        new Http2Connection(stream, { ...server, bodies: this.#bodies }),
+      )
+    })
+  }
+
+  /**
+   * Also serves the clients that begin with HTTP/2 (RFC 9113, 3.3). With TLS they do so only if the
+   * listener has `offersHttp2`.
+   */
+  offerHttp2(): void {
+    this.#offersHttp2 = true
   }
 
   /**
@@ -100,18 +127,16 @@ export class HttpServer {
     if (client === undefined) return
     const reply = await client.serve(request, response, () => this.#app(request, client.connection))
     if (reply === undefined) return
-    const { status, body, headers: given = [] } = reply
-    const headers = [...given]
+    const { status, body, onClose } = reply
+    if (onClose !== undefined) whenOver(response, client.stream, onClose)
     response.sendDate = false
-    if (typeof body !== 'string' && !(body instanceof Uint8Array))
-      return await sendStream(body, response.writeHead(status, headers), client).catch(
-        () => void response.destroy(),
-      )
-    if (status !== 204) headers.push('Content-Length', String(Buffer.byteLength(body)))
-    if (status === 401 && !headers.includes('WWW-Authenticate'))
-      headers.push('WWW-Authenticate', 'Basic realm="Samsa", charset="UTF-8"')
+    if (isStream(body)) {
+      response.writeHead(status, sentHeaders(reply))
+      if (reply.isDuplex === true) response.flushHeaders()
+      return await sendStream(body, response, client).catch(() => void response.destroy())
+    }
     await this.#endOfTurn()
-    response.writeHead(status, headers).end(body)
+    response.writeHead(status, sentHeaders(reply)).end(body)
   }
 
   /**
@@ -131,10 +156,23 @@ export class HttpServer {
     const { headersTimeoutMs, bodyTimeoutMs, idleTimeoutMs } = this.#limits
     const nowMs = this.#clock.monotonicMs()
     for (const client of this.#clients.values()) client.closeIfLate(nowMs)
+    for (const client of this.#http2Clients.values()) client.closeIfLate(nowMs)
     const delayMs = Math.min(headersTimeoutMs, bodyTimeoutMs, idleTimeoutMs) / 4
     this.#timer =
       this.#clients.size === 0 ? undefined : this.#clock.after(delayMs, () => this.#sweep())
   }
+}
+
+/** A response that waits behind another one gets no event when its connection is closed. */
+function whenOver(response: ServerResponse, stream: Duplex, listener: () => void): void {
+  if (stream.destroyed) return listener()
+  const over = (): void => {
+    stream.off('close', over)
+    response.off('finish', over)
+    listener()
+  }
+  stream.setMaxListeners(0).on('close', over)
+  response.on('finish', over)
 }
 
 async function sendStream(
@@ -142,7 +180,7 @@ async function sendStream(
   response: ServerResponse,
   client: ServedConnection,
 ): Promise<void> {
-  const { socket } = response.req
+  const socket = client.stream
   const iterator = chunks[Symbol.asyncIterator]()
   if (response.req.method === 'HEAD') return void response.end()
   for (;;) {

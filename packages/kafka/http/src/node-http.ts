@@ -2,5 +2,6 @@
 const http = process.getBuiltinModule('node:http')
 
 export const createServer = http.createServer
+export const IncomingMessage = http.IncomingMessage
 export const request = http.request
 export const STATUS_CODES = http.STATUS_CODES

@@ -11,6 +11,31 @@ export interface Reply {
 /** A stream is read as fast as the client takes it, and is ended when the client leaves. */
 export interface ServerReply extends Omit<Reply, 'body'> {
   readonly body: string | Uint8Array | AsyncIterable<string | Uint8Array>
+  /**
+   * Called once, when the response is complete or its client has left. A stream that waits for its
+   * next part learns only from this that nobody will read it.
+   */
+  readonly onClose?: () => void
+  /**
+   * The stream answers the body of the request while that arrives. The body then has no time limit
+   * and does not count as buffered, so the stream must limit what it keeps.
+   */
+  readonly isDuplex?: boolean
+}
+
+/** Whether the body is sent piece by piece. */
+export function isStream(body: ServerReply['body']): body is AsyncIterable<string | Uint8Array> {
+  return typeof body !== 'string' && !(body instanceof Uint8Array)
+}
+
+/** The headers of a reply, with those that follow from its status and body. */
+export function sentHeaders({ status, body, headers: given = [] }: ServerReply): string[] {
+  const headers = [...given]
+  if (status !== 204 && !isStream(body))
+    headers.push('Content-Length', String(Buffer.byteLength(body)))
+  if (status === 401 && !headers.includes('WWW-Authenticate'))
+    headers.push('WWW-Authenticate', 'Basic realm="Samsa", charset="UTF-8"')
+  return headers
 }
 
 export function jsonReply(value: unknown, status = 200, headers: readonly string[] = []): Reply {

@@ -6,6 +6,7 @@ import { ConnectionStream } from './connection-stream.ts'
 import { HttpError } from './http-error.ts'
 import { PacedInput } from './paced-input.ts'
 import { errorReply, responseText } from './reply.ts'
+import type { ServerReply } from './reply.ts'
 
 /** Node would read any number of requests of a connection before the first has its response. */
 const MAX_PIPELINED = 16
@@ -34,10 +35,21 @@ export class BodyBudget {
   }
 }
 
+export function lateBodyError({ bodyTimeoutMs }: HttpLimits): HttpError {
+  const message = `The body has not arrived within ${bodyTimeoutMs} ms (http.body.timeout.ms)`
+  return new HttpError(408, message)
+}
+
+export function fullBudgetError(): HttpError {
+  return new HttpError(503, 'Too many large requests are in progress (http.max.buffered.bytes)', {
+    headers: ['Retry-After', '1'],
+  })
+}
+
 interface Exchange {
   readonly request: IncomingMessage
   readonly response: ServerResponse
-  readonly startedAtMs: number
+  bodyDueAtMs: number
   /** Undefined when the handler has returned. Node then discards the rest of the body. */
   heldBytes: number | undefined
 }
@@ -50,7 +62,7 @@ export class ServedConnection {
   readonly connection: Connection
   readonly stream: ConnectionStream
   readonly handler: ConnectionHandler
-  /** A WebSocket has its own limits. */
+  /** A WebSocket and HTTP/2 have their own limits. */
   isUpgraded = false
   readonly #clock: Clock
   readonly #limits: HttpLimits
@@ -91,17 +103,17 @@ export class ServedConnection {
    * Runs the handler of a request. Resolves to undefined if the connection is beyond a limit, and
    * gets no response.
    */
-  async serve<T>(
+  async serve(
     request: IncomingMessage,
     response: ServerResponse,
-    handle: () => Promise<T>,
-  ): Promise<T | undefined> {
+    handle: () => Promise<ServerReply>,
+  ): Promise<ServerReply | undefined> {
     if (++this.#inFlight > MAX_PIPELINED) this.stream.destroy()
     if (this.stream.destroyed) return undefined
     const exchange: Exchange = {
       request,
       response,
-      startedAtMs: this.#clock.monotonicMs(),
+      bodyDueAtMs: this.#clock.monotonicMs() + this.#limits.bodyTimeoutMs,
       heldBytes: 0,
     }
     this.#latest = exchange
@@ -113,6 +125,13 @@ export class ServedConnection {
     const result = await this.whileWorking(handle())
     this.#bodies.add(this.#address, -(exchange.heldBytes ?? 0))
     exchange.heldBytes = undefined
+    if (result.isDuplex === true) {
+      exchange.bodyDueAtMs = Infinity
+      // What is left of the body afterwards is discarded, but not for ever.
+      response.on('finish', () => {
+        exchange.bodyDueAtMs = this.#clock.monotonicMs() + this.#limits.bodyTimeoutMs
+      })
+    }
     // An idle connection must not keep the last body in memory.
     if (this.#latest === exchange && request.complete) this.#latest = undefined
     return result
@@ -131,20 +150,12 @@ export class ServedConnection {
 
   closeIfLate(nowMs: number): void {
     if (this.isUpgraded) return
-    const { headersTimeoutMs, bodyTimeoutMs, idleTimeoutMs } = this.#limits
+    const { headersTimeoutMs, idleTimeoutMs } = this.#limits
     const lacksHeaders = nowMs - (this.#headersSinceMs ?? nowMs) >= headersTimeoutMs
     const isIdle = this.#working === 0 && nowMs - this.#activeAtMs >= idleTimeoutMs
     if (this.#isRejected || lacksHeaders || isIdle) this.stream.destroy()
-    else if (
-      this.#latest?.request.complete === false &&
-      nowMs - this.#latest.startedAtMs >= bodyTimeoutMs
-    )
-      this.#reject(
-        new HttpError(
-          408,
-          `The body has not arrived within ${bodyTimeoutMs} ms (http.body.timeout.ms)`,
-        ),
-      )
+    else if (this.#latest?.request.complete === false && nowMs >= this.#latest.bodyDueAtMs)
+      this.#reject(lateBodyError(this.#limits))
   }
 
   #receive(chunk: Uint8Array): void {
@@ -154,12 +165,7 @@ export class ServedConnection {
       if (this.#inFlight === 0) this.#headersSinceMs ??= this.#clock.monotonicMs()
     } else if (latest.heldBytes !== undefined) {
       latest.heldBytes += chunk.length
-      if (!this.#bodies.add(this.#address, chunk.length))
-        return this.#reject(
-          new HttpError(503, 'Too many large requests are in progress (http.max.buffered.bytes)', {
-            headers: ['Retry-After', '1'],
-          }),
-        )
+      if (!this.#bodies.add(this.#address, chunk.length)) return this.#reject(fullBudgetError())
     }
     this.stream.handler.data(chunk)
   }

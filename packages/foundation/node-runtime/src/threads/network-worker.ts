@@ -51,7 +51,7 @@ function accept(id: number, accepted: AcceptedSocket): void {
     assert(latest !== undefined, 'a context arrives before its connections')
     return latest
   }
-  const connection = new AcceptedTlsConnection(accepted.socket, context, accepted.allowsPlaintext)
+  const connection = new AcceptedTlsConnection(accepted.socket, context, accepted)
   const served = new ServedConnection(id, connection, channel, () => connections.delete(id))
   connections.set(id, served)
   served.setPaused(accepted.isPaused)

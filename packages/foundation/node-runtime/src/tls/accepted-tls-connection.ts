@@ -6,6 +6,7 @@ import { NetworkError, TLS_FAILED } from '@samsa/ports'
 import type {
   Connection,
   ConnectionHandler,
+  ListenAddress,
   OutgoingBytes,
   Released,
   Timer,
@@ -51,6 +52,7 @@ export class AcceptedTlsConnection implements Connection {
   readonly #context: () => ServerContext
   readonly #load: TlsLoad | undefined
   readonly #allowsPlaintext: boolean
+  readonly #offersHttp2: boolean
   /** The TCP socket, and from the start of the handshake the TLS socket around it. */
   #socket: Socket
   /** Does all the work after the handshake. */
@@ -63,11 +65,12 @@ export class AcceptedTlsConnection implements Connection {
   constructor(
     socket: Socket,
     context: () => ServerContext,
-    allowsPlaintext: boolean,
+    { allowsPlaintext, offersHttp2 }: Pick<ListenAddress, 'allowsPlaintext' | 'offersHttp2'>,
     load?: TlsLoad,
   ) {
     this.#load = load
-    this.#allowsPlaintext = allowsPlaintext
+    this.#allowsPlaintext = allowsPlaintext === true
+    this.#offersHttp2 = offersHttp2 === true
     this.#socket = socket
     this.#context = context
     this.remoteHost = plainAddress(socket.remoteAddress) ?? ''
@@ -139,6 +142,7 @@ export class AcceptedTlsConnection implements Connection {
       secureContext,
       requestCert: clientAuth !== 'none',
       rejectUnauthorized: isRequired,
+      ...(this.#offersHttp2 && { ALPNProtocols: ['h2', 'http/1.1'] }),
     }
     const plain = this.#socket
     const socket = new (nodeTls().TLSSocket)(plain, options)

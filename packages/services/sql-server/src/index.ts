@@ -1,0 +1,2 @@
+export type { SqlHost } from './host.ts'
+export { startSqlService } from './service.ts'

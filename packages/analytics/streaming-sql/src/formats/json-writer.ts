@@ -1,0 +1,134 @@
+// Writes values of a type as JSON, straight into bytes.
+import { fail, SPARE_BYTES } from '@samsa/schema/values'
+import type { ByteWriter } from '@samsa/schema/values'
+import type { Field, SqlType } from '../types/sql-type.ts'
+import type { Row, Value } from '../types/value.ts'
+import { CLOSE_BRACE, CLOSE_BRACKET, OPEN_BRACE, OPEN_BRACKET, QUOTE } from './json-scanner.ts'
+import { printDouble, scalarPrinter } from './scalars.ts'
+
+export type WriteJson = (writer: ByteWriter, value: Value) => void
+
+/** Replaces the printer of a type. Its text is written as a string. */
+export type TextPrinter = (type: SqlType) => ((value: Value) => string) | undefined
+
+const COMMA = 0x2c
+const COLON = 0x3a
+const BACKSLASH = 0x5c
+const ZERO = 0x30
+const NULL = Buffer.from('null')
+/** Up to this length a loop copies a string faster than a call into Node. */
+const SHORT_LENGTH = 64
+
+export function jsonWriter(type: SqlType, textPrinter?: TextPrinter): WriteJson {
+  const write = presentWriter(type, textPrinter)
+  return (writer, value) => (value === null ? writer.raw(NULL) : write(writer, value))
+}
+
+/** For values that are not NULL. */
+function presentWriter(type: SqlType, textPrinter?: TextPrinter): WriteJson {
+  const print = textPrinter?.(type) ?? (type.kind === 'BYTES' ? scalarPrinter(type) : undefined)
+  if (print !== undefined) return (writer, value) => writeString(writer, print(value))
+  switch (type.kind) {
+    case 'STRING':
+      return writeString as WriteJson
+    case 'DOUBLE':
+      return writeDouble as WriteJson
+    case 'ARRAY':
+      return arrayWriter(jsonWriter(type.item, textPrinter))
+    case 'MAP':
+      return mapWriter(
+        textPrinter?.(type.key) ?? scalarPrinter(type.key),
+        jsonWriter(type.value, textPrinter),
+      )
+    case 'STRUCT':
+      return structWriter(type.fields, textPrinter)
+    case 'BOOLEAN':
+    case 'DECIMAL': {
+      const printToken = scalarPrinter(type)
+      return (writer, value) => writeAscii(writer, printToken(value))
+    }
+    default:
+      return writeWholeNumber as WriteJson
+  }
+}
+
+function writeAscii(writer: ByteWriter, text: string): void {
+  writer.reserve(text.length + SPARE_BYTES)
+  writer.putAscii(writer.at, text)
+  writer.at += text.length
+}
+
+function writeString(writer: ByteWriter, text: string): void {
+  const { length } = text
+  if (length > SHORT_LENGTH) return writer.text(JSON.stringify(text))
+  writer.reserve(length + 2)
+  const { bytes, at } = writer
+  for (let index = 0; index < length; index++) {
+    const code = text.charCodeAt(index)
+    const isPlain = (code - 0x20) >>> 0 < 0x60 && code !== QUOTE && code !== BACKSLASH
+    if (!isPlain) return writer.text(JSON.stringify(text))
+    bytes[at + 1 + index] = code
+  }
+  bytes[at] = bytes[at + 1 + length] = QUOTE
+  writer.at = at + length + 2
+}
+
+/** JSON has no NaN and no infinities, so they are strings. */
+function writeDouble(writer: ByteWriter, value: number): void {
+  if (Number.isFinite(value)) writeAscii(writer, printDouble(value))
+  else writeString(writer, String(value))
+}
+
+function writeWholeNumber(writer: ByteWriter, value: number | bigint): void {
+  if (typeof value !== 'number' || value >>> 0 !== value) return writeAscii(writer, String(value))
+  let digits = 1
+  for (let power = 10; power <= value; power *= 10) digits++
+  writer.reserve(digits)
+  const { bytes, at } = writer
+  for (let index = digits - 1, rest = value; index >= 0; index--, rest = (rest / 10) >>> 0)
+    bytes[at + index] = ZERO + (rest % 10)
+  writer.at = at + digits
+}
+
+function arrayWriter(writeItem: WriteJson): WriteJson {
+  return (writer, value) => {
+    const items = value as Row
+    writer.byte(OPEN_BRACKET)
+    for (let index = 0; index < items.length; index++) {
+      if (index > 0) writer.byte(COMMA)
+      writeItem(writer, items[index] ?? null)
+    }
+    writer.byte(CLOSE_BRACKET)
+  }
+}
+
+function mapWriter(printKey: (key: Value) => string, writeValue: WriteJson): WriteJson {
+  return (writer, value) => {
+    let count = 0
+    writer.byte(OPEN_BRACE)
+    for (const [key, item] of value as ReadonlyMap<Value, Value>) {
+      if (count++ > 0) writer.byte(COMMA)
+      writeString(writer, key === null ? fail('JSON cannot have NULL as a key') : printKey(key))
+      writer.byte(COLON)
+      writeValue(writer, item)
+    }
+    writer.byte(CLOSE_BRACE)
+  }
+}
+
+function structWriter(fields: readonly Field[], textPrinter?: TextPrinter): WriteJson {
+  const writes = fields.map(({ type }) => presentWriter(type, textPrinter))
+  const leads = fields.map(({ name }, index) =>
+    Buffer.from(`${index > 0 ? ',' : ''}${JSON.stringify(name)}:`),
+  )
+  return (writer, value) => {
+    writer.byte(OPEN_BRACE)
+    for (let index = 0; index < writes.length; index++) {
+      const field = (value as Row)[index] ?? null
+      writer.raw(leads[index]!)
+      if (field === null) writer.raw(NULL)
+      else writes[index]!(writer, field)
+    }
+    writer.byte(CLOSE_BRACE)
+  }
+}

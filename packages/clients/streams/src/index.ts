@@ -8,6 +8,8 @@ export type {
   TestOutputTopic,
   TestRecord,
 } from './driver/test-topics.ts'
+export { TopologyRunner } from './driver/topology-runner.ts'
+export type { RunnerInput } from './driver/topology-runner.ts'
 export { TopologyTestDriver } from './driver/topology-test-driver.ts'
 export type * from './dsl/api/grouped.ts'
 export type * from './dsl/api/kstream.ts'

@@ -212,3 +212,31 @@ test('the samples of docs/develop/streams-state.md read their own writes', async
     assert.deepEqual(totals, [1, 1, 2])
   })
 })
+
+test('a query with readCommitted responds only when what it reads has been committed', async () => {
+  await SimulatedStreams.run(async (cluster) => {
+    const positionBound = await sendWords(cluster)
+    const streams = await cluster.start(topology, {
+      applicationId: 'committed',
+      processingGuarantee: 'exactly_once_v2',
+      commitIntervalMs: 9000,
+    })
+    await streams.lookUp(counts.key('a'), { positionBound })
+    await streams.lookUp(counts.key('a'), { readCommitted: true })
+    const sent = await cluster.producer.send({
+      topic: 'words',
+      key: 'a',
+      value: '',
+      timestampMs: 26,
+    })
+    const committedOffset = async (): Promise<number | undefined> =>
+      (await cluster.admin.listConsumerGroupOffsets({ committed: null }))
+        .one('committed')
+        .one('words-0')?.offset
+    assert.equal(await streams.lookUp(counts.key('a'), { positionBound: [sent] }), 4)
+    assert.notEqual(await committedOffset(), sent.offset + 1)
+    assert.equal(await streams.lookUp(counts.key('a'), { readCommitted: true }), 4)
+    await cluster.sleep(100)
+    assert.equal(await committedOffset(), sent.offset + 1)
+  })
+})

@@ -2,7 +2,7 @@
 // with its own copy of the global stores.
 import { parentPort, workerData } from 'node:worker_threads'
 
-import { present } from '@samsa/stdx'
+import { present, Sequence } from '@samsa/stdx'
 
 import type { StreamsConfig } from '../config/streams-config.ts'
 import { StreamsError } from '../errors.ts'
@@ -75,11 +75,15 @@ async function run(start: WorkerStart): Promise<void> {
     globalStore: (name) => globals?.store(name),
   })
   const stopped = Promise.withResolvers<void>()
+  // Responses must keep their order, though some wait for a commit.
+  const queries = new Sequence()
   port.on('message', (message: ToWorker) => {
     if (message.do === 'configure') thread.configure(message)
     else if (message.do === 'respond') response.resolve(message.response)
     else if (message.do === 'query')
-      send({ is: 'responses', responses: thread.query(message.request) })
+      void queries.run(async () =>
+        send({ is: 'responses', responses: await thread.query(message.request) }),
+      )
     else if (message.do === 'abandon') thread.abandon()
     else stopped.resolve(thread.stop(message.operation))
   })

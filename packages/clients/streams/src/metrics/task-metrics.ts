@@ -41,6 +41,7 @@ export function taskMetrics(task: StreamTask, threadId: string): Metric[] {
       'process-total': meters.latenessMs.count,
       'punctuate-total': meters.punctuations,
       'dropped-records-total': scope.dropped,
+      'late-records-total': scope.late,
       'enforced-processing-total': input.enforced,
       'active-buffer-count': input.queues.reduce((sum, queue) => sum + queue.size, 0),
       'async-in-flight': scope.inFlight,

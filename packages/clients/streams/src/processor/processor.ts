@@ -104,6 +104,8 @@ export interface OperatorContext<K = unknown, V = unknown> extends ProcessorCont
    * of normal work has none.
    */
   drop(reason?: string): void
+  /** Like `drop`, and also counts it in `late-records-total`. */
+  dropLate(reason: string): void
   /** Numbers that are committed with the task's offsets and are there again after a restart. */
   readonly processorMetadata: Map<string, number>
   /**

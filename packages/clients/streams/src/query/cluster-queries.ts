@@ -22,7 +22,10 @@ import { findHosts, partitionOfKey } from './store-hosts.ts'
 import type { KeyQueryMetadata, WidestInput } from './store-hosts.ts'
 import type { StoreView } from './store-view.ts'
 
-export interface LookUpOptions extends Pick<QueryOptions, 'positionBound' | 'skipCache'> {
+export interface LookUpOptions extends Pick<
+  QueryOptions,
+  'positionBound' | 'skipCache' | 'readCommitted'
+> {
   /**
    * Accepts the response of a standby or of a task that is being restored, if the active task does
    * not respond.
@@ -97,6 +100,7 @@ export class ClusterQueries {
     const {
       positionBound,
       skipCache,
+      readCommitted,
       staleStores = false,
       partitioner,
       timeoutMs = TIMEOUT_MS,
@@ -106,6 +110,7 @@ export class ClusterQueries {
     const request = await view.request(query, {
       positionBound,
       skipCache,
+      readCommitted,
       requireActive: !staleStores,
     })
     const partitions = await this.#retry(

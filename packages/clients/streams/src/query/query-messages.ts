@@ -27,6 +27,11 @@ export interface QueryOptions {
   readonly positionBound?: Position | undefined
   /** Reads only what has left the record cache. */
   readonly skipCache?: boolean | undefined
+  /**
+   * Reads only committed changes (KIP-892): a thread that has uncommitted work responds after its
+   * next commit, so within `commit.interval.ms`.
+   */
+  readonly readCommitted?: boolean | undefined
 }
 
 /**
@@ -101,6 +106,7 @@ export const queryChecks: Readonly<Record<keyof QueryRequest, Check>> = {
   descending: flag,
   requireActive: flag,
   skipCache: flag,
+  readCommitted: flag,
   limit: [
     'a positive integer',
     'integer',

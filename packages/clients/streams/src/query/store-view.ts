@@ -81,7 +81,7 @@ export class StoreView {
 
   async request(
     { selection }: Query,
-    { partitions, requireActive, positionBound, skipCache }: QueryOptions,
+    { partitions, requireActive, positionBound, skipCache, readCommitted }: QueryOptions,
   ): Promise<QueryRequest> {
     const use = { kind: 'internal', source: this.#source } as const
     await this.#serde('key').prepareTopic?.(this.#topic, true, use)
@@ -107,6 +107,7 @@ export class StoreView {
       requireActive,
       positionBound,
       skipCache,
+      readCommitted,
     })
   }
 

@@ -14,7 +14,7 @@ import type { ThreadTasks } from './thread-tasks.ts'
  * gives up.
  */
 export class Committer {
-  /** Whether records were processed since the last commit. */
+  /** Whether records were processed or punctuators have run since the last commit. */
   hasWork = false
   readonly #thread: ThreadContext
   readonly #tasks: ThreadTasks

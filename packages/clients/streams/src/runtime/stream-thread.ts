@@ -40,6 +40,8 @@ export class StreamThread implements ThreadHandle {
   readonly #membership: Membership
   readonly #committer: Committer
   readonly #meters: ThreadMeters
+  /** Responds to the queries that must not see uncommitted work. */
+  readonly #awaitingCommit: (() => void)[] = []
   #isPaused = false
   /** A new size of the caches that has not been applied yet. */
   #cacheMaxBytes: number | undefined
@@ -145,8 +147,10 @@ export class StreamThread implements ThreadHandle {
     return { name: this.name, state: this.state, activeTasks, standbyTasks }
   }
 
-  query(request: QueryRequest): QueryResponse[] {
-    return queryTasks(this.localTasks(), request)
+  query(request: QueryRequest): QueryResponse[] | Promise<QueryResponse[]> {
+    const respond = (): QueryResponse[] => queryTasks(this.localTasks(), request)
+    if (request.readCommitted !== true || this.#isCommitted) return respond()
+    return new Promise((resolve) => this.#awaitingCommit.push(() => resolve(respond())))
   }
 
   localTasks(): LocalTask[] {
@@ -166,7 +170,17 @@ export class StreamThread implements ThreadHandle {
     return !(this.#context.app.config.isExactlyOnce && this.#membership.isRebalancing)
   }
 
+  /** A thread that shuts down has closed its stores. */
+  get #isCommitted(): boolean {
+    return !this.#committer.hasWork || this.state === 'PENDING_SHUTDOWN' || this.state === 'DEAD'
+  }
+
+  #respondIfCommitted(): void {
+    if (this.#isCommitted) for (const respond of this.#awaitingCommit.splice(0)) respond()
+  }
+
   async #round(): Promise<void> {
+    this.#respondIfCommitted()
     await this.#poll()
     await this.#membership.attend().catch((error: unknown) => (this.#failure ??= asError(error)))
     if (this.#failure !== undefined) return
@@ -282,7 +296,8 @@ export class StreamThread implements ThreadHandle {
       punctuations() - before,
       startedAtMs - punctuatedAtMs,
     )
-    if (total > 0) this.#hasWork = this.#committer.hasWork = true
+    if (total > 0) this.#hasWork = true
+    if (total > 0 || punctuations() > before) this.#committer.hasWork = true
   }
 
   #owner(): TaskOwner {
@@ -330,6 +345,7 @@ export class StreamThread implements ThreadHandle {
   async #release(): Promise<void> {
     this.#enter('PENDING_SHUTDOWN')
     await this.#quietly(() => this.tasks.closeAll())
+    this.#respondIfCommitted()
     await this.#quietly(async () => await this.#context.producer.close())
   }
 

@@ -197,6 +197,11 @@ export class ProcessorStep implements Step, OperatorContext {
     return this.#scope.streamTimeMs
   }
 
+  dropLate(reason: string): void {
+    this.#scope.late++
+    this.#scope.drop(reason)
+  }
+
   drop(reason?: string): void {
     if (reason === undefined) this.#scope.dropped++
     else this.#scope.drop(reason)

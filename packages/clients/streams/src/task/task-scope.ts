@@ -78,6 +78,8 @@ export class TaskScope implements StoreHost {
   isCommitRequested = false
   isClosed = false
   dropped = 0
+  /** Those of the dropped records whose window had closed. */
+  late = 0
   inFlight = 0
   /** The first error of asynchronous work. The task throws it at its next step. */
   failure: Error | undefined

@@ -87,7 +87,7 @@ export function aggregateSessions(
           session.start = Math.min(session.start, neighbour.key.start)
           session.end = Math.max(session.end, neighbour.key.end)
         }
-        if (session.end < closeTimeMs) context.drop('its session has closed')
+        if (session.end < closeTimeMs) context.dropLate('its session has closed')
         else {
           // The aggregator runs first, so that the old sessions are still there if it throws and
           // the record is skipped.

@@ -36,7 +36,7 @@ export class SlidingAggregation implements Processor {
     if (record.key === null || record.value === null)
       return this.#context.drop('its key or value is null')
     this.#time.advance(record.timestamp)
-    if (this.#isClosed(record.timestamp)) return this.#context.drop('its windows have closed')
+    if (this.#isClosed(record.timestamp)) return this.#context.dropLate('its windows have closed')
     if (record.timestamp < this.#sizeMs) return this.#addNearEpoch(record)
     this.#add(record)
     this.#emitClosed?.(record, this.#time.ms - this.#graceMs)
@@ -109,7 +109,7 @@ export class SlidingAggregation implements Processor {
   }
 
   #update(record: StreamRecord, start: number, base: Row | null): void {
-    if (this.#isClosed(start)) this.#context.drop('one of its windows has closed')
+    if (this.#isClosed(start)) this.#context.dropLate('one of its windows has closed')
     else this.#table.add(record, start, base)
   }
 

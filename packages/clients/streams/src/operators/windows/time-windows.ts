@@ -84,7 +84,7 @@ export function aggregateTimeWindows(
         const closeTimeMs = time.advance(record.timestamp) - graceMs
         for (const { start, end } of layout.windowsFor(record.timestamp)) {
           if (end > closeTimeMs) table.add(record, start, table.store.get(record.key, start))
-          else context.drop('its window has closed')
+          else context.dropLate('its window has closed')
         }
         emitClosed?.(record, closeTimeMs)
       },

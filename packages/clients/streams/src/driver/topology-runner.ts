@@ -1,0 +1,218 @@
+import { partitionForKey } from '@samsa/client'
+import type { Metric, TopicPartition } from '@samsa/client'
+import { present } from '@samsa/stdx'
+
+import { layOut } from '../assignment/task-layout.ts'
+import type { StreamsConfig } from '../config/streams-config.ts'
+import { TopologyError } from '../errors.ts'
+import { storeMetrics } from '../metrics/store-metrics.ts'
+import { taskMetrics } from '../metrics/task-metrics.ts'
+import { createApplication, createThreadState } from '../runtime/application.ts'
+import type { Application } from '../runtime/application.ts'
+import { TaskState } from '../state/task-state.ts'
+import { prepareRepartitionSerdes } from '../task/prepare-serdes.ts'
+import type { RawRecord, RecordQueue } from '../task/record-queue.ts'
+import { StreamTask } from '../task/stream-task.ts'
+import type { TaskOutput } from '../task/task-output.ts'
+import type { Topology } from '../topology/topology.ts'
+
+/** A partition of a source topic, which the caller of a `TopologyRunner` reads. */
+export interface RunnerInput extends TopicPartition {
+  /** The number of records that wait. */
+  readonly size: number
+  /** Whether the partition has further records. While it does and none waits, all tasks wait. */
+  hasMore: boolean
+  /** Appends a record. Its bytes must not change afterwards. */
+  add(record: RawRecord): void
+}
+
+interface Queued {
+  readonly task: StreamTask
+  readonly queue: RecordQueue
+}
+
+/**
+ * Runs a topology in this process, on records that its caller reads. It has a task for each
+ * partition, and so the stream times of a real application, but no group and no internal topics.
+ * Records are processed in the order of their timestamps. What sinks write to other topics is
+ * discarded, so results must leave through a step such as `foreach`. Stores are files below
+ * `state.dir`, which `close` deletes.
+ */
+export class TopologyRunner implements Disposable {
+  /** The partitions of the source topics. Of equal timestamps, that of an earlier one goes first. */
+  readonly inputs: readonly RunnerInput[]
+  readonly #app: Application
+  readonly #directory: string
+  readonly #tasks: { readonly task: StreamTask; readonly state: TaskState }[] = []
+  readonly #external: (Queued & { readonly input: RunnerInput })[] = []
+  readonly #internal: Queued[] = []
+
+  /**
+   * `partitionCounts` has each source topic, and determines the order of `inputs`. Throws a
+   * ConfigError, a MissingSourceTopicError, or a TopologyError, also for a global store.
+   */
+  constructor(
+    topology: Topology,
+    config: StreamsConfig,
+    partitionCounts: ReadonlyMap<string, number>,
+  ) {
+    this.#app = createApplication(topology, config)
+    const { plan, config: values } = this.#app
+    if (plan.globalStores.length > 0) throw new TopologyError('A runner has no global stores')
+    this.#directory = `${values.stateDir}/${values.applicationId}`
+    this.#openTasks(partitionCounts)
+    const topics = [...partitionCounts.keys()]
+    this.#external.sort((a, b) => topics.indexOf(a.queue.topic) - topics.indexOf(b.queue.topic))
+    this.inputs = this.#external.map(({ input }) => input)
+  }
+
+  /** Loads the schemas of the stores, and creates the processors. */
+  async start(): Promise<void> {
+    for (const { nodes } of this.#app.plan.subtopologies)
+      await Promise.all(prepareRepartitionSerdes(nodes))
+    for (const { task, state } of this.#tasks) {
+      await state.prepare()
+      task.initialize()
+    }
+  }
+
+  /**
+   * Processes one record. Returns false if it cannot, because it needs input or `settle`. Throws a
+   * StreamsError if a task has failed.
+   */
+  step(): boolean {
+    if (this.#isWaiting) return false
+    const next = this.#internal.find(({ queue }) => queue.size > 0) ?? this.#oldest()
+    next?.task.process(1)
+    return next !== undefined
+  }
+
+  /**
+   * Waits for schemas and asynchronous steps, calls the punctuators of the wall clock and empties
+   * the caches. Resolves to whether that has made further steps possible.
+   */
+  async settle(): Promise<boolean> {
+    const wasWaiting = this.#isWaiting
+    for (const { task, state } of this.#tasks) {
+      await task.settle()
+      task.punctuateWallClock()
+      task.flush()
+      await task.settle()
+      // Files that a store has replaced are deleted at its next checkpoint.
+      state.checkpoint()
+    }
+    return wasWaiting || this.#internal.some(({ queue }) => queue.size > 0)
+  }
+
+  /** The metrics of the tasks, processor nodes and stores, with Kafka's names. */
+  metrics(): Metric[] {
+    return this.#tasks.flatMap(({ task, state }) => [
+      ...taskMetrics(task, 'runner'),
+      ...storeMetrics(state, 'runner'),
+    ])
+  }
+
+  /** Closes the processors, and deletes the stores. */
+  close(): void {
+    const { disk } = this.#app.world
+    using closing = new DisposableStack()
+    closing.defer(() => disk.stat(this.#directory) && disk.removeTree(this.#directory))
+    for (const { task, state } of this.#tasks.splice(0)) {
+      closing.defer(() => state.close())
+      closing.defer(() => task.close())
+    }
+  }
+
+  /** Calls {@link close} at the end of a `using` block. */
+  [Symbol.dispose](): void {
+    this.close()
+  }
+
+  get #isWaiting(): boolean {
+    return this.#tasks.some(({ task }) => task.inFlight > 0)
+  }
+
+  #oldest(): Queued | undefined {
+    let oldest: Queued | undefined
+    let oldestMs = Infinity
+    for (const candidate of this.#external) {
+      const head = candidate.queue.peek()
+      if (head === undefined && (candidate.queue.size > 0 || candidate.input.hasMore))
+        return undefined
+      if (head === undefined || head.timestamp >= oldestMs) continue
+      oldest = candidate
+      oldestMs = head.timestamp
+    }
+    return oldest
+  }
+
+  #openTasks(partitionCounts: ReadonlyMap<string, number>): void {
+    const { plan, config, world } = this.#app
+    const { tasks, partitions } = layOut(plan, partitionCounts)
+    const thread = createThreadState(this.#app, config.statestoreCacheMaxBytes)
+    const repartitioned = new Map(plan.repartitionTopics.keys().map((topic) => [topic, []]))
+    const output = routeTo(repartitioned, partitions)
+    const topics = [...partitionCounts.keys()]
+    for (const { id, subtopology: subtopologyId, inputs } of tasks) {
+      const subtopology = present(
+        plan.subtopologies.find((candidate) => candidate.id === subtopologyId),
+        'a task has a sub-topology',
+      )
+      const state = new TaskState({
+        applicationId: config.applicationId,
+        taskId: id,
+        partition: inputs[0]?.partition ?? 0,
+        stores: subtopology.stores,
+        thread,
+        directory: `${this.#directory}/${id}`,
+        exactlyOnce: false,
+      })
+      const task = new StreamTask({ id, subtopology, config, clock: world.clock, output, state })
+      this.#tasks.push({ task, state })
+      const ordered = inputs.toSorted((a, b) => topics.indexOf(a.topic) - topics.indexOf(b.topic))
+      for (const { topic, partition } of ordered) {
+        const queue = task.queue(topic, partition)
+        const readers: RecordQueue[] | undefined = repartitioned.get(topic)
+        if (readers === undefined) this.#external.push({ task, queue, input: inputOf(queue) })
+        else {
+          readers[partition] = queue
+          this.#internal.push({ task, queue })
+        }
+      }
+    }
+  }
+}
+
+function inputOf(queue: RecordQueue): RunnerInput {
+  return {
+    topic: queue.topic,
+    partition: queue.partition,
+    hasMore: true,
+    get size() {
+      return queue.size
+    },
+    add: (record) => queue.add(record),
+  }
+}
+
+/** Passes the records of repartition topics to their queues, which are listed by partition. */
+function routeTo(
+  queues: ReadonlyMap<string, readonly RecordQueue[]>,
+  partitionCounts: ReadonlyMap<string, number>,
+): TaskOutput {
+  let offset = 0
+  return {
+    partitionCount: (topic) => partitionCounts.get(topic) ?? 1,
+    send(topic, partition, key, value, timestamp, headers) {
+      const readers = queues.get(topic)
+      if (readers === undefined) return
+      readers[partition ?? (key === null ? 0 : partitionForKey(key, readers.length))]?.add({
+        key: key && Buffer.from(key),
+        value: value && Buffer.from(value),
+        timestamp,
+        headers,
+        offset: offset++,
+      })
+    },
+  }
+}

@@ -12,6 +12,7 @@ services:
       - 127.0.0.1:8080:8080 # the console
       - 127.0.0.1:8081:8081 # the schema registry
       - 127.0.0.1:8083:8083 # Connect
+      - 127.0.0.1:8088:8088 # streaming SQL
     command: /etc/kafka/docker/run --with all
     environment:
       KAFKA_ADVERTISED_LISTENERS: HOST://localhost:9092,PLAINTEXT://samsa:19092
@@ -22,6 +23,8 @@ services:
       SAMSA_REGISTRY_AUTHENTICATION_METHOD: NONE
       SAMSA_CONNECT_LISTENER: 0.0.0.0:8083
       SAMSA_CONNECT_AUTHENTICATION_METHOD: NONE
+      SAMSA_SQL_LISTENER: 0.0.0.0:8088
+      SAMSA_SQL_AUTHENTICATION_METHOD: NONE
       SAMSA_HTTP_ALLOWED_HOSTS: samsa
     volumes:
       - data:/var/lib/kafka/data

@@ -5,8 +5,8 @@ export type { ServiceName } from './setup/catalog.ts'
 export { SetupError } from '@samsa/service-kit'
 
 /**
- * Starts a broker in this process, with the schema registry, Connect, the lag monitor, the gateway
- * and the console. Resolves when the broker is ready and all services listen.
+ * Starts a broker in this process, with the schema registry, Connect, the lag monitor, the gateway,
+ * streaming SQL and the console. Resolves when the broker is ready and all services listen.
  *
  * The broker shares the caller's event loop. The services run in worker threads, and one without
  * work starts at its first request. The process stays the caller's: the platform takes no settings

@@ -21,7 +21,7 @@ const PATHS = {
   gateway: '/metrics',
   metrics: '/metrics',
 }
-const FREE_PORTS = ['http', 'console', 'registry', 'connect', 'monitor', 'gateway'].map(
+const FREE_PORTS = ['http', 'console', 'registry', 'connect', 'monitor', 'gateway', 'sql'].map(
   (name) => `${name}.listener=127.0.0.1:0`,
 )
 const SETTINGS = `

@@ -1,3 +1,4 @@
+import type { ListenAddress } from '@samsa/ports'
 import { addressText, present } from '@samsa/stdx'
 import type { HttpService, HttpServiceHost } from './service.ts'
 
@@ -14,19 +15,19 @@ export interface ListeningService extends AsyncDisposable {
 const BACKLOG = 511
 
 /**
- * Listens on `bindHost` and the port of `host.address`, where 0 takes a free one, and starts the
+ * Listens on `host.address`, or on the host in `listening`. Port 0 takes a free one. Starts the
  * service with the bound port. Resolves when the service is ready. If it rejects, the port is free
  * again and the service is closed.
  */
 export async function serve<Host extends Pick<HttpServiceHost, 'network' | 'address'>>(
   start: (host: Host) => HttpService,
   host: NoInfer<Host>,
-  bindHost = host.address.host,
+  listening: Partial<Pick<ListenAddress, 'host' | 'offersHttp2'>> = {},
 ): Promise<ListeningService> {
   const bound = Promise.withResolvers<number>()
   let service: HttpService | undefined
   const listener = host.network.listen(
-    { host: bindHost, port: host.address.port, backlog: BACKLOG },
+    { host: host.address.host, port: host.address.port, backlog: BACKLOG, ...listening },
     {
       listening: bound.resolve,
       failed: bound.reject,

@@ -56,6 +56,8 @@ export interface KafkaOptions {
   readonly listeners?: Readonly<Record<string, number>>
   /** Also starts a schema registry, on a free port: see `registryUrl`. */
   readonly registry?: boolean
+  /** Also starts a server of streaming SQL, on a free port: see `sqlUrl`. */
+  readonly sql?: boolean
   /**
    * Files of `samsa snapshot`. Each gives a topic with the same offsets, timestamps and group
    * offsets; one with schemas starts the registry.
@@ -76,6 +78,7 @@ const OPTIONS = [
   'port',
   'listeners',
   'registry',
+  'sql',
   'snapshot',
   'log',
   'logLevel',

@@ -19,6 +19,8 @@ import { TestBroker } from './test-broker.ts'
 import { TestDelays } from './test-delays.ts'
 import { TestNodes } from './test-nodes.ts'
 import { startTestRegistry } from './test-registry.ts'
+import { startTestSql } from './test-sql.ts'
+import type { TestSql } from './test-sql.ts'
 import { Topics } from './topics.ts'
 import type { OutgoingRecord, StoredRecord } from './records.ts'
 import type { PartitionReplicas, RecordsOptions } from './topics.ts'
@@ -56,6 +58,7 @@ export class TestKafka implements AsyncDisposable {
   readonly #clients = new OwnedClients()
   readonly #options: KafkaOptions
   #registry: ListeningService | undefined
+  #sql: TestSql | undefined
   #isNew = true
 
   constructor(options: KafkaOptions) {
@@ -119,6 +122,13 @@ export class TestKafka implements AsyncDisposable {
     if (this.#registry === undefined)
       throw new Error('There is no schema registry: use startKafka({ registry: true })')
     return this.#registry.url
+  }
+
+  /** The URL of the server of streaming SQL. Throws without the option `sql`. */
+  get sqlUrl(): string {
+    if (this.#sql === undefined)
+      throw new Error('There is no SQL server: use startKafka({ sql: true })')
+    return this.#sql.url
   }
 
   /** The port of a listener of broker 1, by default of its first listener. */
@@ -226,6 +236,9 @@ export class TestKafka implements AsyncDisposable {
     for (const snapshot of snapshots)
       await loader?.loadSnapshot(this, this.#nodes, this.#world, snapshot)
     this.#delays.startIfWanted()
+    if (this.#options.sql !== true) return
+    const cluster = { world: this.#world, bootstrapServers: this.bootstrapServers }
+    this.#sql ??= await startTestSql(cluster, this.#registry?.url, this.#options)
   }
 
   /** Stops all brokers cleanly. Data, ports and faults are kept for the next `start`. */
@@ -253,6 +266,7 @@ export class TestKafka implements AsyncDisposable {
   async close(): Promise<void> {
     this.faults.clear()
     this.#rpc.close()
+    await this.#sql?.close()
     await this.#registry?.close()
     await this.#delays.close()
     await this.#nodes.close(() => this.#clients.close())

@@ -1,11 +1,14 @@
 import { Option } from 'commander'
 import type { Command } from 'commander'
 import type { Terminal } from '@samsa/terminal'
-import { bootstrap, integer, integerFrom } from '../options.ts'
+import { bootstrap, collect, integer, integerFrom } from '../options.ts'
+import type { StandaloneOptions } from '../standalone/service-file.ts'
 import type { SqlOptions } from './sql.ts'
 
 export function sql(root: Command, terminal: Terminal, exit: (code: number) => void): void {
-  bootstrap(root.command('sql'))
+  const command = root.command('sql').enablePositionalOptions()
+  start(command, terminal)
+  bootstrap(command)
     .description(
       'query topics and Iceberg tables with SQL, for example samsa sql "select count(*) from orders" (docs/develop/analytics.md)',
     )
@@ -62,5 +65,24 @@ export function sql(root: Command, terminal: Terminal, exit: (code: number) => v
     .option('--stats', 'report how much was read')
     .action(async (query: string, options: SqlOptions) =>
       exit(await (await import('./sql.ts')).sqlCommand(terminal, query, options)),
+    )
+}
+
+function start(parent: Command, terminal: Terminal): void {
+  bootstrap(parent.command('start'))
+    .description(
+      'run a server for any Kafka cluster, by default on 127.0.0.1:8088; servers with one service.id share the queries',
+    )
+    .option('-p, --port <port>', 'the port; 0 selects a free one', integerFrom(0, 65_535))
+    .option('-c, --config <file>', 'a properties file')
+    .option(
+      '--override <key=value...>',
+      'set a configuration key; this overrides the file',
+      collect,
+      [],
+    )
+    .action(
+      async (options: StandaloneOptions) =>
+        await (await import('./standalone-sql.ts')).startCommand(terminal, options),
     )
 }

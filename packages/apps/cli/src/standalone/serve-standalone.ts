@@ -1,4 +1,4 @@
-import { isInUse, takenPort } from '@samsa/platform/setup'
+import { isInUse, SERVICES, takenPort } from '@samsa/platform/setup'
 import type { ServiceName } from '@samsa/platform/setup'
 import { serve } from '@samsa/service-kit'
 import type { HttpService, HttpServiceHost, ListeningService } from '@samsa/service-kit'
@@ -9,7 +9,9 @@ export function serveStandalone<Host extends Pick<HttpServiceHost, 'network' | '
   start: (host: Host) => HttpService,
   host: NoInfer<Host> & { readonly bindHost: string },
 ): Promise<ListeningService> {
-  return serve(start, host, host.bindHost).catch((error: unknown) => {
-    throw isInUse(error) ? takenPort(host.address.port, `samsa ${name} --port N`) : error
+  const offersHttp2 = 'offersHttp2' in SERVICES[name]
+  const command = name === 'sql' ? 'sql start' : name
+  return serve(start, host, { host: host.bindHost, offersHttp2 }).catch((error: unknown) => {
+    throw isInUse(error) ? takenPort(host.address.port, `samsa ${command} --port N`) : error
   })
 }

@@ -22,6 +22,11 @@ interface EndpointOptions {
   readonly port: number | undefined
 }
 
+interface StandaloneHost extends HttpServiceHost {
+  readonly bindHost: string
+  readonly allows: ClusterGuard['allows'] | undefined
+}
+
 /**
  * The host of a service that runs outside the brokers: its address, TLS and authentication.
  * Rejects if they would open the service by accident.
@@ -29,7 +34,7 @@ interface EndpointOptions {
 export async function standaloneEndpoint(
   name: ServiceName,
   { world, logger, file, client, port: givenPort }: EndpointOptions,
-): Promise<HttpServiceHost & { readonly bindHost: string }> {
+): Promise<StandaloneHost> {
   const warn = (message: string): void => logger.warn(message)
   const cluster: ClusterOptions = { ...clusterOptionsOf(world, client), warn }
   const listener = file.text('listeners') ?? String(SERVICES[name].port)
@@ -75,6 +80,7 @@ export async function standaloneEndpoint(
     address,
     bindHost: host,
     authenticate: guard?.authenticate,
+    allows: guard?.allows,
     allowedHosts,
     httpLimits,
   }

@@ -7,7 +7,7 @@ export function start(root: Command, terminal: Terminal, exit: (code: number) =>
   root
     .command('start')
     .description(
-      'run the platform: broker, console, schema registry, Connect, lag monitor and gateway. Without a configuration, its data is in ./samsa-data and it listens on 127.0.0.1:9092',
+      'run the platform: broker, console, schema registry, Connect, lag monitor, gateway and streaming SQL. Without a configuration, its data is in ./samsa-data and it listens on 127.0.0.1:9092',
     )
     .option(
       '-p, --port <port>',
@@ -24,7 +24,7 @@ export function start(root: Command, terminal: Terminal, exit: (code: number) =>
     )
     .option(
       '--without <parts>',
-      'leave out console, registry, connect, monitor, gateway or all, separated by commas',
+      'leave out console, registry, connect, monitor, gateway, sql or all, separated by commas',
       collect,
     )
     .option(

@@ -24,7 +24,7 @@ export async function start(context: ServiceContext): Promise<HostedService> {
     allows: (...question) => broker.link.call('allows', ...question),
     clientConnection: 'impersonation' in connection ? clientConnectionProperties(info) : undefined,
   }
-  const hasMasks = info.properties.keys().some((key) => /^(console|gateway)\.mask\./.test(key))
+  const hasMasks = info.properties.keys().some((key) => /^(console|gateway|sql)\.mask\./.test(key))
   const worker = await startConnectService({
     mode: 'distributed',
     defaultGroup: CONNECT_GROUP,

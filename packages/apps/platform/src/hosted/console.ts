@@ -29,7 +29,7 @@ export async function start(context: ServiceContext): Promise<HostedService> {
     lendsIdentity: info.requiresAuthentication || info.hasAuthorizer,
     serviceTopics: reserved.filter(({ type }) => type === 'Topic').map(({ name }) => name),
     registryUrl: settings.text('schema.registry.url') ?? addresses.registry?.url,
-    ksqlUrl: settings.text('ksqldb.url') || undefined,
+    ksqlUrl: (settings.text('ksqldb.url') ?? addresses.sql?.url) || undefined,
     backupUrl: settings.text('backup.url') || undefined,
     connectUrls: buildConnectUrls(
       settings.unread.filter((key) => connectClusterOf(key) !== undefined),

@@ -1,5 +1,6 @@
 import { startGatewayService } from '@samsa/gateway'
 import { connectionLimit, userConnectionLimit } from './connection-limit.ts'
+import { consoleMasks } from './console-masks.ts'
 import { httpHost } from './service.ts'
 import type { HostedService, ServiceContext } from './service.ts'
 import { userConnections } from './user-connections.ts'
@@ -19,14 +20,4 @@ export function start(context: ServiceContext): HostedService {
     mustEncrypt: info.forClients.protocol === 'SASL_SSL',
     sharedMasks: sharesMasks ? consoleMasks(info.properties) : new Map(),
   })
-}
-
-/**
- * The rules of the console, whose users can also open this port. They are renamed, so that none
- * merges with a rule of the gateway.
- */
-function consoleMasks(properties: ReadonlyMap<string, string>): Map<string, string> {
-  const prefix = 'console.mask.'
-  const rules = [...properties].filter(([key]) => key.startsWith(prefix))
-  return new Map(rules.map(([key, value]) => [`mask.console:${key.slice(prefix.length)}`, value]))
 }

@@ -39,7 +39,8 @@ export function userConnections(
  * whom a service sends them.
  */
 function withRelayKey(web: Web, { addresses, metricsUrl, relayKey }: NodeInfo): Web {
-  const ownOrigins = [addresses.registry?.url, addresses.connect?.url, metricsUrl].map(
+  const { registry, connect, sql } = addresses
+  const ownOrigins = [registry?.url, connect?.url, sql?.url, metricsUrl].map(
     (url) => URL.parse(url ?? '')?.origin,
   )
   return {

@@ -38,6 +38,8 @@ export interface NodeInfo {
   readonly hasAuthorizer: boolean
   readonly hasServicePrincipals: boolean
   readonly metricsUrl: string | undefined
+  /** The first of `log.dirs`, as an absolute path. */
+  readonly dataDirectory: string
   readonly httpLimits: HttpLimits
   /** A secret of this process: see RELAY_HEADER. */
   readonly relayKey: string
@@ -75,6 +77,7 @@ export function describeNode(
     hasAuthorizer: authorizerConfig(config).isEnabled,
     hasServicePrincipals: hasServicePrincipals(config),
     metricsUrl,
+    dataDirectory: present(config.logDirs[0], 'a broker has a log directory'),
     httpLimits: node.serviceHost().limits,
     relayKey: randomUUID(),
     addresses: {},

@@ -12,7 +12,7 @@ import { addressText, isLoopback, messageOf } from '@samsa/stdx'
 import { ConnectionBudget } from '@samsa/wire'
 import { isWildcard } from '../setup/listen-address.ts'
 import { isInUse } from '../setup/ports.ts'
-import { CONNECT_GROUP, SERVICES } from '../setup/catalog.ts'
+import { CONNECT_GROUP, SERVICES, sqlCommandTopic } from '../setup/catalog.ts'
 import type { ServiceName } from '../setup/catalog.ts'
 import { describeNode } from './node-info.ts'
 import type { NodeInfo } from './node-info.ts'
@@ -31,6 +31,7 @@ const THREADS = {
   registry: 'registry',
   connect: 'connect',
   gateway: 'gateway',
+  sql: 'sql',
   delays: 'delays',
   demo: 'demo',
   balance: 'balance',
@@ -110,10 +111,10 @@ export class NodeServices {
     if (!this.#isStopped) this.#ensureThread(name).start(name)
   }
 
-  /** Connectors and the demo use the registry until they have stopped. */
+  /** Queries, connectors and the demo use the registry until they have stopped. */
   async stop(): Promise<void> {
     this.#isStopped = true
-    for (const name of ['demo', 'connect', 'balance']) await this.#threads.get(name)?.stop()
+    for (const name of ['demo', 'sql', 'connect', 'balance']) await this.#threads.get(name)?.stop()
     for (const listener of this.#listeners) listener.close(() => {})
     await Promise.all(Array.from(this.#threads.values(), (thread) => thread.stop()))
   }
@@ -153,13 +154,14 @@ export class NodeServices {
     const accepted = (connection: Connection): ConnectionHandler =>
       this.#ensureThread(name).accept(name, connection)
     const alternatives = kafkaPort === 0 ? [0] : [port, port + 100, port + 200, 0]
+    const offersHttp2 = 'offersHttp2' in SERVICES[name]
     const isFixed = isConfigured || kafkaPort === undefined
     for (const candidate of isFixed ? [port] : alternatives) {
       try {
         return await new Promise<number>((listening, failed) => {
           this.#listeners.push(
             network.listen(
-              { host, port: candidate, backlog: 511 },
+              { host, port: candidate, backlog: 511, offersHttp2 },
               { listening, failed, accepted },
             ),
           )
@@ -182,12 +184,16 @@ export class NodeServices {
       logDirs.some((dir) => existsSync(join(dir, `${topic}-0`)))
     const names: ServiceName[] = mayHaveConnectors ? ['monitor', 'connect'] : ['monitor']
     // An invalid setting is then reported at the start, and not at the first visit.
-    if (properties.keys().some((key) => key.startsWith('console.') && key !== 'console.listener'))
-      names.push('console')
+    names.push(...(['console', 'sql'] as const).filter((name) => hasSettings(properties, name)))
     for (const name of names)
       if (name in this.info.addresses) setTimeout(() => this.start(name), delayMs).unref()
     if (hasBalancer(this.#context.config)) setTimeout(() => this.start('balance'), delayMs).unref()
     setTimeout(() => this.#startDelays(), delayMs).unref()
+    // Every node with SQL takes its share of the queries, wherever they were created.
+    if ('sql' in this.info.addresses)
+      void this.#context.node
+        .whenTopicExists(sqlCommandTopic(properties.get('sql.service.id')))
+        .then(() => setTimeout(() => this.start('sql'), delayMs).unref())
   }
 
   /** Every broker takes part in delayed delivery as soon as a topic has it. */
@@ -221,4 +227,10 @@ export class NodeServices {
     })
     return thread
   }
+}
+
+function hasSettings(properties: ReadonlyMap<string, string>, name: ServiceName): boolean {
+  // The console checks how its users authenticate. For SQL the node has done that.
+  const ofNode = [`${name}.listener`, 'sql.authentication.method']
+  return properties.keys().some((key) => key.startsWith(`${name}.`) && !ofNode.includes(key))
 }

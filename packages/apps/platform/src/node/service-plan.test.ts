@@ -15,10 +15,10 @@ function describePlan(options: PlanOptions, ...overrides: string[]): string {
 test('a node without a file has all parts, and one with a file only those that it asks for', () => {
   assert.equal(
     describePlan({}),
-    'console:8080 registry:8081 connect:8083 monitor:8000 gateway:8084',
+    'console:8080 registry:8081 connect:8083 monitor:8000 gateway:8084 sql:8088',
   )
   assert.equal(
-    describePlan({ without: ['console,connect,gateway'] }, 'registry.listener='),
+    describePlan({ without: ['console,connect,gateway,sql'] }, 'registry.listener='),
     'monitor:8000',
   )
   assert.equal(describePlan({ without: ['all'] }, 'console.listener=9000'), '')
@@ -28,7 +28,7 @@ test('a node without a file has all parts, and one with a file only those that i
   )
   assert.throws(
     () => describePlan({ without: ['lag'] }),
-    /--without takes console, registry, connect, monitor, gateway or all, not lag/,
+    /--without takes console, registry, connect, monitor, gateway, sql or all, not lag/,
   )
 })
 

@@ -2,7 +2,14 @@
  * The HTTP services that can run in the process of a broker, in the order of the start page. Their
  * keys start with their names.
  */
-export const SERVICE_NAMES = ['console', 'registry', 'connect', 'monitor', 'gateway'] as const
+export const SERVICE_NAMES = [
+  'console',
+  'registry',
+  'connect',
+  'monitor',
+  'gateway',
+  'sql',
+] as const
 
 export type ServiceName = (typeof SERVICE_NAMES)[number]
 
@@ -12,7 +19,13 @@ export const SERVICES = {
   connect: { label: 'Connect', title: 'Connect', port: 8083 },
   monitor: { label: 'Lag', title: 'The lag monitor', port: 8000 },
   gateway: { label: 'Gateway', title: 'The gateway', port: 8084 },
+  sql: { label: 'SQL', title: 'Streaming SQL', port: 8088, offersHttp2: true },
 } as const satisfies Record<ServiceName, object>
 
 /** The group of the Connect worker of a node, and the start of the names of its topics. */
 export const CONNECT_GROUP = '_samsa-connect'
+
+/** The topic with the streams, tables and queries of SQL. The first of them creates it. */
+export function sqlCommandTopic(serviceId?: string): string {
+  return `_samsa-sql-${serviceId?.trim() || 'default_'}commands`
+}

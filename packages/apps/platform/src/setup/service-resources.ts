@@ -1,6 +1,6 @@
 import { reservedFor } from '@samsa/auth'
 import type { ReservedResource } from '@samsa/auth'
-import { CONNECT_GROUP } from './catalog.ts'
+import { CONNECT_GROUP, sqlCommandTopic } from './catalog.ts'
 import type { ServiceName } from './catalog.ts'
 
 /**
@@ -43,6 +43,7 @@ export function hostedResources(
     console: topicAt('console', 'console.audit.topic'),
     monitor: topicAt('monitor', 'monitor.state.topic'),
     gateway: [],
+    sql: reservedFor('sql', { Topic: [sqlCommandTopic(setting('sql.service.id'))] }),
   }
   return [...hosted.flatMap(({ name }) => byService[name]), ...topicAt('audit', 'audit.log.topic')]
 }

@@ -17,6 +17,7 @@ const MODULES: Record<
   monitor: () => import('../hosted/monitor.ts'),
   balance: () => import('../hosted/balance.ts'),
   gateway: () => import('../hosted/gateway.ts'),
+  sql: () => import('../hosted/sql.ts'),
   delays: () => import('../hosted/delays.ts'),
   demo: () => import('../hosted/demo.ts'),
 }

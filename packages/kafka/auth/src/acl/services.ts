@@ -50,6 +50,7 @@ export const ALWAYS_RESERVED: readonly ReservedResource[] = [
   ...reservedFor('console', { Topic: ['_console-audit'] }),
   ...reservedFor('monitor', { Topic: ['_samsa-monitor'] }),
   ...reservedFor('delays', { Topic: ['_samsa-delays'], Group: ['_samsa-delays'] }),
+  ...reservedFor('sql', { Topic: ['_samsa-sql-default_commands'] }),
   ...reservedFor('balance', { Topic: ['_samsa_balance'] }),
 ]
 
@@ -69,6 +70,8 @@ const onEvery = (type: ResourceType, ...operations: Operation[]): Grant => ({
 const SERVICE_GRANTS: ReadonlyMap<string, readonly Grant[]> = new Map([
   // It finds the sources of Streams applications, whose topics inherit masks.
   [servicePrincipal('console'), [onEvery('Topic', 'Describe'), onEvery('Group', 'Describe')]],
+  // It does the same. Its queries have the rights of their authors.
+  [servicePrincipal('sql'), [onEvery('Topic', 'Describe'), onEvery('Group', 'Describe')]],
   // It does the same, and reads the quotas.
   [
     servicePrincipal('gateway'),

@@ -92,7 +92,7 @@ export const ownKeys: ReadonlyMap<string, string> = new Map([
   ],
   [
     'registry.authentication.method',
-    'NONE lets the registry of a node without logins listen beyond loopback. The next three have this key too.',
+    'NONE lets the registry of a node without logins listen beyond loopback. The other services have this key too.',
   ],
   [
     'console.listener',
@@ -107,6 +107,10 @@ export const ownKeys: ReadonlyMap<string, string> = new Map([
   [
     'gateway.listener',
     'The same for server-sent events and WebSocket (docs/develop/gateway.md). Its other keys start with gateway.',
+  ],
+  [
+    'sql.listener',
+    'The same for streaming SQL (docs/develop/streaming-sql.md). Its other keys start with sql.',
   ],
   [
     'delayed.delivery.TOPIC',
@@ -156,7 +160,7 @@ export const ownKeys: ReadonlyMap<string, string> = new Map([
 ])
 
 /** The services in the process of a node check these keys themselves. */
-export const SERVICE_KEY = /^(?:balance|console|connect|monitor|gateway)\./
+export const SERVICE_KEY = /^(?:balance|console|connect|monitor|gateway|sql)\./
 
 /**
  * The plain form of what Kafka reads from JAAS (docs/operate/authentication.md). These keys can

@@ -51,6 +51,7 @@ export class NodeRoles implements MetadataPublisher {
   readonly #shared: SharedContext
   readonly #pauses: LongPauses
   readonly #brokerRole: BrokerRole
+  readonly #awaitedTopics = new Map<string, PromiseWithResolvers<void>>()
   readonly #peers: PeerConnections
   #clusterId: string | undefined
   #quorum: QuorumHost | undefined
@@ -104,6 +105,13 @@ export class NodeRoles implements MetadataPublisher {
 
   port(listenerName: string): number | undefined {
     return this.#shared.servers.port(listenerName)
+  }
+
+  async whenTopicExists(name: string): Promise<void> {
+    if (this.#shared.metadata.image.topics.byName.has(name)) return
+    const awaited = this.#awaitedTopics.get(name) ?? Promise.withResolvers()
+    this.#awaitedTopics.set(name, awaited)
+    await awaited.promise
   }
 
   async start(): Promise<void> {
@@ -173,6 +181,8 @@ export class NodeRoles implements MetadataPublisher {
       this.#brokerRole.metadataApplied(delta, image)
       this.#peers.metadataApplied(delta, image)
     })
+    for (const [name, { resolve }] of this.#awaitedTopics)
+      if (image.topics.byName.has(name) && this.#awaitedTopics.delete(name)) resolve()
   }
 
   #openStore(): LogStore {

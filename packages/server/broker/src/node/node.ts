@@ -91,6 +91,8 @@ export interface Node {
   readonly clusterId: string | undefined
   /** The TLS, authentication and ACLs of a broker that is ready, for a service in its process. */
   serviceHost(): ServiceHost
+  /** Resolves when the cluster of a node that is ready has the topic, which may be never. */
+  whenTopicExists(name: string): Promise<void>
   /**
    * Stops the node after a controlled shutdown: responds to the current requests and flushes all
    * logs.
@@ -156,6 +158,10 @@ class RunningNode implements Node {
 
   serviceHost(): ServiceHost {
     return serviceHost(this.#options.config, present(this.#guard, 'the node is ready'))
+  }
+
+  whenTopicExists(name: string): Promise<void> {
+    return present(this.#roles, 'the node is ready').whenTopicExists(name)
   }
 
   stop(): Promise<void> {

@@ -1,0 +1,45 @@
+import { createLogging, createNodeWorld } from '@samsa/node-runtime'
+import { unlessAborted } from '@samsa/ports'
+import { ServiceSettings } from '@samsa/service-kit'
+import { clientProperties } from '../connection.ts'
+import { createWeb } from '../console/web.ts'
+import { authenticationMethod } from './authentication-method.ts'
+import { passwordMechanism } from './cluster-guard.ts'
+import { readServiceFile } from './service-file.ts'
+import type { StandaloneOptions } from './service-file.ts'
+import { standaloneEndpoint } from './standalone-endpoint.ts'
+
+/** The host of a service that reaches the brokers and the registry with its users' credentials. */
+export async function userServiceHost(
+  name: 'gateway' | 'sql',
+  options: StandaloneOptions,
+  interrupted: AbortSignal,
+) {
+  const [world, logger] = [createNodeWorld(), createLogging({}).logger(`samsa.${name}`)]
+  const file = readServiceFile(options.config, options.override)
+  const client = new Map(
+    Object.entries(
+      await clientProperties({ bootstrapServer: file.text('bootstrap.servers'), ...options }),
+    ),
+  )
+  const opening = standaloneEndpoint(name, { world, logger, file, client, port: options.port })
+  const host = await unlessAborted(opening, interrupted)
+  const { cluster, address } = host
+
+  const hasPasswords = authenticationMethod(file, client, address.scheme === 'https') === 'BASIC'
+  const mechanisms = [passwordMechanism(file, cluster)]
+  const login = hasPasswords
+    ? { world: cluster.world, bootstrapServers: cluster.bootstrapServers, mechanisms }
+    : undefined
+  const mustEncrypt =
+    hasPasswords && client.get('security.protocol')?.trim().toUpperCase() === 'SASL_SSL'
+  // The registry could take the service's certificate instead of a client's password.
+  const web = createWeb(
+    world,
+    new Map([...client].filter(([key]) => !hasPasswords || !key.startsWith('ssl.key'))),
+  )
+  // The client file may have the URL of the registry.
+  const inherited = [...client].filter(([key]) => key === 'schema.registry.url')
+  const settings = new ServiceSettings([...inherited, ...file.rest()])
+  return { ...host, settings, login, web, mustEncrypt }
+}

@@ -1,0 +1,28 @@
+import { join } from 'node:path'
+import { startSqlService } from '@samsa/sql-server'
+import { connectionLimit, userConnectionLimit } from './connection-limit.ts'
+import { consoleMasks } from './console-masks.ts'
+import { httpHost } from './service.ts'
+import type { HostedService, ServiceContext } from './service.ts'
+import { userConnections } from './user-connections.ts'
+
+export function start(context: ServiceContext): HostedService {
+  const { broker, info, logger } = context
+  const { cluster, ...host } = httpHost(context, 'sql')
+  host.settings.skip('authentication.method')
+  const sharesMasks = host.settings.flag('console.masks') ?? true
+  const limited = connectionLimit(info.httpLimits, logger)
+  return startSqlService({
+    ...host,
+    ...userConnections(limited(broker.world), info),
+    cluster: { ...cluster, world: limited(cluster.world) },
+    stateDir: join(info.dataDirectory, 'sql'),
+    lendsIdentity: info.requiresAuthentication || info.hasAuthorizer,
+    allows: (...question) => broker.link.call('allows', ...question),
+    limitUser: userConnectionLimit(info.httpLimits, logger),
+    ownRegistryUrl: info.addresses.registry?.url,
+    ownConnectUrl: info.addresses.connect?.url,
+    mustEncrypt: info.forClients.protocol === 'SASL_SSL',
+    sharedMasks: sharesMasks ? consoleMasks(info.properties) : new Map(),
+  })
+}

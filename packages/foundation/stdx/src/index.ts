@@ -28,7 +28,8 @@ export {
 export { awaitedLater, inMicrotask, isThenable, Sequence } from './promises.ts'
 export { inJavaOrder, javaBucketCount, javaHashCode, topicPartitionHashCode } from './java-hash.ts'
 export {
-  HIDDEN_GROUP,
+  expandReplacement,
+  javaGroups,
   javaPattern,
   javaReplacement,
   translatedPattern,

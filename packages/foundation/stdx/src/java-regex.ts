@@ -44,7 +44,7 @@ const TOKEN = /\\[pP]\{\w+\}|\\.|\[(?:\\.|[^\]\\])*\]|(?:[*+?]|\{\d+,?\d*\})[+?]
  */
 const UNFINISHED_CLASS = /^\[(?:\^?\]|(?:\\.|[^\\])*\[)/s
 /** Starts the groups that `translatedPattern` adds. */
-export const HIDDEN_GROUP = '(?<$'
+const HIDDEN_GROUP = '(?<$'
 
 /**
  * `javaPattern` without the flag `g`. It also translates what patterns for names often have:
@@ -99,4 +99,35 @@ function translated(token: string): string {
 export function wholeMatch(pattern: string): RegExp {
   const { source, flags } = translatedPattern(pattern)
   return new RegExp(`^(?:${source})$`, flags)
+}
+
+/** For each group that Java counts, from 0, its number in a result of `translatedPattern`. */
+export function javaGroups({ source }: RegExp): number[] {
+  const tokens = source.match(/\\.|\[(?:\\.|[^\]\\])*\]|\((?!\?)|\(\?<[^=!]/gs) ?? []
+  const starts = ['(', ...tokens.filter((token) => token.startsWith('('))]
+  return starts.flatMap((start, group) => (start === HIDDEN_GROUP ? [] : [group]))
+}
+
+/** Fills the groups of a match into a replacement of Java. Throws if it names another group. */
+export function expandReplacement(
+  replacement: string,
+  numbered: readonly (string | undefined)[],
+  named: Readonly<Record<string, string | undefined>> = {},
+  Failure: new (message: string) => Error = RangeError,
+): string {
+  return replacement.replace(
+    /\\(.)|\$\{(\w+)\}|\$(\d+)|[$\\]/gs,
+    (token, literal?: string, name: string = '', digits: string = '') => {
+      if (literal !== undefined) return literal
+      if (Object.hasOwn(named, name)) return named[name] ?? ''
+      // With fewer than 12 groups, `$12` is the first group and a 2.
+      for (let length = digits.length; length > 0; length--) {
+        const group = Number(digits.slice(0, length))
+        if (group < numbered.length) return (numbered[group] ?? '') + digits.slice(length)
+      }
+      throw new Failure(
+        `${token} in the replacement ${replacement} is not a group of the regular expression`,
+      )
+    },
+  )
 }

@@ -1,6 +1,6 @@
 import { invalidValue } from '@samsa/config/value'
 import type { Validator } from '@samsa/config/value'
-import { HIDDEN_GROUP, messageOf, translatedPattern } from '@samsa/stdx'
+import { expandReplacement, javaGroups, messageOf, translatedPattern } from '@samsa/stdx'
 import { DataError } from '../data/errors.ts'
 
 /** A validator for settings that hold a regular expression in Java's syntax. */
@@ -40,40 +40,15 @@ function syntaxProblem(pattern: string, message: string): string {
  */
 export function firstReplacer(pattern: string, replacement: string): (text: string) => string {
   const regex = translatedPattern(pattern)
-  const groups =
-    regex.source
-      .match(/\\.|\[(?:\\.|[^\]\\])*\]|\((?!\?)|\(\?<[^=!]/gs)
-      ?.filter((token) => token.startsWith('(')) ?? []
+  const groups = javaGroups(regex)
   return (text) => {
     const match = regex.exec(text)
     if (match === null) return text
-    const numbered = match.filter((_group, index) => groups[index - 1] !== HIDDEN_GROUP)
+    const numbered = groups.map((group) => match[group])
     return (
       text.slice(0, match.index) +
-      expand(replacement, numbered, match.groups) +
+      expandReplacement(replacement, numbered, match.groups, DataError) +
       text.slice(match.index + match[0].length)
     )
   }
-}
-
-function expand(
-  replacement: string,
-  numbered: readonly string[],
-  named: Readonly<Record<string, string>> = {},
-): string {
-  return replacement.replace(
-    /\\(.)|\$\{(\w+)\}|\$(\d+)|[$\\]/gs,
-    (token, literal?: string, name: string = '', digits: string = '') => {
-      if (literal !== undefined) return literal
-      if (Object.hasOwn(named, name)) return named[name] ?? ''
-      // With fewer than 12 groups, `$12` is the first group and a 2.
-      for (let length = digits.length; length > 0; length--) {
-        const group = Number(digits.slice(0, length))
-        if (group < numbered.length) return (numbered[group] ?? '') + digits.slice(length)
-      }
-      throw new DataError(
-        `${token} in the replacement ${replacement} is not a group of the regular expression`,
-      )
-    },
-  )
 }

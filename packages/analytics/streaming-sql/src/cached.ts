@@ -1,0 +1,15 @@
+import { setNewest } from '@samsa/stdx'
+
+const MAX_ENTRIES = 1000
+
+/** Remembers the latest results of compiling a text, which can differ from row to row. */
+export function cached<Result extends object>(
+  compile: (text: string) => Result,
+): (text: string) => Result {
+  const results = new Map<string, Result>()
+  return (text) => {
+    let result = results.get(text)
+    if (result === undefined) setNewest(results, text, (result = compile(text)), MAX_ENTRIES)
+    return result
+  }
+}

@@ -1,0 +1,240 @@
+import { SqlError } from '../sql-error.ts'
+import { listNodes } from '../syntax/expression.ts'
+import type { Expression } from '../syntax/expression.ts'
+import { printExpression } from '../syntax/print.ts'
+import type { Join } from '../syntax/query.ts'
+import { isSameType, printType } from '../types/sql-type.ts'
+import type { SqlType } from '../types/sql-type.ts'
+import { GeneratedNames } from './generated-names.ts'
+import type { JoinStep, KeyLayout } from './plan.ts'
+import { reference, Scope } from './scope.ts'
+import { isKeyedBy, isSameExpression } from './stage.ts'
+import type { KeyPart, Planner, Stage } from './stage.ts'
+
+/** The records of a FROM, or of a part of it, and the names of their columns. */
+export interface Input {
+  readonly stage: Stage
+  readonly scope: Scope
+}
+
+interface Side {
+  readonly stage: Stage
+  /** Its side of the equation after ON. */
+  readonly on: Expression
+}
+
+export function planJoin(planner: Planner, first: Input, second: Input, join: Join): Input {
+  const twice = second.scope.sources.find((source) => first.scope.sources.includes(source))
+  if (twice !== undefined)
+    throw new SqlError(`FROM has ${twice} twice.`, {
+      at: join.right.at,
+      suggestion: 'Give each an alias of its own.',
+    })
+  const named = first.scope.columns.filter(({ source }) => source !== undefined)
+  const scope = new Scope([...named, ...second.scope.columns])
+  const [leftOn, rightOn] = splitCondition(planner, scope, second.scope, join.on)
+  const left = { stage: first.stage, on: leftOn }
+  const right = { stage: second.stage, on: rightOn }
+  const type = keyType(planner, left, right, join)
+  checkKinds(left, right, join)
+  checkWindows(left, right, join)
+
+  const name = planner.name('join')
+  const columns = [...left.stage.columns, ...right.stage.columns]
+  const common = { kind: 'join', name, type: join.type } as const
+  if (left.stage.kind === 'TABLE' && !isKeyedBy(left.stage, [left.on])) {
+    checkForeignKeyJoin(left, join)
+    const table = isScattered(right.stage) ? repartition(right.stage, `${name}-right`) : right.stage
+    const step = { ...common, left: left.stage.step, right: table.step, foreignKey: left.on }
+    return { stage: { ...left.stage, step, columns }, scope }
+  }
+
+  const [leftStage, rightStage] = copartition(rekey(left, type), rekey(right, type), name)
+  const key = joinKey(join, type, leftStage, rightStage)
+  const step: JoinStep = {
+    ...common,
+    left: leftStage.step,
+    right: rightStage.step,
+    ...(join.within && { within: join.within }),
+  }
+  const stage = { ...leftStage, step, columns, key: [key], keyFormat: keyFormat(left, right) }
+  if (key.options.length > 0) return { stage, scope }
+  return withKeyColumn({ ...stage, step }, scope, type)
+}
+
+/** Returns the expressions of the left and of the right side. */
+function splitCondition(
+  planner: Planner,
+  scope: Scope,
+  rightScope: Scope,
+  on: Expression,
+): [Expression, Expression] {
+  planner.requireScalar(on, 'ON')
+  if (on.kind !== 'comparison' || on.operator !== '=')
+    throw new SqlError('A join needs exactly one equation after ON.', {
+      at: on.at,
+      suggestion:
+        'Move other conditions to WHERE. To join on several columns, compare two STRUCTs.',
+    })
+  const sides = [on.left, on.right].map((expression) => {
+    const areRight = listNodes(expression).flatMap((node) =>
+      node.kind === 'column' ? [rightScope.columns.includes(scope.find(node))] : [],
+    )
+    return new Set(areRight).size === 1 ? areRight[0] : undefined
+  })
+  if (sides.includes(undefined) || sides[0] === sides[1])
+    throw new SqlError(
+      `One side of ON must have only columns of ${rightScope.sources[0]}, and the other only columns of the sources before it.`,
+      { at: on.at, suggestion: 'Move a comparison with a constant to WHERE.' },
+    )
+  const [one, other] = [scope.resolve(on.left), scope.resolve(on.right)]
+  return sides[0] ? [other, one] : [one, other]
+}
+
+function keyType(planner: Planner, left: Side, right: Side, { on }: Join): SqlType {
+  const leftType = planner.keyTypeOf(left.on, left.stage)
+  const rightType = planner.keyTypeOf(right.on, right.stage)
+  if (isSameType(leftType, rightType)) return leftType
+  const [one, other] = [left, right].map((side) => printExpression(side.on))
+  throw new SqlError(
+    `The sides of ON have different types: ${one} is ${printType(leftType)}, and ${other} is ${printType(rightType)}.`,
+    { at: on.at, suggestion: `Write CAST(${one} AS ${printType(rightType)}).` },
+  )
+}
+
+function checkKinds(left: Side, right: Side, { type, within, at }: Join): void {
+  const reject = (problem: string, suggestion: string): never => {
+    throw new SqlError(problem, { at, suggestion })
+  }
+  if (right.stage.kind === 'STREAM') {
+    if (left.stage.kind === 'TABLE')
+      reject('A table cannot be joined with a stream after it.', 'Put the stream first.')
+    if (within === undefined)
+      reject('A join of two streams needs a window.', 'Add one before ON, such as WITHIN 1 HOUR.')
+    return
+  }
+  if (within !== undefined) reject('A join with a table has no window.', 'Remove WITHIN.')
+  const keepsTableRows = type === 'RIGHT' || type === 'FULL'
+  if (left.stage.kind === 'STREAM' && keepsTableRows)
+    reject(`A stream has no ${type} JOIN with a table.`, 'Use JOIN or LEFT JOIN.')
+  if (!isKeyedBy(right.stage, [right.on]))
+    reject(
+      `A table is joined by its whole primary key, and ${printExpression(right.on)} is not that.`,
+      'Join with a subquery that groups the table by this column.',
+    )
+}
+
+function checkWindows(left: Side, right: Side, { at }: Join): void {
+  const [one, other] = [left, right].map(({ stage }) => stage.window?.type)
+  if (one === undefined && other === undefined) return
+  if (one === undefined || other === undefined || (one === 'SESSION') !== (other === 'SESSION'))
+    throw new SqlError('The window is a part of the key, so these keys can never be equal.', {
+      at,
+      suggestion: 'Both sides need sessions, or windows of time, or no windows.',
+    })
+  if (![left, right].every(({ stage, on }) => isKeyedBy(stage, [on])))
+    throw new SqlError('Windowed sources can only be joined by their keys.', { at })
+}
+
+function checkForeignKeyJoin({ on }: Side, { type, at }: Join): void {
+  if (type === 'INNER' || type === 'LEFT') return
+  throw new SqlError(
+    `A ${type} JOIN of tables needs the primary keys of both, and ${printExpression(on)} is not one.`,
+    { at, suggestion: 'Use JOIN or LEFT JOIN.' },
+  )
+}
+
+function rekey({ stage, on }: Side, type: SqlType): Stage {
+  if (isKeyedBy(stage, [on])) return stage
+  return {
+    ...stage,
+    step: { kind: 'rekey', input: stage.step, keys: [on] },
+    key: [{ type, equals: [on], options: [on] }],
+    layout: 'scattered',
+  }
+}
+
+const isScattered = (stage: Stage): boolean => stage.layout === 'scattered'
+
+function repartition(stage: Stage, name: string, like?: Stage): Stage {
+  const { partitions } = like ?? stage
+  const layout = typeof like?.layout === 'object' ? like.layout : undefined
+  const { step: input } = stage
+  return {
+    ...stage,
+    step: { kind: 'repartition', input, name, partitions, ...(layout && { layout }) },
+    partitions,
+    layout: layout ?? 'internal',
+  }
+}
+
+/**
+ * Brings equal keys of both sides into the same partition. The right side stays if it can: a table
+ * that passes through a topic may arrive after the records that look it up.
+ */
+function copartition(left: Stage, right: Stage, name: string): [Stage, Stage] {
+  if (areCopartitioned(left, right)) return [left, right]
+  // A topic with windows is partitioned by the key without its window, and an internal one is not.
+  const canStay = (stage: Stage): boolean => !isScattered(stage) && stage.window === undefined
+  if (canStay(right)) return [repartition(left, `${name}-left`, right), right]
+  if (canStay(left)) return [left, repartition(right, `${name}-right`, left)]
+  const moved = repartition(right, `${name}-right`)
+  return [repartition(left, `${name}-left`, moved), moved]
+}
+
+function areCopartitioned(left: Stage, right: Stage): boolean {
+  if ([left, right].some(isScattered) || left.partitions !== right.partitions) return false
+  return left.partitions === 1 || printLayout(left.layout) === printLayout(right.layout)
+}
+
+function printLayout(layout: KeyLayout | string): string {
+  if (typeof layout === 'string') return layout
+  const { name, isUnwrapped, delimiter = ',' } = layout.format
+  const hasNames = !isUnwrapped && name === 'JSON'
+  return JSON.stringify([name, delimiter, hasNames && layout.names])
+}
+
+/** After an outer join, the key of the side that may be missing is no longer always the key. */
+function joinKey({ type: joinType }: Join, type: SqlType, left: Stage, right: Stage): KeyPart {
+  const [leftKey, rightKey] = [left.key, right.key]
+  const kept = { INNER: [...leftKey, ...rightKey], LEFT: leftKey, RIGHT: rightKey, FULL: [] }
+  const options = joinType === 'FULL' ? [] : [...leftKey, ...rightKey].flatMap((key) => key.options)
+  return {
+    type,
+    equals: kept[joinType].flatMap((key) => key.equals),
+    options: options.filter(
+      (option, index) =>
+        isNamedColumn(option) &&
+        options.findIndex((other) => isSameExpression(other, option)) === index,
+    ),
+  }
+}
+
+const KEY_COLUMN = '#key'
+const isNamedColumn = (option: Expression): boolean =>
+  option.kind === 'column' && !option.name.startsWith(KEY_COLUMN)
+
+/** That of a side which keeps its key. */
+function keyFormat(left: Side, right: Side): Stage['keyFormat'] {
+  const sides = [left, right]
+  const chosen =
+    sides.find(({ stage, on }) => isKeyedBy(stage, [on])) ??
+    sides.find(({ stage }) => stage.keyFormat.name !== 'NONE')
+  return (chosen ?? left).stage.keyFormat
+}
+
+/** Adds the column ROWKEY, for a join whose key is in no other column. */
+function withKeyColumn(stage: Stage & { step: JoinStep }, scope: Scope, type: SqlType): Input {
+  const name = new GeneratedNames(scope.columns.map((column) => column.name)).like('ROWKEY')
+  const id = `${KEY_COLUMN}-of-${stage.step.name}`
+  const equals = [reference(id), ...stage.key.flatMap((key) => key.equals)]
+  return {
+    stage: {
+      ...stage,
+      step: { ...stage.step, keyColumn: id },
+      columns: [...stage.columns, { name: id, type }],
+      key: [{ type, equals, options: [reference(id)] }],
+    },
+    scope: new Scope([{ source: undefined, name, id, type, role: 'key' }, ...scope.columns]),
+  }
+}

@@ -1,0 +1,218 @@
+import { present } from '@samsa/stdx'
+import type { Source, SourceRecord } from '../catalog/source.ts'
+import { SqlError } from '../sql-error.ts'
+import { mapChildren } from '../syntax/expression.ts'
+import type { Expression } from '../syntax/expression.ts'
+import type { Ordering, Query } from '../syntax/query.ts'
+import { explosion, predicate, projection } from '../topology/row-functions.ts'
+import type { Evaluation } from '../topology/row-functions.ts'
+import type { Problem } from '../topology/runtime.ts'
+import { comparator } from '../types/compare.ts'
+import { printType } from '../types/sql-type.ts'
+import type { Field } from '../types/sql-type.ts'
+import type { Row, Value } from '../types/value.ts'
+import { planClauses, requireTypes } from './clauses.ts'
+import type { Clauses } from './clauses.ts'
+import { findKeys, findWindowRange } from './key-bounds.ts'
+import { listSteps } from './plan.ts'
+import type { ReadStep, Step } from './plan.ts'
+import { prune } from './prune.ts'
+import { extraColumns, payloadColumns } from './source-columns.ts'
+import { isSameExpression, Planner } from './stage.ts'
+import type { QueryContext } from './stage.ts'
+
+/** ORDER BY keeps its rows in memory. */
+const MAX_SORTED_ROWS = 500_000
+
+/** A query of what a table or a stream has now. */
+export interface PullQuery {
+  readonly source: Source
+  readonly columns: readonly Field[]
+  /** The position in the source's key of each column that has a part of it. */
+  readonly keyPositions: readonly (number | undefined)[]
+  /** If it is set, rows with other keys cannot match. */
+  readonly keys?: readonly Row[]
+  /** For a windowed source, the lowest and the highest start of a window that can match. */
+  readonly windowRange?: { readonly from: number; readonly to: number }
+  /** It reads ROWPARTITION or ROWOFFSET, which only the records of the topic have. */
+  readonly needsPositions: boolean
+  /** Applies the query to the source's rows. Throws a SqlError if there are too many to sort. */
+  run(
+    records: AsyncIterable<SourceRecord> | Iterable<SourceRecord>,
+    report?: (problem: Problem) => void,
+  ): AsyncIterable<Row>
+}
+
+/** Checks a SELECT without EMIT. Throws a SqlError. */
+export function planPullQuery(
+  query: Query,
+  context: Omit<QueryContext, 'partitionsOf'>,
+): PullQuery {
+  requireNoState(query)
+  const { functions } = context
+  const planner = new Planner({ ...context, partitionsOf: () => 1 }, false)
+  const clauses = planClauses(planner, query)
+  const { stage, selected } = clauses
+  const sortColumns = query.orderBy.map((ordering, index) => ({
+    name: `#order-${index + 1}`,
+    expression: resolveOrdering(planner, clauses, ordering),
+  }))
+  const projected = planner.project(stage, [...selected, ...sortColumns])
+  requireTypes(selected, projected.columns)
+  const compare = rowComparator(query.orderBy, projected.columns, selected.length)
+  const steps = listSteps(prune(planner, projected.step))
+  const [read, first] = steps
+  const { source, extras } = present(read?.kind === 'read' ? read : undefined)
+  const condition = first?.kind === 'filter' ? first.condition : undefined
+  const keys = condition && findKeys(condition, source.keys, functions)
+  const { limit = Infinity } = query
+  return {
+    source,
+    columns: projected.columns.slice(0, selected.length),
+    keyPositions: selected.map(({ expression }) => {
+      const position = stage.key.findIndex(({ options }) =>
+        options.some((option) => isSameExpression(option, expression)),
+      )
+      return position < 0 ? undefined : position
+    }),
+    ...(keys && { keys }),
+    ...(condition && source.window && { windowRange: findWindowRange(condition, functions) }),
+    needsPositions: extras.includes('ROWPARTITION') || extras.includes('ROWOFFSET'),
+    async *run(records, report = () => {}) {
+      const rows = evaluate(steps, records, { functions, report })
+      if (compare === undefined) return yield* take(rows, limit)
+      for (const row of await sort(rows, compare, limit)) yield row.slice(0, selected.length)
+    },
+  }
+}
+
+function requireNoState(query: Query): void {
+  const { joins, groupBy, partitionBy, window, from } = query
+  const clauses = {
+    JOIN: joins[0],
+    WINDOW: window,
+    'GROUP BY': groupBy[0],
+    'PARTITION BY': partitionBy[0],
+  }
+  for (const [clause, node] of Object.entries(clauses))
+    if (node !== undefined)
+      throw new SqlError(`A query without EMIT looks rows up, so it has no ${clause}.`, {
+        at: node.at,
+        suggestion: 'Add EMIT CHANGES, or keep the result with CREATE TABLE … AS and query that.',
+      })
+  if (from.kind === 'subquery') requireNoState(from.query)
+}
+
+/** A number is the position of a column in SELECT, and a name there hides that of the source. */
+function resolveOrdering(
+  planner: Planner,
+  { scope, selected }: Clauses,
+  { expression }: Ordering,
+): Expression {
+  planner.requireScalar(expression, 'ORDER BY')
+  if (expression.kind === 'literal' && expression.type === 'INTEGER') {
+    const item = selected[Number(expression.text) - 1]
+    if (item !== undefined) return item.expression
+    throw new SqlError(`SELECT has no column number ${expression.text}.`, { at: expression.at })
+  }
+  const visit = (node: Expression): Expression => {
+    if (node.kind !== 'column') return mapChildren(node, visit)
+    const item =
+      node.source === undefined ? selected.find(({ name }) => name === node.name) : undefined
+    return item?.expression ?? scope.resolve(node)
+  }
+  return visit(expression)
+}
+
+/** NULL comes last in both directions. */
+function rowComparator(orderBy: readonly Ordering[], columns: readonly Field[], first: number) {
+  const parts = orderBy.map(({ expression, isDescending }, index) => {
+    const { type } = present(columns[first + index])
+    const compare = comparator(type)
+    if (compare === undefined)
+      throw new SqlError(`Values of the type ${printType(type)} have no order.`, {
+        at: expression.at,
+      })
+    return (left: Row, right: Row): number => {
+      const [one, other] = [left[first + index] ?? null, right[first + index] ?? null]
+      if (one === null || other === null) return Number(one === null) - Number(other === null)
+      return isDescending ? compare(other, one) : compare(one, other)
+    }
+  })
+  if (parts.length === 0) return undefined
+  return (left: Row, right: Row): number =>
+    parts.reduce((order, part) => order || part(left, right), 0)
+}
+
+async function* evaluate(
+  [read, ...steps]: readonly Step[],
+  records: AsyncIterable<SourceRecord> | Iterable<SourceRecord>,
+  runtime: Evaluation,
+): AsyncIterable<Row> {
+  const toRow = recordReader(present(read?.kind === 'read' ? read : undefined))
+  const parts = steps.map((step): ((rows: Row[]) => Row[]) => {
+    if (step.kind === 'filter') {
+      const passes = predicate(step, runtime)
+      return (rows) => rows.filter(passes)
+    }
+    if (step.kind === 'explode') {
+      const explode = explosion(step, runtime)
+      return (rows) => rows.flatMap(explode)
+    }
+    const project = projection(present(step.kind === 'project' ? step : undefined), runtime)
+    return (rows) => rows.map(project)
+  })
+  for await (const record of records)
+    yield* parts.reduce((rows, part) => part(rows), [toRow(record)])
+}
+
+/** Returns a function that gives a record the columns of a read step. */
+function recordReader({ source, extras }: ReadStep): (record: SourceRecord) => Row {
+  const columns = [
+    ...extraColumns(source).filter(({ name }) => extras.includes(name)),
+    ...payloadColumns(source),
+  ]
+  const parts = columns.map(({ name }): ((record: SourceRecord) => Value | undefined) => {
+    const inKey = source.keys.findIndex((column) => column.name === name)
+    const inValue = source.values.findIndex((column) => column.name === name)
+    if (inKey >= 0) return ({ key }) => key?.[inKey]
+    return inValue >= 0 ? ({ value }) => value[inValue] : present(SYSTEM_COLUMNS[name])
+  })
+  return (record) => parts.map((part) => part(record) ?? null)
+}
+
+const SYSTEM_COLUMNS: Record<string, (record: SourceRecord) => number | undefined> = {
+  ROWTIME: ({ timestamp }) => timestamp,
+  ROWPARTITION: ({ partition }) => partition,
+  ROWOFFSET: ({ offset }) => offset,
+  WINDOWSTART: ({ window }) => window?.start,
+  WINDOWEND: ({ window }) => window?.end,
+}
+
+async function* take(rows: AsyncIterable<Row>, limit: number): AsyncIterable<Row> {
+  let count = 0
+  if (limit === 0) return
+  for await (const row of rows) {
+    yield row
+    if (++count >= limit) return
+  }
+}
+
+/** Keeps at most twice the limit, so the first few of any number of rows need little memory. */
+async function sort(
+  rows: AsyncIterable<Row>,
+  compare: (left: Row, right: Row) => number,
+  limit: number,
+) {
+  let kept: Row[] = []
+  const trim = (): Row[] => kept.toSorted(compare).slice(0, limit)
+  for await (const row of rows) {
+    kept.push(row)
+    if (kept.length > Math.max(1000, 2 * limit)) kept = trim()
+    if (kept.length > MAX_SORTED_ROWS)
+      throw new SqlError(`ORDER BY would have to keep more than ${MAX_SORTED_ROWS} rows.`, {
+        suggestion: 'Add a LIMIT or a WHERE.',
+      })
+  }
+  return trim()
+}

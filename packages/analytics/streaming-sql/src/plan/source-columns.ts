@@ -1,0 +1,41 @@
+import type { Source } from '../catalog/source.ts'
+import { printName } from '../syntax/print.ts'
+import { BIGINT, INTEGER } from '../types/sql-type.ts'
+import type { Field } from '../types/sql-type.ts'
+
+export const ROWTIME: Field = { name: 'ROWTIME', type: BIGINT }
+export const PSEUDO_COLUMNS: readonly Field[] = [
+  ROWTIME,
+  { name: 'ROWPARTITION', type: INTEGER },
+  { name: 'ROWOFFSET', type: BIGINT },
+]
+export const WINDOW_BOUNDS: readonly Field[] = [
+  { name: 'WINDOWSTART', type: BIGINT },
+  { name: 'WINDOWEND', type: BIGINT },
+]
+
+export const isWindowBound = (name: string): boolean =>
+  WINDOW_BOUNDS.some((bound) => bound.name === name)
+
+/** Whether every source has a column of this name, so that no other column may have it. */
+export const isSystemColumn = (name: string): boolean =>
+  isWindowBound(name) || PSEUDO_COLUMNS.some((column) => column.name === name)
+
+/** The columns of a source that are in the value of a record. */
+export const payloadColumns = (source: Source): Field[] =>
+  source.values.filter(({ headers }) => headers === undefined)
+
+/** The columns of a source that are not in the value of a record. */
+export function extraColumns(source: Source): Field[] {
+  return [
+    ...source.keys,
+    ...source.values.filter(({ headers }) => headers !== undefined),
+    ...PSEUDO_COLUMNS,
+    ...(source.window === undefined ? [] : WINDOW_BOUNDS),
+  ]
+}
+
+/** The name of a column in a plan. It differs from the planner's own names, which start with #. */
+export function columnId(qualifier: string | undefined, name: string): string {
+  return qualifier === undefined ? printName(name) : `${printName(qualifier)}.${printName(name)}`
+}

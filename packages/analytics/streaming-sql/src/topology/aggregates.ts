@@ -1,0 +1,180 @@
+import type { KGroupedStream, KStream, ProcessorSupplier, Serde } from '@samsa/streams'
+import { compileAggregate } from '../expressions/compile.ts'
+import { internalSerde } from '../formats/internal-serde.ts'
+import type { AggregateStep, AggregateWindow } from '../plan/plan.ts'
+import type { Row, Value } from '../types/value.ts'
+import { widenedTable } from './flow.ts'
+import type { Flow, Stream, Table } from './flow.ts'
+import { failure, rowFunction } from './row-functions.ts'
+import type { Evaluation } from './row-functions.ts'
+import { NULL_KEY, NULL_VALUE } from './runtime.ts'
+import type { Problem, QueryRuntime } from './runtime.ts'
+import { internalSerdes, isWindowed, keyRow, keyRowSerde, shapeOf } from './shape.ts'
+import type { Key } from './shape.ts'
+
+/** All aggregates of a step as one. Its state is a row with the state of each. */
+export interface Fold {
+  readonly serde: Serde<Row>
+  initial(): Row
+  add(key: unknown, row: Row, state: Row): Row
+  subtract(key: unknown, row: Row, state: Row): Row
+  merge(key: unknown, earlier: Row, later: Row): Row
+  /** Returns the step's columns. */
+  result(state: Row, key: Key): Row
+}
+
+export function compileFold(step: AggregateStep, runtime: Evaluation): Fold {
+  const { columns } = shapeOf(step.input, runtime.functions)
+  const parts = step.calls.map(({ expression }) => ({
+    call: expression,
+    ...compileAggregate(expression, columns, runtime.functions),
+  }))
+  /** An aggregate that fails for a row keeps its state. */
+  const update =
+    (operation: 'add' | 'subtract') =>
+    (_key: unknown, row: Row, state: Row): Row =>
+      parts.map((part, index) => {
+        const before = state[index] ?? null
+        try {
+          return part[operation]?.(before, row) ?? null
+        } catch (error) {
+          runtime.report(failure(part.call, error))
+          return before
+        }
+      })
+  const initial = parts.map((part) => part.initial)
+  return {
+    serde: internalSerde(parts.map(({ stateType }) => stateType)),
+    initial: () => initial,
+    add: update('add'),
+    subtract: update('subtract'),
+    merge: (_key, earlier, later) =>
+      parts.map((part, index) => part.merge(earlier[index] ?? null, later[index] ?? null)),
+    result(state, key) {
+      const row: Value[] = [...keyRow(key)]
+      for (const [index, part] of parts.entries()) {
+        try {
+          row.push(part.result(state[index] ?? null))
+        } catch (error) {
+          runtime.report(failure(part.call, error))
+          row.push(null)
+        }
+      }
+      if (isWindowed(key)) row.push(key.start, key.end)
+      return row
+    },
+  }
+}
+
+export function aggregate(step: AggregateStep, input: Flow, runtime: QueryRuntime): Table {
+  const { name, window } = step
+  const inputShape = shapeOf(step.input, runtime.functions)
+  const expressions = step.keys.map(({ expression }) => expression)
+  const keyOf = rowFunction(expressions, inputShape.columns, runtime)
+  const fold = compileFold(step, runtime)
+  const key = keyRowSerde(shapeOf(step, runtime.functions))
+  const grouping = { name, key, value: internalSerdes(inputShape).value }
+  const stored = { name: `${name}-update`, store: name, key, value: fold.serde }
+  const naming = { name: `${name}-result` }
+  const hasKey = (row: Row | null): row is Row => {
+    if (row !== null && !row.includes(null)) return true
+    runtime.report(NULL_KEY)
+    return false
+  }
+  if (input.table !== undefined) {
+    const states = input.table
+      .filter((_key, row) => hasKey(keyOf(row)), { name: `${name}-keyed` })
+      .groupBy((_key, row) => [keyOf(row), row], grouping)
+      .aggregate(fold.initial, fold.add, fold.subtract, stored)
+    return widenedTable(states.mapValues(fold.result, naming))
+  }
+  const grouped = group(step, input.stream, { keyOf, hasKey, runtime }).groupByKey(grouping)
+  if (window === undefined)
+    return widenedTable(
+      grouped.aggregate(fold.initial, fold.add, stored).mapValues(fold.result, naming),
+    )
+  const states = aggregateWindows(grouped, window, fold, stored, runtime)
+  return widenedTable(states.mapValues(fold.result, naming))
+}
+
+interface Grouping {
+  readonly keyOf: (row: Row) => Row
+  readonly hasKey: (key: Row | null) => key is Row
+  readonly runtime: QueryRuntime
+}
+
+/** Returns the records that can be aggregated, each in the partition of its group. */
+function group(step: AggregateStep, input: Stream, { keyOf, hasKey, runtime }: Grouping) {
+  const { name, window } = step
+  const hasValue = (row: Row | null): row is Row => {
+    if (row === null) runtime.report(NULL_VALUE)
+    return row !== null
+  }
+  const shape = shapeOf(step, runtime.functions)
+  const { value } = internalSerdes(shapeOf(step.input, runtime.functions))
+  const keyed = step.isInPlace
+    ? input.filter((key, row) => hasValue(row) && hasKey(key && keyRow(key)), {
+        name: `${name}-keyed`,
+      })
+    : input
+        .process<Row, Row>(
+          (context) => ({
+            process(record) {
+              if (!hasValue(record.value)) return
+              const key = keyOf(record.value)
+              if (hasKey(key)) context.forward({ ...record, key, value: record.value })
+            },
+          }),
+          { name: `${name}-keyed` },
+        )
+        .repartition({ name, key: keyRowSerde(shape), value })
+  const complete = keyed as unknown as KStream<Row, Row>
+  return window
+    ? complete.processValues(watchWindows(window, runtime), { name: `${name}-watch` })
+    : complete
+}
+
+const LATE: Problem = { kind: 'late' }
+const OPEN_WINDOW: Problem = { kind: 'open-window' }
+
+/** Reports the records that are too late for all their windows. The aggregation drops them. */
+function watchWindows(
+  window: AggregateWindow,
+  runtime: QueryRuntime,
+): ProcessorSupplier<Row, Row, Row, Row> {
+  const { type, sizeMs, advanceMs = sizeMs, graceMs, emitsFinal } = window
+  const lastEndMs = (timeMs: number): number =>
+    type === 'SESSION' ? timeMs + sizeMs + 1 : timeMs - (timeMs % advanceMs) + sizeMs
+  return (context) => {
+    let latestMs = -1
+    return {
+      process(record) {
+        latestMs = Math.max(latestMs, record.timestamp)
+        if (lastEndMs(record.timestamp) + graceMs <= latestMs) runtime.report(LATE)
+        else if (emitsFinal) runtime.report(OPEN_WINDOW)
+        context.forward(record)
+      },
+    }
+  }
+}
+
+function aggregateWindows(
+  grouped: KGroupedStream<Row, Row>,
+  { type, sizeMs, advanceMs, graceMs, retentionMs, emitsFinal }: AggregateWindow,
+  fold: Fold,
+  options: { name: string; store: string; key: Serde<Row>; value: Serde<Row> },
+  { idleCloseMs }: QueryRuntime,
+) {
+  const stored = { ...options, retentionMs }
+  const strategy = emitsFinal ? 'on-window-close' : 'on-window-update'
+  const closing = { graceMs, ...(emitsFinal && idleCloseMs !== undefined && { idleCloseMs }) }
+  if (type === 'SESSION')
+    return grouped
+      .windowedBy({ inactivityGapMs: sizeMs, ...closing })
+      .emitStrategy(strategy)
+      .aggregate(fold.initial, fold.add, fold.merge, stored)
+  return grouped
+    .windowedBy({ sizeMs, advanceMs, ...closing })
+    .emitStrategy(strategy)
+    .aggregate(fold.initial, fold.add, stored)
+}

@@ -1,0 +1,202 @@
+import { StreamsBuilder } from '@samsa/streams'
+import type { Topology } from '@samsa/streams'
+import { asError, present } from '@samsa/stdx'
+import type { Source } from '../catalog/source.ts'
+import { rowSerde, writesNull } from '../formats/row-serde.ts'
+import { listSteps, PLAN_VERSION } from '../plan/plan.ts'
+import type { QueryPlan, ReadStep, RekeyStep, RepartitionStep, Step } from '../plan/plan.ts'
+import { SqlError } from '../sql-error.ts'
+import type { Row } from '../types/value.ts'
+import { aggregate } from './aggregates.ts'
+import { changesOf, widened, widenedTable } from './flow.ts'
+import type { Flow, Stream } from './flow.ts'
+import { join } from './joins.ts'
+import { explosion, predicate, projection, rowFunction } from './row-functions.ts'
+import { NULL_KEY, NULL_VALUE } from './runtime.ts'
+import type { QueryRuntime } from './runtime.ts'
+import { internalSerdes, isWindowed, keyRow, shapeOf, withWindow } from './shape.ts'
+import type { Key } from './shape.ts'
+import { rowBuilder, sourceReader, timeReader } from './sources.ts'
+import type { InputRecord } from './sources.ts'
+
+/** Returns the topology that runs a plan. Throws a SqlError if a function of it no longer exists. */
+export function buildTopology(plan: QueryPlan, runtime: QueryRuntime): Topology {
+  const version: number = plan.version
+  if (version !== PLAN_VERSION)
+    throw new SqlError(`This release runs plans of version ${PLAN_VERSION}, not ${version}.`, {
+      suggestion: 'Upgrade this server.',
+    })
+  const builder = new TopologyBuilder(plan, runtime)
+  const flow = builder.add(plan.step)
+  const { onRow } = runtime
+  if (plan.sink !== undefined) write(changesOf(flow, 'changes'), plan.sink, runtime)
+  else if (onRow !== undefined) {
+    const process = ({ key, value, timestamp }: InputRecord): void => {
+      const window = key && isWindowed(key) && { start: key.start, end: key.end }
+      onRow({ key: key && keyRow(key), value, timestamp, ...(window && { window }) })
+    }
+    changesOf(flow, 'changes').process(() => ({ process }), { name: 'results' })
+  }
+  return builder.streams.build()
+}
+
+class TopologyBuilder {
+  readonly streams = new StreamsBuilder()
+  readonly #runtime: QueryRuntime
+  readonly #steps: readonly Step[]
+  /** By topic. A topology reads a topic once, also if a join has it on both sides. */
+  readonly #inputs = new Map<string, Stream>()
+
+  constructor({ step }: QueryPlan, runtime: QueryRuntime) {
+    this.#steps = listSteps(step)
+    this.#runtime = runtime
+  }
+
+  add(step: Step): Flow {
+    const runtime = this.#runtime
+    if (step.kind === 'read') return this.#read(step)
+    if (step.kind === 'join') return join(step, this.add(step.left), this.add(step.right), runtime)
+    const input = this.add(step.input)
+    const { stream, table } = input
+    const named = { name: this.#nameOf(step) }
+    switch (step.kind) {
+      case 'filter': {
+        const passes = predicate(step, runtime)
+        if (table) return { table: table.filter((_key, row) => passes(row), named) }
+        const matches = (_key: unknown, row: Row | null): boolean => {
+          if (row === null) runtime.report(NULL_VALUE)
+          return row !== null && passes(row)
+        }
+        return { stream: stream.filter(matches, named) }
+      }
+      case 'project': {
+        const project = projection(step, runtime)
+        if (table) return { table: table.mapValues(project, named) }
+        return { stream: stream.mapValues((row) => row && project(row), named) }
+      }
+      case 'explode': {
+        const explode = explosion(step, runtime)
+        const rows = present(stream).flatMapValues((row) => (row ? explode(row) : []), named)
+        return { stream: widened(rows) }
+      }
+      case 'rekey':
+        return { stream: widened(present(stream).selectKey(this.#keyFunction(step), named)) }
+      case 'repartition':
+        return this.#repartition(step, input)
+      case 'aggregate':
+        return { table: aggregate(step, input, runtime) }
+    }
+  }
+
+  /** Steps without state are numbered. Nothing that is kept has these names. */
+  #nameOf(step: Step): string {
+    return `${step.kind}-${this.#steps.filter(({ kind }) => kind === step.kind).indexOf(step) + 1}`
+  }
+
+  #read(step: ReadStep): Flow {
+    const { source, store, extras } = step
+    const runtime = this.#runtime
+    const name = this.#nameOf(step)
+    const isTable = source.kind === 'TABLE'
+    const buildRow = rowBuilder(step)
+    const records = this.#input(step)
+    if (!isTable && extras.length === 0) return { stream: records }
+    const stream = records.processValues<Row | null>(
+      (context) => {
+        const place = () => context.recordMetadata()
+        return {
+          process(record) {
+            const { key, value } = record
+            if (isTable && key === null) return runtime.report(NULL_KEY)
+            context.forward({ ...record, value: value && buildRow(record, value, place) })
+          },
+        }
+      },
+      { name: `${name}-columns` },
+    )
+    if (!isTable) return { stream }
+    const serdes = internalSerdes(shapeOf(step, runtime.functions))
+    return { table: widenedTable(stream.toTable({ name: `${name}-table`, store, ...serdes })) }
+  }
+
+  #input(step: ReadStep): Stream {
+    const { source, isFromBeginning } = step
+    const used = this.#steps.flatMap((other) =>
+      other.kind === 'read' && other.source.topic === source.topic ? other.used : [],
+    )
+    const stream =
+      this.#inputs.get(source.topic) ??
+      this.streams.stream<Key | null, Row | null>(source.topic, {
+        name: this.#nameOf(step),
+        ...sourceReader(source, this.#runtime, used),
+        ...(isFromBeginning && { offsetReset: 'earliest' }),
+      })
+    this.#inputs.set(source.topic, stream)
+    return stream
+  }
+
+  /** A key of one column is null if that is NULL. */
+  #keyFunction({ input, keys, oldKeys }: RekeyStep) {
+    const { columns, keyTypes } = shapeOf(input, this.#runtime.functions)
+    const fromRow = rowFunction(keys, columns, this.#runtime)
+    const keyColumns = keyTypes.map((type, index) => ({ name: oldKeys?.[index] ?? '', type }))
+    const fromKey = oldKeys && rowFunction(keys, keyColumns, this.#runtime)
+    return (oldKey: Key | null, row: Row | null): Row | null => {
+      const key = row === null ? oldKey && fromKey?.(keyRow(oldKey)) : fromRow(row)
+      return key && (key.length > 1 || (key[0] ?? null) !== null) ? key : null
+    }
+  }
+
+  #repartition(step: RepartitionStep, input: Flow): Flow {
+    const { name, partitions: numberOfPartitions } = step
+    const serdes = internalSerdes(shapeOf(step, this.#runtime.functions))
+    const stream = changesOf(input, `${name}-changes`).repartition({
+      name,
+      numberOfPartitions,
+      ...serdes,
+    })
+    if (input.table === undefined) return { stream }
+    return {
+      table: widenedTable(stream.toTable({ name: `${name}-table`, store: name, ...serdes })),
+    }
+  }
+}
+
+function write(results: Stream, sink: Source, runtime: QueryRuntime): void {
+  const { registry } = runtime
+  const { keys, values, keyFormat, valueFormat, timestamp } = sink
+  const keyTime = timestamp && timeReader(timestamp, keys)
+  const valueTime = timestamp && timeReader(timestamp, values)
+  const timeOf = (record: InputRecord): number => {
+    try {
+      if (keyTime && record.key) return keyTime(keyRow(record.key))
+      return valueTime && record.value ? valueTime(record.value) : record.timestamp
+    } catch (error) {
+      runtime.report({ kind: 'expression', error: asError(error) })
+      return -1
+    }
+  }
+  const records = results.process<Key | null, Row | null>(
+    (context) => ({
+      process(record) {
+        const timeMs = timeOf(record)
+        if (timeMs < 0) return
+        const { key, value, headers } = record
+        const hasKey =
+          key !== null && keys.length > 0 && (isWindowed(key) || !writesNull(keyFormat, key))
+        context.forward({
+          key: hasKey ? key : null,
+          value: value === null || writesNull(valueFormat, value) ? null : value,
+          timestamp: timeMs,
+          headers,
+        })
+      },
+    }),
+    { name: 'records' },
+  )
+  records.to(sink.topic, {
+    name: 'write',
+    key: withWindow(rowSerde(keyFormat, keys, { part: 'key', registry }), sink.window),
+    value: rowSerde(valueFormat, values, { part: 'value', registry }),
+  })
+}

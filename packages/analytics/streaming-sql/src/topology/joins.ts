@@ -1,0 +1,146 @@
+import { assert, present } from '@samsa/stdx'
+import type { JoinStep } from '../plan/plan.ts'
+import type { Row } from '../types/value.ts'
+import { widened } from './flow.ts'
+import type { Flow, Stream, Table } from './flow.ts'
+import { rowFunction } from './row-functions.ts'
+import { NULL_KEY } from './runtime.ts'
+import type { Problem, QueryRuntime } from './runtime.ts'
+import { internalSerdes, keyRow, shapeOf } from './shape.ts'
+import type { Key, Shape } from './shape.ts'
+
+/** Without a grace period, two streams wait for each other until a day after the window's start. */
+const DEFAULT_LIFE_MS = 24 * 60 * 60 * 1000
+
+const UNMATCHED: Problem = { kind: 'unmatched' }
+
+type Joiner = (left: Row | null, right: Row | null, key: Key | null) => Row
+
+interface Joining {
+  readonly step: JoinStep
+  readonly runtime: QueryRuntime
+  readonly leftShape: Shape
+  readonly rightShape: Shape
+  readonly joiner: Joiner
+}
+
+const flipped =
+  (joiner: Joiner): Joiner =>
+  (right, left, key) =>
+    joiner(left, right, key)
+
+export function join(step: JoinStep, left: Flow, right: Flow, runtime: QueryRuntime): Flow {
+  const leftShape = shapeOf(step.left, runtime.functions)
+  const rightShape = shapeOf(step.right, runtime.functions)
+  const noLeft = leftShape.columns.map(() => null)
+  const noRight = rightShape.columns.map(() => null)
+  const hasKeyColumn = step.keyColumn !== undefined
+  const joiner: Joiner = (leftRow, rightRow, key) => {
+    const row = [...(leftRow ?? noLeft), ...(rightRow ?? noRight)]
+    if (hasKeyColumn) row.push(key && (keyRow(key)[0] ?? null))
+    return row
+  }
+  const joining = { step, runtime, leftShape, rightShape, joiner }
+  if (left.table !== undefined)
+    return { table: joinTables(left.table, present(right.table), joining) }
+  if (right.table !== undefined) return { stream: lookUp(left.stream, right.table, joining) }
+  return { stream: joinStreams(left.stream, right.stream, joining) }
+}
+
+function lookUp(
+  stream: Stream,
+  table: Table,
+  { step, runtime, leftShape, joiner }: Joining,
+): Stream {
+  const options = {
+    name: step.name,
+    key: internalSerdes(leftShape).key,
+    value: internalSerdes(leftShape).value,
+  }
+  if (step.type === 'LEFT') return widened(stream.leftJoin(table, joiner, options))
+  // An inner join would drop a record without a row, and nobody could be told.
+  const orNull = (row: Row, found: Row | null, key: Key | null): Row | null => {
+    if (found !== null) return joiner(row, found, key)
+    runtime.report(key === null ? NULL_KEY : UNMATCHED)
+    return null
+  }
+  const joined = stream.leftJoin(table, orNull, options)
+  return widened(joined.filter((_key, row) => row !== null, { name: `${step.name}-matched` }))
+}
+
+function joinStreams(left: Stream, right: Stream, joining: Joining): Stream {
+  const { step, runtime, joiner } = joining
+  const { name, type, within } = step
+  assert(within !== undefined, 'A join of streams has a window')
+  const { beforeMs, afterMs, graceMs } = within
+  const { key, value } = internalSerdes(joining.leftShape)
+  const otherValue = internalSerdes(joining.rightShape).value
+  const waiting =
+    graceMs === undefined
+      ? { graceMs: Math.max(0, DEFAULT_LIFE_MS - beforeMs - afterMs), emitsUnmatchedAtOnce: true }
+      : { graceMs, idleCloseMs: runtime.idleCloseMs }
+  const options = {
+    name,
+    store: name,
+    key,
+    value,
+    otherValue,
+    beforeMs,
+    afterMs,
+    ...(type === 'INNER' ? { graceMs: waiting.graceMs } : waiting),
+  }
+  const watched = (stream: Stream, side: string): Stream =>
+    stream.peek((joinKey) => joinKey === null && runtime.report(NULL_KEY), {
+      name: `${name}-${side}-keyed`,
+    })
+  switch (type) {
+    case 'INNER':
+      return widened(watched(left, 'left').join(watched(right, 'right'), joiner, options))
+    case 'LEFT':
+      return widened(left.leftJoin(right, joiner, options))
+    case 'FULL':
+      return widened(left.outerJoin(right, joiner, options))
+    case 'RIGHT': {
+      const mirrored = {
+        value: otherValue,
+        otherValue: value,
+        beforeMs: afterMs,
+        afterMs: beforeMs,
+      }
+      return widened(right.leftJoin(left, flipped(joiner), { ...options, ...mirrored }))
+    }
+  }
+}
+
+function joinTables(left: Table, right: Table, joining: Joining): Table {
+  const { step, runtime, leftShape, joiner } = joining
+  const { name, type, store, foreignKey } = step
+  const stored = { name, store, ...internalSerdes(shapeOf(step, runtime.functions)) }
+  if (foreignKey !== undefined) {
+    const keyOf = rowFunction([foreignKey], leftShape.columns, runtime)
+    const extract = (row: Row): Key | null => {
+      const key = keyOf(row)
+      return key[0] === null ? null : key
+    }
+    const options = {
+      ...stored,
+      store: `${name}-result`,
+      thisValue: internalSerdes(leftShape).value,
+      otherValue: internalSerdes(joining.rightShape).value,
+    }
+    return type === 'LEFT'
+      ? left.leftJoin(right, extract, joiner, options)
+      : left.join(right, extract, joiner, options)
+  }
+  const options = store === undefined ? { name } : stored
+  switch (type) {
+    case 'INNER':
+      return left.join(right, joiner, options)
+    case 'LEFT':
+      return left.leftJoin(right, joiner, options)
+    case 'RIGHT':
+      return right.leftJoin(left, flipped(joiner), options)
+    case 'FULL':
+      return left.outerJoin(right, joiner, options)
+  }
+}

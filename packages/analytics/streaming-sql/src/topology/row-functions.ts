@@ -1,0 +1,99 @@
+// The steps without state, as functions of rows. Topologies and pull queries share them.
+import { messageOf } from '@samsa/stdx'
+import {
+  compileCondition,
+  compileExpression,
+  compileTableFunction,
+} from '../expressions/compile.ts'
+import type { ExplodeStep, FilterStep, ProjectStep } from '../plan/plan.ts'
+import type { Expression } from '../syntax/expression.ts'
+import { printExpression } from '../syntax/print.ts'
+import type { Field } from '../types/sql-type.ts'
+import type { Row, Value } from '../types/value.ts'
+import type { Problem, QueryRuntime } from './runtime.ts'
+import { shapeOf } from './shape.ts'
+
+export type Evaluation = Pick<QueryRuntime, 'functions' | 'report'>
+
+const FILTERED: Problem = { kind: 'filtered' }
+
+export function failure(expression: Expression, cause: unknown): Problem {
+  const error = new Error(`${printExpression(expression)} has failed: ${messageOf(cause)}`, {
+    cause,
+  })
+  return { kind: 'expression', error }
+}
+
+/** An expression that fails is reported, and its result is `fallback`. */
+function guarded<T>(
+  expression: Expression,
+  evaluate: (row: Row) => T,
+  fallback: T,
+  runtime: Evaluation,
+): (row: Row) => T {
+  if (expression.kind === 'column') return evaluate
+  return (row) => {
+    try {
+      return evaluate(row)
+    } catch (error) {
+      runtime.report(failure(expression, error))
+      return fallback
+    }
+  }
+}
+
+/** Returns a function that makes a row of the values of some expressions. */
+export function rowFunction(
+  expressions: readonly Expression[],
+  columns: readonly Field[],
+  runtime: Evaluation,
+): (row: Row) => Row {
+  const parts = expressions.map((expression) => {
+    const { evaluate } = compileExpression(expression, columns, runtime.functions)
+    return guarded<Value>(expression, evaluate, null, runtime)
+  })
+  return (row) => parts.map((evaluate) => evaluate(row))
+}
+
+export function projection(
+  { input, columns }: ProjectStep,
+  runtime: Evaluation,
+): (row: Row) => Row {
+  const expressions = columns.map(({ expression }) => expression)
+  return rowFunction(expressions, shapeOf(input, runtime.functions).columns, runtime)
+}
+
+export function predicate(
+  { input, condition }: FilterStep,
+  runtime: Evaluation,
+): (row: Row) => boolean {
+  const { columns } = shapeOf(input, runtime.functions)
+  const holds = guarded(
+    condition,
+    compileCondition(condition, columns, runtime.functions),
+    false,
+    runtime,
+  )
+  return (row) => {
+    if (holds(row)) return true
+    runtime.report(FILTERED)
+    return false
+  }
+}
+
+/** Shorter results are filled up with NULL. */
+export function explosion({ input, calls }: ExplodeStep, runtime: Evaluation): (row: Row) => Row[] {
+  const { columns } = shapeOf(input, runtime.functions)
+  const parts = calls.map(({ expression }) => {
+    const { evaluate } = compileTableFunction(expression, columns, runtime.functions)
+    return guarded(expression, evaluate, [], runtime)
+  })
+  return (row) => {
+    const lists = parts.map((evaluate) => evaluate(row))
+    const length = Math.max(...lists.map((list) => list.length))
+    return Array.from({ length }, (_item, index) => [
+      ...row,
+      ...lists.map((list) => list[index] ?? null),
+    ])
+  }
+}

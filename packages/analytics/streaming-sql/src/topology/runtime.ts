@@ -1,0 +1,58 @@
+import type { SchemaRegistryClient } from '@samsa/serde'
+import type { Serde } from '@samsa/streams'
+import type { Source } from '../catalog/source.ts'
+import type { RecordPart } from '../formats/format.ts'
+import type { Functions } from '../functions/definition.ts'
+import type { Row } from '../types/value.ts'
+
+/**
+ * Why a record has no result, or less of one:
+ *
+ * | kind | the record |
+ * |---|---|
+ * | `null-key` | has no key for a table or a join, or NULL in a column of GROUP BY |
+ * | `null-value` | has no value, and is in a stream that is filtered, joined or aggregated |
+ * | `expression` | made an expression fail, which then is NULL |
+ * | `filtered` | does not pass WHERE or HAVING |
+ * | `unmatched` | has no row in the table that its stream is joined with |
+ * | `late` | came after its window had closed |
+ * | `open-window` | is in a window whose result EMIT FINAL has yet to give |
+ */
+export interface Problem {
+  readonly kind:
+    | 'null-key'
+    | 'null-value'
+    | 'expression'
+    | 'filtered'
+    | 'unmatched'
+    | 'late'
+    | 'open-window'
+  readonly error?: Error
+}
+
+/** A result of a push query. A value of null deletes the key from a table. */
+export interface ResultRow {
+  readonly key: Row | null
+  readonly value: Row | null
+  readonly window?: { readonly start: number; readonly end: number }
+  readonly timestamp: number
+}
+
+/** What the topology of a query needs from the program that runs it. */
+export interface QueryRuntime {
+  readonly functions: Functions
+  readonly registry?: SchemaRegistryClient | undefined
+  /** It is called for single records, so it must be cheap. */
+  report(problem: Problem): void
+  /** Gets the results of a plan without a sink. */
+  readonly onRow?: ((row: ResultRow) => void) | undefined
+  /** Changes how a source is read, for example to mask it. */
+  readonly wrapSerde?:
+    | ((source: Source, part: RecordPart, serde: Serde<Row>) => Serde<Row>)
+    | undefined
+  /** After this time without input, the time of windows goes on with the wall clock. */
+  readonly idleCloseMs?: number | undefined
+}
+
+export const NULL_KEY: Problem = { kind: 'null-key' }
+export const NULL_VALUE: Problem = { kind: 'null-value' }

@@ -192,29 +192,37 @@ export function checkFormat(
       if (!holdsType(name, type))
         reject(`The format ${name} cannot hold the ${printType(type)} of ${column.name}.`)
     }
-  if (name === 'AVRO' && format.schemaId === undefined)
-    checkAvroNames(format.isUnwrapped ? [] : columns, columns, at)
+  if (format.schemaId === undefined) checkNames(format, columns, at)
 }
 
 function holdsType(name: FormatName, type: SqlType): boolean {
   if (name === 'KAFKA') return KAFKA_KINDS.includes(type.kind)
   if (name === 'DELIMITED') return !CONTAINER_KINDS.includes(type.kind)
-  const hasOnlyStringKeys = name !== 'PROTOBUF' && name !== 'PROTOBUF_NOSR'
-  return type.kind !== 'MAP' || type.key.kind === 'STRING' || !hasOnlyStringKeys
+  if (type.kind === 'MAP') return type.key.kind === 'STRING'
+  const isNestedList = type.kind === 'ARRAY' && ['ARRAY', 'MAP'].includes(type.item.kind)
+  return !isNestedList || !name.startsWith('PROTOBUF')
 }
 
-/** A field of Avro has the name of its column, with underscores for what Avro does not allow. */
+/** A field of Avro has the name of its column, with underscores for points. */
 export function avroFieldName(name: string): string {
-  return name.replaceAll(/[.-]/g, '_')
+  return name.replaceAll('.', '_')
 }
 
-function checkAvroNames(named: readonly Field[], columns: readonly Field[], at?: Position): void {
+/** Avro and Protobuf allow the same names. */
+function checkNames(format: Format, columns: readonly Field[], at?: Position): void {
+  const isAvro = format.name === 'AVRO'
+  if (!isAvro && !format.name.startsWith('PROTOBUF')) return
   const nested = columns
     .flatMap(({ type }) => withNestedTypes(type))
     .flatMap((type) => (type.kind === 'STRUCT' ? type.fields : []))
-  const invalid = [...named, ...nested].find(({ name }) => !IDENTIFIER.test(avroFieldName(name)))
+  const names = [...(format.isUnwrapped ? [] : columns), ...nested].map(({ name }) =>
+    isAvro ? avroFieldName(name) : name,
+  )
+  const invalid = [...names, ...(format.schemaFullName?.split('.') ?? [])].find(
+    (name) => !IDENTIFIER.test(name),
+  )
   if (invalid !== undefined)
-    throw new SqlError(`Avro does not allow the name \`${invalid.name}\`.`, {
+    throw new SqlError(`The format ${format.name} does not allow the name \`${invalid}\`.`, {
       at,
       suggestion: 'Use letters, digits and underscores, and no digit at the start.',
     })

@@ -1,38 +1,35 @@
 // Values in the HTTP API: JSON with all digits, dates and times in ISO 8601, and bytes in base64.
 import { fail, written } from '@samsa/schema/values'
-import { stringifyExactJson } from '@samsa/stdx'
+import { stringifyExactJson, unlessThrown } from '@samsa/stdx'
 import type { SqlType } from '../types/sql-type.ts'
+import { textParser, textPrinter } from '../types/text.ts'
+import { printIsoTime, printIsoTimestamp } from '../types/time-text.ts'
 import type { Value } from '../types/value.ts'
 import { jsonReader } from './json-reader.ts'
 import { jsonWriter } from './json-writer.ts'
 
-const DAY_MS = 86_400_000
+const isTime = ({ kind }: SqlType): boolean => ['DATE', 'TIME', 'TIMESTAMP'].includes(kind)
 
-function timePrinter({ kind }: SqlType): ((value: Value) => string) | undefined {
-  const iso = (ms: Value): string => new Date(ms as number).toISOString().slice(0, -1)
-  if (kind === 'TIMESTAMP') return iso
-  if (kind === 'DATE') return (days) => iso((days as number) * DAY_MS).slice(0, -13)
-  if (kind === 'TIME')
-    return (ms) =>
-      iso(ms)
-        .slice(-12)
-        .replace(/(:00)?\.000$/, '')
-  return undefined
+function timePrinter(type: SqlType): ((value: Value) => string) | undefined {
+  if (type.kind !== 'TIME') return isTime(type) ? textPrinter(type) : undefined
+  // CAST leaves the milliseconds of a TIME out.
+  return (ms) =>
+    (ms as number) % 1000 === 0
+      ? printIsoTime(ms as number)
+      : printIsoTimestamp(ms as number).slice('1970-01-01T'.length)
 }
 
-function timeParser({ kind }: SqlType): ((text: string) => Value) | undefined {
-  const parse = (text: string): number => {
-    const ms = Date.parse(/T.*[Z+-]/.test(text) || !text.includes('T') ? text : `${text}Z`)
-    return Number.isNaN(ms) ? fail(`expected a ${kind} in ISO 8601`) : ms
-  }
-  if (kind === 'TIMESTAMP') return parse
-  if (kind === 'DATE') return (text) => Math.floor(parse(text) / DAY_MS)
-  return kind === 'TIME' ? (text) => parse(`1970-01-01T${text}`) : undefined
+function timeParser(type: SqlType): ((text: string) => Value) | undefined {
+  const parse = isTime(type) ? textParser(type) : undefined
+  return (
+    parse &&
+    ((text) => unlessThrown(() => parse(text)) ?? fail(`expected a ${type.kind} in ISO 8601`))
+  )
 }
 
 /** Returns a function that prints a value of the type as JSON. */
 export function printJsonValue(type: SqlType): (value: Value) => string {
-  const write = jsonWriter(type, timePrinter)
+  const write = jsonWriter(type, { textPrinter: timePrinter })
   return (value) => written(write, value).toString()
 }
 

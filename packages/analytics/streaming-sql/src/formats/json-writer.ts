@@ -2,14 +2,19 @@
 import { fail, SPARE_BYTES } from '@samsa/schema/values'
 import type { ByteWriter } from '@samsa/schema/values'
 import type { Field, SqlType } from '../types/sql-type.ts'
+import { printDouble } from '../types/text.ts'
 import type { Row, Value } from '../types/value.ts'
 import { CLOSE_BRACE, CLOSE_BRACKET, OPEN_BRACE, OPEN_BRACKET, QUOTE } from './json-scanner.ts'
-import { printDouble, scalarPrinter } from './scalars.ts'
+import { scalarPrinter } from './scalars.ts'
 
-export type WriteJson = (writer: ByteWriter, value: Value) => void
+type WriteJson = (writer: ByteWriter, value: Value) => void
 
-/** Replaces the printer of a type. Its text is written as a string. */
-export type TextPrinter = (type: SqlType) => ((value: Value) => string) | undefined
+export interface JsonWriteOptions {
+  /** Replaces the printer of a type. Its text is written as a string. */
+  readonly textPrinter?: (type: SqlType) => ((value: Value) => string) | undefined
+  /** Fields that are NULL are left out. */
+  readonly omitsNull?: boolean
+}
 
 const COMMA = 0x2c
 const COLON = 0x3a
@@ -19,14 +24,15 @@ const NULL = Buffer.from('null')
 /** Up to this length a loop copies a string faster than a call into Node. */
 const SHORT_LENGTH = 64
 
-export function jsonWriter(type: SqlType, textPrinter?: TextPrinter): WriteJson {
-  const write = presentWriter(type, textPrinter)
+export function jsonWriter(type: SqlType, options: JsonWriteOptions = {}): WriteJson {
+  const write = presentWriter(type, options)
   return (writer, value) => (value === null ? writer.raw(NULL) : write(writer, value))
 }
 
 /** For values that are not NULL. */
-function presentWriter(type: SqlType, textPrinter?: TextPrinter): WriteJson {
-  const print = textPrinter?.(type) ?? (type.kind === 'BYTES' ? scalarPrinter(type) : undefined)
+function presentWriter(type: SqlType, options: JsonWriteOptions): WriteJson {
+  const print =
+    options.textPrinter?.(type) ?? (type.kind === 'BYTES' ? scalarPrinter(type) : undefined)
   if (print !== undefined) return (writer, value) => writeString(writer, print(value))
   switch (type.kind) {
     case 'STRING':
@@ -34,14 +40,14 @@ function presentWriter(type: SqlType, textPrinter?: TextPrinter): WriteJson {
     case 'DOUBLE':
       return writeDouble as WriteJson
     case 'ARRAY':
-      return arrayWriter(jsonWriter(type.item, textPrinter))
+      return arrayWriter(jsonWriter(type.item, options))
     case 'MAP':
       return mapWriter(
-        textPrinter?.(type.key) ?? scalarPrinter(type.key),
-        jsonWriter(type.value, textPrinter),
+        options.textPrinter?.(type.key) ?? scalarPrinter(type.key),
+        jsonWriter(type.value, options),
       )
     case 'STRUCT':
-      return structWriter(type.fields, textPrinter)
+      return structWriter(type.fields, options)
     case 'BOOLEAN':
     case 'DECIMAL': {
       const printToken = scalarPrinter(type)
@@ -116,16 +122,19 @@ function mapWriter(printKey: (key: Value) => string, writeValue: WriteJson): Wri
   }
 }
 
-function structWriter(fields: readonly Field[], textPrinter?: TextPrinter): WriteJson {
-  const writes = fields.map(({ type }) => presentWriter(type, textPrinter))
-  const leads = fields.map(({ name }, index) =>
-    Buffer.from(`${index > 0 ? ',' : ''}${JSON.stringify(name)}:`),
-  )
+function structWriter(fields: readonly Field[], options: JsonWriteOptions): WriteJson {
+  const writes = fields.map(({ type }) => presentWriter(type, options))
+  const leads = fields.map(({ name }) => Buffer.from(`,${JSON.stringify(name)}:`))
+  const firstLeads = leads.map((lead) => lead.subarray(1))
+  const { omitsNull = false } = options
   return (writer, value) => {
+    let nextLeads = firstLeads
     writer.byte(OPEN_BRACE)
     for (let index = 0; index < writes.length; index++) {
       const field = (value as Row)[index] ?? null
-      writer.raw(leads[index]!)
+      if (field === null && omitsNull) continue
+      writer.raw(nextLeads[index]!)
+      nextLeads = leads
       if (field === null) writer.raw(NULL)
       else writes[index]!(writer, field)
     }

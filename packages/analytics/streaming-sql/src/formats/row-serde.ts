@@ -2,6 +2,7 @@ import { fail, written } from '@samsa/schema/values'
 import type { SchemaRegistryClient } from '@samsa/serde'
 import { Serdes } from '@samsa/streams'
 import type { Serde } from '@samsa/streams'
+import { SqlError } from '../sql-error.ts'
 import type { Field, SqlType } from '../types/sql-type.ts'
 import { toLong } from '../types/value.ts'
 import type { Long, Row, Value } from '../types/value.ts'
@@ -9,6 +10,8 @@ import { delimitedSerde } from './delimited.ts'
 import type { Format, RecordPart } from './format.ts'
 import { jsonReader } from './json-reader.ts'
 import { jsonWriter } from './json-writer.ts'
+import { bareProtobufSerde, registrySerde } from './registry/registry-serde.ts'
+import { recordType } from './schemas.ts'
 
 export interface RowSerdeOptions {
   readonly part: RecordPart
@@ -30,16 +33,24 @@ export function rowSerde(
   options: RowSerdeOptions,
 ): Serde<Row> {
   if (columns.length === 0) return NO_COLUMNS
-  switch (format.name) {
-    case 'KAFKA':
-      return singleColumn(kafkaSerde(columns[0]!.type))
-    case 'DELIMITED':
-      return delimitedSerde(columns, format.delimiter)
-    default:
-      return format.isUnwrapped
-        ? singleColumn(jsonSerde(columns[0]!.type))
-        : allColumns(jsonSerde({ kind: 'STRUCT', fields: columns }, options.used))
-  }
+  if (format.name === 'DELIMITED') return delimitedSerde(columns, format.delimiter)
+  if (format.name === 'KAFKA') return singleColumn(kafkaSerde(columns[0]!.type))
+  const type = recordType(format, columns)
+  return format.isUnwrapped
+    ? singleColumn(valueSerde(format, type, options.registry))
+    : allColumns(valueSerde(format, type, options.registry, options.used))
+}
+
+function valueSerde(
+  format: Format,
+  type: SqlType,
+  registry: SchemaRegistryClient | undefined,
+  used?: ReadonlySet<string>,
+): Serde<Value> {
+  if (format.name === 'JSON') return jsonSerde(type, used)
+  if (format.name === 'PROTOBUF_NOSR') return bareProtobufSerde(format, type)
+  if (registry !== undefined) return registrySerde(registry, format, type, used)
+  throw new SqlError(`The format ${format.name} needs a schema registry, and none is configured.`)
 }
 
 /** Whether a row is written as a null key or a null value, and so must not reach the serde. */

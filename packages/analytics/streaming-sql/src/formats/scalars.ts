@@ -1,15 +1,18 @@
 // Numbers and bytes from text, for the formats that are text. A value that would change is an
 // error. Errors never show the value, since those who read them may not be allowed to see it.
 import { fail } from '@samsa/schema/values'
+import { asBuffer } from '@samsa/stdx'
 import { Decimal } from '../types/decimal.ts'
 import { printType } from '../types/sql-type.ts'
 import type { SqlType } from '../types/sql-type.ts'
+import { printDouble } from '../types/text.ts'
+import { DAY_MS } from '../types/time-text.ts'
 import { toLong } from '../types/value.ts'
 import type { Long, Value } from '../types/value.ts'
 
-const DAY_MS = 86_400_000
 const MAX_INTEGER = 2 ** 31 - 1
-/** The bounds keep the work for one number small. */
+/** This and the same bound in the pattern keep the work for one number small. */
+const MAX_DIGITS = 1000
 const DECIMAL_TEXT = /^([-+]?)(?=\.?\d)(\d{0,1000})(?:\.(\d{0,1000}))?(?:e([-+]?\d{1,3}))?$/i
 const DOUBLE_TEXT = /^[-+]?(?:(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][-+]?\d+)?|NaN|Infinity)$/
 const BASE64 = /^[A-Za-z\d+/]*={0,2}$/
@@ -33,12 +36,12 @@ export function toExactLong(value: bigint): Long {
   return BigInt.asIntN(64, value) === value ? toLong(value) : fail('the number exceeds 64 bits')
 }
 
-export function parseLong(text: string): Long {
+function parseLong(text: string): Long {
   if (/^[-+]?\d{1,15}$/.test(text)) return Number(text) + 0
   return toExactLong(withScale(parseDecimal(text), 0, 'a whole number'))
 }
 
-export function parseDecimal(text: string): Decimal {
+function parseDecimal(text: string): Decimal {
   const [, sign = '', whole = '', fraction = '', exponent = '0'] =
     DECIMAL_TEXT.exec(text) ?? fail('expected a number')
   return new Decimal(BigInt(sign + whole + fraction), fraction.length - Number(exponent))
@@ -102,25 +105,15 @@ export function scalarParser(type: SqlType): (text: string) => Value {
   }
 }
 
-/** As Java's `Double.toString`, so that a key has the same bytes as in ksqlDB. */
-export function printDouble(value: number): string {
-  if (!Number.isFinite(value)) return String(value)
-  if (value === 0) return Object.is(value, -0) ? '-0.0' : '0.0'
-  const size = Math.abs(value)
-  if (size >= 1e-3 && size < 1e7) return Number.isInteger(value) ? `${value}.0` : String(value)
-  const text = value.toExponential().replace(/e\+?/, 'E')
-  return text.includes('.') ? text : text.replace('E', '.0E')
-}
-
-export function printDecimal({ unscaled, scale }: Decimal): string {
-  if (scale <= 0) return String(unscaled * 10n ** BigInt(-scale))
-  const digits = String(unscaled < 0n ? -unscaled : unscaled).padStart(scale + 1, '0')
-  return `${unscaled < 0n ? '-' : ''}${digits.slice(0, -scale)}.${digits.slice(-scale)}`
+/** Reads an integer in two's complement, as Avro and Protobuf have it. */
+export function decimalFromBytes(bytes: Uint8Array, scale: number): Decimal {
+  if (Math.max(bytes.length, Math.abs(scale)) > MAX_DIGITS) fail('the decimal is too long')
+  const unsigned = BigInt(`0x0${asBuffer(bytes).toString('hex')}`)
+  return new Decimal(BigInt.asIntN(8 * bytes.length, unsigned), scale)
 }
 
 /** The reverse of `scalarParser`, for values that are not NULL. */
 export function scalarPrinter({ kind }: SqlType): (value: Value) => string {
   if (kind === 'DOUBLE') return (value) => printDouble(value as number)
-  if (kind === 'DECIMAL') return (value) => printDecimal(value as Decimal)
   return kind === 'BYTES' ? (value) => (value as Buffer).toString('base64') : String
 }

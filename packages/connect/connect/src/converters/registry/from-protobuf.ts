@@ -1,4 +1,4 @@
-import { compileDecoder, protoMessages, recordNameOfPayload } from '@samsa/schema'
+import { compileDecoder, fieldParameters, protoMessages, recordNameOfPayload } from '@samsa/schema'
 import type { ProtobufSchema, ProtoField, ProtoMessage, ProtoScalar } from '@samsa/schema'
 import { MAX_PROCESSED_ELEMENTS, ownValue } from '@samsa/stdx'
 import { Decimal } from '../../data/decimal.ts'
@@ -16,7 +16,7 @@ import {
   withOptions,
 } from './mapping.ts'
 import type { Incoming, Plain } from './mapping.ts'
-import { described, readParams } from './protobuf-meta.ts'
+import { described } from './protobuf-meta.ts'
 import type { Params } from './protobuf-meta.ts'
 import { isWrapper, logicalMessages, NULLS_OF, readLogical, WHOLE_FIELD } from './protobuf-types.ts'
 import type { ProtobufOptions } from './protobuf-types.ts'
@@ -66,9 +66,9 @@ class ProtoTypes {
   #struct(message: ProtoMessage): Incoming {
     /** By the name of a repeated field, that of the field with its nulls. */
     const nulls = new Map(
-      message.fields.map((field) => [readParams(field).get(NULLS_OF), field.name]),
+      message.fields.map((field) => [fieldParameters(field).get(NULLS_OF), field.name]),
     )
-    const own = message.fields.filter((field) => !readParams(field).has(NULLS_OF))
+    const own = message.fields.filter((field) => !fieldParameters(field).has(NULLS_OF))
     const named = (field: ProtoField) =>
       [field.name, this.#field(field, nulls.has(field.name))] as const
     const groups = Map.groupBy(own, ({ oneof }) => oneof)
@@ -116,7 +116,7 @@ class ProtoTypes {
       typeof type === 'string' || type.kind === 'enum' || !isEntry(type)
         ? incomingArray(withOptions(this.#single(field), { optional: hasNulls }), optional)
         : this.#walk.enter(type, type.name, () => this.#entries(type))
-    return described(repeated, readParams(field), 'connect.repeated.')
+    return described(repeated, fieldParameters(field), 'connect.repeated.')
   }
 
   #entries({ fields }: ProtoMessage): Incoming {
@@ -135,7 +135,7 @@ class ProtoTypes {
   }
 
   #single(field: ProtoField): Incoming {
-    const params = readParams(field)
+    const params = fieldParameters(field)
     return described(this.#typed(field, params), params, 'connect.')
   }
 
@@ -174,7 +174,7 @@ class ProtoTypes {
 }
 
 function isEntry({ name, fields }: ProtoMessage): boolean {
-  const own = fields.filter((field) => !readParams(field).has(NULLS_OF))
+  const own = fields.filter((field) => !fieldParameters(field).has(NULLS_OF))
   return name.endsWith('Entry') && own.map((field) => field.name).join() === 'key,value'
 }
 

@@ -1,7 +1,6 @@
 // What a Connect schema has beside its type, as `params` of the option `(confluent.field_meta)`.
 // Confluent's converter writes only `connect.type`, `precision` and `scale`, so a sink cannot tell
 // a MicroTimestamp from any other int64.
-import type { ProtoField } from '@samsa/schema'
 import { logicalNames } from '../../data/schema.ts'
 import type { Schema } from '../../data/schema.ts'
 import { JsonCursor } from '../json/cursor.ts'
@@ -63,25 +62,4 @@ export function formatParams(params: readonly (readonly [string, string])[]): st
     ([key, value]) => `{ key: ${JSON.stringify(key)}, value: ${JSON.stringify(value)} }`,
   )
   return ` [(confluent.field_meta) = { params: [${entries.join(', ')}] }]`
-}
-
-export function readParams({ options = [] }: ProtoField): Params {
-  const metas = options.filter(({ path }) => path[0]?.endsWith('confluent.field_meta)'))
-  const entries = metas.flatMap(({ path, value }) =>
-    path[1] === 'params' ? value : value instanceof Map ? value.get('params') : [],
-  )
-  return new Map(
-    entries
-      .filter((entry) => entry instanceof Map)
-      .map((entry) => [unquote(entry.get('key')), unquote(entry.get('value'))]),
-  )
-}
-
-/** Protobuf's strings have more kinds of escapes than JSON's. Those stay as they are. */
-function unquote(literal: unknown): string {
-  try {
-    return String(JSON.parse(String(literal)))
-  } catch {
-    return String(literal).slice(1, -1)
-  }
 }

@@ -101,16 +101,15 @@ function jsonPayloadWriter(
   // A property that need not be there can often not be null.
   const writeSparse = jsonWriter(schemaType, { omitsNull: true })
   const validate = jsonValidator(schema, false)
-  const checked = (bytes: Buffer): Buffer => {
+  const findViolation = (bytes: Buffer) =>
     validate(JSON.parse(bytes.toString('utf8', prefix.length)))
-    return bytes
-  }
   return (value) => {
     const adapted = adapt(value)
-    try {
-      return checked(written(write, adapted, prefix))
-    } catch {
-      return checked(written(writeSparse, adapted, prefix))
-    }
+    const full = written(write, adapted, prefix)
+    if (findViolation(full) === undefined) return full
+    const sparse = written(writeSparse, adapted, prefix)
+    const violation = findViolation(sparse)
+    if (violation !== undefined) throw violation
+    return sparse
   }
 }

@@ -4,6 +4,7 @@ import { lookUpCached } from './names/resolver.ts'
 import { NodeTlsContext } from './tls/tls-context.ts'
 
 const MAX_RESPONSE_BYTES = 1024 * 1024
+const KEEP_ALIVE_IDLE_MS = 10_000
 
 /**
  * HTTP with Node's client, which is loaded at the first request. Each request has its own
@@ -24,7 +25,8 @@ export const nodeWeb: Web = {
     const { request } = url.startsWith('https:')
       ? process.getBuiltinModule('node:https')
       : process.getBuiltinModule('node:http')
-    const timeout = AbortSignal.timeout(timeoutMs)
+    const isEndless = timeoutMs === Infinity
+    const timeout = isEndless ? new AbortController().signal : AbortSignal.timeout(timeoutMs)
     const options = {
       method,
       headers,
@@ -35,6 +37,7 @@ export const nodeWeb: Web = {
     const secure = tls === undefined ? {} : { secureContext: new NodeTlsContext(tls).secureContext }
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
       request(url, { ...options, ...secure }, resolve)
+        .on('socket', (socket) => socket.setKeepAlive(isEndless, KEEP_ALIVE_IDLE_MS))
         .on('error', (error) =>
           reject(timeout.aborted ? new Error(`no response within ${timeoutMs} ms`) : error),
         )

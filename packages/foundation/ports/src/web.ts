@@ -7,7 +7,7 @@ export interface WebRequest {
   /** By default POST with a body, otherwise GET. */
   readonly method?: 'GET' | 'POST' | 'PUT' | 'DELETE'
   readonly body?: string | undefined
-  /** For the whole exchange. */
+  /** For the whole exchange. With Infinity, TCP's keep-alive finds a server that has vanished. */
   readonly timeoutMs: number
   /** 1 MiB by default. */
   readonly maxResponseBytes?: number

@@ -1,0 +1,36 @@
+/** The fields of an error in the HTTP API. */
+export interface ErrorFields {
+  readonly message?: string | undefined
+  readonly error_code?: number | undefined
+  readonly line?: number | undefined
+  readonly column?: number | undefined
+  readonly suggestion?: string | undefined
+}
+
+/** The server has rejected a statement or a row, or has ended a query. */
+export class SqlServerError extends Error {
+  override readonly name: string = 'SqlServerError'
+  /** The HTTP status and two more digits, such as 40001 for a statement that is wrong. */
+  readonly code: number | undefined
+  /** The place in the statement, if the server knows it. Both numbers start at 1. */
+  readonly position: { readonly line: number; readonly column: number } | undefined
+  /** What to do about it. The message has it too. */
+  readonly suggestion: string | undefined
+
+  constructor({ message, error_code: code, line, column, suggestion }: ErrorFields) {
+    super(message)
+    this.code = code
+    this.position = line === undefined || column === undefined ? undefined : { line, column }
+    this.suggestion = suggestion
+  }
+}
+
+/** There is no complete response. A statement or an insert may still have had its effect. */
+export class SqlUnavailableError extends Error {
+  override readonly name = 'SqlUnavailableError'
+}
+
+/** The columns of a result are not those that the program expects. */
+export class SqlColumnsError extends Error {
+  override readonly name = 'SqlColumnsError'
+}

@@ -1,0 +1,1 @@
+export { SqlColumnsError, SqlServerError, SqlUnavailableError } from './errors.ts'

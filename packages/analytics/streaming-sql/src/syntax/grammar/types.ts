@@ -43,7 +43,7 @@ export class TypeGrammar extends BaseGrammar {
     return this.ACTION(() => durationMs(count, findTimeUnit(word) as TimeUnit, at))
   })
 
-  readonly type: GrammarRule<SqlType> = this.RULE('type', () => {
+  readonly type: GrammarRule<SqlType> = this.RULE('type', (): SqlType => {
     const type = this.nested(() =>
       this.either<SqlType>([
         this.on('ARRAY', () => ({

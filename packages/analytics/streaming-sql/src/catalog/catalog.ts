@@ -1,0 +1,117 @@
+import { nearestName } from '@samsa/stdx'
+import { SqlError } from '../sql-error.ts'
+import type { Position } from '../sql-error.ts'
+import { printName } from '../syntax/print.ts'
+import type { SqlType } from '../types/sql-type.ts'
+import type { Change, PersistentQuery } from './change.ts'
+import type { Source } from './source.ts'
+
+export type { PersistentQuery } from './change.ts'
+
+type Contents = Pick<Catalog, 'sources' | 'types' | 'queries' | 'properties' | 'queryCount'>
+
+/** The streams, tables, types and queries that statements have defined. It never changes. */
+export class Catalog {
+  static readonly EMPTY = new Catalog({
+    sources: new Map(),
+    types: new Map(),
+    queries: new Map(),
+    properties: {},
+    queryCount: 0,
+  })
+
+  readonly sources: ReadonlyMap<string, Source>
+  readonly types: ReadonlyMap<string, SqlType>
+  readonly queries: ReadonlyMap<string, PersistentQuery>
+  /** The settings of ALTER SYSTEM. */
+  readonly properties: Readonly<Record<string, string>>
+  /** How many queries there have been. It numbers the next, which so never meets old state. */
+  readonly queryCount: number
+
+  private constructor(contents: Contents) {
+    this.sources = contents.sources
+    this.types = contents.types
+    this.queries = contents.queries
+    this.properties = contents.properties
+    this.queryCount = contents.queryCount
+  }
+
+  /** Returns a stream or a table. Throws a SqlError if there is none with this name. */
+  source(name: string, at?: Position): Source {
+    const source = this.sources.get(name)
+    if (source !== undefined) return source
+    throw new SqlError(`There is no stream or table ${printName(name)}.`, {
+      at,
+      suggestion: suggestName(name, this.sources) ?? 'SHOW STREAMS and SHOW TABLES list them.',
+    })
+  }
+
+  /** Returns a persistent query. Throws a SqlError if there is none with this id. */
+  query(id: string, at?: Position): PersistentQuery {
+    const query = this.queries.get(id)
+    if (query !== undefined) return query
+    const own = this.ownQuery(id)
+    const suggestion = own ? `Did you mean ${printName(own.id)}?` : suggestName(id, this.queries)
+    throw new SqlError(`There is no query ${id}.`, {
+      at,
+      suggestion: suggestion ?? 'SHOW QUERIES lists them.',
+    })
+  }
+
+  /** Returns the query that was created together with a stream or table, unless it has ended. */
+  ownQuery(name: string): PersistentQuery | undefined {
+    return [...this.queries.values()].find(
+      ({ sink, origin }) => sink === name && origin !== 'insert-query',
+    )
+  }
+
+  /** Returns the catalog after a change that was planned for this one. */
+  apply({ version, edits }: Pick<Change, 'version' | 'edits'>): Catalog {
+    if (version !== 1) {
+      throw new Error(`A change has version ${String(version)}. It needs a newer version of Samsa.`)
+    }
+    const sources = new Map(this.sources)
+    const types = new Map(this.types)
+    const queries = new Map(this.queries)
+    const properties = { ...this.properties }
+    let { queryCount } = this
+    for (const edit of edits) {
+      switch (edit.kind) {
+        case 'put-source':
+          sources.set(edit.source.name, edit.source)
+          break
+        case 'drop-source':
+          sources.delete(edit.name)
+          break
+        case 'put-type':
+          types.set(edit.name, edit.type)
+          break
+        case 'drop-type':
+          types.delete(edit.name)
+          break
+        case 'put-query':
+          if (!queries.has(edit.query.id)) queryCount++
+          queries.set(edit.query.id, edit.query)
+          break
+        case 'set-state': {
+          const query = queries.get(edit.id)
+          if (query) queries.set(edit.id, { ...query, state: edit.state })
+          break
+        }
+        case 'drop-query':
+          queries.delete(edit.id)
+          break
+        case 'set-property':
+          properties[edit.name] = edit.value
+      }
+    }
+    return new Catalog({ sources, types, queries, properties, queryCount })
+  }
+}
+
+/** Returns "Did you mean ...?" if one of the names is similar, or differs only in its case. */
+export function suggestName(name: string, known: { keys(): Iterable<string> }): string | undefined {
+  const byUpperCase = new Map([...known.keys()].map((other) => [other.toUpperCase(), other]))
+  const nearest = byUpperCase.get(nearestName(name.toUpperCase(), byUpperCase.keys()) ?? '')
+  return nearest === undefined ? undefined : `Did you mean ${printName(nearest)}?`
+}

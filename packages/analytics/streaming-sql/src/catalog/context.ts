@@ -1,0 +1,30 @@
+import type { SchemaRegistryClient } from '@samsa/serde'
+import type { Functions } from '../functions/definition.ts'
+import type { Catalog } from './catalog.ts'
+import { readSetting } from './settings.ts'
+import type { SettingName } from './settings.ts'
+
+export interface TopicDescription {
+  readonly partitions: number
+  readonly replicas: number
+  readonly retentionMs?: number | undefined
+}
+
+/** What a statement is planned against. Planning only reads. */
+export interface PlanningContext {
+  readonly catalog: Catalog
+  readonly functions: Functions
+  /** The settings of the session, which take precedence over those of the catalog. */
+  readonly properties: Readonly<Record<string, string>>
+  /** Resolves to undefined if the topic does not exist. */
+  readonly describeTopic: (name: string) => Promise<TopicDescription | undefined>
+  readonly registry?: SchemaRegistryClient | undefined
+}
+
+export function allProperties({ catalog, properties }: PlanningContext): Record<string, string> {
+  return { ...catalog.properties, ...properties }
+}
+
+export function setting(context: PlanningContext, name: SettingName): string | undefined {
+  return readSetting(allProperties(context), name)
+}

@@ -1,0 +1,273 @@
+// CREATE ... AS SELECT and INSERT INTO ... SELECT.
+import type { Format, RecordPart } from '../formats/format.ts'
+import { inferColumns } from '../formats/schemas.ts'
+import { planQuery, sourceNames } from '../plan/plan-query.ts'
+import type { PlannedQuery } from '../plan/plan-query.ts'
+import { findIncompatibility } from '../plan/plan.ts'
+import type { QueryPlan } from '../plan/plan.ts'
+import { SqlError } from '../sql-error.ts'
+import type { Position } from '../sql-error.ts'
+import type { Query } from '../syntax/query.ts'
+import type { StatementOf } from '../syntax/statement.ts'
+import { isSameType, printField } from '../types/sql-type.ts'
+import type { Field } from '../types/sql-type.ts'
+import { makeChange } from './change.ts'
+import type { Change, Edit, PersistentQuery } from './change.ts'
+import { readTimestamp } from './columns.ts'
+import { allProperties, setting } from './context.ts'
+import type { PlanningContext, TopicDescription } from './context.ts'
+import { ASPECTS, cannotReplace, checkUpgrade, checkWritable } from './replacement.ts'
+import { describeSource } from './replacement.ts'
+import { finishFormat, formatPosition, planSchemas, PREFIXES } from './source-formats.ts'
+import { readFormat, requireRegistry, wrap } from './source-formats.ts'
+import type { Source } from './source.ts'
+import { planTopic, readTopicName } from './topics.ts'
+import type { TopicDefaults } from './topics.ts'
+import { WITH_PROPERTIES, WithClause } from './with-clause.ts'
+
+interface Selection extends PlannedQuery {
+  /** The leftmost source and its topic, from which the result inherits. */
+  readonly first: Source
+  readonly firstTopic: TopicDescription
+}
+
+async function planSelection(
+  query: Query,
+  context: PlanningContext,
+  sinkKeys?: readonly Field[],
+): Promise<Selection> {
+  const { catalog, functions } = context
+  const topics = new Map<string, TopicDescription>()
+  for (const name of sourceNames(query)) {
+    // The planner reports an unknown name, with its position.
+    const source = catalog.sources.get(name)
+    if (source) topics.set(source.topic, await describeExisting(source, context))
+  }
+  const planned = planQuery(query, {
+    catalog,
+    functions,
+    properties: allProperties(context),
+    partitionsOf: (topic) => (topics.get(topic) as TopicDescription).partitions,
+    isPersistent: true,
+    ...(sinkKeys && { sinkKeys }),
+  })
+  const first = planned.sources[0] as Source
+  return { ...planned, first, firstTopic: topics.get(first.topic) as TopicDescription }
+}
+
+async function describeExisting(
+  source: Source,
+  { describeTopic }: PlanningContext,
+): Promise<TopicDescription> {
+  const topic = await describeTopic(source.topic)
+  if (topic !== undefined) return topic
+  throw new SqlError(`The topic '${source.topic}' of the ${describeSource(source)} is gone.`, {
+    suggestion: 'Create the topic again.',
+  })
+}
+
+function makeQuery(
+  id: string,
+  statement: StatementOf<'create-as' | 'insert-query'>,
+  { step, sources }: Selection,
+  sink: Source,
+  context: PlanningContext,
+): PersistentQuery {
+  const plan: QueryPlan = { version: 1, step, sink }
+  return {
+    id,
+    origin: statement.kind,
+    sql: statement.text,
+    plan,
+    state: context.catalog.queries.get(id)?.state ?? 'RUNNING',
+    properties: allProperties(context),
+    sink: sink.name,
+    sources: [...new Set(sources.map(({ name }) => name))],
+  }
+}
+
+/** A query that reads its own results may never come to rest. */
+function warnOfLoop({ sources }: Selection, { topic }: Source): string[] {
+  const isLoop = sources.some((source) => source.topic === topic)
+  return isLoop ? [`The query reads the topic '${topic}', which it also writes.`] : []
+}
+
+export async function planCreateAs(
+  statement: StatementOf<'create-as'>,
+  context: PlanningContext,
+): Promise<Change> {
+  const { name, at } = statement
+  const { catalog } = context
+  const clause = new WithClause(statement, WITH_PROPERTIES['create-as'])
+  const selection = await planSelection(statement.query, context)
+  const source = await makeSink(statement, selection, clause, context)
+  const old = catalog.sources.get(name)
+  const oldQuery = catalog.ownQuery(name)
+  const prefix = source.kind === 'STREAM' ? 'CSAS' : 'CTAS'
+  const id = oldQuery?.id ?? `${prefix}_${name.toUpperCase()}_${catalog.queryCount}`
+  const query = makeQuery(id, statement, selection, source, context)
+  if (old) {
+    checkUpgrade(old, source, at)
+    const reason = query.sources.includes(name)
+      ? 'Its query would read from itself.'
+      : oldQuery && findIncompatibility(oldQuery.plan, query.plan)
+    if (reason) throw cannotReplace(old, reason, at)
+  }
+  const topic = await planTopic(source, clause, inheritTopic(selection, context), context)
+  const schemas = await planSchemas(source, true, clause, context)
+  const edits: Edit[] = [
+    { kind: 'put-source', source },
+    { kind: 'put-query', query },
+  ]
+  const message = `${old ? 'Replaced' : 'Created'} the ${describeSource(source)}. Its query is ${id}.`
+  const warnings = warnOfLoop(selection, source)
+  return makeChange(message, edits, { ...topic, schemas, queryId: id, warnings })
+}
+
+async function makeSink(
+  { name, sourceKind, text, at }: StatementOf<'create-as'>,
+  selection: Selection,
+  clause: WithClause,
+  context: PlanningContext,
+): Promise<Source> {
+  const { kind, keys, values, window, first } = selection
+  if (kind !== sourceKind) {
+    const cause = kind === 'TABLE' ? 'has GROUP BY or reads a table' : 'reads a stream without GROUP BY'
+    throw new SqlError(`The query gives a ${kind.toLowerCase()}, because it ${cause}.`, {
+      at,
+      suggestion: `Use CREATE ${kind}.`,
+    })
+  }
+  const prefix = setting(context, 'ksql.output.topic.name.prefix') ?? ''
+  const topic = readTopicName(clause, prefix + name)
+  const planPart = async (part: RecordPart, columns: readonly Field[], inherited?: Format) => {
+    const format = wrap(readFormat(clause, part, context, inherited), columns.length, part, clause, context)
+    const fitting = await fitSchema(format, columns, { part, topic, clause }, context)
+    return finishFormat(fitting, columns, part, { sourceName: name, clause })
+  }
+  return {
+    name,
+    kind,
+    topic,
+    keys,
+    values,
+    keyFormat: await planPart('key', keys, inheritKeyFormat(selection)),
+    valueFormat: await planPart('value', values, first.valueFormat),
+    ...(window && { window }),
+    ...readTimestamp(clause, selection),
+    isReadOnly: false,
+    sql: text,
+  }
+}
+
+/** NONE cannot hold a new key, so that gets the default format. */
+function inheritKeyFormat({ keys, first }: Selection): Format | undefined {
+  const hasLostKey = keys.length === 0 && first.keys.length > 0
+  if (hasLostKey) return { name: 'NONE', isUnwrapped: false }
+  return first.keyFormat.name === 'NONE' && keys.length > 0 ? undefined : first.keyFormat
+}
+
+/** With a SCHEMA_ID, the columns must be the first fields of that schema. */
+async function fitSchema(
+  format: Format,
+  columns: readonly Field[],
+  { part, topic, clause }: { part: RecordPart; topic: string; clause: WithClause },
+  context: PlanningContext,
+): Promise<Format> {
+  if (format.schemaId === undefined || columns.length === 0) return format
+  const registry = requireRegistry(context, format, formatPosition(clause, part))
+  const schema = await inferColumns(registry, topic, part, format)
+  const misfit = columns.find((column, index) => {
+    const field = schema.columns[index]
+    const isNamed = schema.format.isUnwrapped || field?.name === column.name
+    return !field || !isNamed || !isSameType(field.type, column.type)
+  })
+  if (misfit === undefined) return schema.format
+  throw clause.error(
+    `${PREFIXES[part]}_SCHEMA_ID`,
+    `The column ${printField(misfit)} does not fit the schema ${format.schemaId}.`,
+    `Select ${schema.columns.map(printField).join(', ')}, in this order.`,
+  )
+}
+
+function inheritTopic(selection: Selection, context: PlanningContext): TopicDefaults {
+  const { firstTopic } = selection
+  return {
+    partitions: Number(setting(context, 'ksql.sink.partitions') ?? firstTopic.partitions),
+    replicas: Number(setting(context, 'ksql.sink.replicas') ?? firstTopic.replicas),
+    retentionMs: longest(firstTopic.retentionMs, selection.retentionMs),
+  }
+}
+
+/** -1 keeps records for ever. */
+function longest(topicMs: number | undefined, windowMs: number | undefined): number | undefined {
+  if (topicMs === undefined || windowMs === undefined) return topicMs ?? windowMs
+  return topicMs === -1 ? -1 : Math.max(topicMs, windowMs)
+}
+
+export async function planInsertQuery(
+  statement: StatementOf<'insert-query'>,
+  context: PlanningContext,
+): Promise<Change> {
+  const { at } = statement
+  const clause = new WithClause(statement, WITH_PROPERTIES['insert-query'])
+  const sink = context.catalog.source(statement.name, at)
+  checkTakesQuery(sink, at)
+  const selection = await planSelection(statement.query, context, sink.keys)
+  checkFits(selection, sink, at)
+  await describeExisting(sink, context)
+  const id = readQueryId(clause, context)
+  const query = makeQuery(id, statement, selection, sink, context)
+  return makeChange(`Started the query ${id}.`, [{ kind: 'put-query', query }], {
+    queryId: id,
+    warnings: warnOfLoop(selection, sink),
+  })
+}
+
+function checkTakesQuery(sink: Source, at: Position | undefined): void {
+  checkWritable(sink, 'inserted into', at)
+  if (sink.kind === 'TABLE') {
+    throw new SqlError(`A query cannot insert into the ${describeSource(sink)}.`, {
+      at,
+      suggestion: "Insert into a stream over the table's topic.",
+    })
+  }
+  if (sink.values.some(({ headers }) => headers !== undefined)) {
+    throw new SqlError(`A query cannot fill the header columns of the ${describeSource(sink)}.`, {
+      at,
+      suggestion: 'Insert into a stream over the same topic that does not have them.',
+    })
+  }
+}
+
+function checkFits(selection: Selection, sink: Source, at: Position | undefined): void {
+  if (selection.kind === 'TABLE') {
+    const problem = `The query gives a table, which cannot go into the ${describeSource(sink)}.`
+    throw new SqlError(problem, { at, suggestion: 'Use CREATE TABLE ... AS SELECT.' })
+  }
+  const { keys, values, window } = selection
+  const { window: _, ...plain } = sink
+  const result = { ...plain, keys, values, ...(window && { window }) }
+  for (const aspect of ['key', 'columns', 'window'] as const) {
+    const [given, needed] = [ASPECTS[aspect](result), ASPECTS[aspect](sink)]
+    if (given === needed) continue
+    throw new SqlError(
+      `The query has the ${aspect} ${given}, but the ${describeSource(sink)} has ${needed}.`,
+      { at, suggestion: 'Select the same names and types in the same order, with AS and CAST.' },
+    )
+  }
+}
+
+function readQueryId(clause: WithClause, { catalog }: PlanningContext): string {
+  const id = clause.text('QUERY_ID')?.toUpperCase()
+  if (id === undefined) return `INSERTQUERY_${catalog.queryCount}`
+  if (!/^(?!(CSAS|CTAS|CST|INSERTQUERY)_)\w{1,100}$/.test(id)) {
+    throw clause.error(
+      'QUERY_ID',
+      `A query cannot have the id '${id}'.`,
+      "Use letters, digits and '_', and do not start with CSAS_, CTAS_, CST_ or INSERTQUERY_.",
+    )
+  }
+  if (!catalog.queries.has(id)) return id
+  throw clause.error('QUERY_ID', `The query ${id} already exists.`, 'Use another id.')
+}

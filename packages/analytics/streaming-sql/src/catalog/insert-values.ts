@@ -1,0 +1,115 @@
+import { compileExpression } from '../expressions/compile.ts'
+import type { Functions } from '../functions/definition.ts'
+import { SqlError } from '../sql-error.ts'
+import type { Expression } from '../syntax/expression.ts'
+import { printName } from '../syntax/print.ts'
+import type { StatementOf } from '../syntax/statement.ts'
+import { converter } from '../types/convert.ts'
+import { BIGINT, printType } from '../types/sql-type.ts'
+import type { Field } from '../types/sql-type.ts'
+import type { Row, Value } from '../types/value.ts'
+import { suggestName } from './catalog.ts'
+import type { PlanningContext } from './context.ts'
+import { checkWritable, describeSource } from './replacement.ts'
+import { partOf } from './source-formats.ts'
+import type { Source } from './source.ts'
+
+export interface PlannedInsert {
+  readonly source: Source
+  /** It is null if the source has no key. */
+  readonly key: Row | null
+  /** The columns of the value, without those from headers. */
+  readonly value: Row | null
+  /** The ROWTIME, if the statement has one. */
+  readonly timestamp?: number
+}
+
+type Context = Pick<PlanningContext, 'catalog' | 'functions'>
+type ValuesStatement = StatementOf<'insert-values' | 'assert-values' | 'assert-tombstone'>
+
+/** Returns the record of INSERT INTO ... VALUES. Throws a SqlError if a value does not fit. */
+export function planInsert(
+  statement: StatementOf<'insert-values'>,
+  context: Context,
+): PlannedInsert {
+  const { at } = statement
+  const source = context.catalog.source(statement.name, at)
+  checkWritable(source, 'inserted into', at)
+  if (source.window) {
+    throw new SqlError(`The keys of the ${describeSource(source)} have windows.`, {
+      at,
+      suggestion: 'Insert into the stream that it is made from.',
+    })
+  }
+  const given = evaluateValues(statement, source, context.functions)
+  const missing = source.keys.find(({ name }) => !given.has(name))
+  if (source.kind === 'TABLE' && missing) {
+    throw new SqlError(`The primary key ${printName(missing.name)} has no value.`, {
+      at,
+      suggestion: 'Add it to the columns and to the values.',
+    })
+  }
+  const row = (columns: readonly Field[]): Row => columns.map(({ name }) => given.get(name) ?? null)
+  const timestamp = given.get('ROWTIME') ?? null
+  const isTime = typeof timestamp === 'number' && timestamp >= 0
+  if (timestamp !== null && !isTime) {
+    const suggestion = 'It counts the milliseconds since 1970.'
+    throw new SqlError(`ROWTIME cannot be ${String(timestamp)}.`, { at, suggestion })
+  }
+  return {
+    source,
+    key: source.keys.length === 0 ? null : row(source.keys),
+    value: row(partOf(source, 'value')[1]),
+    ...(isTime && { timestamp }),
+  }
+}
+
+/** Returns the values of a statement by their columns. `pseudo` are those that it may also name. */
+export function evaluateValues(
+  { kind, columns, values, at }: ValuesStatement,
+  source: Source,
+  functions: Functions,
+  pseudo = ['ROWTIME'],
+): Map<string, Value> {
+  const own = [...source.keys, ...(kind === 'assert-tombstone' ? [] : partOf(source, 'value')[1])]
+  const all = [...own, ...pseudo.map((name) => ({ name, type: BIGINT }))]
+  const known = new Map(all.map((column) => [column.name, column]))
+  const names = columns.length > 0 ? columns : own.map(({ name }) => name)
+  if (names.length !== values.length) {
+    throw new SqlError(`There are ${values.length} values for ${names.length} columns.`, {
+      at: values[0]?.at ?? at,
+      suggestion: `Give one value for each of ${names.map(printName).join(', ')}.`,
+    })
+  }
+  return new Map(
+    values.map((expression, index) => {
+      const name = names[index] as string
+      const column = known.get(name)
+      if (column) return [name, evaluate(expression, column, functions)]
+      const isHeader = source.values.some((other) => other.name === name && other.headers)
+      const problem = isHeader
+        ? `The column ${printName(name)} comes from the headers, and cannot be given.`
+        : `The ${describeSource(source)} has no column ${printName(name)} that can be given.`
+      const listing = `The columns are ${[...known.keys()].map(printName).join(', ')}.`
+      throw new SqlError(problem, { at, suggestion: suggestName(name, known) ?? listing })
+    }),
+  )
+}
+
+function evaluate(expression: Expression, { name, type }: Field, functions: Functions): Value {
+  const { at } = expression
+  const compiled = compileExpression(expression, [], functions)
+  const convert = converter(compiled.type, type, 'insert')
+  const column = `The ${printType(type)} column ${printName(name)}`
+  if (convert === undefined) {
+    throw new SqlError(`${column} cannot take a value of the type ${printType(compiled.type)}.`, {
+      at,
+      suggestion: `Write CAST(... AS ${printType(type)}).`,
+    })
+  }
+  try {
+    return convert(compiled.evaluate([]))
+  } catch (cause) {
+    throw new SqlError(`${column} cannot take this value. ${(cause as Error).message}`, { at, cause })
+  }
+}

@@ -1,0 +1,81 @@
+// What may happen to a stream or table that exists. Its topic has records that were written for
+// the old definition, so the only change is more columns at the end.
+import type { Format } from '../formats/format.ts'
+import { SqlError } from '../sql-error.ts'
+import type { Position } from '../sql-error.ts'
+import { printName } from '../syntax/print.ts'
+import type { StatementOf } from '../syntax/statement.ts'
+import { printField } from '../types/sql-type.ts'
+import { setting } from './context.ts'
+import type { PlanningContext } from './context.ts'
+import type { Source, ValueColumn } from './source.ts'
+
+export type Creation = StatementOf<'create-source' | 'create-as'>
+
+/** Such as `stream ORDERS`. */
+export function describeSource({ kind, name }: Pick<Source, 'kind' | 'name'>): string {
+  return `${kind.toLowerCase()} ${printName(name)}`
+}
+
+/** Throws unless a statement may take the place of the source that has its name. */
+export function checkMayReplace(old: Source, statement: Creation, context: PlanningContext): void {
+  const { at, orReplace } = statement
+  const exists = `The ${describeSource(old)} already exists.`
+  if (!orReplace) {
+    const suggestion = 'Use another name, CREATE OR REPLACE, or IF NOT EXISTS.'
+    throw new SqlError(exists, { at, suggestion })
+  }
+  if (setting(context, 'ksql.create.or.replace.enabled') === 'false') {
+    const suggestion = "To replace it, SET 'ksql.create.or.replace.enabled' = 'true'."
+    throw new SqlError(exists, { at, suggestion })
+  }
+  checkWritable(old, 'replaced', at)
+}
+
+/** `action` completes "it cannot be". */
+export function checkWritable(source: Source, action: string, at: Position | undefined): void {
+  if (!source.isReadOnly) return
+  throw new SqlError(`The ${describeSource(source)} is read-only, so it cannot be ${action}.`, {
+    at,
+    suggestion: 'Drop it, and create it again without SOURCE.',
+  })
+}
+
+function printFormat({ name, delimiter = ',', isUnwrapped }: Format): string {
+  if (name === 'DELIMITED') return `DELIMITED by '${delimiter}'`
+  return isUnwrapped && name !== 'KAFKA' ? `${name} without wrapping` : name
+}
+
+function printColumn(column: ValueColumn): string {
+  const { headers } = column
+  if (headers === undefined) return printField(column)
+  return `${printField(column)} ${headers === 'all' ? 'HEADERS' : `HEADER('${headers.key}')`}`
+}
+
+/** Each of these describes a source, in words that complete "its ... would change". */
+export const ASPECTS = {
+  kind: ({ kind }) => kind,
+  topic: ({ topic }) => `'${topic}'`,
+  key: ({ keys }) => `(${keys.map(printField).join(', ')})`,
+  columns: ({ values }) => `(${values.map(printColumn).join(', ')})`,
+  'key format': ({ keyFormat }) => printFormat(keyFormat),
+  'value format': ({ valueFormat }) => printFormat(valueFormat),
+  window: ({ window }) => (window ? `${window.type} ${window.sizeMs ?? ''}`.trim() : 'none'),
+  'timestamp column': ({ timestamp }) => timestamp?.column ?? 'none',
+  'timestamp format': ({ timestamp }) => timestamp?.format ?? 'none',
+} satisfies Record<string, (source: Source) => string>
+
+export function checkUpgrade(old: Source, next: Source, at: Position | undefined): void {
+  const kept = { ...next, values: next.values.slice(0, old.values.length) }
+  for (const [aspect, print] of Object.entries(ASPECTS)) {
+    if (print(old) === print(kept)) continue
+    throw cannotReplace(old, `Its ${aspect} would change from ${print(old)} to ${print(next)}.`, at)
+  }
+}
+
+export function cannotReplace(old: Source, reason: string, at: Position | undefined): SqlError {
+  return new SqlError(`The ${describeSource(old)} cannot be changed in this way. ${reason}`, {
+    at,
+    suggestion: 'Columns can be added at the end. For other changes, drop it or use a new name.',
+  })
+}

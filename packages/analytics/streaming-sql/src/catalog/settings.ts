@@ -1,0 +1,183 @@
+// The settings of SET, ALTER SYSTEM and the properties of a request.
+import { nearestName } from '@samsa/stdx'
+import { SqlError } from '../sql-error.ts'
+import type { Position } from '../sql-error.ts'
+
+interface Values {
+  /** Completes "It must be ...". */
+  readonly allowed: string
+  /** Returns the value in its usual spelling, or undefined if it is not allowed. */
+  readonly read: (value: string) => string | undefined
+}
+
+export interface Setting extends Values {
+  readonly default?: string
+  readonly description: string
+  /** It is passed to Streams under this name. It may be written with `ksql.streams.` before it. */
+  readonly isOfStreams?: true
+}
+
+function oneOf(...values: string[]): Values {
+  return {
+    allowed: values.join(values.length === 2 ? ' or ' : ', '),
+    read: (value) => values.find((known) => known.toLowerCase() === value.trim().toLowerCase()),
+  }
+}
+
+function atLeast(lowest: number): Values {
+  const isAllowed = (value: string): boolean =>
+    /^\s*-?\d{1,15}\s*$/.test(value) && Number(value) >= lowest
+  return {
+    allowed: `a whole number from ${lowest}`,
+    read: (value) => (isAllowed(value) ? String(Number(value)) : undefined),
+  }
+}
+
+const FLAG = oneOf('true', 'false')
+const FORMATS = oneOf(
+  ...'JSON JSON_SR AVRO PROTOBUF PROTOBUF_NOSR DELIMITED KAFKA NONE'.split(' '),
+)
+
+function define(values: Values, initial: string | undefined, description: string): Setting {
+  return { ...values, ...(initial !== undefined && { default: initial }), description }
+}
+
+function ofStreams(values: Values, initial: string | undefined, description: string): Setting {
+  return { ...define(values, initial, description), isOfStreams: true }
+}
+
+/** A switch of ksqlDB that has only one position here. Scripts that set it to that still run. */
+function fixed(value: string, description: string): Setting {
+  return define(oneOf(value), value, description)
+}
+
+const TABLE = {
+  'auto.offset.reset': ofStreams(
+    oneOf('earliest', 'latest'),
+    'latest',
+    'Where a new query starts to read streams. Tables are always read from the beginning.',
+  ),
+  'processing.guarantee': ofStreams(
+    oneOf('exactly_once_v2', 'at_least_once'),
+    'exactly_once_v2',
+    'Whether a persistent query may repeat results after a failure.',
+  ),
+  'commit.interval.ms': ofStreams(atLeast(0), undefined, 'How often a query commits.'),
+  'statestore.cache.max.bytes': ofStreams(
+    atLeast(0),
+    undefined,
+    'The memory in which updates of the same key are merged. With 0 each update is a result.',
+  ),
+  'max.task.idle.ms': ofStreams(
+    atLeast(-1),
+    undefined,
+    'How long a join waits for an input without records, to process by time.',
+  ),
+  'buffered.records.per.partition': ofStreams(
+    atLeast(1),
+    undefined,
+    'How many records of a partition are fetched ahead.',
+  ),
+  'num.standby.replicas': ofStreams(
+    atLeast(0),
+    undefined,
+    'How many other servers keep a copy of the state.',
+  ),
+  'replication.factor': ofStreams(atLeast(-1), undefined, 'The replicas of internal topics.'),
+  'task.timeout.ms': ofStreams(
+    atLeast(0),
+    undefined,
+    'How long a query retries after timeouts before it fails.',
+  ),
+  'producer.compression.type': ofStreams(
+    oneOf('none', 'gzip', 'snappy', 'lz4', 'zstd'),
+    undefined,
+    'How results are compressed.',
+  ),
+  'ksql.output.topic.name.prefix': define(
+    {
+      allowed: "letters, digits, '.', '_' and '-'",
+      read: (value) => (/^[\w.-]*$/.test(value) ? value : undefined),
+    },
+    '',
+    'Stands before the name of a stream or table in the default name of its topic.',
+  ),
+  'ksql.persistence.default.format.key': define(FORMATS, 'KAFKA', 'The default of KEY_FORMAT.'),
+  'ksql.persistence.default.format.value': define(
+    FORMATS,
+    undefined,
+    'The default of VALUE_FORMAT.',
+  ),
+  'ksql.persistence.wrap.single.values': define(FLAG, 'true', 'The default of WRAP_SINGLE_VALUE.'),
+  'ksql.sink.partitions': define(atLeast(1), undefined, 'The default of PARTITIONS for a query.'),
+  'ksql.sink.replicas': define(atLeast(1), undefined, 'The default of REPLICAS for a query.'),
+  'ksql.create.or.replace.enabled': define(FLAG, 'true', 'Whether CREATE OR REPLACE may replace.'),
+  'ksql.variable.substitution.enable': define(FLAG, 'true', 'Whether variables are replaced.'),
+  'ksql.assert.topic.default.timeout.ms': define(
+    atLeast(0),
+    '1000',
+    'How long ASSERT TOPIC waits without TIMEOUT.',
+  ),
+  'ksql.assert.schema.default.timeout.ms': define(
+    atLeast(0),
+    '1000',
+    'How long ASSERT SCHEMA waits without TIMEOUT.',
+  ),
+  'samsa.hints': define(FLAG, 'false', 'Whether a query says why its result is empty.'),
+  'samsa.tombstones': define(FLAG, 'false', 'Whether /query-stream reports deleted rows.'),
+  'samsa.idle.close.ms': define(
+    atLeast(1),
+    undefined,
+    'After this time without records, windows close by the clock, so that EMIT FINAL emits.',
+  ),
+  'ksql.query.pull.table.scan.enabled': fixed('true', 'A pull query can always scan a table.'),
+  'ksql.query.pull.range.scan.enabled': fixed('true', 'A pull query can always ask for a range.'),
+  'ksql.query.pull.stream.enabled': fixed('true', 'A pull query can always read a stream.'),
+  'ksql.query.pull.limit.clause.enabled': fixed('true', 'A pull query can always have a LIMIT.'),
+  'ksql.suppress.enabled': fixed('true', 'EMIT FINAL is always available.'),
+} satisfies Record<string, Setting>
+
+export type SettingName = keyof typeof TABLE
+
+/** All settings by their names. */
+export const SETTINGS: ReadonlyMap<string, Setting> = new Map(Object.entries(TABLE))
+
+const STREAMS_PREFIX = 'ksql.streams.'
+const OTHER_NAMES = new Map([
+  ['cache.max.bytes.buffering', 'statestore.cache.max.bytes'],
+  ['consumer.auto.offset.reset', 'auto.offset.reset'],
+  ['compression.type', 'producer.compression.type'],
+])
+
+/** Returns the name under which a setting is kept. Throws a SqlError if there is no such setting. */
+export function settingName(written: string, at?: Position): string {
+  const hasPrefix = written.startsWith(STREAMS_PREFIX)
+  const short = hasPrefix ? written.slice(STREAMS_PREFIX.length) : written
+  const name = OTHER_NAMES.get(short) ?? short
+  if (SETTINGS.has(name)) return name
+  const nearest = nearestName(name, SETTINGS.keys())
+  throw new SqlError(`There is no setting '${written}'.`, {
+    at,
+    suggestion: nearest ? `Did you mean '${nearest}'?` : 'SHOW PROPERTIES lists the settings.',
+  })
+}
+
+/** Returns the name and the value as they are kept. Throws a SqlError if either is not allowed. */
+export function checkSetting(written: string, value: string, at?: Position): [string, string] {
+  const name = settingName(written, at)
+  const { read, allowed } = SETTINGS.get(name) as Setting
+  const usual = read(value)
+  if (usual !== undefined) return [name, usual]
+  throw new SqlError(`The setting '${written}' cannot be '${value}'.`, {
+    at,
+    suggestion: `It must be ${allowed}.`,
+  })
+}
+
+/** Returns the value of a setting among properties that `checkSetting` has passed, or its default. */
+export function readSetting(
+  properties: Readonly<Record<string, string>>,
+  name: SettingName,
+): string | undefined {
+  return properties[name] ?? TABLE[name].default
+}

@@ -1,0 +1,141 @@
+// The formats of a new stream or table, and their schemas in the registry.
+import type { SchemaRegistryClient } from '@samsa/serde'
+import { checkFormat, resolveFormat, usesRegistry, withWrapping } from '../formats/features.ts'
+import type { Format, RecordPart } from '../formats/format.ts'
+import { defaultSchemaName, schemaToRegister } from '../formats/schemas.ts'
+import { SqlError } from '../sql-error.ts'
+import type { Position } from '../sql-error.ts'
+import type { Field } from '../types/sql-type.ts'
+import type { NewSchema } from './change.ts'
+import { setting } from './context.ts'
+import type { PlanningContext } from './context.ts'
+import type { Source } from './source.ts'
+import type { WithClause } from './with-clause.ts'
+
+export const PREFIXES = { key: 'KEY', value: 'VALUE' } as const
+
+/** Reads the format from WITH. A query inherits from its first source, and else a setting counts. */
+export function readFormat(
+  clause: WithClause,
+  part: RecordPart,
+  context: PlanningContext,
+  inherited?: Pick<Format, 'name' | 'delimiter' | 'nullableRepresentation'>,
+): Format {
+  const prefix = PREFIXES[part]
+  const name =
+    clause.either('FORMAT', `${prefix}_FORMAT`) ??
+    inherited?.name ??
+    setting(context, `ksql.persistence.default.format.${part}`)
+  if (name === undefined) {
+    const suggestion = "Add one to WITH, such as VALUE_FORMAT='JSON'."
+    throw clause.error('FORMAT', 'The statement does not name the format of values.', suggestion)
+  }
+  const same = inherited?.name === name.toUpperCase() ? inherited : undefined
+  const properties = {
+    delimiter: clause.text(`${prefix}_DELIMITER`),
+    schemaId: clause.integer(`${prefix}_SCHEMA_ID`, 0),
+    schemaFullName:
+      part === 'key'
+        ? clause.text('KEY_SCHEMA_FULL_NAME')
+        : clause.either('VALUE_SCHEMA_FULL_NAME', 'VALUE_AVRO_SCHEMA_FULL_NAME'),
+    nullableRepresentation:
+      clause.text(`${prefix}_PROTOBUF_NULLABLE_REPRESENTATION`) ?? same?.nullableRepresentation,
+  }
+  const format = resolveFormat(name, properties, part, formatPosition(clause, part))
+  return { ...(same?.delimiter !== undefined && { delimiter: same.delimiter }), ...format }
+}
+
+export function formatPosition(clause: WithClause, part: RecordPart): Position | undefined {
+  return clause.at(`${PREFIXES[part]}_FORMAT`, 'FORMAT')
+}
+
+/** Decides how a format writes this many columns. */
+export function wrap(
+  format: Format,
+  columnCount: number,
+  part: RecordPart,
+  clause: WithClause,
+  context: PlanningContext,
+): Format {
+  if (part === 'key') return withWrapping(format, columnCount, part)
+  return withWrapping(format, columnCount, part, {
+    explicit: clause.flag('WRAP_SINGLE_VALUE'),
+    byDefault: setting(context, 'ksql.persistence.wrap.single.values') === 'true',
+    at: clause.at('WRAP_SINGLE_VALUE'),
+  })
+}
+
+/** Checks that a format holds the columns, and gives its schema a name if it needs one. */
+export function finishFormat(
+  format: Format,
+  columns: readonly Field[],
+  part: RecordPart,
+  { sourceName, clause }: { sourceName: string; clause: WithClause },
+): Format {
+  checkFormat(format, columns, part, formatPosition(clause, part))
+  if (format.schemaId !== undefined) return format
+  const schemaFullName = format.schemaFullName ?? defaultSchemaName(sourceName, part, format)
+  return schemaFullName === undefined ? format : { ...format, schemaFullName }
+}
+
+export function requireRegistry(
+  { registry }: PlanningContext,
+  format: Format,
+  at: Position | undefined,
+): SchemaRegistryClient {
+  if (registry !== undefined) return registry
+  throw new SqlError(`The format ${format.name} needs a schema registry, but there is none.`, {
+    at,
+    suggestion: 'Set sql.schema.registry.url on the server, or use a format such as JSON.',
+  })
+}
+
+/** The format and the columns that it writes. */
+export function partOf(source: Source, part: RecordPart): [Format, readonly Field[]] {
+  if (part === 'key') return [source.keyFormat, source.keys]
+  return [source.valueFormat, source.values.filter(({ headers }) => headers === undefined)]
+}
+
+/**
+ * Returns the schemas to register. A query registers what it will write. A stream or table over
+ * the topic of others leaves their schemas alone.
+ */
+export async function planSchemas(
+  source: Source,
+  isWritten: boolean,
+  clause: WithClause,
+  context: PlanningContext,
+): Promise<NewSchema[]> {
+  const schemas: NewSchema[] = []
+  for (const part of ['key', 'value'] as const) {
+    const [format, columns] = partOf(source, part)
+    if (!usesRegistry(format) || columns.length === 0) continue
+    const at = formatPosition(clause, part)
+    const registry = requireRegistry(context, format, at)
+    const subject = `${source.topic}-${part}`
+    const exists = (await registry.subjects({ subjectPrefix: subject })).includes(subject)
+    if (exists && !isWritten) continue
+    const schema =
+      format.schemaId === undefined
+        ? schemaToRegister(format, columns, part, source.topic)?.schema
+        : await registry.schemaById(format.schemaId)
+    if (schema === undefined) continue
+    if (exists) await checkCompatible(registry, { subject, schema }, at)
+    schemas.push({ subject, schema })
+  }
+  return schemas
+}
+
+async function checkCompatible(
+  registry: SchemaRegistryClient,
+  { subject, schema }: NewSchema,
+  at: Position | undefined,
+): Promise<void> {
+  const { isCompatible, messages } = await registry.testCompatibility(subject, schema)
+  if (isCompatible) return
+  const reasons = messages.slice(0, 1).join('')
+  throw new SqlError(`The columns do not fit the schemas of the subject ${subject}. ${reasons}`, {
+    at,
+    suggestion: "Use another KAFKA_TOPIC, or change the subject's compatibility level.",
+  })
+}

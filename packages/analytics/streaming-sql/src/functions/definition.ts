@@ -19,6 +19,8 @@ export interface CallSite {
   readonly types: readonly SqlType[]
   /** The value of each argument that is the same for all rows. */
   readonly constants: readonly (Value | undefined)[]
+  /** The properties of the query. */
+  readonly properties?: Readonly<Record<string, string>>
 }
 
 /** An implementation that depends on the call. `bind` may throw a SqlError. */

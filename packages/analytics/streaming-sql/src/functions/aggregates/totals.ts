@@ -1,0 +1,156 @@
+// Counts, sums, averages and extremes.
+import { SqlError } from '../../sql-error.ts'
+import { comparator, isOrdered } from '../../types/compare.ts'
+import type { Comparator } from '../../types/compare.ts'
+import { asDecimalType } from '../../types/convert.ts'
+import { Decimal } from '../../types/decimal.ts'
+import { addLongs, subtractLongs } from '../../types/long.ts'
+import { BIGINT, DOUBLE, printType } from '../../types/sql-type.ts'
+import type { SqlType } from '../../types/sql-type.ts'
+import type { Long, Row, Value } from '../../types/value.ts'
+import type { AggregateFunction, Aggregation, CallSite } from '../definition.ts'
+
+interface Adder {
+  readonly zero: Value
+  add(left: Value, right: Value): Value
+  subtract(left: Value, right: Value): Value
+}
+
+const NUMBER_TYPES = ['INTEGER', 'BIGINT', 'DECIMAL', 'DOUBLE']
+/** A count has at most 19 digits, so a sum with as many more cannot overflow. */
+const COUNT_DIGITS = 19
+
+function adder(type: SqlType): Adder {
+  switch (type.kind) {
+    case 'INTEGER':
+      return {
+        zero: 0,
+        add: (left: number, right: number) => (left + right) | 0,
+        subtract: (left: number, right: number) => (left - right) | 0,
+      }
+    case 'BIGINT':
+      return { zero: 0, add: addLongs, subtract: subtractLongs }
+    case 'DECIMAL':
+      return {
+        zero: new Decimal(0n, type.scale),
+        add: (left: Decimal, right: Decimal) => left.add(right).fit(type),
+        subtract: (left: Decimal, right: Decimal) => left.subtract(right).fit(type),
+      }
+    default:
+      return {
+        zero: 0,
+        add: (left: number, right: number) => left + right,
+        subtract: (left: number, right: number) => left - right,
+      }
+  }
+}
+
+const same = (state: Value) => state
+
+const count = (): Aggregation => ({
+  stateType: BIGINT,
+  initial: 0,
+  add: (total: number) => total + 1,
+  subtract: (total: number) => total - 1,
+  merge: addLongs,
+  result: same,
+})
+
+function sum(type: SqlType): Aggregation {
+  const { zero, add, subtract } = adder(type)
+  return { type, stateType: type, initial: zero, add, subtract, merge: add, result: same }
+}
+
+function sumOfLists({ types: [list] }: CallSite): Aggregation {
+  const { item } = list as SqlType & { kind: 'ARRAY' }
+  const { add, subtract } = adder(item)
+  const withAll = (step: Adder['add']) => (total: Value, items: Row) =>
+    items.reduce<Value>((state, value) => (value === null ? state : step(state, value)), total)
+  return { ...sum(item), add: withAll(add), subtract: withAll(subtract) }
+}
+
+/** The sum is exact for BIGINT and DECIMAL, so that taking a large value out leaves no error. */
+function average({ types: [type = DOUBLE] }: CallSite): Aggregation {
+  type State = [sum: Value, count: number]
+  const isExact = type.kind === 'BIGINT' || type.kind === 'DECIMAL'
+  const { precision, scale } = asDecimalType(type)
+  const sumType: SqlType = isExact
+    ? { kind: 'DECIMAL', precision: precision + COUNT_DIGITS, scale }
+    : DOUBLE
+  const { zero, add, subtract } = adder(sumType)
+  const term = type.kind === 'BIGINT' ? (value: Value) => Decimal.of(value as Long) : same
+  const fields = [
+    { name: 'SUM', type: sumType },
+    { name: 'COUNT', type: BIGINT },
+  ]
+  return {
+    stateType: { kind: 'STRUCT', fields },
+    initial: [zero, 0],
+    add: ([total, rows]: State, value: Value) => [add(total, term(value)), rows + 1],
+    subtract: ([total, rows]: State, value: Value) =>
+      rows === 1 ? [zero, 0] : [subtract(total, term(value)), rows - 1],
+    merge: (left: State, right: State) => [add(left[0], right[0]), left[1] + right[1]],
+    result: ([total, rows]: State) =>
+      rows === 0 ? 0 : (isExact ? (total as Decimal).toNumber() : (total as number)) / rows,
+  }
+}
+
+/** Throws a SqlError for a type without an order. */
+export function orderOf(type: SqlType): Comparator {
+  if (isOrdered(type)) return comparator(type)
+  throw new SqlError(`${printType(type)} has no order, because maps have none.`)
+}
+
+function extreme(type: SqlType, direction: 1 | -1): Aggregation {
+  const compare = orderOf(type)
+  const add = (best: Value, value: Value) =>
+    best === null || direction * compare(value, best) > 0 ? value : best
+  const merge = (left: Value, right: Value) => (right === null ? left : add(left, right))
+  return { stateType: type, initial: null, add, merge, result: same }
+}
+
+function forNumbers(signature: (type: string) => string, create: (site: CallSite) => Aggregation) {
+  return Object.fromEntries(NUMBER_TYPES.map((type) => [signature(type), create]))
+}
+
+export const TOTALS: readonly AggregateFunction[] = [
+  {
+    kind: 'AGGREGATE',
+    name: 'COUNT',
+    description: 'The number of values that are not NULL. COUNT(*) is the number of rows.',
+    signatures: { '() -> BIGINT': count, '(value ANY) -> BIGINT': count },
+  },
+  {
+    kind: 'AGGREGATE',
+    name: 'SUM',
+    description: 'The sum of the values, in their own type. It is 0 if all are NULL.',
+    signatures: forNumbers(
+      (type) => `(value ${type}) -> ${type}`,
+      ({ types }) => sum(types[0]!),
+    ),
+  },
+  {
+    kind: 'AGGREGATE',
+    name: 'SUM_LIST',
+    description: 'The sum of the items of all arrays, in the type of the items.',
+    signatures: forNumbers((type) => `(values ARRAY<${type}>) -> ${type}`, sumOfLists),
+  },
+  {
+    kind: 'AGGREGATE',
+    name: 'AVG',
+    description: 'The mean of the values that are not NULL. It is 0 if there are none.',
+    signatures: forNumbers((type) => `(value ${type}) -> DOUBLE`, average),
+  },
+  {
+    kind: 'AGGREGATE',
+    name: 'MIN',
+    description: 'The least value that is not NULL. Only for streams.',
+    signatures: { '(value T) -> T': ({ types }) => extreme(types[0]!, -1) },
+  },
+  {
+    kind: 'AGGREGATE',
+    name: 'MAX',
+    description: 'The greatest value that is not NULL. Only for streams.',
+    signatures: { '(value T) -> T': ({ types }) => extreme(types[0]!, 1) },
+  },
+]

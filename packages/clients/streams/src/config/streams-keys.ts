@@ -134,6 +134,12 @@ export const streamsKeys = {
     { min: -1 },
     'How long a task waits for new records of an empty input before it processes its other inputs. With 0 it only waits for records that the broker already has, with -1 never.',
   ),
+  'window.close.idle.ms': int(
+    -1,
+    { min: -1 },
+    'After this time without a record, and while its task has no lag, the time of a window goes on with the wall clock. So `on-window-close` and outer joins give their results on a quiet topic. Records that arrive after that can be late. With -1 only records move the time.',
+    { isOwn: true },
+  ),
   'buffered.records.per.partition': int(
     1000,
     { min: 0 },

@@ -57,6 +57,7 @@ const OPTIONS: readonly string[] = (
       'beforeMs',
       'afterMs',
       'graceMs',
+      'emitsUnmatchedAtOnce',
     ],
     ['untilWindowCloses', 'untilTimeLimitMs', 'maxRecords', 'maxBytes', 'whenFull'],
   ] satisfies OptionName[][]

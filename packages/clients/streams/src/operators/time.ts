@@ -1,4 +1,8 @@
 import type { OperatorContext } from '../processor/processor.ts'
+import { NO_HEADERS } from '../processor/record.ts'
+import type { StreamRecord } from '../processor/record.ts'
+
+const IDLE_CHECK_INTERVAL_MS = 250
 
 /**
  * The highest timestamp that one operator has seen. It is committed with the offsets, so a closed
@@ -8,6 +12,7 @@ export class ObservedTime {
   readonly #metadata: Map<string, number>
   readonly #key: string
   ms: number
+  #isAdvanced = false
 
   constructor(context: OperatorContext, operatorName: string) {
     this.#metadata = context.processorMetadata
@@ -17,8 +22,33 @@ export class ObservedTime {
   }
 
   advance(timestamp: number): number {
+    this.#isAdvanced = true
     if (timestamp > this.ms) this.#metadata.set(this.#key, (this.ms = timestamp))
     return this.ms
+  }
+
+  /**
+   * With `window.close.idle.ms`, lets the time follow the wall clock while no record comes, and
+   * calls `emitClosed`. It stops `lifeMs` after the last record, when no window is open any more.
+   */
+  followWhileIdle(
+    context: OperatorContext,
+    lifeMs: number,
+    emitClosed: (trigger: StreamRecord) => void,
+  ): void {
+    const idleMs = context.windowCloseIdleMs
+    if (idleMs < 0) return
+    let last = { atMs: context.currentSystemTimeMs(), timeMs: this.ms }
+    context.schedule(IDLE_CHECK_INTERVAL_MS, 'wall-clock-time', (nowMs) => {
+      if (this.#isAdvanced) last = { atMs: nowMs, timeMs: this.ms }
+      const quietMs = nowMs - last.atMs
+      const isIdle = last.timeMs >= 0 && quietMs >= idleMs && context.isCaughtUp()
+      if (isIdle) {
+        const timestamp = this.advance(last.timeMs + Math.min(quietMs, lifeMs + 1))
+        emitClosed({ key: null, value: null, timestamp, headers: NO_HEADERS })
+      }
+      this.#isAdvanced = false
+    })
   }
 }
 

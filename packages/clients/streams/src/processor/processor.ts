@@ -113,6 +113,10 @@ export interface OperatorContext<K = unknown, V = unknown> extends ProcessorCont
    * a repartition topic.
    */
   readonly runsOnCluster: boolean
+  /** `window.close.idle.ms`. */
+  readonly windowCloseIdleMs: number
+  /** Whether the task has processed all that its partitions are known to have. */
+  isCaughtUp(): boolean
   /** State that the operators of one task share. */
   readonly shared: Map<string, unknown>
 }

@@ -80,6 +80,14 @@ export class ProcessorStep implements Step, OperatorContext {
     return this.#scope.output.isCluster === true
   }
 
+  get windowCloseIdleMs(): number {
+    return this.#scope.config.windowCloseIdleMs
+  }
+
+  isCaughtUp(): boolean {
+    return this.#scope.isCaughtUp()
+  }
+
   initialize(): void {
     try {
       this.#processor = this.#node.create(this)

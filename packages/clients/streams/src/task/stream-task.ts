@@ -56,10 +56,13 @@ export class StreamTask {
   #lastSource: SourceNode | undefined
 
   constructor(options: StreamTaskOptions) {
-    const { subtopology, state, globalStore = () => undefined } = options
+    const { subtopology, state, globalStore = () => undefined, lagOf = () => 0 } = options
     this.id = options.id
     this.scope = new TaskScope(options)
     this.input = new TaskInput(this.scope, options.lagOf)
+    this.scope.isCaughtUp = () =>
+      this.scope.inFlight === 0 &&
+      this.input.queues.every((queue) => queue.size === 0 && lagOf(queue) === 0)
     this.#state = state
     this.#sources = sourcesOf(subtopology)
     const stores = {

@@ -72,6 +72,8 @@ export class TaskScope implements StoreHost {
   untracked = { context: withoutInput(0) }
   /** Returns the bytes of an input if they are still there. */
   rawInput: (context: RecordContext) => RawInput | undefined = () => undefined
+  /** Whether no input waits, in the task or on the broker. */
+  isCaughtUp: () => boolean = () => true
   /** The wall clock, read once for many records. */
   nowMs: number
   streamTimeMs = -1

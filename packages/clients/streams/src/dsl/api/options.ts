@@ -154,6 +154,11 @@ export interface JoinWindows extends Grace {
 export interface StreamJoined<K = unknown, V = unknown, Other = unknown>
   extends Named, JoinWindows, WithSerdes<K, V>, Omit<StoreSettings, 'caching'> {
   readonly otherValue?: Serde<Other> | undefined
+  /**
+   * In a left or outer join, a record without a partner gives its result at once, and another one
+   * if a partner follows. That is what Java's `JoinWindows.of` does, from before KIP-633.
+   */
+  readonly emitsUnmatchedAtOnce?: boolean | undefined
 }
 
 export interface Joined<K = unknown, V = unknown> extends Named, WithSerdes<K, V> {

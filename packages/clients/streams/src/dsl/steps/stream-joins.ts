@@ -61,7 +61,13 @@ export function joinStream(
     value: options.otherValue,
   })
   const names = joinNames(graph.names, kind, options)
-  const join: StreamJoin = { ...names, ...windows, kind, joiner: synchronous(joiner, 'joiner') }
+  const join: StreamJoin = {
+    ...names,
+    ...windows,
+    kind,
+    waitsForPartner: kind !== 'inner' && options.emitsUnmatchedAtOnce !== true,
+    joiner: synchronous(joiner, 'joiner'),
+  }
   const { leftStore, rightStore, shared } = joinStores(join, left, right, options)
   if (options.store === undefined)
     for (const store of [leftStore, rightStore, ...shared]) graph.names.unstable.add(store.name)
@@ -172,7 +178,7 @@ function joinStores(
   return {
     leftStore: windowStore(join.leftStore, left),
     rightStore: windowStore(join.rightStore, right),
-    shared: join.kind === 'inner' ? [] : [unmatched],
+    shared: join.waitsForPartner ? [unmatched] : [],
   }
 }
 

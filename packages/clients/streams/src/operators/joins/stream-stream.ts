@@ -16,6 +16,8 @@ export interface StreamJoin {
   readonly beforeMs: number
   readonly afterMs: number
   readonly graceMs: number
+  /** Whether a record of an outer join waits for a partner until its window closes. */
+  readonly waitsForPartner: boolean
   readonly leftStore: string
   readonly rightStore: string
   readonly unmatchedStore: string
@@ -128,7 +130,11 @@ export function joinSide(join: StreamJoin, isLeft: boolean): Operator {
   const keepsUnmatched = kind === 'outer' || (kind === 'left' && isLeft)
   return (context) => {
     const others = context.getStateStore<Store>(isLeft ? join.rightStore : join.leftStore)
-    const waiting = kind === 'inner' ? undefined : Waiting.of(context, join)
+    const waiting = join.waitsForPartner ? Waiting.of(context, join) : undefined
+    if (isLeft)
+      waiting?.time.followWhileIdle(context, Math.max(backMs, aheadMs) + join.graceMs, (trigger) =>
+        waiting.emitClosed(context, trigger, isLeft),
+      )
     const emit = (record: StreamRecord, other: unknown, timestamp: number): void => {
       const { key, value } = record
       context.forward(
@@ -155,9 +161,9 @@ export function joinSide(join: StreamJoin, isLeft: boolean): Operator {
           waiting?.records.remove(other.key, !isLeft, key)
           emit(record, other.value.value, Math.max(timestamp, other.key))
         }
-        const needsNoWaiting = isMatched || !keepsUnmatched || waiting === undefined
-        if (needsNoWaiting) return
-        if (Math.max(0, timestamp + aheadMs) < waiting.time.ms) emit(record, null, timestamp)
+        if (isMatched || !keepsUnmatched) return
+        if (waiting === undefined || Math.max(0, timestamp + aheadMs) < waiting.time.ms)
+          emit(record, null, timestamp)
         else waiting.add(record, isLeft)
       },
     }

@@ -73,6 +73,10 @@ export function aggregateSessions(
     const emitClosed = emitsOnClose
       ? finalResults(context, closing, (closeTimeMs) => closeTimeMs)
       : undefined
+    if (emitClosed !== undefined)
+      time.followWhileIdle(context, gapMs + graceMs, (trigger) =>
+        emitClosed(trigger, time.ms - graceMs - gapMs),
+      )
 
     return {
       process(record) {

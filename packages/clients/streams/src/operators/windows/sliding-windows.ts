@@ -30,6 +30,10 @@ export class SlidingAggregation implements Processor {
     this.#emitClosed = aggregation.emitsOnClose
       ? finalResults(context, this.#table.store, (closeTimeMs) => closeTimeMs - sizeMs)
       : undefined
+    if (aggregation.emitsOnClose)
+      this.#time.followWhileIdle(context, sizeMs + graceMs + 1, (trigger) =>
+        this.#emitClosed?.(trigger, this.#time.ms - graceMs),
+      )
   }
 
   process(record: StreamRecord): void {

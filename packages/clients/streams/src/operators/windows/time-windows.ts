@@ -78,6 +78,10 @@ export function aggregateTimeWindows(
     const emitClosed = aggregation.emitsOnClose
       ? finalResults(context, table.store, layout.firstOpenAt, 0)
       : undefined
+    if (emitClosed !== undefined)
+      time.followWhileIdle(context, layout.maxSizeMs + graceMs, (trigger) =>
+        emitClosed(trigger, time.ms - graceMs),
+      )
     return {
       process(record) {
         if (record.key === null) return context.drop('its key is null')

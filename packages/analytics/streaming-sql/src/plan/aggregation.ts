@@ -2,7 +2,7 @@ import { compileAggregate } from '../expressions/compile.ts'
 import { convertTimeLiterals } from '../expressions/time-literals.ts'
 import { SqlError } from '../sql-error.ts'
 import { listNodes, mapChildren } from '../syntax/expression.ts'
-import type { Call, ColumnReference, Expression } from '../syntax/expression.ts'
+import type { Call, Expression } from '../syntax/expression.ts'
 import { printExpression } from '../syntax/print.ts'
 import type { Query, WindowClause } from '../syntax/query.ts'
 import type { Input } from './joins.ts'
@@ -47,10 +47,10 @@ class Groups {
 
   #visit(node: Expression): Expression {
     if (node.kind === 'literal') return node
-    if (this.#isBound(node)) return reference(node.name, node)
-    if (this.#planner.isCall(node, 'AGGREGATE')) return this.#addCall(node)
+    if (node.kind === 'column' && this.#isBound(node)) return reference(node.name, node)
+    if (node.kind === 'call' && this.#isAggregate(node)) return this.#addCall(node)
     const usesResults = listNodes(node).some(
-      (inner) => this.#isBound(inner) || this.#planner.isCall(inner, 'AGGREGATE'),
+      (inner) => this.#isBound(inner) || this.#isAggregate(inner),
     )
     const key = usesResults ? undefined : this.#findKey(this.#input.scope.resolve(node))
     if (key !== undefined) return key
@@ -62,8 +62,12 @@ class Groups {
     })
   }
 
-  #isBound(node: Expression): node is ColumnReference {
+  #isBound(node: Expression): boolean {
     return this.#isWindowed && node.kind === 'column' && isWindowBound(node.name)
+  }
+
+  #isAggregate(node: Expression): boolean {
+    return this.#planner.isCall(node, 'AGGREGATE')
   }
 
   #findKey(expression: Expression): Expression | undefined {

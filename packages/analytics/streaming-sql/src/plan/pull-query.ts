@@ -1,4 +1,4 @@
-import { present } from '@samsa/stdx'
+import { assert, present } from '@samsa/stdx'
 import type { Source, SourceRecord } from '../catalog/source.ts'
 import { SqlError } from '../sql-error.ts'
 import { mapChildren } from '../syntax/expression.ts'
@@ -7,7 +7,7 @@ import type { Ordering, Query } from '../syntax/query.ts'
 import { explosion, predicate, projection } from '../topology/row-functions.ts'
 import type { Evaluation } from '../topology/row-functions.ts'
 import type { Problem } from '../topology/runtime.ts'
-import { comparator } from '../types/compare.ts'
+import { comparator, isOrdered } from '../types/compare.ts'
 import { printType } from '../types/sql-type.ts'
 import type { Field } from '../types/sql-type.ts'
 import type { Row, Value } from '../types/value.ts'
@@ -60,9 +60,10 @@ export function planPullQuery(
   const projected = planner.project(stage, [...selected, ...sortColumns])
   requireTypes(selected, projected.columns)
   const compare = rowComparator(query.orderBy, projected.columns, selected.length)
-  const steps = listSteps(prune(planner, projected.step))
-  const [read, first] = steps
-  const { source, extras } = present(read?.kind === 'read' ? read : undefined)
+  const [read, ...steps] = listSteps(prune(planner, projected.step))
+  assert(read?.kind === 'read', 'A plan begins with a read')
+  const { source, extras } = read
+  const [first] = steps
   const condition = first?.kind === 'filter' ? first.condition : undefined
   const keys = condition && findKeys(condition, source.keys, functions)
   const { limit = Infinity } = query
@@ -79,7 +80,7 @@ export function planPullQuery(
     ...(condition && source.window && { windowRange: findWindowRange(condition, functions) }),
     needsPositions: extras.includes('ROWPARTITION') || extras.includes('ROWOFFSET'),
     async *run(records, report = () => {}) {
-      const rows = evaluate(steps, records, { functions, report })
+      const rows = evaluate(read, steps, records, { functions, report })
       if (compare === undefined) return yield* take(rows, limit)
       for (const row of await sort(rows, compare, limit)) yield row.slice(0, selected.length)
     },
@@ -127,12 +128,12 @@ function resolveOrdering(
 /** NULL comes last in both directions. */
 function rowComparator(orderBy: readonly Ordering[], columns: readonly Field[], first: number) {
   const parts = orderBy.map(({ expression, isDescending }, index) => {
-    const { type } = present(columns[first + index])
-    const compare = comparator(type)
-    if (compare === undefined)
+    const { type } = present(columns[first + index], 'ORDER BY has its columns')
+    if (!isOrdered(type))
       throw new SqlError(`Values of the type ${printType(type)} have no order.`, {
         at: expression.at,
       })
+    const compare = comparator(type)
     return (left: Row, right: Row): number => {
       const [one, other] = [left[first + index] ?? null, right[first + index] ?? null]
       if (one === null || other === null) return Number(one === null) - Number(other === null)
@@ -145,11 +146,12 @@ function rowComparator(orderBy: readonly Ordering[], columns: readonly Field[], 
 }
 
 async function* evaluate(
-  [read, ...steps]: readonly Step[],
+  read: ReadStep,
+  steps: readonly Step[],
   records: AsyncIterable<SourceRecord> | Iterable<SourceRecord>,
   runtime: Evaluation,
 ): AsyncIterable<Row> {
-  const toRow = recordReader(present(read?.kind === 'read' ? read : undefined))
+  const toRow = recordReader(read)
   const parts = steps.map((step): ((rows: Row[]) => Row[]) => {
     if (step.kind === 'filter') {
       const passes = predicate(step, runtime)
@@ -159,7 +161,8 @@ async function* evaluate(
       const explode = explosion(step, runtime)
       return (rows) => rows.flatMap(explode)
     }
-    const project = projection(present(step.kind === 'project' ? step : undefined), runtime)
+    assert(step.kind === 'project', 'A pull query has no steps with state')
+    const project = projection(step, runtime)
     return (rows) => rows.map(project)
   })
   for await (const record of records)
@@ -176,7 +179,7 @@ function recordReader({ source, extras }: ReadStep): (record: SourceRecord) => R
     const inKey = source.keys.findIndex((column) => column.name === name)
     const inValue = source.values.findIndex((column) => column.name === name)
     if (inKey >= 0) return ({ key }) => key?.[inKey]
-    return inValue >= 0 ? ({ value }) => value[inValue] : present(SYSTEM_COLUMNS[name])
+    return inValue >= 0 ? ({ value }) => value[inValue] : present(SYSTEM_COLUMNS[name], name)
   })
   return (record) => parts.map((part) => part(record) ?? null)
 }

@@ -1,4 +1,4 @@
-import type { KGroupedStream, KStream, ProcessorSupplier, Serde } from '@samsa/streams'
+import type { KGroupedStream, KStream, Serde } from '@samsa/streams'
 import { compileAggregate } from '../expressions/compile.ts'
 import { internalSerde } from '../formats/internal-serde.ts'
 import type { AggregateStep, AggregateWindow } from '../plan/plan.ts'
@@ -93,7 +93,7 @@ export function aggregate(step: AggregateStep, input: Flow, runtime: QueryRuntim
     return widenedTable(
       grouped.aggregate(fold.initial, fold.add, stored).mapValues(fold.result, naming),
     )
-  const states = aggregateWindows(grouped, window, fold, stored, runtime)
+  const states = aggregateWindows(grouped, window, fold, stored)
   return widenedTable(states.mapValues(fold.result, naming))
 }
 
@@ -129,52 +129,27 @@ function group(step: AggregateStep, input: Stream, { keyOf, hasKey, runtime }: G
         )
         .repartition({ name, key: keyRowSerde(shape), value })
   const complete = keyed as unknown as KStream<Row, Row>
-  return window
-    ? complete.processValues(watchWindows(window, runtime), { name: `${name}-watch` })
-    : complete
+  if (window?.emitsFinal !== true) return complete
+  return complete.peek(() => runtime.report(OPEN_WINDOW), { name: `${name}-open` })
 }
 
-const LATE: Problem = { kind: 'late' }
 const OPEN_WINDOW: Problem = { kind: 'open-window' }
-
-/** Reports the records that are too late for all their windows. The aggregation drops them. */
-function watchWindows(
-  window: AggregateWindow,
-  runtime: QueryRuntime,
-): ProcessorSupplier<Row, Row, Row, Row> {
-  const { type, sizeMs, advanceMs = sizeMs, graceMs, emitsFinal } = window
-  const lastEndMs = (timeMs: number): number =>
-    type === 'SESSION' ? timeMs + sizeMs + 1 : timeMs - (timeMs % advanceMs) + sizeMs
-  return (context) => {
-    let latestMs = -1
-    return {
-      process(record) {
-        latestMs = Math.max(latestMs, record.timestamp)
-        if (lastEndMs(record.timestamp) + graceMs <= latestMs) runtime.report(LATE)
-        else if (emitsFinal) runtime.report(OPEN_WINDOW)
-        context.forward(record)
-      },
-    }
-  }
-}
 
 function aggregateWindows(
   grouped: KGroupedStream<Row, Row>,
   { type, sizeMs, advanceMs, graceMs, retentionMs, emitsFinal }: AggregateWindow,
   fold: Fold,
   options: { name: string; store: string; key: Serde<Row>; value: Serde<Row> },
-  { idleCloseMs }: QueryRuntime,
 ) {
   const stored = { ...options, retentionMs }
   const strategy = emitsFinal ? 'on-window-close' : 'on-window-update'
-  const closing = { graceMs, ...(emitsFinal && idleCloseMs !== undefined && { idleCloseMs }) }
   if (type === 'SESSION')
     return grouped
-      .windowedBy({ inactivityGapMs: sizeMs, ...closing })
+      .windowedBy({ inactivityGapMs: sizeMs, graceMs })
       .emitStrategy(strategy)
       .aggregate(fold.initial, fold.add, fold.merge, stored)
   return grouped
-    .windowedBy({ sizeMs, advanceMs, ...closing })
+    .windowedBy({ sizeMs, advanceMs, graceMs })
     .emitStrategy(strategy)
     .aggregate(fold.initial, fold.add, stored)
 }

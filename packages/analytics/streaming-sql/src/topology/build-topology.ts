@@ -19,6 +19,8 @@ import type { Key } from './shape.ts'
 import { rowBuilder, sourceReader, timeReader } from './sources.ts'
 import type { InputRecord } from './sources.ts'
 
+const ONLY_STREAMS = 'The planner gives this step a stream'
+
 /** Returns the topology that runs a plan. Throws a SqlError if a function of it no longer exists. */
 export function buildTopology(plan: QueryPlan, runtime: QueryRuntime): Topology {
   const version: number = plan.version
@@ -76,11 +78,16 @@ class TopologyBuilder {
       }
       case 'explode': {
         const explode = explosion(step, runtime)
-        const rows = present(stream).flatMapValues((row) => (row ? explode(row) : []), named)
+        const rows = present(stream, ONLY_STREAMS).flatMapValues(
+          (row) => (row ? explode(row) : []),
+          named,
+        )
         return { stream: widened(rows) }
       }
       case 'rekey':
-        return { stream: widened(present(stream).selectKey(this.#keyFunction(step), named)) }
+        return {
+          stream: widened(present(stream, ONLY_STREAMS).selectKey(this.#keyFunction(step), named)),
+        }
       case 'repartition':
         return this.#repartition(step, input)
       case 'aggregate':

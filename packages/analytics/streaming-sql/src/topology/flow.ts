@@ -3,6 +3,7 @@ import type { Row } from '../types/value.ts'
 import type { Key } from './shape.ts'
 
 export type Stream = KStream<Key | null, Row | null>
+export type RowStream = KStream<Key | null, Row>
 export type Table = KTable<Key, Row>
 
 /** The records after a step. */
@@ -22,4 +23,9 @@ export function widened<K extends Key | null, V extends Row | null>(stream: KStr
 
 export function widenedTable<K extends Key>(table: KTable<K, Row>): Table {
   return table as unknown as Table
+}
+
+/** For a join or an aggregation, which drops the records that lack what it needs. */
+export function withRows(stream: Stream): RowStream {
+  return stream as unknown as RowStream
 }

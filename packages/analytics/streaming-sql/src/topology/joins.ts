@@ -1,8 +1,8 @@
-import { assert, present } from '@samsa/stdx'
+import { present } from '@samsa/stdx'
 import type { JoinStep } from '../plan/plan.ts'
 import type { Row } from '../types/value.ts'
-import { widened } from './flow.ts'
-import type { Flow, Stream, Table } from './flow.ts'
+import { widened, withRows } from './flow.ts'
+import type { Flow, RowStream, Stream, Table } from './flow.ts'
 import { rowFunction } from './row-functions.ts'
 import { NULL_KEY } from './runtime.ts'
 import type { Problem, QueryRuntime } from './runtime.ts'
@@ -42,7 +42,13 @@ export function join(step: JoinStep, left: Flow, right: Flow, runtime: QueryRunt
   }
   const joining = { step, runtime, leftShape, rightShape, joiner }
   if (left.table !== undefined)
-    return { table: joinTables(left.table, present(right.table), joining) }
+    return {
+      table: joinTables(
+        left.table,
+        present(right.table, 'A table is joined with a table'),
+        joining,
+      ),
+    }
   if (right.table !== undefined) return { stream: lookUp(left.stream, right.table, joining) }
   return { stream: joinStreams(left.stream, right.stream, joining) }
 }
@@ -52,11 +58,7 @@ function lookUp(
   table: Table,
   { step, runtime, leftShape, joiner }: Joining,
 ): Stream {
-  const options = {
-    name: step.name,
-    key: internalSerdes(leftShape).key,
-    value: internalSerdes(leftShape).value,
-  }
+  const options = { name: step.name, ...internalSerdes(leftShape) }
   if (step.type === 'LEFT') return widened(stream.leftJoin(table, joiner, options))
   // An inner join would drop a record without a row, and nobody could be told.
   const orNull = (row: Row, found: Row | null, key: Key | null): Row | null => {
@@ -68,17 +70,12 @@ function lookUp(
   return widened(joined.filter((_key, row) => row !== null, { name: `${step.name}-matched` }))
 }
 
-function joinStreams(left: Stream, right: Stream, joining: Joining): Stream {
+function joinStreams(leftInput: Stream, rightInput: Stream, joining: Joining): Stream {
   const { step, runtime, joiner } = joining
-  const { name, type, within } = step
-  assert(within !== undefined, 'A join of streams has a window')
-  const { beforeMs, afterMs, graceMs } = within
+  const { name, type } = step
+  const { beforeMs, afterMs, graceMs } = present(step.within, 'A join of streams has a window')
   const { key, value } = internalSerdes(joining.leftShape)
   const otherValue = internalSerdes(joining.rightShape).value
-  const waiting =
-    graceMs === undefined
-      ? { graceMs: Math.max(0, DEFAULT_LIFE_MS - beforeMs - afterMs), emitsUnmatchedAtOnce: true }
-      : { graceMs, idleCloseMs: runtime.idleCloseMs }
   const options = {
     name,
     store: name,
@@ -87,9 +84,11 @@ function joinStreams(left: Stream, right: Stream, joining: Joining): Stream {
     otherValue,
     beforeMs,
     afterMs,
-    ...(type === 'INNER' ? { graceMs: waiting.graceMs } : waiting),
+    graceMs: graceMs ?? Math.max(0, DEFAULT_LIFE_MS - beforeMs - afterMs),
+    emitsUnmatchedAtOnce: graceMs === undefined,
   }
-  const watched = (stream: Stream, side: string): Stream =>
+  const [left, right] = [withRows(leftInput), withRows(rightInput)]
+  const watched = (stream: RowStream, side: string): RowStream =>
     stream.peek((joinKey) => joinKey === null && runtime.report(NULL_KEY), {
       name: `${name}-${side}-keyed`,
     })
@@ -115,7 +114,11 @@ function joinStreams(left: Stream, right: Stream, joining: Joining): Stream {
 function joinTables(left: Table, right: Table, joining: Joining): Table {
   const { step, runtime, leftShape, joiner } = joining
   const { name, type, store, foreignKey } = step
-  const stored = { name, store, ...internalSerdes(shapeOf(step, runtime.functions)) }
+  const stored = {
+    name,
+    store: store ?? `${name}-result`,
+    ...internalSerdes(shapeOf(step, runtime.functions)),
+  }
   if (foreignKey !== undefined) {
     const keyOf = rowFunction([foreignKey], leftShape.columns, runtime)
     const extract = (row: Row): Key | null => {
@@ -124,7 +127,6 @@ function joinTables(left: Table, right: Table, joining: Joining): Table {
     }
     const options = {
       ...stored,
-      store: `${name}-result`,
       thisValue: internalSerdes(leftShape).value,
       otherValue: internalSerdes(joining.rightShape).value,
     }
@@ -132,15 +134,14 @@ function joinTables(left: Table, right: Table, joining: Joining): Table {
       ? left.leftJoin(right, extract, joiner, options)
       : left.join(right, extract, joiner, options)
   }
-  const options = store === undefined ? { name } : stored
   switch (type) {
     case 'INNER':
-      return left.join(right, joiner, options)
+      return left.join(right, joiner, stored)
     case 'LEFT':
-      return left.leftJoin(right, joiner, options)
+      return left.leftJoin(right, joiner, stored)
     case 'RIGHT':
-      return right.leftJoin(left, flipped(joiner), options)
+      return right.leftJoin(left, flipped(joiner), stored)
     case 'FULL':
-      return left.outerJoin(right, joiner, options)
+      return left.outerJoin(right, joiner, stored)
   }
 }

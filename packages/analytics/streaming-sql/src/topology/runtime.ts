@@ -15,18 +15,10 @@ import type { Row } from '../types/value.ts'
  * | `expression` | made an expression fail, which then is NULL |
  * | `filtered` | does not pass WHERE or HAVING |
  * | `unmatched` | has no row in the table that its stream is joined with |
- * | `late` | came after its window had closed |
  * | `open-window` | is in a window whose result EMIT FINAL has yet to give |
  */
 export interface Problem {
-  readonly kind:
-    | 'null-key'
-    | 'null-value'
-    | 'expression'
-    | 'filtered'
-    | 'unmatched'
-    | 'late'
-    | 'open-window'
+  readonly kind: 'null-key' | 'null-value' | 'expression' | 'filtered' | 'unmatched' | 'open-window'
   readonly error?: Error
 }
 
@@ -50,8 +42,6 @@ export interface QueryRuntime {
   readonly wrapSerde?:
     | ((source: Source, part: RecordPart, serde: Serde<Row>) => Serde<Row>)
     | undefined
-  /** After this time without input, the time of windows goes on with the wall clock. */
-  readonly idleCloseMs?: number | undefined
 }
 
 export const NULL_KEY: Problem = { kind: 'null-key' }

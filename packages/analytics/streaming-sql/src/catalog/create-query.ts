@@ -3,7 +3,8 @@ import type { Format, RecordPart } from '../formats/format.ts'
 import { inferColumns } from '../formats/schemas.ts'
 import { planQuery, sourceNames } from '../plan/plan-query.ts'
 import type { PlannedQuery } from '../plan/plan-query.ts'
-import { findIncompatibility } from '../plan/plan.ts'
+import { findIncompatibility } from '../plan/compatibility.ts'
+import { PLAN_VERSION } from '../plan/plan.ts'
 import type { QueryPlan } from '../plan/plan.ts'
 import { SqlError } from '../sql-error.ts'
 import type { Position } from '../sql-error.ts'
@@ -34,7 +35,7 @@ interface Selection extends PlannedQuery {
 async function planSelection(
   query: Query,
   context: PlanningContext,
-  sinkKeys?: readonly Field[],
+  target?: Source,
 ): Promise<Selection> {
   const { catalog, functions } = context
   const topics = new Map<string, TopicDescription>()
@@ -49,7 +50,7 @@ async function planSelection(
     properties: allProperties(context),
     partitionsOf: (topic) => (topics.get(topic) as TopicDescription).partitions,
     isPersistent: true,
-    ...(sinkKeys && { sinkKeys }),
+    ...(target && { target }),
   })
   const first = planned.sources[0] as Source
   return { ...planned, first, firstTopic: topics.get(first.topic) as TopicDescription }
@@ -73,7 +74,7 @@ function makeQuery(
   sink: Source,
   context: PlanningContext,
 ): PersistentQuery {
-  const plan: QueryPlan = { version: 1, step, sink }
+  const plan: QueryPlan = { version: PLAN_VERSION, step, sink }
   return {
     id,
     origin: statement.kind,
@@ -130,7 +131,7 @@ async function makeSink(
   clause: WithClause,
   context: PlanningContext,
 ): Promise<Source> {
-  const { kind, keys, values, window, first } = selection
+  const { kind, keys, values, keyFormat, window, first } = selection
   if (kind !== sourceKind) {
     const cause = kind === 'TABLE' ? 'has GROUP BY or reads a table' : 'reads a stream without GROUP BY'
     throw new SqlError(`The query gives a ${kind.toLowerCase()}, because it ${cause}.`, {
@@ -140,6 +141,7 @@ async function makeSink(
   }
   const prefix = setting(context, 'ksql.output.topic.name.prefix') ?? ''
   const topic = readTopicName(clause, prefix + name)
+  const needsKeyFormat = keyFormat.name === 'NONE' && keys.length > 0
   const planPart = async (part: RecordPart, columns: readonly Field[], inherited?: Format) => {
     const format = wrap(readFormat(clause, part, context, inherited), columns.length, part, clause, context)
     const fitting = await fitSchema(format, columns, { part, topic, clause }, context)
@@ -151,20 +153,13 @@ async function makeSink(
     topic,
     keys,
     values,
-    keyFormat: await planPart('key', keys, inheritKeyFormat(selection)),
+    keyFormat: await planPart('key', keys, needsKeyFormat ? undefined : keyFormat),
     valueFormat: await planPart('value', values, first.valueFormat),
     ...(window && { window }),
     ...readTimestamp(clause, selection),
     isReadOnly: false,
     sql: text,
   }
-}
-
-/** NONE cannot hold a new key, so that gets the default format. */
-function inheritKeyFormat({ keys, first }: Selection): Format | undefined {
-  const hasLostKey = keys.length === 0 && first.keys.length > 0
-  if (hasLostKey) return { name: 'NONE', isUnwrapped: false }
-  return first.keyFormat.name === 'NONE' && keys.length > 0 ? undefined : first.keyFormat
 }
 
 /** With a SCHEMA_ID, the columns must be the first fields of that schema. */
@@ -193,7 +188,7 @@ async function fitSchema(
 function inheritTopic(selection: Selection, context: PlanningContext): TopicDefaults {
   const { firstTopic } = selection
   return {
-    partitions: Number(setting(context, 'ksql.sink.partitions') ?? firstTopic.partitions),
+    partitions: Number(setting(context, 'ksql.sink.partitions') ?? selection.partitions),
     replicas: Number(setting(context, 'ksql.sink.replicas') ?? firstTopic.replicas),
     retentionMs: longest(firstTopic.retentionMs, selection.retentionMs),
   }
@@ -213,7 +208,7 @@ export async function planInsertQuery(
   const clause = new WithClause(statement, WITH_PROPERTIES['insert-query'])
   const sink = context.catalog.source(statement.name, at)
   checkTakesQuery(sink, at)
-  const selection = await planSelection(statement.query, context, sink.keys)
+  const selection = await planSelection(statement.query, context, sink)
   checkFits(selection, sink, at)
   await describeExisting(sink, context)
   const id = readQueryId(clause, context)

@@ -1,5 +1,6 @@
 import { EOF } from 'chevrotain'
 import type { IToken, TokenType } from 'chevrotain'
+import { SqlError } from '../sql-error.ts'
 import type { Position } from '../sql-error.ts'
 import type { SqlType } from '../types/sql-type.ts'
 import type { Expression } from './expression.ts'
@@ -59,6 +60,17 @@ export function parseType(text: string, options: ParseOptions = {}): SqlType {
   return parse({ text }, options, (grammar) => grammar.type())
 }
 
+/** Returns the token types that can follow the start of a statement. None can if it is wrong. */
+export function expectedAfter(tokens: IToken[], types: ParseOptions['types']): Set<TokenType> {
+  const grammar = begin({ text: '', tokens }, types)
+  try {
+    grammar.statement()
+  } catch (error) {
+    if (!(error instanceof SqlError)) throw error
+  }
+  return triedAt(grammar, undefined)
+}
+
 function parse<Result>(
   { text, at = { line: 1, column: 1 } }: Piece,
   { types, variables }: ParseOptions,
@@ -81,12 +93,12 @@ function begin({ text, tokens }: Tokenized, types: ParseOptions['types']): State
 function findStop(grammar: StatementGrammar, tokens: readonly IToken[]): Stop {
   const found = grammar.errors[0]?.token
   const index = found && found.tokenType !== EOF ? tokens.indexOf(found) : tokens.length
-  const triedAt = (token: IToken | undefined): Set<TokenType> => {
-    const entry = [...grammar.tried].find(([key]) =>
-      token ? key === token : key.tokenType === EOF,
-    )
-    return new Set(entry?.[1].flat())
-  }
-  const expectedBefore = index === 0 ? new Set<TokenType>() : triedAt(tokens[index - 1])
-  return { tokens, index, expected: triedAt(tokens[index]), expectedBefore }
+  const expectedBefore = index === 0 ? new Set<TokenType>() : triedAt(grammar, tokens[index - 1])
+  return { tokens, index, expected: triedAt(grammar, tokens[index]), expectedBefore }
+}
+
+/** Without a token, it is about the end of the text. */
+function triedAt({ tried }: StatementGrammar, token: IToken | undefined): Set<TokenType> {
+  const key = token ?? [...tried.keys()].find(({ tokenType }) => tokenType === EOF)
+  return new Set(key && tried.get(key)?.flat())
 }

@@ -94,8 +94,12 @@ export class QueryGrammar extends ExpressionGrammar {
 
   private readonly join = this.RULE('join', (): Join => {
     const at = this.here()
-    const type = this.OPTION(() => this.oneOf('INNER', 'LEFT', 'RIGHT', 'FULL')) ?? 'INNER'
-    this.has('OUTER', () => type !== 'INNER')
+    const named = (): Join['type'] => {
+      const word = this.oneOf('INNER', 'LEFT', 'RIGHT', 'FULL')
+      this.has('OUTER', () => word !== 'INNER')
+      return word
+    }
+    const type = this.OPTION(named) ?? 'INNER'
     this.take('JOIN')
     const right = this.SUBRULE(this.relation)
     const within = this.after('WITHIN', () => this.SUBRULE(this.within))

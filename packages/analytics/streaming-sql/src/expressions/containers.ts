@@ -35,12 +35,8 @@ export function compileMap({ entries }: Node<'map'>, scope: Scope): Compiled {
 }
 
 export function compileStruct(node: Node<'struct'>, scope: Scope): Compiled {
-  const names = node.fields.map(({ name }) => name)
-  const repeated = names.find((name, at) => names.indexOf(name) < at)
-  if (repeated !== undefined)
-    throw new SqlError(`The struct has the field ${repeated} twice.`, { at: node.at })
   const values = node.fields.map(({ value }) => scope.compile(value, scope))
-  const fields = values.map(({ type }, at) => ({ name: names[at]!, type }))
+  const fields = values.map(({ type }, at) => ({ name: node.fields[at]!.name, type }))
   return fold({ kind: 'STRUCT', fields }, values, evaluateAll(values, scope))
 }
 

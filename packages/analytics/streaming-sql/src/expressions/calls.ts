@@ -99,11 +99,7 @@ function compileLambda(
 ): Compiled {
   const variables = inputs.map((input) => new Variable(fillPattern(input, bindings)))
   const parameters = new Map(scope.parameters)
-  for (const [at, name] of node.parameters.entries()) {
-    if (node.parameters.indexOf(name) < at)
-      throw new SqlError(`The lambda has the parameter ${name} twice.`, { at: node.at })
-    parameters.set(name, variables[at]!)
-  }
+  for (const [at, name] of node.parameters.entries()) parameters.set(name, variables[at]!)
   const body = scope.compile(node.body, { ...scope, parameters })
   // The body gives a type to new variables, but cannot change those that arguments have fixed.
   const fixed = [...bindings]

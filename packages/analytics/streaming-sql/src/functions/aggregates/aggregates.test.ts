@@ -21,7 +21,7 @@ function compile(call: string, type: string, properties = {}): CompiledAggregate
 /** Stores the state after each row, as a query does. */
 function addAll({ add, initial, stateType }: CompiledAggregate, values: Row): Value {
   const serde = internalSerde([stateType])
-  const context = { topic: 'state', isKey: false }
+  const context = { topic: 'state', isKey: false, headers: [] }
   const store = (state: Value) =>
     serde.deserialize(serde.serialize([state], context)!, context)![0]!
   return values.reduce<Value>((state, value) => store(add(state, [value])), initial)
@@ -109,9 +109,10 @@ test('collections keep to their limits', () => {
   assert.deepEqual([kept.size, kept.get('0')], [1000, 2])
 })
 
-test('a sum that outgrows its decimal type fails', () => {
+test('a sum fails only while it is too large for its decimal type', () => {
   const sum = compile('SUM(CAST(x AS DECIMAL(2, 1)))', 'INT')
-  assert.throws(() => addAll(sum, [5, 5]), /10.0 does not fit into DECIMAL\(2, 1\)/)
+  assert.throws(() => sum.result(addAll(sum, [5, 5])), /10.0 does not fit into DECIMAL\(2, 1\)/)
+  assert.equal(String(sum.result(addAll(sum, [5, 5, -3]))), '7.0')
 })
 
 test('settings have to be constants', () => {

@@ -17,8 +17,12 @@ interface Adder {
 }
 
 const NUMBER_TYPES = ['INTEGER', 'BIGINT', 'DECIMAL', 'DOUBLE']
+
 /** A count has at most 19 digits, so a sum with as many more cannot overflow. */
-const COUNT_DIGITS = 19
+function exactSumType(type: SqlType): SqlType {
+  const { precision, scale } = asDecimalType(type)
+  return { kind: 'DECIMAL', precision: precision + 19, scale }
+}
 
 function adder(type: SqlType): Adder {
   switch (type.kind) {
@@ -33,8 +37,8 @@ function adder(type: SqlType): Adder {
     case 'DECIMAL':
       return {
         zero: new Decimal(0n, type.scale),
-        add: (left: Decimal, right: Decimal) => left.add(right).fit(type),
-        subtract: (left: Decimal, right: Decimal) => left.subtract(right).fit(type),
+        add: (left: Decimal, right: Decimal) => left.add(right),
+        subtract: (left: Decimal, right: Decimal) => left.subtract(right),
       }
     default:
       return {
@@ -58,7 +62,10 @@ const count = (): Aggregation => ({
 
 function sum(type: SqlType): Aggregation {
   const { zero, add, subtract } = adder(type)
-  return { type, stateType: type, initial: zero, add, subtract, merge: add, result: same }
+  const steps = { type, initial: zero, add, subtract, merge: add }
+  if (type.kind !== 'DECIMAL') return { ...steps, stateType: type, result: same }
+  // The state stays right while the sum is too large for its type, since it may shrink again.
+  return { ...steps, stateType: exactSumType(type), result: (total: Decimal) => total.fit(type) }
 }
 
 function sumOfLists({ types: [list] }: CallSite): Aggregation {
@@ -73,10 +80,7 @@ function sumOfLists({ types: [list] }: CallSite): Aggregation {
 function average({ types: [type = DOUBLE] }: CallSite): Aggregation {
   type State = [sum: Value, count: number]
   const isExact = type.kind === 'BIGINT' || type.kind === 'DECIMAL'
-  const { precision, scale } = asDecimalType(type)
-  const sumType: SqlType = isExact
-    ? { kind: 'DECIMAL', precision: precision + COUNT_DIGITS, scale }
-    : DOUBLE
+  const sumType = isExact ? exactSumType(type) : DOUBLE
   const { zero, add, subtract } = adder(sumType)
   const term = type.kind === 'BIGINT' ? (value: Value) => Decimal.of(value as Long) : same
   const fields = [

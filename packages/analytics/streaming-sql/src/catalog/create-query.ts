@@ -133,7 +133,8 @@ async function makeSink(
 ): Promise<Source> {
   const { kind, keys, values, keyFormat, window, first } = selection
   if (kind !== sourceKind) {
-    const cause = kind === 'TABLE' ? 'has GROUP BY or reads a table' : 'reads a stream without GROUP BY'
+    const cause =
+      kind === 'TABLE' ? 'has GROUP BY or reads a table' : 'reads a stream without GROUP BY'
     throw new SqlError(`The query gives a ${kind.toLowerCase()}, because it ${cause}.`, {
       at,
       suggestion: `Use CREATE ${kind}.`,
@@ -143,7 +144,13 @@ async function makeSink(
   const topic = readTopicName(clause, prefix + name)
   const needsKeyFormat = keyFormat.name === 'NONE' && keys.length > 0
   const planPart = async (part: RecordPart, columns: readonly Field[], inherited?: Format) => {
-    const format = wrap(readFormat(clause, part, context, inherited), columns.length, part, clause, context)
+    const format = wrap(
+      readFormat(clause, part, context, inherited),
+      columns.length,
+      part,
+      clause,
+      context,
+    )
     const fitting = await fitSchema(format, columns, { part, topic, clause }, context)
     return finishFormat(fitting, columns, part, { sourceName: name, clause })
   }

@@ -88,7 +88,10 @@ async function planPart(
   }
   const registry = requireRegistry(context, format, formatPosition(clause, part))
   const isUnwrapped = part === 'value' && clause.flag('WRAP_SINGLE_VALUE') === false
-  const { columns, format: found } = await inferColumns(registry, topic, part, { ...format, isUnwrapped })
+  const { columns, format: found } = await inferColumns(registry, topic, part, {
+    ...format,
+    isUnwrapped,
+  })
   // This only checks WRAP_SINGLE_VALUE. The schema has decided how the columns are written.
   wrap(format, columns.length, part, clause, context)
   return { columns, format: finishFormat(found, columns, part, creation) }

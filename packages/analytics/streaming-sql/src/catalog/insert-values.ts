@@ -1,11 +1,11 @@
-import { compileExpression } from '../expressions/compile.ts'
+import { evaluateAs } from '../expressions/compile.ts'
 import type { Functions } from '../functions/definition.ts'
 import { SqlError } from '../sql-error.ts'
 import type { Expression } from '../syntax/expression.ts'
 import { printName } from '../syntax/print.ts'
 import type { StatementOf } from '../syntax/statement.ts'
-import { converter } from '../types/convert.ts'
-import { BIGINT, printType } from '../types/sql-type.ts'
+
+import { BIGINT } from '../types/sql-type.ts'
 import type { Field } from '../types/sql-type.ts'
 import type { Row, Value } from '../types/value.ts'
 import { suggestName } from './catalog.ts'
@@ -97,19 +97,15 @@ export function evaluateValues(
 }
 
 function evaluate(expression: Expression, { name, type }: Field, functions: Functions): Value {
-  const { at } = expression
-  const compiled = compileExpression(expression, [], functions)
-  const convert = converter(compiled.type, type, 'insert')
-  const column = `The ${printType(type)} column ${printName(name)}`
-  if (convert === undefined) {
-    throw new SqlError(`${column} cannot take a value of the type ${printType(compiled.type)}.`, {
-      at,
-      suggestion: `Write CAST(... AS ${printType(type)}).`,
-    })
-  }
   try {
-    return convert(compiled.evaluate([]))
+    return evaluateAs(expression, type, functions)
   } catch (cause) {
-    throw new SqlError(`${column} cannot take this value. ${(cause as Error).message}`, { at, cause })
+    if (!(cause instanceof SqlError)) throw cause
+    const { problem, suggestion, at = expression.at } = cause
+    throw new SqlError(`The value for ${printName(name)} is wrong. ${problem}`, {
+      at,
+      suggestion,
+      cause,
+    })
   }
 }

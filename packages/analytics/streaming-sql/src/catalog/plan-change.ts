@@ -147,7 +147,8 @@ function planDeleteTopic(source: Source, catalog: Catalog): NonNullable<Change['
 
 function planCreateType(statement: StatementOf<'create-type'>, catalog: Catalog): Change {
   const { name, type, ifNotExists } = statement
-  const isBuiltIn = SIMPLE_TYPES.has(name.toUpperCase()) || /^(ARRAY|MAP|STRUCT|DECIMAL)$/.test(name)
+  const isBuiltIn =
+    SIMPLE_TYPES.has(name.toUpperCase()) || /^(ARRAY|MAP|STRUCT|DECIMAL)$/.test(name)
   if (!isBuiltIn && !catalog.types.has(name)) {
     return makeChange(`Created the type ${printName(name)}.`, [{ kind: 'put-type', name, type }])
   }

@@ -1,5 +1,6 @@
 // The settings of SET, ALTER SYSTEM and the properties of a request.
 import { nearestName } from '@samsa/stdx'
+import { FORMAT_NAMES } from '../formats/features.ts'
 import { SqlError } from '../sql-error.ts'
 import type { Position } from '../sql-error.ts'
 
@@ -34,9 +35,7 @@ function atLeast(lowest: number): Values {
 }
 
 const FLAG = oneOf('true', 'false')
-const FORMATS = oneOf(
-  ...'JSON JSON_SR AVRO PROTOBUF PROTOBUF_NOSR DELIMITED KAFKA NONE'.split(' '),
-)
+const FORMATS = oneOf(...FORMAT_NAMES)
 
 function define(values: Values, initial: string | undefined, description: string): Setting {
   return { ...values, ...(initial !== undefined && { default: initial }), description }
@@ -94,6 +93,21 @@ const TABLE = {
     undefined,
     'How results are compressed.',
   ),
+  'window.close.idle.ms': ofStreams(
+    atLeast(-1),
+    undefined,
+    'After this time without records, windows close by the clock, so that EMIT FINAL emits.',
+  ),
+  'ksql.functions.collect_list.limit': define(
+    atLeast(1),
+    undefined,
+    'The most items of COLLECT_LIST.',
+  ),
+  'ksql.functions.collect_set.limit': define(
+    atLeast(1),
+    undefined,
+    'The most items of COLLECT_SET.',
+  ),
   'ksql.output.topic.name.prefix': define(
     {
       allowed: "letters, digits, '.', '_' and '-'",
@@ -125,11 +139,6 @@ const TABLE = {
   ),
   'samsa.hints': define(FLAG, 'false', 'Whether a query says why its result is empty.'),
   'samsa.tombstones': define(FLAG, 'false', 'Whether /query-stream reports deleted rows.'),
-  'samsa.idle.close.ms': define(
-    atLeast(1),
-    undefined,
-    'After this time without records, windows close by the clock, so that EMIT FINAL emits.',
-  ),
   'ksql.query.pull.table.scan.enabled': fixed('true', 'A pull query can always scan a table.'),
   'ksql.query.pull.range.scan.enabled': fixed('true', 'A pull query can always ask for a range.'),
   'ksql.query.pull.stream.enabled': fixed('true', 'A pull query can always read a stream.'),

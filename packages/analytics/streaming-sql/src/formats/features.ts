@@ -27,6 +27,8 @@ const FEATURES: Readonly<Record<FormatName, Features>> = {
   NONE: { single: 'none', properties: [] },
 }
 
+export const FORMAT_NAMES = Object.keys(FEATURES)
+
 /** The properties of WITH for the key or for the value, as they were written. */
 export interface FormatProperties {
   readonly delimiter?: string | undefined
@@ -90,11 +92,12 @@ export function resolveFormat(
 function parseFormatName(written: string, at?: Position): FormatName {
   const name = written.toUpperCase()
   if (Object.hasOwn(FEATURES, name)) return name as FormatName
-  const names = Object.keys(FEATURES)
-  const nearest = nearestName(name, names)
+  const nearest = nearestName(name, FORMAT_NAMES)
   throw new SqlError(`There is no format ${written}.`, {
     at,
-    suggestion: nearest ? `Did you mean ${nearest}?` : `The formats are ${names.join(', ')}.`,
+    suggestion: nearest
+      ? `Did you mean ${nearest}?`
+      : `The formats are ${FORMAT_NAMES.join(', ')}.`,
   })
 }
 

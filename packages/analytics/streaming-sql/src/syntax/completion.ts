@@ -85,7 +85,10 @@ function completeToken(script: string, start: number, names: KnownNames): Comple
   const tail = unlessWrong(() => tokenize(script.slice(start)).tokens) ?? []
   const end = tail.findIndex((token) => isToken(token, ';'))
   const statement = [...before, ...(end === -1 ? tail : tail.slice(0, end))]
-  const { sources, types } = readDefinitions(script.slice(0, before[0]?.startOffset ?? start), names)
+  const { sources, types } = readDefinitions(
+    script.slice(0, before[0]?.startOffset ?? start),
+    names,
+  )
   const relations = findRelations(statement, sources)
   const expected = expectedAfter(before, types)
   const when = (type: TokenType, list: () => CompletionItem[]): CompletionItem[] =>
@@ -101,7 +104,10 @@ function completeToken(script: string, start: number, names: KnownNames): Comple
     ...when(NAMES.column, () => fieldItems(qualified, 'column')),
     ...when(NAMES.field, () => fieldItems(fieldsBefore(before, relations), 'field')),
     ...when(NAMES.expression, () => [
-      ...fieldItems([...columns, ...(relations.size > 0 ? pseudoColumns(statement) : [])], 'column'),
+      ...fieldItems(
+        [...columns, ...(relations.size > 0 ? pseudoColumns(statement) : [])],
+        'column',
+      ),
       ...nameItems(relations.size > 1 ? relations.keys() : [], 'source'),
       ...functions(),
     ]),
@@ -113,7 +119,9 @@ function completeToken(script: string, start: number, names: KnownNames): Comple
     ...when(NAMES.topic, () =>
       (names.topics ?? []).map((topic) => ({ label: printString(topic), kind: 'topic' })),
     ),
-    ...[...expected].filter(isKeyword).map(({ name }) => ({ label: name, kind: 'keyword' as const })),
+    ...[...expected]
+      .filter(isKeyword)
+      .map(({ name }) => ({ label: name, kind: 'keyword' as const })),
   ]
 }
 
@@ -192,7 +200,8 @@ function fieldsBefore(tokens: readonly IToken[], relations: Relations): readonly
   const fields = qualifier ? relations.get(readName(qualifier)) : [...relations.values()].flat()
   let type: SqlType | undefined = { kind: 'STRUCT', fields: fields ?? [] }
   for (const step of steps.reverse()) {
-    type = step === undefined ? itemOf(type) : fieldsOf(type).find(({ name }) => name === step)?.type
+    type =
+      step === undefined ? itemOf(type) : fieldsOf(type).find(({ name }) => name === step)?.type
   }
   return fieldsOf(type)
 }
@@ -204,7 +213,7 @@ function itemOf(type: SqlType | undefined): SqlType | undefined {
 
 function openingBracket(tokens: readonly IToken[], closing: number): number {
   let index = closing
-  for (let depth = 1; depth > 0 && index > 0; ) {
+  for (let depth = 1; depth > 0 && index > 0;) {
     index--
     if (isToken(tokens[index], ']')) depth++
     if (isToken(tokens[index], '[')) depth--

@@ -9,7 +9,7 @@ export interface ErrorFields {
 
 /** The server has rejected a statement or a row, or has ended a query. */
 export class SqlServerError extends Error {
-  override readonly name: string = 'SqlServerError'
+  override readonly name = 'SqlServerError'
   /** The HTTP status and two more digits, such as 40001 for a statement that is wrong. */
   readonly code: number | undefined
   /** The place in the statement, if the server knows it. Both numbers start at 1. */
@@ -33,4 +33,16 @@ export class SqlUnavailableError extends Error {
 /** The columns of a result are not those that the program expects. */
 export class SqlColumnsError extends Error {
   override readonly name = 'SqlColumnsError'
+}
+
+/** A row was not inserted. Those before it were, and none after it was. */
+export class SqlInsertError extends Error {
+  override readonly name = 'SqlInsertError'
+  /** The position of the row among the given ones, from 0. */
+  readonly index: number
+
+  constructor(index: number, cause: Error) {
+    super(`The row at index ${index} was not inserted: ${cause.message}`, { cause })
+    this.index = index
+  }
 }

@@ -163,13 +163,22 @@ function describeConnector(result: Json): Section[] {
 function columns({ fields }: Json): Section {
   return table(fields, {
     COLUMN: 'name',
-    TYPE: ({ schema }) => typeText(object(schema)),
+    TYPE: fieldType,
     PART: 'type',
   })
 }
 
-/** Returns a type as a statement writes it, from the `schema` of a field in the API. */
-export function typeText({ type, memberSchema, fields, parameters: given }: Json): string {
+/** Returns the types of the columns in a `sourceDescription`, by their names. */
+export function columnTypes(description: unknown): Record<string, string> {
+  const fields = objects(object(description)['fields'])
+  return Object.fromEntries(fields.map((field) => [field['name'], fieldType(field)]))
+}
+
+function fieldType({ sqlType, schema }: Json): string {
+  return typeof sqlType === 'string' ? sqlType : typeText(object(schema))
+}
+
+function typeText({ type, memberSchema, fields, parameters: given }: Json): string {
   const { precision, scale, keyType = 'STRING' } = object(given)
   if (type === 'DECIMAL' && precision !== undefined)
     return `DECIMAL(${cell(precision)}, ${cell(scale)})`

@@ -1,5 +1,6 @@
 import { addressText, messageOf } from '@samsa/stdx'
 import { runConnectors } from '../demo/connectors.ts'
+import { createQueries } from '../demo/queries.ts'
 import { runShop } from '../demo/shop.ts'
 import type { HostedService, ServiceContext } from './service.ts'
 
@@ -22,6 +23,10 @@ export async function start({
   if (addresses.connect !== undefined)
     await runConnectors(demo, addresses.connect.url).catch((error: unknown) =>
       logger.warn('The demo lacks a connector', { reason: messageOf(error) }),
+    )
+  if (addresses.sql !== undefined)
+    await createQueries(addresses.sql.url).catch((error: unknown) =>
+      logger.warn('The demo lacks its SQL query', { reason: messageOf(error) }),
     )
   const running = starting.move()
   return { failed, close: () => running.disposeAsync() }

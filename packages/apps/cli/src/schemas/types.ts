@@ -1,14 +1,11 @@
 // `samsa schemas types`: writes TypeScript types and a topic map for `@samsa/serde`.
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
-import { dirname } from 'node:path'
-import { createNodeWorld } from '@samsa/node-runtime'
-import { SOURCE_FOLDER } from '@samsa/platform/setup'
 import { topicModule, topicOfSubject } from '@samsa/schema'
 import type { ReferenceLocation, Schema, TypedSubject } from '@samsa/schema'
 import { parseStored } from '@samsa/serde'
 import { listed } from '@samsa/stdx'
 import { CommandError } from '@samsa/terminal'
 import type { Terminal } from '@samsa/terminal'
+import { writeGenerated } from '../generated-file.ts'
 import { registryClient } from './registry-connection.ts'
 import type { SchemasOptions } from './registry-connection.ts'
 import { readSchemaFiles } from './schema-files.ts'
@@ -34,9 +31,7 @@ export async function types(
   paths: readonly string[],
   options: TypesOptions,
 ): Promise<void> {
-  const { out, check = false, topic = [], tombstones = [], message = [] } = options
-  if (check && out === undefined)
-    throw new CommandError('--check needs the file to compare with: add --out')
+  const { topic = [], tombstones = [], message = [] } = options
   const { subjects, locations } =
     paths.length > 0 ? fromFiles(paths, options) : await fromRegistry(options)
   const unknown = [...topic, ...tombstones].filter(
@@ -46,14 +41,7 @@ export async function types(
     throw new CommandError(`There is no subject ${listed(unknown.map((name) => `${name}-value`))}`)
   if (subjects.length === 0) throw new CommandError('There are no schemas to write types for')
   const source = topicModule(withMessages(subjects, message), { locations, tombstones })
-  if (out === undefined) return await terminal.out(source)
-  if (existsSync(out) && readFileSync(out, 'utf8').replaceAll('\r\n', '\n') === source)
-    return await terminal.out(`${out} is up to date\n`)
-  if (check)
-    throw new CommandError(`${out} does not match the schemas; run the command without --check`)
-  createNodeWorld().disk.makeDirectory(dirname(out), SOURCE_FOLDER)
-  writeFileSync(out, source)
-  await terminal.out(`Wrote ${out}\n`)
+  await writeGenerated(terminal, source, 'the schemas', options)
 }
 
 function isWanted(subject: string, { topic }: TypesOptions): boolean {

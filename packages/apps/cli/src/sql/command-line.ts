@@ -1,34 +1,118 @@
 import { Option } from 'commander'
 import type { Command } from 'commander'
+import type { Engine } from '@samsa/sql-client/engines'
 import type { Terminal } from '@samsa/terminal'
-import { bootstrap, collect, integer, integerFrom } from '../options.ts'
+import type { ConnectionOptions } from '../connection.ts'
+import { bootstrap, collect, integer, integerFrom, outputOption } from '../options.ts'
 import type { StandaloneOptions } from '../standalone/service-file.ts'
-import type { SqlOptions } from './sql.ts'
+
+/** How a command finds the server of streaming SQL. */
+export interface ServerOptions extends ConnectionOptions {
+  readonly url?: string
+}
+
+export interface SessionOptions extends ServerOptions {
+  /** Each is `key=value`. */
+  readonly set: readonly string[]
+  readonly define: readonly string[]
+}
+
+export interface SqlOptions extends SessionOptions {
+  readonly output: 'table' | 'json' | 'csv'
+  readonly file?: string
+  readonly engine?: Engine
+  readonly from?: 'earliest' | 'latest'
+  readonly follow?: boolean
+  readonly intervalMs: number
+  readonly registry?: string
+  readonly iceberg?: string
+  readonly readUncommitted?: boolean
+  readonly sample: number
+  readonly lenient?: boolean
+  readonly ignoreRules?: boolean
+  readonly lateness?: number
+  readonly memory: number
+  readonly stats?: boolean
+}
+
+export interface FileOptions extends SessionOptions {
+  readonly output: 'table' | 'json'
+}
+
+export interface TypesOptions extends ServerOptions {
+  readonly out?: string
+  readonly check?: boolean
+}
+
+const GROUPS = { streaming: 'For streaming SQL:', duckdb: 'For DuckDB:' }
 
 export function sql(root: Command, terminal: Terminal, exit: (code: number) => void): void {
-  const command = root.command('sql').enablePositionalOptions()
-  start(command, terminal)
-  bootstrap(command)
+  const command = bootstrap(root.command('sql'))
     .description(
-      'query topics and Iceberg tables with SQL, for example samsa sql "select count(*) from orders" (docs/develop/analytics.md)',
+      'run SQL: streaming queries (docs/develop/streaming-sql.md), and queries of topics and Iceberg tables with DuckDB (docs/develop/analytics.md)',
     )
-    .argument('<query>', "a SELECT in DuckDB's dialect; - reads it from standard input")
+    .enablePositionalOptions()
+    .argument('[statements]', 'without them it opens a prompt; - reads them from standard input')
+    .option('--file <path>', 'read the statements from a file')
     .addOption(
       new Option('--output <form>', 'the output format; json is one object a line')
         .choices(['table', 'json', 'csv'])
         .default('table'),
     )
+    .addOption(
+      new Option('--engine <name>', 'by default each statement chooses its own').choices(
+        Object.keys(GROUPS),
+      ),
+    )
+    .addOption(
+      new Option(
+        '--from <position>',
+        'where live queries begin; by default earliest with --follow, and latest with EMIT',
+      ).choices(['earliest', 'latest']),
+    )
+  sessionOptions(command.optionsGroup(GROUPS.streaming))
+  duckdbOptions(command.optionsGroup(GROUPS.duckdb))
+  command.action(async (statements: string | undefined, options: SqlOptions) => {
+    const givenFor = (engine: Engine): string[] =>
+      command.options
+        .filter((option) => option.helpGroupHeading === GROUPS[engine])
+        .filter((option) => command.getOptionValueSource(option.attributeName()) === 'cli')
+        .flatMap(({ long }) => long ?? [])
+    exit(await (await import('./sql.ts')).sqlCommand(terminal, statements, options, givenFor))
+  })
+  files(command, terminal, exit)
+  types(command, terminal)
+  start(command, terminal)
+  // Commander would accept them there, and then not pass them on.
+  command.hook('preSubcommand', (_, verb) => {
+    const isGiven = (name: string): boolean => command.getOptionValueSource(name) === 'cli'
+    if (Object.keys(command.opts()).some(isGiven))
+      command.error(`error: write the options after '${verb.name()}'`)
+  })
+}
+
+function urlOption(): Option {
+  return new Option(
+    '--url <url>',
+    'any SQL server; by default sql.url in the client file, or the one on this machine',
+  ).env('SAMSA_SQL_URL')
+}
+
+function sessionOptions(command: Command): Command {
+  return command
+    .addOption(urlOption())
+    .option('--set <key=value>', 'a property, as with SET; can be repeated', collect, [])
+    .option('--define <name=value>', 'a variable, as with DEFINE; can be repeated', collect, [])
+}
+
+function duckdbOptions(command: Command): void {
+  command
     .option('-f, --follow', 'continue with new records until Ctrl-C')
     .option(
       '--interval-ms <ms>',
       'with --follow, the time between two reads of the topics',
       integerFrom(10),
       500,
-    )
-    .addOption(
-      new Option('--from <position>', 'with --follow, where the topics begin')
-        .choices(['earliest', 'latest'])
-        .default('earliest'),
     )
     .addOption(
       new Option(
@@ -63,8 +147,33 @@ export function sql(root: Command, terminal: Terminal, exit: (code: number) => v
       1024,
     )
     .option('--stats', 'report how much was read')
-    .action(async (query: string, options: SqlOptions) =>
-      exit(await (await import('./sql.ts')).sqlCommand(terminal, query, options)),
+}
+
+function files(parent: Command, terminal: Terminal, exit: (code: number) => void): void {
+  const verbs = {
+    plan: 'show what apply would change',
+    apply: 'create and replace streams, tables and queries until they match a .sql file',
+  }
+  for (const verb of ['plan', 'apply'] as const)
+    sessionOptions(bootstrap(parent.command(verb)))
+      .description(verbs[verb])
+      .argument('<file>')
+      .addOption(outputOption())
+      .action(async (file: string, options: FileOptions) =>
+        exit(await (await import('./sql-files.ts')).planOrApply(terminal, verb, file, options)),
+      )
+}
+
+function types(parent: Command, terminal: Terminal): void {
+  bootstrap(parent.command('types'))
+    .description('write the TypeScript types of streams and tables, for @samsa/sql-client')
+    .argument('[names...]', 'by default all')
+    .addOption(urlOption())
+    .option('-o, --out <file>', 'by default standard output')
+    .option('--check', 'write nothing, and fail if the file is out of date')
+    .action(
+      async (names: string[], options: TypesOptions) =>
+        await (await import('./row-types.ts')).typesCommand(terminal, names, options),
     )
 }
 

@@ -5,7 +5,7 @@ type Rows = readonly (readonly (string | null)[])[]
 /** Returns the text of the next rows. The first call also returns the heading. */
 export type ResultFormat = (rows: Rows) => string
 
-const NUMBER_TYPE = /^(U?(TINY|SMALL|BIG|HUGE)INT|U?INTEGER|FLOAT|DOUBLE|DECIMAL\(\d+,\d+\))$/
+const NUMBER_TYPE = /^(U?(TINY|SMALL|BIG|HUGE)INT|U?INTEGER|FLOAT|DOUBLE|DECIMAL\(\d+, ?\d+\))$/
 /** A longer cell is printed in full, and moves the rest of its line. */
 const MAX_WIDTH = 60
 
@@ -18,16 +18,16 @@ function withHeading(heading: (rows: Rows) => string, body: ResultFormat): Resul
   }
 }
 
-/**
- * Rows are printed as they come, so a column can only grow. Control characters from a record must
- * not reach the terminal.
- */
+/** Control characters from a record must not reach the terminal. */
+export function escaped(cell: string | null): string {
+  return (cell ?? 'NULL').replaceAll(
+    /\p{Cc}/gu,
+    (character) => `\\x${character.charCodeAt(0).toString(16).padStart(2, '0')}`,
+  )
+}
+
+/** Rows are printed as they come, so a column can only grow. */
 function table(columns: readonly ResultColumn[]): ResultFormat {
-  const escaped = (cell: string | null): string =>
-    (cell ?? 'NULL').replaceAll(
-      /\p{Cc}/gu,
-      (character) => `\\x${character.charCodeAt(0).toString(16).padStart(2, '0')}`,
-    )
   const widths = columns.map(({ name }) => name.length)
   const isNumber = columns.map(({ type }) => NUMBER_TYPE.test(type))
   const line = (cells: readonly string[]): string => {

@@ -1,5 +1,5 @@
 export { announcedNodes, announceNode, HAS_PROC } from './announced-nodes.ts'
-export { SERVICES, sqlCommandTopic } from './catalog.ts'
+export { SERVICES } from './catalog.ts'
 export type { ServiceName } from './catalog.ts'
 export { compileNodeAhead } from './compile-cache.ts'
 export {

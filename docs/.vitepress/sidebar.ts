@@ -108,6 +108,7 @@ const reference = [
     'tools',
     'metrics',
     'permissions',
+    'sql-functions',
     'kafka-differences',
   ]),
   group('Settings', 'reference', [

@@ -124,7 +124,7 @@ class Rehearsal {
 
   private async declareType(statement: StatementOf<'create-type'>, text: string): Promise<Outcome> {
     const { name } = statement
-    const subject = this.declare({ kind: 'TYPE', name }, statement)
+    const subject = this.note({ kind: 'TYPE', name }, statement)
     const old = this.catalog.types.get(name)
     if (old && isSameType(old, statement.type)) return unchanged(subject)
     if (old === undefined) return { ...subject, ...(await this.apply('create', statement, text)) }
@@ -138,7 +138,7 @@ class Rehearsal {
     text: string,
   ): Promise<Outcome> {
     const { name, sourceKind } = statement
-    const subject = this.declare({ kind: sourceKind, name }, statement)
+    const subject = this.note({ kind: sourceKind, name }, statement)
     const old = this.catalog.sources.get(name)
     if (old === undefined) return { ...subject, ...(await this.apply('create', statement, text)) }
     const lacksQuery = statement.kind === 'create-as' && this.catalog.ownQuery(name) === undefined
@@ -154,13 +154,13 @@ class Rehearsal {
     const running = [...this.catalog.queries.values()].find(
       ({ origin, sql }) => origin === 'insert-query' && this.isSame(sql, statement),
     )
-    if (running) return unchanged(this.declare({ kind: 'QUERY', name: running.id }, statement))
+    if (running) return unchanged(this.note({ kind: 'QUERY', name: running.id }, statement))
     const outcome = await this.apply('create', statement, text)
     const name = [...this.catalog.queries.keys()].at(-1) as string
-    return { ...this.declare({ kind: 'QUERY', name }, statement), ...outcome }
+    return { ...this.note({ kind: 'QUERY', name }, statement), ...outcome }
   }
 
-  private declare(subject: Subject, { at }: Declaration): Subject {
+  private note(subject: Subject, { at }: Declaration): Subject {
     const { kind, name } = subject
     if (this.declares(subject)) {
       const problem = `The file declares the ${kind.toLowerCase()} ${printName(name)} twice.`

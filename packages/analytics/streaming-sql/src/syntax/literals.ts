@@ -91,7 +91,8 @@ export function numberLiteral(text: string, at: Position): Literal {
     throw new SqlError('This number is too long.', { at, suggestion })
   }
   if (/e/i.test(text)) {
-    if (Number.isFinite(Number(text))) return { ...literal, type: 'DOUBLE', text }
+    if (Number.isFinite(Number(text)))
+      return { ...literal, type: 'DOUBLE', text: text.toUpperCase() }
     const suggestion = 'The largest is about 1.8E308.'
     throw new SqlError(`${text} is too large for a DOUBLE.`, { at, suggestion })
   }

@@ -5,7 +5,7 @@ import { SqlError } from '../sql-error.ts'
 import type { Position } from '../sql-error.ts'
 import { RESERVED_WORDS } from './keywords.ts'
 import { endOf, fixedToken, isKeyword, isName, isToken, NAMES, Numeral } from './tokens.ts'
-import { positionOf, QuotedName, Text, unquote, Variable, Word } from './tokens.ts'
+import { positionOf, QuotedName, Text, Variable, Word } from './tokens.ts'
 
 /** Where the parser has stopped. */
 export interface Stop {
@@ -59,15 +59,19 @@ export function syntaxError(stop: Stop, start: Position): SqlError {
   }
   const expects = (text: string): boolean => expected.has(fixedToken(text))
   const scene = { ...stop, found, before, after: tokens[index + 1], expects }
-  const misspelt = findMisspelling(scene)
-  const culprit = misspelt?.token ?? found
-  const suggestion = misspelt
-    ? `Did you mean ${misspelt.keyword}?`
-    : (suggestForeign(scene) ?? suggestQuotes(scene) ?? suggestOrder(scene) ?? suggestMark(scene))
-  return new SqlError(`Unexpected ${describe(culprit)}.`, {
-    at: positionOf(culprit),
-    suggestion: suggestion ?? `Expected ${options}.`,
-  })
+  // A keyword that is misspelt or out of place may have been read as an alias.
+  const isAfterAlias = before !== undefined && stop.expectedBefore.has(fixedToken('AS'))
+  for (const suspect of isAfterAlias ? [before, found] : [found]) {
+    const suggestion = suggestKeyword(suspect, scene)
+    if (suggestion !== undefined) return unexpected(suspect, suggestion)
+  }
+  const suggestion =
+    suggestForeign(scene) ?? suggestQuotes(scene) ?? suggestOrder(scene) ?? suggestMark(scene)
+  return unexpected(found, suggestion ?? `Expected ${options}.`)
+}
+
+function unexpected(token: IToken, suggestion: string): SqlError {
+  return new SqlError(`Unexpected ${describe(token)}.`, { at: positionOf(token), suggestion })
 }
 
 function positionAfter(token: IToken): Position {
@@ -97,21 +101,17 @@ function listExpected(expected: ReadonlySet<TokenType>): string {
   return all.length === 0 ? last : `${all.join(', ')} or ${last}`
 }
 
-/** A misspelt keyword may have been read as an alias, so the word before is a suspect too. */
-function findMisspelling(scene: Scene): { token: IToken; keyword: string } | undefined {
-  const wasAlias = scene.expectedBefore.has(fixedToken('AS'))
-  const suspects = [
-    { token: scene.found, expected: scene.expected },
-    ...(wasAlias ? [{ token: scene.before, expected: scene.expectedBefore }] : []),
-  ]
-  for (const { token, expected } of suspects) {
-    if (token === undefined || !isName(token) || isToken(token, ...CLAUSES)) continue
-    const keywords = [...expected].filter(isKeyword).map(({ name }) => name)
-    const word = token.image.toUpperCase()
-    const keyword = nearestName(word, keywords) ?? keywords.find((name) => isShuffled(word, name))
-    if (keyword !== undefined && keyword !== word) return { token, keyword }
+function suggestKeyword(token: IToken, { expected, expects }: Scene): string | undefined {
+  const lacksAs = isToken(token, 'SELECT') && expects('AS') && !expects('WHERE')
+  if (lacksAs) return 'Write AS before it.'
+  if (isToken(token, ...STATEMENTS) && expects(';')) {
+    return 'Is a semicolon missing after the statement before it?'
   }
-  return undefined
+  if (!isName(token) || isToken(token, ...CLAUSES)) return undefined
+  const keywords = [...expected].filter(isKeyword).map(({ name }) => name)
+  const word = token.image.toUpperCase()
+  const keyword = nearestName(word, keywords) ?? keywords.find((name) => isShuffled(word, name))
+  return keyword === undefined || keyword === word ? undefined : `Did you mean ${keyword}?`
 }
 
 function isShuffled(word: string, keyword: string): boolean {
@@ -122,6 +122,7 @@ function suggestForeign({ found, before, expects }: Scene): string | undefined {
   if (found.tokenType === Variable) return 'Variables are not replaced here.'
   if (isToken(found, '=') && isToken(before, '=')) return 'Compare with a single =.'
   if (isToken(found, 'SELECT') && isToken(before, '(')) return 'A subquery can only stand in FROM.'
+  if (isToken(before, 'DECIMAL') && expects('(')) return 'Write for example DECIMAL(10, 2).'
   if (isToken(found, '.') && expects('->')) return 'Use -> for the field of a struct.'
   const word = (token: IToken | undefined): string => token?.image.toUpperCase() ?? ''
   const isWordBefore = before?.tokenType === Word
@@ -132,7 +133,7 @@ function suggestQuotes(scene: Scene): string | undefined {
   const { found, before, after, expected, expectedBefore } = scene
   if (isName(found) && expected.has(Text)) {
     const reason = found.tokenType === QuotedName ? 'These quotes are for names. ' : ''
-    return `${reason}A string needs single quotes: '${unquote(found)}'.`
+    return `${reason}A string needs single quotes.`
   }
   if (/^[‘’“”]$/.test(found.image)) return "Use straight quotes: ' for strings, ` for names."
   const isInName = before !== undefined && isName(before) && endOf(before) === found.startOffset
@@ -140,14 +141,15 @@ function suggestQuotes(scene: Scene): string | undefined {
     const isTopic = expectedBefore.has(NAMES.topic) || expectedBefore.has(NAMES.property)
     return `A name with '${found.image}' needs ${isTopic ? 'single' : 'back'} quotes.`
   }
-  const expectsName = Object.values(NAMES).some((type) => expected.has(type))
+  const expectsName = Object.values(NAMES).some((type) => type !== NAMES.type && expected.has(type))
   if (!expectsName) return undefined
   if (found.tokenType === Text && !scene.expects(',')) {
     return 'Single quotes are for strings. A name needs back quotes, or none.'
   }
   const word = found.tokenType.name
   const isAliasOptional = scene.expects('AS')
-  const startsClause = isToken(found, ...CLAUSES) && isName(after) && expected.has(NAMES.expression)
+  const hasClauseBody = isName(after) || isToken(after, 'BY')
+  const startsClause = isToken(found, ...CLAUSES) && hasClauseBody && expected.has(NAMES.expression)
   const isUsedAsName = isAliasOptional ? isToken(after, ',', 'FROM') : !startsClause
   if (!RESERVED_WORDS.has(word) || !isUsedAsName) return undefined
   return `${word} is a reserved word. To use it as a name, write \`${word}\`.`
@@ -171,10 +173,7 @@ function suggestMark({ found, before, expects }: Scene): string | undefined {
   if (isToken(before, ',') && isToken(found, ')', ']', '>', 'FROM', ';')) {
     return 'Remove the comma before it.'
   }
-  if (isToken(found, 'SELECT') && expects('AS') && expects('WITH')) return 'Write AS before it.'
-  if (isToken(found, ...STATEMENTS) && expects(';')) {
-    return 'Is a semicolon missing after the statement before it?'
-  }
+
   const startsItem = isName(found) || found.tokenType === Text || found.tokenType === Numeral
   if (startsItem && expects(',')) return 'Is a comma missing before it?'
   if (isToken(found, ';', ...CLAUSES) && expects(')')) return "Is a ')' missing before it?"

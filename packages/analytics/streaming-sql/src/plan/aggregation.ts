@@ -129,6 +129,11 @@ export function planAggregation(
       keys,
       calls,
       isInPlace,
+      properties: Object.fromEntries(
+        Object.entries(planner.context.properties).filter(([key]) =>
+          key.startsWith('ksql.functions.'),
+        ),
+      ),
       ...(window && { window }),
     },
     kind: 'TABLE',
@@ -155,7 +160,8 @@ export function planAggregation(
 }
 
 function resultType(planner: Planner, stage: Stage, call: Call) {
-  const aggregate = compileAggregate(call, stage.columns, planner.context.functions)
+  const { functions, properties } = planner.context
+  const aggregate = compileAggregate(call, stage.columns, functions, { properties })
   if (stage.kind === 'STREAM' || aggregate.subtract !== undefined) return aggregate.type
   throw new SqlError(`${call.name} cannot aggregate a table, because it cannot forget a row.`, {
     at: call.at,

@@ -37,13 +37,8 @@ function comparisonWith(node: Expression, name: string) {
 /** Returns undefined unless the expression has a fixed value that is exactly one of the type. */
 function constantOf(node: Expression, type: SqlType, functions: Functions): Value | undefined {
   if (listColumns(node).length > 0) return undefined
-  try {
-    const compiled = compileExpression(node, [], functions)
-    return converter(compiled.type, type, 'implicit')?.(compiled.evaluate([]))
-  } catch {
-    // The filter evaluates it again, and reports the error.
-    return undefined
-  }
+  const { type: from, constant } = compileExpression(node, [], functions)
+  return constant === undefined ? undefined : converter(from, type, 'implicit')?.(constant)
 }
 
 function valuesOf(node: Expression, column: Field, functions: Functions): Value[] | undefined {

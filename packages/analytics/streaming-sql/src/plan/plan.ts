@@ -99,6 +99,8 @@ export interface AggregateStep {
   readonly calls: readonly Computed<Call>[]
   /** The input already has these keys, and equal ones are in the same partition. */
   readonly isInPlace: boolean
+  /** The query's `ksql.functions.*`, such as the limit of COLLECT_LIST. */
+  readonly properties: Readonly<Record<string, string>>
   readonly window?: AggregateWindow
 }
 

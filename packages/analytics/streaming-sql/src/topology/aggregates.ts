@@ -5,7 +5,7 @@ import type { AggregateStep, AggregateWindow } from '../plan/plan.ts'
 import type { Row, Value } from '../types/value.ts'
 import { widenedTable } from './flow.ts'
 import type { Flow, Stream, Table } from './flow.ts'
-import { failure, rowFunction } from './row-functions.ts'
+import { failure, reporting, rowFunction } from './row-functions.ts'
 import type { Evaluation } from './row-functions.ts'
 import { NULL_KEY, NULL_VALUE } from './runtime.ts'
 import type { Problem, QueryRuntime } from './runtime.ts'
@@ -27,7 +27,10 @@ export function compileFold(step: AggregateStep, runtime: Evaluation): Fold {
   const { columns } = shapeOf(step.input, runtime.functions)
   const parts = step.calls.map(({ expression }) => ({
     call: expression,
-    ...compileAggregate(expression, columns, runtime.functions),
+    ...compileAggregate(expression, columns, runtime.functions, {
+      ...reporting(expression, runtime),
+      properties: step.properties,
+    }),
   }))
   /** An aggregate that fails for a row keeps its state. */
   const update =

@@ -5,6 +5,7 @@ import {
   compileExpression,
   compileTableFunction,
 } from '../expressions/compile.ts'
+import type { CompileOptions } from '../expressions/compile.ts'
 import type { ExplodeStep, FilterStep, ProjectStep } from '../plan/plan.ts'
 import type { Expression } from '../syntax/expression.ts'
 import { printExpression } from '../syntax/print.ts'
@@ -22,6 +23,11 @@ export function failure(expression: Expression, cause: unknown): Problem {
     cause,
   })
   return { kind: 'expression', error }
+}
+
+/** With these options, a part of an expression that fails is reported, and is NULL. */
+export function reporting(expression: Expression, runtime: Evaluation): CompileOptions {
+  return { report: (error) => runtime.report(failure(expression, error)) }
 }
 
 /** An expression that fails is reported, and its result is `fallback`. */
@@ -49,7 +55,12 @@ export function rowFunction(
   runtime: Evaluation,
 ): (row: Row) => Row {
   const parts = expressions.map((expression) => {
-    const { evaluate } = compileExpression(expression, columns, runtime.functions)
+    const { evaluate } = compileExpression(
+      expression,
+      columns,
+      runtime.functions,
+      reporting(expression, runtime),
+    )
     return guarded<Value>(expression, evaluate, null, runtime)
   })
   return (row) => parts.map((evaluate) => evaluate(row))
@@ -70,7 +81,7 @@ export function predicate(
   const { columns } = shapeOf(input, runtime.functions)
   const holds = guarded(
     condition,
-    compileCondition(condition, columns, runtime.functions),
+    compileCondition(condition, columns, runtime.functions, reporting(condition, runtime)),
     false,
     runtime,
   )
@@ -85,7 +96,12 @@ export function predicate(
 export function explosion({ input, calls }: ExplodeStep, runtime: Evaluation): (row: Row) => Row[] {
   const { columns } = shapeOf(input, runtime.functions)
   const parts = calls.map(({ expression }) => {
-    const { evaluate } = compileTableFunction(expression, columns, runtime.functions)
+    const { evaluate } = compileTableFunction(
+      expression,
+      columns,
+      runtime.functions,
+      reporting(expression, runtime),
+    )
     return guarded(expression, evaluate, [], runtime)
   })
   return (row) => {

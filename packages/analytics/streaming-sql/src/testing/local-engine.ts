@@ -1,0 +1,226 @@
+// Runs statements without a broker. They are planned and compiled as on a server; only the topics
+// are in memory, and all records of a topic are in one partition.
+import type { SchemaRegistryClient } from '@samsa/serde'
+import { unlessMissing } from '@samsa/serde'
+import type { Serde } from '@samsa/streams'
+import { Catalog } from '../catalog/catalog.ts'
+import type { Change, PersistentQuery } from '../catalog/change.ts'
+import type { PlanningContext, TopicDescription } from '../catalog/context.ts'
+import { planInsert } from '../catalog/insert-values.ts'
+import { isChange, planChange } from '../catalog/plan-change.ts'
+import { Session } from '../catalog/session.ts'
+import type { Source } from '../catalog/source.ts'
+import type { RecordPart } from '../formats/format.ts'
+import { rowSerde, writesNull } from '../formats/row-serde.ts'
+import { BUILT_IN_FUNCTIONS } from '../functions/built-in.ts'
+import type { Functions } from '../functions/definition.ts'
+import { payloadColumns } from '../plan/source-columns.ts'
+import { SqlError } from '../sql-error.ts'
+import { splitStatements } from '../syntax/parse.ts'
+import type { Piece } from '../syntax/parse.ts'
+import type { Statement } from '../syntax/statement.ts'
+import type { Problem, ResultRow } from '../topology/runtime.ts'
+import { isWindowed, keyRow } from '../topology/shape.ts'
+import { sourceReader } from '../topology/sources.ts'
+import type { Row } from '../types/value.ts'
+import { LocalQuery } from './local-query.ts'
+import type { DeadLetter, LocalRecord } from './local-query.ts'
+
+export interface LocalEngineOptions {
+  /** By default the built-in functions. */
+  readonly functions?: Functions | undefined
+  /** AVRO, JSON_SR and PROTOBUF need it. */
+  readonly registry?: SchemaRegistryClient | undefined
+  /** The settings that the session starts with. */
+  readonly properties?: Readonly<Record<string, string>> | undefined
+}
+
+/** A row for a stream or a table. A value of null deletes its key from a table. */
+export interface LocalRow {
+  readonly key?: Row | null
+  /** The columns of the value, without those from headers. */
+  readonly value: Row | null
+  readonly timestamp?: number | undefined
+}
+
+/**
+ * A query reads its topics from their beginning, and writes each change of a table: nothing is
+ * cached. Use one call at a time.
+ */
+export class LocalEngine implements Disposable {
+  catalog = Catalog.EMPTY
+  readonly topics = new Map<string, TopicDescription>()
+  /** What the queries have reported, such as an expression that failed. */
+  readonly problems: Problem[] = []
+  readonly deadLetters: DeadLetter[] = []
+  readonly #functions: Functions
+  readonly #registry: SchemaRegistryClient | undefined
+  readonly #session: Session
+  readonly #queries = new Map<string, LocalQuery>()
+  /** The records of all topics, in the order in which they were written. */
+  readonly #log: (LocalRecord | undefined)[] = []
+
+  constructor({
+    functions = BUILT_IN_FUNCTIONS,
+    registry,
+    properties = {},
+  }: LocalEngineOptions = {}) {
+    this.#functions = functions
+    this.#registry = registry
+    this.#session = new Session(properties)
+  }
+
+  /** What the next statement is planned against. */
+  get context(): PlanningContext {
+    return {
+      catalog: this.catalog,
+      functions: this.#functions,
+      properties: this.#session.properties,
+      describeTopic: (name) => Promise.resolve(this.topics.get(name)),
+      registry: this.#registry,
+    }
+  }
+
+  /** Statements see the number of partitions, though the records are in one. */
+  createTopic(name: string, partitions = 1, replicas = 1): void {
+    this.topics.set(name, { partitions, replicas })
+  }
+
+  /** Runs the statements of a script. Rejects with the SqlError of the first that is wrong. */
+  async execute(script: string): Promise<void> {
+    for (const piece of splitStatements(script)) await this.run(this.parse(piece))
+  }
+
+  /** Parses a statement with the types and variables that have been defined. */
+  parse(piece: Piece): Statement {
+    return this.#session.parse(piece, this.catalog)
+  }
+
+  /** Runs a change of the catalog, INSERT VALUES, SET or DEFINE. */
+  async run(statement: Statement): Promise<void> {
+    if (isChange(statement)) return await this.#apply(await planChange(statement, this.context))
+    if (statement.kind === 'insert-values') {
+      const { source, ...row } = planInsert(statement, this.context)
+      return await this.insert(source.name, row)
+    }
+    if (statement.kind !== 'set' && statement.kind !== 'define')
+      throw new SqlError('This statement needs a server.', { at: statement.at })
+    this.#session.run(statement)
+  }
+
+  /** Writes a row to the topic of a source, and lets the queries process it. */
+  async insert(name: string, { key = null, value, timestamp = 0 }: LocalRow): Promise<void> {
+    const source = this.catalog.source(name)
+    await this.produce({
+      topic: source.topic,
+      key: await this.#encode(source, 'key', key),
+      value: await this.#encode(source, 'value', value),
+      timestamp,
+      headers: [],
+    })
+  }
+
+  /** Writes records, and then lets one query after the other process all of them. */
+  async produce(...records: readonly LocalRecord[]): Promise<void> {
+    this.#log.push(...records)
+    for (let seen = -1; seen < this.#log.length;) {
+      seen = this.#log.length
+      for (const [id, query] of this.#queries)
+        if (this.catalog.query(id).state === 'RUNNING') await this.#catchUp(query)
+    }
+  }
+
+  /** Returns all records of a topic. */
+  records(topic: string): LocalRecord[] {
+    return this.#log.filter((record): record is LocalRecord => record?.topic === topic)
+  }
+
+  /** Returns all records of a stream, or all changes of a table. Rejects if one is unreadable. */
+  async rows(name: string): Promise<ResultRow[]> {
+    const source = this.catalog.source(name)
+    const serdes = sourceReader(source, { registry: this.#registry })
+    const rows: ResultRow[] = []
+    for (const record of this.records(source.topic)) {
+      const key = await decode(serdes.key, record, true)
+      const window = key !== null && isWindowed(key) && { start: key.start, end: key.end }
+      rows.push({
+        key: key && keyRow(key),
+        value: await decode(serdes.value, record, false),
+        timestamp: record.timestamp,
+        ...(window && { window }),
+      })
+    }
+    return rows
+  }
+
+  /** Returns the changelogs and repartition topics that the queries have written to. */
+  internalTopics(): string[] {
+    return [...this.#queries.values()].flatMap(({ driver }) =>
+      [...driver.producedTopicNames()].filter((name) => driver.internalTopics.has(name)),
+    )
+  }
+
+  [Symbol.dispose](): void {
+    for (const { driver } of this.#queries.values()) driver.close()
+  }
+
+  async #encode(source: Source, part: RecordPart, row: Row | null): Promise<Buffer | null> {
+    const isKey = part === 'key'
+    const format = isKey ? source.keyFormat : source.valueFormat
+    if (row === null || writesNull(format, row)) return null
+    const columns = isKey ? source.keys : payloadColumns(source)
+    const serde = rowSerde(format, columns, { part, registry: this.#registry })
+    await serde.prepareTopic?.(source.topic, isKey)
+    return serde.serialize(row, { topic: source.topic, isKey, headers: [] })
+  }
+
+  async #apply(change: Change): Promise<void> {
+    const { createTopic, schemas, deleteTopic } = change
+    for (const { subject, schema } of schemas) await this.#registry?.register(subject, schema)
+    if (createTopic !== undefined)
+      this.createTopic(createTopic.name, createTopic.partitions, createTopic.replicas)
+    this.catalog = this.catalog.apply(change)
+    for (const [id, { driver }] of this.#queries) {
+      if (this.catalog.queries.has(id)) continue
+      driver.close()
+      this.#queries.delete(id)
+    }
+    for (const query of this.catalog.queries.values())
+      if (this.#queries.get(query.id)?.plan !== query.plan) await this.#start(query)
+    if (deleteTopic !== undefined) await this.#deleteTopic(deleteTopic)
+    await this.produce()
+  }
+
+  async #start({ id, plan, properties }: PersistentQuery): Promise<void> {
+    const report = (problem: Problem) => void this.problems.push(problem)
+    const runtime = { functions: this.#functions, registry: this.#registry, properties, report }
+    const query = new LocalQuery(plan, runtime, (letter) => this.deadLetters.push(letter))
+    const replaced = this.#queries.get(id)
+    this.#queries.set(id, query)
+    await query.driver.settle()
+    if (replaced !== undefined) query.takeOver(replaced)
+  }
+
+  async #catchUp(query: LocalQuery): Promise<void> {
+    while (query.position < this.#log.length) {
+      const record = this.#log[query.position++]
+      if (record !== undefined) this.#log.push(...(await query.process(record)))
+    }
+  }
+
+  async #deleteTopic({ name, subjects }: NonNullable<Change['deleteTopic']>): Promise<void> {
+    this.topics.delete(name)
+    for (const [index, record] of this.#log.entries())
+      if (record?.topic === name) this.#log[index] = undefined
+    for (const subject of subjects)
+      if (this.#registry !== undefined) await unlessMissing(this.#registry.deleteSubject(subject))
+  }
+}
+
+async function decode<T>(serde: Serde<T>, record: LocalRecord, isKey: boolean): Promise<T | null> {
+  const bytes = isKey ? record.key : record.value
+  if (bytes === null) return null
+  const context = { topic: record.topic, isKey, headers: record.headers }
+  await serde.prepareBytes?.(bytes, context)
+  return serde.deserialize(bytes, context)
+}

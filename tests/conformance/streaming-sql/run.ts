@@ -1,5 +1,5 @@
 // One run of a case: its topics and schemas, its statements, its inputs, and the comparison.
-import { RegistryError } from '@samsa/serde'
+import { RegistryError, unlessMissing } from '@samsa/serde'
 import type { SchemaRegistryClient, SchemaType } from '@samsa/serde'
 import { messageOf, unlessThrown } from '@samsa/stdx'
 import type { Source } from '../../../packages/analytics/streaming-sql/src/catalog/source.ts'
@@ -69,23 +69,31 @@ async function runStatements({ statements }: Run, engine: LocalEngine) {
   return undefined
 }
 
-/** The topics of the inputs exist, and those that a statement with columns names. */
+/**
+ * The topics of the inputs exist, and those that a statement with columns names. ksqlDB's runner
+ * does not compare PARTITIONS with an existing topic, so here the statement decides.
+ */
 async function prepareTopics(run: Run, engine: LocalEngine, registry: SchemaRegistryClient) {
-  for (const { topic } of run.inputs ?? []) engine.createTopic(topic, DEFAULT_PARTITIONS)
-  const pieces = run.statements.flatMap((sql) => unlessThrown(() => splitStatements(sql)) ?? [])
-  for (const piece of pieces.toReversed()) {
-    const statement = unlessThrown(() => parseStatement(piece))
-    if (statement?.kind !== 'create-source' || statement.columns.length === 0) continue
-    const [topic, partitions = DEFAULT_PARTITIONS, replicas = 1] = [
-      'KAFKA_TOPIC',
-      'PARTITIONS',
-      'REPLICAS',
-    ].map((wanted) => statement.properties.find(({ name }) => name === wanted)?.value.text)
-    if (topic !== undefined) engine.createTopic(topic, Number(partitions), Number(replicas))
-  }
   const topics = run.topics ?? []
+  for (const { topic } of run.inputs ?? []) engine.createTopic(topic, DEFAULT_PARTITIONS)
   for (const { name, partitions = DEFAULT_PARTITIONS, replicas } of topics)
     engine.createTopic(name, partitions, replicas)
+  const pieces = run.statements.flatMap((sql) => unlessThrown(() => splitStatements(sql)) ?? [])
+  for (const piece of pieces) {
+    const statement = unlessThrown(() => parseStatement(piece))
+    if (statement?.kind !== 'create-source') continue
+    const property = (wanted: string) =>
+      statement.properties.find(({ name }) => name === wanted)?.value.text
+    const topic = property('KAFKA_TOPIC') ?? ''
+    const known = engine.topics.get(topic)
+    if (known === undefined && statement.columns.length === 0) continue
+    const partitions = property('PARTITIONS') ?? known?.partitions ?? DEFAULT_PARTITIONS
+    engine.createTopic(
+      topic,
+      Number(partitions),
+      Number(property('REPLICAS') ?? known?.replicas ?? 1),
+    )
+  }
   await registerSchemas(topics, registry)
 }
 
@@ -107,7 +115,8 @@ async function registerSchemas(topics: readonly CaseTopic[], registry: SchemaReg
   if (choosesIds) await registry.setMode('IMPORT')
   for (const { subject, id, references, ...schema } of schemas) {
     for (const { name, format, schema: text } of references)
-      await registry.register(name, { ...info(format, text), ...identity() })
+      if (!(await unlessMissing(registry.versions(name))))
+        await registry.register(name, { ...info(format, text), ...identity() })
     await registry.register(subject, {
       ...schema,
       references: references.map(({ name }) => ({ name, subject: name, version: 1 })),

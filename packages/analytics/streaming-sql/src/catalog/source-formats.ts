@@ -1,5 +1,6 @@
 // The formats of a new stream or table, and their schemas in the registry.
-import type { SchemaRegistryClient } from '@samsa/serde'
+import { unlessMissing } from '@samsa/serde'
+import type { SchemaInfo, SchemaRegistryClient } from '@samsa/serde'
 import { checkFormat, resolveFormat, usesRegistry, withWrapping } from '../formats/features.ts'
 import type { Format, RecordPart } from '../formats/format.ts'
 import { defaultSchemaName, schemaToRegister } from '../formats/schemas.ts'
@@ -113,17 +114,23 @@ export async function planSchemas(
     const at = formatPosition(clause, part)
     const registry = requireRegistry(context, format, at)
     const subject = `${source.topic}-${part}`
-    const exists = (await registry.subjects({ subjectPrefix: subject })).includes(subject)
+    const exists = (await unlessMissing(registry.versions(subject))) !== undefined
     if (exists && !isWritten) continue
     const schema =
       format.schemaId === undefined
         ? schemaToRegister(format, columns, part, source.topic)?.schema
-        : await registry.schemaById(format.schemaId)
+        : withoutIdentity(await registry.schemaById(format.schemaId))
     if (schema === undefined) continue
     if (exists) await checkCompatible(registry, { subject, schema }, at)
     schemas.push({ subject, schema })
   }
   return schemas
+}
+
+/** The registry would take an id or a version as the wish to import the schema with those. */
+function withoutIdentity(stored: SchemaInfo): SchemaInfo {
+  const { schema, schemaType, references, metadata, ruleSet } = stored
+  return { schema, schemaType, references, metadata, ruleSet }
 }
 
 async function checkCompatible(

@@ -250,7 +250,7 @@ function checkFits(selection: Selection, sink: Source, at: Position | undefined)
   const { keys, values, window } = selection
   const { window: _, ...plain } = sink
   const result = { ...plain, keys, values, ...(window && { window }) }
-  for (const aspect of ['key', 'columns', 'window'] as const) {
+  for (const aspect of ['key', 'value', 'window'] as const) {
     const [given, needed] = [ASPECTS[aspect](result), ASPECTS[aspect](sink)]
     if (given === needed) continue
     throw new SqlError(

@@ -97,7 +97,7 @@ async function planPart(
   return { columns, format: finishFormat(found, columns, part, creation) }
 }
 
-function readWindow(clause: WithClause): { window?: KeyWindow } {
+export function readWindow(clause: WithClause): { window?: KeyWindow } {
   const type = clause.text('WINDOW_TYPE')?.toUpperCase()
   const size = clause.text('WINDOW_SIZE')
   if (type === undefined || type === 'SESSION') {

@@ -134,7 +134,7 @@ test('wrong statements are rejected with a position and a suggestion', async () 
     [stream('a INT', ", VALUE_DELIMITER=';'"), /does not apply/],
     [stream('a INT', ", TIMESTAMP='a'"), /cannot give the time/],
     [stream('a STRING', ", TIMESTAMP_FORMAT='yyyy'"), /has no column/],
-    [stream('a STRING', ", TIMESTAMP='a', TIMESTAMP_FORMAT='{'"), /An example/],
+    [stream('a STRING', ", TIMESTAMP='a', TIMESTAMP_FORMAT='yyyy-bb'"), /An example/],
     [stream('a INT KEY', ", WINDOW_SIZE='1 DAY'"), /Only TUMBLING and HOPPING/],
     [stream('a INT KEY', ", WINDOW_TYPE='HOPPING'"), /needs a duration/],
     [stream('a INT', ", KEY_FORMAT='AVRO'"), /needs a schema registry/],
@@ -148,7 +148,7 @@ test('wrong statements are rejected with a position and a suggestion', async () 
     [`CREATE TABLE t (a INT PRIMARY KEY) ${WITH}, RETENTION_MS=5000)`, /keeps its rows/],
     ['CREATE TABLE t AS SELECT * FROM orders', /Use CREATE STREAM/],
     ['CREATE STREAM s AS SELECT * FROM order', /Did you mean ORDERS/],
-    [`CREATE OR REPLACE STREAM orders (id INT KEY, n BIGINT) ${WITH})`, /columns would change/],
+    [`CREATE OR REPLACE STREAM orders (id INT KEY, n BIGINT) ${WITH})`, /value would change/],
     [
       "CREATE OR REPLACE STREAM orders WITH (KAFKA_TOPIC='orders') AS SELECT * FROM orders",
       /itself/,

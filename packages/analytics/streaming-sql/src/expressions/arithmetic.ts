@@ -1,5 +1,5 @@
 import { SqlError } from '../sql-error.ts'
-import type { ArithmeticOperator } from '../syntax/expression.ts'
+import type { ArithmeticOperator, Expression } from '../syntax/expression.ts'
 import { asDecimalType, commonType, isNumeric } from '../types/convert.ts'
 import type { DecimalType } from '../types/convert.ts'
 import type { Decimal } from '../types/decimal.ts'
@@ -12,7 +12,7 @@ import {
 } from '../types/long.ts'
 import { printType } from '../types/sql-type.ts'
 import type { Long } from '../types/value.ts'
-import { binary, convertTo, unary } from './compiled.ts'
+import { binary, convertTo, fold, unary } from './compiled.ts'
 import type { Compiled, Node, Scope } from './compiled.ts'
 
 type Operations<Operand> = Record<ArithmeticOperator, (left: Operand, right: Operand) => Operand>
@@ -54,7 +54,7 @@ const onDecimals = (scale: number): Operations<Decimal> => ({
 
 export function compileArithmetic(node: Node<'arithmetic'>, scope: Scope): Compiled {
   const { operator, at } = node
-  const [left, right] = [scope.compile(node.left, scope), scope.compile(node.right, scope)]
+  const [left, right] = [compileOperand(node.left, scope), compileOperand(node.right, scope)]
   const areStrings = left.type.kind === 'STRING' && right.type.kind === 'STRING'
   if (areStrings && operator === '+') return binary(left.type, [left, right], ON_DOUBLES['+'])
   if (!isNumeric(left.type) || !isNumeric(right.type)) {
@@ -68,6 +68,17 @@ export function compileArithmetic(node: Node<'arithmetic'>, scope: Scope): Compi
   const operations = type.kind === 'DOUBLE' ? ON_DOUBLES : onIntegers
   const operands = [convertTo(type, left, node), convertTo(type, right, node)] as const
   return binary(type, operands, operations[operator])
+}
+
+/** As in ksqlDB, arithmetic on NULL in a lambda makes the whole call fail. */
+function compileOperand(node: Expression, scope: Scope): Compiled {
+  const operand = scope.compile(node, scope)
+  if (scope.parameters.size === 0 || !isNumeric(operand.type)) return operand
+  return fold(operand.type, [operand], (row) => {
+    const value = operand.evaluate(row)
+    if (value !== null) return value
+    throw new RangeError('A lambda has calculated with NULL. Test for it with CASE or COALESCE.')
+  })
 }
 
 function compileDecimals(node: Node<'arithmetic'>, left: Compiled, right: Compiled): Compiled {

@@ -181,7 +181,8 @@ check(
   SQRT(i + 2) ==> DOUBLE 3.0
   ABS(no_i) ==> INTEGER null
   COALESCE(no_i, NULL, big) ==> BIGINT 4611686018427387904
-  TRANSFORM(items, i => i * d) ==> ARRAY<DOUBLE> [0.5, null, 1.5]
+  TRANSFORM(items, i => COALESCE(i, 0) * d) ==> ARRAY<DOUBLE> [0.5, 0.0, 1.5]
+  TRANSFORM(items, x => x + 1) ==> fails: A lambda has calculated with NULL…
   TRANSFORM(ARRAY[1, 2], x => TRANSFORM(ARRAY[10], y => x + y + i)) ==> …[[18], [19]]
   REDUCE(ARRAY[1, 2], big, (total, x) => x) ==> BIGINT 2
   REDUCE(items, 0, (total, x) => total + big) ==> rejected: …Expected INTEGER, but this is BIGINT

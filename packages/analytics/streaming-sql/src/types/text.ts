@@ -22,9 +22,10 @@ export function printDouble(value: number): string {
   if (!Number.isFinite(value)) return String(value)
   if (Object.is(value, -0)) return '-0.0'
   const size = Math.abs(value)
-  const isPlain = size === 0 || (size >= 1e-3 && size < 1e7)
-  const text = isPlain ? String(value) : value.toExponential().replace(/e\+?/, 'E')
-  return text.includes('.') ? text : text.replace(/E|$/, '.0$&')
+  if (size === 0 || (size >= 1e-3 && size < 1e7))
+    return Number.isInteger(value) ? `${value}.0` : String(value)
+  const shortest = value.toExponential()
+  return (shortest.includes('.') ? shortest : value.toExponential(1)).replace(/e\+?/, 'E')
 }
 
 /** Returns what CAST to STRING does with a value that is not NULL. Bytes become Base64. */

@@ -17,8 +17,8 @@ function merge(left: Moments, right: Moments): Moments {
   if (count === 0) return NONE
   const [x, y] = [left[1] + right[1], left[2] + right[2]]
   if (count === 1) return [1, x, y, 0, 0, 0]
-  const dx = right[1] * leftCount - left[1] * rightCount
-  const dy = right[2] * leftCount - left[2] * rightCount
+  const dx = right[1] * count - x * rightCount
+  const dy = right[2] * count - y * rightCount
   const weight = leftCount * rightCount * count
   return [
     count,
@@ -45,7 +45,8 @@ function variance([count, , , xx]: Moments): number {
   return count < 2 ? 0 : xx / (count - 1)
 }
 
-function correlation([, , , xx, yy, xy]: Moments): number {
+function correlation([count, , , ...products]: Moments): number {
+  const [xx, yy, xy] = products.map((product) => product * count) as [number, number, number]
   return xx * yy === 0 ? NaN : Math.max(-1, Math.min(1, xy / Math.sqrt(xx * yy)))
 }
 

@@ -11,11 +11,11 @@ import { planAggregation } from './aggregation.ts'
 import { planJoin } from './joins.ts'
 import type { Input } from './joins.ts'
 import type { Computed } from './plan.ts'
-import { listColumns, reference, Scope } from './scope.ts'
+import { reference, Scope } from './scope.ts'
 import type { ScopeColumn } from './scope.ts'
 import { listSelected } from './selection.ts'
 import type { Selected } from './selection.ts'
-import { columnId, PSEUDO_COLUMNS, ROWTIME, WINDOW_BOUNDS } from './source-columns.ts'
+import { columnId, pseudoColumns, ROWTIME, WINDOW_BOUNDS } from './source-columns.ts'
 import { isKeyedBy, isSameExpression } from './stage.ts'
 import type { Planner, Stage } from './stage.ts'
 
@@ -111,7 +111,7 @@ function planRelation(planner: Planner, relation: Relation, isJoined: boolean): 
     ...keys,
     ...inScope(source.window === undefined ? [] : WINDOW_BOUNDS, 'window'),
     ...inScope(source.values, 'value'),
-    ...inScope(PSEUDO_COLUMNS, 'pseudo'),
+    ...inScope(pseudoColumns(source), 'pseudo'),
   ]
   const partitions = partitionsOf(source.topic)
   const layout = { format: source.keyFormat, names: source.keys.map(({ name }) => name) }
@@ -222,12 +222,10 @@ function partition(planner: Planner, input: Input, partitionBy: readonly Express
   const oldKeys = stage.key.flatMap(({ equals: [equal] }) =>
     equal?.kind === 'column' ? [equal.name] : [],
   )
-  const needsOnlyKeys =
-    oldKeys.length === stage.key.length &&
-    keys.flatMap(listColumns).every((name) => oldKeys.includes(name))
+  const hasOldKeys = oldKeys.length === stage.key.length
   return {
     ...stage,
-    step: { kind: 'rekey', input: stage.step, keys, ...(needsOnlyKeys && { oldKeys }) },
+    step: { kind: 'rekey', input: stage.step, keys, ...(hasOldKeys && { oldKeys }) },
     key,
     window: undefined,
     layout: 'scattered',

@@ -57,7 +57,8 @@ export function planJoin(planner: Planner, first: Input, second: Input, join: Jo
     right: rightStage.step,
     ...(join.within && { within: join.within }),
   }
-  const stage = { ...leftStage, step, columns, key: [key], keyFormat: keyFormat(left, right) }
+  const { keyFormat } = leftStage.keyFormat.name === 'NONE' ? rightStage : leftStage
+  const stage = { ...leftStage, step, columns, key: [key], keyFormat }
   if (key.options.length > 0) return { stage, scope }
   return withKeyColumn({ ...stage, step }, scope, type)
 }
@@ -213,15 +214,6 @@ function joinKey({ type: joinType }: Join, type: SqlType, left: Stage, right: St
 const KEY_COLUMN = '#key'
 const isNamedColumn = (option: Expression): boolean =>
   option.kind === 'column' && !option.name.startsWith(KEY_COLUMN)
-
-/** That of a side which keeps its key. */
-function keyFormat(left: Side, right: Side): Stage['keyFormat'] {
-  const sides = [left, right]
-  const chosen =
-    sides.find(({ stage, on }) => isKeyedBy(stage, [on])) ??
-    sides.find(({ stage }) => stage.keyFormat.name !== 'NONE')
-  return (chosen ?? left).stage.keyFormat
-}
 
 /** Adds the column ROWKEY, for a join whose key is in no other column. */
 function withKeyColumn(stage: Stage & { step: JoinStep }, scope: Scope, type: SqlType): Input {

@@ -13,7 +13,7 @@ import { listSteps, planSources } from './plan.ts'
 import type { Step } from './plan.ts'
 import { prune } from './prune.ts'
 import type { Selected } from './selection.ts'
-import { isSystemColumn } from './source-columns.ts'
+import { isSystemColumn, isWindowBound } from './source-columns.ts'
 import { isSameExpression, Planner } from './stage.ts'
 import type { KeyPart, QueryContext } from './stage.ts'
 
@@ -145,7 +145,9 @@ function checkColumns(
   values: readonly Selected[],
 ): void {
   requireUniqueNames(selected)
-  const reserved = selected.find(({ name }) => isSystemColumn(name))
+  const mayBeKey = (item: Selected): boolean =>
+    query.partitionBy.length > 0 && !values.includes(item) && !isWindowBound(item.name)
+  const reserved = selected.find((item) => isSystemColumn(item.name) && !mayBeKey(item))
   if (reserved !== undefined)
     throw new SqlError(`No column of the result can have the name ${reserved.name}.`, {
       at: reserved.at,

@@ -61,7 +61,7 @@ export interface RekeyStep {
   readonly kind: 'rekey'
   readonly input: Step
   readonly keys: readonly Expression[]
-  /** The old key's columns, if `keys` need no others. Then a record without a value has a key. */
+  /** The columns that have the old key. For a record without a value, only these are known. */
   readonly oldKeys?: readonly string[]
 }
 

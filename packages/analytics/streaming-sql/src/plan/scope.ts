@@ -21,6 +21,7 @@ export interface ScopeColumn {
 export const reference = (id: string, { at }: Located = {}): ColumnReference => ({
   kind: 'column',
   name: id,
+  isResolved: true,
   ...(at && { at }),
 })
 

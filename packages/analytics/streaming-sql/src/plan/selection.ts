@@ -83,5 +83,5 @@ function expandStar(
     ),
   )
   const rest = others.filter((column) => !keyColumns.includes(column)).map(select)
-  return [...keys, ...rest].filter(({ name }) => !isSystemColumn(name))
+  return [...keys, ...rest.filter(({ name }) => !isSystemColumn(name))]
 }

@@ -25,12 +25,16 @@ export const isSystemColumn = (name: string): boolean =>
 export const payloadColumns = (source: Source): Field[] =>
   source.values.filter(({ headers }) => headers === undefined)
 
+/** After PARTITION BY ROWTIME, the key has that name, and hides the pseudo column. */
+export const pseudoColumns = ({ keys }: Source): Field[] =>
+  PSEUDO_COLUMNS.filter(({ name }) => !keys.some((key) => key.name === name))
+
 /** The columns of a source that are not in the value of a record. */
 export function extraColumns(source: Source): Field[] {
   return [
     ...source.keys,
     ...source.values.filter(({ headers }) => headers !== undefined),
-    ...PSEUDO_COLUMNS,
+    ...pseudoColumns(source),
     ...(source.window === undefined ? [] : WINDOW_BOUNDS),
   ]
 }

@@ -12,6 +12,7 @@ import type { SourceKind } from '../syntax/statement.ts'
 import { printType } from '../types/sql-type.ts'
 import type { Field, SqlType } from '../types/sql-type.ts'
 import type { Computed, KeyLayout, Step } from './plan.ts'
+import { reference } from './scope.ts'
 
 export interface QueryContext {
   readonly catalog: Catalog
@@ -112,7 +113,7 @@ export class Planner {
       expressions.flatMap((old) =>
         columns
           .filter(({ expression }) => isSameExpression(expression, old))
-          .map(({ name }) => ({ kind: 'column' as const, name })),
+          .map(({ name }) => reference(name)),
       )
     return {
       ...stage,

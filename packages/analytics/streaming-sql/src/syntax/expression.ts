@@ -32,6 +32,8 @@ export interface ColumnReference extends Located {
   readonly name: string
   /** The name or alias before the dot. */
   readonly source?: string
+  /** The planner has replaced the name by an id, which has its quotes and its source already. */
+  readonly isResolved?: true
 }
 
 /** `COUNT(*)` has no arguments. `a || b` is a call of CONCAT. */

@@ -18,6 +18,7 @@ export function printExpression(node: Expression): string {
     case 'literal':
       return printLiteral(node)
     case 'column':
+      if (node.isResolved) return node.name
       return (node.source === undefined ? '' : `${printName(node.source)}.`) + printName(node.name)
     case 'parameter':
       return printName(node.name)

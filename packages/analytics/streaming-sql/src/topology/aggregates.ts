@@ -69,7 +69,12 @@ export function compileFold(step: AggregateStep, runtime: Evaluation): Fold {
   }
 }
 
-export function aggregate(step: AggregateStep, input: Flow, runtime: QueryRuntime): Table {
+export function aggregate(
+  step: AggregateStep,
+  input: Flow,
+  runtime: QueryRuntime,
+  caching: boolean,
+): Table {
   const { name, window } = step
   const inputShape = shapeOf(step.input, runtime.functions)
   const expressions = step.keys.map(({ expression }) => expression)
@@ -77,7 +82,7 @@ export function aggregate(step: AggregateStep, input: Flow, runtime: QueryRuntim
   const fold = compileFold(step, runtime)
   const key = keyRowSerde(shapeOf(step, runtime.functions))
   const grouping = { name, key, value: internalSerdes(inputShape).value }
-  const stored = { name: `${name}-update`, store: name, key, value: fold.serde }
+  const stored = { name: `${name}-update`, store: name, key, value: fold.serde, caching }
   const naming = { name: `${name}-result` }
   const hasKey = (row: Row | null): row is Row => {
     if (row !== null && !row.includes(null)) return true

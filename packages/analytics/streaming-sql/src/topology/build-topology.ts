@@ -5,7 +5,10 @@ import type { Source } from '../catalog/source.ts'
 import { rowSerde, writesNull } from '../formats/row-serde.ts'
 import { listSteps, PLAN_VERSION } from '../plan/plan.ts'
 import type { QueryPlan, ReadStep, RekeyStep, RepartitionStep, Step } from '../plan/plan.ts'
+import { listColumns } from '../plan/scope.ts'
 import { SqlError } from '../sql-error.ts'
+import type { Expression } from '../syntax/expression.ts'
+import { NULL } from '../types/sql-type.ts'
 import type { Row } from '../types/value.ts'
 import { aggregate } from './aggregates.ts'
 import { changesOf, widened, widenedTable } from './flow.ts'
@@ -19,6 +22,7 @@ import type { Key } from './shape.ts'
 import { rowBuilder, sourceReader, timeReader } from './sources.ts'
 import type { InputRecord } from './sources.ts'
 
+const NULL_LITERAL: Expression = { kind: 'literal', type: 'NULL', text: 'null' }
 const ONLY_STREAMS = 'The planner gives this step a stream'
 
 /** Returns the topology that runs a plan. Throws a SqlError if a function of it no longer exists. */
@@ -91,8 +95,18 @@ class TopologyBuilder {
       case 'repartition':
         return this.#repartition(step, input)
       case 'aggregate':
-        return { table: aggregate(step, input, runtime) }
+        return { table: aggregate(step, input, runtime, this.#isCached(step)) }
     }
+  }
+
+  /**
+   * A join of tables looks a change up in the other table, and would see what that table's cache has
+   * not forwarded yet. If a row were deleted in both, neither would find a partner to delete.
+   */
+  #isCached(step: Step): boolean {
+    const joinsTables = (later: Step): boolean =>
+      later.kind === 'join' && shapeOf(later, this.#runtime.functions).isTable
+    return !this.#steps.some((later) => joinsTables(later) && listSteps(later).includes(step))
   }
 
   /** Steps without state are numbered. Nothing that is kept has these names. */
@@ -123,7 +137,8 @@ class TopologyBuilder {
     )
     if (!isTable) return { stream }
     const serdes = internalSerdes(shapeOf(step, runtime.functions))
-    return { table: widenedTable(stream.toTable({ name: `${name}-table`, store, ...serdes })) }
+    const stored = { name: `${name}-table`, store, caching: this.#isCached(step), ...serdes }
+    return { table: widenedTable(stream.toTable(stored)) }
   }
 
   #input(step: ReadStep): Stream {
@@ -146,11 +161,16 @@ class TopologyBuilder {
   #keyFunction({ input, keys, oldKeys }: RekeyStep) {
     const { columns, keyTypes } = shapeOf(input, this.#runtime.functions)
     const fromRow = rowFunction(keys, columns, this.#runtime)
-    const keyColumns = keyTypes.map((type, index) => ({ name: oldKeys?.[index] ?? '', type }))
-    const fromKey = oldKeys && rowFunction(keys, keyColumns, this.#runtime)
+    const keyColumns =
+      oldKeys?.map((name, index) => ({ name, type: keyTypes[index] ?? NULL })) ?? []
+    const isKnown = (key: Expression): boolean =>
+      listColumns(key).every((name) => oldKeys?.includes(name))
+    const known = keys.map((key) => (isKnown(key) ? key : NULL_LITERAL))
+    const fromKey = rowFunction(known, keyColumns, this.#runtime)
+    const noKey = keyTypes.map(() => null)
     return (oldKey: Key | null, row: Row | null): Row | null => {
-      const key = row === null ? oldKey && fromKey?.(keyRow(oldKey)) : fromRow(row)
-      return key && (key.length > 1 || (key[0] ?? null) !== null) ? key : null
+      const key = row === null ? fromKey(oldKey === null ? noKey : keyRow(oldKey)) : fromRow(row)
+      return key.length > 1 || (key[0] ?? null) !== null ? key : null
     }
   }
 
@@ -163,9 +183,8 @@ class TopologyBuilder {
       ...serdes,
     })
     if (input.table === undefined) return { stream }
-    return {
-      table: widenedTable(stream.toTable({ name: `${name}-table`, store: name, ...serdes })),
-    }
+    const stored = { name: `${name}-table`, store: name, caching: this.#isCached(step), ...serdes }
+    return { table: widenedTable(stream.toTable(stored)) }
   }
 }
 

@@ -117,6 +117,7 @@ function joinTables(left: Table, right: Table, joining: Joining): Table {
   const stored = {
     name,
     store: store ?? `${name}-result`,
+    caching: false,
     ...internalSerdes(shapeOf(step, runtime.functions)),
   }
   if (foreignKey !== undefined) {

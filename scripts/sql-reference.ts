@@ -18,11 +18,13 @@ const INTRODUCTION = `# The functions of streaming SQL
   MILLISECONDS, SECONDS, MINUTES, HOURS and DAYS, without quotes.
 - If an argument of a scalar function is NULL, so is the result, unless its type has a \`?\`.
 - If a function cannot handle the values of a row, its result is NULL, and the query counts the
-  error. A constant pattern, zone or encoding that is wrong rejects the statement; in ksqlDB each row
+  error. A constant pattern, path or zone that is wrong rejects the statement; in ksqlDB each row
   gets NULL.
 - A function makes at most 1,000,000 items, or 16,777,216 characters or bytes.`
 
 const REMARKS: Readonly<Record<string, string>> = {
+  Numbers: `As in ksqlDB, rounding a DECIMAL adds no digit to its type. So 9.9 as a DECIMAL(2, 1) rounds to a
+value that its column cannot hold: cast it to a wider type first.`,
   'Regular expressions': `Patterns have Java's syntax, without \`&&\`, nested classes, \`\\h\`, \`\\R\` and the flag \`x\`. They run in
 linear time. Those with lookaround, back references, possessive quantifiers or classes such as
 \`\\p{Digit}\` cannot: they cost about 0.2 ms more for each value, and fail after 250 ms.`,

@@ -83,10 +83,7 @@ export const BYTES_FUNCTIONS: readonly ScalarFunction[] = [
     '(bytes BYTES, encoding STRING) -> STRING': checked({ 1: encodingOf }, fromBytes),
   }),
   scalar('ENCODE', "Converts a string between 'hex', 'utf8', 'ascii' and 'base64'.", {
-    '(text STRING, from_encoding STRING, to_encoding STRING) -> STRING': checked(
-      { 1: encodingOf, 2: encodingOf },
-      encode,
-    ),
+    '(text STRING, from_encoding STRING, to_encoding STRING) -> STRING': encode,
   }),
   numberFromBytes('INT', 4, (bytes) => bytes.readInt32BE()),
   numberFromBytes('BIGINT', 8, (bytes) => toLong(bytes.readBigInt64BE())),

@@ -4,7 +4,7 @@ import { checkJsonSize, MAX_PROCESSED_ELEMENTS } from '@samsa/stdx'
 /** A string, number, boolean or null is its JSON text. */
 export type JsonTree = string | JsonTree[] | Map<string, JsonTree>
 
-const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[[\]{}]|[^\s,:[\]{}]+/g
+const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"?|[[\]{}]|[^\s,:[\]{}]+/g
 
 /** `JSON.parse` with limits. Its error does not quote the text. */
 export function parsePlain(text: string): unknown {
@@ -16,11 +16,27 @@ export function parsePlain(text: string): unknown {
   }
 }
 
+/** Like ksqlDB, it ignores what follows an object or array. */
+function tokensOfFirstValue(text: string): string[] {
+  checkJsonSize(text, MAX_PROCESSED_ELEMENTS)
+  const tokens: string[] = []
+  let depth = 0
+  for (const { 0: token, index } of text.matchAll(TOKEN)) {
+    tokens.push(token)
+    if (token === '[' || token === '{') depth++
+    else if ((token === ']' || token === '}') && --depth === 0) {
+      parsePlain(text.slice(0, index + 1))
+      return tokens
+    }
+  }
+  parsePlain(text)
+  return tokens
+}
+
 /** Returns undefined for a blank text, and throws for other text that is not JSON. */
 export function parseTree(text: string): JsonTree | undefined {
   if (text.trim() === '') return undefined
-  parsePlain(text)
-  const tokens = text.match(TOKEN) ?? []
+  const tokens = tokensOfFirstValue(text)
   let at = 0
   function read(): JsonTree {
     const token = tokens[at++] ?? ''

@@ -1,6 +1,7 @@
 // Runs some of ksqlDB's cases or of the tutorials, and prints each difference:
 //
 //   KSQLDB_SOURCE=checkout node tests/conformance/streaming-sql/main.ts [FILE…] [--name PART]
+//   KSQLDB_SOURCE=checkout node tests/conformance/streaming-sql/main.ts --scripts
 //   KAFKA_TUTORIALS=checkout node tests/conformance/streaming-sql/main.ts --tutorials [FILE…]
 //
 // FILE is the name of a file without `.json`, and may have `*`. `--only results` or `--only
@@ -9,6 +10,7 @@ import { matchesGlob } from 'node:path'
 import { parseArgs } from 'node:util'
 import { readCases, readTutorials, shippedFunctions } from './cases.ts'
 import { describeCount, describeFailure, runCases, selectCases } from './results.ts'
+import { runScripts } from './scripts.ts'
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -17,6 +19,7 @@ const { values, positionals } = parseArgs({
     only: { type: 'string' },
     sql: { type: 'boolean', default: false },
     count: { type: 'boolean', default: false },
+    scripts: { type: 'boolean', default: false },
     tutorials: { type: 'boolean', default: false },
   },
 })
@@ -29,12 +32,14 @@ const isWanted = (file: string): boolean =>
 const cases = values.tutorials
   ? readTutorials(checkout).filter(({ file }) => isWanted(file))
   : selectCases(readCases(checkout, isWanted), shippedFunctions(checkout))
-const results = await runCases(
-  cases.filter(({ name, runs }) => {
-    const kind = runs[0]?.expectedException === undefined ? 'results' : 'refusals'
-    return name.includes(values.name) && kind === (values.only ?? kind)
-  }),
-)
+const results = values.scripts
+  ? await runScripts(checkout)
+  : await runCases(
+      cases.filter(({ name, runs }) => {
+        const kind = runs[0]?.expectedException === undefined ? 'results' : 'refusals'
+        return name.includes(values.name) && kind === (values.only ?? kind)
+      }),
+    )
 
 const failed = results.filter(({ failure }) => failure !== undefined)
 if (values.count)

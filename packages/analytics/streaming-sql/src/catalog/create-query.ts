@@ -142,6 +142,10 @@ async function makeSink(
   }
   const prefix = setting(context, 'ksql.output.topic.name.prefix') ?? ''
   const topic = readTopicName(clause, prefix + name)
+  const hasLostKey = keys.length === 0 && first.keys.length > 0
+  if (hasLostKey && (clause.text('KEY_FORMAT') ?? 'NONE').toUpperCase() !== 'NONE') {
+    throw clause.error('KEY_FORMAT', 'The result has no key.', 'Remove KEY_FORMAT.')
+  }
   const needsKeyFormat = keyFormat.name === 'NONE' && keys.length > 0
   const planPart = async (part: RecordPart, columns: readonly Field[], inherited?: Format) => {
     const format = wrap(

@@ -97,6 +97,7 @@ function suggestColumn(name: string, columns: readonly ScopeColumn[]): string {
   const otherCase = names.find((known) => known.toUpperCase() === name.toUpperCase())
   const nearest = otherCase ?? nearestName(name, names)
   if (nearest !== undefined) return `Did you mean ${printName(nearest)}?`
+  if (name !== name.toUpperCase()) return 'If it is meant as a string, it needs single quotes.'
   const declared = columns.filter(({ role }) => role !== 'pseudo').map((column) => column.name)
   return `The columns are ${listed([...new Set(declared)].map(printName))}.`
 }

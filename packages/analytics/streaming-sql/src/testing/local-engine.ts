@@ -33,6 +33,8 @@ export interface LocalEngineOptions {
   readonly registry?: SchemaRegistryClient | undefined
   /** The settings that the session starts with. */
   readonly properties?: Readonly<Record<string, string>> | undefined
+  /** For queries without `auto.offset.reset`. It is `earliest` here, and `latest` on a server. */
+  readonly offsetReset?: 'earliest' | 'latest'
 }
 
 /** A row for a stream or a table. A value of null deletes its key from a table. */
@@ -44,8 +46,7 @@ export interface LocalRow {
 }
 
 /**
- * A query reads its topics from their beginning, and writes each change of a table: nothing is
- * cached. Use one call at a time.
+ * A query writes each change of a table: nothing is cached. Use one call at a time.
  */
 export class LocalEngine implements Disposable {
   catalog = Catalog.EMPTY
@@ -56,6 +57,7 @@ export class LocalEngine implements Disposable {
   readonly #functions: Functions
   readonly #registry: SchemaRegistryClient | undefined
   readonly #session: Session
+  readonly #offsetReset: string
   readonly #queries = new Map<string, LocalQuery>()
   /** The records of all topics, in the order in which they were written. */
   readonly #log: (LocalRecord | undefined)[] = []
@@ -64,10 +66,12 @@ export class LocalEngine implements Disposable {
     functions = BUILT_IN_FUNCTIONS,
     registry,
     properties = {},
+    offsetReset = 'earliest',
   }: LocalEngineOptions = {}) {
     this.#functions = functions
     this.#registry = registry
     this.#session = new Session(properties)
+    this.#offsetReset = offsetReset
   }
 
   /** What the next statement is planned against. */
@@ -198,7 +202,9 @@ export class LocalEngine implements Disposable {
     const replaced = this.#queries.get(id)
     this.#queries.set(id, query)
     await query.driver.settle()
-    if (replaced !== undefined) query.takeOver(replaced)
+    if (replaced !== undefined) await query.takeOver(replaced)
+    else if ((properties['auto.offset.reset'] ?? this.#offsetReset) === 'latest')
+      query.startsAt = this.#log.length
   }
 
   async #catchUp(query: LocalQuery): Promise<void> {

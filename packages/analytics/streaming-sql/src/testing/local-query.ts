@@ -1,7 +1,7 @@
 import type { RecordHeader } from '@samsa/protocol'
 import { Serdes, TopologyTestDriver } from '@samsa/streams'
 import type { ErrorHandlerContext, KeyValueStore, SessionStore, WindowStore } from '@samsa/streams'
-import { planSources } from '../plan/plan.ts'
+import { listSteps, planSources } from '../plan/plan.ts'
 import type { QueryPlan } from '../plan/plan.ts'
 import { buildTopology } from '../topology/build-topology.ts'
 import type { QueryRuntime } from '../topology/runtime.ts'
@@ -30,7 +30,10 @@ export class LocalQuery {
   readonly driver: TopologyTestDriver
   /** How many records of the engine it has seen, also of topics that it does not read. */
   position = 0
+  /** Before this position it only reads the tables that it needs from their beginning. */
+  startsAt = 0
   readonly #topics: ReadonlySet<string>
+  readonly #fromBeginning: ReadonlySet<string>
 
   constructor(plan: QueryPlan, runtime: QueryRuntime, onDeadLetter: (letter: DeadLetter) => void) {
     const skip = (error: Error, context: ErrorHandlerContext): 'continue' => {
@@ -39,6 +42,11 @@ export class LocalQuery {
     }
     this.plan = plan
     this.#topics = new Set(planSources(plan).map(({ topic }) => topic))
+    this.#fromBeginning = new Set(
+      listSteps(plan.step).flatMap((step) =>
+        step.kind === 'read' && step.isFromBeginning ? step.source.topic : [],
+      ),
+    )
     this.driver = new TopologyTestDriver(buildTopology(plan, runtime), {
       deserializationExceptionHandler: skip,
       productionExceptionHandler: skip,
@@ -46,7 +54,7 @@ export class LocalQuery {
   }
 
   /** Continues where the query that it replaces has stopped, with the contents of its stores. */
-  takeOver({ driver: old, position }: LocalQuery): void {
+  async takeOver({ driver: old, position }: LocalQuery): Promise<void> {
     const own = this.driver.getAllStateStores()
     for (const [name, { kind }] of old.getAllStateStores()) {
       if (!own.has(name)) continue
@@ -64,11 +72,15 @@ export class LocalQuery {
     }
     this.position = position
     old.close()
+    // At a commit the stores pass on what was put into them, but those are not new results.
+    this.driver.advanceWallClockTime(0)
+    await this.results()
   }
 
   /** Processes a record if it is of one of the query's topics, and returns what the query writes. */
   async process({ topic, key, value, timestamp, headers }: LocalRecord): Promise<LocalRecord[]> {
-    if (!this.#topics.has(topic)) return []
+    const topics = this.position > this.startsAt ? this.#topics : this.#fromBeginning
+    if (!topics.has(topic)) return []
     this.driver.createInputTopic(topic, BYTES).pipeInput(key, value, timestamp, headers)
     return await this.results()
   }

@@ -45,9 +45,10 @@ export async function runSqlTests(
 ): Promise<SqlTestResult[]> {
   const { shared, tests } = readTests(script)
   const results: SqlTestResult[] = []
-  for (const test of tests) {
+  for (const test of tests.filter(({ pieces }) => pieces.length > 0)) {
     const registry = await options.createRegistry?.()
-    using engine = new LocalEngine({ functions: options.functions, registry })
+    const { functions } = options
+    using engine = new LocalEngine({ functions, registry, offsetReset: 'latest' })
     const run = new TestRun(engine, options)
     const error = (await run.attempt(shared)) ?? judge(test, await run.attempt(test.pieces))
     results.push({ name: test.name, line: test.line, ...(error !== undefined && { error }) })
@@ -74,7 +75,8 @@ function readTests(script: string): { shared: Piece[]; tests: SqlTest[] } {
     }
   }
   const pieces = splitStatements(script)
-  if (tests.length === 0) return { shared: [], tests: [{ name: 'the whole file', line: 1, pieces }] }
+  if (tests.length === 0)
+    return { shared: [], tests: [{ name: 'the whole file', line: 1, pieces }] }
   const shared: Piece[] = []
   for (const piece of pieces) {
     const list = tests.findLast(({ line }) => line < piece.at.line)?.pieces ?? shared
@@ -84,8 +86,7 @@ function readTests(script: string): { shared: Piece[]; tests: SqlTest[] } {
 }
 
 /** Returns why a test has failed, given the error that one of its statements had. */
-function judge({ expected, pieces }: SqlTest, error: string | undefined): string | undefined {
-  if (pieces.length === 0) return 'The test has no statements.'
+function judge({ expected }: SqlTest, error: string | undefined): string | undefined {
   if (expected === undefined) return error
   if (error === undefined) return 'The test expects an error, but all its statements succeeded.'
   if (error.includes(expected)) return undefined

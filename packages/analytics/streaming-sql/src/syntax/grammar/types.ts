@@ -2,7 +2,7 @@ import type { Field, SqlType } from '../../types/sql-type.ts'
 import type { Literal, Located, TimeUnit } from '../expression.ts'
 import { checkUnique, decimalType, durationMs, findTimeUnit, namedType } from '../literals.ts'
 import { numberLiteral, UNIT_MS, wholeNumber } from '../literals.ts'
-import { NAMES, Numeral } from '../tokens.ts'
+import { Numeral } from '../tokens.ts'
 import { BaseGrammar } from './base.ts'
 import type { GrammarRule } from './base.ts'
 
@@ -95,7 +95,8 @@ export class TypeGrammar extends BaseGrammar {
     const type = this.ACTION(() => namedType(name, this.types, at))
     // VARCHAR(20) and VARCHAR(STRING) are both STRING, as in ksqlDB.
     const length = (): void => {
-      this.OR([{ ALT: () => this.token(Numeral) }, { ALT: () => this.token(NAMES.new) }])
+      const isString = (): boolean => this.LA(1).image.toUpperCase() === 'STRING'
+      this.OR([{ ALT: () => this.count() }, { GATE: isString, ALT: () => this.name('new') }])
       this.take(')')
     }
     this.after('(', length, () => type.kind === 'STRING')

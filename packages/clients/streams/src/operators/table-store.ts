@@ -28,7 +28,8 @@ export interface TableView {
   readonly rowStores: readonly string[]
   /** Undefined unless the table can be read at a time. */
   readonly historyRetentionMs?: number | undefined
-  open(context: OperatorContext): Lookup
+  /** With `asForwarded`, changes that are still in a record cache are not seen. */
+  open(context: OperatorContext, asForwarded?: boolean): Lookup
 }
 
 export interface TableStore {
@@ -78,7 +79,11 @@ export function storeView({ name, historyRetentionMs }: TableStore): TableView {
     stores: [name],
     rowStores: [name],
     historyRetentionMs,
-    open: (context) => context.getStateStore<Lookup>(name),
+    open(context, asForwarded = false) {
+      const store = context.getStateStore<Lookup & Partial<Cached<unknown, Row>>>(name)
+      const get = asForwarded ? store.getFlushed?.bind(store) : undefined
+      return get === undefined ? store : { get }
+    },
   }
 }
 

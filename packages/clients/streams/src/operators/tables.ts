@@ -84,8 +84,8 @@ export function derivedView(
     stores: [...parent.stores, ...ownStores],
     rowStores: parent.rowStores,
     historyRetentionMs: parent.historyRetentionMs,
-    open(context) {
-      const rows = parent.open(context)
+    open(context, asForwarded) {
+      const rows = parent.open(context, asForwarded)
       const transformer = derivation(context)
       return {
         get(key, asOfMs) {

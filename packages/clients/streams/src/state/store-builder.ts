@@ -122,4 +122,6 @@ export interface Cached<K, V> {
    * Writes and forwards the entry of one key now, if it has changed. Only key-value stores have it.
    */
   flushKey?(key: K): void
+  /** Returns the value that has last left the cache. Only key-value stores have it. */
+  getFlushed?(key: K): V | null
 }

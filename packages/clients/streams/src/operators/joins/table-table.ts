@@ -35,7 +35,9 @@ export function tableJoinSide(
   const joined = (own: unknown, other: unknown, key: unknown): unknown =>
     isLeft ? joinRows(join, own, other, key) : joinRows(join, other, own, key)
   return (context) => {
-    const others = (isLeft ? join.right : join.left).open(context)
+    // If both rows have changed in their caches, the first to leave must meet the other's old value.
+    // Otherwise two deletions would each find nothing to delete. The test driver does as Java does.
+    const others = (isLeft ? join.right : join.left).open(context, context.runsOnCluster)
     return {
       process(record) {
         const { key } = record
@@ -71,8 +73,9 @@ export function joinedView(join: TableJoin): TableView {
   return {
     stores: [...new Set([...join.left.stores, ...join.right.stores])],
     rowStores: [...join.left.rowStores, ...join.right.rowStores],
-    open(context) {
-      const [lefts, rights] = [join.left.open(context), join.right.open(context)]
+    open(context, asForwarded) {
+      const lefts = join.left.open(context, asForwarded)
+      const rights = join.right.open(context, asForwarded)
       return {
         get(key) {
           const [left, right] = [lefts.get(key), rights.get(key)]

@@ -136,6 +136,11 @@ export class KeyValues<K, V>
     return scan(this.#table, ALL_KEYS).map(({ key }) => key)
   }
 
+  getFlushed(key: K): V | null {
+    this.#context.activity.countGet()
+    return this.#values.decodeNullable(this.#table.get(this.#keys.writeDirect(key)))
+  }
+
   flushKey(key: K): void {
     this.#cache?.flushKey(this.#keys.write(key))
   }

@@ -25,7 +25,7 @@ const failed = await runSteps([
   ['documentation', 'npm', ['run', '--silent', 'docs:build']],
   ['dashboards', node, ['scripts/dashboards.ts', '--check']],
   ['reference of Connect', node, ['scripts/connect-reference.ts', '--check']],
-  ['reference of SQL functions', node, ['scripts/sql-reference.ts', '--check']],
+  ['reference of streaming SQL', node, ['scripts/sql-reference.ts', '--check']],
   [
     'simulator',
     node,

@@ -1,14 +1,13 @@
-// node scripts/sql-reference.ts [--check]: writes docs/reference/sql-functions.md from the
-// definitions of the functions.
+// node scripts/sql-reference.ts [--check]: writes the reference of streaming SQL's functions and
+// settings from their definitions.
 import { readFileSync, writeFileSync } from 'node:fs'
 
+import { SETTINGS } from '../packages/analytics/streaming-sql/src/catalog/settings.ts'
 import { BUILT_IN_FUNCTIONS } from '../packages/analytics/streaming-sql/src/functions/built-in.ts'
 import type { SqlFunction } from '../packages/analytics/streaming-sql/src/functions/definition.ts'
 import { scalarFamilies } from '../packages/analytics/streaming-sql/src/functions/scalar/scalar-functions.ts'
 import { createNodeWorld } from '../packages/foundation/node-runtime/src/index.ts'
 import { root } from './command.ts'
-
-const PATH = 'docs/reference/sql-functions.md'
 
 const INTRODUCTION = `# The functions of streaming SQL
 
@@ -21,6 +20,18 @@ const INTRODUCTION = `# The functions of streaming SQL
   error. A constant pattern, path or zone that is wrong rejects the statement; in ksqlDB each row
   gets NULL.
 - A function makes at most 1,000,000 items, or 16,777,216 characters or bytes.`
+
+const SETTINGS_INTRODUCTION = `# The settings of streaming SQL
+
+\`node scripts/sql-reference.ts\` writes this page. \`SHOW PROPERTIES;\` shows the current values.
+
+\`SET 'name' = 'value';\` changes a setting for the session, and \`ALTER SYSTEM\` for all sessions that
+do not set it. A persistent query keeps the settings with which it was created. Any other name or
+value is an error, also if ksqlDB has it.
+
+Those that are marked as of Streams are passed to [Streams](streams-config.md), and may have
+\`ksql.streams.\` before their name. \`cache.max.bytes.buffering\` is read as
+\`statestore.cache.max.bytes\`.`
 
 const REMARKS: Readonly<Record<string, string>> = {
   Numbers: `As in ksqlDB, rounding a DECIMAL adds no digit to its type. So 9.9 as a DECIMAL(2, 1) rounds to a
@@ -59,10 +70,22 @@ const families = {
   ...scalarFamilies(createNodeWorld()),
 }
 const sections = Object.entries(families).map(([title, functions]) => section(title, functions))
-const text = `${[INTRODUCTION, ...sections].join('\n\n')}\n`
+const settings = [...SETTINGS].map(([name, setting]) => {
+  const initial = setting.default ? `\`${setting.default}\`` : ''
+  const meaning = `${setting.description}${setting.isOfStreams ? ' Of Streams.' : ''}`
+  return `| \`${name}\` | ${setting.allowed} | ${initial} | ${meaning} |`
+})
+const table = ['| setting | values | default | meaning |', '|---|---|---|---|', ...settings]
+const pages = {
+  'docs/reference/sql-functions.md': [INTRODUCTION, ...sections],
+  'docs/reference/sql-settings.md': [SETTINGS_INTRODUCTION, table.join('\n')],
+}
 
-if (!process.argv.includes('--check')) writeFileSync(root + PATH, text)
-else if (readFileSync(root + PATH, 'utf8') !== text) {
-  console.error(`${PATH} is not what the sources say: run node scripts/sql-reference.ts`)
-  process.exitCode = 1
+for (const [path, parts] of Object.entries(pages)) {
+  const text = `${parts.join('\n\n')}\n`
+  if (!process.argv.includes('--check')) writeFileSync(root + path, text)
+  else if (readFileSync(root + path, 'utf8') !== text) {
+    console.error(`${path} is not what the sources say: run node scripts/sql-reference.ts`)
+    process.exitCode = 1
+  }
 }

@@ -54,7 +54,7 @@ const TABLE = {
   'auto.offset.reset': ofStreams(
     oneOf('earliest', 'latest'),
     'latest',
-    'Where a new query starts to read streams. Tables are always read from the beginning.',
+    'Where a new query starts. A table is read from its beginning, unless this is set to latest and the table is not joined.',
   ),
   'processing.guarantee': ofStreams(
     oneOf('exactly_once_v2', 'at_least_once'),

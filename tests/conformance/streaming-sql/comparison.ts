@@ -10,7 +10,8 @@ const TOLERANCE = 1e-6
 export function matches(actual: Actual | undefined, expected: Spec, isExact: boolean): boolean {
   if (expected instanceof Digits) return matchesNumber(actual, expected, isExact)
   if (typeof expected === 'string' && actual instanceof Digits)
-    return actual.text.includes('.') && actual.text === expected
+    return /^-?\d+\.\d+$/.test(expected) && matchesNumber(actual, new Digits(expected), true)
+  if (Buffer.isBuffer(actual)) return actual.toString('base64') === expected
   if (typeof expected !== 'object' || expected === null) return (actual ?? null) === expected
   if (Array.isArray(expected))
     return (
@@ -31,20 +32,25 @@ export function matches(actual: Actual | undefined, expected: Spec, isExact: boo
 function matchesNumber(actual: Actual | undefined, expected: Digits, isExact: boolean): boolean {
   if (typeof actual === 'number') return Math.abs(actual - Number(expected.text)) < TOLERANCE
   if (!(actual instanceof Digits)) return false
-  const isWhole = /^-?\d+$/.test(actual.text)
-  if (isWhole) return actual.text === expected.text.replace(/\.0*$/, '')
-  if (!isExact) return matchesNumber(Number(actual.text), expected, isExact)
-  return digitsAndScale(actual) === digitsAndScale(expected)
+  const [own, other] = [toDecimal(actual), toDecimal(expected)]
+  if (!isExact && !isWhole(actual)) return matchesNumber(Number(actual.text), expected, isExact)
+  const ignoresScale = isWhole(actual) || (isWhole(expected) && own.scale <= 0)
+  const scale = Math.max(own.scale, other.scale)
+  const scaled = (one: typeof own) => one.unscaled * 10n ** BigInt(scale - one.scale)
+  return scaled(own) === scaled(other) && (ignoresScale || own.scale === other.scale)
 }
 
-function digitsAndScale({ text }: Digits): string {
+const isWhole = ({ text }: Digits): boolean => /^-?\d+$/.test(text)
+
+function toDecimal({ text }: Digits): { unscaled: bigint; scale: number } {
   const [mantissa = '', exponent = '0'] = text.split(/e/i)
   const [whole = '', fraction = ''] = mantissa.split('.')
-  return `${BigInt(whole + fraction)} ${fraction.length - Number(exponent)}`
+  return { unscaled: BigInt(whole + fraction), scale: fraction.length - Number(exponent) }
 }
 
 export function printActual(actual: Actual): string {
   if (actual instanceof Digits) return actual.text
+  if (Buffer.isBuffer(actual)) return `"${actual.toString('base64')}"`
   if (Array.isArray(actual)) return `[${actual.map(printActual).join()}]`
   if (!(actual instanceof Map))
     return typeof actual === 'string' ? JSON.stringify(actual) : String(actual)

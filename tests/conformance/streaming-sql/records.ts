@@ -23,7 +23,15 @@ import { Digits, printSpec } from './cases.ts'
 import type { Spec } from './cases.ts'
 
 /** A DOUBLE is a number. Every other number has its digits. */
-export type Actual = null | boolean | string | number | Digits | Actual[] | Map<string, Actual>
+export type Actual =
+  | null
+  | boolean
+  | string
+  | number
+  | Digits
+  | Buffer
+  | Actual[]
+  | Map<string, Actual>
 
 const CONTEXT = { topic: '', isKey: false, headers: [] }
 const KAFKA_SERDES = new Map<string | undefined, Serde<unknown>>([
@@ -84,7 +92,12 @@ export class PartCodec {
     if (['KAFKA', 'DELIMITED', 'NONE'].includes(name)) return bytes.toString()
     const id = name === 'PROTOBUF_NOSR' ? -1 : Number(schemaIdOf(bytes, CONTEXT))
     if (!this.#reads.has(id)) this.#reads.set(id, await this.#loadReader(id))
-    return this.#reads.get(id)!(bytes)
+    const actual = this.#reads.get(id)!(bytes)
+    // ksqlDB's runner takes a column without bytes as NULL.
+    if (actual instanceof Map)
+      for (const [column, value] of actual)
+        if (Buffer.isBuffer(value) && value.length === 0) actual.set(column, null)
+    return actual
   }
 
   #bareSchema(): Schema {
@@ -183,7 +196,6 @@ function toActual(value: Value, type: SqlType): Actual {
         ]),
       )
     case 'BYTES':
-      return (value as Buffer).toString('base64')
     case 'STRING':
     case 'BOOLEAN':
     case 'DOUBLE':

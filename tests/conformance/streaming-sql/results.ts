@@ -1,15 +1,11 @@
 // Runs cases with a real schema registry, and counts their results.
 import { SchemaRegistryClient } from '@samsa/serde'
-import { unlessThrown } from '@samsa/stdx'
 import { startKafka } from '@samsa/testing'
 import { BUILT_IN_FUNCTIONS } from '../../../packages/analytics/streaming-sql/src/functions/built-in.ts'
-import {
-  parseStatement,
-  splitStatements,
-} from '../../../packages/analytics/streaming-sql/src/syntax/parse.ts'
 import type { Case } from './cases.ts'
 import { runCase } from './run.ts'
 import type { Failure } from './run.ts'
+import { parseStatements } from './topics.ts'
 
 export interface Result extends Case {
   readonly isRefusal: boolean
@@ -20,11 +16,9 @@ export interface Result extends Case {
 /** Leaves out the cases that are switched off, or call a function that only ksqlDB's tests have. */
 export function selectCases(cases: readonly Case[], shipped: ReadonlySet<string>): Case[] {
   const isKnown = (name: string) => shipped.has(name) || BUILT_IN_FUNCTIONS.has(name)
-  return cases.filter(({ isEnabled, runs: [run] }) => {
-    const pieces = run!.statements.flatMap((sql) => unlessThrown(() => splitStatements(sql)) ?? [])
-    const calls = pieces.flatMap((piece) => findCalls(unlessThrown(() => parseStatement(piece))))
-    return isEnabled && calls.every(isKnown)
-  })
+  return cases.filter(
+    ({ isEnabled, runs: [run] }) => isEnabled && findCalls(parseStatements(run!)).every(isKnown),
+  )
 }
 
 function findCalls(node: unknown): string[] {

@@ -1,23 +1,17 @@
 // One run of a case: its topics and schemas, its statements, its inputs, and the comparison.
-import { RegistryError, unlessMissing } from '@samsa/serde'
-import type { SchemaRegistryClient, SchemaType } from '@samsa/serde'
-import { messageOf, unlessThrown } from '@samsa/stdx'
+import { RegistryError } from '@samsa/serde'
+import type { SchemaRegistryClient } from '@samsa/serde'
+import { messageOf } from '@samsa/stdx'
 import type { Source } from '../../../packages/analytics/streaming-sql/src/catalog/source.ts'
 import { SqlError } from '../../../packages/analytics/streaming-sql/src/sql-error.ts'
-import {
-  parseStatement,
-  splitStatements,
-} from '../../../packages/analytics/streaming-sql/src/syntax/parse.ts'
 import { LocalEngine } from '../../../packages/analytics/streaming-sql/src/testing/local-engine.ts'
 import type { LocalRecord } from '../../../packages/analytics/streaming-sql/src/testing/local-query.ts'
 import { printSpec } from './cases.ts'
-import type { CaseRecord, CaseTopic, Run } from './cases.ts'
+import type { CaseRecord, Run } from './cases.ts'
 import { matches, printActual } from './comparison.ts'
 import { findPostDifference } from './post-conditions.ts'
 import { PartCodec } from './records.ts'
-
-/** As in ksqlDB's runner. */
-const DEFAULT_PARTITIONS = 4
+import { prepareTopics } from './topics.ts'
 
 export interface Failure {
   readonly kind: 'statement' | 'records' | 'sources' | 'accepted' | 'crash'
@@ -67,68 +61,6 @@ async function runStatements({ statements }: Run, engine: LocalEngine) {
     }
   }
   return undefined
-}
-
-/**
- * The topics of the inputs exist, and those that a statement with columns names. ksqlDB's runner
- * does not compare PARTITIONS with an existing topic, so here the statement decides.
- */
-async function prepareTopics(run: Run, engine: LocalEngine, registry: SchemaRegistryClient) {
-  const topics = run.topics ?? []
-  for (const { topic } of run.inputs ?? []) engine.createTopic(topic, DEFAULT_PARTITIONS)
-  for (const { name, partitions = DEFAULT_PARTITIONS, replicas } of topics)
-    engine.createTopic(name, partitions, replicas)
-  const pieces = run.statements.flatMap((sql) => unlessThrown(() => splitStatements(sql)) ?? [])
-  for (const piece of pieces) {
-    const statement = unlessThrown(() => parseStatement(piece))
-    if (statement?.kind !== 'create-source') continue
-    const property = (wanted: string) =>
-      statement.properties.find(({ name }) => name === wanted)?.value.text
-    const topic = property('KAFKA_TOPIC') ?? ''
-    const known = engine.topics.get(topic)
-    if (known === undefined && statement.columns.length === 0) continue
-    const partitions = property('PARTITIONS') ?? known?.partitions ?? DEFAULT_PARTITIONS
-    engine.createTopic(
-      topic,
-      Number(partitions),
-      Number(property('REPLICAS') ?? known?.replicas ?? 1),
-    )
-  }
-  await registerSchemas(topics, registry)
-}
-
-async function registerSchemas(topics: readonly CaseTopic[], registry: SchemaRegistryClient) {
-  const schemas = topics.flatMap((topic) =>
-    (['key', 'value'] as const).flatMap((part) => {
-      const schema = topic[`${part}Schema`] ?? undefined
-      const [id, references = []] = [topic[`${part}SchemaId`], topic[`${part}SchemaReferences`]]
-      const subject = `${topic.name}-${part}`
-      return schema === undefined
-        ? []
-        : { subject, id, references, ...info(topic[`${part}Format`], schema) }
-    }),
-  )
-  // Ids that a case chooses need the mode IMPORT, in which all others need one too.
-  const choosesIds = schemas.some(({ id }) => id !== undefined)
-  let lastId = Math.max(0, ...schemas.map(({ id }) => id ?? 0))
-  const identity = (id?: number) => choosesIds && { id: id ?? ++lastId, version: 1 }
-  if (choosesIds) await registry.setMode('IMPORT')
-  for (const { subject, id, references, ...schema } of schemas) {
-    for (const { name, format, schema: text } of references)
-      if (!(await unlessMissing(registry.versions(name))))
-        await registry.register(name, { ...info(format, text), ...identity() })
-    await registry.register(subject, {
-      ...schema,
-      references: references.map(({ name }) => ({ name, subject: name, version: 1 })),
-      ...identity(id),
-    })
-  }
-  if (choosesIds) await registry.setMode('READWRITE')
-}
-
-function info(format = 'AVRO', schema: unknown): { schemaType: SchemaType; schema: string } {
-  const schemaType = format.toUpperCase().replace('_SR', '') as SchemaType
-  return { schemaType, schema: schemaType === 'PROTOBUF' ? String(schema) : JSON.stringify(schema) }
 }
 
 /** The records of each topic are in the formats of its first source. */

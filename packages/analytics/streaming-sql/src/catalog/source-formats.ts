@@ -20,7 +20,7 @@ export function readFormat(
   clause: WithClause,
   part: RecordPart,
   context: PlanningContext,
-  inherited?: Pick<Format, 'name' | 'delimiter' | 'nullableRepresentation'>,
+  inherited?: Omit<Format, 'isUnwrapped'>,
 ): Format {
   const prefix = PREFIXES[part]
   const name =
@@ -43,7 +43,13 @@ export function readFormat(
       clause.text(`${prefix}_PROTOBUF_NULLABLE_REPRESENTATION`) ?? same?.nullableRepresentation,
   }
   const format = resolveFormat(name, properties, part, formatPosition(clause, part))
-  return { ...(same?.delimiter !== undefined && { delimiter: same.delimiter }), ...format }
+  const { delimiter, schemaFullName } = same ?? {}
+  const keepsName = format.name === 'PROTOBUF' && format.schemaId === undefined
+  return {
+    ...(delimiter !== undefined && { delimiter }),
+    ...(keepsName && schemaFullName !== undefined && { schemaFullName }),
+    ...format,
+  }
 }
 
 export function formatPosition(clause: WithClause, part: RecordPart): Position | undefined {

@@ -32,12 +32,12 @@ export function delimitedSerde(columns: readonly Field[], delimiter = ','): Serd
   }
 }
 
-/** Quotes the same fields as Apache Commons CSV, so that a key has the same bytes as in ksqlDB. */
+/** Quotes the same fields as ksqlDB, so that a key has the same bytes. */
 function quoted(text: string, delimiter: string, index: number): string {
   const hasSpecialEnd = text.charCodeAt(0) <= 0x23 || text.charCodeAt(text.length - 1) <= 0x20
   const hasSpecial = hasSpecialEnd || text.includes(delimiter) || /["\r\n]/.test(text)
-  const needsQuotes = text === '' ? index === 0 : hasSpecial
-  return needsQuotes ? `"${text.replaceAll('"', '""')}"` : text
+  const startsLineOddly = index === 0 && !/^[A-Za-z\d]/.test(text)
+  return hasSpecial || startsLineOddly ? `"${text.replaceAll('"', '""')}"` : text
 }
 
 function splitLine(text: string, delimiter: string): string[] {

@@ -108,11 +108,23 @@ function recordMapping(record: AvroRecord, walk: TypeWalk): AvroMapping {
     const mapping = mappings[index]
     return mapping === undefined ? [] : [[name, mapping] as const]
   })
+  const required = record.fields.filter(({ type }) => !allowsNull(type))
+  const struct = structMapping(members)
+  function write(row: Row): unknown {
+    const plain = struct.write(row as never) as Record<string, unknown>
+    // A field that is left out gets its default, or is an error.
+    for (const { name } of required) plain[name] ??= undefined
+    return plain
+  }
   const fields = record.fields.map((field, index) => ({
     ...field,
     type: mappings[index]?.wire ?? field.type,
   }))
-  return { ...structMapping(members), wire: { ...record, fields } }
+  return { ...struct, write, wire: { ...record, fields } }
+}
+
+function allowsNull(type: AvroType): boolean {
+  return type.kind === 'union' ? type.branches.some(allowsNull) : type.kind === 'null'
 }
 
 /** Kafka Connect writes a map as a list of entries if its keys may be null or are no strings. */

@@ -2,7 +2,7 @@
 // type: they can be fewer, wider, or in upper case. `adapter` converts between the two.
 import { fail, within } from '@samsa/schema/values'
 import type { Decimal } from '../../types/decimal.ts'
-import { printType } from '../../types/sql-type.ts'
+import { isSameType, printType } from '../../types/sql-type.ts'
 import type { Field, SqlType } from '../../types/sql-type.ts'
 import type { Long, Row, Value } from '../../types/value.ts'
 import { avroFieldName } from '../features.ts'
@@ -136,6 +136,20 @@ function presentAdapter(from: SqlType, to: SqlType, direction: 'read' | 'write')
   return (
     scalarAdapter(from, to) ?? (() => fail(`expected ${printType(to)}, not ${printType(from)}`))
   )
+}
+
+/** Whether a schema's type has a place for each part of the values of `type`. */
+export function hasPlaceFor(schemaType: SqlType, type: SqlType): boolean {
+  if (type.kind === 'STRUCT' && schemaType.kind === 'STRUCT')
+    return type.fields.every((column) => {
+      const field = schemaType.fields[findField(column, schemaType.fields)]
+      return field !== undefined && hasPlaceFor(field.type, column.type)
+    })
+  if (type.kind === 'ARRAY' && schemaType.kind === 'ARRAY')
+    return hasPlaceFor(schemaType.item, type.item)
+  if (type.kind === 'MAP' && schemaType.kind === 'MAP')
+    return hasPlaceFor(schemaType.key, type.key) && hasPlaceFor(schemaType.value, type.value)
+  return isSameType(schemaType, type)
 }
 
 function scalarAdapter(from: SqlType, to: SqlType): Convert | undefined {

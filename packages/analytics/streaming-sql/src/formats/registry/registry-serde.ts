@@ -3,13 +3,15 @@ import { SCHEMA_ID_HEADERS } from '@samsa/protocol'
 import { parseSchema } from '@samsa/schema'
 import { fail } from '@samsa/schema/values'
 import { parseStored, rejectRules, schemaDeserializer, unlessMissing } from '@samsa/serde'
-import type { SchemaRegistryClient } from '@samsa/serde'
+import type { SchemaInfo, SchemaRegistryClient } from '@samsa/serde'
+import { unlessThrown } from '@samsa/stdx'
 import type { Serde } from '@samsa/streams'
 import type { SqlType } from '../../types/sql-type.ts'
 import type { Value } from '../../types/value.ts'
 import type { Format, RecordPart } from '../format.ts'
+import { hasPlaceFor } from './mapping.ts'
 import { ownSchema, schemaTypeOf } from './own-schema.ts'
-import { payloadReader, payloadWriter } from './payloads.ts'
+import { payloadReader, payloadWriter, schemaSqlType } from './payloads.ts'
 import type { PayloadTarget } from './payloads.ts'
 
 /** The subject of a topic's keys or values. */
@@ -45,6 +47,10 @@ export function registrySerde(
   }
 }
 
+/**
+ * A query has registered its own schema when it was created. So a subject without that belongs to
+ * other writers, and its latest schema is used if it has all columns.
+ */
 async function loadTarget(
   registry: SchemaRegistryClient,
   subject: string,
@@ -52,17 +58,23 @@ async function loadTarget(
   type: SqlType,
 ): Promise<PayloadTarget> {
   const { schemaId, schemaFullName: message } = format
-  if (schemaId !== undefined) {
-    const stored = await registry.schemaById(schemaId, subject)
+  const foreign = async (stored: SchemaInfo, id: number): Promise<PayloadTarget> => {
     rejectRules(stored, 'WRITE')
     const schema = await parseStored(registry, { subject, ...stored })
-    return { schema, message, isOwn: false, prefix: idPrefix(schemaId) }
+    return { schema, message, isOwn: false, prefix: idPrefix(id) }
   }
-  const info = { schemaType: schemaTypeOf(format), schema: ownSchema(format, type) }
-  // To look it up needs no right to write.
-  const known = await unlessMissing(registry.lookUp(subject, info))
-  const { id } = known ?? (await registry.register(subject, info))
-  const schema = parseSchema({ type: info.schemaType, text: info.schema })
+  if (schemaId !== undefined)
+    return await foreign(await registry.schemaById(schemaId, subject), schemaId)
+  const own = { schemaType: schemaTypeOf(format), schema: ownSchema(format, type) }
+  const known = await unlessMissing(registry.lookUp(subject, own))
+  const latest = known === undefined ? await unlessMissing(registry.version(subject)) : undefined
+  if (latest !== undefined && (latest.schemaType ?? 'AVRO') === own.schemaType) {
+    const target = await foreign(latest, latest.id)
+    const latestType = unlessThrown(() => schemaSqlType(target.schema, message))
+    if (latestType !== undefined && hasPlaceFor(latestType, type)) return target
+  }
+  const { id } = known ?? (await registry.register(subject, own))
+  const schema = parseSchema({ type: own.schemaType, text: own.schema })
   return { schema, isOwn: true, prefix: idPrefix(id) }
 }
 

@@ -50,6 +50,7 @@ export class LocalQuery {
     this.driver = new TopologyTestDriver(buildTopology(plan, runtime), {
       deserializationExceptionHandler: skip,
       productionExceptionHandler: skip,
+      statestoreCacheMaxBytes: 0,
     })
   }
 

@@ -1,3 +1,4 @@
+import type { KeyPartitioner } from '@samsa/client'
 import type { SchemaRegistryClient } from '@samsa/serde'
 import type { Functions } from '../functions/definition.ts'
 import type { Catalog } from './catalog.ts'
@@ -18,6 +19,8 @@ export interface PlanningContext {
   readonly properties: Readonly<Record<string, string>>
   /** Resolves to undefined if the topic does not exist. */
   readonly describeTopic: (name: string) => Promise<TopicDescription | undefined>
+  /** Finds the hash that has placed the keys of a topic. Without it, that is taken to be Java's. */
+  readonly findPartitioner?: (topic: string) => Promise<KeyPartitioner | 'unknown'>
   readonly registry?: SchemaRegistryClient | undefined
 }
 

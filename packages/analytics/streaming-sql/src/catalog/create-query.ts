@@ -1,10 +1,11 @@
 // CREATE ... AS SELECT and INSERT INTO ... SELECT.
+import type { KeyPartitioner } from '@samsa/client'
 import type { Format, RecordPart } from '../formats/format.ts'
 import { inferColumns } from '../formats/schemas.ts'
 import { planQuery, sourceNames } from '../plan/plan-query.ts'
 import type { PlannedQuery } from '../plan/plan-query.ts'
 import { findIncompatibility } from '../plan/compatibility.ts'
-import { PLAN_VERSION } from '../plan/plan.ts'
+import { listSteps, PLAN_VERSION } from '../plan/plan.ts'
 import type { QueryPlan } from '../plan/plan.ts'
 import { SqlError } from '../sql-error.ts'
 import type { Position } from '../sql-error.ts'
@@ -32,6 +33,19 @@ interface Selection extends PlannedQuery {
   readonly firstTopic: TopicDescription
 }
 
+/** By topic. Only joins and aggregations depend on them, and a windowed topic is that of a query. */
+async function findPartitioners(
+  { step, sources }: PlannedQuery,
+  { findPartitioner }: PlanningContext,
+) {
+  const found = new Map<string, KeyPartitioner | 'unknown'>()
+  const usesKeys = listSteps(step).some(({ kind }) => kind === 'join' || kind === 'aggregate')
+  if (findPartitioner === undefined || !usesKeys) return found
+  for (const { topic, keys, window } of sources)
+    if (keys.length > 0 && window === undefined) found.set(topic, await findPartitioner(topic))
+  return found
+}
+
 async function planSelection(
   query: Query,
   context: PlanningContext,
@@ -44,13 +58,18 @@ async function planSelection(
     const source = catalog.sources.get(name)
     if (source) topics.set(source.topic, await describeExisting(source, context))
   }
-  const planned = planQuery(query, {
+  const options = {
     catalog,
     functions,
     properties: allProperties(context),
-    partitionsOf: (topic) => (topics.get(topic) as TopicDescription).partitions,
+    partitionsOf: (topic: string) => (topics.get(topic) as TopicDescription).partitions,
     isPersistent: true,
     ...(target && { target }),
+  }
+  const partitioners = await findPartitioners(planQuery(query, options), context)
+  const planned = planQuery(query, {
+    ...options,
+    partitionerOf: (topic) => partitioners.get(topic),
   })
   const first = planned.sources[0] as Source
   return { ...planned, first, firstTopic: topics.get(first.topic) as TopicDescription }

@@ -1,6 +1,5 @@
 // Plans a SELECT clause by clause, in the order in which they apply to a record.
 import { compileTableFunction } from '../expressions/compile.ts'
-import { usesRegistry } from '../formats/features.ts'
 import { SqlError } from '../sql-error.ts'
 import { listNodes, mapChildren } from '../syntax/expression.ts'
 import type { Call, Expression } from '../syntax/expression.ts'
@@ -15,7 +14,7 @@ import { reference, Scope } from './scope.ts'
 import type { ScopeColumn } from './scope.ts'
 import { listSelected } from './selection.ts'
 import type { Selected } from './selection.ts'
-import { columnId, pseudoColumns, ROWTIME, WINDOW_BOUNDS } from './source-columns.ts'
+import { columnId, pseudoColumns, ROWTIME, sourceLayout, WINDOW_BOUNDS } from './source-columns.ts'
 import { isKeyedBy, isSameExpression } from './stage.ts'
 import type { Planner, Stage } from './stage.ts'
 
@@ -88,7 +87,7 @@ function checkClauses({ groupBy, partitionBy, window, having, emit, at }: Query)
 
 function planRelation(planner: Planner, relation: Relation, isJoined: boolean): Input {
   if (relation.kind === 'subquery') return planSubquery(planner, relation, isJoined)
-  const { catalog, partitionsOf, properties } = planner.context
+  const { catalog, partitionsOf, partitionerOf, properties } = planner.context
   const source = catalog.source(relation.name, relation.at)
   const isTable = source.kind === 'TABLE'
   if (isTable && source.window !== undefined && planner.isPersistent)
@@ -114,7 +113,10 @@ function planRelation(planner: Planner, relation: Relation, isJoined: boolean): 
     ...inScope(pseudoColumns(source), 'pseudo'),
   ]
   const partitions = partitionsOf(source.topic)
-  const layout = { format: source.keyFormat, names: source.keys.map(({ name }) => name) }
+  const found = partitionerOf?.(source.topic) ?? 'default'
+  const partitioner = found === 'unknown' ? 'default' : found
+  const layout = sourceLayout(source, partitioner)
+  const isScattered = partitions > 1 && (layout === undefined || found === 'unknown')
   const startsLate = !isJoined && properties['auto.offset.reset']?.toLowerCase() === 'latest'
   const stage: Stage = {
     // `prune` fills in the columns and the store, which depend on the later steps.
@@ -125,13 +127,14 @@ function planRelation(planner: Planner, relation: Relation, isJoined: boolean): 
       extras: [],
       used: [],
       isFromBeginning: isTable && !startsLate,
+      partitioner,
     },
     kind: source.kind,
     columns: columns.map(({ id, type }) => ({ name: id, type })),
     key: keys.map(({ id, type }) => ({ type, equals: [reference(id)], options: [reference(id)] })),
     window: source.window,
     partitions,
-    layout: !usesRegistry(source.keyFormat) ? layout : partitions === 1 ? 'internal' : 'scattered',
+    layout: isScattered ? 'scattered' : (layout ?? 'internal'),
     keyFormat: source.keyFormat,
   }
   return { stage, scope: new Scope(columns) }

@@ -192,7 +192,7 @@ function printLayout(layout: KeyLayout | string): string {
   if (typeof layout === 'string') return layout
   const { name, isUnwrapped, delimiter = ',' } = layout.format
   const hasNames = !isUnwrapped && name === 'JSON'
-  return JSON.stringify([name, delimiter, hasNames && layout.names])
+  return JSON.stringify([name, delimiter, hasNames && layout.names, layout.partitioner])
 }
 
 /** After an outer join, the key of the side that may be missing is no longer always the key. */

@@ -1,5 +1,6 @@
 // A plan is what the command topic keeps of a query. It is JSON, and has the names of all stores
 // and internal topics, so a later release runs the query on the same state without planning it again.
+import type { KeyPartitioner } from '@samsa/client'
 import type { Source } from '../catalog/source.ts'
 import type { Format } from '../formats/format.ts'
 import type { Call, Expression } from '../syntax/expression.ts'
@@ -33,6 +34,8 @@ export interface ReadStep {
   readonly used: readonly string[]
   /** Whether it ignores `auto.offset.reset`. */
   readonly isFromBeginning: boolean
+  /** The hash by which the topic's producers have placed its keys. */
+  readonly partitioner: KeyPartitioner
   /** The store of a table. Without one, later steps do not know a row's previous value. */
   readonly store?: string
 }
@@ -69,6 +72,7 @@ export interface RekeyStep {
 export interface KeyLayout {
   readonly format: Format
   readonly names: readonly string[]
+  readonly partitioner: KeyPartitioner
 }
 
 export interface RepartitionStep {
@@ -152,6 +156,7 @@ export function planSourceTable(source: Source): QueryPlan {
     extras: source.values.filter(({ headers }) => headers !== undefined).map(({ name }) => name),
     used: source.values.filter(({ headers }) => headers === undefined).map(({ name }) => name),
     isFromBeginning: true,
+    partitioner: 'default',
     store: 'table-1',
   }
   return { version: PLAN_VERSION, step }

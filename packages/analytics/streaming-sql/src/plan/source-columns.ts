@@ -1,7 +1,10 @@
+import type { KeyPartitioner } from '@samsa/client'
 import type { Source } from '../catalog/source.ts'
+import { usesRegistry } from '../formats/features.ts'
 import { printName } from '../syntax/print.ts'
 import { BIGINT, INTEGER } from '../types/sql-type.ts'
 import type { Field } from '../types/sql-type.ts'
+import type { KeyLayout } from './plan.ts'
 
 export const ROWTIME: Field = { name: 'ROWTIME', type: BIGINT }
 export const PSEUDO_COLUMNS: readonly Field[] = [
@@ -37,6 +40,16 @@ export function extraColumns(source: Source): Field[] {
     ...pseudoColumns(source),
     ...(source.window === undefined ? [] : WINDOW_BOUNDS),
   ]
+}
+
+/** Returns undefined if the bytes of a key also depend on the id of its schema. */
+export function sourceLayout(
+  { keyFormat: format, keys }: Source,
+  partitioner: KeyPartitioner,
+): KeyLayout | undefined {
+  return usesRegistry(format)
+    ? undefined
+    : { format, names: keys.map(({ name }) => name), partitioner }
 }
 
 /** The name of a column in a plan. It differs from the planner's own names, which start with #. */

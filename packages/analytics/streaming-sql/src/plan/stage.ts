@@ -1,3 +1,4 @@
+import type { KeyPartitioner } from '@samsa/client'
 import { listed } from '@samsa/stdx'
 import type { Catalog } from '../catalog/catalog.ts'
 import type { KeyWindow } from '../catalog/source.ts'
@@ -20,6 +21,8 @@ export interface QueryContext {
   readonly properties: Readonly<Record<string, string>>
   /** It is called for the topics of `sourceNames`. */
   partitionsOf(topic: string): number
+  /** The hash that places a topic's keys, or `unknown` if none does. By default it is Java's. */
+  readonly partitionerOf?: (topic: string) => KeyPartitioner | 'unknown' | undefined
 }
 
 /** One column of the key that the records have after a step. */
@@ -42,7 +45,8 @@ export interface Stage {
   readonly partitions: number
   /**
    * What decides the partition of a key. It is `scattered` if equal keys can be in different
-   * partitions: after a change of the key, or if their bytes contain the id of a schema.
+   * partitions: after a change of the key, if no known hash has placed them, or if their bytes
+   * contain the id of a schema.
    */
   readonly layout: KeyLayout | 'internal' | 'scattered'
   /** The default format for the keys of the result. */

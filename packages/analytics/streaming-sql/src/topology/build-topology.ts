@@ -17,7 +17,7 @@ import { join } from './joins.ts'
 import { explosion, predicate, projection, rowFunction } from './row-functions.ts'
 import { NULL_KEY, NULL_VALUE } from './runtime.ts'
 import type { QueryRuntime } from './runtime.ts'
-import { internalSerdes, isWindowed, keyRow, shapeOf, withWindow } from './shape.ts'
+import { internalSerdes, isWindowed, keyRow, otherHash, shapeOf, withWindow } from './shape.ts'
 import type { Key } from './shape.ts'
 import { rowBuilder, sourceReader, timeReader } from './sources.ts'
 import type { InputRecord } from './sources.ts'
@@ -176,10 +176,13 @@ class TopologyBuilder {
 
   #repartition(step: RepartitionStep, input: Flow): Flow {
     const { name, partitions: numberOfPartitions } = step
-    const serdes = internalSerdes(shapeOf(step, this.#runtime.functions))
+    const shape = shapeOf(step, this.#runtime.functions)
+    const serdes = internalSerdes(shape)
+    const hash = otherHash(shape)
     const stream = changesOf(input, `${name}-changes`).repartition({
       name,
       numberOfPartitions,
+      partitioner: hash && ((topic, key, _row, count) => hash(topic, key, count)),
       ...serdes,
     })
     if (input.table === undefined) return { stream }

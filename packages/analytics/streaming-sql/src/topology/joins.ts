@@ -6,7 +6,7 @@ import type { Flow, RowStream, Stream, Table } from './flow.ts'
 import { rowFunction } from './row-functions.ts'
 import { NULL_KEY } from './runtime.ts'
 import type { Problem, QueryRuntime } from './runtime.ts'
-import { internalSerdes, keyRow, shapeOf } from './shape.ts'
+import { internalSerdes, keyRow, otherHash, shapeOf } from './shape.ts'
 import type { Key, Shape } from './shape.ts'
 
 /** Without a grace period, two streams wait for each other until a day after the window's start. */
@@ -128,6 +128,7 @@ function joinTables(left: Table, right: Table, joining: Joining): Table {
     }
     const options = {
       ...stored,
+      otherPartitioner: otherHash(joining.rightShape),
       thisValue: internalSerdes(leftShape).value,
       otherValue: internalSerdes(joining.rightShape).value,
     }

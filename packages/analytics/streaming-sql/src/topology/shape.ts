@@ -1,3 +1,4 @@
+import { partitionForKey } from '@samsa/client'
 import { Serdes } from '@samsa/streams'
 import type { Serde, Windowed } from '@samsa/streams'
 import type { KeyWindow } from '../catalog/source.ts'
@@ -6,12 +7,17 @@ import {
   compileExpression,
   compileTableFunction,
 } from '../expressions/compile.ts'
-import { usesRegistry } from '../formats/features.ts'
 import { internalSerde } from '../formats/internal-serde.ts'
 import { rowSerde } from '../formats/row-serde.ts'
 import type { Functions } from '../functions/definition.ts'
 import type { AggregateStep, KeyLayout, ReadStep, Step } from '../plan/plan.ts'
-import { columnId, extraColumns, payloadColumns, WINDOW_BOUNDS } from '../plan/source-columns.ts'
+import {
+  columnId,
+  extraColumns,
+  payloadColumns,
+  sourceLayout,
+  WINDOW_BOUNDS,
+} from '../plan/source-columns.ts'
 import type { Expression } from '../syntax/expression.ts'
 import type { Field, SqlType } from '../types/sql-type.ts'
 import type { Row } from '../types/value.ts'
@@ -71,8 +77,7 @@ export function shapeOf(step: Step, functions: Functions): Shape {
   }
 }
 
-function readShape({ source, qualifier, extras }: ReadStep): Shape {
-  const { keyFormat: format, keys } = source
+function readShape({ source, qualifier, extras, partitioner }: ReadStep): Shape {
   const columns = [
     ...extraColumns(source).filter(({ name }) => extras.includes(name)),
     ...payloadColumns(source),
@@ -80,8 +85,8 @@ function readShape({ source, qualifier, extras }: ReadStep): Shape {
   return {
     isTable: source.kind === 'TABLE',
     columns: columns.map(({ name, type }) => ({ name: columnId(qualifier, name), type })),
-    keyTypes: typesOf(keys),
-    layout: usesRegistry(format) ? undefined : { format, names: keys.map(({ name }) => name) },
+    keyTypes: typesOf(source.keys),
+    layout: sourceLayout(source, partitioner),
     window: source.window,
   }
 }
@@ -110,6 +115,18 @@ export function keyRowSerde({ keyTypes, layout }: Shape): Serde<Row> {
   if (layout === undefined) return internalSerde(keyTypes)
   const columns = keyTypes.map((type, index) => ({ name: layout.names[index] ?? '', type }))
   return rowSerde(layout.format, columns, { part: 'key' })
+}
+
+/** Returns a function that gives the partition of a key, unless Java's hash does that. */
+export function otherHash(shape: Shape) {
+  const partitioner = shape.layout?.partitioner ?? 'default'
+  if (partitioner === 'default') return undefined
+  const serde = keyRowSerde(shape)
+  return (topic: string, key: Key | null, partitionCount: number): number | undefined => {
+    if (key === null) return undefined
+    const bytes = serde.serialize(keyRow(key), { topic, isKey: true, headers: [] })
+    return partitionForKey(bytes, partitionCount, partitioner)
+  }
 }
 
 /** Adds a window to the serde of a key. The keys of one flow all have a window, or none has. */

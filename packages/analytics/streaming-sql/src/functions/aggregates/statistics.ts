@@ -1,73 +1,82 @@
-// Variance and correlation, from sums of products of the distances to the means. Unlike sums of
-// plain squares, those keep their digits when values are large and close together (Chan, Golub and
-// LeVeque, "Updating formulae and a pairwise algorithm for computing sample variances", 1979).
+// Variance and correlation, from the distances to the means. Unlike sums of plain squares, those
+// keep their digits when values are large and close together (Chan, Golub and LeVeque, "Updating
+// formulae and a pairwise algorithm for computing sample variances", 1979).
+//
+// A row is added by merging the state of that one row, and taken out with a negative count.
 import { DOUBLE } from '../../types/sql-type.ts'
+import type { SqlType } from '../../types/sql-type.ts'
 import type { AggregateFunction, Aggregation } from '../definition.ts'
 
-type Moments = readonly [count: number, x: number, y: number, xx: number, yy: number, xy: number]
+/** `squares` is the sum of the squared distances to the mean. */
+type Spread = readonly [count: number, sum: number, squares: number]
 
-const NONE: Moments = [0, 0, 0, 0, 0, 0]
-const FIELDS = ['COUNT', 'X', 'Y', 'XX', 'YY', 'XY'].map((name) => ({ name, type: DOUBLE }))
+/** The sums of x and y, and of the products of their distances times `count`: whole for integers. */
+type Pairs = readonly [count: number, x: number, y: number, xx: number, yy: number, xy: number]
 
-/** A negative count takes rows out. */
-function merge(left: Moments, right: Moments): Moments {
-  const [leftCount, rightCount] = [left[0], right[0]]
-  if (leftCount === 0 || rightCount === 0) return leftCount === 0 ? right : left
-  const count = leftCount + rightCount
-  if (count === 0) return NONE
-  const [x, y] = [left[1] + right[1], left[2] + right[2]]
-  if (count === 1) return [1, x, y, 0, 0, 0]
-  const dx = right[1] * count - x * rightCount
-  const dy = right[2] * count - y * rightCount
-  const weight = leftCount * rightCount * count
-  return [
-    count,
-    x,
-    y,
-    Math.max(0, left[3] + right[3] + (dx * dx) / weight),
-    Math.max(0, left[4] + right[4] + (dy * dy) / weight),
-    left[5] + right[5] + (dx * dy) / weight,
-  ]
+const NO_SPREAD: Spread = [0, 0, 0]
+const NO_PAIRS: Pairs = [0, 0, 0, 0, 0, 0]
+
+function structOfDoubles(...names: string[]): SqlType {
+  return { kind: 'STRUCT', fields: names.map((name) => ({ name, type: DOUBLE })) }
 }
 
-function fromMoments(result: (moments: Moments) => number): () => Aggregation {
+function mergeSpreads(left: Spread, right: Spread): Spread {
+  if (left[0] === 0 || right[0] === 0) return left[0] === 0 ? right : left
+  const [count, sum] = [left[0] + right[0], left[1] + right[1]]
+  if (count <= 1) return count === 0 ? NO_SPREAD : [1, sum, 0]
+  const gap = right[1] * count - sum * right[0]
+  return [count, sum, Math.max(0, left[2] + right[2] + (gap * gap) / (left[0] * right[0] * count))]
+}
+
+function mergePairs(left: Pairs, right: Pairs): Pairs {
+  if (left[0] === 0 || right[0] === 0) return left[0] === 0 ? right : left
+  const [count, x, y] = [left[0] + right[0], left[1] + right[1], left[2] + right[2]]
+  if (count <= 1) return count === 0 ? NO_PAIRS : [1, x, y, 0, 0, 0]
+  const [xGap, yGap] = [right[1] * count - x * right[0], right[2] * count - y * right[0]]
+  const join = (at: 3 | 4 | 5, gaps: number) =>
+    (count * (right[0] * left[at] + left[0] * right[at]) + gaps) / (left[0] * right[0])
+  return [count, x, y, join(3, xGap * xGap), join(4, yGap * yGap), join(5, xGap * yGap)]
+}
+
+function fromVariance(finish: (variance: number) => number): () => Aggregation {
   return () => ({
-    stateType: { kind: 'STRUCT', fields: FIELDS },
-    initial: NONE,
-    add: (state: Moments, x: number, y: number = 0) => merge(state, [1, x, y, 0, 0, 0]),
-    subtract: (state: Moments, x: number, y: number = 0) => merge(state, [-1, -x, -y, 0, 0, 0]),
-    merge,
-    result,
+    stateType: structOfDoubles('COUNT', 'SUM', 'SQUARES'),
+    initial: NO_SPREAD,
+    add: (state: Spread, value: number) => mergeSpreads(state, [1, value, 0]),
+    subtract: (state: Spread, value: number) => mergeSpreads(state, [-1, -value, 0]),
+    merge: mergeSpreads,
+    result: ([count, , squares]: Spread) => (count < 2 ? 0 : finish(squares / (count - 1))),
   })
 }
 
-function variance([count, , , xx]: Moments): number {
-  return count < 2 ? 0 : xx / (count - 1)
-}
-
-function correlation([count, , , ...products]: Moments): number {
-  const [xx, yy, xy] = products.map((product) => product * count) as [number, number, number]
-  return xx * yy === 0 ? NaN : Math.max(-1, Math.min(1, xy / Math.sqrt(xx * yy)))
-}
+const correlation = (): Aggregation => ({
+  stateType: structOfDoubles('COUNT', 'X', 'Y', 'XX', 'YY', 'XY'),
+  initial: NO_PAIRS,
+  add: (state: Pairs, x: number, y: number) => mergePairs(state, [1, x, y, 0, 0, 0]),
+  subtract: (state: Pairs, x: number, y: number) => mergePairs(state, [-1, -x, -y, 0, 0, 0]),
+  merge: mergePairs,
+  result: ([, , , xx, yy, xy]: Pairs) =>
+    xx > 0 && yy > 0 ? Math.max(-1, Math.min(1, xy / Math.sqrt(xx * yy))) : NaN,
+})
 
 export const STATISTICS: readonly AggregateFunction[] = [
   {
     kind: 'AGGREGATE',
     name: 'STDDEV_SAMPLE',
     description: 'The standard deviation of a sample. It is 0 for fewer than two values.',
-    signatures: { '(value DOUBLE) -> DOUBLE': fromMoments((state) => Math.sqrt(variance(state))) },
+    signatures: { '(value DOUBLE) -> DOUBLE': fromVariance(Math.sqrt) },
   },
   {
     kind: 'AGGREGATE',
     name: 'STDDEV_SAMP',
     description: 'Despite its name the variance of a sample, as in ksqlDB. See STDDEV_SAMPLE.',
-    signatures: { '(value DOUBLE) -> DOUBLE': fromMoments(variance) },
+    signatures: { '(value DOUBLE) -> DOUBLE': fromVariance((variance) => variance) },
   },
   {
     kind: 'AGGREGATE',
     name: 'CORRELATION',
     description:
       "Pearson's coefficient of the pairs without NULL. It is NaN if x or y never varies.",
-    signatures: { '(x DOUBLE, y DOUBLE) -> DOUBLE': fromMoments(correlation) },
+    signatures: { '(x DOUBLE, y DOUBLE) -> DOUBLE': correlation },
   },
 ]

@@ -46,7 +46,9 @@ export function planJoin(planner: Planner, first: Input, second: Input, join: Jo
     checkForeignKeyJoin(left, join)
     const table = isScattered(right.stage) ? repartition(right.stage, `${name}-right`) : right.stage
     const step = { ...common, left: left.stage.step, right: table.step, foreignKey: left.on }
-    return { stage: { ...left.stage, step, columns }, scope }
+    // The key stays, and so does a ROWKEY that an earlier join has added for it.
+    const kept = new Scope([...first.scope.columns, ...second.scope.columns])
+    return { stage: { ...left.stage, step, columns }, scope: kept }
   }
 
   const [leftStage, rightStage] = copartition(rekey(left, type), rekey(right, type), name)

@@ -110,6 +110,7 @@ const reference = [
     'permissions',
     'sql-statements',
     'sql-functions',
+    'sql-formats',
     'kafka-differences',
   ]),
   group('Settings', 'reference', [

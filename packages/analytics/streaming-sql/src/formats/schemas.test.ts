@@ -1,0 +1,181 @@
+// The formats with a schema, on a real registry. The other side is always @samsa/serde.
+import assert from 'node:assert/strict'
+import { after, test } from 'node:test'
+import {
+  avro,
+  jsonSchema,
+  protobuf,
+  schemaDeserializer,
+  SchemaRegistryClient,
+  schemaSerde,
+  unionBranch,
+} from '@samsa/serde'
+import type { SchemaDefinition } from '@samsa/serde'
+import { startKafka } from '@samsa/testing'
+import { Decimal } from '../types/decimal.ts'
+import { printField } from '../types/sql-type.ts'
+import type { Field } from '../types/sql-type.ts'
+import { readType } from '../types/type-pattern.ts'
+import type { Row } from '../types/value.ts'
+import type { Format, FormatName } from './format.ts'
+import { rowSerde } from './row-serde.ts'
+import { inferColumns } from './schemas.ts'
+
+const broker = await startKafka({ registry: true })
+after(() => broker.close())
+const registry = new SchemaRegistryClient({ url: broker.registryUrl })
+
+const parseColumns = (list: string) =>
+  (readType(`STRUCT<${list}>`) as { fields: readonly Field[] }).fields
+const contextOf = (topic: string) => ({ topic, isKey: false, headers: [] })
+const wrapped = (name: FormatName): Format => ({ name, isUnwrapped: false })
+
+async function write(topic: string, format: Format, columns: readonly Field[], row: Row) {
+  const serde = rowSerde(format, columns, { part: 'value', registry })
+  await serde.prepareTopic?.(topic, false)
+  return serde.serialize(row, contextOf(topic))
+}
+
+async function read(topic: string, format: Format, columns: readonly Field[], bytes: Buffer) {
+  const serde = rowSerde(format, columns, { part: 'value', registry })
+  await serde.prepareBytes?.(bytes, contextOf(topic))
+  return serde.deserialize(bytes, contextOf(topic))
+}
+
+async function writeForeign(topic: string, schema: SchemaDefinition, value: unknown) {
+  const serde = schemaSerde(registry, schema)
+  await serde.prepareTopic(topic, false)
+  return serde.serialize(value, contextOf(topic))
+}
+
+const readForeign = (topic: string, bytes: Buffer) =>
+  schemaDeserializer(registry).read(bytes, contextOf(topic))
+
+const ALL = parseColumns(
+  'N BIGINT, D DECIMAL(5, 2), TS TIMESTAMP, DAY DATE, T TIME, B BYTES, M MAP<STRING, DOUBLE>, S ARRAY<STRUCT<F BOOLEAN, I INTEGER>>',
+)
+const BIG = 2n ** 60n + 1n
+const ROW = [
+  BIG,
+  new Decimal(-1250n, 2),
+  -1,
+  2,
+  61_001,
+  Buffer.of(1),
+  new Map([['k', 0.5]]),
+  [[true, 7]],
+]
+const COMMON = { N: BIG, S: [{ F: true, I: 7 }] }
+const BINARY = {
+  ...COMMON,
+  D: '-12.50',
+  TS: new Date(-1),
+  B: Buffer.of(1),
+  M: [{ key: 'k', value: 0.5 }],
+}
+
+for (const [name, plain] of [
+  ['AVRO', { ...BINARY, DAY: new Date('1970-01-03'), T: 61_001 }],
+  ['JSON_SR', { ...COMMON, D: -12.5, TS: -1, DAY: 2, T: 61_001, B: 'AQ==', M: { k: 0.5 } }],
+  [
+    'PROTOBUF',
+    {
+      ...BINARY,
+      DAY: { year: 1970, month: 1, day: 3 },
+      T: { hours: 0, minutes: 1, seconds: 1, nanos: 1e6 },
+    },
+  ],
+] as const)
+  test(`${name}: others read all types, and the schema gives the same columns`, async () => {
+    const bytes = await write(name, wrapped(name), ALL, ROW)
+    assert.deepEqual(await readForeign(name, bytes), plain)
+    assert.deepEqual(await read(name, wrapped(name), ALL, bytes), ROW)
+    assert.deepEqual((await inferColumns(registry, name, 'value', wrapped(name))).columns, ALL)
+  })
+
+const FOREIGN: readonly (readonly [FormatName, SchemaDefinition, unknown, string, Row])[] = [
+  [
+    'AVRO',
+    avro({
+      type: 'record',
+      name: 'Node',
+      fields: [
+        { name: 'colour', type: { type: 'enum', name: 'Colour', symbols: ['RED'] } },
+        { name: 'size', type: ['null', 'int', 'double'] },
+        { name: 'next', type: ['null', 'Node'], default: null },
+        { name: 'tags', type: { type: 'map', values: 'long' } },
+      ],
+    }),
+    { colour: 'RED', size: unionBranch('double', 2), next: null, tags: { a: 1n } },
+    '`COLOUR` STRING, `SIZE` STRUCT<`INT` INTEGER, `DOUBLE` DOUBLE>, `TAGS` MAP<STRING, BIGINT>',
+    ['RED', [null, 2], new Map([['a', 1]])],
+  ],
+  [
+    'PROTOBUF',
+    protobuf(
+      'syntax = "proto3"; message M { uint32 n = 1; oneof pay { string card = 2; bool cash = 3; } map<int32, float> m = 4; }',
+    ),
+    { n: 2 ** 31, cash: true, m: { 1: 0.5 } },
+    '`PAY_0` STRUCT<`CARD` STRING, `CASH` BOOLEAN>, `N` BIGINT, `M` MAP<STRING, DOUBLE>',
+    [[null, true], 2 ** 31, new Map([['1', 0.5]])],
+  ],
+  [
+    'JSON_SR',
+    jsonSchema({
+      type: 'object',
+      properties: { id: { $ref: '#/definitions/id' }, note: { type: ['null', 'string'] } },
+      definitions: { id: { type: 'integer' } },
+    }),
+    { id: 5, note: 'x' },
+    '`ID` BIGINT, `NOTE` STRING',
+    [5, 'x'],
+  ],
+]
+
+for (const [name, schema, value, list, row] of FOREIGN)
+  test(`${name}: the schema of another program is read, and written without a new version`, async () => {
+    const topic = `foreign-${name}`
+    const bytes = await writeForeign(topic, schema, value)
+    const { columns } = await inferColumns(registry, topic, 'value', wrapped(name))
+    assert.equal(columns.map(printField).join(', '), list)
+    assert.deepEqual(await read(topic, wrapped(name), columns, bytes), row)
+    assert.deepEqual(await write(topic, wrapped(name), columns, row), bytes)
+  })
+
+const ORDER = avro({
+  type: 'record',
+  name: 'Order',
+  fields: [
+    { name: 'id', type: 'long' },
+    { name: 'state', type: 'string', default: 'new' },
+  ],
+})
+
+test('columns may be fewer, more or of another type, but a value never changes', async () => {
+  const bytes = await writeForeign('orders', ORDER, { id: 2n ** 40n })
+  const readAs = (list: string) => read('orders', wrapped('AVRO'), parseColumns(list), bytes)
+  assert.deepEqual(await readAs('NOTE STRING, ID STRING'), [null, '1099511627776'])
+  await assert.rejects(readAs('ID INTEGER'), /\$\.ID: the number does not fit INTEGER/)
+  await assert.rejects(readAs('STATE BOOLEAN'), /expected BOOLEAN, not STRING/)
+})
+
+test('a schema id keeps the case of names, and gives missing fields their defaults', async () => {
+  const schemaId = (await writeForeign('by-id', ORDER, { id: 1n })).readInt32BE(1)
+  const format = { ...wrapped('AVRO'), schemaId }
+  const { columns } = await inferColumns(registry, 'other', 'value', format)
+  assert.equal(columns.map(printField).join(', '), '`id` BIGINT, `state` STRING')
+  const bytes = await write('other', format, columns.slice(0, 1), [3])
+  assert.deepEqual(await readForeign('other', bytes), { id: 3n, state: 'new' })
+  await assert.rejects(write('other', format, columns, [null, 'paid']), /\$\.id/)
+  await assert.rejects(inferColumns(registry, 'none', 'key', wrapped('AVRO')), /subject none-key/)
+  await assert.rejects(inferColumns(registry, 'by-id', 'value', wrapped('JSON_SR')), /'AVRO'/)
+})
+
+test('an unavailable registry is not the fault of a record, but an unknown id is', async () => {
+  const bytes = Buffer.of(0, 0, 0, 99, 99)
+  const gone = new SchemaRegistryClient({ url: 'http://127.0.0.1:1', maxRetries: 0 })
+  const serde = rowSerde(wrapped('AVRO'), ALL, { part: 'value', registry: gone })
+  await assert.rejects(serde.prepareBytes!(bytes, contextOf('t'))!, { retriable: true })
+  await assert.rejects(serde.prepareTopic!('t', false), { retriable: true })
+  await assert.rejects(read('t', wrapped('AVRO'), ALL, bytes), { name: 'UnknownSchemaError' })
+})

@@ -267,6 +267,17 @@ test('errors have the position in the script, and say what to do', () => {
   }
 })
 
+test('variables and types that double each other reach a limit', () => {
+  const variables = new Map([['a', 'x'.repeat(600_000)]])
+  assert.match(failure("DEFINE a = '${a}${a}'", { variables }), /add more than/)
+  const double = (text: string): void => {
+    const types = new Map([['T', parseType('INT')]])
+    for (let count = 0; count < 100; count++) types.set('T', parseType(text, { types }))
+  }
+  assert.throws(() => double('MAP<t, t>'), /more than 100000 parts/)
+  assert.throws(() => double('ARRAY<t>'), /nested/)
+})
+
 test('no statement overflows the stack', () => {
   const starts = ['(', 'NOT ', '- ', 'f(', 'a[', 'CASE ', 'f(x, (', '1 FROM (SELECT ']
   for (const start of starts) assert.match(failure(`SELECT ${start.repeat(1000)}`), /nested/)

@@ -40,7 +40,8 @@ export const QuotedName = createToken({
 })
 export const Word = createToken({ name: 'Word', pattern: /\w[\w@]*/, categories: [Name] })
 export const Variable = createToken({ name: 'Variable', pattern: /\$\{\w[\w@]*\}/ })
-const Unclosed = createToken({ name: 'Unclosed', pattern: /['"`]|\/\*/ })
+/** It takes the rest of the text, or each further `/*` would search all of that again. */
+const Unclosed = createToken({ name: 'Unclosed', pattern: /(?:['"`]|\/\*)[^]*/ })
 const Punctuation = createToken({ name: 'Punctuation', pattern: /->|=>|:=|<>|!=|<=|>=|\|\||[^]/ })
 
 const SYMBOLS = '-> => := <> != <= >= || < > = + - * / % ( ) [ ] , . ;'.split(' ')
@@ -134,8 +135,8 @@ export function tokenize(
 
 function unclosedError(token: IToken): SqlError {
   const at = positionOf(token)
-  const quote = token.image
-  if (quote === '/*') {
+  const quote = token.image.charAt(0)
+  if (quote === '/') {
     return new SqlError('This comment is not closed.', { at, suggestion: 'End it with */.' })
   }
   return new SqlError(`This ${quote === "'" ? 'string' : 'name'} is not closed.`, {

@@ -15,6 +15,9 @@ import { unquote, VOCABULARY } from '../tokens.ts'
 /** How deep parentheses, calls, types and subqueries can be nested. */
 const MAX_NESTING = 64
 
+/** Types that are defined by each other could otherwise fill the memory. */
+const MAX_TYPE_NODES = 100_000
+
 export type GrammarRule<Result> = ParserMethod<[], Result>
 
 /** Notes which tokens each decision would have taken. Errors and completion are made of that. */
@@ -60,6 +63,7 @@ export class BaseGrammar extends EmbeddedActionsParser {
   protected text = ''
   protected types: ReadonlyMap<string, SqlType> = new Map()
   private depth = 0
+  private typeNodes = 0
 
   constructor() {
     super(VOCABULARY, { lookaheadStrategy: NOTING_LOOKAHEAD, skipValidations: true })
@@ -71,6 +75,7 @@ export class BaseGrammar extends EmbeddedActionsParser {
     this.text = text
     this.types = types
     this.depth = 0
+    this.typeNodes = 0
     this.tried.clear()
   }
 
@@ -155,7 +160,10 @@ export class BaseGrammar extends EmbeddedActionsParser {
   }
 
   protected name(meaning: keyof typeof NAMES): string {
-    return readName(this.token(NAMES[meaning]))
+    const at = this.here()
+    const name = readName(this.token(NAMES[meaning]))
+    if (name !== '') return name
+    throw new SqlError('A name cannot be empty.', { at, suggestion: "An empty string is ''." })
   }
 
   protected string(): string {
@@ -184,6 +192,23 @@ export class BaseGrammar extends EmbeddedActionsParser {
     this.depth--
     return result
   }
+
+  /** Applies the limits to a type that has a name, as if it were written out. */
+  protected countType(type: SqlType): void {
+    if (++this.typeNodes > MAX_TYPE_NODES) {
+      throw new SqlError(`The types of the statement have more than ${MAX_TYPE_NODES} parts.`, {
+        at: this.here(),
+        suggestion: 'Declare only the fields that you need.',
+      })
+    }
+    for (const part of partsOf(type)) this.nested(() => this.countType(part))
+  }
+}
+
+function partsOf(type: SqlType): readonly SqlType[] {
+  if (type.kind === 'ARRAY') return [type.item]
+  if (type.kind === 'MAP') return [type.key, type.value]
+  return type.kind === 'STRUCT' ? type.fields.map((field) => field.type) : []
 }
 
 type Present<Fields> = { [Key in keyof Fields]?: Exclude<Fields[Key], undefined> }

@@ -140,10 +140,10 @@ export class StatementGrammar extends QueryGrammar {
   private newSourceName(): string {
     const at = this.here()
     const name = this.name('new')
-    if (this.RECORDING_PHASE || /^[\w-]+$/.test(name)) return name
+    if (this.RECORDING_PHASE || /^[\w-]{1,150}$/.test(name)) return name
     throw new SqlError(`A stream or table cannot have the name '${name}'.`, {
       at,
-      suggestion: "Use only letters, digits, '_' and '-'.",
+      suggestion: "Use at most 150 letters, digits, '_' and '-'.",
     })
   }
 

@@ -93,6 +93,7 @@ export class TypeGrammar extends BaseGrammar {
     const at = this.here()
     const name = this.name('type')
     const type = this.ACTION(() => namedType(name, this.types, at))
+    this.ACTION(() => this.countType(type))
     // VARCHAR(20) and VARCHAR(STRING) are both STRING, as in ksqlDB.
     const length = (): void => {
       const isString = (): boolean => this.LA(1).image.toUpperCase() === 'STRING'

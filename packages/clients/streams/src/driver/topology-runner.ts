@@ -132,6 +132,12 @@ export class TopologyRunner implements Disposable {
     return this.#tasks.some(({ task }) => task.inFlight > 0)
   }
 
+  get #isCaughtUp(): boolean {
+    const isEmpty = ({ queue }: Queued): boolean => queue.size === 0
+    const hasEnded = this.#external.every((queued) => isEmpty(queued) && !queued.input.hasMore)
+    return hasEnded && this.#internal.every(isEmpty)
+  }
+
   #oldest(): Queued | undefined {
     let oldest: Queued | undefined
     let oldestMs = Infinity
@@ -168,6 +174,7 @@ export class TopologyRunner implements Disposable {
         exactlyOnce: false,
       })
       const task = new StreamTask({ id, subtopology, config, clock: world.clock, output, state })
+      task.scope.isCaughtUp = () => this.#isCaughtUp
       this.#tasks.push({ task, state })
       const ordered = inputs.toSorted((a, b) => topics.indexOf(a.topic) - topics.indexOf(b.topic))
       for (const { topic, partition } of ordered) {

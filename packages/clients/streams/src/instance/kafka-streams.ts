@@ -320,6 +320,11 @@ export class KafkaStreams implements AsyncDisposable {
     return await this.#clusterQueries.metadataForKey(store, key, partitioner)
   }
 
+  /** Like {@link queryMetadataForKey}, for every partition of a store, also one that is moving. */
+  async queryMetadataForStore(store: QueryableStore | string): Promise<KeyQueryMetadata[]> {
+    return await this.#clusterQueries.metadataForStore(store)
+  }
+
   get #isActive(): boolean {
     return this.#state === 'REBALANCING' || this.#state === 'RUNNING'
   }

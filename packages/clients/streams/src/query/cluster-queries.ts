@@ -96,6 +96,13 @@ export class ClusterQueries {
     return findHosts(view, this.#hosts(), partition)
   }
 
+  async metadataForStore(store: QueryableStore | string): Promise<KeyQueryMetadata[]> {
+    const view = this.#local.view(store)
+    const partitions = await this.#partitions(view, undefined, undefined)
+    const hosts = this.#hosts()
+    return partitions.map((partition) => findHosts(view, hosts, partition))
+  }
+
   async lookUp<R>(query: Query<R>, options: LookUpOptions): Promise<R> {
     const {
       positionBound,

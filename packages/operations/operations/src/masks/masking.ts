@@ -52,11 +52,16 @@ function maskFields(rules: readonly MaskRule[], data: unknown, depth: number): u
   )
 }
 
-function actionFor(rules: readonly MaskRule[], name: string): MaskRule['action'] | undefined {
+/** What the first rule for a field does to it; undefined if there is none. */
+export function actionFor(
+  rules: readonly MaskRule[],
+  name: string,
+): MaskRule['action'] | undefined {
   return rules.find(({ fields }) => fields?.test(name) ?? true)?.action
 }
 
-function substitute(action: 'replace' | 'mask', value: unknown): string {
+/** The string that is shown in place of a value. */
+export function substitute(action: 'replace' | 'mask', value: unknown): string {
   if (action === 'replace') return HIDDEN
   const text = typeof value === 'string' ? value : printJson(value)
   return text.replace(/(\p{Lu})|(\p{N})|[^\p{P}\s]/gu, (_all, upper, digit) =>

@@ -23,6 +23,13 @@ const ORIGIN_HEADERS: ReadonlySet<string> = new Set([
 /** Producers choose the origins. Beyond this many, a topic is not looked up and is hidden. */
 const MAX_TOPICS = 1000
 
+/** The topics that the headers of a dead letter or a retry name as its origin. */
+export function originTopics(headers: readonly RecordHeader[]): string[] {
+  return headers.flatMap(({ key, value }) =>
+    value !== null && ORIGIN_HEADERS.has(key) ? value.toString() : [],
+  )
+}
+
 /**
  * Finds the masks of topics and records. It keeps what it has looked up, so it should serve one
  * request or a few seconds.
@@ -63,9 +70,8 @@ export class TopicMasks {
   /** Also those of each topic that a header names as the record's origin. */
   async ofRecord(topic: string, headers: readonly RecordHeader[]): Promise<readonly MaskRule[]> {
     let masks = await this.ofTopic(topic)
-    for (const { key, value } of headers)
-      if (value !== null && ORIGIN_HEADERS.has(key))
-        masks = this.#ordered([...masks, ...(await this.ofTopic(value.toString()))])
+    for (const origin of originTopics(headers))
+      masks = this.#ordered([...masks, ...(await this.ofTopic(origin))])
     return masks
   }
 

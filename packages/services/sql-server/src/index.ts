@@ -1,2 +1,3 @@
 export type { SqlHost } from './host.ts'
 export { startSqlService } from './service.ts'
+export { loadFunctions } from './user-functions.ts'

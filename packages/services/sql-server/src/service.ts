@@ -1,9 +1,80 @@
-import { createPlainApp, HttpServer } from '@samsa/http'
+import { setMaxListeners } from 'node:events'
+import { HttpError } from '@samsa/http'
+import { sleep } from '@samsa/ports'
 import type { HttpService } from '@samsa/service-kit'
+import { Sequence } from '@samsa/stdx'
+import { Clients } from './access/clients.ts'
+import { Users } from './access/users.ts'
+import { CommandLog } from './commands/command-log.ts'
+import type { Context, Environment } from './context.ts'
 import type { SqlHost } from './host.ts'
+import { Endpoint } from './http/endpoint.ts'
+import { Peers } from './persistent/peers.ts'
+import { PersistentQueries } from './persistent/persistent-queries.ts'
+import { readSettings } from './settings.ts'
+import { openStateDirectory } from './state-directory.ts'
+import { OpenQueries } from './transient/open-queries.ts'
+import { loadFunctions } from './user-functions.ts'
 
-/** Streaming SQL as a service. Throws a SetupError or a ConfigError for an invalid setting. */
+/**
+ * Streaming SQL as a service. Throws a SetupError or a ConfigError for an invalid setting. It is
+ * ready when it has loaded its functions; requests also wait until it has read the command topic.
+ */
 export function startSqlService(host: SqlHost): HttpService {
-  const server = new HttpServer(host.cluster.world.clock, createPlainApp('Samsa SQL', []))
-  return { accept: (connection) => server.accept(connection), close: async () => server.close() }
+  const { logger, cluster } = host
+  const { world } = cluster
+  const settings = readSettings(host)
+  const closing = new AsyncDisposableStack()
+  const { serverId } = closing.use(openStateDirectory(world, settings.stateDir))
+  const identity = { connection: cluster, authorization: () => undefined }
+  const own = closing.use(new Clients(host, settings, identity))
+  const users = closing.use(new Users(host, settings))
+  const controller = new AbortController()
+  const stopping = controller.signal
+  setMaxListeners(0, stopping)
+
+  const started = loadFunctions(settings.functionsModules, world).then((functions) =>
+    startComponents({ host, world, logger, settings, functions, own, serverId, stopping }, closing),
+  )
+  const { server } = new Endpoint(host, users, started)
+  return {
+    ready: started,
+    failed: started.then(
+      () => new Promise(() => {}),
+      (error: unknown) => error,
+    ),
+    accept: (connection) => server.accept(connection),
+    async close() {
+      controller.abort(new HttpError(503, 'The server is stopping', { code: 50_303 }))
+      const context = await started.catch(() => undefined)
+      context?.openQueries.closeAll(stopping.reason)
+      // The clients of open queries learn why they end.
+      await sleep(world.clock, 0)
+      server.close()
+      await closing.disposeAsync()
+    },
+  }
+}
+
+function startComponents(environment: Environment, closing: AsyncDisposableStack): Context {
+  const { settings, own, logger } = environment
+  const commands = new CommandLog(`${settings.prefix}commands`, own, logger)
+  const queries = new PersistentQueries(environment, commands.state)
+  closing.defer(() => queries.close())
+  closing.defer(() => commands.stop())
+  void commands.follow(() => queries.update())
+  return {
+    ...environment,
+    commands,
+    queries,
+    openQueries: new OpenQueries(environment),
+    peers: new Peers(environment, commands),
+    changes: new Sequence(),
+    totals: {
+      statements: 0,
+      failedRequests: 0,
+      insertedRows: 0,
+      pulls: { store: 0, peer: 0, topic: 0 },
+    },
+  }
 }

@@ -1,0 +1,101 @@
+// With whose identity the server acts. No credential of a user is ever stored (ADR 0072).
+import type { Grant } from '@samsa/auth'
+import { KafkaClientError } from '@samsa/client'
+import type { ClusterOptions, SaslOptions } from '@samsa/client'
+import * as toolkit from '@samsa/client/toolkit'
+import { rejectWith } from '@samsa/http'
+import { basicAuthorization } from '@samsa/stdx'
+import { parseHttpCredential } from '@samsa/wire'
+import type { HttpCredential } from '@samsa/wire'
+import type { Author, SqlHost } from '../host.ts'
+import type { Settings } from '../settings.ts'
+import { connect } from './clients.ts'
+import type { Identity } from './clients.ts'
+
+const PASSWORD_MECHANISMS = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const
+
+/** For a request: the client's credential, else its impersonated principal, else the server's. */
+export async function identityOfClient(
+  host: SqlHost,
+  settings: Settings,
+  author: Author,
+  authorization: string | undefined,
+): Promise<Identity> {
+  const credential = parseHttpCredential(authorization)
+  const { login, limitUser = (world) => world } = host
+  const connection =
+    login === undefined
+      ? impersonating(host, author)
+      : await logIn(login, credential ?? rejectWith(401, 'The request has no credentials'))
+  const isChecked = (host.authenticate ?? login) !== undefined
+  const fallback = (url: string): string | undefined =>
+    vouched(host, author, url) ?? (isChecked ? undefined : ownAuthorization(settings, url))
+  return {
+    connection: { ...connection, world: limitUser(connection.world, author.principal) },
+    authorization: (url) => (credential && isChecked ? authorization : fallback(url)),
+  }
+}
+
+/** For a persistent query: its author, who may also use the topics and groups of its application. */
+export function identityOfQuery(
+  host: SqlHost,
+  settings: Settings,
+  { author, applicationId }: { readonly author: Author; readonly applicationId: string },
+): Identity {
+  const prefix = { name: `${applicationId}-`, isPrefix: true }
+  const common = ['Describe', 'Read', 'Write', 'Delete'] as const
+  const grants: Grant[] = [
+    { type: 'Topic', ...prefix, operations: [...common, 'Create', 'DescribeConfigs'] },
+    { type: 'TransactionalId', ...prefix, operations: common },
+    { type: 'Group', name: applicationId, operations: common },
+  ]
+  return {
+    connection: impersonating(host, author, grants),
+    authorization: (url) => vouched(host, author, url) ?? ownAuthorization(settings, url),
+  }
+}
+
+function impersonating(host: SqlHost, author: Author, grants?: Grant[]): ClusterOptions {
+  if (host.lendsIdentity !== true) return host.cluster
+  return { ...host.cluster, impersonation: JSON.stringify({ ...author, grants }) }
+}
+
+function vouched(host: SqlHost, author: Author, url: string): string | undefined {
+  const isOwn = [host.ownRegistryUrl, host.ownConnectUrl].some((own) => isAt(url, own))
+  return isOwn ? host.vouchFor?.(author) : undefined
+}
+
+function ownAuthorization(settings: Settings, url: string): string | undefined {
+  const [user, ...password] = settings.schemaRegistryBasicAuthUserInfo?.split(':') ?? []
+  const isRegistry = settings.schemaRegistryUrl?.split(',').some((known) => isAt(url, known))
+  return user !== undefined && isRegistry ? basicAuthorization(user, password.join(':')) : undefined
+}
+
+function isAt(url: string, serviceUrl = ''): boolean {
+  return new URL(url).origin === URL.parse(serviceUrl.trim())?.origin
+}
+
+/** A user may have a password for only one of the brokers' mechanisms. */
+async function logIn(
+  { world, bootstrapServers, mechanisms }: NonNullable<SqlHost['login']>,
+  credential: HttpCredential,
+): Promise<ClusterOptions> {
+  const choices: SaslOptions[] =
+    'token' in credential
+      ? [{ mechanism: 'OAUTHBEARER', token: () => credential.token }]
+      : PASSWORD_MECHANISMS.filter((mechanism) => mechanisms.includes(mechanism)).map(
+          (mechanism) => ({ mechanism, username: credential.user, password: credential.password }),
+        )
+  for (const sasl of choices) {
+    const { values } = toolkit.readConfig(toolkit.clientKeys, { bootstrapServers, sasl })
+    const connection = toolkit.clusterOptions(world, values)
+    await using cluster = connect(connection)
+    try {
+      await cluster.refresh([])
+      return connection
+    } catch (error) {
+      if (!(error instanceof KafkaClientError && error.errorName.includes('SASL'))) throw error
+    }
+  }
+  return rejectWith(401, 'The brokers do not accept the credentials')
+}

@@ -1,0 +1,134 @@
+// Masks are applied where a record is read. No part of a query sees a masked value, so no
+// expression, condition or copy can reveal it.
+import type { Admin, RecordHeader } from '@samsa/client'
+import { rejectWith } from '@samsa/http'
+import { actionFor, HIDDEN, originTopics, substitute, TopicMasks } from '@samsa/operations'
+import type { MaskRule } from '@samsa/operations'
+import type { Field, RecordPart, Row, Source, SqlType, Value } from '@samsa/streaming-sql'
+import type { Serde } from '@samsa/streams'
+
+type Rules = readonly MaskRule[]
+
+/** In other formats, a statement can give any name to a field. */
+const FORMATS_WITH_NAMES: ReadonlySet<string> = new Set(['JSON', 'JSON_SR', 'AVRO', 'PROTOBUF'])
+/** Producers choose the origins. The records of further ones get all rules. */
+const MAX_ORIGINS = 900
+
+/** The masks of the sources of one query. */
+export class SourceMasks {
+  readonly #all: Rules
+  readonly #lookUp: TopicMasks
+  readonly #byTopic = new Map<string, Rules>()
+
+  private constructor(rules: Rules, admin: Admin) {
+    this.#all = rules
+    this.#lookUp = new TopicMasks(rules, admin)
+  }
+
+  /** `admin` is the server's own. Rejects with an HttpError if a source cannot be masked. */
+  static async load(rules: Rules, admin: Admin, sources: readonly Source[]): Promise<SourceMasks> {
+    const masks = new SourceMasks(rules, admin)
+    for (const source of sources) {
+      await masks.#load(source.topic)
+      if (masks.isMasked(source) && hasHeaderColumns(source))
+        rejectWith(403, `The topic of ${source.name} is masked, so its headers cannot be columns`)
+    }
+    return masks
+  }
+
+  isMasked({ topic }: Source): boolean {
+    return this.#of(topic).length > 0
+  }
+
+  /** Returns a serde that reads masked rows. */
+  readonly wrapSerde = (source: Source, part: RecordPart, serde: Serde<Row>): Serde<Row> => {
+    if (this.#all.length === 0) return serde
+    // Only these methods are taken over, because others could read past `deserialize`.
+    return {
+      serialize: (row, context) => serde.serialize(row, context),
+      ...(serde.prepareTopic && { prepareTopic: serde.prepareTopic.bind(serde) }),
+      ...(serde.ownHeader && { ownHeader: serde.ownHeader.bind(serde) }),
+      normalizes: () => true,
+      prepareBytes: (bytes, context) => {
+        const origins = this.#loadOrigins(context.headers)
+        const schemas = serde.prepareBytes?.(bytes, context)
+        return origins === undefined ? schemas : Promise.all([origins, schemas])
+      },
+      deserialize: (bytes, context) => {
+        const topics = [source.topic, ...originTopics(context.headers)]
+        const rules = topics.flatMap((topic) => this.#of(topic))
+        if (rules.length === 0) return serde.deserialize(bytes, context)
+        if (hasHeaderColumns(source)) throw new Error('Its headers are masked')
+        try {
+          return maskRow(rules, source, part, serde.deserialize(bytes, context))
+        } catch {
+          throw new Error('The reason is hidden, because it could quote masked data')
+        }
+      },
+    }
+  }
+
+  #of(topic: string): Rules {
+    return this.#byTopic.get(topic) ?? this.#all
+  }
+
+  async #load(topic: string): Promise<void> {
+    this.#byTopic.set(topic, await this.#lookUp.ofTopic(topic))
+  }
+
+  #loadOrigins(headers: readonly RecordHeader[]): Promise<unknown> | undefined {
+    const unknown = originTopics(headers)
+      .filter((topic) => !this.#byTopic.has(topic))
+      .slice(0, Math.max(0, MAX_ORIGINS - this.#byTopic.size))
+    return unknown.length === 0 ? undefined : Promise.all(unknown.map((topic) => this.#load(topic)))
+  }
+}
+
+function hasHeaderColumns({ values }: Source): boolean {
+  return values.some(({ headers }) => headers !== undefined)
+}
+
+/** A masked STRING shows a substitute, and a masked value of any other type is NULL. */
+export function maskRow(rules: Rules, source: Source, part: RecordPart, row: Row): Row {
+  const [format, columns] =
+    part === 'key' ? [source.keyFormat, source.keys] : [source.valueFormat, source.values]
+  const hasNames = FORMATS_WITH_NAMES.has(format.name) && !format.isUnwrapped
+  const isPlainKey = part === 'key' && columns.length === 1 && format.name !== 'PROTOBUF_NOSR'
+  const isHidden = actionFor(rules, `$${part}`) !== undefined || !(hasNames || isPlainKey)
+  if (isHidden) return columns.map(({ type }) => (type.kind === 'STRING' ? HIDDEN : null))
+  if (!hasNames && columns[0]?.type.kind === 'BYTES') return [null]
+  return maskFields(rules, columns, row)
+}
+
+function maskFields(rules: Rules, fields: readonly Field[], row: Row): Row {
+  return fields.map(({ name, type }, index) => maskField(rules, name, type, row[index] ?? null))
+}
+
+function maskField(rules: Rules, name: string, type: SqlType, value: Value): Value {
+  const action = actionFor(rules, name)
+  if (action === undefined) return maskContent(rules, type, value)
+  if (action === 'remove' || type.kind !== 'STRING') return null
+  return substitute(action, maskContent(rules, type, value))
+}
+
+function maskContent(rules: Rules, type: SqlType, value: Value): Value {
+  if (value === null) return null
+  switch (type.kind) {
+    case 'STRING':
+      // A column of this type gets a nested object as text, and a key also a binary record.
+      return /[{\0]/.test(value as string) ? HIDDEN : value
+    case 'STRUCT':
+      return maskFields(rules, type.fields, value as Row)
+    case 'ARRAY':
+      return (value as Row).map((item) => maskContent(rules, type.item, item))
+    case 'MAP':
+      return new Map(
+        Array.from(value as ReadonlyMap<Value, Value>, ([key, item]) => [
+          key,
+          maskField(rules, String(key), type.value, item),
+        ]),
+      )
+    default:
+      return value
+  }
+}

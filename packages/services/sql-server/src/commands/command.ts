@@ -1,0 +1,82 @@
+// The records of the command topic, as JSON.
+import type { Change } from '@samsa/streaming-sql'
+import * as v from 'valibot'
+import type { Author } from '../host.ts'
+
+/** How a persistent query runs. Its id in Kafka never changes, so its state outlives restarts. */
+export interface Application {
+  readonly applicationId: string
+  /** The number of offsets before its start. */
+  readonly skipped: number
+}
+
+export interface Command {
+  readonly version: 1
+  /**
+   * One more than that of the last command that was accepted when this one was planned. Of several
+   * with the same number, the first is accepted.
+   */
+  readonly sequence: number
+  /** Random, so that a server recognises its own command. */
+  readonly token: string
+  /** ksqlDB's name for it, such as ``stream/`ORDERS`/create``. */
+  readonly commandId: string
+  readonly author: Author
+  readonly sql: string
+  readonly change: Pick<Change, 'version' | 'edits' | 'message' | 'queryId'>
+  /** If the command starts a query. */
+  readonly application?: Application | undefined
+}
+
+/** The key with which a server signs its requests to the others, until it restarts. */
+export interface Announcement {
+  readonly version: 1
+  readonly serverId: string
+  readonly publicKey: string
+}
+
+/** What commands of all versions have. */
+export const NUMBERED = v.object({ sequence: v.pipe(v.number(), v.safeInteger()) })
+
+export const ANNOUNCEMENT = v.object({
+  version: v.literal(1),
+  serverId: v.string(),
+  publicKey: v.string(),
+})
+
+const NAMED = v.looseObject({ name: v.string() })
+const COLUMNS = v.array(v.looseObject({ name: v.string(), type: v.looseObject({}) }))
+const SOURCE = v.looseObject({
+  ...NAMED.entries,
+  topic: v.string(),
+  keys: COLUMNS,
+  values: COLUMNS,
+  keyFormat: NAMED,
+  valueFormat: NAMED,
+})
+const QUERY = v.looseObject({
+  id: v.string(),
+  sink: v.string(),
+  sources: v.array(v.string()),
+  plan: v.looseObject({ step: v.looseObject({}) }),
+  properties: v.looseObject({}),
+})
+const EDIT = v.variant('kind', [
+  v.object({ kind: v.literal('put-source'), source: SOURCE }),
+  v.object({ kind: v.literal('put-query'), query: QUERY }),
+  v.object({ kind: v.literal('put-type'), name: v.string(), type: v.looseObject({}) }),
+  v.object({ kind: v.picklist(['drop-source', 'drop-type', 'set-property']), name: v.string() }),
+  v.object({ kind: v.picklist(['set-state', 'drop-query']), id: v.string() }),
+])
+
+/** It checks what every request relies on. A fault deeper in a plan only fails its query. */
+export const COMMAND = v.object({
+  version: v.literal(1, 'It has a version that needs a newer release of Samsa'),
+  token: v.string(),
+  commandId: v.string(),
+  author: v.object({ principal: v.string() }),
+  change: v.object({ edits: v.array(EDIT), message: v.string() }),
+  application: v.optional(
+    v.object({ applicationId: v.pipe(v.string(), v.regex(/^[\w-]+$/)), skipped: v.number() }),
+  ),
+})

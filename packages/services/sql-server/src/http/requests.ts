@@ -1,0 +1,74 @@
+// The bodies of requests with SQL.
+import { dictionary, HttpError } from '@samsa/http'
+import { splitStatements, SqlError } from '@samsa/streaming-sql'
+import * as v from 'valibot'
+import { StatementFailure } from '../errors.ts'
+import { readProperties } from '../properties.ts'
+import { Session } from '../session.ts'
+import { startPrint } from '../transient/print.ts'
+import type { PrintResult } from '../transient/print.ts'
+import { startPullQuery } from '../transient/pull-query.ts'
+import { startPushQuery } from '../transient/push-query.ts'
+import type { QueryResult } from '../transient/result.ts'
+
+const SCALAR = v.union([v.string(), v.number(), v.boolean(), v.null()])
+const VALUES = v.nullish(dictionary(SCALAR, 'Expected an object'), {})
+
+/** The endpoints of ksqlDB have two names for the same things, and clients mix them. */
+export const SQL_REQUEST = v.pipe(
+  v.object({
+    ksql: v.nullish(v.string()),
+    sql: v.nullish(v.string()),
+    streamsProperties: VALUES,
+    properties: VALUES,
+    sessionVariables: VALUES,
+    commandSequenceNumber: v.nullish(v.number()),
+  }),
+  v.check(({ ksql, sql }) => typeof (ksql ?? sql) === 'string', 'It needs the field sql or ksql'),
+)
+
+export type SqlRequest = v.InferOutput<typeof SQL_REQUEST>
+
+export function scriptOf({ ksql, sql }: SqlRequest): string {
+  return ksql ?? sql ?? ''
+}
+
+/** Resolves when the catalog has every change that was confirmed before the request. */
+export async function openSession(
+  call: Pick<Session, 'context' | 'user'>,
+  request: Partial<SqlRequest> = {},
+): Promise<Session> {
+  const { commands } = call.context
+  const overrides = readProperties({ ...request.streamsProperties, ...request.properties })
+  const variables = Object.entries(request.sessionVariables ?? {}).map(
+    ([name, value]) => [name, String(value)] as const,
+  )
+  await commands.catchUp()
+  const awaited = request.commandSequenceNumber ?? -1
+  if (awaited >= commands.state.sequence)
+    throw new HttpError(503, `There is no command with the number ${awaited} yet`, { code: 50_301 })
+  return new Session(call, overrides, variables)
+}
+
+/** The script is one SELECT or PRINT, after any number of SET and DEFINE. */
+export async function startQuery(
+  session: Session,
+  script: string,
+): Promise<QueryResult | PrintResult> {
+  try {
+    const pieces = splitStatements(script)
+    for (const piece of pieces) {
+      const statement = session.parse(piece)
+      if (statement.kind === 'set' || statement.kind === 'define') session.assign(statement)
+      else if (piece !== pieces.at(-1)) break
+      else if (statement.kind === 'print') return await startPrint(session, statement)
+      else if (statement.kind === 'query')
+        return await (statement.query.emit ? startPushQuery : startPullQuery)(session, statement)
+    }
+    throw new SqlError('This endpoint runs one SELECT or PRINT.', {
+      suggestion: 'Send other statements to /ksql.',
+    })
+  } catch (error) {
+    throw new StatementFailure(error, script)
+  }
+}

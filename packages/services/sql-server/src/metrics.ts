@@ -1,0 +1,57 @@
+import { MetricRegistry } from '@samsa/metrics'
+import type { Labels } from '@samsa/metrics'
+import type { Context } from './context.ts'
+
+const QUERY_COUNTS = [
+  ['processed', 'processed_records_total', 'Records of its sources that a query has processed'],
+  ['produced', 'produced_records_total', 'Results that a query has written'],
+  ['unreadable', 'dead_letters_total', 'Records that a query has sent to its dead letter topic'],
+  ['nullKeys', 'null_keys_total', 'Records that a query has skipped for a NULL key'],
+  ['late', 'late_records_total', 'Records that came after their window had closed'],
+  ['expressionErrors', 'expression_errors_total', 'Expressions that have failed and were NULL'],
+] as const
+
+/** The metrics of this server, in the text format of Prometheus. */
+export function printMetrics({ totals, openQueries, queries, commands }: Context): string {
+  const registry = new MetricRegistry()
+  registry.collect((into) => {
+    const add = (name: string, help: string, value: number, labels: Labels = {}): void =>
+      into.add(
+        `samsa_sql_${name}`,
+        name.endsWith('_total') ? 'counter' : 'gauge',
+        help,
+        labels,
+        value,
+      )
+    add('statements_total', 'Statements that have run', totals.statements)
+    add('failed_requests_total', 'Requests that have ended with an error', totals.failedRequests)
+    add('inserted_rows_total', 'Rows of clients that the brokers have taken', totals.insertedRows)
+    add('skipped_commands_total', 'Unusable records in the command topic', commands.skippedRecords)
+    for (const [from, count] of Object.entries(totals.pulls))
+      add('pull_reads_total', 'Pull queries, by where their rows came from', count, { from })
+    for (const kind of ['PUSH', 'PULL', 'PRINT', 'INSERTS']) {
+      const open = [...openQueries.all.values()].filter((query) => query.kind === kind)
+      add('open_queries', 'Requests that go on', open.length, { kind: kind.toLowerCase() })
+    }
+    for (const query of queries.running.values()) {
+      const { state, counts, lag } = query.status()
+      const labels = { query: query.id }
+      add(
+        'query_up',
+        'Whether a query runs or is paused, and has not failed',
+        Number(state !== 'ERROR'),
+        labels,
+      )
+      add('query_restarts_total', 'Starts of a query after a failure', query.restarts, labels)
+      add(
+        'query_lag',
+        'Offsets that the tasks of a query on this server have yet to commit',
+        lag,
+        labels,
+      )
+      for (const [count, name, help] of QUERY_COUNTS)
+        add(`query_${name}`, help, counts[count], labels)
+    }
+  })
+  return registry.expose()
+}

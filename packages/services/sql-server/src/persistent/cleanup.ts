@@ -1,0 +1,64 @@
+// Removes what a terminated query leaves: its group, its internal topics and its stores. Every
+// server does so after its own instance has stopped, so the last one succeeds.
+import { KafkaClientError, offsetsFor } from '@samsa/client'
+import { sleep } from '@samsa/ports'
+import { exponentialDelayMs } from '@samsa/stdx'
+import { Clients } from '../access/clients.ts'
+import { identityOfQuery } from '../access/identities.ts'
+import type { AuthoredApplication } from '../commands/shared-state.ts'
+import type { Environment } from '../context.ts'
+import { deadLetterTopic } from './dead-letters.ts'
+
+const BACKOFF = { firstMs: 100, largestMs: 10_000 }
+/** Enough for the session of a crashed server to end. The next start tries again. */
+const MAX_ATTEMPTS = 15
+
+export function removeStores({ world, settings }: Environment, applicationId: string): void {
+  const path = `${settings.stateDir}/${applicationId}`
+  if (world.disk.stat(path) !== undefined) world.disk.removeTree(path)
+}
+
+/** Dead letters are kept, so their topic is only deleted if it is empty. */
+export async function removeApplication(
+  { host, settings, world, stopping }: Environment,
+  application: AuthoredApplication,
+): Promise<void> {
+  await using clients = new Clients(host, settings, identityOfQuery(host, settings, application))
+  for (let attempt = 0; ; attempt++) {
+    try {
+      return await remove(clients, application.applicationId)
+    } catch (error) {
+      if (attempt === MAX_ATTEMPTS) throw error
+      await sleep(world.clock, exponentialDelayMs(attempt, BACKOFF), stopping)
+    }
+  }
+}
+
+async function remove({ admin, cluster }: Clients, applicationId: string): Promise<void> {
+  // It fails while the group has members.
+  const outcome = (await admin.deleteGroups([applicationId])).get(applicationId)
+  if (outcome instanceof Error && !KafkaClientError.is(outcome, 'GROUP_ID_NOT_FOUND')) throw outcome
+  const letters = deadLetterTopic(applicationId)
+  const own = (await admin.listTopics())
+    .map(({ name }) => name)
+    .filter((name) => name.startsWith(`${applicationId}-`))
+  const hasLetters =
+    own.includes(letters) && (await offsetsFor(cluster, letters, [0], 'latest')).get(0) !== 0
+  const unwanted = own.filter((name) => name !== letters || !hasLetters)
+  if (unwanted.length > 0) (await admin.deleteTopics(unwanted)).all()
+}
+
+/** Resolves to those of the applications whose removal a crash has interrupted. */
+export async function findUnfinished(
+  { own: { admin } }: Environment,
+  retired: readonly AuthoredApplication[],
+): Promise<AuthoredApplication[]> {
+  if (retired.length === 0) return []
+  const groups = new Set((await admin.listGroups()).groups.map(({ groupId }) => groupId))
+  const topics = (await admin.listTopics()).map(({ name }) => name)
+  return retired.filter(
+    ({ applicationId: id }) =>
+      groups.has(id) ||
+      topics.some((name) => name.startsWith(`${id}-`) && name !== deadLetterTopic(id)),
+  )
+}

@@ -1,0 +1,248 @@
+import { hash } from 'node:crypto'
+import * as toolkit from '@samsa/client/toolkit'
+import { Conditions } from '@samsa/ports'
+import { addressText, exponentialDelayMs, messageOf, sumOf } from '@samsa/stdx'
+import { buildTopology, planSources, tableStore } from '@samsa/streaming-sql'
+import type { PersistentQuery, QueryRuntime } from '@samsa/streaming-sql'
+import { KafkaStreams } from '@samsa/streams'
+import type { StreamsConfig } from '@samsa/streams'
+import { Clients } from '../access/clients.ts'
+import { identityOfQuery } from '../access/identities.ts'
+import { SourceMasks } from '../access/masks.ts'
+import { denied, findMissingRight } from '../access/rights.ts'
+import type { AuthoredApplication } from '../commands/shared-state.ts'
+import type { Environment } from '../context.ts'
+import { addCounts, Diagnostics, noCounts, sumMetric } from '../diagnostics.ts'
+import type { Counts } from '../diagnostics.ts'
+import { streamsProperties } from '../properties.ts'
+import { commonStreamsConfig } from '../streams-config.ts'
+import { deadLetterConfig, deadLetterTopic } from './dead-letters.ts'
+import type { LocalTable } from './store-pages.ts'
+
+/** A query on one server. It is JSON. */
+export interface QueryStatus {
+  readonly state: 'RUNNING' | 'PAUSED' | 'ERROR'
+  readonly errors: readonly { timestamp: number; errorMessage: string; type: string }[]
+  readonly counts: Counts
+  readonly tasks: readonly object[]
+  /** That of these tasks, as of their last fetch. */
+  readonly lag: number
+}
+
+const MAX_ERRORS = 5
+const CLOSE_MS = 8000
+/** After a run this long, the next failure counts as the first. */
+const STABLE_MS = 60_000
+const DEFAULTS = {
+  'processing.guarantee': 'exactly_once_v2',
+  'session.timeout.ms': 10_000,
+  'heartbeat.interval.ms': 1000,
+  'producer.allow.auto.create.topics': false,
+  // One record in a wrong partition must not stop a query for ever.
+  'partitioning.check': 'warn',
+  'topology.description.push.enabled': false,
+}
+
+/** This server's instance of a persistent query. It starts again after every failure. */
+export class RunningQuery {
+  readonly id: string
+  readonly applicationId: string
+  restarts = 0
+  readonly #environment: Environment
+  readonly #diagnostics = new Diagnostics()
+  readonly #changes: Conditions
+  readonly #errors: QueryStatus['errors'][number][] = []
+  readonly #ended: Promise<void>
+  #wanted: { readonly query: PersistentQuery; readonly application: AuthoredApplication }
+  #streams: KafkaStreams | undefined
+  #table: LocalTable | undefined
+  /** Resolves when the present instance has closed. */
+  #attempt: { readonly plan: object; readonly ended: Promise<unknown> } | undefined
+  /** What the metrics of earlier instances had counted. */
+  #earlier = noCounts()
+  #hasFailed = false
+
+  constructor(environment: Environment, query: PersistentQuery, application: AuthoredApplication) {
+    this.id = query.id
+    this.applicationId = application.applicationId
+    this.#environment = environment
+    this.#changes = new Conditions(environment.world.clock)
+    this.#wanted = { query, application }
+    this.#ended = this.#run()
+  }
+
+  /** Undefined between two instances. */
+  get streams(): KafkaStreams | undefined {
+    return this.#streams
+  }
+
+  /** Also undefined if no store has the rows of the table, or if they are of an older plan. */
+  get table(): LocalTable | undefined {
+    return this.#attempt?.plan === this.#wanted.query.plan ? this.#table : undefined
+  }
+
+  update(query: PersistentQuery, application: AuthoredApplication): void {
+    if (query === this.#wanted.query) return
+    this.#wanted = { query, application }
+    if (query.state === 'PAUSED') this.#streams?.pause()
+    else this.#streams?.resume()
+    this.#changes.changed()
+  }
+
+  /** Resolves when no older plan runs any more. */
+  async settle(): Promise<void> {
+    if (this.#attempt?.plan !== this.#wanted.query.plan) await this.#attempt?.ended
+  }
+
+  /** Commits, and leaves the group. */
+  async stop(): Promise<void> {
+    this.#changes.close()
+    await this.#ended
+  }
+
+  status(): QueryStatus {
+    const tasks =
+      this.#streams?.metadataForLocalThreads().flatMap((thread) => thread.activeTasks) ?? []
+    const inputs = tasks.flatMap(({ partitions }) => partitions)
+    return {
+      lag: sumOf(inputs, (input) =>
+        Math.max(0, (input.endOffset ?? 0) - (input.committedOffset ?? 0)),
+      ),
+      state: this.#hasFailed ? 'ERROR' : this.#wanted.query.state,
+      errors: this.#errors,
+      counts: addCounts(this.#measure(), this.#diagnostics.counts),
+      tasks: tasks.map(({ taskId, partitions }) => ({
+        taskId,
+        topicOffsets: partitions.map(({ topic, partition, endOffset, committedOffset }) => ({
+          topicPartitionEntity: { topic, partition },
+          endOffset: endOffset ?? -1,
+          committedOffset: committedOffset ?? -1,
+        })),
+        timeCurrentIdlingStarted: null,
+      })),
+    }
+  }
+
+  #measure(): Counts {
+    const { plan } = this.#wanted.query
+    const metrics = this.#streams?.metrics() ?? []
+    const sources = planSources(plan).map(({ topic }) => topic)
+    const processed = sumMetric(metrics, 'records-consumed-total', sources)
+    const produced = plan.sink
+      ? sumMetric(metrics, 'records-produced-total', [plan.sink.topic])
+      : processed
+    const late = sumMetric(metrics, 'late-records-total')
+    return addCounts(this.#earlier, { ...noCounts(), processed, produced, late })
+  }
+
+  async #run(): Promise<void> {
+    const { settings, world, logger } = this.#environment
+    const backoff = { firstMs: settings.restartBackoffMs, largestMs: settings.restartBackoffMaxMs }
+    for (let failures = 0; !this.#changes.isClosed;) {
+      const { query, application } = this.#wanted
+      const isOutdated = (): boolean => this.#wanted.query.plan !== query.plan
+      const startedAtMs = world.clock.monotonicMs()
+      const running = this.#runInstance(query, application, isOutdated)
+      this.#attempt = { plan: query.plan, ended: running.catch(() => {}) }
+      try {
+        await running
+      } catch (error) {
+        if (this.#changes.isClosed) return
+        if (world.clock.monotonicMs() - startedAtMs > STABLE_MS) failures = 0
+        const delayMs = exponentialDelayMs(failures++, backoff)
+        const errorMessage = messageOf(error)
+        const type = /authoriz| needs \w+ on |does not exist/i.test(errorMessage)
+          ? 'USER'
+          : 'UNKNOWN'
+        this.#errors.push({ timestamp: world.clock.nowMs(), errorMessage, type })
+        if (this.#errors.length > MAX_ERRORS) this.#errors.shift()
+        this.#hasFailed = true
+        logger.error('A query has failed', { query: this.id, error: errorMessage, delayMs })
+        await this.#changes.until(isOutdated, delayMs)
+        this.restarts++
+      }
+    }
+  }
+
+  /** Resolves when the query is stopped or replaced, and rejects if it fails. */
+  async #runInstance(
+    query: PersistentQuery,
+    application: AuthoredApplication,
+    isOutdated: () => boolean,
+  ): Promise<void> {
+    const { host, settings } = this.#environment
+    const { author } = application
+    const missing = await findMissingRight(host, author, query.plan)
+    if (missing !== undefined) throw denied(author, missing)
+    await using clients = new Clients(host, settings, identityOfQuery(host, settings, application))
+    const streams = await this.#createInstance(query, clients)
+    if (this.#changes.isClosed) return
+    let failure: unknown
+    const failed = (error: unknown): void => {
+      failure ??= error
+      this.#changes.changed()
+    }
+    this.#streams = streams
+    if (this.#wanted.query.state === 'PAUSED') streams.pause()
+    streams.start().then(() => (this.#hasFailed = false), failed)
+    streams.stopped().catch(failed)
+    const mustEnd = (): boolean => failure !== undefined || isOutdated() || this.#changes.isClosed
+    while (!(await this.#changes.until(mustEnd, settings.accessCheckMs))) {
+      // While the ACLs cannot be read, no query is stopped for them.
+      const lost = await findMissingRight(host, author, query.plan).catch(() => undefined)
+      if (lost !== undefined) failure = denied(author, lost)
+    }
+    this.#earlier = this.#measure()
+    this.#streams = this.#table = undefined
+    await streams.close({ timeoutMs: CLOSE_MS, groupMembershipOperation: 'leave_group' })
+    if (failure !== undefined) throw failure
+  }
+
+  async #createInstance(query: PersistentQuery, clients: Clients): Promise<KafkaStreams> {
+    const { settings, own, functions } = this.#environment
+    const { plan } = query
+    const sources = planSources(plan)
+    const { wrapSerde } = await SourceMasks.load(settings.masks, own.admin, sources)
+    const { report } = this.#diagnostics
+    const runtime: QueryRuntime = { functions, registry: clients.registry, report, wrapSerde }
+    const config = this.#config(query, clients)
+    const streams = new KafkaStreams(buildTopology(plan, runtime), config)
+    const replicationFactor = Number(config['replication.factor'] ?? -1)
+    const name = deadLetterTopic(this.applicationId)
+    await toolkit.createMissingTopic(clients.admin, { name, partitions: 1, replicationFactor })
+    const store = tableStore(plan, runtime)
+    const table = plan.sink ?? sources[0]
+    const readCommitted = config['processing.guarantee'] === 'exactly_once_v2'
+    this.#table = store && table && { streams, store, table, readCommitted }
+    return streams
+  }
+
+  #config({ properties }: PersistentQuery, { identity }: Clients): StreamsConfig {
+    const { settings, host, serverId } = this.#environment
+    const { world, bootstrapServers, sasl, impersonation } = identity.connection
+    const address = addressText(host.address)
+    const given = { ...DEFAULTS, ...settings.streams, ...streamsProperties(properties) }
+    const isExactlyOnce = given['processing.guarantee'] === 'exactly_once_v2'
+    const commitMs = Number(
+      Reflect.get(given, 'commit.interval.ms') ?? (isExactlyOnce ? 100 : 2000),
+    )
+    return {
+      'commit.interval.ms': commitMs,
+      'transaction.timeout.ms': Math.max(10_000, 2 * commitMs),
+      ...(given as StreamsConfig),
+      ...commonStreamsConfig(this.#environment, this.id, properties),
+      ...deadLetterConfig(this.applicationId, this.#diagnostics),
+      // The statement has committed the offsets of a query that starts at the end.
+      'auto.offset.reset': 'earliest',
+      // A server that comes back after a crash takes its place without waiting for a timeout.
+      'group.instance.id': hash('sha256', serverId + address).slice(0, 16),
+      applicationId: this.applicationId,
+      applicationServer: address,
+      stateDir: settings.stateDir,
+      world,
+      bootstrapServers,
+      ...(sasl && { sasl }),
+      ...(impersonation && { impersonation }),
+    }
+  }
+}

@@ -1,0 +1,93 @@
+import * as toolkit from '@samsa/client/toolkit'
+import { isMaskKey, readMaskRules } from '@samsa/operations'
+import type { MaskRule } from '@samsa/operations'
+import { checkedUrl, SetupError } from '@samsa/service-kit'
+import { messageOf } from '@samsa/stdx'
+import type { SqlHost } from './host.ts'
+import { isPropertyName, readProperties } from './properties.ts'
+import type { Properties } from './properties.ts'
+
+const { custom, int, list, nonEmpty } = toolkit
+const MIB = 1024 * 1024
+
+const serverKeys = {
+  'service.id': custom<string>(
+    'string',
+    'default_',
+    "at most 60 letters, digits, '_' and '-'",
+    'Servers with the same id share their streams, tables and queries.',
+    (given) => (/^[\w-]{1,60}$/.test(String(given)) ? String(given) : undefined),
+  ),
+  'state.dir': nonEmpty('The directory for stores. Each server needs its own.'),
+  'schema.registry.url': nonEmpty('For the formats AVRO, JSON_SR and PROTOBUF.'),
+  'schema.registry.basic.auth.user.info': nonEmpty(
+    'The `user:password` with which persistent queries read schemas.',
+  ),
+  'connect.url': nonEmpty('For the statements about connectors.'),
+  'functions.modules': list([], 'The paths of modules that export functions.'),
+  'max.persistent.queries': int(200, { min: 0 }, 'Of all users together.'),
+  'max.persistent.queries.per.user': int(100, { min: 0 }, 'Of one author.'),
+  'max.open.queries': int(512, { min: 1 }, 'Push and pull queries, PRINT and streams of inserts.'),
+  'max.open.queries.per.user': int(
+    128,
+    { min: 1 },
+    'The same for one user, or without authentication for one address.',
+  ),
+  'max.request.bytes': int(2 * MIB, { min: 1024 }, 'The largest body, or line of inserts.'),
+  'max.push.state.bytes': int(1024 * MIB, { min: 0 }, 'A push query with more state fails.'),
+  'max.scan.bytes': int(
+    32 * MIB,
+    { min: 1024 },
+    'The memory of a pull query that reads a table from its topic. A larger one takes more passes.',
+  ),
+  'access.check.ms': int(5000, { min: 50 }, 'How often the rights of a query are checked again.'),
+  'restart.backoff.ms': int(1000, { min: 10 }, 'A failed query waits this long, and then twice.'),
+  'restart.backoff.max.ms': int(60_000, { min: 10 }, 'The longest wait of a failed query.'),
+}
+
+const STREAMS_PREFIX = 'streams.'
+
+export interface Settings extends toolkit.ValuesOf<typeof serverKeys> {
+  readonly stateDir: string
+  /** The beginning of the names of the service's own topics and groups. */
+  readonly prefix: string
+  readonly masks: readonly MaskRule[]
+  /** For every persistent query, with the names of Kafka Streams. */
+  readonly streams: Readonly<Record<string, string>>
+  /** The defaults of what SET can change. */
+  readonly properties: Properties
+}
+
+/** Throws a SetupError or a ConfigError. Unknown keys are only logged. */
+export function readSettings(host: SqlHost): Settings {
+  const { settings, logger, mustEncrypt, sharedMasks = [] } = host
+  if (host.authenticate !== undefined && host.allows === undefined)
+    throw new SetupError('A SQL server with authentication must be able to read the ACLs')
+  const masks = readMaskRules(new Map([...settings.rest(isMaskKey), ...sharedMasks]))
+  const streams = [...settings.rest((key) => key.startsWith(STREAMS_PREFIX))].map(
+    ([key, value]) => [key.slice(STREAMS_PREFIX.length), value],
+  )
+  const defaults = readDefaults(settings.rest(isPropertyName))
+  const { values, warnings } = toolkit.readConfig(serverKeys, Object.fromEntries(settings.rest()))
+  for (const warning of warnings) logger.warn(warning)
+  const url = (key: string, given: string | undefined): string | undefined =>
+    given && checkedUrl(settings.fullKey(key), given, mustEncrypt)
+  return {
+    ...values,
+    stateDir: values.stateDir ?? host.stateDir,
+    schemaRegistryUrl: url('schema.registry.url', values.schemaRegistryUrl) ?? host.ownRegistryUrl,
+    connectUrl: url('connect.url', values.connectUrl) ?? host.ownConnectUrl,
+    prefix: `_samsa-sql-${values.serviceId}`,
+    masks,
+    streams: Object.fromEntries(streams),
+    properties: defaults,
+  }
+}
+
+function readDefaults(given: ReadonlyMap<string, string>): Properties {
+  try {
+    return readProperties(Object.fromEntries(given))
+  } catch (error) {
+    throw new SetupError(messageOf(error))
+  }
+}

@@ -1,0 +1,64 @@
+import type { ProducerRecord } from '@samsa/client'
+import { payloadColumns, planInsert, rowSerde, writesNull } from '@samsa/streaming-sql'
+import type { PlannedInsert, RecordPart, Row, Source, StatementOf } from '@samsa/streaming-sql'
+import type { Serde } from '@samsa/streams'
+import { onTopic } from '../access/rights.ts'
+import type { Session } from '../session.ts'
+
+/** Turns the rows of a stream or a table into records. */
+export class RowEncoder {
+  readonly #source: Source
+  readonly #serdes: Record<RecordPart, Serde<Row>>
+
+  constructor({ user }: Session, source: Source) {
+    const { registry } = user.clients
+    this.#source = source
+    this.#serdes = {
+      key: rowSerde(source.keyFormat, source.keys, { part: 'key', registry }),
+      value: rowSerde(source.valueFormat, payloadColumns(source), { part: 'value', registry }),
+    }
+  }
+
+  /** Loads the schemas. */
+  async prepare(): Promise<void> {
+    await this.#serdes.key.prepareTopic?.(this.#source.topic, true)
+    await this.#serdes.value.prepareTopic?.(this.#source.topic, false)
+  }
+
+  /** Throws if the format cannot hold a value. */
+  encode({ key, value, timestamp }: Omit<PlannedInsert, 'source'>): ProducerRecord {
+    return {
+      topic: this.#source.topic,
+      key: this.#serialize('key', key),
+      value: this.#serialize('value', value),
+      ...(timestamp !== undefined && { timestampMs: timestamp }),
+    }
+  }
+
+  #serialize(part: RecordPart, row: Row | null): Buffer | null {
+    const { topic, keyFormat, valueFormat } = this.#source
+    const isKey = part === 'key'
+    if (row === null || writesNull(isKey ? keyFormat : valueFormat, row)) return null
+    return this.#serdes[part].serialize(row, { topic, isKey, headers: [] })
+  }
+}
+
+export function planAllowedInsert(
+  { catalog, context, user }: Session,
+  statement: StatementOf<'insert-values'>,
+): PlannedInsert {
+  user.require(...onTopic('Write', catalog.source(statement.name, statement.at)))
+  return planInsert(statement, { catalog, functions: context.functions })
+}
+
+/** Resolves when the brokers have acknowledged the record. */
+export async function insertValues(
+  session: Session,
+  statement: StatementOf<'insert-values'>,
+): Promise<void> {
+  const planned = planAllowedInsert(session, statement)
+  const encoder = new RowEncoder(session, planned.source)
+  await encoder.prepare()
+  await session.user.clients.producer.send(encoder.encode(planned))
+  session.context.totals.insertedRows++
+}

@@ -1,0 +1,159 @@
+// Plans statements against the cluster, and checks that their user may do what they would.
+import { KafkaClientError } from '@samsa/client'
+import { rejectWith } from '@samsa/http'
+import { planChange, planQuery, planSources, sourceNames, SqlError } from '@samsa/streaming-sql'
+import type { Change, ChangeStatement, Edit, PersistentQuery } from '@samsa/streaming-sql'
+import type { PlannedQuery, PlanningContext, Query, TopicDescription } from '@samsa/streaming-sql'
+import { SourceMasks } from '../access/masks.ts'
+import { denied, findMissingRight, onCluster, onTopic, rightsOfPlan } from '../access/rights.ts'
+import type { Right } from '../access/rights.ts'
+import type { Session } from '../session.ts'
+
+/** A query shares the server's memory with all others. */
+const LARGEST_SETTINGS = {
+  'statestore.cache.max.bytes': 256 * 1024 * 1024,
+  'buffered.records.per.partition': 100_000,
+  'commit.interval.ms': 300_000,
+}
+
+export function planningContext(session: Session): PlanningContext {
+  const { context, user, catalog, properties, rehearsal } = session
+  return {
+    catalog,
+    properties,
+    functions: context.functions,
+    registry: rehearsal?.registry ?? user.clients.registry,
+    describeTopic: (name) => describeTopic(session, name),
+  }
+}
+
+export async function describeTopic(
+  { user, rehearsal }: Session,
+  name: string,
+): Promise<TopicDescription | undefined> {
+  // Whoever may create a topic may learn that it is missing.
+  if (!user.has(...onTopic('Create', { topic: name })))
+    user.require(...onTopic('Describe', { topic: name }))
+  if (rehearsal?.topics.has(name)) return rehearsal.topics.get(name)
+  const { admin } = user.clients
+  const topic = (await admin.describeTopics([name])).get(name)
+  if (topic === undefined || KafkaClientError.is(topic, 'UNKNOWN_TOPIC_OR_PARTITION'))
+    return undefined
+  if (topic instanceof Error) throw topic
+  const mayRead = user.has(...onTopic('DescribeConfigs', { topic: name }))
+  const [configs] = mayRead ? (await admin.describeConfigs([{ type: 'TOPIC', name }])).values() : []
+  const retention = Array.isArray(configs) && configs.find((entry) => entry.name === 'retention.ms')
+  return {
+    partitions: topic.partitions.length,
+    replicas: topic.partitions[0]?.replicas.length ?? 1,
+    retentionMs: retention ? Number(retention.value) : undefined,
+  }
+}
+
+export async function planPushQuery(session: Session, query: Query): Promise<PlannedQuery> {
+  session.requireRead(query)
+  const context = planningContext(session)
+  const partitions = new Map<string, number>()
+  for (const name of sourceNames(query)) {
+    const topic = context.catalog.sources.get(name)?.topic
+    if (topic === undefined) continue
+    const description = await context.describeTopic(topic)
+    if (description === undefined)
+      throw new SqlError(`The topic '${topic}' of ${name} no longer exists.`, { at: query.at })
+    partitions.set(topic, description.partitions)
+  }
+  const partitionsOf = (topic: string): number => partitions.get(topic) ?? 1
+  return planQuery(query, { ...context, partitionsOf, isPersistent: false })
+}
+
+/** Rejects with a SqlError, or with an HttpError if the user lacks a right or is at a limit. */
+export async function planAllowedChange(
+  session: Session,
+  statement: ChangeStatement,
+): Promise<Change> {
+  const { user } = session
+  if ('query' in statement) session.requireRead(statement.query)
+  const change = await planChange(statement, planningContext(session))
+  const { createTopic, deleteTopic, edits } = change
+  if (createTopic) user.require(...onTopic('Create', { topic: createTopic.name }))
+  if (deleteTopic) user.require(...onTopic('Delete', { topic: deleteTopic.name }))
+  const warnings = [...change.warnings]
+  for (const edit of edits) {
+    authorize(session, edit)
+    if (edit.kind === 'put-query') warnings.push(...(await admitQuery(session, edit.query)))
+  }
+  return { ...change, warnings }
+}
+
+/** Whoever has made something may change it, and so may whoever may alter its topic. */
+function authorize({ user, catalog, context }: Session, edit: Edit): void {
+  const { creators, applications } = context.commands.state
+  // Something without a creator was made by an earlier statement of this request.
+  const requireUnlessOwn = (creator: string | undefined, right: Right): void => {
+    if (creator !== undefined && creator !== user.author.principal) user.require(...right)
+  }
+  const requireControl = (name: string, creator = creators.sources.get(name)): void => {
+    const source = catalog.sources.get(name)
+    if (source !== undefined) requireUnlessOwn(creator, onTopic('Alter', source))
+  }
+  const requireQueryControl = (id: string): void => {
+    const query = catalog.queries.get(id)
+    if (query !== undefined) requireControl(query.sink, applications.get(id)?.author.principal)
+  }
+  switch (edit.kind) {
+    case 'put-source':
+      requireControl(edit.source.name)
+      if (!user.has(...onTopic('Write', edit.source))) user.require(...onTopic('Read', edit.source))
+      return
+    case 'drop-source':
+      return requireControl(edit.name)
+    case 'put-query':
+      for (const right of rightsOfPlan(edit.query.plan)) user.require(...right)
+      return requireQueryControl(edit.query.id)
+    case 'set-state':
+    case 'drop-query':
+      return requireQueryControl(edit.id)
+    case 'put-type':
+    case 'drop-type':
+      return requireUnlessOwn(creators.types.get(edit.name), onCluster('Alter'))
+    case 'set-property':
+      return user.require(...onCluster('AlterConfigs'))
+  }
+}
+
+/** Resolves to warnings. */
+async function admitQuery(session: Session, query: PersistentQuery): Promise<string[]> {
+  const { host, settings, own } = session.context
+  const { author } = session.user
+  checkLimits(session, query)
+  const missing = await findMissingRight(host, author, query.plan)
+  if (missing !== undefined)
+    rejectWith(
+      403,
+      `${denied(author, missing).message}. A persistent query outlives your token, so the groups in that do not count`,
+    )
+  const sources = planSources(query.plan)
+  const masks = await SourceMasks.load(settings.masks, own.admin, sources)
+  return sources
+    .filter((source) => masks.isMasked(source))
+    .map(({ name }) => `${name} is masked, so the query only gets the masked values.`)
+}
+
+function checkLimits({ catalog, context, user }: Session, query: PersistentQuery): void {
+  const { settings, commands } = context
+  for (const [name, largest] of Object.entries(LARGEST_SETTINGS))
+    if (Number(query.properties[name]) > largest)
+      throw new SqlError(`The setting '${name}' of a query can be at most ${largest}.`)
+  if (catalog.queries.has(query.id)) return
+  const { principal } = user.author
+  const own = [...catalog.queries.keys()].filter(
+    (id) => (commands.state.applications.get(id)?.author.principal ?? principal) === principal,
+  )
+  const suggestion = 'Terminate one first.'
+  if (catalog.queries.size >= settings.maxPersistentQueries)
+    throw new SqlError('There are as many queries as max.persistent.queries.', { suggestion })
+  if (own.length >= settings.maxPersistentQueriesPerUser)
+    throw new SqlError('You have as many queries as max.persistent.queries.per.user.', {
+      suggestion,
+    })
+}

@@ -1,0 +1,39 @@
+import type { Logger } from '@samsa/ports'
+import { readSetting } from '@samsa/streaming-sql'
+import type { StreamsConfig } from '@samsa/streams'
+import type { Environment } from './context.ts'
+import type { Properties } from './properties.ts'
+
+/** What the topologies of push queries and of persistent ones have in common. */
+export function commonStreamsConfig(
+  { logger }: Environment,
+  query: string,
+  properties: Properties,
+): StreamsConfig {
+  const idleMs = readSetting(properties, 'window.close.idle.ms')
+  return {
+    ...(idleMs !== undefined && { 'window.close.idle.ms': idleMs }),
+    logger: queryLogger(logger, query),
+    // By default Streams looks for closed windows once a second, and only when a record arrives.
+    // The last results before a pause in the input would then be held back.
+    '__emit.interval.ms.kstreams.windowed.aggregation__': 0,
+    '__emit.interval.ms.kstreams.outer.join.spurious.results.fix__': 0,
+  }
+}
+
+/** A server logs what a query does, and leaves the details of its tasks to the level DEBUG. */
+function queryLogger(logger: Logger, query: string): Logger {
+  const at =
+    (level: 'trace' | 'debug' | 'warn'): Logger['info'] =>
+    (message, fields) =>
+      logger[level](message, { query, ...fields })
+  return {
+    name: logger.name,
+    enabled: (level) => logger.enabled(level),
+    trace: at('trace'),
+    debug: at('debug'),
+    info: at('debug'),
+    warn: at('warn'),
+    error: at('debug'),
+  }
+}

@@ -1,0 +1,126 @@
+// The rows of a table, from the stores of its query on whichever servers have them.
+import { rejectWith } from '@samsa/http'
+import { endsWithin, sleep } from '@samsa/ports'
+import { addressText, messageOf } from '@samsa/stdx'
+import type { PullQuery, Row, SourceRecord } from '@samsa/streaming-sql'
+import type { Context } from '../context.ts'
+import type { RunningQuery } from '../persistent/running-query.ts'
+import { readPages, rowText } from '../persistent/store-pages.ts'
+import type { LocalTable, Page, PageRequest } from '../persistent/store-pages.ts'
+import type { Turns } from '../turns.ts'
+
+/** With more keys than this, the store is scanned. */
+const MAX_KEYS = 1000
+const ROWS_PER_PAGE = 2000
+/** The windows of a store are not ordered by key, so they must fit into the first pages. */
+const MAX_WINDOWS = 20_000
+const RESPONSE_MS = 3000
+const ATTEMPTS = 8
+
+/** Reads one pull query's rows. */
+export class StoreRows {
+  readonly #context: Context
+  readonly #query: RunningQuery
+  readonly #pull: PullQuery
+  readonly #keys: readonly Row[] | undefined
+
+  constructor(context: Context, query: RunningQuery, pull: PullQuery) {
+    this.#context = context
+    this.#query = query
+    this.#pull = pull
+    this.#keys = (pull.keys?.length ?? 0) > MAX_KEYS ? undefined : pull.keys
+  }
+
+  /**
+   * Resolves to the first pages of all partitions that matter. Resolves to undefined if the stores
+   * cannot give all rows, as while tasks move.
+   */
+  async begin(): Promise<Page[] | undefined> {
+    try {
+      const table = this.#table()
+      const hosts = await this.#locate(table)
+      const isWindowed = table.store.kind !== 'key-value'
+      const total = isWindowed ? MAX_WINDOWS : ROWS_PER_PAGE
+      const limit = Math.max(100, Math.ceil(total / hosts.size))
+      const byHost = Map.groupBy(hosts.keys(), (partition) => hosts.get(partition))
+      const pages = await Promise.all(
+        byHost.entries().map(([host, partitions]) => this.#ask(host, { partitions, limit })),
+      )
+      if (isWindowed && pages.flat().some(({ next }) => next !== undefined)) return undefined
+      for (const host of byHost.keys())
+        this.#context.totals.pulls[host === this.#context.peers.own ? 'store' : 'peer']++
+      return pages.flat()
+    } catch (error) {
+      this.#context.logger.debug('A pull query reads the topic', { reason: messageOf(error) })
+      return undefined
+    }
+  }
+
+  /** Rejects if a later page cannot be read. */
+  async *records(first: readonly Page[], turns: Turns): AsyncGenerator<SourceRecord> {
+    const { keys, values } = this.#pull.source
+    const [keyText, valueText] = [rowText(keys), rowText(values)]
+    for (let page of first) {
+      for (;;) {
+        for (const row of page.rows) {
+          if (turns.isOver) await turns.next()
+          yield { ...row, key: keyText.parse(row.key), value: valueText.parse(row.value) }
+        }
+        if (page.next === undefined) break
+        await turns.next()
+        page = await this.#nextPage(page)
+      }
+    }
+  }
+
+  #table(): LocalTable {
+    return this.#query.table ?? rejectWith(503, `The query ${this.#query.id} is not running here`)
+  }
+
+  /** The address of the server of each partition. */
+  async #locate({ streams, store }: LocalTable): Promise<Map<number, string | undefined>> {
+    const places = await (this.#keys !== undefined && store.isPartitionedByKey
+      ? Promise.all(this.#keys.map((key) => streams.queryMetadataForKey(store.name, key)))
+      : streams.queryMetadataForStore(store.name))
+    return new Map(
+      places.map(({ partition, activeHost }) => [partition, activeHost && addressText(activeHost)]),
+    )
+  }
+
+  /** A page may be too large for its rows, so each attempt asks for fewer. */
+  async #nextPage({ partition, next: after }: Page): Promise<Page> {
+    for (let attempt = 0; ; attempt++) {
+      try {
+        const host = (await this.#locate(this.#table())).get(partition)
+        const limit = Math.max(4, ROWS_PER_PAGE >> (2 * attempt))
+        const [page] = await this.#ask(host, { partitions: [partition], after, limit })
+        return page ?? rejectWith(503, 'The response has no page')
+      } catch (error) {
+        if (attempt === ATTEMPTS)
+          rejectWith(503, `The result lacks rows of partition ${partition}: ${messageOf(error)}`)
+        await sleep(this.#context.world.clock, 250 * attempt)
+      }
+    }
+  }
+
+  async #ask(
+    host: string | undefined,
+    selection: Pick<PageRequest, 'partitions' | 'after' | 'limit'>,
+  ): Promise<Page[]> {
+    const { peers, world } = this.#context
+    const { source, windowRange: { from = 0, to = Infinity } = {} } = this.#pull
+    const request = {
+      ...selection,
+      applicationId: this.#query.applicationId,
+      keys: this.#keys?.map(rowText(source.keys).print),
+      fromMs: Math.max(0, from),
+      toMs: Math.max(0, Math.min(to, Number.MAX_SAFE_INTEGER)),
+    }
+    if (host === undefined) rejectWith(503, 'A partition has no server')
+    const pages =
+      host === peers.own ? readPages(this.#table(), request) : peers.ask(host, 'pages', request)
+    if (!(await endsWithin(world.clock, RESPONSE_MS, pages)))
+      rejectWith(503, `${host} has not responded within ${RESPONSE_MS} ms`)
+    return await pages
+  }
+}

@@ -1,0 +1,95 @@
+import { offsetsFor, PartitionReader } from '@samsa/client'
+import type { Cluster, FetchedRecords, TopicPartition } from '@samsa/client'
+import { unlessAborted } from '@samsa/ports'
+import type { BoundedRecord } from '@samsa/protocol'
+
+const FETCH_BYTES = 8 * 1024 * 1024
+const READ_COMMITTED = 1
+
+/** A place in a partition, with the records that have been fetched from there. */
+export class Cursor implements TopicPartition {
+  readonly topic: string
+  readonly partition: number
+  /** The committed offsets of the partition when the cursor was opened. */
+  readonly range: { readonly start: number; readonly end: number }
+  /** The offset of the next fetch. */
+  offset: number
+  #records: Iterator<BoundedRecord, void> | undefined
+  #isBehind = false
+
+  constructor(topic: string, partition: number, range: Cursor['range']) {
+    this.topic = topic
+    this.partition = partition
+    this.range = range
+    this.offset = range.start
+  }
+
+  get isDrained(): boolean {
+    return this.#records === undefined
+  }
+
+  /** Whether a fetch would not have to wait. */
+  get isBehind(): boolean {
+    return this.#isBehind || this.offset < this.range.end
+  }
+
+  /** The next fetched record. Batches are decompressed one at a time. */
+  take(): BoundedRecord | undefined {
+    const record = this.#records?.next().value
+    if (record === undefined) this.#records = undefined
+    return record ?? undefined
+  }
+
+  receive(fetched: FetchedRecords | undefined): void {
+    this.#records = fetched?.boundedRecords()
+    this.#isBehind = fetched !== undefined && fetched.nextOffset < fetched.highWatermark
+    this.offset = fetched?.nextOffset ?? this.offset
+  }
+}
+
+/** Reads committed records without a group. All methods reject when `signal` is aborted. */
+export class TopicReader {
+  readonly #cluster: Cluster
+  readonly #signal: AbortSignal
+
+  constructor(cluster: Cluster, signal: AbortSignal) {
+    this.#cluster = cluster
+    this.#signal = signal
+  }
+
+  /** A cursor at the start of each partition. */
+  async open(topic: string): Promise<Cursor[]> {
+    this.#cluster.forget(topic)
+    const metadata = await unlessAborted(this.#cluster.topic(topic), this.#signal)
+    const partitions = metadata.partitions.map((_metadata, partition) => partition)
+    const find = async (position: 'earliest' | 'latest'): Promise<Map<number, number>> =>
+      await offsetsFor(this.#cluster, topic, partitions, position, READ_COMMITTED)
+    const both = Promise.all([find('earliest'), find('latest')])
+    const [starts, ends] = await unlessAborted(both, this.#signal)
+    return partitions.map((partition) => {
+      const range = { start: starts.get(partition) ?? 0, end: ends.get(partition) ?? 0 }
+      return new Cursor(topic, partition, range)
+    })
+  }
+
+  /** Fetches for those cursors that are drained. It waits for new records if none is behind. */
+  async fetch(cursors: readonly Cursor[]): Promise<void> {
+    const drained = cursors.filter((cursor) => cursor.isDrained)
+    // A round ends with its slowest broker, so the wait also delays the records of the others.
+    const idleWaitMs = this.#cluster.brokers.size > 1 ? 100 : 500
+    const reader = new PartitionReader(this.#cluster, {
+      readCommitted: true,
+      maxWaitMs: drained.some((cursor) => cursor.isBehind) ? 10 : idleWaitMs,
+      maxBytes: FETCH_BYTES,
+      maxPartitionBytes: Math.ceil(FETCH_BYTES / Math.max(8, cursors.length)),
+    })
+    await reader.assign(drained)
+    const results = await unlessAborted(reader.poll(), this.#signal)
+    for (const cursor of drained)
+      cursor.receive(
+        results.find(
+          ({ topic, partition }) => topic === cursor.topic && partition === cursor.partition,
+        ),
+      )
+  }
+}

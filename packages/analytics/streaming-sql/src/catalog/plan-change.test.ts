@@ -168,6 +168,10 @@ test('wrong statements are rejected with a position and a suggestion', async () 
     ['INSERT INTO counts (n) VALUES (1)', /primary key ITEM has no value/],
     ['INSERT INTO orders VALUES (1)', /1 values for 3 columns/],
     ['INSERT INTO orders (itme, n) VALUES (1, 2)', /no column ITME/],
+    [
+      `CREATE STREAM s AS ${'SELECT STRUCT(a := n, b := n) n FROM ('.repeat(20)}SELECT * FROM orders${')'.repeat(20)}`,
+      /over 10000 parts/,
+    ],
     ['CREATE TYPE int AS STRING', /already exists/],
     ["SET 'auto.offset.rest'='earliest'", /Did you mean 'auto.offset.reset'/],
     ["ALTER SYSTEM 'auto.offset.reset'='first'", /earliest or latest/],

@@ -5,7 +5,7 @@ import { SqlError } from '../sql-error.ts'
 import type { Call, Expression, Literal } from '../syntax/expression.ts'
 import { decimalTypeOf } from '../types/convert.ts'
 import { Decimal } from '../types/decimal.ts'
-import { BOOLEAN, printType } from '../types/sql-type.ts'
+import { BOOLEAN, printType, partsOf } from '../types/sql-type.ts'
 import type { Field, SqlType } from '../types/sql-type.ts'
 import { textParser } from '../types/text.ts'
 import type { Row, Value } from '../types/value.ts'
@@ -176,14 +176,27 @@ function compile(node: Expression, scope: Scope): Compiled {
     case 'array':
       return compileArray(node, scope)
     case 'map':
-      return compileMap(node, scope)
+      return checkSize(compileMap(node, scope), node)
     case 'struct':
-      return compileStruct(node, scope)
+      return checkSize(compileStruct(node, scope), node)
     case 'lambda':
       return misplaced(node, 'A lambda')
     case 'time-unit':
       return misplaced(node, 'A time unit')
   }
+}
+
+const MAX_TYPE_PARTS = 10_000
+
+/** With subqueries, a type that has the one before it twice can double at each level. */
+function checkSize(compiled: Compiled, { at }: Expression): Compiled {
+  const parts = [compiled.type]
+  for (const part of parts) {
+    if (parts.push(...partsOf(part)) <= MAX_TYPE_PARTS) continue
+    const suggestion = 'Select only the fields that you need.'
+    throw new SqlError(`The type of this has over ${MAX_TYPE_PARTS} parts.`, { at, suggestion })
+  }
+  return compiled
 }
 
 function misplaced({ at }: Expression, what: string): never {

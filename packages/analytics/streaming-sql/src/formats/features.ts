@@ -3,7 +3,7 @@
 import { nearestName } from '@samsa/stdx'
 import { SqlError } from '../sql-error.ts'
 import type { Position } from '../sql-error.ts'
-import { printField, printType } from '../types/sql-type.ts'
+import { partsOf, printField, printType } from '../types/sql-type.ts'
 import type { Field, SqlType } from '../types/sql-type.ts'
 import type { Format, FormatName, RecordPart } from './format.ts'
 
@@ -232,14 +232,5 @@ function checkNames(format: Format, columns: readonly Field[], at?: Position): v
 }
 
 function withNestedTypes(type: SqlType): SqlType[] {
-  switch (type.kind) {
-    case 'ARRAY':
-      return [type, ...withNestedTypes(type.item)]
-    case 'MAP':
-      return [type, ...withNestedTypes(type.key), ...withNestedTypes(type.value)]
-    case 'STRUCT':
-      return [type, ...type.fields.flatMap((field) => withNestedTypes(field.type))]
-    default:
-      return [type]
-  }
+  return [type, ...partsOf(type).flatMap(withNestedTypes)]
 }

@@ -57,6 +57,13 @@ export function printField({ name, type }: Field): string {
   return `\`${name.replaceAll('`', '``')}\` ${printType(type)}`
 }
 
+/** The types that are directly inside a type. */
+export function partsOf(type: SqlType): readonly SqlType[] {
+  if (type.kind === 'ARRAY') return [type.item]
+  if (type.kind === 'MAP') return [type.key, type.value]
+  return type.kind === 'STRUCT' ? type.fields.map((field) => field.type) : []
+}
+
 /** Whether two types are equal, with the names and the order of fields. */
 export function isSameType(left: SqlType, right: SqlType): boolean {
   return left === right || printType(left) === printType(right)

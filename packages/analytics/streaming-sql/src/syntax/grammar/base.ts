@@ -8,6 +8,7 @@ import type { ILookaheadStrategy, IOrAlt, IToken, LookaheadProductionType } from
 import type { ParserMethod, Rule, TokenType } from 'chevrotain'
 import { SqlError } from '../../sql-error.ts'
 import type { Position } from '../../sql-error.ts'
+import { partsOf } from '../../types/sql-type.ts'
 import type { SqlType } from '../../types/sql-type.ts'
 import { fixedToken, isToken, NAMES, positionOf, readName, Text } from '../tokens.ts'
 import { unquote, VOCABULARY } from '../tokens.ts'
@@ -203,12 +204,6 @@ export class BaseGrammar extends EmbeddedActionsParser {
     }
     for (const part of partsOf(type)) this.nested(() => this.countType(part))
   }
-}
-
-function partsOf(type: SqlType): readonly SqlType[] {
-  if (type.kind === 'ARRAY') return [type.item]
-  if (type.kind === 'MAP') return [type.key, type.value]
-  return type.kind === 'STRUCT' ? type.fields.map((field) => field.type) : []
 }
 
 type Present<Fields> = { [Key in keyof Fields]?: Exclude<Fields[Key], undefined> }

@@ -1,4 +1,5 @@
 // The rules for the columns of a stream or table.
+import { isSystemColumn } from '../plan/source-columns.ts'
 import { SqlError } from '../sql-error.ts'
 import type { Position } from '../sql-error.ts'
 import { checkUnique } from '../syntax/literals.ts'
@@ -10,8 +11,6 @@ import type { Field, SqlType } from '../types/sql-type.ts'
 import { suggestName } from './catalog.ts'
 import type { TimestampColumn, ValueColumn } from './source.ts'
 import type { WithClause } from './with-clause.ts'
-
-export const PSEUDO_COLUMNS = ['ROWTIME', 'ROWPARTITION', 'ROWOFFSET', 'WINDOWSTART', 'WINDOWEND']
 
 const ALL_HEADERS: SqlType = {
   kind: 'ARRAY',
@@ -49,7 +48,7 @@ export function readColumns(definitions: readonly ColumnDefinition[], kind: Sour
 }
 
 function checkNotPseudo(name: string, at: Position | undefined): void {
-  if (!PSEUDO_COLUMNS.includes(name)) return
+  if (!isSystemColumn(name)) return
   throw new SqlError(`${name} is the name of a pseudo column.`, {
     at,
     suggestion: 'Give the column another name.',

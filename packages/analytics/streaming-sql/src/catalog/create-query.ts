@@ -33,7 +33,9 @@ interface Selection extends PlannedQuery {
   readonly firstTopic: TopicDescription
 }
 
-/** By topic. Only joins and aggregations depend on them, and a windowed topic is that of a query. */
+/**
+ * By topic. Only joins and aggregations depend on them, and a windowed topic is that of a query.
+ */
 async function findPartitioners(
   { step, sources }: PlannedQuery,
   { findPartitioner }: PlanningContext,
@@ -139,7 +141,8 @@ export async function planCreateAs(
     { kind: 'put-source', source },
     { kind: 'put-query', query },
   ]
-  const message = `${old ? 'Replaced' : 'Created'} the ${describeSource(source)}. Its query is ${id}.`
+  const done = old ? 'Replaced' : 'Created'
+  const message = `${done} the ${describeSource(source)}. Its query is ${id}.`
   const warnings = warnOfLoop(selection, source)
   return makeChange(message, edits, { ...topic, schemas, queryId: id, warnings })
 }

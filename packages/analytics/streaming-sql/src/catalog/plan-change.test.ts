@@ -67,7 +67,8 @@ test('a query inherits from its first source, and a table is compacted', async (
   assert.equal(made.catalog.source('COPY').valueFormat.name, 'JSON')
   assert.deepEqual((await made.run(COUNTS)).createTopic?.configs, { 'cleanup.policy': 'compact' })
   const windowed = await made.run(`CREATE TABLE w WITH (PARTITIONS=1) AS SELECT id, COUNT(*)
-    FROM orders WINDOW TUMBLING (SIZE 1 SECOND, RETENTION 1 MINUTE, GRACE PERIOD 0 SECONDS) GROUP BY id`)
+    FROM orders WINDOW TUMBLING (SIZE 1 SECOND, RETENTION 1 MINUTE, GRACE PERIOD 0 SECONDS)
+    GROUP BY id`)
   assert.equal(windowed.createTopic?.partitions, 1)
   assert.deepEqual(windowed.createTopic.configs, {
     'cleanup.policy': 'compact,delete',
@@ -124,6 +125,7 @@ test('wrong statements are rejected with a position and a suggestion', async () 
     CREATE STREAM bare (a INT) ${WITH}, WRAP_SINGLE_VALUE=false);`)
   const stream = (columns: string, more = ''): string =>
     `CREATE STREAM s (${columns}) ${WITH}${more})`
+  const doubling = 'SELECT STRUCT(a := n, b := n) n FROM ('.repeat(20)
   const cases = [
     [ORDERS, /already exists/],
     [stream('a INT', ', PARTITONS=1'), /1:74: .* Did you mean PARTITIONS/],
@@ -168,10 +170,7 @@ test('wrong statements are rejected with a position and a suggestion', async () 
     ['INSERT INTO counts (n) VALUES (1)', /primary key ITEM has no value/],
     ['INSERT INTO orders VALUES (1)', /1 values for 3 columns/],
     ['INSERT INTO orders (itme, n) VALUES (1, 2)', /no column ITME/],
-    [
-      `CREATE STREAM s AS ${'SELECT STRUCT(a := n, b := n) n FROM ('.repeat(20)}SELECT * FROM orders${')'.repeat(20)}`,
-      /over 10000 parts/,
-    ],
+    [`CREATE STREAM s AS ${doubling} SELECT * FROM orders ${')'.repeat(20)}`, /over 10000 parts/],
     ['CREATE TYPE int AS STRING', /already exists/],
     ["SET 'auto.offset.rest'='earliest'", /Did you mean 'auto.offset.reset'/],
     ["ALTER SYSTEM 'auto.offset.reset'='first'", /earliest or latest/],

@@ -41,8 +41,8 @@ export interface ScriptPlan {
 type Declaration = StatementOf<'create-source' | 'create-as' | 'insert-query' | 'create-type'>
 
 /**
- * Plans a whole file against a copy of the catalog, and changes nothing. A wrong statement is a step
- * of the plan. It only rejects for a quote that is not closed, or if the context does.
+ * Plans a whole file against a copy of the catalog, and changes nothing. A wrong statement is a
+ * step of the plan. It only rejects for a quote that is not closed, or if the context does.
  */
 export async function planScript(
   script: string,

@@ -54,7 +54,8 @@ const TABLE = {
   'auto.offset.reset': ofStreams(
     oneOf('earliest', 'latest'),
     'latest',
-    'Where a new query starts. A table is read from its beginning, unless this is set to latest and the table is not joined.',
+    'Where a new query starts. A table is read from its beginning, ' +
+      'unless this is set to latest and the table is not joined.',
   ),
   'processing.guarantee': ofStreams(
     oneOf('exactly_once_v2', 'at_least_once'),
@@ -158,7 +159,7 @@ const OTHER_NAMES = new Map([
   ['compression.type', 'producer.compression.type'],
 ])
 
-/** Returns the name under which a setting is kept. Throws a SqlError if there is no such setting. */
+/** Returns the name under which a setting is kept. Throws a SqlError for an unknown one. */
 export function settingName(written: string, at?: Position): string {
   const hasPrefix = written.startsWith(STREAMS_PREFIX)
   const short = hasPrefix ? written.slice(STREAMS_PREFIX.length) : written
@@ -183,7 +184,7 @@ export function checkSetting(written: string, value: string, at?: Position): [st
   })
 }
 
-/** Returns the value of a setting among properties that `checkSetting` has passed, or its default. */
+/** Returns a setting's value among properties that `checkSetting` has passed, or its default. */
 export function readSetting(
   properties: Readonly<Record<string, string>>,
   name: SettingName,

@@ -15,7 +15,7 @@ import type { WithClause } from './with-clause.ts'
 
 export const PREFIXES = { key: 'KEY', value: 'VALUE' } as const
 
-/** Reads the format from WITH. A query inherits from its first source, and else a setting counts. */
+/** Reads the format from WITH. Its default is `inherited`, or else a setting. */
 export function readFormat(
   clause: WithClause,
   part: RecordPart,

@@ -115,7 +115,8 @@ function suggestKeyword(token: IToken, { expected, expects }: Scene): string | u
 }
 
 function isShuffled(word: string, keyword: string): boolean {
-  return word.length === keyword.length && [...word].sort().join() === [...keyword].sort().join()
+  const sorted = (text: string): string => text.split('').sort().join('')
+  return word.length === keyword.length && sorted(word) === sorted(keyword)
 }
 
 function suggestForeign({ found, before, expects }: Scene): string | undefined {

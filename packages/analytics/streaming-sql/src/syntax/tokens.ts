@@ -21,7 +21,7 @@ export const NAMES = {
   query: category('QueryId', 'the id of a query'),
   topic: category('TopicName', 'a topic'),
 }
-export const Name = category('Name', 'a name', Object.values(NAMES))
+const Name = category('Name', 'a name', Object.values(NAMES))
 
 export const Text = createToken({
   name: 'Text',

@@ -78,7 +78,7 @@ export class LocalQuery {
     await this.results()
   }
 
-  /** Processes a record if it is of one of the query's topics, and returns what the query writes. */
+  /** Processes a record of one of the query's topics, and returns what the query writes. */
   async process({ topic, key, value, timestamp, headers }: LocalRecord): Promise<LocalRecord[]> {
     const topics = this.position > this.startsAt ? this.#topics : this.#fromBeginning
     if (!topics.has(topic)) return []

@@ -19,9 +19,11 @@ async function errorOf(statements: string): Promise<string | undefined> {
 
 test('assertions that hold', async () => {
   const cases = [
-    `${sell(2)} ${sell(-2)} ASSERT VALUES totals (total) VALUES (2); ASSERT NULL VALUES totals KEY ('a');`,
+    `${sell(2)} ${sell(-2)} ASSERT VALUES totals (total) VALUES (2);
+      ASSERT NULL VALUES totals KEY ('a');`,
     "ASSERT TABLE totals (shop STRING PRIMARY KEY, total INT) WITH (VALUE_FORMAT='json');",
-    `CREATE TABLE w AS SELECT shop, COUNT(*) n FROM sales WINDOW TUMBLING (SIZE 1 SECOND) GROUP BY shop;
+    `CREATE TABLE w AS SELECT shop, COUNT(*) n FROM sales
+      WINDOW TUMBLING (SIZE 1 SECOND) GROUP BY shop;
       INSERT INTO sales (rowtime, shop) VALUES (1500, 'a');
       ASSERT VALUES w (rowtime, windowstart, windowend, n) VALUES (1500, 1000, 2000, 1);`,
     `${sell(1)} CREATE STREAM late AS SELECT * FROM sales; SET 'auto.offset.reset'='earliest';
@@ -29,7 +31,8 @@ test('assertions that hold', async () => {
       ASSERT VALUES late (n) VALUES (2); ASSERT VALUES early (n) VALUES (1);`,
     `${sell(1)} CREATE OR REPLACE TABLE totals AS
       SELECT shop, SUM(n) total FROM sales WHERE n < 5 GROUP BY shop HAVING SUM(n) > 0;
-      ${sell(9)} ${sell(2)} ASSERT VALUES totals VALUES ('a', 1); ASSERT VALUES totals VALUES ('a', 3);`,
+      ${sell(9)} ${sell(2)} ASSERT VALUES totals VALUES ('a', 1);
+      ASSERT VALUES totals VALUES ('a', 3);`,
     '--@expected.error: any\nDROP STREAM sales;',
     '--@expected.message: in use\nDROP STREAM sales;',
   ]

@@ -101,6 +101,7 @@ import { runtimes } from './ecosystem/client/runtimes.ts'
 import { avroCompatibility } from './conformance/schema-formats/avro-compatibility.ts'
 import { protoc } from './conformance/schema-formats/protoc.ts'
 import { securityGuideSuites } from './conformance/access/security-guide.ts'
+import { ksqlCases, ksqlTutorials } from './conformance/streaming-sql/suites.ts'
 import { avroValues } from './conformance/serializers/avro-values.ts'
 import { serializers } from './conformance/serializers/serializers.ts'
 import { validators } from './conformance/serializers/validators.ts'
@@ -229,6 +230,8 @@ export const suites: readonly Suite[] = [
   registryRecorded,
   registryKills,
   avroCompatibility,
+  ksqlCases,
+  ksqlTutorials,
   protoc,
   registryGuide,
   registrySecurity,

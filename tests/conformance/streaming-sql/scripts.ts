@@ -32,7 +32,12 @@ export async function runScripts(checkout: string): Promise<Result[]> {
         if (outcome === undefined) continue
         const isRefusal = text !== written
         const failure = judge(text, isRefusal, outcome.error)
-        const about = { file: basename(path), name: outcome.name, isEnabled: true, runs: [] }
+        const about = {
+          file: basename(path),
+          name: outcome.name,
+          isEnabled: true,
+          runs: [{ name: '', statements: [text] }],
+        }
         results.push({ ...about, isRefusal, failure })
       }
     }

@@ -31,20 +31,27 @@ export function parseStatements({ statements }: Run): Statement[] {
   return pieces.flatMap((piece) => unlessThrown(() => parseStatement(piece)) ?? [])
 }
 
-function property({ properties }: StatementOf<'create-source'>, wanted: string) {
+function property({ properties }: StatementOf<'create-source' | 'create-as'>, wanted: string) {
   return properties.find(({ name }) => name === wanted)?.value.text
 }
 
 /**
- * The topics of the inputs exist, and those that a statement with columns names. ksqlDB's runner
+ * The topics of the records exist, and those that a statement with columns names. ksqlDB's runner
  * does not compare PARTITIONS with an existing topic, so here the statement decides.
  */
 export async function prepareTopics(run: Run, engine: LocalEngine, registry: SchemaRegistryClient) {
-  const { inputs = [], topics = [] } = run
-  for (const { topic } of inputs) engine.createTopic(topic, DEFAULT_PARTITIONS)
+  const { inputs = [], outputs = [], topics = [] } = run
+  const statements = parseStatements(run)
+  const choosesSink = statements.some(
+    (statement) =>
+      statement.kind === 'create-as' &&
+      (property(statement, 'PARTITIONS') ?? property(statement, 'REPLICAS')) !== undefined,
+  )
+  for (const { topic } of [...inputs, ...(choosesSink ? [] : outputs)])
+    engine.createTopic(topic, DEFAULT_PARTITIONS)
   for (const { name, partitions = DEFAULT_PARTITIONS, replicas } of topics)
     engine.createTopic(name, partitions, replicas)
-  const creations = parseStatements(run).filter((statement) => statement.kind === 'create-source')
+  const creations = statements.filter((statement) => statement.kind === 'create-source')
   for (const statement of creations) {
     const topic = property(statement, 'KAFKA_TOPIC') ?? ''
     const known = engine.topics.get(topic)

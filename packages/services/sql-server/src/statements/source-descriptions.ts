@@ -41,7 +41,7 @@ export async function describeAll(
     .filter((query) => [query.sink, ...query.sources].some((name) => names.has(name)))
   const inspections = await inspectQueries(session, related, isExtended)
   return await Array.fromAsync(sources, async (source) => {
-    const topic = isExtended ? await describeTopic(session, source.topic) : undefined
+    const topic = await describeTopic(session, source.topic)
     const readers = inspections.filter(({ query }) => query.sources.includes(source.name))
     const writers = inspections.filter(({ query }) => query.plan.sink?.name === source.name)
     const total = (of: Inspection[], count: 'processed' | 'produced' | 'unreadable'): string =>

@@ -15,6 +15,7 @@ const LIBRARIES = [
   'listeners',
   'nestjs',
   'streams',
+  'sql-client',
   'connect',
   'testing',
   'kafkajs',

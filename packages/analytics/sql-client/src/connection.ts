@@ -126,6 +126,17 @@ export class SqlConnection {
     }
   }
 
+  /** Yields the lines of a PRINT that have arrived together. They are text, except for an error. */
+  async *print(sql: string, session: Session = {}): AsyncGenerator<string[]> {
+    const { properties, variables: sessionVariables, signal } = session
+    const body = JSON.stringify({ sql, properties, sessionVariables })
+    for await (const lines of this.#lines('/query-stream', body, signal, Infinity)) {
+      const error = lines.at(-1)?.startsWith('{"@type"') === true ? lines.pop() : undefined
+      yield lines
+      if (error !== undefined) throw new SqlServerError(JSON.parse(error))
+    }
+  }
+
   /** `rows` are JSON objects. Resolves to the first that the server rejects, if there is one. */
   async insert(target: string, rows: readonly string[], signal?: AbortSignal) {
     const body = `${[JSON.stringify({ target }), ...rows].join('\n')}\n`

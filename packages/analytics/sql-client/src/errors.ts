@@ -35,7 +35,10 @@ export class SqlColumnsError extends Error {
   override readonly name = 'SqlColumnsError'
 }
 
-/** A row was not inserted. Those before it were, and none after it was. */
+/**
+ * A row was not inserted. Those before it were. Those after it were not, unless it was the brokers
+ * that rejected it, for example for its size.
+ */
 export class SqlInsertError extends Error {
   override readonly name = 'SqlInsertError'
   /** The position of the row among the given ones, from 0. */

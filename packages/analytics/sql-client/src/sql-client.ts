@@ -114,8 +114,7 @@ export class SqlClient {
     let [sent, characters] = [0, 0]
     const send = async (): Promise<void> => {
       if (batch.length === 0) return
-      const name = `\`${target.name.replaceAll('`', '``')}\``
-      const rejected = await this.#connection.insert(name, batch, options.signal)
+      const rejected = await this.#connection.insert(target.toString(), batch, options.signal)
       if (rejected) throw new SqlInsertError(sent + rejected.index, new SqlServerError(rejected))
       sent += batch.splice(0).length
       characters = 0

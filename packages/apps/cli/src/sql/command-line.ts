@@ -162,6 +162,14 @@ function files(parent: Command, terminal: Terminal, exit: (code: number) => void
       .action(async (file: string, options: FileOptions) =>
         exit(await (await import('./sql-files.ts')).planOrApply(terminal, verb, file, options)),
       )
+  parent
+    .command('test')
+    .description('run the tests in .sql files, without a broker or a server')
+    .argument('<files...>')
+    .option('--functions <module>', 'a module that exports functions; can be repeated', collect, [])
+    .action(async (paths: string[], { functions }: { functions: string[] }) =>
+      exit(await (await import('./sql-tests.ts')).testCommand(terminal, paths, functions)),
+    )
 }
 
 function types(parent: Command, terminal: Terminal): void {

@@ -58,7 +58,7 @@ function planText({ steps, missing }: Plan, file: string): string {
   const others = missing.map(({ kind, name }) =>
     indented(`? ${kind.toLowerCase()} ${name} is not in the file, and stays`, ''),
   )
-  return [...described, ...others].join('')
+  return [...described, ...others.sort()].join('')
 }
 
 function summary({ steps, isValid }: Plan, verb: 'plan' | 'apply'): string {

@@ -11,7 +11,7 @@ import type { Terminal } from '@samsa/terminal'
 import { clientProperties } from '../connection.ts'
 import { keyAndValue } from '../options.ts'
 import type { SessionOptions, SqlOptions } from './command-line.ts'
-import { printQuery, printResults, withCaret } from './streaming-output.ts'
+import { printLines, printQuery, printResults, withCaret } from './streaming-output.ts'
 
 type Sources = Awaited<ReturnType<Names['sources']>>
 
@@ -96,8 +96,10 @@ export class SqlSession {
     const server = await this.server()
     const session = { ...this.#settings, signal }
     const { output } = this.#options
-    if (/^(SELECT|PRINT)$/i.test(tokens[0] ?? ''))
+    const verb = tokens[0]?.toUpperCase()
+    if (verb === 'SELECT')
       return await printQuery(this.#terminal, server.query(sql, session), output)
+    if (verb === 'PRINT') return await printLines(this.#terminal, server.print(sql, session))
     await printResults(this.#terminal, await server.execute(sql, session), output)
     this.#remember(tokens)
   }

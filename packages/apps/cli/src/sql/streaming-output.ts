@@ -43,6 +43,14 @@ function markDeleted(lines: string, rows: readonly { isDeleted: boolean }[]): st
   return lines.replaceAll('}\n', (end) => (rows[at++]?.isDeleted ? `,"_deleted":true${end}` : end))
 }
 
+export async function printLines(
+  terminal: Terminal,
+  batches: AsyncIterable<string[]>,
+): Promise<void> {
+  for await (const lines of batches)
+    await terminal.out(lines.map((line) => `${escaped(line)}\n`).join(''))
+}
+
 export async function printResults(
   terminal: Terminal,
   results: readonly StatementResult[],

@@ -11,6 +11,7 @@ const REAL_SERVERS = [
   'copy-random-mysql',
   'console-ldap',
   'console-first-visit',
+  'sql-clients-short',
 ]
 
 const node = process.execPath

@@ -19,7 +19,7 @@ const OWN_NODES = {
   'it tests the commands and files with which users start nodes of Samsa': `
     guide-local* guide-replacement guide-growth guide-machines guide-lost-quorum guide-migration guide-secure-* guide-tiered guide-gateway
     platform platform-* image systemd kubernetes console-first-visit console-pictures analytics-guide
-    console-secured console-connects connect-security delays-secured lag-alerts wine arm64
+    console-secured console-connects connect-security delays-secured lag-alerts wine arm64 guide-streaming-sql
   `,
   'it tests something else, and its broker is that of @samsa/testing':
     'cdc-postgresql-short copy-types-* copy-samples copy-verify connect-registry console-ldap mirror-guide toolchains',

@@ -10,6 +10,8 @@ import { compaction } from './conformance/storage/compaction.ts'
 import { compactionCoordinators } from './conformance/storage/compaction-coordinators.ts'
 import { compactionLarge } from './conformance/storage/compaction-large.ts'
 import { analyticsSuites } from './ecosystem/analytics/index.ts'
+import { sqlClientSuites } from './ecosystem/streaming-sql/clients.ts'
+import { streamingSqlGuide } from './ecosystem/streaming-sql/guide.ts'
 import { apacheTests } from './conformance/apache-tests/index.ts'
 import { consolePageSuites } from './e2e/console-page/index.ts'
 import { cdcSuites } from './ecosystem/cdc/index.ts'
@@ -219,6 +221,8 @@ export const suites: readonly Suite[] = [
   ...nestSuites,
   ...connectorSuites,
   ...analyticsSuites,
+  ...sqlClientSuites,
+  streamingSqlGuide,
   serializers,
   validators,
   avroValues,

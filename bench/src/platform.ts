@@ -38,5 +38,10 @@ async function measure(title: string, args: readonly string[]): Promise<void> {
 await measure('filling the caches', [])
 for (let run = 0; run < Number(process.argv[2] ?? 3); run++) {
   await measure('broker alone', ['--without', 'all'])
-  await measure('all parts', [])
+  // Nobody uses SQL here, so it must cost nothing.
+  const forms = { 'all parts': [], 'without SQL': ['--without', 'sql'] }
+  for (const [title, args] of run % 2 === 0
+    ? Object.entries(forms)
+    : Object.entries(forms).reverse())
+    await measure(title, args)
 }

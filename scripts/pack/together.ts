@@ -9,6 +9,7 @@ import { KafkaClientError } from '@samsa/client'
 import type { Consumer, Producer, Kafka } from '@samsa/client'
 import { Kafka as KafkaJs } from '@samsa/kafkajs'
 import { jsonSchema, SchemaRegistryClient, TypedKafka } from '@samsa/serde'
+import { sql, SqlClient, SqlSource } from '@samsa/sql-client'
 import { Serdes, StreamsBuilder, TopologyTestDriver } from '@samsa/streams'
 import { startKafka } from '@samsa/testing'
 import type { TestKafka } from '@samsa/testing'
@@ -54,9 +55,26 @@ function checkStreams(): void {
     throw new Error('the join has a wrong result')
 }
 
+/** The server of the test broker has its own copy of the library's classes. */
+async function checkSql(): Promise<void> {
+  const broker = await startKafka({ sql: true })
+  const client = new SqlClient({ url: broker.sqlUrl })
+  await client.execute(`CREATE STREAM prices (price DECIMAL(4, 2))
+    WITH (kafka_topic = 'prices', value_format = 'JSON', partitions = 1)`)
+  const prices = new SqlSource('PRICES', { PRICE: 'DECIMAL(4, 2)' })
+  // @ts-expect-error: a decimal is no boolean
+  void (() => client.insert(prices, [{ PRICE: true }]))
+  await client.insert(prices, [{ PRICE: '1.5' }])
+  const options = { columns: prices.columns, properties: { 'auto.offset.reset': 'earliest' } }
+  const first = await client.query(sql`SELECT * FROM ${prices} EMIT CHANGES`, options).next()
+  if (first.value?.PRICE?.negate().toString() !== '-1.50') throw new Error('the price is wrong')
+  await broker.close()
+}
+
 async function main(): Promise<void> {
   checkStreams()
   await checkSchemas()
+  await checkSql()
   const folder = mkdtempSync(join(tmpdir(), 'samsa-together-'))
   const broker: TestKafka = await startKafka({ topics: ['orders'], dataDirectory: folder })
   await broker.produce('orders', 'table')

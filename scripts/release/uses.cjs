@@ -48,6 +48,12 @@ exports['@samsa/testing'] = async ({ startKafka }) => {
   await kafka.close()
 }
 
+exports['@samsa/sql-client'] = ({ Decimal, defineFunction, sql }) => {
+  assert.equal(String(sql`${"it's"},${Decimal.parse('1.50')}`), " 'it''s' , 1.50 ")
+  const twice = defineFunction({ name: 'twice', signature: '(n INT) -> INT', run: (n) => 2 * n })
+  assert.equal(twice.name, 'TWICE')
+}
+
 exports['@samsa/kafkajs'] = async ({ Kafka }) => {
   const producer = new Kafka({ brokers: [bootstrapServers], logLevel: 0 }).producer()
   await producer.connect()

@@ -242,26 +242,19 @@ export const pydanticPython = (): Promise<string> =>
     'email-validator==2.4.0',
   ])
 
-/** Loads Confluent's JavaScript serializers and the packages that they use. */
-export const confluentRequire = async (): Promise<NodeJS.Require> => {
-  const version = '1.10.1'
-  const prefix = join(cacheDir, `confluent-schemaregistry-${version}`)
+/** Loads a package such as `name@1.2.3`, and those that it uses. It is installed at first use. */
+export const npmRequire = async (specifier: string): Promise<NodeJS.Require> => {
+  const prefix = join(cacheDir, `npm-${specifier.replace(/^@/, '').replaceAll(/[@/]/g, '-')}`)
   if (!existsSync(join(prefix, 'package-lock.json')))
-    await mustRun(
-      'npm',
-      [
-        'install',
-        '--ignore-scripts',
-        '--prefix',
-        prefix,
-        `@confluentinc/schemaregistry@${version}`,
-      ],
-      {
-        timeoutMs: 600_000,
-      },
-    )
+    await mustRun('npm', ['install', '--ignore-scripts', '--prefix', prefix, specifier], {
+      timeoutMs: 600_000,
+    })
   return createRequire(join(prefix, 'package.json'))
 }
+
+/** Loads Confluent's JavaScript serializers and the packages that they use. */
+export const confluentRequire = (): Promise<NodeJS.Require> =>
+  npmRequire('@confluentinc/schemaregistry@1.10.1')
 
 /** Java's Avro and our programs that write and read values with it. */
 export const avroValuesClassPath = (main: 'Values' | 'Speed'): Promise<string> =>

@@ -199,6 +199,7 @@ const demo = suite(
         'payments',
         'orders.dead-letters',
         'revenue',
+        'sales-by-city',
         'pageviews',
         'public.stock',
       ])

@@ -35,6 +35,7 @@ while (!(await request(`${urls.metrics}`)).includes('topic="orders"')) await sle
 assert.match(await request(`${urls.gateway}/topics/orders/records`, { value: 'tea' }), /"offset"/)
 assert.match(await request(`${urls.console}/api/subjects`, {}), /orders-value/)
 await request(`${urls.monitor}/groups`)
+assert.match(await request(`${urls.sql}/ksql`, { ksql: 'SHOW TOPICS;' }), /"orders"/)
 
 for (const event of ['SIGINT', 'SIGTERM', 'uncaughtException'])
   assert.equal(process.listenerCount(event), 0, event)

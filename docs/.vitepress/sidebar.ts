@@ -63,7 +63,14 @@ const develop = [
     'delivery',
     'gateway',
   ]),
-  group('Process', 'develop', ['streams', 'streams-state', 'streams-running', 'analytics']),
+  group('Process', 'develop', [
+    'streams',
+    'streams-state',
+    'streams-running',
+    'streaming-sql',
+    'sql-client',
+    'analytics',
+  ]),
   group('Integrate', 'develop', ['connect', 'connect-data', 'change-capture', 'verify-copies']),
   group('Migrate', 'develop', ['kafkajs', 'nestjs-migration', 'spring-kafka']),
 ]

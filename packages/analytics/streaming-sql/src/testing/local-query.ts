@@ -47,11 +47,13 @@ export class LocalQuery {
         step.kind === 'read' && step.isFromBeginning ? step.source.topic : [],
       ),
     )
-    this.driver = new TopologyTestDriver(buildTopology(plan, runtime), {
+    const config = {
       deserializationExceptionHandler: skip,
       productionExceptionHandler: skip,
       statestoreCacheMaxBytes: 0,
-    })
+    }
+    const topology = buildTopology(plan, runtime)
+    this.driver = new TopologyTestDriver(topology, config, 0, { joinsAsOnCluster: true })
   }
 
   /** Continues where the query that it replaces has stopped, with the contents of its stores. */

@@ -69,13 +69,14 @@ export class LocalApplication {
   /** False while work is in progress, and after it has failed. */
   #isCommitted = false
 
-  constructor(plan: TopologyPlan, config: StreamsValues, clock: Clock) {
+  constructor(plan: TopologyPlan, config: StreamsValues, clock: Clock, isCluster: boolean) {
     const thread = new ThreadState({
       clock,
       cacheMaxBytes: config.statestoreCacheMaxBytes,
       timesStores: config.metricsRecordingLevel !== 'INFO',
     })
     const output: TaskOutput = {
+      isCluster,
       partitionCount: () => 1,
       send: (topic, _partition, key, value, timestamp, headers) => {
         const record = {

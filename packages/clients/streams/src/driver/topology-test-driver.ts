@@ -58,8 +58,16 @@ export class TopologyTestDriver implements Disposable {
   /**
    * The application's id is `test` unless it is configured. The wall clock moves only by
    * `advanceWallClockTime`.
+   *
+   * Joins of tables give the results of Java's driver, which can keep a stale row if one record
+   * changes a row twice. With `joinsAsOnCluster` they correct it, as KafkaStreams does.
    */
-  constructor(topology: Topology, config: Partial<StreamsConfig> = {}, initialWallClockMs = 0) {
+  constructor(
+    topology: Topology,
+    config: Partial<StreamsConfig> = {},
+    initialWallClockMs = 0,
+    { joinsAsOnCluster = false }: { readonly joinsAsOnCluster?: boolean } = {},
+  ) {
     const id = 'application.id' in config ? {} : { applicationId: 'test' }
     const values = readStreamsConfig({
       ...id,
@@ -70,7 +78,7 @@ export class TopologyTestDriver implements Disposable {
     const plan = topology.plan(values.applicationId, config, { asOneTask: true })
     this.internalTopics = internalTopics(plan, values)
     this.#clock = new ManualClock(initialWallClockMs)
-    this.#application = new LocalApplication(plan, values, this.#clock)
+    this.#application = new LocalApplication(plan, values, this.#clock, joinsAsOnCluster)
     this.#run(this.#application.start())
   }
 

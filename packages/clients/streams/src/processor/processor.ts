@@ -109,8 +109,8 @@ export interface OperatorContext<K = unknown, V = unknown> extends ProcessorCont
   /** Numbers that are committed with the task's offsets and are there again after a restart. */
   readonly processorMetadata: Map<string, number>
   /**
-   * False in the test driver. On a cluster, other input is processed while a record passes through
-   * a repartition topic.
+   * False in the test driver, by default. On a cluster, other input is processed while a record
+   * passes through a repartition topic.
    */
   readonly runsOnCluster: boolean
   /** `window.close.idle.ms`. */

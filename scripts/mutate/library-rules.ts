@@ -31,6 +31,27 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
       ],
     },
   ],
+  'streaming-sql': [
+    {
+      line: 'equal keys in the same partition',
+      faults: [
+        { file: 'plan/joins.ts', code: ' || left.partitions !== right.partitions', broken: '' },
+        { file: 'plan/joins.ts', code: 'LEFT: leftKey', broken: 'LEFT: [...leftKey, ...rightKey]' },
+      ],
+    },
+    {
+      line: 'its state means the same',
+      faults: [{ file: 'plan/compatibility.ts', code: 'printAll(step.calls)', broken: "''" }],
+    },
+    {
+      line: 'skips no key',
+      faults: [{ file: 'plan/key-bounds.ts', code: "node.operator === 'AND'", broken: 'true' }],
+    },
+    {
+      line: 'all its digits',
+      faults: [{ file: 'types/value.ts', code: 'Number.isSafeInteger(number)', broken: 'true' }],
+    },
+  ],
   'object-store': [
     {
       line: 'a whole object or none',

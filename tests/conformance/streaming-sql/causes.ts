@@ -42,11 +42,6 @@ const CAUSES: readonly Cause[] = [
     pattern: /GREATEST\(.*=> records/is,
   },
   {
-    reason: 'INSERT INTO does not convert types',
-    count: 1,
-    pattern: /INSERT INTO.*=> statement.*Select the same names and types/is,
-  },
-  {
     reason: 'accepted: CREATE OR REPLACE can add or remove a filter before a join or an aggregate',
     count: 3,
     pattern: /WHERE.*OR REPLACE.*=> accepted|OR REPLACE.*WHERE.*=> accepted/is,

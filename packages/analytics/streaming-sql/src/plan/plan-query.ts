@@ -168,7 +168,10 @@ function convertForTarget(
 ): Expression {
   if (target === undefined) return operand
   const { type } = target
-  const from = planner.typeOf(operand, stage)
+  const isInteger =
+    operand.kind === 'literal' && /^-?\d+$/.test(operand.text) && operand.type !== 'STRING'
+  const number: Expression = isInteger ? { ...operand, type: 'DECIMAL' } : operand
+  const from = planner.typeOf(number, stage)
   const isConverted = from.kind === 'NULL' || type.kind === 'DECIMAL'
   return isConverted && converter(from, type, 'implicit')
     ? { kind: 'cast', operand, type }

@@ -47,6 +47,12 @@ export async function chooseEngine(statement: string, names: Names): Promise<Eng
   return (await isStreaming(tokens, names)) ? 'streaming' : 'duckdb'
 }
 
+/** Returns the first name after the FROM of a query, without its quotes. */
+export function firstSource(query: string): string {
+  const tokens = tokenize(query).map(({ text }) => text)
+  return unquote(tokens[afterFrom(tokens.map((token) => token.toUpperCase()))] ?? '')
+}
+
 async function isStreaming(tokens: readonly string[], names: Names): Promise<boolean> {
   const words = tokens.map((token) => token.toUpperCase())
   const [first = '', second = ''] = words

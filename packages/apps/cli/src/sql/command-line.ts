@@ -67,7 +67,7 @@ export function sql(root: Command, terminal: Terminal, exit: (code: number) => v
     .addOption(
       new Option(
         '--from <position>',
-        'where live queries begin; by default earliest with --follow, and latest with EMIT',
+        'where live queries begin; by default earliest with --follow, and latest for a stream',
       ).choices(['earliest', 'latest']),
     )
   sessionOptions(command.optionsGroup(GROUPS.streaming))

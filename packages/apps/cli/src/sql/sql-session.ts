@@ -3,9 +3,15 @@ import type { Cluster } from '@samsa/client'
 import { sqlCommandTopic } from '@samsa/platform/catalog'
 import { errors } from '@samsa/protocol'
 import type { SqlConnection } from '@samsa/sql-client/connection'
-import { chooseEngine, splitScript, tokenize, unquote } from '@samsa/sql-client/engines'
-import type { Engine, Names, ScriptStatement } from '@samsa/sql-client/engines'
-import { messageOf } from '@samsa/stdx'
+import {
+  chooseEngine,
+  firstSource,
+  splitScript,
+  tokenize,
+  unquote,
+} from '@samsa/sql-client/engines'
+import type { Engine, ScriptStatement } from '@samsa/sql-client/engines'
+import { messageOf, nearestName } from '@samsa/stdx'
 import { CommandError } from '@samsa/terminal'
 import type { Terminal } from '@samsa/terminal'
 import { clientProperties } from '../connection.ts'
@@ -13,7 +19,7 @@ import { keyAndValue } from '../options.ts'
 import type { SessionOptions, SqlOptions } from './command-line.ts'
 import { printLines, printQuery, printResults, withCaret } from './streaming-output.ts'
 
-type Sources = Awaited<ReturnType<Names['sources']>>
+type Sources = readonly { readonly name: string; readonly type: string; readonly topic: string }[]
 
 const COMMAND_TOPIC = /^_samsa-sql-.*commands$/
 const MAX_SCRIPT_DEPTH = 10
@@ -36,6 +42,8 @@ export class SqlSession {
   readonly #options: SqlOptions
   readonly #settings: ReturnType<typeof givenSession>
   #server: SqlConnection | undefined
+  /** The streams and tables, if they have decided on the engine of the current statement. */
+  #listed: Sources = []
 
   constructor(terminal: Terminal, cluster: Cluster, options: SqlOptions) {
     this.#terminal = terminal
@@ -65,11 +73,15 @@ export class SqlSession {
       }
       const engine = await this.#engineFor(statement.text)
       this.engines.add(engine)
-      if (engine === 'duckdb') await this.#runOnDuckdb(statement.text, signal)
-      else
-        await this.#runOnServer(inPlace(script, statement), tokens, signal).catch((error) => {
-          throw withCaret(error, script)
-        })
+      try {
+        if (engine === 'duckdb') await this.#runOnDuckdb(statement.text, signal)
+        else await this.#runOnServer(inPlace(script, statement), tokens, signal)
+      } catch (error) {
+        const shown = withCaret(error, script)
+        const advice = otherEngine(statement.text, engine, this.#listed)
+        if (shown instanceof CommandError && advice) shown.message += `\n  ${advice}`
+        throw shown
+      }
     }
   }
 
@@ -77,19 +89,16 @@ export class SqlSession {
     const { engine, follow } = this.#options
     if (engine !== undefined) return engine
     // With --follow a SELECT is always DuckDB's.
-    const sources = async (): Promise<Sources> => (follow === true ? [] : await this.#sources())
+    this.#listed = []
+    const sources = async (): Promise<Sources> =>
+      follow === true ? [] : (this.#listed = await this.#sources())
     return await chooseEngine(statement, { sources, topics: () => this.#topics() })
   }
 
   async #runOnDuckdb(query: string, signal: AbortSignal): Promise<void> {
     const { printDuckdbQuery } = await import('./duckdb-query.ts')
     const context = { cluster: this.#cluster, options: this.#options, signal }
-    await printDuckdbQuery(this.#terminal, query, context).catch((error: unknown) => {
-      if (!(error instanceof CommandError) || this.#server === undefined) throw error
-      throw new CommandError(
-        `${error.message}\n  DuckDB ran this query. For streaming SQL add EMIT CHANGES, or write the name in back quotes.`,
-      )
-    })
+    await printDuckdbQuery(this.#terminal, query, context)
   }
 
   async #runOnServer(sql: string, tokens: readonly string[], signal: AbortSignal): Promise<void> {
@@ -148,6 +157,19 @@ export class SqlSession {
     const results = await (await this.server()).execute('SHOW STREAMS; SHOW TABLES;')
     return results.flatMap(({ streams, tables }) => (streams ?? tables ?? []) as Sources)
   }
+}
+
+/** After an error, tells how the other engine would get a query whose name has decided. */
+function otherEngine(query: string, engine: Engine, sources: Sources): string | undefined {
+  const written = firstSource(query).toUpperCase()
+  const names = sources.map(({ name }) => name)
+  const meant = names.includes(written) ? written : nearestName(written, names)
+  const source = sources.find(({ name }) => name === meant)
+  if (written === '' || source === undefined) return undefined
+  const kind = source.type.toLowerCase()
+  return engine === 'duckdb'
+    ? `DuckDB ran this query. For the ${kind}, write FROM \`${source.name}\`.`
+    : `This was a pull query. DuckDB reads the topic with --engine duckdb and FROM "${source.topic}".`
 }
 
 /** Puts a statement at its line and column, so that errors have their place in the script. */

@@ -26,8 +26,9 @@ test('a script keeps its variables, prints all digits, and stops at its first er
 
   await assert.rejects(run('SHOW TYPES;\n\tSHOW TYPES; SELECT m FROM SUMS; DROP STREAM sums;'), {
     message:
-      /^line 2:21: .*column M.*\n {3}SHOW TYPES; SELECT m FROM SUMS; DROP STREAM sums;\n {22}\^$/,
+      /^line 2:21: .*column M.*\n {3}SHOW TYPES; SELECT m FROM SUMS; DROP STREAM sums;\n {22}\^\n.*pull query.* FROM "sums"/,
   })
+  await assert.rejects(run('SELECT * FROM sum'), /topic sum does not[^]*write FROM `SUMS`/)
   const { out: listed, err } = await run('SHOW STREAMS', '--stats')
   assert.match(listed, /^NAME +TOPIC .*\nSUMS +sums +KAFKA +JSON/)
   assert.match(err, /--stats had no effect/)

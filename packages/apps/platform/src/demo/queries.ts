@@ -6,7 +6,7 @@ CREATE STREAM IF NOT EXISTS shop_orders (id STRING KEY)
 
 CREATE TABLE IF NOT EXISTS sales_by_city
   WITH (kafka_topic = 'shop.sales-by-city', value_format = 'JSON')
-  AS SELECT city, COUNT(*) AS orders, SUM(cents) AS cents
+  AS SELECT city, COUNT(*) AS orders, SUM(CAST(cents AS BIGINT)) AS cents
   FROM shop_orders
   WHERE quantity > 0
   GROUP BY city;

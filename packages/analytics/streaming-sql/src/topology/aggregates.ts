@@ -84,6 +84,10 @@ export function aggregate(
   const grouping = { name, key, value: internalSerdes(inputShape).value }
   const stored = { name: `${name}-update`, store: name, key, value: fold.serde, caching }
   const naming = { name: `${name}-result` }
+  // As in Java, an aggregate without a cache passes its initial state on as the old value of a new
+  // group. A later aggregation would subtract that row, which it never got.
+  const result = (state: Row, groupKey: Key) =>
+    state === fold.initial() ? null : fold.result(state, groupKey)
   const hasKey = (row: Row | null): row is Row => {
     if (row !== null && !row.includes(null)) return true
     runtime.report(NULL_KEY)
@@ -94,15 +98,13 @@ export function aggregate(
       .filter((_key, row) => hasKey(keyOf(row)), { name: `${name}-keyed` })
       .groupBy((_key, row) => [keyOf(row), row], grouping)
       .aggregate(fold.initial, fold.add, fold.subtract, stored)
-    return widenedTable(states.mapValues(fold.result, naming))
+    return widenedTable(states.mapValues(result, naming))
   }
   const grouped = group(step, input.stream, { keyOf, hasKey, runtime }).groupByKey(grouping)
   if (window === undefined)
-    return widenedTable(
-      grouped.aggregate(fold.initial, fold.add, stored).mapValues(fold.result, naming),
-    )
+    return widenedTable(grouped.aggregate(fold.initial, fold.add, stored).mapValues(result, naming))
   const states = aggregateWindows(grouped, window, fold, stored)
-  return widenedTable(states.mapValues(fold.result, naming))
+  return widenedTable(states.mapValues(result, naming))
 }
 
 interface Grouping {

@@ -139,3 +139,22 @@ test('a record without a valid time is a dead letter', async () => {
   )
   assert.deepEqual([rows, deadLetters], [['77 2 1'], 1])
 })
+
+test('the first row of a group replaces no row in the steps after it', async () => {
+  const { rows } = await run(
+    `TABLE o AS SELECT owner, COUNT(total) FROM shops
+       LEFT JOIN (SELECT shop, SUM(cents) AS total FROM orders GROUP BY shop) t ON id = shop
+       GROUP BY owner`,
+    ['shops 0 1 7', 'orders 1 1 1 30'],
+  )
+  assert.deepEqual(rows, ['0 7 0', '1 7 1'])
+})
+
+test('a foreign-key join after a full join has its key, and drops a row that loses its partner', async () => {
+  const { rows } = await run(
+    `TABLE o AS SELECT ROWKEY, name FROM shops a FULL JOIN shops b ON a.id = b.id
+       JOIN owners ON a.owner = owners.id`,
+    ['owners 0 7 Ada', 'shops 1 1 7', 'shops 2 1 null'],
+  )
+  assert.deepEqual([rows[0], rows.at(-1)], ['1 1 Ada', '2 1'])
+})

@@ -10,6 +10,7 @@ import type { Row, Value } from '../types/value.ts'
 import { atPlanning, constant, convertTo, fold, guard, Variable } from './compiled.ts'
 import type { Compiled, Node, Scope } from './compiled.ts'
 import { suggestName } from './containers.ts'
+import { WorkLimit } from './work-limit.ts'
 
 /** An argument after conversion. That for a lambda evaluates to a function. */
 export interface Argument extends Compiled {
@@ -83,7 +84,11 @@ function compileArgument(node: Expression, scope: Scope): Compiled | undefined {
   if (node.kind === 'lambda') return undefined
   if (node.kind === 'time-unit') return constant(STRING, node.unit)
   const compiled = scope.compile(node, scope)
-  return node.kind === 'call' || node.kind === 'field' ? guard(compiled, scope) : compiled
+  return counted(node.kind === 'call' ? guard(compiled, scope) : compiled, scope)
+}
+
+function counted(operand: Compiled, { workLimit }: Scope): Compiled {
+  return workLimit?.count(operand) ?? operand
 }
 
 function describe(type: ArgumentType): string {
@@ -100,18 +105,21 @@ function compileLambda(
   const variables = inputs.map((input) => new Variable(fillPattern(input, bindings)))
   const parameters = new Map(scope.parameters)
   for (const [at, name] of node.parameters.entries()) parameters.set(name, variables[at]!)
-  const body = scope.compile(node.body, { ...scope, parameters })
+  const ownLimit = scope.workLimit ? undefined : new WorkLimit()
+  const inner = { ...scope, parameters, ...(ownLimit && { workLimit: ownLimit }) }
+  const body = counted(scope.compile(node.body, inner), inner)
   // The body gives a type to new variables, but cannot change those that arguments have fixed.
   const fixed = [...bindings]
   bindPattern(result, body.type, bindings)
   for (const [name, type] of fixed) bindings.set(name, type)
   const { type, evaluate } = convertTo(targetType(result, body.type, bindings), body, node.body)
-  const close =
-    (row: Row) =>
-    (...values: Value[]) => {
+  const close = (row: Row) => {
+    ownLimit?.reset()
+    return (...values: Value[]) => {
       for (let at = 0; at < variables.length; at++) variables[at]!.value = values[at] ?? null
       return evaluate(row)
     }
+  }
   return { type, evaluate: close as (row: Row) => never }
 }
 
@@ -171,5 +179,6 @@ export function compileCall(call: Call, scope: Scope): Compiled {
   const resolved = resolveCall(call, definition, scope)
   const { type, apply } = bindCall(call, resolved, definition.signatures[resolved.signature]!)
   const evaluate = caller(apply, resolved.operands, null)
-  return definition.isVolatile ? { type, evaluate } : fold(type, resolved.operands, evaluate)
+  const result = definition.isVolatile ? { type, evaluate } : fold(type, resolved.operands, evaluate)
+  return counted(result, scope)
 }

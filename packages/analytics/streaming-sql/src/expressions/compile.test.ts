@@ -208,6 +208,15 @@ test('with a report, only the part that fails becomes NULL', () => {
   assert.deepEqual(reported, ['Division by zero', "'x' is not an INTEGER."])
 })
 
+test('the work of a lambda is limited for each row, not for all together', () => {
+  const report = () => {}
+  const padAll = (count: number) =>
+    compileText(`TRANSFORM(GENERATE_SERIES(1, ${count}), x => LEN(LPAD(s, 100000, s)))`, { report })
+  assert.throws(() => padAll(1000).evaluate(ROW), /A lambda has handled over/)
+  const { evaluate } = padAll(60)
+  assert.deepEqual(evaluate(ROW), evaluate(ROW))
+})
+
 test('a condition that is NULL is not met', () => {
   assert.equal(compileCondition(parseExpression('no_b'), COLUMNS, BUILT_IN_FUNCTIONS)(ROW), false)
 })

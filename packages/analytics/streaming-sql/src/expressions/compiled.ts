@@ -35,6 +35,8 @@ export interface Scope extends CompileOptions {
   readonly functions: Functions
   /** Those of the enclosing lambdas. */
   readonly parameters: ReadonlyMap<string, Compiled>
+  /** Only in a lambda. */
+  readonly workLimit?: { count(operand: Compiled): Compiled }
   /** It is passed along so that the modules for the kinds of expression do not import it. */
   compile(node: Expression, scope: Scope): Compiled
 }

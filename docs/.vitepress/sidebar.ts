@@ -116,6 +116,7 @@ const reference = [
     'metrics',
     'permissions',
     'sql-statements',
+    'sql-expressions',
     'sql-functions',
     'sql-formats',
     'kafka-differences',

@@ -80,38 +80,38 @@ type Outcome = Omit<ScriptStep, 'line'>
 
 class Rehearsal {
   readonly statements: string[] = []
-  private readonly real: PlanningContext
-  private readonly session: Session
-  private readonly newTopics = new Map<string, TopicDescription>()
-  private readonly declared = new Set<string>()
-  private catalog: Catalog
+  readonly #real: PlanningContext
+  readonly #session: Session
+  readonly #newTopics = new Map<string, TopicDescription>()
+  readonly #declared = new Set<string>()
+  #catalog: Catalog
 
   constructor(real: PlanningContext, session: Session) {
-    this.real = real
-    this.session = session
-    this.catalog = real.catalog
+    this.#real = real
+    this.#session = session
+    this.#catalog = real.catalog
   }
 
   declares({ kind, name }: Subject): boolean {
-    return this.declared.has(`${kind} ${name}`)
+    return this.#declared.has(`${kind} ${name}`)
   }
 
   async run(piece: Piece): Promise<Outcome | undefined> {
-    const statement = this.session.parse(piece, this.catalog)
+    const statement = this.#session.parse(piece, this.#catalog)
     const text = piece.text.replace(/;?$/, ';')
     switch (statement.kind) {
       case 'set':
       case 'define':
-        this.session.run(statement)
+        this.#session.run(statement)
         this.statements.push(text)
         return undefined
       case 'create-type':
-        return this.declareType(statement, text)
+        return this.#declareType(statement, text)
       case 'create-source':
       case 'create-as':
-        return this.declareSource(statement, text)
+        return this.#declareSource(statement, text)
       case 'insert-query':
-        return this.declareQuery(statement, text)
+        return this.#declareQuery(statement, text)
       default:
         throw new SqlError('This statement declares nothing that could be compared.', {
           at: statement.at,
@@ -122,58 +122,55 @@ class Rehearsal {
     }
   }
 
-  private async declareType(statement: StatementOf<'create-type'>, text: string): Promise<Outcome> {
+  async #declareType(statement: StatementOf<'create-type'>, text: string): Promise<Outcome> {
     const { name } = statement
-    const subject = this.note({ kind: 'TYPE', name }, statement)
-    const old = this.catalog.types.get(name)
+    const subject = this.#note({ kind: 'TYPE', name }, statement)
+    const old = this.#catalog.types.get(name)
     if (old && isSameType(old, statement.type)) return unchanged(subject)
-    if (old === undefined) return { ...subject, ...(await this.apply('create', statement, text)) }
+    if (old === undefined) return { ...subject, ...(await this.#apply('create', statement, text)) }
     const drop = `DROP TYPE ${printName(name)};`
-    await this.apply('replace', { kind: 'drop-type', name, ifExists: false, text: drop }, drop)
-    return { ...subject, ...(await this.apply('replace', statement, text)) }
+    await this.#apply('replace', { kind: 'drop-type', name, ifExists: false, text: drop }, drop)
+    return { ...subject, ...(await this.#apply('replace', statement, text)) }
   }
 
-  private async declareSource(
+  async #declareSource(
     statement: StatementOf<'create-source' | 'create-as'>,
     text: string,
   ): Promise<Outcome> {
     const { name, sourceKind } = statement
-    const subject = this.note({ kind: sourceKind, name }, statement)
-    const old = this.catalog.sources.get(name)
-    if (old === undefined) return { ...subject, ...(await this.apply('create', statement, text)) }
-    const lacksQuery = statement.kind === 'create-as' && this.catalog.ownQuery(name) === undefined
-    if (!lacksQuery && this.isSame(old.sql, statement)) return unchanged(subject)
+    const subject = this.#note({ kind: sourceKind, name }, statement)
+    const old = this.#catalog.sources.get(name)
+    if (old === undefined) return { ...subject, ...(await this.#apply('create', statement, text)) }
+    const lacksQuery = statement.kind === 'create-as' && this.#catalog.ownQuery(name) === undefined
+    if (!lacksQuery && this.#isSame(old.sql, statement)) return unchanged(subject)
     const replacing = { ...statement, orReplace: true, ifNotExists: false }
-    return { ...subject, ...(await this.apply('replace', replacing, withOrReplace(text))) }
+    return { ...subject, ...(await this.#apply('replace', replacing, withOrReplace(text))) }
   }
 
-  private async declareQuery(
-    statement: StatementOf<'insert-query'>,
-    text: string,
-  ): Promise<Outcome> {
-    const running = [...this.catalog.queries.values()].find(
-      ({ origin, sql }) => origin === 'insert-query' && this.isSame(sql, statement),
+  async #declareQuery(statement: StatementOf<'insert-query'>, text: string): Promise<Outcome> {
+    const running = [...this.#catalog.queries.values()].find(
+      ({ origin, sql }) => origin === 'insert-query' && this.#isSame(sql, statement),
     )
-    if (running) return unchanged(this.note({ kind: 'QUERY', name: running.id }, statement))
-    const outcome = await this.apply('create', statement, text)
-    const name = [...this.catalog.queries.keys()].at(-1) as string
-    return { ...this.note({ kind: 'QUERY', name }, statement), ...outcome }
+    if (running) return unchanged(this.#note({ kind: 'QUERY', name: running.id }, statement))
+    const outcome = await this.#apply('create', statement, text)
+    const name = [...this.#catalog.queries.keys()].at(-1) as string
+    return { ...this.#note({ kind: 'QUERY', name }, statement), ...outcome }
   }
 
-  private note(subject: Subject, { at }: Declaration): Subject {
+  #note(subject: Subject, { at }: Declaration): Subject {
     const { kind, name } = subject
     if (this.declares(subject)) {
       const problem = `The file declares the ${kind.toLowerCase()} ${printName(name)} twice.`
       throw new SqlError(problem, { at, suggestion: 'Keep only one of the statements.' })
     }
-    this.declared.add(`${kind} ${name}`)
+    this.#declared.add(`${kind} ${name}`)
     return subject
   }
 
   /** Whether the statement `sql`, which has been run, meant the same. */
-  private isSame(sql: string, statement: Declaration): boolean {
+  #isSame(sql: string, statement: Declaration): boolean {
     try {
-      return meaning(parseStatement({ text: sql }, this.real.catalog)) === meaning(statement)
+      return meaning(parseStatement({ text: sql }, this.#real.catalog)) === meaning(statement)
     } catch (error) {
       // It uses a type that is gone, or ALTER has changed the source.
       if (error instanceof SqlError) return false
@@ -181,22 +178,22 @@ class Rehearsal {
     }
   }
 
-  private async apply(
+  async #apply(
     action: 'create' | 'replace',
     statement: ChangeStatement,
     text: string,
   ): Promise<Outcome> {
     const change = await planChange(statement, {
-      ...this.real,
-      catalog: this.catalog,
-      properties: this.session.properties,
-      describeTopic: async (name) => this.newTopics.get(name) ?? this.real.describeTopic(name),
+      ...this.#real,
+      catalog: this.#catalog,
+      properties: this.#session.properties,
+      describeTopic: async (name) => this.#newTopics.get(name) ?? this.#real.describeTopic(name),
     })
-    this.catalog = this.catalog.apply(change)
+    this.#catalog = this.#catalog.apply(change)
     this.statements.push(text)
     const { createTopic: topic, queryId, warnings } = change
-    if (topic) this.newTopics.set(topic.name, { replicas: 1, ...topic })
-    const isNewQuery = queryId !== undefined && !this.real.catalog.queries.has(queryId)
+    if (topic) this.#newTopics.set(topic.name, { replicas: 1, ...topic })
+    const isNewQuery = queryId !== undefined && !this.#real.catalog.queries.has(queryId)
     const effects = [
       ...(topic ? [`Creates the topic '${topic.name}' (PARTITIONS=${topic.partitions}).`] : []),
       ...change.schemas.map(({ subject }) => `Registers a schema for ${subject}.`),

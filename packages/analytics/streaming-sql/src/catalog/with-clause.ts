@@ -37,8 +37,8 @@ export type PropertyName = (typeof WITH_PROPERTIES)[keyof typeof WITH_PROPERTIES
 
 /** The properties of a statement. Its methods throw a SqlError for a value of the wrong type. */
 export class WithClause {
-  private readonly properties: ReadonlyMap<string, Property>
-  private readonly start: Position | undefined
+  readonly #properties: ReadonlyMap<string, Property>
+  readonly #start: Position | undefined
 
   /** Throws a SqlError for a property that is not among `known`. */
   constructor(
@@ -55,28 +55,28 @@ export class WithClause {
         suggestion: nearest ? `Did you mean ${nearest}?` : `It has ${known.join(', ')}.`,
       })
     }
-    this.properties = new Map(all.map((entry) => [entry.name, entry]))
-    this.start = statement.at
+    this.#properties = new Map(all.map((entry) => [entry.name, entry]))
+    this.#start = statement.at
   }
 
   has(name: PropertyName): boolean {
-    return this.properties.has(name)
+    return this.#properties.has(name)
   }
 
   /** The position of the first of these properties that is there, or else that of the statement. */
   at(...names: PropertyName[]): Position | undefined {
     const name = names.find((candidate) => this.has(candidate))
-    return name === undefined ? this.start : this.properties.get(name)?.at
+    return name === undefined ? this.#start : this.#properties.get(name)?.at
   }
 
   text(name: PropertyName): string | undefined {
-    const value = this.properties.get(name)?.value
+    const value = this.#properties.get(name)?.value
     if (value === undefined || value.type === 'STRING') return value?.text
     throw this.error(name, `${name} must be a string.`, 'Put its value in single quotes.')
   }
 
   integer(name: PropertyName, lowest: number, highest = 2 ** 31 - 1): number | undefined {
-    const text = this.properties.get(name)?.value.text
+    const text = this.#properties.get(name)?.value.text
     if (text === undefined) return undefined
     const value = /^-?\d+$/.test(text) ? Number(text) : NaN
     if (value >= lowest && value <= highest) return value
@@ -85,7 +85,7 @@ export class WithClause {
   }
 
   flag(name: PropertyName): boolean | undefined {
-    const text = this.properties.get(name)?.value.text.toLowerCase()
+    const text = this.#properties.get(name)?.value.text.toLowerCase()
     if (text === undefined) return undefined
     if (text === 'true' || text === 'false') return text === 'true'
     throw this.error(name, `${name} cannot be ${text}.`, 'Use true or false.')

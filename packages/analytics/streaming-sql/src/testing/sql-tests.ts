@@ -94,21 +94,21 @@ function judge({ expected }: SqlTest, error: string | undefined): string | undef
 }
 
 class TestRun {
-  private readonly engine: LocalEngine
-  private readonly options: SqlTestOptions
+  readonly #engine: LocalEngine
+  readonly #options: SqlTestOptions
   /** How many records of each source have been compared. */
-  private readonly asserted = new Map<string, number>()
+  readonly #asserted = new Map<string, number>()
 
   constructor(engine: LocalEngine, options: SqlTestOptions) {
-    this.engine = engine
-    this.options = options
+    this.#engine = engine
+    this.#options = options
   }
 
   /** Runs statements up to the first that fails, and returns its message. */
   async attempt(pieces: readonly Piece[], scripts: string[] = []): Promise<string | undefined> {
     for (const piece of pieces) {
       try {
-        await this.run(piece, scripts)
+        await this.#run(piece, scripts)
       } catch (error) {
         if (error instanceof SqlError && error.at) return error.message
         return new SqlError((error as Error).message, { at: piece.at }).message
@@ -117,12 +117,12 @@ class TestRun {
     return undefined
   }
 
-  private async run(piece: Piece, scripts: string[]): Promise<void> {
-    const { engine } = this
+  async #run(piece: Piece, scripts: string[]): Promise<void> {
+    const engine = this.#engine
     const statement = engine.parse(piece)
     switch (statement.kind) {
       case 'run-script':
-        return await this.runScript(statement, scripts)
+        return await this.#runScript(statement, scripts)
       case 'assert-source': {
         const source = engine.catalog.source(statement.name)
         return assertSource(statement, source, engine.topics.get(source.topic))
@@ -130,16 +130,16 @@ class TestRun {
       case 'assert-values':
       case 'assert-tombstone': {
         const source = engine.catalog.source(statement.name)
-        const index = this.asserted.get(source.name) ?? 0
-        this.asserted.set(source.name, index + 1)
+        const index = this.#asserted.get(source.name) ?? 0
+        this.#asserted.set(source.name, index + 1)
         const rows = await engine.rows(source.name)
         return assertRecord(statement, source, rows[index], engine.context.functions)
       }
       case 'create-source':
-        this.provideTopic(statement)
+        this.#provideTopic(statement)
         return await engine.run(statement)
       case 'drop-source':
-        if (statement.deletesTopic) this.asserted.delete(statement.name)
+        if (statement.deletesTopic) this.#asserted.delete(statement.name)
         return await engine.run(statement)
       default:
         return await engine.run(statement)
@@ -147,16 +147,16 @@ class TestRun {
   }
 
   /** A statement that reads a topic of the cluster does not say how to create it. */
-  private provideTopic({ name, properties }: StatementOf<'create-source'>): void {
+  #provideTopic({ name, properties }: StatementOf<'create-source'>): void {
     const given = new Map(properties.map((entry) => [entry.name.toUpperCase(), entry.value.text]))
     const topic = given.get('KAFKA_TOPIC') ?? name
-    if (given.has('PARTITIONS') || this.engine.topics.has(topic)) return
-    this.engine.createTopic(topic, 1, Number(given.get('REPLICAS') ?? 1))
+    if (given.has('PARTITIONS') || this.#engine.topics.has(topic)) return
+    this.#engine.createTopic(topic, 1, Number(given.get('REPLICAS') ?? 1))
   }
 
-  private async runScript({ path }: StatementOf<'run-script'>, scripts: string[]): Promise<void> {
+  async #runScript({ path }: StatementOf<'run-script'>, scripts: string[]): Promise<void> {
     if (scripts.includes(path)) throw new Error(`The script ${path} runs itself.`)
-    const pieces = splitStatements(await this.options.readScript(path))
+    const pieces = splitStatements(await this.#options.readScript(path))
     const error = await this.attempt(pieces, [...scripts, path])
     if (error !== undefined) throw new Error(`In ${path}, ${error}`)
   }

@@ -63,8 +63,8 @@ export class BaseGrammar extends EmbeddedActionsParser {
   readonly tried = new Map<IToken, (readonly TokenType[])[]>()
   protected text = ''
   protected types: ReadonlyMap<string, SqlType> = new Map()
-  private depth = 0
-  private typeNodes = 0
+  #depth = 0
+  #typeNodes = 0
 
   constructor() {
     super(VOCABULARY, { lookaheadStrategy: NOTING_LOOKAHEAD, skipValidations: true })
@@ -75,8 +75,8 @@ export class BaseGrammar extends EmbeddedActionsParser {
     this.input = tokens
     this.text = text
     this.types = types
-    this.depth = 0
-    this.typeNodes = 0
+    this.#depth = 0
+    this.#typeNodes = 0
     this.tried.clear()
   }
 
@@ -183,20 +183,20 @@ export class BaseGrammar extends EmbeddedActionsParser {
 
   /** Every cycle of rules passes through here, so that no statement can overflow the stack. */
   protected nested<Result>(read: () => Result): Result {
-    if (++this.depth > MAX_NESTING) {
+    if (++this.#depth > MAX_NESTING) {
       throw new SqlError(`The statement is nested more than ${MAX_NESTING} levels deep.`, {
         at: this.here(),
         suggestion: 'Split it into several statements.',
       })
     }
     const result = read()
-    this.depth--
+    this.#depth--
     return result
   }
 
   /** Applies the limits to a type that has a name, as if it were written out. */
   protected countType(type: SqlType): void {
-    if (++this.typeNodes > MAX_TYPE_NODES) {
+    if (++this.#typeNodes > MAX_TYPE_NODES) {
       throw new SqlError(`The types of the statement have more than ${MAX_TYPE_NODES} parts.`, {
         at: this.here(),
         suggestion: 'Declare only the fields that you need.',

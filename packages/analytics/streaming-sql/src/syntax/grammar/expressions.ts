@@ -14,21 +14,21 @@ const TAKES_UNIT = /^(DATE|TIME|TIMESTAMP)(ADD|SUB)$/
 
 export class ExpressionGrammar extends TypeGrammar {
   /** Those of the enclosing lambdas. */
-  private parameters: readonly string[] = []
+  #parameters: readonly string[] = []
 
   /** An expression that is not part of another. */
   readonly expression = this.RULE('expression', (): Expression => {
-    this.parameters = []
-    const expression = this.inner()
+    this.#parameters = []
+    const expression = this.#inner()
     this.ACTION(() => checkHeight(expression))
     return expression
   })
 
-  private inner(): Expression {
-    return this.nested(() => this.SUBRULE(this.logic))
+  #inner(): Expression {
+    return this.nested(() => this.SUBRULE(this.#logic))
   }
 
-  private chain(operators: Link['operator'][], operand: GrammarRule<Expression>): Expression {
+  #chain(operators: Link['operator'][], operand: GrammarRule<Expression>): Expression {
     const first = this.SUBRULE(operand)
     const links: Link[] = []
     this.MANY(() => {
@@ -38,20 +38,20 @@ export class ExpressionGrammar extends TypeGrammar {
     return this.ACTION(() => foldChain(first, links))
   }
 
-  private readonly logic: GrammarRule<Expression> = this.RULE('logic', () =>
-    this.chain(['AND', 'OR'], this.condition),
+  readonly #logic: GrammarRule<Expression> = this.RULE('logic', () =>
+    this.#chain(['AND', 'OR'], this.#condition),
   )
 
-  private readonly condition: GrammarRule<Expression> = this.RULE('condition', () => {
+  readonly #condition: GrammarRule<Expression> = this.RULE('condition', () => {
     const at = this.here()
     const tested = (): Expression => {
-      const operand = this.SUBRULE(this.term)
-      return this.OPTION(() => this.test(operand)) ?? operand
+      const operand = this.SUBRULE(this.#term)
+      return this.OPTION(() => this.#test(operand)) ?? operand
     }
     return this.OR1([
       this.on('NOT', () =>
         negate(
-          this.nested(() => this.SUBRULE(this.condition)),
+          this.nested(() => this.SUBRULE(this.#condition)),
           at,
         ),
       ),
@@ -59,10 +59,10 @@ export class ExpressionGrammar extends TypeGrammar {
     ])
   })
 
-  private test(operand: Expression): Expression {
+  #test(operand: Expression): Expression {
     const at = this.here()
     const compare = (operator: ComparisonOperator): Expression => {
-      return { kind: 'comparison', operator, left: operand, right: this.SUBRULE(this.term), at }
+      return { kind: 'comparison', operator, left: operand, right: this.SUBRULE(this.#term), at }
     }
     const is = (): Expression => {
       const isNegated = this.has('NOT')
@@ -72,7 +72,7 @@ export class ExpressionGrammar extends TypeGrammar {
         this.on('DISTINCT FROM', () => compare(`IS ${isNegated ? 'NOT ' : ''}DISTINCT FROM`)),
       ])
     }
-    const match = (): Expression => this.SUBRULE(this.match, { ARGS: [operand, at] })
+    const match = (): Expression => this.SUBRULE(this.#match, { ARGS: [operand, at] })
     return this.OR3([
       ...(['=', '<>', '<', '<=', '>', '>='] as const).map((operator) =>
         this.on(operator, () => compare(operator)),
@@ -84,16 +84,16 @@ export class ExpressionGrammar extends TypeGrammar {
     ])
   }
 
-  private readonly match = this.RULE('match', (operand: Expression, at: Position): Expression => {
+  readonly #match = this.RULE('match', (operand: Expression, at: Position): Expression => {
     const between = (): Expression => {
-      const low = this.SUBRULE(this.term)
+      const low = this.SUBRULE(this.#term)
       this.take('AND')
-      return { kind: 'between', operand, low, high: this.SUBRULE(this.term), at }
+      return { kind: 'between', operand, low, high: this.SUBRULE(this.#term), at }
     }
-    const items = (): Expression[] => this.parenthesized(() => this.list(() => this.inner()))
+    const items = (): Expression[] => this.parenthesized(() => this.list(() => this.#inner()))
     const like = (): Expression => {
-      const pattern = this.SUBRULE(this.term)
-      const escape = this.after('ESCAPE', () => this.escapeCharacter())
+      const pattern = this.SUBRULE(this.#term)
+      const escape = this.after('ESCAPE', () => this.#escapeCharacter())
       return { kind: 'like', operand, pattern, ...present({ escape }), at }
     }
     return this.either<Expression>([
@@ -103,7 +103,7 @@ export class ExpressionGrammar extends TypeGrammar {
     ])
   })
 
-  private escapeCharacter(): string {
+  #escapeCharacter(): string {
     const at = this.here()
     const escape = this.string()
     if (this.RECORDING_PHASE || escape.length === 1) return escape
@@ -111,33 +111,33 @@ export class ExpressionGrammar extends TypeGrammar {
     throw new SqlError('ESCAPE takes exactly one character.', { at, suggestion })
   }
 
-  private readonly term: GrammarRule<Expression> = this.RULE('term', () =>
-    this.chain(['+', '-', '*', '/', '%', '||'], this.factor),
+  readonly #term: GrammarRule<Expression> = this.RULE('term', () =>
+    this.#chain(['+', '-', '*', '/', '%', '||'], this.#factor),
   )
 
-  private readonly factor: GrammarRule<Expression> = this.RULE('factor', () => {
+  readonly #factor: GrammarRule<Expression> = this.RULE('factor', () => {
     const at = this.here()
     const signed = (operator: '+' | '-'): Expression => {
-      return { kind: 'sign', operator, operand: this.nested(() => this.SUBRULE(this.factor)), at }
+      return { kind: 'sign', operator, operand: this.nested(() => this.SUBRULE(this.#factor)), at }
     }
     // The minus before a number belongs to it, or the lowest BIGINT could not be written.
     const isOperator = (): boolean => this.LA(2).tokenType !== Numeral
     return this.OR([
       this.on('+', () => signed('+')),
       this.on('-', () => signed('-'), isOperator),
-      { ALT: () => this.path() },
+      { ALT: () => this.#path() },
     ])
   })
 
   /** An operand with the fields and subscripts after it. `->*` is left to the SELECT list. */
-  private path(): Expression {
-    let operand = this.SUBRULE(this.operand)
+  #path(): Expression {
+    let operand = this.SUBRULE(this.#operand)
     const field = (): Expression => {
       return { kind: 'field', at: this.here(), operand, name: this.name('field') }
     }
     const subscript = (): Expression => {
       const at = this.here()
-      return { kind: 'subscript', operand, index: this.enclosed('[', () => this.inner(), ']'), at }
+      return { kind: 'subscript', operand, index: this.enclosed('[', () => this.#inner(), ']'), at }
     }
     this.MANY({
       GATE: () => !this.isSecond('*'),
@@ -148,66 +148,66 @@ export class ExpressionGrammar extends TypeGrammar {
     return operand
   }
 
-  private readonly operand: GrammarRule<Expression> = this.RULE('operand', () => {
+  readonly #operand: GrammarRule<Expression> = this.RULE('operand', () => {
     const isCall = (): boolean => this.isSecond('(')
     return this.either<Expression>([
       { ALT: () => this.SUBRULE(this.literal) },
-      { ALT: () => this.parenthesized(() => this.inner()) },
-      { ALT: () => this.SUBRULE(this.choice) },
-      { ALT: () => this.SUBRULE(this.cast) },
-      { GATE: () => this.isSecond('['), ALT: () => this.SUBRULE(this.array) },
-      { GATE: isCall, ALT: () => this.SUBRULE(this.map) },
-      { GATE: isCall, ALT: () => this.SUBRULE(this.struct) },
-      { ALT: () => this.SUBRULE(this.named) },
+      { ALT: () => this.parenthesized(() => this.#inner()) },
+      { ALT: () => this.SUBRULE(this.#choice) },
+      { ALT: () => this.SUBRULE(this.#cast) },
+      { GATE: () => this.isSecond('['), ALT: () => this.SUBRULE(this.#array) },
+      { GATE: isCall, ALT: () => this.SUBRULE(this.#map) },
+      { GATE: isCall, ALT: () => this.SUBRULE(this.#struct) },
+      { ALT: () => this.SUBRULE(this.#named) },
     ])
   })
 
-  private readonly choice = this.RULE('choice', (): Expression => {
+  readonly #choice = this.RULE('choice', (): Expression => {
     const at = this.here()
     this.take('CASE')
-    const operand = this.OPTION(() => this.inner())
+    const operand = this.OPTION(() => this.#inner())
     const branches: When[] = []
     this.AT_LEAST_ONE(() => {
-      const when = this.enclosed('WHEN', () => this.inner(), 'THEN')
-      branches.push({ when, result: this.inner() })
+      const when = this.enclosed('WHEN', () => this.#inner(), 'THEN')
+      branches.push({ when, result: this.#inner() })
     })
-    const otherwise = this.after('ELSE', () => this.inner())
+    const otherwise = this.after('ELSE', () => this.#inner())
     this.take('END')
     return { kind: 'case', branches, ...present({ operand, otherwise }), at }
   })
 
-  private readonly cast = this.RULE('cast', (): Expression => {
+  readonly #cast = this.RULE('cast', (): Expression => {
     const at = this.here()
-    const operand = this.enclosed('CAST (', () => this.inner(), 'AS')
+    const operand = this.enclosed('CAST (', () => this.#inner(), 'AS')
     const type = this.SUBRULE(this.type)
     this.take(')')
     return { kind: 'cast', operand, type, at }
   })
 
-  private optionalList<Item>(open: string, read: () => Item, close: string): Item[] {
+  #optionalList<Item>(open: string, read: () => Item, close: string): Item[] {
     return this.enclosed(open, () => this.OPTION(() => this.list(read)) ?? [], close)
   }
 
-  private assigned(): Expression {
+  #assigned(): Expression {
     this.take(':=')
-    return this.inner()
+    return this.#inner()
   }
 
-  private readonly array = this.RULE('array', (): Expression => {
+  readonly #array = this.RULE('array', (): Expression => {
     const at = this.here()
-    return { kind: 'array', items: this.optionalList('ARRAY [', () => this.inner(), ']'), at }
+    return { kind: 'array', items: this.#optionalList('ARRAY [', () => this.#inner(), ']'), at }
   })
 
-  private readonly map = this.RULE('map', (): Expression => {
+  readonly #map = this.RULE('map', (): Expression => {
     const at = this.here()
-    const entry = () => ({ key: this.inner(), value: this.assigned() })
-    return { kind: 'map', entries: this.optionalList('MAP (', entry, ')'), at }
+    const entry = () => ({ key: this.#inner(), value: this.#assigned() })
+    return { kind: 'map', entries: this.#optionalList('MAP (', entry, ')'), at }
   })
 
-  private readonly struct = this.RULE('struct', (): Expression => {
+  readonly #struct = this.RULE('struct', (): Expression => {
     const at = this.here()
-    const field = () => ({ at: this.here(), name: this.name('new'), value: this.assigned() })
-    const fields = this.optionalList('STRUCT (', field, ')')
+    const field = () => ({ at: this.here(), name: this.name('new'), value: this.#assigned() })
+    const fields = this.#optionalList('STRUCT (', field, ')')
     return this.ACTION(() => {
       checkUnique(fields, 'field')
       return { kind: 'struct', fields: fields.map(({ name, value }) => ({ name, value })), at }
@@ -215,44 +215,44 @@ export class ExpressionGrammar extends TypeGrammar {
   })
 
   /** A column, a parameter of a lambda, or a call. */
-  private readonly named = this.RULE('named', (): Expression => {
+  readonly #named = this.RULE('named', (): Expression => {
     const at = this.here()
     const name = this.name('expression')
     const call = (): Expression => {
-      const items = this.SUBRULE(this.callArguments)
+      const items = this.SUBRULE(this.#callArguments)
       this.take(')')
       return this.ACTION(() => makeCall(name.toUpperCase(), items, at))
     }
     const qualified = (): Expression => {
       return { kind: 'column', source: name, name: this.name('column'), at }
     }
-    const kind = this.parameters.includes(name) ? 'parameter' : 'column'
+    const kind = this.#parameters.includes(name) ? 'parameter' : 'column'
     const more = this.OPTION(() => this.OR([this.on('(', call), this.on('.', qualified)]))
     return more ?? { kind, name, at }
   })
 
-  private readonly callArguments = this.RULE('callArguments', (): Expression[] => {
-    const items = (): Expression[] => this.list(() => this.SUBRULE(this.argument))
+  readonly #callArguments = this.RULE('callArguments', (): Expression[] => {
+    const items = (): Expression[] => this.list(() => this.SUBRULE(this.#argument))
     return this.OPTION(() => this.OR([this.on('*', () => []), { ALT: items }])) ?? []
   })
 
-  private readonly argument: GrammarRule<Expression> = this.RULE('argument', () => {
+  readonly #argument: GrammarRule<Expression> = this.RULE('argument', () => {
     const at = this.here()
     return this.either<Expression>([
-      { GATE: () => this.isLambdaNext(), ALT: () => this.lambda() },
+      { GATE: () => this.#isLambdaNext(), ALT: () => this.#lambda() },
       { ALT: () => ({ kind: 'time-unit', unit: this.oneOf(...TIME_UNITS), at }) },
-      { ALT: () => this.inner() },
+      { ALT: () => this.#inner() },
     ])
   })
 
-  private isLambdaNext(): boolean {
+  #isLambdaNext(): boolean {
     if (!isToken(this.LA(1), '(')) return this.isSecond('=>')
     let ahead = 2
     while (isName(this.LA(ahead)) || isToken(this.LA(ahead), ',')) ahead++
     return isToken(this.LA(ahead + 1), '=>')
   }
 
-  private lambda(): Expression {
+  #lambda(): Expression {
     const at = this.here()
     const parameter = () => ({ at: this.here(), name: this.name('new') })
     const declared = this.OR1([
@@ -260,14 +260,14 @@ export class ExpressionGrammar extends TypeGrammar {
       { ALT: () => this.parenthesized(() => this.list(parameter)) },
     ])
     this.take('=>')
-    const outer = this.parameters
+    const outer = this.#parameters
     const parameters = this.ACTION(() => {
       checkUnique([...outer.map((name) => ({ name })), ...declared], 'parameter')
-      this.parameters = [...outer, ...declared.map(({ name }) => name)]
-      return this.parameters.slice(outer.length)
+      this.#parameters = [...outer, ...declared.map(({ name }) => name)]
+      return this.#parameters.slice(outer.length)
     })
-    const body = this.inner()
-    this.parameters = outer
+    const body = this.#inner()
+    this.#parameters = outer
     return { kind: 'lambda', parameters, body, at }
   }
 }

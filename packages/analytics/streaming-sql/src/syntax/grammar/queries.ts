@@ -14,14 +14,14 @@ export class QueryGrammar extends ExpressionGrammar {
   protected readonly query: GrammarRule<Query> = this.RULE('query', () => {
     const at = this.here()
     const expression = (): Expression => this.SUBRULE(this.expression)
-    const keys = (): Expression[] => this.SUBRULE(this.keys)
-    const ordering = (): Ordering[] => this.SUBRULE(this.ordering)
+    const keys = (): Expression[] => this.SUBRULE(this.#keys)
+    const ordering = (): Ordering[] => this.SUBRULE(this.#ordering)
     this.take('SELECT')
-    const select = this.list(() => this.SUBRULE(this.selectItem))
+    const select = this.list(() => this.SUBRULE(this.#selectItem))
     this.take('FROM')
-    const from = this.SUBRULE(this.relation)
-    const joins = this.joins()
-    const window = this.after('WINDOW', () => this.SUBRULE(this.window))
+    const from = this.SUBRULE(this.#relation)
+    const joins = this.#joins()
+    const window = this.after('WINDOW', () => this.SUBRULE(this.#window))
     const where = this.after('WHERE', expression)
     const groupBy = this.after('GROUP BY', keys) ?? []
     const partitionBy = this.after('PARTITION BY', keys) ?? []
@@ -35,7 +35,7 @@ export class QueryGrammar extends ExpressionGrammar {
     return { select, from, joins, groupBy, partitionBy, orderBy, ...optional, at }
   })
 
-  private readonly selectItem = this.RULE('selectItem', (): SelectItem => {
+  readonly #selectItem = this.RULE('selectItem', (): SelectItem => {
     const at = this.here()
     const allOfSource = (): SelectItem => {
       const source = this.name('expression')
@@ -45,7 +45,7 @@ export class QueryGrammar extends ExpressionGrammar {
     const computed = (): SelectItem => {
       const expression = this.SUBRULE(this.expression)
       const isExpanded = this.has('-> *')
-      const alias = this.OPTION({ GATE: () => !isExpanded, DEF: () => this.SUBRULE(this.alias) })
+      const alias = this.OPTION({ GATE: () => !isExpanded, DEF: () => this.SUBRULE(this.#alias) })
       if (isExpanded) return { kind: 'fields', struct: expression, at }
       return { kind: 'expression', expression, ...present({ alias }), at }
     }
@@ -56,12 +56,12 @@ export class QueryGrammar extends ExpressionGrammar {
     ])
   })
 
-  private readonly alias = this.RULE('alias', (): string => {
+  readonly #alias = this.RULE('alias', (): string => {
     this.has('AS')
     return this.name('new')
   })
 
-  private readonly relation = this.RULE('relation', (): Relation => {
+  readonly #relation = this.RULE('relation', (): Relation => {
     const at = this.here()
     const subquery = (): Query => this.nested(() => this.SUBRULE(this.query))
     const relation = this.either<Relation>([
@@ -69,22 +69,22 @@ export class QueryGrammar extends ExpressionGrammar {
       { ALT: () => ({ kind: 'subquery', query: this.parenthesized(subquery), at }) },
     ])
     const alias = this.OPTION({
-      GATE: () => !this.isClauseNext(),
-      DEF: () => this.SUBRULE(this.alias),
+      GATE: () => !this.#isClauseNext(),
+      DEF: () => this.SUBRULE(this.#alias),
     })
     return { ...relation, ...present({ alias }) }
   })
 
   /** Whether the next word starts a clause, though it could be an alias. */
-  private isClauseNext(): boolean {
+  #isClauseNext(): boolean {
     if (isToken(this.LA(1), 'EMIT')) return true
     const mayHaveBy = this.isSecond('BY') || this.LA(2).tokenType === EOF
     return isToken(this.LA(1), 'PARTITION', 'ORDER') && mayHaveBy
   }
 
-  private joins(): Join[] {
+  #joins(): Join[] {
     const joins: Join[] = []
-    this.MANY(() => joins.push(this.SUBRULE(this.join)))
+    this.MANY(() => joins.push(this.SUBRULE(this.#join)))
     if (joins.length <= MAX_JOINS) return joins
     throw new SqlError(`A query can have at most ${MAX_JOINS} joins.`, {
       at: joins[MAX_JOINS]?.at,
@@ -92,7 +92,7 @@ export class QueryGrammar extends ExpressionGrammar {
     })
   }
 
-  private readonly join = this.RULE('join', (): Join => {
+  readonly #join = this.RULE('join', (): Join => {
     const at = this.here()
     const named = (): Join['type'] => {
       const word = this.oneOf('INNER', 'LEFT', 'RIGHT', 'FULL')
@@ -101,13 +101,13 @@ export class QueryGrammar extends ExpressionGrammar {
     }
     const type = this.OPTION(named) ?? 'INNER'
     this.take('JOIN')
-    const right = this.SUBRULE(this.relation)
-    const within = this.after('WITHIN', () => this.SUBRULE(this.within))
+    const right = this.SUBRULE(this.#relation)
+    const within = this.after('WITHIN', () => this.SUBRULE(this.#within))
     this.take('ON')
     return { type, right, ...present({ within }), on: this.SUBRULE(this.expression), at }
   })
 
-  private readonly within = this.RULE('within', (): NonNullable<Join['within']> => {
+  readonly #within = this.RULE('within', (): NonNullable<Join['within']> => {
     const duration = (): number => this.SUBRULE(this.duration)
     const both = () => {
       const beforeMs = duration()
@@ -122,7 +122,7 @@ export class QueryGrammar extends ExpressionGrammar {
     return { ...range, ...present({ graceMs: this.after('GRACE PERIOD', duration) }) }
   })
 
-  private readonly window = this.RULE('window', (): WindowClause => {
+  readonly #window = this.RULE('window', (): WindowClause => {
     const at = this.here()
     const duration = (): number => this.SUBRULE(this.duration)
     // A window can have a name, which nothing can refer to.
@@ -162,15 +162,15 @@ export class QueryGrammar extends ExpressionGrammar {
   })
 
   /** The list after GROUP BY or PARTITION BY, which may stand in parentheses. */
-  private readonly keys = this.RULE('keys', (): Expression[] => {
-    const isEnclosed = this.has('(', () => this.isListNext())
+  readonly #keys = this.RULE('keys', (): Expression[] => {
+    const isEnclosed = this.has('(', () => this.#isListNext())
     const keys = this.list(() => this.SUBRULE(this.expression))
     if (isEnclosed) this.take(')')
     return keys
   })
 
   /** Whether the parentheses that follow have a comma of their own, unlike `(a + b) * 2`. */
-  private isListNext(): boolean {
+  #isListNext(): boolean {
     let depth = 0
     for (let ahead = 1; this.LA(ahead).tokenType !== EOF; ahead++) {
       const token = this.LA(ahead)
@@ -182,7 +182,7 @@ export class QueryGrammar extends ExpressionGrammar {
     return false
   }
 
-  private readonly ordering = this.RULE('ordering', (): Ordering[] =>
+  readonly #ordering = this.RULE('ordering', (): Ordering[] =>
     this.list(() => ({
       expression: this.SUBRULE(this.expression),
       isDescending: this.OPTION(() => this.oneOf('ASC', 'DESC')) === 'DESC',

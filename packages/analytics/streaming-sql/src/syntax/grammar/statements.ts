@@ -34,79 +34,83 @@ export class StatementGrammar extends QueryGrammar {
   readonly statement: GrammarRule<Statement> = this.RULE('statement', () => {
     const at = this.here()
     const start = this.LA(1).startOffset
-    const body = this.SUBRULE(this.body)
+    const body = this.SUBRULE(this.#body)
     this.has(';')
     return { ...body, text: this.text.slice(start, endOf(this.LA(0))), at }
   })
 
-  private readonly body: GrammarRule<Body> = this.RULE('body', () => {
+  readonly #body: GrammarRule<Body> = this.RULE('body', () => {
     const rule = (word: string, rest: GrammarRule<Body>): IOrAlt<Body> =>
       this.on(word, () => this.SUBRULE(rest))
     const control = (action: 'PAUSE' | 'RESUME' | 'TERMINATE'): IOrAlt<Body> =>
       this.on(action, () => {
-        return { kind: 'control-query', action, ...present({ id: this.SUBRULE(this.queryId) }) }
+        return { kind: 'control-query', action, ...present({ id: this.SUBRULE(this.#queryId) }) }
       })
     const variable = (): string => this.token(NAMES.new).image
     return this.either<Body>([
       { ALT: () => ({ kind: 'query', query: this.SUBRULE(this.query) }) },
-      rule('CREATE', this.create),
-      rule('INSERT INTO', this.insert),
-      rule('DROP', this.drop),
-      rule('ALTER', this.alter),
-      rule('SHOW', this.show),
-      rule('LIST', this.show),
-      rule('DESCRIBE', this.describe),
-      rule('EXPLAIN', this.explain),
-      rule('PRINT', this.print),
-      rule('ASSERT', this.assert),
+      rule('CREATE', this.#create),
+      rule('INSERT INTO', this.#insert),
+      rule('DROP', this.#drop),
+      rule('ALTER', this.#alter),
+      rule('SHOW', this.#show),
+      rule('LIST', this.#show),
+      rule('DESCRIBE', this.#describe),
+      rule('EXPLAIN', this.#explain),
+      rule('PRINT', this.#print),
+      rule('ASSERT', this.#assert),
       control('PAUSE'),
       control('RESUME'),
       control('TERMINATE'),
-      this.on('SET', () => ({ kind: 'set', name: this.string(), value: this.assignedString() })),
+      this.on('SET', () => ({ kind: 'set', name: this.string(), value: this.#assignedString() })),
       this.on('UNSET', () => ({ kind: 'set', name: this.string() })),
-      this.on('DEFINE', () => ({ kind: 'define', name: variable(), value: this.assignedString() })),
+      this.on('DEFINE', () => ({
+        kind: 'define',
+        name: variable(),
+        value: this.#assignedString(),
+      })),
       this.on('UNDEFINE', () => ({ kind: 'define', name: variable() })),
       this.on('RUN SCRIPT', () => ({ kind: 'run-script', path: this.string() })),
     ])
   })
 
-  private assignedString(): string {
+  #assignedString(): string {
     this.take('=')
     return this.string()
   }
 
-  private readonly queryId = this.RULE('queryId', (): string | undefined =>
+  readonly #queryId = this.RULE('queryId', (): string | undefined =>
     this.OR([this.on('ALL', () => undefined), { ALT: () => this.name('query') }]),
   )
 
-  private sourceKind(): SourceKind {
+  #sourceKind(): SourceKind {
     return this.oneOf('STREAM', 'TABLE')
   }
 
-  private ifNotExists(): boolean {
+  #ifNotExists(): boolean {
     return this.has('IF NOT EXISTS', () => !this.isSecond('(', 'WITH', 'AS'))
   }
 
-  private ifExists(): boolean {
+  #ifExists(): boolean {
     return this.has('IF EXISTS', () => !this.isSecond(';', 'DELETE'))
   }
 
-  private readonly create = this.RULE('create', (): Body => {
+  readonly #create = this.RULE('create', (): Body => {
     const type = (): Body => {
-      const ifNotExists = this.ifNotExists()
+      const ifNotExists = this.#ifNotExists()
       const name = this.name('new')
       this.take('AS')
       return { kind: 'create-type', name, type: this.SUBRULE(this.type), ifNotExists }
     }
     const connector = (direction: 'SOURCE' | 'SINK'): Body => {
-      const ifNotExists = this.ifNotExists()
+      const ifNotExists = this.#ifNotExists()
       const name = this.name('new')
       this.take('WITH')
-      const properties = this.SUBRULE(this.properties)
+      const properties = this.SUBRULE(this.#properties)
       return { kind: 'create-connector', type: direction, name, ifNotExists, properties }
     }
     const source = (orReplace: boolean, isReadOnly: boolean): Body =>
-      this.SUBRULE(this.createSource, { ARGS: [orReplace, isReadOnly] })
+      this.SUBRULE(this.#createSource, { ARGS: [orReplace, isReadOnly] })
     return this.OR([
       { ALT: () => source(false, false) },
       this.on('OR REPLACE', () => source(true, this.has('SOURCE'))),
@@ -121,14 +125,14 @@ export class StatementGrammar extends QueryGrammar {
     ])
   })
 
-  private readonly createSource = this.RULE(
+  readonly #createSource = this.RULE(
     'createSource',
     (orReplace: boolean, isReadOnly: boolean): Body => {
-      const sourceKind = this.sourceKind()
-      const ifNotExists = this.ifNotExists()
-      const name = this.newSourceName()
-      const columns = this.OPTION(() => this.SUBRULE(this.columns)) ?? []
-      const creation = { sourceKind, name, orReplace, ifNotExists, properties: this.with() }
+      const sourceKind = this.#sourceKind()
+      const ifNotExists = this.#ifNotExists()
+      const name = this.#newSourceName()
+      const columns = this.OPTION(() => this.SUBRULE(this.#columns)) ?? []
+      const creation = { sourceKind, name, orReplace, ifNotExists, properties: this.#with() }
       const mayHaveQuery = (): boolean => columns.length === 0 && !isReadOnly
       const query = this.after('AS', () => this.SUBRULE(this.query), mayHaveQuery)
       if (query) return { kind: 'create-as', ...creation, query }
@@ -137,7 +141,7 @@ export class StatementGrammar extends QueryGrammar {
   )
 
   /** The name becomes a part of the names of topics and stores. */
-  private newSourceName(): string {
+  #newSourceName(): string {
     const at = this.here()
     const name = this.name('new')
     if (this.RECORDING_PHASE || /^[\w-]{1,150}$/.test(name)) return name
@@ -147,13 +151,13 @@ export class StatementGrammar extends QueryGrammar {
     })
   }
 
-  private readonly columns = this.RULE('columns', (): ColumnDefinition[] => {
-    const columns = this.parenthesized(() => this.list(() => this.SUBRULE(this.column)))
+  readonly #columns = this.RULE('columns', (): ColumnDefinition[] => {
+    const columns = this.parenthesized(() => this.list(() => this.SUBRULE(this.#column)))
     this.ACTION(() => checkUnique(columns, 'column'))
     return columns
   })
 
-  private readonly column = this.RULE('column', (): ColumnDefinition => {
+  readonly #column = this.RULE('column', (): ColumnDefinition => {
     const column = { at: this.here(), name: this.name('new'), type: this.SUBRULE(this.type) }
     const header = (): string => this.parenthesized(() => this.string())
     const role = this.OPTION(() =>
@@ -165,11 +169,11 @@ export class StatementGrammar extends QueryGrammar {
     return { ...column, role: 'value', ...role }
   })
 
-  private with(): Property[] {
-    return this.after('WITH', () => this.SUBRULE(this.properties)) ?? []
+  #with(): Property[] {
+    return this.after('WITH', () => this.SUBRULE(this.#properties)) ?? []
   }
 
-  private readonly properties = this.RULE('properties', (): Property[] => {
+  readonly #properties = this.RULE('properties', (): Property[] => {
     const property = (): Property => {
       const at = this.here()
       const name = this.OR([{ ALT: () => this.name('property') }, { ALT: () => this.string() }])
@@ -181,50 +185,50 @@ export class StatementGrammar extends QueryGrammar {
     return properties
   })
 
-  private readonly insert = this.RULE('insert', (): Body => {
+  readonly #insert = this.RULE('insert', (): Body => {
     const name = this.name('source')
     const query = (): Body => {
       return {
         kind: 'insert-query',
         name,
-        properties: this.with(),
+        properties: this.#with(),
         query: this.SUBRULE(this.query),
       }
     }
     return this.either<Body>([
       { ALT: query },
-      { ALT: () => ({ kind: 'insert-values', name, ...this.row('VALUES') }) },
+      { ALT: () => ({ kind: 'insert-values', name, ...this.#row('VALUES') }) },
     ])
   })
 
   /** `(a, b) VALUES (1, 2)`, where the names can be left out. */
-  private row(keyword: 'VALUES' | 'KEY'): { columns: string[]; values: Expression[] } {
-    const columns = this.OPTION(() => this.SUBRULE(this.columnNames)) ?? []
+  #row(keyword: 'VALUES' | 'KEY'): { columns: string[]; values: Expression[] } {
+    const columns = this.OPTION(() => this.SUBRULE(this.#columnNames)) ?? []
     this.take(keyword)
-    return { columns, values: this.SUBRULE(this.values) }
+    return { columns, values: this.SUBRULE(this.#values) }
   }
 
-  private readonly columnNames = this.RULE('columnNames', (): string[] => {
+  readonly #columnNames = this.RULE('columnNames', (): string[] => {
     const column = () => ({ at: this.here(), name: this.name('column') })
     const columns = this.parenthesized(() => this.list(column))
     this.ACTION(() => checkUnique(columns, 'column'))
     return columns.map(({ name }) => name)
   })
 
-  private readonly values = this.RULE('values', (): Expression[] =>
+  readonly #values = this.RULE('values', (): Expression[] =>
     this.parenthesized(() => this.list(() => this.SUBRULE(this.expression))),
   )
 
-  private readonly drop = this.RULE('drop', (): Body => {
+  readonly #drop = this.RULE('drop', (): Body => {
     const source = (): Body => ({
       kind: 'drop-source',
-      sourceKind: this.sourceKind(),
-      ifExists: this.ifExists(),
+      sourceKind: this.#sourceKind(),
+      ifExists: this.#ifExists(),
       name: this.name('source'),
       deletesTopic: this.has('DELETE TOPIC'),
     })
     const named = (meaning: 'type' | 'new') => ({
-      ifExists: this.ifExists(),
+      ifExists: this.#ifExists(),
       name: this.name(meaning),
     })
     return this.either<Body>([
@@ -234,25 +238,25 @@ export class StatementGrammar extends QueryGrammar {
     ])
   })
 
-  private readonly alter = this.RULE('alter', (): Body => {
+  readonly #alter = this.RULE('alter', (): Body => {
     const added = (): ColumnDefinition => {
       this.take('ADD')
       this.has('COLUMN')
-      return this.SUBRULE(this.column)
+      return this.SUBRULE(this.#column)
     }
     const source = (): Body => ({
       kind: 'alter-source',
-      sourceKind: this.sourceKind(),
+      sourceKind: this.#sourceKind(),
       name: this.name('source'),
       added: this.list(added),
     })
     const system = (): Body => {
-      return { kind: 'alter-system', name: this.string(), value: this.assignedString() }
+      return { kind: 'alter-system', name: this.string(), value: this.#assignedString() }
     }
     return this.OR([{ ALT: source }, this.on('SYSTEM', system)])
   })
 
-  private readonly show = this.RULE('show', (): Body => {
+  readonly #show = this.RULE('show', (): Body => {
     const listing = (what: Listing, canExtend: boolean): IOrAlt<Body> =>
       this.on(what, () => ({ kind: 'show', what, isExtended: canExtend && this.has('EXTENDED') }))
     return this.OR([
@@ -261,7 +265,7 @@ export class StatementGrammar extends QueryGrammar {
     ])
   })
 
-  private readonly describe = this.RULE('describe', (): Body => {
+  readonly #describe = this.RULE('describe', (): Body => {
     const isExtended = (): boolean => this.has('EXTENDED')
     const isNameAfter = (): boolean => isName(this.LA(2)) && !this.isSecond('EXTENDED')
     const isNotSource = (): boolean => !this.isSecond(';', 'EXTENDED')
@@ -286,7 +290,7 @@ export class StatementGrammar extends QueryGrammar {
     ])
   })
 
-  private readonly explain = this.RULE('explain', (): Body => {
+  readonly #explain = this.RULE('explain', (): Body => {
     const isOneWord = (): boolean => this.LA(2).tokenType === EOF || this.isSecond(';')
     const statement = (): Statement => this.nested(() => this.SUBRULE(this.statement))
     return this.either<Body>([
@@ -296,14 +300,14 @@ export class StatementGrammar extends QueryGrammar {
   })
 
   /** Topics and subjects keep their case without quotes. */
-  private readonly topic = this.RULE('topic', (): string => {
+  readonly #topic = this.RULE('topic', (): string => {
     const token = this.OR([{ ALT: () => this.token(NAMES.topic) }, { ALT: () => this.token(Text) }])
     return this.ACTION(() => unquote(token))
   })
 
-  private readonly print = this.RULE('print', (): Body => {
+  readonly #print = this.RULE('print', (): Body => {
     const count = (): number => this.count()
-    const topic = this.SUBRULE(this.topic)
+    const topic = this.SUBRULE(this.#topic)
     const fromBeginning = this.has('FROM BEGINNING')
     const interval = this.OPTION(() =>
       this.OR([this.on('INTERVAL', count), this.on('SAMPLE', count)]),
@@ -312,18 +316,18 @@ export class StatementGrammar extends QueryGrammar {
     return { kind: 'print', topic, fromBeginning, ...present({ interval, limit }) }
   })
 
-  private readonly assert = this.RULE('assert', (): Body => {
-    const existence = (exists: boolean): Body => this.SUBRULE(this.existence, { ARGS: [exists] })
+  readonly #assert = this.RULE('assert', (): Body => {
+    const existence = (exists: boolean): Body => this.SUBRULE(this.#existence, { ARGS: [exists] })
     const source = (): Body => ({
       kind: 'assert-source',
-      sourceKind: this.sourceKind(),
+      sourceKind: this.#sourceKind(),
       name: this.name('source'),
-      columns: this.OPTION1(() => this.SUBRULE(this.columns)) ?? [],
-      properties: this.with(),
+      columns: this.OPTION1(() => this.SUBRULE(this.#columns)) ?? [],
+      properties: this.#with(),
     })
     const record = (keyword: 'VALUES' | 'KEY') => ({
       name: this.name('source'),
-      ...this.row(keyword),
+      ...this.#row(keyword),
     })
     return this.either<Body>([
       { ALT: () => existence(true) },
@@ -334,17 +338,17 @@ export class StatementGrammar extends QueryGrammar {
     ])
   })
 
-  private readonly existence = this.RULE('existence', (exists: boolean): Body => {
+  readonly #existence = this.RULE('existence', (exists: boolean): Body => {
     const topic = (): Body => {
       return {
         kind: 'assert-topic',
         exists,
-        topic: this.SUBRULE(this.topic),
-        properties: this.with(),
+        topic: this.SUBRULE(this.#topic),
+        properties: this.#with(),
       }
     }
     const schema = (): Body => {
-      const subject = this.after('SUBJECT', () => this.SUBRULE(this.topic))
+      const subject = this.after('SUBJECT', () => this.SUBRULE(this.#topic))
       const id = this.after('ID', () => this.count())
       return { kind: 'assert-schema', exists, ...present({ subject, id }) }
     }

@@ -50,22 +50,22 @@ export class TypeGrammar extends BaseGrammar {
           kind: 'ARRAY',
           item: this.enclosed('<', () => this.SUBRULE(this.type), '>'),
         })),
-        this.on('MAP', () => this.enclosed('<', () => this.mapType(), '>')),
-        this.on('STRUCT', () => ({ kind: 'STRUCT', fields: this.SUBRULE(this.structFields) })),
-        this.on('DECIMAL', () => this.parenthesized(() => this.decimalType())),
-        { ALT: () => this.SUBRULE(this.namedType) },
+        this.on('MAP', () => this.enclosed('<', () => this.#mapType(), '>')),
+        this.on('STRUCT', () => ({ kind: 'STRUCT', fields: this.SUBRULE(this.#structFields) })),
+        this.on('DECIMAL', () => this.parenthesized(() => this.#decimalType())),
+        { ALT: () => this.SUBRULE(this.#namedType) },
       ]),
     )
     return this.has('ARRAY') ? { kind: 'ARRAY', item: type } : type
   })
 
-  private mapType(): SqlType {
+  #mapType(): SqlType {
     const key = this.SUBRULE(this.type)
     this.take(',')
     return { kind: 'MAP', key, value: this.SUBRULE(this.type) }
   }
 
-  private decimalType(): SqlType {
+  #decimalType(): SqlType {
     const at = this.here()
     const precision = this.count()
     this.take(',')
@@ -73,7 +73,7 @@ export class TypeGrammar extends BaseGrammar {
     return this.ACTION(() => decimalType(precision, scale, at))
   }
 
-  private readonly structFields = this.RULE('structFields', (): Field[] => {
+  readonly #structFields = this.RULE('structFields', (): Field[] => {
     const field = (): Field & Located => ({
       at: this.here(),
       name: this.name('new'),
@@ -89,7 +89,7 @@ export class TypeGrammar extends BaseGrammar {
     })
   })
 
-  private readonly namedType = this.RULE('namedType', (): SqlType => {
+  readonly #namedType = this.RULE('namedType', (): SqlType => {
     const at = this.here()
     const name = this.name('type')
     const type = this.ACTION(() => namedType(name, this.types, at))

@@ -1,0 +1,173 @@
+// `npm run bench:sql [--rows name,…] [--sides java,samsa,samsa,java] [--scale 0.1] [--guarantee
+// at_least_once] [--unpinned]`: queries over JSON on the server of streaming SQL, and the same
+// topologies in Java's Kafka Streams. Each side has one core; the broker has another. A record
+// counts when its offset is committed, and all runs must give the same results. Node's flags are
+// passed on to the server.
+import assert from 'node:assert/strict'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { parseArgs } from 'node:util'
+import { Kafka } from '@samsa/client'
+import { javaHashCode, sumOf } from '@samsa/stdx'
+import { exited, sleep } from '../../tests/harness/children.ts'
+import { BrokerNode } from '../../tests/harness/nodes.ts'
+import { privateMib } from '../../tests/harness/private-memory.ts'
+import { javaSide, samsaSide } from './streaming-sql/sides.ts'
+import type { Launch, Side } from './streaming-sql/sides.ts'
+import { fill, PARTITIONS, queries, USERS } from './streaming-sql/workload.ts'
+import { figure, median } from './table.ts'
+
+const { values: options } = parseArgs({
+  options: {
+    rows: { type: 'string', default: Object.keys(queries).join() },
+    sides: { type: 'string', default: 'java,samsa,samsa,java' },
+    scale: { type: 'string', default: '1' },
+    guarantee: { type: 'string', default: 'exactly_once_v2' },
+    unpinned: { type: 'boolean', default: false },
+  },
+})
+const POLL_MS = 50
+const TIMEOUT_MS = 1_800_000
+const pin = (core: string): string[] => (options.unpinned ? [] : ['taskset', '-c', core])
+const settings = [
+  `processing.guarantee=${options.guarantee}`,
+  `commit.interval.ms=${options.guarantee === 'at_least_once' ? 1000 : 100}`,
+  'producer.batch.size=65536',
+]
+
+interface Mark {
+  readonly records: number
+  readonly atMs: number
+  readonly cpuMs: number
+}
+
+async function committedRecords({ id, input }: Launch): Promise<number> {
+  const group = (await admin.listGroups()).groups.find(({ groupId }) => groupId.includes(id))
+  if (group === undefined) return 0
+  const query = { [group.groupId]: partitionsOf(input) }
+  const offsets = (await admin.listConsumerGroupOffsets(query)).all().get(group.groupId)
+  return sumOf([...(offsets?.all().values() ?? [])], (committed) => committed?.offset ?? 0)
+}
+
+function partitionsOf(topic: string) {
+  return Array.from({ length: PARTITIONS }, (_, partition) => ({ topic, partition }))
+}
+
+function cpuMsOf(pid: number): number {
+  const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').replace(/.*\) /, '').split(' ')
+  return 10 * (Number(fields[11]) + Number(fields[12]))
+}
+
+/** Returns the figures of the table's columns. */
+async function measure(side: Side, launch: Launch, total: number): Promise<number[]> {
+  const startMs = performance.now()
+  const child = await side(launch)
+  const errors = child.stderr.toArray()
+  const pid = child.pid!
+  const marks: Mark[] = []
+  let peakMib = 0
+  while (marks.at(-1)?.records !== total) {
+    if (child.exitCode !== null) throw new Error((await errors).join(''))
+    assert.ok(performance.now() < startMs + TIMEOUT_MS, 'the query does not end')
+    const records = await committedRecords(launch)
+    if (records > (marks.at(-1)?.records ?? 0))
+      marks.push({ records, atMs: performance.now(), cpuMs: cpuMsOf(pid) })
+    peakMib = Math.max(peakMib, privateMib(pid))
+    await sleep(POLL_MS)
+  }
+  const residentKib = /VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]
+  const hasExited = exited(child)
+  child.kill()
+  await hasExited
+  const [middle, last] = [marks.find(({ records }) => records >= total / 2)!, marks.at(-1)!]
+  return [
+    (total - middle.records) / (last.atMs - middle.atMs),
+    total / (last.atMs - startMs),
+    (1000 * (last.cpuMs - middle.cpuMs)) / (total - middle.records),
+    peakMib,
+    Number(residentKib) / 1024,
+  ]
+}
+
+/** The number and a checksum of a stream's records, or of the final rows of a table. */
+async function readResults(topic: string, isTable: boolean): Promise<string> {
+  await using consumer = kafka.consumer({
+    isolationLevel: 'read_committed',
+    maxPollRecords: 10_000,
+  })
+  consumer.assign(partitionsOf(topic).map((partition) => ({ ...partition, offset: 0 })))
+  const rows = new Map<string, number>()
+  let [count, sum] = [0, 0]
+  for (let records; (records = await consumer.poll({ timeoutMs: 1000 })).count > 0;)
+    for (const { key, value } of records) {
+      const name = key?.toString('latin1') ?? ''
+      const hash = javaHashCode(`${name} ${Object.values(JSON.parse(String(value))).join()}`)
+      const replaced = isTable ? rows.get(name) : undefined
+      if (isTable) rows.set(name, hash)
+      count += replaced === undefined ? 1 : 0
+      sum += hash - (replaced ?? 0)
+    }
+  return `${count} results with the checksum ${sum}`
+}
+
+async function createInput(name: string, records: number): Promise<void> {
+  if ((await admin.listTopics()).some((topic) => topic.name === name)) return
+  ;(await admin.createTopics([{ name, partitions: PARTITIONS }])).all()
+  await fill(kafka, name, records)
+}
+
+async function compare(row: string): Promise<void> {
+  const query = queries[row] ?? assert.fail(`--rows takes ${Object.keys(queries).join(', ')}`)
+  const total = query.events * Number(options.scale)
+  const input = `events-${total}`
+  await createInput('users', USERS)
+  await createInput(input, total)
+  const runs: { name: string; figures: number[] }[] = []
+  const results = new Set<string>()
+  for (const [index, name] of names.entries()) {
+    const id = `${row}-${index}`
+    const output = `${id}-out`
+    const stateDir = mkdtempSync(join(tmpdir(), 'samsa-bench-sql-'))
+    ;(await admin.createTopics([{ name: output, partitions: PARTITIONS }])).all()
+    const launch = { row, id, input, output, bootstrap, stateDir, settings, prefix: pin('1') }
+    try {
+      runs.push({ name, figures: await measure(sides[name]!, launch, total) })
+    } finally {
+      rmSync(stateDir, { recursive: true, force: true })
+    }
+    console.log(`| ${row} | ${name} | ${runs.at(-1)!.figures.map(figure).join(' | ')} |`)
+    results.add(await readResults(output, query.kind === 'TABLE'))
+    const topics = (await admin.listTopics()).map((topic) => topic.name)
+    await admin.deleteTopics(topics.filter((topic) => topic.includes(id)))
+  }
+  assert.equal(results.size, 1, `the runs differ: ${[...results].join('; ')}`)
+  const typical = (side: string, column: number): number =>
+    median(runs.filter(({ name }) => name === side).map(({ figures }) => figures[column]!))
+  const ratios = runs[0]!.figures.map((_, at) => typical('samsa', at) / typical('java', at))
+  console.log(`| ${row} | ratio | ${ratios.map(figure).join(' | ')} |`)
+}
+
+const names = options.sides.split(',')
+const sides: Record<string, Side | undefined> = {
+  java: names.includes('java') ? await javaSide() : undefined,
+  samsa: names.includes('samsa') ? await samsaSide() : undefined,
+}
+const node = await BrokerNode.start('samsa', {
+  heapMb: 1024,
+  prefix: pin('0'),
+  settings: { 'log.segment.delete.delay.ms': '500', 'group.initial.rebalance.delay.ms': '0' },
+})
+const { bootstrap } = node
+const kafka = new Kafka({ bootstrapServers: bootstrap })
+const admin = kafka.admin()
+try {
+  console.log(
+    '| row | side | 1000 records/s, second half | from the start of the process | µs CPU per record | private MiB | resident MiB |\n|---|---|---|---|---|---|---|',
+  )
+  for (const row of options.rows.split(',')) await compare(row)
+} finally {
+  await admin.close()
+  await node.kill()
+  node.remove()
+}

@@ -132,10 +132,11 @@ export function startConsole(
   ])
 }
 
-/** Returns its URL. */
+/** Returns its URL when it responds at the path. */
 export async function startService(
   running: AsyncDisposableStack,
   command: string[],
+  path = '',
 ): Promise<string> {
   const port = await freePort()
   const [program = '', ...args] = BrokerNode.samsa([...command, '--port', String(port)])
@@ -145,7 +146,7 @@ export async function startService(
     stream.on('data', (chunk: Buffer) => (output += chunk.toString()))
   const url = `http://127.0.0.1:${port}`
   await eventually(`samsa ${command[0]} responds`, async () =>
-    child.exitCode !== null || (await fetch(url)).ok ? undefined : output,
+    child.exitCode !== null || (await fetch(url + path)).ok ? undefined : output,
   )
   if (child.exitCode !== null) throw new Error(output)
   return url

@@ -1,6 +1,6 @@
 import type { Suite } from '../../harness/suite.ts'
 import * as applications from './applications.ts'
-import * as ksql from './ksql.ts'
+import * as streamingSql from './streaming-sql.ts'
 import * as messages from './messages.ts'
 import * as onCall from './on-call.ts'
 import * as records from './records.ts'
@@ -30,7 +30,7 @@ export const consoleTour: Suite = {
       ...applications,
       ...onCall,
       ...security,
-      ...ksql,
+      ...streamingSql,
       ...setup,
     }))
       if (only?.includes(name) ?? true) await user.attempt(name, () => chapter(user, stage))

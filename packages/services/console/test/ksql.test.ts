@@ -1,68 +1,81 @@
 import assert from 'node:assert/strict'
-import { once } from 'node:events'
 import { after, before, describe, test } from 'node:test'
+import { setTimeout } from 'node:timers/promises'
+import type { Web } from '@samsa/ports'
+import { present } from '@samsa/stdx'
 import { startKafka } from '@samsa/testing'
 import type { TestKafka } from '@samsa/testing'
 import type { KsqlRows } from '../src/index.ts'
 import { ArrayReader } from '../src/ksql/array-reader.ts'
-import { KsqlServer } from './ksql-server.ts'
+import { describeScript, findErrorPlace } from '../web/text/sql-script.ts'
 import { visit, WITH_AUTHENTICATION, world } from './running-console.ts'
 import type { ConsoleUser } from './console-user.ts'
 
-const CARD = {
-  ID: 'STRING KEY',
-  NUMBER: 'BIGINT',
-  OWNER: 'STRUCT<`NAME` STRING, `NUMBER` INT>',
-  RAW: 'STRING',
-  H: 'BYTES HEADERS',
-}
-const CARD_ROW = '["a",4111,{"NAME":"Ada","NUMBER":4111},"{\\"number\\":4111}","NDExMQ=="]'
+const CARD = 'number BIGINT, owner STRUCT<name STRING, number INT>, raw STRING'
+const SOURCES = `
+  CREATE STREAM orders (id BIGINT, item STRING) WITH (KAFKA_TOPIC='orders', VALUE_FORMAT='JSON');
+  CREATE TABLE stock (item STRING PRIMARY KEY, n INT) WITH (KAFKA_TOPIC='stock', VALUE_FORMAT='JSON');
+  CREATE STREAM cards (id STRING KEY, ${CARD}, h BYTES HEADER('number'))
+    WITH (KAFKA_TOPIC='cards', VALUE_FORMAT='JSON');
+  CREATE STREAM letters (id STRING KEY, ${CARD}, h BYTES HEADER('number'))
+    WITH (KAFKA_TOPIC='rejected', VALUE_FORMAT='JSON');
+  CREATE STREAM lines (line STRING) WITH (KAFKA_TOPIC='cards', VALUE_FORMAT='KAFKA');
+  CREATE STREAM audit (n INT) WITH (KAFKA_TOPIC='_console-audit', VALUE_FORMAT='JSON');`
 const MASKS = { 'mask.a.topics': 'cards', 'mask.a.fields': 'number' }
 
 async function fetchRows(page: ConsoleUser, query: string): Promise<(string | null)[][]> {
-  return (await Array.fromAsync(page.events<KsqlRows>('ksqlQuery', { query }))).flatMap(
-    ({ rows }) => rows.map(({ cells }) => cells),
-  )
+  const events = page.events<KsqlRows>('ksqlQuery', { query, fromStart: true })
+  return (await Array.fromAsync(events)).flatMap(({ rows }) => rows.map(({ cells }) => cells))
 }
 
-describe('ksqlDB', () => {
+/** Notes the requests, and leaves Samsa's server only what ksqlDB has. */
+function withoutAdditions(requests: { body: string; authorization: string | undefined }[]): Web {
+  const web = present(world.web, 'Node has the Web port')
+  return {
+    async request(request) {
+      const body = request.body ?? ''
+      requests.push({ body, authorization: request.headers?.['authorization'] })
+      assert.match(request.url, /\/(info|ksql|query)$/)
+      assert.doesNotMatch(body, /"samsa\./)
+      const reply = await web.request(request)
+      if (request.onBody !== undefined) return reply
+      const isAdded = /^(samsa|author|lag|offsets|diagnostics)$/
+      const plain = JSON.parse(reply.body, (key, value) => (isAdded.test(key) ? undefined : value))
+      return { ...reply, body: JSON.stringify(plain) }
+    },
+  }
+}
+
+describe('continuous SQL', () => {
   const running = new AsyncDisposableStack()
+  const requests: Parameters<typeof withoutAdditions>[0] = []
   let kafka: TestKafka
-  let ksql: KsqlServer
+  let ksqlUrl: string
   let page: ConsoleUser
 
   before(async () => {
-    kafka = running.use(
-      await startKafka({ ...WITH_AUTHENTICATION, topics: ['orders', 'cards', 'rejected'] }),
-    )
-    await kafka.produce('rejected', { value: '{}', headers: { 'samsa-original-topic': 'cards' } })
-    ksql = running.use(
-      await KsqlServer.start({
-        ORDERS: {
-          type: 'TABLE',
-          topic: 'orders',
-          columns: { ID: 'BIGINT KEY', ITEM: 'STRING' },
-          rows: ['[9007199254740993,"}\\"ä"]', '[2,null]'],
-        },
-        CARDS: { type: 'STREAM', topic: 'cards', columns: CARD, rows: [CARD_ROW] },
-        LINES: {
-          type: 'STREAM',
-          topic: 'cards',
-          valueFormat: 'KAFKA',
-          columns: { LINE: 'STRING' },
-          rows: ['["4111"]'],
-        },
-        LETTERS: { type: 'STREAM', topic: 'rejected', columns: CARD, rows: [CARD_ROW] },
-        AUDIT: { type: 'STREAM', topic: '_console-audit', columns: {}, rows: [] },
-      }),
-    )
-    page = running.use(
-      await visit(
-        kafka,
-        { ...MASKS, 'audit.reads': 'true' },
-        { ksqlUrl: ksql.url.replace('//', '//me:secret@') },
-      ),
-    )
+    const topics = ['orders', 'stock', 'cards', 'rejected']
+    kafka = running.use(await startKafka({ ...WITH_AUTHENTICATION, topics, sql: true }))
+    const card = {
+      key: 'a',
+      value: '{"number":4111,"owner":{"name":"Ada","number":4111},"raw":{"number":4111}}',
+      headers: { number: '4111' },
+    }
+    await kafka.produce('cards', card)
+    await kafka.produce('rejected', { ...card, headers: { 'samsa-original-topic': 'cards' } })
+    await kafka.produce('orders', { value: '{"id":9007199254740993,"item":"}\\"ä"}' })
+    await kafka.produce('orders', { value: '{"id":2}' })
+    await kafka.produce('stock', { key: 'lamp', value: '{"n":1}' })
+    ksqlUrl = kafka.sqlUrl
+    page = running.use(await visit(kafka, { ...MASKS, 'audit.reads': 'true' }, { ksqlUrl }))
+    // An audited request creates the topic of the audit log. The console would reject these sources.
+    await page.call('alterKsql', { statements: 'SHOW STREAMS' })
+    const created = await fetch(`${ksqlUrl}/ksql`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify({ ksql: SOURCES }),
+    })
+    assert.equal(created.status, 200, await created.text())
   })
   after(() => running.disposeAsync())
 
@@ -72,38 +85,80 @@ describe('ksqlDB', () => {
       [(await page.call('session')).has.ksqldb, (await without.call('session')).has.ksqldb],
       [true, false],
     )
-    await assert.rejects(without.call('ksqlObjects'), /404 .*ksqldb.url/)
+    await assert.rejects(without.call('ksqlSources'), /404 .*ksqldb.url/)
   })
 
   test('statements run in order, and are audited without their values', async () => {
-    const statements = `CREATE STREAM big AS SELECT * FROM orders WHERE item = 'a;b'; INSERT INTO orders VALUES (77, 'private') -- end`
-    assert.deepEqual((await page.call('alterKsql', { statements }))[0]?.messages, [
-      'Created query with ID CSAS_BIG_1',
-    ])
-    assert.equal(ksql.requests.at(-1)?.authorization, `Basic ${btoa('me:secret')}`)
-    const audited = `CREATE STREAM big AS SELECT * FROM orders WHERE item = 'a;b'; INSERT INTO orders VALUES (?, ?);`
+    const create = "CREATE STREAM big AS SELECT * FROM orders WHERE item = 'a;b';"
+    const statements = `${create} INSERT INTO stock VALUES ('private', 77) -- end`
+    const [created] = await page.call('alterKsql', { statements, fromStart: true })
+    assert.match(created?.messages[0] ?? '', /CSAS_BIG_\d+/)
     assert.partialDeepStrictEqual((await page.call('audit'))[0], {
       operation: 'alterKsql',
-      details: { statements: audited },
+      details: { statements: `${create} INSERT INTO stock VALUES (?, ?);` },
     })
-    const { sources, queries } = await page.call('ksqlObjects')
-    assert.partialDeepStrictEqual(sources, [
-      { name: 'ORDERS', type: 'TABLE', topic: 'orders', valueFormat: 'JSON' },
+    assert.partialDeepStrictEqual(await page.call('ksqlSources'), [
+      { name: 'STOCK', type: 'TABLE', topic: 'stock', valueFormat: 'JSON' },
     ])
-    assert.partialDeepStrictEqual(queries, [{ id: 'CSAS_BIG_1', state: 'RUNNING', sinks: ['BIG'] }])
+    const [tables] = await page.call('ksqlInspect', { statements: 'show tables' })
+    assert.partialDeepStrictEqual(tables?.sections, [{ rows: [['STOCK', 'stock']] }])
     await assert.rejects(
-      page.call('alterKsql', { statements: 'TERMINATE CSAS_BIG_1; DROP STREAM gone' }),
-      /400 Cannot run DROP.*\n.*have run: 1/,
-    )
-    assert.doesNotMatch(
-      JSON.stringify(await page.call('ksqlInspect', { statements: 'show properties' })),
-      /hunter2/,
+      page.call('alterKsql', { statements: 'CREATE TYPE n AS INT; ASSERT TOPIC gone' }),
+      /4\d\d .*gone.*\n.*have run: 1/,
     )
     for (const text of [
       'INSERT INTO audit VALUES (1)',
       "CREATE STREAM a (b INT) WITH (KAFKA_TOPIC='_console-audit')",
     ])
       await assert.rejects(page.call('alterKsql', { statements: text }), /403 .*audit log/)
+  })
+
+  test('a query has its topology, its lag and the reason why it writes nothing', async () => {
+    const [{ id } = assert.fail()] = await page.call('ksqlQueries')
+    let query = (await page.call('ksqlQueries', { id }))[0]
+    for (let left = 300; left > 0 && (query?.counts['filtered'] !== 2 || query.lag !== 0); left--) {
+      await setTimeout(50)
+      query = (await page.call('ksqlQueries', { id }))[0]
+    }
+    assert.partialDeepStrictEqual(query, {
+      state: 'RUNNING',
+      sources: ['ORDERS'],
+      sinks: ['BIG'],
+      lag: 0,
+      counts: { processed: 2, filtered: 2 },
+    })
+    assert.match(query?.hints.join() ?? '', /WHERE/)
+    const nodes = query?.subtopologies[0]?.nodes ?? []
+    assert.partialDeepStrictEqual(nodes[0], {
+      kind: 'source',
+      topics: ['orders'],
+      successors: [nodes[1]?.name],
+    })
+    assert.partialDeepStrictEqual(nodes.at(-1), { kind: 'sink', topics: ['BIG'] })
+  })
+
+  test('errors name their place in the script, also after comments', async () => {
+    const script =
+      "SET 'auto.offset.reset' = 'earliest';; /* a\n b */ -- c\n  select itme from orders"
+    await assert.rejects(fetchRows(page, script), (error: Error) => {
+      assert.deepEqual(findErrorPlace(error.message, script), { line: 3, column: 10 })
+      return /ITEM/.test(error.message)
+    })
+    await assert.rejects(
+      page.call('ksqlInspect', { statements: 'show streams\n; /* a\n */ describe ordrs' }),
+      /line 3:5: .*ORDERS/,
+    )
+    await assert.rejects(
+      fetchRows(page, "SET 'bootstrap.servers' = 'a'; SELECT * FROM orders"),
+      /single SELECT/,
+    )
+  })
+
+  test('names are completed', async () => {
+    assert.partialDeepStrictEqual(
+      await page.call('ksqlComplete', { script: 'select it from orders', offset: 9 }),
+      { from: 7, items: [{ label: 'ITEM', detail: 'STRING' }] },
+    )
   })
 
   test('a pull query keeps all digits', async () => {
@@ -113,31 +168,44 @@ describe('ksqlDB', () => {
     ])
   })
 
-  test('a push query gives rows as they come, and ends with the page or with an error', async () => {
-    const start = async () => {
-      const events = page.events<KsqlRows>('ksqlQuery', {
-        query: 'SELECT * FROM orders EMIT CHANGES;',
-      })
-      assert.partialDeepStrictEqual(await until(events, ({ columns }) => columns.length > 0), {
-        columns: ['ID', 'ITEM'],
-      })
-      return events
-    }
-    const stopped = await start()
-    ksql.push('ORDERS', '{"row":{"columns":[2,null],"tombstone":true}}')
-    assert.deepEqual((await until(stopped, ({ rows }) => rows.length > 0)).rows, [
-      { cells: ['2', null], isTombstone: true },
+  test('a push query says why it is empty, gives rows as they come, and ends with the page', async () => {
+    const events = page.events<KsqlRows>('ksqlQuery', { query: 'SELECT * FROM stock EMIT CHANGES' })
+    const { columns, hints } = await until(events, (event) => event.hints.length > 0)
+    assert.deepEqual(columns, [
+      { name: 'ITEM', type: 'STRING' },
+      { name: 'N', type: 'INTEGER' },
     ])
-    await Promise.all([
-      once([...ksql.pushes.keys()][0] ?? assert.fail(), 'close'),
-      stopped.return(undefined),
+    assert.match(hints.join(), /earliest/)
+    await kafka.produce('stock', { key: 'vase', value: '{"n":2}' })
+    const first = await until(events, ({ rows }) => rows.length > 0)
+    assert.deepEqual(
+      [first.rows, first.hints],
+      [[{ cells: ['vase', '2'], isTombstone: false }], []],
+    )
+    await kafka.produce('stock', { key: 'vase', value: null })
+    assert.deepEqual((await until(events, ({ rows }) => rows.length > 0)).rows, [
+      { cells: ['vase', null], isTombstone: true },
     ])
-    const failing = await start()
-    ksql.push('ORDERS', '{"errorMessage":{"error_code":50000,"message":"The task has failed"}}')
-    await assert.rejects(Array.fromAsync(failing), /The task has failed/)
-    const cut = await start()
-    for (const response of ksql.pushes.keys()) response.destroy()
-    await assert.rejects(Array.fromAsync(cut), /ksqlDB does not respond/)
+    const countPushes = async () =>
+      (await page.call('ksqlQueries')).filter(({ type }) => type === 'PUSH').length
+    assert.equal(await countPushes(), 1)
+    await events.return(undefined)
+    for (let left = 300; left > 0 && (await countPushes()) > 0; left--) await setTimeout(50)
+    assert.equal(await countPushes(), 0)
+  })
+
+  test("a server without Samsa's additions gives all but completion, hints and counts", async () => {
+    const web = withoutAdditions(requests)
+    await using plain = await visit(
+      kafka,
+      {},
+      { ksqlUrl: ksqlUrl.replace('//', '//me:secret@'), web },
+    )
+    assert.equal((await fetchRows(plain, 'select * from orders emit changes limit 2')).length, 2)
+    assert.equal(requests.at(-1)?.authorization, `Basic ${btoa('me:secret')}`)
+    assert.deepEqual((await plain.call('ksqlComplete', { script: 'sel', offset: 3 })).items, [])
+    const [query] = await plain.call('ksqlQueries')
+    assert.deepEqual([query?.lag, query?.counts, query?.subtopologies.length], [null, {}, 1])
   })
 
   test('no query or statement shows a masked field', async () => {
@@ -168,25 +236,29 @@ describe('ksqlDB', () => {
   })
 
   test('read-only mode lets no change through', async () => {
-    await using reader = await visit(kafka, { 'read.only': 'true' }, { ksqlUrl: ksql.url })
+    await using reader = await visit(
+      kafka,
+      { 'read.only': 'true' },
+      { ksqlUrl, web: withoutAdditions(requests) },
+    )
     await assert.rejects(
-      reader.call('alterKsql', { statements: 'DROP TABLE orders' }),
+      reader.call('alterKsql', { statements: 'DROP STREAM orders' }),
       /403 The console is read-only/,
     )
     for (const statements of [
-      'SHOW TABLES; DROP TABLE orders',
+      'SHOW TABLES; DROP STREAM orders',
       "SHOW TABLES /* ' */; drop table orders -- '",
     ])
       await assert.rejects(reader.call('ksqlInspect', { statements }), /400 .*not with DROP/)
     await assert.rejects(
-      fetchRows(reader, 'SELECT * FROM orders; DROP TABLE orders'),
+      fetchRows(reader, 'SELECT * FROM orders; DROP STREAM orders'),
       /single SELECT/,
     )
     await reader.call('ksqlInspect', { statements: 'SHOW --\nTABLES' })
-    assert.equal(ksql.requests.at(-1)?.ksql, 'SHOW  \nTABLES;')
+    assert.equal(JSON.parse(requests.at(-1)?.body ?? '').ksql, 'SHOW   \nTABLES;')
   })
 
-  test("the person's ACLs decide, although ksqlDB has its own identity", async () => {
+  test("the person's ACLs decide, if the server has its own identity", async () => {
     const alice = { user: 'alice', password: 'looking-glass' }
     await page.call('saveUser', alice)
     await page.call('alterAcls', {
@@ -197,12 +269,15 @@ describe('ksqlDB', () => {
       bootstrapServers: kafka.bootstrapServersOf('PEOPLE'),
       mechanisms: ['SCRAM-SHA-256'],
     }
-    await using reader = await visit(kafka, {}, { login, ksqlUrl: ksql.url })
+    await using reader = await visit(kafka, {}, { login, ksqlUrl, web: withoutAdditions(requests) })
     await reader.call('logIn', alice)
-    const { sources, queries } = await reader.call('ksqlObjects')
-    assert.deepEqual([sources.map(({ name }) => name), queries], [['ORDERS'], null])
+    assert.deepEqual(
+      (await reader.call('ksqlSources')).map(({ name }) => name),
+      ['ORDERS'],
+    )
+    await assert.rejects(reader.call('ksqlQueries'), /403 .*DESCRIBE/)
     assert.equal((await fetchRows(reader, 'select * from orders')).length, 2)
-    assert.equal(ksql.requests.at(-1)?.authorization, `Basic ${btoa('alice:looking-glass')}`)
+    assert.equal(requests.at(-1)?.authorization, `Basic ${btoa('alice:looking-glass')}`)
     await assert.rejects(
       fetchRows(reader, 'select * from orders o join cards c on o.id = c.id'),
       /permission READ/,
@@ -212,7 +287,7 @@ describe('ksqlDB', () => {
       /403 .*DESCRIBE/,
     )
     await assert.rejects(
-      reader.call('alterKsql', { statements: 'DROP TABLE orders' }),
+      reader.call('alterKsql', { statements: 'DROP STREAM orders' }),
       /403 .*ALTER/,
     )
   })
@@ -238,4 +313,18 @@ test('the objects of an array are the same wherever its bytes are cut', () => {
       found.push(...reader.read(bytes.subarray(at, at + size)))
     assert.deepEqual(found, objects)
   }
+})
+
+test('the editor knows what a script does', () => {
+  const kindOf = (script: string) => Object.values(describeScript(script)).join()
+  assert.equal(kindOf("set 'a'='b'; select 'drop' from s emit changes"), 'query,false,true')
+  assert.equal(kindOf('select 1; drop stream s'), 'change,true,false')
+  assert.equal(kindOf('-- drop\ncreate table t as select 1'), 'change,false,true')
+  assert.equal(kindOf('from orders'), 'read,false,false')
+})
+
+test('the editor finds the place of an error of ksqlDB and of DuckDB', () => {
+  assert.deepEqual(findErrorPlace('Line: 2, Col: 8: Unknown column', ''), { line: 2, column: 8 })
+  const message = 'Binder Error\n\nLINE 2: ... b, c...\n               ^'
+  assert.deepEqual(findErrorPlace(message, 'select\n  a, b, c, d'), { line: 2, column: 9 })
 })

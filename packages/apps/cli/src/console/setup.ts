@@ -19,7 +19,7 @@ type Ask = (
 const QUESTIONS: Partial<Record<ServiceKey, string>> = {
   'schema.registry.url': 'URL of the schema registry',
   'connect.url': 'URL of Connect',
-  'ksqldb.url': 'URL of ksqlDB',
+  'ksqldb.url': 'URL of a SQL server or ksqlDB',
 }
 
 export async function setUpConsole(terminal: Terminal, path: string): Promise<void> {

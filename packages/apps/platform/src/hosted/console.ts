@@ -16,6 +16,9 @@ export async function start(context: ServiceContext): Promise<HostedService> {
   const { cluster: auditor, ...host } = httpHost(context, 'console')
   const { settings } = host
   const connectUrl = settings.text('connect.url') ?? addresses.connect?.url
+  const ownSqlUrl = addresses.sql?.url
+  const ksqlUrl = (settings.text('ksqldb.url') ?? ownSqlUrl) || undefined
+  const sharesMasks = (properties.get('sql.console.masks') ?? 'true') === 'true'
   const limited = connectionLimit(info.httpLimits, logger)
   const forUsers = broker.clusterOf(info, 'console-users')
   const reserved = hostedResources(
@@ -29,7 +32,8 @@ export async function start(context: ServiceContext): Promise<HostedService> {
     lendsIdentity: info.requiresAuthentication || info.hasAuthorizer,
     serviceTopics: reserved.filter(({ type }) => type === 'Topic').map(({ name }) => name),
     registryUrl: settings.text('schema.registry.url') ?? addresses.registry?.url,
-    ksqlUrl: (settings.text('ksqldb.url') ?? addresses.sql?.url) || undefined,
+    ksqlUrl,
+    ksqlAppliesMasks: ksqlUrl === ownSqlUrl && sharesMasks,
     backupUrl: settings.text('backup.url') || undefined,
     connectUrls: buildConnectUrls(
       settings.unread.filter((key) => connectClusterOf(key) !== undefined),

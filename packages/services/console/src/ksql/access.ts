@@ -1,16 +1,36 @@
 // ksqlDB reads and writes with an identity of its own, and can rename a field or compute with it.
 // So the console checks the person's ACLs and the masks itself. It does not parse SQL: every word
 // of a statement counts as a possible name, which rejects too much and never too little.
+// Samsa's SQL server can do both checks itself, and then does them exactly.
+import type { AclOperation } from '@samsa/client'
 import { rejectWith } from '@samsa/http'
+import { TopicMasks } from '@samsa/operations'
 import type { MaskRule } from '@samsa/operations'
 import type { KsqlSource } from '../api/api.ts'
 import { masksFor } from '../messages/masking.ts'
 import { firstRecord } from '../messages/search.ts'
-import { visibleTopics } from '../operations/lookups.ts'
+import { requireOnCluster, visibleTopics } from '../operations/lookups.ts'
 import type { Call } from '../operations/operation.ts'
 import { ifAvailable, resultOf } from '../server/failure.ts'
+import { samsaInfo } from './rest.ts'
 import { namesIn } from './statements.ts'
 import type { Statement } from './statements.ts'
+
+/** Whether the server gets the person's own credential, and has no more rights than that. */
+export async function actsAsPerson(call: Call): Promise<boolean> {
+  const hasCredential = call.user !== null && call.site.cluster.login !== undefined
+  return hasCredential && (await samsaInfo(call))?.actsAsCaller === true
+}
+
+/** Requires a permission on the cluster, unless the server checks the person's rights itself. */
+export async function requireUnlessChecked(call: Call, operation: AclOperation): Promise<void> {
+  if (!(await actsAsPerson(call))) await requireOnCluster(call, operation)
+}
+
+/** Whether the console has masks that it does not share with the server. */
+export function masksItself({ site }: Call): boolean {
+  return site.settings.masks.length > 0 && site.cluster.ksqlAppliesMasks !== true
+}
 
 export function sourcesIn(statement: Statement, sources: readonly KsqlSource[]): KsqlSource[] {
   const names = new Set(namesIn(statement).map((name) => name.toUpperCase()))
@@ -35,6 +55,23 @@ export async function loadMasks(call: Call, topic: string): Promise<readonly Mas
 }
 
 /**
+ * Those of a topic's masks that the console has to enforce. A server that shares its rules still
+ * does not know where a connector's dead letters without headers come from.
+ */
+export async function unappliedMasks(
+  call: Call,
+  topic: string,
+  exists = true,
+): Promise<readonly MaskRule[]> {
+  const { cluster, settings, ownAdmin } = call.site
+  if (settings.masks.length === 0) return []
+  if (cluster.ksqlAppliesMasks !== true)
+    return await (exists ? loadMasks(call, topic) : masksFor(call).ofTopic(topic))
+  const applied = await new TopicMasks(settings.masks, ownAdmin).ofTopic(topic)
+  return (await masksFor(call).ofTopic(topic)).filter((rule) => !applied.includes(rule))
+}
+
+/**
  * Rejects a change that could alter the audit log, or copy masked data to a place without its
  * masks.
  */
@@ -52,9 +89,7 @@ export async function checkChange(
   if (!canCopy || settings.masks.length === 0) return
   const existing = new Set((await visibleTopics(call)).map(({ name }) => name))
   for (const topic of new Set(topics)) {
-    const masks = await (existing.has(topic)
-      ? loadMasks(call, topic)
-      : masksFor(call).ofTopic(topic))
+    const masks = await unappliedMasks(call, topic, existing.has(topic))
     if (masks.length > 0)
       rejectWith(
         403,

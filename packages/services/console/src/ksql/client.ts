@@ -1,14 +1,15 @@
-// The lists and statements of ksqlDB.
+// The lists and statements of continuous SQL.
 import { rejectWith } from '@samsa/http'
+import { resultSections } from '@samsa/sql-client/results'
 import * as v from 'valibot'
 import { isSecret } from '@samsa/stdx'
-import type { KsqlResponse, KsqlQuery, Output } from '../api/api.ts'
-import { mayUseCluster, requireOnCluster, visibleTopics } from '../operations/lookups.ts'
+import type { Input, KsqlCompletion, KsqlResponse, KsqlSource } from '../api/api.ts'
+import { mayUseCluster, visibleTopics } from '../operations/lookups.ts'
 import type { Call } from '../operations/operation.ts'
 import { HIDDEN } from '../messages/masking.ts'
-import { checkChange } from './access.ts'
-import { allSources, execute } from './rest.ts'
-import { parseScript } from './statements.ts'
+import { actsAsPerson, checkChange, masksItself, requireUnlessChecked } from './access.ts'
+import { allSources, execute, parsed, samsaInfo, send, startProperties } from './rest.ts'
+import { inPlace, parseScript } from './statements.ts'
 import type { Statement } from './statements.ts'
 
 const READS = ['LIST', 'SHOW', 'DESCRIBE', 'EXPLAIN']
@@ -33,12 +34,11 @@ const ADVICE = new Map([
   ],
 ])
 
-const QUERY = v.object({
-  id: v.string(),
-  queryString: v.string(),
-  sinks: v.nullish(v.array(v.string()), []),
-  queryType: v.nullish(v.string(), null),
-  state: v.nullish(v.string(), null),
+const ERROR_FIELDS = ['lastError', 'errorMessage', 'message']
+
+const COMPLETION = v.object({
+  from: v.number(),
+  items: v.array(v.object({ label: v.string(), kind: v.string(), detail: v.optional(v.string()) })),
 })
 const WITH_MESSAGE = v.object({ message: v.string() })
 const RESULT = v.looseObject({
@@ -47,49 +47,52 @@ const RESULT = v.looseObject({
   commandStatus: v.nullish(v.object({ status: v.string(), message: v.string() })),
 })
 
-export async function listObjects(call: Call): Promise<Output<'ksqlObjects'>> {
-  const [sources, topics, seesAll] = await Promise.all([
-    allSources(call),
-    visibleTopics(call),
-    mayUseCluster(call, 'DESCRIBE'),
-  ])
-  if (seesAll) return { sources, queries: await listQueries(call) }
-  const visible = new Set(topics.map(({ name }) => name))
-  return { sources: sources.filter(({ topic }) => visible.has(topic)), queries: null }
+export async function listSources(call: Call): Promise<KsqlSource[]> {
+  const [sources, seesAll] = await Promise.all([allSources(call), mayUseCluster(call, 'DESCRIBE')])
+  if (seesAll) return sources
+  const visible = new Set((await visibleTopics(call)).map(({ name }) => name))
+  return sources.filter(({ topic }) => visible.has(topic))
+}
+
+/** The suggestions have the names and columns of all sources that the server shows to its caller. */
+export async function complete(
+  call: Call,
+  { script, offset }: Input<'ksqlComplete'>,
+): Promise<KsqlCompletion> {
+  const isOffered =
+    (await actsAsPerson(call)) ||
+    ((await samsaInfo(call)) !== undefined && (await mayUseCluster(call, 'DESCRIBE')))
+  if (!isOffered) return { from: offset, items: [] }
+  const { from, items } = parsed(COMPLETION, await send(call, '/complete', { sql: script, offset }))
+  return {
+    from,
+    items: items.map(({ label, kind, detail }) => ({
+      label,
+      detail: kind === 'function' ? kind : (detail ?? kind),
+    })),
+  }
 }
 
 export async function inspect(call: Call, script: string): Promise<KsqlResponse[]> {
   const statements = allowed(script, READS)
-  await requireOnCluster(call, 'DESCRIBE')
-  return await run(call, statements)
+  await requireUnlessChecked(call, 'DESCRIBE')
+  return await run(call, inPlace(script, statements))
 }
 
 /**
- * ksqlDB makes the change with its own permissions, so it is for those who could grant these to
+ * A server that makes the change with its own permissions is for those who could grant these to
  * themselves.
  */
-export async function alter(call: Call, script: string): Promise<KsqlResponse[]> {
+export async function alter(
+  call: Call,
+  { statements: script, fromStart }: Input<'alterKsql'>,
+): Promise<KsqlResponse[]> {
   const statements = allowed(script, [...READS, ...CHANGES])
-  await requireOnCluster(call, 'ALTER')
+  await requireUnlessChecked(call, 'ALTER')
   const sources = await allSources(call)
   for (const statement of statements)
     if (CHANGES.includes(statement.verb)) await checkChange(call, statement, sources)
-  return await run(call, statements)
-}
-
-async function listQueries(call: Call): Promise<KsqlQuery[]> {
-  const [{ queries }] = await execute(
-    call,
-    'LIST QUERIES;',
-    v.tuple([v.object({ queries: v.array(QUERY) })]),
-  )
-  return queries.map(({ id, queryType, state, sinks, queryString }) => ({
-    id,
-    type: queryType,
-    state,
-    sinks,
-    statement: queryString,
-  }))
+  return await run(call, inPlace(script, statements), fromStart)
 }
 
 function allowed(script: string, verbs: readonly string[]): Statement[] {
@@ -104,27 +107,33 @@ function allowed(script: string, verbs: readonly string[]): Statement[] {
   return statements
 }
 
-async function run(call: Call, statements: readonly Statement[]): Promise<KsqlResponse[]> {
-  const results = await execute(
-    call,
-    statements.map(({ text }) => text).join('\n'),
-    v.array(RESULT),
-  )
+async function run(call: Call, script: string, fromStart?: boolean): Promise<KsqlResponse[]> {
+  const results = await execute(call, script, v.array(RESULT), startProperties(fromStart))
   return results.map(({ statementText: statement, warnings, commandStatus, ...rest }) => {
     const messages = warnings.map(({ message }) => message)
-    if (!commandStatus) return { statement, messages, json: JSON.stringify(rest, hidingSecrets) }
+    if (!commandStatus) {
+      const shown = JSON.parse(JSON.stringify(rest, hiding(masksItself(call))))
+      return { statement, messages, sections: resultSections(shown) }
+    }
     const { status, message } = commandStatus
     if (status === 'ERROR') rejectWith(400, message)
     return {
       statement,
       messages: [status === 'SUCCESS' ? message : `${status}: ${message}`, ...messages],
-      json: null,
+      sections: [],
     }
   })
 }
 
-/** Settings come as fields, and as objects with `name` and `value`. */
-function hidingSecrets(this: Record<string, unknown>, key: string, value: unknown): unknown {
-  const name = key === 'value' && typeof this['name'] === 'string' ? this['name'] : key
-  return typeof value === 'string' && isSecret(name, value) ? HIDDEN : value
+/**
+ * Hides secret settings, which come as fields and as objects with `name` and `value`, and the errors
+ * of queries, which can quote a masked record.
+ */
+function hiding(hidesErrors: boolean) {
+  return function (this: Record<string, unknown>, key: string, value: unknown): unknown {
+    if (typeof value !== 'string') return value
+    if (hidesErrors && ERROR_FIELDS.includes(key)) return HIDDEN
+    const name = key === 'value' && typeof this['name'] === 'string' ? this['name'] : key
+    return isSecret(name, value) ? HIDDEN : value
+  }
 }

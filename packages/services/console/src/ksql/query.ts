@@ -1,25 +1,35 @@
-// Pull and push queries. ksqlDB ends a query when its connection closes.
+// Pull and push queries. The server ends a query when its connection closes.
 import { rejectWith } from '@samsa/http'
 import { isPlainObject, printJson } from '@samsa/stdx'
 import * as v from 'valibot'
 import type { Input, KsqlRows } from '../api/api.ts'
+import { mayUseCluster } from '../operations/lookups.ts'
 import type { Call } from '../operations/operation.ts'
-import { requireRead, sourcesIn } from './access.ts'
+import { actsAsPerson, loadMasks, masksItself, requireRead, sourcesIn } from './access.ts'
 import { ArrayReader } from './array-reader.ts'
-import { allSources, expected, post } from './rest.ts'
+import { allSources, expected, samsaInfo, send, startProperties } from './rest.ts'
 import { rowMask } from './row-mask.ts'
 import type { RowMask } from './row-mask.ts'
-import { parseScript } from './statements.ts'
+import { inPlace, parseScript } from './statements.ts'
+import type { Statement } from './statements.ts'
 
 const PROGRESS_MS = 250
 /** A double keeps this many digits. */
 const EXACT_DIGITS = 15
+/** The hints recommend these. Other properties could change where a query reads. */
+const SETTING =
+  /^SET '(?:ksql\.streams\.)?(auto\.offset\.reset|window\.close\.idle\.ms)' = '(\w+)'$/
+/** These still apply when there are rows. */
+const LOSS_HINTS = ['unreadable', 'expression', 'null-key', 'late']
+/** Such a hint can quote a record. */
+const QUOTING_HINTS = ['unreadable', 'expression']
 
 const ELEMENT = v.object({
   header: v.nullish(v.object({ schema: v.string() })),
   row: v.nullish(
     v.object({ columns: v.array(v.unknown()), tombstone: v.nullish(v.boolean(), false) }),
   ),
+  hint: v.nullish(v.object({ reason: v.string(), message: v.string() })),
   /** The documentation says that it is a string, and the server's source that it is an object. */
   errorMessage: v.nullish(v.union([v.string(), v.object({ message: v.string() })])),
 })
@@ -28,31 +38,50 @@ export async function* runQuery(
   call: Call,
   { query, fromStart }: Input<'ksqlQuery'>,
 ): AsyncGenerator<KsqlRows> {
-  const [statement, another] = parseScript(query)
-  if (statement?.verb !== 'SELECT' || another !== undefined)
-    rejectWith(400, 'A query is a single SELECT')
-  const sources = sourcesIn(statement, await allSources(call))
-  if (sources.length === 0) rejectWith(400, 'The query names no stream or table that ksqlDB has')
-  await requireRead(call, sources)
-  const result = new Result(await rowMask(call, statement, sources))
-  const streamsProperties = { 'ksql.streams.auto.offset.reset': fromStart ? 'earliest' : 'latest' }
-  for await (const chunk of streamBody(call, { ksql: statement.text, streamsProperties })) {
+  const statements = parseScript(query)
+  const statement = statements.pop()
+  const settings = statements.map(({ tokens }) => SETTING.exec(tokens.join(' ')))
+  if (statement?.verb !== 'SELECT' || settings.includes(null))
+    rejectWith(
+      400,
+      "A query is a single SELECT. Only SET 'auto.offset.reset' and SET 'window.close.idle.ms' can come before it",
+    )
+  const result = await checkQuery(call, statement)
+  const streamsProperties = {
+    ...startProperties(fromStart === true),
+    ...Object.fromEntries(settings.map((set) => [`ksql.streams.${set?.[1]}`, set?.[2]])),
+    // ksqlDB rejects properties that it does not know.
+    ...((await samsaInfo(call)) && { 'samsa.hints': 'true' }),
+  }
+  const ksql = inPlace(query, [statement])
+  for await (const chunk of streamBody(call, { ksql, streamsProperties })) {
     const failure = result.read(chunk)
     yield result.event('progress')
     if (failure !== undefined) rejectWith(400, failure)
   }
-  if (!result.isComplete) rejectWith(502, 'ksqlDB has not sent a complete result')
+  if (!result.isComplete) rejectWith(502, 'The SQL server has not sent a complete result')
   yield result.event('done')
+}
+
+/** Checks what the server does not. Returns the empty result, which masks rows if it has to. */
+async function checkQuery(call: Call, statement: Statement): Promise<Result> {
+  const sources = sourcesIn(statement, await allSources(call))
+  const isChecked = await actsAsPerson(call)
+  if (sources.length === 0) {
+    // The server's own error is more helpful, but nothing is checked if it knows the name after all.
+    const needsNoCheck = !masksItself(call) && (isChecked || (await mayUseCluster(call, 'ALTER')))
+    if (!needsNoCheck) rejectWith(400, 'The query names no stream or table that the server has')
+  }
+  if (!isChecked) await requireRead(call, sources)
+  const masks = await Promise.all(sources.map(({ topic }) => loadMasks(call, topic)))
+  return new Result(await rowMask(call, statement, sources), masks.flat().length > 0)
 }
 
 /**
  * Reads only as fast as the caller does. A quiet query gives empty pieces, since a closed page is
  * only noticed when something is sent.
  */
-async function* streamBody(
-  call: Call,
-  body: Parameters<typeof post>[2],
-): AsyncGenerator<Uint8Array> {
+async function* streamBody(call: Call, body: object): AsyncGenerator<Uint8Array> {
   const { clock, settings } = call.site
   const controller = new AbortController()
   const state: {
@@ -65,7 +94,7 @@ async function* streamBody(
       state.piece = { chunk, taken }
       state.wake?.()
     })
-  const request = post(call, '/query', body, {
+  const request = send(call, '/query', body, {
     onBody,
     signal: controller.signal,
     timeoutMs: settings.sessionMs,
@@ -99,28 +128,42 @@ async function* streamBody(
 class Result {
   readonly #reader = new ArrayReader()
   readonly #mask: RowMask | undefined
+  readonly #isMasked: boolean
+  /** The latest for each reason. */
+  readonly #hints = new Map<string, string>()
   readonly #rows: KsqlRows['rows'] = []
-  #columns: string[] = []
+  #hasRows = false
+  #columns: KsqlRows['columns'] = []
 
-  constructor(mask: RowMask | undefined) {
+  constructor(mask: RowMask | undefined, isMasked: boolean) {
     this.#mask = mask
+    this.#isMasked = isMasked
   }
 
   get isComplete(): boolean {
     return this.#columns.length > 0 && !this.#reader.isWithinObject
   }
 
-  /** Returns the error with which ksqlDB has ended the query. */
+  /** Returns the error with which the server has ended the query. */
   read(chunk: Uint8Array): string | undefined {
     for (const text of this.#reader.read(chunk)) {
-      const { header, row, errorMessage } = expected(
+      const { header, row, hint, errorMessage } = expected(
         v.pipe(v.string(), v.parseJson({ reviver: keepingDigits }), ELEMENT),
         text,
       )
       if (header) this.#columns = parseColumns(header.schema)
+      if (hint) {
+        const isHidden = this.#mask !== undefined && QUOTING_HINTS.includes(hint.reason)
+        this.#hints.set(hint.reason, isHidden ? 'Some records have caused errors.' : hint.message)
+      }
       if (row)
         this.#rows.push({
-          cells: (this.#mask?.(this.#columns, row.columns) ?? row.columns).map(cellOf),
+          cells: (
+            this.#mask?.(
+              this.#columns.map(({ name }) => name),
+              row.columns,
+            ) ?? row.columns
+          ).map(cellOf),
           isTombstone: row.tombstone,
         })
       if (!errorMessage) continue
@@ -132,21 +175,27 @@ class Result {
   }
 
   event(type: KsqlRows['type']): KsqlRows {
+    if (this.#rows.length > 0) this.#hasRows = true
+    const hints = [...this.#hints].filter(
+      ([reason]) => !this.#hasRows || LOSS_HINTS.includes(reason),
+    )
     return {
       type,
       columns: this.#columns,
       rows: this.#rows.splice(0),
-      isMasked: this.#mask !== undefined,
+      isMasked: this.#isMasked,
+      hints: hints.map(([, message]) => message),
     }
   }
 }
 
-/** The names in a schema such as "`ID` STRING KEY, `ADDRESS` STRUCT<`CITY` STRING>". */
-function parseColumns(schema: string): string[] {
+/** Reads a schema such as "`ID` STRING KEY, `ADDRESS` STRUCT<`CITY` STRING>", without inner types. */
+function parseColumns(schema: string): KsqlRows['columns'] {
   let depth = 0
-  return Array.from(schema.matchAll(/`((?:[^`]|``)*)`|[<>]/g)).flatMap(([sign, name]) => {
+  const tokens = schema.matchAll(/`((?:[^`]|``)*)` ?(\w*(?:\(\d+, ?\d+\))?)|[<>]/g)
+  return Array.from(tokens).flatMap(([sign, name, type = '']) => {
     if (name === undefined) depth += sign === '<' ? 1 : -1
-    return name !== undefined && depth === 0 ? [name.replaceAll('``', '`')] : []
+    return name !== undefined && depth === 0 ? [{ name: name.replaceAll('``', '`'), type }] : []
   })
 }
 

@@ -1,4 +1,5 @@
 // The REST API of ksqlDB, version 1 over HTTP/1.1: `/ksql` for statements and `/query` for queries.
+// Samsa's SQL server also has `/complete`.
 import { rejectWith } from '@samsa/http'
 import type { WebRequest } from '@samsa/ports'
 import { messageOf, urlAuthorization } from '@samsa/stdx'
@@ -29,38 +30,40 @@ const FAILURE = v.pipe(
   v.parseJson(),
   v.object({ message: v.string(), entities: v.nullish(v.array(v.unknown()), []) }),
 )
+const INFO = v.object({ samsa: v.optional(v.object({ actsAsCaller: v.boolean() })) })
 
 /**
  * Sends the credential of the person or role, or else the login in the URL. Resolves to the body.
+ * A request without a body is a GET.
  */
-export async function post(
+export async function send(
   { site, clients }: Call,
-  path: '/ksql' | '/query',
-  body: { ksql: string; streamsProperties: Record<string, string> },
+  path: '/ksql' | '/query' | '/complete' | '/info',
+  body?: object,
   options: Partial<Pick<WebRequest, 'onBody' | 'signal' | 'timeoutMs'>> = {},
 ): Promise<string> {
   const { origin, pathname, username, password } = new URL(
-    site.cluster.ksqlUrl ?? rejectWith(404, 'The console has no ksqlDB: set ksqldb.url'),
+    site.cluster.ksqlUrl ?? rejectWith(404, 'The console has no SQL server: set ksqldb.url'),
   )
   const login = username && { authorization: urlAuthorization({ username, password }) }
   const reply = await clients.web
     .request({
       url: origin + pathname.replace(/\/$/, '') + path,
       headers: { 'content-type': MEDIA_TYPE, accept: MEDIA_TYPE, ...login },
-      body: JSON.stringify(body),
+      ...(body ? { method: 'POST', body: JSON.stringify(body) } : { method: 'GET' }),
       timeoutMs: TIMEOUT_MS,
       maxResponseBytes: MAX_RESPONSE_BYTES,
       ...options,
     })
     .catch((error: unknown) =>
       toHttpStatus(error) === 500
-        ? rejectWith(503, `ksqlDB does not respond at ${origin}: ${messageOf(error)}`)
+        ? rejectWith(503, `The SQL server does not respond at ${origin}: ${messageOf(error)}`)
         : Promise.reject(error),
     )
   if (reply.status === 200) return reply.body
   const failure = v.safeParse(FAILURE, reply.body)
   if (!failure.success)
-    rejectWith(passedOn(reply.status), `ksqlDB has responded with status ${reply.status}`)
+    rejectWith(passedOn(reply.status), `The SQL server has responded with status ${reply.status}`)
   const { message, entities } = failure.output
   return rejectWith(
     passedOn(reply.status),
@@ -75,11 +78,23 @@ export async function execute<T>(
   call: Call,
   ksql: string,
   results: v.GenericSchema<unknown, T>,
+  streamsProperties: Record<string, string> = {},
 ): Promise<T> {
-  return expected(
-    v.pipe(v.string(), v.parseJson(), results),
-    await post(call, '/ksql', { ksql, streamsProperties: {} }),
-  )
+  return parsed(results, await send(call, '/ksql', { ksql, streamsProperties }))
+}
+
+/** What Samsa's SQL server says about itself. It is undefined for ksqlDB. */
+export async function samsaInfo(call: Call): Promise<{ actsAsCaller: boolean } | undefined> {
+  return parsed(INFO, await send(call, '/info')).samsa
+}
+
+export function startProperties(fromStart: boolean | undefined): Record<string, string> {
+  if (fromStart === undefined) return {}
+  return { 'ksql.streams.auto.offset.reset': fromStart ? 'earliest' : 'latest' }
+}
+
+export function parsed<T>(schema: v.GenericSchema<unknown, T>, json: string): T {
+  return expected(v.pipe(v.string(), v.parseJson(), schema), json)
 }
 
 export function expected<T>(schema: v.GenericSchema<unknown, T>, response: unknown): T {

@@ -5,7 +5,7 @@ import type { KsqlSource } from '../api/api.ts'
 import { Content } from '../messages/formats.ts'
 import { HIDDEN, maskContent } from '../messages/masking.ts'
 import type { Call } from '../operations/operation.ts'
-import { loadMasks } from './access.ts'
+import { unappliedMasks } from './access.ts'
 import { execute } from './rest.ts'
 import type { Statement } from './statements.ts'
 
@@ -18,13 +18,13 @@ const FORMAT_WITH_NAMES = /^(JSON|JSON_SR|AVRO|PROTOBUF)$/
 const FIELD = v.object({ name: v.string(), type: v.nullish(v.string()) })
 const DESCRIPTION = v.tuple([v.object({ sourceDescription: v.object({ fields: v.array(FIELD) }) })])
 
-/** Undefined if no source has masks. Rejects a query whose result cannot be masked. */
+/** Undefined if the console has nothing to mask. Rejects a query whose result cannot be masked. */
 export async function rowMask(
   call: Call,
   { tokens }: Statement,
   sources: readonly KsqlSource[],
 ): Promise<RowMask | undefined> {
-  const masks = await Promise.all(sources.map(({ topic }) => loadMasks(call, topic)))
+  const masks = await Promise.all(sources.map(({ topic }) => unappliedMasks(call, topic)))
   const at = masks.findIndex(({ length }) => length > 0)
   const [source, rules] = [sources[at], masks[at]]
   if (source === undefined || rules === undefined) return undefined
@@ -32,7 +32,7 @@ export async function rowMask(
   if (name === undefined || sources.length > 1)
     rejectWith(
       403,
-      `${source.name} is masked, so its only query is SELECT * with EMIT CHANGES and LIMIT. The view SQL can do more.`,
+      `${source.name} is masked, so its only query is SELECT * with EMIT CHANGES and LIMIT. A query of its topic with DuckDB can do more.`,
     )
 
   const [{ sourceDescription }] = await execute(call, `DESCRIBE ${name};`, DESCRIPTION)

@@ -11,10 +11,12 @@ export interface Statement {
    */
   readonly tokens: readonly string[]
   /**
-   * With its semicolon. It has no comments, so ksqlDB cannot see their ends at other places than
-   * the console does.
+   * With its semicolon. Comments are blanked, so the server cannot see their ends at other places
+   * than the console does.
    */
   readonly text: string
+  /** Where the text starts in the script. */
+  readonly offset: number
 }
 
 const TOKEN =
@@ -36,12 +38,23 @@ export function parseScript(script: string): Statement[] {
   return statements
 }
 
+/** The script with only these statements, each at its line and column, as errors will name them. */
+export function inPlace(script: string, statements: readonly Statement[]): string {
+  let placed = ''
+  for (const { text, offset } of statements)
+    placed += blanked(script.slice(placed.length, offset)) + text
+  return placed
+}
+
+const blanked = (text: string): string => text.replace(/[^\r\n]/g, ' ')
+
 /** What the audit log keeps of a script, also of an invalid one. */
 export function auditedText(script: string): string {
   const withoutValues = (text: string): string =>
     text.replace(TOKEN, (token) => (/^['"\d]/.test(token) ? '?' : token))
   return split(script)
-    .map(({ verb, tokens, text }) => {
+    .map(({ verb, tokens, text: spaced }) => {
+      const text = `${spaced.slice(0, -1).trim()};`
       if (tokens.includes("'")) return `${verb} …;`
       return HAS_PRIVATE_VALUES.some((word) => tokens.includes(word)) ? withoutValues(text) : text
     })
@@ -61,14 +74,17 @@ function split(script: string): Statement[] {
   const groups: string[][] = [[]]
   for (const token of script.match(TOKEN) ?? []) {
     if (token === ';') groups.push([])
-    else groups.at(-1)?.push(/^(--|\/\*)/.test(token) ? ' ' : token)
+    else groups.at(-1)?.push(/^(--|\/\*)/.test(token) ? blanked(token) : token)
   }
+  let end = 0
   return groups.flatMap((all) => {
+    const text = `${all.join('')};`
+    end += text.length
     const tokens = all
       .filter((token) => !GAP.test(token))
       .map((token) => (/^\w/.test(token) ? token.toUpperCase() : token))
     return tokens[0] === undefined
       ? []
-      : [{ verb: tokens[0], tokens, text: `${all.join('').trim()};` }]
+      : [{ verb: tokens[0], tokens, text, offset: end - text.length }]
   })
 }

@@ -69,7 +69,10 @@ export interface ConsoleCluster {
   readonly registryUrl?: string | undefined
   /** By the name of the Connect cluster, which has no colon. */
   readonly connectUrls?: ReadonlyMap<string, string> | undefined
+  /** Samsa's SQL server, or ksqlDB. */
   readonly ksqlUrl?: string | undefined
+  /** That server applies the console's masks when it reads a topic, so every query is safe. */
+  readonly ksqlAppliesMasks?: boolean | undefined
   readonly metricsUrls?: readonly string[] | undefined
   /** The store of `samsa backup`, which is read with the credentials of the process. */
   readonly backupUrl?: string | undefined

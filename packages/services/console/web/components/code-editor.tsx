@@ -7,7 +7,7 @@ import type { Labels } from './fields.tsx'
 
 type CodeEditorProps = Labels &
   Pick<ComponentProps<'textarea'>, 'name' | 'onChange'> &
-  Pick<EditorOptions, 'language' | 'tables' | 'placeholder'> & {
+  Pick<EditorOptions, 'language' | 'complete' | 'errorAt' | 'placeholder'> & {
     rows: number
     value?: string
     defaultValue?: string | undefined
@@ -19,7 +19,18 @@ type CodeEditorProps = Labels &
  * so forms and their events work as with any other field.
  */
 export function CodeEditor(props: CodeEditorProps) {
-  const { label, hint, error, language, tables, placeholder, rows, onKeyDown, ...field } = props
+  const {
+    label,
+    hint,
+    error,
+    language,
+    complete,
+    errorAt,
+    placeholder,
+    rows,
+    onKeyDown,
+    ...field
+  } = props
   const host = useRef<HTMLDivElement>(null)
   const area = useRef<HTMLTextAreaElement>(null)
   const [editor, setEditor] = useState<Editor>()
@@ -37,8 +48,8 @@ export function CodeEditor(props: CodeEditorProps) {
       )
   }, [])
   useEffect(
-    () => editor?.configure({ label, language, tables, placeholder, rows }),
-    [editor, label, language, tables, placeholder, rows],
+    () => editor?.configure({ label, language, complete, errorAt, placeholder, rows }),
+    [editor, label, language, complete, errorAt, placeholder, rows],
   )
   useEffect(() => editor?.show(area.current?.value ?? ''), [editor, field.value])
   // The script is gone if the server has been upgraded since the page was loaded.

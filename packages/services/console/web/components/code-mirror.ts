@@ -1,6 +1,5 @@
 // Only `code-editor.tsx` imports this file, and only on demand.
 import { autocompletion, closeBrackets } from '@codemirror/autocomplete'
-import type { CompletionSource } from '@codemirror/autocomplete'
 import { defaultKeymap, history, historyKeymap } from '@codemirror/commands'
 import { json } from '@codemirror/lang-json'
 import { PostgreSQL } from '@codemirror/lang-sql'
@@ -13,16 +12,26 @@ import {
 import { protobuf } from '@codemirror/legacy-modes/mode/protobuf'
 import { Compartment, Transaction } from '@codemirror/state'
 import type { Extension } from '@codemirror/state'
-import { EditorView, keymap, lineNumbers, placeholder } from '@codemirror/view'
+import { Decoration, EditorView, keymap, lineNumbers, placeholder } from '@codemirror/view'
 import { tags } from '@lezer/highlight'
 
 export interface EditorOptions {
   label: string
   language: 'sql' | 'json' | 'protobuf' | 'text'
-  /** SQL completes these names. */
-  tables?: readonly string[] | undefined
+  /** For SQL. `isExplicit` means that the user has pressed Ctrl+Space. */
+  complete?:
+    | ((text: string, offset: number, isExplicit: boolean) => Promise<Completions>)
+    | undefined
+  /** The word there is marked. Both numbers start at 1. */
+  errorAt?: { line: number; column: number } | undefined
   placeholder?: string | undefined
   rows: number
+}
+
+/** Each option replaces the text from `from` to the cursor with `apply`, or else with its label. */
+export interface Completions {
+  from: number
+  options: { label: string; detail: string; apply?: string; boost?: number }[]
 }
 
 export interface Editor {
@@ -47,6 +56,11 @@ const THEME = EditorView.theme({
   '.cm-line': { padding: '0 10px' },
   '.cm-gutters': { border: 'none', background: 'none', color: 'var(--muted)' },
   '.cm-placeholder': { color: 'var(--muted)' },
+  '.cm-error': {
+    background: 'var(--critical-soft)',
+    textDecoration: 'underline wavy var(--critical)',
+  },
+  '.cm-completionDetail': { fontStyle: 'normal', fontSize: '85%' },
   '.cm-tooltip': { border: '1px solid var(--outline)', background: 'var(--surface)' },
   '.cm-tooltip.cm-tooltip-autocomplete > ul > li[aria-selected]': {
     background: 'var(--accent)',
@@ -119,7 +133,7 @@ export function mountEditor(host: HTMLElement, onEdit: (text: string) => void): 
 }
 
 function extensionsFor(options: EditorOptions): Extension {
-  const { label, language, tables = [], rows } = options
+  const { label, language, complete, errorAt, rows } = options
   const attributes = {
     'aria-label': label,
     tabindex: '0',
@@ -137,18 +151,27 @@ function extensionsFor(options: EditorOptions): Extension {
   return [
     code,
     PostgreSQL.language,
-    autocompletion({ override: [tableNames(tables)], icons: false }),
+    complete ? completion(complete) : [],
+    errorAt ? errorMark(errorAt) : [],
   ]
 }
 
-/** Only after FROM and JOIN, so that Enter elsewhere begins a line. */
-function tableNames(tables: readonly string[]): CompletionSource {
-  const options = tables.map((name) => ({
-    label: name,
-    apply: /^[a-z_]\w*$/i.test(name) ? name : `"${name}"`,
-  }))
-  return (context) => {
-    const isTable = context.matchBefore(/\b(from|join)\s+[\w.-]*$/i) !== null
-    return isTable ? { from: context.matchBefore(/[\w.-]+$/)?.from ?? context.pos, options } : null
-  }
+/** No option is selected at first, so that Enter begins a line. */
+function completion(complete: NonNullable<EditorOptions['complete']>): Extension {
+  return autocompletion({
+    override: [({ state, pos, explicit }) => complete(state.doc.toString(), pos, explicit)],
+    icons: false,
+    selectOnOpen: false,
+  })
+}
+
+/** At the end of a line, the last character is marked. */
+function errorMark({ line, column }: NonNullable<EditorOptions['errorAt']>): Extension {
+  return EditorView.decorations.compute(['doc'], (state) => {
+    const row = state.doc.line(Math.min(Math.max(line, 1), state.doc.lines))
+    if (row.length === 0) return Decoration.none
+    const from = Math.min(row.from + Math.max(column - 1, 0), row.to - 1)
+    const to = Math.max(state.wordAt(from)?.to ?? 0, from + 1)
+    return Decoration.set(Decoration.mark({ class: 'cm-error' }).range(from, to))
+  })
 }

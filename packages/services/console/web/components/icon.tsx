@@ -15,7 +15,6 @@ const PATHS = {
   brokers: 'M4 4h16v6H4zm0 10h16v6H4zm4-7h1M8 17h1',
   security: 'm12 3 8 3c0 8-3 12-8 15-5-3-8-7-8-15z',
   audit: 'M5 3h14v18H5zm4 5h6m-6 4h6m-6 4h3',
-  terminal: 'M3 5h18v14H3zm4 4 3 3-3 3m6 0h4',
   settings: 'M4 7h16M4 17h16M9 4v6m6 4v6',
   search: 'M10 4a6 6 0 1 0 0 12 6 6 0 0 0 0-12m5 11 5 5',
   menu: 'M4 6h16M4 12h16M4 18h16',

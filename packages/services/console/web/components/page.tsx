@@ -30,7 +30,7 @@ export function Page({ title, parent, summary, actions, children }: PageProps) {
         <div>
           {parent && (
             <Link className="parent" to={`/${parent}`}>
-              {words(parent)}
+              {words(parent.replace(/.*\//, ''))}
             </Link>
           )}
           <h1 ref={heading} tabIndex={-1}>

@@ -26,6 +26,7 @@ export type Section =
   | 'streams'
   | 'dead-letters'
   | 'clusters'
+  | 'sql/queries'
 
 export function pathTo(section: Section, name: string | number): string {
   return `/${section}/${encodeURIComponent(name)}`

@@ -14,7 +14,7 @@ export function App() {
   const query = useApi('session', {}, SELDOM)
   // Another topic or group starts with fresh state. Another tab of the same one does not.
   const subject = useLocation().pathname.replace(
-    /^(\/(?:cluster|security|ksqldb)\b|\/[^/]+\/[^/]+).*/,
+    /^(\/(?:cluster|security)\b|\/sql(?!\/queries\/)|\/[^/]+\/[^/]+).*/,
     '$1',
   )
   const session = query.data

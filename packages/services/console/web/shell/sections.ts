@@ -20,7 +20,6 @@ const SECTIONS: readonly Section[] = [
   { heading: 'Applications', title: 'Groups', path: '/groups', icon: 'groups' },
   { heading: 'Applications', title: 'Transactions', path: '/transactions', icon: 'transactions' },
   { heading: 'Applications', title: 'Streams', path: '/streams', icon: 'streams' },
-  { heading: 'Applications', title: 'ksqlDB', path: '/ksqldb', icon: 'terminal', needs: 'ksqldb' },
   { heading: 'Applications', title: 'Connectors', path: '/connectors', icon: 'connectors' },
   { heading: 'Operations', title: 'Alerts', path: '/alerts', icon: 'alerts' },
   { heading: 'Operations', title: 'Timeline', path: '/timeline', icon: 'timeline' },

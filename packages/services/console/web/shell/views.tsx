@@ -19,18 +19,20 @@ import { SubjectPage } from '../views/schemas/subject.tsx'
 import { SchemaIdPage, SubjectsPage } from '../views/schemas/subjects.tsx'
 import { AuditPage } from '../views/security/audit.tsx'
 import { SecurityPage } from '../views/security/security.tsx'
-import { SqlPage } from '../views/sql.tsx'
 import { TimelinePage } from '../views/timeline.tsx'
 import { TopicPage } from '../views/topics/topic.tsx'
 import { TopicsPage } from '../views/topics/topics.tsx'
 import { TransactionsPage } from '../views/transactions/transactions.tsx'
 
-/** Only this view needs the library for graph layout. */
+/** Only these views need the library for graph layout. */
 const TopologyPage = lazy(async () => ({
   default: (await import('../views/streams/topology.tsx')).TopologyPage,
 }))
-/** Most consoles have neither of these. */
-const KsqlPage = lazy(async () => ({ default: (await import('../views/ksql/ksql.tsx')).KsqlPage }))
+const QueryPage = lazy(async () => ({
+  default: (await import('../views/sql/query.tsx')).QueryPage,
+}))
+/** Most visits need neither of these. */
+const SqlPage = lazy(async () => ({ default: (await import('../views/sql/sql.tsx')).SqlPage }))
 export const SetupPage = lazy(async () => ({
   default: (await import('../views/setup/setup.tsx')).SetupPage,
 }))
@@ -42,7 +44,8 @@ export function Views() {
       <Route index element={<OverviewPage />} />
       <Route path="topics" element={<TopicsPage />} />
       <Route path="topics/:name/*" element={<TopicPage />} />
-      <Route path="sql" element={<SqlPage />} />
+      <Route path="sql/*" element={<SqlPage />} />
+      {has.ksqldb && <Route path="sql/queries/:name" element={<QueryPage />} />}
       <Route path="groups" element={<GroupsPage />} />
       <Route path="groups/:name/*" element={<GroupPage />} />
       <Route
@@ -72,7 +75,6 @@ export function Views() {
       <Route path="brokers/:name/*" element={<BrokerPage />} />
       <Route path="security/*" element={<SecurityPage />} />
       <Route path="audit" element={<AuditPage />} />
-      {has.ksqldb && <Route path="ksqldb/*" element={<KsqlPage />} />}
       {has.setup && <Route path="setup" element={<SetupPage />} />}
       <Route path="*" element={<Page title="Not found">No view has this address.</Page>} />
     </Routes>

@@ -18,7 +18,7 @@ import type { Entries } from '../../text/entries.ts'
 export const SERVICES: readonly { key: ServiceKey; label: string; example: string }[] = [
   { key: 'schema.registry.url', label: 'Schema registry', example: 'http://registry:8081' },
   { key: 'connect.url', label: 'Connect', example: 'http://connect:8083' },
-  { key: 'ksqldb.url', label: 'ksqlDB', example: 'http://ksqldb:8088' },
+  { key: 'ksqldb.url', label: 'SQL server or ksqlDB', example: 'http://sql:8088' },
   { key: 'metrics.urls', label: 'Metrics', example: 'http://kafka:9404/metrics' },
 ]
 const MECHANISMS = ['None', 'SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const

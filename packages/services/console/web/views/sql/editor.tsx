@@ -35,7 +35,10 @@ export function Editor({ draft }: { draft: RefObject<string> }) {
   const { kind, isDestructive, isContinuous } = describeScript(script)
   const isChange = mayStream && kind === 'change'
   const error = outcome.script === script ? outcome.error : undefined
-  const errorAt = useMemo(() => (error ? findErrorPlace(error, script) : undefined), [error, script])
+  const errorAt = useMemo(
+    () => (error ? findErrorPlace(error, script) : undefined),
+    [error, script],
+  )
   const run = (): void => {
     if (script.trim() === '' || isChange) return
     // Changes stay out of the address, since they can have a password.
@@ -87,19 +90,26 @@ export function Editor({ draft }: { draft: RefObject<string> }) {
             />
           )}
           <span className="muted" role="status">
-            {isChange && isReadOnly ? 'Changes are not available in read-only mode.' : status(outcome)}
+            {isChange && isReadOnly
+              ? 'Changes are not available in read-only mode.'
+              : status(outcome)}
           </span>
         </div>
-        <div className="sql-error">
-          <ErrorNotice text={outcome.error} />
-        </div>
+        {outcome.error !== undefined && (
+          <div className="sql-error">
+            <ErrorNotice text={outcome.error} />
+          </div>
+        )}
       </div>
       <Results outcome={outcome} />
     </>
   )
 }
 
-function EngineChoice(props: { engine: Request['engine']; onChange(engine: Request['engine']): void }) {
+function EngineChoice(props: {
+  engine: Request['engine']
+  onChange(engine: Request['engine']): void
+}) {
   return (
     <select
       aria-label="Engine"

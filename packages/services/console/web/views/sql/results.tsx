@@ -18,7 +18,7 @@ export function Results({ outcome: { result, live, responses, isRunning } }: { o
       {result && <PastRows result={result} />}
       {live && live.columns.length > 0 && <LiveRows live={live} isRunning={isRunning === true} />}
       {responses?.map((response, index) => (
-        <StatementResponse key={index} response={response} number={index + 1} />
+        <StatementResponse key={index} response={response} />
       ))}
     </>
   )
@@ -45,7 +45,9 @@ function exactNumber(text: string | null | undefined): number | string | null | 
 }
 
 function PastRows({ result: { columns, rows, warnings, isTruncated } }: { result: SqlResult }) {
-  const more = isTruncated ? ['The result has more rows. The command samsa sql prints all of them.'] : []
+  const more = isTruncated
+    ? ['The result has more rows. The command samsa sql prints all of them.']
+    : []
   return (
     <>
       <Notices tone="warning" texts={[...warnings, ...more]} />
@@ -80,13 +82,30 @@ function LiveRows({ live, isRunning }: { live: NonNullable<Outcome['live']>; isR
   )
 }
 
-function StatementResponse({ response, number }: { response: KsqlResponse; number: number }) {
-  const { statement, messages, json } = response
+function StatementResponse({ response }: { response: KsqlResponse }) {
+  const { messages, sections } = response
+  const statement = response.statement.trim()
   return (
-    <Card title={`Result ${number}`}>
-      <Code label={`Statement ${number}`} text={statement.trim()} />
+    <>
       <Notices tone="note" texts={messages} />
-      {json !== null && <Code label={`Response ${number}`} text={json} isJson />}
-    </Card>
+      {sections.map(({ title = statement, ...section }, index) =>
+        'text' in section ? (
+          <Card key={index} title={title}>
+            <Code label={title} text={section.text} />
+          </Card>
+        ) : (
+          <Table
+            key={index}
+            title={title}
+            rows={section.rows}
+            columns={(column) =>
+              section.headings.map((heading, at) =>
+                column.prose(heading, (row) => `${row[at] ?? ''}`),
+              )
+            }
+          />
+        ),
+      )}
+    </>
   )
 }

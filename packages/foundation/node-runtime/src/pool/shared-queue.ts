@@ -1,12 +1,12 @@
-// The memory that the event loop shares with the threads of a pool. The loop writes inputs into a
-// ring, a thread claims the next one, and writes its output over it.
+// The memory that the event loop shares with the threads of a pool. The loop writes inputs into
+// it, a thread claims the next one, and writes its output over it.
 
 import { asBuffer } from '@samsa/stdx'
 
 /** The most calls that can be in the queue. A power of two. */
 export const SLOTS = 256
-/** Pages of the ring take memory once they are used. An empty ring begins at its start again. */
-export const RING_BYTES = 8 * 1024 * 1024
+/** The memory for inputs. Only the pages that were used count. */
+export const QUEUE_BYTES = 8 * 1024 * 1024
 
 /** The calls that were submitted, and those that a thread has begun. Both counters wrap around. */
 export const SUBMITTED = 0
@@ -24,28 +24,28 @@ export const PENDING = -1
 
 export interface SharedQueue {
   readonly counters: Int32Array
-  /** For each slot: where its input begins in the ring, and its bytes. */
+  /** For each slot: where its input begins in `bytes`, and its length. */
   readonly starts: Int32Array
   readonly inputLengths: Int32Array
   readonly workMicroseconds: Int32Array
   /** For each slot: the count of numbers in its output. Written last. */
   readonly outputLengths: Int32Array
-  /** Two views of the ring. */
+  /** Two views of the memory for inputs and outputs. */
   readonly bytes: Uint8Array
   readonly numbers: Float64Array
 }
 
 export function createSharedQueue(): SharedQueue {
   const integers = (count: number): Int32Array => new Int32Array(new SharedArrayBuffer(4 * count))
-  const ring = new SharedArrayBuffer(RING_BYTES)
+  const memory = new SharedArrayBuffer(QUEUE_BYTES)
   return {
     counters: integers(COUNTERS),
     starts: integers(SLOTS),
     inputLengths: integers(SLOTS),
     workMicroseconds: integers(SLOTS),
     outputLengths: integers(SLOTS),
-    bytes: new Uint8Array(ring),
-    numbers: new Float64Array(ring),
+    bytes: new Uint8Array(memory),
+    numbers: new Float64Array(memory),
   }
 }
 

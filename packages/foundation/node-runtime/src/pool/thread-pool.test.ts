@@ -5,7 +5,8 @@ import { setTimeout as sleep } from 'node:timers/promises'
 
 import type { PoolOutput } from '@samsa/ports'
 
-import { EXITS, SLEEPS } from '../testdata/pool-job.ts'
+import { EXITS, HANGS, SLEEPS } from '../testdata/pool-job.ts'
+import { QUEUE_BYTES } from './shared-queue.ts'
 import { NodeThreadPool } from './thread-pool.ts'
 
 const JOB = { name: 'sum', module: import.meta.resolve('../testdata/pool-job.ts') }
@@ -32,7 +33,7 @@ function open(context: TestContext, size: number, idleMs = 60_000) {
   return { pool, failures, submit }
 }
 
-test('each call gets its own output, while the ring fills and wraps', async (context) => {
+test('each call gets its own output, while the queue fills and its memory is reused', async (context) => {
   const { submit } = open(context, 2)
   const checks: Promise<void>[] = []
   const memory = Buffer.alloc(1 << 20)
@@ -43,6 +44,19 @@ test('each call gets its own output, while the ring fills and wraps', async (con
     checks.push(output.then((found) => assert.equal(found?.numbers[0], byte * bytes)))
   }
   await Promise.all(checks)
+})
+
+test('a slow call does not keep the memory of later ones', async (context) => {
+  const { pool, submit } = open(context, 2)
+  await submit(Buffer.alloc(24, HANGS))
+  // These start the second thread.
+  const calls = [await submit(Buffer.alloc(24)), await submit(Buffer.alloc(24))]
+  await Promise.all(calls.map(({ output }) => output))
+  for (let call = 0; call < 5; call++) {
+    const { promise, resolve } = Promise.withResolvers<PoolOutput | undefined>()
+    assert.ok(pool.submit(Buffer.alloc(QUEUE_BYTES / 4), resolve))
+    await promise
+  }
 })
 
 test('threads are added while calls wait, up to the size', async (context) => {

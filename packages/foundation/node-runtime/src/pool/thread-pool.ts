@@ -12,8 +12,8 @@ import {
   IS_ANNOUNCED,
   IS_STOPPED,
   PENDING,
+  QUEUE_BYTES,
   READY,
-  RING_BYTES,
   SLOTS,
   SUBMITTED,
 } from './shared-queue.ts'
@@ -28,14 +28,13 @@ export interface PoolTimes {
 
 interface Call {
   readonly slot: number
-  /** Its part of the ring. */
+  /** Its part of the queue's memory. */
   readonly start: number
   readonly end: number
-  /** Undefined once it has been called. */
-  done: ((output: PoolOutput | undefined) => void) | undefined
+  readonly done: (output: PoolOutput | undefined) => void
 }
 
-const MAX_INPUT_BYTES = RING_BYTES / 4
+const MAX_INPUT_BYTES = QUEUE_BYTES / 4
 
 /** Threads that take their calls from one queue in shared memory (ADR 0065). */
 export class NodeThreadPool implements ThreadPool {
@@ -45,7 +44,7 @@ export class NodeThreadPool implements ThreadPool {
   /** Exists while there are threads. */
   #queue: SharedQueue | undefined
   #threads = 0
-  /** The calls that have a part of the ring, oldest first. */
+  /** The calls whose outputs were not collected yet, in the order of their memory. */
   #calls: Call[] = []
   #idleTimer: NodeJS.Timeout | undefined
   #mayStartAtMs = 0
@@ -73,12 +72,10 @@ export class NodeThreadPool implements ThreadPool {
     if (ready === 0) return false
     const mayGrow = ready === this.#threads && ready < this.#options.size
     if (mayGrow && backlog(queue) >= ready) this.#startThread(queue)
-    // Outputs are doubles, which must be aligned.
-    const bytes = (input.length | 7) + 1
-    const start = this.#findRoom(bytes)
-    if (start === undefined) return false
     const slot = Atomics.load(counters, SUBMITTED) & (SLOTS - 1)
-    this.#calls.push({ slot, start, end: start + bytes, done })
+    // Outputs are doubles, which must be aligned.
+    const start = this.#place(slot, (input.length | 7) + 1, done)
+    if (start === undefined) return false
     copyBytes(input, queue.bytes, start)
     queue.starts[slot] = start
     queue.inputLengths[slot] = input.length
@@ -93,17 +90,22 @@ export class NodeThreadPool implements ThreadPool {
     this.#endThreads()
   }
 
-  #findRoom(bytes: number): number | undefined {
-    const oldest = this.#calls[0]
-    const newest = this.#calls.at(-1)
-    if (oldest === undefined || newest === undefined) return 0
-    if (this.#calls.length === SLOTS) return undefined
-    const hasWrapped = newest.end <= oldest.start
-    if (hasWrapped) return newest.end + bytes <= oldest.start ? newest.end : undefined
-    // Going back early keeps the used part of the ring small, and in the processor's cache.
-    if (bytes <= oldest.start && newest.end - oldest.start <= oldest.start / 2) return 0
-    if (newest.end + bytes <= RING_BYTES) return newest.end
-    return bytes <= oldest.start ? 0 : undefined
+  /**
+   * Adds a call in the first gap that holds it, and returns its start. That keeps the used memory
+   * small and in the processor's cache, and a slow call blocks only its own part.
+   */
+  #place(slot: number, bytes: number, done: Call['done']): number | undefined {
+    if (this.#calls.some((call) => call.slot === slot)) return undefined
+    let start = 0
+    let index = 0
+    for (const call of this.#calls) {
+      if (start + bytes <= call.start) break
+      start = call.end
+      index++
+    }
+    if (start + bytes > QUEUE_BYTES) return undefined
+    this.#calls.splice(index, 0, { slot, start, end: start + bytes, done })
+    return start
   }
 
   #open(): SharedQueue | undefined {
@@ -139,17 +141,20 @@ export class NodeThreadPool implements ThreadPool {
   #collect(queue: SharedQueue): void {
     Atomics.store(queue.counters, IS_ANNOUNCED, 0)
     const finished: (() => void)[] = []
+    const pending: Call[] = []
     for (const call of this.#calls) {
       const { done, slot, start } = call
       const length = Atomics.load(queue.outputLengths, slot)
-      if (done === undefined || length === PENDING) continue
+      if (length === PENDING) {
+        pending.push(call)
+        continue
+      }
       const numbers: number[] = []
       for (let at = 0; at < length; at++) numbers.push(queue.numbers[start / 8 + at]!)
       const workMs = queue.workMicroseconds[slot]! / 1000
       finished.push(() => done(length === 0 ? undefined : { numbers, workMs }))
-      call.done = undefined
     }
-    while (this.#calls.length > 0 && this.#calls[0]?.done === undefined) this.#calls.shift()
+    this.#calls = pending
     this.#options.together(() => finished.forEach((callback) => callback()))
   }
 
@@ -174,6 +179,6 @@ export class NodeThreadPool implements ThreadPool {
     // A thread that is about to wait must find that the counter has changed.
     Atomics.add(counters, SUBMITTED, 1)
     Atomics.notify(counters, SUBMITTED)
-    nextTick(() => this.#options.together(() => calls.forEach(({ done }) => done?.(undefined))))
+    nextTick(() => this.#options.together(() => calls.forEach(({ done }) => done(undefined))))
   }
 }

@@ -2,20 +2,14 @@ import type { DynamicBrokerConfig } from '@samsa/config'
 import type { Logger, ThreadPool, World } from '@samsa/ports'
 import { apiKeys, readInt16 } from '@samsa/protocol'
 import type { ReplyTurn, RequestPreparer, ServerConnection } from '@samsa/wire'
+import { CompressionLoad } from './compression-load.ts'
 import { SUMMARY_JOB } from './summary-job.ts'
 
 /** Below these sizes a handover costs the event loop about as much as it saves. */
 const MIN_FRAME_BYTES = 2048
 const MIN_COST_MS = 0.08
 
-/**
- * A leaky bucket: the loop can spare this share of its time for compressed batches. Threads are
- * used from when the excess fills the bucket until it is empty again.
- */
-const SPARE_SHARE = 0.15
-const BUCKET_MS = 50
-
-/** Without the system's codecs, a busy thread has about 110 MiB, most of it garbage. */
+/** Without the system's codecs, a busy thread has up to 110 MiB, most of it garbage. */
 const CONTAINER_BYTES_PER_THREAD = 512 * 1024 * 1024
 
 export interface IoThreadsOptions {
@@ -32,10 +26,8 @@ export interface IoThreadsOptions {
  */
 export class IoThreads implements RequestPreparer {
   readonly #options: IoThreadsOptions
+  readonly #load = new CompressionLoad()
   #pool: ThreadPool | undefined
-  #isLoaded = false
-  #excessMs = 0
-  #lastServedMs = 0
 
   constructor(options: IoThreadsOptions) {
     this.#options = options
@@ -58,16 +50,13 @@ export class IoThreads implements RequestPreparer {
       return
     }
     const nowMs = this.#options.world.clock.monotonicMs()
-    const leftMs = Math.max(0, this.#excessMs - (nowMs - this.#lastServedMs) * SPARE_SHARE)
-    this.#lastServedMs = nowMs
-    this.#excessMs = Math.min(BUCKET_MS, leftMs + costMs)
-    this.#isLoaded = this.#excessMs === BUCKET_MS || (this.#isLoaded && leftMs > 0)
-    connection.preparer = this.#isLoaded ? this : undefined
+    this.#load.count(costMs, nowMs, this.#pool.threads > 0)
+    connection.preparer = this.#load.isHigh ? this : undefined
   }
 
   prepare: RequestPreparer['prepare'] = (frame, done) => {
     if (frame.byteLength < MIN_FRAME_BYTES || readInt16(frame, 0) !== apiKeys.Produce) return false
-    return this.#isLoaded && this.#pool?.submit(frame, done) === true
+    return this.#load.isHigh && this.#pool?.submit(frame, done) === true
   }
 
   stop(): void {

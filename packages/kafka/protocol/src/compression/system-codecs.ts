@@ -2,6 +2,7 @@ import { gunzipSync, zstdDecompressSync } from 'node:zlib'
 import { DecompressionBuffer } from './decompression-buffer.ts'
 import { decodeLz4Block } from './lz4-block.ts'
 import { decodeSnappyBlock } from './snappy-block.ts'
+import { reusedDecompressor } from './zlib-engine.ts'
 
 /**
  * A system library that writes into the caller's memory. It is faster than `node:zlib` and the npm
@@ -55,8 +56,14 @@ export function systemCodec(name: SystemCodecName, bytes: number): SystemCodec |
   const found = held[name]
   if (load === undefined || found.bytesBefore <= 0) return found.codec
   found.bytesBefore -= bytes
-  if (found.bytesBefore <= 0) found.codec = checked(name, load(name))
+  if (found.bytesBefore <= 0) found.codec = checked(name, load(name)) ?? substitute(name)
   return found.codec
+}
+
+/** Without a system library, Node's own decompressors can also write into the caller's memory. */
+function substitute(name: SystemCodecName): SystemCodec | undefined {
+  const decompress = name === 'gzip' || name === 'zstd' ? reusedDecompressor(name) : undefined
+  return decompress && { compress: () => 0, decompress }
 }
 
 function untried(): Held {

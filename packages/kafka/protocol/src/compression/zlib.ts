@@ -111,7 +111,7 @@ export function decompressGzip(
   // gzip cannot exceed this ratio. The input is truncated, and these bytes are not a size.
   if (contentBytes - 1 > maxBytes && contentBytes <= GZIP_MAX_RATIO * bytes.length)
     throw tooLarge(maxBytes)
-  const output = decompressNatively('gzip', bytes, contentBytes - 1, into, maxBytes)
+  const output = decompressNatively('gzip', bytes, contentBytes, into, maxBytes)
   if (output !== undefined) return output
   try {
     return gunzipSync(bytes, {

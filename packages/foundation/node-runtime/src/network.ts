@@ -127,13 +127,13 @@ function tlsConnection(
   const policy = address.threads?.()
   const context = policy && current().serverOptions
   const thread = policy && context && threads.choose(policy)
-  const { load } = threads
   if (context !== undefined && thread !== undefined) {
-    const origin = { listenerId, context, allowsPlaintext, load, release }
+    const origin = { listenerId, context, allowsPlaintext, load: threads.load, release }
     return new ThreadConnection(accepted, thread, origin)
   }
   accepted.once('close', release)
-  return new AcceptedTlsConnection(accepted, current, address, policy && load)
+  const countBytes = policy && ((bytes: number) => threads.countOnLoop(bytes, policy))
+  return new AcceptedTlsConnection(accepted, current, address, countBytes)
 }
 
 function plainConnection(

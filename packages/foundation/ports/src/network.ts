@@ -71,7 +71,7 @@ export interface ThreadPolicy {
   readonly count: number
   /** If false, only while there are many handshakes or many bytes in large reads and writes. */
   readonly isAlways: boolean
-  /** Is told when a thread starts or fails. */
+  /** Is told when a thread starts or fails, or when busy connections have none. */
   readonly logger: Logger
 }
 

@@ -128,6 +128,19 @@ test('threads start for connections under load, up to their count', async (t) =>
   await once(second.client, 'data')
 })
 
+test('busy connections that could have had a thread are reported once', (t) => {
+  const logger = createLogging({ level: 'OFF' }).logger('test')
+  const { mock } = t.mock.method(logger, 'warn')
+  const threads = new NetworkThreads()
+  const warningsAfter = (mib: number, count: number): number => {
+    threads.countOnLoop(mib * MIB, { count, isAlways: false, logger })
+    return mock.callCount()
+  }
+  const warnings = [warningsAfter(128, 0), warningsAfter(64, 1), warningsAfter(128, 1)]
+  assert.deepEqual([...warnings, warningsAfter(128, 1)], [0, 0, 1, 1])
+  assert.match(String(mock.calls[0]?.arguments[0]), /network\.threads\.mode=always/)
+})
+
 for (const [count, windowMib, mostMib] of [
   [1, 2, 2.5],
   [14, 16, 20],

@@ -9,6 +9,8 @@ import { TlsLoad } from './tls-load.ts'
 
 /** After a thread has died, none is started for this time. */
 const RETRY_MS = 10_000
+/** This much TLS in a second takes a tenth to a third of the event loop's time. */
+const BUSY_LOOP_BYTES = 128 * 1024 * 1024
 
 /** Node can move a socket to another thread from 24.20 on, but not on Windows. */
 function canMoveSockets(): boolean {
@@ -22,6 +24,8 @@ function canMoveSockets(): boolean {
 /** The threads that all TLS listeners of a network share (ADR 0066). */
 export class NetworkThreads {
   readonly load = new TlsLoad(nodeClock)
+  /** The load of the connections on the event loop, until it has been reported. */
+  #loopLoad: TlsLoad | undefined = new TlsLoad(nodeClock, BUSY_LOOP_BYTES)
   readonly #threads: NetworkThread[] = []
   #retryMs = -Infinity
   #isClosed = false
@@ -41,6 +45,21 @@ export class NetworkThreads {
     const mayStart = this.#threads.length < policy.count && nodeClock.monotonicMs() >= this.#retryMs
     if (emptiest?.connectionCount === 0 || !mayStart) return emptiest
     return this.#start(policy.logger) ?? emptiest
+  }
+
+  /**
+   * Counts a read or write of a connection that has stayed on the event loop. It cannot move, so
+   * only the operator can help if such connections become busy.
+   */
+  countOnLoop(bytes: number, policy: ThreadPolicy): void {
+    this.load.countBytes(bytes)
+    if (policy.count === 0 || this.#loopLoad?.countBytes(bytes) !== true) return
+    this.#loopLoad = undefined
+    if (!this.#isSupported(policy.logger)) return
+    policy.logger.warn(
+      'Busy TLS connections began before the load, and stay on the event loop until they reconnect. ' +
+        'Set network.threads.mode=always to give every new connection a network thread',
+    )
   }
 
   /** Ends the threads, and with them their connections. */

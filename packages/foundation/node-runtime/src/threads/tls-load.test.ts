@@ -13,7 +13,7 @@ function isHighAfter(perSecond: number, count: (load: TlsLoad) => void, pauseMs 
   return load.isHigh
 }
 
-const large = (load: TlsLoad): void => load.countBytes(16_384)
+const large = (load: TlsLoad): boolean => load.countBytes(16_384)
 const handshake = (load: TlsLoad): void => load.countHandshake()
 
 test('many large reads or handshakes are a high load, for some seconds', () => {

@@ -13,22 +13,27 @@ const HOLD_MS = 10_000
 /** Observes the TLS connections of a process, to find out whether threads would pay. */
 export class TlsLoad {
   readonly #clock: Clock
+  readonly #highBytes: number
   #periodEndMs = -Infinity
   /** The work in this period. 1 is a high load. */
   #work = 0
   #highUntilMs = -Infinity
 
-  constructor(clock: Clock) {
+  /** `highBytes` in a second are a high load. */
+  constructor(clock: Clock, highBytes = HIGH_BYTES) {
     this.#clock = clock
+    this.#highBytes = highBytes
   }
 
   get isHigh(): boolean {
     return this.#clock.monotonicMs() < this.#highUntilMs
   }
 
-  /** Counts one read or one write. */
-  countBytes(bytes: number): void {
-    if (bytes >= BULK_BYTES) this.#count(bytes / HIGH_BYTES)
+  /** Counts one read or one write. Returns true if it is a part of a high load. */
+  countBytes(bytes: number): boolean {
+    if (bytes < BULK_BYTES) return false
+    this.#count(bytes / this.#highBytes)
+    return this.#work >= 1
   }
 
   countHandshake(): void {

@@ -19,7 +19,6 @@ import { NodeConnection, plainAddress } from '../connection.ts'
 import { messageOf } from '../disk/disk-error.ts'
 import { networkError } from '../network-error.ts'
 import { descriptorOf, readDecrypted } from '../read-buffer.ts'
-import type { TlsLoad } from '../threads/tls-load.ts'
 import { formatSubject } from './distinguished-name.ts'
 import { HandshakeQueue } from './handshake-queue.ts'
 import type { Handshake } from './handshake-queue.ts'
@@ -50,7 +49,8 @@ export class AcceptedTlsConnection implements Connection {
   readonly localHost: string
   readonly localPort: number
   readonly #context: () => ServerContext
-  readonly #load: TlsLoad | undefined
+  /** Is told the size of each read and write. */
+  readonly #countBytes: ((bytes: number) => void) | undefined
   readonly #allowsPlaintext: boolean
   readonly #offersHttp2: boolean
   /** The TCP socket, and from the start of the handshake the TLS socket around it. */
@@ -66,9 +66,9 @@ export class AcceptedTlsConnection implements Connection {
     socket: Socket,
     context: () => ServerContext,
     { allowsPlaintext, offersHttp2 }: Pick<ListenAddress, 'allowsPlaintext' | 'offersHttp2'>,
-    load?: TlsLoad,
+    countBytes?: (bytes: number) => void,
   ) {
-    this.#load = load
+    this.#countBytes = countBytes
     this.#allowsPlaintext = allowsPlaintext === true
     this.#offersHttp2 = offersHttp2 === true
     this.#socket = socket
@@ -94,7 +94,7 @@ export class AcceptedTlsConnection implements Connection {
 
   write(chunks: readonly OutgoingBytes[], released?: Released): boolean {
     assert(this.#secured !== undefined, 'a TLS listener writes only after the handshake')
-    for (const chunk of chunks) this.#load?.countBytes(chunk.byteLength)
+    for (const chunk of chunks) this.#countBytes?.(chunk.byteLength)
     return this.#secured.write(chunks, released)
   }
 
@@ -174,7 +174,7 @@ export class AcceptedTlsConnection implements Connection {
     this.#secured = secured
     secured.handler = this.handler
     readDecrypted(socket, (chunk) => {
-      this.#load?.countBytes(chunk.length)
+      this.#countBytes?.(chunk.length)
       secured.deliver(chunk)
     })
     if (this.#isPaused) secured.pause()

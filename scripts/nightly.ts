@@ -38,7 +38,10 @@ const jobs: readonly Step[] = [
   job('fairness', `--test ${FAIRNESS_TEST}`, 'LOAD_PARTITIONS=20000'),
   job('known-bugs', 'scripts/sim-bugs.ts'),
   job('sql-scans', '--test packages/analytics/sql/test/direct-reader.nightly.test.ts'),
-  job('sql-queries', '--test packages/analytics/streaming-sql/test/random-queries/random-queries.nightly.test.ts'),
+  job(
+    'sql-queries',
+    '--test packages/analytics/streaming-sql/test/random-queries/random-queries.nightly.test.ts',
+  ),
   job('confluent-client', '--test bench/src/clients/confluent.nightly.test.ts'),
   job('packages', 'scripts/pack-check.ts'),
   job('release', 'scripts/release-check.ts'),

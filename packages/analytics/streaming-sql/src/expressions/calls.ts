@@ -179,6 +179,8 @@ export function compileCall(call: Call, scope: Scope): Compiled {
   const resolved = resolveCall(call, definition, scope)
   const { type, apply } = bindCall(call, resolved, definition.signatures[resolved.signature]!)
   const evaluate = caller(apply, resolved.operands, null)
-  const result = definition.isVolatile ? { type, evaluate } : fold(type, resolved.operands, evaluate)
+  const result = definition.isVolatile
+    ? { type, evaluate }
+    : fold(type, resolved.operands, evaluate)
   return counted(result, scope)
 }

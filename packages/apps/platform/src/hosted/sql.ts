@@ -1,5 +1,6 @@
 import { join } from 'node:path'
 import { startSqlService } from '@samsa/sql-server'
+import { issueVoucher } from '../threads/vouchers.ts'
 import { connectionLimit, userConnectionLimit } from './connection-limit.ts'
 import { consoleMasks } from './console-masks.ts'
 import { httpHost } from './service.ts'
@@ -22,6 +23,7 @@ export function start(context: ServiceContext): HostedService {
     limitUser: userConnectionLimit(info.httpLimits, logger),
     ownRegistryUrl: info.addresses.registry?.url,
     ownConnectUrl: info.addresses.connect?.url,
+    vouchFor: (user) => issueVoucher(info.voucherKey, user, broker.world.clock.nowMs()),
     mustEncrypt: info.forClients.protocol === 'SASL_SSL',
     sharedMasks: sharesMasks ? consoleMasks(info.properties) : new Map(),
   })

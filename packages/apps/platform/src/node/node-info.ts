@@ -43,6 +43,8 @@ export interface NodeInfo {
   readonly httpLimits: HttpLimits
   /** A secret of this process: see RELAY_HEADER. */
   readonly relayKey: string
+  /** It signs vouchers, and never leaves the process. */
+  readonly voucherKey: string
   readonly configFile?: string | undefined
   /** Whether the process is the node's own, so that it may set flags of V8. */
   readonly tunesV8?: boolean
@@ -80,6 +82,7 @@ export function describeNode(
     dataDirectory: present(config.logDirs[0], 'a broker has a log directory'),
     httpLimits: node.serviceHost().limits,
     relayKey: randomUUID(),
+    voucherKey: randomUUID(),
     addresses: {},
   }
 }

@@ -15,6 +15,7 @@ import type { AttemptMethods } from './thread-authentication.ts'
 import { linkThread } from './thread-link.ts'
 import { LentSockets } from './thread-network.ts'
 import type { SocketEvents, SocketMethods } from './thread-network.ts'
+import { readVoucher } from './vouchers.ts'
 
 export type HostedName = ServiceName | 'demo' | 'balance' | 'delays'
 
@@ -82,7 +83,7 @@ export class ServiceThread {
     ).finally(() => this.#sockets.close())
     this.#link.serve({
       ...this.#sockets.methods,
-      ...accessMethods(host, decision),
+      ...accessMethods(host, decision, info),
       allows: host.allows,
       ...attemptMethods(host.limiter.admit, this.ended),
       info: () => info,
@@ -120,11 +121,21 @@ export class ServiceThread {
 function accessMethods(
   host: ServiceHost,
   decision: Int32Array,
+  info: Promise<NodeInfo>,
 ): Pick<BrokerMethods, 'authenticate' | 'decide' | 'changed'> {
   const callers = new Map<string, { access(): Access }>()
+  const ofVoucher = async (authorization: string): ReturnType<ServiceHost['authenticate']> => {
+    const voucher = readVoucher((await info).voucherKey, authorization, Date.now())
+    if (voucher === undefined) return undefined
+    const { expiresAtMs, ...user } = voucher
+    const [name, identity] = [user.principal.replace(/^User:/, ''), JSON.stringify(user)]
+    return { user: name, identity, expiresAtMs, access: () => host.accessOf(user) }
+  }
   return {
-    async authenticate(...args) {
-      const caller = await host.authenticate(...args)
+    async authenticate(connection, authorization, exemption) {
+      const caller = await (authorization?.startsWith('Voucher ')
+        ? ofVoucher(authorization)
+        : host.authenticate(connection, authorization, exemption))
       if (caller === undefined) return undefined
       const { user, expiresAtMs } = caller
       if (caller.access() === unrestricted) return { user, expiresAtMs }

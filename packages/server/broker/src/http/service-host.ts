@@ -1,4 +1,5 @@
-import type { Impersonation, Operation, ResourceType } from '@samsa/auth'
+import { unrestricted } from '@samsa/auth'
+import type { Access, Impersonation, Operation, ResourceType } from '@samsa/auth'
 import type { BrokerConfig, Endpoint } from '@samsa/config'
 import type { Network } from '@samsa/ports'
 import { present } from '@samsa/stdx'
@@ -16,6 +17,8 @@ export interface ServiceHost extends Pick<HttpGuardContext, 'limits' | 'limiter'
     type: ResourceType,
     name: string,
   ) => boolean
+  /** The access of such a user, for one request. */
+  readonly accessOf: (user: Impersonation) => Access
   /**
    * Resolves to undefined if the listener would reject the client. Rejects with a
    * TooManyAttemptsError.
@@ -46,6 +49,12 @@ export function serviceHost(
 ): ServiceHost {
   const listener = serviceListener(config)
   const { interBrokerListenerName } = config
+  const accessOf = (impersonation: Impersonation): Access => {
+    const { principal, host: clientHost = '' } = impersonation
+    const request = { apiKey: -1, clientId: 'http' }
+    const client = { principal, clientHost, impersonation }
+    return context.authorization?.accessFor(client, request) ?? unrestricted
+  }
   return {
     limits: context.limits,
     limiter: context.limiter,
@@ -57,18 +66,9 @@ export function serviceHost(
       )
       return 'status' in caller ? undefined : caller
     },
-    allows: (impersonation, operation, type, name) => {
-      const client = {
-        principal: impersonation.principal,
-        clientHost: impersonation.host ?? '',
-        impersonation,
-      }
-      const access = context.authorization?.accessFor(client, { apiKey: -1, clientId: 'http' })
-      return (
-        access?.allows(operation, type, name, operation === 'Create' ? operation : undefined) ??
-        true
-      )
-    },
+    accessOf,
+    allows: (user, operation, type, name) =>
+      accessOf(user).allows(operation, type, name, operation === 'Create' ? operation : undefined),
     toBrokers: {
       network: context.tls.networkOf(interBrokerListenerName),
       sasl: context.sasl()?.ownCredentials(interBrokerListenerName),

@@ -105,7 +105,7 @@ function listRoutes(document: string): string[] {
   )
 }
 
-/** Gives the topic a dead letter, a schema, a group and a silence. */
+/** Gives the topic a dead letter, a schema, a group, a silence and a stream. */
 async function fill(name: string): Promise<void> {
   const { kafka, headers } = platform.user('admin')
   const origin = {
@@ -131,6 +131,9 @@ async function fill(name: string): Promise<void> {
   const silenced = await platform.request('Lag', 'POST /silences', headers, {
     group: name,
     durationMs: 600_000,
+  })
+  await platform.request('SQL', 'POST /ksql', headers, {
+    ksql: `CREATE STREAM \`${name}\` (v STRING) WITH (KAFKA_TOPIC='${name}', FORMAT='KAFKA');`,
   })
   const { id, guid } = JSON.parse(registered.body)
   placeholders.set(name, {

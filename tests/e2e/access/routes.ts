@@ -93,6 +93,36 @@ const gateway = [
   row('credentials', 'GET /openapi.json'),
 ]
 
+/** Each NAME is also a stream. */
+const SELECT = 'SELECT * FROM `NAME`;'
+const DECLARATION = "CREATE STREAM `NAME.2` (v STRING) WITH (KAFKA_TOPIC='NAME', FORMAT='KAFKA');"
+const sql = [
+  row('nothing', 'GET /healthcheck'),
+  row('credentials', 'GET /', undefined, { status: 307 }),
+  ...gets('credentials', '/info', '/v1/metadata', '/v1/metadata/id', '/status', '/openapi.json'),
+  row('credentials', 'GET /is_valid_property/:name', undefined, {
+    line: 'GET /is_valid_property/auto.offset.reset',
+  }),
+  row('monitor', 'GET /status/:type/:entity/:action', undefined, {
+    line: 'GET /status/stream/team.orders/create',
+    denial: /There is no command/,
+  }),
+  ...gets('monitor', '/clusterStatus', '/metrics'),
+  row('listing', 'POST /ksql', { ksql: 'SHOW STREAMS EXTENDED; SHOW ALL TOPICS; SHOW QUERIES;' }),
+  row('listing', 'POST /complete', { sql: 'SELECT * FROM ', offset: 14 }),
+  row('listing', 'POST /plan', { sql: '' }),
+  row('grant', 'POST /apply', { sql: DECLARATION }),
+  row('grant', 'POST /query', { ksql: SELECT }),
+  row('grant', 'POST /query-stream', { sql: 'PRINT `NAME` FROM BEGINNING LIMIT 1;' }),
+  row('grant', 'POST /inserts-stream', { target: '`NAME`' }),
+  row('credentials', 'GET /ws/query', undefined, { headers: WEB_SOCKET, status: 101 }),
+  row('credentials', 'POST /close-query', { queryId: 'unknown' }, { status: 400 }),
+  // Only other servers can sign these.
+  row('nothing', 'POST /peer/pages', {}, { status: 403 }),
+  row('nothing', 'POST /peer/statuses', { applicationIds: [] }, { status: 403 }),
+  row('admin', 'POST /ksql/terminate', {}),
+]
+
 const CLUSTER = '/v3/kafka/:cluster'
 const GROUP = `${CLUSTER}/consumer/:group`
 const monitor = [
@@ -377,6 +407,7 @@ export const MATRIX: readonly (readonly [Port, readonly Row[]])[] = [
       ...gets('monitor', '/metrics', '/openapi.json'),
     ],
   ],
+  ['SQL', sql],
   ['Lag', monitor],
   ['Connect', connect],
   ['Schemas', registry],

@@ -12,7 +12,7 @@ import { eventually } from '../../harness/eventually.ts'
 import { SamsaProcess } from '../../harness/samsa-process.ts'
 
 /** The HTTP ports, by their rows on the start page. */
-export type Port = 'Console' | 'Schemas' | 'Connect' | 'Lag' | 'Gateway' | 'Metrics'
+export type Port = 'Console' | 'Schemas' | 'Connect' | 'Lag' | 'Gateway' | 'SQL' | 'Metrics'
 
 export interface User {
   readonly name: string
@@ -31,7 +31,7 @@ export interface HttpResponse {
   readonly cookie?: string | undefined
 }
 
-const FREE_PORTS = ['console', 'registry', 'connect', 'monitor', 'gateway', 'http'].map(
+const FREE_PORTS = ['console', 'registry', 'connect', 'monitor', 'gateway', 'sql', 'http'].map(
   (name) => `${name}.listener=127.0.0.1:0`,
 )
 

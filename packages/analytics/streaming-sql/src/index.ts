@@ -1,6 +1,7 @@
 export { Catalog } from './catalog/catalog.ts'
 export type { Change, Edit, PersistentQuery } from './catalog/change.ts'
 export type { PlanningContext, TopicDescription } from './catalog/context.ts'
+export { findPartitioners } from './catalog/create-query.ts'
 export { planInsert } from './catalog/insert-values.ts'
 export type { PlannedInsert } from './catalog/insert-values.ts'
 export { isChange, planChange } from './catalog/plan-change.ts'

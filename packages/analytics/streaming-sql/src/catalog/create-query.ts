@@ -36,7 +36,7 @@ interface Selection extends PlannedQuery {
 /**
  * By topic. Only joins and aggregations depend on them, and a windowed topic is that of a query.
  */
-async function findPartitioners(
+export async function findPartitioners(
   { step, sources }: PlannedQuery,
   { findPartitioner }: PlanningContext,
 ) {

@@ -21,18 +21,24 @@ export async function identityOfClient(
   author: Author,
   authorization: string | undefined,
 ): Promise<Identity> {
-  const credential = parseHttpCredential(authorization)
-  const { login, limitUser = (world) => world } = host
-  const connection =
-    login === undefined
-      ? impersonating(host, author)
-      : await logIn(login, credential ?? rejectWith(401, 'The request has no credentials'))
-  const isChecked = (host.authenticate ?? login) !== undefined
-  const fallback = (url: string): string | undefined =>
-    vouched(host, author, url) ?? (isChecked ? undefined : ownAuthorization(settings, url))
+  const { login, authenticate, limitUser = (world) => world } = host
+  const limited = (connection: ClusterOptions): ClusterOptions => ({
+    ...connection,
+    world: limitUser(connection.world, author.principal),
+  })
+  if (login !== undefined) {
+    const credential =
+      parseHttpCredential(authorization) ?? rejectWith(401, 'The request has no credentials')
+    return {
+      connection: limited(await logIn(login, credential)),
+      authorization: () => authorization,
+    }
+  }
+  // Nothing has checked the header, and other services would go by the server's certificate.
   return {
-    connection: { ...connection, world: limitUser(connection.world, author.principal) },
-    authorization: (url) => (credential && isChecked ? authorization : fallback(url)),
+    connection: limited(impersonating(host, author)),
+    authorization: (url) =>
+      vouched(host, author, url) ?? (authenticate ? undefined : ownAuthorization(settings, url)),
   }
 }
 

@@ -1,5 +1,5 @@
 // The statements about connectors are requests to Connect's REST API, as the user.
-import { HttpError } from '@samsa/http'
+import { HttpError, rejectWith } from '@samsa/http'
 import { messageOf, redactConfig, unlessThrown } from '@samsa/stdx'
 import { SqlError } from '@samsa/streaming-sql'
 import type { StatementOf } from '@samsa/streaming-sql'
@@ -144,6 +144,10 @@ async function send<T>(
   const { connectUrl } = context.settings
   if (connectUrl === undefined)
     throw new SqlError('The server has no Kafka Connect.', { suggestion: 'Set connect.url.' })
+  const isAnonymous = user.clients.identity.authorization(connectUrl) === undefined
+  const isChecked = context.host.authenticate !== undefined
+  if (isChecked && isAnonymous && connectUrl.startsWith('https:'))
+    rejectWith(403, 'Your certificate cannot be passed on. Send the request to Connect yourself')
   const response = await user.clients.web
     .request({
       url: connectUrl.replace(/\/$/, '') + path,

@@ -1,13 +1,21 @@
 // Plans statements against the cluster, and checks that their user may do what they would.
 import { KafkaClientError } from '@samsa/client'
 import { rejectWith } from '@samsa/http'
-import { planChange, planQuery, planSources, sourceNames, SqlError } from '@samsa/streaming-sql'
+import {
+  findPartitioners,
+  planChange,
+  planQuery,
+  planSources,
+  sourceNames,
+  SqlError,
+} from '@samsa/streaming-sql'
 import type { Change, ChangeStatement, Edit, PersistentQuery } from '@samsa/streaming-sql'
 import type { PlannedQuery, PlanningContext, Query, TopicDescription } from '@samsa/streaming-sql'
 import { SourceMasks } from '../access/masks.ts'
 import { denied, findMissingRight, onCluster, onTopic, rightsOfPlan } from '../access/rights.ts'
 import type { Right } from '../access/rights.ts'
 import type { Session } from '../session.ts'
+import { findPartitioner } from './partitioners.ts'
 
 /** A query shares the server's memory with all others. */
 const LARGEST_SETTINGS = {
@@ -24,6 +32,7 @@ export function planningContext(session: Session): PlanningContext {
     functions: context.functions,
     registry: rehearsal?.registry ?? user.clients.registry,
     describeTopic: (name) => describeTopic(session, name),
+    findPartitioner: (topic) => findPartitioner(session, topic),
   }
 }
 
@@ -63,7 +72,9 @@ export async function planPushQuery(session: Session, query: Query): Promise<Pla
     partitions.set(topic, description.partitions)
   }
   const partitionsOf = (topic: string): number => partitions.get(topic) ?? 1
-  return planQuery(query, { ...context, partitionsOf, isPersistent: false })
+  const options = { ...context, partitionsOf, isPersistent: false }
+  const partitioners = await findPartitioners(planQuery(query, options), context)
+  return planQuery(query, { ...options, partitionerOf: (topic) => partitioners.get(topic) })
 }
 
 /** Rejects with a SqlError, or with an HttpError if the user lacks a right or is at a limit. */
@@ -77,6 +88,8 @@ export async function planAllowedChange(
   const { createTopic, deleteTopic, edits } = change
   if (createTopic) user.require(...onTopic('Create', { topic: createTopic.name }))
   if (deleteTopic) user.require(...onTopic('Delete', { topic: deleteTopic.name }))
+  for (const { subject } of change.schemas)
+    user.require(...onTopic('Write', { topic: subject.replace(/-(key|value)$/, '') }))
   const warnings = [...change.warnings]
   for (const edit of edits) {
     authorize(session, edit)

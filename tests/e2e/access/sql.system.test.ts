@@ -1,0 +1,114 @@
+// Persistent queries on a secured node: they run as their authors, also after a restart.
+import assert from 'node:assert/strict'
+import { after, before, test } from 'node:test'
+import { eventually } from '../../harness/eventually.ts'
+import { SecuredPlatform } from './secured-platform.ts'
+
+const SETTINGS = ['sql.access.check.ms=200', 'sql.restart.backoff.max.ms=500']
+const platform = new SecuredPlatform()
+
+async function send(user: string, path: string, ksql: string): Promise<string> {
+  const { headers } = platform.user(user)
+  const { status, body } = await platform.request('SQL', `POST ${path}`, headers, { ksql })
+  return `${status} ${body}`
+}
+
+async function shows(user: string, path: string, ksql: string, pattern: RegExp): Promise<void> {
+  const obstacle = async (): Promise<string | undefined> => {
+    const response = await send(user, path, ksql)
+    return pattern.test(response) ? undefined : [response, ...platform.node.complaints].join('\n')
+  }
+  await eventually(`${ksql} matches ${pattern}`, obstacle, 90_000)
+}
+
+before(async () => {
+  await platform.secure()
+  await platform.start(...SETTINGS)
+  await platform.addUser('ada', 'owner team.*')
+  await platform.addUser('bob', 'owner other.*')
+})
+
+after(() => platform[Symbol.asyncDispose]())
+
+test('a query with schemas needs no rights beyond the topics of its author', async () => {
+  const created = await send(
+    'ada',
+    '/ksql',
+    `CREATE STREAM orders (shop STRING, cents INT)
+       WITH (KAFKA_TOPIC='team.orders', PARTITIONS=2, VALUE_FORMAT='AVRO');
+     INSERT INTO orders VALUES ('before', 1);
+     CREATE TABLE totals WITH (KAFKA_TOPIC='team.totals') AS
+       SELECT shop, SUM(cents) AS cents FROM orders GROUP BY shop;
+     INSERT INTO orders VALUES ('a', 5);`,
+  )
+  assert.match(created, /^200/)
+  await shows('ada', '/query-stream', 'SELECT * FROM totals;', /}\n\["a",5\]\n$/)
+  assert.match(await send('ada', '/ksql', 'EXPLAIN CTAS_TOTALS_0;'), /"author":"User:ada","lag":0/)
+})
+
+test('others can neither read, copy, see nor stop it', async () => {
+  const attempts = [
+    ['/query', "SELECT * FROM totals WHERE shop = 'a';"],
+    ['/query', 'SELECT nope FROM orders EMIT CHANGES;'],
+    ['/ksql', "CREATE STREAM copy WITH (KAFKA_TOPIC='other.copy') AS SELECT * FROM orders;"],
+    ['/ksql', "CREATE STREAM mine WITH (KAFKA_TOPIC='team.orders', VALUE_FORMAT='AVRO');"],
+    ['/ksql', "INSERT INTO orders VALUES ('b', 1);"],
+    ['/ksql', 'EXPLAIN CTAS_TOTALS_0;'],
+    ['/ksql', 'PAUSE ALL;'],
+    ['/ksql', 'DROP TABLE totals;'],
+    ['/ksql', "ALTER SYSTEM 'auto.offset.reset' = 'earliest';"],
+    ['/query', 'PRINT `_samsa-sql-default_commands` FROM BEGINNING;'],
+  ] as const
+  for (const [path, ksql] of attempts) assert.match(await send('bob', path, ksql), /^403/, ksql)
+  assert.doesNotMatch(await send('bob', '/ksql', 'SHOW QUERIES; SHOW TABLES;'), /TOTALS/)
+  const sink = "CREATE STREAM out WITH (KAFKA_TOPIC='other.out') AS SELECT * FROM orders;"
+  assert.match(await send('ada', '/ksql', sink), /^403/)
+})
+
+test('connectors are created and listed with the rights of the caller', async () => {
+  const create = `CREATE SINK CONNECTOR hook WITH ('connector.class'='HttpSink',
+    'topics'='team.orders', 'http.url'='http://127.0.0.1:9/', 'http.authorization.type'='static',
+    'http.headers.authorization'='Bearer hush');`
+  assert.match(await send('bob', '/ksql', create), /^403/)
+  const created = await send('admin', '/ksql', create)
+  assert.match(created, /^200 .*connector_info/)
+  assert.doesNotMatch(created, /hush/)
+  await shows('admin', '/ksql', 'SHOW SINK CONNECTORS; DESCRIBE CONNECTOR hook;', /HOOK.*HttpSink/)
+  const again = create.replace('CONNECTOR', 'CONNECTOR IF NOT EXISTS')
+  assert.match(await send('admin', '/ksql', again), /already exists/)
+  const dropped = await send(
+    'admin',
+    '/ksql',
+    'DROP CONNECTOR hook; DROP CONNECTOR IF EXISTS hook;',
+  )
+  assert.match(dropped, /drop_connector.*warning_entity/)
+})
+
+test('it goes on after a restart without a request, and stops when a right is revoked', async () => {
+  const insert = "INSERT INTO orders VALUES ('a', 1);"
+  await platform.node.stop()
+  await platform.start(...SETTINGS)
+  await send('admin', '/ksql', insert)
+  await shows('admin', '/query-stream', 'SELECT * FROM totals;', /\["a",6\]/)
+
+  await platform.asAdmin('access revoke ada owner team.*')
+  const explain = 'EXPLAIN CTAS_TOTALS_0;'
+  await shows('admin', '/ksql', explain, /"state":"ERROR".*User:ada needs Read on the topic team/)
+  await send('admin', '/ksql', insert)
+  assert.match(await send('admin', '/query-stream', 'SELECT * FROM totals;'), /\["a",6\]/)
+
+  await platform.asAdmin('access grant ada owner team.*')
+  await shows('ada', '/query-stream', 'SELECT * FROM totals;', /\["a",7\]/)
+})
+
+test('no credential is in the command topic, and the query leaves no topic behind', async () => {
+  const print = 'PRINT `_samsa-sql-default_commands` FROM BEGINNING LIMIT 2;'
+  const commands = await send('admin', '/query', print)
+  assert.match(commands, /User:ada/)
+  const { password, headers } = platform.user('ada')
+  for (const secret of [password, headers['authorization']?.slice(6) ?? ''])
+    assert.ok(!commands.includes(secret))
+  assert.match(await send('admin', '/ksql', 'SHOW ALL TOPICS;'), /CTAS_TOTALS_0.*changelog/)
+  assert.match(await send('ada', '/ksql', 'DROP TABLE totals DELETE TOPIC;'), /^200/)
+  await shows('admin', '/ksql', 'SHOW ALL TOPICS;', /^200 (?!.*totals)/i)
+})

@@ -52,7 +52,8 @@ const CAUSES: readonly Cause[] = [
     pattern: /value_format *= *'(DELIMITED|KAFKA)'.*(GROUP BY|JOIN).*=> accepted.*format/is,
   },
   {
-    reason: 'accepted: joins that ksqlDB lacks, such as of a source with itself, or with a repartition',
+    reason:
+      'accepted: joins that ksqlDB lacks, such as of a source with itself, or with a repartition',
     count: 6,
     pattern: /\bJOIN\b.*=> accepted/is,
   },

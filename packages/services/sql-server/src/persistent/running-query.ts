@@ -1,19 +1,23 @@
 import { hash } from 'node:crypto'
+import { KafkaClientError } from '@samsa/client'
 import * as toolkit from '@samsa/client/toolkit'
+import { HttpError } from '@samsa/http'
 import { Conditions } from '@samsa/ports'
 import { addressText, exponentialDelayMs, messageOf, sumOf } from '@samsa/stdx'
 import { buildTopology, planSources, tableStore } from '@samsa/streaming-sql'
-import type { PersistentQuery, QueryRuntime } from '@samsa/streaming-sql'
+import type { PersistentQuery, QueryPlan, QueryRuntime } from '@samsa/streaming-sql'
 import { KafkaStreams } from '@samsa/streams'
 import type { StreamsConfig } from '@samsa/streams'
 import { Clients } from '../access/clients.ts'
 import { identityOfQuery } from '../access/identities.ts'
 import { SourceMasks } from '../access/masks.ts'
-import { denied, findMissingRight } from '../access/rights.ts'
+import { denied, findMissingRight, rightsOfPlan } from '../access/rights.ts'
 import type { AuthoredApplication } from '../commands/shared-state.ts'
 import type { Environment } from '../context.ts'
 import { addCounts, Diagnostics, noCounts, sumMetric } from '../diagnostics.ts'
 import type { Counts } from '../diagnostics.ts'
+import { toHttpError } from '../errors.ts'
+import type { Author, SqlHost } from '../host.ts'
 import { streamsProperties } from '../properties.ts'
 import { commonStreamsConfig } from '../streams-config.ts'
 import { deadLetterConfig, deadLetterTopic } from './dead-letters.ts'
@@ -41,6 +45,22 @@ const DEFAULTS = {
   // One record in a wrong partition must not stop a query for ever.
   'partitioning.check': 'warn',
   'topology.description.push.enabled': false,
+}
+
+/** Streams would wait for minutes before it noticed either of these. */
+async function findObstacle(
+  host: SqlHost,
+  { admin }: Clients,
+  author: Author,
+  plan: QueryPlan,
+): Promise<Error | undefined> {
+  const missing = await findMissingRight(host, author, plan)
+  if (missing !== undefined) return denied(author, missing)
+  const topics = new Set(rightsOfPlan(plan).map(([, , topic]) => topic))
+  for (const [topic, outcome] of await admin.describeTopics([...topics]))
+    if (KafkaClientError.is(outcome, 'UNKNOWN_TOPIC_OR_PARTITION'))
+      return new HttpError(404, `The topic ${topic} does not exist`)
+  return undefined
 }
 
 /** This server's instance of a persistent query. It starts again after every failure. */
@@ -151,9 +171,7 @@ export class RunningQuery {
         if (world.clock.monotonicMs() - startedAtMs > STABLE_MS) failures = 0
         const delayMs = exponentialDelayMs(failures++, backoff)
         const errorMessage = messageOf(error)
-        const type = /authoriz| needs \w+ on |does not exist/i.test(errorMessage)
-          ? 'USER'
-          : 'UNKNOWN'
+        const type = toHttpError(error).status < 500 ? 'USER' : 'UNKNOWN'
         this.#errors.push({ timestamp: world.clock.nowMs(), errorMessage, type })
         if (this.#errors.length > MAX_ERRORS) this.#errors.shift()
         this.#hasFailed = true
@@ -171,10 +189,11 @@ export class RunningQuery {
     isOutdated: () => boolean,
   ): Promise<void> {
     const { host, settings } = this.#environment
-    const { author } = application
-    const missing = await findMissingRight(host, author, query.plan)
-    if (missing !== undefined) throw denied(author, missing)
     await using clients = new Clients(host, settings, identityOfQuery(host, settings, application))
+    const check = (): Promise<Error | undefined> =>
+      findObstacle(host, clients, application.author, query.plan)
+    const obstacle = await check()
+    if (obstacle !== undefined) throw obstacle
     const streams = await this.#createInstance(query, clients)
     if (this.#changes.isClosed) return
     let failure: unknown
@@ -188,9 +207,11 @@ export class RunningQuery {
     streams.stopped().catch(failed)
     const mustEnd = (): boolean => failure !== undefined || isOutdated() || this.#changes.isClosed
     while (!(await this.#changes.until(mustEnd, settings.accessCheckMs))) {
-      // While the ACLs cannot be read, no query is stopped for them.
-      const lost = await findMissingRight(host, author, query.plan).catch(() => undefined)
-      if (lost !== undefined) failure = denied(author, lost)
+      // While the cluster does not respond, no query is stopped by this.
+      check().then(
+        (found) => found && failed(found),
+        () => {},
+      )
     }
     this.#earlier = this.#measure()
     this.#streams = this.#table = undefined

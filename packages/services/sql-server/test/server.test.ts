@@ -1,0 +1,246 @@
+import assert from 'node:assert/strict'
+import { existsSync, readdirSync } from 'node:fs'
+import { after, before, describe, test } from 'node:test'
+import { SchemaRegistryClient } from '@samsa/serde'
+import { startKafka } from '@samsa/testing'
+import type { TestKafka } from '@samsa/testing'
+import { becomes, eventually, startServer } from './running-server.ts'
+import { EARLIEST } from './sql-requests.ts'
+
+const stream = (name: string, columns = 'k STRING KEY, n INT', format = 'JSON'): string =>
+  `CREATE STREAM ${name} (${columns}) WITH (KAFKA_TOPIC='${name}', PARTITIONS=2, VALUE_FORMAT='${format}');`
+
+describe('the SQL server', { concurrency: true }, () => {
+  let kafka: TestKafka
+  const topics = async (prefix: string): Promise<string[]> => {
+    await using client = kafka.client()
+    const all = (await client.admin().listTopics()).map(({ name }) => name)
+    return all.filter((name) => name.startsWith(prefix)).sort()
+  }
+  const values = async (topic: string): Promise<unknown[]> =>
+    (await kafka.records(topic, { isolation: 'read_committed' })).map(({ value }) => value)
+
+  before(async () => (kafka = await startKafka({ registry: true })))
+  after(() => kafka.close())
+
+  test('a request with a wrong statement changes nothing', async () => {
+    const settings = { 'service.id': 'whole', 'schema.registry.url': kafka.registryUrl }
+    await using sql = await startServer(kafka, settings)
+    const script = `${stream('whole', 'n INT', 'AVRO')}
+      CREATE STREAM inferred WITH (KAFKA_TOPIC='whole', VALUE_FORMAT='AVRO');
+      INSERT INTO inferred VALUES (1);`
+    const wrong = 'CREATE STREAM c AS SELECT n FROM infered;'
+    const { status, json } = await sql.send('/ksql', { ksql: `${script}\n${wrong}` })
+    assert.equal(status, 400)
+    assert.deepEqual(json, {
+      '@type': 'statement_error',
+      error_code: 40_001,
+      message: 'line 4:34: There is no stream or table INFERED. Did you mean INFERRED?',
+      statementText: wrong,
+      entities: [],
+      line: 4,
+      column: 34,
+      suggestion: 'Did you mean INFERRED?',
+    })
+    const tooMany = stream('whole2').replace('PARTITIONS', 'REPLICAS=2, PARTITIONS')
+    assert.match(await sql.failure(script + tooMany), /^400 .*replication factor/i)
+    const registry = new SchemaRegistryClient({ url: kafka.registryUrl })
+    assert.deepEqual(await registry.subjects({ subjectPrefix: 'whole' }), [])
+    assert.deepEqual([await topics('whole'), await topics('_samsa-sql-whole')], [[], []])
+    await sql.run(script)
+    assert.deepEqual(await sql.rows('SELECT * FROM whole;'), [[1]])
+  })
+
+  test('of conflicting changes on two servers one wins, and the others leave no topic', async () => {
+    await using one = await startServer(kafka, { 'service.id': 'race' })
+    await using other = await startServer(kafka, { 'service.id': 'race' })
+    const create = (name: string, topic: string): string =>
+      stream(name).replace(`'${name}'`, `'${topic}'`)
+    const responses = await Promise.all(
+      [one, other, one, other].flatMap((server, index) => [
+        server.send('/ksql', { ksql: create('same', `race${index}`) }),
+        server.send('/ksql', { ksql: `CREATE TYPE t${index} AS INT;` }),
+      ]),
+    )
+    const statuses = responses.map(({ status }) => status)
+    assert.deepEqual(statuses.toSorted(), [200, 200, 200, 200, 200, 400, 400, 400])
+    const winner = `race${statuses.filter((_status, index) => index % 2 === 0).indexOf(200)}`
+    for (const server of [one, other]) {
+      const [{ streams }, { types }] = await server.run('SHOW STREAMS; SHOW TYPES;')
+      assert.deepEqual([streams[0].topic, Object.keys(types).length], [winner, 4])
+    }
+    await becomes(() => topics('race'), [winner])
+  })
+
+  test('a record of the command topic that cannot be used blocks nothing', async () => {
+    const topic = '_samsa-sql-junk_commands'
+    await using first = await startServer(kafka, { 'service.id': 'junk_' })
+    await first.run('CREATE TYPE a AS INT;')
+    const command = JSON.parse(String((await values(topic))[0]))
+    const withEdit = (sequence: number, edit: object): object => ({
+      ...command,
+      sequence,
+      change: { ...command.change, edits: [edit] },
+    })
+    const junk = [
+      withEdit(1, { kind: 'drop-type', name: 'A' }),
+      withEdit(2 ** 50, { kind: 'drop-type', name: 'A' }),
+      { version: 2, sequence: 2 },
+      withEdit(3, { kind: 'put-source', source: null }),
+    ]
+    const records = ['{', null, ...junk.map((record) => JSON.stringify(record))]
+    await kafka.produce(
+      topic,
+      records.map((value) => ({ value })),
+    )
+    await first.run('CREATE TYPE b AS INT;')
+    await using second = await startServer(kafka, { 'service.id': 'junk_' })
+    assert.deepEqual(Object.keys((await second.run('SHOW TYPES;'))[0].types), ['A', 'B'])
+    assert.equal(await second.metric('skipped_commands_total'), 5)
+  })
+
+  test('a query starts where its statement ran, keeps its state, and is cleaned up', async () => {
+    await using sql = await startServer(kafka, { 'service.id': 'life' })
+    const insert = (n: number): Promise<unknown> => sql.run(`INSERT INTO life VALUES ('a', ${n});`)
+    const define = (where: string): string =>
+      `CREATE OR REPLACE TABLE sums AS SELECT k, SUM(n) AS n FROM life WHERE ${where} GROUP BY k;`
+    const total = (n: number): Promise<void> =>
+      becomes(() => sql.rows('SELECT n FROM sums;'), [[n]])
+    await sql.run(`${stream('life')} INSERT INTO life VALUES ('a', 1000);`)
+    await sql.run(`${define('n > 0')} INSERT INTO life VALUES ('a', 1);`)
+    await total(1)
+
+    await sql.run('PAUSE CTAS_SUMS_0;')
+    await insert(2)
+    const paused = await sql.explain('CTAS_SUMS_0')
+    assert.deepEqual([paused.state, paused.lag], ['PAUSED', 1])
+    await sql.run('RESUME ALL;')
+    await total(3)
+
+    await sql.run(define('n > 5'))
+    await insert(4)
+    await kafka.produce('life', { key: 'a', value: '{"n":' })
+    await insert(10)
+    await total(13)
+    const { diagnostics, consumerGroupId } = await sql.explain('CTAS_SUMS_0')
+    assert.match(diagnostics.lastError, /^Offset 4 of life-0: /)
+    assert.equal(await sql.metric('query_dead_letters_total{query="CTAS_SUMS_0"}'), 1)
+
+    assert.ok(existsSync(`${sql.stateDir}/${consumerGroupId}`))
+    await sql.run('TERMINATE CTAS_SUMS_0;')
+    await becomes(() => topics(consumerGroupId), [diagnostics.deadLetterTopic])
+    assert.ok(!existsSync(`${sql.stateDir}/${consumerGroupId}`))
+    assert.deepEqual(await values(diagnostics.deadLetterTopic), ['{"n":'])
+    await total(13)
+  })
+
+  test('a push query gets what comes after its header, and leaves nothing behind', async () => {
+    const settings = { 'service.id': 'push', 'max.open.queries.per.user': '1' }
+    await using sql = await startServer(kafka, settings)
+    await sql.run(`${stream('push')} INSERT INTO push VALUES ('a', 7);`)
+    const select = 'SELECT n, COUNT(*) FROM push GROUP BY n HAVING COUNT(*) < 2 EMIT CHANGES;'
+    using query = await sql.open(select, { 'samsa.tombstones': true })
+    await sql.run("INSERT INTO push VALUES ('a', 7); INSERT INTO push VALUES ('d', 7);")
+    assert.deepEqual([await query.next(), await query.next()], [[7, 1], { tombstone: [7, null] }])
+    assert.match(await sql.failure(select, '/query'), /^429 .*max.open.queries.per.user/)
+    assert.equal(readdirSync(`${sql.stateDir}/push`).length, 1)
+    await sql.send('/close-query', { queryId: query.header.queryId })
+    assert.equal(await query.next(), undefined)
+    assert.deepEqual(readdirSync(`${sql.stateDir}/push`), [])
+    assert.deepEqual(await topics('_samsa-sql-push'), ['_samsa-sql-pushcommands'])
+  })
+
+  test('a table without a query is read from its topic in passes, as committed', async () => {
+    await using sql = await startServer(kafka, { 'service.id': 'scan', 'max.scan.bytes': '4000' })
+    await sql.run(stream('scan', 'k STRING PRIMARY KEY, n INT').replace('STREAM', 'TABLE'))
+    const keys = Array.from({ length: 100 }, (_, index) => index)
+    for (const factor of [1, -1])
+      await kafka.produce(
+        'scan',
+        keys.map((n) => ({ key: `k${n}`, value: `{"n":${factor * n}}` })),
+      )
+    await kafka.produce('scan', { key: 'k0', value: null })
+    await using client = kafka.client()
+    const producer = client.producer({ transactionalId: 'scan' })
+    await producer.initTransactions()
+    producer.beginTransaction()
+    await producer.send({ topic: 'scan', key: 'k1', value: '{"n":1000}' })
+    await producer.abortTransaction()
+    const all = await sql.rows('SELECT n FROM scan ORDER BY n DESC;')
+    assert.deepEqual(
+      all,
+      keys.slice(1).map((n) => [-n]),
+    )
+    assert.deepEqual(await sql.rows("SELECT * FROM scan WHERE k IN ('k0', 'k1');"), [['k1', -1]])
+  })
+
+  test('no query sees a masked value', async () => {
+    const masks = { 'mask.a.topics': 'cards', 'mask.a.fields': 'pin,card', 'mask.a.action': 'mask' }
+    await using sql = await startServer(kafka, { 'service.id': 'masks', ...masks })
+    await sql.run(stream('cards', 'card STRING, pin INT, shop STRING, more STRUCT<pin STRING>'))
+    const value = '{"card":"Ab 12","pin":4711,"shop":"s","more":{"pin":"4711"}}'
+    await kafka.produce(
+      'cards',
+      [{ value }, { value: '{"pin":"secret"}' }].map((record) => ({ key: 'k', ...record })),
+    )
+    const masked = ['Xx nn', null, 's', { PIN: 'nnnn' }]
+    assert.deepEqual(await sql.rows('SELECT * FROM cards;'), [masked])
+    assert.deepEqual(await sql.rows('SELECT * FROM cards EMIT CHANGES LIMIT 1;'), [masked])
+    assert.deepEqual(await sql.rows('SELECT shop FROM cards WHERE pin = 4711;'), [])
+
+    const over = (name: string, columns: string, format: string): string =>
+      `CREATE STREAM ${name} (${columns}) WITH (KAFKA_TOPIC='cards', VALUE_FORMAT='${format}');`
+    await sql.run(over('raw', 'x STRING', 'KAFKA') + over('nested', 'more STRING', 'JSON'))
+    assert.deepEqual((await sql.rows('SELECT * FROM raw;'))[0], ['********'])
+    assert.deepEqual((await sql.rows('SELECT * FROM nested;'))[0], ['********'])
+    const printed = await sql.send('/query', { ksql: 'PRINT cards FROM BEGINNING LIMIT 2;' })
+    assert.match(printed.text, /value: {"card":"Xx nn","pin":"nnnn","shop":"s"/)
+
+    const [created] = await sql.run('CREATE STREAM copy AS SELECT card AS c FROM cards;', EARLIEST)
+    assert.match(created.warnings[0].message, /CARDS is masked/)
+    await becomes(() => values('COPY'), ['{"C":"Xx nn"}'])
+    const { diagnostics } = await sql.explain('CSAS_COPY_0')
+    assert.doesNotMatch(JSON.stringify(diagnostics), /secret/)
+  })
+
+  test('queries end when their user loses a right, and need the rights of their author', async () => {
+    const granted = new Set(['ada Read rights', 'ada Write OUT'])
+    const decide = (user: string, operation: string, name: string): boolean =>
+      user === 'admin' || operation === 'Create' || granted.has(`${user} ${operation} ${name}`)
+    await using server = await startServer(
+      kafka,
+      { 'service.id': 'rights', 'access.check.ms': '50', 'restart.backoff.max.ms': '50' },
+      {
+        allows: async ({ principal }, operation, _type, name) =>
+          decide(principal.slice('User:'.length), operation, name),
+        async authenticate(_connection, authorization = '') {
+          const [user = ''] = atob(authorization.slice('Basic '.length)).split(':')
+          const has = (operation: string, _type: string, name: string): boolean =>
+            decide(user, operation, name)
+          return user === '' ? undefined : { user, access: () => ({ has, allows: has }) }
+        },
+      },
+    )
+    const [admin, ada, bob] = [server.as('admin'), server.as('ada'), server.as('bob')]
+    assert.match(await server.failure('SHOW STREAMS;'), /^401/)
+    await admin.run(stream('rights'))
+    granted.add('ada Describe rights')
+    await ada.run('CREATE STREAM out AS SELECT * FROM rights;')
+    assert.match(await bob.failure('TERMINATE ALL;'), /^403 User:bob needs Alter on the topic OUT/)
+    assert.match(await ada.failure('DROP STREAM out; DROP STREAM rights;'), /^403 .* Alter/)
+    assert.match(await ada.failure("INSERT INTO rights VALUES ('a', 1);"), /^403 .* Write/)
+    assert.equal((await admin.send('/peer/statuses', { applicationIds: [] })).status, 403)
+
+    using push = await ada.open('SELECT * FROM rights EMIT CHANGES;')
+    granted.delete('ada Read rights')
+    assert.equal((await push.next()).error_code, 40_301)
+    const state = async (): Promise<string> => (await admin.explain('CSAS_OUT_0')).state
+    await becomes(state, 'ERROR')
+    await admin.run("INSERT INTO rights VALUES ('a', 1);")
+    const { queryErrors } = await admin.explain('CSAS_OUT_0')
+    assert.equal(queryErrors[0].errorMessage, 'User:ada needs Read on the topic rights')
+    granted.add('ada Read rights')
+    await becomes(() => values('OUT'), ['{"N":1}'])
+    await eventually(async () => assert.equal(await state(), 'RUNNING'))
+  })
+})

@@ -25,6 +25,9 @@ const LIBRARY = 'library:'
 /** The packages that short programs use to send a few records. */
 const QUICK_TO_LOAD: ReadonlySet<string> = new Set(['client', 'kafkajs'])
 
+/** The libraries that do not contain Kafka's client. */
+const WITHOUT_CLIENT: ReadonlySet<string> = new Set(['sql-client'])
+
 /** Makes `instanceof` work across packages, each of which has its own copy of the classes. */
 const sharedClasses: Plugin = {
   name: 'shared classes',
@@ -53,6 +56,7 @@ export async function bundle(folder: string, target: string, banner: string): Pr
   const source = `${root}${packageFolder(folder)}/src`
   const entries = ['index', 'main'].filter((name) => existsSync(`${source}/${name}.ts`))
   const isLibrary = !entries.includes('main') && !isConnectPlugin(folder)
+  const sharesClasses = isLibrary && !WITHOUT_CLIENT.has(folder)
   const external = (id: string): boolean => {
     if (INLINED.has(id) || isOptionalFeature(folder, id)) return false
     return isForeign(id) || (id === CONNECT && isConnectPlugin(folder))
@@ -69,7 +73,7 @@ export async function bundle(folder: string, target: string, banner: string): Pr
     instrumentedFiles,
   ]
   const input = Object.fromEntries(
-    entries.map((name) => [name, `${isLibrary ? LIBRARY : ''}${source}/${name}.ts`]),
+    entries.map((name) => [name, `${sharesClasses ? LIBRARY : ''}${source}/${name}.ts`]),
   )
   const intro: OutputOptions['intro'] = (chunk) => (entries.includes(chunk.name) ? banner : '')
   const chunks = await write(

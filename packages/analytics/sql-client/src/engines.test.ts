@@ -35,6 +35,7 @@ test('the text alone decides for most statements', async () => {
     'from totals',
     'with t as (select 1) select * from t',
     'summarize totals',
+    'delete from totals',
     "select * from 'prices.csv'",
     'select * from shop.totals',
     'select * from range(3)',

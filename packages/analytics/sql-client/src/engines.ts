@@ -19,7 +19,11 @@ export interface ScriptStatement {
   readonly offset: number
 }
 
-const DUCKDB_WORDS = new Set('( FROM WITH VALUES TABLE SUMMARIZE PIVOT UNPIVOT ANALYZE'.split(' '))
+/** Streaming SQL has no statement that begins so. DuckDB runs the first ones, and rejects the rest. */
+const DUCKDB_WORDS = new Set([
+  ...'( FROM WITH VALUES TABLE SUMMARIZE PIVOT UNPIVOT ANALYZE'.split(' '),
+  ...'DELETE UPDATE COPY ATTACH CALL PRAGMA INSTALL LOAD'.split(' '),
+])
 const NAME = /^[\p{L}\w"`$]/u
 
 /** Splits a script at its semicolons. It accepts both dialects, and every mistake. */

@@ -18,7 +18,7 @@ export async function start(context: ServiceContext): Promise<HostedService> {
   const connectUrl = settings.text('connect.url') ?? addresses.connect?.url
   const ownSqlUrl = addresses.sql?.url
   const ksqlUrl = (settings.text('ksqldb.url') ?? ownSqlUrl) || undefined
-  const sharesMasks = (properties.get('sql.console.masks') ?? 'true') === 'true'
+  const sharesMasks = (info.properties.get('sql.console.masks') ?? 'true') === 'true'
   const limited = connectionLimit(info.httpLimits, logger)
   const forUsers = broker.clusterOf(info, 'console-users')
   const reserved = hostedResources(

@@ -1,5 +1,6 @@
 import { compileAggregate } from '../expressions/compile.ts'
 import { convertTimeLiterals } from '../expressions/time-literals.ts'
+import { chooseSignature } from '../functions/resolve.ts'
 import { SqlError } from '../sql-error.ts'
 import { listNodes, mapChildren } from '../syntax/expression.ts'
 import type { Call, Expression } from '../syntax/expression.ts'
@@ -70,6 +71,11 @@ class Groups {
     return this.#planner.isCall(node, 'AGGREGATE')
   }
 
+  #takesNothing({ name }: Call): boolean {
+    const signatures = Object.keys(this.#planner.context.functions.get(name)?.signatures ?? {})
+    return chooseSignature(signatures, []) !== undefined
+  }
+
   #findKey(expression: Expression): Expression | undefined {
     const key = this.keys.find((known) => isSameExpression(known.expression, expression))
     return key && reference(key.name, expression)
@@ -78,7 +84,10 @@ class Groups {
   #addCall(call: Call): Expression {
     for (const argument of call.arguments) this.#planner.requireScalar(argument, call.name)
     const { scope } = this.#input
-    const expression = { ...call, arguments: call.arguments.map((value) => scope.resolve(value)) }
+    // As in ksqlDB, `MAX(*)` is `MAX(ROWTIME)`. COUNT needs no column.
+    const takesTime = call.arguments.length === 0 && !this.#takesNothing(call)
+    const written = takesTime ? [reference('ROWTIME', call)] : call.arguments
+    const expression = { ...call, arguments: written.map((value) => scope.resolve(value)) }
     const known = this.calls.find((other) => isSameExpression(other.expression, expression))
     const name = known?.name ?? `#aggregate-${this.calls.length + 1}`
     if (known === undefined) this.calls.push({ name, expression })

@@ -158,3 +158,11 @@ test('a foreign-key join after a full join has its key, and drops a row that los
   )
   assert.deepEqual([rows[0], rows.at(-1)], ['1 1 Ada', '2 1'])
 })
+
+test('an aggregate of * is that of the time', async () => {
+  const { rows } = await run('TABLE o AS SELECT shop, MAX(*), COUNT(*) FROM orders GROUP BY shop', [
+    'orders 8 1 1 30',
+    'orders 5 2 1 30',
+  ])
+  assert.equal(rows.at(-1), '8 1 8 2')
+})

@@ -45,7 +45,7 @@ export function constant(type: SqlType, value: Value): Compiled {
   return { type, evaluate: () => value, constant: value }
 }
 
-/** Computes an expression now if its operands are constants. One that fails does so for each row. */
+/** Computes an expression now if its operands are constants. A failure is left for the rows. */
 export function fold(type: SqlType, operands: readonly Compiled[], evaluate: Evaluate): Compiled {
   if (operands.some((operand) => operand.constant === undefined)) return { type, evaluate }
   try {

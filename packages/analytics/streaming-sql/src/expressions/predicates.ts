@@ -69,7 +69,7 @@ function comparisonType(operator: string, left: SqlType, right: SqlType, { at }:
   return type
 }
 
-/** A constant that is no value of the type, such as a misspelt date, is an error of the statement. */
+/** A constant that cannot be converted, such as a misspelt date, is an error of the statement. */
 function comparable(type: SqlType, operand: Compiled, node: Located): Compiled {
   const converted = convertTo(type, operand, node)
   if (operand.constant !== undefined) atPlanning(node, () => converted.evaluate([]))

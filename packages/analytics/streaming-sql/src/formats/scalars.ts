@@ -6,7 +6,7 @@ import { Decimal } from '../types/decimal.ts'
 import { printType } from '../types/sql-type.ts'
 import type { SqlType } from '../types/sql-type.ts'
 import { printDouble } from '../types/text.ts'
-import { DAY_MS } from '../types/time-text.ts'
+import { DAY_MS } from '../time/calendar.ts'
 import { toLong } from '../types/value.ts'
 import type { Long, Value } from '../types/value.ts'
 

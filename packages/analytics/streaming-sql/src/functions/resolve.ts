@@ -49,7 +49,7 @@ function match(signature: Signature, given: readonly ArgumentType[]): Match | un
   return cost === Infinity ? undefined : { signature, parameters, bindings, cost }
 }
 
-/** Notes what the variables of a pattern stand for. Returns the cost, Infinity if it is no match. */
+/** Notes what the variables of a pattern stand for. Returns the cost, Infinity for no match. */
 export function bindPattern(pattern: TypePattern, type: SqlType, bindings: Bindings): number {
   if (pattern.kind === 'UNIT') return Infinity
   if (type.kind === 'NULL') return 0

@@ -21,7 +21,7 @@ const call = (text: string) => parseExpression(text) as Call
 
 /** Compiles only if both types are the same. */
 function sameTypes<Left, Right>(
-  ..._: [Left, Right] extends [Right, Left] ? [] : ['the types differ']
+  ..._problem: [Left, Right] extends [Right, Left] ? [] : ['the types differ']
 ): void {}
 
 test('a function gets the values that its signature promises to TypeScript', () => {

@@ -15,12 +15,12 @@ import type { Key } from './shape.ts'
 /** All aggregates of a step as one. Its state is a row with the state of each. */
 export interface Fold {
   readonly serde: Serde<Row>
-  initial(): Row
-  add(key: unknown, row: Row, state: Row): Row
-  subtract(key: unknown, row: Row, state: Row): Row
-  merge(key: unknown, earlier: Row, later: Row): Row
+  readonly initial: () => Row
+  readonly add: (key: unknown, row: Row, state: Row) => Row
+  readonly subtract: (key: unknown, row: Row, state: Row) => Row
+  readonly merge: (key: unknown, earlier: Row, later: Row) => Row
   /** Returns the step's columns. */
-  result(state: Row, key: Key): Row
+  readonly result: (state: Row, key: Key) => Row
 }
 
 export function compileFold(step: AggregateStep, runtime: Evaluation): Fold {

@@ -3,7 +3,7 @@ import { Decimal } from './decimal.ts'
 import { isSameType } from './sql-type.ts'
 import type { Field, SqlType } from './sql-type.ts'
 import { textParser, textPrinter } from './text.ts'
-import { DAY_MS } from './time-text.ts'
+import { DAY_MS } from '../time/calendar.ts'
 import { toLong } from './value.ts'
 import type { Long, Row, Value } from './value.ts'
 

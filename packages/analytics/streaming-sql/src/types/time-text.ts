@@ -1,7 +1,7 @@
 // Dates and times in ISO 8601, in UTC. Parts at the end may be missing: `2026-01` is 1 January.
 import { isDay } from '@samsa/stdx'
 
-export const DAY_MS = 86_400_000
+import { DAY_MS } from '../time/calendar.ts'
 
 const DATE = /^(\d{4})(?:-(\d\d)(?:-(\d\d))?)?$/
 const TIME = /^(\d\d)(?::(\d\d)(?::(\d\d)(?:\.(\d{1,9}))?)?)?$/

@@ -1,7 +1,7 @@
 // Derives TypeScript's types from the text of SQL types, as `typescript-values.ts` converts them.
 import type { Decimal } from './decimal.ts'
 
-/** Whether a program gets a value, gives it, or gets back what it gave (the state of an aggregate). */
+/** Whether a program gets a value, gives it, or gets back what it gave, such as a state. */
 export type Direction = 'gets' | 'gives' | 'keeps'
 
 /** What a program gets for a value that is not NULL, such as `bigint` for `'BIGINT'`. */

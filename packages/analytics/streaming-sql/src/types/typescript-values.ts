@@ -3,7 +3,7 @@ import { mapBuilder } from './compare.ts'
 import { Decimal } from './decimal.ts'
 import { printType } from './sql-type.ts'
 import type { Field, SqlType } from './sql-type.ts'
-import { DAY_MS } from './time-text.ts'
+import { DAY_MS } from '../time/calendar.ts'
 import { toLong } from './value.ts'
 import type { Long, Row, Value } from './value.ts'
 
@@ -57,8 +57,8 @@ function writer(type: SqlType): (value: never) => unknown {
 }
 
 /**
- * Returns the inverse of `toTypeScript`. It also takes a safe integer for a BIGINT; a string, number
- * or bigint for a DECIMAL; and an object for a map with string keys. A missing field is NULL.
+ * Returns the inverse of `toTypeScript`. It also takes a safe integer for a BIGINT; a string,
+ * number or bigint for a DECIMAL; and an object for a map. A missing field is NULL.
  *
  * The conversion never rounds or drops anything, but throws. `what` names the value in the error.
  */

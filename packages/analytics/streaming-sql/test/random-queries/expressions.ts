@@ -1,5 +1,5 @@
-// Random expressions, in our dialect and in DuckDB's. Values are small, and doubles are multiples of
-// a quarter, so that nothing overflows or rounds.
+// Random expressions, in our dialect and in DuckDB's. Values are small, and doubles are multiples
+// of a quarter, so that nothing overflows or rounds.
 import type { Prng } from '@samsa/stdx'
 
 /** The same meaning in both dialects. */

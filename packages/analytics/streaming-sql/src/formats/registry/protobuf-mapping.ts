@@ -14,7 +14,7 @@ import {
   TIME,
   TIMESTAMP,
 } from '../../types/sql-type.ts'
-import { DAY_MS } from '../../types/time-text.ts'
+import { DAY_MS } from '../../time/calendar.ts'
 import type { Long, Row } from '../../types/value.ts'
 import { decimalFromBytes, toExactLong, wholeNumberCheck } from '../scalars.ts'
 import {

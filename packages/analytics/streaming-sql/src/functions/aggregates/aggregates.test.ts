@@ -85,7 +85,7 @@ test('sessions that merge order their values by arrival, not by time', () => {
   assert.equal(aggregate.result(aggregate.merge(second, first)), 2)
 })
 
-test('COUNT_DISTINCT is exact for small counts, and close for large ones in a bounded state', () => {
+test('COUNT_DISTINCT is exact for few values, and close for many in a bounded state', () => {
   const { add, initial, merge, result } = compile('COUNT_DISTINCT(x)', 'INT')
   const range = (from: number, to: number) => {
     let state = initial

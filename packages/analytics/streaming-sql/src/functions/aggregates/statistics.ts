@@ -10,7 +10,7 @@ import type { AggregateFunction, Aggregation } from '../definition.ts'
 /** `squares` is the sum of the squared distances to the mean. */
 type Spread = readonly [count: number, sum: number, squares: number]
 
-/** The sums of x and y, and of the products of their distances times `count`: whole for integers. */
+/** The last three are sums of products of distances, times `count`: exact for integers. */
 type Pairs = readonly [count: number, x: number, y: number, xx: number, yy: number, xy: number]
 
 const NO_SPREAD: Spread = [0, 0, 0]

@@ -12,8 +12,8 @@ import type { AggregateFunction, Aggregation, CallSite } from '../definition.ts'
 
 interface Adder {
   readonly zero: Value
-  add(left: Value, right: Value): Value
-  subtract(left: Value, right: Value): Value
+  add(this: void, left: Value, right: Value): Value
+  subtract(this: void, left: Value, right: Value): Value
 }
 
 const NUMBER_TYPES = ['INTEGER', 'BIGINT', 'DECIMAL', 'DOUBLE']

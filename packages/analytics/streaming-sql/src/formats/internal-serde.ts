@@ -1,11 +1,12 @@
 // Rows in stores and repartition topics. Each value is a tag and what the tag announces. State
 // outlives upgrades, so tags can be added but never changed.
-import { fail, SPARE_BYTES, written } from '@samsa/schema/values'
+import { fail, SPARE_BYTES } from '@samsa/schema/values'
 import type { ByteWriter } from '@samsa/schema/values'
 import type { Serde } from '@samsa/streams'
 import { Decimal } from '../types/decimal.ts'
 import type { SqlType } from '../types/sql-type.ts'
 import type { Row, Value } from '../types/value.ts'
+import { directSerde } from './direct-serde.ts'
 
 const NULL = 0
 const FALSE = 1
@@ -33,15 +34,12 @@ const SHORT_ASCII = 128
  */
 export function internalSerde(types: readonly SqlType[]): Serde<Row> {
   const nulls: Value[] = types.map(() => null)
-  return {
-    serialize: (row) => written(writeValues, row),
-    deserialize(bytes) {
-      const row = nulls.slice()
-      const input = new Input(bytes, 0, bytes.length)
-      for (let index = 0; index < row.length && input.hasMore; index++) row[index] = input.value()
-      return row
-    },
-  }
+  return directSerde(writeValues, (bytes, start, end) => {
+    const row = nulls.slice()
+    const input = new Input(bytes, start, end)
+    for (let index = 0; index < row.length && input.hasMore; index++) row[index] = input.value()
+    return row
+  })
 }
 
 function writeValues(writer: ByteWriter, values: Row): void {

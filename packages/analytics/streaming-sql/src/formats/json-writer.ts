@@ -19,6 +19,7 @@ export interface JsonWriteOptions {
 const COMMA = 0x2c
 const COLON = 0x3a
 const BACKSLASH = 0x5c
+const POINT = 0x2e
 const ZERO = 0x30
 const NULL = Buffer.from('null')
 /** Up to this length a loop copies a string faster than a call into Node. */
@@ -81,7 +82,16 @@ function writeString(writer: ByteWriter, text: string): void {
 
 /** JSON has no NaN and no infinities, so they are strings. */
 function writeDouble(writer: ByteWriter, value: number): void {
-  if (Number.isFinite(value)) writeAscii(writer, printDouble(value))
+  const hundredths = Math.round(value * 100)
+  // Prices and the like, whose shortest spelling needs no search.
+  const isAmount = hundredths > 0 && hundredths < 1e9 && hundredths / 100 === value
+  if (isAmount) {
+    const fraction = hundredths % 100
+    writeWholeNumber(writer, (hundredths - fraction) / 100)
+    writer.byte(POINT)
+    writer.byte(ZERO + Math.floor(fraction / 10))
+    if (fraction % 10 !== 0) writer.byte(ZERO + (fraction % 10))
+  } else if (Number.isFinite(value)) writeAscii(writer, printDouble(value))
   else writeString(writer, String(value))
 }
 

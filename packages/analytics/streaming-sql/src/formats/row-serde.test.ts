@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { Decimal } from '../types/decimal.ts'
 import type { Field } from '../types/sql-type.ts'
+import { printDouble } from '../types/text.ts'
 import { readType } from '../types/type-pattern.ts'
 import type { Row } from '../types/value.ts'
 import { checkFormat, resolveFormat, withWrapping } from './features.ts'
@@ -26,6 +27,7 @@ const RECORDS: readonly (readonly [string, RecordPart, string, Row, string | Buf
   ['KAFKA', 'key', 'K BIGINT', [2n ** 62n], hex('4000000000000000')],
   ['KAFKA', 'value', 'V DOUBLE', [1], hex('3ff0000000000000')],
   ['KAFKA', 'key', 'K STRING', ['a\udcff'], hex('61ff')],
+  ['KAFKA', 'key', 'K STRING', ['abc'.repeat(30)], 'abc'.repeat(30)],
   ['json', 'key', 'K STRING', ['a'], '"a"'],
   ['JSON', 'key', 'A STRING, B INTEGER', ['a', null], '{"A":"a","B":null}'],
   ['JSON', 'value', 'V ARRAY<DOUBLE>', [[1, 1e7, -Infinity]], '{"V":[1.0,1.0E7,"-Infinity"]}'],
@@ -53,7 +55,19 @@ test('rows have the bytes of their format', () => {
     const { serde } = define(name, part, list)
     assert.deepEqual(serde.serialize(row, CONTEXT), Buffer.from(bytes), `${name} ${list}`)
     assert.deepEqual(serde.deserialize(Buffer.from(bytes), CONTEXT), row, `${name} ${list}`)
+    const direct = serde.serializeInto?.(row, { take: (length) => Buffer.alloc(length) }, CONTEXT)
+    if (direct === undefined) continue
+    assert.deepEqual(direct, Buffer.from(bytes))
+    const padded = Buffer.concat([hex('00'), direct, hex('ff')])
+    assert.deepEqual(serde.deserializeRange?.(padded, 1, padded.length - 1, CONTEXT), row)
   }
+})
+
+test('a DOUBLE in JSON has the spelling of CAST', () => {
+  const { serde } = define('JSON', 'key', 'K DOUBLE')
+  const amounts = Array.from({ length: 2000 }, (_, index) => (index * 499_999) / 100)
+  for (const value of [...amounts, 0.01, 0.1, 0.1 + 0.2, 1.005, 9_999_999.99, -0, -1.5, 5e-324])
+    assert.equal(serde.serialize([value], CONTEXT).toString(), printDouble(value))
 })
 
 test('a record that does not fit its columns is rejected', () => {

@@ -1,15 +1,15 @@
-import { fail, written } from '@samsa/schema/values'
+import { fail } from '@samsa/schema/values'
 import type { SchemaRegistryClient } from '@samsa/serde'
-import { Serdes } from '@samsa/streams'
 import type { Serde } from '@samsa/streams'
 import { SqlError } from '../sql-error.ts'
 import type { Field, SqlType } from '../types/sql-type.ts'
-import { toLong } from '../types/value.ts'
-import type { Long, Row, Value } from '../types/value.ts'
+import type { Row, Value } from '../types/value.ts'
 import { delimitedSerde } from './delimited.ts'
+import { directSerde } from './direct-serde.ts'
 import type { Format, RecordPart } from './format.ts'
 import { jsonReader } from './json-reader.ts'
 import { jsonWriter } from './json-writer.ts'
+import { kafkaSerde } from './kafka.ts'
 import { bareProtobufSerde, registrySerde } from './registry/registry-serde.ts'
 import { recordType } from './schemas.ts'
 
@@ -34,23 +34,16 @@ export function rowSerde(
 ): Serde<Row> {
   if (columns.length === 0) return NO_COLUMNS
   if (format.name === 'DELIMITED') return delimitedSerde(columns, format.delimiter)
-  if (format.name === 'KAFKA') return singleColumn(kafkaSerde(columns[0]!.type))
+  if (format.name === 'KAFKA') return kafkaSerde(columns[0]!.type)
   const type = recordType(format, columns)
-  return format.isUnwrapped
-    ? singleColumn(valueSerde(format, type, options.registry))
-    : allColumns(valueSerde(format, type, options.registry, options.used))
-}
-
-function valueSerde(
-  format: Format,
-  type: SqlType,
-  registry: SchemaRegistryClient | undefined,
-  used?: ReadonlySet<string>,
-): Serde<Value> {
-  if (format.name === 'JSON') return jsonSerde(type, used)
-  if (format.name === 'PROTOBUF_NOSR') return bareProtobufSerde(format, type)
-  if (registry !== undefined) return registrySerde(registry, format, type, used)
-  throw new SqlError(`The format ${format.name} needs a schema registry, and none is configured.`)
+  const used = format.isUnwrapped ? undefined : options.used
+  if (format.name === 'JSON') return jsonSerde(format, type, used)
+  const serde = schemaSerde(format, type, options.registry, used)
+  return {
+    ...(serde as Serde<Row>),
+    serialize: (row, context) => serde.serialize(toValue(format, row), context),
+    deserialize: (bytes, context) => toRow(format, serde.deserialize(bytes, context)),
+  }
 }
 
 /** Whether a row is written as a null key or a null value, and so must not reach the serde. */
@@ -59,45 +52,31 @@ export function writesNull(format: Format, row: Row): boolean {
   return row[0] === null && format.isUnwrapped && format.name !== 'DELIMITED'
 }
 
-function singleColumn(serde: Serde<Value>): Serde<Row> {
-  return {
-    ...(serde as Serde<Row>),
-    serialize: (row, context) => serde.serialize(row[0] ?? null, context),
-    deserialize: (bytes, context) => [serde.deserialize(bytes, context)],
-  }
+const toValue = ({ isUnwrapped }: Format, row: Row): Value => (isUnwrapped ? (row[0] ?? null) : row)
+
+function toRow({ isUnwrapped }: Format, value: Value): Row {
+  return isUnwrapped ? [value] : ((value as Row | null) ?? fail('expected a record, not null'))
 }
 
-function allColumns(struct: Serde<Value>): Serde<Row> {
-  return {
-    ...(struct as Serde<Row>),
-    deserialize: (bytes, context) =>
-      (struct.deserialize(bytes, context) as Row | null) ?? fail('expected a record, not null'),
-  }
+function schemaSerde(
+  format: Format,
+  type: SqlType,
+  registry: SchemaRegistryClient | undefined,
+  used?: ReadonlySet<string>,
+): Serde<Value> {
+  if (format.name === 'PROTOBUF_NOSR') return bareProtobufSerde(format, type)
+  if (registry !== undefined) return registrySerde(registry, format, type, used)
+  throw new SqlError(`The format ${format.name} needs a schema registry, and none is configured.`)
 }
 
-function jsonSerde(type: SqlType, used?: ReadonlySet<string>): Serde<Value> {
+function jsonSerde(format: Format, type: SqlType, used?: ReadonlySet<string>): Serde<Row> {
   const read = jsonReader(type, { used })
   const write = jsonWriter(type)
-  return {
-    serialize: (value) => written(write, value),
-    deserialize: (bytes) =>
-      bytes[0] === 0
+  return directSerde(
+    (writer, row) => write(writer, toValue(format, row)),
+    (bytes, start, end) =>
+      start < end && bytes[start] === 0
         ? fail('the record starts with a schema id, so its format is JSON_SR, AVRO or PROTOBUF')
-        : read(bytes, 0, bytes.length),
-  }
-}
-
-const LONG: Serde<Long> = {
-  serialize: (value, context) =>
-    typeof value === 'number'
-      ? Serdes.long.serialize(value, context)
-      : Serdes.bigint.serialize(value, context),
-  deserialize: (bytes, context) => toLong(Serdes.bigint.deserialize(bytes, context)),
-}
-
-function kafkaSerde({ kind }: SqlType): Serde<Value> {
-  if (kind === 'STRING') return Serdes.string
-  if (kind === 'INTEGER') return Serdes.integer
-  if (kind === 'BIGINT') return LONG
-  return kind === 'DOUBLE' ? Serdes.double : Serdes.bytes
+        : toRow(format, read(bytes, start, end)),
+  )
 }

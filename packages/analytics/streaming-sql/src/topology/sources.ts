@@ -82,7 +82,8 @@ function checked(serde: Serde<Row>, check: ((row: Row) => unknown) | undefined):
     if (row !== null) check(row)
     return row
   }
-  return { ...serde, deserialize }
+  const { deserializeRange: _unchecked, ...others } = serde
+  return { ...others, deserialize }
 }
 
 type Extra = (record: InputRecord, place: () => Place | undefined) => Value

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 
 import { DirectSerializer, deserializeRange } from './direct.ts'
+import type { Serde } from './serde.ts'
 import { Serdes } from './serdes.ts'
 
 const context = { topic: 't', isKey: false, headers: [] }
@@ -28,6 +29,20 @@ test('the direct paths give the bytes, values and errors of their serdes', () =>
     assert.deepEqual(longs.serialize(value, context), Serdes.long.serialize(value, context))
   assert.throws(() => longs.serialize(1.5, context), /cannot serialize the number 1.5/)
   assert.throws(() => strings.serialize(1 as never, context), /cannot serialize the number 1/)
+})
+
+test('a serde with direct methods gets the range, and memory that is used again', () => {
+  const serde: Serde<number> = {
+    serialize: () => assert.fail('serializeInto is there'),
+    deserialize: () => assert.fail('deserializeRange is there'),
+    serializeInto: (value, memory) => memory.take(1).fill(value),
+    deserializeRange: (bytes, start, end) => bytes.readUIntBE(start, end - start),
+  }
+  assert.equal(deserializeRange(serde, Buffer.of(9, 1, 2, 9), 1, 3, context), 0x0102)
+  const serializer = new DirectSerializer(serde)
+  const first = serializer.serialize(1, context)
+  assert.equal(serializer.serialize(2, context), first)
+  assert.deepEqual(first, Buffer.of(2))
 })
 
 test('bytes that are not UTF-8 pass through a string unchanged, and are no JSON', () => {

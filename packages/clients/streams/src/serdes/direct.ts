@@ -1,5 +1,5 @@
 // A Buffer for each key and value costs more than most steps. The serdes that topologies use by
-// default can do without one.
+// default can do without one, and so can those with `serializeInto` and `deserializeRange`.
 
 import { writeInt64 } from '@samsa/protocol'
 
@@ -25,6 +25,7 @@ export function deserializeRange<T>(
 ): T {
   if (serde === Serdes.string) return readString(bytes, at, end) as T
   if (serde === Serdes.bytes) return copySlice(bytes, at, end) as T
+  if (serde.deserializeRange !== undefined) return serde.deserializeRange(bytes, at, end, context)
   return serde.deserialize(
     serde === Serdes.long && end - at === bytes.length ? bytes : copySlice(bytes, at, end),
     context,
@@ -56,6 +57,8 @@ export class DirectSerializer<T> {
 
   /** The result is valid until the next call. */
   serialize(value: T, context: SerdeContext): Buffer {
+    if (this.#serde.serializeInto !== undefined)
+      return this.#serde.serializeInto(value, this.#scratch, context)
     const fitsScratch =
       this.#serde === Serdes.string &&
       typeof value === 'string' &&

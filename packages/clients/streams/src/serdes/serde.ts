@@ -44,6 +44,16 @@ export interface Serde<T> {
    */
   deserialize(bytes: Buffer, context: SerdeContext): T
   /**
+   * A faster `serialize` for callers that copy the result at once. It returns what `memory.take`
+   * has given it, filled with the bytes. A serde that wraps `serialize` must not pass this on.
+   */
+  serializeInto?(value: T, memory: { take(length: number): Buffer }, context: SerdeContext): Buffer
+  /**
+   * A faster `deserialize` for `bytes[start, end)`, which are overwritten later. A serde that wraps
+   * `deserialize` must not pass this on.
+   */
+  deserializeRange?(bytes: Buffer, start: number, end: number, context: SerdeContext): T
+  /**
    * Replaces `serialize` for the key or value of a record in a topic, and may change that record's
    * headers. Stores use `serialize`, since most keep no headers.
    */

@@ -30,6 +30,11 @@ const bufferOver = (slab: ArrayBuffer, start: number, length: number): Buffer =>
 
 export type Write = (writer: ByteWriter, value: unknown) => void
 
+/** `take` returns a Buffer of that length. */
+export interface Memory {
+  take(length: number): Buffer
+}
+
 /**
  * Writes the primitives of Avro and Protobuf. Payloads follow each other in a slab, so a finished
  * one is neither allocated nor copied.
@@ -69,6 +74,16 @@ export class ByteWriter {
     const payload = bufferOver(this.#slab, this.#start, this.at - this.#start)
     this.#start = this.at
     return payload
+  }
+
+  /** Returns a copy of the current payload in memory of the caller. */
+  copyInto(memory: Memory): Buffer {
+    const { bytes, at } = this
+    const start = this.#start
+    const copy = memory.take(at - start)
+    if (at - start >= SHORT_LENGTH) bytes.copy(copy, 0, start, at)
+    else for (let index = start; index < at; index++) copy[index - start] = bytes[index] as number
+    return copy
   }
 
   /** Begins a record or message. The caller decrements `depth` at its end. */
@@ -295,19 +310,20 @@ const shared = new ByteWriter()
 
 /**
  * Returns what `write` writes. A getter of the value may encode another value meanwhile, which then
- * gets its own writer.
+ * gets its own writer. With `memory` the result is a copy in that, and leaves no garbage.
  */
 export function written<T>(
   write: (writer: ByteWriter, value: T) => void,
   value: T,
   prefix?: Uint8Array,
+  memory?: Memory,
 ): Buffer {
   const writer = shared.isInUse ? new ByteWriter() : shared
   writer.isInUse = true
   try {
     if (prefix !== undefined) writer.raw(prefix)
     write(writer, value)
-    return writer.finish()
+    return memory === undefined ? writer.finish() : writer.copyInto(memory)
   } finally {
     writer.isInUse = false
     writer.length = writer.depth = 0

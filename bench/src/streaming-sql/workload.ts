@@ -19,7 +19,7 @@ export const queries: Readonly<Record<string, Query>> = {
     select: "SELECT * FROM events WHERE amount >= 25 AND device <> 'tablet'",
   },
   window: {
-    events: 1_000_000,
+    events: 800_000,
     kind: 'TABLE',
     select: `SELECT user_id, COUNT(*) AS events FROM events
       WINDOW TUMBLING (SIZE 1 MINUTE, GRACE PERIOD 10 SECONDS) GROUP BY user_id`,

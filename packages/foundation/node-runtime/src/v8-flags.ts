@@ -15,8 +15,10 @@ let growthFactor = DEFAULT_GROWTH_FACTOR
  * Stops V8's young generation from growing beyond about 4 MiB for each semi-space, until all
  * callers have called the function that it returns (docs/internals/adr/0010). It applies to the
  * whole process. It does nothing if Node was started with a size, in a worker, and in Deno and Bun.
+ * The size is only checked between turns of the event loop. So `beforeLoading` prevents all growth
+ * until the next check, for a caller that is about to load many modules in one turn.
  */
-export function limitYoungGeneration(): () => void {
+export function limitYoungGeneration({ beforeLoading = false } = {}): () => void {
   const isSized = /semi.space/.test([...process.execArgv, process.env['NODE_OPTIONS']].join())
   const leavesFlagsAlone =
     isSized || !isMainThread || 'deno' in process.versions || 'bun' in process.versions
@@ -27,7 +29,8 @@ export function limitYoungGeneration(): () => void {
     setFlagsFromString(`--min-semi-space-size=${SEMI_SPACE_MIB}`)
     observer = new PerformanceObserver(adjust)
     observer.observe({ entryTypes: ['gc'] })
-    adjust()
+    if (beforeLoading) setGrowthFactor(1)
+    else adjust()
   }
   return () => {
     if (!holders.delete(holder) || holders.size > 0) return

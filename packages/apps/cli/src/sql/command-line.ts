@@ -198,8 +198,9 @@ function start(parent: Command, terminal: Terminal): void {
       collect,
       [],
     )
-    .action(
-      async (options: StandaloneOptions) =>
-        await (await import('./standalone-sql.ts')).startCommand(terminal, options),
-    )
+    .action(async (options: StandaloneOptions) => {
+      const { limitYoungGeneration } = await import('@samsa/node-runtime')
+      limitYoungGeneration({ beforeLoading: true })
+      await (await import('./standalone-sql.ts')).startCommand(terminal, options)
+    })
 }

@@ -2,7 +2,6 @@ import type { Group } from '../group.ts'
 import type { GroupRecord } from '../record.ts'
 import { offsetTombstone } from './offset-delete.ts'
 import type { OffsetStore } from './offset-store.ts'
-import type { CommittedOffset } from './partition-offsets.ts'
 
 /**
  * Adds tombstones for offsets older than `retentionMs` (KIP-211). For an empty group the time
@@ -20,32 +19,30 @@ export function expireOffsets(
   const { groupId } = group
   const topics = store.committed.ofGroup(groupId)
   if (topics === undefined) return !store.isPendingGroup(groupId)
-  const since = expiresSince(group)
-  if (since === undefined) return false
+  const committedUntilMs = lastExpiredCommitMs(group, nowMs - retentionMs)
+  if (committedUntilMs === undefined) return false
   let isNoneLeft = true
   for (const [topic, partitions] of topics) {
-    if (group.isSubscribedTo(topic)) {
-      isNoneLeft = false
-      continue
-    }
-    for (const [partition, committed] of partitions.entries()) {
-      const isExpired =
-        committed.expireTimestampMs === undefined
-          ? nowMs - since(committed) >= retentionMs
-          : nowMs >= committed.expireTimestampMs
-      if (isExpired && !store.isPending(groupId, topic, partition))
-        into.push(offsetTombstone({ group: groupId, topic, partition }))
-      else isNoneLeft = false
-    }
+    const candidates = group.isSubscribedTo(topic)
+      ? []
+      : partitions.expired(committedUntilMs, nowMs)
+    const expired = candidates.filter((partition) => !store.isPending(groupId, topic, partition))
+    for (const partition of expired)
+      into.push(offsetTombstone({ group: groupId, topic, partition }))
+    if (expired.length < partitions.size) isNoneLeft = false
   }
   return isNoneLeft && !store.isPendingGroup(groupId)
 }
 
-/** The start of the retention period; undefined while nothing may expire. */
-function expiresSince(group: Group): ((committed: CommittedOffset) => number) | undefined {
-  const sinceCommit = (committed: CommittedOffset): number => committed.commitTimestampMs
-  if (group.type !== 'classic' || group.protocolType === null) return sinceCommit
-  if (group.state === 'Empty')
-    return (committed) => group.stateTimestampMs ?? committed.commitTimestampMs
-  return group.state === 'Stable' && group.subscribedTopics !== undefined ? sinceCommit : undefined
+/**
+ * Offsets that were committed until this time have expired; undefined while nothing may expire.
+ * `cutoffMs` is one retention period ago.
+ */
+function lastExpiredCommitMs(group: Group, cutoffMs: number): number | undefined {
+  if (group.type !== 'classic' || group.protocolType === null) return cutoffMs
+  if (group.state !== 'Empty')
+    return group.state === 'Stable' && group.subscribedTopics !== undefined ? cutoffMs : undefined
+  if (group.stateTimestampMs === undefined) return cutoffMs
+  // All offsets of an empty group expire together.
+  return group.stateTimestampMs <= cutoffMs ? Infinity : -Infinity
 }

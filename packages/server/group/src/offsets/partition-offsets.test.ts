@@ -37,3 +37,13 @@ test('the offsets of a topic equal a map with sorted keys', () => {
     }),
   )
 })
+
+test('an offset expires by its own time if it has one, and else by its commit', () => {
+  const offsets = new PartitionOffsets('old')
+  const base = { recordOffset: 0, offset: 0, leaderEpoch: 0, metadata: '', topicId: 'old' }
+  const times = [[10], [11], [10, 21], [11, 20]] as const
+  for (const [partition, [commitTimestampMs, expireTimestampMs]] of times.entries())
+    offsets.set(partition, { ...base, commitTimestampMs, expireTimestampMs })
+  assert.deepEqual(offsets.expired(10, 20), [0, 3])
+  assert.deepEqual(offsets.expired(-Infinity, 21), [2, 3])
+})

@@ -60,6 +60,23 @@ export class PartitionOffsets {
     return entries
   }
 
+  /**
+   * The partitions whose offsets were committed until `committedUntilMs`. One with a time of expiry
+   * counts only if that is not after `nowMs`. Unlike `entries`, it makes no object for an offset.
+   */
+  expired(committedUntilMs: number, nowMs: number): number[] {
+    const rows = this.#rows
+    const partitions: number[] = []
+    for (let hasRow = rows.findAfter(-Infinity); hasRow; hasRow = rows.next()) {
+      const isExpired =
+        rows.valueCount > EXPIRE_TIMESTAMP
+          ? rows.value(EXPIRE_TIMESTAMP) <= nowMs
+          : rows.value(COMMIT_TIMESTAMP) <= committedUntilMs
+      if (isExpired) partitions.push(rows.key)
+    }
+    return partitions
+  }
+
   set(partition: number, committed: CommittedOffset): void {
     const { expireTimestampMs, metadata, topicId } = committed
     row[RECORD_OFFSET] = committed.recordOffset

@@ -12,8 +12,8 @@ import { SparseMap } from './sparse-map.ts'
 /** A transaction counts as hanging when it is open for its maximum and these 5 minutes. */
 const LATE_TRANSACTION_BUFFER_MS = 5 * 60 * 1000
 
-/** Removing so many expired producers takes about a millisecond. */
-const PRODUCERS_PER_CHECK = 4096
+/** Removing so many expired producers takes about a quarter of a millisecond. */
+const PRODUCERS_PER_CHECK = 1024
 
 interface Transaction {
   readonly producerId: number

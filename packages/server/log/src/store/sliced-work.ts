@@ -3,10 +3,15 @@ import type { Clock } from '@samsa/ports'
 /** The longest uninterrupted work on the event loop. */
 const TURN_MS = 2
 
-/** Runs the steps in turns of a few milliseconds, then calls `done`, never in the present turn. */
-export function runSliced(clock: Clock, steps: Generator<void, void>, done: () => void): void {
+/** Runs the steps in turns of `turnMs`, then calls `done`, never in the present turn. */
+export function runSliced(
+  clock: Clock,
+  steps: Generator<void, void>,
+  done: () => void,
+  turnMs = TURN_MS,
+): void {
   const turn = (): void => {
-    const until = clock.monotonicMs() + TURN_MS
+    const until = clock.monotonicMs() + turnMs
     do {
       if (steps.next().done === true) return done()
     } while (clock.monotonicMs() < until)

@@ -3,6 +3,9 @@ import type { LogStoreOptions } from '../log-store-api.ts'
 import { runSliced } from './sliced-work.ts'
 import type { StoredLog } from '../partition/stored-log.ts'
 
+/** Nothing waits for the check for expired producers, and each request may wait for its turn. */
+const EXPIRY_TURN_MS = 0.2
+
 export interface TaskHost {
   readonly logs: () => Iterable<StoredLog>
   readonly onlineLogsByDirectory: () => readonly [LogDirectory, StoredLog[]][]
@@ -91,7 +94,7 @@ export class StoreTasks {
         } while (afterId !== undefined)
       }
     }
-    runSliced(this.#options.world.clock, steps(), () => {})
+    runSliced(this.#options.world.clock, steps(), () => {}, EXPIRY_TURN_MS)
   }
 
   #flushByTime(): void {

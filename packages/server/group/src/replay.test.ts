@@ -316,7 +316,7 @@ function persistentState(shard: GroupShard, groupId: string): unknown {
     protocolName,
     leaderId,
     members: shown,
-    topics: [...(group.subscribedTopics ?? [])],
+    topics: [...(group.subscribedTopics?.keys() ?? [])],
   }
 }
 

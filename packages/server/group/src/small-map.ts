@@ -79,3 +79,15 @@ export class SmallSet<Key extends {}> extends SmallMap<Key, true> {
     this.set(key, true)
   }
 }
+
+/** Changes the count of `key`, if there is a key. A count of zero is deleted. */
+export function addCount(
+  counts: SmallMap<string, number>,
+  key: string | undefined | null,
+  by: 1 | -1,
+): void {
+  if (key === undefined || key === null) return
+  const next = (counts.get(key) ?? 0) + by
+  if (next <= 0) counts.delete(key)
+  else counts.set(key, next)
+}

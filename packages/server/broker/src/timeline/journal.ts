@@ -28,6 +28,8 @@ export class Journal {
   /** The last event from the metadata log before the start. */
   readonly #resumedAt: JournalEntry | undefined
   readonly #countsByGroup = new Map<string, number>()
+  /** Thousands of events share it. */
+  readonly #thisBroker: readonly number[]
   #periodEndMs = -Infinity
   #position: number
 
@@ -36,6 +38,7 @@ export class Journal {
     const open = (name: string): EventFile =>
       new EventFile({ disk: world.disk, logger, path: `${directory}/${name}.jsonl`, maxBytes })
     this.#options = options
+    this.#thisBroker = [options.nodeId]
     this.#ofCluster = open('cluster-events')
     this.#ofGroups = open('group-events')
     this.#resumedAt = this.#ofCluster.entries.findLast(({ offset }) => offset !== undefined)
@@ -95,7 +98,7 @@ export class Journal {
     }
     const count = (this.#countsByGroup.get(group) ?? 0) + 1
     this.#countsByGroup.set(group, count)
-    const about = { kind: 'rebalance', group, brokers: [this.#options.nodeId] } as const
+    const about = { kind: 'rebalance', group, brokers: this.#thisBroker } as const
     if (count <= GROUP_LIMIT.events)
       this.addOwn({ ...about, severity: isExpulsion ? 'warning' : 'note', summary, cause })
     else if (count === GROUP_LIMIT.events + 1) {

@@ -5,7 +5,7 @@ import type { Result } from '@samsa/coordinator'
 import type { Decision } from '../effect.ts'
 import type { CommitIdentity } from '../group.ts'
 import type { GroupRecord } from '../record.ts'
-import { SmallMap, SmallSet } from '../small-map.ts'
+import { addCount, SmallMap, SmallSet } from '../small-map.ts'
 import { ClassicMember } from './classic-member.ts'
 import type { ClassicProtocol, JoinBody, SyncBody } from './classic-member.ts'
 
@@ -26,7 +26,8 @@ const PREVIOUS_STATES: Readonly<Record<ClassicGroupState, readonly ClassicGroupS
 }
 
 const CONSUMER_PROTOCOL = 'consumer'
-const NO_TOPICS: ReadonlySet<string> = new Set()
+type Topics = Pick<SmallSet<string>, 'has' | 'keys'>
+const NO_TOPICS: Topics = new SmallSet()
 
 /**
  * A group of the classic protocol: its members, their waiting requests and the state of the
@@ -56,7 +57,7 @@ export class ClassicGroup {
    * Topics of all subscriptions, undefined if this is not a consumer group or a subscription cannot
    * be read.
    */
-  subscribedTopics: ReadonlySet<string> | undefined
+  subscribedTopics: Topics | undefined
   readonly #staticMembers = new SmallMap<string, string>()
   readonly #supporters = new SmallMap<string, number>()
   #awaitingJoinCount = 0
@@ -341,15 +342,13 @@ export class ClassicGroup {
 
   #support(member: ClassicMember, by: 1 | -1): void {
     // A client may name a protocol twice.
-    for (const name of new Set(member.protocolNames)) {
-      this.#supporters.set(name, (this.#supporters.get(name) ?? 0) + by)
-    }
+    for (const name of new Set(member.protocolNames)) addCount(this.#supporters, name, by)
   }
 
-  #readSubscriptions(): ReadonlySet<string> | undefined {
+  #readSubscriptions(): Topics | undefined {
     if (this.members.size === 0) return NO_TOPICS
     if (this.protocolName === null) return undefined
-    const topics = new Set<string>()
+    const topics = new SmallSet<string>()
     for (const member of this.members.values()) {
       const bytes = member.metadata(this.protocolName)
       // Every version of a subscription begins with version 0, so newer ones than ours can be read

@@ -1,11 +1,11 @@
 import { errors } from '@samsa/protocol'
 import type { CommitIdentity, CommitVerdict } from '../group.ts'
 import { ModernGroup } from '../modern/modern-group.ts'
-import { SmallMap } from '../small-map.ts'
+import { addCount, SmallMap } from '../small-map.ts'
 import { isReconciledTo, regexOf } from './consumer-member.ts'
 import type { ConsumerMember } from './consumer-member.ts'
 import { PartitionOwners } from './partition-owners.ts'
-import { addCount, Subscriptions } from './subscriptions.ts'
+import { Subscriptions } from './subscriptions.ts'
 import type { SubscriptionCounts } from './subscriptions.ts'
 import { TargetAssignment } from './target-assignment.ts'
 

@@ -1,4 +1,4 @@
-import { SmallMap } from '../small-map.ts'
+import { addCount, SmallMap } from '../small-map.ts'
 import type { ConsumerMember } from './consumer-member.ts'
 import { regexOf } from './consumer-member.ts'
 
@@ -58,17 +58,6 @@ export function countRegexes(
   addCount(next, oldRegex, -1)
   addCount(next, newRegex, 1)
   return next
-}
-
-export function addCount(
-  counts: SmallMap<string, number>,
-  key: string | undefined | null,
-  by: 1 | -1,
-): void {
-  if (key === undefined || key === null) return
-  const next = (counts.get(key) ?? 0) + by
-  if (next <= 0) counts.delete(key)
-  else counts.set(key, next)
 }
 
 /** Whether all members subscribe to the same topics, which allows a simpler assignment. */

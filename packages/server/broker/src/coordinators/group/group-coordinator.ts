@@ -62,6 +62,8 @@ export class GroupCoordinator {
   readonly #options: GroupCoordinatorOptions
   readonly #topic: CoordinatorTopic
   readonly #shards: HostedShards<GroupRecord, ShareStateRequest, GroupShard>
+  /** By partition: the deletions of topics that its shard has not seen yet. */
+  readonly #dueDeletions = new Map<number, ShardCall[]>()
   onRebalance: ((rebalance: Rebalance) => void) | undefined
   readonly counters = newGroupCounters()
   readonly loadTimes: LoadTimes
@@ -88,7 +90,9 @@ export class GroupCoordinator {
    * error code.
    */
   ask(groupId: string, shardCall: ShardCall): number {
-    return this.#shards.ask(this.partitionOf(groupId), shardCall)
+    const partition = this.partitionOf(groupId)
+    this.#applyDeletions(partition)
+    return this.#shards.ask(partition, shardCall)
   }
 
   /** See `HostedShards.list`. */
@@ -131,11 +135,25 @@ export class GroupCoordinator {
     inTurns({ turn, turns, world: { clock } }, this.#deleteOffsets(delta), () => {})
   }
 
+  /** A topic can have millions of offsets, so each step is one shard. */
   *#deleteOffsets({ deletedTopics }: MetadataDelta): Generator<void, void> {
+    const due = this.#dueDeletions
     for (const [id, name] of deletedTopics) {
-      this.#shards.tellAll((shard, nowMs) => shard.topicsDeleted(nowMs, new Map([[name, id]])))
-      yield
+      const deletion: ShardCall = (shard, nowMs) =>
+        shard.topicsDeleted(nowMs, new Map([[name, id]]))
+      const partitions = Array.from(this.#shards.values(), ({ partition }) => partition.index)
+      for (const partition of partitions)
+        due.set(partition, [...(due.get(partition) ?? []), deletion])
+      for (const partition of partitions) yield this.#applyDeletions(partition)
     }
+  }
+
+  /** Also runs before a request: a new topic with the same name must not inherit the offsets. */
+  #applyDeletions(partition: number): void {
+    const deletions = this.#dueDeletions.get(partition)
+    if (deletions === undefined) return
+    this.#dueDeletions.delete(partition)
+    for (const deletion of deletions) this.#shards.ask(partition, deletion)
   }
 
   #notifyOfTopics({ changedTopics, deletedTopics }: MetadataDelta): void {

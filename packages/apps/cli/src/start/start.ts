@@ -256,8 +256,11 @@ function withProtocols(addresses: readonly string[], { brokerListeners }: Broker
 
 /** The garbage collection must not delay the first responses. */
 const COLLECT_AFTER_MS = { broker: 300, services: 2000 }
+/** It blocks the event loop, by half a millisecond for each MiB of the heap. */
+const COLLECT_MAX_BYTES = 100 * 2 ** 20
 
 /** The start leaves 10 MiB of garbage, which an idle node would keep. The launcher exposes `gc`. */
 function collectStartGarbage(): void {
+  if (process.memoryUsage().heapUsed > COLLECT_MAX_BYTES) return
   void globalThis.gc?.({ type: 'major', flavor: 'last-resort', execution: 'sync' })
 }

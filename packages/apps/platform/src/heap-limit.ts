@@ -6,13 +6,19 @@ import { containerLimitBytes, startFlag } from '@samsa/node-runtime/process-limi
 const MIB = 2 ** 20
 /** What a node needs besides its heap, before it has buffers and services. */
 const BASE_MIB = 64
+/** Up to this size, buffers and threads need as much of a container as the heap. */
+const SMALL_MIB = 1024
 /** Below the first a node cannot start. Beyond the second, memory is better used as page cache. */
 const HEAP_MIB = { least: 48, most: 4096 }
 
-/** The heap for a container: half of what the process does not need anyway. */
-function heapMibFor(containerBytes: number): number {
-  const half = Math.floor((containerBytes / MIB - BASE_MIB) / 2)
-  return Math.min(Math.max(half, HEAP_MIB.least), HEAP_MIB.most)
+/**
+ * The heap for a container: half of what the process does not need anyway, and three quarters of
+ * what exceeds `SMALL_MIB`.
+ */
+export function heapMibFor(containerBytes: number): number {
+  const mib = containerBytes / MIB
+  const share = Math.floor((mib - BASE_MIB) / 2 + Math.max(0, mib - SMALL_MIB) / 4)
+  return Math.min(Math.max(share, HEAP_MIB.least), HEAP_MIB.most)
 }
 
 function heapFlag(containerBytes: number): string {

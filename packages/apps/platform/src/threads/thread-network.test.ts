@@ -10,7 +10,7 @@ import type { Connection } from '@samsa/ports'
 import { linkThread } from './thread-link.ts'
 import { BorrowedSockets, LentSockets } from './thread-network.ts'
 import type { SocketEvents, SocketMethods } from './thread-network.ts'
-import { WriteBatches } from './write-batches.ts'
+import { PartsInUse, WriteBatches } from './write-batches.ts'
 import type { CrossingWrite } from './write-batches.ts'
 
 test('a large buffer for many connections crosses once, between their own bytes', () => {
@@ -24,6 +24,21 @@ test('a large buffer for many connections crosses once, between their own bytes'
     [`<1${String(shared)}`, `<2${String(shared)}`],
   )
   assert.equal(crossed[0]?.[1][1], crossed[1]?.[1][1])
+})
+
+test('a part is freed after its last write, unless a write of it was dropped', () => {
+  const [own, shared, dropped] = [Uint8Array.of(1), Uint8Array.of(2), Uint8Array.of(3)]
+  const writes = [[own, shared], [dropped], [shared, dropped]]
+  const inUse = new PartsInUse(writes.map((parts, id) => [id, parts]))
+  const freed = writes.map((parts, id) => {
+    inUse.release(parts, id !== 1)
+    return [own, shared, dropped].map(({ buffer }) => buffer.detached)
+  })
+  assert.deepEqual(freed, [
+    [true, false, false],
+    [true, false, false],
+    [true, true, false],
+  ])
 })
 
 test('a peer that does not read holds up no other, and each write is released once', async (t) => {

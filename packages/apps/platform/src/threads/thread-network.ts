@@ -12,7 +12,7 @@ import type {
 import { present } from '@samsa/stdx'
 import type { CallLink } from '@samsa/stdx'
 import type { ServiceName } from '../setup/catalog.ts'
-import { WriteBatches } from './write-batches.ts'
+import { PartsInUse, WriteBatches } from './write-batches.ts'
 import type { CrossingWrite } from './write-batches.ts'
 
 /** In each direction of a connection, the sender pauses when this much is on its way. */
@@ -53,7 +53,10 @@ export class LentSockets {
     this.methods = {
       connect: (id, network, host, port) =>
         void this.#open.set(id, networks[network].connect({ host, port }, this.#createHandler(id))),
-      write: (writes) => writes.forEach((write) => this.#write(write)),
+      write: (writes) => {
+        const inUse = new PartsInUse(writes)
+        for (const write of writes) this.#write(write, inUse)
+      },
       hangUp: (id, how) => this.#open.get(id)?.[how](),
     }
   }
@@ -70,8 +73,10 @@ export class LentSockets {
     for (const connection of this.#open.values()) connection.destroy()
   }
 
-  #write([id, parts]: CrossingWrite): void {
+  #write([id, parts]: CrossingWrite, inUse: PartsInUse): void {
     const released: Released = (isDropped) => {
+      // A connection that has ended may still have a write with the operating system.
+      inUse.release(parts, isDropped !== true)
       if (this.#releases.push([id, isDropped]) === 1) setImmediate(() => this.#reportReleases())
     }
     if (this.#open.get(id)?.write(parts, released) === undefined) released(true)

@@ -1,6 +1,14 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { constants, mkdtempDisposableSync, openSync } from 'node:fs'
+import {
+  closeSync,
+  constants,
+  existsSync,
+  mkdtempDisposableSync,
+  openSync,
+  readFileSync,
+} from 'node:fs'
+import { open } from 'node:fs/promises'
 import { Socket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -42,5 +50,19 @@ test('named pipes block no thread', { skip: process.platform === 'win32' }, asyn
     reader.on('data', (bytes) => (text += bytes.toString()))
     await connect.until(() => text.endsWith('c\n'))
     assert.equal(text, `${values.join('\n')}\n`)
+  })
+
+  await t.test("a sink needs none of libuv's threads", async () => {
+    const [unopened, copy] = [join(folder.path, 'unopened'), join(folder.path, 'copy')]
+    execFileSync('mkfifo', [unopened])
+    const hanging = Array.from({ length: 4 }, () => open(unopened))
+    try {
+      await create('copy', { 'connector.class': 'FileStreamSink', topics: 'lines', file: copy })
+      await connect.until(() => existsSync(copy) && readFileSync(copy, 'utf8').endsWith('c\n'))
+    } finally {
+      const writer = openSync(unopened, constants.O_RDWR)
+      for (const handle of await Promise.all(hanging)) await handle.close()
+      closeSync(writer)
+    }
   })
 })

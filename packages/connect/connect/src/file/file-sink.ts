@@ -1,21 +1,26 @@
-import { constants, fdatasync, statSync, writeSync } from 'node:fs'
-import { open } from 'node:fs/promises'
-import type { FileHandle } from 'node:fs/promises'
-import { promisify } from 'node:util'
+import {
+  closeSync,
+  constants,
+  fdatasyncSync,
+  fstatSync,
+  openSync,
+  statSync,
+  writeSync,
+} from 'node:fs'
 import { setting } from '../api/settings.ts'
 import { sinkConnector } from '../api/sink.ts'
 import type { SinkTaskContext } from '../api/sink.ts'
 import type { SinkRecord } from '../data/record.ts'
 import { displayText } from '../text/display.ts'
 
-/**
- * A named pipe must not block: `open` would hold one of the four threads that do the file work of
- * the whole process, and a write would hold the thread of other tasks.
- */
+/** A named pipe must not block the thread, which other tasks may share. */
 const FLAGS = constants.O_WRONLY | constants.O_CREAT | constants.O_APPEND | constants.O_NONBLOCK
 const MAX_PAUSE_MS = 250
 
-/** Appends the value of each record to a file, as one line. */
+/**
+ * Appends the value of each record to a file, as one line. Its file calls are synchronous: one that
+ * hangs then holds the thread of the task, and not one of libuv's four, which a broker needs too.
+ */
 export const fileSink = sinkConnector({
   className: 'org.apache.kafka.connect.file.FileStreamSinkConnector',
   settings: {
@@ -34,26 +39,29 @@ export const fileSink = sinkConnector({
         put: (records) =>
           new Promise((resolve) => process.stdout.write(formatLines(records), () => resolve())),
       }
-    const handle = await openWhenRead(file, context)
-    const canSync = (await handle.stat()).isFile()
+    let descriptor = await openWhenRead(file, context)
+    const canSync = fstatSync(descriptor).isFile()
     return {
       // One write for each batch, so that the lines of several tasks do not mix.
-      put: (records) => append(handle.fd, Buffer.from(formatLines(records)), context),
-      // By the descriptor, because of findings/yarn-pnp-file-handle.sh.
-      flush: () => (canSync ? promisify(fdatasync)(handle.fd) : undefined),
-      stop: () => handle.close(),
+      put: (records) => append(descriptor, Buffer.from(formatLines(records)), context),
+      flush: () => (canSync ? fdatasyncSync(descriptor) : undefined),
+      stop() {
+        if (descriptor >= 0) closeSync(descriptor)
+        // Another file of the process may get the number.
+        descriptor = -1
+      },
     }
   },
 })
 
 /** Opens a file, or a named pipe as soon as it has a reader. */
-async function openWhenRead(file: string, context: SinkTaskContext): Promise<FileHandle> {
+async function openWhenRead(file: string, context: SinkTaskContext): Promise<number> {
   for (;;) {
     context.checkPath(file)
     try {
-      const handle = await open(file, FLAGS, 0o600)
+      const descriptor = openSync(file, FLAGS, 0o600)
       context.warning('file', undefined)
-      return handle
+      return descriptor
     } catch (error) {
       if (!hasCode(error, 'ENXIO') || !statSync(file).isFIFO()) throw error
     }

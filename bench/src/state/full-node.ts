@@ -2,6 +2,7 @@
 // and its restart.
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
+import { heapMibFor } from '@samsa/platform/heap-limit'
 import { sleep } from '../../../tests/harness/children.ts'
 import { BrokerNode } from '../../../tests/harness/nodes.ts'
 import type { NodeOptions } from '../../../tests/harness/nodes.ts'
@@ -12,10 +13,12 @@ import { repeat, retry, StateClient } from './state-client.ts'
 import type { Topic } from './state-client.ts'
 
 const PARTITIONS = 500
-/** Twice the state of 5 and 5 millions. In the 992 MiB of a container of 2 GiB, it would shed. */
-const HEAP_MIB = 1280
+/** What a node takes by default in a container of 2 GiB. */
+const HEAP_MIB = heapMibFor(2 * 2 ** 30)
 /** The checks for expired state run every ten minutes by default. Here each turn has one. */
 const TURN_MS = 5000
+/** In a single round, the p99 only tells whether a full collection has fallen into it. */
+const ROUNDS = 3
 const PACE_MS = 2
 
 const ORDERS: Topic = {
@@ -103,8 +106,10 @@ async function compareLatency(empty: Side, full: Side): Promise<void> {
   const ofFull: number[] = []
   const [emptyTurn, fullTurn] = [turnsOf(empty), turnsOf(full)]
   await Promise.all([emptyTurn([]), fullTurn([])])
-  for (const side of [empty, full, full, empty])
-    await (side === full ? fullTurn(ofFull) : emptyTurn(ofEmpty))
+  for (let round = 0; round < ROUNDS; round++) {
+    for (const side of [empty, full, full, empty])
+      await (side === full ? fullTurn(ofFull) : emptyTurn(ofEmpty))
+  }
   for (const fraction of [0.5, 0.99, 0.999, 1]) {
     const [a, b] = [percentile(ofEmpty, fraction), percentile(ofFull, fraction)]
     const name = fraction === 1 ? 'longest' : `p${fraction * 100}`

@@ -2,6 +2,10 @@
 // the bytes that remain inside and outside its heap to a file.
 import { renameSync, writeFileSync } from 'node:fs'
 import { setTimeout } from 'node:timers/promises'
+import { getHeapSpaceStatistics } from 'node:v8'
+
+/** Machine code and bytecode come and go by the megabyte. The JVM has them outside its heap. */
+const CODE_SPACE = /code|trusted/
 
 async function report(): Promise<void> {
   // Array buffers are freed in the background after the collection that finds them.
@@ -9,8 +13,10 @@ async function report(): Promise<void> {
     globalThis.gc?.()
     await setTimeout(20)
   }
-  const { heapUsed, external } = process.memoryUsage()
-  writeFileSync('live-bytes.tmp', `${heapUsed + external}`)
+  let bytes = process.memoryUsage().external
+  for (const { space_name: name, space_used_size: usedBytes } of getHeapSpaceStatistics())
+    if (!CODE_SPACE.test(name)) bytes += usedBytes
+  writeFileSync('live-bytes.tmp', `${bytes}`)
   renameSync('live-bytes.tmp', 'live-bytes')
 }
 

@@ -45,7 +45,7 @@ export async function measureShapes(node: BrokerNode): Promise<Measures> {
     begin,
     step: (_, __, add) => add(),
     id: 1,
-    scale: 0.2,
+    scale: 0.1,
   }
   for (const add of [producers, offsets, groups]) await add(warmUp)
   await repeat(25, IN_FLIGHT, () => client.produce(wide, -1, -1))
@@ -58,7 +58,7 @@ export async function measureShapes(node: BrokerNode): Promise<Measures> {
 async function producers({ client, wide, begin, step, id, scale }: Round): Promise<void> {
   const shapes = [
     [wide, 5, '1,000 partitions with 5'],
-    [first(wide, 20), 1000 * scale, '20 partitions with 1,000'],
+    [first(wide, 100), 1000 * scale, '100 partitions with 1,000'],
   ] as const
   for (const [topic, count, shape] of shapes) {
     const write = (sequence: number): Promise<void> =>
@@ -78,7 +78,7 @@ async function offsets({ client, wide, begin, step, id, scale }: Round): Promise
     [500, 100, 0],
     [500, 100, 20],
     [10, 4000, 0],
-    [1, 4000, 0],
+    [1, 10_000, 0],
   ] as const
   for (const [partitionCount, groupCount, metadataBytes] of shapes) {
     const topic = first(wide, partitionCount)
@@ -96,7 +96,8 @@ async function offsets({ client, wide, begin, step, id, scale }: Round): Promise
 
 async function groups({ client, begin, step, id, scale }: Round): Promise<void> {
   const topic = await client.createTopic(`events-${id}`, 3)
-  const count = 3000 * scale
+  // So many that it matters little when Samsa's timeline drops half of its 4 MiB of events.
+  const count = 20_000 * scale
   for (const type of ['classic', 'consumer']) {
     const join = (groupId: string): Promise<() => Promise<void>> =>
       type === 'classic' ? client.joinClassic(groupId, topic) : client.joinConsumer(groupId, topic)

@@ -275,14 +275,16 @@ const webConsole = [
   ...['oidc/start', 'oidc/callback'].map((name) =>
     row('nothing', `GET /api/${name}`, undefined, { status: 303 }),
   ),
-  // A node has no configuration wizard, and this one has no ksqlDB.
+  // A node has no configuration wizard.
   ...['configuredClusters', 'tryCluster', 'saveCluster', 'deleteCluster'].map((name) =>
     api('nothing', name, {}, NOT_THERE),
   ),
-  api('credentials', 'ksqlObjects', {}, NOT_THERE),
-  api('credentials', 'ksqlQuery', { query: 'SELECT * FROM a;' }, { status: 200 }),
-  api('monitor', 'ksqlInspect', { statements: 'SHOW STREAMS;' }, NOT_THERE),
-  api('admin', 'alterKsql', { statements: 'DROP STREAM a;' }, NOT_THERE),
+  api('listing', 'ksqlSources'),
+  api('credentials', 'ksqlQueries'),
+  api('listing', 'ksqlComplete', { script: 'SELECT * FROM ', offset: 14 }),
+  api('listing', 'ksqlInspect', { statements: 'SHOW STREAMS;' }),
+  api('grant', 'ksqlQuery', { query: SELECT }, { denial: /"type":"error".*needs Read/ }),
+  api('grant', 'alterKsql', { statements: DECLARATION.replace('NAME.2', 'NAME.3') }),
 
   ...apis(
     'credentials',

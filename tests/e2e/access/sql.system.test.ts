@@ -4,7 +4,12 @@ import { after, before, test } from 'node:test'
 import { eventually } from '../../harness/eventually.ts'
 import { SecuredPlatform } from './secured-platform.ts'
 
-const SETTINGS = ['sql.access.check.ms=200', 'sql.restart.backoff.max.ms=500']
+const SETTINGS = [
+  'console.mask.a.topics=team.cards',
+  'console.mask.a.fields=number',
+  'sql.access.check.ms=200',
+  'sql.restart.backoff.max.ms=500',
+]
 const platform = new SecuredPlatform()
 
 async function send(user: string, path: string, ksql: string): Promise<string> {
@@ -63,6 +68,27 @@ test('others can neither read, copy, see nor stop it', async () => {
   assert.doesNotMatch(await send('bob', '/ksql', 'SHOW QUERIES; SHOW TABLES;'), /TOTALS/)
   const sink = "CREATE STREAM out WITH (KAFKA_TOPIC='other.out') AS SELECT * FROM orders;"
   assert.match(await send('ada', '/ksql', sink), /^403/)
+})
+
+test("the console runs statements as its user, and with the console's masks", async () => {
+  async function call(user: string, operation: string, input: object): Promise<string> {
+    const { headers } = platform.user(user)
+    return (await platform.request('Console', `POST /api/${operation}`, headers, input)).body
+  }
+  const statements = `CREATE STREAM cards (owner STRING, number STRING)
+      WITH (KAFKA_TOPIC='team.cards', PARTITIONS=1, VALUE_FORMAT='JSON');
+    INSERT INTO cards VALUES ('Ada', '4111');
+    CREATE STREAM copied WITH (KAFKA_TOPIC='team.copied') AS SELECT number AS n FROM cards;`
+  assert.match(await call('bob', 'alterKsql', { statements }), /"type":"error"/)
+  assert.match(await call('ada', 'alterKsql', { statements, fromStart: true }), /CSAS_COPIED/)
+  assert.match(await call('ada', 'ksqlQueries', {}), /CSAS_COPIED.*"author":"User:ada"/)
+  assert.equal(await call('bob', 'ksqlQueries', {}), '[]')
+  const query = "SELECT owner, SUBSTRING(number, 1, 2) FROM cards WHERE number <> '4111'"
+  assert.match(await call('ada', 'ksqlQuery', { query }), /\["Ada","\*\*"\].*"isMasked":true/s)
+  assert.match(await call('bob', 'ksqlQuery', { query }), /User:bob needs Read/)
+  const copy = { query: 'SELECT n FROM copied EMIT CHANGES LIMIT 1', fromStart: true }
+  assert.match(await call('ada', 'ksqlQuery', copy), /"cells":\["\*+"\]/)
+  await call('ada', 'alterKsql', { statements: 'DROP STREAM copied DELETE TOPIC' })
 })
 
 test('connectors are created and listed with the rights of the caller', async () => {

@@ -50,25 +50,26 @@ type Relations = Map<string, readonly Field[]>
 export function complete(script: string, offset: number, names: KnownNames): Completion {
   const start = wordStart(script, offset)
   const typed = script.slice(start, offset).toUpperCase()
-  const items = completeString(script.slice(0, start)) ?? completeToken(script, start, names)
+  const items = completeString(script.slice(0, start), names) ?? completeToken(script, start, names)
   const fits = ({ label }: CompletionItem): boolean =>
     label.replace(/^['`]/, '').toUpperCase().startsWith(typed)
   const unique = new Map(items.filter(fits).map((item) => [`${item.kind} ${item.label}`, item]))
   return { from: start, items: [...unique.values()] }
 }
 
-/** The name of a setting, in its quotes, also has dots. */
+/** The name of a setting or topic, in its quotes, also has dots and hyphens. */
 function wordStart(script: string, offset: number): number {
   const near = script.slice(Math.max(0, offset - 200), offset)
-  return offset - (/(?<=')[\w.]*$|\w*$/.exec(near)?.[0].length ?? 0)
+  return offset - (/(?<=')[\w.-]*$|\w*$/.exec(near)?.[0].length ?? 0)
 }
 
 /** What can follow an opening quote. */
-function completeString(before: string): CompletionItem[] | undefined {
+function completeString(before: string, { topics = [] }: KnownNames): CompletionItem[] | undefined {
   const near = before.slice(-100)
   if (/FORMAT\s*=\s*'$/i.test(near) && !/TIMESTAMP_FORMAT\s*=\s*'$/i.test(near)) {
     return FORMAT_NAMES.map((label) => ({ label, kind: 'value' }))
   }
+  if (/KAFKA_TOPIC\s*=\s*'$/i.test(near)) return topics.map((label) => ({ label, kind: 'topic' }))
   if (!/\b(SET|UNSET|SYSTEM)\s+'$/i.test(near)) return undefined
   return [...SETTINGS].map(([label, { description }]) => {
     return { label, kind: 'property', detail: description }

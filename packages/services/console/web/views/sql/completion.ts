@@ -14,7 +14,7 @@ export function useCompletion(asksServer: boolean) {
     async (script: string, offset: number, isExplicit: boolean): Promise<Completions> => {
       const before = script.slice(Math.max(offset - LOOK_BACK, 0), offset)
       const table = /\b(?:from|join)\s+([\w.-]*)$/i.exec(before)?.[1]
-      const isWanted = isExplicit || table !== undefined || /(\w|\.|->)$/.test(before)
+      const isWanted = isExplicit || table !== undefined || /([\w.]|->|=\s*')$/.test(before)
       const nothing = { from: offset, items: [] }
       const { from, items } =
         asksServer && isWanted && script !== ''

@@ -132,12 +132,14 @@ async function fill(name: string): Promise<void> {
     group: name,
     durationMs: 600_000,
   })
+  const source = name.replace('.', '-')
   await platform.request('SQL', 'POST /ksql', headers, {
-    ksql: `CREATE STREAM \`${name}\` (v STRING) WITH (KAFKA_TOPIC='${name}', FORMAT='KAFKA');`,
+    ksql: `CREATE STREAM \`${source}\` (v STRING) WITH (KAFKA_TOPIC='${name}', FORMAT='KAFKA');`,
   })
   const { id, guid } = JSON.parse(registered.body)
   placeholders.set(name, {
     NAME: name,
+    SOURCE_ID: source,
     '"SCHEMA_ID"': id,
     SCHEMA_ID: id,
     SCHEMA_GUID: guid,

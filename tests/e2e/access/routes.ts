@@ -93,9 +93,11 @@ const gateway = [
   row('credentials', 'GET /openapi.json'),
 ]
 
-/** Each NAME is also a stream. */
-const SELECT = 'SELECT * FROM `NAME`;'
-const DECLARATION = "CREATE STREAM `NAME.2` (v STRING) WITH (KAFKA_TOPIC='NAME', FORMAT='KAFKA');"
+/** `SOURCE_ID` is the stream on NAME. */
+const SELECT = 'SELECT * FROM `SOURCE_ID`;'
+const TOPIC_COMPLETION = "CREATE STREAM a WITH (KAFKA_TOPIC='"
+const DECLARATION =
+  "CREATE STREAM `SOURCE_ID-2` (v STRING) WITH (KAFKA_TOPIC='NAME', FORMAT='KAFKA');"
 const sql = [
   row('nothing', 'GET /healthcheck'),
   row('credentials', 'GET /', undefined, { status: 307 }),
@@ -104,17 +106,17 @@ const sql = [
     line: 'GET /is_valid_property/auto.offset.reset',
   }),
   row('monitor', 'GET /status/:type/:entity/:action', undefined, {
-    line: 'GET /status/stream/team.orders/create',
+    line: 'GET /status/stream/team-orders/create',
     denial: /There is no command/,
   }),
   ...gets('monitor', '/clusterStatus', '/metrics'),
   row('listing', 'POST /ksql', { ksql: 'SHOW STREAMS EXTENDED; SHOW ALL TOPICS; SHOW QUERIES;' }),
-  row('listing', 'POST /complete', { sql: 'SELECT * FROM ', offset: 14 }),
-  row('listing', 'POST /plan', { sql: '' }),
+  row('listing', 'POST /complete', { sql: TOPIC_COMPLETION, offset: TOPIC_COMPLETION.length }),
+  row('credentials', 'POST /plan', { sql: '' }),
   row('grant', 'POST /apply', { sql: DECLARATION }),
   row('grant', 'POST /query', { ksql: SELECT }),
   row('grant', 'POST /query-stream', { sql: 'PRINT `NAME` FROM BEGINNING LIMIT 1;' }),
-  row('grant', 'POST /inserts-stream', { target: '`NAME`' }),
+  row('grant', 'POST /inserts-stream', { target: '`SOURCE_ID`' }),
   row('credentials', 'GET /ws/query', undefined, { headers: WEB_SOCKET, status: 101 }),
   row('credentials', 'POST /close-query', { queryId: 'unknown' }, { status: 400 }),
   // Only other servers can sign these.
@@ -279,12 +281,18 @@ const webConsole = [
   ...['configuredClusters', 'tryCluster', 'saveCluster', 'deleteCluster'].map((name) =>
     api('nothing', name, {}, NOT_THERE),
   ),
+  // The SQL server's last row has dropped the streams.
+  api('grant', 'alterKsql', { statements: DECLARATION.replace('-2', '') }),
   api('listing', 'ksqlSources'),
   api('credentials', 'ksqlQueries'),
-  api('listing', 'ksqlComplete', { script: 'SELECT * FROM ', offset: 14 }),
+  api('listing', 'ksqlComplete', { script: TOPIC_COMPLETION, offset: TOPIC_COMPLETION.length }),
   api('listing', 'ksqlInspect', { statements: 'SHOW STREAMS;' }),
-  api('grant', 'ksqlQuery', { query: SELECT }, { denial: /"type":"error".*needs Read/ }),
-  api('grant', 'alterKsql', { statements: DECLARATION.replace('NAME.2', 'NAME.3') }),
+  api(
+    'grant',
+    'ksqlQuery',
+    { query: SELECT },
+    { denial: /"type":"error".*(needs Read|no stream)/ },
+  ),
 
   ...apis(
     'credentials',

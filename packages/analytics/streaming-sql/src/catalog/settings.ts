@@ -140,8 +140,16 @@ const TABLE = {
   ),
   'samsa.hints': define(FLAG, 'false', 'Whether a query says why its result is empty.'),
   'samsa.tombstones': define(FLAG, 'false', 'Whether /query-stream reports deleted rows.'),
-  'ksql.query.pull.table.scan.enabled': fixed('true', 'A pull query can always scan a table.'),
-  'ksql.query.pull.range.scan.enabled': fixed('true', 'A pull query can always ask for a range.'),
+  'ksql.query.pull.table.scan.enabled': define(
+    FLAG,
+    'true',
+    'Whether a pull query may read a whole table. Otherwise its WHERE must name or bound the key.',
+  ),
+  'ksql.query.pull.range.scan.enabled': define(
+    FLAG,
+    'true',
+    'Whether a bound of the key is enough if tables may not be scanned. The table is still read as a whole.',
+  ),
   'ksql.query.pull.stream.enabled': fixed('true', 'A pull query can always read a stream.'),
   'ksql.query.pull.limit.clause.enabled': fixed('true', 'A pull query can always have a LIMIT.'),
   'ksql.suppress.enabled': fixed('true', 'EMIT FINAL is always available.'),

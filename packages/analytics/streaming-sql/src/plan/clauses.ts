@@ -18,6 +18,8 @@ import { columnId, pseudoColumns, ROWTIME, sourceLayout, WINDOW_BOUNDS } from '.
 import { isKeyedBy, isSameExpression } from './stage.ts'
 import type { Planner, Stage } from './stage.ts'
 
+const ONE: Expression = { kind: 'literal', type: 'INTEGER', text: '1' }
+
 /** A query up to its SELECT, whose expressions refer to the columns of `stage`. */
 export interface Clauses extends Input {
   readonly selected: readonly Selected[]
@@ -40,9 +42,16 @@ export function planClauses(planner: Planner, query: Query): Clauses {
   const nodes = written.flatMap(({ expression }) => listNodes(expression))
   const [aggregate] = nodes.filter((node) => planner.isCall(node, 'AGGREGATE'))
   const [tableCall] = nodes.filter((node) => planner.isCall(node, 'TABLE'))
-  if (query.groupBy.length > 0) {
+  // The result of a push query needs no key, so its aggregates can take all rows as one group.
+  const isPush = !planner.isPersistent && query.emit !== undefined
+  const hasNoKeyClause = query.groupBy.length + query.partitionBy.length === 0
+  const groupBy = isPush && hasNoKeyClause && aggregate !== undefined ? [ONE] : query.groupBy
+  if (groupBy.length > 0) {
     if (tableCall === undefined)
-      return { ...planAggregation(planner, { stage, scope }, query, written), scope }
+      return {
+        ...planAggregation(planner, { stage, scope }, { ...query, groupBy }, written),
+        scope,
+      }
     throw new SqlError(`${tableCall.name} cannot be used with GROUP BY.`, {
       at: tableCall.at,
       suggestion: 'Call it in a subquery in FROM, and group the rows of that.',

@@ -1,4 +1,5 @@
 import { assert, present } from '@samsa/stdx'
+import { readSetting } from '../catalog/settings.ts'
 import type { Source, SourceRecord } from '../catalog/source.ts'
 import { SqlError } from '../sql-error.ts'
 import { mapChildren } from '../syntax/expression.ts'
@@ -66,6 +67,8 @@ export function planPullQuery(
   const [first] = steps
   const condition = first?.kind === 'filter' ? first.condition : undefined
   const keys = condition && findKeys(condition, source.keys, functions)
+  if (source.kind === 'TABLE' && keys === undefined)
+    requireScans(query, source, condition, context.properties)
   const { limit = Infinity } = query
   return {
     source,
@@ -85,6 +88,30 @@ export function planPullQuery(
       for (const row of await sort(rows, compare, limit)) yield row.slice(0, selected.length)
     },
   }
+}
+
+/** Scans can be switched off, so that a forgotten WHERE does not read a large table. */
+function requireScans(
+  { at }: Query,
+  { name, keys }: Source,
+  condition: Expression | undefined,
+  properties: QueryContext['properties'],
+): void {
+  if (readSetting(properties, 'ksql.query.pull.table.scan.enabled') === 'true') return
+  const isKey = (node: Expression): boolean =>
+    node.kind === 'column' && keys.some((key) => key.name === node.name)
+  const boundsKey = (node: Expression): boolean => {
+    if (node.kind === 'logic')
+      return [node.left, node.right][node.operator === 'AND' ? 'some' : 'every'](boundsKey)
+    const isBound = node.kind === 'comparison' && /^[<>]=?$/.test(node.operator)
+    return isBound && [node.left, node.right].some(isKey)
+  }
+  const allowsRanges = readSetting(properties, 'ksql.query.pull.range.scan.enabled') === 'true'
+  if (allowsRanges && condition !== undefined && boundsKey(condition)) return
+  throw new SqlError(`The query would read all of ${name}, and scans are switched off.`, {
+    at,
+    suggestion: "Name its key in WHERE, or SET 'ksql.query.pull.table.scan.enabled' = 'true'.",
+  })
 }
 
 function requireNoState(query: Query): void {

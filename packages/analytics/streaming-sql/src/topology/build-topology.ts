@@ -217,7 +217,7 @@ function write(results: Stream, sink: Source, runtime: QueryRuntime): void {
           key: hasKey ? key : null,
           value: value === null || writesNull(valueFormat, value) ? null : value,
           timestamp: timeMs,
-          headers,
+          headers: runtime.maskHeaders?.(headers) ?? headers,
         })
       },
     }),

@@ -1,5 +1,5 @@
 import type { SchemaRegistryClient } from '@samsa/serde'
-import type { Serde } from '@samsa/streams'
+import type { Headers, Serde } from '@samsa/streams'
 import type { Source } from '../catalog/source.ts'
 import type { RecordPart } from '../formats/format.ts'
 import type { Functions } from '../functions/definition.ts'
@@ -42,6 +42,8 @@ export interface QueryRuntime {
   readonly wrapSerde?:
     | ((source: Source, part: RecordPart, serde: Serde<Row>) => Serde<Row>)
     | undefined
+  /** Changes the headers that a result takes over from its input. */
+  readonly maskHeaders?: ((headers: Headers) => Headers) | undefined
 }
 
 export const NULL_KEY: Problem = { kind: 'null-key' }

@@ -94,6 +94,7 @@ import { realInput } from './conformance/storage/real-input.ts'
 import { mixedValidation } from './conformance/registry/mixed-validation.ts'
 import { registryGuide } from './conformance/registry/registry-guide.ts'
 import { registryRecorded } from './conformance/registry/registry-recorded.ts'
+import { ksqlRestCases } from './conformance/streaming-sql/rest-cases.ts'
 import { sqlKills } from './conformance/streaming-sql/sql-kills.ts'
 import { registryKills } from './conformance/registry/registry-kills.ts'
 import { selfHealingSuites } from './chaos/self-healing.ts'
@@ -237,6 +238,7 @@ export const suites: readonly Suite[] = [
   sqlKills,
   avroCompatibility,
   ksqlCases,
+  ksqlRestCases,
   ksqlTutorials,
   protoc,
   registryGuide,

@@ -89,10 +89,10 @@ export interface Case {
   readonly runs: readonly Run[]
 }
 
-type WrittenCase = Run & { enabled?: boolean; format?: string[]; config?: string[] }
+export type WrittenCase = Run & { enabled?: boolean; format?: string[]; config?: string[] }
 
 /** The numbers in the keys and values of records keep their digits. Comments are allowed. */
-function readJson(path: string): unknown {
+export function readJson(path: string): unknown {
   const text = readFileSync(path, 'utf8').replaceAll(
     /("[^"\\]*(?:\\.[^"\\]*)*")|\/\/.*|\/\*[^]*?\*\//g,
     '$1',
@@ -143,7 +143,7 @@ export function readCases(checkout: string, isWanted = (_file: string) => true):
   })
 }
 
-function expand(test: WrittenCase): Run[] {
+export function expand(test: WrittenCase): Run[] {
   return (test.format ?? [undefined]).flatMap((format) =>
     (test.config ?? [undefined]).map((config) => ({
       ...test,

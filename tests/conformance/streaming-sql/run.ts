@@ -64,12 +64,12 @@ async function runStatements({ statements }: Run, engine: LocalEngine) {
 }
 
 /** The records of each topic are in the formats of its first source. */
-class Topics {
-  readonly #engine: LocalEngine
+export class Topics {
+  readonly #engine: Pick<LocalEngine, 'catalog'>
   readonly #registry: SchemaRegistryClient
   readonly #codecs = new Map<string, { source: Source; key: PartCodec; value: PartCodec }>()
 
-  constructor(engine: LocalEngine, registry: SchemaRegistryClient) {
+  constructor(engine: Pick<LocalEngine, 'catalog'>, registry: SchemaRegistryClient) {
     this.#engine = engine
     this.#registry = registry
   }
@@ -127,7 +127,11 @@ class Topics {
 }
 
 /** Compares the topics of which the case expects a record. */
-async function findRecordDifference(run: Run, engine: LocalEngine, topics: Topics) {
+export async function findRecordDifference(
+  run: Run,
+  engine: Pick<LocalEngine, 'records'>,
+  topics: Topics,
+) {
   const isExact = run.properties?.['use.exact.numeric.comparison'] !== false
   for (const [topic, outputs] of Map.groupBy(run.outputs ?? [], (record) => record.topic)) {
     const records = engine.records(topic)

@@ -77,7 +77,7 @@ export async function prepareTopics(run: Run, engine: LocalEngine, registry: Sch
   )
 }
 
-function givenSchemas({ topics = [] }: Run): Registration[] {
+export function givenSchemas({ topics = [] }: Run): Registration[] {
   return topics.flatMap((topic) =>
     (['key', 'value'] as const).flatMap((part) => {
       const schema = topic[`${part}Schema`] ?? undefined
@@ -98,7 +98,7 @@ function toSchemaInfo(format: string, schema: unknown): SchemaInfo {
 }
 
 /** The registry of ksqlDB's runner accepts any change of a schema, and so must this one. */
-async function register(all: readonly Registration[], registry: SchemaRegistryClient) {
+export async function register(all: readonly Registration[], registry: SchemaRegistryClient) {
   const ids = new Map(all.flatMap(({ schema, id }) => (id ? [[schema.schema, id] as const] : [])))
   const references = new Map(
     all.flatMap((one) => one.references ?? []).map((one) => [one.name, one]),

@@ -88,6 +88,7 @@ const operate = [
     'systems',
     'as-code',
     'registry',
+    'sql-server',
   ]),
   group('Secure', 'operate', [
     'security',

@@ -2,6 +2,86 @@ import type { Rule } from './rules.ts'
 
 /** The invariants of the services, tools and applications, in the form of rules.ts. */
 export const serviceRules: Readonly<Record<string, readonly Rule[]>> = {
+  'sql-server': [
+    {
+      line: 'at most one takes effect',
+      faults: [
+        {
+          file: 'commands/shared-state.ts',
+          code: 'sequence <= this.sequence',
+          broken: 'sequence < this.sequence',
+        },
+      ],
+    },
+    {
+      line: 'does not block later ones',
+      faults: [
+        { file: 'commands/shared-state.ts', code: 'sequence > offset + 1', broken: 'false' },
+      ],
+    },
+    {
+      line: 'before the others have been checked',
+      faults: [
+        {
+          file: 'statements/script.ts',
+          code: "if (kind === 'assert-topic' || kind === 'assert-schema') break",
+          broken: 'break',
+        },
+      ],
+    },
+    {
+      line: 'written after its statement',
+      faults: [
+        { file: 'statements/preparations.ts', code: 'offsets.length === 0', broken: 'true' },
+      ],
+    },
+    {
+      line: 'only while its author',
+      faults: [
+        {
+          file: 'persistent/running-query.ts',
+          code: 'if (missing !== undefined) return denied(author, missing)',
+          broken: '',
+        },
+        {
+          file: 'transient/open-queries.ts',
+          code: 'if (isDenied) close(asHttpError(error))',
+          broken: 'if (isDenied) watch(0)',
+        },
+      ],
+    },
+    {
+      line: 'sees a masked value',
+      faults: [
+        {
+          file: 'persistent/running-query.ts',
+          code: 'maskHeaders, wrapSerde }',
+          broken: 'maskHeaders }',
+        },
+        { file: 'transient/push-query.ts', code: 'wrapSerde: this.#masks?.wrapSerde,', broken: '' },
+        {
+          file: 'transient/pull-query.ts',
+          code: 'registry, wrapSerde: masks.wrapSerde',
+          broken: 'registry',
+        },
+      ],
+    },
+    {
+      line: 'only committed rows',
+      heldBy: 'test/servers.system.test.ts, for stores',
+      faults: [
+        {
+          file: 'transient/topic-reader.ts',
+          code: 'readCommitted: true',
+          broken: 'readCommitted: false',
+        },
+      ],
+    },
+    {
+      line: 'of the same service',
+      faults: [{ file: 'http/endpoint.ts', code: "route.from === 'peer'", broken: 'false' }],
+    },
+  ],
   console: [
     {
       line: "that person's credential",

@@ -16,7 +16,7 @@ const serverKeys = {
     'default_',
     "at most 60 letters, digits, '_' and '-'",
     'Servers with the same id share their streams, tables and queries.',
-    (given) => (/^[\w-]{1,60}$/.test(String(given)) ? String(given) : undefined),
+    (given) => (/^[\w-]{1,60}$/.test(given) ? given : undefined),
   ),
   'state.dir': nonEmpty('The directory for stores. Each server needs its own.'),
   'schema.registry.url': nonEmpty('For the formats AVRO, JSON_SR and PROTOBUF.'),

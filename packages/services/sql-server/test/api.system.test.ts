@@ -100,6 +100,7 @@ test('statements use variables, settings and functions of modules', async () => 
   assert.match(explained.queryDescription.executionPlan, /FILTER .*B > 5/)
   assert.equal(schema['@type'], 'assert_schema')
   assert.deepEqual(topics.topics[0], { name: 'exact', replicaInfo: [1, 1, 1] })
+  assert.deepEqual(await sql.rows('SELECT COUNT(*) FROM exact EMIT CHANGES LIMIT 1;'), [[1]])
   assert.deepEqual(await sql.rows('SELECT SHOUT(k) FROM exact;'), [['a!']])
   assert.equal((await sql.send('/status/stream/EXACT/create')).json.status, 'SUCCESS')
   const module = { 'service.id': 'other', 'functions.modules': 'missing.ts' }

@@ -172,6 +172,12 @@ describe('the SQL server', { concurrency: true }, () => {
       keys.slice(1).map((n) => [-n]),
     )
     assert.deepEqual(await sql.rows("SELECT * FROM scan WHERE k IN ('k0', 'k1');"), [['k1', -1]])
+    const guarded = "SET 'ksql.query.pull.table.scan.enabled' = 'false'; SELECT n FROM scan WHERE"
+    assert.deepEqual(await sql.rows(`${guarded} k > 'k98';`), [[-99]])
+    assert.match(
+      await sql.failure(`${guarded} k > 'k98' OR n = 1;`, '/query'),
+      /scans are switched/,
+    )
   })
 
   test('no query sees a masked value', async () => {
@@ -181,7 +187,11 @@ describe('the SQL server', { concurrency: true }, () => {
     const value = '{"card":"Ab 12","pin":4711,"shop":"s","more":{"pin":"4711"}}'
     await kafka.produce(
       'cards',
-      [{ value }, { value: '{"pin":"secret"}' }].map((record) => ({ key: 'k', ...record })),
+      [{ value }, { value: '{"pin":"secret"}' }].map((record) => ({
+        key: 'k',
+        headers: { pin: '4711', trace: '1' },
+        ...record,
+      })),
     )
     const masked = ['Xx nn', null, 's', { PIN: 'nnnn' }]
     assert.deepEqual(await sql.rows('SELECT * FROM cards;'), [masked])
@@ -199,6 +209,7 @@ describe('the SQL server', { concurrency: true }, () => {
     const [created] = await sql.run('CREATE STREAM copy AS SELECT card AS c FROM cards;', EARLIEST)
     assert.match(created.warnings[0].message, /CARDS is masked/)
     await becomes(() => values('COPY'), ['{"C":"Xx nn"}'])
+    assert.deepEqual((await kafka.records('COPY'))[0]?.headers, { trace: '1' })
     const { diagnostics } = await sql.explain('CSAS_COPY_0')
     assert.doesNotMatch(JSON.stringify(diagnostics), /secret/)
   })

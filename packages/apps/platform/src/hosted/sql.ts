@@ -18,7 +18,7 @@ export function start(context: ServiceContext): HostedService {
     ...userConnections(limited(broker.world), info),
     cluster: { ...cluster, world: limited(cluster.world) },
     stateDir: join(info.dataDirectory, 'sql'),
-    lendsIdentity: info.requiresAuthentication || info.hasAuthorizer,
+    lendsIdentity: info.hasServicePrincipals,
     allows: (...question) => broker.link.call('allows', ...question),
     limitUser: userConnectionLimit(info.httpLimits, logger),
     ownRegistryUrl: info.addresses.registry?.url,

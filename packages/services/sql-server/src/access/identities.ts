@@ -21,22 +21,18 @@ export async function identityOfClient(
   author: Author,
   authorization: string | undefined,
 ): Promise<Identity> {
-  const { login, authenticate, limitUser = (world) => world } = host
-  const limited = (connection: ClusterOptions): ClusterOptions => ({
-    ...connection,
-    world: limitUser(connection.world, author.principal),
-  })
+  const { login, authenticate } = host
   if (login !== undefined) {
     const credential =
       parseHttpCredential(authorization) ?? rejectWith(401, 'The request has no credentials')
     return {
-      connection: limited(await logIn(login, credential)),
+      connection: limited(host, author, await logIn(login, credential)),
       authorization: () => authorization,
     }
   }
   // Nothing has checked the header, and other services would go by the server's certificate.
   return {
-    connection: limited(impersonating(host, author)),
+    connection: limited(host, author, impersonating(host, author)),
     authorization: (url) =>
       vouched(host, author, url) ?? (authenticate ? undefined : ownAuthorization(settings, url)),
   }
@@ -56,8 +52,19 @@ export function identityOfQuery(
     { type: 'Group', name: applicationId, operations: common },
   ]
   return {
-    connection: impersonating(host, author, grants),
+    connection: limited(host, author, impersonating(host, author, grants)),
     authorization: (url) => vouched(host, author, url) ?? ownAuthorization(settings, url),
+  }
+}
+
+function limited(
+  { limitUser }: SqlHost,
+  author: Author,
+  connection: ClusterOptions,
+): ClusterOptions {
+  return {
+    ...connection,
+    world: limitUser?.(connection.world, author.principal) ?? connection.world,
   }
 }
 

@@ -2,7 +2,14 @@
 // expression, condition or copy can reveal it.
 import type { Admin, RecordHeader } from '@samsa/client'
 import { rejectWith } from '@samsa/http'
-import { actionFor, HIDDEN, originTopics, substitute, TopicMasks } from '@samsa/operations'
+import {
+  actionFor,
+  HIDDEN,
+  maskHeaders,
+  originTopics,
+  substitute,
+  TopicMasks,
+} from '@samsa/operations'
 import type { MaskRule } from '@samsa/operations'
 import type { Field, RecordPart, Row, Source, SqlType, Value } from '@samsa/streaming-sql'
 import type { Serde } from '@samsa/streams'
@@ -17,17 +24,19 @@ const MAX_ORIGINS = 900
 /** The masks of the sources of one query. */
 export class SourceMasks {
   readonly #all: Rules
+  readonly #topics: readonly string[]
   readonly #lookUp: TopicMasks
   readonly #byTopic = new Map<string, Rules>()
 
-  private constructor(rules: Rules, admin: Admin) {
+  private constructor(rules: Rules, admin: Admin, sources: readonly Source[]) {
     this.#all = rules
+    this.#topics = sources.map(({ topic }) => topic)
     this.#lookUp = new TopicMasks(rules, admin)
   }
 
   /** `admin` is the server's own. Rejects with an HttpError if a source cannot be masked. */
   static async load(rules: Rules, admin: Admin, sources: readonly Source[]): Promise<SourceMasks> {
-    const masks = new SourceMasks(rules, admin)
+    const masks = new SourceMasks(rules, admin, sources)
     for (const source of sources) {
       await masks.#load(source.topic)
       if (masks.isMasked(source) && hasHeaderColumns(source))
@@ -68,6 +77,15 @@ export class SourceMasks {
     }
   }
 
+  /** Leaves out the headers that a rule of any source applies to, since a sink lacks that rule. */
+  readonly maskHeaders = (headers: readonly RecordHeader[]): readonly RecordHeader[] => {
+    if (headers.length === 0 || this.#all.length === 0) return headers
+    const rules = [...this.#topics, ...originTopics(headers)].flatMap((topic) => this.#of(topic))
+    const isShown = ({ key }: RecordHeader): boolean =>
+      maskHeaders(rules, [{ key, value: null }])[0]?.value === null
+    return rules.length === 0 ? headers : headers.filter(isShown)
+  }
+
   #of(topic: string): Rules {
     return this.#byTopic.get(topic) ?? this.#all
   }
@@ -89,7 +107,7 @@ function hasHeaderColumns({ values }: Source): boolean {
 }
 
 /** A masked STRING shows a substitute, and a masked value of any other type is NULL. */
-export function maskRow(rules: Rules, source: Source, part: RecordPart, row: Row): Row {
+function maskRow(rules: Rules, source: Source, part: RecordPart, row: Row): Row {
   const [format, columns] =
     part === 'key' ? [source.keyFormat, source.keys] : [source.valueFormat, source.values]
   const hasNames = FORMATS_WITH_NAMES.has(format.name) && !format.isUnwrapped

@@ -225,9 +225,10 @@ export class RunningQuery {
     const { settings, own, functions } = this.#environment
     const { plan } = query
     const sources = planSources(plan)
-    const { wrapSerde } = await SourceMasks.load(settings.masks, own.admin, sources)
+    const { wrapSerde, maskHeaders } = await SourceMasks.load(settings.masks, own.admin, sources)
     const { report } = this.#diagnostics
-    const runtime: QueryRuntime = { functions, registry: clients.registry, report, wrapSerde }
+    const { registry } = clients
+    const runtime: QueryRuntime = { functions, registry, report, maskHeaders, wrapSerde }
     const config = this.#config(query, clients)
     const streams = new KafkaStreams(buildTopology(plan, runtime), config)
     const replicationFactor = Number(config['replication.factor'] ?? -1)

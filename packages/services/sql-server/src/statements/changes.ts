@@ -9,7 +9,7 @@ import type { Command } from '../commands/command.ts'
 import { UnknownOutcome } from '../commands/command-log.ts'
 import type { Session } from '../session.ts'
 import { planAllowedChange } from './planning.ts'
-import { createTopic, Preparations } from './preparations.ts'
+import { awaitMetadata, createTopic, Preparations } from './preparations.ts'
 import type { Rehearsal } from './rehearsal.ts'
 
 const MAX_ATTEMPTS = 50
@@ -95,13 +95,18 @@ function stored({ version, edits, message, queryId }: Change): Command['change']
 }
 
 export async function deleteTopic(
-  { user }: Session,
+  { context, user }: Session,
   { name, subjects }: NonNullable<Change['deleteTopic']>,
 ): Promise<void> {
   const { admin, registry } = user.clients
   const outcome = (await admin.deleteTopics([name])).get(name)
   const isMissing = KafkaClientError.is(outcome, 'UNKNOWN_TOPIC_OR_PARTITION')
   if (outcome instanceof Error && !isMissing) throw outcome
+  // The next statement may create it again, and must not take it for one that exists.
+  await awaitMetadata(
+    context.world.clock,
+    async () => (await admin.describeTopics([name])).get(name) instanceof Error,
+  )
   for (const subject of subjects) if (registry) await unlessMissing(registry.deleteSubject(subject))
 }
 

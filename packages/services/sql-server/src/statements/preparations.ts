@@ -2,6 +2,7 @@
 import { KafkaClientError, offsetsFor } from '@samsa/client'
 import type { Admin } from '@samsa/client'
 import { sleep } from '@samsa/ports'
+import type { Clock } from '@samsa/ports'
 import { unlessMissing } from '@samsa/serde'
 import { messageOf } from '@samsa/stdx'
 import { planSources } from '@samsa/streaming-sql'
@@ -16,6 +17,12 @@ type NewTopic = NonNullable<Change['createTopic']>
 
 const READ_COMMITTED = 1
 const METADATA_WAIT_MS = 5000
+
+/** Brokers learn of a change a moment after the controller has confirmed it. */
+export async function awaitMetadata(clock: Clock, hasArrived: () => Promise<boolean>) {
+  const endMs = clock.monotonicMs() + METADATA_WAIT_MS
+  while (clock.monotonicMs() < endMs && !(await hasArrived())) await sleep(clock, 20)
+}
 
 /** Resolves to whether it has created the topic, or with `validateOnly` whether it could. */
 export async function createTopic(admin: Admin, topic: NewTopic, validateOnly = false) {
@@ -68,10 +75,7 @@ export class Preparations {
       this.#undoing.push(
         async () => this.#isUsed(name) || (await user.clients.admin.deleteTopics([name])).all(),
       )
-    // Brokers learn of it one by one, and the next statement may ask any of them.
-    const { clock } = context.world
-    const endMs = clock.monotonicMs() + METADATA_WAIT_MS
-    while (clock.monotonicMs() < endMs && !(await this.#isOnline(name))) await sleep(clock, 20)
+    await awaitMetadata(context.world.clock, () => this.#isOnline(name))
   }
 
   async #isOnline(topic: string): Promise<boolean> {

@@ -141,7 +141,7 @@ class Printer {
   }
 }
 
-export function guessFormat(bytes: Buffer): Guess {
+function guessFormat(bytes: Buffer): Guess {
   const text = isUtf8(bytes) ? bytes.toString() : undefined
   if (text !== undefined && !/[^\P{Cc}\t\r\n]/u.test(text)) {
     const json = unlessThrown(() => parseJson(text))

@@ -157,7 +157,7 @@ class PushQuery {
       const record = cursor.take()
       if (record === undefined) break
       if (record.overLimit === undefined) input.add(record)
-      else this.#diagnostics.skip(record.overLimit, { ...cursor, offset: record.offset })
+      else this.#diagnostics.skip(record.overLimit, cursor.placeOf(record))
     }
     input.hasMore = !cursor.isDrained || cursor.isBehind
   }

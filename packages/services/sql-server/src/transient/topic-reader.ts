@@ -40,6 +40,10 @@ export class Cursor implements TopicPartition {
     return record ?? undefined
   }
 
+  placeOf({ offset }: BoundedRecord): TopicPartition & { offset: number } {
+    return { topic: this.topic, partition: this.partition, offset }
+  }
+
   receive(fetched: FetchedRecords | undefined): void {
     this.#records = fetched?.boundedRecords()
     this.#isBehind = fetched !== undefined && fetched.nextOffset < fetched.highWatermark

@@ -117,7 +117,7 @@ async function* decodeAll(scan: Scan, cursor: Cursor, counts: boolean): AsyncGen
       try {
         record = decoder.decode(raw)
       } catch (error) {
-        if (counts) diagnostics.skip(error, { ...cursor, offset: raw.offset })
+        if (counts) diagnostics.skip(error, cursor.placeOf(raw))
         continue
       }
       if (counts) diagnostics.counts.processed++

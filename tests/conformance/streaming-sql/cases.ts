@@ -73,7 +73,7 @@ export interface Run {
   readonly inputs?: readonly CaseRecord[]
   readonly outputs?: readonly CaseRecord[]
   readonly topics?: readonly CaseTopic[]
-  readonly properties?: Readonly<Record<string, unknown>>
+  readonly properties?: Readonly<Record<string, string | number | boolean | undefined>>
   readonly expectedException?: { readonly message?: string }
   readonly post?: {
     readonly sources?: readonly ExpectedSource[]

@@ -183,8 +183,8 @@ function toActual(value: Value, type: SqlType): Actual {
       return (value as Row).map((item) => toActual(item, type.item))
     case 'MAP':
       return new Map(
-        Array.from(value as Map<string, Value>, ([key, item]) => [
-          `${key}`,
+        Array.from(value as Map<string | number, Value>, ([key, item]) => [
+          String(key),
           toActual(item, type.value),
         ]),
       )

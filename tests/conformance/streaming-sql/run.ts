@@ -23,7 +23,10 @@ export async function runCase(
   run: Run,
   registry: SchemaRegistryClient,
 ): Promise<Failure | undefined> {
-  const properties = Object.entries(run.properties ?? {}).map(([name, value]) => [name, `${value}`])
+  const properties = Object.entries(run.properties ?? {}).map(([name, value]) => [
+    name,
+    String(value),
+  ])
   using engine = new LocalEngine({ registry, properties: Object.fromEntries(properties) })
   try {
     await prepareTopics(run, engine, registry)

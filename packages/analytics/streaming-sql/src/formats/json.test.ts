@@ -96,9 +96,9 @@ test('it accepts the same texts as JSON.parse', () => {
   const texts = fc
     .tuple(fc.double({ noNaN: true }), fc.string({ unit: 'binary' }), fc.jsonValue())
     .map(([a, b, c]) => JSON.stringify({ a, b, c }))
-  const edits = fc.constantFrom('', ...'"\\,:{}[]0.e- \n')
+  const edits = fc.constantFrom('', ...'"\\,:{}[]0.e- \n'.split(''))
   const property = fc.property(texts, fc.nat(), edits, fc.nat(1), (valid, at, edit, removed) => {
-    const parts = [...valid]
+    const parts = Array.from(valid)
     parts.splice(at % parts.length, removed, edit)
     const text = parts.join('')
     const expected = unlessThrown(() => JSON.parse(text) as { a?: unknown; b?: unknown })

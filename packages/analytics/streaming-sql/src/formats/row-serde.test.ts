@@ -96,6 +96,8 @@ test('Protobuf only keeps NULL with a nullable representation', () => {
   assert.deepEqual(written(), [0, ''])
   assert.deepEqual(written('optional'), [0, null])
   assert.deepEqual(written('WRAPPER'), [0, null])
+  const { serde } = define('PROTOBUF_NOSR', 'value', 'A ARRAY<INTEGER>')
+  assert.throws(() => serde.serialize([[1, null]], CONTEXT), /\$\.A\[1\]/)
 })
 
 test('a single NULL that is not wrapped is no key at all', () => {

@@ -109,7 +109,8 @@ export function scalarParser(type: SqlType): (text: string) => Value {
 export function decimalFromBytes(bytes: Uint8Array, scale: number): Decimal {
   if (Math.max(bytes.length, Math.abs(scale)) > MAX_DIGITS) fail('the decimal is too long')
   const unsigned = BigInt(`0x0${asBuffer(bytes).toString('hex')}`)
-  return new Decimal(BigInt.asIntN(8 * bytes.length, unsigned), scale)
+  const unscaled = BigInt.asIntN(8 * bytes.length, unsigned)
+  return scale < 0 ? new Decimal(unscaled * 10n ** BigInt(-scale), 0) : new Decimal(unscaled, scale)
 }
 
 /** The reverse of `scalarParser`, for values that are not NULL. */

@@ -38,8 +38,8 @@ async function measure(title: string, args: readonly string[]): Promise<void> {
 await measure('filling the caches', [])
 for (let run = 0; run < Number(process.argv[2] ?? 3); run++) {
   await measure('broker alone', ['--without', 'all'])
-  // Nobody uses SQL here, so it must cost nothing.
-  const forms = { 'all parts': [], 'without SQL': ['--without', 'sql'] }
+  // Nobody uses SQL here, so it must cost nothing. `--without` would change how the node starts.
+  const forms = { 'all parts': [], 'without SQL': ['--override', 'sql.listener='] }
   for (const [title, args] of run % 2 === 0
     ? Object.entries(forms)
     : Object.entries(forms).reverse())

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { parseStatement } from '@samsa/streaming-sql'
 import fc from 'fast-check'
-import { parseStatement } from '../../streaming-sql/src/syntax/parse.ts'
 import { Decimal, sql, sqlList, sqlName, SqlSource } from './index.ts'
 import type { SqlParameter } from './index.ts'
 

@@ -79,6 +79,7 @@ export interface AggregateDeclaration<
   readonly subtract?: (state: StateOf<State>, ...values: ArgumentsOf<Signature>) => StateOf<State>
   /** Joins the states of two session windows. */
   readonly merge: (left: StateOf<State>, right: StateOf<State>) => StateOf<State>
+  /** Returns the value of the aggregate for a state. */
   readonly result: (state: StateOf<State>) => ResultOf<Signature>
 }
 

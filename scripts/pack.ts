@@ -59,6 +59,10 @@ async function layOut(publication: Publication): Promise<string> {
   const code = await bundle(folder, join(target, 'dist'), versionCheck(name, publication.node))
   await bundleDeclarations(declared, folder, join(target, 'dist'))
   if (folder === 'samsa') cpSync(await builtPage(), join(target, 'dist/web'), { recursive: true })
+  if (code.includes('samsa.Main'))
+    cpSync(join(root, 'packages/connect/connect/java'), join(target, 'dist/java'), {
+      recursive: true,
+    })
   writeFileSync(
     join(target, 'README.md'),
     withoutLinks(readFileSync(join(root, publication.guide), 'utf8')),

@@ -214,6 +214,7 @@ const connect = [
   // These take the signature of a worker in place of credentials, so they reject every user alike.
   row('nothing', `POST ${ONE}/tasks`, [], { status: 400 }),
   row('nothing', `PUT ${ONE}/fence`, undefined, { status: 400 }),
+  row('nothing', 'POST /java/requests', { method: 'GET', path: '/', body: '' }, { status: 400 }),
 ]
 
 const VERSION = '/subjects/:subject/versions/:version'

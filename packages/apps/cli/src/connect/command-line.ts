@@ -97,6 +97,7 @@ export function connect(root: Command, terminal: Terminal, exit: (code: number) 
     )
     .option('--reset', 'remove all offsets, so that the connector starts from the beginning')
     .action(async (name, options) => await (await operations()).offsets(terminal, name, options))
+  addInstallCommands(command, terminal)
   addSlotCommands(command, terminal)
   addVerifyCommand(command, terminal, exit)
   const changes = [
@@ -112,6 +113,44 @@ export function connect(root: Command, terminal: Terminal, exit: (code: number) 
         for (const name of names) await (await operations()).change(terminal, change, name, options)
       })
   }
+}
+
+function addInstallCommands(command: Command, terminal: Terminal): void {
+  const installer = () => import('./install.ts')
+  const dir = (): Option =>
+    new Option('--dir <folder>', 'the java.dir of the worker')
+      .env('SAMSA_JAVA_DIR')
+      .default('samsa-java')
+  command
+    .command('install')
+    .description(
+      "install a Java plugin on this machine, for Apache Kafka's worker, which Samsa runs",
+    )
+    .argument(
+      '[source...]',
+      'Maven coordinates (GROUP:ARTIFACT[:TYPE[:CLASSIFIER]]:VERSION), zip files, jars or folders, which form one plugin; without any it lists the plugins',
+    )
+    .option('--name <name>', 'by default that of the first source; it replaces an earlier plugin')
+    .option('--sha256 <hex>', 'the checksum that the first source must have')
+    .option(
+      '--repository <[id::]url>',
+      'a Maven repository before Central; can be repeated',
+      collect,
+    )
+    .option('--settings <file>', "Maven's settings; by default ~/.m2/settings.xml")
+    .option('--exclude <group:artifact>', 'leave a dependency out; can be repeated', collect)
+    .option('--no-dependencies', 'leave all out, for a jar that contains its own')
+    .addOption(dir())
+    .addOption(outputOption())
+    .action(
+      async (sources, options) => await (await installer()).install(terminal, sources, options),
+    )
+  command
+    .command('uninstall')
+    .description('remove a Java plugin from this machine')
+    .argument('<name>')
+    .addOption(dir())
+    .action(async (name, options) => await (await installer()).uninstall(terminal, name, options))
 }
 
 function addSlotCommands(command: Command, terminal: Terminal): void {

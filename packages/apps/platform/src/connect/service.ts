@@ -41,7 +41,11 @@ export async function startConnectService(host: ConnectHost): Promise<ConnectWor
     defaultGroup === undefined ? {} : workerDefaults(given['group.id'] ?? defaultGroup)
   const options: WorkerOptions = {
     mode,
-    properties: { ...defaults, ...given },
+    properties: {
+      'java.dir': process.env['SAMSA_JAVA_DIR'] ?? 'samsa-java',
+      ...defaults,
+      ...given,
+    },
     protectedPaths: await protectedPaths(secrets.settings, secrets.files),
     logging,
     beforeTaskThread: host.tunesV8 ? tuneForConnectorTasks : undefined,

@@ -15,10 +15,11 @@ export function registryResources(group = 'schema-registry'): ReservedResource[]
 export function connectResources(
   group: string,
   setting?: (key: string) => string | undefined,
+  service = 'connect',
 ): ReservedResource[] {
   const topic = (subject: string, suffix: string): string =>
     setting?.(`${subject}.storage.topic`) ?? `${group}-${suffix}`
-  return reservedFor('connect', {
+  return reservedFor(service, {
     Topic: [topic('config', 'configs'), topic('offset', 'offsets'), topic('status', 'status')],
     Group: [group],
     TransactionalId: [`connect-cluster-${group}`],
@@ -35,11 +36,13 @@ export function hostedResources(
     const name = setting(key)
     return name === undefined ? [] : reservedFor(service, { Topic: [name] })
   }
+  const connectGroup = setting('connect.group.id') ?? CONNECT_GROUP
   const byService: Record<ServiceName, ReservedResource[]> = {
     registry: registryResources(),
-    connect: connectResources(setting('connect.group.id') ?? CONNECT_GROUP, (key) =>
-      setting(`connect.${key}`),
-    ),
+    connect: [
+      ...connectResources(connectGroup, (key) => setting(`connect.${key}`)),
+      ...connectResources(`${connectGroup}_java`, undefined, 'connect-java'),
+    ],
     console: topicAt('console', 'console.audit.topic'),
     monitor: topicAt('monitor', 'monitor.state.topic'),
     gateway: [],

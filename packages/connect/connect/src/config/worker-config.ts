@@ -50,6 +50,7 @@ export class WorkerConfig {
   /** Undefined if connectors may use all files, as in Apache Connect. */
   readonly fileRules: FileRules | undefined
   readonly hasAuthentication: boolean
+  readonly surroundings: Surroundings
 
   /** Throws a ConfigException. */
   constructor(
@@ -59,6 +60,7 @@ export class WorkerConfig {
   ) {
     const provided: string[] = []
     this.properties = withVariablesReplaced(given, (path) => provided.push(path))
+    this.surroundings = surroundings
     this.ownership = surroundings.ownership
     this.values = parseSettings(workerSettings, this.properties)
     this.distributed =
@@ -68,6 +70,7 @@ export class WorkerConfig {
     this.hasAuthentication = surroundings.hasAuthentication ?? false
     const directories = allowedDirectories(this.values, surroundings)
     const own = [...provided, ...namedFiles(this.properties), ...this.values['plugin.path']]
+    if (this.values['java.dir']) own.push(this.values['java.dir'])
     this.fileRules = directories && {
       directories,
       protectedPaths: [...own, ...(surroundings.protectedPaths ?? [])],
@@ -184,10 +187,14 @@ export class WorkerConfig {
     ].includes(servers)
   }
 
-  /** Whether the topic holds the configurations, offsets or statuses of this worker's group. */
+  /** Whether the topic holds the configurations, offsets or statuses of this worker's groups. */
   isInternalTopic(topic: string): boolean {
-    return (['config', 'offset', 'status'] as const).some(
-      (subject) => this.distributed?.[`${subject}.storage.topic`] === topic,
+    const { distributed } = this
+    if (distributed === undefined) return false
+    return [distributed, javaGroupNames(distributed['group.id'])].some((names) =>
+      (['config', 'offset', 'status'] as const).some(
+        (subject) => names[`${subject}.storage.topic`] === topic,
+      ),
     )
   }
 
@@ -207,6 +214,16 @@ export class WorkerConfig {
 
   transactionalId(connector: string, task: number | ''): string {
     return `${this.distributed?.['group.id']}-${connector}-${task}`
+  }
+}
+
+/** The group and the topics of the Java workers beside the Samsa workers of `group`. */
+export function javaGroupNames(group: string) {
+  return {
+    'group.id': `${group}_java`,
+    'config.storage.topic': `${group}_java-configs`,
+    'offset.storage.topic': `${group}_java-offsets`,
+    'status.storage.topic': `${group}_java-status`,
   }
 }
 

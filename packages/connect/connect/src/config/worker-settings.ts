@@ -61,6 +61,18 @@ export const workerSettings = {
     default: false,
     doc: 'Whether connectors restart when their code on plugin.path changes. For development.',
   }),
+  'java.dir': setting.string({
+    default: null,
+    doc: 'The folder that samsa connect install fills with Java plugins. With the samsa command it is SAMSA_JAVA_DIR or samsa-java by default. An empty value turns Java off on this worker.',
+  }),
+  'java.home': setting.string({
+    default: null,
+    doc: 'The Java that runs them. By default JAVA_HOME, or java on the PATH.',
+  }),
+  'java.options': setting.string({
+    default: '',
+    doc: 'Flags for that JVM, separated by spaces. Its heap is -Xmx2g by default.',
+  }),
   'connector.client.config.override.policy': setting.string({
     default: 'All',
     valid: valid.that('[All, None, Principal, Allowlist]', (text) =>
@@ -252,6 +264,7 @@ export const otherWorkerKeys = {
 
 export const otherDistributedKeys = {
   ...otherWorkerKeys,
+  ...otherKeys.read("Apache Kafka's keys for the Java worker alone.", ['java.worker.*']),
   ...otherKeys.read('The configuration of an internal topic.', [
     'config.storage.*',
     'offset.storage.*',

@@ -36,9 +36,24 @@ export function shortNames({ kind, className }: Pick<Plugin, 'kind' | 'className
   return suffixAt > 0 ? [simple, simple.slice(0, suffixAt)] : [simple]
 }
 
+/** What is known of a connector that the Java worker runs. */
+export interface ForeignPlugin {
+  readonly kind: string
+  /** Its keys of type PASSWORD. */
+  readonly secretKeys: readonly string[]
+}
+
 /** The plugins of a worker. */
 export class PluginCatalog {
+  /** By the name that a configuration has for the class. */
+  readonly foreign = new Map<string, ForeignPlugin>()
+  /** The sentence that tells how to get a missing class. */
+  readonly installAdvice: string
   #all: readonly Installed[] = []
+
+  constructor(installAdvice = '') {
+    this.installAdvice = installAdvice
+  }
 
   /** Ordered by kind, name and version. */
   get all(): readonly Installed[] {
@@ -107,7 +122,7 @@ export class PluginCatalog {
     if (found !== undefined) return found
     const available = this.classNames(['source', 'sink']).join(', ')
     throw new ConfigException(
-      `Failed to find any class that implements Connector and which name matches ${name}, available connectors are: ${available}`,
+      `Failed to find any class that implements Connector and which name matches ${name}, available connectors are: ${available}. ${this.installAdvice}`,
     )
   }
 

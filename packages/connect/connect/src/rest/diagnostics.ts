@@ -27,7 +27,13 @@ export interface Diagnostics {
   readonly logs: readonly ConnectorLogLine[]
 }
 
-export async function diagnostics(call: Call, name: string, asksOthers: boolean): Promise<Reply> {
+/** `statuses` tell which workers have the connector and its tasks. */
+export async function diagnostics(
+  call: Call,
+  name: string,
+  asksOthers: boolean,
+  { statuses } = call.services.stores.statuses,
+): Promise<Reply> {
   const { services, supervisor, reporter, membership } = call
   const isOfConnector = ([id]: readonly [WorkId, unknown]): boolean =>
     parseWorkId(id).connector === name
@@ -43,11 +49,7 @@ export async function diagnostics(call: Call, name: string, asksOthers: boolean)
     metrics: (await Promise.all(units.map(samplesOfUnit))).flat(),
     logs: services.logs.recentLines(name),
   }
-  const others = new Set(
-    [...services.stores.statuses.statuses]
-      .filter(isOfConnector)
-      .map(([, { workerId }]) => workerId),
-  )
+  const others = new Set([...statuses].filter(isOfConnector).map(([, { workerId }]) => workerId))
   if (membership.leaderUrl !== undefined && !membership.isLeader)
     others.add(new URL(membership.leaderUrl).host)
   others.delete(reporter.workerId)
@@ -97,24 +99,38 @@ export async function metrics({ supervisor: { units }, membership }: Call): Prom
     }),
     ...(await Promise.all(Array.from(units, samplesOfUnit))).flat(),
   ]
-  return metricsReply(samples.map(formatLine).sort().join(''))
+  return metricsReply(formatSamples(samples))
+}
+
+export function formatSamples(samples: readonly Sample[]): string {
+  return samples.map(formatLine).sort().join('')
+}
+
+export function statusSamples(id: WorkId, state: string): Sample[] {
+  return labelled(id, samplesOf(groupOf(id), { status: 1 }, { status: state.toLowerCase() }))
 }
 
 async function samplesOfUnit([id, { state, startCount, failureCount, run }]: readonly [
   WorkId,
   Supervised,
 ]): Promise<Sample[]> {
-  const { connector, task } = parseWorkId(id)
-  const group = task === CONNECTOR ? 'connector-metrics' : 'connector-task-metrics'
   const samples = [
-    ...samplesOf(group, { status: 1 }, { status: state.toLowerCase() }),
-    ...samplesOf(group, {
+    ...samplesOf(groupOf(id), {
       'startup-attempts-total': startCount,
       'failure-total': failureCount,
       warnings: run?.warnings?.size ?? 0,
     }),
     ...((await run?.metrics?.()) ?? []),
   ]
+  return [...statusSamples(id, state), ...labelled(id, samples)]
+}
+
+function groupOf(id: WorkId): string {
+  return parseWorkId(id).task === CONNECTOR ? 'connector-metrics' : 'connector-task-metrics'
+}
+
+function labelled(id: WorkId, samples: readonly Sample[]): Sample[] {
+  const { connector, task } = parseWorkId(id)
   return samples.map((sample) => ({
     ...sample,
     labels: { connector, ...(task !== CONNECTOR && { task: String(task) }), ...sample.labels },

@@ -47,9 +47,15 @@ import { WrongWorker } from './rest-error.ts'
 import { json } from './route.ts'
 import type { Call, ConnectRoute, Need } from './route.ts'
 import type { SharedListeners } from './shared-listeners.ts'
-import { adminRoutes, openApiRoute, workerRoutes } from './worker-routes.ts'
+import { adminRoutes, javaRoute, openApiRoute, workerRoutes } from './worker-routes.ts'
 
-const MAIN_ROUTES = [...workerRoutes, ...connectorRoutes, ...internalRoutes, openApiRoute]
+const MAIN_ROUTES = [
+  ...workerRoutes,
+  ...connectorRoutes,
+  ...internalRoutes,
+  javaRoute,
+  openApiRoute,
+]
 const MAX_BODY_BYTES = 16 * 1024 * 1024
 
 /** Creates the app of a listener. Without `allowedHosts` it serves every site. */
@@ -239,7 +245,7 @@ export class RestServer {
     const checksSignatures = call.membership.isSessioned || this.#isGuarded
     if (need === 'signature' && checksSignatures) call.peers.verify(request.headers, body)
     try {
-      return await route.run(call, request, body)
+      return await call.java.serve(call, route, request, body)
     } catch (error) {
       if (error instanceof WrongWorker && error.url !== undefined)
         return await forward(call, error.url, request, body)

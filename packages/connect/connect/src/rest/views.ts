@@ -84,5 +84,6 @@ export function connectorStatus(
 }
 
 function typeOf(services: Services, config: RawConfig | undefined): string {
-  return services.findConnector(config)?.plugin.kind ?? 'unknown'
+  const foreign = services.plugins.foreign.get(config?.['connector.class'] ?? '')
+  return (services.findConnector(config)?.plugin ?? foreign)?.kind ?? 'unknown'
 }

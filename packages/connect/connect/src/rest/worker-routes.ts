@@ -24,6 +24,18 @@ const logger = { name: stringParameter('The name of a logger, or root') }
 /** Each listener describes its own routes. */
 export const openApiRoute = route('GET /openapi.json', { ...openApiDocument, need: 'Describe' })
 
+export const javaRoute = route('POST /java/requests', {
+  summary: "Between workers: passes a request to this machine's Java worker",
+  need: 'signature',
+  body: fields({
+    method: v.string('a string'),
+    path: v.string('a string'),
+    body: v.string('a string'),
+  }),
+  handle: async ({ java }, { body }) =>
+    found(await java.group(), 'This worker has no Java plugins').local.request(body),
+})
+
 export const workerRoutes = [
   route('GET /', {
     summary: 'Returns the version of the worker and the id of its Kafka cluster',

@@ -7,7 +7,7 @@ import type { Entry } from './state-log.ts'
 
 const TARGET_STATES = ['STARTED', 'PAUSED', 'STOPPED'] as const
 const KEY =
-  /^(connector|task|commit|target-state|tasks-fencing|restart-connector|logger-cluster|session|abandoned-slot)-(.*)$/s
+  /^(connector|task|commit|target-state|tasks-fencing|restart-connector|logger-cluster|session|abandoned-slot|java)-(.*)$/s
 
 export type TargetState = (typeof TARGET_STATES)[number]
 
@@ -43,6 +43,7 @@ export interface AbandonedSlot {
 
 export interface ConfigListener {
   changed(): void
+  usesJava(): void
   restart(request: RestartRequest): void
   logLevel(logger: string, level: string): void
 }
@@ -79,6 +80,8 @@ export const configEntries = {
   abandonedSlot: (id: string, slot: AbandonedSlot | null): Entry[] => [
     [`abandoned-slot-${id}`, slot && { ...slot }],
   ],
+  /** Samsa's own, too: the group has Java connectors beside it (ADR 0074). */
+  javaGroup: (): Entry[] => [['java-group', {}]],
   logLevel: (logger: string, level: string): Entry[] => [[`logger-cluster-${logger}`, { level }]],
   sessionKey: ({ key, algorithm, createdAtMs }: SessionKey): Entry[] => [
     ['session-key', { key: key.toString('base64'), algorithm, 'creation-timestamp': createdAtMs }],
@@ -99,6 +102,7 @@ export class ConfigState {
   readonly taskRecordCounts = new Map<string, number>()
   readonly #targets = new Map<string, TargetState>()
   readonly #uncommitted = new Map<string, Map<number, RawConfig>>()
+  hasJavaGroup = false
   sessionKey: SessionKey | undefined
   previousSessionKey: SessionKey | undefined
   /** The offset after the last applied record; -1 before the first. */
@@ -187,6 +191,10 @@ export class ConfigState {
         break
       case 'abandoned-slot':
         this.abandonedSlots.set(name, { ...value, properties: propertiesOf(value) })
+        break
+      case 'java':
+        this.hasJavaGroup = true
+        this.listener?.usesJava()
         break
       case 'logger-cluster':
         this.listener?.logLevel(name, String(value['level']))

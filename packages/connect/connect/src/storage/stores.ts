@@ -49,6 +49,12 @@ export class Stores {
     await Promise.all(opening)
   }
 
+  /** Follows the configurations and statuses of another group, without its offsets. */
+  async openToRead(translate: (config: Entry) => Entry): Promise<void> {
+    await this.#open('config', (entry, offset) => this.configs.apply(translate(entry), offset))
+    await this.#open('status', this.statuses.apply)
+  }
+
   log(subject: Subject): StateLog {
     const log = this.#logs.get(subject)
     if (log === undefined) throw new RetriableError('The worker is still starting up')

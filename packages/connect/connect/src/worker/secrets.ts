@@ -115,7 +115,9 @@ export class Secrets {
       const settings = this.#plugins
         .named(className)
         .flatMap(({ plugin }) => Object.entries(plugin.settings))
-      return settings.filter(([, { type }]) => type === 'PASSWORD').map(([name]) => prefix + name)
+      const names = settings.filter(([, { type }]) => type === 'PASSWORD').map(([name]) => name)
+      const foreign = this.#plugins.foreign.get(className)?.secretKeys ?? []
+      return [...names, ...foreign].map((name) => prefix + name)
     })
   }
 }

@@ -1,3 +1,4 @@
+import { resolve as absolutePath } from 'node:path'
 import { Kafka } from '@samsa/client'
 import type { Admin } from '@samsa/client'
 import { createNodeWorld } from '@samsa/node-runtime'
@@ -36,18 +37,20 @@ export class Services {
   /** Creates all clients, and closes those that remain at the end. */
   readonly kafka: Kafka
   readonly stores: Stores
-  readonly plugins = new PluginCatalog()
+  readonly plugins: PluginCatalog
+  readonly logging: LoggerLevels
+  readonly options: Pick<WorkerOptions, 'world' | 'beforeTaskThread'>
   /** Signals each change of configurations, statuses and membership. */
   readonly changes: Conditions
   readonly sharedThreads: SharedThreads
   readonly beforeTaskThread: WorkerOptions['beforeTaskThread']
   readonly #busy = new Map<string, Promise<unknown>>()
 
-  constructor(
-    config: WorkerConfig,
-    logging: LoggerLevels,
-    { world, beforeTaskThread }: Pick<WorkerOptions, 'world' | 'beforeTaskThread'>,
-  ) {
+  constructor(config: WorkerConfig, logging: LoggerLevels, options: Services['options']) {
+    const { world, beforeTaskThread } = options
+    this.options = options
+    this.logging = logging
+    this.plugins = new PluginCatalog(installAdvice(config))
     this.beforeTaskThread = beforeTaskThread
     this.config = config
     this.world = world ?? createNodeWorld()
@@ -166,4 +169,11 @@ export class Services {
       ended.abort()
     }
   }
+}
+
+function installAdvice({ distributed, values: { 'java.dir': dir } }: WorkerConfig): string {
+  const command = 'samsa connect install GROUP:ARTIFACT:VERSION|ZIP|FOLDER'
+  if (distributed !== undefined && dir)
+    return `To add a Java plugin, run on the worker's machine: ${command} --dir ${absolutePath(dir)}`
+  return `Java plugins need a distributed worker with java.dir, such as samsa connect start, and: ${command}`
 }

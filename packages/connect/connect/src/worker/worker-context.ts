@@ -1,5 +1,6 @@
 import type { Membership } from '../group/membership.ts'
 import type { Peers } from '../rest/peers.ts'
+import type { JavaSwitch } from './java-switch.ts'
 import type { Leader } from './leader.ts'
 import type { Services } from './services.ts'
 import type { StatusReporter } from './status-reporter.ts'
@@ -15,4 +16,5 @@ export interface WorkerContext {
   readonly leader: Leader
   readonly reporter: StatusReporter
   readonly supervisor: Supervisor
+  readonly java: JavaSwitch
 }

@@ -77,6 +77,11 @@ export class WorkerLogs {
     return { ...loggerOver(target.name, (level) => target.enabled(level), write), write }
   }
 
+  /** A line that belongs to no connector. */
+  write(logger: string, level: LogLevel, message: string, fields: LogFields): void {
+    this.#logging.logger(logger)[METHODS[level]](message, fields)
+  }
+
   /** They outlast the connector, since its deletion may have something to report. */
   recentLines(connector: string): readonly ConnectorLogLine[] {
     return this.#recent.get(connector) ?? []

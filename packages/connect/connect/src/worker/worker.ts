@@ -18,6 +18,7 @@ import { Peers } from '../rest/peers.ts'
 import { RestServer } from '../rest/rest-server.ts'
 import { connectorStatus } from '../rest/views.ts'
 import { putConnector } from './connector-changes.ts'
+import { JavaSwitch } from './java-switch.ts'
 import { Leader } from './leader.ts'
 import { Services } from './services.ts'
 import { StatusReporter } from './status-reporter.ts'
@@ -52,7 +53,7 @@ export async function runWorker(options: WorkerOptions): Promise<ConnectWorker> 
   const worker = assemble(services, new Peers(services, rest.peerOptions(url)), url, clusterId)
   const { membership, supervisor, leader } = worker
   starting.defer(() => membership.close())
-  starting.defer(() => supervisor.close())
+  starting.defer(async () => void (await Promise.all([supervisor.close(), worker.java.close()])))
   if (config.values['plugin.reload'])
     for (const location of locations)
       starting.use(
@@ -64,6 +65,7 @@ export async function runWorker(options: WorkerOptions): Promise<ConnectWorker> 
   void leader.renewSessionKeys()
   rest.worker = worker
   changes.changed()
+  worker.java.wake()
 
   const started = starting.move()
   let stopped: Promise<void> | undefined
@@ -153,7 +155,7 @@ function assemble(services: Services, peers: Peers, url: string, clusterId: stri
   const membership = createMembership(services, `${url}/`)
   const leader = new Leader(services, membership, peers)
   const reporter = new StatusReporter(services, membership, url.replace(/^\w+:\/\//, ''))
-  return {
+  const worker: WorkerContext = {
     url,
     clusterId,
     services,
@@ -162,7 +164,9 @@ function assemble(services: Services, peers: Peers, url: string, clusterId: stri
     leader,
     reporter,
     supervisor: new Supervisor(services, membership, leader, reporter),
+    java: new JavaSwitch(() => worker),
   }
+  return worker
 }
 
 function createMembership(
@@ -187,12 +191,14 @@ function follow({
   membership,
   supervisor,
   leader,
+  java,
 }: WorkerContext): Promise<void> {
   stores.configs.listener = {
     changed() {
       void supervisor.reconcile()
       changes.changed()
     },
+    usesJava: () => java.wake(),
     restart: (request) => supervisor.restart(request),
     logLevel(logger, name) {
       const level = logLevelNamed(name)

@@ -47,6 +47,11 @@ export const ALWAYS_RESERVED: readonly ReservedResource[] = [
     Group: ['_samsa-connect'],
     TransactionalId: ['connect-cluster-_samsa-connect'],
   }),
+  ...reservedFor('connect-java', {
+    Topic: ['configs', 'offsets', 'status'].map((subject) => `_samsa-connect_java-${subject}`),
+    Group: ['_samsa-connect_java'],
+    TransactionalId: ['connect-cluster-_samsa-connect_java'],
+  }),
   ...reservedFor('console', { Topic: ['_console-audit'] }),
   ...reservedFor('monitor', { Topic: ['_samsa-monitor'] }),
   ...reservedFor('delays', { Topic: ['_samsa-delays'], Group: ['_samsa-delays'] }),

@@ -222,7 +222,8 @@ export async function validateConnector(
     // This has the status 500, and a long list of all connectors.
     const isUnknown = error.message.includes('Failed to find any class')
     if (!isUnknown && error.status !== 400) throw error
-    const unknown = `connector.class: The worker has no connector ${className}. samsa connect plugins lists those that it has`
+    const advice = /\. (To add a )?Java plugin.*/.exec(error.message)?.[0] ?? ''
+    const unknown = `connector.class: The worker has no connector ${className}. samsa connect plugins lists those that it has${advice}`
     return failure(isUnknown ? unknown : error.message)
   }
 }

@@ -1,0 +1,131 @@
+// Applies Samsa's rules to a configuration before Apache's worker validates or stores it.
+import { HttpError } from '@samsa/http'
+import type { Reply } from '@samsa/http'
+import { isSecret, ownValue, REDACTED, redactText } from '@samsa/stdx'
+import { withOwner } from '../config/owner.ts'
+import type { RawConfig } from '../config/worker-config.ts'
+import { json } from '../rest/route.ts'
+import type { Call } from '../rest/route.ts'
+import { connectorInfo } from '../rest/views.ts'
+import { findClass } from './java-group.ts'
+import type { JavaGroup } from './java-group.ts'
+import { isAddedKey, storedSecrets, toStored } from './stored-config.ts'
+
+interface Prepared {
+  /** As the user means it, with its owner. */
+  readonly config: RawConfig
+  readonly stored: RawConfig
+  /** Removes the secrets from a message. */
+  readonly hide: (text: string) => string
+}
+
+interface Validation {
+  readonly configs: {
+    readonly definition: { readonly type: string } | null
+    readonly value: { name: string; value: string | null; errors: string[] } | null
+  }[]
+}
+
+/** `creation` is the body of a POST, which fails if the connector exists. */
+export async function putJavaConnector(
+  group: JavaGroup,
+  call: Call,
+  name: string,
+  given: RawConfig,
+  creation: object | undefined,
+): Promise<Reply> {
+  if (/[/%\\]/.test(name))
+    throw new HttpError(400, 'The name of a Java connector cannot contain /, % or \\')
+  const { config, stored, hide } = await prepare(group, call, name, { name, ...given })
+  const reply = await group.send(
+    creation === undefined
+      ? {
+          method: 'PUT',
+          path: `/connectors/${encodeURIComponent(name)}/config`,
+          body: JSON.stringify(stored),
+        }
+      : {
+          method: 'POST',
+          path: '/connectors',
+          body: JSON.stringify({ ...creation, config: stored }),
+        },
+  )
+  if (reply.status >= 300) throw toError(call, reply, hide)
+  await group.connectors.catchUp()
+  const { services } = group.connectors
+  const tasks = reply.status === 201 ? [] : services.stores.configs.connectors.get(name)?.tasks
+  return json(connectorInfo(services, name, { config, tasks: tasks ?? [] }), reply.status)
+}
+
+export async function validateJavaConnector(
+  group: JavaGroup,
+  call: Call,
+  path: string,
+  given: RawConfig,
+): Promise<Reply> {
+  const { config, stored, hide } = await prepare(group, call, given['name'] ?? '', given)
+  const reply = await group.send({ method: 'PUT', path, body: JSON.stringify(stored) })
+  if (reply.status >= 300) throw toError(call, reply, hide)
+  const validation: Validation = JSON.parse(reply.body)
+  const configs = validation.configs.filter(({ value }) => !isAddedKey(value?.name ?? ''))
+  for (const { value } of configs) {
+    if (value === null) continue
+    const raw = ownValue(config, value.name) ?? undefined
+    // Apache's worker shows the values of variables.
+    if (raw?.includes('${') === true) value.value = raw
+    if (call.services.config.hasAuthentication && isSecret(value.name, raw)) value.value = REDACTED
+    value.errors = value.errors.map((message) => withAdvice(call, hide(message)))
+  }
+  return json({ ...validation, configs })
+}
+
+async function prepare(
+  group: JavaGroup,
+  { services: own, caller }: Call,
+  name: string,
+  given: RawConfig,
+): Promise<Prepared> {
+  const { secrets, plugins } = group.connectors.services
+  const config = withOwner(secrets.restore(name, given), own.config.ownership && caller)
+  // It throws if the connector may not use a file.
+  own.config.resolve(config)
+  for (const key of Object.keys(config)) {
+    const override = /^(?:producer|consumer|admin)\.override\.(.+)/s.exec(key)?.[1]
+    if (override !== undefined) own.config.checkOverride(override)
+    if (/(^|\.)config\.providers(\.|$)/.test(key))
+      throw new HttpError(400, `Remove ${key}: only the worker has config providers`)
+  }
+  const className = config['connector.class'] ?? ''
+  const plugin = await describe(group, className, own.plugins.installAdvice)
+  plugins.foreign.set(className, plugin)
+  const stored = toStored(config, {
+    ...plugin,
+    password: group.connectors.passwordFor(name, config),
+  })
+  const hidden = [...storedSecrets(stored), ...secrets.list(config)]
+  group.connectors.remember(hidden)
+  return { config, stored, hide: (text) => redactText(text, hidden) }
+}
+
+async function describe(group: JavaGroup, className: string, advice: string) {
+  const found = findClass(await group.classes(), className)
+  if (found === undefined)
+    throw new HttpError(400, `The Java worker has no connector ${className}. ${advice}`)
+  const path = `/connector-plugins/${encodeURIComponent(found.class)}/config`
+  const reply = await group.send({ method: 'GET', path, body: '' })
+  if (reply.status !== 200) throw new HttpError(reply.status, JSON.parse(reply.body).message)
+  const keys: { name: string; type: string }[] = JSON.parse(reply.body)
+  const secretKeys = keys.filter(({ type }) => type === 'PASSWORD').map(({ name }) => name)
+  return { kind: found.type, secretKeys }
+}
+
+function toError(call: Call, { status, body }: Reply, hide: Prepared['hide']): HttpError {
+  const { message }: { message?: string } = JSON.parse(body)
+  return new HttpError(status, withAdvice(call, hide(message ?? body)))
+}
+
+function withAdvice({ services }: Call, message: string): string {
+  return /could not be found|ClassNotFound|NoClassDefFound/.test(message)
+    ? `${message}\n${services.plugins.installAdvice}`
+    : message
+}

@@ -1,0 +1,65 @@
+// Maven Central has no converters for the registry's protocol, so Java tasks use Samsa's
+// (java/samsa/HostConverter.java).
+import { asBuffer, present } from '@samsa/stdx'
+import type { Converter } from '../api/converter.ts'
+import { parseSettings } from '../api/settings.ts'
+import type { Properties } from '../api/settings.ts'
+import type { Services } from '../worker/services.ts'
+
+interface Open {
+  readonly converter: Converter
+  /** Reads and writes the envelopes that Java gets. */
+  readonly json: Converter
+}
+
+interface Use {
+  readonly id: number
+  readonly topic: string
+}
+
+const ENVELOPES = { 'converter.type': 'value', 'replace.null.with.default': 'false' }
+
+/** The calls of one process. Bytes are Base64. */
+export function converterCalls({
+  plugins,
+  log,
+  world,
+}: Pick<Services, 'plugins' | 'log' | 'world'>) {
+  const open = new Map<number, Open>()
+  let lastId = 0
+  const create = async (className: string, properties: Properties): Promise<Converter> => {
+    const { plugin } = present(plugins.find(['converter'], className), 'the converter is built in')
+    const config = parseSettings(plugin.settings, properties)
+    return await plugin.create(config, { properties, log, world })
+  }
+  const get = (id: number): Open => present(open.get(id), 'the converter is open')
+  return {
+    async openConverter({ className, properties }: { className: string; properties: Properties }) {
+      const converter = await create(className, properties)
+      const json = await create('org.apache.kafka.connect.json.JsonConverter', ENVELOPES)
+      open.set(++lastId, { converter, json })
+      return lastId
+    },
+    closeConverter: ({ id }: { id: number }) => open.delete(id),
+    async write({ id, topic, envelope }: Use & { envelope: string }) {
+      const { converter, json } = get(id)
+      const { schema, value } = await json.read(Buffer.from(envelope), topic, { headers: [] })
+      return toBuffer(await converter.write(schema, value, topic))?.toString('base64')
+    },
+    async read(use: Use & { bytes: string; headers: [string, string | null][] }) {
+      const { converter, json } = get(use.id)
+      const headers = use.headers.map(([key, text]) => ({
+        key,
+        value: text === null ? null : Buffer.from(text, 'base64'),
+      }))
+      const bytes = Buffer.from(use.bytes, 'base64')
+      const { schema, value } = await converter.read(bytes, use.topic, { headers })
+      return toBuffer(await json.write(schema, value, use.topic))?.toString()
+    },
+  }
+}
+
+function toBuffer(converted: string | Uint8Array | null | undefined): Buffer | undefined {
+  if (typeof converted === 'string') return Buffer.from(converted)
+  return converted ? asBuffer(converted) : undefined
+}

@@ -1,0 +1,138 @@
+import { hash, timingSafeEqual } from 'node:crypto'
+import { redactText, setNewest } from '@samsa/stdx'
+import { storedOwner } from '../config/owner.ts'
+import { matching } from '../config/worker-config.ts'
+import type { RawConfig } from '../config/worker-config.ts'
+import { parseWorkId } from '../group/work.ts'
+import { isTextMap } from '../storage/json.ts'
+import type { Entry } from '../storage/state-log.ts'
+import { statusEntries } from '../storage/status-state.ts'
+import { Services } from '../worker/services.ts'
+import { javaWorkerConfig, WORKER_USER } from './java-config.ts'
+import type { ProxyIdentity } from './kafka-proxy.ts'
+import { fromStored, parseUser, PROXIED_KEY, storedSecrets } from './stored-config.ts'
+
+const KEPT_SECRETS = 200
+
+/**
+ * The connectors of the Java group, read from its topics. So they can be listed while no Java
+ * worker runs, and Samsa's routes show them as they show their own.
+ */
+export class JavaConnectors {
+  /** Those of the Java group. Its stores have the configurations as their users wrote them. */
+  readonly services: Services
+  /** With this the Java worker itself authenticates at the proxy. */
+  readonly workerPassword: string
+  readonly #own: Services
+  readonly #stored = new Map<string, RawConfig>()
+  readonly #offered = new Map<string, true>()
+
+  /** Throws a ConfigException. */
+  constructor(own: Services) {
+    this.#own = own
+    this.services = new Services(javaWorkerConfig(own.config), own.logging, own.options)
+    this.services.plugins.add(own.plugins.all.filter(({ plugin }) => plugin.kind === 'converter'))
+    this.workerPassword = this.#newPassword()
+  }
+
+  async open(): Promise<void> {
+    await this.services.stores.openToRead((entry) => this.#translate(entry))
+  }
+
+  async close(): Promise<void> {
+    const { changes, stores, kafka } = this.services
+    changes.close()
+    await stores.close()
+    await kafka.close()
+  }
+
+  has(name: string): boolean {
+    return this.services.stores.configs.connectors.has(name)
+  }
+
+  /** Resolves when all earlier changes are in memory. */
+  async catchUp(): Promise<void> {
+    await this.services.stores.log('config').catchUp()
+  }
+
+  /**
+   * The password stays while the clients connect in the same way. Otherwise a task of the earlier
+   * owner could continue with the permissions of the next.
+   */
+  passwordFor(name: string, config: RawConfig): string {
+    const { config: before, notes } = fromStored(this.#stored.get(name) ?? {})
+    const ownerOf = (raw: RawConfig): string => JSON.stringify(storedOwner(raw))
+    return notes !== undefined && ownerOf(before) === ownerOf(config)
+      ? notes.password
+      : this.#newPassword()
+  }
+
+  /** Adds the secrets of a configuration that Apache's worker is about to see, but may not store. */
+  remember(secrets: readonly string[]): void {
+    for (const secret of secrets) setNewest(this.#offered, secret, true, KEPT_SECRETS)
+  }
+
+  /** Removes the secrets of a connector from a message. */
+  hide(name: string, text: string): string {
+    const added = storedSecrets(this.#stored.get(name) ?? {})
+    return this.services.secrets.redact(name, redactText(text, [this.workerPassword, ...added]))
+  }
+
+  /** For a log line that names no connector, such as one from a thread of a plugin. */
+  hideAll(text: string): string {
+    const rest = redactText(text, [this.workerPassword, ...this.#offered.keys()])
+    return this.#stored.keys().reduce((line, name) => this.hide(name, line), rest)
+  }
+
+  /** Decides as whom a client of the proxy acts: as a client of Samsa's own connectors would. */
+  readonly identify = async (user: string, password: string): Promise<ProxyIdentity> => {
+    const { config } = this.services
+    if (user === WORKER_USER && isEqual(password, this.workerPassword))
+      return { properties: config.connection, check: async () => undefined }
+    const { kind = 'admin', connector = '' } = parseUser(user) ?? {}
+    const isKnown = (): boolean =>
+      isEqual(password, fromStored(this.#stored.get(connector) ?? {}).notes?.password)
+    if (!isKnown()) await this.catchUp().catch(() => undefined)
+    if (!isKnown()) throw new Error('The connector was deleted, or has another owner now')
+    const properties = config.resolve(fromStored(this.#stored.get(connector) ?? {}).config)
+    const access = this.#own.createAccess(properties)
+    if (kind === 'consumer') await access.checkGroup(kind, 'Read')
+    const { grants } = this.services.createAccess(properties)
+    const all = config.clientProperties(kind, properties, {}, grants)
+    return {
+      properties: matching(all, (key) => PROXIED_KEY.test(key)),
+      check: (operation, topic) => access.check(kind, operation, 'Topic', topic),
+    }
+  }
+
+  /** A process that has crashed leaves its connectors and tasks as RUNNING. */
+  async markFailed(workerId: string, trace: string): Promise<void> {
+    const { stores } = this.services
+    await stores.log('status').catchUp()
+    const entries = [...stores.statuses.statuses]
+      .filter(([id, status]) => status.workerId === workerId && this.has(parseWorkId(id).connector))
+      .map(([id, status]) => statusEntries.status(id, { ...status, state: 'FAILED', trace }))
+    if (entries.length > 0) await stores.log('status').append(entries)
+  }
+
+  #translate([key, value]: Entry): Entry {
+    const name = /^connector-(.*)$/s.exec(key)?.[1]
+    if (name !== undefined && value === null) this.#stored.delete(name)
+    const stored = value?.['properties']
+    if (!isTextMap(stored)) return [key, value]
+    const { config, notes } = fromStored(stored)
+    if (name !== undefined) this.#stored.set(name, stored)
+    if (notes !== undefined)
+      this.services.plugins.foreign.set(config['connector.class'] ?? '', notes)
+    return [key, { ...value, properties: config }]
+  }
+
+  #newPassword(): string {
+    return Buffer.from(this.#own.world.random.bytes(24)).toString('hex')
+  }
+}
+
+function isEqual(given: string, expected: string | undefined): boolean {
+  const digest = (text: string): Buffer => hash('sha256', text, 'buffer')
+  return expected !== undefined && timingSafeEqual(digest(given), digest(expected))
+}

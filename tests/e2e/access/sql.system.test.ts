@@ -1,7 +1,10 @@
 // Persistent queries on a secured node: they run as their authors, also after a restart.
 import assert from 'node:assert/strict'
 import { after, before, test } from 'node:test'
+import { becomes } from '../../../packages/services/sql-server/test/running-server.ts'
+import { SqlRequests } from '../../../packages/services/sql-server/test/sql-requests.ts'
 import { eventually } from '../../harness/eventually.ts'
+import { SamsaProcess } from '../../harness/samsa-process.ts'
 import { SecuredPlatform } from './secured-platform.ts'
 
 const SETTINGS = [
@@ -137,4 +140,23 @@ test('no credential is in the command topic, and the query leaves no topic behin
   assert.match(await send('admin', '/ksql', 'SHOW ALL TOPICS;'), /CTAS_TOTALS_0.*changelog/)
   assert.match(await send('ada', '/ksql', 'DROP TABLE totals DELETE TOPIC;'), /^200/)
   await shows('admin', '/ksql', 'SHOW ALL TOPICS;', /^200 (?!.*totals)/i)
+})
+
+test('a standalone server applies the ACLs of the author, though it connects as itself', async () => {
+  await using standalone = new SamsaProcess()
+  const settings = ['service.id=alone_', ...SETTINGS.map((setting) => setting.slice('sql.'.length))]
+  const options = ['--command-config', platform.user('admin').file, '--port', '0', '--override']
+  await standalone.start(['sql', 'start', ...options, ...settings], /is listening.*\n/)
+  const url = /http:[\w./:]+/.exec(standalone.output)?.[0] ?? assert.fail(standalone.output)
+  const as = (user: string): SqlRequests =>
+    new SqlRequests(url).as(user, platform.user(user).password)
+  const [ada, bob, admin] = [as('ada'), as('bob'), as('admin')]
+  await ada.run(`CREATE STREAM a (n INT) WITH (KAFKA_TOPIC='team.a', PARTITIONS=1, FORMAT='JSON');
+    CREATE TABLE b WITH (KAFKA_TOPIC='team.b') AS SELECT n, COUNT(*) FROM a GROUP BY n;
+    INSERT INTO a VALUES (1);`)
+  await becomes(() => ada.rows('SELECT * FROM b;'), [[1, 1]])
+  assert.match(await bob.failure('SELECT * FROM b;', '/query'), /^403/)
+  assert.match(await ada.as('ada', 'wrong').failure('SHOW STREAMS;'), /^401/)
+  await platform.asAdmin('access revoke ada owner team.*')
+  await becomes(async () => (await admin.explain('CTAS_B_0')).state, 'ERROR')
 })

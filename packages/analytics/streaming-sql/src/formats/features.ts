@@ -159,15 +159,6 @@ export function withWrapping(
   return { ...format, isUnwrapped: isUnwrapped && columnCount === 1 }
 }
 
-/** Whether a format can write a key with these types. Otherwise GROUP BY changes it to JSON. */
-export function holdsKey({ name }: Pick<Format, 'name'>, types: readonly SqlType[]): boolean {
-  if (name === 'NONE') return types.length === 0
-  if (name === 'KAFKA')
-    return types.length <= 1 && types.every(({ kind }) => KAFKA_KINDS.includes(kind))
-  if (name !== 'DELIMITED') return true
-  return types.every(({ kind }) => kind !== 'DECIMAL' && !CONTAINER_KINDS.includes(kind))
-}
-
 /** Throws a SqlError if the format cannot hold these columns, which exclude those from headers. */
 export function checkFormat(
   format: Format,

@@ -1,8 +1,8 @@
-// `npm run bench:sql [--rows name,…] [--sides java,samsa,samsa,java] [--scale 0.1] [--guarantee
-// at_least_once] [--unpinned]`: queries over JSON on the server of streaming SQL, and the same
-// topologies in Java's Kafka Streams. Each side has one core; the broker has another. A record
-// counts when its offset is committed, and all runs must give the same results. Node's flags are
-// passed on to the server.
+// `npm run bench:streaming-sql [--rows name,…] [--sides java,samsa,samsa,java] [--scale 0.1]
+// [--guarantee at_least_once] [--unpinned]`: queries over JSON on the server of streaming SQL, and
+// the same topologies in Java's Kafka Streams. Each side has one core; the broker has another. A
+// record counts when its offset is committed, and all runs must give the same results. Node's flags
+// are passed on to the server.
 import assert from 'node:assert/strict'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -213,6 +213,12 @@ describe('continuous SQL', () => {
     for (const name of ['cards', '`LETTERS`'])
       assert.deepEqual(await fetchRows(page, `select * from ${name} limit 5`), [masked])
     assert.deepEqual(await fetchRows(page, 'select * from lines'), [['********']])
+    await kafka.produce('cards', { value: '{"number":"4111 is no number"}' })
+    const events = page.events<KsqlRows>('ksqlQuery', { query: 'select * from cards' })
+    assert.match(
+      (await Array.fromAsync(events)).at(-1)?.hints.join() ?? '',
+      /^Some .* masked data.$/,
+    )
     for (const query of [
       'select number as n from cards',
       'select * from cards where number > 4',

@@ -4,13 +4,14 @@ import type { Input, KsqlQuery, Subtopology } from '../api/api.ts'
 import { HIDDEN } from '../messages/masking.ts'
 import type { Call } from '../operations/operation.ts'
 import { masksItself, requireUnlessChecked } from './access.ts'
+import { HINT, hintText } from './hints.ts'
 import { execute } from './rest.ts'
 
 const figure = v.nullish(v.number(), null)
 const names = v.nullish(v.array(v.string()), [])
 const DIAGNOSTICS = v.looseObject({
   deadLetterTopic: v.nullish(v.string(), null),
-  hints: v.nullish(v.array(v.object({ message: v.string() })), []),
+  hints: v.nullish(v.array(HINT), []),
 })
 const DESCRIPTION = v.object({
   id: v.string(),
@@ -64,7 +65,7 @@ function toQuery(description: v.InferOutput<typeof DESCRIPTION>, hidesQuotes: bo
       ),
     ),
     deadLetterTopic,
-    hints: hidesQuotes ? [] : hints.map(({ message }) => message),
+    hints: hints.map((hint) => hintText(hint, hidesQuotes)),
     errors: hidesQuotes ? errors.map(() => HIDDEN) : errors,
     subtopologies: parseTopology(description.topology, description.consumerGroupId),
   }

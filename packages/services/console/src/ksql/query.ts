@@ -7,6 +7,7 @@ import { mayUseCluster } from '../operations/lookups.ts'
 import type { Call } from '../operations/operation.ts'
 import { actsAsPerson, loadMasks, masksItself, requireRead, sourcesIn } from './access.ts'
 import { ArrayReader } from './array-reader.ts'
+import { HINT, hintText, isAboutLoss } from './hints.ts'
 import { allSources, expected, samsaInfo, send, startProperties } from './rest.ts'
 import { rowMask } from './row-mask.ts'
 import type { RowMask } from './row-mask.ts'
@@ -19,17 +20,13 @@ const EXACT_DIGITS = 15
 /** The hints recommend these. Other properties could change where a query reads. */
 const SETTING =
   /^SET '(?:ksql\.streams\.)?(auto\.offset\.reset|window\.close\.idle\.ms)' = '(\w+)'$/
-/** These still apply when there are rows. */
-const LOSS_HINTS = ['unreadable', 'expression', 'null-key', 'late']
-/** Such a hint can quote a record. */
-const QUOTING_HINTS = ['unreadable', 'expression']
 
 const ELEMENT = v.object({
   header: v.nullish(v.object({ schema: v.string() })),
   row: v.nullish(
     v.object({ columns: v.array(v.unknown()), tombstone: v.nullish(v.boolean(), false) }),
   ),
-  hint: v.nullish(v.object({ reason: v.string(), message: v.string() })),
+  hint: v.nullish(HINT),
   /** The documentation says that it is a string, and the server's source that it is an object. */
   errorMessage: v.nullish(v.union([v.string(), v.object({ message: v.string() })])),
 })
@@ -152,10 +149,7 @@ class Result {
         text,
       )
       if (header) this.#columns = parseColumns(header.schema)
-      if (hint) {
-        const isHidden = this.#mask !== undefined && QUOTING_HINTS.includes(hint.reason)
-        this.#hints.set(hint.reason, isHidden ? 'Some records have caused errors.' : hint.message)
-      }
+      if (hint) this.#hints.set(hint.reason, hintText(hint, this.#mask !== undefined))
       if (row)
         this.#rows.push({
           cells: (
@@ -176,9 +170,7 @@ class Result {
 
   event(type: KsqlRows['type']): KsqlRows {
     if (this.#rows.length > 0) this.#hasRows = true
-    const hints = [...this.#hints].filter(
-      ([reason]) => !this.#hasRows || LOSS_HINTS.includes(reason),
-    )
+    const hints = [...this.#hints].filter(([reason]) => !this.#hasRows || isAboutLoss(reason))
     return {
       type,
       columns: this.#columns,

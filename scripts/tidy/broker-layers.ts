@@ -11,7 +11,7 @@ const LAYERS: readonly (readonly string[])[] = [
   ['requests', 'http'],
   ['controller', 'telemetry'],
   ['replicas'],
-  ['storage', 'coordinators', 'lifecycle'],
+  ['storage', 'coordinators', 'lifecycle', 'links'],
   ['handlers'],
   ['node'],
   ['index.ts'],

@@ -24,7 +24,7 @@ export async function clientProperties({
   }
 }
 
-async function readClientFile(path: string): Promise<Record<string, string>> {
+export async function readClientFile(path: string): Promise<Record<string, string>> {
   const { readProperties } = await import('@samsa/platform/setup')
   const { completedProperties } = await import('@samsa/kafka-tools/client-properties')
   try {

@@ -13,6 +13,7 @@ import { webConsole } from './console/command-line.ts'
 import { deadLetters } from './dead-letters/command-line.ts'
 import { delays } from './delays/command-line.ts'
 import { gateway } from './gateway/command-line.ts'
+import { link } from './link/command-line.ts'
 import { mirror } from './mirror/command-line.ts'
 import { monitor } from './monitor/command-line.ts'
 import { sql } from './sql/command-line.ts'
@@ -65,6 +66,7 @@ export function program(terminal: Terminal, exit: (code: number) => void): Comma
   access(root, terminal)
   asCode(root, terminal, exit)
   backup(root, terminal, exit)
+  link(root, terminal, exit)
   mirror(root, terminal, exit)
   registry(root, terminal)
   schemas(root, terminal, exit)

@@ -9,7 +9,13 @@ import {
 } from '@samsa/protocol'
 import type { Input, Message, MessageSchema } from '@samsa/protocol'
 import { VERSION } from '@samsa/stdx'
-import { SaslAuthenticationError, RpcClient, RpcError, saslAuthentication } from '@samsa/wire'
+import {
+  FIRST_API_VERSIONS,
+  SaslAuthenticationError,
+  RpcClient,
+  RpcError,
+  saslAuthentication,
+} from '@samsa/wire'
 import type { RpcApi, SaslClient } from '@samsa/wire'
 import { TLS_FAILED } from '@samsa/ports'
 import type { World } from '@samsa/ports'
@@ -49,7 +55,6 @@ export interface BrokerFeatures {
 }
 
 const API_VERSIONS = { request: ApiVersionsRequest, response: ApiVersionsResponse }
-const FIRST_API_VERSIONS = { ...API_VERSIONS, readResponseVersion }
 const IMPERSONATE = { request: SaslAuthenticateRequest, response: SaslAuthenticateResponse }
 const SOFTWARE = { clientSoftwareName: 'samsa', clientSoftwareVersion: VERSION }
 /** JoinGroup may take minutes, but most groups form within this time. */
@@ -332,17 +337,6 @@ async function negotiate(
   }
   isAdopted = true
   return { rpc, versions }
-}
-
-/**
- * In every version, the header of an ApiVersions response is only the correlation id; the error
- * code follows.
- */
-function readResponseVersion(version: number, frame: Uint8Array): number {
-  const isRejection =
-    frame.length >= 6 &&
-    new DataView(frame.buffer, frame.byteOffset).getInt16(4) === errors.UNSUPPORTED_VERSION.code
-  return isRejection ? 0 : version
 }
 
 function holdMsOf(request: object): number {

@@ -33,6 +33,7 @@ export type {
   RemoteAddress,
   ThreadPolicy,
 } from './network.ts'
+export { withOnlyFiles } from './only-files.ts'
 export { ObjectStoreError } from './object-store.ts'
 export type { ByteRange, ListedObject, ObjectStore } from './object-store.ts'
 export type { Random } from './random.ts'

@@ -15,6 +15,7 @@ import { securityKeys } from './keys/security.ts'
 import { topicKeys } from './keys/topic.ts'
 import { transactionKeys } from './keys/transaction.ts'
 import { brokerSynonyms } from './synonyms.ts'
+import { PUBLIC_LINK_KEY } from './extensions/link-config.ts'
 import { DELAYED_DELIVERY_KEY } from './extensions/delayed-delivery-config.ts'
 import { VALIDATION_RULE_KEY } from './extensions/schema-validation-config.ts'
 
@@ -67,7 +68,7 @@ export function definitionOf(resourceType: number): Definition | undefined {
 export function brokerKeyType(name: string): ConfigType | undefined {
   const exact = brokerDefinition.keys.get(name) ?? dynamicQuotaDefinition.keys.get(name)
   if (exact !== undefined) return exact.type
-  if (VALIDATION_RULE_KEY.test(name)) return 'STRING'
+  if (VALIDATION_RULE_KEY.test(name) || PUBLIC_LINK_KEY.test(name)) return 'STRING'
   if (DELAYED_DELIVERY_KEY.test(name)) return 'BOOLEAN'
   for (const synonym of brokerSynonyms(name, true)) {
     const type = brokerDefinition.keys.get(synonym)?.type

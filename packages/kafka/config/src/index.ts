@@ -70,6 +70,26 @@ export { comparePlaces, isDelivered, withMark } from './extensions/delivery-mark
 export type { Mark, Place, QueueProgress } from './extensions/delivery-marks.ts'
 export { DELAY_HEADERS, parseDueTime } from './extensions/due-time.ts'
 export type { DueTime } from './extensions/due-time.ts'
+export {
+  isMirrorOf,
+  LINK_NAME,
+  LINK_PREFIX,
+  LINK_STATUS_KEY,
+  linkChangeProblem,
+  linkConfig,
+  linkKeys,
+  linkValue,
+} from './extensions/link-config.ts'
+export type {
+  LinkConfig,
+  LinkReport,
+  LinkSecrets,
+  LinkSettings,
+  LinkStatus,
+  Mirror,
+  MirrorPartitionStatus,
+  StoredClient,
+} from './extensions/link-config.ts'
 export { schemaValidationConfig } from './extensions/schema-validation-config.ts'
 export type {
   SchemaValidationConfig,

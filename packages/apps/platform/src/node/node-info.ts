@@ -27,6 +27,7 @@ export interface ServiceAddress extends HostAndPort {
 
 /** What the threads of the services know about their node. */
 export interface NodeInfo {
+  readonly nodeId: number
   readonly properties: ReadonlyMap<string, string>
   /** The listener whose TLS and authentication the services have. */
   readonly forClients: KafkaListener
@@ -72,6 +73,7 @@ export function describeNode(
   }
   const listener = serviceListener(config)
   return {
+    nodeId: config.nodeId,
     properties: config.properties,
     forClients: listenerNamed(listener.listenerName),
     forBrokers: listenerNamed(config.interBrokerListenerName),

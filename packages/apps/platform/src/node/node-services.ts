@@ -3,7 +3,7 @@ import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { isOnlyController } from '@samsa/broker'
 import type { Node, ServiceHost } from '@samsa/broker'
-import { delayedTopicsIn } from '@samsa/config'
+import { delayedTopicsIn, LINK_PREFIX } from '@samsa/config'
 import type { BrokerConfig } from '@samsa/config'
 import type { MetricRegistry } from '@samsa/metrics'
 import { WORKER_MEMORY_CODES } from '@samsa/node-runtime'
@@ -33,6 +33,7 @@ const THREADS = {
   gateway: 'gateway',
   sql: 'sql',
   delays: 'delays',
+  link: 'link',
   demo: 'demo',
   balance: 'balance',
 } as const
@@ -92,7 +93,7 @@ export class NodeServices {
       for (const { samples } of this.#threads.values())
         for (const sample of samples) into.add(...sample)
     })
-    context.node.config.onChange(() => this.#startDelays())
+    context.node.config.onChange(() => this.#startConfigured())
   }
 
   /**
@@ -188,7 +189,7 @@ export class NodeServices {
     for (const name of names)
       if (name in this.info.addresses) setTimeout(() => this.start(name), delayMs).unref()
     if (hasBalancer(this.#context.config)) setTimeout(() => this.start('balance'), delayMs).unref()
-    setTimeout(() => this.#startDelays(), delayMs).unref()
+    setTimeout(() => this.#startConfigured(), delayMs).unref()
     // Every node with SQL takes its share of the queries, wherever they were created.
     if ('sql' in this.info.addresses)
       void this.#context.node
@@ -196,10 +197,16 @@ export class NodeServices {
         .then(() => setTimeout(() => this.start('sql'), delayMs).unref())
   }
 
-  /** Every broker takes part in delayed delivery as soon as a topic has it. */
-  #startDelays(): void {
+  /** Every broker takes part in delayed delivery and in links as soon as the cluster has any. */
+  #startConfigured(): void {
+    if (this.#linkConfigs().size > 0) this.start('link')
     if (delayedTopicsIn(this.#context.node.config.current.properties).length > 0)
       this.start('delays')
+  }
+
+  #linkConfigs(): Map<string, string> {
+    const { defaultConfigs } = this.#context.node.config
+    return new Map([...defaultConfigs].filter(([key]) => key.startsWith(LINK_PREFIX)))
   }
 
   #ensureThread(name: HostedName): ServiceThread {
@@ -211,6 +218,10 @@ export class NodeServices {
       this.#context.logging,
       this.#listening.promise,
       this.#context.memoryMb,
+      {
+        linkConfigs: () => (key === 'link' ? this.#linkConfigs() : new Map()),
+        reportLinks: (reports) => this.#context.node.reportLinks(reports),
+      },
     )
     this.#threads.set(key, thread)
     void thread.ended.then((error) => {

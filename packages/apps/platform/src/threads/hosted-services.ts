@@ -19,6 +19,7 @@ const MODULES: Record<
   gateway: () => import('../hosted/gateway.ts'),
   sql: () => import('../hosted/sql.ts'),
   delays: () => import('../hosted/delays.ts'),
+  link: () => import('../hosted/link.ts'),
   demo: () => import('../hosted/demo.ts'),
 }
 
@@ -26,6 +27,7 @@ const TITLES = {
   ...SERVICES,
   demo: { title: 'The demo' },
   balance: { title: 'The balancer' },
+  link: { title: 'Cluster linking' },
   delays: { title: 'Delayed delivery' },
 }
 

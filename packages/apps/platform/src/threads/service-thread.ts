@@ -2,7 +2,7 @@ import { hash } from 'node:crypto'
 import type { Worker } from 'node:worker_threads'
 import { unrestricted } from '@samsa/auth'
 import type { Access } from '@samsa/auth'
-import type { ServiceHost } from '@samsa/broker'
+import type { Node, ServiceHost } from '@samsa/broker'
 import type { Exposition } from '@samsa/metrics'
 import type { Connection, ConnectionHandler, LogFields, LoggerLevels } from '@samsa/ports'
 import { setNewest } from '@samsa/stdx'
@@ -17,7 +17,7 @@ import { LentSockets } from './thread-network.ts'
 import type { SocketEvents, SocketMethods } from './thread-network.ts'
 import { readVoucher } from './vouchers.ts'
 
-export type HostedName = ServiceName | 'demo' | 'balance' | 'delays'
+export type HostedName = ServiceName | 'demo' | 'balance' | 'delays' | 'link'
 
 /** The arguments of `Exposition.add`. */
 export type Sample = Parameters<Exposition['add']>
@@ -41,6 +41,13 @@ export type BrokerMethods = SocketMethods & {
   info(): Promise<NodeInfo>
   /** Replaces the metrics of the thread in those of the node. */
   report(samples: readonly Sample[]): void
+} & LinkMethods
+
+/** What the service of cluster links needs. */
+export type LinkMethods = {
+  /** The keys of links with their secrets. Empty for the threads of other services. */
+  linkConfigs(): ReadonlyMap<string, string>
+  reportLinks: Node['reportLinks']
 }
 
 export type WorkerMethods = SocketEvents & {
@@ -72,7 +79,13 @@ export class ServiceThread {
   readonly #sockets: LentSockets
 
   /** `info` resolves when all services listen. */
-  constructor(host: ServiceHost, logging: LoggerLevels, info: Promise<NodeInfo>, memoryMb: number) {
+  constructor(
+    host: ServiceHost,
+    logging: LoggerLevels,
+    info: Promise<NodeInfo>,
+    memoryMb: number,
+    links: LinkMethods,
+  ) {
     const { sasl, network } = host.toBrokers
     const decision = new Int32Array(new SharedArrayBuffer(4))
     this.#worker = takeWorker(memoryMb)
@@ -84,6 +97,7 @@ export class ServiceThread {
     this.#link.serve({
       ...this.#sockets.methods,
       ...accessMethods(host, decision, info),
+      ...links,
       allows: host.allows,
       ...attemptMethods(host.limiter.admit, this.ended),
       info: () => info,

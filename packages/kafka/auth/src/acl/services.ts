@@ -89,6 +89,15 @@ const SERVICE_GRANTS: ReadonlyMap<string, readonly Grant[]> = new Map([
   ],
   // It reads which topics have delays.
   [servicePrincipal('delays'), [onCluster('DescribeConfigs')]],
+  // It creates mirror topics, and copies offsets and ACLs. Only users with Alter define its work.
+  [
+    servicePrincipal('link'),
+    [
+      onCluster('Describe', 'Alter', 'DescribeConfigs', 'AlterConfigs'),
+      onEvery('Topic', 'Describe', 'DescribeConfigs', 'AlterConfigs', 'Create', 'Alter', 'Read'),
+      onEvery('Group', 'Describe', 'Read'),
+    ],
+  ],
   // It moves replicas, and sets their throttles.
   [
     servicePrincipal('balance'),

@@ -12,6 +12,7 @@ import { ResourceType } from '@samsa/metadata'
 import type { ConfigSchema, ConfigValidator } from '@samsa/metadata'
 import { Rejection } from '@samsa/protocol'
 import { invalidTopicName } from '@samsa/stdx'
+import { checkLinkChange } from './link-rules.ts'
 
 type Values = ReadonlyMap<string, string>
 
@@ -95,6 +96,7 @@ export function configValidator(current: () => BrokerConfig): ConfigValidator {
           return invalid(`Unknown resource type ${TYPE_NAMES[type] ?? 'UNKNOWN'}`)
       }
     },
+    checkChange: checkLinkChange,
   }
 }
 

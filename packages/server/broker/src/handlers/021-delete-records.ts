@@ -101,6 +101,8 @@ class RecordsDeletion {
     if (typeof leader === 'number')
       return { partitionIndex, lowWatermark: NO_LOW_WATERMARK, errorCode: leader }
     const { partition, log } = leader
+    if (partition.mirrorLink !== undefined)
+      return { partitionIndex, lowWatermark: NO_LOW_WATERMARK, errorCode: code.POLICY_VIOLATION }
     const lowWatermark = log.deleteRecordsBefore(offset)
     if (lowWatermark instanceof Rejection)
       return { partitionIndex, lowWatermark: NO_LOW_WATERMARK, errorCode: lowWatermark.errorCode }

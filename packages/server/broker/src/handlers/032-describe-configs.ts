@@ -7,6 +7,7 @@ import {
   describeClientMetrics,
   describeGroup,
   describeTopic,
+  LINK_STATUS_KEY,
 } from '@samsa/config'
 import type { ConfigEntry, DescribeOptions, DynamicBrokerConfig, Properties } from '@samsa/config'
 import { configDenial, configKey } from '@samsa/metadata'
@@ -19,6 +20,7 @@ import { apiHandler } from '../requests/api-handler.ts'
 import type { Authorization } from '../security/authorization/authorization.ts'
 import { ofConfigs } from '../security/authorization/needs.ts'
 import type { BrokerContext } from './broker-context.ts'
+import type { ClusterLinks } from '../links/cluster-links.ts'
 import { code } from '../base/error-codes.ts'
 import { respondInTurns } from '../requests/respond-in-turns.ts'
 
@@ -49,6 +51,8 @@ export interface DescribeSource {
   readonly logging: LoggerLevels
   readonly image: MetadataImage
   readonly authorization: Authorization | undefined
+  /** A controller has none. */
+  readonly links?: ClusterLinks
 }
 
 const DESCRIBED_TYPES: ReadonlySet<number> = new Set([
@@ -136,7 +140,7 @@ function describe(
           `Unexpected broker id, expected ${source.nodeId} or empty string, but received ${resourceName}`,
         )
       }
-      return describeBroker(source.config, true, options)
+      return [...describeBroker(source.config, true, options), ...describeLinks(source, options)]
     }
     case ConfigResourceType.BROKER_LOGGER: {
       if (resourceName === '') return invalid('Broker id must not be empty')
@@ -176,6 +180,24 @@ function describeAuthorizer(
       readOnly: true,
       configSource: ConfigSource.STATIC_BROKER_CONFIG,
     },
+  ]
+}
+
+/** One entry for each element, since a value is limited to 32 KiB. The first shows that this is Samsa. */
+function describeLinks({ links }: DescribeSource, { names }: DescribeOptions): ConfigEntry[] {
+  if (links === undefined || names?.includes(LINK_STATUS_KEY) !== true) return []
+  const { partitions, reports } = links.status()
+  const entry = (suffix: string, value: object): ConfigEntry => ({
+    ...UNTYPED,
+    name: LINK_STATUS_KEY + suffix,
+    value: JSON.stringify(value),
+    readOnly: true,
+    configSource: ConfigSource.STATIC_BROKER_CONFIG,
+  })
+  return [
+    entry('', {}),
+    ...partitions.map((status, at) => entry(`.partitions.${at}`, status)),
+    ...reports.map((report, at) => entry(`.reports.${at}`, report)),
   ]
 }
 

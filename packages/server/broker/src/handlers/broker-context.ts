@@ -14,6 +14,7 @@ import type { WaitingFetches } from '../replicas/fetch/waiting-fetches.ts'
 import type { Journal } from '../timeline/journal.ts'
 import type { MetadataView } from '../base/metadata-view.ts'
 import type { HostedPartitions } from '../replicas/partitions/hosted-partitions.ts'
+import type { ClusterLinks } from '../links/cluster-links.ts'
 import type { LogMoves } from '../replicas/partitions/log-moves.ts'
 import type { MarkerWriter } from '../coordinators/transaction/marker-writer.ts'
 import type { TransactionVerification } from '../replicas/partitions/transaction-verification.ts'
@@ -48,6 +49,7 @@ export interface BrokerContext {
   readonly ioThreads: IoThreads
   readonly schemaValidation: SchemaValidation
   readonly partitions: HostedPartitions
+  readonly links: ClusterLinks
   readonly logMoves: LogMoves
   readonly witness: FailureWitness
   readonly controller: ControllerChannel

@@ -1,15 +1,11 @@
-import {
-  ApiVersionsRequest,
-  ApiVersionsResponse,
-  parseVersions,
-  ProtocolError,
-} from '@samsa/protocol'
-import type { Input, Message, MessageSchema } from '@samsa/protocol'
+import { parseVersions, ProtocolError } from '@samsa/protocol'
+import type { ApiVersionsResponse, Input, Message, MessageSchema } from '@samsa/protocol'
 import type { Clock, Network } from '@samsa/ports'
 import { VERSION } from '@samsa/stdx'
-import { RpcClient, RpcError } from '@samsa/wire'
+import { FIRST_API_VERSIONS, RpcClient, RpcError } from '@samsa/wire'
 import type { RpcApi, Traffic } from '@samsa/wire'
 import type { BrokerConfig } from '@samsa/config'
+import { code } from '../base/error-codes.ts'
 import type { MetadataView } from '../base/metadata-view.ts'
 import type { PeerConnections } from './peer-connections.ts'
 
@@ -76,12 +72,12 @@ export class NodeConnections {
   }
 
   /**
-   * Sends a request with the highest version that both nodes support. `body` may depend on the
+   * Sends a request with the highest version that both nodes support, up to `atMost`. `body` may depend on the
    * version. Calls `onResponse` once, with the response or with the error.
    */
   send<Request extends MessageSchema, Response extends MessageSchema>(
     to: HostAndPort,
-    api: RpcApi<Request, Response>,
+    api: RpcApi<Request, Response> & { readonly atMost?: number },
     body: Input<Request> | ((version: number) => Input<Request>),
     onResponse: (response: Message<Response> | undefined, error: RpcError | undefined) => void,
     timeoutMs = this.#options.requestTimeoutMs,
@@ -94,7 +90,7 @@ export class NodeConnections {
         onResponse(undefined, error)
         return
       }
-      const known = parseVersions(api.request.validVersions).highest
+      const known = api.atMost ?? parseVersions(api.request.validVersions).highest
       const version = Math.min(known, connection.versions?.get(api.request.apiKey ?? -1) ?? known)
       try {
         connection.client.send(
@@ -160,11 +156,10 @@ export class NodeConnections {
     const connection: OpenConnection = { client, versions: undefined, waiting: [] }
     this.#open.set(address, connection)
     const about = { clientSoftwareName: 'samsa', clientSoftwareVersion: VERSION }
-    client.send(
-      { request: ApiVersionsRequest, response: ApiVersionsResponse },
-      3,
-      about,
-      (error, response) => {
+    const askVersions = (version: number): void =>
+      client.send(FIRST_API_VERSIONS, version, about, (error, response) => {
+        // The source of a link can be older than Kafka 2.4.
+        if (version > 0 && response?.errorCode === code.UNSUPPORTED_VERSION) return askVersions(0)
         if (response !== undefined) {
           peers?.reached(address)
           connection.versions = new Map(
@@ -175,8 +170,8 @@ export class NodeConnections {
         const { waiting } = connection
         connection.waiting = []
         for (const send of waiting) send(error)
-      },
-    )
+      })
+    askVersions(3)
     return connection
   }
 }

@@ -25,6 +25,7 @@ import { RecordBuffers } from '../replicas/fetch/record-buffers.ts'
 import { WaitingFetches } from '../replicas/fetch/waiting-fetches.ts'
 import type { TurnContext } from '../base/in-turns.ts'
 import type { BrokerLifecycle } from '../lifecycle/broker-lifecycle.ts'
+import { ClusterLinks } from '../links/cluster-links.ts'
 import { DirectoryAssignments } from '../lifecycle/directory-assignments.ts'
 import type { BetweenBrokers } from '../network/node-connections.ts'
 import { startLogUpkeep } from './start/log-upkeep.ts'
@@ -54,7 +55,7 @@ const REPLICA_LOGGER = 'kafka.server.ReplicaManager'
 
 type ShareField = 'shares' | 'longWork' | 'autoTopicCreation'
 type CoordinatorField = 'groups' | 'transactions' | 'markers' | 'producerIds'
-type ReplicaField = 'clusterId' | 'journal' | 'store' | 'logMoves' | 'controller'
+type ReplicaField = 'clusterId' | 'journal' | 'store' | 'logMoves' | 'links' | 'controller'
 
 interface ReplicaComponents {
   readonly assignments: DirectoryAssignments
@@ -72,6 +73,8 @@ type MetadataFollower = (delta: MetadataDelta, image: MetadataImage) => void
  */
 export class BrokerRole {
   readonly partitions = new HostedPartitions()
+  /** Undefined until the logs are loaded. */
+  links: ClusterLinks | undefined
   readonly #options: RoleOptions
   readonly #shared: SharedContext
   readonly #topicMeters: BrokerTopicMeters
@@ -233,13 +236,16 @@ export class BrokerRole {
     const { groups, transactions } = coordinators
     groups.onRebalance = given.journal.addRebalance
     owned.add(() => this.#waitingFetches.completeAll())
+    const links = this.#createLinks()
     turn.run(() => {
       applier.applyImage(metadata.image)
+      links.metadataApplied(undefined)
       shares.metadataApplied(undefined)
       groups.metadataApplied(undefined)
       transactions.metadataApplied(undefined)
       this.#followers = [
         (delta, image) => applier.apply(delta, image),
+        (delta) => links.metadataApplied(delta),
         (delta, image) => replication.metadataApplied(delta, image),
         (delta, image) => lifecycle.metadataApplied(delta, image),
         () => assignments.metadataApplied(),
@@ -256,11 +262,25 @@ export class BrokerRole {
     return this.#completeContext({
       store,
       logMoves,
+      links,
       ...sharing,
       ...coordinators,
       ...given,
       controller: channels.forwarding,
     })
+  }
+
+  #createLinks(): ClusterLinks {
+    const { world, logging, registry, turns } = this.#options
+    const { owned, turn, metadata } = this.#shared
+    this.links = new ClusterLinks({
+      turnContext: { turns, turn, world },
+      metadata,
+      partitions: this.partitions,
+      logger: logging.logger('samsa.link'),
+      registry,
+    })
+    return owned.own(this.links)
   }
 
   #createReplicaComponents(

@@ -1,4 +1,4 @@
-import type { DynamicBrokerConfig } from '@samsa/config'
+import type { DynamicBrokerConfig, LinkReport } from '@samsa/config'
 import { adviceOn } from '@samsa/log'
 import type { LogStore } from '@samsa/log'
 import { configKey, emptyImage, ResourceType } from '@samsa/metadata'
@@ -105,6 +105,10 @@ export class NodeRoles implements MetadataPublisher {
 
   port(listenerName: string): number | undefined {
     return this.#shared.servers.port(listenerName)
+  }
+
+  reportLinks(reports: readonly LinkReport[]): void {
+    if (this.#brokerRole.links !== undefined) this.#brokerRole.links.reports = reports
   }
 
   async whenTopicExists(name: string): Promise<void> {

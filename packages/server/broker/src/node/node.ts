@@ -7,7 +7,7 @@ import {
   schemaValidationConfig,
   scrubConfig,
 } from '@samsa/config'
-import type { BrokerConfig, ProviderAccess } from '@samsa/config'
+import type { BrokerConfig, LinkReport, ProviderAccess } from '@samsa/config'
 import type { TaskAssignor } from '@samsa/group'
 import { MetricRegistry } from '@samsa/metrics'
 import { throttledLogger } from '@samsa/ports'
@@ -93,6 +93,8 @@ export interface Node {
   serviceHost(): ServiceHost
   /** Resolves when the cluster of a node that is ready has the topic, which may be never. */
   whenTopicExists(name: string): Promise<void>
+  /** Replaces what the service of links beside this node reports to `samsa link status`. */
+  reportLinks(reports: readonly LinkReport[]): void
   /**
    * Stops the node after a controlled shutdown: responds to the current requests and flushes all
    * logs.
@@ -162,6 +164,10 @@ class RunningNode implements Node {
 
   whenTopicExists(name: string): Promise<void> {
     return present(this.#roles, 'the node is ready').whenTopicExists(name)
+  }
+
+  reportLinks(reports: readonly LinkReport[]): void {
+    this.#roles?.reportLinks(reports)
   }
 
   stop(): Promise<void> {

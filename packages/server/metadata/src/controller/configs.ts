@@ -117,8 +117,12 @@ function validated(
     if (value === null) all.delete(key)
     else all.set(key, value)
   }
+  const { configValidator } = state.options
+  const topicIdOf = (topic: string): string | undefined => state.topic(topic)?.id
+  const { access } = context
   const invalid =
-    state.options.configValidator.validate(resource, all, existing) ??
+    configValidator.validate(resource, all, existing) ??
+    configValidator.checkChange?.({ resource, proposed: all, existing, access, topicIdOf }) ??
     (isNew ? undefined : rejectAbsent(state, resource))
   if (invalid !== undefined) return invalid
   // The policy does not see keys that are deleted only because they are not in the request

@@ -96,6 +96,16 @@ export interface ConfigValidator {
     proposed: ReadonlyMap<string, string | null>,
     existing: ReadonlyMap<string, string>,
   ): Rejection | undefined
+  /** The rules for a change that depend on its caller, or on the topics that exist. */
+  checkChange?(change: ConfigChange): Rejection | undefined
+}
+
+export interface ConfigChange {
+  readonly resource: ConfigResource
+  readonly proposed: ReadonlyMap<string, string | null>
+  readonly existing: ReadonlyMap<string, string>
+  readonly access: Access | undefined
+  readonly topicIdOf: (topic: string) => string | undefined
 }
 
 /**

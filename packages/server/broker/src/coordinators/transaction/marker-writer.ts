@@ -94,6 +94,8 @@ export class MarkerWriter {
       done(code.UNKNOWN_TOPIC_OR_PARTITION)
     else if (topic === OFFSETS_TOPIC)
       groups.endTransaction(index, marker, (errorCode) => done(asLeaderError(errorCode)))
+    // A mirror has no records of local transactions, and a marker would take an offset of the source.
+    else if (partition.isLeader && partition.mirrorLink !== undefined) done(0)
     else this.#append(marker, partition, done)
   }
 

@@ -128,6 +128,7 @@ export class PartitionLeader {
   ): AppendOutcome | undefined {
     const log = this.#writableLog(options.leaderEpoch, acks)
     if (typeof log === 'number') return this.#rejectForNow(log, records, options)
+    if (this.#partition.mirrorLink !== undefined) return this.#rejectAtMirror(log, records)
     if (this.#partition.remote?.isOutOfSpace === true)
       return this.#rejectForNow(code.KAFKA_STORAGE_ERROR, records, options)
     const earlier = this.#rejectedSequences?.before(records, options.nowMs)
@@ -141,6 +142,43 @@ export class PartitionLeader {
       return this.#rejectForNow(earlier.errorCode, records, options)
     }
     return this.#appended(log, outcome, records)
+  }
+
+  /** Appends batches of a link's source at their offsets. They have this leader's epoch. */
+  appendMirrored(records: Uint8Array, leaderEpoch: number, nowMs: number): AppendOutcome {
+    const log = this.#writableLog(leaderEpoch, 1)
+    if (typeof log === 'number') return this.#reject(log, records)
+    if (this.#partition.remote?.isOutOfSpace === true)
+      return this.#reject(code.KAFKA_STORAGE_ERROR, records)
+    return this.#appended(log, log.appendAsFollower(records, leaderEpoch, nowMs), records)
+  }
+
+  /**
+   * Empties a mirror whose source now begins behind its end. Its followers are then out of range,
+   * and do the same.
+   */
+  restartAt(log: PartitionLog, offset: number): void {
+    log.truncateFullyAndStartAt(offset)
+    log.assignEpochStartOffset(this.#partition.leaderEpoch, offset)
+    this.#safeEndOffset = offset
+    this.#waiters?.committed(offset)
+    this.#partition.disturb()
+  }
+
+  /** Whether all in-sync replicas have the whole log. After `restartAt` no high watermark shows that. */
+  get isReplicated(): boolean {
+    const endOffset = this.#partition.log?.logEndOffset
+    return (
+      this.#safeEndOffset === endOffset &&
+      (this.#replicas === undefined || this.#replicas.highWatermark(endOffset) === endOffset)
+    )
+  }
+
+  #rejectAtMirror({ logStartOffset }: PartitionLog, records: Uint8Array): RejectedBatch {
+    const { topic, mirrorLink } = this.#partition
+    const reason = `${topic} is a read-only mirror of the link ${mirrorLink}. samsa link promote makes it writable.`
+    const problem = { errorCode: code.INVALID_REQUEST, errorMessage: reason, reason }
+    return this.rejected(new RejectedBatch(problem, logStartOffset), records)
   }
 
   #rejectForNow(errorCode: number, records: Uint8Array, { nowMs }: AppendOptions): RejectedBatch {

@@ -36,6 +36,8 @@ export class Partition {
    */
   leaderThrottle: ReplicationThrottle | undefined
   followerThrottle: ReplicationThrottle | undefined
+  /** The link that writes to this partition, if it is a mirror. Nobody else may. */
+  mirrorLink: string | undefined
   /** The older part of the log, if the topic is tiered. */
   remote: RemoteLog | undefined
   /**

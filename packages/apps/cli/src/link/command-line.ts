@@ -1,0 +1,76 @@
+import { Option } from 'commander'
+import type { Command } from 'commander'
+import type { Terminal } from '@samsa/terminal'
+import { bootstrap, integerFrom, outputOption, registryOption, timeoutOption } from '../options.ts'
+
+/** `samsa link`. The cluster of `--bootstrap-server` is the one that gets the mirrors. */
+export function link(root: Command, terminal: Terminal, exit: (code: number) => void): void {
+  const command = root
+    .command('link')
+    .description('mirror topics of another Kafka with the same offsets, and cut over to them')
+  const verbs = () => import('./verbs.ts')
+  const verb = (name: string, description: string): Command =>
+    bootstrap(command.command(name)).description(description)
+  definition(verb('create', 'begin to mirror topics, with their groups, ACLs and schemas'))
+    .addOption(timeoutOption())
+    .action(async (name, options) => await (await verbs()).create(terminal, name, options))
+  definition(verb('update', 'change what a link copies, or its credentials')).action(
+    async (name, options) => await (await verbs()).update(terminal, name, options),
+  )
+  verb('status', 'show the lag and the problems of links; exits with 3 if there is a problem')
+    .argument('[name]')
+    .option('--partitions', 'a row for each partition')
+    .addOption(outputOption())
+    .action(async (name, options) =>
+      exit(await (await import('./status.ts')).status(terminal, name, options)),
+    )
+  verb('promote', 'wait until the source is idle and all is copied, then make mirrors writable')
+    .argument('<name>')
+    .argument('[topics...]', 'by default all')
+    .option('--ignore-consumers', 'do not wait for the consumers at the source to stop')
+    .option('--cancel', 'end a promotion that a killed command has left waiting')
+    .addOption(timeoutOption())
+    .action(
+      async (name, topics, options) =>
+        await (await verbs()).promote(terminal, name, topics, options),
+    )
+  verb('failover', 'make mirrors writable now, without what has not been copied')
+    .argument('<name>')
+    .argument('[topics...]', 'by default all')
+    .addOption(timeoutOption())
+    .action(
+      async (name, topics, options) =>
+        await (await verbs()).failover(terminal, name, topics, options),
+    )
+  verb('delete', 'remove a link whose topics are promoted or deleted, with its credentials')
+    .argument('<name>')
+    .action(async (name, options) => await (await verbs()).remove(terminal, name, options))
+}
+
+function definition(command: Command): Command {
+  const names = (text: string): string[] => text.match(/[^\s,]+/g) ?? []
+  return command
+    .argument('<name>')
+    .option('--source <host:port,…>', "the source's address; by default that in its client file")
+    .option('--source-config <file>', 'a client file for the source, with TLS and credentials')
+    .option('--topics <name,…>', '* stands for any characters; by default all', names)
+    .option('--exclude-topics <name,…>', 'topics to leave out', names)
+    .option('--groups <name,…>', 'the groups whose offsets follow; by default all', names)
+    .option('--exclude-groups <name,…>', 'groups to leave out', names)
+    .addOption(
+      new Option(
+        '--acls <which>',
+        'mirrored (the default) limits them to the mirrored topics and their groups',
+      ).choices(['mirrored', 'all', 'none']),
+    )
+    .option(
+      '--replication-factor <number>',
+      "of new mirrors; by default this cluster's",
+      integerFrom(1, 32_767),
+    )
+    .option(
+      '--source-registry <url,…>',
+      "copy its schemas to --registry; by default schema.registry.url in the source's client file",
+    )
+    .addOption(registryOption())
+}

@@ -1,0 +1,114 @@
+import { Admin } from '@samsa/client'
+import type { MirrorPartitionStatus } from '@samsa/config'
+import { LinkError, Links } from '@samsa/link'
+import type { LinkView, MirrorView } from '@samsa/link'
+import type { World } from '@samsa/ports'
+import { counted } from '@samsa/stdx'
+import { CommandError } from '@samsa/terminal'
+import type { Terminal } from '@samsa/terminal'
+import { printRows } from '../commands/output.ts'
+import { withCluster } from '../connection.ts'
+import type { ConnectionOptions } from '../connection.ts'
+
+const HAS_PROBLEMS = 3
+
+export async function withLinks<Result>(
+  options: ConnectionOptions,
+  use: (links: Links, world: World) => Promise<Result>,
+): Promise<Result> {
+  try {
+    return await withCluster(options, (cluster, world) => use(new Links(new Admin(cluster)), world))
+  } catch (error) {
+    throw error instanceof LinkError ? new CommandError(error.message) : error
+  }
+}
+
+/** Resolves to the exit code. */
+export async function status(
+  terminal: Terminal,
+  name: string | undefined,
+  options: ConnectionOptions & { readonly output: string; readonly partitions?: boolean },
+): Promise<number> {
+  const views = await withLinks(options, async (links) =>
+    name === undefined ? await links.list() : [await links.view(name)],
+  )
+  if (options.output === 'json') {
+    const objects = views.map((view) => ({
+      name: view.name,
+      ...view.settings,
+      offsetsCopiedAtMs: view.report?.offsetsCopiedAtMs ?? null,
+      problems: problemsOf(view),
+      mirrors: view.mirrors.map((mirror) => ({
+        topic: mirror.topic,
+        state: stateOf(mirror),
+        lag: lagOf(mirror.partitions),
+        partitions: mirror.partitions,
+      })),
+    }))
+    await terminal.out(`${JSON.stringify(objects)}\n`)
+  } else if (views.length === 0)
+    terminal.err('The cluster has no link. samsa link create makes one.\n')
+  else for (const view of views) await printLink(terminal, view, options.partitions === true)
+  return views.some((view) => problemsOf(view).length > 0) ? HAS_PROBLEMS : 0
+}
+
+export async function printLink(
+  terminal: Terminal,
+  view: LinkView,
+  hasPartitions = false,
+): Promise<void> {
+  const { name, settings, mirrors, report } = view
+  await terminal.out(`Link ${name} from ${settings.source}\n`)
+  const rows = mirrors.flatMap((mirror) => {
+    const { topic, partitions } = mirror
+    if (!hasPartitions) return [[topic, partitions.length, stateOf(mirror), lagOf(partitions)]]
+    return partitions.map((partition, index) => [
+      topic,
+      index,
+      partition?.state ?? null,
+      lagOf([partition]),
+      partition?.endOffset ?? null,
+    ])
+  })
+  const headings = hasPartitions
+    ? ['topic', 'partition', 'state', 'lag', 'end offset']
+    : ['topic', 'partitions', 'state', 'lag']
+  await printRows(terminal, 'table', headings, rows)
+  if (report?.obstacle !== undefined)
+    await terminal.out(`The promotion waits for ${report.obstacle}\n`)
+  for (const problem of problemsOf(view)) await terminal.out(`  ! ${problem}\n`)
+}
+
+/** Null if it is not known for all, or they are promoted. */
+export function lagOf(partitions: readonly (MirrorPartitionStatus | undefined)[]): number | null {
+  let lag = 0
+  for (const partition of partitions) {
+    const isCurrent = partition?.state === 'mirroring' && partition.problem === undefined
+    if (!isCurrent || partition.sourceEndOffset === undefined) return null
+    lag += Math.max(0, partition.sourceEndOffset - partition.endOffset)
+  }
+  return partitions.length === 0 ? null : lag
+}
+
+function stateOf({ state, partitions }: MirrorView): string {
+  if (state !== 'creating' && partitions.length === 0) return 'deleted'
+  return partitions.some((partition) => partition?.state === 'diverged') ? 'diverged' : state
+}
+
+function problemsOf({ report, mirrors }: LinkView): string[] {
+  const ofService = report?.problems ?? ['No broker has completed a round for this link yet.']
+  const fetched = mirrors.filter(({ state }) => state === 'mirroring' || state === 'promoting')
+  return [...ofService, ...fetched.flatMap(problemsOfMirror)]
+}
+
+function problemsOfMirror({ topic, partitions }: MirrorView): string[] {
+  const problems = partitions.flatMap((partition) => {
+    if (partition === undefined) return 'No leader reports on it.'
+    const { state, problem, missedOffsets } = partition
+    if (state === 'diverged')
+      return `${problem ?? 'It differs from the source.'} samsa link failover keeps the mirror; deleting it copies the source again.`
+    const missed = `The source deleted ${counted(missedOffsets, 'offset')} before they were copied.`
+    return problem ?? (missedOffsets > 0 ? missed : [])
+  })
+  return Array.from(new Set(problems), (problem) => `${topic}: ${problem}`)
+}

@@ -1,0 +1,213 @@
+import { toolkit } from '@samsa/client'
+import type { LinkSettings } from '@samsa/config'
+import { isTakenOver, LinkError } from '@samsa/link'
+import type { Links, LinkView, MirrorView } from '@samsa/link'
+import { sleep } from '@samsa/ports'
+import { counted, listed, messageOf } from '@samsa/stdx'
+import { CommandError } from '@samsa/terminal'
+import type { Terminal } from '@samsa/terminal'
+import type { ConnectionOptions } from '../connection.ts'
+import { readSecrets } from './link-secrets.ts'
+import type { SourceOptions } from './link-secrets.ts'
+import { printLink, withLinks } from './status.ts'
+
+interface DefinitionOptions extends SourceOptions {
+  readonly topics?: string[]
+  readonly excludeTopics?: string[]
+  readonly groups?: string[]
+  readonly excludeGroups?: string[]
+  readonly acls?: LinkSettings['acls']
+  readonly replicationFactor?: number
+}
+
+type WaitOptions = ConnectionOptions & { readonly timeout: number }
+
+const POLL_MS = 300
+const DEFAULTS: LinkSettings = {
+  source: '',
+  topics: ['*'],
+  excludedTopics: [],
+  groups: ['*'],
+  excludedGroups: [],
+  acls: 'mirrored',
+}
+
+/** Waits for the first round, so that a wrong address or password fails the command. */
+export async function create(
+  terminal: Terminal,
+  name: string,
+  options: DefinitionOptions & WaitOptions,
+): Promise<void> {
+  await withLinks(options, async (links, world) => {
+    const secrets = await readSecrets(world, options)
+    const source = secrets.source.properties['bootstrap.servers'] ?? ''
+    await links.create(name, settingsOf({ ...DEFAULTS, source }, options), secrets)
+    const view = await follow(terminal, links, name, options, (now) => {
+      if (now === undefined || now.report === undefined) return 'the brokers to reach the source'
+      const starting = now.mirrors.filter(({ state, partitions }) =>
+        state === 'creating' ? now.report?.problems.length === 0 : !hasBegun(partitions),
+      )
+      return starting.length === 0 ? undefined : `${counted(starting.length, 'mirror')} to begin`
+    })
+    if (view.report?.isSourceReachable === false && view.mirrors.length === 0) {
+      await links.delete(name)
+      throw new CommandError(`The link was not created. ${view.report.problems.join(' ')}`)
+    }
+    await printLink(terminal, view)
+  })
+}
+
+export async function update(
+  terminal: Terminal,
+  name: string,
+  options: DefinitionOptions,
+): Promise<void> {
+  await withLinks(options, async (links, world) => {
+    const { settings } = await links.view(name)
+    const hasSource = [options.source, options.sourceConfig, options.sourceRegistry].some(Boolean)
+    const secrets = hasSource ? await readSecrets(world, options) : undefined
+    const source = secrets?.source.properties['bootstrap.servers'] ?? settings.source
+    await links.update(name, settingsOf({ ...settings, source }, options), secrets)
+  })
+  await terminal.out(`Updated the link ${name}. samsa link status ${name} shows the effect.\n`)
+}
+
+export async function promote(
+  terminal: Terminal,
+  name: string,
+  topics: readonly string[],
+  options: WaitOptions & { readonly ignoreConsumers?: boolean; readonly cancel?: boolean },
+): Promise<void> {
+  await withLinks(options, async (links) => {
+    if (options.cancel === true) {
+      await links.setState(name, topics, { state: 'mirroring' })
+      return await terminal.out(`The link ${name} goes on mirroring.\n`)
+    }
+    const change = { state: 'promoting', ignoresConsumers: options.ignoreConsumers } as const
+    const names = await links.setState(name, topics, change)
+    const view = await untilWritable(terminal, links, name, names, options).catch(async (error) => {
+      // Otherwise the next pause of the producers would cut over, while nobody is watching.
+      const reverted = await links.setState(name, names, { state: 'mirroring' })
+      if (reverted.length > 0) terminal.err('Nothing was promoted. The link goes on mirroring.\n')
+      throw error
+    })
+    for (const problem of view.report?.problems ?? []) terminal.err(`  ! ${problem}\n`)
+    return await terminal.out(result('Promoted', name, names))
+  })
+}
+
+export async function failover(
+  terminal: Terminal,
+  name: string,
+  topics: readonly string[],
+  options: WaitOptions,
+): Promise<void> {
+  await withLinks(options, async (links) => {
+    const copiedAtMs = (await links.view(name)).report?.offsetsCopiedAtMs
+    const names = await links.setState(name, topics, { state: 'promoted' })
+    const { mirrors } = await untilWritable(terminal, links, name, names, options)
+    await terminal.out(result('Failed over', name, names))
+    for (const mirror of mirrors.filter(({ topic }) => names.includes(topic)))
+      await terminal.out(lossesOf(mirror))
+    if (copiedAtMs !== undefined && names.length > 0)
+      await terminal.out(
+        `Groups continue at their offsets of ${new Date(copiedAtMs).toISOString()}.\n`,
+      )
+  })
+}
+
+export async function remove(
+  terminal: Terminal,
+  name: string,
+  options: ConnectionOptions,
+): Promise<void> {
+  await withLinks(options, (links) => links.delete(name))
+  await terminal.out(`Deleted the link ${name}.\n`)
+}
+
+function settingsOf(before: LinkSettings, options: DefinitionOptions): LinkSettings {
+  return {
+    source: before.source,
+    topics: options.topics ?? before.topics,
+    excludedTopics: options.excludeTopics ?? before.excludedTopics,
+    groups: options.groups ?? before.groups,
+    excludedGroups: options.excludeGroups ?? before.excludedGroups,
+    acls: options.acls ?? before.acls,
+    replicationFactor: options.replicationFactor ?? before.replicationFactor,
+  }
+}
+
+function hasBegun(partitions: MirrorView['partitions']): boolean {
+  return partitions.every((status) => status && (status.state !== 'starting' || status.problem))
+}
+
+function result(did: string, link: string, topics: readonly string[]): string {
+  if (topics.length === 0) return `The link ${link} has no such mirror that is not promoted.\n`
+  return `${did} ${topics.length > 10 ? counted(topics.length, 'topic') : listed(topics)}. Start the clients against this cluster.\n`
+}
+
+function lossesOf({ topic, partitions }: MirrorView): string {
+  let [behind, aborted] = [0, 0]
+  for (const { endOffset, sourceEndOffset = 0, abortedTransactions } of partitions.flatMap(
+    (p) => p ?? [],
+  )) {
+    behind += Math.max(0, sourceEndOffset - (endOffset - abortedTransactions))
+    aborted += abortedTransactions
+  }
+  return (
+    (behind > 0 ? `${topic} lacks at least ${counted(behind, 'offset')} of the source.\n` : '') +
+    (aborted > 0
+      ? `${topic}: aborted ${counted(aborted, 'open transaction')}, counted per partition.\n`
+      : '')
+  )
+}
+
+async function untilWritable(
+  terminal: Terminal,
+  links: Links,
+  name: string,
+  topics: readonly string[],
+  options: WaitOptions,
+): Promise<LinkView> {
+  return await follow(terminal, links, name, options, (view) => {
+    if (view === undefined) return 'the brokers to learn of the link'
+    const mirrors = view.mirrors.filter(({ topic }) => topics.includes(topic))
+    if (mirrors.some(({ state }) => state !== 'promoted'))
+      return view.report?.obstacle ?? view.report?.problems[0] ?? 'the next round of the link'
+    const count = mirrors
+      .flatMap(({ partitions }) => partitions)
+      .filter((p) => !isTakenOver(p)).length
+    return count === 0 ? undefined : `the leaders of ${counted(count, 'partition')}`
+  })
+}
+
+/** Prints what `obstacle` returns until that is undefined. Throws if it is nothing new for too long. */
+async function follow(
+  terminal: Terminal,
+  links: Links,
+  name: string,
+  { timeout }: WaitOptions,
+  obstacle: (view: LinkView | undefined) => string | undefined,
+): Promise<LinkView> {
+  const { clock, interrupted } = terminal
+  const seen = new Set<string>()
+  let [last, progressAtMs] = ['', clock.monotonicMs()]
+  for (;;) {
+    let reason: string | undefined
+    try {
+      const view = (await links.list()).find((link) => link.name === name)
+      reason = obstacle(view)
+      if (reason === undefined && view !== undefined) return view
+    } catch (error) {
+      if (!toolkit.isRetriable(error)) throw error
+      reason = `this cluster: ${messageOf(error)}`
+    }
+    reason ??= ''
+    if (reason !== last) terminal.err(`Waiting for ${reason}\n`)
+    if (!seen.has(reason)) progressAtMs = clock.monotonicMs()
+    seen.add((last = reason))
+    if (clock.monotonicMs() - progressAtMs >= timeout * 1000)
+      throw new LinkError(`No progress for ${timeout} s, while waiting for ${reason}`)
+    await sleep(clock, POLL_MS, interrupted)
+  }
+}

@@ -1,0 +1,215 @@
+// Cluster links are dynamic broker keys of the whole cluster, with JSON as their values
+// (docs/internals/adr/0073).
+import { invalidTopicName, isInternalTopic, isPlainObject } from '@samsa/stdx'
+import type { Properties } from '../config-entry.ts'
+
+export const LINK_PREFIX = 'link.'
+/** The keys whose values DescribeConfigs shows. */
+export const PUBLIC_LINK_KEY = /^link\.(?:settings|mirror|acls)\./
+export const LINK_NAME = /^[\w-]{1,64}$/
+/** A broker that is asked for this key returns a `LinkStatus` in entries that begin with it. */
+export const LINK_STATUS_KEY = 'samsa.link.status'
+
+/** The key of each part of a link. */
+export const linkKeys = {
+  settings: (link: string): string => `link.settings.${link}`,
+  secrets: (link: string): string => `link.secrets.${link}`,
+  mirror: (topic: string): string => `link.mirror.${topic}`,
+  /** Followed by one character. They list the ACLs that the link has created. */
+  acls: (link: string): string => `link.acls.${link}.`,
+}
+
+export interface LinkSettings {
+  /** The bootstrap servers, to be shown. Connections use those in `LinkSecrets`. */
+  readonly source: string
+  /** These four have names, in which `*` stands for any characters. */
+  readonly topics: readonly string[]
+  readonly excludedTopics: readonly string[]
+  readonly groups: readonly string[]
+  readonly excludedGroups: readonly string[]
+  readonly acls: 'mirrored' | 'all' | 'none'
+  /** By default that of this cluster. */
+  readonly replicationFactor?: number | undefined
+}
+
+/** A client file, with the files that it names in Base64 by their paths. */
+export interface StoredClient {
+  readonly properties: Readonly<Record<string, string>>
+  readonly files: Readonly<Record<string, string>>
+}
+
+export interface LinkSecrets {
+  readonly source: StoredClient
+  readonly registries?: { readonly source: StoredClient; readonly target: StoredClient } | undefined
+}
+
+const MIRROR_STATES = ['creating', 'mirroring', 'promoting', 'promoted'] as const
+
+export interface Mirror {
+  readonly link: string
+  /** Clients can write only in the state `promoted`. */
+  readonly state: (typeof MIRROR_STATES)[number]
+  /** A later topic with the same name is no mirror. Absent while the topic is being created. */
+  readonly topicId?: string | undefined
+  /** Absent if the source has no topic ids. */
+  readonly sourceTopicId?: string | undefined
+  /** With `promoting`: it does not wait for the consumers at the source to stop. */
+  readonly ignoresConsumers?: boolean | undefined
+  /** After `promote`: the sum of the end offsets that the source had then. */
+  readonly sourceEndSum?: number | undefined
+}
+
+export interface LinkConfig {
+  readonly settings: ReadonlyMap<string, LinkSettings>
+  /** Empty for a client, from which they are hidden. */
+  readonly secrets: ReadonlyMap<string, LinkSecrets>
+  /** By topic. */
+  readonly mirrors: ReadonlyMap<string, Mirror>
+  /** The keys that are invalid, and left out. */
+  readonly invalidKeys: readonly string[]
+}
+
+/** A mirror partition, as its leader reports it. */
+export interface MirrorPartitionStatus {
+  readonly topic: string
+  readonly partition: number
+  /** `starting`: this leader has not compared its log with the source's yet. */
+  readonly state: 'starting' | 'mirroring' | 'diverged' | 'promoted'
+  /** The high watermark. */
+  readonly endOffset: number
+  /** Whether all in-sync replicas have the whole log. */
+  readonly isReplicated: boolean
+  /** The source's high watermark in its last response to this leader. */
+  readonly sourceEndOffset?: number | undefined
+  /** Whether one of the source is open, or its marker may not be committed yet. */
+  readonly hasOpenTransaction: boolean
+  /** Those that this leader has aborted after a failover. */
+  readonly abortedTransactions: number
+  /** Offsets that the source deleted before this leader could copy them. */
+  readonly missedOffsets: number
+  readonly problem?: string | undefined
+}
+
+/** What the service has found in its last round for a link. */
+export interface LinkReport {
+  readonly link: string
+  /** When the round began, on the wall clock. */
+  readonly atMs: number
+  readonly isSourceReachable: boolean
+  /** The start of the last round that has copied all group offsets. */
+  readonly offsetsCopiedAtMs?: number | undefined
+  readonly problems: readonly string[]
+  /** What a promotion waits for. */
+  readonly obstacle?: string | undefined
+}
+
+export interface LinkStatus {
+  readonly partitions: readonly MirrorPartitionStatus[]
+  readonly reports: readonly LinkReport[]
+}
+
+/** Reads the links from the dynamic configuration of the cluster. */
+export function linkConfig(properties: Properties): LinkConfig {
+  const settings = new Map<string, LinkSettings>()
+  const secrets = new Map<string, LinkSecrets>()
+  const mirrors = new Map<string, Mirror>()
+  const invalidKeys: string[] = []
+  for (const [key, text] of properties) {
+    if (!key.startsWith(LINK_PREFIX)) continue
+    const [, kind, name = ''] = /^link\.(\w+)\.(.+)$/.exec(key) ?? []
+    if (kind === 'acls') continue
+    const value = parseObject(text)
+    const isOfLink = LINK_NAME.test(name)
+    const isOfTopic = invalidTopicName(name) === undefined && !isInternalTopic(name)
+    if (kind === 'settings' && isOfLink && isSettings(value)) settings.set(name, value)
+    else if (kind === 'secrets' && isOfLink && isSecrets(value)) secrets.set(name, value)
+    else if (kind === 'mirror' && isOfTopic && isMirror(value)) mirrors.set(name, value)
+    else invalidKeys.push(key)
+  }
+  return { settings, secrets, mirrors, invalidKeys }
+}
+
+/** The value of a key. It has no `$`, so no config provider takes a part of it for a variable. */
+export function linkValue(value: LinkSettings | LinkSecrets | Mirror): string {
+  return JSON.stringify(value).replaceAll('$', String.raw`\u0024`)
+}
+
+/** Whether the entry is about the topic with this id, and not about an earlier one. */
+export function isMirrorOf(mirror: Mirror, topicId: string): boolean {
+  return mirror.topicId === undefined || mirror.topicId === topicId
+}
+
+/**
+ * Why the controller must not change the links in this way; undefined if it may. Requests have no
+ * precondition, so these rules also reject a late one that was based on an older state.
+ */
+export function linkChangeProblem(
+  before: LinkConfig,
+  after: LinkConfig,
+  topicIdOf: (topic: string) => string | undefined,
+): string | undefined {
+  const invalid = after.invalidKeys.find((key) => !before.invalidKeys.includes(key))
+  if (invalid !== undefined) return `${invalid} is not a valid key of a link. Use samsa link.`
+  for (const [topic, was] of before.mirrors) {
+    const now = after.mirrors.get(topic)
+    if (was.state === 'promoted') {
+      if (now === undefined || now.state === 'promoted') continue
+      return `${topic} has been promoted, and cannot become a mirror again.`
+    }
+    const isLive = was.topicId !== undefined && was.topicId === topicIdOf(topic)
+    if (isLive && (now?.topicId !== was.topicId || now.link !== was.link))
+      return `${topic} is a mirror of the link ${was.link}. Promote it, fail over or delete it first.`
+  }
+  for (const [topic, { link }] of after.mirrors)
+    if (!after.settings.has(link) || !after.secrets.has(link))
+      return `${topic} needs the link ${link}, which would not exist.`
+  return undefined
+}
+
+type Fields = Readonly<Record<string, unknown>>
+
+function parseObject(text: string): Fields {
+  try {
+    return fieldsOf(JSON.parse(text))
+  } catch {
+    return {}
+  }
+}
+
+function fieldsOf(value: unknown): Fields {
+  return isPlainObject(value) ? value : {}
+}
+
+function isSettings(value: Fields): value is Fields & LinkSettings {
+  const { source, topics, excludedTopics, groups, excludedGroups, acls } = value
+  return [
+    typeof source === 'string',
+    [topics, excludedTopics, groups, excludedGroups].every(
+      (list) => Array.isArray(list) && areStrings(list),
+    ),
+    ['mirrored', 'all', 'none'].some((mode) => mode === acls),
+    Number.isInteger(value['replicationFactor'] ?? 1),
+  ].every(Boolean)
+}
+
+function isSecrets(value: Fields): value is Fields & LinkSecrets {
+  const { source, target } = fieldsOf(value['registries'])
+  const clients = [value['source'], ...(value['registries'] === undefined ? [] : [source, target])]
+  return clients
+    .map(fieldsOf)
+    .flatMap(({ properties, files }) => [properties, files])
+    .every((strings) => isPlainObject(strings) && areStrings(Object.values(strings)))
+}
+
+function isMirror(value: Fields): value is Fields & Mirror {
+  const { link, state, topicId, sourceTopicId = '' } = value
+  const isFetched = state === 'mirroring' || state === 'promoting'
+  return (
+    MIRROR_STATES.some((known) => known === state) &&
+    areStrings([link, sourceTopicId, isFetched ? topicId : (topicId ?? '')])
+  )
+}
+
+function areStrings(values: readonly unknown[]): boolean {
+  return values.every((value) => typeof value === 'string')
+}

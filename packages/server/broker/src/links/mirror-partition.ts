@@ -1,0 +1,153 @@
+import type { Mirror, MirrorPartitionStatus } from '@samsa/config'
+import type { PartitionLog } from '@samsa/log'
+import type { Clock, Logger } from '@samsa/ports'
+import { buildEndTxnMarker } from '@samsa/protocol'
+import { FIRST_MIRRORED_PRODUCER_ID, MirrorLog } from '@samsa/replication'
+import { present } from '@samsa/stdx'
+import type { Partition } from '../replicas/partitions/partition.ts'
+
+/** Fetches pause while so much waits for the followers, which would otherwise leave the ISR. */
+const MAX_UNCOMMITTED_BYTES = 16 * 1024 * 1024
+
+/** A partition of a mirror topic, in one epoch in which this broker leads it. */
+export class MirrorPartition {
+  readonly partition: Partition
+  readonly leaderEpoch: number
+  readonly log: MirrorLog
+  mirror: Mirror
+  /** Why the source's leader does not serve the partition. */
+  sourceProblem: string | undefined
+  /** The source has another topic with this name now. */
+  isReplaced = false
+  copiedBytes = 0
+  readonly #clock: Clock
+  readonly #logger: Logger
+  #uncommittedBytes = 0
+  #abortedTransactions = 0
+  /** The end of the log after `takeOver`; -1 before. */
+  #takenOverAt = -1
+  #loggedProblem: string | undefined
+
+  constructor(partition: Partition, mirror: Mirror, clock: Clock, logger: Logger) {
+    this.partition = partition
+    this.mirror = mirror
+    this.leaderEpoch = partition.leaderEpoch
+    this.#clock = clock
+    this.#logger = logger
+    this.log = new MirrorLog({
+      leaderEpoch: this.leaderEpoch,
+      log: () => this.#local,
+      append: (records) => this.#append(records),
+      restartAt: (offset) => this.#restartAt(offset),
+    })
+  }
+
+  get mustWait(): boolean {
+    return this.#uncommittedBytes > MAX_UNCOMMITTED_BYTES
+  }
+
+  /**
+   * Aborts the source's open transactions, whose markers will never come, and opens the partition
+   * for writes. Every new leader does so, since the markers may not have reached it.
+   */
+  takeOver(): void {
+    if (this.#isTakenOver) return
+    const { partition, leaderEpoch } = this
+    const nowMs = this.#clock.nowMs()
+    for (const { producerId, producerEpoch, coordinatorEpoch } of this.#openTransactions()) {
+      const marker = buildEndTxnMarker({
+        type: 'ABORT',
+        producerId,
+        producerEpoch,
+        coordinatorEpoch: Math.max(0, coordinatorEpoch),
+        timestampMs: nowMs,
+      })
+      const outcome = partition.leader.append(marker, { origin: 'coordinator', leaderEpoch, nowMs })
+      // The next check tries again.
+      if (outcome.errorCode !== 0) return
+      this.#abortedTransactions++
+    }
+    this.#takenOverAt = this.#local.logEndOffset
+    if (this.#abortedTransactions > 0)
+      this.#logger.warn('aborted the transactions that the source had left open', {
+        partition: partition.name,
+        count: this.#abortedTransactions,
+      })
+  }
+
+  status(): MirrorPartitionStatus {
+    const { partition, log } = this
+    return {
+      topic: partition.topic,
+      partition: partition.index,
+      state: this.#state,
+      endOffset: this.#local.highWatermark,
+      isReplicated: partition.leader.isReplicated,
+      sourceEndOffset: log.sourceEndOffset,
+      hasOpenTransaction: this.#isTakenOver
+        ? this.#local.highWatermark < this.#takenOverAt
+        : this.#local.firstUnstableOffset !== undefined,
+      abortedTransactions: this.#abortedTransactions,
+      missedOffsets: log.missedOffsets,
+      problem: this.#isTakenOver ? undefined : (this.sourceProblem ?? log.problem),
+    }
+  }
+
+  /** Logs each divergence once. */
+  logDivergence(): void {
+    const problem = this.#state === 'diverged' ? this.status().problem : undefined
+    if (problem !== undefined && this.#loggedProblem === undefined)
+      this.#logger.error('a mirror has stopped, and keeps its records: see samsa link status', {
+        partition: this.partition.name,
+        problem,
+      })
+    this.#loggedProblem = problem
+  }
+
+  get #isTakenOver(): boolean {
+    return this.#takenOverAt >= 0
+  }
+
+  get #state(): MirrorPartitionStatus['state'] {
+    const { history } = this.log
+    if (this.#isTakenOver) return 'promoted'
+    if (this.isReplaced || history === 'diverged') return 'diverged'
+    return history === 'same' ? 'mirroring' : 'starting'
+  }
+
+  get #local(): PartitionLog {
+    return present(this.partition.log, 'a mirror partition has a log')
+  }
+
+  #openTransactions(): ReturnType<PartitionLog['activeProducers']> {
+    if (this.#local.firstUnstableOffset === undefined) return []
+    return this.#local
+      .activeProducers()
+      .filter(
+        ({ producerId, currentTransactionStartOffset }) =>
+          producerId >= FIRST_MIRRORED_PRODUCER_ID && currentTransactionStartOffset >= 0,
+      )
+  }
+
+  #append(records: Uint8Array): number {
+    const { leader } = this.partition
+    const { byteLength } = records
+    const outcome = leader.appendMirrored(records, this.leaderEpoch, this.#clock.nowMs())
+    if (!('baseOffset' in outcome)) return outcome.errorCode
+    this.copiedBytes += byteLength
+    this.#uncommittedBytes += byteLength
+    leader.whenCommitted(outcome.lastOffset + 1, () => (this.#uncommittedBytes -= byteLength))
+    return 0
+  }
+
+  #restartAt(offset: number): void {
+    const { logEndOffset } = this.#local
+    if (logEndOffset > 0)
+      this.#logger.warn('the source has deleted records before they were mirrored', {
+        partition: this.partition.name,
+        fromOffset: logEndOffset,
+        toOffset: offset,
+      })
+    this.partition.leader.restartAt(this.#local, offset)
+  }
+}

@@ -1,0 +1,150 @@
+import { hash } from 'node:crypto'
+import { servicePrincipal } from '@samsa/auth'
+import { KafkaClientError } from '@samsa/client'
+import type { AclBinding, AclBindingFilter, Admin } from '@samsa/client'
+import { linkKeys } from '@samsa/config'
+import { store } from './definitions.ts'
+import { activeMirrors } from './round.ts'
+import type { Round } from './round.ts'
+
+const COPIED_TYPES: ReadonlySet<string> = new Set(['TOPIC', 'GROUP', 'TRANSACTIONAL_ID'])
+
+/**
+ * Creates the source's ACLs here, and deletes those that it has created and the source has revoked.
+ * `groups` have offsets in mirrored topics.
+ */
+export async function copyAcls(round: Round, groups: readonly string[]): Promise<void> {
+  const { link, settings, mirrors, source, target, note } = round
+  if (settings.acls === 'none') return
+  const all = await readAcls(source)
+  if (all === 'denied')
+    return note('ACLs are not copied without Describe on the source cluster (--acls none).')
+  if (all === 'disabled') return undefined
+  const theirs = all.filter(isCopied)
+  const wanted = settings.acls === 'all' ? theirs : narrowed(round, theirs, groups)
+  const ours = await readAcls(target)
+  if (typeof ours === 'string')
+    return wanted.length > 0
+      ? note('ACLs are not copied: this cluster has no authorizer.')
+      : undefined
+  const present = new Set(ours.map(digestOf))
+  const owned = new Set(
+    [...round.stored].flatMap(([key, text]) =>
+      key.startsWith(linkKeys.acls(link)) ? text.split(' ') : [],
+    ),
+  )
+  const isPromoted = ({ resourceType, resourceName }: AclBinding): boolean =>
+    resourceType === 'TOPIC' && mirrors.get(resourceName)?.state === 'promoted'
+  const byGrant = Map.groupBy(theirs, grantOf)
+  const isRevoked = (acl: AclBinding): boolean =>
+    byGrant.get(grantOf(acl))?.some((granted) => covers(granted, acl)) !== true
+  const revoked = ours.filter(
+    (acl) => owned.has(digestOf(acl)) && isRevoked(acl) && !isPromoted(acl),
+  )
+  const missing = new Map(wanted.map((acl) => [digestOf(acl), acl]))
+  for (const digest of present) missing.delete(digest)
+  // They are noted before they exist, so that a crash leaves none that nobody would revoke.
+  await storeOwned(round, owned.union(missing), missing.keys())
+  // A denial must not come after the permission that it limits.
+  for (const permission of ['DENY', 'ALLOW']) {
+    const acls = [...missing.values()].filter((acl) => acl.permissionType === permission)
+    if (acls.length > 0) throwAny(await target.createAcls(acls))
+  }
+  if (revoked.length === 0) return undefined
+  throwAny(await target.deleteAcls(revoked as AclBindingFilter[]))
+  const gone = new Set(revoked.map(digestOf))
+  return await storeOwned(round, owned.union(missing).difference(gone), gone)
+}
+
+async function readAcls(admin: Admin): Promise<AclBinding[] | 'disabled' | 'denied'> {
+  try {
+    return await admin.describeAcls()
+  } catch (error) {
+    if (KafkaClientError.is(error, 'CLUSTER_AUTHORIZATION_FAILED')) return 'denied'
+    const lacksAcls =
+      KafkaClientError.is(error, 'SECURITY_DISABLED') ||
+      KafkaClientError.is(error, 'UNSUPPORTED_VERSION')
+    if (lacksAcls) return 'disabled'
+    throw error
+  }
+}
+
+/** Nobody at the source may hand out rights on this cluster itself, or on its services. */
+function isCopied({ resourceType, resourceName, principal, operation }: AclBinding): boolean {
+  const concernsService =
+    resourceName.includes('_samsa') || principal.startsWith(servicePrincipal(''))
+  return COPIED_TYPES.has(resourceType) && operation !== 'UNKNOWN' && !concernsService
+}
+
+/** A wildcard or a prefix would also open this cluster's own topics and groups. */
+function narrowed(
+  round: Round,
+  acls: readonly AclBinding[],
+  groups: readonly string[],
+): AclBinding[] {
+  const on = (type: string, names: Iterable<string>): AclBinding[] => {
+    const ofType = acls.filter(({ resourceType }) => resourceType === type)
+    return [...names].flatMap((resourceName) =>
+      ofType
+        .filter((acl) => matches(acl, resourceName))
+        .map((acl) => ({ ...acl, resourceName, patternType: 'LITERAL' }) as const),
+    )
+  }
+  const onTopics = on('TOPIC', activeMirrors(round).keys())
+  const principals = new Set(onTopics.map(({ principal }) => principal))
+  const onIds = acls.filter(
+    ({ resourceType, principal, permissionType }) =>
+      resourceType === 'TRANSACTIONAL_ID' &&
+      (principals.has(principal) || permissionType === 'DENY'),
+  )
+  for (const { principal } of onIds.filter(isWildcard))
+    round.note(`The ACL of ${principal} on all transactional ids is only copied with --acls all.`)
+  // The name of a group can be `*` too.
+  return [...onTopics, ...on('GROUP', groups), ...onIds].filter((acl) => !isWildcard(acl))
+}
+
+function isWildcard({ patternType, resourceName }: AclBinding): boolean {
+  return patternType === 'LITERAL' && resourceName === '*'
+}
+
+function matches(acl: AclBinding, name: string): boolean {
+  if (acl.patternType === 'PREFIXED') return name.startsWith(acl.resourceName)
+  return acl.resourceName === name || isWildcard(acl)
+}
+
+/** Whether `copy` is the ACL itself, or that ACL for one name. */
+function covers(acl: AclBinding, copy: AclBinding): boolean {
+  return copy.patternType === 'LITERAL'
+    ? matches(acl, copy.resourceName)
+    : digestOf(acl) === digestOf(copy)
+}
+
+function grantOf({ resourceType, principal, host, operation, permissionType }: AclBinding): string {
+  return JSON.stringify([resourceType, principal, host, operation, permissionType])
+}
+
+function digestOf(acl: AclBinding): string {
+  const text = JSON.stringify([grantOf(acl), acl.patternType, acl.resourceName])
+  return hash('sha256', text, 'base64url').slice(0, 12)
+}
+
+/** There is one key for each first character, since a value is limited to 32 KiB. */
+async function storeOwned(
+  { link, target }: Round,
+  owned: ReadonlySet<string>,
+  changed: Iterable<string>,
+): Promise<void> {
+  const byFirst = Map.groupBy(owned, (digest) => digest.charAt(0))
+  const firsts = new Set(Array.from(changed, (digest) => digest.charAt(0)))
+  await store(
+    target,
+    Array.from(firsts, (first) => [
+      linkKeys.acls(link) + first,
+      byFirst.get(first)?.join(' ') ?? null,
+    ]),
+  )
+}
+
+function throwAny(outcomes: readonly unknown[]): void {
+  for (const outcome of outcomes) if (outcome instanceof Error) throw outcome
+}

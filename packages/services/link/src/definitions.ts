@@ -1,0 +1,79 @@
+// Reads and changes links at the brokers, with DescribeConfigs and IncrementalAlterConfigs.
+import type { Admin } from '@samsa/client'
+import { LINK_PREFIX, LINK_STATUS_KEY, linkKeys, linkValue } from '@samsa/config'
+import type { LinkReport, Mirror, MirrorPartitionStatus } from '@samsa/config'
+import { partitionKey } from '@samsa/stdx'
+
+const ALL_BROKERS = { type: 'BROKER', name: '' } as const
+/** A broker that has just died is still in the metadata. */
+const STATUS_TIMEOUT_MS = 3000
+
+export interface ClusterStatus {
+  /** By partition key. */
+  readonly partitions: ReadonlyMap<string, MirrorPartitionStatus>
+  /** By link. */
+  readonly reports: ReadonlyMap<string, LinkReport>
+  /** The brokers that know no links: Apache Kafka, or an older Samsa. */
+  readonly unableBrokers: readonly number[]
+}
+
+/** The keys of all links, without their secrets. */
+export async function readStored(admin: Admin): Promise<Map<string, string>> {
+  const [entries = []] = (await admin.describeConfigs([ALL_BROKERS])).all().values()
+  return new Map(
+    entries.flatMap(({ name, value }) =>
+      name.startsWith(LINK_PREFIX) && value !== null ? [[name, value]] : [],
+    ),
+  )
+}
+
+/** Changes all keys or none. Null deletes one. */
+export async function store(
+  admin: Admin,
+  changes: Iterable<readonly [key: string, value: string | null]>,
+): Promise<void> {
+  const configs = Array.from(changes, ([name, value]) =>
+    value === null
+      ? ({ name, operation: 'DELETE' } as const)
+      : ({ name, operation: 'SET', value } as const),
+  )
+  if (configs.length > 0) (await admin.incrementalAlterConfigs([{ ...ALL_BROKERS, configs }])).all()
+}
+
+export async function storeMirrors(
+  admin: Admin,
+  mirrors: Iterable<readonly [topic: string, mirror: Mirror | null]>,
+): Promise<void> {
+  await store(
+    admin,
+    Array.from(mirrors, ([topic, mirror]) => [linkKeys.mirror(topic), mirror && linkValue(mirror)]),
+  )
+}
+
+/** Asks all brokers. It lacks the partitions of those that do not respond. */
+export async function readStatus(admin: Admin): Promise<ClusterStatus> {
+  const { nodes } = await admin.describeCluster()
+  const partitions = new Map<string, MirrorPartitionStatus>()
+  const reports = new Map<string, LinkReport>()
+  const unableBrokers: number[] = []
+  const options = { configNames: [LINK_STATUS_KEY], timeoutMs: STATUS_TIMEOUT_MS }
+  const ask = async ({ id: nodeId }: { readonly id: number }): Promise<void> => {
+    const resource = { type: 'BROKER', name: String(nodeId) } as const
+    const [entries = []] = (await admin.describeConfigs([resource], options)).values()
+    if (entries instanceof Error) return
+    if (entries.length === 0) unableBrokers.push(nodeId)
+    // A former leader or service may not know yet that it has been replaced.
+    for (const { name, value } of entries) {
+      if (name.startsWith(`${LINK_STATUS_KEY}.partitions.`)) {
+        const status: MirrorPartitionStatus = JSON.parse(value ?? '')
+        const key = partitionKey(status.topic, status.partition)
+        if (status.endOffset >= (partitions.get(key)?.endOffset ?? 0)) partitions.set(key, status)
+      } else if (name.startsWith(`${LINK_STATUS_KEY}.reports.`)) {
+        const report: LinkReport = JSON.parse(value ?? '')
+        if (report.atMs >= (reports.get(report.link)?.atMs ?? 0)) reports.set(report.link, report)
+      }
+    }
+  }
+  await Promise.all(nodes.map(ask))
+  return { partitions, reports, unableBrokers }
+}

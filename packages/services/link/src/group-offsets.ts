@@ -1,0 +1,99 @@
+import { KafkaClientError } from '@samsa/client'
+import type { CommittedOffset, GroupListing, NewOffset } from '@samsa/client'
+import type { MirrorPartitionStatus } from '@samsa/config'
+import { messageOf, parsePartitionKey } from '@samsa/stdx'
+import { activeMirrors, isSelected } from './round.ts'
+import type { Round } from './round.ts'
+
+/** A group of the source with its offsets in mirrored topics, by partition key. */
+export interface SourceGroup extends GroupListing {
+  readonly offsets: ReadonlyMap<string, CommittedOffset>
+}
+
+/** `requireStable` waits for the offsets of transactions. */
+export async function readGroups(round: Round, requireStable: boolean): Promise<SourceGroup[]> {
+  const { source, settings, fail } = round
+  const mirrors = activeMirrors(round)
+  const { groups, errors } = await source.listGroups()
+  for (const error of errors) fail(`Some groups of the source are unknown: ${messageOf(error)}`)
+  const selected = groups.filter(
+    ({ groupId, type }) =>
+      type !== 'Share' && isSelected(groupId, settings.groups, settings.excludedGroups),
+  )
+  const query = Object.fromEntries(selected.map(({ groupId }) => [groupId, null]))
+  const outcomes = await source.listConsumerGroupOffsets(query, { requireStable })
+  return selected.flatMap((group) => {
+    const offsets = new Map<string, CommittedOffset>()
+    const outcome = outcomes.get(group.groupId) ?? []
+    for (const [key, offset] of outcome instanceof Error ? [['', outcome] as const] : outcome) {
+      if (offset instanceof Error)
+        fail(`The offsets of the group ${group.groupId} cannot be read: ${messageOf(offset)}`)
+      else if (offset !== null && mirrors.has(parsePartitionKey(key).topic))
+        offsets.set(key, offset)
+    }
+    return offsets.size === 0 ? [] : { ...group, offsets }
+  })
+}
+
+/** Copies the offsets of groups. It remembers those of the source, to notice when one is reset. */
+export class OffsetCopier {
+  /** By group and partition key. */
+  #seen = new Map<string, Map<string, number>>()
+
+  /**
+   * `partitions` must be read after `groups`. With `renews` it also commits offsets that are equal,
+   * so that they do not expire soon after a promotion.
+   */
+  async copy(
+    round: Round,
+    groups: readonly SourceGroup[],
+    partitions: ReadonlyMap<string, MirrorPartitionStatus>,
+    renews: boolean,
+  ): Promise<void> {
+    const query = Object.fromEntries(groups.map(({ groupId }) => [groupId, null]))
+    const present = (await round.target.listConsumerGroupOffsets(query)).all()
+    const seen = new Map<string, Map<string, number>>()
+    const copyGroup = async ({ groupId, offsets }: SourceGroup): Promise<void> => {
+      const own = present.get(groupId)?.all()
+      const before = this.#seen.get(groupId) ?? new Map<string, number>()
+      const after = new Map(before)
+      const commits: NewOffset[] = []
+      for (const [key, theirs] of offsets) {
+        const status = partitions.get(key)
+        // Otherwise the offset may mean another record here, or be that of a local write.
+        if (status?.state !== 'mirroring') continue
+        const ours = own?.get(key)
+        const offset = Math.min(theirs.offset, status.endOffset)
+        const wasReset = theirs.offset !== (before.get(key) ?? theirs.offset)
+        const isAhead = (ours?.offset ?? -1) > theirs.offset
+        const isStale = offset === ours?.offset && (renews || theirs.metadata !== ours.metadata)
+        after.set(key, theirs.offset)
+        // A group that is ahead has moved to this cluster, unless it still commits at the source.
+        if (isAhead ? wasReset : isStale || offset > (ours?.offset ?? -1))
+          commits.push({ ...parsePartitionKey(key), offset, metadata: theirs.metadata })
+        else if (isAhead) round.note(`The group ${groupId} is further here than at the source.`)
+      }
+      seen.set(groupId, (await commit(round, groupId, commits)) ? after : before)
+    }
+    await Promise.all(groups.map(copyGroup))
+    this.#seen = seen
+  }
+}
+
+/** The coordinator rejects the commit if the group has members here. */
+async function commit(
+  { target, note, fail }: Round,
+  groupId: string,
+  offsets: readonly NewOffset[],
+): Promise<boolean> {
+  if (offsets.length === 0) return true
+  const error = await target.alterConsumerGroupOffsets(groupId, offsets).then(
+    (outcomes) => [...outcomes.errors().values()][0],
+    (failure: unknown) => failure,
+  )
+  if (KafkaClientError.is(error, 'UNKNOWN_MEMBER_ID'))
+    note(`The offsets of the group ${groupId} are not copied while it has members here.`)
+  else if (error !== undefined)
+    fail(`The offsets of the group ${groupId} cannot be committed: ${messageOf(error)}`)
+  return error === undefined
+}

@@ -1,0 +1,161 @@
+import type { Admin } from '@samsa/client'
+import { isMirrorOf, LINK_NAME, linkConfig, linkKeys, linkValue } from '@samsa/config'
+import type {
+  LinkReport,
+  LinkSecrets,
+  LinkSettings,
+  Mirror,
+  MirrorPartitionStatus,
+} from '@samsa/config'
+import { listed, partitionKey } from '@samsa/stdx'
+import { readStatus, readStored, store, storeMirrors } from './definitions.ts'
+import { describe } from './topics.ts'
+
+/** A request that cannot be carried out. Its message says what to do. */
+export class LinkError extends Error {
+  override readonly name = 'LinkError'
+}
+
+export interface MirrorView extends Mirror {
+  readonly topic: string
+  /** Undefined for one whose leader does not report it. Empty if the topic does not exist. */
+  readonly partitions: readonly (MirrorPartitionStatus | undefined)[]
+}
+
+export interface LinkView {
+  readonly name: string
+  readonly settings: LinkSettings
+  /** Undefined before the first round, and for a moment after its broker has failed. */
+  readonly report: LinkReport | undefined
+  readonly mirrors: readonly MirrorView[]
+}
+
+const MAX_VALUE_LENGTH = 32_767
+
+/**
+ * Manages the links of a cluster. Its methods change what is stored, and do not wait for the effect.
+ * They reject with a LinkError, or with the error of the cluster.
+ */
+export class Links {
+  readonly #admin: Admin
+
+  constructor(admin: Admin) {
+    this.#admin = admin
+  }
+
+  async list(): Promise<LinkView[]> {
+    const { settings, mirrors } = linkConfig(await readStored(this.#admin))
+    if (settings.size === 0) return []
+    const topics = await describe(this.#admin, [...mirrors.keys()])
+    const { partitions, reports } = await readStatus(this.#admin)
+    const views = Array.from(mirrors, ([topic, mirror]): MirrorView => {
+      const own = topics.get(topic)
+      const indexes = own && isMirrorOf(mirror, own.topicId) ? [...own.partitions.keys()] : []
+      const statuses = indexes.map((index) => partitions.get(partitionKey(topic, index)))
+      return { ...mirror, topic, partitions: statuses }
+    }).sort((a, b) => (a.topic < b.topic ? -1 : 1))
+    return [...settings.keys()].sort().map((name) => ({
+      name,
+      settings: settings.get(name) as LinkSettings,
+      report: reports.get(name),
+      mirrors: views.filter(({ link }) => link === name),
+    }))
+  }
+
+  async view(name: string): Promise<LinkView> {
+    const all = await this.list()
+    const view = all.find((link) => link.name === name)
+    if (view !== undefined) return view
+    const others = all.length === 0 ? 'none' : listed(all.map((link) => link.name))
+    throw new LinkError(`There is no link ${name}. The cluster has ${others}.`)
+  }
+
+  async create(name: string, settings: LinkSettings, secrets: LinkSecrets): Promise<void> {
+    if (!LINK_NAME.test(name))
+      throw new LinkError(
+        `The name of a link has up to 64 letters, digits, - and _, unlike ${name}.`,
+      )
+    if ((await readStored(this.#admin)).has(linkKeys.settings(name)))
+      throw new LinkError(`The link ${name} exists. samsa link update changes it.`)
+    const { unableBrokers } = await readStatus(this.#admin)
+    if (unableBrokers.length > 0)
+      throw new LinkError(
+        `All brokers of the target must be Samsa with links, unlike ${listed(unableBrokers.map(String))}.`,
+      )
+    await this.update(name, settings, secrets)
+  }
+
+  /** Keeps the secrets if none are given. */
+  async update(name: string, settings: LinkSettings, secrets?: LinkSecrets): Promise<void> {
+    const changes = new Map([[linkKeys.settings(name), linkValue(settings)]])
+    if (secrets !== undefined) changes.set(linkKeys.secrets(name), linkValue(secrets))
+    if (changes.values().some(({ length }) => length > MAX_VALUE_LENGTH))
+      throw new LinkError(
+        'A link has room for 32 KiB of names, and as much for its client files. Use patterns, and a truststore with only the CA of the source.',
+      )
+    await store(this.#admin, changes)
+  }
+
+  /**
+   * Changes the state of the mirrors with these names, or of all that are not promoted. Returns the
+   * names. `promoted` is a failover.
+   */
+  async setState(
+    name: string,
+    topics: readonly string[],
+    change: Pick<Mirror, 'ignoresConsumers'> & { state: Exclude<Mirror['state'], 'creating'> },
+  ): Promise<string[]> {
+    const { mirrors } = await this.view(name)
+    const unknown = topics.find((topic) => !mirrors.some((mirror) => mirror.topic === topic))
+    if (unknown !== undefined) throw new LinkError(`${unknown} is no mirror of the link ${name}.`)
+    const selected = mirrors.filter(
+      ({ topic, state }) => state !== 'promoted' && (topics.length === 0 || topics.includes(topic)),
+    )
+    const unready = selected.find(({ state }) => state === 'creating')
+    if (unready !== undefined && change.state !== 'promoted')
+      throw new LinkError(
+        `${unready.topic} has not been created yet. See samsa link status ${name}.`,
+      )
+    await storeMirrors(
+      this.#admin,
+      selected.map(({ topic, link, topicId, sourceTopicId }) => [
+        topic,
+        { link, topicId, sourceTopicId, ...change },
+      ]),
+    )
+    return selected.map(({ topic }) => topic)
+  }
+
+  /** Removes a link with its credentials. Promoted topics and copied ACLs stay. */
+  async delete(name: string): Promise<void> {
+    const { mirrors } = await this.view(name)
+    const live = mirrors.filter(
+      ({ state, partitions }) => state !== 'promoted' && partitions.length > 0,
+    )
+    if (live.length > 0)
+      throw new LinkError(
+        `${name} still mirrors ${listed(live.map(({ topic }) => topic))}. Promote them, fail over, or exclude and delete them first.`,
+      )
+    const unsettled = mirrors.find(({ partitions }) => !partitions.every(isTakenOver))
+    if (unsettled !== undefined)
+      throw new LinkError(
+        `The leaders of ${unsettled.topic} have not all taken it over yet. Try again.`,
+      )
+    const stored = await readStored(this.#admin)
+    const keys = [
+      linkKeys.settings(name),
+      linkKeys.secrets(name),
+      ...mirrors.map(({ topic }) => linkKeys.mirror(topic)),
+      ...stored.keys().filter((key) => key.startsWith(linkKeys.acls(name))),
+    ]
+    await store(
+      this.#admin,
+      keys.map((key) => [key, null]),
+    )
+  }
+}
+
+/** Whether a partition is writable, and no transaction of the source can hold up its consumers. */
+export function isTakenOver(status: MirrorPartitionStatus | undefined): boolean {
+  return status?.state === 'promoted' && !status.hasOpenTransaction
+}

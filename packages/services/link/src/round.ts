@@ -1,0 +1,52 @@
+import type { Admin } from '@samsa/client'
+import type { LinkSettings, Mirror } from '@samsa/config'
+
+/** What the steps of one round for a link share. */
+export interface Round {
+  readonly link: string
+  readonly settings: LinkSettings
+  /** All keys of links, without the changes of this round. */
+  readonly stored: ReadonlyMap<string, string>
+  /** Those of all links, by topic. */
+  readonly mirrors: ReadonlyMap<string, Mirror>
+  readonly source: Admin
+  readonly target: Admin
+  /** Reports something that will not be copied. */
+  readonly note: (text: string) => void
+  /** Reports something that is yet to be copied. A promotion waits for it. */
+  readonly fail: (text: string) => void
+}
+
+/** The topics that the link fetches. */
+export function activeMirrors({ link, mirrors }: Round): Map<string, Mirror> {
+  const isActive = (mirror: Mirror): boolean =>
+    mirror.link === link && (mirror.state === 'mirroring' || mirror.state === 'promoting')
+  return new Map([...mirrors].filter(([, mirror]) => isActive(mirror)))
+}
+
+/**
+ * Whether a pattern matches the name, and no excluded one does. `*` stands for any characters, but
+ * not for a leading underscore: such topics and groups hold the state of a cluster's own services.
+ */
+export function isSelected(
+  name: string,
+  patterns: readonly string[],
+  excluded: readonly string[],
+): boolean {
+  const allowed = patterns.filter((pattern) => pattern.startsWith('_') === name.startsWith('_'))
+  const isMatch = (pattern: string): boolean => matches(pattern, name)
+  return !name.startsWith('_samsa') && allowed.some(isMatch) && !excluded.some(isMatch)
+}
+
+function matches(pattern: string, name: string): boolean {
+  const [first = '', ...others] = pattern.split('*')
+  const last = others.pop()
+  if (last === undefined) return name === first
+  let at = first.length
+  for (const part of others) {
+    at = name.indexOf(part, at)
+    if (at < 0) return false
+    at += part.length
+  }
+  return name.startsWith(first) && name.slice(at).endsWith(last)
+}

@@ -22,7 +22,7 @@ export async function readGroups(round: Round, requireStable: boolean): Promise<
   )
   const query = Object.fromEntries(selected.map(({ groupId }) => [groupId, null]))
   const outcomes = await source.listConsumerGroupOffsets(query, { requireStable })
-  return selected.flatMap((group) => {
+  return selected.map((group) => {
     const offsets = new Map<string, CommittedOffset>()
     const outcome = outcomes.get(group.groupId) ?? []
     for (const [key, offset] of outcome instanceof Error ? [['', outcome] as const] : outcome) {
@@ -31,7 +31,7 @@ export async function readGroups(round: Round, requireStable: boolean): Promise<
       else if (offset !== null && mirrors.has(parsePartitionKey(key).topic))
         offsets.set(key, offset)
     }
-    return offsets.size === 0 ? [] : { ...group, offsets }
+    return { ...group, offsets }
   })
 }
 

@@ -118,18 +118,18 @@ async function consumerObstacle(
 ): Promise<string | undefined> {
   const isAwaited = (topic: string): boolean =>
     mirrors.has(topic) && mirrors.get(topic)?.ignoresConsumers !== true
-  const groups = (await readGroups(round, false)).filter(
-    ({ state, offsets }) =>
-      state !== 'Empty' && offsets.keys().some((key) => isAwaited(parsePartitionKey(key).topic)),
-  )
+  const groups = (await readGroups(round, false)).filter(({ state }) => state !== 'Empty')
   const described = await round.source.describeConsumerGroups(groups.map(({ groupId }) => groupId))
-  const active = [...described].filter(([, group]) => {
-    if (group instanceof Error) return true
-    if (group.state !== 'Stable') return group.members.length > 0
+  const active = groups.filter(({ groupId, offsets }) => {
+    const group = described.get(groupId)
+    const hasOffsets = offsets.keys().some((key) => isAwaited(parsePartitionKey(key).topic))
+    // A streams group cannot be described in this way, and one that rebalances has no assignment.
+    if (group === undefined || group instanceof Error) return hasOffsets
+    if (group.state !== 'Stable') return hasOffsets && group.members.length > 0
     return group.members.some(({ assignment }) => assignment.some(({ topic }) => isAwaited(topic)))
   })
   if (active.length === 0) return undefined
-  const names = listed(active.slice(0, 5).map(([groupId]) => groupId))
+  const names = listed(active.slice(0, 5).map(({ groupId }) => groupId))
   return `the consumers of ${names} to stop at the source (--ignore-consumers does not wait)`
 }
 

@@ -124,7 +124,7 @@ export class RunningLink {
     if (activeMirrors(round).size === 0) return
     const atMs = this.#world.clock.nowMs()
     await findings.attempt('The offsets of groups are not copied', async () => {
-      const groups = await readGroups(round, isLast)
+      const groups = (await readGroups(round, isLast)).filter(({ offsets }) => offsets.size > 0)
       this.#groups = groups.map(({ groupId }) => groupId)
       if (groups.length === 0) return
       const { partitions } = await readStatus(round.target)

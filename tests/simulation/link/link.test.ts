@@ -1,0 +1,236 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import type { AclBinding, Admin, Kafka } from '@samsa/client'
+import { linkKeys, linkValue, STANDARD_AUTHORIZER } from '@samsa/config'
+import type { Links } from '@samsa/link'
+import { sleep } from '@samsa/ports'
+import type { World } from '@samsa/ports'
+import { LinkedClusters } from './linked-clusters.ts'
+
+interface Stage {
+  readonly clusters: LinkedClusters
+  readonly world: World
+  readonly source: Kafka
+  readonly target: Kafka
+  readonly theirs: Admin
+  readonly ours: Admin
+  readonly links: Links
+  /** Lets a full round pass. */
+  readonly round: () => Promise<void>
+  readonly write: (count: number) => Promise<void>
+  readonly problems: () => Promise<string>
+}
+
+const ORDERS = { topic: 'orders', partition: 0 }
+const ALL_BROKERS = { type: 'BROKER', name: '' } as const
+const allow = {
+  principal: 'User:ann',
+  host: '*',
+  operation: 'READ',
+  permissionType: 'ALLOW',
+} as const
+
+/** The source has `orders` with three records, and the target has `own`. */
+async function withLink(run: (stage: Stage) => Promise<void>): Promise<void> {
+  const clusters = new LinkedClusters(1, {
+    size: 1,
+    config: {
+      'authorizer.class.name': STANDARD_AUTHORIZER,
+      'allow.everyone.if.no.acl.found': 'true',
+    },
+    configOf: (side) => (side === 'source' ? { 'log.retention.ms': '-1' } : {}),
+  })
+  await clusters.nodes.ready()
+  await clusters.nodes.client(async (_, world) => {
+    const [source, target] = [clusters.kafka('source', world), clusters.kafka('target', world)]
+    const [theirs, ours, producer] = [source.admin(), target.admin(), source.producer()]
+    const round = (): Promise<void> => sleep(world.clock, 6500)
+    const write = async (count: number): Promise<void> => {
+      for (let sent = 0; sent < count; sent++) await producer.send({ ...ORDERS, value: 'x' })
+    }
+    await theirs.createTopics([
+      { name: 'orders', partitions: 1, configs: { 'segment.ms': '999999' } },
+    ])
+    await ours.createTopics([{ name: 'own', partitions: 1 }])
+    await write(3)
+    const links = await clusters.link(world)
+    const problems = async (): Promise<string> => String((await links.view('old')).report?.problems)
+    await round()
+    await run({ clusters, world, source, target, theirs, ours, links, round, write, problems })
+  })
+}
+
+async function endOffset(admin: Admin): Promise<number> {
+  return (await admin.listOffsets([{ ...ORDERS, offset: 'latest' }])).one('orders-0').offset
+}
+
+async function committed(admin: Admin): Promise<number | undefined> {
+  const offsets = (await admin.listConsumerGroupOffsets({ billing: [ORDERS] })).one('billing')
+  return offsets.one('orders-0')?.offset
+}
+
+test('no client takes an offset of a mirror, or deletes its records', () =>
+  withLink(async ({ target, ours, write, round }) => {
+    await assert.rejects(target.producer().send({ ...ORDERS, value: 'y' }), /read-only mirror/)
+    const producer = target.producer({ transactionalId: 'local' })
+    await producer.initTransactions()
+    producer.beginTransaction()
+    await assert.rejects(producer.send({ ...ORDERS, value: 'y' }))
+    await producer.abortTransaction()
+    const deleted = await ours.deleteRecords([{ ...ORDERS, beforeOffset: 1 }])
+    assert.throws(() => deleted.all(), /policy/)
+    await round()
+    assert.equal(await endOffset(ours), 3)
+    await write(1)
+    await round()
+    assert.equal(await endOffset(ours), 4)
+  }))
+
+test('configurations follow with the inherited retention, and a taken name is left alone', () =>
+  withLink(async ({ theirs, ours, target, round, problems }) => {
+    const topic = { type: 'TOPIC', name: 'orders' } as const
+    const own = async (): Promise<string[]> =>
+      (await ours.describeConfigs([topic]))
+        .one('TOPIC orders')
+        .filter(({ source, name }) => source === 'DYNAMIC_TOPIC_CONFIG' && /^\w+\.ms$/.test(name))
+        .map(({ name, value }) => `${name}=${value}`)
+        .sort()
+    assert.deepEqual(await own(), ['retention.ms=-1', 'segment.ms=999999'])
+    await theirs.incrementalAlterConfigs([
+      { ...topic, configs: [{ name: 'segment.ms', operation: 'DELETE' }] },
+    ])
+    await theirs.createTopics([{ name: 'own' }, { name: '_private' }])
+    await round()
+    assert.deepEqual(await own(), ['retention.ms=-1'])
+    assert.match(await problems(), /^own is not mirrored: this cluster has another topic/)
+    assert.deepEqual((await ours.listTopics()).map(({ name }) => name).sort(), ['orders', 'own'])
+    await target.producer().send({ topic: 'own', value: 'still writable' })
+  }))
+
+test('offsets stay within the mirror, follow a reset, and leave a group that has moved', () =>
+  withLink(async ({ theirs, ours, target, round, write, problems }) => {
+    const commit = async (admin: Admin, offset: number): Promise<number | undefined> => {
+      await admin.alterConsumerGroupOffsets('billing', [{ ...ORDERS, offset }])
+      await round()
+      return await committed(ours)
+    }
+    assert.equal(await commit(theirs, 50), 3)
+    assert.equal(await commit(theirs, 1), 1)
+    assert.equal(await commit(ours, 2), 2)
+    await write(3)
+    await using member = target.consumer({ groupId: 'billing', enableAutoCommit: false })
+    member.subscribe(['orders'])
+    await member.poll()
+    assert.equal(await commit(theirs, 5), 2)
+    assert.match(await problems(), /billing are not copied while it has members here/)
+  }))
+
+test('ACLs are limited to the mirrors, and only copied ones are revoked', () =>
+  withLink(async ({ theirs, ours, round }) => {
+    const everyone = { ...allow, principal: 'User:ANONYMOUS', operation: 'ALL' } as const
+    const on = (resourceName: string) =>
+      ({ resourceType: 'TOPIC', resourceName, patternType: 'LITERAL' }) as const
+    const ofAnn = async (): Promise<string[]> =>
+      (await ours.describeAcls({ principal: 'User:ann' }))
+        .map(({ resourceName, operation }: AclBinding) => `${operation} ${resourceName}`)
+        .sort()
+    await theirs.createAcls([{ ...on('*'), ...everyone }])
+    await round()
+    await ours.createAcls([{ ...on('orders'), ...allow, operation: 'DESCRIBE' }])
+    await theirs.createAcls([{ ...on('*'), ...allow }])
+    await round()
+    assert.deepEqual(await ofAnn(), ['DESCRIBE orders', 'READ orders'])
+    await theirs.deleteAcls([{ principal: 'User:ann' }])
+    await round()
+    assert.deepEqual(await ofAnn(), ['DESCRIBE orders'])
+  }))
+
+test('a promotion waits for transactions and consumers, and reports late records', () =>
+  withLink(async ({ source, ours, links, round, write, problems }) => {
+    const obstacle = async (): Promise<string> => {
+      await round()
+      return (await links.view('old')).report?.obstacle ?? (await problems())
+    }
+    const producer = source.producer({ transactionalId: 'open' })
+    await producer.initTransactions()
+    producer.beginTransaction()
+    await producer.send({ ...ORDERS, value: 'open' })
+    const member = source.consumer({ groupId: 'billing', autoOffsetReset: 'earliest' })
+    member.subscribe(['orders'])
+    await member.poll()
+    await links.setState('old', [], { state: 'promoting' })
+    assert.match(await obstacle(), /an open transaction in orders-0/)
+    await producer.commitTransaction()
+    assert.match(await obstacle(), /the consumers of billing/)
+    await member.commitSync([{ ...ORDERS, offset: 4 }])
+    await member.close()
+    assert.equal(await obstacle(), '')
+    assert.deepEqual([await endOffset(ours), await committed(ours)], [5, 4])
+    await write(2)
+    await round()
+    assert.match(await problems(), /has got 2 offsets in orders since its promotion/)
+    await links.delete('old')
+    assert.deepEqual(await links.list(), [])
+  }))
+
+test('a mirror keeps its records if the topic is created again, until it is deleted', () =>
+  withLink(async ({ theirs, ours, links, round, write }) => {
+    await theirs.deleteTopics(['orders'])
+    await theirs.createTopics([{ name: 'orders', partitions: 1 }])
+    await write(5)
+    await round()
+    const [mirror] = (await links.view('old')).mirrors
+    assert.deepEqual([mirror?.partitions[0]?.state, await endOffset(ours)], ['diverged', 3])
+    await ours.deleteTopics(['orders'])
+    await round()
+    await round()
+    assert.equal(await endOffset(ours), 5)
+  }))
+
+test('the controller hides the secrets, and rejects changes that would harm a mirror', () =>
+  withLink(async ({ ours, links }) => {
+    const change = async (name: string, value: string | null): Promise<string> => {
+      const config = { name, value, operation: value === null ? 'DELETE' : 'SET' } as const
+      const outcomes = await ours.incrementalAlterConfigs([{ ...ALL_BROKERS, configs: [config] }])
+      return String([...outcomes.values()])
+    }
+    const entries = (await ours.describeConfigs([ALL_BROKERS])).one('BROKER ')
+    const valueOf = (key: string) => entries.find(({ name }) => name === key)?.value
+    const key = linkKeys.mirror('orders')
+    assert.equal(valueOf(linkKeys.secrets('old')), null)
+    assert.match(await change(key, null), /orders is a mirror of the link old/)
+    assert.match(await change(linkKeys.secrets('old'), null), /orders needs the link old/)
+    const ofOffsets = linkKeys.mirror('__consumer_offsets')
+    assert.match(
+      await change(ofOffsets, linkValue({ link: 'old', state: 'creating' })),
+      /not a valid key/,
+    )
+    await links.setState('old', [], { state: 'promoted' })
+    assert.match(await change(key, valueOf(key) ?? ''), /cannot become a mirror again/)
+    const cluster = {
+      resourceType: 'CLUSTER',
+      resourceName: 'kafka-cluster',
+      patternType: 'LITERAL',
+    } as const
+    await ours.createAcls([
+      { ...cluster, ...allow, principal: 'User:ANONYMOUS', operation: 'ALTER_CONFIGS' },
+    ])
+    assert.equal(await change('log.retention.ms', '5000000'), '')
+    assert.match(await change(key, null), /needs Alter and AlterConfigs/)
+  }))
+
+test("a link's settings cannot read the files of a node", () =>
+  withLink(async ({ links, round, problems }) => {
+    const { settings } = await links.view('old')
+    const properties = {
+      'bootstrap.servers': settings.source,
+      'security.protocol': 'SASL_PLAINTEXT',
+      'sasl.mechanism': 'PLAIN',
+      'sasl.jaas.file': '/data/a/meta.properties',
+    }
+    await links.update('old', settings, { source: { properties, files: {} } })
+    await round()
+    const [mirror] = (await links.view('old')).mirrors
+    for (const problem of [await problems(), mirror?.partitions[0]?.problem])
+      assert.match(problem ?? '', /meta\.properties was not stored with the settings/)
+  }))

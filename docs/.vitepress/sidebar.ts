@@ -87,6 +87,7 @@ const operate = [
     'kubernetes',
     'systems',
     'as-code',
+    'integrations',
     'registry',
     'sql-server',
   ]),

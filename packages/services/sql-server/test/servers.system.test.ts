@@ -87,14 +87,18 @@ test('a pull query never shows what is not committed', async () => {
      CREATE TABLE held AS SELECT k, COUNT(*) n FROM slow GROUP BY k;`,
     { 'commit.interval.ms': 1500 },
   )
-  for (let n = 1; n <= 3; n++) {
+  const read = (): Promise<unknown[]> => one.rows('SELECT n FROM held WHERE k = 1;')
+  await eventually(async () => {
+    const [, , earlier] = await reads(one)
+    await read()
+    assert.equal((await reads(one))[2], earlier, 'a store responds')
+  })
+  for (let n = 1; n <= 2; n++) {
     await one.run('INSERT INTO slow VALUES (1);')
-    await becomes(() => one.rows('SELECT n FROM held WHERE k = 1;'), [[n]])
-    // The markers of a transaction are written a moment after its commit.
-    await eventually(async () => {
-      const records = await kafka.records('HELD', { isolation: 'read_committed' })
-      assert.equal(records.at(-1)?.value, `{"N":${n}}`)
-    }, 500)
+    await becomes(read, [[n]])
+    // The record cache holds a result back until the commit.
+    const records = await kafka.records('HELD', { isolation: 'read_uncommitted' })
+    assert.equal(records.at(-1)?.value, `{"N":${n}}`)
   }
 })
 

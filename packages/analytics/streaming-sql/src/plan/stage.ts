@@ -20,7 +20,7 @@ export interface QueryContext {
   readonly functions: Functions
   readonly properties: Readonly<Record<string, string>>
   /** It is called for the topics of `sourceNames`. */
-  partitionsOf(topic: string): number
+  readonly partitionsOf: (topic: string) => number
   /** The hash that places a topic's keys, or `unknown` if none does. By default it is Java's. */
   readonly partitionerOf?: (topic: string) => KeyPartitioner | 'unknown' | undefined
 }

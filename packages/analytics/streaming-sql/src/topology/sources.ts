@@ -82,8 +82,10 @@ function checked(serde: Serde<Row>, check: ((row: Row) => unknown) | undefined):
     if (row !== null) check(row)
     return row
   }
-  const { deserializeRange: _unchecked, ...others } = serde
-  return { ...others, deserialize }
+  const wrapped = { ...serde, deserialize }
+  // It would read past the check.
+  delete wrapped.deserializeRange
+  return wrapped
 }
 
 type Extra = (record: InputRecord, place: () => Place | undefined) => Value

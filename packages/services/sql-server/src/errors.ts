@@ -5,7 +5,7 @@ import { InvalidValueError, RegistryError, RegistryUnavailableError } from '@sam
 import { messageOf } from '@samsa/stdx'
 import { SqlError } from '@samsa/streaming-sql'
 
-export const BAD_STATEMENT = 40_001
+const BAD_STATEMENT = 40_001
 export const WRONG_ENDPOINT = 40_002
 export const DENIED_BY_KAFKA = 40_301
 

@@ -13,7 +13,7 @@ export interface RunningServer extends SqlRequests, AsyncDisposable {
   readonly stateDir: string
 }
 
-export const world = createNodeWorld()
+const world = createNodeWorld()
 
 /** A server on a free port. `settings` should have a `service.id` that no other test uses. */
 export async function startServer(

@@ -7,6 +7,7 @@ import type { Logger } from '@samsa/ports'
 import { boundedRecords } from '@samsa/protocol'
 import { messageOf } from '@samsa/stdx'
 import type { Clients } from '../access/clients.ts'
+import { awaitTopic } from '../topic-metadata.ts'
 import type { Announcement, Command } from './command.ts'
 import { SharedState } from './shared-state.ts'
 
@@ -143,7 +144,7 @@ export class CommandLog {
 
   async #create(): Promise<void> {
     if (this.#offset > 0) return
-    const { admin } = this.#clients
+    const { admin, cluster } = this.#clients
     const { nodes } = await admin.describeCluster()
     await toolkit.createMissingTopic(admin, {
       name: this.topic,
@@ -151,6 +152,7 @@ export class CommandLog {
       replicationFactor: Math.min(3, nodes.length),
       configs: { ...TOPIC_CONFIG, 'min.insync.replicas': nodes.length < 3 ? '1' : '2' },
     })
+    await awaitTopic(cluster, this.topic, true)
   }
 
   #apply(fetched: FetchedRecords): void {

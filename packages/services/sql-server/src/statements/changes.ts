@@ -8,8 +8,9 @@ import type { Change, ChangeStatement } from '@samsa/streaming-sql'
 import type { Command } from '../commands/command.ts'
 import { UnknownOutcome } from '../commands/command-log.ts'
 import type { Session } from '../session.ts'
+import { awaitTopic } from '../topic-metadata.ts'
 import { planAllowedChange } from './planning.ts'
-import { awaitMetadata, createTopic, Preparations } from './preparations.ts'
+import { createTopic, Preparations } from './preparations.ts'
 import type { Rehearsal } from './rehearsal.ts'
 
 const MAX_ATTEMPTS = 50
@@ -95,7 +96,7 @@ function stored({ version, edits, message, queryId }: Change): Command['change']
 }
 
 export async function deleteTopic(
-  { context, user }: Session,
+  { user }: Session,
   { name, subjects }: NonNullable<Change['deleteTopic']>,
 ): Promise<void> {
   const { admin, registry } = user.clients
@@ -103,10 +104,7 @@ export async function deleteTopic(
   const isMissing = KafkaClientError.is(outcome, 'UNKNOWN_TOPIC_OR_PARTITION')
   if (outcome instanceof Error && !isMissing) throw outcome
   // The next statement may create it again, and must not take it for one that exists.
-  await awaitMetadata(
-    context.world.clock,
-    async () => (await admin.describeTopics([name])).get(name) instanceof Error,
-  )
+  await awaitTopic(user.clients.cluster, name, false)
   for (const subject of subjects) if (registry) await unlessMissing(registry.deleteSubject(subject))
 }
 

@@ -1,8 +1,6 @@
 // What a change needs in Kafka and in the registry before its command is appended.
 import { KafkaClientError, offsetsFor } from '@samsa/client'
 import type { Admin } from '@samsa/client'
-import { sleep } from '@samsa/ports'
-import type { Clock } from '@samsa/ports'
 import { unlessMissing } from '@samsa/serde'
 import { messageOf } from '@samsa/stdx'
 import { planSources } from '@samsa/streaming-sql'
@@ -12,17 +10,11 @@ import { identityOfQuery } from '../access/identities.ts'
 import type { Application } from '../commands/command.ts'
 import { startsAtEnd } from '../properties.ts'
 import type { Session } from '../session.ts'
+import { awaitTopic } from '../topic-metadata.ts'
 
 type NewTopic = NonNullable<Change['createTopic']>
 
 const READ_COMMITTED = 1
-const METADATA_WAIT_MS = 5000
-
-/** Brokers learn of a change a moment after the controller has confirmed it. */
-export async function awaitMetadata(clock: Clock, hasArrived: () => Promise<boolean>) {
-  const endMs = clock.monotonicMs() + METADATA_WAIT_MS
-  while (clock.monotonicMs() < endMs && !(await hasArrived())) await sleep(clock, 20)
-}
 
 /** Resolves to whether it has created the topic, or with `validateOnly` whether it could. */
 export async function createTopic(admin: Admin, topic: NewTopic, validateOnly = false) {
@@ -69,24 +61,13 @@ export class Preparations {
   }
 
   async #createTopic(topic: NewTopic): Promise<void> {
-    const { user, context } = this.#session
+    const { user } = this.#session
     const { name } = topic
     if (await createTopic(user.clients.admin, topic))
       this.#undoing.push(
         async () => this.#isUsed(name) || (await user.clients.admin.deleteTopics([name])).all(),
       )
-    await awaitMetadata(context.world.clock, () => this.#isOnline(name))
-  }
-
-  async #isOnline(topic: string): Promise<boolean> {
-    const { cluster } = this.#session.user.clients
-    try {
-      const { partitions } = await cluster.topic(topic)
-      await offsetsFor(cluster, topic, [...partitions.keys()], 'latest')
-      return true
-    } catch (error) {
-      return !KafkaClientError.is(error, 'UNKNOWN_TOPIC_OR_PARTITION')
-    }
+    await awaitTopic(user.clients.cluster, name, true)
   }
 
   async #register({ subject, schema }: Change['schemas'][number]): Promise<void> {

@@ -1,4 +1,5 @@
 // The rules for the columns of a stream or table.
+import { checkLimit } from '../limits.ts'
 import { isSystemColumn } from '../plan/source-columns.ts'
 import { SqlError } from '../sql-error.ts'
 import type { Position } from '../sql-error.ts'
@@ -68,6 +69,8 @@ function headerColumn({ name, type, header, at }: ColumnDefinition): ValueColumn
 
 /** Checks all columns together, also those that come from a schema. */
 export function checkColumns({ keys, values }: Columns, at: Position | undefined): void {
+  checkLimit('columns', keys.length + values.length, at)
+  checkLimit('keys', keys.length, at)
   const all = [...keys, ...values].map(({ name }) => ({ name, ...(at && { at }) }))
   checkUnique(all, 'column')
   for (const { name } of all) checkNotPseudo(name, at)

@@ -210,10 +210,22 @@ function compileLiteral({ type: kind, text }: Literal): Compiled {
   return constant(decimalTypeOf(value), value)
 }
 
+/** A SELECT compiles each of its expressions for the same columns. */
+const columnIndexes = new WeakMap<readonly Field[], ReadonlyMap<string, number>>()
+
+function indexOfColumn(columns: readonly Field[], name: string): number {
+  const indexes =
+    columnIndexes.get(columns) ??
+    new Map(columns.map((column, index) => [column.name, index] as const).toReversed())
+  columnIndexes.set(columns, indexes)
+  return indexes.get(name) ?? -1
+}
+
 function compileColumn({ name, at }: Node<'column'>, { columns }: Scope): Compiled {
-  const names = columns.map((column) => column.name)
-  const index = names.indexOf(name)
-  if (index === -1)
+  const index = indexOfColumn(columns, name)
+  if (index === -1) {
+    const names = columns.map((column) => column.name)
     throw new SqlError(`There is no column ${name}.`, { at, suggestion: suggestName(name, names) })
+  }
   return { type: columns[index]!.type, evaluate: (row) => row[index] ?? null }
 }

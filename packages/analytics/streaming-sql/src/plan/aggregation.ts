@@ -1,6 +1,7 @@
 import { compileAggregate } from '../expressions/compile.ts'
 import { convertTimeLiterals } from '../expressions/time-literals.ts'
 import { chooseSignature } from '../functions/resolve.ts'
+import { checkLimit } from '../limits.ts'
 import { SqlError } from '../sql-error.ts'
 import { listNodes, mapChildren } from '../syntax/expression.ts'
 import type { Call, Expression } from '../syntax/expression.ts'
@@ -20,10 +21,27 @@ const DEFAULT_LIFE_MS = 24 * 60 * 60 * 1000
 /** A record is added to each window that it is in. */
 const MAX_WINDOWS_PER_RECORD = 100_000
 
+const sizes = new WeakMap<Expression, number>()
+
+/** The number of nodes. It tells most parts of an expression from a key without a look at them. */
+function sizeOf(node: Expression): number {
+  const known = sizes.get(node)
+  if (known !== undefined) return known
+  let size = 1
+  mapChildren(node, (child) => {
+    size += sizeOf(child)
+    return child
+  })
+  sizes.set(node, size)
+  return size
+}
+
 /** The keys and aggregates of a query. It rewrites SELECT and HAVING to use their results. */
 class Groups {
   readonly keys: Computed[] = []
   readonly calls: Computed<Call>[] = []
+  /** The names of the calls, by their text. */
+  readonly #names = new Map<string, string>()
   readonly #planner: Planner
   readonly #input: Input
   readonly #isWindowed: boolean
@@ -50,10 +68,13 @@ class Groups {
     if (node.kind === 'literal') return node
     if (node.kind === 'column' && this.#isBound(node)) return reference(node.name, node)
     if (node.kind === 'call' && this.#isAggregate(node)) return this.#addCall(node)
-    const usesResults = listNodes(node).some(
-      (inner) => this.#isBound(inner) || this.#isAggregate(inner),
-    )
-    const key = usesResults ? undefined : this.#findKey(this.#input.scope.resolve(node))
+    const isResult = (inner: Expression): boolean =>
+      this.#isBound(inner) || this.#isAggregate(inner)
+    const hasSizeOfKey = this.keys.some(({ expression }) => sizeOf(expression) === sizeOf(node))
+    const key =
+      !hasSizeOfKey || listNodes(node).some(isResult)
+        ? undefined
+        : this.#findKey(this.#input.scope.resolve(node))
     if (key !== undefined) return key
     if (node.kind !== 'column') return mapChildren(node, (child) => this.#visit(child))
     const name = printExpression(node)
@@ -88,9 +109,12 @@ class Groups {
     const takesTime = call.arguments.length === 0 && !this.#takesNothing(call)
     const written = takesTime ? [reference('ROWTIME', call)] : call.arguments
     const expression = { ...call, arguments: written.map((value) => scope.resolve(value)) }
-    const known = this.calls.find((other) => isSameExpression(other.expression, expression))
-    const name = known?.name ?? `#aggregate-${this.calls.length + 1}`
+    const text = printExpression(expression)
+    const known = this.#names.get(text)
+    const name = known ?? `#aggregate-${this.calls.length + 1}`
+    this.#names.set(text, name)
     if (known === undefined) this.calls.push({ name, expression })
+    checkLimit('aggregates', this.calls.length, call.at)
     return reference(name, call)
   }
 }

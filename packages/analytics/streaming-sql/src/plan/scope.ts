@@ -35,9 +35,11 @@ export class Scope {
   readonly columns: readonly ScopeColumn[]
   /** The names or aliases of the sources. */
   readonly sources: readonly string[]
+  readonly #byName: ReadonlyMap<string, readonly ScopeColumn[]>
 
   constructor(columns: readonly ScopeColumn[]) {
     this.columns = columns
+    this.#byName = Map.groupBy(columns, ({ name }) => name)
     this.sources = [...new Set(columns.flatMap(({ source }) => source ?? []))]
   }
 
@@ -54,13 +56,15 @@ export class Scope {
 
   find(column: ColumnReference): ScopeColumn {
     const { name, source, at } = column
-    const candidates = source === undefined ? this.columns : this.of(source, column)
-    const [found, ...others] = candidates.filter((candidate) => candidate.name === name)
-    if (found === undefined)
+    const named = this.#byName.get(name) ?? []
+    const [found, ...others] = named.filter((one) => source === undefined || one.source === source)
+    if (found === undefined) {
+      const candidates = source === undefined ? this.columns : this.of(source, column)
       throw new SqlError(`There is no column ${printName(name)}${source ? ` in ${source}` : ''}.`, {
         at,
         suggestion: suggestColumn(name, candidates),
       })
+    }
     if (others.length === 0) return found
     const choices = [found, ...others].map(({ id }) => id)
     throw new SqlError(`Several sources have a column ${printName(name)}.`, {
@@ -84,7 +88,7 @@ export class Scope {
 
   /** The name of a column in the result. In a join, a shared name starts with that of its source. */
   outputName({ source, name }: ScopeColumn, isFromStar = false): string {
-    const isShared = this.columns.some((other) => other.name === name && other.source !== source)
+    const isShared = this.#byName.get(name)?.some((other) => other.source !== source) === true
     const needsSource = this.isJoin && source !== undefined && (isFromStar || isShared)
     return needsSource ? `${source}_${name}` : name
   }

@@ -1,3 +1,4 @@
+import { checkLimit } from '../limits.ts'
 import { SqlError } from '../sql-error.ts'
 import type { Expression, Located } from '../syntax/expression.ts'
 import type { Query, SelectItem } from '../syntax/query.ts'
@@ -42,9 +43,12 @@ export function listSelected(planner: Planner, input: Input, query: Query): Sele
       expression: { kind: 'field', operand: item.struct, name },
     }))
   }
-  return query.select.flatMap((item) =>
-    expand(item).map((column) => ({ ...column, ...(item.at && { at: item.at }) })),
-  )
+  const selected: Selected[] = []
+  for (const item of query.select) {
+    for (const column of expand(item)) selected.push({ ...column, ...(item.at && { at: item.at }) })
+    checkLimit('columns', selected.length, item.at)
+  }
+  return selected
 }
 
 function expandStar(

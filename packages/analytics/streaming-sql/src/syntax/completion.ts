@@ -46,9 +46,13 @@ export interface KnownNames {
 /** The columns of streams and tables by their names, or by their aliases. */
 type Relations = Map<string, readonly Field[]>
 
+/** Each key stroke parses the whole script, while a server's other clients wait. */
+const MAX_SCRIPT_LENGTH = 200_000
+
 /** Returns what can be written at an offset of a script. The script may be wrong or incomplete. */
 export function complete(script: string, offset: number, names: KnownNames): Completion {
   const start = wordStart(script, offset)
+  if (script.length > MAX_SCRIPT_LENGTH) return { from: start, items: [] }
   const typed = script.slice(start, offset).toUpperCase()
   const items = completeString(script.slice(0, start), names) ?? completeToken(script, start, names)
   const fits = ({ label }: CompletionItem): boolean =>

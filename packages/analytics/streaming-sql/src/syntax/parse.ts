@@ -1,5 +1,6 @@
 import { EOF } from 'chevrotain'
 import type { IToken, TokenType } from 'chevrotain'
+import { checkLimit } from '../limits.ts'
 import { SqlError } from '../sql-error.ts'
 import type { Position } from '../sql-error.ts'
 import type { SqlType } from '../types/sql-type.ts'
@@ -77,6 +78,7 @@ function parse<Result>(
   rule: (grammar: StatementGrammar) => Result,
 ): Result {
   const written = { text, tokens: tokenize(text, at).tokens }
+  checkLimit('tokens', written.tokens.length, at)
   const input = variables && text.includes('${') ? replaceVariables(written, variables) : written
   const grammar = begin(input, types)
   const result = rule(grammar)

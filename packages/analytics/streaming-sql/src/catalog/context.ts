@@ -1,6 +1,6 @@
-import type { KeyPartitioner } from '@samsa/client'
 import type { SchemaRegistryClient } from '@samsa/serde'
 import type { Functions } from '../functions/definition.ts'
+import type { Placement } from '../plan/plan.ts'
 import type { Catalog } from './catalog.ts'
 import { readSetting } from './settings.ts'
 import type { SettingName } from './settings.ts'
@@ -20,7 +20,7 @@ export interface PlanningContext {
   /** Resolves to undefined if the topic does not exist. */
   readonly describeTopic: (name: string) => Promise<TopicDescription | undefined>
   /** Finds the hash that has placed the keys of a topic. Without it, that is taken to be Java's. */
-  readonly findPartitioner?: (topic: string) => Promise<KeyPartitioner | 'unknown'>
+  readonly findPlacement?: (topic: string) => Promise<Placement>
   readonly registry?: SchemaRegistryClient | undefined
 }
 

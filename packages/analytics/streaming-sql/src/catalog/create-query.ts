@@ -1,12 +1,11 @@
 // CREATE ... AS SELECT and INSERT INTO ... SELECT.
-import type { KeyPartitioner } from '@samsa/client'
 import type { Format, RecordPart } from '../formats/format.ts'
 import { inferColumns } from '../formats/schemas.ts'
 import { planQuery, sourceNames } from '../plan/plan-query.ts'
 import type { PlannedQuery } from '../plan/plan-query.ts'
 import { findIncompatibility } from '../plan/compatibility.ts'
 import { listSteps, PLAN_VERSION } from '../plan/plan.ts'
-import type { QueryPlan } from '../plan/plan.ts'
+import type { Placement, QueryPlan } from '../plan/plan.ts'
 import { SqlError } from '../sql-error.ts'
 import type { Position } from '../sql-error.ts'
 import type { Query } from '../syntax/query.ts'
@@ -36,22 +35,32 @@ interface Selection extends PlannedQuery {
 /**
  * By topic. Only joins and aggregations depend on them, and a windowed topic is that of a query.
  */
-export async function findPartitioners(
+export async function findPlacements(
   { step, sources }: PlannedQuery,
-  { findPartitioner }: PlanningContext,
+  { catalog, findPlacement }: PlanningContext,
 ) {
-  const found = new Map<string, KeyPartitioner | 'unknown'>()
+  const found = new Map<string, Placement>()
   const usesKeys = listSteps(step).some(({ kind }) => kind === 'join' || kind === 'aggregate')
-  if (findPartitioner === undefined || !usesKeys) return found
-  for (const { topic, keys, window } of sources)
-    if (keys.length > 0 && window === undefined) found.set(topic, await findPartitioner(topic))
+  if (findPlacement === undefined || !usesKeys) return found
+  for (const { topic, keys, window } of sources) {
+    if (keys.length === 0 || window !== undefined) continue
+    const placement = await findPlacement(topic)
+    const isSink = catalog.queries.values().some(({ plan }) => plan.sink?.topic === topic)
+    found.set(topic, placement === 'assumed' && isSink ? 'default' : placement)
+  }
   return found
+}
+
+/** The state of a running query is placed by these, whatever its topics have got since. */
+function placementsOf({ step }: QueryPlan): Map<string, Placement> {
+  const reads = listSteps(step).filter((read) => read.kind === 'read')
+  return new Map(reads.map(({ source, placement }) => [source.topic, placement]))
 }
 
 async function planSelection(
   query: Query,
   context: PlanningContext,
-  target?: Source,
+  { target, replaced }: { target?: Source; replaced?: QueryPlan | undefined },
 ): Promise<Selection> {
   const { catalog, functions } = context
   const topics = new Map<string, TopicDescription>()
@@ -68,10 +77,12 @@ async function planSelection(
     isPersistent: true,
     ...(target && { target }),
   }
-  const partitioners = await findPartitioners(planQuery(query, options), context)
+  const placements = replaced
+    ? placementsOf(replaced)
+    : await findPlacements(planQuery(query, options), context)
   const planned = planQuery(query, {
     ...options,
-    partitionerOf: (topic) => partitioners.get(topic),
+    placementOf: (topic) => placements.get(topic),
   })
   const first = planned.sources[0] as Source
   return { ...planned, first, firstTopic: topics.get(first.topic) as TopicDescription }
@@ -121,10 +132,10 @@ export async function planCreateAs(
   const { name, at } = statement
   const { catalog } = context
   const clause = new WithClause(statement, WITH_PROPERTIES['create-as'])
-  const selection = await planSelection(statement.query, context)
+  const oldQuery = catalog.ownQuery(name)
+  const selection = await planSelection(statement.query, context, { replaced: oldQuery?.plan })
   const source = await makeSink(statement, selection, clause, context)
   const old = catalog.sources.get(name)
-  const oldQuery = catalog.ownQuery(name)
   const prefix = source.kind === 'STREAM' ? 'CSAS' : 'CTAS'
   const id = oldQuery?.id ?? `${prefix}_${name.toUpperCase()}_${catalog.queryCount}`
   const query = makeQuery(id, statement, selection, source, context)
@@ -241,7 +252,7 @@ export async function planInsertQuery(
   const clause = new WithClause(statement, WITH_PROPERTIES['insert-query'])
   const sink = context.catalog.source(statement.name, at)
   checkTakesQuery(sink, at)
-  const selection = await planSelection(statement.query, context, sink)
+  const selection = await planSelection(statement.query, context, { target: sink })
   checkFits(selection, sink, at)
   await describeExisting(sink, context)
   const id = readQueryId(clause, context)

@@ -1,5 +1,6 @@
 // Plans a SELECT clause by clause, in the order in which they apply to a record.
 import { compileTableFunction } from '../expressions/compile.ts'
+import { checkLimit } from '../limits.ts'
 import { SqlError } from '../sql-error.ts'
 import { listNodes, mapChildren } from '../syntax/expression.ts'
 import type { Call, Expression } from '../syntax/expression.ts'
@@ -74,6 +75,7 @@ export function planClauses(planner: Planner, query: Query): Clauses {
 }
 
 function checkClauses({ groupBy, partitionBy, window, having, emit, at }: Query): void {
+  checkLimit('keys', Math.max(groupBy.length, partitionBy.length), at)
   const isGrouped = groupBy.length > 0
   if (window !== undefined && !isGrouped)
     throw new SqlError('WINDOW needs a GROUP BY.', {
@@ -96,7 +98,7 @@ function checkClauses({ groupBy, partitionBy, window, having, emit, at }: Query)
 
 function planRelation(planner: Planner, relation: Relation, isJoined: boolean): Input {
   if (relation.kind === 'subquery') return planSubquery(planner, relation, isJoined)
-  const { catalog, partitionsOf, partitionerOf, properties } = planner.context
+  const { catalog, partitionsOf, placementOf, properties } = planner.context
   const source = catalog.source(relation.name, relation.at)
   const isTable = source.kind === 'TABLE'
   if (isTable && source.window !== undefined && planner.isPersistent)
@@ -122,10 +124,11 @@ function planRelation(planner: Planner, relation: Relation, isJoined: boolean): 
     ...inScope(pseudoColumns(source), 'pseudo'),
   ]
   const partitions = partitionsOf(source.topic)
-  const found = partitionerOf?.(source.topic) ?? 'default'
-  const partitioner = found === 'unknown' ? 'default' : found
-  const layout = sourceLayout(source, partitioner)
-  const isScattered = partitions > 1 && (layout === undefined || found === 'unknown')
+  const placement = placementOf?.(source.topic) ?? 'default'
+  const layout = sourceLayout(source, placement)
+  // A push query repartitions in memory, which keeps the order, so it need not rely on a guess.
+  const isUnknown = placement === 'unknown' || (placement === 'assumed' && !planner.isPersistent)
+  const isScattered = partitions > 1 && (layout === undefined || isUnknown)
   const startsLate = !isJoined && properties['auto.offset.reset']?.toLowerCase() === 'latest'
   const stage: Stage = {
     // `prune` fills in the columns and the store, which depend on the later steps.
@@ -136,7 +139,7 @@ function planRelation(planner: Planner, relation: Relation, isJoined: boolean): 
       extras: [],
       used: [],
       isFromBeginning: isTable && !startsLate,
-      partitioner,
+      placement,
     },
     kind: source.kind,
     columns: columns.map(({ id, type }) => ({ name: id, type })),
@@ -144,6 +147,7 @@ function planRelation(planner: Planner, relation: Relation, isJoined: boolean): 
     window: source.window,
     partitions,
     layout: isScattered ? 'scattered' : (layout ?? 'internal'),
+    isLayoutAssumed: placement === 'assumed',
     keyFormat: source.keyFormat,
   }
   return { stage, scope: new Scope(columns) }

@@ -1,3 +1,4 @@
+import { checkLimit } from '../limits.ts'
 import { SqlError } from '../sql-error.ts'
 import { listNodes } from '../syntax/expression.ts'
 import type { Expression } from '../syntax/expression.ts'
@@ -6,7 +7,7 @@ import type { Join } from '../syntax/query.ts'
 import { isSameType, printType } from '../types/sql-type.ts'
 import type { SqlType } from '../types/sql-type.ts'
 import { GeneratedNames } from './generated-names.ts'
-import type { JoinStep, KeyLayout } from './plan.ts'
+import type { JoinStep, KeyLayout, Step } from './plan.ts'
 import { reference, Scope } from './scope.ts'
 import { isKeyedBy, isSameExpression } from './stage.ts'
 import type { KeyPart, Planner, Stage } from './stage.ts'
@@ -31,6 +32,7 @@ export function planJoin(planner: Planner, first: Input, second: Input, join: Jo
       suggestion: 'Give each an alias of its own.',
     })
   const named = first.scope.columns.filter(({ source }) => source !== undefined)
+  checkLimit('columns', named.length + second.scope.columns.length, join.at)
   const scope = new Scope([...named, ...second.scope.columns])
   const [leftOn, rightOn] = splitCondition(planner, scope, second.scope, join.on)
   const left = { stage: first.stage, on: leftOn }
@@ -44,7 +46,10 @@ export function planJoin(planner: Planner, first: Input, second: Input, join: Jo
   const common = { kind: 'join', name, type: join.type } as const
   if (left.stage.kind === 'TABLE' && !isKeyedBy(left.stage, [left.on])) {
     checkForeignKeyJoin(left, join)
-    const table = isScattered(right.stage) ? repartition(right.stage, `${name}-right`) : right.stage
+    const table = (isScattered(right.stage) ? repartition : enforceLayout)(
+      right.stage,
+      `${name}-right`,
+    )
     const step = { ...common, left: left.stage.step, right: table.step, foreignKey: left.on }
     // The key stays, and so does a ROWKEY that an earlier join has added for it.
     const kept = new Scope([...first.scope.columns, ...second.scope.columns])
@@ -168,7 +173,23 @@ function repartition(stage: Stage, name: string, like?: Stage): Stage {
     step: { kind: 'repartition', input, name, partitions, ...(layout && { layout }) },
     partitions,
     layout: layout ?? 'internal',
+    isLayoutAssumed: false,
   }
+}
+
+/** For a side that stays. If its producers use another hash after all, their records are moved. */
+function enforceLayout(stage: Stage, name: string): Stage {
+  const { step: input, partitions, layout } = stage
+  if (stage.isLayoutAssumed !== true || typeof layout !== 'object') return stage
+  const step: Step = {
+    kind: 'repartition',
+    input,
+    name,
+    partitions,
+    layout,
+    movesOnlyMisplaced: true,
+  }
+  return { ...stage, step, isLayoutAssumed: false }
 }
 
 /**
@@ -176,11 +197,17 @@ function repartition(stage: Stage, name: string, like?: Stage): Stage {
  * that passes through a topic may arrive after the records that look it up.
  */
 function copartition(left: Stage, right: Stage, name: string): [Stage, Stage] {
-  if (areCopartitioned(left, right)) return [left, right]
+  const keptLeft = enforceLayout(left, `${name}-left`)
+  const keptRight = enforceLayout(right, `${name}-right`)
+  if (areCopartitioned(left, right)) {
+    // Two new topics most likely get the same kind of producer, and moving would cost their order.
+    const areBothNew = left.isLayoutAssumed === true && right.isLayoutAssumed === true
+    return areBothNew || left.partitions === 1 ? [left, right] : [keptLeft, keptRight]
+  }
   // A topic with windows is partitioned by the key without its window, and an internal one is not.
   const canStay = (stage: Stage): boolean => !isScattered(stage) && stage.window === undefined
-  if (canStay(right)) return [repartition(left, `${name}-left`, right), right]
-  if (canStay(left)) return [left, repartition(right, `${name}-right`, left)]
+  if (canStay(right)) return [repartition(left, `${name}-left`, right), keptRight]
+  if (canStay(left)) return [keptLeft, repartition(right, `${name}-right`, left)]
   const moved = repartition(right, `${name}-right`)
   return [repartition(left, `${name}-left`, moved), moved]
 }

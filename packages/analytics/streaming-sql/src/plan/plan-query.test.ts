@@ -26,6 +26,19 @@ async function plan(statements: string) {
 const print = (fields: readonly Field[]): string =>
   fields.map(({ name, type }) => `${name} ${printType(type)}`).join(', ')
 
+test('a statement that would hold up a server is rejected', async () => {
+  const list = (count: number, item: (index: number) => string): string =>
+    Array.from({ length: count }, (_, index) => item(index)).join(', ')
+  const cases: [string, RegExp][] = [
+    [`* FROM orders WHERE id IN (${list(25_000, String)})`, /at most 50000 words/],
+    [`${list(500, () => '*')} FROM orders`, /at most 2000 columns/],
+    [`* FROM orders PARTITION BY ${list(65, (n) => `id + ${n}`)}`, /at most 64 columns/],
+    [`id, ARRAY[${list(2001, (n) => `SUM(${n})`)}] FROM orders GROUP BY id`, /2000 aggregates/],
+  ]
+  for (const [query, message] of cases)
+    await assert.rejects(plan(`CREATE STREAM o AS SELECT ${query};`), message)
+})
+
 test('the columns of a result have the names that ksqlDB gives them', async () => {
   const cases: [string, string][] = [
     [

@@ -22,6 +22,12 @@ export interface Computed<E extends Expression = Expression> {
   readonly expression: E
 }
 
+/**
+ * The hash by which producers place the keys of a topic. It is `unknown` if no hash explains their
+ * partitions, and `assumed` to be Java's if there are too few keys to tell.
+ */
+export type Placement = KeyPartitioner | 'unknown' | 'assumed'
+
 /** Its columns are `extras`, and then the source's columns that are in the record's value. */
 export interface ReadStep {
   readonly kind: 'read'
@@ -34,8 +40,8 @@ export interface ReadStep {
   readonly used: readonly string[]
   /** Whether it ignores `auto.offset.reset`. */
   readonly isFromBeginning: boolean
-  /** The hash by which the topic's producers have placed its keys. */
-  readonly partitioner: KeyPartitioner
+  /** As it was found when the query was created. */
+  readonly placement: Placement
   /** The store of a table. Without one, later steps do not know a row's previous value. */
   readonly store?: string
 }
@@ -82,6 +88,8 @@ export interface RepartitionStep {
   readonly partitions: number
   /** That of the other side of a join. Without it, keys have the internal format. */
   readonly layout?: KeyLayout
+  /** Records that are already in the partition of their key do not pass through the topic. */
+  readonly movesOnlyMisplaced?: true
 }
 
 export interface AggregateWindow {
@@ -156,7 +164,7 @@ export function planSourceTable(source: Source): QueryPlan {
     extras: source.values.filter(({ headers }) => headers !== undefined).map(({ name }) => name),
     used: source.values.filter(({ headers }) => headers === undefined).map(({ name }) => name),
     isFromBeginning: true,
-    partitioner: 'default',
+    placement: 'default',
     store: 'table-1',
   }
   return { version: PLAN_VERSION, step }

@@ -1,10 +1,9 @@
-import type { KeyPartitioner } from '@samsa/client'
 import type { Source } from '../catalog/source.ts'
 import { usesRegistry } from '../formats/features.ts'
 import { printName } from '../syntax/print.ts'
 import { BIGINT, INTEGER } from '../types/sql-type.ts'
 import type { Field } from '../types/sql-type.ts'
-import type { KeyLayout } from './plan.ts'
+import type { KeyLayout, Placement } from './plan.ts'
 
 export const ROWTIME: Field = { name: 'ROWTIME', type: BIGINT }
 export const PSEUDO_COLUMNS: readonly Field[] = [
@@ -45,8 +44,9 @@ export function extraColumns(source: Source): Field[] {
 /** Returns undefined if the bytes of a key also depend on the id of its schema. */
 export function sourceLayout(
   { keyFormat: format, keys }: Source,
-  partitioner: KeyPartitioner,
+  placement: Placement,
 ): KeyLayout | undefined {
+  const partitioner = placement === 'unknown' || placement === 'assumed' ? 'default' : placement
   return usesRegistry(format)
     ? undefined
     : { format, names: keys.map(({ name }) => name), partitioner }

@@ -1,4 +1,3 @@
-import type { KeyPartitioner } from '@samsa/client'
 import { listed } from '@samsa/stdx'
 import type { Catalog } from '../catalog/catalog.ts'
 import type { KeyWindow } from '../catalog/source.ts'
@@ -12,7 +11,7 @@ import { printExpression } from '../syntax/print.ts'
 import type { SourceKind } from '../syntax/statement.ts'
 import { printType } from '../types/sql-type.ts'
 import type { Field, SqlType } from '../types/sql-type.ts'
-import type { Computed, KeyLayout, Step } from './plan.ts'
+import type { Computed, KeyLayout, Placement, Step } from './plan.ts'
 import { reference } from './scope.ts'
 
 export interface QueryContext {
@@ -21,8 +20,8 @@ export interface QueryContext {
   readonly properties: Readonly<Record<string, string>>
   /** It is called for the topics of `sourceNames`. */
   readonly partitionsOf: (topic: string) => number
-  /** The hash that places a topic's keys, or `unknown` if none does. By default it is Java's. */
-  readonly partitionerOf?: (topic: string) => KeyPartitioner | 'unknown' | undefined
+  /** By default keys are placed by Java's hash. */
+  readonly placementOf?: (topic: string) => Placement | undefined
 }
 
 /** One column of the key that the records have after a step. */
@@ -49,6 +48,8 @@ export interface Stage {
    * contain the id of a schema.
    */
   readonly layout: KeyLayout | 'internal' | 'scattered'
+  /** Whether producers may turn out to use another hash than that of a topic's `layout`. */
+  readonly isLayoutAssumed?: boolean
   /** The default format for the keys of the result. */
   readonly keyFormat: Format
 }
@@ -135,8 +136,17 @@ export class Planner {
   }
 }
 
+/** One expression is compared with many. */
+const texts = new WeakMap<Expression, string>()
+
+function textOf(expression: Expression): string {
+  let text = texts.get(expression)
+  if (text === undefined) texts.set(expression, (text = printExpression(expression)))
+  return text
+}
+
 export function isSameExpression(left: Expression, right: Expression): boolean {
-  return printExpression(left) === printExpression(right)
+  return textOf(left) === textOf(right)
 }
 
 /** Whether the records have exactly these expressions as their key. */

@@ -17,8 +17,9 @@ import { join } from './joins.ts'
 import { explosion, predicate, projection, rowFunction } from './row-functions.ts'
 import { NULL_KEY, NULL_VALUE } from './runtime.ts'
 import type { QueryRuntime } from './runtime.ts'
-import { internalSerdes, isWindowed, keyRow, otherHash, shapeOf, withWindow } from './shape.ts'
-import type { Key } from './shape.ts'
+import { internalSerdes, isWindowed, keyHash, keyRow, otherHash } from './shape.ts'
+import { shapeOf, withWindow } from './shape.ts'
+import type { Key, Shape } from './shape.ts'
 import { rowBuilder, sourceReader, timeReader } from './sources.ts'
 import type { InputRecord } from './sources.ts'
 
@@ -179,16 +180,46 @@ class TopologyBuilder {
     const shape = shapeOf(step, this.#runtime.functions)
     const serdes = internalSerdes(shape)
     const hash = otherHash(shape)
-    const stream = changesOf(input, `${name}-changes`).repartition({
-      name,
-      numberOfPartitions,
-      partitioner: hash && ((topic, key, _row, count) => hash(topic, key, count)),
-      ...serdes,
-    })
+    const move = (records: Stream): Stream =>
+      records.repartition({
+        name,
+        numberOfPartitions,
+        partitioner: hash && ((topic, key, _row, count) => hash(topic, key, count)),
+        ...serdes,
+      })
+    const changes = changesOf(input, `${name}-changes`)
+    const stream = step.movesOnlyMisplaced
+      ? byPlace(changes, step, shape, 'placed').merge(
+          move(byPlace(changes, step, shape, 'misplaced')),
+          { name: `${name}-merged` },
+        )
+      : move(changes)
     if (input.table === undefined) return { stream }
     const stored = { name: `${name}-table`, store: name, caching: this.#isCached(step), ...serdes }
     return { table: widenedTable(stream.toTable(stored)) }
   }
+}
+
+/** Returns the records that are in the partition of their key, or the others. */
+function byPlace(
+  records: Stream,
+  { name, partitions }: RepartitionStep,
+  shape: Shape,
+  wanted: 'placed' | 'misplaced',
+): Stream {
+  const hash = keyHash(shape)
+  return records.processValues<Row | null>(
+    (context) => {
+      const own = Number(context.taskId.split('_')[1])
+      return {
+        process(record) {
+          const isPlaced = (hash(name, record.key, partitions) ?? own) === own
+          if (isPlaced === (wanted === 'placed')) context.forward(record)
+        },
+      }
+    },
+    { name: `${name}-${wanted}` },
+  )
 }
 
 function write(results: Stream, sink: Source, runtime: QueryRuntime): void {

@@ -77,7 +77,7 @@ export function shapeOf(step: Step, functions: Functions): Shape {
   }
 }
 
-function readShape({ source, qualifier, extras, partitioner }: ReadStep): Shape {
+function readShape({ source, qualifier, extras, placement }: ReadStep): Shape {
   const columns = [
     ...extraColumns(source).filter(({ name }) => extras.includes(name)),
     ...payloadColumns(source),
@@ -86,7 +86,7 @@ function readShape({ source, qualifier, extras, partitioner }: ReadStep): Shape 
     isTable: source.kind === 'TABLE',
     columns: columns.map(({ name, type }) => ({ name: columnId(qualifier, name), type })),
     keyTypes: typesOf(source.keys),
-    layout: sourceLayout(source, partitioner),
+    layout: sourceLayout(source, placement),
     window: source.window,
   }
 }
@@ -119,8 +119,12 @@ export function keyRowSerde({ keyTypes, layout }: Shape): Serde<Row> {
 
 /** Returns a function that gives the partition of a key, unless Java's hash does that. */
 export function otherHash(shape: Shape) {
+  return (shape.layout?.partitioner ?? 'default') === 'default' ? undefined : keyHash(shape)
+}
+
+/** Returns a function that gives the partition of a key without a window. */
+export function keyHash(shape: Shape) {
   const partitioner = shape.layout?.partitioner ?? 'default'
-  if (partitioner === 'default') return undefined
   const serde = keyRowSerde(shape)
   return (topic: string, key: Key | null, partitionCount: number): number | undefined => {
     if (key === null) return undefined

@@ -2,7 +2,7 @@
 import { KafkaClientError } from '@samsa/client'
 import { rejectWith } from '@samsa/http'
 import {
-  findPartitioners,
+  findPlacements,
   planChange,
   planQuery,
   planSources,
@@ -15,7 +15,7 @@ import { SourceMasks } from '../access/masks.ts'
 import { denied, findMissingRight, onCluster, onTopic, rightsOfPlan } from '../access/rights.ts'
 import type { Right } from '../access/rights.ts'
 import type { Session } from '../session.ts'
-import { findPartitioner } from './partitioners.ts'
+import { findPlacement } from './placement.ts'
 
 /** A query shares the server's memory with all others. */
 const LARGEST_SETTINGS = {
@@ -32,7 +32,7 @@ export function planningContext(session: Session): PlanningContext {
     functions: context.functions,
     registry: rehearsal?.registry ?? user.clients.registry,
     describeTopic: (name) => describeTopic(session, name),
-    findPartitioner: (topic) => findPartitioner(session, topic),
+    findPlacement: (topic) => findPlacement(session, topic),
   }
 }
 
@@ -73,8 +73,8 @@ export async function planPushQuery(session: Session, query: Query): Promise<Pla
   }
   const partitionsOf = (topic: string): number => partitions.get(topic) ?? 1
   const options = { ...context, partitionsOf, isPersistent: false }
-  const partitioners = await findPartitioners(planQuery(query, options), context)
-  return planQuery(query, { ...options, partitionerOf: (topic) => partitioners.get(topic) })
+  const placements = await findPlacements(planQuery(query, options), context)
+  return planQuery(query, { ...options, placementOf: (topic) => placements.get(topic) })
 }
 
 /** Rejects with a SqlError, or with an HttpError if the user lacks a right or is at a limit. */

@@ -1,5 +1,6 @@
 import { KafkaClientError, keyPartitioners, partitionForKey } from '@samsa/client'
 import type { KeyPartitioner } from '@samsa/client'
+import type { Placement } from '@samsa/streaming-sql'
 import { toRead } from '../access/rights.ts'
 import type { Session } from '../session.ts'
 import { TopicReader } from '../transient/topic-reader.ts'
@@ -10,10 +11,10 @@ const RECORDS_PER_PARTITION = 50
  * Resolves to the hash by which producers have placed the last records of a topic. A join must
  * place its other side in the same way, or else repartition both.
  */
-export async function findPartitioner(
+export async function findPlacement(
   { context, user, rehearsal }: Session,
   topic: string,
-): Promise<KeyPartitioner | 'unknown'> {
+): Promise<Placement> {
   // The answer does not change whether a statement is right.
   if (rehearsal !== undefined || !user.has(...toRead({ topic }))) return 'default'
   const reader = new TopicReader(user.clients.cluster, context.stopping)
@@ -23,7 +24,8 @@ export async function findPartitioner(
     throw error
   })
   const filled = cursors.filter(({ range }) => range.end > range.start)
-  if (cursors.length === 1 || filled.length === 0) return 'default'
+  if (cursors.length === 1) return 'default'
+  if (filled.length === 0) return 'assumed'
   for (const cursor of filled)
     cursor.offset = Math.max(cursor.range.start, cursor.range.end - RECORDS_PER_PARTITION)
   await reader.fetch(filled)
@@ -36,5 +38,7 @@ export async function findPartitioner(
     samples.every(
       ({ key, partition }) => partitionForKey(key, cursors.length, partitioner) === partition,
     )
-  return keyPartitioners.find(explains) ?? 'unknown'
+  const found = keyPartitioners.find(explains) ?? 'unknown'
+  // A few keys can fit the two common hashes by chance.
+  return found === 'default' && explains('librdkafka') ? 'assumed' : found
 }

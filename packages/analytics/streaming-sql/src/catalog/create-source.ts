@@ -38,7 +38,8 @@ export async function planCreateSource(
   const topic = await planTopic(place, clause, {}, context)
   const key = await planPart('key', declared.keys, creation)
   const value = await planPart('value', own, creation)
-  const values = own.length > 0 ? declared.values : [...headers, ...value.columns]
+  const old = context.catalog.sources.get(name)
+  const values = own.length > 0 ? declared.values : inOrderOf(old, [...headers, ...value.columns])
   const columns = { keys: key.columns, values }
   checkColumns(columns, at)
   const source: Source = {
@@ -52,7 +53,6 @@ export async function planCreateSource(
     sql: statement.text,
   }
   checkHasColumns(source, at)
-  const old = context.catalog.sources.get(name)
   if (old) checkRedefinition(old, source, context, at)
   const schemas = await planSchemas(source, false, clause, context)
   const query = isReadOnly && kind === 'TABLE' ? sourceTableQuery(source, context) : undefined
@@ -60,6 +60,14 @@ export async function planCreateSource(
   if (query) edits.push({ kind: 'put-query', query })
   const message = `${old ? 'Replaced' : 'Created'} the ${describeSource(source)}.`
   return makeChange(message, edits, { ...topic, schemas, ...(query && { queryId: query.id }) })
+}
+
+/** A new version of a schema can have its new fields anywhere. Their columns come last. */
+function inOrderOf(old: Source | undefined, columns: readonly Field[]): Field[] {
+  const names = old?.values.map(({ name }) => name) ?? []
+  const place = ({ name }: Field): number =>
+    names.includes(name) ? names.indexOf(name) : names.length
+  return columns.toSorted((one, other) => place(one) - place(other))
 }
 
 interface Creation {

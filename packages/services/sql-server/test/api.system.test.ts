@@ -204,6 +204,69 @@ test('joins find the rows that another partitioner has placed', async () => {
     await becomes(async () => (await sql.rows(`SELECT * FROM ${name};`)).length, 12)
 })
 
+test('a join that is older than its records finds them, also after it was replaced', async () => {
+  await create('TABLE', 'ports', 'id STRING PRIMARY KEY, city STRING')
+  await create('TABLE', 'ships', 'id STRING PRIMARY KEY, port STRING')
+  await create('STREAM', 'calls', 'port STRING')
+  const queries = `
+    CREATE OR REPLACE STREAM landed AS SELECT port, city FROM calls JOIN ports ON port = id;
+    CREATE OR REPLACE TABLE homes AS SELECT ships.id, city FROM ships JOIN ports ON port = ports.id;`
+  await sql.run(queries)
+  const pushed = sql.rows('SELECT city FROM calls JOIN ports ON port = id EMIT CHANGES LIMIT 12;')
+  await becomes(() => sql.metric('open_queries{kind="push"}'), 1)
+  const ids = Array.from({ length: 12 }, (_, index) => `port${index}`)
+  await using client = kafka.client()
+  const producer = client.producer({ partitionerClass: 'librdkafka' })
+  const write = (topic: string, field: string) =>
+    producer.sendAll(ids.map((key) => ({ topic, key, value: `{"${field}":"${key}"}` })))
+  const has = (name: string, count: number) =>
+    becomes(async () => (await sql.rows(`SELECT * FROM ${name};`)).length, count)
+  await write('ports', 'city')
+  await write('ships', 'port')
+  await has('homes', 12)
+  await write('calls', 'port')
+  await has('landed', 12)
+  assert.equal((await pushed).length, 12)
+  await sql.run(queries)
+  await write('calls', 'port')
+  await has('landed', 24)
+})
+
+test('a list that outgrows a record stops neither its query nor the other aggregates', async () => {
+  await create('STREAM', 'notes', 'k STRING KEY, text STRING')
+  const [created] = await sql.run(`CREATE TABLE books AS SELECT k, COUNT(*) AS notes,
+    ARRAY_LENGTH(COLLECT_LIST(text)) AS kept, LATEST_BY_OFFSET(SUBSTRING(text, 1, 1)) AS last
+    FROM notes GROUP BY k;`)
+  for (const letter of 'xyz')
+    await kafka.produce('notes', { key: 'a', value: `{"text":"${letter.repeat(400_000)}"}` })
+  await becomes(() => sql.rows('SELECT * FROM books;'), [['a', 3, 2, 'z']])
+  const { diagnostics } = await sql.explain(created.commandStatus.queryId)
+  assert.match(diagnostics.lastError, /COLLECT_LIST.*more than 943718 bytes/)
+})
+
+test('a field in the middle of a new schema becomes the last column', async () => {
+  const register = async (...names: string[]) => {
+    const fields = names.map((name) => ({ name, type: 'string', default: '' }))
+    const schema = JSON.stringify({ type: 'record', name: 'Pet', fields })
+    const response = await fetch(`${kafka.registryUrl}/subjects/pets-value/versions`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify({ schema }),
+    })
+    assert.ok(response.ok)
+  }
+  const declare = `CREATE OR REPLACE STREAM pets
+    WITH (KAFKA_TOPIC='pets', PARTITIONS=1, VALUE_FORMAT='AVRO');`
+  await register('name', 'town')
+  await sql.run(`${declare} INSERT INTO pets VALUES ('Rex', 'Ulm');`)
+  await register('name', 'kind', 'town')
+  await sql.run(`${declare} INSERT INTO pets VALUES ('Tom', 'Rome', 'cat');`)
+  assert.deepEqual(await sql.rows('SELECT * FROM pets;'), [
+    ['Rex', 'Ulm', null],
+    ['Tom', 'Rome', 'cat'],
+  ])
+})
+
 test('dead letters keep the masks of their origin', async () => {
   await create('STREAM', 'secret', 'n INT')
   await kafka.produce('secret', { value: '{"n":"hush"}' })

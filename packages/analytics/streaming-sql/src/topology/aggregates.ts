@@ -1,73 +1,16 @@
 import type { KGroupedStream, KStream, Serde } from '@samsa/streams'
-import { compileAggregate } from '../expressions/compile.ts'
-import { internalSerde } from '../formats/internal-serde.ts'
 import type { AggregateStep, AggregateWindow } from '../plan/plan.ts'
-import type { Row, Value } from '../types/value.ts'
+import type { Row } from '../types/value.ts'
 import { widenedTable } from './flow.ts'
 import type { Flow, Stream, Table } from './flow.ts'
-import { failure, reporting, rowFunction } from './row-functions.ts'
-import type { Evaluation } from './row-functions.ts'
+import { compileFold } from './fold.ts'
+import type { Fold } from './fold.ts'
+import { limitGrowth } from './group-size.ts'
+import { rowFunction } from './row-functions.ts'
 import { NULL_KEY, NULL_VALUE } from './runtime.ts'
 import type { Problem, QueryRuntime } from './runtime.ts'
-import { internalSerdes, isWindowed, keyRow, keyRowSerde, shapeOf } from './shape.ts'
+import { internalSerdes, keyRow, keyRowSerde, shapeOf } from './shape.ts'
 import type { Key } from './shape.ts'
-
-/** All aggregates of a step as one. Its state is a row with the state of each. */
-export interface Fold {
-  readonly serde: Serde<Row>
-  readonly initial: () => Row
-  readonly add: (key: unknown, row: Row, state: Row) => Row
-  readonly subtract: (key: unknown, row: Row, state: Row) => Row
-  readonly merge: (key: unknown, earlier: Row, later: Row) => Row
-  /** Returns the step's columns. */
-  readonly result: (state: Row, key: Key) => Row
-}
-
-export function compileFold(step: AggregateStep, runtime: Evaluation): Fold {
-  const { columns } = shapeOf(step.input, runtime.functions)
-  const parts = step.calls.map(({ expression }) => ({
-    call: expression,
-    ...compileAggregate(expression, columns, runtime.functions, {
-      ...reporting(expression, runtime),
-      properties: step.properties,
-    }),
-  }))
-  /** An aggregate that fails for a row keeps its state. */
-  const update =
-    (operation: 'add' | 'subtract') =>
-    (_key: unknown, row: Row, state: Row): Row =>
-      parts.map((part, index) => {
-        const before = state[index] ?? null
-        try {
-          return part[operation]?.(before, row) ?? null
-        } catch (error) {
-          runtime.report(failure(part.call, error))
-          return before
-        }
-      })
-  const initial = parts.map((part) => part.initial)
-  return {
-    serde: internalSerde(parts.map(({ stateType }) => stateType)),
-    initial: () => initial,
-    add: update('add'),
-    subtract: update('subtract'),
-    merge: (_key, earlier, later) =>
-      parts.map((part, index) => part.merge(earlier[index] ?? null, later[index] ?? null)),
-    result(state, key) {
-      const row: Value[] = [...keyRow(key)]
-      for (const [index, part] of parts.entries()) {
-        try {
-          row.push(part.result(state[index] ?? null))
-        } catch (error) {
-          runtime.report(failure(part.call, error))
-          row.push(null)
-        }
-      }
-      if (isWindowed(key)) row.push(key.start, key.end)
-      return row
-    },
-  }
-}
 
 export function aggregate(
   step: AggregateStep,
@@ -79,7 +22,7 @@ export function aggregate(
   const inputShape = shapeOf(step.input, runtime.functions)
   const expressions = step.keys.map(({ expression }) => expression)
   const keyOf = rowFunction(expressions, inputShape.columns, runtime)
-  const fold = compileFold(step, runtime)
+  const fold = limitGrowth(compileFold(step, runtime), step, runtime)
   const key = keyRowSerde(shapeOf(step, runtime.functions))
   const grouping = { name, key, value: internalSerdes(inputShape).value }
   const stored = { name: `${name}-update`, store: name, key, value: fold.serde, caching }

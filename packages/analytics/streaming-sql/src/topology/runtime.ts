@@ -36,6 +36,8 @@ export interface QueryRuntime {
   readonly registry?: SchemaRegistryClient | undefined
   /** It is called for single records, so it must be cheap. */
   report(problem: Problem): void
+  /** The most that a changelog takes for one group. Lists and maps stop growing before it. */
+  readonly maxGroupBytes?: number | undefined
   /** Gets the results of a plan without a sink. */
   readonly onRow?: ((row: ResultRow) => void) | undefined
   /** Changes how a source is read, for example to mask it. */

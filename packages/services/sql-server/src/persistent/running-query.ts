@@ -49,6 +49,13 @@ const DEFAULTS = {
   'topology.description.push.enabled': false,
 }
 
+/** It leaves room in a record for the key. */
+function findMaxGroupBytes(config: StreamsConfig): number {
+  const given: unknown =
+    Reflect.get(config, 'producer.max.request.size') ?? Reflect.get(config, 'max.request.size')
+  return Math.floor(0.9 * Number(given ?? 2 ** 20))
+}
+
 /** Streams would wait for minutes before it noticed either of these. */
 async function findObstacle(
   host: SqlHost,
@@ -228,8 +235,16 @@ export class RunningQuery {
     const { wrapSerde, maskHeaders } = await SourceMasks.load(settings.masks, own.admin, sources)
     const { report } = this.#diagnostics
     const { registry } = clients
-    const runtime: QueryRuntime = { functions, registry, report, maskHeaders, wrapSerde }
     const config = this.#config(query, clients)
+    const maxGroupBytes = findMaxGroupBytes(config)
+    const runtime: QueryRuntime = {
+      functions,
+      registry,
+      report,
+      maskHeaders,
+      wrapSerde,
+      maxGroupBytes,
+    }
     const streams = new KafkaStreams(buildTopology(plan, runtime), config)
     const replicationFactor = Number(config['replication.factor'] ?? -1)
     const name = deadLetterTopic(this.applicationId)

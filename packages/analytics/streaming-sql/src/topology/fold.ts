@@ -1,0 +1,70 @@
+import type { Serde } from '@samsa/streams'
+import { compileAggregate } from '../expressions/compile.ts'
+import { internalSerde } from '../formats/internal-serde.ts'
+import type { AggregateStep } from '../plan/plan.ts'
+import type { SqlType } from '../types/sql-type.ts'
+import type { Row, Value } from '../types/value.ts'
+import { failure, reporting } from './row-functions.ts'
+import type { Evaluation } from './row-functions.ts'
+import { isWindowed, keyRow, shapeOf } from './shape.ts'
+import type { Key } from './shape.ts'
+
+/** All aggregates of a step as one. Its state is a row with the state of each. */
+export interface Fold {
+  readonly types: readonly SqlType[]
+  readonly serde: Serde<Row>
+  readonly initial: () => Row
+  readonly add: (key: unknown, row: Row, state: Row) => Row
+  readonly subtract: (key: unknown, row: Row, state: Row) => Row
+  readonly merge: (key: unknown, earlier: Row, later: Row) => Row
+  /** Returns the step's columns. */
+  readonly result: (state: Row, key: Key) => Row
+}
+
+export function compileFold(step: AggregateStep, runtime: Evaluation): Fold {
+  const { columns } = shapeOf(step.input, runtime.functions)
+  const parts = step.calls.map(({ expression }) => ({
+    call: expression,
+    ...compileAggregate(expression, columns, runtime.functions, {
+      ...reporting(expression, runtime),
+      properties: step.properties,
+    }),
+  }))
+  /** An aggregate that fails for a row keeps its state. */
+  const update =
+    (operation: 'add' | 'subtract') =>
+    (_key: unknown, row: Row, state: Row): Row =>
+      parts.map((part, index) => {
+        const before = state[index] ?? null
+        try {
+          return part[operation]?.(before, row) ?? null
+        } catch (error) {
+          runtime.report(failure(part.call, error))
+          return before
+        }
+      })
+  const initial = parts.map((part) => part.initial)
+  const types = parts.map(({ stateType }) => stateType)
+  return {
+    types,
+    serde: internalSerde(types),
+    initial: () => initial,
+    add: update('add'),
+    subtract: update('subtract'),
+    merge: (_key, earlier, later) =>
+      parts.map((part, index) => part.merge(earlier[index] ?? null, later[index] ?? null)),
+    result(state, key) {
+      const row: Value[] = [...keyRow(key)]
+      for (const [index, part] of parts.entries()) {
+        try {
+          row.push(part.result(state[index] ?? null))
+        } catch (error) {
+          runtime.report(failure(part.call, error))
+          row.push(null)
+        }
+      }
+      if (isWindowed(key)) row.push(key.start, key.end)
+      return row
+    },
+  }
+}

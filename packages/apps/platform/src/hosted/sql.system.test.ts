@@ -1,4 +1,5 @@
-import { mkdtempDisposableSync } from 'node:fs'
+import assert from 'node:assert/strict'
+import { mkdtempDisposableSync, readdirSync, readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
@@ -50,6 +51,19 @@ test('a node runs queries without a request: those of another server, and after 
     await world.close()
     await copies(platform, 'first')
   }
-  await using restarted = await startPlatform(options)
+  // Apache Kafka only accepts folders with these names.
+  const folders = readdirSync(folder.path, { withFileTypes: true }).filter((entry) =>
+    entry.isDirectory(),
+  )
+  const [stores, ...others] = folders.map(({ name }) => name).filter((name) => !/-\d+$/.test(name))
+  assert.match(stores ?? '', /^\S+-\d+\.[^.]+-delete$/)
+  assert.deepEqual(others, [])
+  const readId = (): string => readFileSync(join(folder.path, `${stores}/server-id`), 'utf8')
+  const id = readId()
+  await using restarted = await startPlatform({
+    ...options,
+    config: { 'log.segment.delete.delay.ms': '0' },
+  })
   await copies(restarted, 'second')
+  assert.equal(readId(), id)
 })

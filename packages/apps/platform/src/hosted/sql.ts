@@ -7,6 +7,13 @@ import { httpHost } from './service.ts'
 import type { HostedService, ServiceContext } from './service.ts'
 import { userConnections } from './user-connections.ts'
 
+/**
+ * Apache Kafka does not start if a log directory has a folder that is not named like a partition.
+ * It takes this one for a deleted partition, and removes it. Samsa's broker does not, because of the
+ * hyphen in the part after the dot.
+ */
+const STORES_FOLDER = 'sql-0.query-stores-delete'
+
 export function start(context: ServiceContext): HostedService {
   const { broker, info, logger } = context
   const { cluster, ...host } = httpHost(context, 'sql')
@@ -17,7 +24,7 @@ export function start(context: ServiceContext): HostedService {
     ...host,
     ...userConnections(limited(broker.world), info),
     cluster: { ...cluster, world: limited(cluster.world) },
-    stateDir: join(info.dataDirectory, 'sql'),
+    stateDir: join(info.dataDirectory, STORES_FOLDER),
     lendsIdentity: info.hasServicePrincipals,
     allows: (...question) => broker.link.call('allows', ...question),
     limitUser: userConnectionLimit(info.httpLimits, logger),

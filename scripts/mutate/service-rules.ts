@@ -55,8 +55,8 @@ export const serviceRules: Readonly<Record<string, readonly Rule[]>> = {
       faults: [
         {
           file: 'persistent/running-query.ts',
-          code: 'maskHeaders, wrapSerde }',
-          broken: 'maskHeaders }',
+          code: '      wrapSerde,\n',
+          broken: '',
         },
         { file: 'transient/push-query.ts', code: 'wrapSerde: this.#masks?.wrapSerde,', broken: '' },
         {

@@ -23,6 +23,8 @@ export interface HttpResponse {
   readonly target: string
   readonly status: number
   readonly text: string
+  /** What Retry-After asks for; 0 without it. */
+  readonly retryAfterMs: number
 }
 
 const MAX_RESPONSE_BYTES = 32 * 2 ** 20
@@ -31,8 +33,18 @@ const MAX_BACKOFF_MS = 60_000
 export const statusText = ({ target, status, text }: HttpResponse): string =>
   `${target} returned ${status}: ${text.slice(0, 500)}`
 
-class BusyError extends RetriableError {
-  retryAfterMs = 0
+/** Whether the status says that the server, not the request, is at fault. */
+export const isBusy = ({ status }: HttpResponse): boolean =>
+  status >= 500 || [408, 429].includes(status)
+
+/** A response after which the request is worth another attempt. */
+export class BusyError extends RetriableError {
+  readonly response: HttpResponse
+
+  constructor(response: HttpResponse) {
+    super(statusText(response))
+    this.response = response
+  }
 }
 
 /**
@@ -61,7 +73,14 @@ export class HttpClient {
   }
 
   /** Throws RetriableError without a complete response, and for the statuses 408, 429 and 5xx. */
-  async send({ method, url, headers, body }: HttpRequest): Promise<HttpResponse> {
+  async send(request: HttpRequest): Promise<HttpResponse> {
+    const response = await this.exchange(request)
+    if (isBusy(response)) throw new BusyError(response)
+    return response
+  }
+
+  /** Returns a response of any status. Throws RetriableError without a complete one. */
+  async exchange({ method, url, headers, body }: HttpRequest): Promise<HttpResponse> {
     const { protocol, origin, pathname } = new URL(url)
     const target = `${method} ${origin}${pathname}`
     const options = { method, headers, signal: this.#context.signal }
@@ -76,16 +95,12 @@ export class HttpClient {
       const message = await new Promise<IncomingMessage>((resolve, reject) =>
         request.on('response', resolve).on('error', reject).end(body),
       )
-      const response = {
+      return {
         target,
         status: message.statusCode ?? 0,
         text: await readText(message, target),
-      }
-      if (response.status < 500 && response.status !== 408 && response.status !== 429)
-        return response
-      throw Object.assign(new BusyError(statusText(response)), {
         retryAfterMs: this.#delayMs(message.headers['retry-after']),
-      })
+      }
     } catch (cause) {
       throw cause instanceof ConnectError
         ? cause
@@ -158,7 +173,7 @@ export async function retrying<T>(
       })
       await sleep(
         Math.min(
-          Math.max(backoffMs, error instanceof BusyError ? error.retryAfterMs : 0),
+          Math.max(backoffMs, error instanceof BusyError ? error.response.retryAfterMs : 0),
           MAX_BACKOFF_MS,
         ),
       )

@@ -66,6 +66,33 @@ export function jsonOf({ target, text }: HttpResponse): Value {
   }
 }
 
+interface TokenRequest {
+  readonly url: string
+  readonly headers: Properties
+  /** The parameters besides the grant type. */
+  readonly form: Properties
+  /** The field of the response that has the token. */
+  readonly property?: string
+}
+
+/** Gets a token for client credentials (RFC 6749, 4.4). Throws a ConnectError. */
+export async function requestToken(
+  client: HttpClient,
+  { url, headers, form, property = 'access_token' }: TokenRequest,
+): Promise<string> {
+  const response = await client.send({
+    method: 'POST',
+    url,
+    headers: { ...headers, 'content-type': 'application/x-www-form-urlencoded' },
+    body: String(new URLSearchParams({ grant_type: 'client_credentials', ...form })),
+  })
+  if (!isSuccess(response)) throw new ConnectError(statusText(response))
+  const token = asMap(jsonOf(response))?.get(property)
+  if (typeof token !== 'string')
+    throw new ConnectError(`${response.target} returned no ${property}`)
+  return token
+}
+
 /** Adds the configured headers, the credentials and retries to requests. */
 export class Endpoint {
   readonly #config: EndpointConfig
@@ -117,21 +144,11 @@ export class Endpoint {
       'oauth2.client.secret': secret,
       'oauth2.client.scope': scope,
     } = this.#config
-    const response = await this.#client.send({
-      method: 'POST',
-      url: url ?? '',
-      headers: {
-        authorization: basicAuthorization(encodeURIComponent(id), encodeURIComponent(secret ?? '')),
-        'content-type': 'application/x-www-form-urlencoded',
-      },
-      body: String(
-        new URLSearchParams({ grant_type: 'client_credentials', ...(scope !== null && { scope }) }),
-      ),
-    })
-    if (!isSuccess(response)) throw new ConnectError(statusText(response))
-    const token = asMap(jsonOf(response))?.get('access_token')
-    if (typeof token !== 'string')
-      throw new ConnectError(`${response.target} returned no access_token`)
-    return token
+    const authorization = basicAuthorization(
+      encodeURIComponent(id),
+      encodeURIComponent(secret ?? ''),
+    )
+    const form = scope === null ? {} : { scope }
+    return await requestToken(this.#client, { url: url ?? '', headers: { authorization }, form })
   }
 }

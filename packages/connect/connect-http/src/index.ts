@@ -1,4 +1,5 @@
 export { HttpClient, retrying, retrySettings, statusText } from './client.ts'
 export type { HttpRequest, HttpResponse } from './client.ts'
+export { confluentHttpSink } from './confluent/sink.ts'
 export { httpSink } from './sink.ts'
 export { httpSource } from './source.ts'

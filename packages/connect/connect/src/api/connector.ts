@@ -103,7 +103,7 @@ export interface ConnectorDescription<S extends Settings> extends PluginDescript
    * The topics that the connector's code reads and writes through `kafkaProperties`. Its owner
    * needs those permissions.
    */
-  stateTopics?(config: ConfigOf<S>): readonly string[]
+  stateTopics?(config: ConfigOf<S>, connectorName: string): readonly string[]
   /**
    * Whether a restart of a task loses or repeats much. A task that shares a thread is restarted
    * when another fails there. Only `task.isolation=auto` asks, and only for Samsa's own plugins.

@@ -65,7 +65,7 @@ export class ConnectorRun implements Run {
     for (const message of this.warnings.values()) context.log.warn(message)
     const config = parseSettings(plugin.settings, context.properties)
     const access = this.#services.createAccess(context.properties)
-    for (const topic of plugin.stateTopics?.(config) ?? [])
+    for (const topic of plugin.stateTopics?.(config, context.connectorName) ?? [])
       for (const operation of ['Read', 'Write'] as const)
         await access.check('plugin', operation, 'Topic', topic)
     if (context.signal.aborted) return

@@ -22,7 +22,7 @@ const OWN_NODES = {
     console-secured console-connects connect-security delays-secured lag-alerts wine arm64 guide-streaming-sql
   `,
   'it tests something else, and its broker is that of @samsa/testing':
-    'cdc-postgresql-short copy-types-* copy-samples copy-verify connect-registry console-ldap mirror-guide toolchains ksqldb-rest-cases',
+    'cdc-postgresql-short cdc-mongodb-{security,election,shards} copy-types-* copy-samples copy-verify connect-registry console-ldap mirror-guide toolchains ksqldb-rest-cases',
 }
 
 export const NOT_ON_KAFKA: Exclusions = {

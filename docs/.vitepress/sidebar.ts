@@ -71,7 +71,13 @@ const develop = [
     'sql-client',
     'analytics',
   ]),
-  group('Integrate', 'develop', ['connect', 'connect-data', 'change-capture', 'verify-copies']),
+  group('Integrate', 'develop', [
+    'connect',
+    'connect-data',
+    'change-capture',
+    'change-capture-mongodb',
+    'verify-copies',
+  ]),
   group('Migrate', 'develop', ['kafkajs', 'nestjs-migration', 'spring-kafka']),
 ]
 

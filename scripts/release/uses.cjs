@@ -283,5 +283,10 @@ exports['@samsa/connect-cdc'] = () => {
   return reachServers(
     sourceAt('PostgresConnector', { 'database.dbname': 'shop' }),
     sourceAt('MySqlConnector', binlog),
+    (port) => ({
+      'connector.class': 'MongoDbConnector',
+      'topic.prefix': 'shop',
+      'mongodb.hosts': `127.0.0.1:${port}`,
+    }),
   )
 }

@@ -288,6 +288,10 @@ export const saramaKeys = (): Promise<string> => goProgram('sarama-keys', 'membe
 export const debeziumJars = (): Promise<string> =>
   fetched('debezium/pom.xml', 'debezium-libs', /^debezium-connector-mariadb-/)
 
+/** The folder with Debezium's connector for MongoDB, its scripted transforms, and Groovy. */
+export const debeziumMongoJars = (): Promise<string> =>
+  fetched('debezium-mongodb/pom.xml', 'debezium-mongodb-libs', /^groovy-jsr223-/)
+
 /**
  * Flink's SQL, Kafka Streams with Debezium's serdes, and our program that reads change events with
  * both.

@@ -32,6 +32,12 @@ const generatedFields = (fields: string): Replacement[] => [
 /** Where change events differ from those of Debezium 3.7.1. */
 const debezium: readonly KnownDifference[] = [
   {
+    suites: ['cdc-mongodb-events'],
+    step: /^rewritten.shop.people$/,
+    why: "Debezium's tombstone also has the headers that were added to the delete before it",
+    replacements: [['["__op","d"],["__db","shop"],["__op","d"]', '["__op","d"]']],
+  },
+  {
     suites: ['cdc-postgresql-types'],
     step: /^(plain|doubles).public.names$/,
     why: 'Debezium streams null for a column of type name',

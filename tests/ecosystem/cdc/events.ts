@@ -1,8 +1,10 @@
 // Debezium and Samsa capture the same statements, and must write the same records. A file in
 // workloads/ has a statement on each line, and:
-//   -- connector NAME KEY=VALUE …   starts a connector and waits until it streams; a VALUE may be in double quotes
+//   -- connector NAME KEY=VALUE …   starts a connector and waits until it streams; a VALUE may be in double quotes, or BROKER
 //   -- wait                         waits until all connectors have written the changes so far
 //   -- only KIND: STATEMENT         runs a statement on one kind of server
+//   -- signal NAME JSON             sends a signal to the topic NAME-signal, with NAME as its key
+//   -- until TOPIC COUNT            waits until a topic has so many records
 import { readFileSync } from 'node:fs'
 import { Database } from '../../harness/databases.ts'
 import type { DatabaseKind } from '../../harness/databases.ts'
@@ -12,6 +14,7 @@ import {
   allRecords,
   captureConfig,
   MYSQL_GTIDS,
+  sendSignal,
   startBroker,
   startWorker,
   topicNames,
@@ -31,7 +34,7 @@ const stable = (text: string): string =>
     .replaceAll(/(runId",")[^"]*/g, '$1~')
 
 /** A line for each record, and one for each schema before its first use. */
-function formatLines(records: readonly TextRecord[]): string[] {
+export function formatLines(records: readonly TextRecord[]): string[] {
   const lines: string[] = []
   const schemas = new Map<string, number>()
   const side = (text: string | null): string => {
@@ -101,7 +104,10 @@ async function play(
       const name = line.split(' ')[2] ?? ''
       const settings = line
         .matchAll(/ ([^ =]+)=(?:"([^"]*)"|(\S*))/g)
-        .map(([, key, quoted, plain]) => [key, quoted ?? plain])
+        .map(([, key, quoted, plain]) => [
+          key,
+          (quoted ?? plain)?.replace('BROKER', node.bootstrap),
+        ])
       await worker.put(name, {
         ...captureConfig(database, node.bootstrap, name),
         ...DEBEZIUM_DEFAULTS,
@@ -112,6 +118,14 @@ async function play(
     } else if (line === '-- wait') {
       await database.query(`INSERT INTO marks VALUES (${++mark})`)
       for (const name of running) await reached(name)
+    } else if (line.startsWith('-- signal ')) {
+      const [, key = '', value = ''] = /^-- signal (\S+) (.*)/.exec(line) ?? []
+      await sendSignal(node.bootstrap, key, value)
+    } else if (line.startsWith('-- until ')) {
+      const [, , topic = '', count] = line.split(' ')
+      await eventually(line, async () =>
+        (await read(topic)).length >= Number(count) ? undefined : worker.output.slice(-2000),
+      )
     } else if (line.startsWith(`-- only ${kind}: `))
       await database.query(line.slice(line.indexOf(':') + 2))
     else if (line !== '' && !line.startsWith('--'))
@@ -133,6 +147,7 @@ const workloads = [
   ['postgresql', 'postgres-types'],
   ['postgresql', 'postgres-features'],
   ['postgresql', 'postgres-transforms'],
+  ['postgresql', 'postgres-signals'],
   ['postgresql', 'postgres-extensions'],
   ['mariadb', 'binlog-types'],
   ['mariadb', 'binlog-features'],

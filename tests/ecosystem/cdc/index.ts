@@ -4,6 +4,9 @@ import { differentialSuites } from './differential/index.ts'
 import { eventSuites } from './events.ts'
 import { failoverSuites } from './failover.ts'
 import { guide } from './guide.ts'
+import { mongoElection, mongoShards } from './mongodb/clusters.ts'
+import { mongoEvents } from './mongodb/events.ts'
+import { mongoRecovery, mongoSecurity, mongoTakeover } from './mongodb/recovery.ts'
 import { pipeline } from './pipeline.ts'
 import { readers } from './readers.ts'
 import { recoverySuites } from './recovery.ts'
@@ -19,6 +22,12 @@ export const cdcSuites: readonly Suite[] = [
   ...coverageSuites,
   shortCapture,
   ...differentialSuites,
+  mongoEvents,
+  mongoRecovery,
+  mongoTakeover,
+  mongoSecurity,
+  mongoElection,
+  mongoShards,
   slots,
   readers,
   pipeline,

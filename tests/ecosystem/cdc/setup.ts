@@ -112,6 +112,16 @@ export async function allRecords(bootstrapServers: string, topic: string): Promi
   return records
 }
 
+/** Sends a signal to the default topic of the connector whose topic prefix is `name`. */
+export async function sendSignal(
+  bootstrapServers: string,
+  name: string,
+  json: string,
+): Promise<void> {
+  await using producer = new Kafka({ bootstrapServers }).producer()
+  await producer.send({ topic: `${name}-signal`, key: name, value: json })
+}
+
 /** Values without schemas, which are ten times smaller. */
 export const PLAIN_JSON = {
   'value.converter': 'org.apache.kafka.connect.json.JsonConverter',

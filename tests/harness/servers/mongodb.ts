@@ -4,6 +4,8 @@ import { condaPackage, Server } from './server.ts'
 /** A replica set of one node, since only replica sets have change streams. */
 export class MongoServer extends Server {
   readonly uri = `mongodb://127.0.0.1:${this.port}/?directConnection=true`
+  /** More arguments for the next start. */
+  flags: readonly string[] = []
 
   protected async command() {
     return {
@@ -20,6 +22,7 @@ export class MongoServer extends Server {
         '--nounixsocket',
         '--wiredTigerCacheSizeGB',
         '0.25',
+        ...this.flags,
       ],
     }
   }

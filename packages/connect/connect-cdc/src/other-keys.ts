@@ -4,7 +4,7 @@ import { otherKeys } from '@samsa/connect'
 const { read, harmless, unused, unsupported } = otherKeys
 
 /** Those of all databases. */
-const otherCaptureKeys = {
+export const otherCaptureKeys = {
   ...unused('queries have no time limit.', ['database.query.timeout.ms']),
   ...read('The consumer for `signal.kafka.bootstrap.servers`.', ['signal.consumer.*']),
   ...harmless("The position in the signal topic is part of the connector's offset.", [

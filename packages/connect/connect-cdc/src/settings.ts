@@ -46,13 +46,122 @@ export const timeModes = [
   'nanoseconds',
 ] as const
 
-export const captureSettings = {
+/** Those that MongoDB has too. */
+export const commonSettings = {
   'topic.prefix': setting.string({
     aliases: ['database.server.name'],
     importance: 'HIGH',
     valid: topicName,
     doc: 'The start of all topic names. It also identifies the offset.',
   }),
+  'snapshot.mode': setting.choice(snapshotModes, {
+    synonyms: { schema_only: 'no_data', exported: 'initial' },
+    default: 'initial',
+    doc: '`initial` reads the tables at the first start, `when_needed` also after a gap in the log, `always` at each start, `no_data` and `never` not at all. `initial_only` does not stream. Without a snapshot, a gap fails the task.',
+  }),
+  'snapshot.delay.ms': setting.long({
+    default: 0,
+    valid: valid.atLeast(0),
+    doc: 'The wait before the first snapshot, or one after a gap.',
+  }),
+  'streaming.delay.ms': setting.long({
+    default: 0,
+    valid: valid.atLeast(0),
+    doc: 'The wait between that snapshot and the log.',
+  }),
+  'snapshot.include.collection.list': patterns(
+    'The captured tables that the initial snapshot reads. Empty means all.',
+  ),
+  'signal.data.collection': setting.string({
+    default: '',
+    doc: 'A table with the columns id, type and data, whose new rows are signals.',
+  }),
+  'signal.enabled.channels': setting.list({
+    default: ['source'],
+    valid: valid.listOf({ empty: true, allowed: ['source', 'kafka'] }),
+    doc: 'Whether signals come from the signal table, from a topic, or both.',
+  }),
+  'signal.kafka.topic': setting.string({
+    default: '',
+    doc: 'That topic, with one partition. Empty means the topic prefix and `-signal`.',
+  }),
+  'signal.kafka.bootstrap.servers': setting.string({
+    default: '',
+    doc: "The cluster of that topic, with credentials in `signal.consumer.*`. Empty means the worker's.",
+  }),
+  'incremental.snapshot.chunk.size': setting.int({
+    default: 1024,
+    valid: valid.atLeast(1),
+    doc: 'The rows of one query.',
+  }),
+  'skipped.operations': setting.list({
+    aliases: ['truncate.handling.mode'],
+    synonyms: { include: 'none', skip: 't' },
+    default: ['t'],
+    valid: valid.that('c, u, d, t or none', (text) =>
+      /^(none|[cudt](,[cudt])*)?$/.test(text) ? undefined : 'Use c, u, d, t or none',
+    ),
+    doc: 'The operations without events: create, update, delete, truncate.',
+  }),
+  'tombstones.on.delete': setting.boolean({
+    default: true,
+    doc: 'Whether a record without a value follows each delete event.',
+  }),
+  'provide.transaction.metadata': setting.boolean({
+    default: false,
+    doc: 'Whether to write the boundaries of transactions.',
+  }),
+  'extended.headers.enabled': setting.boolean({
+    default: true,
+    doc: 'Whether events have the `__debezium.context` headers.',
+  }),
+  'heartbeat.interval.ms': setting.int({
+    default: 0,
+    valid: valid.atLeast(0),
+    doc: 'The time between heartbeat records. 0 means none.',
+  }),
+  'topic.heartbeat.prefix': setting.string({
+    aliases: ['heartbeat.topics.prefix'],
+    default: '__debezium-heartbeat',
+    valid: topicName,
+    doc: 'The start of the heartbeat topic.',
+  }),
+  'topic.transaction': setting.string({
+    default: 'transaction',
+    valid: topicName,
+    doc: 'The end of the topic for transactions.',
+  }),
+  'topic.delimiter': setting.string({
+    default: '.',
+    valid: topicName,
+    doc: 'The separator within topic names.',
+  }),
+  'schema.name.adjustment.mode': setting.choice(adjustments, {
+    default: 'none',
+    doc: 'How schema names become valid Avro names.',
+  }),
+  'max.batch.size': setting.int({
+    default: 2048,
+    valid: valid.atLeast(1),
+    doc: 'The most rows or log messages in one poll.',
+  }),
+  'errors.max.retries': setting.int({
+    default: -1,
+    valid: valid.atLeast(-1),
+    doc: 'How often in a row to reconnect. -1 means no limit.',
+  }),
+  'retriable.restart.connector.wait.ms': setting.long({
+    default: 10_000,
+    valid: valid.atLeast(0),
+    doc: 'The longest wait to reconnect.',
+  }),
+}
+
+export type CommonConfig = ConfigOf<typeof commonSettings>
+
+/** Those of all SQL databases. */
+export const captureSettings = {
+  ...commonSettings,
   'database.hostname': setting.string({ importance: 'HIGH', doc: 'The address of the server.' }),
   'database.user': setting.string({
     importance: 'HIGH',
@@ -106,29 +215,11 @@ export const captureSettings = {
     ),
     doc: 'Keys other than the primary key, such as `public.orders:shop,number;public.users:mail`.',
   }),
-  'snapshot.mode': setting.choice(snapshotModes, {
-    synonyms: { schema_only: 'no_data', exported: 'initial' },
-    default: 'initial',
-    doc: '`initial` reads the tables at the first start, `when_needed` also after a gap in the log, `always` at each start, `no_data` and `never` not at all. `initial_only` does not stream. Without a snapshot, a gap fails the task.',
-  }),
   'snapshot.automatic.max.rows': setting.long({
     default: 1_000_000,
     valid: valid.atLeast(0),
     doc: 'A table whose rows change or join the capture without events, as by a new column with a default, gets a snapshot if it has at most this many rows. Streaming pauses meanwhile. A larger table gets a warning until a signal starts its snapshot. With 0 there are only warnings.',
   }),
-  'snapshot.delay.ms': setting.long({
-    default: 0,
-    valid: valid.atLeast(0),
-    doc: 'The wait before the first snapshot, or one after a gap.',
-  }),
-  'streaming.delay.ms': setting.long({
-    default: 0,
-    valid: valid.atLeast(0),
-    doc: 'The wait between that snapshot and the log.',
-  }),
-  'snapshot.include.collection.list': patterns(
-    'The captured tables that the initial snapshot reads. Empty means all.',
-  ),
   'snapshot.select.statement.overrides': setting.list({
     default: [],
     doc: 'The tables that a snapshot reads with the query in `snapshot.select.statement.overrides.TABLE`. It must return all captured columns.',
@@ -137,85 +228,17 @@ export const captureSettings = {
     default: false,
     doc: 'Whether a truncate event precedes the snapshot after a gap in the log, so that copies lose the rows that were deleted in the gap.',
   }),
-  'signal.data.collection': setting.string({
-    default: '',
-    doc: 'A table with the columns id, type and data, whose new rows are signals.',
-  }),
-  'signal.enabled.channels': setting.list({
-    default: ['source'],
-    valid: valid.listOf({ empty: true, allowed: ['source', 'kafka'] }),
-    doc: 'Whether signals come from the signal table, from a topic, or both.',
-  }),
-  'signal.kafka.topic': setting.string({
-    default: '',
-    doc: 'That topic, with one partition. Empty means the topic prefix and `-signal`.',
-  }),
-  'signal.kafka.bootstrap.servers': setting.string({
-    default: '',
-    doc: "The cluster of that topic, with credentials in `signal.consumer.*`. Empty means the worker's.",
-  }),
-  'incremental.snapshot.chunk.size': setting.int({
-    default: 1024,
-    valid: valid.atLeast(1),
-    doc: 'The rows of one query.',
-  }),
   'incremental.snapshot.watermarking.strategy': setting.choice(['insert_insert', 'insert_delete'], {
     default: 'insert_insert',
     doc: 'Whether the watermarks of a chunk remain in the signal table or are deleted.',
-  }),
-  'skipped.operations': setting.list({
-    aliases: ['truncate.handling.mode'],
-    synonyms: { include: 'none', skip: 't' },
-    default: ['t'],
-    valid: valid.that('c, u, d, t or none', (text) =>
-      /^(none|[cudt](,[cudt])*)?$/.test(text) ? undefined : 'Use c, u, d, t or none',
-    ),
-    doc: 'The operations without events: create, update, delete, truncate.',
   }),
   'skip.messages.without.change': setting.boolean({
     default: false,
     doc: 'Whether to omit updates that change no captured column.',
   }),
-  'tombstones.on.delete': setting.boolean({
-    default: true,
-    doc: 'Whether a record without a value follows each delete event.',
-  }),
-  'provide.transaction.metadata': setting.boolean({
-    default: false,
-    doc: 'Whether to write the boundaries of transactions.',
-  }),
-  'extended.headers.enabled': setting.boolean({
-    default: true,
-    doc: 'Whether events have the `__debezium.context` headers.',
-  }),
-  'heartbeat.interval.ms': setting.int({
-    default: 0,
-    valid: valid.atLeast(0),
-    doc: 'The time between heartbeat records. 0 means none.',
-  }),
   'heartbeat.action.query': setting.string({
     default: '',
     doc: 'A statement that runs with each heartbeat.',
-  }),
-  'topic.heartbeat.prefix': setting.string({
-    aliases: ['heartbeat.topics.prefix'],
-    default: '__debezium-heartbeat',
-    valid: topicName,
-    doc: 'The start of the heartbeat topic.',
-  }),
-  'topic.transaction': setting.string({
-    default: 'transaction',
-    valid: topicName,
-    doc: 'The end of the topic for transactions.',
-  }),
-  'topic.delimiter': setting.string({
-    default: '.',
-    valid: topicName,
-    doc: 'The separator within topic names.',
-  }),
-  'schema.name.adjustment.mode': setting.choice(adjustments, {
-    default: 'none',
-    doc: 'How schema names become valid Avro names.',
   }),
   'field.name.adjustment.mode': setting.choice(adjustments, {
     aliases: ['sanitize.field.names'],
@@ -235,30 +258,15 @@ export const captureSettings = {
     default: 'adaptive',
     doc: 'The form of dates and times without a time zone.',
   }),
-  'max.batch.size': setting.int({
-    default: 2048,
-    valid: valid.atLeast(1),
-    doc: 'The most rows or log messages in one poll.',
-  }),
-  'errors.max.retries': setting.int({
-    default: -1,
-    valid: valid.atLeast(-1),
-    doc: 'How often in a row to reconnect. -1 means no limit.',
-  }),
-  'retriable.restart.connector.wait.ms': setting.long({
-    default: 10_000,
-    valid: valid.atLeast(0),
-    doc: 'The longest wait to reconnect.',
-  }),
 }
 
 export type CaptureConfig = ConfigOf<typeof captureSettings>
 
-export const signalTopic = (config: CaptureConfig): string =>
+export const signalTopic = (config: CommonConfig): string =>
   config['signal.kafka.topic'] || `${config['topic.prefix']}-signal`
 
 /** The signal topic, if the connector reads it from the worker's cluster. */
-export function signalTopics(config: CaptureConfig): string[] {
+export function signalTopics(config: CommonConfig): string[] {
   const isRead = config['signal.enabled.channels'].includes('kafka')
   return isRead && config['signal.kafka.bootstrap.servers'] === '' ? [signalTopic(config)] : []
 }

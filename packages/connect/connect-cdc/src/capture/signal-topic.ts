@@ -4,10 +4,19 @@ import { Kafka } from '@samsa/client'
 import { withPrefix } from '@samsa/connect'
 import { messageOf, unlessThrown } from '@samsa/stdx'
 import { signalTopic } from '../settings.ts'
-import type { Session } from './session.ts'
-import { applySignal } from './signals.ts'
+import type { CommonConfig } from '../settings.ts'
+import type { CaptureContext } from './database.ts'
 
 const RETRY_MS = 5000
+
+interface Session {
+  readonly config: CommonConfig
+  readonly context: CaptureContext
+  readonly progress: { signalOffset?: number | undefined }
+}
+
+/** `data` is JSON. */
+type Handler = (id: string, type: string, data: string) => Promise<void>
 
 interface Received {
   readonly offset: number
@@ -31,14 +40,14 @@ export class SignalTopic {
     void this.#run(signal)
   }
 
-  /** Applies the signals that have arrived. An invalid one causes a warning. */
-  async apply(): Promise<void> {
+  /** Passes the signals that have arrived for this connector to `handle`. */
+  async apply(handle: Handler): Promise<void> {
     const { config, progress } = this.#session
     for (const { offset, key, value } of this.#received.splice(0)) {
       if (key === config['topic.prefix'] && value !== null) {
         const { id, type, data = {} } = unlessThrown(() => JSON.parse(value)) ?? {}
         const name = String(id ?? `at offset ${offset}`)
-        await applySignal(this.#session, name, String(type), JSON.stringify(data))
+        await handle(name, String(type), JSON.stringify(data))
       }
       progress.signalOffset = offset + 1
     }

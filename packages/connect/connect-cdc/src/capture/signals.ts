@@ -3,11 +3,12 @@ import { RetriableError } from '@samsa/connect'
 import { compilePattern } from '../patterns.ts'
 import { idOf } from '../table.ts'
 import { covers, forgetStale } from './backfill.ts'
+import type { CaptureContext } from './database.ts'
 import type { PendingTable } from './progress.ts'
 import type { Session } from './session.ts'
 import { selectAll, buildSelection } from './snapshot.ts'
 
-interface SignalData {
+export interface SignalData {
   readonly type?: string
   readonly message?: string
   readonly 'data-collections'?: readonly string[]
@@ -19,7 +20,7 @@ interface SignalData {
 }
 
 /** A collection is a regular expression, or a name whose parts may be quoted. */
-const matches = (collection: string, id: string): boolean =>
+export const matches = (collection: string, id: string): boolean =>
   collection.replaceAll('"', '') === id || compilePattern(collection).test(id)
 
 async function executeSnapshot(session: Session, data: SignalData): Promise<void> {
@@ -55,19 +56,15 @@ async function executeSnapshot(session: Session, data: SignalData): Promise<void
   } else throw new Error(`The type of a snapshot is "incremental" or "blocking", not "${type}".`)
 }
 
-/**
- * An invalid signal causes a warning. It must not fail the task, because each restart would read it
- * again.
- */
-export async function applySignal(
+/** Applies a signal to the capture of a SQL database. */
+export function applySignal(
   session: Session,
   id: string,
   type: string,
   text: string,
 ): Promise<void> {
   const { progress, context } = session
-  try {
-    const data: SignalData = JSON.parse(text || '{}')
+  return handleSignal(context, { id, type, text }, async (data) => {
     if (type === 'execute-snapshot') await executeSnapshot(session, data)
     else if (type === 'pause-snapshot') progress.incrementalPaused = true
     else if (type === 'resume-snapshot') progress.incrementalPaused = false
@@ -78,6 +75,21 @@ export async function applySignal(
       progress.incremental = progress.incremental.filter((table) => !isStopped(table))
       forgetStale(session, isStopped)
     } else if (type !== 'log') throw new Error(`The type "${type}" is unknown.`)
+  })
+}
+
+/**
+ * An invalid signal causes a warning. It must not fail the task, because each restart would read it
+ * again.
+ */
+export async function handleSignal(
+  context: CaptureContext,
+  { id, type, text }: { id: string; type: string; text: string },
+  apply: (data: SignalData) => Promise<void>,
+): Promise<void> {
+  try {
+    const data: SignalData = JSON.parse(text || '{}')
+    await apply(data)
     context.log.info('Received a signal', { id, type, text: data.message })
     context.warning('signal', undefined)
   } catch (error) {

@@ -58,7 +58,7 @@ export class Stream {
     for (let isDone = false; !isDone;) {
       await this.#heartbeat()
       if (!until) {
-        if (signals) await signals.apply()
+        if (signals) await signals.apply((...signal) => applySignal(this.#session, ...signal))
         if (progress.snapshot.length === 0) await this.#backfill.advance()
         if (progress.snapshot.length > 0) {
           yield writer.take(toOffset(progress))

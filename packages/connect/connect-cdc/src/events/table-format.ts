@@ -3,7 +3,7 @@ import type { StructSchema } from '@samsa/connect'
 import type { CaptureContext } from '../capture/database.ts'
 import { reportOmission } from '../capture/omissions.ts'
 import { filterOf, compilePattern, matcherOf, patternsOf } from '../patterns.ts'
-import type { CaptureConfig } from '../settings.ts'
+import type { CaptureConfig, CommonConfig } from '../settings.ts'
 import { idOf, indexesOf } from '../table.ts'
 import type { Row, Table, TableName } from '../table.ts'
 import { textType } from '../types/scalars.ts'
@@ -36,7 +36,7 @@ export function adjusted(name: string, mode: CaptureConfig['field.name.adjustmen
   )
 }
 
-export function topicName(config: CaptureConfig, { namespace, name }: TableName): string {
+export function topicName(config: CommonConfig, { namespace, name }: TableName): string {
   return [config['topic.prefix'], namespace, name]
     .join(config['topic.delimiter'])
     .replaceAll(/[^\w.-]/g, '_')

@@ -33,32 +33,40 @@ const valueSchema = Schema.struct(
 /** Counts the events of one transaction. */
 export class TransactionMetadata {
   readonly key: Struct
-  readonly #id: string
+  readonly id: string
   readonly #timeMs: number
-  readonly #counts = new Map<string, number>()
-  #total = 0
+  readonly #counts: Map<string, number>
+  #total: number
 
-  constructor(id: string, timeMs: number) {
+  /** With `counts`, it continues a transaction that an earlier run has begun. */
+  constructor(id: string, timeMs: number, counts: readonly [string, number][] = []) {
+    this.#counts = new Map(counts)
+    this.#total = counts.reduce((sum, [, count]) => sum + count, 0)
     this.key = new Struct(keySchema, [id])
-    this.#id = id
+    this.id = id
     this.#timeMs = timeMs
   }
 
+  /** The arguments of the constructor that continue it. */
+  toJSON(): ConstructorParameters<typeof TransactionMetadata> {
+    return [this.id, this.#timeMs, [...this.#counts]]
+  }
+
   begin(): Struct {
-    return new Struct(valueSchema, ['BEGIN', this.#id, null, null, this.#timeMs])
+    return new Struct(valueSchema, ['BEGIN', this.id, null, null, this.#timeMs])
   }
 
   /** The `transaction` block of the next event. */
   next(tableId: string): Struct {
     const count = (this.#counts.get(tableId) ?? 0) + 1
     this.#counts.set(tableId, count)
-    return new Struct(transactionBlockSchema, [this.#id, ++this.#total, count])
+    return new Struct(transactionBlockSchema, [this.id, ++this.#total, count])
   }
 
   end(): Struct {
     const counts = inJavaOrder(this.#counts, ([id]) => javaHashCode(id)).map(
       (entry) => new Struct(countSchema, entry),
     )
-    return new Struct(valueSchema, ['END', this.#id, this.#total, counts, this.#timeMs])
+    return new Struct(valueSchema, ['END', this.id, this.#total, counts, this.#timeMs])
   }
 }

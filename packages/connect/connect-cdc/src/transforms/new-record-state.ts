@@ -18,7 +18,8 @@ import type {
 } from '@samsa/connect'
 import { blockOf, envelopeOf } from './envelope.ts'
 
-const settings = {
+/** `ExtractNewDocumentState` has them too. */
+export const unwrapSettings = {
   'delete.tombstone.handling.mode': setting.choice(
     ['tombstone', 'drop', 'rewrite', 'rewrite-with-tombstone', 'delete-to-tombstone'],
     {
@@ -34,10 +35,6 @@ const settings = {
     default: null,
     doc: 'The older key for the tombstone after a delete. With only `delete.handling.mode` it is true.',
   }),
-  'replace.null.with.default': setting.boolean({
-    default: false,
-    doc: 'Whether a column that is null gets the default of its schema.',
-  }),
   'add.fields': setting.list({
     aliases: ['add.source.fields'],
     default: [],
@@ -46,6 +43,14 @@ const settings = {
   'add.fields.prefix': setting.string({ default: '__', doc: 'The start of their names.' }),
   'add.headers': setting.list({ default: [], doc: 'Fields of the envelope to add as headers.' }),
   'add.headers.prefix': setting.string({ default: '__', doc: 'The start of their names.' }),
+}
+
+const settings = {
+  ...unwrapSettings,
+  'replace.null.with.default': setting.boolean({
+    default: false,
+    doc: 'Whether a column that is null gets the default of its schema.',
+  }),
   'route.by.field': setting.string({
     default: '',
     doc: 'A column whose value replaces the topic.',
@@ -66,7 +71,7 @@ const newName = (reference: string, prefix: string): string =>
  * A name without a block is looked up in the envelope, its source and its transaction. Unknown
  * names are omitted.
  */
-function parseAdditions(
+export function parseAdditions(
   references: readonly string[],
   prefix: string,
   envelope: StructSchema,
@@ -91,12 +96,23 @@ function parseAdditions(
   })
 }
 
-function withHeaders<R extends ConnectRecord>(record: R, added: readonly Header[]): R {
+export function withHeaders<R extends ConnectRecord>(record: R, added: readonly Header[]): R {
   return added.length === 0 ? record : { ...record, headers: [...(record.headers ?? []), ...added] }
 }
 
+/** Of `add.headers`, a tombstone only gets the operation. */
+export function tombstoneHeaders(config: ConfigOf<typeof unwrapSettings>): Header[] {
+  return config['add.headers']
+    .filter((reference) => /^op(:|$)/.test(reference))
+    .map((reference) => ({
+      key: newName(reference, config['add.headers.prefix']),
+      schema: Schema.string(),
+      value: 'd',
+    }))
+}
+
 /** The two older keys count as in Debezium 2.7: only without the newer one. */
-function parseDeletes(config: ConfigOf<typeof settings>) {
+export function parseDeletes(config: ConfigOf<typeof unwrapSettings>) {
   const { 'delete.handling.mode': older, 'drop.tombstones': dropsTombstones } = config
   const usesOlder = older !== null || dropsTombstones !== null
   const mode = config['delete.tombstone.handling.mode'] ?? (usesOlder ? undefined : 'tombstone')
@@ -126,16 +142,10 @@ function create(config: ConfigOf<typeof settings>): Transform {
     const headers = parseAdditions(config['add.headers'], config['add.headers.prefix'], envelope)
     return { row, fields, headers, flat: Schema.struct(all, { ...row, optional: false }) }
   })
-  const tombstoneHeaders = config['add.headers']
-    .filter((reference) => /^op(:|$)/.test(reference))
-    .map((reference) => ({
-      key: newName(reference, config['add.headers.prefix']),
-      schema: Schema.string(),
-      value: 'd',
-    }))
+  const onTombstone = tombstoneHeaders(config)
 
   return (record) => {
-    if (record.value === null) return keepsTombstones ? withHeaders(record, tombstoneHeaders) : null
+    if (record.value === null) return keepsTombstones ? withHeaders(record, onTombstone) : null
     const envelope = envelopeOf(record)
     if (!envelope) return record
     const after = blockOf(envelope, 'after')

@@ -6,6 +6,7 @@ import { testContext } from '../../test/context.ts'
 import { tableWith } from '../../test/memory-database.ts'
 import { buildRecords, formatText } from '../../test/records.ts'
 import {
+  conditionFilter,
   contentBasedRouter,
   extractNewRecordState,
   headerToValue,
@@ -187,7 +188,7 @@ test('TimezoneConverter uses the offset at the time of each value', async () => 
   )
 })
 
-test('ContentBasedRouter evaluates fields and operators, and nothing else', async () => {
+test('ContentBasedRouter evaluates fields and operators', async () => {
   const by = async (expression: string, mode = 'drop'): Promise<string> =>
     topicsOf(
       await transformed(
@@ -214,8 +215,58 @@ test('ContentBasedRouter evaluates fields and operators, and nothing else', asyn
   await assert.rejects(by('value.after.name'), /Cannot read "name" of null/)
   await assert.rejects(by('value.constructor'), /not a valid field name/)
   await assert.rejects(by('key.id'), /neither a string nor null/)
-  for (const invalid of ['topic.trim()', 'process', "'open", 'true ? topic', '(topic', ''])
-    await assert.rejects(by(invalid), /Expected an expression without calls/)
+  for (const invalid of ['topic.execute()', 'process', "'open", 'true ? topic', '(topic', ''])
+    await assert.rejects(by(invalid), /Expected an expression of the supported subset/)
+})
+
+/** Which of an insert of Ann (c), its delete (d) and the tombstone (-) a condition keeps. */
+async function kept(condition: string, more: Properties = {}): Promise<string> {
+  const properties = { condition, 'null.handling.mode': 'drop', ...more }
+  const lines = await transformed(conditionFilter, properties, [...created, ...deleted])
+  return lines.map((line) => /op:(\w)/.exec(line)?.[1] ?? '-').join('')
+}
+
+test('Filter interprets the conditions of Groovy and of JavaScript', async () => {
+  const groovy = {
+    "value.op in ['c', 'u']": 'c',
+    "value.op !in ['c'] && value.before.name.toLowerCase().startsWith('an')": 'd',
+    "return value.get('after')?.getString('name') ==~ /A.n/;": 'c',
+    "(value.after ?: value.before).name =~ 'n{2}' && topic.matches('.*\\\\.people')": 'cd',
+    "valueSchema.field('op') != null && valueSchema.field('x') == null && value.after": 'c',
+    'key.id * 9007199254740993 % 2 == 1 && -key.id - 1 == -2L': 'cd',
+    "key.id == '1' || [] || value.before == value.after": '',
+  }
+  for (const [condition, expected] of Object.entries(groovy))
+    assert.equal(await kept(condition), expected, condition)
+  const javascript = { language: 'jsr223.graal.js' }
+  assert.equal(
+    await kept("key.id == '1' && key.id !== '1' && value.x === undefined", javascript),
+    'cd',
+  )
+  assert.equal(await kept(`["d", "$"].includes(value.op) && topic.length > 3`, javascript), 'd')
+  assert.equal(await kept('false', { 'null.handling.mode': 'keep' }), '-')
+  assert.equal(await kept('false', { 'topic.regex': 'shop' }), 'cd-')
+  await assert.rejects(kept('value.op'), /condition fails on .*people: The result is not a boolean/)
+  await assert.rejects(kept('value.op > 1'), /no order/)
+})
+
+test('a condition reaches nothing but the record', async () => {
+  const rejected = {
+    "'id'.execute() == null": /execute\(\) is not one of/,
+    "topic.constructor('x')": /constructor\(\) is not one of/,
+    "topic['trim']() == ''": /expected the end/,
+    "Java.type('x') == null": /found "Java"/,
+    'topic = 1': /found "="/,
+    'true; false': /expected the end/,
+    'topic == "${topic}"': /condition is not supported in jsr223.groovy/,
+    'topic.matches(value.op)': /a constant pattern/,
+  }
+  for (const [condition, message] of Object.entries(rejected))
+    await assert.rejects(kept(condition), message)
+  const javascript = { language: 'jsr223.graal.js' }
+  const hidden = "value.schema == null && value.__proto__ == null && header['constructor'] == null"
+  assert.equal(await kept(hidden, javascript), 'cd')
+  await assert.rejects(kept('topic.constructor == null', javascript), /without fields/)
 })
 
 test('ExtractNewRecordState obeys the older keys for deletes', async () => {

@@ -34,6 +34,8 @@ const waysToName = (path: string): Properties[] => [
   { 'connection.url': `jdbc:sqlite:file:${path}?a=b` },
   { 'connection.url': `jdbc:postgresql://h/d?sslrootcert=${encodeURIComponent(path)}` },
   { 'connection.uri': `mongodb://h/?tlsCAFile=${path}` },
+  { 'mongodb.connection.string': `mongodb://h/?tlsCertificateKeyFile=${path}` },
+  { 'mongodb.ssl.keystore': path },
   { 'producer.override.sslTruststoreLocation': path },
   { 'value.converter.schema.registry.ssl.keystore.location': path },
   { 'source.cluster.sasl.oauthbearer.token.endpoint.url': `file:${path}` },

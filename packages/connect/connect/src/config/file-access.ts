@@ -8,7 +8,7 @@ import type { FileRules } from './file-rules.ts'
 
 /** Clients also accept their keys in camel case. */
 const FILE_KEY =
-  /(?<!pro)file$|(filename|keytab|ticketcache|store\.?location|sslrootcert|sslcert|sslkey)$/i
+  /(?<!pro)file$|(filename|keytab|ticketcache|store\.?location|ssl\.(key|trust)store|sslrootcert|sslcert|sslkey)$/i
 const FILE_PARAMETER = /^(sslrootcert|serversslcert|sslcert|sslkey|tls\w*file)$/i
 /** MongoDB's driver then sends a token from a file that the worker's environment names. */
 const TOKEN_FILE = /ENVIRONMENT\s*:\s*(k8s|test)/i
@@ -51,7 +51,7 @@ function findFiles(key: string, value: string): Named[] {
   if (/jaas\.?config$/i.test(key)) return findFilesInJaas(value)
   if (key.endsWith('.warehouse'))
     return /^(\/|file:)/i.test(compact) ? [parsePath(value.trim())] : []
-  return /ur[il]$/i.test(key) ? findFilesInUrl(value.trim(), compact) : []
+  return /(ur[il]|connection\.string)$/i.test(key) ? findFilesInUrl(value.trim(), compact) : []
 }
 
 function findFilesInJaas(text: string): Named[] {

@@ -1,0 +1,60 @@
+import { toDriver } from './client.ts'
+import { parsePipeline, splitId } from './settings.ts'
+import type { MongoConfig } from './settings.ts'
+
+/** Debezium's `op` for the types of events that change a document. */
+export const OPERATIONS: Readonly<Record<string, string>> = {
+  insert: 'c',
+  update: 'u',
+  replace: 'u',
+  delete: 'd',
+}
+
+/** After these, a copy keeps documents that its source no longer has under that name. */
+export const REMOVALS = ['drop', 'rename']
+
+/**
+ * Spares the network most events of other collections. It may let too many pass, because the
+ * connector applies the lists again.
+ */
+function ownFilter(config: MongoConfig): object {
+  const conditions = [
+    ['$ns.db', config['database.include.list']] as const,
+    [{ $concat: ['$ns.db', '.', '$ns.coll'] }, config['collection.include.list']] as const,
+  ].flatMap(([input, list]) => {
+    // These characters mean the same to Java and to the server.
+    const isPortable = /^([\w.*+|(), -]|\\\.)+$/.test(list)
+    if (!isPortable) return []
+    const regex = list.replaceAll(/ *, */g, '|')
+    return config['filters.match.mode'] === 'regex' || !/[*+|()\\]/.test(list)
+      ? [{ $regexMatch: { input, regex, options: 'i' } }]
+      : []
+  })
+  const signals = splitId(config['signal.data.collection'])
+  const captured = {
+    operationType: { $in: [...Object.keys(OPERATIONS), ...REMOVALS] },
+    $or: [{ $expr: { $and: conditions } }, { 'ns.db': signals.namespace, 'ns.coll': signals.name }],
+  }
+  return { $match: { $or: [captured, { operationType: 'invalidate' }] } }
+}
+
+function sizeFilter(maxBytes: number): object {
+  const fits = (field: string) => ({ $lte: [{ $bsonSize: field }, maxBytes] })
+  return { $match: { $expr: { $and: [fits('$fullDocument'), fits('$fullDocumentBeforeChange')] } } }
+}
+
+/** The stages that the server applies to the change stream. */
+export function buildPipeline(config: MongoConfig): object[] {
+  const given = parsePipeline(config['cursor.pipeline']).map((stage): object =>
+    Object(toDriver(stage)),
+  )
+  const order = config['cursor.pipeline.order']
+  return [
+    ...(config['cursor.oversize.handling.mode'] === 'skip'
+      ? [sizeFilter(config['cursor.oversize.skip.threshold'])]
+      : []),
+    ...(order === 'internal_first' ? [ownFilter(config)] : []),
+    ...given,
+    ...(order === 'user_first' ? [ownFilter(config)] : []),
+  ]
+}

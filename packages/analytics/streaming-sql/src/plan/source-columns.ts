@@ -6,7 +6,7 @@ import type { Field } from '../types/sql-type.ts'
 import type { KeyLayout, Placement } from './plan.ts'
 
 export const ROWTIME: Field = { name: 'ROWTIME', type: BIGINT }
-export const PSEUDO_COLUMNS: readonly Field[] = [
+const PSEUDO_COLUMNS: readonly Field[] = [
   ROWTIME,
   { name: 'ROWPARTITION', type: INTEGER },
   { name: 'ROWOFFSET', type: BIGINT },

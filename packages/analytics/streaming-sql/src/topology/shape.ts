@@ -35,7 +35,7 @@ export interface Shape {
   readonly window?: KeyWindow | undefined
 }
 
-export const typesOf = (fields: readonly Field[]): SqlType[] => fields.map(({ type }) => type)
+const typesOf = (fields: readonly Field[]): SqlType[] => fields.map(({ type }) => type)
 
 export const isWindowed = (key: Key): key is Windowed<Row> => !Array.isArray(key)
 

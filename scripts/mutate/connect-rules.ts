@@ -119,6 +119,23 @@ export const connectRules: Readonly<Record<string, readonly Rule[]>> = {
   ],
   connect: [
     {
+      line: 'only through the proxy',
+      faults: [
+        { file: 'java/proxy-rules.ts', code: 'await check(operation, name)', broken: 'void name' },
+        { file: 'java/kafka-proxy.ts', code: 'target.cluster !== cluster', broken: 'false' },
+      ],
+    },
+    {
+      line: 'A name belongs to at most one',
+      faults: [
+        {
+          file: 'java/routing.ts',
+          code: 'return group.connectors.has(name)',
+          broken: 'return false',
+        },
+      ],
+    },
+    {
       line: 'A source offset is only stored',
       faults: [
         { file: 'task/source-runner.ts', code: 'at === records.length ?', broken: 'true ?' },

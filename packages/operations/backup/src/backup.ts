@@ -28,7 +28,13 @@ import type { TopicInfo } from './topic-info.ts'
 const OF_THE_CLUSTER = /^(__|_samsa_balance$|_samsa-delays$)/
 /** Delayed delivery and Streams delete the records of these when they have passed them on. */
 const PASSING = /(\.delayed|-repartition)$/
-const OF_SERVICES = ['_schemas', '_samsa-connect-configs', '_samsa-connect-offsets']
+const OF_SERVICES = [
+  '_schemas',
+  '_samsa-connect-configs',
+  '_samsa-connect-offsets',
+  '_samsa-connect_java-configs',
+  '_samsa-connect_java-offsets',
+]
 /** How long a run waits for a leader or a coordinator: twice the default session of a broker. */
 const FAILOVER_MS = 18_000
 

@@ -1,9 +1,11 @@
 // Applies Samsa's rules to a configuration before Apache's worker validates or stores it.
+import { ConfigException } from '@samsa/config/value'
 import { HttpError } from '@samsa/http'
 import type { Reply } from '@samsa/http'
 import { isSecret, ownValue, REDACTED, redactText } from '@samsa/stdx'
+import { supervisionSettings } from '../config/connector-settings.ts'
 import { withOwner } from '../config/owner.ts'
-import type { RawConfig } from '../config/worker-config.ts'
+import type { RawConfig, WorkerConfig } from '../config/worker-config.ts'
 import { json } from '../rest/route.ts'
 import type { Call } from '../rest/route.ts'
 import { connectorInfo } from '../rest/views.ts'
@@ -87,16 +89,9 @@ async function prepare(
 ): Promise<Prepared> {
   const { secrets, plugins } = group.connectors.services
   const config = withOwner(secrets.restore(name, given), own.config.ownership && caller)
-  // It throws if the connector may not use a file.
-  own.config.resolve(config)
-  for (const key of Object.keys(config)) {
-    const override = /^(?:producer|consumer|admin)\.override\.(.+)/s.exec(key)?.[1]
-    if (override !== undefined) own.config.checkOverride(override)
-    if (/(^|\.)config\.providers(\.|$)/.test(key))
-      throw new HttpError(400, `Remove ${key}: only the worker has config providers`)
-  }
   const className = config['connector.class'] ?? ''
   const plugin = await describe(group, className, own.plugins.installAdvice)
+  checkRules(group.connectors.services.config, config, plugin.kind)
   plugins.foreign.set(className, plugin)
   const stored = toStored(config, {
     ...plugin,
@@ -105,6 +100,29 @@ async function prepare(
   const hidden = [...storedSecrets(stored), ...secrets.list(config)]
   group.connectors.remember(hidden)
   return { config, stored, hide: (text) => redactText(text, hidden) }
+}
+
+/** Throws a ConfigException for what Samsa's worker forbids, or Apache's cannot honour. */
+function checkRules(worker: WorkerConfig, config: RawConfig, kind: string): void {
+  const properties = worker.resolve(config)
+  for (const key of Object.keys(config)) {
+    const override = /^(?:producer|consumer|admin)\.override\.(.+)/s.exec(key)?.[1]
+    if (override !== undefined) worker.checkOverride(override)
+    if (/(^|\.)config\.providers(\.|$)/.test(key))
+      throw new ConfigException(`Remove ${key}: only the worker has config providers`)
+    if (Object.hasOwn(supervisionSettings, key))
+      throw new ConfigException(`Remove ${key}: the Java worker does not have it`)
+  }
+  const hasSharedOffsets = kind === 'source' && !properties['offsets.storage.topic']
+  if (hasSharedOffsets && worker.isExactlyOnce && worker.ownership)
+    throw new ConfigException(
+      'Set offsets.storage.topic: with exactly-once, a Java source writes its offsets as its owner',
+    )
+  const headers = 'errors.deadletterqueue.context.headers.enable'
+  const hasBareLetters =
+    properties['errors.deadletterqueue.topic.name'] && !/^\s*true/i.test(properties[headers] ?? '')
+  if (hasBareLetters && worker.values['errors.deadletterqueue.topic.header.enable'])
+    throw new ConfigException(`Set ${headers}=true, so that masks follow the dead letters`)
 }
 
 async function describe(group: JavaGroup, className: string, advice: string) {

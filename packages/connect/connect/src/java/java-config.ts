@@ -16,19 +16,22 @@ export const WORKER_USER = 'worker'
 const INHERITED_KEY =
   /^((key|value|header)\.converter|(config|offset|status)\.storage\.|offset\.flush\.|topic\.(tracking|creation)\.|(producer|consumer|admin(?!\.listeners))\.|(session|rebalance)\.timeout\.ms|heartbeat\.|task\.shutdown\.|exactly\.once\.|internal\.topics\.|group\.id)/
 const FIXED_KEY =
-  /^(group\.id|\w+\.storage\.topic|(admin\.)?listeners|rest\.|plugin\.|client\.id|connect\.protocol|config\.providers|connector\.client\.)/
+  /^(group\.id|bootstrap|\w+\.storage\.topic|(admin\.)?listeners|rest\.|plugin\.|client\.id|connect\.protocol|config\.providers|connector\.client\.)/
+const CREDENTIAL_KEY = /^sasl\.(jaas|user|pass)/
 
 /** Samsa's view of the Java group. Throws a ConfigException. */
 export function javaWorkerConfig(config: WorkerConfig): WorkerConfig {
   const own = withPrefix(config.properties, 'java.worker.')
-  const fixed = Object.keys(own).find((key) => FIXED_KEY.test(key))
+  const isImpersonating = 'impersonation' in config.connection
+  const fixed = Object.keys(own).find(
+    (key) => FIXED_KEY.test(key) || (isImpersonating && isProxied(key)),
+  )
   if (fixed !== undefined) throw new ConfigException(`Remove java.worker.${fixed}: Samsa sets it`)
-  const hasCredentials = Object.keys(own).some((key) => /^(sasl|ssl\.key)/.test(key))
-  const { impersonation, ...inherited } = config.properties
-  const principal = JSON.stringify({ principal: servicePrincipal('connect-java') })
+  const hasOwnUser = Object.keys(own).some((key) => CREDENTIAL_KEY.test(key))
+  const principal = servicePrincipal('connect-java')
   const properties = {
-    ...matching(inherited, (key) => !(hasCredentials && /^sasl\.(jaas|user|pass)/.test(key))),
-    ...(impersonation !== undefined && !hasCredentials && { impersonation: principal }),
+    ...matching(config.properties, (key) => !(hasOwnUser && CREDENTIAL_KEY.test(key))),
+    ...(isImpersonating && { impersonation: JSON.stringify({ principal }) }),
     ...own,
     ...javaGroupNames(config.distributed?.['group.id'] ?? ''),
   }
@@ -42,8 +45,6 @@ export function jvmProperties(
 ): Properties {
   const { dir, url, proxy, password } = given
   const own = withPrefix(config.properties, 'java.worker.')
-  const isProxied = (key: string): boolean =>
-    PROXIED_KEY.test(key.replace(/^(producer|consumer|admin)\./, ''))
   const converters = CONVERTERS.map(({ key, kind }) => [
     key,
     plugins.find([kind], config.values[key])?.plugin.className ?? config.values[key],
@@ -83,4 +84,8 @@ export function jvmProperties(
     'plugin.path': pluginsFolder(dir),
     'plugin.discovery': 'service_load',
   }
+}
+
+function isProxied(key: string): boolean {
+  return PROXIED_KEY.test(key.replace(/^(producer|consumer|admin)\./, ''))
 }

@@ -4,6 +4,7 @@ import { storedOwner } from '../config/owner.ts'
 import { matching } from '../config/worker-config.ts'
 import type { RawConfig } from '../config/worker-config.ts'
 import { parseWorkId } from '../group/work.ts'
+import { configEntries } from '../storage/config-state.ts'
 import { isTextMap } from '../storage/json.ts'
 import type { Entry } from '../storage/state-log.ts'
 import { statusEntries } from '../storage/status-state.ts'
@@ -56,8 +57,8 @@ export class JavaConnectors {
   }
 
   /**
-   * The password stays while the clients connect in the same way. Otherwise a task of the earlier
-   * owner could continue with the permissions of the next.
+   * A new owner means a new password. Otherwise a task of the earlier owner could continue with the
+   * permissions of the next.
    */
   passwordFor(name: string, config: RawConfig): string {
     const { config: before, notes } = fromStored(this.#stored.get(name) ?? {})
@@ -78,6 +79,11 @@ export class JavaConnectors {
     return this.services.secrets.redact(name, redactText(text, [this.workerPassword, ...added]))
   }
 
+  /** Removes what `toStored` has added. A plugin may have copied it to another key. */
+  hideAdded(text: string): string {
+    return redactText(text, this.#stored.values().flatMap(storedSecrets))
+  }
+
   /** For a log line that names no connector, such as one from a thread of a plugin. */
   hideAll(text: string): string {
     const rest = redactText(text, [this.workerPassword, ...this.#offered.keys()])
@@ -95,13 +101,16 @@ export class JavaConnectors {
     if (!isKnown()) await this.catchUp().catch(() => undefined)
     if (!isKnown()) throw new Error('The connector was deleted, or has another owner now')
     const properties = config.resolve(fromStored(this.#stored.get(connector) ?? {}).config)
-    const access = this.#own.createAccess(properties)
+    const access = this.services.createAccess(properties)
+    // It also knows the internal topics of Samsa's worker.
+    const ownAccess = this.#own.createAccess(properties)
     if (kind === 'consumer') await access.checkGroup(kind, 'Read')
-    const { grants } = this.services.createAccess(properties)
-    const all = config.clientProperties(kind, properties, {}, grants)
+    const all = config.clientProperties(kind, properties, {}, access.grants)
     return {
       properties: matching(all, (key) => PROXIED_KEY.test(key)),
-      check: (operation, topic) => access.check(kind, operation, 'Topic', topic),
+      async check(operation, topic) {
+        for (const rules of [access, ownAccess]) await rules.check(kind, operation, 'Topic', topic)
+      },
     }
   }
 
@@ -113,6 +122,18 @@ export class JavaConnectors {
       .filter(([id, status]) => status.workerId === workerId && this.has(parseWorkId(id).connector))
       .map(([id, status]) => statusEntries.status(id, { ...status, state: 'FAILED', trace }))
     if (entries.length > 0) await stores.log('status').append(entries)
+  }
+
+  /** Deletes a connector while no Java worker is there to do it. */
+  async remove(name: string): Promise<void> {
+    const { stores } = this.services
+    const ids = [...stores.statuses.statuses.keys()].filter(
+      (id) => parseWorkId(id).connector === name,
+    )
+    const taskCount = stores.configs.taskRecordCounts.get(name) ?? 0
+    await stores.log('config').append(configEntries.removal(name, taskCount))
+    if (ids.length > 0)
+      await stores.log('status').append(ids.map((id) => statusEntries.status(id, null)))
   }
 
   #translate([key, value]: Entry): Entry {

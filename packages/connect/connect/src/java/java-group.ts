@@ -1,3 +1,4 @@
+import { KafkaClientError } from '@samsa/client'
 import { HttpError } from '@samsa/http'
 import type { Reply } from '@samsa/http'
 import { shortNames } from '../plugins/catalog.ts'
@@ -6,7 +7,7 @@ import { configEntries } from '../storage/config-state.ts'
 import type { WorkerContext } from '../worker/worker-context.ts'
 import type { JavaClass } from './folder.ts'
 import { JavaConnectors } from './java-connectors.ts'
-import { JavaWorker } from './java-worker.ts'
+import { JavaWorker, LIST_CLASSES } from './java-worker.ts'
 import type { JavaRequest } from './jvm.ts'
 import { relay } from './relay.ts'
 
@@ -32,8 +33,10 @@ export class JavaGroup {
     const group = new JavaGroup(worker, dir)
     try {
       await group.connectors.open()
-      if (!stores.configs.hasJavaGroup) await stores.log('config').append(configEntries.javaGroup())
-      await group.local.refresh()
+      await group.local.start()
+      const { workerId } = worker.reporter
+      if (group.local.plugins.length > 0 && stores.configs.javaWorker !== workerId)
+        await stores.log('config').append(configEntries.javaWorker(workerId))
       return group
     } catch (error) {
       await group.close()
@@ -50,9 +53,8 @@ export class JavaGroup {
   /** The installed classes. A machine without any asks another. */
   async classes(): Promise<JavaClass[]> {
     await this.local.refresh()
-    if (this.local.plugins.length > 0) return this.local.plugins.flatMap(({ classes }) => classes)
-    const path = '/connector-plugins?connectorsOnly=false'
-    const reply = await this.#sendOnce({ method: 'GET', path, body: '' }).catch(() => undefined)
+    if (this.local.plugins.length > 0) return this.local.classes
+    const reply = await this.#sendOnce(LIST_CLASSES).catch(() => undefined)
     return reply?.status === 200 ? JSON.parse(reply.body) : []
   }
 
@@ -68,16 +70,28 @@ export class JavaGroup {
     }
   }
 
-  async #sendOnce(request: JavaRequest): Promise<Reply> {
-    if (this.local.plugins.length > 0) return await this.local.request(request)
+  async hasWorkers(): Promise<boolean> {
+    await this.local.refresh()
+    return this.local.plugins.length > 0 || (await this.#members()).length > 0
+  }
+
+  /** The Samsa workers that have a Java worker, as `host:port`. */
+  async #members(): Promise<string[]> {
     const { kafka, config } = this.connectors.services
     const group = config.distributed?.['group.id'] ?? ''
     await using admin = kafka.admin(config.connection)
-    const described = (await admin.describeClassicGroups([group])).get(group)
-    const members = described instanceof Error ? [] : (described?.members ?? [])
-    for (const { clientId } of members) {
+    const described = await admin.describeClassicGroups([group])
+    if (KafkaClientError.is(described.get(group), 'GROUP_ID_NOT_FOUND')) return []
+    return described.one(group).members.map(({ clientId }) => clientId)
+  }
+
+  async #sendOnce(request: JavaRequest): Promise<Reply> {
+    if (this.local.plugins.length > 0) return await this.local.request(request)
+    // A Java worker that is starting is no member yet.
+    const { javaWorker = [] } = this.#worker.services.stores.configs
+    for (const host of new Set([await this.#members(), javaWorker].flat())) {
       // It may have left since.
-      const reply = await relay(this.#worker, clientId, request).catch(() => undefined)
+      const reply = await relay(this.#worker, host, request).catch(() => undefined)
       if (reply !== undefined && reply.status !== 503) return reply
     }
     throw new HttpError(

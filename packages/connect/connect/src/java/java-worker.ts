@@ -3,12 +3,13 @@ import type { Reply } from '@samsa/http'
 import { endsWithin } from '@samsa/ports'
 import { exponentialDelayMs, messageOf, unlessThrown } from '@samsa/stdx'
 import { CONNECTOR } from '../group/work.ts'
+import { json } from '../rest/route.ts'
 import { sleepUntilAbort } from '../task/waiting.ts'
 import type { WorkerContext } from '../worker/worker-context.ts'
 import { logLevelNamed } from '../worker/worker-logs.ts'
 import { converterCalls } from './converter-calls.ts'
 import { readPlugins, verifyPlugins } from './folder.ts'
-import type { JavaPlugin } from './folder.ts'
+import type { JavaClass, JavaPlugin } from './folder.ts'
 import { jvmProperties } from './java-config.ts'
 import type { JavaConnectors } from './java-connectors.ts'
 import { Jvm } from './jvm.ts'
@@ -17,11 +18,16 @@ import { KafkaProxy } from './kafka-proxy.ts'
 import { relay } from './relay.ts'
 import { buildClassPath, findJava } from './runtime.ts'
 
+/** Samsa responds to this request, so it works while the process restarts. */
+export const LIST_CLASSES: JavaRequest = { method: 'GET', path: '/installed', body: '' }
+
 const RESTART_BACKOFF = { firstMs: 1000, largestMs: 60_000 }
 /** A process that has run this long starts the back-off again. */
 const STEADY_MS = 60_000
 const WATCH_MS = 1000
 const START_MS = 300_000
+const PROBE: JavaRequest = { method: 'GET', path: '/', body: '' }
+const PROBE_MS = 5000
 const SILENCE_MS = 60_000
 const READY_WAIT_MS = 80_000
 const STOP_MARGIN_MS = 10_000
@@ -62,8 +68,13 @@ export class JavaWorker {
     this.#proxy = new KafkaProxy(worker.services.world, worker.services.log, connectors.identify)
   }
 
+  get classes(): JavaClass[] {
+    return this.plugins.flatMap(({ classes }) => classes)
+  }
+
   get isReady(): boolean {
-    return this.#jvm?.port !== undefined && !this.#outdated.signal.aborted
+    const isListening = this.#jvm?.port !== undefined && !this.#jvm.hasEnded
+    return isListening && !this.#outdated.signal.aborted
   }
 
   /** Reads what is installed. After a change the process restarts. */
@@ -73,11 +84,16 @@ export class JavaWorker {
     this.plugins = plugins
     this.#problem = undefined
     this.#outdated.abort()
-    this.#running ??= this.#supervise()
+  }
+
+  async start(): Promise<void> {
+    await this.refresh()
+    this.#running = this.#supervise()
   }
 
   /** Waits for a process that is starting. Rejects with status 503 if there is none. */
   async request(request: JavaRequest): Promise<Reply> {
+    if (request.path === LIST_CLASSES.path) return json(this.classes)
     const isDecided = (): boolean =>
       this.isReady || this.#problem !== undefined || this.plugins.length === 0
     await this.#worker.services.changes.until(isDecided, READY_WAIT_MS)
@@ -127,27 +143,25 @@ export class JavaWorker {
     const { world, config, log, changes } = this.#worker.services
     if (this.plugins.length === 0) return void (await this.#pause(Infinity, outdated))
     const jvm = (this.#jvm = await this.#start())
-    let ending: string | undefined
-    void jvm.ended.then((text) => (ending ??= text))
     let deadlineMs = world.clock.monotonicMs() + START_MS
     let wasReady = false
     for (;;) {
       await this.#pause(wasReady ? WATCH_MS : WATCH_MS / 10, outdated)
-      if (ending !== undefined) return `The Java worker ${ending}. ${this.#lastError}`.trim()
+      if (jvm.hasEnded) return `The Java worker ${await jvm.ended}. ${this.#lastError}`.trim()
       if (outdated.aborted) break
       if (jvm.port !== undefined && !wasReady) {
         wasReady = true
         this.#problem = undefined
+        this.#lastError = ''
         log.info('The Java worker has started', { pid: jvm.pid ?? -1, port: jvm.port })
         changes.changed()
       }
-      const probe = { method: 'GET', path: '/', body: '' }
-      const responds = wasReady && (await jvm.request(probe, 5000).then(Boolean, () => false))
+      const responds = wasReady && (await jvm.request(PROBE, PROBE_MS).then(Boolean, () => false))
       if (responds) deadlineMs = world.clock.monotonicMs() + SILENCE_MS
       else if (world.clock.monotonicMs() > deadlineMs) {
-        ending = 'was killed, because it did not respond'
         jvm.kill()
         await jvm.ended
+        return 'The Java worker was killed, because it did not respond.'
       }
     }
     await jvm.stop(config.values['task.shutdown.graceful.timeout.ms'] + STOP_MARGIN_MS)
@@ -171,14 +185,15 @@ export class JavaWorker {
       },
     )
     this.#lastError = ''
-    return new Jvm({
+    const ended = new AbortController()
+    const jvm = new Jvm({
       world,
       java,
       flags: [...FLAGS, ...(config.values['java.options'].match(/\S+/g) ?? []), '-cp', classPath],
       workerId: reporter.workerId,
       properties,
       calls: {
-        ...converterCalls(services),
+        ...converterCalls(services, ended.signal),
         variable: ({ text }: { text: string }) => config.replaceVariables({ text })['text'],
         peer: ({ url: target, method, body }: { url: string; method: string; body: string }) => {
           const { host, pathname, search } = new URL(target)
@@ -187,6 +202,8 @@ export class JavaWorker {
       },
       printed: (line) => this.#print(line),
     })
+    void jvm.ended.then(() => ended.abort())
+    return jvm
   }
 
   /** Looks for changes of the plugins meanwhile. */

@@ -40,6 +40,7 @@ export class Jvm {
   readonly ended: Promise<string>
   /** Undefined until its REST API is ready. */
   port: number | undefined
+  hasEnded = false
   readonly #world: World
   readonly #child: ChildProcessWithoutNullStreams
   readonly #token: string
@@ -54,6 +55,7 @@ export class Jvm {
       child.on('error', (error) => resolve(`cannot start: ${error.message}`))
       child.on('exit', (code, signal) => resolve(`has exited with ${signal ?? `code ${code}`}`))
     })
+    void this.ended.then(() => (this.hasEnded = true))
     child.stdin.on('error', () => undefined)
     const allCalls = {
       ...calls,

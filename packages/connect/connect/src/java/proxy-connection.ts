@@ -123,7 +123,8 @@ export class ProxyConnection implements ConnectionHandler {
       return rejection(error)
     }
     try {
-      this.#upstream = await connect(head.clientId ?? '', () => this.close())
+      // A broker that rejects the credentials also closes, and the client must first learn why.
+      this.#upstream = await connect(head.clientId ?? '', () => this.#upstream && this.close())
     } catch (error) {
       // A failed authentication fails the task. After a closed connection the client tries again.
       if (error instanceof KafkaClientError && !error.retriable) return rejection(error)

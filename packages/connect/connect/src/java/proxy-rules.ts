@@ -1,6 +1,6 @@
 // What the proxy changes in requests and responses.
 import type { Operation } from '@samsa/auth'
-import { apiByKey, apiKeys, errors, parseVersions } from '@samsa/protocol'
+import { apiByKey, apiKeys, apis, errors, parseVersions } from '@samsa/protocol'
 import type {
   ApiVersionsResponse,
   CreateTopicsRequest,
@@ -23,11 +23,12 @@ export type TopicCheck = (operation: Operation, topic: string) => Promise<void>
 const LAST_WITH_NAMES = 12
 const DENIED = errors.TOPIC_AUTHORIZATION_FAILED.code
 
-export const BEFORE_AUTHENTICATION = [
-  apiKeys.ApiVersions,
-  apiKeys.SaslHandshake,
-  apiKeys.SaslAuthenticate,
-].map((apiKey) => ({ apiKey, minVersion: 0, maxVersion: highestVersion(apiKey) }))
+/** The broker is not known yet. Apache's clients ask again after their authentication. */
+export const BEFORE_AUTHENTICATION = Object.values(apis).map(({ key }) => ({
+  apiKey: key,
+  minVersion: 0,
+  maxVersion: highestVersion(key),
+}))
 
 /** The response to a request that must not reach the broker; undefined for any other. */
 export async function rejectRequest(

@@ -5,18 +5,17 @@ import { isPlainObject, parseJson, unlessThrown } from '@samsa/stdx'
 import type { RawConfig } from '../config/worker-config.ts'
 import { diagnostics, formatSamples, statusSamples } from '../rest/diagnostics.ts'
 import { flag } from '../rest/http-rules.ts'
-import { json } from '../rest/route.ts'
+import { json, NO_CONTENT } from '../rest/route.ts'
 import type { Call, ConnectRoute } from '../rest/route.ts'
 import { isTextMap, parseJsonAsTexts } from '../storage/json.ts'
 import { samplesOf } from '../task/calls.ts'
+import { WORKER_KEY } from '../worker/connector-changes.ts'
 import { Leader } from '../worker/leader.ts'
 import { putJavaConnector, validateJavaConnector } from './changes.ts'
 import type { JavaClass } from './folder.ts'
 import { findClass } from './java-group.ts'
 import type { JavaGroup } from './java-group.ts'
 
-/** With this key a new connector chooses its worker, where both have its class. */
-const WORKER_KEY = 'samsa.worker'
 /** Samsa's handlers serve these from the topics of the Java group. */
 const READS =
   /^GET \/connectors\/:name(\/(config|status|tasks|topics|tasks\/:task\/status))?$|\/compare$/
@@ -71,7 +70,8 @@ async function runOwn({ route, call, request, body }: Routed): Promise<Reply> {
 async function runOnJavaState({ group, route, call, request, body }: Routed): Promise<Reply> {
   const { services } = group.connectors
   const leader = new Leader(services, call.membership, call.peers)
-  return await route.run({ ...call, services, leader }, request, body)
+  const reply = await route.run({ ...call, services, leader }, request, body)
+  return { ...reply, body: group.connectors.hideAdded(reply.body) }
 }
 
 /** Passes the request to Apache's worker. */
@@ -142,13 +142,20 @@ async function change(routed: Routed): Promise<Reply> {
     const before = stores.configs.connectors.get(key)?.config
     if (method === 'DELETE' || method === 'PATCH')
       if (!(await isJavaConnector(routed, key))) return await runOwn(routed)
-    if (method === 'DELETE') return await pass(routed)
+    if (method === 'DELETE') return await remove(routed, key)
     const merged = Object.entries({ ...secrets.show(before ?? {}), ...given })
     const config =
       method === 'PATCH' ? Object.fromEntries(merged.filter(([, value]) => value !== null)) : given
     if (!(await runsOnJava(routed, key, config))) return await runOwn(routed)
     return await putJavaConnector(group, call, key, config, creation)
   })
+}
+
+/** It also works after the last plugin is uninstalled. */
+async function remove(routed: Routed, name: string): Promise<Reply> {
+  if (await routed.group.hasWorkers()) return await pass(routed)
+  await routed.group.connectors.remove(name)
+  return NO_CONTENT
 }
 
 async function validate(routed: Routed, className: string): Promise<Reply> {

@@ -80,8 +80,8 @@ export const configEntries = {
   abandonedSlot: (id: string, slot: AbandonedSlot | null): Entry[] => [
     [`abandoned-slot-${id}`, slot && { ...slot }],
   ],
-  /** Samsa's own, too: the group has Java connectors beside it (ADR 0074). */
-  javaGroup: (): Entry[] => [['java-group', {}]],
+  /** Samsa's own, too: this worker has Java plugins (ADR 0074). */
+  javaWorker: (workerId: string): Entry[] => [['java-worker', { workerId }]],
   logLevel: (logger: string, level: string): Entry[] => [[`logger-cluster-${logger}`, { level }]],
   sessionKey: ({ key, algorithm, createdAtMs }: SessionKey): Entry[] => [
     ['session-key', { key: key.toString('base64'), algorithm, 'creation-timestamp': createdAtMs }],
@@ -102,7 +102,8 @@ export class ConfigState {
   readonly taskRecordCounts = new Map<string, number>()
   readonly #targets = new Map<string, TargetState>()
   readonly #uncommitted = new Map<string, Map<number, RawConfig>>()
-  hasJavaGroup = false
+  /** The last worker that has found Java plugins; undefined if none ever has. */
+  javaWorker: string | undefined
   sessionKey: SessionKey | undefined
   previousSessionKey: SessionKey | undefined
   /** The offset after the last applied record; -1 before the first. */
@@ -193,7 +194,7 @@ export class ConfigState {
         this.abandonedSlots.set(name, { ...value, properties: propertiesOf(value) })
         break
       case 'java':
-        this.hasJavaGroup = true
+        this.javaWorker = String(value['workerId'])
         this.listener?.usesJava()
         break
       case 'logger-cluster':

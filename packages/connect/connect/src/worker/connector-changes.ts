@@ -14,6 +14,11 @@ import { measureAbandoned, slotEntries } from './replication-slots.ts'
 import type { Services } from './services.ts'
 import type { WorkerContext } from './worker-context.ts'
 
+/** With this key a new connector chooses its worker, where both have its class. */
+export const WORKER_KEY = 'samsa.worker'
+const CLASS_ADVICE =
+  'samsa connect plugins lists the classes. Those of samsa connect install work only in Java connectors'
+
 export interface PutOptions {
   /** Becomes the owner. */
   readonly caller?: Identity | undefined
@@ -34,11 +39,18 @@ export async function putConnector(
   await leader.mustLead()
   return await services.exclusively(`change ${name}`, async () => {
     const config = withOwner(configOf(), services.config.ownership && caller)
+    const worker = config[WORKER_KEY]?.trim() ?? 'samsa'
+    if (worker !== 'samsa')
+      throw new HttpError(
+        400,
+        `${WORKER_KEY} is ${worker}, but there is only the worker samsa. ${services.plugins.installAdvice}`,
+      )
     const { errors } = await validateConnector(services, config)
     if (errors.length > 0) {
       const lines = [
         `Connector configuration is invalid and contains the following ${errors.length} error(s):`,
         ...errors,
+        ...(errors.some((error) => error.endsWith('could not be found.')) ? [CLASS_ADVICE] : []),
         'You can also find the above list of errors at the endpoint `/connector-plugins/{connectorType}/config/validate`',
       ]
       throw new HttpError(400, lines.join('\n'))

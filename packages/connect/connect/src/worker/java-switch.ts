@@ -26,7 +26,7 @@ export class JavaSwitch {
     const dir = config.values['java.dir'] ? resolve(config.values['java.dir']) : ''
     const plugins = join(dir, 'plugins')
     const hasPlugins = dir !== '' && existsSync(plugins) && readdirSync(plugins).length > 0
-    if (!hasPlugins && !stores.configs.hasJavaGroup) return undefined
+    if (!hasPlugins && stores.configs.javaWorker === undefined) return undefined
     this.#group = import('../java/java-group.ts').then(({ JavaGroup }) =>
       JavaGroup.open(this.#worker(), dir),
     )

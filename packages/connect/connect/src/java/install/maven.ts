@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs'
 import { readFile, writeFile } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { join, resolve } from 'node:path'
+import { stripVTControlCharacters } from 'node:util'
 import { basicAuthorization, messageOf } from '@samsa/stdx'
 import { ConnectError } from '../../data/errors.ts'
 import { fillFolder, inScratch, QUICK_JVM, runProgram } from '../runtime.ts'
@@ -82,8 +83,8 @@ export async function copyArtifacts(
       return await runProgram(options.java, [...flags.split(/\s+/), ...launcher, ...args], { cwd })
     })
     if (code === 0) return
-    // The lines after the first empty one only say how to run Maven again.
-    const reason = output.replaceAll(/\p{Cc}\[\d*m|^\[ERROR\] ?/gmu, '').split(/-> \[Help|\n\n/)[0]
+    // The rest only says how to run Maven again.
+    const [reason] = stripVTControlCharacters(output).replaceAll('[ERROR] ', '').split('-> [Help')
     throw new ConnectError(
       `Maven has failed: ${reason?.trim()}\n--repository URL adds a repository, and --exclude GROUP:ARTIFACT leaves a dependency out`,
     )
@@ -110,13 +111,15 @@ function buildPom(
     Object.entries(values).map(([name, text]) =>
       tag(name, text.replaceAll('&', '&amp;').replaceAll('<', '&lt;')),
     )
-  const exclusions = excluded.map((text) => {
+  const exclusion = (text: string): string => {
     const [groupId, artifactId = '*'] = text.split(':')
     return tag('exclusion', ...fields({ groupId, artifactId }))
+  }
+  const dependencies = artifacts.map((artifact) => {
+    // An archive has its dependencies in it.
+    const exclusions = (artifact.type === 'zip' ? ['*:*'] : excluded).map(exclusion)
+    return tag('dependency', ...fields(artifact), tag('exclusions', ...exclusions))
   })
-  const dependencies = artifacts.map((artifact) =>
-    tag('dependency', ...fields(artifact), tag('exclusions', ...exclusions)),
-  )
   const each = (name: string): string[] =>
     repositories.map((repository) => tag(name, ...fields(repository)))
   return tag(

@@ -20,6 +20,7 @@ const OWN_NODES = {
     guide-local* guide-replacement guide-growth guide-machines guide-lost-quorum guide-migration guide-secure-* guide-tiered guide-gateway
     platform platform-* image systemd kubernetes console-first-visit console-pictures analytics-guide
     console-secured console-connects connect-security delays-secured lag-alerts wine arm64 guide-streaming-sql
+    connect-java-*
   `,
   'it tests something else, and its broker is that of @samsa/testing':
     'cdc-postgresql-short cdc-mongodb-{security,election,shards} copy-types-* copy-samples copy-verify connect-registry console-ldap mirror-guide toolchains ksqldb-rest-cases',
@@ -30,6 +31,7 @@ export const NOT_ON_KAFKA: Exclusions = {
   ...OWN_NODES,
   'it controls its brokers, and reads and writes their records, with @samsa/testing': `
     connect-s3 connect-opensearch connect-elasticsearch connect-mongodb connect-iceberg iceberg-engines console-cluster
+    connect-java
   `,
   'it starts both implementations itself':
     'sasl-cluster mixed-validation self-healing-mixed tiered-handover mirror delays-mixed incident-kafka-*',
@@ -50,7 +52,7 @@ export const NOT_ON_THREE: Exclusions = {
     'kafkajs-applications',
   'it starts a cluster itself': `
     mixed-brokers mixed-controllers mixed-quorum mixed-roll-* mixed-access mixed-validation rolling-restart chaos* client-leaders
-    librdkafka-tests-* sarama-tests franz-go-tests apache-tests pipelines-cluster flink spark spring iceberg connect-cluster sasl-cluster
+    librdkafka-tests-* sarama-tests franz-go-tests apache-tests pipelines-cluster flink spark spring iceberg connect-cluster sasl-cluster connect-java
     console-tour console-cluster self-healing* backup guide-backup balance nestjs-kills share-* tiered tiered-handover tiered-mixed
     delays-* tools-cluster incident-*
   `,

@@ -1,5 +1,15 @@
+import { javaConnectors } from './java.ts'
+import { javaInstall } from './java-install.ts'
+import { javaSecured } from './java-secured.ts'
 import { mongodb } from './mongodb.ts'
 import { s3 } from './s3.ts'
 import { searchSuites } from './search.ts'
 
-export const connectorSuites = [s3, ...searchSuites, mongodb]
+export const connectorSuites = [
+  s3,
+  ...searchSuites,
+  mongodb,
+  javaConnectors,
+  javaSecured,
+  javaInstall,
+]

@@ -74,6 +74,7 @@ const develop = [
   group('Integrate', 'develop', [
     'connect',
     'connect-data',
+    'connect-java',
     'change-capture',
     'change-capture-mongodb',
     'verify-copies',

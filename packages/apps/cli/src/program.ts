@@ -24,6 +24,7 @@ import { schemas } from './schemas/command-line.ts'
 import { doctor } from './doctor/command-line.ts'
 import { secure } from './security/command-line.ts'
 import { streams } from './streams/command-line.ts'
+import { strimzi } from './strimzi/command-line.ts'
 import {
   consume,
   GROUP_VERBS,
@@ -65,6 +66,7 @@ export function program(terminal: Terminal, exit: (code: number) => void): Comma
   transactions(root, terminal, exit)
   access(root, terminal)
   asCode(root, terminal, exit)
+  strimzi(root, terminal, exit)
   backup(root, terminal, exit)
   link(root, terminal, exit)
   mirror(root, terminal, exit)

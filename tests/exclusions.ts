@@ -18,12 +18,12 @@ const NO_BROKER = {
 const OWN_NODES = {
   'it tests the commands and files with which users start nodes of Samsa': `
     guide-local* guide-replacement guide-growth guide-machines guide-lost-quorum guide-migration guide-secure-* guide-tiered guide-gateway
-    platform platform-* image systemd kubernetes console-first-visit console-pictures analytics-guide
+    platform platform-* image systemd kubernetes strimzi terraform console-first-visit console-pictures analytics-guide
     console-secured console-connects connect-security delays-secured lag-alerts wine arm64 guide-streaming-sql
     connect-java-*
   `,
   'it tests something else, and its broker is that of @samsa/testing':
-    'cdc-postgresql-short cdc-mongodb-{security,election,shards} copy-types-* copy-samples copy-verify connect-registry console-ldap mirror-guide toolchains ksqldb-rest-cases',
+    'cdc-postgresql-short cdc-mongodb-{security,election,shards} copy-types-* copy-samples copy-verify connect-registry console-ldap mirror-guide toolchains strimzi-fields ksqldb-rest-cases',
 }
 
 export const NOT_ON_KAFKA: Exclusions = {

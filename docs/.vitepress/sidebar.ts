@@ -92,6 +92,8 @@ const operate = [
     'sizing',
     'docker',
     'kubernetes',
+    'strimzi',
+    'terraform',
     'systems',
     'as-code',
     'integrations',

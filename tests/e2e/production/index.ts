@@ -1,6 +1,15 @@
 import { canary } from './canary.ts'
 import { containerImage } from './image.ts'
-import { kubernetes } from './kubernetes.ts'
+import { kubernetes, strimzi, terraform } from './kubernetes.ts'
+import { strimziFields } from './strimzi-fields.ts'
 import { systemd } from './systemd.ts'
 
-export const productionSuites = [canary, containerImage, systemd, kubernetes]
+export const productionSuites = [
+  canary,
+  containerImage,
+  systemd,
+  kubernetes,
+  strimzi,
+  strimziFields,
+  terraform,
+]

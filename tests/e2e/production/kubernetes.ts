@@ -2,7 +2,7 @@ import { cpSync, rmSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { present } from '@samsa/stdx'
 import { cacheDir, kafkaJars, repositoryDir } from '../../harness/artifacts.ts'
-import type { Suite } from '../../harness/suite.ts'
+import type { Suite, Transcript } from '../../harness/suite.ts'
 import { canaryUser, connectors, entities, install, mistakes, upgrade } from './chart-scenes.ts'
 import { buildImage, VERSION } from './image-build.ts'
 import {
@@ -15,6 +15,9 @@ import {
   WORK,
 } from './kubernetes-cluster.ts'
 import { maintenance, ownCluster, scaling } from './pool-scenes.ts'
+import { strimziFiles } from './strimzi-files.ts'
+import { convertedCluster, installOperator, strimzisSamples } from './strimzi-scenes.ts'
+import { installOpenTofu, terraformModule } from './terraform-scene.ts'
 
 const IMAGE = join(cacheDir, 'image')
 const REPOSITORY = 'localhost/samsa'
@@ -37,44 +40,68 @@ function chosenScenes(nightly: boolean): typeof ALL {
   )
 }
 
+type Scene = (log: Transcript) => Promise<void>
+
+/** The parts of a suite that runs scenes in a new Kubernetes, which has the image. */
+function inKubernetes(
+  scenes: (nightly: boolean) => readonly Scene[],
+  download: () => Promise<unknown>,
+): Omit<Suite, 'name' | 'title'> {
+  return {
+    ownNode: true,
+    async isolateAfter() {
+      await installKubernetes()
+      await download()
+      rmSync(IMAGE, { recursive: true, force: true })
+      await buildImage(`oci:${IMAGE}:${VERSION}`)
+    },
+    async run({ log, nightly }) {
+      await startKubernetes()
+      try {
+        await loadImage(IMAGE, REPOSITORY)
+        await shell(`ctr -n k8s.io images tag ${REPOSITORY}:${VERSION} ${REPOSITORY}:next`)
+        symlinkSync(join(repositoryDir, 'deploy'), join(WORK, 'deploy'))
+        Object.assign(process.env, {
+          REPOSITORY,
+          NEW_TAG: 'next',
+          PATH: `${join(repositoryDir, 'node_modules/.bin')}:${process.env['PATH']}`,
+        })
+        for (const scene of scenes(nightly)) {
+          if (log.verbose) console.error(`--- ${scene.name}`)
+          await scene(log)
+        }
+      } catch (error) {
+        log.note(
+          (
+            await attempt(
+              'kubectl get samsa,pods -o wide; kubectl logs -l app.kubernetes.io/component=operator --tail 30',
+            )
+          ).stdout,
+        )
+        throw error
+      } finally {
+        const keep = process.env['KEEP_NODES']
+        if (keep) cpSync('/var/log', join(keep, 'kubernetes'), { recursive: true })
+        await stopContainers()
+      }
+    },
+  }
+}
+
 export const kubernetes: Suite = {
   name: 'kubernetes',
   title: 'docs/operate/kubernetes.md: the chart and the operator in Kubernetes',
-  ownNode: true,
-  async isolateAfter() {
-    await installKubernetes()
-    await kafkaJars()
-    rmSync(IMAGE, { recursive: true, force: true })
-    await buildImage(`oci:${IMAGE}:${VERSION}`)
-  },
-  async run({ log, nightly }) {
-    await startKubernetes()
-    try {
-      await loadImage(IMAGE, REPOSITORY)
-      await shell(`ctr -n k8s.io images tag ${REPOSITORY}:${VERSION} ${REPOSITORY}:next`)
-      symlinkSync(join(repositoryDir, 'deploy'), join(WORK, 'deploy'))
-      Object.assign(process.env, {
-        REPOSITORY,
-        NEW_TAG: 'next',
-        PATH: `${join(repositoryDir, 'node_modules/.bin')}:${process.env['PATH']}`,
-      })
-      for (const scene of chosenScenes(nightly)) {
-        if (log.verbose) console.error(`--- ${scene.name}`)
-        await scene(log)
-      }
-    } catch (error) {
-      log.note(
-        (
-          await attempt(
-            'kubectl get samsa,pods -o wide; kubectl logs -l app.kubernetes.io/component=operator --tail 30',
-          )
-        ).stdout,
-      )
-      throw error
-    } finally {
-      const keep = process.env['KEEP_NODES']
-      if (keep) cpSync('/var/log', join(keep, 'kubernetes'), { recursive: true })
-      await stopContainers()
-    }
-  },
+  ...inKubernetes(chosenScenes, kafkaJars),
+}
+
+export const strimzi: Suite = {
+  name: 'strimzi',
+  title: "docs/operate/strimzi.md: converted files of Strimzi in Samsa's operator",
+  ...inKubernetes(() => [installOperator, convertedCluster, strimzisSamples], strimziFiles),
+}
+
+export const terraform: Suite = {
+  name: 'terraform',
+  title: 'docs/operate/terraform.md: the module with OpenTofu in Kubernetes',
+  ...inKubernetes(() => [terraformModule], installOpenTofu),
 }

@@ -113,6 +113,7 @@ const operate = [
   group('Keep data', 'operate', [
     'backup',
     'mirror-maker',
+    'cluster-linking',
     'network',
     'self-healing',
     'tiered-storage',

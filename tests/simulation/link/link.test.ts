@@ -185,6 +185,11 @@ test('a mirror keeps its records if the topic is created again, until it is dele
     await round()
     await round()
     assert.equal(await endOffset(ours), 5)
+    const { settings } = await links.view('old')
+    await links.update('old', { ...settings, excludedTopics: ['or*s'] })
+    await ours.deleteTopics(['orders'])
+    await round()
+    assert.deepEqual((await links.view('old')).mirrors, [])
   }))
 
 test('the controller hides the secrets, and rejects changes that would harm a mirror', () =>

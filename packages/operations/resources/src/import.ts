@@ -126,6 +126,8 @@ async function existingConfigs(admin: Admin): Promise<ConfigKeyResource[]> {
   return entities.flatMap((entity) =>
     entriesOf(entity)
       .filter(({ name }) => !name.endsWith('.replication.throttled.rate'))
+      // `samsa link` owns these.
+      .filter(({ name }) => !name.startsWith('link.'))
       .map(({ name: key, value }) => ({
         ...entity,
         key,

@@ -1,4 +1,9 @@
-import { batchHeader, RECORD_BATCH_OVERHEAD, RecordBatch } from '@samsa/protocol'
+import {
+  batchHeader,
+  decodeControlRecord,
+  RECORD_BATCH_OVERHEAD,
+  RecordBatch,
+} from '@samsa/protocol'
 import type { Record } from '@samsa/protocol'
 
 /** Producer ids from here on come from another cluster. None gives out so many itself. */
@@ -51,7 +56,20 @@ function isSound(records: Uint8Array, at: number, lowestOffset: number): boolean
   const isIntact =
     batchHeader.magic(records, at) === 2 &&
     batchHeader.crc(records, at) === batchHeader.computeCrc(records, at)
-  return hasOffsets && hasSpan && isIntact
+  const isFramed = hasOffsets && hasSpan && isIntact
+  return isFramed && (!batchHeader.isControl(records, at) || isReadable(records.subarray(at)))
+}
+
+/** The log decodes control records, and takes a failure for a bug. */
+function isReadable(controlBatch: Uint8Array): boolean {
+  if (batchHeader.compressionId(controlBatch, 0) !== 0) return false
+  try {
+    const batch = new RecordBatch(controlBatch.subarray(0, batchHeader.sizeBytes(controlBatch, 0)))
+    for (const { key, value } of batch.records()) decodeControlRecord(key, value)
+    return true
+  } catch {
+    return false
+  }
 }
 
 /**

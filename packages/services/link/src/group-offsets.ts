@@ -41,14 +41,14 @@ export class OffsetCopier {
   #seen = new Map<string, Map<string, number>>()
 
   /**
-   * `partitions` must be read after `groups`. With `renews` it also commits offsets that are equal,
-   * so that they do not expire soon after a promotion.
+   * `partitions` must be read after `groups`. The last time before a promotion it also commits
+   * offsets that are equal, so that they do not expire soon after.
    */
   async copy(
     round: Round,
     groups: readonly SourceGroup[],
     partitions: ReadonlyMap<string, MirrorPartitionStatus>,
-    renews: boolean,
+    isLast: boolean,
   ): Promise<void> {
     const query = Object.fromEntries(groups.map(({ groupId }) => [groupId, null]))
     const present = (await round.target.listConsumerGroupOffsets(query)).all()
@@ -60,13 +60,17 @@ export class OffsetCopier {
       const commits: NewOffset[] = []
       for (const [key, theirs] of offsets) {
         const status = partitions.get(key)
+        const isCurrent =
+          status?.state === 'mirroring' && status.endOffset >= (status.sourceEndOffset ?? 0)
+        const isPromoting = round.mirrors.get(parsePartitionKey(key).topic)?.state === 'promoting'
+        if (isLast && isPromoting && !isCurrent) round.fail(`The leader of ${key} is not ready.`)
         // Otherwise the offset may mean another record here, or be that of a local write.
         if (status?.state !== 'mirroring') continue
         const ours = own?.get(key)
         const offset = Math.min(theirs.offset, status.endOffset)
         const wasReset = theirs.offset !== (before.get(key) ?? theirs.offset)
         const isAhead = (ours?.offset ?? -1) > theirs.offset
-        const isStale = offset === ours?.offset && (renews || theirs.metadata !== ours.metadata)
+        const isStale = offset === ours?.offset && (isLast || theirs.metadata !== ours.metadata)
         after.set(key, theirs.offset)
         // A group that is ahead has moved to this cluster, unless it still commits at the source.
         if (isAhead ? wasReset : isStale || offset > (ours?.offset ?? -1))

@@ -24,7 +24,7 @@ export class SchemaCopier {
     this.#target = registryClient(world, registries.target)
   }
 
-  async copy({ fail }: Round): Promise<void> {
+  async copy({ fail }: Pick<Round, 'fail'>): Promise<void> {
     for (const subject of await this.#source.subjects(WITH_DELETED)) {
       try {
         const versions = await unlessMissing(this.#source.versions(subject, WITH_DELETED))

@@ -17,18 +17,29 @@ export async function copyTopics(round: Round): Promise<void> {
   for (const name of settings.topics)
     if (!name.includes('*') && !listed.includes(name) && !mirrors.has(name))
       note(`The source has no topic ${name}, or the link may not describe it.`)
-  const names = listed.filter((name) => {
-    const mirror = mirrors.get(name)
-    if (mirror?.link === link) return mirror.state !== 'promoted'
-    const isWanted = isSelected(name, settings.topics, settings.excludedTopics)
-    if (isWanted && mirror !== undefined) note(`${name} belongs to the link ${mirror.link}.`)
-    return isWanted && mirror === undefined && !isInternalTopic(name)
-  })
+  const wanted = new Set(
+    listed.filter((name) => isSelected(name, settings.topics, settings.excludedTopics)),
+  )
+  const unpromoted = new Map(
+    [...mirrors].filter(([, mirror]) => mirror.link === link && mirror.state !== 'promoted'),
+  )
+  for (const name of wanted) {
+    const owner = mirrors.get(name)?.link ?? link
+    if (owner !== link) note(`${name} belongs to the link ${owner}.`)
+  }
+  const added = [...wanted].filter((name) => !mirrors.has(name) && !isInternalTopic(name))
+  const names = [...unpromoted.keys(), ...added]
   const [theirs, ours] = await Promise.all([describe(source, names), describe(target, names)])
+  const isGone = ([name, { state, topicId }]: [string, Mirror]): boolean =>
+    state === 'creating' ? !wanted.has(name) : topicId !== ours.get(name)?.topicId
+  const gone = new Map([...unpromoted].filter(isGone).map(([name]) => [name, null]))
+  // If the link still wants a deleted mirror, the next round creates it again.
+  await storeMirrors(target, gone)
   const active = activeMirrors(round)
   const missing: TopicDescription[] = []
   const mirrored: string[] = []
   for (const [name, topic] of theirs) {
+    if (gone.has(name)) continue
     const [own, mirror] = [ours.get(name), active.get(name)]
     if (own === undefined || mirrors.get(name)?.state === 'creating') missing.push(topic)
     else if (own.topicId !== mirror?.topicId) note(isTaken(name))

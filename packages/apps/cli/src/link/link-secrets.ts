@@ -45,7 +45,7 @@ export async function readSecrets(world: World, options: SourceOptions): Promise
     throw new CommandError(`The settings of the source are invalid: ${messageOf(error)}`)
   }
   const url = options.sourceRegistry ?? file[REGISTRY_URL]
-  if (url === undefined) return { source }
+  if (url === undefined || url === '') return { source }
   const own = await clientProperties(options)
   const scheme = usesTls(new Map(Object.entries(own))) ? 'https' : 'http'
   const ownUrl =

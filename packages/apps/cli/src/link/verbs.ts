@@ -1,5 +1,5 @@
 import { toolkit } from '@samsa/client'
-import type { LinkSettings } from '@samsa/config'
+import type { LinkSecrets, LinkSettings } from '@samsa/config'
 import { isTakenOver, LinkError } from '@samsa/link'
 import type { Links, LinkView, MirrorView } from '@samsa/link'
 import { sleep } from '@samsa/ports'
@@ -40,8 +40,7 @@ export async function create(
 ): Promise<void> {
   await withLinks(options, async (links, world) => {
     const secrets = await readSecrets(world, options)
-    const source = secrets.source.properties['bootstrap.servers'] ?? ''
-    await links.create(name, settingsOf({ ...DEFAULTS, source }, options), secrets)
+    await links.create(name, settingsOf({ ...DEFAULTS, ...shownOf(secrets) }, options), secrets)
     const view = await follow(terminal, links, name, options, (now) => {
       if (now === undefined || now.report === undefined) return 'the brokers to reach the source'
       const starting = now.mirrors.filter(({ state, partitions }) =>
@@ -64,10 +63,24 @@ export async function update(
 ): Promise<void> {
   await withLinks(options, async (links, world) => {
     const { settings } = await links.view(name)
-    const hasSource = [options.source, options.sourceConfig, options.sourceRegistry].some(Boolean)
-    const secrets = hasSource ? await readSecrets(world, options) : undefined
-    const source = secrets?.source.properties['bootstrap.servers'] ?? settings.source
-    await links.update(name, settingsOf({ ...settings, source }, options), secrets)
+    const given = [options.source, options.sourceConfig, options.sourceRegistry]
+    if (given.every((value) => value === undefined))
+      return await links.update(name, settingsOf(settings, options))
+    if (options.sourceConfig === undefined)
+      throw new CommandError(
+        'A new address needs --source-config too: the stored credentials are not sent there. For a source without any, use an empty file.',
+      )
+    const secrets = await readSecrets(world, options)
+    const dropsSchemas = settings.copiesSchemas === true && secrets.registries === undefined
+    if (dropsSchemas && options.sourceRegistry === undefined)
+      throw new CommandError(
+        `${name} copies schemas. Repeat --source-registry and --registry, or end that with --source-registry ''.`,
+      )
+    return await links.update(
+      name,
+      settingsOf({ ...settings, ...shownOf(secrets) }, options),
+      secrets,
+    )
   })
   await terminal.out(`Updated the link ${name}. samsa link status ${name} shows the effect.\n`)
 }
@@ -127,13 +140,23 @@ export async function remove(
 
 function settingsOf(before: LinkSettings, options: DefinitionOptions): LinkSettings {
   return {
-    source: before.source,
+    ...before,
     topics: options.topics ?? before.topics,
     excludedTopics: options.excludeTopics ?? before.excludedTopics,
     groups: options.groups ?? before.groups,
     excludedGroups: options.excludeGroups ?? before.excludedGroups,
     acls: options.acls ?? before.acls,
     replicationFactor: options.replicationFactor ?? before.replicationFactor,
+  }
+}
+
+function shownOf({
+  source,
+  registries,
+}: LinkSecrets): Pick<LinkSettings, 'source' | 'copiesSchemas'> {
+  return {
+    source: source.properties['bootstrap.servers'] ?? '',
+    copiesSchemas: registries !== undefined,
   }
 }
 

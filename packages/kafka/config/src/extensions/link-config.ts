@@ -28,6 +28,8 @@ export interface LinkSettings {
   readonly groups: readonly string[]
   readonly excludedGroups: readonly string[]
   readonly acls: 'mirrored' | 'all' | 'none'
+  /** Whether the secrets have registries. */
+  readonly copiesSchemas?: boolean | undefined
   /** By default that of this cluster. */
   readonly replicationFactor?: number | undefined
 }
@@ -156,6 +158,8 @@ export function linkChangeProblem(
       if (now === undefined || now.state === 'promoted') continue
       return `${topic} has been promoted, and cannot become a mirror again.`
     }
+    if (was.state !== 'promoting' && now?.sourceEndSum !== undefined)
+      return `The promotion of ${topic} has been cancelled.`
     const isLive = was.topicId !== undefined && was.topicId === topicIdOf(topic)
     if (isLive && (now?.topicId !== was.topicId || now.link !== was.link))
       return `${topic} is a mirror of the link ${was.link}. Promote it, fail over or delete it first.`

@@ -1,5 +1,6 @@
 import { mirrorComparison } from './comparison.ts'
 import { mirrorExactlyOnce } from './exactly-once.ts'
 import { mirrorGuide } from './guide.ts'
+import { linkSuite } from './link.ts'
 
-export const mirrorSuites = [mirrorGuide, mirrorComparison, mirrorExactlyOnce]
+export const mirrorSuites = [mirrorGuide, mirrorComparison, mirrorExactlyOnce, linkSuite]

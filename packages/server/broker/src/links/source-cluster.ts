@@ -2,7 +2,7 @@ import type { StoredClient } from '@samsa/config'
 import type { Timer, World } from '@samsa/ports'
 import { MetadataRequest, MetadataResponse, ZERO_UUID } from '@samsa/protocol'
 import type { FetcherSettings } from '@samsa/replication'
-import { addressText, messageOf } from '@samsa/stdx'
+import { addressText, javaHashCode, messageOf } from '@samsa/stdx'
 import { reasonOfFailure } from '@samsa/wire'
 import { code } from '../base/error-codes.ts'
 import type { TurnContext } from '../base/in-turns.ts'
@@ -19,6 +19,8 @@ const REFRESH_MS = 5000
 /** After an error. It doubles up to `REFRESH_MS` while errors go on. */
 const FIRST_RETRY_MS = 50
 const METADATA_TIMEOUT_MS = 10_000
+/** To each broker of the source. While one response is appended, the other is on its way. */
+const FETCHERS = 2
 
 /** The source of one link: finds the leaders of this broker's mirror partitions, and follows them. */
 export class SourceCluster {
@@ -29,7 +31,7 @@ export class SourceCluster {
   readonly #client: { options: NodeConnectionsOptions; metadata: NodeConnections } | string
   /** With the connection that was last given the partition. */
   readonly #mirrors = new Map<MirrorPartition, SourceConnection | undefined>()
-  /** By address. */
+  /** By address and fetcher. */
   readonly #connections = new Map<string, SourceConnection>()
   #brokers: readonly HostAndPort[] = []
   /** Selects the broker that is asked for metadata. */
@@ -176,7 +178,8 @@ export class SourceCluster {
     if (atSource === undefined) return 'The source has no such partition.'
     const address = addresses.get(atSource.leaderId)
     if (address === undefined) return 'The partition has no leader at the source.'
-    const connection = this.#connectionTo(address)
+    const fetcher = ((javaHashCode(topic) >>> 0) + index) % FETCHERS
+    const connection = this.#connectionTo(address, fetcher)
     const source = { topicKey: hasId ? topicId : topic, leaderEpoch: atSource.leaderEpoch }
     if (connection.isFollowing(mirror, source)) return undefined
     this.#mirrors.get(mirror)?.unfollow(mirror)
@@ -185,8 +188,8 @@ export class SourceCluster {
     return undefined
   }
 
-  #connectionTo({ host, port }: HostAndPort): SourceConnection {
-    const key = addressText({ host, port })
+  #connectionTo({ host, port }: HostAndPort, fetcher: number): SourceConnection {
+    const key = `${addressText({ host, port })} ${fetcher}`
     const known = this.#connections.get(key)
     if (known !== undefined) return known
     const connection = new SourceConnection({

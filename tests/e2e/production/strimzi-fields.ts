@@ -1,4 +1,4 @@
-// Sets each field of Strimzi's CRDs by itself. It must change the output, or a finding must name it.
+// Sets each field of Strimzi's CRDs by itself. It must change the output or be named.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { convertStrimzi } from '../../../packages/apps/cli/src/strimzi/conversion.ts'

@@ -47,8 +47,11 @@ export async function convertedCluster(log: Transcript): Promise<void> {
   log.equal('the quota', quotas[0]?.quotas.get('producer_byte_rate'), 1_048_576)
   const claim = '{.spec.storageClassName} {.spec.resources.requests.storage}'
   log.equal('the volume', await field('pvc/data-shop-dualrole-0', claim), 'local 10Gi')
-  const tasks = await field('kafkaconnector/visits', '{.status.connectorStatus.tasks[*].id}')
-  log.equal('tasks.max', tasks, '0 1')
+  // A connector can be Ready before its tasks have reported.
+  await eventually('the connector has the two tasks of tasks.max', async () => {
+    const tasks = await field('kafkaconnector/visits', '{.status.connectorStatus.tasks[*].id}')
+    return tasks === '0 1' ? undefined : tasks
+  })
   await shell('kubectl delete kafka/shop && kubectl delete -f converted.yaml --ignore-not-found')
 }
 

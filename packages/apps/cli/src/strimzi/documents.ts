@@ -11,7 +11,7 @@ export interface Input {
   readonly content: unknown
 }
 
-/** Returns the resources of a file, also those in a List. Throws a CommandError if it is no YAML. */
+/** Returns the resources of a file, also in a List. Throws a CommandError for invalid YAML. */
 export function parseResources(path: string, text: string): Input[] {
   const lineCounter = new LineCounter()
   const sourceAt = (offset: number): string => `${path}:${lineCounter.linePos(offset).line}`

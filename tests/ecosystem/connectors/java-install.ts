@@ -16,11 +16,17 @@ import { dirname, join } from 'node:path'
 import { basicAuthorization } from '@samsa/stdx'
 import { repositoryDir } from '../../harness/artifacts.ts'
 import { mustRun, run } from '../../harness/children.ts'
+import { eventually } from '../../harness/eventually.ts'
 import { SamsaProcess } from '../../harness/samsa-process.ts'
 import type { Suite } from '../../harness/suite.ts'
-import { javaSettings, MONGO_PLUGIN, MONGO_SINK } from './java-plugins.ts'
+import { javaProcess, javaSettings, MONGO_PLUGIN, MONGO_SINK } from './java-plugins.ts'
 
 const MAIN = join(repositoryDir, 'packages/apps/samsa/src/main.ts')
+const PROVIDER = [
+  'config.providers=env',
+  'config.providers.env.class=org.apache.kafka.common.config.provider.EnvVarConfigProvider',
+  'config.providers.env.param.allowlist.pattern=SIZE',
+]
 const CENTRAL = 'https://repo.maven.apache.org/maven2'
 
 export const javaInstall: Suite = {
@@ -36,7 +42,10 @@ export const javaInstall: Suite = {
     const mongo = join(dir, 'plugins', 'mongo-kafka-connect')
     const jars = 'apache-kafka-4.4.0'
     cpSync(join(cached, jars), join(dir, jars), { recursive: true })
-    await node.start(['start', '--port', '0', '--override', `connect.java.options=${flags}`])
+    const overrides = [`java.options=${flags}`, ...PROVIDER].map((line) => `connect.${line}`)
+    await node.start(['start', '--port', '0', '--override', ...overrides], undefined, {
+      SIZE: '-5',
+    })
     const url = node.row('Connect')
     const connect = async (...args: string[]): Promise<string> => {
       const { stdout, stderr } = await node.run('connect', ...args)
@@ -60,6 +69,27 @@ export const javaInstall: Suite = {
       const keys = await connect('plugins', MONGO_SINK, '--url', url)
       assert.match(keys, /timeseries.granularity/)
       assert.match(node.output, /The Java worker has started/)
+    })
+    await step("variables and loggers are the worker's", async () => {
+      const put = async (path: string, body: object): Promise<string> => {
+        const headers = { 'content-type': 'application/json' }
+        const init = { method: 'PUT', headers, body: JSON.stringify(body) }
+        return await (await fetch(url + path, init)).text()
+      }
+      const config = { 'connector.class': MONGO_SINK, topics: 'a', database: 'a' }
+      const rejection = await put('/connectors/a/config', { ...config, 'tasks.max': '${env:SIZE}' })
+      assert.match(rejection, /'tasks.max': the value resolved from the config provider/)
+      assert.doesNotMatch(rejection, /-5|Not a number/)
+      assert.match(await put('/admin/loggers/org.bson', { level: 'DEBUG' }), /^\["org.bson/)
+    })
+    await step('a JVM that hangs is replaced', async () => {
+      const { pid } = javaProcess(node.output)
+      process.kill(pid, 'SIGSTOP')
+      await eventually(
+        'another runs',
+        () => void assert.notEqual(javaProcess(node.output).pid, pid),
+      )
+      assert.throws(() => process.kill(pid, 0))
     })
     await step('a zip and a folder', async () => {
       await mustRun('jar', ['cfM0', 'other-1.0.zip', '-C', mongo, '.'], { cwd: node.dir })

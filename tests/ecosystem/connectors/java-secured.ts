@@ -129,7 +129,7 @@ class Scene {
     assert.match(listed.body, /"name":"read"/)
   }
 
-  /** The node stops its JVM, and starts another by itself. Its tasks outlast an outage of the registry. */
+  /** The node stops its JVM and starts another, whose tasks outlast an outage of the registry. */
   async restart(overrides: readonly string[]): Promise<void> {
     const { node } = this.#platform
     const { pid } = javaProcess(node.output)

@@ -30,7 +30,8 @@ public final class Scan {
         new ReflectionScanner().discoverPlugins(Set.of(source)).forEach(plugin -> {
             if (comesWithWorker(plugin.className())) return;
             String type = plugin.type().name().toLowerCase(Locale.ROOT);
-            found.add(Map.of("class", plugin.className(), "type", type, "version", plugin.version()));
+            found.add(
+                Map.of("class", plugin.className(), "type", type, "version", plugin.version()));
             String service = plugin.type().superClass().getName();
             services.merge(service, plugin.className() + "\n", String::concat);
         });

@@ -68,7 +68,7 @@ export class JavaConnectors {
       : this.#newPassword()
   }
 
-  /** Adds the secrets of a configuration that Apache's worker is about to see, but may not store. */
+  /** Adds the secrets of a configuration that Apache's worker will see, but may not store. */
   remember(secrets: readonly string[]): void {
     for (const secret of secrets) setNewest(this.#offered, secret, true, KEPT_SECRETS)
   }
@@ -114,14 +114,17 @@ export class JavaConnectors {
     }
   }
 
-  /** A process that has crashed leaves its connectors and tasks as RUNNING. */
-  async markFailed(workerId: string, trace: string): Promise<void> {
+  /**
+   * A process that has crashed leaves its connectors and tasks as RUNNING. `isDown` is asked last,
+   * because after an outage of the cluster the next process may already be there.
+   */
+  async markFailed(workerId: string, trace: string, isDown: () => boolean): Promise<void> {
     const { stores } = this.services
     await stores.log('status').catchUp()
     const entries = [...stores.statuses.statuses]
       .filter(([id, status]) => status.workerId === workerId && this.has(parseWorkId(id).connector))
       .map(([id, status]) => statusEntries.status(id, { ...status, state: 'FAILED', trace }))
-    if (entries.length > 0) await stores.log('status').append(entries)
+    if (entries.length > 0 && isDown()) await stores.log('status').append(entries)
   }
 
   /** Deletes a connector while no Java worker is there to do it. */

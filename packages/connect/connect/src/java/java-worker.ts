@@ -128,12 +128,11 @@ export class JavaWorker {
       this.#problem = wasReady ? undefined : trace
       log.error('The Java worker has failed', { reason: failure, restartInMs: delayMs })
       changes.changed()
-      const marked = this.#connectors.markFailed(this.#worker.reporter.workerId, trace)
-      await endsWithin(
-        world.clock,
-        STOP_MARGIN_MS,
-        marked.catch(() => undefined),
-      )
+      const { workerId } = this.#worker.reporter
+      const marked = this.#connectors
+        .markFailed(workerId, trace, () => !this.isReady)
+        .catch(() => undefined)
+      await endsWithin(world.clock, STOP_MARGIN_MS, marked)
       await this.#pause(delayMs, signal)
     }
   }

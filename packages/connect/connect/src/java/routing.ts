@@ -94,7 +94,7 @@ async function isJavaConnector({ group, call }: Routed, name: string): Promise<b
   return group.connectors.has(name)
 }
 
-/** A full name means the installed class, even if Samsa has one of its own. A short one does not. */
+/** If both workers have a class, its full name means Java's, and its short name Samsa's. */
 async function isJavaClass({ group, call }: Routed, name: string): Promise<boolean> {
   const found = findClass(await group.classes(), name)
   if (found === undefined) return false

@@ -1,6 +1,7 @@
 // Debezium and Samsa capture the same statements, and must write the same records. A file in
 // workloads/ has a statement on each line, and:
-//   -- connector NAME KEY=VALUE …   starts a connector and waits until it streams; a VALUE may be in double quotes, or BROKER
+//   -- connector NAME KEY=VALUE …   starts a connector and waits until it streams; a VALUE may be
+//                                   in double quotes, and BROKER stands for the broker's address
 //   -- wait                         waits until all connectors have written the changes so far
 //   -- only KIND: STATEMENT         runs a statement on one kind of server
 //   -- signal NAME JSON             sends a signal to the topic NAME-signal, with NAME as its key

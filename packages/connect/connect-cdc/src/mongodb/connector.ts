@@ -3,7 +3,7 @@ import { signalTopics } from '../settings.ts'
 import { validateCapture } from '../validation.ts'
 import { mongoProblems, mongoSettings, otherMongoKeys } from './settings.ts'
 
-/** Captures the changes of a replica set or a sharded cluster of MongoDB 5 or later. */
+/** Captures the changes of a replica set or a sharded cluster of MongoDB. */
 export const mongodbConnector = sourceConnector({
   className: 'io.debezium.connector.mongodb.MongoDbConnector',
   settings: mongoSettings,

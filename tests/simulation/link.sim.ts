@@ -175,7 +175,10 @@ class Play {
         new Set(local.map(([, value]) => value)),
         new Set(written),
       )
-      assert(isComplete && local.length === written.length, `of the local records came ${local}`)
+      assert(
+        isComplete && local.length === written.length,
+        `of the local records came ${local.join()}`,
+      )
       for (const [place] of local) values.delete(place)
     }
     return [next, all]

@@ -218,7 +218,7 @@ async function checkRoutes({ log, plain, workers: [first] }: Scene): Promise<str
   await create(first, 'own', own)
   log.equal('one list', (await get('/connectors')).sort(), [...NAMES, 'own', 'race'].sort())
   const moved = await plain.put('capture', own).catch(String)
-  log.check('no connector changes its worker', /400.*samsa connect delete/.test(`${moved}`))
+  log.check('no connector changes its worker', /400.*samsa connect delete/.test(String(moved)))
   const unknown = await create(first, 'unknown', { 'connector.class': 'com.example.Missing' })
   log.check('a missing class', /400.*samsa connect install .* --dir /.test(unknown), unknown)
   const direct = await fetch(`http://127.0.0.1:${javaProcess(first.output).port}/connectors`)

@@ -318,3 +318,17 @@ export const icebergPython = (): Promise<string> => {
     ...extensions,
   ])
 }
+
+/** The folder of the jars of Druid's services and its Kafka extension. */
+export const druidJars = (): Promise<string> =>
+  fetched('druid/pom.xml', 'druid-libs', /^druid-kafka-indexing-service-/)
+
+/** The folder of the jars of Pinot's services and its Kafka plugin. */
+export const pinotJars = (): Promise<string> =>
+  fetched('pinot/pom.xml', 'pinot-libs', /^pinot-confluent-avro-/)
+
+/** The folders of the jars of NiFi's stateless engine, and of its released extensions. */
+export const nifiJars = async (): Promise<{ engine: string; extensions: string }> => ({
+  engine: await fetched('nifi/pom.xml', 'nifi-libs', /^nifi-stateless-engine-/),
+  extensions: await fetched('nifi/extensions/pom.xml', 'nifi-extension-libs', /^kafka-clients-/),
+})

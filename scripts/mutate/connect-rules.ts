@@ -99,6 +99,14 @@ export const connectRules: Readonly<Record<string, readonly Rule[]>> = {
       ],
     },
     {
+      line: 'the last row of each id',
+      faults: [
+        { file: 'changed-keys.ts', code: 'positions.push(before.position)', broken: '' },
+        { file: 'file-merge.ts', code: 'positions.push(next)', broken: 'void next' },
+        { file: 'file-merge.ts', code: '!deleted.has(position++)', broken: 'true' },
+      ],
+    },
+    {
       line: 'that a table lacks',
       faults: [
         {

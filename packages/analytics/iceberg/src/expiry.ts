@@ -1,7 +1,7 @@
 // Removes old snapshots by the table's `history.expire.*` properties, and deletes the files that
 // only they have used.
 import type { Catalog, Table } from './catalogs/catalog.ts'
-import { EntryStatus, readManifest, readManifestList } from './manifests.ts'
+import { EntryStatus, liveEntries, readManifest, readManifestList } from './manifests.ts'
 import type { ManifestFile } from './manifests.ts'
 import { ancestry } from './metadata.ts'
 import type { Snapshot, TableMetadata } from './metadata.ts'
@@ -85,31 +85,34 @@ async function findExclusiveFiles(expired: readonly Snapshot[], table: Table): P
   )
   const isOneLine = remaining.every((snapshot) => main.has(snapshot))
   const unused = new Set<string>()
+  const removed = new Set<string>()
   for (const snapshot of expired) {
     const manifests = await readManifestList(table, snapshot)
     for (const { manifest_path: path } of manifests) if (!used.has(path)) unused.add(path)
     unused.add(snapshot['manifest-list'])
     if (isOneLine && main.has(snapshot) && snapshot['sequence-number'] < oldestRemaining)
-      for (const path of await removedFiles(table, snapshot, manifests)) unused.add(path)
+      for (const path of await removedFiles(table, snapshot, manifests)) removed.add(path)
   }
-  return [...unused]
+  // A file can be added again.
+  if (removed.size > 0)
+    for (const manifest of await readManifestList(table, ancestry(table.metadata)[0]))
+      for (const entry of await liveEntries(table, manifest))
+        removed.delete(entry.data_file.file_path)
+  return [...unused, ...removed]
 }
 
-/** The data files that a snapshot of another engine has removed, for example by compaction. */
+/** The data files and delete files that a snapshot has removed, for example by merging them. */
 async function removedFiles(
   table: Table,
   { 'snapshot-id': id }: Snapshot,
   manifests: readonly ManifestFile[],
 ): Promise<Set<string>> {
   const removed = new Set<string>()
-  const own = manifests.filter((manifest) => manifest.added_snapshot_id === id)
-  if (!own.some((manifest) => manifest.deleted_files_count > 0)) return removed
+  const own = manifests.filter(
+    (manifest) => manifest.added_snapshot_id === id && manifest.deleted_files_count > 0,
+  )
   for (const manifest of own)
     for (const entry of await readManifest(table, manifest))
       if (entry.status === EntryStatus.DELETED) removed.add(entry.data_file.file_path)
-  // A file can be added again.
-  for (const manifest of await readManifestList(table, ancestry(table.metadata)[0]))
-    for (const entry of await readManifest(table, manifest))
-      if (entry.status !== EntryStatus.DELETED) removed.delete(entry.data_file.file_path)
   return removed
 }

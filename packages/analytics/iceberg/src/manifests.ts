@@ -13,12 +13,16 @@ import { fixedBytesOf } from './types.ts'
 import type { Literal } from './types.ts'
 
 export const EntryStatus = { EXISTING: 0, ADDED: 1, DELETED: 2 } as const
+export const Content = { DATA: 0, POSITION_DELETES: 1, EQUALITY_DELETES: 2 } as const
+
+/** Begins the names of the manifests that this package writes. */
+export const OWN_PREFIX = 'samsa-'
 
 /** The keys are the ids of columns. */
 export type ByColumn<T> = readonly { readonly key: number; readonly value: T }[]
 
 export interface DataFile {
-  /** 0 for rows; otherwise the file lists deleted rows. */
+  /** One of `Content`. Format version 1 has only data, and leaves it out. */
   readonly content?: number
   readonly file_path: string
   readonly file_format: string
@@ -120,9 +124,26 @@ export function readManifest({ storage }: Table, manifest: ManifestFile): Promis
   return readAvroFile(storage, manifest.manifest_path)
 }
 
+/** The entries that are not deleted, with the values that they inherit from the manifest. */
+export async function liveEntries(table: Table, manifest: ManifestFile): Promise<ManifestEntry[]> {
+  return (await readManifest(table, manifest))
+    .filter(({ status }) => status !== EntryStatus.DELETED)
+    .map((entry) => ({
+      ...entry,
+      snapshot_id: entry.snapshot_id ?? manifest.added_snapshot_id,
+      sequence_number: entry.sequence_number ?? manifest.sequence_number,
+      file_sequence_number: entry.file_sequence_number ?? manifest.sequence_number,
+    }))
+}
+
+/** Only these are rewritten, because those of other writers can have fields that would be lost. */
+export function isOwnManifest({ manifest_path: path }: ManifestFile): boolean {
+  return path.startsWith(OWN_PREFIX, path.lastIndexOf('/') + 1)
+}
+
 /**
- * Writes a manifest of `snapshot`, whose entries are added or existing files with the partitions of
- * `spec`.
+ * Writes a manifest of `snapshot`. Its entries are all data files or all delete files, with the
+ * partitions of `spec`.
  */
 export async function writeManifest(
   { metadata, storage }: Table,
@@ -135,13 +156,14 @@ export async function writeManifest(
 ): Promise<ManifestFile> {
   const schema = currentSchema(metadata)
   const fields = bindSpec(spec, schema)
+  const hasDeletes = entries.some((entry) => (entry.data_file.content ?? 0) !== Content.DATA)
   const header = {
     schema: JSON.stringify(schema),
     'schema-id': String(schema['schema-id']),
     'partition-spec': JSON.stringify(spec.fields),
     'partition-spec-id': String(spec['spec-id']),
     'format-version': '2',
-    content: 'data',
+    content: hasDeletes ? 'deletes' : 'data',
   }
   const valuesOf = (file: DataFile) =>
     fields.map(({ name, type }) => partitionValue(type, file.partition[avroName(name)] ?? null))
@@ -153,9 +175,10 @@ export async function writeManifest(
   }))
   const bytes = avroFile(manifestEntrySchema(fields), header, encodable)
   await storage.write(location, bytes)
-  const { added = [], existing = [] } = Object.groupBy(entries, ({ status }) =>
-    status === EntryStatus.ADDED ? 'added' : 'existing',
-  )
+  const withStatus = (status: number) => entries.filter((entry) => entry.status === status)
+  const added = withStatus(EntryStatus.ADDED)
+  const existing = withStatus(EntryStatus.EXISTING)
+  const deleted = withStatus(EntryStatus.DELETED)
   const rowsOf = (some: readonly ManifestEntry[]): bigint =>
     some.reduce((sum, entry) => sum + entry.data_file.record_count, 0n)
   const sequence = BigInt(snapshot['sequence-number'])
@@ -163,7 +186,7 @@ export async function writeManifest(
     manifest_path: location,
     manifest_length: BigInt(bytes.length),
     partition_spec_id: spec['spec-id'],
-    content: 0,
+    content: Number(hasDeletes),
     sequence_number: sequence,
     min_sequence_number: existing.reduce(
       (least, { sequence_number: own }) => (own !== null && own < least ? own : least),
@@ -172,10 +195,10 @@ export async function writeManifest(
     added_snapshot_id: snapshot['snapshot-id'],
     added_files_count: added.length,
     existing_files_count: existing.length,
-    deleted_files_count: 0,
+    deleted_files_count: deleted.length,
     added_rows_count: rowsOf(added),
     existing_rows_count: rowsOf(existing),
-    deleted_rows_count: 0n,
+    deleted_rows_count: rowsOf(deleted),
     partitions: fields.map(({ type }, index) =>
       buildSummary(
         type,

@@ -90,9 +90,13 @@ export function currentSchema(metadata: TableMetadata): TableSchema {
 }
 
 export function currentSpec(metadata: TableMetadata): PartitionSpec {
+  return specById(metadata, metadata['default-spec-id'])
+}
+
+export function specById(metadata: TableMetadata, id: number): PartitionSpec {
   return (
-    metadata['partition-specs'].find((spec) => spec['spec-id'] === metadata['default-spec-id']) ??
-    damaged(metadata, 'partition spec')
+    metadata['partition-specs'].find((spec) => spec['spec-id'] === id) ??
+    damaged(metadata, `partition spec ${id}`)
   )
 }
 

@@ -33,6 +33,8 @@ export interface MapType {
 
 export interface TableSchema extends StructType {
   readonly 'schema-id': number
+  /** The required columns that identify a row. */
+  readonly 'identifier-field-ids'?: readonly number[]
 }
 
 /**

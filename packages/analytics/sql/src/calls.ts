@@ -115,8 +115,17 @@ export interface HostCalls {
   latestSchema(subject: string): SchemaText | undefined
   /** Undefined if there is no catalog or no such table. */
   icebergSchema(table: string): TableSchema | undefined
-  /** Local paths of the files that can match, until they have `maxRows`. */
-  icebergFiles(table: string, condition: Condition, maxRows: number): string[]
+  /** The files that can match, until they have `maxRows`. */
+  icebergFiles(table: string, condition: Condition, maxRows: number): IcebergFiles
+}
+
+export interface IcebergFiles {
+  /** The local paths of the data files. */
+  readonly paths: readonly string[]
+  /** The same files as the table names them, which its delete files do too. */
+  readonly locations: readonly string[]
+  /** The local paths of the files that delete rows of them by their positions. */
+  readonly deletePaths: readonly string[]
 }
 
 export type Call = {

@@ -45,21 +45,31 @@ export const TIME_TYPES: ReadonlyMap<
   ['io.debezium.time.ZonedTimestamp', ['timestamptz']],
 ])
 
-const known = perSchema((schema: Schema) => ({ type: typeOfSchema(schema) }))
+const known = {
+  exact: perSchema((schema: Schema) => ({ type: typeOfSchema(schema, 'exact') })),
+  apache: perSchema((schema: Schema) => ({ type: typeOfSchema(schema, 'apache') })),
+}
+
+type Mapping = 'exact' | 'apache'
 
 /**
  * Undefined while nothing shows the type, as for null or `[]`. Such a field gets its column later.
  * Throws a DataError.
  */
-export function wantedType(schema: Schema | null, value: Value, depth = 0): Type | undefined {
-  if (schema !== null) return known(schema).type
+export function wantedType(
+  schema: Schema | null,
+  value: Value,
+  mapping: Mapping,
+  depth = 0,
+): Type | undefined {
+  if (schema !== null) return known[mapping](schema).type
   if (depth > MAX_DEPTH)
     throw new DataError(`The value is nested more than ${MAX_DEPTH} levels deep`)
   if (value === null) return undefined
-  if (value instanceof Struct) return known(value.schema).type
+  if (value instanceof Struct) return known[mapping](value.schema).type
   if (value instanceof Date) return 'timestamptz'
   if (value instanceof Decimal) return decimalType(MAX_PRECISION, value.scale)
-  const inner = (item: Value): Type | undefined => wantedType(null, item, depth + 1)
+  const inner = (item: Value): Type | undefined => wantedType(null, item, mapping, depth + 1)
   if (isList(value))
     return listOf(
       value.reduce<Type | undefined>(
@@ -75,16 +85,23 @@ export function wantedType(schema: Schema | null, value: Value, depth = 0): Type
   return type === 'int' ? 'long' : type
 }
 
-function typeOfSchema(schema: Schema): Type | undefined {
+function typeOfSchema(schema: Schema, mapping: Mapping): Type | undefined {
+  const inner = (child: Schema): Type | undefined => typeOfSchema(child, mapping)
   if (schema.type === 'struct')
-    return buildStruct(schema.fields.map((field) => [field.name, typeOfSchema(field.schema)]))
-  if (schema.type === 'array') return listOf(typeOfSchema(schema.items))
+    return buildStruct(schema.fields.map((field) => [field.name, inner(field.schema)]))
+  if (schema.type === 'array') return listOf(inner(schema.items))
   if (schema.type === 'map') {
-    const [key, value] = [typeOfSchema(schema.keys), typeOfSchema(schema.values)]
+    const [key, value] = [inner(schema.keys), inner(schema.values)]
     return (
       key &&
       value && { type: 'map', 'key-id': 0, key, 'value-id': 0, 'value-required': false, value }
     )
+  }
+  if (mapping === 'apache') {
+    if (schema.name === 'uuid' && schema.type === 'string') return 'uuid'
+    if (schema.name?.startsWith('io.debezium.')) return PRIMITIVES[schema.type]
+    if (schema.name === logicalNames.decimal)
+      return decimalType(MAX_PRECISION, Number(schema.parameters?.['scale'] ?? 0))
   }
   if (schema.name !== logicalNames.decimal)
     return TIME_TYPES.get(schema.name)?.[0] ?? PRIMITIVES[schema.type]

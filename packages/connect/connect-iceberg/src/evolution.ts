@@ -1,6 +1,7 @@
-// The changes of a schema that Iceberg allows without rewriting files: more fields, and wider
-// numbers.
-import { DataError } from '@samsa/connect'
+// The changes of a schema that Iceberg allows without rewriting files: more fields, wider
+// numbers, and optional fields in place of required ones.
+import { DataError, fieldOf } from '@samsa/connect'
+import type { Schema } from '@samsa/connect'
 import { childrenOf, decimalOf } from '@samsa/iceberg'
 import type { Field, Type } from '@samsa/iceberg'
 
@@ -51,6 +52,57 @@ function isWider(wanted: string, type: string, isNew: boolean): boolean {
   if (wanted === 'double') return type === 'float' || (isNew && type === 'long')
   const [from, to] = [decimalOf(type), decimalOf(wanted)]
   return from !== undefined && from.scale === to?.scale && to.precision > from.precision
+}
+
+/** `wanted` with the names that its fields have in `type`, where they differ only in case. */
+export function inCaseOf(type: Type | undefined, wanted: Type): Type {
+  if (typeof type !== 'object' || typeof wanted !== 'object') return wanted
+  const columns = new Map(childrenOf(type).map((column) => [column.name.toLowerCase(), column]))
+  return mapChildren(wanted, (field) => {
+    const column = columns.get(field.name.toLowerCase())
+    return column ? { ...field, name: column.name, type: inCaseOf(column.type, field.type) } : field
+  })
+}
+
+/**
+ * `type` after records with this schema. If it `isNew`, the fields that they require are required.
+ * Otherwise those that they do not require become optional, except for the ids `kept`.
+ */
+export function withOptionality(
+  type: Type,
+  schema: Schema | null,
+  { isNew, kept }: { readonly isNew: boolean; readonly kept: readonly number[] },
+): Type {
+  return mapChildren(type, (field) => {
+    const child = childSchema(schema, field.name)
+    if (child === undefined) return field
+    const required = isNew
+      ? !child.optional
+      : field.required && (!child.optional || kept.includes(field.id))
+    // A column that is added must be optional, but what it contains need not be.
+    const inner = withOptionality(field.type, child, { isNew: isNew || field.id === 0, kept })
+    return required === field.required && inner === field.type
+      ? field
+      : { ...field, required, type: inner }
+  })
+}
+
+function childSchema(schema: Schema | null, name: string): Schema | undefined {
+  if (schema?.type === 'struct') return fieldOf(schema, name)?.schema
+  if (schema?.type === 'array') return schema.items
+  return schema?.type === 'map' && name === 'value' ? schema.values : undefined
+}
+
+/** The same object if no child changes. */
+function mapChildren(type: Type, change: (child: Field) => Field): Type {
+  const before = childrenOf(type)
+  const fields = before.map(change)
+  if (typeof type === 'string' || fields.every((field, at) => field === before[at])) return type
+  if (type.type === 'struct') return { ...type, fields }
+  const { type: inner, required } = fields.at(-1)!
+  return type.type === 'list'
+    ? { ...type, element: inner, 'element-required': required }
+    : { ...type, value: inner, 'value-required': required }
 }
 
 /** Throws a DataError for a schema that engines could not read. */

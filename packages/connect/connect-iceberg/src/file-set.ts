@@ -1,17 +1,17 @@
 import type { SinkRecord } from '@samsa/connect'
-import { bindSpec, currentSchema, currentSpec, dataFolder, partitionRecord } from '@samsa/iceberg'
+import { bindSpec, currentSchema, currentSpec, partitionRecord } from '@samsa/iceberg'
 import type {
-  Append,
   BoundField,
   Catalog,
   Literal,
+  NewFile,
   PartitionSpec,
   Table,
   TableSchema,
 } from '@samsa/iceberg'
-import { javaUuid } from '@samsa/stdx'
-import { OpenFile } from './open-file.ts'
+import { cellsKey, newLocation, OpenFile } from './open-file.ts'
 import { RowMaker } from './rows.ts'
+import type { IcebergConfig } from './settings.ts'
 
 /** The schema and the partitions of the open files. */
 interface Layout {
@@ -21,22 +21,25 @@ interface Layout {
   readonly rows: RowMaker
 }
 
-type Finished = Append['files'][number]
+export interface RowPlace {
+  readonly location: string
+  readonly position: number
+}
 
 /** The files for the next snapshot of a table. Each is open, then finished, then uploaded. */
 export class FileSet {
-  readonly uploaded: Finished[] = []
+  readonly uploaded: NewFile[] = []
   readonly #world: Catalog['world']
-  readonly #metadataColumns: readonly string[]
+  readonly #config: IcebergConfig
   /** By the values of the partition. */
   readonly #open = new Map<string, OpenFile>()
-  readonly #finished: (Finished & { readonly bytes: Uint8Array })[] = []
+  readonly #finished: (NewFile & { readonly bytes: Uint8Array })[] = []
   #table: Table
   #layout: Layout
 
-  constructor(table: Table, metadataColumns: readonly string[], world: Catalog['world']) {
+  constructor(table: Table, config: IcebergConfig, world: Catalog['world']) {
     this.#world = world
-    this.#metadataColumns = metadataColumns
+    this.#config = config
     this.#table = table
     this.#layout = this.#resolveLayout(table)
   }
@@ -59,7 +62,7 @@ export class FileSet {
   }
 
   /** Throws a DataError, and then adds nothing. */
-  add(record: SinkRecord): void {
+  add(record: SinkRecord): RowPlace {
     const { schema, fields, rows } = this.#layout
     const row = rows.toRow(record)
     const values = fields.map(({ column, source, apply }) => {
@@ -68,28 +71,21 @@ export class FileSet {
         cell = (cell as Record<string, unknown>)[source.path[level] ?? '']
       return cell === null ? null : apply(cell as Literal)
     })
-    let key = ''
-    for (const value of values)
-      key +=
-        typeof value === 'string'
-          ? `${value.length}:${value}/`
-          : `${Object.is(value, -0) ? '-0' : String(value)}/`
+    const key = cellsKey(values)
     let file = this.#open.get(key)
-    if (file === undefined)
-      this.#open.set(key, (file = new OpenFile(schema, partitionRecord(fields, values))))
+    if (file === undefined) {
+      const location = newLocation(this.#table, this.#world)
+      this.#open.set(key, (file = new OpenFile(location, schema, partitionRecord(fields, values))))
+    }
     file.add(row, rows.bytes)
+    return { location: file.location, position: file.rowCount - 1 }
   }
 
   /** Finishes some open files; by default all. */
   finish(isChosen: (file: OpenFile) => boolean = () => true): void {
     for (const [key, file] of this.#open) {
       if (!isChosen(file)) continue
-      this.#finished.push({
-        ...file.finish(
-          `${dataFolder(this.#table.metadata)}/${javaUuid(this.#world.random)}.parquet`,
-        ),
-        spec: this.#layout.spec,
-      })
+      this.#finished.push({ ...file.finish(), spec: this.#layout.spec })
       this.#open.delete(key)
     }
   }
@@ -109,6 +105,6 @@ export class FileSet {
       ...field,
       column: schema.fields.findIndex(({ name }) => name === field.source.path[0]),
     }))
-    return { schema, spec, fields, rows: new RowMaker(schema, this.#metadataColumns) }
+    return { schema, spec, fields, rows: new RowMaker(schema, this.#config) }
   }
 }

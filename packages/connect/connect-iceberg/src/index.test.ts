@@ -30,9 +30,9 @@ test('the records of an aborted transaction are not exported', async () => {
   const catalog = openCatalog({ warehouse: folder.path }, createNodeWorld())
   const lowestIds = async (): Promise<unknown[]> => {
     const table = await catalog.load('kafka.orders')
-    const files = table === undefined ? [] : await Array.fromAsync(dataFiles(table))
+    const files = table === undefined ? [] : await dataFiles(table)
     return files.flatMap(
-      (file) =>
+      ({ file }) =>
         file.lower_bounds?.slice(0, 1).map(({ value }) => decodeLiteral('long', value)) ?? [],
     )
   }

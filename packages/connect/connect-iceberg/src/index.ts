@@ -1,21 +1,27 @@
-import { otherKeys, sinkConnector } from '@samsa/connect'
-import { CATALOG_PREFIX, settings } from './settings.ts'
+import { sinkConnector } from '@samsa/connect'
+import { otherIcebergKeys } from './other-keys.ts'
+import { APACHE_CLASS, settings, TABULAR_CLASS } from './settings.ts'
 
-/** Appends each record exactly once to an Apache Iceberg table. */
+export { copyValue, debeziumTransform, dmsTransform, kafkaMetadataTransform } from './transforms.ts'
+
+/**
+ * Appends, upserts or deletes each record exactly once in an Apache Iceberg table. It reads the
+ * configurations of Apache Iceberg's and Tabular's sinks.
+ */
 export const icebergSink = sinkConnector({
   className: 'samsa.connect.iceberg.IcebergSinkConnector',
+  aliases: [APACHE_CLASS, TABULAR_CLASS],
   settings,
-  otherKeys: otherKeys.read('The properties of the catalog.', [`${CATALOG_PREFIX}*`]),
+  otherKeys: otherIcebergKeys,
   readsCommitted: true,
-  validate: async (config, context) =>
-    (await import('./validation.ts')).findProblems(config, context),
+  validate: async (_config, context) => (await import('./validation.ts')).findProblems(context),
   // A table skips the records that it has, so it is safe to read a topic again.
   alterOffsets() {},
-  async task(config, context) {
+  async task(_config, context) {
     const [{ IcebergSinkTask }, { createCatalog }] = await Promise.all([
       import('./task.ts'),
       import('./validation.ts'),
     ])
-    return new IcebergSinkTask(config, context, createCatalog(context))
+    return new IcebergSinkTask(context, createCatalog(context))
   },
 })

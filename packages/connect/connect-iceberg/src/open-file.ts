@@ -1,6 +1,14 @@
 import { zstdCompressSync } from 'node:zlib'
-import { flattenColumns, compareLiterals, lowerBound, upperBound } from '@samsa/iceberg'
-import type { Column, DataFile, Literal, TableSchema } from '@samsa/iceberg'
+import {
+  Content,
+  dataFolder,
+  flattenColumns,
+  compareLiterals,
+  lowerBound,
+  upperBound,
+} from '@samsa/iceberg'
+import type { Catalog, Column, DataFile, Literal, Table, TableSchema } from '@samsa/iceberg'
+import { javaUuid } from '@samsa/stdx'
 import { ByteWriter, ParquetWriter } from 'hyparquet-writer'
 import { parquetSchemaOf } from './parquet-schema.ts'
 
@@ -13,8 +21,29 @@ const COLUMNS_WITH_STATISTICS = 100
 
 type Chunk = NonNullable<ParquetWriter['row_groups'][number]['columns'][number]['meta_data']>
 
+export function newLocation(
+  { metadata }: Table,
+  { random }: Catalog['world'],
+  suffix = '',
+): string {
+  return `${dataFolder(metadata)}/${javaUuid(random)}${suffix}.parquet`
+}
+
+/** A string that is the same for equal primitive cells, also if a column was widened between. */
+export function cellsKey(cells: readonly unknown[]): string {
+  let key = ''
+  for (const cell of cells)
+    key +=
+      typeof cell === 'string'
+        ? `${cell.length}:${cell}/`
+        : `${cell instanceof Uint8Array ? cell.join() : Object.is(cell, -0) ? '-0' : String(cell)}/`
+  return key
+}
+
 /** A Parquet file in memory, with the rows of one partition of a table. */
 export class OpenFile {
+  readonly location: string
+  rowCount = 0
   readonly #schema: TableSchema
   readonly #partition: DataFile['partition']
   readonly #output = new ByteWriter()
@@ -23,7 +52,8 @@ export class OpenFile {
   readonly #groupOffsets: bigint[] = []
   #rowBytes = 0
 
-  constructor(schema: TableSchema, partition: DataFile['partition']) {
+  constructor(location: string, schema: TableSchema, partition: DataFile['partition']) {
+    this.location = location
     this.#schema = schema
     this.#partition = partition
     // Iceberg's vectorized reader in Spark rejects booleans in RLE, which the writer would choose.
@@ -46,6 +76,7 @@ export class OpenFile {
 
   add(row: readonly unknown[], bytes: number): void {
     for (let index = 0; index < row.length; index++) this.#columns[index]?.data.push(row[index])
+    this.rowCount++
     this.#rowBytes += bytes
     if (this.#rowBytes >= ROW_GROUP_BYTES) this.encode()
   }
@@ -60,7 +91,7 @@ export class OpenFile {
     return true
   }
 
-  finish(location: string): { readonly bytes: Uint8Array; readonly file: DataFile } {
+  finish(): { readonly bytes: Uint8Array; readonly file: DataFile } {
     this.encode()
     const statistics = flattenColumns(this.#schema)
       .slice(0, COLUMNS_WITH_STATISTICS)
@@ -74,8 +105,8 @@ export class OpenFile {
           : { key: statistic.id, value: statistic[name] as NonNullable<Statistics[K]> },
       )
     const file: DataFile = {
-      content: 0,
-      file_path: location,
+      content: Content.DATA,
+      file_path: this.location,
       file_format: 'PARQUET',
       partition: this.#partition,
       record_count: this.#writer.num_rows,

@@ -14,6 +14,8 @@ interface Position {
   timestampMs: number
 }
 
+export const offsetsMark = (connectorName: string): string => `samsa.offsets.${connectorName}`
+
 export const originOf = (record: SinkRecord): string =>
   partitionKey(record.originalTopic, record.originalPartition)
 
@@ -26,7 +28,7 @@ export class Positions {
   readonly #own = new Map<string, Position>()
 
   constructor(connectorName: string) {
-    this.#mark = `samsa.offsets.${connectorName}`
+    this.#mark = offsetsMark(connectorName)
   }
 
   has(origin: string): boolean {

@@ -14,10 +14,13 @@ import {
 } from '@samsa/connect'
 import type { Schema, SinkRecord, Value } from '@samsa/connect'
 import { childrenOf, decimalOf, fixedBytesOf } from '@samsa/iceberg'
-import type { Field, Literal, TableSchema } from '@samsa/iceberg'
-import { isDay } from '@samsa/stdx'
+import type { Field, Literal, StructType } from '@samsa/iceberg'
+import { isDay, sumOf } from '@samsa/stdx'
 import { TIME_TYPES } from './column-types.ts'
+import { namesIn } from './changes.ts'
+import { coerce } from './coercion.ts'
 import { METADATA_COLUMNS } from './metadata-columns.ts'
+import type { IcebergConfig } from './settings.ts'
 
 /**
  * The memory of a cell beside its content, including what the Parquet writer needs while it
@@ -33,12 +36,24 @@ type Convert = (value: Value, schema: Schema | null) => unknown
 /** Returns undefined for a value that does not fit. */
 type ConvertPrimitive = (value: Value, schema: Schema | null) => Literal | undefined
 
+/** What `RowMaker.bytes` would be for a row, or a cell, that was read from a file. */
+export function memoryOfRow(cell: unknown): number {
+  if (typeof cell === 'string' || cell instanceof Uint8Array) return CELL_BYTES + cell.length
+  if (typeof cell !== 'object' || cell === null) return CELL_BYTES
+  return sumOf(Object.values(cell), memoryOfRow) + CELL_BYTES
+}
+
 export class RowMaker {
   /** The memory of the last row. */
   bytes = 0
   readonly #columns: readonly ((record: SinkRecord, source: Source) => unknown)[]
+  readonly #coerces: boolean
+  readonly #ignoresCase: boolean
 
-  constructor(schema: TableSchema, metadataColumns: readonly string[]) {
+  constructor(schema: Pick<StructType, 'fields'>, config: IcebergConfig) {
+    const metadataColumns = config['iceberg.tables.metadata-columns']
+    this.#coerces = config['iceberg.tables.type-mapping'] === 'apache'
+    this.#ignoresCase = config['iceberg.tables.schema-case-insensitive']
     this.#columns = schema.fields.map((field) => {
       const convert = this.#converter(field, field.name)
       const metadata = metadataColumns.includes(field.name)
@@ -46,7 +61,7 @@ export class RowMaker {
         : undefined
       return (record, source) =>
         metadata === undefined
-          ? member(source, field.name, convert)
+          ? this.#member(source, field.name, convert)
           : convert(metadata.of(record), null)
     })
   }
@@ -60,6 +75,15 @@ export class RowMaker {
       )
     this.bytes = 0
     return this.#columns.map((column) => column(record, source))
+  }
+
+  #member(source: Source, column: string, convert: Convert): unknown {
+    const name = this.#ignoresCase ? spelling(source, column) : column
+    if (!(source instanceof Struct)) return convert(source.get(name) ?? null, null)
+    const field = fieldOf(source.schema, name)
+    return field === undefined
+      ? convert(null, null)
+      : convert(source.get(field, !field.schema.optional), field.schema)
   }
 
   #converter(field: Field, path: string): Convert {
@@ -79,7 +103,15 @@ export class RowMaker {
   }
 
   #unchecked({ type }: Field, path: string): Convert {
-    if (typeof type === 'string') return primitiveConverter(type)
+    if (typeof type === 'string') {
+      const convert = primitiveConverter(type)
+      if (!this.#coerces) return convert
+      return (value, schema) => {
+        const cell = convert(value, schema)
+        const coerced = cell === undefined ? coerce(type, value, schema) : undefined
+        return coerced === undefined ? cell : convert(coerced, null)
+      }
+    }
     const children = childrenOf(type).map((child) => ({
       name: child.name,
       convert: this.#converter(child, `${path}.${child.name}`),
@@ -107,7 +139,7 @@ export class RowMaker {
       return (
         source &&
         Object.fromEntries(
-          children.map(({ name, convert }) => [name, member(source, name, convert)]),
+          children.map(({ name, convert }) => [name, this.#member(source, name, convert)]),
         )
       )
     }
@@ -120,12 +152,10 @@ function sourceOf(value: Value): Source | undefined {
   return value instanceof Struct ? value : asMap(value)
 }
 
-function member(source: Source, name: string, convert: Convert): unknown {
-  if (!(source instanceof Struct)) return convert(source.get(name) ?? null, null)
-  const field = fieldOf(source.schema, name)
-  return field === undefined
-    ? convert(null, null)
-    : convert(source.get(field, !field.schema.optional), field.schema)
+/** The name of the field that differs from `column` at most in case. */
+function spelling(source: Source, column: string): string {
+  if (source instanceof Struct ? fieldOf(source.schema, column) : source.has(column)) return column
+  return namesIn(source)?.find((name) => name.toLowerCase() === column.toLowerCase()) ?? column
 }
 
 function toInteger(given: Value, bits: number): bigint | undefined {

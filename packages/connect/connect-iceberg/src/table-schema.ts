@@ -1,17 +1,20 @@
 import { ConnectError, DataError, withPrefix } from '@samsa/connect'
 import type { Properties, SinkRecord } from '@samsa/connect'
 import { currentSchema, highestId, parsePartitionSpec } from '@samsa/iceberg'
-import type { Catalog, StructType, Table } from '@samsa/iceberg'
+import type { Catalog, StructType, Table, TableSchema, Type } from '@samsa/iceberg'
+import { hasIds } from './changes.ts'
 import { buildStruct, wantedType } from './column-types.ts'
-import { checkColumns, widened, withIds } from './evolution.ts'
+import { checkColumns, inCaseOf, widened, withIds, withOptionality } from './evolution.ts'
 import { METADATA_COLUMNS } from './metadata-columns.ts'
+import { findIdFields } from './row-ids.ts'
 import type { IcebergConfig } from './settings.ts'
 
 const NEW_TABLE_PROPERTIES: Properties = {
-  'history.expire.max-snapshot-age-ms': '86400000',
   'write.metadata.delete-after-commit.enabled': 'true',
   'write.parquet.compression-codec': 'zstd',
 }
+
+const EXPIRY_PROPERTIES: Properties = { 'history.expire.max-snapshot-age-ms': '86400000' }
 
 /** The schema that some records need. */
 export class Draft {
@@ -19,7 +22,9 @@ export class Draft {
   readonly rejected = new Map<SinkRecord, DataError>()
   readonly #config: IcebergConfig
   readonly #table: Table | undefined
-  readonly #current: StructType
+  readonly #current: StructType & Partial<TableSchema>
+  /** The key of the first record that has brought columns. */
+  #key: SinkRecord['key'] = null
   #schema: StructType
 
   constructor(table: Table | undefined, records: readonly SinkRecord[], config: IcebergConfig) {
@@ -36,6 +41,7 @@ export class Draft {
       try {
         this.#include(record)
         lastSchema = record.valueSchema
+        this.#key ??= record.key
       } catch (error) {
         if (!(error instanceof DataError)) throw error
         this.rejected.set(record, error)
@@ -66,10 +72,12 @@ export class Draft {
         throw new ConnectError(
           `The table ${name} does not exist. Create it, or set iceberg.tables.auto-create-enabled.`,
         )
-      const schema = withIds({ ...this.#schema, 'schema-id': 0 }, 0)
+      const schema = this.#withIdentifier(withIds({ ...this.#schema, 'schema-id': 0 }, 0))
       const spec = parsePartitionSpec(this.#config['iceberg.tables.default-partition-by'], schema)
-      const properties = {
+      // The version is not kept among the properties.
+      const { 'format-version': _version, ...properties }: Properties = {
         ...NEW_TABLE_PROPERTIES,
+        ...(this.#config['iceberg.tables.expire-snapshots-enabled'] && EXPIRY_PROPERTIES),
         ...withPrefix(connectorProperties, 'iceberg.tables.auto-create-props.'),
       }
       return await catalog.create(name, { schema, spec, properties })
@@ -85,8 +93,18 @@ export class Draft {
     ])
   }
 
+  /** Declares the id columns of a table with upserts, which Iceberg wants to be required. */
+  #withIdentifier(schema: TableSchema): TableSchema {
+    if (!hasIds(this.#config)) return schema
+    const ids = findIdFields(schema, this.#config, this.#key).map(({ id }) => id)
+    const fields = schema.fields.map((field) =>
+      ids.includes(field.id) ? { ...field, required: true } : field,
+    )
+    return { ...schema, fields, 'identifier-field-ids': ids }
+  }
+
   #include({ valueSchema, value }: SinkRecord): void {
-    const wanted = wantedType(valueSchema, value)
+    const wanted = wantedType(valueSchema, value, this.#config['iceberg.tables.type-mapping'])
     if (typeof wanted !== 'object' || wanted.type !== 'struct') return
     const reserved = this.#config['iceberg.tables.metadata-columns']
     const clash = wanted.fields.find(({ name }) => reserved.includes(name.toLowerCase()))
@@ -94,8 +112,18 @@ export class Draft {
       throw new DataError(
         `The field ${clash.name} has the name of one of iceberg.tables.metadata-columns`,
       )
-    const schema = widened(this.#schema, wanted, false) as StructType
+    const ignoresCase = this.#config['iceberg.tables.schema-case-insensitive']
+    let schema = widened(
+      this.#schema,
+      ignoresCase ? inCaseOf(this.#schema, wanted) : wanted,
+      false,
+    ) as Type
+    if (!this.#config['iceberg.tables.schema-force-optional'] && valueSchema !== null)
+      schema = withOptionality(schema, valueSchema, {
+        isNew: this.#schema.fields.length === 0,
+        kept: this.#current['identifier-field-ids'] ?? [],
+      })
     if (schema !== this.#schema) checkColumns(schema)
-    this.#schema = schema
+    this.#schema = schema as StructType
   }
 }

@@ -1,10 +1,22 @@
 import { DataError, rejectRecord } from '@samsa/connect'
 import type { SinkRecord, SinkTaskContext } from '@samsa/connect'
-import { append, expireSnapshots, requireWritable, UnavailableError } from '@samsa/iceberg'
+import {
+  commitFiles,
+  currentSchema,
+  requireWritable,
+  UnavailableError,
+  unlessOutdated,
+} from '@samsa/iceberg'
 import type { Catalog, Table } from '@samsa/iceberg'
 import { present } from '@samsa/stdx'
+import { ChangedKeys } from './changed-keys.ts'
+import { hasIds, toChange } from './changes.ts'
+import type { Change } from './changes.ts'
 import { FileSet } from './file-set.ts'
+import { backoffMs, deleteFiles, Maintenance, MAX_ATTEMPTS } from './maintenance.ts'
 import { originOf, Positions } from './positions.ts'
+import { findIdFields, RowIds } from './row-ids.ts'
+import { resolveConfig } from './settings.ts'
 import type { IcebergConfig } from './settings.ts'
 import { Draft } from './table-schema.ts'
 
@@ -21,9 +33,8 @@ export class StaleRowsError extends Error {
   override readonly name = 'StaleRowsError'
 }
 
-const MAX_ATTEMPTS = 10
-const BACKOFF_MS = 50
-const COMMITS_PER_EXPIRY = 10
+const TOMBSTONE: Change = { skipped: 'They are tombstones, and the sink only appends' }
+const NO_TABLE: Change = { skipped: 'Their route field names a table that does not exist' }
 
 /**
  * Collects the rows of one task for one table, and commits them together with their offsets. After
@@ -31,23 +42,27 @@ const COMMITS_PER_EXPIRY = 10
  */
 export class TableWriter {
   readonly positions: Positions
+  readonly changed = new ChangedKeys()
   /** Undefined while the table does not exist. */
   files: FileSet | undefined
   readonly #name: string
   readonly #catalog: Catalog
   readonly #config: IcebergConfig
   readonly #context: Context
+  readonly #maintenance: Maintenance
   #table: Table | undefined
-  #commits = 0
+  /** Undefined until an upsert or a delete needs it. */
+  #ids: RowIds | undefined
   /** A commit has failed in a way that leaves its outcome open. */
   #isUncertain = false
 
-  constructor(name: string, catalog: Catalog, config: IcebergConfig, context: Context) {
+  constructor(name: string, catalog: Catalog, context: Context) {
     this.positions = new Positions(context.connectorName)
     this.#name = name
     this.#catalog = catalog
-    this.#config = config
+    this.#config = resolveConfig(context.properties, name)
     this.#context = context
+    this.#maintenance = new Maintenance(catalog, this.#config, context)
   }
 
   /**
@@ -62,9 +77,18 @@ export class TableWriter {
       this.positions.open(unknown, table)
     }
     const fresh = records.filter((record) => this.positions.isNew(record))
+    const changes = fresh.map((record) => this.#toChange(record))
+    const rows = changes.flatMap((change) => ('row' in change ? change.row : []))
     for (let attempt = 0; ; attempt++) {
-      const draft = new Draft(this.#table, fresh, this.#config)
-      if (!draft.isChanged) return () => this.#add(fresh, draft.rejected)
+      const draft = new Draft(this.#table, rows, this.#config)
+      if (!draft.isChanged) return () => this.#add(fresh, changes, draft.rejected)
+      if (attempt > 0 && this.#skipsMissingTable())
+        return () =>
+          this.#add(
+            fresh,
+            fresh.map(() => NO_TABLE),
+            draft.rejected,
+          )
       // The version in memory can be days old, so the first attempt only loads the table.
       const changed =
         attempt === 0
@@ -80,25 +104,29 @@ export class TableWriter {
     if (files === undefined) return
     files.finish()
     await this.upload()
-    if (files.uploaded.length === 0) return
+    // A delete that finds no row still needs its snapshot, whose offsets fence a replaced task.
+    if (files.uploaded.length === 0 && this.changed.size === 0) return
     await this.#load()
     for (let attempt = 0; ; attempt++) {
       const base = present(this.#table, 'files belong to a table')
       const marks = this.positions.marksAfter(base)
       if (marks === undefined)
         throw new StaleRowsError(`The offsets in the table ${this.#name} have changed`)
-      const wasUncertain = this.#isUncertain
-      this.#isUncertain = true
-      const committed = await append(this.#catalog, base, { files: files.uploaded, marks })
-      this.#isUncertain = committed === undefined && wasUncertain
+      const committed = await this.#commitAfter(base, files, marks)
       if (committed !== undefined) {
+        this.#maintenance.noteCommit(files.uploaded.length)
         files.uploaded.length = 0
+        this.changed.clear()
         this.positions.committed()
-        this.#use(committed)
-        return await this.#expire(committed)
+        return this.#use(committed)
       }
       await this.#reloadAfter(attempt)
     }
+  }
+
+  /** Merges files and expires snapshots, if that is due. Failures become warnings. */
+  async maintain(): Promise<void> {
+    if (this.#table !== undefined) this.#use(await this.#maintenance.run(this.#table))
   }
 
   async upload(): Promise<void> {
@@ -113,24 +141,87 @@ export class TableWriter {
 
   /** Deletes the uploaded files, unless a snapshot may have them. */
   async discard(): Promise<void> {
-    if (this.#isUncertain) return
-    for (const { file } of this.files?.uploaded ?? [])
-      await this.#table?.storage.delete(file.file_path).catch(() => {})
+    if (!this.#isUncertain && this.#table !== undefined)
+      await deleteFiles(this.#table, this.files?.uploaded ?? [])
   }
 
-  #add(records: readonly SinkRecord[], rejected: ReadonlyMap<SinkRecord, DataError>): void {
-    for (const record of records) {
+  /** One attempt. The rows to delete are found again for each version of the table. */
+  async #commitAfter(
+    base: Table,
+    { uploaded }: FileSet,
+    marks: Record<string, string>,
+  ): Promise<Table | undefined> {
+    const catalog = this.#catalog
+    const deletes =
+      this.#ids === undefined
+        ? { files: [], removed: [] }
+        : await unlessOutdated(
+            catalog,
+            base,
+            this.changed.writeDeletes(base, this.#ids.fields, uploaded, catalog.world),
+          )
+    if (deletes === undefined) return undefined
+    const wasUncertain = this.#isUncertain
+    this.#isUncertain = true
+    const files = [...uploaded, ...deletes.files]
+    const committed = await commitFiles(catalog, base, { files, removed: deletes.removed, marks })
+    this.#isUncertain = committed === undefined && wasUncertain
+    if (committed === undefined) await deleteFiles(base, deletes.files)
+    return committed
+  }
+
+  #skipsMissingTable(): boolean {
+    const { 'iceberg.tables.dynamic-enabled': isDynamic } = this.#config
+    const canCreate = this.#config['iceberg.tables.auto-create-enabled']
+    return this.#table === undefined && isDynamic && !canCreate
+  }
+
+  #toChange(record: SinkRecord): Change | DataError {
+    if (!hasIds(this.#config)) return record.value === null ? TOMBSTONE : { row: record }
+    try {
+      return toChange(record, this.#config)
+    } catch (error) {
+      if (error instanceof DataError) return error
+      throw error
+    }
+  }
+
+  #add(
+    records: readonly SinkRecord[],
+    changes: readonly (Change | DataError)[],
+    rejected: ReadonlyMap<SinkRecord | undefined, DataError>,
+  ): void {
+    for (const [at, record] of records.entries()) {
       try {
-        const reason = rejected.get(record)
+        const change = changes[at]!
+        if (change instanceof DataError) throw change
+        const reason = rejected.get(change.row)
         if (reason !== undefined) throw reason
-        if (record.value === null)
-          this.#context.skip(record, 'They are tombstones, and the sink only appends')
+        if (change.skipped !== undefined) this.#context.skip(record, change.skipped)
+        else if (hasIds(this.#config)) this.#apply(change, record)
         else (this.files ?? withoutColumns()).add(record)
       } catch (error) {
         rejectRecord(this.#context, record, error)
       }
       this.positions.pass(record)
     }
+  }
+
+  /** Throws a DataError, and then changes nothing. */
+  #apply({ row, deleted }: Change, { key }: SinkRecord): void {
+    const table = this.#table
+    // Without a table there is nothing to delete.
+    if (table === undefined) return row && withoutColumns()
+    const ids = (this.#ids ??= new RowIds(
+      findIdFields(currentSchema(table.metadata), this.#config, key),
+      this.#config,
+    ))
+    if (row === undefined) return this.changed.set(ids.ofDeleted(deleted!), null)
+    const id = ids.ofRow(row)
+    const place = present(this.files, 'a table has files').add(row)
+    const formerId = deleted && ids.ofFormerRow(deleted)
+    if (formerId !== undefined) this.changed.set(formerId, null)
+    this.changed.set(id, place)
   }
 
   async #load(): Promise<Table | undefined> {
@@ -146,12 +237,10 @@ export class TableWriter {
 
   #use(table: Table): void {
     requireWritable(table)
+    if (table.metadata['current-schema-id'] !== this.#table?.metadata['current-schema-id'])
+      this.#ids = this.#ids?.inSchema(currentSchema(table.metadata))
     this.#table = table
-    this.files ??= new FileSet(
-      table,
-      this.#config['iceberg.tables.metadata-columns'],
-      this.#catalog.world,
-    )
+    this.files ??= new FileSet(table, this.#config, this.#catalog.world)
     this.files.use(table)
   }
 
@@ -160,25 +249,8 @@ export class TableWriter {
       throw new UnavailableError(
         `Other writers have changed the table ${this.#name} during ${attempt} attempts to commit`,
       )
-    await this.#context.sleep(this.#catalog.world.random.below(BACKOFF_MS * (attempt + 1)))
+    await this.#context.sleep(backoffMs(this.#catalog, attempt))
     await this.#load()
-  }
-
-  /** The export continues if this fails. */
-  async #expire(table: Table): Promise<void> {
-    if (!this.#config['iceberg.tables.expire-snapshots-enabled']) return
-    const isDue = this.#commits++ % COMMITS_PER_EXPIRY === 0
-    if (!isDue) return
-    const subject = `expiry of ${this.#name}`
-    try {
-      this.#use(await expireSnapshots(this.#catalog, table))
-      this.#context.warning(subject, undefined)
-    } catch (error) {
-      this.#context.warning(
-        subject,
-        `Old snapshots of ${this.#name} were not removed: ${String(error)}`,
-      )
-    }
   }
 }
 

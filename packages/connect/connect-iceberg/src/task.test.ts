@@ -1,124 +1,13 @@
 import assert from 'node:assert/strict'
-import { existsSync, mkdtempDisposableSync, readdirSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { existsSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import {
-  Decimal,
-  fromJsonText,
-  parseSettings,
-  RetriableError,
-  Schema,
-  Struct,
-} from '@samsa/connect'
-import type { SinkRecord, Value } from '@samsa/connect'
-import {
-  ancestry,
-  currentSchema,
-  dataFiles,
-  decodeLiteral,
-  openCatalog,
-  UnavailableError,
-} from '@samsa/iceberg'
-import type { Catalog, DataFile } from '@samsa/iceberg'
-import { createLogging, createNodeWorld } from '@samsa/node-runtime'
+import { Decimal, fromJsonText, RetriableError, Schema, Struct } from '@samsa/connect'
+import type { SinkRecord } from '@samsa/connect'
+import { ancestry, openCatalog, UnavailableError } from '@samsa/iceberg'
+import type { Catalog } from '@samsa/iceberg'
 import { present, Prng } from '@samsa/stdx'
-import { settings } from './settings.ts'
-import { IcebergSinkTask } from './task.ts'
-
-const world = createNodeWorld()
-/** Each commit waits for several flushes, which cost nothing in memory. */
-const SCRATCH = existsSync('/dev/shm') ? '/dev/shm' : tmpdir()
-const PLACE = { topic: 'orders', partition: 0 }
-
-function recordAt(
-  offset: number,
-  value: Value = { id: offset },
-  valueSchema: Schema | null = null,
-): SinkRecord {
-  return {
-    ...PLACE,
-    originalTopic: 'orders',
-    originalPartition: 0,
-    offset,
-    timestamp: offset,
-    key: null,
-    keySchema: null,
-    value,
-    valueSchema,
-    headers: [],
-  }
-}
-
-class Lake implements Disposable {
-  readonly folder = mkdtempDisposableSync(join(SCRATCH, 'samsa-iceberg-'))
-  readonly catalog = openCatalog({ warehouse: this.folder.path }, world)
-  readonly rejected: string[] = []
-
-  /** Each `put` commits the records of the one before. */
-  task({
-    catalog = this.catalog,
-    seek = (_offset: number): void => {},
-    more = {},
-  } = {}): IcebergSinkTask {
-    const properties = {
-      'iceberg.control.commit.interval-ms': '0',
-      'iceberg.tables.expire-snapshots-enabled': 'false',
-      ...more,
-    }
-    const nothing = (): void => {}
-    const context = {
-      connectorName: 'export',
-      properties,
-      log: createLogging({ sink: nothing }).logger('test'),
-      warning: nothing,
-      skip: nothing,
-      timeout: nothing,
-    }
-    return new IcebergSinkTask(
-      parseSettings(settings, properties),
-      {
-        ...context,
-        requestCommit: nothing,
-        sleep: () => Promise.resolve(),
-        seek: (offsets) => offsets.forEach(({ offset }) => seek(offset)),
-        reportError: ({ offset }, error) => this.rejected.push(`${offset} ${String(error)}`),
-      },
-      catalog,
-    )
-  }
-
-  async table() {
-    const table = present(await this.catalog.load('kafka.orders'), 'the table exists')
-    const { fields } = currentSchema(table.metadata)
-    const files = await Array.fromAsync(dataFiles(table))
-    const bound = (bounds: DataFile['lower_bounds'], name: string) => {
-      const field = present(
-        fields.find((candidate) => candidate.name === name),
-        'the column exists',
-      )
-      const bytes = bounds?.find(({ key }) => key === field.id)?.value
-      return bytes && decodeLiteral(String(field.type), bytes)
-    }
-    const ranges = (name: string) =>
-      files.map((file) => [
-        bound(file.lower_bounds, name),
-        bound(file.upper_bounds, name),
-        file.record_count,
-      ])
-    return {
-      files,
-      ranges,
-      columns: fields.map(
-        ({ id, name, type }) => `${id} ${name} ${typeof type === 'string' ? type : type.type}`,
-      ),
-    }
-  }
-
-  [Symbol.dispose](): void {
-    this.folder.remove()
-  }
-}
+import { Lake, PLACE, recordAt, world } from '../test/lake.ts'
 
 test('each record is in the table once, with crashes, replaced tasks that continue, and commits of unknown outcome', async () => {
   const END = 60
@@ -161,14 +50,8 @@ test('each record is in the table once, with crashes, replaced tasks that contin
     }
     isFaulty = false
     for (const step = start(); groupOffset < END;) await step()
-    let next = 0n
-    for (const [lower, upper, count] of (await lake.table())
-      .ranges('id')
-      .sort(([a], [b]) => Number(a) - Number(b))) {
-      assert.deepEqual([lower, upper], [next, next + (count as bigint) - 1n], `seed ${seed}`)
-      next += count as bigint
-    }
-    assert.equal(next, BigInt(END))
+    const ids = (await lake.rows()).map(([id]) => Number(id)).sort((a, b) => a - b)
+    assert.deepEqual(ids, [...Array(END).keys()], `seed ${seed}`)
   }
 })
 

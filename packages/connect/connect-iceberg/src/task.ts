@@ -1,4 +1,4 @@
-import { RetriableError } from '@samsa/connect'
+import { rejectRecord, RetriableError } from '@samsa/connect'
 import type {
   SinkOffset,
   SinkRecord,
@@ -10,9 +10,15 @@ import { UnavailableError } from '@samsa/iceberg'
 import type { Catalog } from '@samsa/iceberg'
 import { partitionName, sumOf } from '@samsa/stdx'
 import { originOf } from './positions.ts'
+import { createRouter } from './routing.ts'
+import type { Router } from './routing.ts'
+import { resolveConfig } from './settings.ts'
 import type { IcebergConfig } from './settings.ts'
 import { StaleRowsError, TableWriter } from './table-writer.ts'
 import type { Context } from './table-writer.ts'
+
+/** A task commits early if it holds this many ids of upserts and deletes, each about 200 bytes. */
+const MAX_CHANGED_IDS = 500_000
 
 type TaskContext = Context & Pick<SinkTaskContext, 'log' | 'seek' | 'requestCommit' | 'timeout'>
 
@@ -24,6 +30,7 @@ export class IcebergSinkTask implements SinkTask {
   readonly #config: IcebergConfig
   readonly #context: TaskContext
   readonly #catalog: Catalog
+  readonly #route: Router
   readonly #writers = new Map<string, TableWriter>()
   /** The first record of each partition since the last commit to all tables. */
   readonly #firstWaiting = new Map<string, SinkOffset>()
@@ -33,8 +40,9 @@ export class IcebergSinkTask implements SinkTask {
   /** A record has failed the task, so the dead letters before it may not be stored. */
   #isInterrupted = false
 
-  constructor(config: IcebergConfig, context: TaskContext, catalog: Catalog) {
-    this.#config = config
+  constructor(context: TaskContext, catalog: Catalog) {
+    this.#config = resolveConfig(context.properties)
+    this.#route = createRouter(this.#config, context.properties)
     this.#context = context
     this.#catalog = catalog
   }
@@ -84,12 +92,15 @@ export class IcebergSinkTask implements SinkTask {
    */
   async #write(records: readonly SinkRecord[]): Promise<void> {
     // The worker has stored the dead letters of earlier calls, so a snapshot can pass them now.
-    if (this.#nowMs() >= this.#commitAtMs) await this.#commit()
+    const changedIds = sumOf([...this.#writers.values()], (writer) => writer.changed.size)
+    if (this.#nowMs() >= this.#commitAtMs || changedIds >= MAX_CHANGED_IDS) {
+      await this.#commit()
+      for (const writer of this.#writers.values()) await writer.maintain()
+    }
     await this.#limitMemory()
     const additions: (() => void)[] = []
-    for (const [name, own] of this.#byTable(records)) {
-      const writer =
-        this.#writers.get(name) ?? new TableWriter(name, this.#catalog, this.#config, this.#context)
+    for (const [name, own] of this.#byTable(records, additions)) {
+      const writer = this.#writers.get(name) ?? new TableWriter(name, this.#catalog, this.#context)
       this.#writers.set(name, writer)
       additions.push(await writer.prepare(own))
     }
@@ -104,16 +115,24 @@ export class IcebergSinkTask implements SinkTask {
       )
   }
 
-  #byTable(records: readonly SinkRecord[]): Iterable<readonly [string, readonly SinkRecord[]]> {
-    const { 'iceberg.tables': tables, 'iceberg.tables.namespace': namespace } = this.#config
-    if (tables.length > 0 && records.length > 0)
-      return new Map(tables.map((name) => [name, records]))
-    const tableOf = (topic: string): string =>
-      `${namespace}.${topic.replaceAll(/[^\p{L}\p{N}_-]/gu, '_')}`
-    const names = new Map(
-      Array.from(new Set(records.map(({ topic }) => topic)), (topic) => [topic, tableOf(topic)]),
-    )
-    return Map.groupBy(records, ({ topic }) => names.get(topic) ?? topic)
+  /** For a record without a table, `additions` gets the function that reports it. */
+  #byTable(records: readonly SinkRecord[], additions: (() => void)[]): Map<string, SinkRecord[]> {
+    const byTable = new Map<string, SinkRecord[]>()
+    for (const record of records) {
+      try {
+        const names = this.#route(record)
+        if (names.length === 0)
+          additions.push(() => this.#context.skip(record, 'Their route field chooses no table'))
+        for (const name of names) {
+          const own = byTable.get(name)
+          if (own === undefined) byTable.set(name, [record])
+          else if (own.at(-1) !== record) own.push(record)
+        }
+      } catch (error) {
+        additions.push(() => rejectRecord(this.#context, record, error))
+      }
+    }
+    return byTable
   }
 
   async #commit(): Promise<void> {

@@ -1,6 +1,6 @@
 import { IcebergError } from '../errors.ts'
 import type { Properties } from '../metadata.ts'
-import { isLocal } from '../storage/storage.ts'
+import { isHdfs, isLocal } from '../storage/storage.ts'
 import { Storages } from '../storage/storages.ts'
 import type { Catalog, IcebergWorld } from './catalog.ts'
 import { FolderCatalog } from './folder-catalog.ts'
@@ -8,9 +8,9 @@ import { RestCatalog } from './rest-catalog.ts'
 
 /**
  * Takes the catalog properties of Iceberg: `type` (`hadoop` or `rest`; by default `rest` if there
- * is a `uri`), `warehouse`, `uri`, `token`, `credential`, `s3.*`. Local files are used only below
- * `localRoot`, which by default is a local `warehouse`. Nothing is requested yet. Throws an
- * IcebergError.
+ * is a `uri`), `warehouse`, `uri`, `token`, `credential`, `s3.*`, and our `webhdfs.*`. Local files are
+ * used only below `localRoot`, which by default is a local `warehouse`. Nothing is requested yet.
+ * Throws an IcebergError.
  */
 export function openCatalog(
   properties: Properties,
@@ -26,9 +26,10 @@ export function openCatalog(
   }
   if (type !== 'hadoop')
     throw new IcebergError(`The catalog type ${type} is not supported: use hadoop or rest`)
-  if (!isLocal(warehouse) && !/^s3[an]?:\/\/[^/]/.test(warehouse))
+  const isRemote = isHdfs(warehouse) || /^s3[an]?:\/\/[^/]/.test(warehouse)
+  if (!isLocal(warehouse) && !isRemote)
     throw new IcebergError(
-      `The warehouse must be an absolute path or s3://BUCKET/PREFIX, not '${warehouse}'`,
+      `The warehouse must be an absolute path, s3://BUCKET/PREFIX or hdfs://NAMENODE/PATH, not '${warehouse}'`,
     )
-  return new FolderCatalog(warehouse, new Storages(properties, root, world.checkPath), world)
+  return new FolderCatalog(warehouse, new Storages(properties, root, world), world)
 }

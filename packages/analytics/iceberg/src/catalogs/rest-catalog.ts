@@ -110,7 +110,7 @@ export class RestCatalog implements Catalog {
       .sort((a, b) => b.prefix.length - a.prefix.length)[0]
     const properties = { ...this.#properties, ...loaded.config, ...vended?.config }
     const storage =
-      this.#storages.get(name) ?? new Storages(properties, this.#localRoot, this.world.checkPath)
+      this.#storages.get(name) ?? new Storages(properties, this.#localRoot, this.world)
     this.#storages.set(name, storage)
     storage.configure(properties)
     return { name, metadata, metadataLocation: loaded['metadata-location'], storage }

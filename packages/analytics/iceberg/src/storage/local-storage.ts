@@ -15,7 +15,7 @@ import { dirname, join, resolve, sep } from 'node:path'
 import { promisify } from 'node:util'
 import { localPath } from '@samsa/stdx'
 import { IcebergError, UnavailableError } from '../errors.ts'
-import type { Storage } from './storage.ts'
+import type { ByteRange, Storage } from './storage.ts'
 
 const PASSING_ERRORS: ReadonlySet<unknown> = new Set([
   'ENOSPC',
@@ -39,8 +39,10 @@ export class LocalStorage implements Storage {
     this.#root = pathOf(root)
   }
 
-  read(location: string): Promise<Buffer | undefined> {
-    return this.#at('read', location, (path) => unless('ENOENT', readFile(path)))
+  read(location: string, range?: ByteRange): Promise<Buffer | undefined> {
+    return this.#at('read', location, (path) =>
+      unless('ENOENT', range === undefined ? readFile(path) : readPart(path, range)),
+    )
   }
 
   write(location: string, bytes: Uint8Array): Promise<void> {
@@ -136,4 +138,10 @@ async function publish(
     }
     if (firstCreated === undefined || changed === dirname(firstCreated)) return
   }
+}
+
+async function readPart(path: string, { start, end }: ByteRange): Promise<Buffer> {
+  await using file = await open(path)
+  const { buffer, bytesRead } = await file.read(Buffer.alloc(end - start), { position: start })
+  return buffer.subarray(0, bytesRead)
 }

@@ -13,7 +13,7 @@ import {
 import { isTransientS3Failure, s3ClientOptions } from '@samsa/object-store'
 import { IcebergError, UnavailableError } from '../errors.ts'
 import type { Properties } from '../metadata.ts'
-import type { Storage } from './storage.ts'
+import type { ByteRange, Storage } from './storage.ts'
 
 interface Place {
   readonly Bucket: string
@@ -53,10 +53,11 @@ export class S3Storage implements Storage {
     this.#singleShot = new S3Client({ ...options, maxAttempts: 1 })
   }
 
-  read(location: string): Promise<Buffer | undefined> {
+  read(location: string, range?: ByteRange): Promise<Buffer | undefined> {
     return at('read', location, async (place) => {
       try {
-        const { Body } = await this.#client.send(new GetObjectCommand(place))
+        const Range = range && `bytes=${range.start}-${range.end - 1}`
+        const { Body } = await this.#client.send(new GetObjectCommand({ ...place, Range }))
         return Buffer.from((await Body?.transformToByteArray()) ?? [])
       } catch (error) {
         if (error instanceof NoSuchKey) return undefined

@@ -1,10 +1,16 @@
+export interface ByteRange {
+  readonly start: number
+  /** Exclusive. */
+  readonly end: number
+}
+
 /**
  * Files by their location, such as `s3://lake/a` or `file:/lake/a`. The methods throw an
  * IcebergError or an UnavailableError.
  */
 export interface Storage {
-  /** Undefined if the file does not exist. */
-  read(location: string): Promise<Buffer | undefined>
+  /** The whole file, or a part that is not empty. Undefined if the file does not exist. */
+  read(location: string, range?: ByteRange): Promise<Buffer | undefined>
   /** Creates or replaces a file. It is complete and durable when it appears. */
   write(location: string, bytes: Uint8Array): Promise<void>
   /**
@@ -22,5 +28,7 @@ export interface Storage {
   localPath(location: string, spare: string): Promise<string>
   close(): void
 }
+
+export const isHdfs = (location: string): boolean => /^hdfs:\/\/[^/]*\//.test(location)
 
 export const isLocal = (location: string): boolean => /^(\/|file:)/.test(location)

@@ -1,23 +1,27 @@
+import type { IcebergWorld } from '../catalogs/catalog.ts'
 import { IcebergError } from '../errors.ts'
 import type { Properties } from '../metadata.ts'
+import { HdfsStorage } from './hdfs-storage.ts'
 import { LocalStorage } from './local-storage.ts'
-import { isLocal } from './storage.ts'
-import type { Storage } from './storage.ts'
+import { isHdfs, isLocal } from './storage.ts'
+import type { ByteRange, Storage } from './storage.ts'
 
 /**
- * The local disk and S3. Metadata can name any location, so local files are only used below
+ * The local disk, S3 and HDFS. Metadata can name any location, so local files are only used below
  * `localRoot`.
  */
 export class Storages implements Storage {
   readonly #local: LocalStorage | undefined
+  readonly #random: IcebergWorld['random']
   #properties: Properties
   #s3: Promise<Storage> | undefined
 
   constructor(
     properties: Properties,
     localRoot: string | undefined,
-    checkPath?: (path: string) => void,
+    { checkPath, random }: IcebergWorld,
   ) {
+    this.#random = random
     this.#properties = properties
     this.#local = localRoot === undefined ? undefined : new LocalStorage(localRoot, checkPath)
   }
@@ -29,8 +33,8 @@ export class Storages implements Storage {
     this.close()
   }
 
-  async read(location: string): Promise<Buffer | undefined> {
-    return await (await this.#at(location)).read(location)
+  async read(location: string, range?: ByteRange): Promise<Buffer | undefined> {
+    return await (await this.#at(location)).read(location, range)
   }
 
   async write(location: string, bytes: Uint8Array): Promise<void> {
@@ -63,8 +67,11 @@ export class Storages implements Storage {
       return await (this.#s3 ??= import('./s3-storage.ts').then(
         ({ S3Storage }) => new S3Storage(this.#properties),
       ))
+    if (isHdfs(location)) return new HdfsStorage(this.#properties, this.#random)
     if (!isLocal(location))
-      throw new IcebergError(`Cannot use ${location}: only s3:// and local files are supported`)
+      throw new IcebergError(
+        `Cannot use ${location}: only s3://, hdfs:// and local files are supported`,
+      )
     if (this.#local === undefined)
       throw new IcebergError(
         `Cannot use ${location}: for local files, set warehouse to their folder`,

@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util'
 import * as api from '@duckdb/node-api'
 import type { TableSchema, Type } from '@samsa/iceberg'
-import type { Condition } from '../calls.ts'
+import type { Condition, IcebergFiles } from '../calls.ts'
 import { QueryError } from '../query-error.ts'
-import { quotedText } from './database.ts'
+import { quotedName, quotedText } from './database.ts'
 import { host } from './host.ts'
 import { SCAN_FUNCTION } from './plan.ts'
 import type { Chunk, Scannable } from './scan-function.ts'
@@ -32,7 +32,7 @@ export class IcebergTable implements Scannable {
   /** The argument of the scan function. No topic has such a name. */
   readonly key: string
   readonly #schema: TableSchema
-  #last: { readonly request: unknown; readonly paths: readonly string[] } | undefined
+  #last: { readonly request: unknown; readonly files: IcebergFiles } | undefined
 
   constructor(name: string, schema: TableSchema) {
     this.name = name
@@ -53,17 +53,24 @@ export class IcebergTable implements Scannable {
     if (!isDeepStrictEqual(this.#last?.request, [condition, maxRows]))
       this.#last = {
         request: [condition, maxRows],
-        paths: host('icebergFiles', this.name, condition, maxRows),
+        files: host('icebergFiles', this.name, condition, maxRows),
       }
-    const paths = this.#last?.paths ?? []
+    const { paths, locations, deletePaths } = this.#last!.files
     if (paths.length === 0) return this.selectNothing()
-    const columns = this.#schema.fields.map(
-      ({ id, name, type }) =>
-        `${id}: {name: ${quotedText(name)}, type: ${quotedText(String(toDuckType(type)))}, default_value: null}`,
+    // The columns are read under their ids, so that none hides `file_index` or `file_row_number`.
+    const { fields } = this.#schema
+    const columns = fields.map(
+      ({ id, type }) =>
+        `${id}: {name: 'c${id}', type: ${quotedText(String(toDuckType(type)))}, default_value: null}`,
     )
-    // DuckDB takes a path for a pattern.
-    const files = paths.map((path) => quotedText(path.replaceAll(/[*?[]/g, '[$&]')))
-    return `from read_parquet([${files.join(', ')}], hive_partitioning = false, schema = map {${columns.join(', ')}})`
+    const names = fields.map(({ id, name }) => `c${id} as ${quotedName(name)}`)
+    const rows = `select ${names.join(', ')} from ${readParquet(paths, `schema = map {${columns.join(', ')}}`)} rows`
+    if (deletePaths.length === 0) return rows
+    const targets = locations.map((location, index) => `(${quotedText(location)}, ${index})`)
+    return `${rows} anti join (
+      select target, pos from ${readParquet(deletePaths, 'union_by_name = true')}
+      join (values ${targets.join(', ')}) targets(file_path, target) using (file_path)
+    ) on rows.file_index = target and rows.file_row_number = pos`
   }
 
   scanColumns(): ReturnType<Scannable['scanColumns']> {
@@ -73,6 +80,12 @@ export class IcebergTable implements Scannable {
   scan(): Iterator<Chunk, void> {
     return [].values()
   }
+}
+
+function readParquet(paths: readonly string[], option: string): string {
+  // DuckDB takes a path for a pattern.
+  const files = paths.map((path) => quotedText(path.replaceAll(/[*?[]/g, '[$&]')))
+  return `read_parquet([${files.join(', ')}], hive_partitioning = false, ${option})`
 }
 
 function toDuckType(type: Type): api.DuckDBType {

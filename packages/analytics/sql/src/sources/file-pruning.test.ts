@@ -3,7 +3,7 @@ import { mkdtempDisposableSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { append, lowerBound, openCatalog, upperBound } from '@samsa/iceberg'
+import { commitFiles, lowerBound, openCatalog, upperBound } from '@samsa/iceberg'
 import type { DataFile, Literal } from '@samsa/iceberg'
 import { createNodeWorld } from '@samsa/node-runtime'
 import { present } from '@samsa/stdx'
@@ -23,9 +23,12 @@ async function buildTable(type: string, files: Record<string, Partial<DataFile>>
     spec,
   }))
   const empty = await catalog.create('lake.t', { schema, spec, properties: {} })
-  const table = present(await append(catalog, empty, { files: added, marks: {} }), 'no conflict')
+  const table = present(
+    await commitFiles(catalog, empty, { files: added, marks: {} }),
+    'no conflict',
+  )
   const matching = async (condition: Condition, maxRows = Infinity): Promise<string> =>
-    (await matchingFiles(table, condition, maxRows)).join(' ')
+    (await matchingFiles(table, condition, maxRows)).map(({ file }) => file.file_path).join(' ')
   return { ...folder, matching }
 }
 

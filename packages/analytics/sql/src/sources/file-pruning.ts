@@ -1,13 +1,14 @@
 import { compareLiterals, currentSchema, dataFiles, decodeLiteral } from '@samsa/iceberg'
-import type { DataFile, Field, Table } from '@samsa/iceberg'
+import type { DataFile, Field, LiveDataFile, Table } from '@samsa/iceberg'
+import { sumOf } from '@samsa/stdx'
 import type { Comparison, Condition } from '../calls.ts'
 
-/** The locations of the files whose statistics allow `condition`, until they have `maxRows`. */
+/** The files whose statistics allow `condition`, until they have `maxRows`. */
 export async function matchingFiles(
   table: Table,
   condition: Condition,
   maxRows: number,
-): Promise<string[]> {
+): Promise<LiveDataFile[]> {
   const fields = new Map(currentSchema(table.metadata).fields.map((field) => [field.name, field]))
   const allows = (file: DataFile, part: Condition): boolean => {
     if ('all' in part) return part.all.every((operand) => allows(file, operand))
@@ -15,15 +16,16 @@ export async function matchingFiles(
       ? part.any.some((operand) => allows(file, operand))
       : boundsAllow(file, fields.get(part.column), part)
   }
-  const locations: string[] = []
+  const matching: LiveDataFile[] = []
   let rows = 0
-  for await (const file of dataFiles(table)) {
+  for (const live of await dataFiles(table)) {
     if (rows >= maxRows) break
-    if (!allows(file, condition)) continue
-    locations.push(file.file_path)
-    rows += Number(file.record_count)
+    if (!allows(live.file, condition)) continue
+    matching.push(live)
+    const mostDeleted = sumOf(live.deletes, ({ file }) => Number(file.record_count))
+    rows += Math.max(Number(live.file.record_count) - mostDeleted, 0)
   }
-  return locations
+  return matching
 }
 
 function boundsAllow(

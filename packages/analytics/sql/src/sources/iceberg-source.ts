@@ -27,7 +27,11 @@ export function icebergSource(
     async icebergFiles(name, condition, maxRows) {
       const table = present(tables.get(name), 'the table was loaded')
       const { matchingFiles } = await import('./file-pruning.ts')
-      const locations = await matchingFiles(table, condition, maxRows)
+      const files = await matchingFiles(table, condition, maxRows)
+      const locations = files.map(({ file }) => file.file_path)
+      const deletes = new Set(
+        files.flatMap((live) => live.deletes.map(({ file }) => file.file_path)),
+      )
       const resolvePath = (location: string): Promise<string> => {
         const path =
           paths.get(location) ??
@@ -36,9 +40,9 @@ export function icebergSource(
         return path
       }
       const found: string[] = []
-      for (const some of chunksOf(locations, PARALLEL_DOWNLOADS))
+      for (const some of chunksOf([...locations, ...deletes], PARALLEL_DOWNLOADS))
         found.push(...(await Promise.all(some.map(resolvePath))))
-      return found
+      return { deletePaths: found.splice(locations.length), paths: found, locations }
     },
   }
 }

@@ -5,7 +5,14 @@ import { basename, join } from 'node:path'
 import { test } from 'node:test'
 import { createNodeWorld } from '@samsa/node-runtime'
 import { present } from '@samsa/stdx'
-import { ancestry, append, dataFiles, expireSnapshots, findMark, openCatalog } from './index.ts'
+import {
+  ancestry,
+  commitFiles,
+  dataFiles,
+  expireSnapshots,
+  findMark,
+  openCatalog,
+} from './index.ts'
 import type { Table } from './index.ts'
 import { readManifestList } from './manifests.ts'
 
@@ -36,7 +43,7 @@ async function lake(properties: Record<string, string>) {
       file_size_in_bytes: 1n,
     }
     skippedMs += 1000
-    return append(catalog, base, { files: [{ file, spec }], marks })
+    return commitFiles(catalog, base, { files: [{ file, spec }], marks })
   }
   const metadataFiles = (): string[] => readdirSync(join(folder.path, 'lake/t/metadata'))
   return {
@@ -49,7 +56,7 @@ async function lake(properties: Record<string, string>) {
 }
 
 const namesIn = async (table: Table): Promise<string[]> =>
-  (await Array.fromAsync(dataFiles(table), (file) => file.file_path)).sort()
+  (await dataFiles(table)).map(({ file }) => file.file_path).sort()
 
 test('of two commits on one version, one succeeds', async () => {
   using test = await lake({})

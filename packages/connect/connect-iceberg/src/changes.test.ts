@@ -1,0 +1,184 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { fromJsonText, RetriableError, Schema, Struct } from '@samsa/connect'
+import type { SinkRecord, Value } from '@samsa/connect'
+import { currentSchema, openCatalog, UnavailableError } from '@samsa/iceberg'
+import type { Catalog } from '@samsa/iceberg'
+import { present, Prng } from '@samsa/stdx'
+import { Lake, PLACE, recordAt, world } from '../test/lake.ts'
+
+const UPSERTS = {
+  'iceberg.tables.upsert-mode-enabled': 'true',
+  'iceberg.tables.metadata-columns': '',
+}
+
+/** Each string is `KEY VALUE` in JSON, and becomes a snapshot if it ends with `;`. */
+async function play(lake: Lake, more: object, lines: readonly string[]): Promise<string[]> {
+  const task = lake.task({ more: { ...UPSERTS, ...more } })
+  let batch: SinkRecord[] = []
+  for (const [offset, line] of lines.entries()) {
+    const [key = null, value = null] = line
+      .replace(/;$/, '')
+      .split(' ')
+      .map((text) => fromJsonText(text))
+    batch.push({ ...recordAt(offset, value), key })
+    if (!line.endsWith(';')) continue
+    await task.put(batch)
+    batch = []
+  }
+  await task.put(batch)
+  await task.close([PLACE])
+  return (await lake.rows()).map((row) => row.join(' ')).sort()
+}
+
+test('a table has the last row of each id, with two tasks, crashes, zombies, lost responses and merges', async () => {
+  const END = 40
+  for (let seed = 1; seed <= Number(process.env['SEEDS'] ?? 1); seed++) {
+    using lake = new Lake()
+    const random = new Prng(seed)
+    const expected = new Map<number, string>()
+    const logs = [0, 1].map((partition) =>
+      Array.from({ length: END }, (_, offset): SinkRecord => {
+        const [id, kind] = [2 * random.below(8) + partition, random.below(2)]
+        const value = offset > 0 && random.below(4) === 0 ? null : { id, kind, offset }
+        if (value === null) expected.delete(id)
+        else expected.set(id, `${id},${kind},${offset}`)
+        return { ...recordAt(offset, value), key: { id }, partition, originalPartition: partition }
+      }),
+    )
+    let isFaulty = true
+    const failSometimes = (): void => {
+      if (isFaulty && random.below(10) === 0) throw new UnavailableError('timeout')
+    }
+    const catalog: Catalog = Object.assign(openCatalog({ warehouse: lake.folder.path }, world), {
+      async commit(...args: Parameters<Catalog['commit']>) {
+        failSometimes()
+        const table = await lake.catalog.commit(...args)
+        failSometimes()
+        return table
+      },
+    })
+    const more = {
+      ...UPSERTS,
+      'iceberg.tables.default-partition-by': 'kind',
+      'iceberg.tables.merge-min-files': '2',
+      'iceberg.tables.expire-snapshots-enabled': 'true',
+      'iceberg.tables.auto-create-props.history.expire.max-snapshot-age-ms': '0',
+      'iceberg.tables.auto-create-props.commit.manifest.min-count-to-merge': '3',
+    }
+    const groupOffsets = [0, 0]
+    const start = (partition: number) => {
+      let [position, sought] = [groupOffsets[partition]!, -1]
+      const task = lake.task({ catalog, more, seek: (offset) => void (sought = offset) })
+      return async (): Promise<void> => {
+        const records = logs[partition]!.slice(position, position + random.below(7))
+        sought = -1
+        try {
+          await task.put(records)
+          position = sought < 0 ? position + records.length : sought
+        } catch (error) {
+          if (!(error instanceof RetriableError)) throw error
+        }
+        groupOffsets[partition] = task.preCommit([
+          { ...PLACE, partition, offset: position },
+        ])[0]!.offset
+      }
+    }
+    const steps = [start(0), start(1), start(0)]
+    for (let round = 0; round < 10; round++) {
+      const restarted = random.below(12)
+      if (restarted < 3) steps[restarted] = start(restarted % 2)
+      await Promise.all(steps.map((step) => step()))
+    }
+    isFaulty = false
+    for (const partition of [0, 1])
+      for (const step = start(partition); groupOffsets[partition]! < END;) await step()
+    const rows = (await lake.rows()).map(String)
+    assert.deepEqual(rows.sort(), [...expected.values()].sort(), `seed ${seed}`)
+    assert.deepEqual(
+      [
+        ...lake.rejected,
+        ...lake.warnings.filter(
+          (text) => !/Unavailable|timeout|Other writers|was deleted|many times/.test(text),
+        ),
+      ],
+      [],
+    )
+  }
+})
+
+const event = (op: string, before: string, after: string): string =>
+  `{"op":"${op}","before":${before},"after":${after},"source":{"connector":"postgresql"}}`
+
+test("Debezium's events insert, update and delete, and those that cannot be applied are rejected", async () => {
+  using lake = new Lake()
+  const rows = await play(lake, {}, [
+    `{"id":9} ${event('d', '{"id":9}', 'null')};`,
+    `{"id":1} ${event('r', 'null', '{"id":1,"name":"a"}')}`,
+    `{"id":2} ${event('c', 'null', '{"id":2,"name":"b"}')}`,
+    `{"id":3} ${event('c', 'null', '{"id":3,"name":"c"}')};`,
+    `{"id":1} ${event('u', 'null', '{"id":1,"name":"A"}')}`,
+    `{"id":2} ${event('d', '{"id":2,"name":null}', 'null')}`,
+    `{"id":2} null`,
+    `{"id":4} ${event('u', '{"id":3,"name":"c"}', '{"id":4,"name":"c"}')};`,
+    `{"id":1} ${event('u', 'null', '{"id":1,"name":"__debezium_unavailable_value"}')}`,
+    `null ${event('t', 'null', 'null')}`,
+    `{"id":1} ${event('u', '{"id":1}', '{"id":null,"name":"x"}')}`,
+  ])
+  assert.deepEqual(rows, ['1 A', '4 c'])
+  assert.match(
+    lake.rejected.join('\n'),
+    /^8 .*reselect.*\n9 .*operation t .*\n10 .*id is required.*$/,
+  )
+  const { metadata } = present(await lake.catalog.load('kafka.orders'), 'it exists')
+  assert.deepEqual(currentSchema(metadata)['identifier-field-ids'], [1])
+})
+
+test('a tombstone deletes by a plain key, but not under the class name of Tabular', async () => {
+  const lines = ['"a" {"id":"a"}', '"b" {"id":"b"};', '"a" null', '"{\\"id\\":\\"b\\"}" null']
+  const ids = { 'iceberg.tables.default-id-columns': 'id' }
+  using own = new Lake()
+  assert.deepEqual(await play(own, ids, lines), ['b'])
+  assert.match(own.rejected.join(), /^3 .*key\.converter/)
+  using tabular = new Lake()
+  const more = {
+    ...ids,
+    'connector.class': 'io.tabular.iceberg.connect.IcebergSinkConnector',
+    'iceberg.tables.auto-create-enabled': 'true',
+  }
+  assert.deepEqual(await play(tabular, more, lines), ['a', 'b'])
+})
+
+test('the key itself can be the id, and a field can have the operation', async () => {
+  using lake = new Lake()
+  const more = {
+    'iceberg.tables.upsert-mode-enabled': 'false',
+    'iceberg.tables.cdc-field': 'cdc.op',
+    'iceberg.tables.metadata-columns': '_key',
+    'iceberg.table.kafka.orders.id-columns': '_key',
+  }
+  const lines = ['"a" {"n":1}', '"b" {"n":2};', '"a" {"n":3}', '"b" {"cdc":{"op":"D"}}', '"a" null']
+  assert.deepEqual(await play(lake, more, lines), ['3 a'])
+})
+
+test('upserts without id columns fail with the key to set', async () => {
+  using lake = new Lake()
+  await assert.rejects(play(lake, {}, ['"a" {"n":1}']), /Set iceberg\.tables\.default-id-columns/)
+})
+
+test('an id is found after its column was widened', async () => {
+  using lake = new Lake()
+  const task = lake.task({ more: { ...UPSERTS, 'iceberg.tables.default-id-columns': 'id' } })
+  const put = (offset: number, id: Value, type: Schema) => {
+    const schema = Schema.struct({ id: type, offset: Schema.int32() })
+    return task.put([recordAt(offset, Struct.of(schema, { id, offset }), schema)])
+  }
+  await put(0, 7, Schema.int32())
+  await put(1, 7n, Schema.int64())
+  await put(2, 2n ** 40n, Schema.int64())
+  await task.close([PLACE])
+  assert.deepEqual(await lake.rows(), [
+    [7n, 1],
+    [2n ** 40n, 2],
+  ])
+})

@@ -1,0 +1,94 @@
+// The columns that identify the rows of a table, and their values in a record.
+import { ConnectError, DataError } from '@samsa/connect'
+import type { SinkRecord } from '@samsa/connect'
+import type { Field, StructType, TableSchema } from '@samsa/iceberg'
+import { namesIn } from './changes.ts'
+import { METADATA_COLUMNS } from './metadata-columns.ts'
+import { RowMaker } from './rows.ts'
+import type { IcebergConfig } from './settings.ts'
+
+const SETTING = 'iceberg.tables.default-id-columns'
+
+/**
+ * The configured columns, or else those that the table declares, or else the fields of `key`.
+ * Throws a ConnectError if they cannot identify rows.
+ */
+export function findIdFields(
+  schema: StructType & Pick<TableSchema, 'identifier-field-ids'>,
+  config: IcebergConfig,
+  key: SinkRecord['key'],
+): Field[] {
+  const declared = schema['identifier-field-ids']?.map(
+    (id) => schema.fields.find((field) => field.id === id)?.name ?? `with the id ${id}`,
+  )
+  const names = [config[SETTING], declared, namesIn(key)].find((some) => some?.length)
+  if (names === undefined)
+    throw new ConnectError(
+      `Upserts and deletes need id columns, and the key of the record has no fields. Set ${SETTING}, or a key.converter that reads the key as a struct.`,
+    )
+  const fold = (name: string): string =>
+    config['iceberg.tables.schema-case-insensitive'] ? name.toLowerCase() : name
+  return names.map((name) => {
+    const field = schema.fields.find((candidate) => fold(candidate.name) === fold(name))
+    if (field === undefined)
+      throw new ConnectError(
+        `The id column ${name} is not one of ${schema.fields.map((each) => each.name).join(', ')}. Check ${SETTING}.`,
+      )
+    if (typeof field.type !== 'string' || ['float', 'double'].includes(field.type))
+      throw new ConnectError(
+        `The id column ${name} is nested or has floating-point numbers. Check ${SETTING}.`,
+      )
+    return field
+  })
+}
+
+export class RowIds {
+  readonly fields: readonly Field[]
+  readonly #config: IcebergConfig
+  readonly #rows: RowMaker
+  /** The column that a key without fields stands for. */
+  readonly #onlyName: string | undefined
+
+  constructor(fields: readonly Field[], config: IcebergConfig) {
+    this.fields = fields.map((field) => ({ ...field, required: true }))
+    this.#config = config
+    this.#rows = new RowMaker(this, config)
+    const own = fields.filter(({ name }) => !METADATA_COLUMNS.has(name))
+    this.#onlyName = own.length === 1 ? own[0]?.name : undefined
+  }
+
+  /** The same columns in a later schema. Throws a ConnectError if one was dropped. */
+  inSchema({ fields }: StructType): RowIds {
+    const now = this.fields.map(({ id, name }) => {
+      const field = fields.find((candidate) => candidate.id === id)
+      if (field === undefined) throw new ConnectError(`The id column ${name} was dropped`)
+      return field
+    })
+    return new RowIds(now, this.#config)
+  }
+
+  /** The cells of the id in the value of a record. Throws a DataError. */
+  ofRow(record: SinkRecord): unknown[] {
+    return this.#rows.toRow(record)
+  }
+
+  /** The same for the row before an update; undefined if the database has left out its id. */
+  ofFormerRow(record: SinkRecord): unknown[] | undefined {
+    try {
+      return this.ofRow(record)
+    } catch (error) {
+      if (error instanceof DataError) return undefined
+      throw error
+    }
+  }
+
+  /** The same for the record of a delete, whose value can be a key without fields. */
+  ofDeleted(record: SinkRecord): unknown[] {
+    const { value } = record
+    if (namesIn(value) !== undefined) return this.ofRow(record)
+    // As an id it would match no row, and the delete would be lost.
+    if (this.#onlyName !== undefined && String(value).startsWith('{'))
+      throw new DataError('The key is the text of an object. Set a key.converter that reads it.')
+    return this.ofRow({ ...record, value: new Map([[this.#onlyName ?? '', value]]) })
+  }
+}

@@ -31,7 +31,7 @@ export const NOT_ON_KAFKA: Exclusions = {
   ...OWN_NODES,
   'it controls its brokers, and reads and writes their records, with @samsa/testing': `
     connect-s3 connect-opensearch connect-elasticsearch connect-mongodb connect-iceberg iceberg-engines console-cluster
-    connect-java
+    connect-java iceberg-changes iceberg-apache
   `,
   'it starts both implementations itself':
     'sasl-cluster mixed-validation self-healing-mixed tiered-handover mirror link delays-mixed incident-kafka-*',

@@ -198,11 +198,15 @@ export const python = (): Promise<string> =>
  * A Python in its own virtual environment with these packages. An installation that was interrupted
  * begins again.
  */
-export const pythonWith = async (name: string, packages: readonly string[]): Promise<string> => {
+export const pythonWith = async (
+  name: string,
+  packages: readonly string[],
+  python = 'python3',
+): Promise<string> => {
   const venv = join(cacheDir, `${name}-venv`)
   const list = join(venv, 'installed.txt')
   if (!existsSync(list) || readFileSync(list, 'utf8') !== packages.join()) {
-    await mustRun('python3', ['-m', 'venv', '--clear', venv], { timeoutMs: 600_000 })
+    await mustRun(python, ['-m', 'venv', '--clear', venv], { timeoutMs: 600_000 })
     await mustRun(join(venv, 'bin/pip'), ['install', '-q', '--no-compile', ...packages], {
       timeoutMs: 600_000,
     })
@@ -302,6 +306,10 @@ export const changeReadersClassPath = (): Promise<string> =>
 /** Spark or Flink with Iceberg's runtime, and our program that runs SQL in it. */
 export const icebergEngineClassPath = (engine: 'spark' | 'flink'): Promise<string> =>
   programClassPath(`iceberg-${engine}`, 'Query', /^iceberg-.*-runtime-/)
+
+/** Iceberg's sink with its transforms, and our program that runs it and reads tables. */
+export const icebergSinkClassPath = (): Promise<string> =>
+  programClassPath('iceberg', 'Original', /^iceberg-kafka-connect-transforms-/)
 
 /** Iceberg's REST server and our program that starts it. */
 export const icebergCatalogClassPath = (): Promise<string> =>

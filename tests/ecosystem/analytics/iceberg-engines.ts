@@ -136,7 +136,12 @@ async function flink({ worker, log }: Pipeline, { warehouse }: Lake): Promise<vo
   log.equal('the totals for Flink', totals, `[+I[${EVENTS}, ${EVENTS}, 7, ${EVENTS / 3}]]`)
 }
 
-async function spark({ worker, log }: Pipeline, folder: Lake, rest: Lake): Promise<void> {
+/** Runs statements on the catalogs `folder` and `rest`, and returns the result of each. */
+export function inSpark(
+  dir: string,
+  { folder, rest }: Record<'folder' | 'rest', Lake>,
+  statements: readonly string[],
+): Promise<string[]> {
   const catalogs = {
     folder: { type: 'hadoop', ...folder },
     rest: { type: 'rest', 'io-impl': 'org.apache.iceberg.aws.s3.S3FileIO', ...rest },
@@ -147,10 +152,13 @@ async function spark({ worker, log }: Pipeline, folder: Lake, rest: Lake): Promi
       ([key, value]) => `spark.sql.catalog.${name}.${key}=${value}`,
     ),
   ])
-  const [inFolder, inRest, filtered, totals, byStatistics] = await inEngine(
-    'spark',
+  return inEngine('spark', dir, settings, statements)
+}
+
+async function spark({ worker, log }: Pipeline, folder: Lake, rest: Lake): Promise<void> {
+  const [inFolder, inRest, filtered, totals, byStatistics] = await inSpark(
     worker.dir,
-    settings,
+    { folder, rest },
     [
       `${TYPED} folder.kafka.typed order by id`,
       `${TYPED} rest.kafka.typed order by id`,

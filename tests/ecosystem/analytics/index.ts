@@ -1,5 +1,7 @@
 import { exampleJobs } from './example-jobs.ts'
 import { analyticsGuide } from './guide.ts'
+import { icebergApache } from './iceberg-apache.ts'
+import { icebergChanges } from './iceberg-changes.ts'
 import { icebergEngines } from './iceberg-engines.ts'
 import { icebergExport } from './iceberg-export.ts'
 import { druid } from './recipes/druid.ts'
@@ -11,6 +13,8 @@ export const analyticsSuites = [
   sql,
   analyticsGuide,
   icebergExport,
+  icebergChanges,
+  icebergApache,
   icebergEngines,
   ...exampleJobs,
   druid,

@@ -8,7 +8,9 @@ import { Stage } from './runner/stage.ts'
 import type { Scenario } from './runner/stage.ts'
 
 /** They run a job in a JVM, and have no scenario. */
-const JOBS = ['flink', 'spark']
+const JOBS = ['flink', 'spark', 'hdfs']
+/** They load an emulator, and have none either. */
+const WAREHOUSES = ['snowflake', 'bigquery', 'redshift']
 
 const USAGE = `npm run example -- NAME [options]
 
@@ -19,7 +21,8 @@ const USAGE = `npm run example -- NAME [options]
   --reset                       first delete the topics that an interrupted run has left
 
 NAME is one of ${exampleNames.join(', ')}.
-It can also be ${JOBS.join(' or ')}, which need Java and Maven, and have only the first option.`
+With only the first option, it can also be ${JOBS.join(', ')}, which need Java and Maven,
+or ${WAREHOUSES.join(', ')}, which need micromamba.`
 
 function readArguments() {
   const flag = { type: 'boolean', default: false } as const
@@ -33,7 +36,7 @@ function readArguments() {
   try {
     const { values, positionals } = parseArgs({ options, allowPositionals: true })
     const [name = ''] = positionals
-    if (positionals.length === 1 && [...exampleNames, ...JOBS].includes(name))
+    if (positionals.length === 1 && [...exampleNames, ...JOBS, ...WAREHOUSES].includes(name))
       return { name, ...values }
     if (positionals.length > 0) console.error(`There is no example "${positionals.join(' ')}".\n`)
   } catch (error) {
@@ -59,6 +62,8 @@ const args = readArguments()
 try {
   // A job reads the command line itself.
   if (JOBS.includes(args.name)) await import(`./${args.name}/run.ts`)
+  else if (WAREHOUSES.includes(args.name))
+    await (await import('./runner/warehouse.ts')).runWarehouse(args.name)
   else await playScenario(args)
   console.log(`${args.name} ended right`)
 } catch (error) {

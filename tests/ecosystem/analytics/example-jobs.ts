@@ -4,8 +4,10 @@ import { mustRun } from '../../harness/children.ts'
 import { CHEAP_JVM } from '../../harness/nodes.ts'
 import type { Suite } from '../../harness/suite.ts'
 
+const NAMES = ['flink', 'spark', 'hdfs', 'snowflake', 'bigquery', 'redshift']
+
 /** Each example checks its own results. */
-export const exampleJobs: readonly Suite[] = ['flink', 'spark'].map((name) => ({
+export const exampleJobs: readonly Suite[] = NAMES.map((name) => ({
   name: `example-${name}`,
   title: `The job in examples/${name}`,
   async run({ node, log }) {

@@ -1,0 +1,45 @@
+"""Runs load.py on bqemulator for each line of the input, and prints the totals of the table."""
+
+import asyncio
+import pathlib
+import sys
+
+import duckdb
+import duckdb_extension_spatial
+from bqemulator.config import Settings
+from bqemulator.server import EmulatorServer
+from google.auth.credentials import AnonymousCredentials
+from google.cloud import bigquery
+from load import load
+
+TOTALS = """
+select count(*), count(distinct id), count(distinct customer), format('%.2f', sum(amount)),
+    unix_millis(max(ordered_at))
+from shop.orders
+"""
+
+
+def serve_input(url):
+    options = {"api_endpoint": url}
+    client = bigquery.Client("example", AnonymousCredentials(), client_options=options)
+    client.create_dataset("shop")
+    for _ in sys.stdin:
+        load(client)
+        [row] = client.query(TOTALS).result()
+        print("totals", *row.values(), flush=True)
+
+
+async def main():
+    # The emulator would download this extension.
+    package = pathlib.Path(duckdb_extension_spatial.__file__).parent
+    duckdb.install_extension(str(next(package.rglob("*.duckdb_extension"))))
+    places = {"rest_host": "127.0.0.1", "rest_port": 0, "grpc_host": "127.0.0.1", "grpc_port": 0}
+    server = EmulatorServer(Settings(**places, log_level="error"))
+    await server.start()
+    try:
+        await asyncio.to_thread(serve_input, server.rest_url)
+    finally:
+        await server.stop()
+
+
+asyncio.run(main())

@@ -18,6 +18,8 @@ import org.apache.iceberg.hadoop.HadoopCatalog;
  */
 public class Hdfs {
     public static void main(String[] args) throws Exception {
+        // The jars lack the pages of the web servers, which only need their folders on the class path.
+        for (var name : List.of("hdfs", "datanode", "static")) new File("webapps", name).mkdirs();
         DefaultMetricsSystem.setMiniClusterMode(true);
         var config = new HdfsConfiguration();
         config.set("hadoop.tmp.dir", new File("hdfs").getAbsolutePath());

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { delimiter, join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { setTimeout } from 'node:timers/promises'
 import { promisify } from 'node:util'
@@ -29,15 +29,12 @@ await promisify(execFile)('mvn', [
   'dependency:build-classpath',
   `-Dmdep.outputFile=${work}/jars`,
 ])
+const classPath = [work, readFileSync(join(work, 'jars'), 'utf8')].join(delimiter)
 const flags = ['-Xmx512m', `-Djava.io.tmpdir=${work}`]
-const hadoop = spawn(
-  'java',
-  [...flags, '-cp', readFileSync(join(work, 'jars'), 'utf8'), join(folder, 'Hdfs.java')],
-  {
-    cwd: work,
-    stdio: ['pipe', 'pipe', 'inherit'],
-  },
-)
+const hadoop = spawn('java', [...flags, '-cp', classPath, join(folder, 'Hdfs.java')], {
+  cwd: work,
+  stdio: ['pipe', 'pipe', 'inherit'],
+})
 const ended = once(hadoop, 'exit')
 running.defer(async () => {
   hadoop.kill('SIGKILL')

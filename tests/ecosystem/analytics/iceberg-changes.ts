@@ -129,11 +129,8 @@ export const icebergChanges = connectorSuite(
     const { rows } = await samsaSql(pipeline, lakes.folder, `select ${TOTALS} from ${TABLE}`)
     const remaining = await database.value(`SELECT ${TOTALS} FROM accounts WHERE id % 50 <> 8`)
     log.equal("the totals for samsa sql after Spark's delete", rows, [`{"totals":"${remaining}"}`])
-    log.check(
-      'no merge has failed for another reason than an outage',
-      !/were not \w+: (?!Unavailable)/.test(worker.output),
-      () => worker.output.slice(-2000),
-    )
+    const failures = worker.output.match(/were not \w+: (?!Unavailable).*/g)
+    log.equal('merges and expiries that failed without an outage', failures, null)
   },
 )
 

@@ -52,8 +52,7 @@ export class Maintenance {
     const isExpiryDue = this.#commitsSinceExpiry >= COMMITS_PER_EXPIRY
     if (isExpiryDue && config['iceberg.tables.expire-snapshots-enabled']) {
       this.#commitsSinceExpiry = 0
-      const expiry = expireSnapshots(this.#catalog, table)
-      table = await this.#tolerate(table, 'Old snapshots', 'removed', expiry)
+      table = await this.#tolerate(table, 'Old snapshots', 'removed', this.#expire(table))
     }
     return table
   }
@@ -69,6 +68,12 @@ export class Maintenance {
       this.#context.warning(subject, `${subject} were not ${verb}: ${String(error)}`)
       return table
     }
+  }
+
+  /** Another task can be removing the same snapshots, and then their files are missing. */
+  async #expire(table: Table): Promise<Table> {
+    const expiry = expireSnapshots(this.#catalog, table)
+    return (await unlessOutdated(this.#catalog, table, expiry)) ?? table
   }
 
   async #merge(table: Table): Promise<Table> {

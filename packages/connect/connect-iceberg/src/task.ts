@@ -122,7 +122,12 @@ export class IcebergSinkTask implements SinkTask {
       try {
         const names = this.#route(record)
         if (names.length === 0)
-          additions.push(() => this.#context.skip(record, 'Their route field chooses no table'))
+          additions.push(() =>
+            this.#context.skip(
+              record,
+              'They are tombstones, or their route field chooses no table',
+            ),
+          )
         for (const name of names) {
           const own = byTable.get(name)
           if (own === undefined) byTable.set(name, [record])

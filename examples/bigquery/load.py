@@ -1,10 +1,10 @@
 """Loads the new Parquet files of the bucket into the table. Run it on a schedule.
 
-The credentials and the project are the default ones of Google's and Amazon's libraries.
+The project and the credentials are the default ones of Google's library. The bucket is in Cloud
+Storage, and is listed through its API for S3: set AWS_ENDPOINT_URL and the variables of the key.
 """
 
 import hashlib
-import io
 
 import boto3
 from google.api_core.exceptions import NotFound
@@ -28,9 +28,8 @@ def load(client):
         try:
             job = client.get_job(job_id, location=LOCATION)
         except NotFound:
-            content = io.BytesIO(file.get()["Body"].read())
-            job = client.load_table_from_file(
-                content, TABLE, job_id=job_id, location=LOCATION, job_config=options
+            job = client.load_table_from_uri(
+                f"gs://{BUCKET}/{file.key}", TABLE, job_id, location=LOCATION, job_config=options
             )
         job.result()
 

@@ -18,6 +18,10 @@ import org.apache.iceberg.hadoop.HadoopCatalog;
  */
 public class Hdfs {
     public static void main(String[] args) throws Exception {
+        Thread.currentThread().setUncaughtExceptionHandler((thread, error) -> {
+            error.printStackTrace();
+            Runtime.getRuntime().halt(1);
+        });
         // The jars lack the pages of the web servers, which only need their folders on the class path.
         for (var name : List.of("hdfs", "datanode", "static")) new File("webapps", name).mkdirs();
         DefaultMetricsSystem.setMiniClusterMode(true);

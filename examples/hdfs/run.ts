@@ -30,7 +30,11 @@ await promisify(execFile)('mvn', [
   `-Dmdep.outputFile=${work}/jars`,
 ])
 const classPath = [work, readFileSync(join(work, 'jars'), 'utf8')].join(delimiter)
-const flags = ['-Xmx512m', `-Djava.io.tmpdir=${work}`]
+const flags = [
+  '-Xmx512m',
+  '--add-opens=java.base/java.lang=ALL-UNNAMED',
+  `-Djava.io.tmpdir=${work}`,
+]
 const hadoop = spawn('java', [...flags, '-cp', classPath, join(folder, 'Hdfs.java')], {
   cwd: work,
   stdio: ['pipe', 'pipe', 'inherit'],

@@ -8,6 +8,9 @@ import fakesnow
 import snowflake.connector
 from load import load
 
+TABLE = """
+create table orders (id bigint, customer varchar, amount number(10, 2), ordered_at timestamp_tz)
+"""
 TOTALS = """
 select count(*), count(distinct id), count(distinct customer), sum(amount)::number(12, 2),
     date_part(epoch_millisecond, max(ordered_at))
@@ -22,6 +25,7 @@ bucket = boto3.resource("s3").Bucket("lake")
 with fakesnow.patch():
     connection = snowflake.connector.connect(database="shop", schema="public")
     connection.cursor().execute(f"create stage orders_stage url = '{stage.as_uri()}'")
+    connection.cursor().execute(TABLE)
     for _ in sys.stdin:
         for file in bucket.objects.filter(Prefix="topics/snowflake.orders/"):
             bucket.download_file(file.key, stage / pathlib.PurePath(file.key).name)

@@ -1,15 +1,11 @@
 """Loads the new Parquet files of the stage into the table. Run it on a schedule.
 
-The connection is the default one of ~/.snowflake/connections.toml. README.md creates the stage.
+The connection is the default one of ~/.snowflake/connections.toml. README.md creates the stage
+and the table.
 """
 
 import snowflake.connector
 
-TABLE = """
-create table if not exists orders (
-    id bigint, customer varchar, amount number(10, 2), ordered_at timestamp_tz
-)
-"""
 # Snowflake remembers the files that it has loaded, and skips them.
 COPY = """
 copy into orders from @orders_stage
@@ -20,7 +16,6 @@ match_by_column_name = case_insensitive
 
 def load(connection):
     with connection.cursor() as cursor:
-        cursor.execute(TABLE)
         cursor.execute(COPY)
 
 

@@ -22,6 +22,7 @@ public class Hdfs {
             error.printStackTrace();
             Runtime.getRuntime().halt(1);
         });
+        java.util.logging.LogManager.getLogManager().reset();
         // The jars lack the pages of the web servers, which only need their folders on the class path.
         for (var name : List.of("hdfs", "datanode", "static")) new File("webapps", name).mkdirs();
         DefaultMetricsSystem.setMiniClusterMode(true);

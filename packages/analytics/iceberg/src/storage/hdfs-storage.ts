@@ -1,5 +1,9 @@
 // HDFS through WebHDFS, the HTTP API that name nodes and HttpFS have.
 import { writeFile } from 'node:fs/promises'
+import { request as httpRequest } from 'node:http'
+import type { IncomingMessage } from 'node:http'
+import { request as httpsRequest } from 'node:https'
+import { buffer } from 'node:stream/consumers'
 import type { Random } from '@samsa/ports'
 import { javaUuid } from '@samsa/stdx'
 import { IcebergError, UnavailableError } from '../errors.ts'
@@ -121,15 +125,19 @@ async function exchange(
   url: string,
   body: Uint8Array | undefined,
 ): Promise<{ status: number; bytes: Buffer }> {
-  const options = { method, redirect: 'manual', signal: AbortSignal.timeout(TIMEOUT_MS) } as const
-  let response = await fetch(url, options)
-  if (response.status === REDIRECT) {
-    await response.body?.cancel()
-    response = await fetch(response.headers.get('location') ?? '', {
-      ...options,
-      headers: { 'content-type': 'application/octet-stream' },
-      body: body ?? null,
-    })
-  }
-  return { status: response.status, bytes: Buffer.from(await response.arrayBuffer()) }
+  let response = await send(method, url, undefined)
+  if (response.statusCode === REDIRECT)
+    response = await send(method, response.resume().headers.location ?? '', body)
+  return { status: response.statusCode ?? 0, bytes: await buffer(response) }
+}
+
+/** A data node sends `100 Continue` unasked, which `fetch` takes for an error. */
+function send(method: string, url: string, body: Uint8Array | undefined): Promise<IncomingMessage> {
+  const request = url.startsWith('https:') ? httpsRequest : httpRequest
+  const headers = { 'content-type': 'application/octet-stream' }
+  return new Promise((resolve, reject) => {
+    request(url, { method, headers, signal: AbortSignal.timeout(TIMEOUT_MS) }, resolve)
+      .on('error', reject)
+      .end(body)
+  })
 }

@@ -201,12 +201,12 @@ export const python = (): Promise<string> =>
 export const pythonWith = async (
   name: string,
   packages: readonly string[],
-  python = 'python3',
+  interpreter = 'python3',
 ): Promise<string> => {
   const venv = join(cacheDir, `${name}-venv`)
   const list = join(venv, 'installed.txt')
   if (!existsSync(list) || readFileSync(list, 'utf8') !== packages.join()) {
-    await mustRun(python, ['-m', 'venv', '--clear', venv], { timeoutMs: 600_000 })
+    await mustRun(interpreter, ['-m', 'venv', '--clear', venv], { timeoutMs: 600_000 })
     await mustRun(join(venv, 'bin/pip'), ['install', '-q', '--no-compile', ...packages], {
       timeoutMs: 600_000,
     })

@@ -75,7 +75,7 @@ export class SqlClient {
     for await (const { row, isDeleted } of this.changes(query, options)) if (!isDeleted) yield row
   }
 
-  /** Like {@link query}, but also yields the deletions that a push query of a table has. */
+  /** Like {@link SqlClient.query}, but also yields the deletions that a push query of a table has. */
   async *changes<const Of extends Columns = Columns>(
     query: Sql | string,
     options: QueryOptions<Of> = {},

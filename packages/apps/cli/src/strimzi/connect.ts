@@ -1,5 +1,5 @@
-import { convertWorkerConfig, readConfig } from './config.ts'
-import type { Config } from './config.ts'
+import { convertWorkerConfig, readConfig } from './settings.ts'
+import type { Config } from './settings.ts'
 import { unlessEmpty } from './field.ts'
 import type { Field, Fields } from './field.ts'
 import { dropMetadata } from './metadata.ts'

@@ -1,5 +1,5 @@
 // The specs of KafkaTopic and KafkaUser.
-import { readConfig } from './config.ts'
+import { readConfig } from './settings.ts'
 import { unlessEmpty } from './field.ts'
 import type { Field, Fields } from './field.ts'
 

@@ -1,5 +1,5 @@
-import { convertBrokerConfig } from './config.ts'
-import type { Config } from './config.ts'
+import { convertBrokerConfig } from './settings.ts'
+import type { Config } from './settings.ts'
 import { isList, isMap, unlessEmpty } from './field.ts'
 import type { Field, Fields } from './field.ts'
 import { convertListener } from './listeners.ts'

@@ -2,7 +2,7 @@
 // addresses through a load balancer.
 import { unlessEmpty } from './field.ts'
 import type { Field, Fields } from './field.ts'
-import type { Config } from './config.ts'
+import type { Config } from './settings.ts'
 import { readStrings } from './metadata.ts'
 
 const NAME = /^(?!(controller|replication|http)$)[a-z][a-z0-9]{0,10}$/

@@ -72,8 +72,8 @@ export class NodeConnections {
   }
 
   /**
-   * Sends a request with the highest version that both nodes support, up to `atMost`. `body` may depend on the
-   * version. Calls `onResponse` once, with the response or with the error.
+   * Sends a request with the highest version that both nodes support, up to `atMost`. `body` may
+   * depend on the version. Calls `onResponse` once, with the response or with the error.
    */
   send<Request extends MessageSchema, Response extends MessageSchema>(
     to: HostAndPort,

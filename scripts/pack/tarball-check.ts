@@ -4,9 +4,9 @@ import { isBuiltin } from 'node:module'
 import type { Manifest } from './manifest.ts'
 
 const NEEDED = ['package.json', 'README.md', 'LICENSE', 'dist/index.js', 'dist/index.d.ts']
-/** Scripts, the licences of what they contain, and the console's page. */
+/** Scripts, the licences of what they contain, the console's page, and the Java worker's sources. */
 const ALLOWED =
-  /^(package\.json|README\.md|LICENSE|dist\/[\w-]+\.js|dist\/THIRD-PARTY\.txt|dist\/index\.d\.ts|dist\/(instrumented|deep)\/.+\.(c?js|json)|dist\/web\/.+|bin\/[\w-]+\.js)$/
+  /^(package\.json|README\.md|LICENSE|dist\/[\w-]+\.js|dist\/THIRD-PARTY\.txt|dist\/index\.d\.ts|dist\/java\/.+|dist\/(instrumented|deep)\/.+\.(c?js|json)|dist\/web\/.+|bin\/[\w-]+\.js)$/
 
 /** Lists the problems with the files of an archive. */
 export function tarballFaults(tarball: string): string[] {

@@ -24,7 +24,7 @@ const TOKEN = new RegExp(
   'gu',
 )
 
-/** Returns the words, strings, quoted names and symbols of a text, without its comments. */
+/** Returns the words, strings, quoted names and symbols of a script, without its comments. */
 export function tokenize(text: string): Token[] {
   return Array.from(text.matchAll(TOKEN), (match) => ({
     text: match[0],

@@ -2,7 +2,7 @@ import { setNewest } from '@samsa/stdx'
 
 const MAX_ENTRIES = 1000
 
-/** Remembers the latest results of compiling a text, which can differ from row to row. */
+/** Remembers the latest results of compiling a string, which can differ from row to row. */
 export function cached<Result extends object>(
   compile: (text: string) => Result,
 ): (text: string) => Result {

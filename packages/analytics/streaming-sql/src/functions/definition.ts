@@ -1,4 +1,4 @@
-// How functions are written down. A signature is a text such as
+// How functions are written down. A signature is a string such as
 //
 //   (text STRING, start INT) -> STRING
 //   (items ARRAY<T>, keep (T) => BOOLEAN) -> ARRAY<T>

@@ -111,7 +111,7 @@ export function readName(token: IToken): string {
 }
 
 /**
- * Splits a text that begins at `start` of its script. Lines and columns are those in the script,
+ * Splits SQL that begins at `start` of its script. Lines and columns are those in the script,
  * and offsets those in the text. Throws a SqlError for a quote or a comment that is not closed.
  */
 export function tokenize(

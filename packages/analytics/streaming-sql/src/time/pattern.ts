@@ -1,5 +1,5 @@
 // Parses times with the patterns of Java's DateTimeFormatter. Compiling a pattern throws a
-// SyntaxError, and parsing a text a RangeError. Missing fields are those of 1970-01-01 00:00.
+// SyntaxError, and parsing a string a RangeError. Missing fields are those of 1970-01-01 00:00.
 import { cached } from '../cached.ts'
 import { DAY_MS, modulo, sundayOf, toDay, weekdayOf } from './calendar.ts'
 import { splitPattern } from './letters.ts'

@@ -1,4 +1,4 @@
-// Reads the fields of a date pattern from a text. Like Java, it never goes back to try another way.
+// Reads the fields of a date pattern from a string. Like Java, it never backtracks.
 import { isShortYear } from './letters.ts'
 import type { PatternField, PatternPart } from './letters.ts'
 import { findTimeZone, parseOffset } from './zone.ts'

@@ -2,7 +2,7 @@
 export type Rounding = 'exact' | 'half-up' | 'half-down' | 'down' | 'floor' | 'ceiling'
 
 const NUMBER = /^([+-]?)(\d*)(?:\.(\d*))?(?:e([+-]?\d+))?$/i
-/** Bounds the work for a text such as `1e999999999`. The exact form of any double is shorter. */
+/** Bounds the work for a string such as `1e999999999`. The exact form of any double is shorter. */
 const MAX_DIGITS = 2000
 const POWERS = Array.from({ length: 80 }, (_, exponent) => 10n ** BigInt(exponent))
 
@@ -16,7 +16,7 @@ export class Decimal {
     this.scale = scale
   }
 
-  /** Reads a text such as `-1.50` or `3e2`, and keeps its scale. Throws if it is no number. */
+  /** Reads a string such as `-1.50` or `3e2`, and keeps its scale. Throws if it is no number. */
   static parse(text: string): Decimal {
     const [, sign, whole = '', fraction = '', exponent = '0'] = NUMBER.exec(text) ?? []
     const digits = whole + fraction

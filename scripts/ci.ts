@@ -45,7 +45,7 @@ const failed = await runSteps([
   ['benchmarks', node, ['scripts/bench-smoke.ts']],
 ])
 console.log('\n== tests')
-const tests = await run(node, ['scripts/test.ts'])
+const tests = await run('npm', ['test', '--silent', '--', '--all'])
 // Thousands of lines of tests have followed the report of the steps.
 if (failed.length > 0) console.log(`== FAILED before the tests: ${failed.join(', ')}`)
 process.exitCode = tests === 0 && failed.length === 0 ? 0 : 1

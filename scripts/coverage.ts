@@ -21,6 +21,7 @@ process.exitCode = await run('c8', [
   `--reports-dir=${REPORT}`,
   process.execPath,
   'scripts/test.ts',
+  '--all',
   ...folders,
 ])
 console.log(`Each line is shown in ${REPORT}/lcov-report/index.html`)

@@ -13,7 +13,7 @@ import type { Step } from './steps.ts'
 const seed = Math.floor(Date.now() / 1000)
 const suiteNames = suites.map(({ name }) => name)
 const QUORUM_TEST = 'packages/server/raft/src/raft-cluster.test.ts'
-const FAIRNESS_TEST = 'packages/server/broker/test/load/one-client.test.ts'
+const FAIRNESS_TEST = 'packages/server/broker/test/load/one-client.slow.test.ts'
 
 const jobs: readonly Step[] = [
   job('invariants', 'scripts/mutate.ts --rules'),

@@ -142,7 +142,7 @@ async function runSeed(scenario: Scenario, file: string, seed: number): Promise<
     console.error(cause)
     if (modeArguments.length > 0) return
     if (performance.now() - startMs > MAX_KEPT_SEED_MS)
-      console.error('The seed is too slow for npm test, so it is not kept.')
+      console.error('The seed is too slow for CI, so it is not kept.')
     else keepSeed({ file, seed, failure: String(cause).split('\n')[0] ?? '' })
   }
   // A promise of a simulated node may be rejected without a handler, which would end a real

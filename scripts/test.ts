@@ -1,5 +1,5 @@
 // npm test [-- filter … --flag …]: node's test runner over every *.test.ts whose path holds one of
-// the filters. Flags go to the runner.
+// the filters. Without a filter, *.slow.test.ts run only with --all. Other flags go to the runner.
 import { globSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -16,19 +16,22 @@ import { isPortableTest } from './workspace.ts'
 const FILES_PER_PROCESS = 40
 
 const args = process.argv.slice(2)
-const flags = args.filter((arg) => arg.startsWith('--'))
+const flags = args.filter((arg) => arg.startsWith('--') && arg !== '--all')
 const filters = args.filter((arg) => !arg.startsWith('--'))
+const withSlow = filters.length > 0 || args.includes('--all')
 const files = globSync('{packages/*/*/{src,test},tests,bench/src}/**/*.test.ts', { cwd: root })
   .concat(globSync('{examples,scripts}/**/*.test.ts', { cwd: root }))
   .map((file) => file.replaceAll('\\', '/'))
   .filter((file) => isPortableTest(file) && !file.includes('node_modules'))
   .filter((file) => filters.length === 0 || filters.some((filter) => file.includes(filter)))
+  .filter((file) => withSlow || !file.endsWith('.slow.test.ts'))
   .sort()
 
 if (files.length === 0) {
   console.error(`no test file matches ${filters.join(' ')}`)
   process.exit(1)
 }
+if (!withSlow) console.log('Without the slow tests. To run them too: npm test -- --all\n')
 const folder = mkdtempSync(join(tmpdir(), 'samsa-tests-'))
 process.exitCode = await run(process.execPath, [
   '--test',

@@ -68,7 +68,7 @@ export const serviceRules: Readonly<Record<string, readonly Rule[]>> = {
     },
     {
       line: 'only committed rows',
-      heldBy: 'test/servers.system.test.ts, for stores',
+      heldBy: 'test/servers.slow.test.ts, for stores',
       faults: [
         {
           file: 'transient/topic-reader.ts',

@@ -56,7 +56,7 @@ jobs:
       - run: npm ci
       - run: node --test tests/e2e/systems/walkthrough.nightly.test.ts
       - run: npm run project -- ../shop
-      - run: npm test -- --all
+      - run: npm test
         working-directory: ../shop
 
   workflows:

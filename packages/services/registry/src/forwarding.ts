@@ -8,6 +8,7 @@ import { urlOf } from './options.ts'
 import type { NodeAddress, RegistryOptions, RegistrySettings } from './options.ts'
 import type { Grant, Permissions } from './rest/call.ts'
 import { MEDIA_TYPE } from './rest/messages.ts'
+import { isFromOldClient } from './rest/old-clients.ts'
 import { topicSigner } from './store/topic-signer.ts'
 
 /**
@@ -59,7 +60,13 @@ export class Forwarding {
         )
       const assertion =
         hasTls && writer && (await this.#assertions.issue(writer, urlOf(leader), request))
-      const headers = { 'content-type': MEDIA_TYPE, 'x-forward': 'true', ...assertion }
+      const headers = {
+        'content-type': MEDIA_TYPE,
+        'x-forward': 'true',
+        ...assertion,
+        // The leader writes the response, so it must recognise an old client too.
+        ...(isFromOldClient(incoming) && { 'user-agent': incoming.headers['user-agent']! }),
+      }
       const reply = await exchange(network, cluster.world.clock, leader, { ...request, headers })
       if (reply.status === 401)
         throw new Error(

@@ -7,6 +7,7 @@ import { exchange } from '@samsa/http'
 import { BOOTSTRAP, schemaNamed, SimulatedRegistries } from '../scenarios/simulated-registries.ts'
 import type { SimulatedClient } from '../scenarios/simulated-registries.ts'
 import { startRegistry } from '../src/registry-server.ts'
+import { MEDIA_TYPE } from '../src/rest/messages.ts'
 import { deleteSubject } from '../src/rules/deletion.ts'
 import { Catalog } from '../src/state/catalog.ts'
 import { decodeRecord, encodeRecord } from '../src/state/records.ts'
@@ -50,6 +51,38 @@ for (const [title = '', ...steps] of testdata('rest.txt')
     }),
   )
 }
+
+test("Confluent's Java client before 6.0 gets only the fields that it knows", () =>
+  shared.run(async (client) => {
+    const java = { 'user-agent': 'Java/11.0.2', 'content-type': MEDIA_TYPE }
+    const fields = async (line: string, headers: object = java): Promise<string> => {
+      const body = line.startsWith('POST') ? { schema: schemaNamed('Old') } : undefined
+      return Object.keys(await client.send('follower', line, body, headers))
+        .sort()
+        .join(' ')
+    }
+    // The leader responds to the first, and the follower to the second.
+    assert.equal(await fields('POST /subjects/Old/versions'), 'id')
+    assert.equal(await fields('POST /subjects/Old/versions'), 'id')
+    const byId = `GET /schemas/ids/${await client.register('leader', 'Old')}?fetchMaxId=false`
+    assert.equal(await fields(byId), 'schema')
+    for (const line of ['POST /subjects/Old?deleted=false', 'GET /subjects/Old/versions/latest'])
+      assert.equal(await fields(line), 'id schema subject version')
+    assert.equal(await fields('GET /config'), 'compatibilityLevel')
+
+    const isWhole = /guid .*schemaType/
+    assert.match(await fields('POST /subjects/Old/versions?normalize=false'), isWhole)
+    assert.match(await fields(`${byId}&subject=Old`), isWhole)
+    assert.match(
+      await fields(byId, { ...java, 'confluent-accept-unknown-properties': 'true' }),
+      isWhole,
+    )
+    assert.match(await fields(byId, { ...java, 'user-agent': 'curl/8.5.0' }), isWhole)
+
+    const contract = { schemaType: 'JSON', schema: '{}', metadata: { properties: { a: 'b' } } }
+    const { id } = await client.send('leader', 'POST /subjects/OldContract/versions', contract)
+    assert.equal(await fields(`GET /schemas/ids/${id}`), 'metadata schema schemaType')
+  }))
 
 test('other media types and oversized schemas are rejected, and the next write succeeds', () =>
   shared.run(async (client) => {

@@ -55,14 +55,22 @@ export class Call implements RegistryView {
   readonly timeLimited: RegistryView['timeLimited']
   /** From the prefix `/contexts/NAME`. */
   readonly context: string | undefined
+  /** See `isFromOldClient`. */
+  readonly isOldClient: boolean
   readonly grants: Grant[] = []
   readonly #permissions: Permissions
 
-  constructor(view: RegistryView, context: string | undefined, permissions: Permissions) {
+  constructor(
+    view: RegistryView,
+    context: string | undefined,
+    permissions: Permissions,
+    isOldClient: boolean,
+  ) {
     this.catalog = view.catalog
     this.parser = view.parser
     this.timeLimited = view.timeLimited
     this.context = context
+    this.isOldClient = isOldClient
     this.#permissions = permissions
   }
 

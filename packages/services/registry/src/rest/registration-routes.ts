@@ -34,6 +34,7 @@ import {
 } from '../state/subject-name.ts'
 import { route, Write } from './call.ts'
 import type { Call } from './call.ts'
+import { forClient } from './old-clients.ts'
 import * as parameters from './parameters.ts'
 import { presentation, presented } from './presentation.ts'
 import type { Presentation } from './presentation.ts'
@@ -123,7 +124,8 @@ export const registrationRoutes = [
     body: registrationSchema,
     handle(call, input) {
       const request = buildRegistration(call, 'Describe', input)
-      return presented(call, lookUp(call, request, input.query.deleted), input.query)
+      const found = lookUp(call, request, input.query.deleted)
+      return forClient(call, presented(call, found, input.query))
     },
   }),
   route('POST /compatibility/subjects/:subject/versions', {
@@ -232,6 +234,7 @@ function registered(call: Call, request: Registration, query: Presentation): Cha
 }
 
 function responseFor(call: Call, stored: SchemaVersion, query: Presentation): object {
+  if (call.isOldClient) return { id: stored.id }
   const { subject: _subject, id, ...others } = presented(call, stored, query)
   return { id, ...others }
 }

@@ -9,6 +9,7 @@ import type { SchemaVersion } from '../state/schema-content.ts'
 import { contextName, contextOf, hasPrefix, qualified } from '../state/subject-name.ts'
 import { route } from './call.ts'
 import type { Call } from './call.ts'
+import { forClient } from './old-clients.ts'
 import { deleted, integer, optionalString, paging } from './parameters.ts'
 import { MAX_SCHEMAS, page, presentation, presented } from './presentation.ts'
 
@@ -44,7 +45,11 @@ export const schemaRoutes = [
     },
     handle(call, { params, query }) {
       const stored = byId(call, params.id, query.subject)
-      const response = { ...presented(call, stored, query), id: undefined }
+      const response = {
+        ...forClient(call, presented(call, stored, query)),
+        id: undefined,
+        ...(call.isOldClient && { subject: undefined, version: undefined }),
+      }
       if (!query.fetchMaxId) return response
       return { ...response, maxId: call.catalog.maxId(contextOf(stored.subject)) }
     },

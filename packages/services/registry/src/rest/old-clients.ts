@@ -1,0 +1,29 @@
+// Confluent's Java client before 6.0 rejects a response with a field that it does not know.
+import type { IncomingMessage } from 'node:http'
+import { splitUrl } from '@samsa/http'
+import type { SchemaVersion } from '../state/schema-content.ts'
+import type { Call } from './call.ts'
+import { MEDIA_TYPE } from './messages.ts'
+
+/**
+ * Whether the request can come from such a client. It has no version, so this also holds for some
+ * reads of later releases, which need none of the fields that they lose. Their registrations and
+ * lookups, for which they need the guid, have the parameter `normalize`.
+ */
+export function isFromOldClient({ headers, url }: IncomingMessage): boolean {
+  const isJavaClient =
+    headers['user-agent']?.startsWith('Java/') === true && headers['content-type'] === MEDIA_TYPE
+  if (!isJavaClient || 'confluent-accept-unknown-properties' in headers) return false
+  const { query } = splitUrl(url)
+  return !query.has('normalize') && !query.has('subject')
+}
+
+/**
+ * For an old client, leaves out the fields that Confluent's registry 8 has added. A data contract
+ * stays, so that no client skips its rules unnoticed.
+ */
+export function forClient(call: Call, version: SchemaVersion): Partial<SchemaVersion> {
+  if (!call.isOldClient) return version
+  const { guid: _guid, ts: _ts, deleted: _deleted, schemaType, ...known } = version
+  return schemaType === 'AVRO' ? known : { ...known, schemaType }
+}

@@ -76,5 +76,9 @@ export const pinot: Suite = {
     await recipe.placeOrders()
     startService('server')
     await recipe.expectTotals('after its own kill, it continues at its last segments', parseRows)
+
+    await recipe.follow('Avro with the registry')
+    await recipe.placeOrders(recipe.avro(), 'orders_avro')
+    await recipe.expectTotals('it decodes Avro with the registry', parseRows, 'orders_avro')
   },
 }

@@ -36,15 +36,18 @@ export function decodeLiteral(type: string, value: Uint8Array): Literal {
   return bytes
 }
 
-function isOrderedByBytes(literal: Literal): literal is string | Uint8Array {
-  return typeof literal === 'string' || literal instanceof Uint8Array
-}
-
 /** Strings are ordered by their UTF-8 bytes. */
 export function compareLiterals(left: Literal, right: Literal): number {
-  if (isOrderedByBytes(left) && isOrderedByBytes(right))
-    return Buffer.compare(Buffer.from(left), Buffer.from(right))
+  if (typeof left === 'string' && typeof right === 'string') return compareCodePoints(left, right)
+  if (left instanceof Uint8Array && right instanceof Uint8Array) return Buffer.compare(left, right)
   return left < right ? -1 : left > right ? 1 : 0
+}
+
+/** Code points have the order of their UTF-8 bytes. The code units that `<` compares do not. */
+function compareCodePoints(left: string, right: string): number {
+  let at = 0
+  while (at < left.length && left.charCodeAt(at) === right.charCodeAt(at)) at++
+  return Math.sign((left.codePointAt(at) ?? -1) - (right.codePointAt(at) ?? -1))
 }
 
 /** A short value that is not above `value`. */

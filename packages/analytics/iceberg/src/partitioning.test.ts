@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
-import { lowerBound, upperBound } from './literals.ts'
+import { compareLiterals, lowerBound, upperBound } from './literals.ts'
 import { bindSpec, bucketHash, parsePartitionSpec } from './partitioning.ts'
 import type { Literal } from './types.ts'
 
@@ -9,6 +9,13 @@ function transformed(term: string, type: string, value: Literal): Literal | null
   const schema = { type: 'struct', fields: [{ id: 1, name: 'a', required: false, type }] } as const
   return bindSpec(parsePartitionSpec(term, schema), schema)[0]?.apply(value)
 }
+
+test('strings are ordered by their UTF-8 bytes', () => {
+  const strings = ['', 'a', 'ab', '\ue000', '\uffff', '😀', '😀a', '😁']
+  for (const left of strings)
+    for (const right of strings)
+      assert.equal(compareLiterals(left, right), Buffer.from(left).compare(Buffer.from(right)))
+})
 
 test('buckets have the hashes of the specification', () => {
   const cases: [string, Literal, number][] = [

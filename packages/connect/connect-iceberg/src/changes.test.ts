@@ -135,11 +135,13 @@ test("Debezium's events insert, update and delete, and those that cannot be appl
 })
 
 test('a tombstone deletes by a plain key, but not under the class name of Tabular', async () => {
-  const lines = ['"a" {"id":"a"}', '"b" {"id":"b"};', '"a" null', '"{\\"id\\":\\"b\\"}" null']
+  const encoded = ['{"id":"b"}', 'Struct{id=b}', '\0\0\0\0\x01\x02b']
+  const lines = ['"a" {"id":"a"}', '"b" {"id":"b"};', '"a" null']
+  lines.push(...encoded.map((key) => `${JSON.stringify(key)} null`))
   const ids = { 'iceberg.tables.default-id-columns': 'id' }
   using own = new Lake()
   assert.deepEqual(await play(own, ids, lines), ['b'])
-  assert.match(own.rejected.join(), /^3 .*key\.converter/)
+  assert.match(own.rejected.join(), /^3 .*key\.converter.*,4 .*key\.converter.*,5 .*key\.converter/)
   using tabular = new Lake()
   const more = {
     ...ids,
@@ -157,8 +159,31 @@ test('the key itself can be the id, and a field can have the operation', async (
     'iceberg.tables.metadata-columns': '_key',
     'iceberg.table.kafka.orders.id-columns': '_key',
   }
-  const lines = ['"a" {"n":1}', '"b" {"n":2};', '"a" {"n":3}', '"b" {"cdc":{"op":"D"}}', '"a" null']
-  assert.deepEqual(await play(lake, more, lines), ['3 a'])
+  const rows = await play(lake, more, [
+    '"a" {"n":1}',
+    '"b" {"n":2}',
+    '"c" {"n":3};',
+    '"a" {"n":4}',
+    '"b" {"cdc":{"op":"D"}}',
+    '"c" null',
+  ])
+  assert.deepEqual(rows, ['4 a'])
+})
+
+test("the deletes of Apache Iceberg's transforms need no further setting", async () => {
+  const lines = ['{"id":1} {"id":1}', '{"id":2} {"id":2};', '{"id":1} {"id":1,"_cdc":{"op":"D"}}']
+  using lake = new Lake()
+  assert.deepEqual(await play(lake, {}, lines), ['2'])
+  using keeping = new Lake()
+  const rows = await play(keeping, { 'iceberg.tables.delete-on-tombstone': 'false' }, lines)
+  assert.equal(rows.length, 2)
+})
+
+test('a key of digits deletes the row with that number', async () => {
+  using lake = new Lake()
+  const lines = ['"7" {"id":7}', '"8" {"id":8};', '"7" null', '"eight" null']
+  assert.deepEqual(await play(lake, { 'iceberg.tables.default-id-columns': 'id' }, lines), ['8'])
+  assert.match(lake.rejected.join(), /^3 .*has no id.*delete-on-tombstone/)
 })
 
 test('upserts without id columns fail with the key to set', async () => {

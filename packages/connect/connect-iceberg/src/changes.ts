@@ -12,6 +12,9 @@ export interface Change {
   readonly skipped?: string
 }
 
+/** Where DebeziumTransform and DmsTransform put the operation. */
+const TRANSFORMED_OP = '_cdc.op'
+
 export const hasIds = (config: IcebergConfig): boolean =>
   config['iceberg.tables.upsert-mode-enabled'] || config['iceberg.tables.cdc-field'] !== null
 
@@ -34,12 +37,13 @@ export function namesIn(value: Value): string[] | undefined {
 /** Throws a DataError. */
 export function toChange(record: SinkRecord, config: IcebergConfig): Change {
   const { value } = record
-  const cdcField = config['iceberg.tables.cdc-field']
+  const deletesByDefault = config['iceberg.tables.delete-on-tombstone']
   if (value === null)
-    return config['iceberg.tables.delete-on-tombstone'] && cdcField === null
+    return deletesByDefault
       ? { deleted: withValue(record, record.key, record.keySchema) }
       : { skipped: 'They are tombstones, and the configuration does not delete by those' }
   if (isEnvelope(value)) return fromEnvelope(record)
+  const cdcField = config['iceberg.tables.cdc-field'] ?? (deletesByDefault ? TRANSFORMED_OP : null)
   const operation = cdcField === null ? null : valueAt(value, cdcField)
   if (/^d(elete)?$/i.test(String(operation))) return { deleted: record }
   rejectPlaceholders(value)

@@ -1,6 +1,6 @@
 // The columns that identify the rows of a table, and their values in a record.
 import { ConnectError, DataError } from '@samsa/connect'
-import type { SinkRecord } from '@samsa/connect'
+import type { SinkRecord, Value } from '@samsa/connect'
 import type { Field, StructType, TableSchema } from '@samsa/iceberg'
 import { namesIn } from './changes.ts'
 import { METADATA_COLUMNS } from './metadata-columns.ts'
@@ -8,6 +8,8 @@ import { RowMaker } from './rows.ts'
 import type { IcebergConfig } from './settings.ts'
 
 const SETTING = 'iceberg.tables.default-id-columns'
+/** How JSON, a struct of Connect and the registry's formats begin if they are read as a string. */
+const ENCODED_KEY_STARTS = ['{', 'Struct{', '\0']
 
 /**
  * The configured columns, or else those that the table declares, or else the fields of `key`.
@@ -47,14 +49,14 @@ export class RowIds {
   readonly #config: IcebergConfig
   readonly #rows: RowMaker
   /** The column that a key without fields stands for. */
-  readonly #onlyName: string | undefined
+  readonly #only: Field | undefined
 
   constructor(fields: readonly Field[], config: IcebergConfig) {
     this.fields = fields.map((field) => ({ ...field, required: true }))
     this.#config = config
     this.#rows = new RowMaker(this, config)
     const own = fields.filter(({ name }) => !METADATA_COLUMNS.has(name))
-    this.#onlyName = own.length === 1 ? own[0]?.name : undefined
+    this.#only = own.length === 1 ? own[0] : undefined
   }
 
   /** The same columns in a later schema. Throws a ConnectError if one was dropped. */
@@ -85,10 +87,25 @@ export class RowIds {
   /** The same for the record of a delete, whose value can be a key without fields. */
   ofDeleted(record: SinkRecord): unknown[] {
     const { value } = record
-    if (namesIn(value) !== undefined) return this.ofRow(record)
+    try {
+      return this.ofRow(namesIn(value) ? record : { ...record, value: this.#keyAsRow(value) })
+    } catch (cause) {
+      if (!(cause instanceof DataError)) throw cause
+      throw new DataError(
+        `The delete has no id. ${cause.message}. If tombstones only repeat other deletes, set iceberg.tables.delete-on-tombstone=false.`,
+        { cause },
+      )
+    }
+  }
+
+  #keyAsRow(key: Value): Value {
+    if (this.#only === undefined) return new Map()
+    const { name, type } = this.#only
+    if (typeof key !== 'string') return new Map([[name, key]])
     // As an id it would match no row, and the delete would be lost.
-    if (this.#onlyName !== undefined && String(value).startsWith('{'))
-      throw new DataError('The key is the text of an object. Set a key.converter that reads it.')
-    return this.ofRow({ ...record, value: new Map([[this.#onlyName ?? '', value]]) })
+    if (ENCODED_KEY_STARTS.some((start) => key.startsWith(start)))
+      throw new DataError('Its key is still encoded: set a key.converter that reads it')
+    const isInteger = (type === 'int' || type === 'long') && /^-?\d+$/.test(key)
+    return new Map([[name, isInteger ? BigInt(key) : key]])
   }
 }

@@ -117,7 +117,7 @@ export const settings = {
   }),
   'iceberg.tables.delete-on-tombstone': setting.boolean({
     default: true,
-    doc: "With upserts and no `iceberg.tables.cdc-field`, a tombstone deletes the row of its key. The default is false under Tabular's class name.",
+    doc: "With upserts, a tombstone deletes the row of its key, and `iceberg.tables.cdc-field` is `_cdc.op` unless it is set. The default is false under Tabular's class name.",
   }),
   'iceberg.tables.auto-create-enabled': setting.boolean({
     default: true,

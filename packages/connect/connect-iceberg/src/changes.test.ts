@@ -168,12 +168,14 @@ test('the key itself can be the id, and a field can have the operation', async (
     '"c" null',
   ])
   assert.deepEqual(rows, ['4 a'])
+  assert.match(lake.warnings.join(), /^Records .* have no field cdc\.op, and [^,]*$/)
 })
 
 test("the deletes of Apache Iceberg's transforms need no further setting", async () => {
   const lines = ['{"id":1} {"id":1}', '{"id":2} {"id":2};', '{"id":1} {"id":1,"_cdc":{"op":"D"}}']
   using lake = new Lake()
   assert.deepEqual(await play(lake, {}, lines), ['2'])
+  assert.deepEqual(lake.warnings, [])
   using keeping = new Lake()
   const rows = await play(keeping, { 'iceberg.tables.delete-on-tombstone': 'false' }, lines)
   assert.equal(rows.length, 2)

@@ -10,6 +10,8 @@ export interface Change {
   readonly deleted?: SinkRecord
   /** Why the record does nothing. */
   readonly skipped?: string
+  /** The record lacks the configured field for its operation, so it could be a delete. */
+  readonly lacksOperation?: boolean
 }
 
 /** Where DebeziumTransform and DmsTransform put the operation. */
@@ -47,7 +49,8 @@ export function toChange(record: SinkRecord, config: IcebergConfig): Change {
   const operation = cdcField === null ? null : valueAt(value, cdcField)
   if (/^d(elete)?$/i.test(String(operation))) return { deleted: record }
   rejectPlaceholders(value)
-  return { row: record }
+  const isConfigured = config['iceberg.tables.cdc-field'] !== null
+  return { row: record, lacksOperation: isConfigured && operation === null }
 }
 
 function isEnvelope(value: Value): boolean {

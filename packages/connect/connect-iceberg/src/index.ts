@@ -18,10 +18,11 @@ export const icebergSink = sinkConnector({
   // A table skips the records that it has, so it is safe to read a topic again.
   alterOffsets() {},
   async task(_config, context) {
-    const [{ IcebergSinkTask }, { createCatalog }] = await Promise.all([
+    const [{ IcebergSinkTask }, { createCatalog, findIdleKeys }] = await Promise.all([
       import('./task.ts'),
       import('./validation.ts'),
     ])
+    for (const [key, message] of findIdleKeys(context.properties)) context.warning(key, message)
     return new IcebergSinkTask(context, createCatalog(context))
   },
 })

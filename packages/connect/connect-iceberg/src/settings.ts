@@ -77,9 +77,10 @@ export const settings = {
     default: null,
     doc: 'The token of a temporary access key.',
   }),
-  'iceberg.catalog.webhdfs.url': setting.string({
+  'iceberg.catalog.webhdfs.url': setting.list({
     default: null,
     doc: 'For HDFS, the HTTP address of its name node, such as `http://namenode:9870`. Separate those of several name nodes by commas.',
+    valid: valid.httpUrl,
   }),
   'iceberg.catalog.webhdfs.user': setting.string({
     default: null,

@@ -55,6 +55,7 @@ export class TableWriter {
   #ids: RowIds | undefined
   /** A commit has failed in a way that leaves its outcome open. */
   #isUncertain = false
+  #hasWarned = false
 
   constructor(name: string, catalog: Catalog, context: Context) {
     this.positions = new Positions(context.connectorName)
@@ -78,6 +79,7 @@ export class TableWriter {
     }
     const fresh = records.filter((record) => this.positions.isNew(record))
     const changes = fresh.map((record) => this.#toChange(record))
+    this.#checkOperations(changes)
     const rows = changes.flatMap((change) => ('row' in change ? change.row : []))
     for (let attempt = 0; ; attempt++) {
       const draft = new Draft(this.#table, rows, this.#config)
@@ -174,6 +176,18 @@ export class TableWriter {
     const { 'iceberg.tables.dynamic-enabled': isDynamic } = this.#config
     const canCreate = this.#config['iceberg.tables.auto-create-enabled']
     return this.#table === undefined && isDynamic && !canCreate
+  }
+
+  /** With a wrong name in the setting, deleted rows would stay and nothing would fail. */
+  #checkOperations(changes: readonly (Change | DataError)[]): void {
+    const lacksOperation = (change: Change | DataError) => 'row' in change && change.lacksOperation
+    if (this.#hasWarned || !changes.some(lacksOperation)) return
+    this.#hasWarned = true
+    const field = this.#config['iceberg.tables.cdc-field']
+    this.#context.warning(
+      `Operations of ${this.#name}`,
+      `Records for ${this.#name} have no field ${field}, and are upserted. Check iceberg.tables.cdc-field.`,
+    )
   }
 
   #toChange(record: SinkRecord): Change | DataError {

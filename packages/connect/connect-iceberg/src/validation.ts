@@ -2,6 +2,7 @@ import { wholeMatch, withPrefix } from '@samsa/connect'
 import type { PluginContext, Properties } from '@samsa/connect'
 import { IcebergError, splitTableName, openCatalog, parsePartitionTerms } from '@samsa/iceberg'
 import type { Catalog } from '@samsa/iceberg'
+import { hasIds } from './changes.ts'
 import { METADATA_COLUMNS } from './metadata-columns.ts'
 import {
   CATALOG_PREFIX,
@@ -11,6 +12,8 @@ import {
   S3A_PROPERTIES,
 } from './settings.ts'
 import type { IcebergConfig } from './settings.ts'
+
+const TABLE_KEY = /^iceberg\.table\.(.+)\.(id-columns|partition-by|route-regex)$/
 
 export function createCatalog({ properties, world, checkPath }: PluginContext): Catalog {
   const ofHadoop = Object.entries(S3A_PROPERTIES).map(([key, own]) => [
@@ -57,6 +60,30 @@ export function findProblems(context: PluginContext): Record<string, string | un
     'iceberg.tables.metadata-columns':
       unknown && `${unknown} is not one of ${[...METADATA_COLUMNS.keys()].join(', ')}`,
   }
+}
+
+/** The keys that this configuration gives no effect, each with a warning. */
+export function findIdleKeys(properties: Properties): Map<string, string> {
+  const config = resolveConfig(properties)
+  const tables = config['iceberg.tables']
+  const usesPatterns = config['iceberg.tables.route-field'] !== null && tables.length > 0
+  const reasonOf = (key: string): string | undefined => {
+    const [, table, name] = TABLE_KEY.exec(key) ?? []
+    const isUnlisted = table !== undefined && tables.length > 0 && !tables.includes(table)
+    if (isUnlisted) return `${table} is not one of iceberg.tables`
+    if (name === 'route-regex' && !usesPatterns)
+      return 'it needs iceberg.tables and iceberg.tables.route-field'
+    const namesIds = name === 'id-columns' || key === 'iceberg.tables.default-id-columns'
+    return namesIds && !hasIds(config)
+      ? 'without iceberg.tables.upsert-mode-enabled, each record is appended'
+      : undefined
+  }
+  const idle = new Map<string, string>()
+  for (const [key, value] of Object.entries(properties)) {
+    const reason = value.trim() === '' ? undefined : reasonOf(key)
+    if (reason !== undefined) idle.set(key, `${key} has no effect: ${reason}`)
+  }
+  return idle
 }
 
 function routingProblem(config: IcebergConfig, properties: Properties): string | undefined {

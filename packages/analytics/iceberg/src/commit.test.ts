@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { mkdtempDisposableSync, readdirSync, rmSync } from 'node:fs'
+import { mkdtempDisposableSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { test } from 'node:test'
@@ -13,7 +13,7 @@ import {
   findMark,
   openCatalog,
 } from './index.ts'
-import type { Table } from './index.ts'
+import type { LiveFile, Table } from './index.ts'
 import { readManifestList } from './manifests.ts'
 
 const schema = {
@@ -33,7 +33,7 @@ async function lake(properties: Record<string, string>) {
     after: world.clock.after.bind(world.clock),
   }
   const catalog = openCatalog({ warehouse: folder.path }, { ...world, clock })
-  const add = (base: Table, name: string, marks = {}) => {
+  const add = (base: Table, name: string, marks = {}, removed: LiveFile[] = []) => {
     const file = {
       content: 0,
       file_path: name,
@@ -43,7 +43,7 @@ async function lake(properties: Record<string, string>) {
       file_size_in_bytes: 1n,
     }
     skippedMs += 1000
-    return commitFiles(catalog, base, { files: [{ file, spec }], marks })
+    return commitFiles(catalog, base, { files: [{ file, spec }], marks, removed })
   }
   const metadataFiles = (): string[] => readdirSync(join(folder.path, 'lake/t/metadata'))
   return {
@@ -100,6 +100,36 @@ test('merges and expiry keep all files and marks, and leave nothing unused', asy
   // The name of the second version is free again.
   await assert.rejects(test.add(test.first, 'stale'), /has changed many times/)
   assert.equal(test.metadataFiles().filter((name) => name.endsWith('.json')).length, 3)
+})
+
+test('expiry keeps the files of tagged snapshots, and deletes the other replaced ones', async () => {
+  using test = await lake({ 'history.expire.max-snapshot-age-ms': '1500' })
+  let table = test.first
+  for (const name of 'abcdefghi') {
+    const path = join(test.path, `${name}.parquet`)
+    writeFileSync(path, '')
+    const replaced = name === 'f' ? await dataFiles(table) : []
+    table = present(await test.add(table, path, {}, replaced), 'no conflict')
+    const { metadata } = table
+    const tag = { type: 'tag', 'snapshot-id': metadata['current-snapshot-id']! } as const
+    if ('ab'.includes(name))
+      table = { ...table, metadata: { ...metadata, refs: { ...metadata.refs, [name]: tag } } }
+    table = await expireSnapshots(test.catalog, table)
+  }
+  const tagged = {
+    ...table.metadata,
+    'current-snapshot-id': table.metadata.refs!['b']!['snapshot-id'],
+  }
+  const letters = (paths: string[]) => paths.map((path) => basename(path, '.parquet')).join('')
+  assert.equal(letters(await namesIn({ ...table, metadata: tagged })), 'ab')
+  assert.equal(
+    letters(
+      readdirSync(test.path)
+        .filter((name) => name !== 'lake')
+        .sort(),
+    ),
+    'abfghi',
+  )
 })
 
 test('local files outside the warehouse are rejected', async () => {

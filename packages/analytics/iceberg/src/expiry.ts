@@ -2,7 +2,7 @@
 // only they have used.
 import type { Catalog, Table } from './catalogs/catalog.ts'
 import { EntryStatus, liveEntries, readManifest, readManifestList } from './manifests.ts'
-import type { ManifestFile } from './manifests.ts'
+import type { ManifestEntry, ManifestFile } from './manifests.ts'
 import { ancestry } from './metadata.ts'
 import type { Snapshot, TableMetadata } from './metadata.ts'
 
@@ -59,60 +59,58 @@ function dueSnapshots(metadata: TableMetadata, nowMs: number): Snapshot[] {
     .slice(0, MAX_EXPIRED)
 }
 
+/**
+ * A snapshot inherits manifests and files from its parent. So a remaining snapshot uses one only if
+ * a remaining snapshot has added it, or if it is in one that has no remaining parent.
+ */
 async function findExclusiveFiles(expired: readonly Snapshot[], table: Table): Promise<string[]> {
   const remaining = (table.metadata.snapshots ?? []).filter(
     (snapshot) => !expired.includes(snapshot),
   )
-  const remainingIds = new Set<bigint | undefined>(
-    remaining.map((snapshot) => snapshot['snapshot-id']),
-  )
-  const parentsOfExpired = new Set(expired.map((snapshot) => snapshot['parent-snapshot-id']))
-  // A snapshot inherits manifests from its parent, so one that is shared appears where a line of
-  // remaining snapshots begins or ends.
-  const borders = remaining.filter(
-    (snapshot) =>
-      !remainingIds.has(snapshot['parent-snapshot-id']) ||
-      parentsOfExpired.has(snapshot['snapshot-id']),
-  )
-  const used = new Set<string>()
-  for (const snapshot of borders)
-    for (const manifest of await readManifestList(table, snapshot)) used.add(manifest.manifest_path)
+  const ids = new Set<bigint | undefined>(remaining.map((snapshot) => snapshot['snapshot-id']))
+  const sequenceNumbers = new Set(remaining.map((each) => BigInt(each['sequence-number'] ?? 0)))
+  const roots = remaining.filter((snapshot) => !ids.has(snapshot['parent-snapshot-id']))
+  // A removed file can have been added again, for example on a branch.
+  const named = new Set(Object.values(table.metadata.refs ?? {}).map((ref) => ref['snapshot-id']))
+  const heads = remaining.filter((snapshot) => named.has(snapshot['snapshot-id']))
+  const used = new Map<string, ManifestFile>()
+  for (const snapshot of new Set([...roots, ...heads, ancestry(table.metadata)[0]]))
+    for (const manifest of await readManifestList(table, snapshot))
+      used.set(manifest.manifest_path, manifest)
 
-  const main = new Set(ancestry(table.metadata))
-  const oldestRemaining = remaining.reduce(
-    (least, snapshot) => Math.min(least, snapshot['sequence-number']),
-    Infinity,
-  )
-  const isOneLine = remaining.every((snapshot) => main.has(snapshot))
   const unused = new Set<string>()
   const removed = new Set<string>()
   for (const snapshot of expired) {
     const manifests = await readManifestList(table, snapshot)
-    for (const { manifest_path: path } of manifests) if (!used.has(path)) unused.add(path)
+    for (const { manifest_path: path, added_snapshot_id: addedBy } of manifests)
+      if (!used.has(path) && !ids.has(addedBy)) unused.add(path)
     unused.add(snapshot['manifest-list'])
-    if (isOneLine && main.has(snapshot) && snapshot['sequence-number'] < oldestRemaining)
-      for (const path of await removedFiles(table, snapshot, manifests)) removed.add(path)
+    for (const entry of await removedEntries(table, snapshot, manifests)) {
+      // Old writers do not say when a file was added.
+      const addedAt = entry.file_sequence_number
+      if (typeof addedAt === 'bigint' && !sequenceNumbers.has(addedAt))
+        removed.add(entry.data_file.file_path)
+    }
   }
-  // A file can be added again.
   if (removed.size > 0)
-    for (const manifest of await readManifestList(table, ancestry(table.metadata)[0]))
+    for (const manifest of used.values())
       for (const entry of await liveEntries(table, manifest))
         removed.delete(entry.data_file.file_path)
   return [...unused, ...removed]
 }
 
 /** The data files and delete files that a snapshot has removed, for example by merging them. */
-async function removedFiles(
+async function removedEntries(
   table: Table,
   { 'snapshot-id': id }: Snapshot,
   manifests: readonly ManifestFile[],
-): Promise<Set<string>> {
-  const removed = new Set<string>()
+): Promise<ManifestEntry[]> {
+  const removed: ManifestEntry[] = []
   const own = manifests.filter(
     (manifest) => manifest.added_snapshot_id === id && manifest.deleted_files_count > 0,
   )
   for (const manifest of own)
     for (const entry of await readManifest(table, manifest))
-      if (entry.status === EntryStatus.DELETED) removed.add(entry.data_file.file_path)
+      if (entry.status === EntryStatus.DELETED) removed.push(entry)
   return removed
 }

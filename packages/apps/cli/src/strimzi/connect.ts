@@ -1,6 +1,6 @@
 import { convertWorkerConfig, readConfig } from './settings.ts'
 import type { Config } from './settings.ts'
-import { unlessEmpty } from './field.ts'
+import { isList, unlessEmpty } from './field.ts'
 import type { Field, Fields } from './field.ts'
 import { dropMetadata } from './metadata.ts'
 import {
@@ -28,9 +28,12 @@ const KEYS_OF_FIELDS = {
   offsetStorageTopic: 'offset.storage.topic',
   statusStorageTopic: 'status.storage.topic',
 }
-/** A bootstrap Service of Strimzi: the name of its Kafka, and maybe the namespace. */
+/**
+ * A bootstrap Service of Strimzi: the name of its Kafka, which may end with `-kafka` itself, and
+ * maybe the namespace.
+ */
 const BOOTSTRAP =
-  /^([a-z0-9-]+?)-kafka-(?:[a-z0-9]+-)?bootstrap(?:\.([a-z0-9-]+)(?:\.svc[\w.-]*)?)?:\d+$/
+  /^([a-z0-9-]+)-kafka-(?:[a-z0-9]+-)?bootstrap(?:\.([a-z0-9-]+)(?:\.svc[\w.-]*)?)?:\d+$/
 
 export interface Workers {
   /** The Kafka that they connect to, if that is one of Strimzi's. */
@@ -83,6 +86,16 @@ export function convertConnect(resource: Field): Workers {
   }
 }
 
+/** Workers without credentials have had only the ACLs of ANONYMOUS. */
+export function checkAnonymousWorkers(connect: Field, kafka: Field): void {
+  const authentication = connect.get('spec').get('authentication')
+  const authorization = kafka.get('spec').get('kafka').get('authorization')
+  if (authentication.isPresent || !authorization.isPresent) return
+  const superUsers = authorization.get('superUsers').value
+  if (isList(superUsers) && superUsers.includes('ANONYMOUS')) return
+  authentication.remark('error', 'is missing: the workers were ANONYMOUS, and become super users')
+}
+
 function convertPods(spec: Field): Fields | undefined {
   const { pod, container } = convertTemplate(spec.get('template'), 'connectContainer')
   const external = spec.get('externalConfiguration')
@@ -95,6 +108,7 @@ function convertPods(spec: Field): Fields | undefined {
 }
 
 export function convertConnector(spec: Field): Fields {
+  spec.remark('note', 'starts without the offsets of the old connector, so it can repeat records')
   spec.dropKeys('warning', ['listOffsets', 'alterOffsets'], 'the operator does not manage offsets')
   spec.get('version').drop('warning', 'the newest version in the image runs')
   const {

@@ -1,5 +1,5 @@
 // Converts a set of Strimzi's resources. Pools and workers become parts of their Kafka.
-import { convertConnect, convertConnector } from './connect.ts'
+import { checkAnonymousWorkers, convertConnect, convertConnector } from './connect.ts'
 import type { Workers } from './connect.ts'
 import type { Input } from './documents.ts'
 import { convertTopic, convertUser } from './entities.ts'
@@ -115,6 +115,7 @@ class Converter {
         'must name a Kafka among the files, of which the pool becomes a part',
       )
     }
+    if (this.#options.namespace !== undefined) this.#checkJoinedNamespaces()
     const entities = (kind: string, convert: (spec: Field) => Fields): Fields[] =>
       this.#ofKind(kind).flatMap((resource) =>
         this.#build(resource, convert(resource.root.get('spec')), this.#clusterOf(resource)),
@@ -134,6 +135,22 @@ class Converter {
     return converted
   }
 
+  /** Clusters of one name in two namespaces would become one, with the users of both. */
+  #checkJoinedNamespaces(): void {
+    const members = ['Kafka', 'KafkaTopic', 'KafkaUser']
+      .flatMap((kind) => this.#ofKind(kind))
+      .filter(({ namespace }) => namespace !== undefined)
+    const byCluster = Map.groupBy(members, (member) =>
+      member.kind === 'Kafka' ? member.name : clusterLabel(member).value,
+    )
+    for (const [first, ...others] of byCluster.values())
+      for (const { root } of others.filter(({ namespace }) => namespace !== first?.namespace))
+        root
+          .get('metadata')
+          .get('namespace')
+          .remark('error', `is not that of ${first?.source}, but both go to the same cluster`)
+  }
+
   #addWorkers(connect: Resource): void {
     const workers = convertConnect(connect.root)
     this.#workers.set(connect, workers)
@@ -149,6 +166,7 @@ class Converter {
     else if (this.#connects.has(kafka))
       servers.reject(`the Kafka ${cluster} can have only one group of workers`)
     else this.#connects.set(kafka, connect)
+    if (kafka !== undefined) checkAnonymousWorkers(connect.root, kafka.root)
     const isMoved =
       this.#options.namespace === undefined && !mayBeEqual(clusterNamespace, connect.namespace)
     if (isMoved)

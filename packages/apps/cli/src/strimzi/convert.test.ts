@@ -111,6 +111,8 @@ test('keeps a load balancer only if nothing that can make it private is lost', a
   ])
   for (const restricted of [
     { listeners: listener('loadBalancerSourceRanges: [10.0.0.0/8]') },
+    { listeners: listener('').replace('annotations', 'loadBalancerIP: 10.0.0.5, annotations') },
+    { listeners: listener('').replace('annotations', 'labels') },
     { listeners: listener(''), pool: 'template: { perPodService: { metadata: {} } }' },
   ])
     assert.equal((await converted(cluster(restricted))).spec.listeners[0].type, 'cluster-ip')
@@ -174,6 +176,27 @@ test('gives connectors to the Kafka of their workers, and to no other', async ()
   ])
   const foreign = await converted(cluster() + connect('kafka.example.com:9092'))
   assert.deepEqual([foreign.resources.length, foreign.spec.connect], [1, undefined])
+  const suffixed = (cluster() + connect('shop-kafka-bootstrap:9092')).replaceAll('shop', 'my-kafka')
+  assert.equal((await converted(suffixed)).spec.connect.replicas, 3)
+})
+
+test('anonymous workers escape their ACLs only with an error', async () => {
+  const workers = resource('KafkaConnect', 'w', "bootstrapServers: 'shop-kafka-bootstrap:9092'")
+  const guarded = cluster({ kafka: 'authorization: { type: simple }' })
+  assert.ok((await converted(guarded + workers)).named.includes('error spec.authentication'))
+  for (const open of [cluster(), guarded.replace('simple', 'simple, superUsers: [ANONYMOUS]')])
+    assert.equal((await converted(open + workers, {})).resources.length, 1)
+})
+
+test('--namespace joins the users of two namespaces only with an error', async () => {
+  const within = (namespace: string, text: string): string =>
+    text.replaceAll('metadata: {', `metadata: { namespace: ${namespace},`)
+  const user = (name: string): string => resource('KafkaUser', name, '', 'shop')
+  const text = within('dev', user('bob')) + within('prod', cluster() + user('ann')) + user('cy')
+  const { named, err } = await converted(text, { namespace: 'new' })
+  assert.deepEqual(named, ['error metadata.namespace'])
+  assert.match(err, /KafkaUser bob\n {2}error/)
+  assert.deepEqual((await converted(text, {})).named, [])
 })
 
 test("reads a List as kubectl does, and keeps a topic's values", async () => {
@@ -183,7 +206,8 @@ items:
     kind: KafkaTopic
     metadata:
       { name: a, uid: x, labels: { strimzi.io/cluster: shop }, annotations: { strimzi.io/managed: 'false' } }
-    spec: { config: { big: 9223372036854775807, flag: yes, text: 'on', time: 12:30, day: 2030-01-01 } }
+    spec: { config: { big: 9223372036854775807, flag: yes, text: 'on', time: 12:30, day: 2030-01-01,
+      dot: ., word: e2, ratio: .5, week: 6.048e+08 } }
     status: { topicName: a }`)
   assert.equal(code, 0)
   assert.deepEqual(resources[0].metadata.annotations, {
@@ -196,6 +220,10 @@ items:
     text: 'on',
     time: '12:30',
     day: '2030-01-01',
+    dot: '.',
+    word: 'e2',
+    ratio: 0.5,
+    week: 604_800_000,
   })
 })
 

@@ -15,7 +15,7 @@ export interface Input {
 export function parseResources(path: string, text: string): Input[] {
   const lineCounter = new LineCounter()
   const sourceAt = (offset: number): string => `${path}:${lineCounter.linePos(offset).line}`
-  const options = { version: '1.1', customTags: withoutTimes, intAsBigInt: true } as const
+  const options = { version: '1.1', customTags: kubectlTags, intAsBigInt: true } as const
   const documents = parseAllDocuments(text, { ...options, lineCounter, prettyErrors: false })
   return [...documents].flatMap((document) => {
     const [error] = document.errors
@@ -43,11 +43,14 @@ function listedResources(content: unknown): unknown[] {
   return isList(items) ? items : [content]
 }
 
-/** Kubernetes takes `2030-01-01` and `12:30` as strings. */
-function withoutTimes(tags: Tags): Tags {
-  return tags.filter(
-    (tag) => typeof tag === 'string' || !(tag.format === 'TIME' || tag.tag.endsWith('timestamp')),
-  )
+/** kubectl takes `2030-01-01` and `12:30` as strings, and also `.` and `e2`, which would be NaN. */
+function kubectlTags(tags: Tags): Tags {
+  return tags.flatMap((tag): Tags => {
+    if (typeof tag === 'string' || tag.collection !== undefined) return [tag]
+    if (tag.format === 'TIME' || tag.tag.endsWith('timestamp')) return []
+    if (!tag.tag.endsWith('float')) return [tag]
+    return [{ ...tag, test: new RegExp(`(?=^[-+]?\\.?\\d)${tag.test?.source}`) }]
+  })
 }
 
 /** The operator would round a number beyond 53 bits, so that becomes a string. */

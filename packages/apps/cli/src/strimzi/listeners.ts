@@ -18,6 +18,8 @@ const RESTRICTIONS = [
   'perBrokerAnnotationsTemplate',
   'perBrokerLabelsTemplate',
 ]
+/** So can these of the bootstrap Service, which choose the pool of addresses. */
+const BOOTSTRAP_RESTRICTIONS = ['loadBalancerIP', 'labels']
 const SERVICE_FIELDS = `externalTrafficPolicy ipFamilyPolicy ipFamilies createBootstrapService
   finalizers useServiceDnsDomain preferredNodePortAddressType publishNotReadyAddresses hostTemplate
   allocateLoadBalancerNodePorts advertisedPortTemplate parentRefs`
@@ -81,14 +83,15 @@ function convertExposure(listener: Field, name: string, surroundings: Surroundin
     return { type }
   }
   const bootstrap = configuration.get('bootstrap')
-  const bootstrapFields = ['nodePort', 'loadBalancerIP', 'labels', 'externalIPs']
-  bootstrap.dropKeys('warning', bootstrapFields, NO_COUNTERPART)
+  bootstrap.dropKeys('error', BOOTSTRAP_RESTRICTIONS, NO_COUNTERPART)
+  bootstrap.dropKeys('warning', ['nodePort', 'externalIPs'], NO_COUNTERPART)
   const hosts =
     type === 'loadbalancer' || type === 'cluster-ip' ? readHosts(configuration) : undefined
   const isRestricted =
     surroundings.hasServiceTemplate ||
     listener.get('networkPolicyPeers').isPresent ||
-    RESTRICTIONS.some((key) => configuration.get(key).isPresent)
+    RESTRICTIONS.some((key) => configuration.get(key).isPresent) ||
+    BOOTSTRAP_RESTRICTIONS.some((key) => bootstrap.get(key).isPresent)
   const isKept = type === 'cluster-ip' || (hosts !== undefined && !isRestricted)
   if (!isKept)
     typeField.remark(

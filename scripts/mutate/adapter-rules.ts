@@ -62,6 +62,7 @@ export const adapterRules: Readonly<Record<string, readonly Rule[]>> = {
           code: 'resourceVersion: metadata.resourceVersion,',
           broken: '',
         },
+        { file: 'entities/topic.ts', code: 'nameOf(other) === nameOf(topic)', broken: 'false' },
       ],
     },
     {

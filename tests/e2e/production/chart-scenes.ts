@@ -125,6 +125,16 @@ export async function entities(log: Transcript): Promise<void> {
   await shell(
     'kubectl delete kafkatopic/older kafkatopic/twin kafkatopic/brief kafkauser/guest kafkauser/shop-cluster-ca --timeout 5m',
   )
+  await apply(entity('KafkaTopic', 'heir', { topicName: 'orders' }))
+  await shell('kubectl delete kafkatopic/orders --timeout 5m')
+  await untilCondition('kafkatopic/heir', /^Ready/)
+  log.equal(
+    'a topic keeps its record under a second resource',
+    await shell(
+      'samsa consume orders --from-beginning --max-messages 1 --command-config checkout.properties',
+    ),
+    'tea',
+  )
   await eventually('the created topic is gone', async () =>
     (await topicNames(admin)).includes('brief') ? 'it exists' : undefined,
   )
@@ -181,6 +191,13 @@ export async function connectors(log: Transcript): Promise<void> {
     await field('kafkaconnector/visits', '{.status.connectorStatus.tasks[0].state}'),
     'PAUSED',
   )
+  const stop = JSON.stringify({ spec: { state: 'stopped', config: { quickstart: 'unknown' } } })
+  await shell(`kubectl patch kafkaconnector visits --type merge -p '${stop}'`)
+  await untilCondition('kafkaconnector/visits', /^Invalid: .*quickstart/)
+  await eventually('an invalid connector stops', async () => {
+    const state = await field('kafkaconnector/visits', '{.status.connectorStatus.state}')
+    return state === 'STOPPED' ? undefined : state
+  })
   const config = { 'kafka.topic': 'not a name', quickstart: 'pageviews' }
   await apply(
     entity('KafkaConnector', 'unknown', { class: 'Unknown' }),

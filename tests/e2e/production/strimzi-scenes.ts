@@ -24,6 +24,8 @@ export async function installOperator(): Promise<void> {
 export async function convertedCluster(log: Transcript): Promise<void> {
   cpSync(join(testsDir, 'fixtures/strimzi'), join(WORK, 'strimzi'), { recursive: true })
   await section('Convert')
+  const tasks = await field('kafkaconnector/visits', '{.status.connectorStatus.tasks[*].id}')
+  log.equal('the ready connector has the two tasks of tasks.max', tasks, '0 1')
   await using checkout = new Kafka(await userConfig('checkout'))
   await using audit = new Kafka(await userConfig('audit'))
   const write = (user: Kafka, topic: string): Promise<boolean> =>
@@ -47,11 +49,6 @@ export async function convertedCluster(log: Transcript): Promise<void> {
   log.equal('the quota', quotas[0]?.quotas.get('producer_byte_rate'), 1_048_576)
   const claim = '{.spec.storageClassName} {.spec.resources.requests.storage}'
   log.equal('the volume', await field('pvc/data-shop-dualrole-0', claim), 'local 10Gi')
-  // A connector can be Ready before its tasks have reported.
-  await eventually('the connector has the two tasks of tasks.max', async () => {
-    const tasks = await field('kafkaconnector/visits', '{.status.connectorStatus.tasks[*].id}')
-    return tasks === '0 1' ? undefined : tasks
-  })
   await shell('kubectl delete kafka/shop && kubectl delete -f converted.yaml --ignore-not-found')
 }
 

@@ -37,6 +37,7 @@ rules:
   - { apiGroups: [kafka.samsa.io], resources: [kafkas], verbs: [get, watch] }
   # patch is for the finalizers.
   - { apiGroups: [kafka.samsa.io], resources: [kafkatopics, kafkausers, kafkaconnectors], verbs: [get, watch, patch] }
+  - { apiGroups: [kafka.samsa.io], resources: [kafkatopics], verbs: [list] }
   - { apiGroups: [kafka.samsa.io], resources: [kafkas/status, kafkatopics/status, kafkausers/status, kafkaconnectors/status], verbs: [patch] }
   - { apiGroups: [''], resources: [secrets, configmaps], verbs: [get, create, patch] }
   - { apiGroups: [''], resources: [services], verbs: [list, create, patch, delete] }

@@ -14,17 +14,26 @@ const connectorOf = (spec: object, status = {}) =>
   }) as Connector
 
 /** The reason of the outcome, and the requests that were sent. */
-async function describe(connector: Connector, taskState: string, nowMs = 0): Promise<string> {
+async function describe(
+  connector: Connector,
+  taskState: string | undefined,
+  { nowMs = 0, storedTasks = [0], isChanged = false, state = 'RUNNING' } = {},
+): Promise<string> {
   const sent: string[] = []
   const connect = {
     getUnless: async () => ({
-      connector: { state: 'RUNNING' },
-      tasks: [{ id: 0, state: taskState }],
+      connector: { state },
+      tasks: taskState === undefined ? [] : [{ id: 0, state: taskState }],
     }),
+    get: async () => ({ tasks: storedTasks.map((task) => ({ task })) }),
     send: async (method: string) => sent.push(method),
   }
   const context = { target: { connect }, world: { clock: { nowMs: () => nowMs } } }
-  const { reason } = await connectors.describe(context as unknown as EntityContext, connector)
+  const { reason } = await connectors.describe(
+    context as unknown as EntityContext,
+    connector,
+    isChanged,
+  )
   return [reason, ...sent].join(' ')
 }
 
@@ -48,7 +57,19 @@ test('a failed connector is restarted only on request, with pauses and up to its
       { autoRestart: { enabled: true, maxRestarts: 2 } },
       { autoRestart: { count, lastRestartTimestamp: '1970-01-01' } },
     )
-  assert.equal(await describe(afterRestarts(1), 'FAILED', 2 * MINUTE_MS - 1), 'Failed')
-  assert.equal(await describe(afterRestarts(1), 'FAILED', 2 * MINUTE_MS), 'Failed POST')
-  assert.equal(await describe(afterRestarts(2), 'FAILED', 99 * MINUTE_MS), 'Failed')
+  assert.equal(await describe(afterRestarts(1), 'FAILED', { nowMs: 2 * MINUTE_MS - 1 }), 'Failed')
+  assert.equal(await describe(afterRestarts(1), 'FAILED', { nowMs: 2 * MINUTE_MS }), 'Failed POST')
+  assert.equal(await describe(afterRestarts(2), 'FAILED', { nowMs: 99 * MINUTE_MS }), 'Failed')
+})
+
+test('a connector is ready only when each of its tasks has reported', async () => {
+  const running = connectorOf({})
+  assert.equal(await describe(running, undefined, { storedTasks: [] }), 'Starting')
+  assert.equal(await describe(running, undefined), 'Starting')
+  assert.equal(await describe(running, 'RUNNING', { storedTasks: [0, 1] }), 'Starting')
+  assert.equal(await describe(running, 'RUNNING', { isChanged: true }), 'Starting')
+  for (const state of ['paused', 'stopped']) {
+    const idle = { storedTasks: [], state: state.toUpperCase() }
+    assert.equal(await describe(connectorOf({ state }), undefined, idle), 'Ready')
+  }
 })

@@ -1,9 +1,11 @@
 import { connectorPath } from '@samsa/resources'
 import { present } from '@samsa/stdx'
+import { asStrings } from '../kafka/configuration.ts'
 import type { Config } from '../kafka/spec.ts'
 import type { CustomResource } from '../kubernetes/objects.ts'
 import { InvalidResource } from '../kubernetes/status.ts'
-import { asTexts, READY } from './entity.ts'
+import type { Outcome } from '../kubernetes/status.ts'
+import { READY } from './entity.ts'
 import type { Entity } from './entity.ts'
 
 interface ConnectorSpec {
@@ -25,6 +27,12 @@ interface Part {
   readonly trace?: string
 }
 
+/** A connector as the workers have stored it. */
+interface Info {
+  readonly config: Record<string, string>
+  readonly tasks: readonly { readonly task: number }[]
+}
+
 type KafkaConnector = CustomResource<ConnectorSpec, { readonly autoRestart?: Restarts }>
 
 const STATES = { running: 'RUNNING', paused: 'PAUSED', stopped: 'STOPPED' } as const
@@ -35,21 +43,30 @@ export const connectors: Entity<KafkaConnector> = {
     if (kafka.spec.connect === undefined)
       throw new InvalidResource(`The Kafka ${kafka.metadata.name} has no spec.connect`)
     const config = {
-      ...asTexts('spec.config', spec.config),
+      ...asStrings('spec.config', spec.config),
       'connector.class': spec.class,
       'tasks.max': String(spec.tasksMax),
     }
     return { connectors: [{ name, config, state: STATES[spec.state] }] }
   },
 
-  async describe({ target, world }, { metadata: { name }, spec, status: before }) {
+  /** A connector is often stopped because its configuration has ceased to be valid. */
+  async declareAnyway({ target }, { metadata: { name }, spec }) {
+    if (spec.state === 'running') return undefined
+    const client = present(target.connect, 'the cluster has workers')
+    const info = await client.getUnless<Info>([404], connectorPath(name))
+    return info && { connectors: [{ name, config: info.config, state: STATES[spec.state] }] }
+  },
+
+  async describe({ target, world }, { metadata: { name }, spec, status: before }, isChanged) {
+    // The states that the workers have now can be those of the old configuration.
+    if (isChanged) return starting('The workers have just received a change.')
     const client = present(target.connect, 'the cluster has workers')
     const reported = await client.getUnless<{ connector: Part; tasks: Part[] }>(
       [404],
       connectorPath(name, '/status'),
     )
-    if (reported === undefined)
-      return { isReady: false, reason: 'Starting', message: 'The connector has no status yet.' }
+    if (reported === undefined) return starting('The connector has no status yet.')
     const { connector, tasks } = reported
     const status = {
       connectorStatus: {
@@ -65,14 +82,9 @@ export const connectors: Entity<KafkaConnector> = {
     const hasPaused =
       nowMs - Date.parse(lastRestartTimestamp) >= Math.min(count * count + count, 60) * MINUTE_MS
     if (failed === undefined) {
-      const other = [connector, ...tasks].find(({ state }) => state !== STATES[spec.state])
-      if (other !== undefined)
-        return {
-          isReady: false,
-          reason: 'Starting',
-          message: `${nameOf(other)} is ${other.state}.`,
-          status,
-        }
+      const info = await client.get<Info>(connectorPath(name))
+      const pending = whyNotReady(STATES[spec.state], [connector, ...tasks], info)
+      if (pending !== undefined) return { ...starting(pending), status }
       return {
         ...READY,
         status: {
@@ -102,6 +114,19 @@ export const connectors: Entity<KafkaConnector> = {
       },
     }
   },
+}
+
+function starting(message: string): Outcome {
+  return { isReady: false, reason: 'Starting', message }
+}
+
+/** The status lists only the tasks that have reported, so it is compared with the stored ones. */
+function whyNotReady(wanted: string, parts: readonly Part[], { tasks }: Info): string | undefined {
+  const other = parts.find(({ state }) => state !== wanted)
+  if (other !== undefined) return `${nameOf(other)} is ${other.state}.`
+  if (wanted === 'RUNNING' && tasks.length === 0) return 'The connector has no tasks.'
+  const silent = tasks.find(({ task }) => !parts.some(({ id }) => id === task))
+  return silent && `Task ${silent.task} has no status yet.`
 }
 
 function nameOf({ id }: Part): string {

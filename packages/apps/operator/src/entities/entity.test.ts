@@ -62,6 +62,17 @@ test('topics and users', async (t) => {
     },
   )
 
+  await t.test('a topic goes to a second resource when its owner is deleted', async () => {
+    const before = await topic('old', { topicName: 'payments' })
+    await assert.rejects(topic('new', { topicName: 'payments' }), /belongs to/)
+    await topic('old', {}, DELETED)
+    assert.deepEqual(await topic('new'), before)
+  })
+
+  await t.test('a number that JSON has rounded is rejected', async () => {
+    await assert.rejects(topic('long', { config: { 'retention.ms': 2 ** 53 } }), /in quotes/)
+  })
+
   await t.test(
     'a topic stays if the finalizer was removed, or the Kafka is deleted too',
     async () => {

@@ -8,7 +8,7 @@ import { CLUSTER_LABEL, Names, PORTS } from '../kafka/names.ts'
 import type { Kafka } from '../kafka/spec.ts'
 import { GROUP } from '../kubernetes/objects.ts'
 import type { CustomResource } from '../kubernetes/objects.ts'
-import { InvalidResource } from '../kubernetes/status.ts'
+import { failure, InvalidResource } from '../kubernetes/status.ts'
 import type { Outcome } from '../kubernetes/status.ts'
 
 const FINALIZER = `${GROUP}/cleanup`
@@ -21,14 +21,21 @@ export interface EntityContext extends Context {
   readonly target: Target
 }
 
+type Declaration = Omit<Resources, 'owner'>
+
 export interface Entity<Resource> {
   /** What must exist in Kafka. */
-  declare(
+  declare(context: EntityContext, resource: Resource): Promise<Declaration> | Declaration
+  /** What must hold even if the declaration is rejected. */
+  declareAnyway?(context: EntityContext, resource: Resource): Promise<Declaration | undefined>
+  /** Called when Kafka matches the declaration. `isChanged` if this run has made it so. */
+  describe(
     context: EntityContext,
     resource: Resource,
-  ): Promise<Omit<Resources, 'owner'>> | Omit<Resources, 'owner'>
-  /** Called when Kafka matches the declaration. */
-  describe(context: EntityContext, resource: Resource): Promise<Outcome> | Outcome
+    isChanged: boolean,
+  ): Promise<Outcome> | Outcome
+  /** Whether another resource declares the same, so that it must outlast this one. */
+  hasSuccessor?(context: Context, resource: Resource): Promise<boolean>
 }
 
 export const READY: Outcome = { isReady: true, reason: 'Ready', message: '' }
@@ -64,24 +71,30 @@ export function reconcileEntity<Resource extends CustomResource>(entity: Entity<
     const target = { cluster, connect: new ConnectClient({ url, world: cluster.world }) }
     const owner = `${resource.kind} ${api.namespace}/${name}`
     if (isDeleted) {
-      const removal = annotations?.[MANAGED_ANNOTATION] === 'false' ? 'release' : 'delete'
+      const isKept =
+        annotations?.[MANAGED_ANNOTATION] === 'false' ||
+        (await entity.hasSuccessor?.(context, resource)) === true
+      const removal = isKept ? 'release' : 'delete'
       const isGone = resource.kind === 'KafkaConnector' && kafka.spec.connect === undefined
-      if (!isGone) requireApplied(await applyResources(target, { owner }, { removal }))
+      const plan = isGone ? undefined : await applyResources(target, { owner }, { removal })
+      if (plan !== undefined && plan.problems.length > 0) throw rejection(plan)
       return await setFinalizer(context, resource, false)
     }
     const parts = { ...context, kafka, names, target }
-    requireApplied(
-      await applyResources(target, { owner, ...(await entity.declare(parts, resource)) }),
-    )
-    return await entity.describe(parts, resource)
+    const plan = await applyResources(target, { owner, ...(await entity.declare(parts, resource)) })
+    if (plan.problems.length === 0)
+      return await entity.describe(parts, resource, plan.changes.length > 0)
+    const rest = await entity.declareAnyway?.(parts, resource)
+    if (rest === undefined) throw rejection(plan)
+    await applyResources(target, { owner, ...rest })
+    return { ...(await entity.describe(parts, resource, false)), ...failure(rejection(plan)) }
   }
 }
 
-function requireApplied({ problems }: Plan): void {
-  if (problems.length > 0)
-    throw new InvalidResource(
-      problems.map(({ kind, name, message }) => `${kind} ${name}: ${message}`).join('; '),
-    )
+function rejection({ problems }: Plan): InvalidResource {
+  return new InvalidResource(
+    problems.map(({ kind, name, message }) => `${kind} ${name}: ${message}`).join('; '),
+  )
 }
 
 async function setFinalizer(
@@ -97,20 +110,4 @@ async function setFinalizer(
     metadata: { resourceVersion: metadata.resourceVersion, finalizers },
   })
   return undefined
-}
-
-/** YAML has numbers and booleans where Kafka has strings. */
-export function asTexts(
-  field: string,
-  config: Readonly<Record<string, unknown>> = {},
-): Record<string, string> {
-  return Object.fromEntries(
-    Object.entries(config).map(([key, value]) => {
-      if (typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean')
-        return [key, String(value)]
-      throw new InvalidResource(
-        `${field}: the value of ${key} must be a string, a number or a boolean`,
-      )
-    }),
-  )
 }

@@ -1,7 +1,9 @@
 import { Admin } from '@samsa/client'
+import { asStrings } from '../kafka/configuration.ts'
+import { CLUSTER_LABEL } from '../kafka/names.ts'
 import type { Config } from '../kafka/spec.ts'
 import type { CustomResource } from '../kubernetes/objects.ts'
-import { asTexts, READY } from './entity.ts'
+import { READY } from './entity.ts'
 import type { Entity } from './entity.ts'
 
 type KafkaTopic = CustomResource<
@@ -15,18 +17,24 @@ type KafkaTopic = CustomResource<
 >
 
 export const topics: Entity<KafkaTopic> = {
-  declare(
-    _context,
-    { metadata, spec: { topicName: name = metadata.name, partitions, replicas, config } },
-  ) {
-    return {
-      topics: [
-        { name, partitions, replicationFactor: replicas, configs: asTexts('spec.config', config) },
-      ],
-    }
+  declare(_context, topic) {
+    const { partitions, replicas, config } = topic.spec
+    const configs = asStrings('spec.config', config)
+    return { topics: [{ name: nameOf(topic), partitions, replicationFactor: replicas, configs }] }
   },
-  async describe({ target }, { metadata, spec: { topicName = metadata.name } }) {
+  async describe({ target }, topic) {
+    const topicName = nameOf(topic)
     const { topicId } = (await new Admin(target.cluster).describeTopics([topicName])).one(topicName)
     return { ...READY, status: { topicName, topicId } }
   },
+  async hasSuccessor({ api }, topic) {
+    const selector = `${CLUSTER_LABEL}=${topic.metadata.labels?.[CLUSTER_LABEL]}`
+    return (await api.list<KafkaTopic>('KafkaTopic', selector)).some(
+      (other) => other.metadata.deletionTimestamp === undefined && nameOf(other) === nameOf(topic),
+    )
+  },
+}
+
+function nameOf({ metadata, spec }: KafkaTopic): string {
+  return spec.topicName ?? metadata.name
 }

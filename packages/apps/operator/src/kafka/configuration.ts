@@ -151,15 +151,25 @@ export function connectProperties(names: Names, given: Config = {}): string {
 }
 
 function rejectKeys(field: string, given: Config, isReserved: (key: string) => boolean): void {
-  for (const [key, value] of Object.entries(given)) {
+  for (const key of Object.keys(asStrings(field, given))) {
     if (!/^[\w.-]+$/.test(key))
       throw new InvalidResource(`${field}: ${JSON.stringify(key)} is not the name of a key`)
-    if (typeof value === 'object')
-      throw new InvalidResource(
-        `${field}: the value of ${key} must be a string, a number or a boolean`,
-      )
     if (isReserved(key)) throw new InvalidResource(`${field}: ${key} is set by the operator`)
   }
+}
+
+/** YAML has numbers and booleans where Kafka has strings. Throws an InvalidResource for others. */
+export function asStrings(field: string, config: Config = {}): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(config).map(([key, value]) => {
+      const subject = `${field}: the value of ${key}`
+      if (typeof value === 'object')
+        throw new InvalidResource(`${subject} must be a string, a number or a boolean`)
+      if (Number.isInteger(value) && !Number.isSafeInteger(value))
+        throw new InvalidResource(`${subject} would be rounded. Put it in quotes`)
+      return [key, String(value)]
+    }),
+  )
 }
 
 export function propertiesText(settings: Config): string {

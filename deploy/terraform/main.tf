@@ -31,4 +31,15 @@ resource "helm_release" "samsa" {
   version          = yamldecode(file("${local.chart}/Chart.yaml")).version
   values           = local.values
   timeout          = var.timeout_seconds
+
+  lifecycle {
+    precondition {
+      condition     = var.cluster_spec == null || !can(var.values.cluster.spec)
+      error_message = "Give either cluster_spec or values.cluster.spec. The first would remove fields of the second, such as authorization."
+    }
+    precondition {
+      condition     = var.cluster_spec == null || local.has_cluster
+      error_message = "cluster_spec has no effect while values.cluster.enabled is false."
+    }
+  }
 }

@@ -40,6 +40,15 @@ export async function terraformModule(log: Transcript): Promise<void> {
     await admin.producer().send({ topic: 'orders', value: 'tea' })
   }
 
+  for (const [edit, error] of [
+    ['s/authentication/authentcation/', 'listeners[0].authentcation'],
+    ['s/operator = /cluster = { spec = {} }, &/', 'Give either'],
+    ['s/operator = /cluster = { enabled = false }, &/', 'has no effect'],
+  ] as const) {
+    const { stderr } = await attempt(`sed -i.good '${edit}' main.tf && ${APPLY}`, ROOT)
+    log.check(`the apply fails after ${edit}`, stderr.includes(error), stderr)
+    await shell('mv main.tf.good main.tf', ROOT)
+  }
   const { stderr } = await attempt(`sed -i s/persistent-claim/disk/ main.tf && ${APPLY}`, ROOT)
   log.check('an invalid spec fails the apply', stderr.includes('Unsupported value'), stderr)
   await shell(

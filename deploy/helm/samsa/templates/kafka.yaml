@@ -1,4 +1,6 @@
 {{- if .Values.cluster.enabled }}
+{{- $version := first (.Files.Get "crds/kafka.yaml" | fromYaml).spec.versions }}
+{{- include "samsa.rejectUnknownFields" (dict "value" .Values.cluster.spec "schema" $version.schema.openAPIV3Schema.properties.spec "path" "cluster.spec") }}
 apiVersion: kafka.samsa.io/v1beta1
 kind: Kafka
 metadata:

@@ -124,11 +124,12 @@ test("Debezium's events insert, update and delete, and those that cannot be appl
     `{"id":1} ${event('u', 'null', '{"id":1,"name":"__debezium_unavailable_value"}')}`,
     `null ${event('t', 'null', 'null')}`,
     `{"id":1} ${event('u', '{"id":1}', '{"id":null,"name":"x"}')}`,
+    `{"id":1} ${event('u', 'null', `{"id":1,"name":"${btoa('__debezium_unavailable_value')}"}`)}`,
   ])
   assert.deepEqual(rows, ['1 A', '4 c'])
   assert.match(
     lake.rejected.join('\n'),
-    /^8 .*reselect.*\n9 .*operation t .*\n10 .*id is required.*$/,
+    /^8 .*reselect.*\n9 .*operation t .*\n10 .*id is required.*\n11 .*reselect.*$/,
   )
   const { metadata } = present(await lake.catalog.load('kafka.orders'), 'it exists')
   assert.deepEqual(currentSchema(metadata)['identifier-field-ids'], [1])

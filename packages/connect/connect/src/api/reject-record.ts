@@ -43,12 +43,15 @@ export function rejectPlaceholders(row: Value): void {
 
 /**
  * Returns a function that recognizes Debezium's `unavailable.value.placeholder` in the type of any
- * column: a string, bytes, an array, a map, or the JSON of an hstore.
+ * column: a string, bytes (in JSON without a schema as Base64), an array, a map, or the JSON of an
+ * hstore.
  */
 export function placeholderTest(placeholder: string): (value: Value) => boolean {
-  const [bytes, json] = [Buffer.from(placeholder), JSON.stringify({ [placeholder]: placeholder })]
+  const bytes = Buffer.from(placeholder)
+  const json = JSON.stringify({ [placeholder]: placeholder })
+  const strings: readonly Value[] = [placeholder, json, bytes.toString('base64')]
   return function test(value): boolean {
-    if (typeof value !== 'object') return value === placeholder || value === json
+    if (typeof value !== 'object') return strings.includes(value)
     if (value instanceof Uint8Array) return bytes.equals(value)
     if (value instanceof Map) return value.has(placeholder)
     if (!isList(value)) return false

@@ -1,5 +1,4 @@
-import type { IncomingMessage } from 'node:http'
-import type { Agent } from 'node:https'
+import type { Agent, IncomingMessage } from 'node:http'
 import { loadTlsSettings } from '@samsa/auth'
 import { sslConfigOf } from '@samsa/client'
 import { ConnectError, RetriableError, setting, valid, withPrefix } from '@samsa/connect'
@@ -54,11 +53,17 @@ export class BusyError extends RetriableError {
 export class HttpClient {
   readonly #context: TaskContext
   readonly #timeoutMs: number
-  readonly #plain = new (http().Agent)({ keepAlive: true })
+  readonly #plain: Agent
   readonly #secure: Agent
 
-  /** Kafka's `ssl.*` keys configure TLS, after `sslPrefix`. */
-  constructor(context: TaskContext, sslPrefix: string, timeoutMs: number) {
+  /** Kafka's `ssl.*` keys configure TLS, after `sslPrefix`. `proxy` is a URL. */
+  constructor(context: TaskContext, sslPrefix: string, timeoutMs: number, proxy?: string) {
+    const common = {
+      keepAlive: true,
+      // The timeout closes the connection to a proxy that never opens its tunnel.
+      ...(proxy && { proxyEnv: { HTTP_PROXY: proxy, HTTPS_PROXY: proxy }, timeout: timeoutMs }),
+    }
+    this.#plain = new (http().Agent)(common)
     this.#context = context
     this.#timeoutMs = timeoutMs
     const ssl = Object.entries(withPrefix(context.properties, sslPrefix)).filter(([key]) =>
@@ -66,7 +71,7 @@ export class HttpClient {
     )
     const tls = loadTlsSettings(sslConfigOf(new Map(ssl)), context.world.disk)
     this.#secure = new (https().Agent)({
-      keepAlive: true,
+      ...common,
       ...(ssl.length > 0 && { secureContext: new NodeTlsContext(tls).secureContext }),
       ...(tls.verifiesHostName === false && { checkServerIdentity: () => undefined }),
     })
@@ -102,9 +107,12 @@ export class HttpClient {
         retryAfterMs: this.#delayMs(message.headers['retry-after']),
       }
     } catch (cause) {
-      throw cause instanceof ConnectError
-        ? cause
-        : new RetriableError(`${target} failed: ${String(cause)}`, { cause })
+      if (cause instanceof ConnectError) throw cause
+      // Node's message may have the password of the proxy.
+      const { code, statusCode = 'no response' } = Object(cause)
+      if (code === 'ERR_PROXY_TUNNEL')
+        throw new RetriableError(`${target} failed: the proxy opened no tunnel (${statusCode})`)
+      throw new RetriableError(`${target} failed: ${String(cause)}`, { cause })
     } finally {
       timer.cancel()
     }

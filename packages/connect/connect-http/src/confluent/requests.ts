@@ -18,6 +18,9 @@ const VARIABLE = /\$\{([^{}]+)\}/g
 /** With these, a producer could reach another host, or end a request early. */
 const CONNECTION_HEADERS =
   /^(host|content-length|transfer-encoding|connection|keep-alive|upgrade|expect|te|trailer|proxy-.*)$/
+/** Many servers let these replace the method or the address, under the sink's credentials. */
+const OVERRIDE_HEADERS =
+  /^(forwarded|x-(forwarded-.*|http-method(-override)?|method-override|(original|rewrite)-url))$/
 
 export interface Item {
   readonly record: SinkRecord
@@ -114,7 +117,8 @@ export class RequestFormat {
     const entries = headers.flatMap(({ key, schema, value }) => {
       const [name, text] = [key.toLowerCase(), value === null ? '' : literalText(value, schema)]
       const isValid = /^[\w!#$%&'*+.^`|~-]+$/.test(name) && /^[\t -~]*$/.test(text)
-      if (isValid && !CONNECTION_HEADERS.test(name)) return [[name, text] as const]
+      const isReserved = CONNECTION_HEADERS.test(name) || OVERRIDE_HEADERS.test(name)
+      if (isValid && !isReserved) return [[name, text] as const]
       const message = 'Records have headers that are not sent: not ASCII, or such as Host.'
       this.#context.warning('headers', message)
       return []

@@ -1,5 +1,5 @@
-// The keys of Confluent's HTTP sink 1.7, from its documentation.
-import { otherKeys, setting, tlsKeys, valid } from '@samsa/connect'
+// The keys of Confluent's HTTP sink 1.7, from its documentation and a published list of its keys.
+import { ConnectError, otherKeys, setting, tlsKeys, valid } from '@samsa/connect'
 import type { ConfigOf, Properties } from '@samsa/connect'
 import { messageOf, translatedPattern } from '@samsa/stdx'
 import { retrySettings } from '../client.ts'
@@ -55,6 +55,16 @@ export const settings = {
     valid: valid.atLeast(1),
     doc: 'The wait for a response.',
   }),
+  'http.proxy.host': setting.string({
+    default: '',
+    valid: valid.that('a host', (host) =>
+      /^([\w.-]*|\[[\da-f:.]+\])$/i.test(host) ? undefined : 'Expected a host, without a port',
+    ),
+    doc: 'An HTTP proxy for all requests, also those for tokens. It needs Node 24.5.',
+  }),
+  'http.proxy.port': setting.int({ default: 0, valid: valid.between(0, 65_535), doc: 'Its port.' }),
+  'http.proxy.user': text('The user for Basic authentication at the proxy.'),
+  'http.proxy.password': setting.password({ default: '', doc: 'The password of that user.' }),
   'auth.type': setting.choice(['NONE', 'BASIC', 'OAUTH2'], {
     default: 'NONE',
     importance: 'HIGH',
@@ -155,16 +165,11 @@ export const otherSinkKeys = {
     'reporter.*.format.schemas.enable=false',
     'reporter.*.format.decimal.format=BASE64',
   ]),
-  ...unsupported('Put the address of a reverse proxy into `http.api.url`.', [
-    'http.proxy.host',
-    'http.proxy.port=0',
-    'http.proxy.user',
-    'http.proxy.password',
-  ]),
   ...unsupported('Use client credentials, or a token in `headers`.', ['oauth2.jwt.enabled=false']),
   ...harmless('They only apply with `oauth2.jwt.enabled`.', ['oauth2.jwt.*']),
   ...unsupported('Limit the addresses that the worker reaches with a firewall.', [
-    'connection.disallow.*=false',
+    'connection.disallow.*.ips=false',
+    'connection.disallow.cidr.ranges',
     'connection.allow.cidr.ranges',
   ]),
   ...unsupported('Use `https.ssl.*`.', [
@@ -208,6 +213,18 @@ export function parseReplacements(config: Config): { pattern: RegExp; replacemen
   })
 }
 
+/** Undefined without a proxy. Throws if it cannot be used. */
+export function proxyUrl(config: Config): string | undefined {
+  const { 'http.proxy.host': host, 'http.proxy.port': port } = config
+  if (host === '') return undefined
+  if (port === 0) throw new ConnectError('http.proxy.host needs http.proxy.port')
+  // An older Node would ignore the proxy, and connect directly.
+  if (/^24\.[0-4]\./.test(process.versions.node))
+    throw new ConnectError('http.proxy.host needs Node 24.5 or later')
+  const login = [config['http.proxy.user'], config['http.proxy.password']].map(encodeURIComponent)
+  return `http://${login[0] === '' ? '' : `${login.join(':')}@`}${host}:${port}`
+}
+
 const neededKeys = {
   NONE: [],
   BASIC: ['connection.user'],
@@ -229,6 +246,7 @@ export function findProblems(config: Config): Record<string, string> {
   check('oauth2.client.headers', () =>
     parseHeaders(config['oauth2.client.headers'], config['oauth2.client.header.separator']),
   )
+  check('http.proxy.host', () => proxyUrl(config))
   check('regex.patterns', () => parseReplacements(config))
   if (config['auth.type'] === 'OAUTH2' && !/^https?:\/\/./i.test(config['oauth2.token.url']))
     problems['oauth2.token.url'] = 'Expected an http:// or https:// URL'

@@ -29,11 +29,12 @@ test("the sink with Confluent's keys", async (context) => {
   })
   await once(server.listen(0, '127.0.0.1'), 'listening')
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
-  await using kafka = await startKafka({ topics: ['text', 'json', 'errors', 'token'] })
+  await using kafka = await startKafka({ topics: ['text', 'json', 'errors', 'token', 'proxy'] })
   await using connect = await testConnect(kafka, { plugins: [confluentHttpSink] })
   const sink = {
     'connector.class': 'io.confluent.connect.http.HttpSinkConnector',
     'confluent.topic.bootstrap.servers': 'unused:9092',
+    'connection.disallow.cidr.ranges': '',
     'http.api.url': url,
     'key.converter': 'StringConverter',
     'value.converter': 'StringConverter',
@@ -53,7 +54,16 @@ test("the sink with Confluent's keys", async (context) => {
     await kafka.produce('text', [
       ...['1', '2', '3'].map((value) => ({ key: '$1', value })),
       { key: 'a/b', value: null },
-      { key: 'c', value: '4', headers: { trace: 'x', Host: 'other', 'X-Team': 'theirs' } },
+      {
+        key: 'c',
+        value: '4',
+        headers: {
+          trace: 'x',
+          Host: 'other',
+          'X-Team': 'theirs',
+          'X-HTTP-Method-Override': 'DELETE',
+        },
+      },
       { key: 'c', value: '5' },
     ])
     const settings = {
@@ -88,6 +98,7 @@ test("the sink with Confluent's keys", async (context) => {
       [trace, `http://${host}`, authorization, team, type],
       ['x', url, `Basic ${btoa('ann:secret')}`, 'ours', 'text/csv'],
     )
+    assert.equal(received[3]!.headers['x-http-method-override'], undefined)
   })
 
   await context.test('JSON goes in arrays, and each record gets a report', async () => {
@@ -161,6 +172,29 @@ test("the sink with Confluent's keys", async (context) => {
       'POST /token grant_type=client_credentials&scope=any&client_id=me&client_secret=s%26t'
     assert.deepEqual(await run('token', settings, 4), [asks, 'POST / 1', asks, 'POST / 1'])
     assert.equal(received[3]?.headers.authorization, 'Bearer t3')
+  })
+
+  await context.test('a proxy gets the requests, and its password is in no error', async () => {
+    statusOf = () => 200
+    await kafka.produce('proxy', ['1'])
+    const settings = {
+      'http.api.url': 'http://api.invalid/a',
+      'http.proxy.host': '127.0.0.1',
+      'http.proxy.port': new URL(url).port,
+      'http.proxy.user': 'ann',
+      'http.proxy.password': 'hidden@',
+      'max.retries': '0',
+    }
+    assert.deepEqual(await run('proxy', settings, 1), ['POST http://api.invalid/a 1'])
+    assert.equal(received[0]?.headers['proxy-authorization'], `Basic ${btoa('ann:hidden@')}`)
+    await connect.stop('proxy')
+    server.once('connect', (_request, socket) => socket.end('HTTP/1.1 407 No\r\n\r\n'))
+    await kafka.produce('proxy', ['2'])
+    await run('proxy', { ...settings, 'http.api.url': 'https://api.invalid/a' }, 0)
+    await connect.resume('proxy').catch(() => {}) // It may see the failure already.
+    const trace = await connect.failure('proxy')
+    assert.match(trace, /the proxy opened no tunnel \(407\)/)
+    assert.doesNotMatch(trace, /hidden/)
   })
 
   await context.test('what it cannot do is an error that names the key', async () => {

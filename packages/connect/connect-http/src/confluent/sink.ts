@@ -7,7 +7,7 @@ import { isSuccess, requestToken } from '../endpoint.ts'
 import { Reporter, workerTopics } from './reporter.ts'
 import { RequestFormat } from './requests.ts'
 import type { Item } from './requests.ts'
-import { findProblems, otherSinkKeys, parseHeaders, settings } from './settings.ts'
+import { findProblems, otherSinkKeys, parseHeaders, proxyUrl, settings } from './settings.ts'
 import type { Config } from './settings.ts'
 
 /** A report has the start of a request or a response, so that it fits into a record. */
@@ -62,7 +62,12 @@ class ConfluentSinkTask implements SinkTask {
     this.#reporter = reporter
     this.#format = new RequestFormat(config, context)
     const timeoutMs = config['http.connect.timeout.ms'] + config['http.request.timeout.ms']
-    this.#client = new HttpClient(context, 'https.', Math.min(timeoutMs, 2 ** 31 - 1))
+    this.#client = new HttpClient(
+      context,
+      'https.',
+      Math.min(timeoutMs, 2 ** 31 - 1),
+      proxyUrl(config),
+    )
   }
 
   async put(records: readonly SinkRecord[]): Promise<void> {

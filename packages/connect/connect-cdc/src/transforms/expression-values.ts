@@ -13,27 +13,70 @@ import {
 } from '@samsa/connect'
 import type { Schema, Value } from '@samsa/connect'
 
-export const isNumber = (value: Value): value is number | bigint =>
-  typeof value === 'number' || typeof value === 'bigint'
+/** Only JavaScript has undefined: for a missing field, and after `?.`. */
+export type Operand = Value | undefined
 
-function plain(given: Value): Value {
-  const value = unsized(given)
-  return value instanceof Decimal ? value.toNumber() : value
+type Numeric = number | bigint | Decimal
+
+export const isNil = (value: Operand): value is null | undefined =>
+  value === null || value === undefined
+
+const isNumber = (value: Operand): value is Numeric =>
+  typeof value === 'number' || typeof value === 'bigint' || value instanceof Decimal
+
+const toDouble = (value: Numeric): number =>
+  value instanceof Decimal ? value.toNumber() : Number(value)
+
+/** Undefined for floating point with a fraction. */
+function toDecimal(value: Numeric): Decimal | undefined {
+  if (value instanceof Decimal) return value
+  const isInteger = typeof value === 'bigint' || Number.isInteger(value)
+  return isInteger ? new Decimal(BigInt(value), 0) : undefined
+}
+
+export type Arithmetic = '+' | '-' | '*' | '%'
+
+/** Integers and decimals are computed exactly. */
+export function calculate(operator: Arithmetic, left: Value, right: Value): Value {
+  const hasString = typeof left === 'string' || typeof right === 'string'
+  if (operator === '+' && hasString) return displayText(left) + displayText(right)
+  if (!isNumber(left) || !isNumber(right)) throw new DataError(`"${operator}" needs two numbers`)
+  const [x, y, a, b] = [toDouble(left), toDouble(right), toDecimal(left), toDecimal(right)]
+  if (operator === '%' && y === 0) throw new DataError('"%" needs a divisor other than 0')
+  if (!a || !b) return { '+': x + y, '-': x - y, '*': x * y, '%': x % y }[operator]
+  if (operator === '*') return new Decimal(a.unscaled * b.unscaled, a.scale + b.scale)
+  const scale = Math.max(a.scale, b.scale)
+  const [p, q] = [a.withScale(scale).unscaled, b.withScale(scale).unscaled]
+  return new Decimal(operator === '%' ? p % q : operator === '+' ? p + q : p - q, scale)
 }
 
 /** Groovy also counts an empty list or map as false. */
-export function isTrue(value: Value, isGroovy: boolean): boolean {
+export function isTrue(value: Operand, isGroovy: boolean): boolean {
+  if (isNil(value)) return false
+  if (value instanceof Decimal) return value.unscaled !== 0n
   const size = isList(value) ? value.length : asMap(value)?.size
   return isGroovy && size !== undefined ? size > 0 : Boolean(value)
+}
+
+const order = <T>(left: T, right: T): number => Number(left > right) - Number(left < right)
+
+/** As in Java, NaN is the largest number. */
+function compareNumbers(left: Numeric, right: Numeric): number {
+  const [a, b] = [toDecimal(left), toDecimal(right)]
+  if (a && b) {
+    const scale = Math.max(a.scale, b.scale)
+    return order(a.withScale(scale).unscaled, b.withScale(scale).unscaled)
+  }
+  const [x, y] = [toDouble(left), toDouble(right)]
+  return order(Number.isNaN(x), Number.isNaN(y)) || order(x, y)
 }
 
 /** NaN for values that differ and have no order. In Groovy, null is less than all other values. */
 export function compare(left: Value, right: Value): number {
   if (left === null || right === null) return Number(right === null) - Number(left === null)
   if (left instanceof Date && right instanceof Date) return compare(epochMs(left), epochMs(right))
-  const areNumbers = isNumber(left) && isNumber(right)
-  const areStrings = typeof left === 'string' && typeof right === 'string'
-  if (areNumbers || areStrings) return Number(left > right) - Number(left < right)
+  if (isNumber(left) && isNumber(right)) return compareNumbers(left, right)
+  if (typeof left === 'string' && typeof right === 'string') return order(left, right)
   return areEqual(left, right) ? 0 : Number.NaN
 }
 
@@ -43,7 +86,8 @@ function areEqual(left: Value, right: Value): boolean {
   if (left instanceof Uint8Array && right instanceof Uint8Array)
     return Buffer.compare(left, right) === 0
   if (isList(left) && isList(right)) {
-    const isSame = (item: Value, at: number) => compare(plain(item), plain(right[at] ?? null)) === 0
+    const isSame = (item: Value, at: number) =>
+      compare(unsized(item), unsized(right[at] ?? null)) === 0
     return left.length === right.length && left.every(isSame)
   }
   const [a, b] = [asMap(left), asMap(right)]
@@ -57,13 +101,21 @@ function areEqual(left: Value, right: Value): boolean {
   )
 }
 
+/** The number for which JavaScript takes a value. Undefined for a struct, a list or the like. */
+function looseNumber(value: Operand): Numeric | undefined {
+  if (isNumber(value)) return value
+  if (value instanceof Date) return epochMs(value)
+  return value === null || typeof value !== 'object' ? Number(value) : undefined
+}
+
 /** JavaScript's `==` and `<` turn values of different types into numbers. */
-export function compareLoosely(left: Value, right: Value): number {
-  const isScalar = (value: Value): boolean => value === null || typeof value !== 'object'
-  const areScalars = isScalar(left) && isScalar(right)
-  if (!areScalars || typeof left === typeof right) return compare(left, right)
-  const [a, b] = [Number(left), Number(right)]
-  return Number.isNaN(a + b) ? Number.NaN : compare(a, b)
+export function compareLoosely(left: Operand, right: Operand): number {
+  const [a, b] = [looseNumber(left), looseNumber(right)]
+  if (typeof left === 'string' && typeof right === 'string') return order(left, right)
+  if (Number.isNaN(a) || Number.isNaN(b)) return Number.NaN
+  return a === undefined || b === undefined
+    ? compare(left ?? null, right ?? null)
+    : compareNumbers(a, b)
 }
 
 const schemas = new WeakMap<object, Schema>()
@@ -76,13 +128,16 @@ export function schemaValue(schema: Schema | null | undefined): Value {
   return value
 }
 
-/** A missing field of a struct is an error in Groovy, and null in JavaScript. */
-export function member(parent: Value, name: Value, isGroovy: boolean): Value {
+/** A missing field of a struct is an error in Groovy, and undefined in JavaScript. */
+export function member(parent: Value, name: Value, isGroovy: boolean): Operand {
+  const found = (value: Operand): Operand =>
+    value === undefined ? (isGroovy ? null : undefined) : unsized(value)
   if (parent instanceof Struct && typeof name === 'string')
-    return isGroovy || fieldOf(parent.schema, name) ? plain(parent.get(name)) : null
-  if (isList(parent) && isNumber(name)) return plain(parent[Number(name)] ?? null)
+    return isGroovy || fieldOf(parent.schema, name) ? unsized(parent.get(name)) : undefined
+  if (isList(parent) && isNumber(name))
+    return found(isGroovy ? parent.at(toDouble(name)) : parent[toDouble(name)])
   const map = asMap(parent)
-  if (map) return plain(map.get(name) ?? null)
+  if (map) return found(map.get(name))
   const hasLength = typeof parent === 'string' || isList(parent)
   if (hasLength && name === 'length') return parent.length
   const what = parent === null ? 'null; use "?."' : 'a value without fields'
@@ -94,10 +149,17 @@ export function text(value: Value): string {
   return value
 }
 
-export function contains(whole: Value, part: Value): boolean {
-  if (isList(whole)) return whole.some((item) => compare(plain(item), part) === 0)
-  return asMap(whole)?.has(part) ?? text(whole).includes(text(part))
-}
+const indexOf = (whole: Value, part: Value): number =>
+  isList(whole)
+    ? whole.findIndex((item) => compare(unsized(item), part) === 0)
+    : text(whole).indexOf(text(part))
+
+const contains = (whole: Value, part: Value): boolean =>
+  asMap(whole)?.has(part) ?? indexOf(whole, part) >= 0
+
+/** Groovy's `in` does not look into strings. */
+export const isIn = (part: Value, whole: Value): boolean =>
+  isList(whole) || asMap(whole) ? contains(whole, part) : compare(whole, part) === 0
 
 const sizeOf = (value: Value): number =>
   isList(value) ? value.length : (asMap(value)?.size ?? text(value).length)
@@ -109,13 +171,13 @@ function field(schema: Value, name: Value): Value {
 }
 
 function toNumber(value: Value): Value {
-  if (/^[+-]?\d+$/.test(displayText(value))) return BigInt(displayText(value))
+  if (/^[+-]?\d{1,19}$/.test(displayText(value))) return BigInt(displayText(value))
   throw new DataError('A value is not an integer')
 }
 
 type Method = (target: Value, argument: Value) => Value
 
-const get: Method = (target, name) => member(target, name, true)
+const get: Method = (target, name) => member(target, name, true) ?? null
 const getters = ['', 'String', 'Struct', 'Boolean', 'Int8', 'Int16', 'Int32', 'Int64']
   .concat(['Float32', 'Float64', 'Array', 'Map'])
   .map((type) => [`get${type}`, get] as const)
@@ -132,7 +194,7 @@ export const methods: ReadonlyMap<string, Method> = new Map([
     includes: contains,
     startsWith: (target, start) => text(target).startsWith(text(start)),
     endsWith: (target, end) => text(target).endsWith(text(end)),
-    indexOf: (target, part) => text(target).indexOf(text(part)),
+    indexOf,
     toLowerCase: (target) => text(target).toLowerCase(),
     toUpperCase: (target) => text(target).toUpperCase(),
     trim: (target) => text(target).trim(),

@@ -1,31 +1,36 @@
 // Expressions on a record, in a subset of Groovy and JavaScript. They are interpreted here, have no
 // loops, and call only the methods of expression-values.ts. So a configuration cannot run code on
 // the worker.
-import { DataError, displayText, wholeMatch } from '@samsa/connect'
+import { DataError, Decimal, displayText, wholeMatch } from '@samsa/connect'
 import type { ConnectRecord, Value } from '@samsa/connect'
 import { ownValue, translatedPattern } from '@samsa/stdx'
 import {
+  calculate,
   compare,
   compareLoosely,
-  contains,
-  isNumber,
+  isIn,
+  isNil,
   isTrue,
   member,
   methods,
   schemaValue,
   text,
 } from './expression-values.ts'
+import type { Arithmetic, Operand } from './expression-values.ts'
 
 /** Throws a DataError. */
-export type Expression = (record: ConnectRecord) => Value
+export type Expression = (record: ConnectRecord) => Operand
 
+/** The worker's main thread parses an expression to validate it. */
+const MAX_LENGTH = 8192
+/** A backslash outside a string takes the rest, so that an unclosed string is scanned only once. */
 const TOKEN =
-  /'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"|\/(?:[^/\\]|\\.)+\/|\d+(?:\.\d+|L)?|[\p{L}\w$]+|!in\b|==?~|[=!]==?|[<>]=|&&|\|\||\?[.:]|\S/gu
+  /'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"|\/(?:[^/\\]|\\.)+\/|\d+(?:\.\d+|L)?|[\p{L}\w$]+|!in\b|==?~|[=!]==?|[<>]=|&&|\|\||\?[.:]|\\[^]*|\S/gu
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t' }
 
 const names: Readonly<Record<string, Expression>> = {
   null: () => null,
-  undefined: () => null,
+  undefined: () => undefined,
   true: () => true,
   false: () => false,
   topic: ({ topic }) => topic,
@@ -33,42 +38,37 @@ const names: Readonly<Record<string, Expression>> = {
   value: ({ value }) => value,
   keySchema: ({ keySchema }) => schemaValue(keySchema),
   valueSchema: ({ valueSchema }) => schemaValue(valueSchema),
-  header: ({ headers = [] }) => new Map(headers.map(({ key, value }) => [key, { value }])),
+  header: ({ headers = [] }) =>
+    new Map(headers.map(({ key, schema, value }) => [key, { schema: schemaValue(schema), value }])),
 }
 
 type Operator = (left: Expression, right: Expression) => Expression
 
 const eager =
-  (apply: (left: Value, right: Value) => Value): Operator =>
+  (apply: (left: Operand, right: Operand) => Value): Operator =>
   (left, right) =>
   (record) =>
     apply(left(record), right(record))
 
-/** Integers are computed exactly. */
-function calculate(operator: '+' | '-' | '*' | '%', left: Value, right: Value): Value {
-  if (operator === '+' && typeof left === 'string') return left + displayText(right)
-  if (!isNumber(left) || !isNumber(right)) throw new DataError(`"${operator}" needs two numbers`)
-  const [x, y] = [Number(left), Number(right)]
-  if (operator === '%' && y === 0) throw new DataError('"%" needs a divisor other than 0')
-  if (!Number.isInteger(x) || !Number.isInteger(y))
-    return { '+': x + y, '-': x - y, '*': x * y, '%': x % y }[operator]
-  const [a, b] = [BigInt(left), BigInt(right)]
-  return operator === '%' ? a % b : { '+': a + b, '-': a - b, '*': a * b }[operator]
-}
+/** For an operator to which undefined is null. */
+const onValues = (apply: (left: Value, right: Value) => Value): Operator =>
+  eager((left = null, right = null) => apply(left, right))
+
+const isSame = (left: Operand, right: Operand): boolean =>
+  left === undefined || right === undefined ? left === right : compare(left, right) === 0
 
 /** From the lowest precedence to the highest. */
 function operatorLevels(isGroovy: boolean): Readonly<Record<string, Operator>>[] {
+  const orderOf = (left: Operand, right: Operand): number =>
+    isGroovy ? compare(left ?? null, right ?? null) : compareLoosely(left, right)
   const ordered = (holds: (order: number) => boolean) =>
     eager((left, right) => {
-      const order = (isGroovy ? compare : compareLoosely)(left, right)
+      const order = orderOf(left, right)
       if (isGroovy && Number.isNaN(order)) throw new DataError('Two values have no order')
       return holds(order)
     })
-  const isSame = (left: Value, right: Value): boolean => compare(left, right) === 0
-  const isEqual = (left: Value, right: Value): boolean => {
-    const hasNull = left === null || right === null
-    return isGroovy || hasNull ? isSame(left, right) : compareLoosely(left, right) === 0
-  }
+  const isEqual = (left: Operand, right: Operand): boolean =>
+    isNil(left) || isNil(right) ? isNil(left) && isNil(right) : orderOf(left, right) === 0
   // Groovy's result is a boolean, and JavaScript's the operand that has decided.
   const logical =
     (decidesAt: boolean): Operator =>
@@ -78,8 +78,8 @@ function operatorLevels(isGroovy: boolean): Readonly<Record<string, Operator>>[]
       const result = isTrue(first, isGroovy) === decidesAt ? first : right(record)
       return isGroovy ? isTrue(result, true) : result
     }
-  const arithmetic = (operator: Parameters<typeof calculate>[0]) => ({
-    [operator]: eager((left, right) => calculate(operator, left, right)),
+  const arithmetic = (operator: Arithmetic) => ({
+    [operator]: onValues((left, right) => calculate(operator, left, right)),
   })
   return [
     { '||': logical(true) },
@@ -96,8 +96,8 @@ function operatorLevels(isGroovy: boolean): Readonly<Record<string, Operator>>[]
       '>': ordered((order) => order > 0),
       '>=': ordered((order) => order >= 0),
       ...(isGroovy && {
-        in: eager((left, right) => contains(right, left)),
-        '!in': eager((left, right) => !contains(right, left)),
+        in: onValues(isIn),
+        '!in': onValues((left, right) => !isIn(left, right)),
       }),
     },
     { ...arithmetic('+'), ...arithmetic('-') },
@@ -107,12 +107,20 @@ function operatorLevels(isGroovy: boolean): Readonly<Record<string, Operator>>[]
 
 const EQUALITY_LEVEL = 2
 
+/** A field, an index or a call after a value. */
+interface Step {
+  readonly allowsNull: boolean
+  readonly read: (target: Value, record: ConnectRecord) => Operand
+}
+
 class Parser {
   readonly #tokens: string[]
   readonly #isGroovy: boolean
   readonly #levels: ReturnType<typeof operatorLevels>
 
   constructor(source: string, isGroovy: boolean) {
+    if (source.length > MAX_LENGTH)
+      throw new SyntaxError(`it has more than ${MAX_LENGTH} characters`)
     this.#tokens = source.match(TOKEN) ?? []
     this.#isGroovy = isGroovy
     this.#levels = operatorLevels(isGroovy)
@@ -171,7 +179,7 @@ class Parser {
     const pattern = isWhole ? wholeMatch(source) : translatedPattern(source)
     return (record) => {
       const value = subject(record)
-      return value !== null && pattern.test(displayText(value))
+      return !isNil(value) && pattern.test(displayText(value))
     }
   }
 
@@ -179,27 +187,40 @@ class Parser {
     const isNegative = this.#take('-')
     if (!isNegative && !this.#take('!')) return this.#members(this.#primary())
     const operand = this.#unary()
-    if (isNegative) return (record) => calculate('-', 0, operand(record))
+    if (isNegative) return (record) => calculate('-', 0, operand(record) ?? null)
     return (record) => !isTrue(operand(record), this.#isGroovy)
   }
 
   #members(parent: Expression): Expression {
-    const allowsNull = this.#take('?.')
-    let step: (target: Value, record: ConnectRecord) => Value
-    if (allowsNull || this.#take('.')) {
-      const name = this.#expect(/^[\p{L}_$]/u, 'a field')
-      step = this.#take('(') ? this.#call(name) : (target) => member(target, name, this.#isGroovy)
-    } else if (this.#take('[')) {
-      const [name] = [this.#conditional(), this.#expect(/^\]/, '"]"')]
-      step = (target, record) => member(target, name(record), this.#isGroovy)
-    } else return parent
-    return this.#members((record) => {
-      const target = parent(record)
-      return allowsNull && target === null ? null : step(target, record)
-    })
+    const steps: Step[] = []
+    for (let step = this.#step(); step; step = this.#step()) steps.push(step)
+    return (record) => {
+      let target = parent(record)
+      for (const { allowsNull, read } of steps) {
+        if (!allowsNull || !isNil(target)) target = read(target ?? null, record)
+        // JavaScript skips the rest of the chain, and Groovy only this step.
+        else if (!this.#isGroovy) return undefined
+      }
+      return target
+    }
   }
 
-  #call(name: string): (target: Value, record: ConnectRecord) => Value {
+  #step(): Step | undefined {
+    const allowsNull = this.#take('?.')
+    if (allowsNull || this.#take('.')) {
+      const name = this.#expect(/^[\p{L}_$]/u, 'a field')
+      if (this.#take('(')) return { allowsNull, read: this.#call(name) }
+      return { allowsNull, read: (target) => member(target, name, this.#isGroovy) }
+    }
+    if (!this.#take('[')) return undefined
+    const [name] = [this.#conditional(), this.#expect(/^\]/, '"]"')]
+    return {
+      allowsNull,
+      read: (target, record) => member(target, name(record) ?? null, this.#isGroovy),
+    }
+  }
+
+  #call(name: string): Step['read'] {
     if (name === 'matches') {
       const pattern = wholeMatch(this.#string(this.#expect(/^['"/]./, 'a constant pattern')))
       this.#expect(/^\)/, '")"')
@@ -210,7 +231,7 @@ class Parser {
       throw new SyntaxError(`${name}() is not one of matches, ${[...methods.keys()].join(', ')}`)
     const argument = method.length > 1 ? this.#conditional() : () => null
     this.#expect(/^\)/, '")"')
-    return (target, record) => method(target, argument(record))
+    return (target, record) => method(target, argument(record) ?? null)
   }
 
   #primary(): Expression {
@@ -225,14 +246,18 @@ class Parser {
         if (items.length > 0) this.#expect(/^,/, '"," or "]"')
         items.push(this.#conditional())
       }
-      return (record) => items.map((item) => item(record))
+      return (record) => items.map((item) => item(record) ?? null)
     }
     for (const [name, expression] of Object.entries(names)) if (this.#take(name)) return expression
     const token = this.#expect(/^(['"].|\d)/, 'key, value, header, topic or a constant')
-    const number = (): Value =>
-      token.includes('.') ? Number(token) : BigInt(token.replace('L', ''))
-    const constant = /^\d/.test(token) ? number() : this.#string(token)
+    const constant = /^\d/.test(token) ? this.#number(token) : this.#string(token)
     return () => constant
+  }
+
+  #number(token: string): Value {
+    if (/^0\d/.test(token)) throw new SyntaxError(`${token} would be octal: remove the first 0`)
+    if (!token.includes('.')) return BigInt(token.replace('L', ''))
+    return this.#isGroovy ? Decimal.parse(token) : Number(token)
   }
 
   #string(token: string): string {

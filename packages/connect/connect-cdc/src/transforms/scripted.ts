@@ -51,7 +51,7 @@ function scripted(
     if (!topics.test(record.topic)) return record
     if (record.value === null && mode !== 'evaluate') return mode === 'keep' ? record : null
     try {
-      return apply(record, evaluate(record))
+      return apply(record, evaluate(record) ?? null)
     } catch (cause) {
       if (!(cause instanceof DataError)) throw cause
       throw new DataError(`${key} fails on a record of ${record.topic}: ${cause.message}`, {
@@ -64,6 +64,7 @@ function scripted(
 /** Chooses the topic of a record by an expression on its content. */
 export const contentBasedRouter = defineTransform({
   className: 'io.debezium.transforms.ContentBasedRouter',
+  needsOwnThread: true,
   settings: {
     'topic.expression': setting.string({
       valid: inEitherLanguage,
@@ -86,6 +87,7 @@ export const contentBasedRouter = defineTransform({
 export const conditionFilter = defineTransform({
   className: 'samsa.connect.cdc.ConditionFilter',
   aliases: ['io.debezium.transforms.Filter'],
+  needsOwnThread: true,
   settings: {
     condition: setting.string({
       valid: inEitherLanguage,

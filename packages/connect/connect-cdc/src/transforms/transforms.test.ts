@@ -235,6 +235,7 @@ test('Filter interprets the conditions of Groovy and of JavaScript', async () =>
     "valueSchema.field('op') != null && valueSchema.field('x') == null && value.after": 'c',
     'key.id * 9007199254740993 % 2 == 1 && -key.id - 1 == -2L': 'cd',
     "key.id == '1' || [] || value.before == value.after": '',
+    "0.1 + 0.2 == 0.3 && 9007199254740993.5 > 9007199254740993 && !(value.op in 'cd')": 'cd',
   }
   for (const [condition, expected] of Object.entries(groovy))
     assert.equal(await kept(condition), expected, condition)
@@ -244,6 +245,8 @@ test('Filter interprets the conditions of Groovy and of JavaScript', async () =>
     'cd',
   )
   assert.equal(await kept(`["d", "$"].includes(value.op) && topic.length > 3`, javascript), 'd')
+  assert.equal(await kept('value.after?.id < 5', javascript), 'c')
+  assert.equal(await kept('value.after !== undefined && value.x !== null', javascript), 'cd')
   assert.equal(await kept('false', { 'null.handling.mode': 'keep' }), '-')
   assert.equal(await kept('false', { 'topic.regex': 'shop' }), 'cd-')
   await assert.rejects(kept('value.op'), /condition fails on .*people: The result is not a boolean/)
@@ -260,6 +263,8 @@ test('a condition reaches nothing but the record', async () => {
     'true; false': /expected the end/,
     'topic == "${topic}"': /condition is not supported in jsr223.groovy/,
     'topic.matches(value.op)': /a constant pattern/,
+    'key.id == 010': /octal/,
+    [`true${' '.repeat(8192)};`]: /more than 8192 characters/,
   }
   for (const [condition, message] of Object.entries(rejected))
     await assert.rejects(kept(condition), message)

@@ -14,6 +14,11 @@ export type Predicate = (record: ConnectRecord) => boolean
 
 export interface TransformPlugin<S extends Settings = Settings> extends PluginDescription<S> {
   readonly kind: 'transformation'
+  /**
+   * Its configuration can make it slow, so `task.isolation=auto` gives its task a thread in which
+   * it holds up no other.
+   */
+  readonly needsOwnThread?: boolean
   /** Runs once for each task. Throws ConfigException for keys that do not fit together. */
   create(config: ConfigOf<S>, context: StepContext): Transform
 }

@@ -44,6 +44,7 @@ function sharesByDefault(services: Services, { plugins, properties }: TaskSpec):
   const { plugin } = services.plugins.findConnector(properties)
   return (
     plugins.every(({ source }) => 'module' in source && isOwnModule(source.module)) &&
+    !plugins.some(({ needsOwnThread }) => needsOwnThread) &&
     plugin.needsOwnThread?.(parseSettings(plugin.settings, properties)) !== true
   )
 }

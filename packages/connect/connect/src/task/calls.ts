@@ -20,6 +20,8 @@ export interface PluginReference {
   readonly kind: PluginKind
   readonly key: string
   readonly source: Plugin | { readonly module: string; readonly className: string }
+  /** See `TransformPlugin.needsOwnThread`. */
+  readonly needsOwnThread?: boolean
 }
 
 export interface TaskSpec {

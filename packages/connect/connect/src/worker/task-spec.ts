@@ -109,5 +109,6 @@ function referenceTo({ plugin, module }: Installed, key: string): PluginReferenc
     kind: plugin.kind,
     key,
     source: module === undefined ? plugin : { module, className: plugin.className },
+    needsOwnThread: plugin.kind === 'transformation' && plugin.needsOwnThread === true,
   }
 }

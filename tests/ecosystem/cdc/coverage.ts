@@ -48,6 +48,24 @@ const commonChecks: Checks = {
     await rig.expect('kept', ['r 1,7'])
   },
 
+  async 'a blocking snapshot whose filter fails on a row does not stop the capture'(rig) {
+    await rig.sql(`${createTable('bad')}; ${createTable('good')};
+      CREATE TABLE signals (id varchar(64) PRIMARY KEY, type varchar(32), data text)`)
+    await rig.capture({ 'signal.data.collection': `${rig.name}.signals` })
+    await rig.expect('good', ['r 1,7'])
+    const filter = 'id = (SELECT n UNION ALL SELECT n)'
+    const data = JSON.stringify({
+      type: 'blocking',
+      'data-collections': ['.*bad', '.*good'],
+      'additional-conditions': [{ 'data-collection': '.*bad', filter }],
+    })
+    await rig.sql(`INSERT INTO signals VALUES ('1', 'execute-snapshot', '${data}')`)
+    await rig.warns(/snapshot of .*bad was abandoned/)
+    await rig.expect('good', ['r 1,7', 'r 1,7'])
+    await rig.sql('INSERT INTO bad VALUES (2, 8)')
+    await rig.expect('bad', ['r 1,7', 'c 2,8'])
+  },
+
   async 'a large table and one without a key get a warning in place of a snapshot'(rig) {
     await rig.sql(
       `${createTable('large')}, (2, 7); CREATE TABLE heap (n int); INSERT INTO heap VALUES (1)`,

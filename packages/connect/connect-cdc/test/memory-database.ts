@@ -111,7 +111,7 @@ export class MemoryDatabase implements Database {
     this.#later(() => (Number(at) < this.logStart ? 'the log is gone' : undefined))
 
   async *rows(
-    { table, after, upTo, descending, limit, skip }: Selection,
+    { table, filter, after, upTo, descending, limit, skip }: Selection,
     versions = this.versions,
   ): AsyncGenerator<Row[]> {
     const all: Row[] = []
@@ -120,7 +120,10 @@ export class MemoryDatabase implements Database {
       if (versions.has(`${table.name} ${id}`))
         all.push([`${id}`, `${versions.get(`${table.name} ${id}`)}`])
     const rows = (descending ? all.toReversed() : all).slice(skip).slice(0, limit)
-    while (rows.length > 0) yield await this.#later(() => rows.splice(0, 4))
+    while (rows.length > 0) {
+      yield await this.#later(() => rows.splice(0, 4))
+      if (filter === 'fails late') throw new Error('division by zero')
+    }
   }
 
   async initialize(): ReturnType<Database['initialize']> {

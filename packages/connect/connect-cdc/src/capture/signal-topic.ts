@@ -6,6 +6,7 @@ import { messageOf, unlessThrown } from '@samsa/stdx'
 import { signalTopic } from '../settings.ts'
 import type { CommonConfig } from '../settings.ts'
 import type { CaptureContext } from './database.ts'
+import type { Signal } from './signals.ts'
 
 const RETRY_MS = 5000
 
@@ -14,9 +15,6 @@ interface Session {
   readonly context: CaptureContext
   readonly progress: { signalOffset?: number | undefined }
 }
-
-/** `data` is JSON. */
-type Handler = (id: string, type: string, data: string) => Promise<void>
 
 interface Received {
   readonly offset: number
@@ -32,22 +30,29 @@ export class SignalTopic {
   readonly #session: Session
   readonly #received: Received[] = []
   #next: number | undefined
+  /** Lets the reader continue. It waits while signals are not taken, as in a blocking snapshot. */
+  #resume = (): void => {}
 
   /** Reads until `signal` aborts. */
   constructor(session: Session, signal: AbortSignal) {
     this.#session = session
     this.#next = session.progress.signalOffset
+    signal.addEventListener('abort', () => this.#resume())
     void this.#run(signal)
   }
 
   /** Passes the signals that have arrived for this connector to `handle`. */
-  async apply(handle: Handler): Promise<void> {
-    const { config, progress } = this.#session
+  async apply(handle: (signal: Signal) => Promise<void>): Promise<void> {
+    const { config, context, progress } = this.#session
+    const prefix = config['topic.prefix']
+    this.#resume()
     for (const { offset, key, value } of this.#received.splice(0)) {
-      if (key === config['topic.prefix'] && value !== null) {
+      const place = `at offset ${offset}`
+      if (key === null)
+        context.warning('signal', `The signal ${place} was ignored. It needs the key ${prefix}.`)
+      else if (key === prefix && value !== null) {
         const { id, type, data = {} } = unlessThrown(() => JSON.parse(value)) ?? {}
-        const name = String(id ?? `at offset ${offset}`)
-        await handle(name, String(type), JSON.stringify(data))
+        await handle({ id: String(id ?? place), type: String(type), text: JSON.stringify(data) })
       }
       progress.signalOffset = offset + 1
     }
@@ -87,10 +92,13 @@ export class SignalTopic {
     consumer.assign([
       { topic, partition: 0, ...(this.#next !== undefined && { offset: this.#next }) },
     ])
-    while (!signal.aborted)
-      for (const { offset, key, value } of await consumer.poll({ signal })) {
-        this.#received.push({ offset, key, value })
-        this.#next = offset + 1
-      }
+    while (!signal.aborted) {
+      if (this.#received.length > 0) await new Promise<void>((resolve) => (this.#resume = resolve))
+      else
+        for (const { offset, key, value } of await consumer.poll({ signal })) {
+          this.#received.push({ offset, key, value })
+          this.#next = offset + 1
+        }
+    }
   }
 }

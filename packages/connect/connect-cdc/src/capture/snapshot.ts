@@ -1,4 +1,5 @@
 // Initial and blocking snapshots. They read a view while the log is closed.
+import { RetriableError } from '@samsa/connect'
 import type { SourceRecord } from '@samsa/connect'
 import type { SnapshotMarker } from '../events/source.ts'
 import { filterOf, patternsOf } from '../patterns.ts'
@@ -89,7 +90,14 @@ export async function selectAll(reader: TableReader, selection: Selection): Prom
   return batches.flat()
 }
 
-async function* readBatches(session: Session, view: View): AsyncGenerator<Batch> {
+/**
+ * Ends with a table if the filter of its signal fails. That must not fail the task, because each
+ * restart would try it again.
+ */
+async function* readBatches(
+  session: Session,
+  view: View,
+): AsyncGenerator<Batch | { readonly abandoned: PendingTable }> {
   const { context, progress } = session
   const tables = new Map((await view.tables()).map((table) => [idOf(table), table]))
   for (const pending of progress.snapshot) {
@@ -107,12 +115,17 @@ async function* readBatches(session: Session, view: View): AsyncGenerator<Batch>
     const orderBy = context.exactlyOnce ? orderOf(table) : []
     const after =
       orderBy.length > 0 && pending.after?.length === orderBy.length ? pending.after : undefined
-    for await (const rows of view.rows({
-      ...buildSelection(session, table, pending),
-      orderBy,
-      after,
-    }))
-      yield { pending, table, orderBy, rows }
+    const selection = { ...buildSelection(session, table, pending), orderBy, after }
+    try {
+      for await (const rows of view.rows(selection)) yield { pending, table, orderBy, rows }
+    } catch (error) {
+      const hasSignalFilter = pending.filter !== undefined && !pending.isAutomatic
+      const isInterrupted = error instanceof RetriableError || context.signal.aborted
+      if (!hasSignalFilter || isInterrupted) throw error
+      context.warning(`snapshot of ${id}`, `The snapshot of ${id} was abandoned. ${String(error)}`)
+      return yield { abandoned: pending }
+    }
+    context.warning(`snapshot of ${id}`, undefined)
   }
 }
 
@@ -149,6 +162,12 @@ export async function* readSnapshot(
   }
   let held: Batch | undefined
   for await (const batch of readBatches(session, view)) {
+    if ('abandoned' in batch) {
+      // The error has ended the transaction of the view, so the other tables need a new one.
+      view.close()
+      progress.snapshot = progress.snapshot.filter((pending) => pending !== batch.abandoned)
+      return yield writer.take(toOffset(progress))
+    }
     if (held) yield write(held, batch)
     held = batch
   }

@@ -58,7 +58,7 @@ export class Stream {
     for (let isDone = false; !isDone;) {
       await this.#heartbeat()
       if (!until) {
-        if (signals) await signals.apply((...signal) => applySignal(this.#session, ...signal))
+        if (signals) await signals.apply((signal) => applySignal(this.#session, signal))
         if (progress.snapshot.length === 0) await this.#backfill.advance()
         if (progress.snapshot.length > 0) {
           yield writer.take(toOffset(progress))
@@ -106,7 +106,7 @@ export class Stream {
     const [id, type, data] = change.after ?? []
     if (!type?.startsWith('snapshot-window-'))
       return config['signal.enabled.channels'].includes('source')
-        ? applySignal(this.#session, id ?? '', type ?? '', data ?? '')
+        ? applySignal(this.#session, { id: id ?? '', type: type ?? '', text: data ?? '' })
         : undefined
     this.#incremental.watermark(id ?? '', this.log)
     return undefined

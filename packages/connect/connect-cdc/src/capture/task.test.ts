@@ -155,6 +155,17 @@ for (const type of ['incremental', 'blocking']) {
   })
 }
 
+test('a blocking snapshot whose filter fails on a row is abandoned, and the others are read', async () => {
+  const capture = new Capture(1, true, SIGNALS)
+  await capture.settle()
+  const conditions = [{ 'data-collection': 'db.b', filter: 'fails late' }]
+  const data = { type: 'blocking', 'additional-conditions': conditions, ...JSON.parse(ALL) }
+  capture.database.signal('execute-snapshot', JSON.stringify(data))
+  await capture.settle()
+  assert.match(capture.warnings.join(), /snapshot of db.b was abandoned.*division by zero/)
+  assert.equal(capture.markers().length, 15)
+})
+
 test('signals pause, resume and stop a snapshot, and invalid ones cause a warning', async () => {
   const capture = new Capture(1, true, SIGNALS)
   await capture.settle()

@@ -1,10 +1,11 @@
 import { RetriableError } from '@samsa/connect'
 import type { SourceRecord } from '@samsa/connect'
 import { messageOf, ownValue } from '@samsa/stdx'
+import { MongoServerError } from 'mongodb'
 import type { CaptureContext } from '../capture/database.ts'
 import type { SignalTopic } from '../capture/signal-topic.ts'
-import { handleSignal, matches } from '../capture/signals.ts'
-import type { SignalData } from '../capture/signals.ts'
+import { filterFor, handleSignal, isBlocking, matches } from '../capture/signals.ts'
+import type { Signal, SignalData } from '../capture/signals.ts'
 import { matcherOf } from '../patterns.ts'
 import { valueAt } from './bson.ts'
 import type { Document } from './bson.ts'
@@ -21,6 +22,7 @@ import type { MongoConfig } from './settings.ts'
 
 const POLL_MS = 500
 const ONE_ID = { limit: 1, projection: { _id: 1 } }
+const NO_DOCUMENTS = '{"$expr": false}'
 
 /** What the steps of a capture share until a connection is lost. */
 export interface Session {
@@ -46,6 +48,24 @@ export async function initialCollections(session: Session): Promise<PendingColle
   }))
 }
 
+/** Ends the snapshot of a signal if its query fails, as it may on any document. */
+async function readPending(
+  { context, deployment }: Session,
+  pending: PendingCollection,
+  options: { limit: number },
+): Promise<Document[]> {
+  try {
+    return await deployment.read(pending, options)
+  } catch (error) {
+    const isRejected = error instanceof MongoServerError && !isTransient(error)
+    if (!isRejected || !pending.bySignal || pending.filter === NO_DOCUMENTS) throw error
+    const title = `snapshot of ${pending.id}`
+    context.warning(title, `The ${title} was abandoned. ${String(error)}`)
+    pending.filter = NO_DOCUMENTS
+    return []
+  }
+}
+
 /**
  * Writes the next chunk of a snapshot. A chunk is at least as new as the position of the stream,
  * and is written there. So it replaces no newer change, and the stream then has all later ones.
@@ -61,12 +81,12 @@ export async function readChunk(session: Session, queue: PendingCollection[]): P
     const [largest] = await deployment.read({ id: pending.id }, options)
     if (largest) pending.upTo = idJson(largest)
   }
-  const documents = await deployment.read(pending, { limit })
+  const documents = await readPending(session, pending, { limit })
   const last = documents.at(-1)
   if (last) pending.after = idJson(last)
   // Looking ahead tells whether the chunk has the last document of the whole snapshot.
   for (let next = queue[0]; next; next = queue[0]) {
-    if ((await deployment.read(next, ONE_ID)).length > 0) break
+    if ((await readPending(session, next, ONE_ID)).length > 0) break
     context.log.info('The snapshot of a collection is complete', { collection: next.id })
     queue.shift()
   }
@@ -74,6 +94,12 @@ export async function readChunk(session: Session, queue: PendingCollection[]): P
     const marker = queue.length === 0 && document === last ? 'last' : 'true'
     writer.read(pending.id, document, isIncremental ? 'incremental' : marker, progress.position)
   }
+}
+
+/** The `database.collection` in a field of an event. */
+function idAt(event: Document, field: string): string | undefined {
+  const [database, collection] = [valueAt(event, field, 'db'), valueAt(event, field, 'coll')]
+  return typeof collection === 'string' ? `${String(database)}.${collection}` : undefined
 }
 
 /** Follows the change stream, and does what signals ask for. */
@@ -94,7 +120,7 @@ export class Stream {
     const { config, context, deployment, progress, writer } = this.#session
     const { clock } = context.world
     const intervalMs = config['heartbeat.interval.ms']
-    await this.#signals?.apply((...signal) => this.#signal(...signal))
+    await this.#signals?.apply((signal) => this.#signal(signal))
     const readsChunks = progress.incremental.length > 0 && !progress.incrementalPaused
     const waitMs = readsChunks ? 1 : Math.min(POLL_MS, intervalMs || POLL_MS)
     const [events, next] = await deployment.changes(progress.position, waitMs)
@@ -110,12 +136,14 @@ export class Stream {
 
   async #write(event: Document): Promise<void> {
     const { config, context, deployment, writer } = this.#session
-    const [type, database, collection] = [['operationType'], ['ns', 'db'], ['ns', 'coll']].map(
-      (path) => valueAt(event, ...path),
-    )
-    if (typeof type !== 'string' || typeof collection !== 'string') return
-    const id = `${String(database)}.${collection}`
-    if (!deployment.isCaptured(id)) return
+    const [type, id, target] = [event.get('operationType'), idAt(event, 'ns'), idAt(event, 'to')]
+    if (target && deployment.isCaptured(target))
+      context.warning(
+        `replacement of ${target}`,
+        `${id} was renamed to ${target}, so its documents have no events. Signal a snapshot.`,
+      )
+    const isCaptured = id !== undefined && deployment.isCaptured(id)
+    if (typeof type !== 'string' || !isCaptured) return
     if (REMOVALS.includes(type))
       context.warning(`removal of ${id}`, `${id} had a ${type}, so copies keep its documents.`)
     const op = ownValue(OPERATIONS, type)
@@ -125,49 +153,34 @@ export class Stream {
         const value = valueAt(event, 'fullDocument', name) ?? ''
         return typeof value === 'string' ? value : toJson(value, 'relaxed')
       }
-      await this.#signal(text('_id'), text('type'), text('data'))
+      await this.#signal({ id: text('_id'), type: text('type'), text: text('data') })
     }
     if (op && !config['skipped.operations'].includes(op)) writer.change(id, op, event)
   }
 
-  #signal(id: string, type: string, text: string): Promise<void> {
-    const { context, progress } = this.#session
-    return handleSignal(context, { id, type, text }, async (data) => {
-      if (type === 'execute-snapshot')
-        await this.#executeSnapshot(data).catch((cause: unknown) => {
+  #signal(signal: Signal): Promise<void> {
+    return handleSignal(this.#session, signal, {
+      execute: (data) =>
+        this.#executeSnapshot(data).catch((cause: unknown) => {
           throw isTransient(cause) ? new RetriableError(messageOf(cause), { cause }) : cause
-        })
-      else if (type === 'pause-snapshot') progress.incrementalPaused = true
-      else if (type === 'resume-snapshot') progress.incrementalPaused = false
-      else if (type === 'stop-snapshot') {
-        const stopped = data['data-collections']?.length ? data['data-collections'] : ['.*']
-        progress.incremental = progress.incremental.filter(
-          (pending) => !stopped.some((name) => matches(name, pending.id)),
-        )
-      } else if (type !== 'log') throw new Error(`The type "${type}" is unknown.`)
+        }),
     })
   }
 
   async #executeSnapshot(data: SignalData): Promise<void> {
-    const { config, deployment, progress } = this.#session
-    const type = data.type?.toLowerCase() ?? 'incremental'
-    if (type !== 'incremental' && type !== 'blocking')
-      throw new Error(`The type of a snapshot is "incremental" or "blocking", not "${type}".`)
+    const { config, context, deployment, progress } = this.#session
     if (data['surrogate-key']) throw new Error('A collection is read by _id, not "surrogate-key".')
     const chosen = (await deployment.collections())
       .filter((id) => id !== config['signal.data.collection'])
       .filter((id) => data['data-collections']?.some((name) => matches(name, id)))
-      .map((id) => {
-        const conditions = data['additional-conditions']
-        return {
-          id,
-          filter: conditions?.find((one) => matches(one['data-collection'], id))?.filter,
-        }
-      })
+      .map((id): PendingCollection => ({ id, filter: filterFor(data, id), bySignal: true }))
     if (chosen.length === 0) throw new Error('Its "data-collections" match no captured collection.')
-    // An invalid filter would fail the task at each start, so it is tried before it is stored.
-    for (const pending of chosen) await deployment.read(pending, ONE_ID)
-    if (type === 'blocking') progress.snapshot = [...(progress.snapshot ?? []), ...chosen]
+    for (const pending of chosen) {
+      // An invalid filter rejects the whole signal.
+      await deployment.read(pending, ONE_ID)
+      context.warning(`snapshot of ${pending.id}`, undefined)
+    }
+    if (isBlocking(data)) progress.snapshot = [...(progress.snapshot ?? []), ...chosen]
     else {
       if (progress.incremental.length === 0) progress.incrementalPaused = false
       progress.incremental.push(...chosen)

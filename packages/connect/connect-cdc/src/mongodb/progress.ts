@@ -17,7 +17,9 @@ export interface PendingCollection {
   /** `database.collection`. */
   readonly id: string
   /** A query. Like the two ids, it is extended JSON. */
-  readonly filter?: string | undefined
+  filter?: string | undefined
+  /** An error in its query must not fail the task, since no setting would remove it. */
+  readonly bySignal?: true
   /** The `_id` of the last document that was written. */
   after?: string
   /** The largest `_id` when the snapshot began, so that it ends while documents are added. */

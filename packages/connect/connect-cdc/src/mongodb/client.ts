@@ -23,6 +23,8 @@ const TRANSIENT_CODES = new Set([
 ])
 /** ChangeStreamHistoryLost. */
 const GAP_CODE = 286
+/** BSONObjectTooLarge. */
+const TOO_LARGE_CODE = 10_334
 
 export const isTransient = (error: unknown): error is MongoError =>
   error instanceof MongoNetworkError ||
@@ -32,6 +34,9 @@ export const isTransient = (error: unknown): error is MongoError =>
 /** Whether the oplog no longer has the position at which a stream was to start. */
 export const isGap = (error: unknown): boolean =>
   error instanceof MongoError && Number(error.code) === GAP_CODE
+
+export const isTooLarge = (error: unknown): boolean =>
+  error instanceof MongoError && Number(error.code) === TOO_LARGE_CODE
 
 /** A value for the driver. It writes a Map in the order of its entries. */
 export function toDriver(value: Bson): unknown {

@@ -3,12 +3,13 @@ import { ConnectError } from '@samsa/connect'
 import type { PluginContext } from '@samsa/connect'
 import type { ChangeStream, ChangeStreamOptions, FindOptions, MongoClient } from 'mongodb'
 import type { NameFilter } from '../patterns.ts'
+import { valueAt } from './bson.ts'
 import type { Document } from './bson.ts'
 import { readDocument } from './bson-reader.ts'
 import { createClient, toDriver } from './client.ts'
 import { fromJson } from './json-reader.ts'
 import { toJson } from './json-writer.ts'
-import { buildPipeline } from './pipeline.ts'
+import { buildPipeline, EVENT_PARTS } from './pipeline.ts'
 import { positionAt } from './progress.ts'
 import type { PendingCollection, Position } from './progress.ts'
 import { collectionFilter, splitId } from './settings.ts'
@@ -16,7 +17,25 @@ import type { MongoConfig } from './settings.ts'
 
 const CHECK_TIMEOUT_MS = 5000
 
-type Stream = ChangeStream<object, { _id: unknown; event: [Buffer] }>
+/** An event, or some parts of one that the server has split. */
+interface Fragment extends Partial<Record<keyof typeof EVENT_PARTS, [Buffer]>> {
+  readonly _id: unknown
+  readonly splitEvent?: { readonly fragment: number; readonly of: number }
+}
+
+type Stream = ChangeStream<object, Fragment>
+
+/** Joins the fragments of the next event. Undefined if none arrives in time. */
+async function nextEvent(stream: Stream): Promise<Document | undefined> {
+  const event: Document = new Map()
+  for (let next = await stream.tryNext(); next; next = await stream.next()) {
+    const { head = [], before = [], after = [], update = [], splitEvent } = next
+    for (const part of [...head, ...before, ...after, ...update])
+      for (const [name, value] of readDocument(part)) event.set(name, value)
+    if (splitEvent?.fragment === splitEvent?.of) return event
+  }
+  return undefined
+}
 
 /** Rejects unless a replica set or a sharded cluster accepts the credentials. */
 export async function checkServer(config: MongoConfig, context: PluginContext): Promise<void> {
@@ -26,11 +45,13 @@ export async function checkServer(config: MongoConfig, context: PluginContext): 
     throw new Error('A standalone server has no change streams. Start it with --replSet.')
 }
 
-function positionOf(token: unknown): Position {
-  const data = Object(token)._data
+function positionOf(data: unknown): Position {
   if (typeof data !== 'string') throw new ConnectError('The change stream has no resume token')
   return positionAt(data)
 }
+
+const positionAfter = (event: Document): Position => positionOf(valueAt(event, '_id', '_data'))
+const streamPosition = (stream: Stream): Position => positionOf(Object(stream.resumeToken)._data)
 
 export const idJson = (document: Document): string =>
   toJson(document.get('_id') ?? null, 'extended')
@@ -59,9 +80,9 @@ export class Deployment {
   /** The end of the change stream. */
   async currentPosition(): Promise<Position> {
     await using stream = this.#watch({ maxAwaitTimeMS: 1 })
-    const first = await stream.tryNext()
+    const first = await nextEvent(stream)
     // The stream is to start at that event, not after it.
-    return first ? { time: positionOf(first._id).time } : positionOf(stream.resumeToken)
+    return first ? { time: positionAfter(first).time } : streamPosition(stream)
   }
 
   /**
@@ -76,16 +97,18 @@ export class Deployment {
       maxAwaitTimeMS: waitMs,
     }))
     const events: Document[] = []
-    let token: unknown
     do {
-      const next = await stream.tryNext()
-      token = next?._id ?? stream.resumeToken
-      if (next) events.push(readDocument(next.event[0]))
+      const event = await nextEvent(stream)
+      if (event) events.push(event)
     } while (stream.bufferedCount() > 0)
+    const last = events.at(-1)
+    // The stream's own token may be that of a fragment, which is lost if a later lookup finds a
+    // smaller document. So it only counts once it has passed the time of the last event.
+    const idle = stream.resumeToken ? streamPosition(stream) : from
+    const next = last ? positionAfter(last) : idle.time.equals(from.time) ? from : idle
     // A stream ends when its database or collection is dropped. The next one continues after that.
-    if (stream.closed || events.at(-1)?.get('operationType') === 'invalidate')
-      await this.#closeStream()
-    return [events, token ? positionOf(token) : from]
+    if (stream.closed || last?.get('operationType') === 'invalidate') await this.#closeStream()
+    return [events, next]
   }
 
   /** The captured collections as `database.collection`, in Debezium's order. */
@@ -167,10 +190,9 @@ export class Deployment {
         fullDocumentBeforeChange: 'whenAvailable',
       }),
       batchSize: config['max.batch.size'],
-      fieldsAsRaw: { event: true },
+      fieldsAsRaw: Object.fromEntries(Object.keys(EVENT_PARTS).map((part) => [part, true])),
     }
-    // The driver needs the token, and leaves only the items of an array undecoded.
-    const pipeline = [...buildPipeline(config), { $project: { event: ['$$ROOT'] } }]
+    const pipeline = buildPipeline(config)
     if (config['capture.scope'] === 'deployment') return this.#client.watch(pipeline, options)
     const { namespace, name } = splitId(config['capture.target'])
     const database = this.#client.db(namespace)

@@ -35,7 +35,8 @@ function ownFilter(config: MongoConfig): object {
     operationType: { $in: [...Object.keys(OPERATIONS), ...REMOVALS] },
     $or: [{ $expr: { $and: conditions } }, { 'ns.db': signals.namespace, 'ns.coll': signals.name }],
   }
-  return { $match: { $or: [captured, { operationType: 'invalidate' }] } }
+  // A rename may have a captured collection as its target.
+  return { $match: { $or: [captured, { operationType: { $in: ['invalidate', 'rename'] } }] } }
 }
 
 function sizeFilter(maxBytes: number): object {
@@ -43,18 +44,47 @@ function sizeFilter(maxBytes: number): object {
   return { $match: { $expr: { $and: [fits('$fullDocument'), fits('$fullDocumentBeforeChange')] } } }
 }
 
+/**
+ * The fields of an event that are read, in parts. The server sends each part as the only item of an
+ * array, because the driver leaves nothing else undecoded. It splits a large event between parts.
+ */
+export const EVENT_PARTS = {
+  head: [
+    '_id',
+    'operationType',
+    'ns',
+    'to',
+    'documentKey',
+    'clusterTime',
+    'wallTime',
+    'lsid',
+    'txnNumber',
+  ],
+  before: ['fullDocumentBeforeChange'],
+  after: ['fullDocument'],
+  update: ['updateDescription'],
+}
+
+function projection(): object {
+  const parts = Object.entries(EVENT_PARTS).map(([part, fields]) => [
+    part,
+    [Object.fromEntries(fields.map((field) => [field, `$${field}`]))],
+  ])
+  return { $project: Object.fromEntries(parts) }
+}
+
 /** The stages that the server applies to the change stream. */
 export function buildPipeline(config: MongoConfig): object[] {
   const given = parsePipeline(config['cursor.pipeline']).map((stage): object =>
     Object(toDriver(stage)),
   )
-  const order = config['cursor.pipeline.order']
+  const { 'cursor.pipeline.order': order, 'cursor.oversize.handling.mode': oversize } = config
   return [
-    ...(config['cursor.oversize.handling.mode'] === 'skip'
-      ? [sizeFilter(config['cursor.oversize.skip.threshold'])]
-      : []),
+    ...(oversize === 'skip' ? [sizeFilter(config['cursor.oversize.skip.threshold'])] : []),
     ...(order === 'internal_first' ? [ownFilter(config)] : []),
     ...given,
     ...(order === 'user_first' ? [ownFilter(config)] : []),
+    projection(),
+    ...(oversize === 'split' ? [{ $changeStreamSplitLargeEvent: {} }] : []),
   ]
 }

@@ -130,11 +130,7 @@ export const mongoSettings = {
   }),
   'cursor.oversize.handling.mode': setting.choice(['fail', 'skip', 'split'], {
     default: 'fail',
-    warning: (text) =>
-      /split/i.test(text)
-        ? 'is obeyed as `fail`: an event above 16 MiB fails the task.'
-        : undefined,
-    doc: 'With `skip`, changes of documents above the threshold have no event. `split` acts as `fail`.',
+    doc: 'An event above 16 MiB fails the task. With `split`, MongoDB 6.0.9 or later sends it in parts. With `skip`, changes of documents above the threshold have no event.',
   }),
   'cursor.oversize.skip.threshold': setting.int({ default: 0, doc: 'That size, in bytes.' }),
   'json.serialization.mode': setting.choice(['legacy', 'strict', 'extended', 'relaxed'], {
@@ -207,6 +203,12 @@ export function mongoProblems(config: MongoConfig, properties: Properties): Reco
   const target = { deployment: /^/, database: /^[^.]+$/, collection: /^[^.]+\../ }[scope]
   if (!target.test(config['capture.target']))
     problems['capture.target'] = `capture.scope=${scope} needs the full name of a ${scope}`
+  const signals = config['signal.data.collection']
+  const isOutside =
+    scope !== 'deployment' && !`${signals}.`.startsWith(`${config['capture.target']}.`)
+  if (signals !== '' && isOutside && config['signal.enabled.channels'].includes('source'))
+    problems['signal.data.collection'] =
+      'The change stream of capture.target does not have its signals. Set signal.enabled.channels=kafka'
   const isSkipping = config['cursor.oversize.handling.mode'] === 'skip'
   if (isSkipping && config['cursor.oversize.skip.threshold'] <= 0)
     problems['cursor.oversize.skip.threshold'] = 'The mode skip needs a size above 0'

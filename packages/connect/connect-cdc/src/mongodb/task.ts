@@ -11,7 +11,7 @@ import { Timestamp } from 'mongodb'
 import { SignalTopic } from '../capture/signal-topic.ts'
 import { initialCollections, readChunk, Stream, takeRecords } from './capture.ts'
 import type { Session } from './capture.ts'
-import { isGap, isTransient } from './client.ts'
+import { isGap, isTooLarge, isTransient } from './client.ts'
 import { Deployment } from './deployment.ts'
 import { DocumentWriter, sourcePartition } from './document-writer.ts'
 import { parseProgress, parseTransaction, progressAt } from './progress.ts'
@@ -62,6 +62,11 @@ export class MongoTask implements SourceTask {
     } catch (error) {
       await this.stop()
       if (context.signal.aborted) return []
+      if (isTooLarge(error))
+        throw new ConnectError(
+          'A change event has more than 16 MiB. Set cursor.oversize.handling.mode=split.',
+          { cause: error },
+        )
       if (isGap(error)) this.#acceptGap(error)
       else await this.#backOff(error)
       return []

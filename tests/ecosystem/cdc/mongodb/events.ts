@@ -124,6 +124,23 @@ const scripts: Properties = Object.fromEntries([
   ['transforms.route.topic.expression', "value.op == 'u' ? topic + '.' + value.op : null"],
 ])
 
+/** Each connector gets topics of its own. */
+const outbox = (name: string, settings: Properties): Properties => ({
+  'collection.include.list': 'shop.(marks|outbox)',
+  transforms: 'box',
+  predicates: 'isOutbox',
+  'predicates.isOutbox.type': 'org.apache.kafka.connect.transforms.predicates.TopicNameMatches',
+  'predicates.isOutbox.pattern': '.*outbox',
+  ...Object.fromEntries(
+    Object.entries({
+      type: 'io.debezium.connector.mongodb.transforms.outbox.MongoEventRouter',
+      predicate: 'isOutbox',
+      'route.topic.replacement': `${name}.\${routedByValue}`,
+      ...settings,
+    }).map(([key, value]) => [`transforms.box.${key}`, value]),
+  ),
+})
+
 const PEOPLE = { 'collection.include.list': 'shop.people,shop.marks' }
 
 const CONNECTORS: Readonly<Record<string, Properties>> = {
@@ -174,6 +191,13 @@ const CONNECTORS: Readonly<Record<string, Properties>> = {
     'delete.tombstone.handling.mode': 'drop',
   }),
   scripts,
+  box: outbox('box', {}),
+  expanded: outbox('expanded', {
+    'collection.expand.json.payload': 'true',
+    'collection.field.event.timestamp': 'at',
+    'collection.fields.additional.placement': 'type:header:eventType,type:envelope',
+    'route.tombstone.on.empty.payload': 'true',
+  }),
 }
 
 const PEOPLE_COLLECTIONS = ['people', ...CONDITIONS.map((_, index) => `if${index}`)]
@@ -197,12 +221,23 @@ async function changePeople(db: Db, name: string): Promise<void> {
   await people.deleteOne({ _id: 6 })
 }
 
+async function fillOutbox(db: Db): Promise<void> {
+  const { text, long, oid, lines, empty } = COMMON_TYPES
+  const payloads = [{ text, long, oid, lines, empty, marks: '{[,]}' }, '{"a": 1}', null]
+  const fields = { aggregatetype: 'order', aggregateid: OID, type: 'created', at: Long.ONE }
+  const outgoing = collection(db, 'outbox')
+  await outgoing.insertMany(payloads.map((payload, _id) => ({ _id, ...fields, payload })))
+  await outgoing.updateOne({ _id: 0 }, { $set: { type: 'changed' } })
+  await outgoing.deleteOne({ _id: 1 })
+}
+
 async function change(client: MongoClient): Promise<void> {
   const db = client.db('shop')
   for (const name of PEOPLE_COLLECTIONS) await changePeople(db, name)
   await collection(db, 'types').insertOne({ _id: 2, ...COMMON_TYPES })
   await collection(db, 'rare').updateOne({ _id: 2 }, { $set: { ...COMMON_TYPES, ...RARE_TYPES } })
   await collection(db, 'ids').deleteMany()
+  await fillOutbox(db)
   await client.withSession((session) =>
     session.withTransaction(async () => {
       await collection(db, 'people').insertMany([person(8), person(9)], { session })

@@ -38,6 +38,10 @@ function taggedValue(value: Tagged, path: string): [Shape, Value] {
       return ['regex', new Struct(regexSchema, [value.pattern, value.options])]
     case 'undefined':
       return ['null', null]
+    case 'minKey':
+      return ['string', 'MinKey']
+    case 'maxKey':
+      return ['string', 'MaxKey']
     default:
       if ('text' in value && !('scope' in value && value.scope)) return ['string', value.text]
       throw new DataError(

@@ -5,7 +5,7 @@ import { parseSettings, toJsonText } from '@samsa/connect'
 import type { ConnectRecord, Properties, SourceRecord } from '@samsa/connect'
 import { BSON } from 'mongodb'
 import { testContext } from '../../test/context.ts'
-import { extractNewDocumentState } from '../index.ts'
+import { extractNewDocumentState, mongoOutboxRouter } from '../index.ts'
 import { readDocument } from './bson-reader.ts'
 import { toDriver } from './client.ts'
 import { DocumentWriter } from './document-writer.ts'
@@ -146,4 +146,27 @@ test('ExtractNewDocumentState infers schemas, and handles partial updates and de
     { __deleted: true, __op: 'd' },
     null,
   ])
+})
+
+test('MongoEventRouter turns a new document into a message, and drops the rest', async () => {
+  const fields = "_id: 1, aggregatetype: 'order', aggregateid: 'a', at: NumberLong(5)"
+  const json = `fullDocument: {${fields}, payload: {n: [1], e: {}, s: '[,', m: {$minKey: 1}}}`
+  const routed = async (properties: Properties) => {
+    const config = parseSettings(mongoOutboxRouter.settings, properties)
+    const transform = mongoOutboxRouter.create(config, testContext(properties))
+    const records = recordsOf({}, ['c', json], ['u', json], ['d', 'x: 1'])
+    const results = await Promise.all(records.map(async (record) => await transform(record)))
+    return results.filter((record) => record !== null)
+  }
+  const extended = { n: [{ $numberInt: '1' }], e: {}, s: '[,', m: { $minKey: 1 } }
+  assert.deepEqual(
+    (await routed({})).map(({ topic, key, value }) => [topic, key, value]),
+    [['outbox.event.order', 'a', JSON.stringify(extended, null, 2)]],
+  )
+  const [expanded] = await routed({
+    'collection.expand.json.payload': 'true',
+    'collection.field.event.timestamp': 'at',
+  })
+  assert.deepEqual(valueOf(expanded!), { n: [1], e: {}, s: '[,', m: 'MinKey' })
+  assert.equal(expanded?.timestamp, 5)
 })

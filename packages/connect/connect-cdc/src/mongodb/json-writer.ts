@@ -10,6 +10,8 @@ export type JsonMode = 'strict' | 'relaxed' | 'extended'
 const LAST_ISO_MS = 253_402_300_799_999n
 const PLAIN = /^[ !#-[\]-~]*$/
 const ESCAPED = /["\\\u{10000}-\u{10ffff}]|[^\p{Lu}\p{Ll}\p{Lt}\p{Lo}\p{N}\p{Zs}\p{P}\p{S}]/gu
+/** A string, an empty document or array, or a character that starts, separates or ends items. */
+const STRUCTURE = /"[^"\\]*(?:\\.[^"\\]*)*"|\{\}|\[\]|[{}[\],]/g
 
 function escape(character: string): string {
   const short = JSON.stringify(character).slice(1, -1)
@@ -37,6 +39,19 @@ export function toJson(value: Bson, mode: JsonMode, comma = ','): string {
     return `{${fields.join(comma)}}`
   }
   return isTagged(value) ? taggedJson(value, mode, comma) : String(value)
+}
+
+/** The mode `extended`, with a line for each field and item. */
+export function toIndentedJson(value: Bson): string {
+  let depth = 0
+  const line = (): string => `\n${'  '.repeat(depth)}`
+  return toJson(value, 'extended').replaceAll(STRUCTURE, (token) => {
+    if (token.length > 1) return token
+    if (token === ',') return token + line()
+    const opens = token === '{' || token === '['
+    depth += opens ? 1 : -1
+    return opens ? token + line() : line() + token
+  })
 }
 
 function taggedJson(value: Tagged, mode: JsonMode, comma: string): string {

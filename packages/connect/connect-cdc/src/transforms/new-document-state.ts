@@ -52,7 +52,8 @@ const settings = {
 type Config = ConfigOf<typeof settings>
 type Additions = ReturnType<typeof parseAdditions>
 
-function parse(json: Value): Document {
+/** Reads the JSON of an event; null is an empty document. Throws a DataError. */
+export function parseDocument(json: Value): Document {
   try {
     return typeof json === 'string' ? documentFromJson(json) : new Map()
   } catch (cause) {
@@ -100,7 +101,7 @@ function structBuilder(config: Config) {
 
 /** For an update without `after`: the fields that it has set. */
 function updatedFields(update: Struct, id: Bson, config: Config): Document {
-  const fields = parse(update.get('updatedFields'))
+  const fields = parseDocument(update.get('updatedFields'))
   if (!fields.has('_id')) fields.set('_id', id)
   if (!config['flatten.struct']) return fields
   const delimiter = config['flatten.struct.delimiter']
@@ -130,9 +131,10 @@ function create(config: Config, context: StepContext): Transform {
   /** Undefined for a delete that becomes a tombstone. */
   function documentOf(envelope: Struct, id: Bson): Document | undefined {
     const [after, update] = [envelope.get('after'), blockOf(envelope, 'updateDescription')]
-    const current = after === null ? update && updatedFields(update, id, config) : parse(after)
+    const current =
+      after === null ? update && updatedFields(update, id, config) : parseDocument(after)
     if (!mode.startsWith('rewrite')) return current
-    const document = (current ?? parse(envelope.get('before'))).set('__deleted', !current)
+    const document = (current ?? parseDocument(envelope.get('before'))).set('__deleted', !current)
     const needsId = config['delete.tombstone.handling.mode.rewrite-with-id'] && !document.has('_id')
     return needsId ? document.set('_id', id) : document
   }
@@ -141,7 +143,7 @@ function create(config: Config, context: StepContext): Transform {
     const [given, envelope] = [record.key, envelopeOf(record)]
     if (!(given instanceof Struct) || !given.schema.name?.endsWith('.Key')) return record
     if (!envelope && record.value !== null) return record
-    const keyDocument = parse(`{"id": ${String(given.get('id'))}}`)
+    const keyDocument = parseDocument(`{"id": ${String(given.get('id'))}}`)
     const key = toStruct(keyDocument, undefined)
     const emptied = { ...record, keySchema: key.schema, key, valueSchema: null, value: null }
     if (!envelope) return keepsTombstones ? withHeaders(emptied, tombstoneHeaders(config)) : null

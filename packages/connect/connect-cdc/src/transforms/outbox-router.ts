@@ -23,7 +23,7 @@ const placement = valid.that('column:place or column:place:name', (text) =>
     : 'The places are header, envelope and partition',
 )
 
-const settings = {
+export const outboxSettings = {
   'table.field.event.id': setting.string({ default: 'id', doc: 'The column for the header `id`.' }),
   'table.field.event.key': setting.string({
     aliases: ['table.field.event.payload.id', 'table.field.payload.id'],
@@ -91,7 +91,7 @@ const settings = {
   }),
 }
 
-type Config = ConfigOf<typeof settings>
+type Config = ConfigOf<typeof outboxSettings>
 
 interface Typed {
   readonly schema: Schema
@@ -116,17 +116,22 @@ function readTimestamp(row: Struct, name: string): number | undefined {
   throw new DataError(`The column ${name} of the outbox is not a timestamp`)
 }
 
-class OutboxRouter {
+/** The new row of an event. `intern` returns a known schema in place of an equal one. */
+type RowReader = (envelope: Struct, intern: (schema: Schema) => Schema) => Struct | undefined
+
+export class OutboxRouter {
+  readonly #readRow: RowReader
   readonly #config: Config
   readonly #log: StepContext['log']
   readonly #topicOf: (route: string) => string
   readonly #schemas = new Map<string, Schema>()
 
-  constructor(config: Config, { log }: StepContext) {
+  constructor(config: Config, { log }: StepContext, readRow: RowReader) {
     const { 'route.topic.regex': regex, 'route.topic.replacement': replacement } = config
     const [whole, rename] = [wholeMatch(regex), firstReplacer(regex, replacement)]
     this.#config = config
     this.#log = log
+    this.#readRow = readRow
     this.#topicOf = (route) => (whole.test(route) ? rename(route) : route)
   }
 
@@ -134,9 +139,9 @@ class OutboxRouter {
     const config = this.#config
     const envelope = envelopeOf(record)
     if (!envelope) return record.value === null ? null : record
-    const row = blockOf(envelope, 'after')
-    if (!row) return null
     if (envelope.get('op') === 'u') return this.#rejectUpdate(record.topic)
+    const row = this.#readRow(envelope, this.#intern)
+    if (!row) return null
     const route = readColumn(row, config['route.by.field']).value
     if (typeof route !== 'string')
       throw new DataError(`The column ${config['route.by.field']} of the outbox must have a string`)
@@ -238,6 +243,15 @@ class OutboxRouter {
   }
 }
 
+export const tracingKeys = otherKeys.unsupported(
+  'No spans are created. Pass the context on as an additional field.',
+  [
+    'tracing.operation.name=debezium-read',
+    'tracing.span.context.field=tracingspancontext',
+    'tracing.with.context.field.only=false',
+  ],
+)
+
 /**
  * Turns each new row of an outbox table into a message for the topic that the row names. It drops
  * deletes and their tombstones.
@@ -248,15 +262,9 @@ export const outboxRouter = defineTransform({
     ...otherKeys.unused('use `table.fields.additional.placement`, such as `type:header`.', [
       'table.field.event.type',
     ]),
-    ...otherKeys.unsupported(
-      'No spans are created. Pass the context on with `table.fields.additional.placement`.',
-      [
-        'tracing.operation.name=debezium-read',
-        'tracing.span.context.field=tracingspancontext',
-        'tracing.with.context.field.only=false',
-      ],
-    ),
+    ...tracingKeys,
   },
-  settings,
-  create: (config, context) => new OutboxRouter(config, context).apply,
+  settings: outboxSettings,
+  create: (config, context) =>
+    new OutboxRouter(config, context, (envelope) => blockOf(envelope, 'after')).apply,
 })

@@ -9,7 +9,7 @@ const NO_BROKER = {
   'it only installs and loads packages': 'kafkajs-installation',
   'it compares one of our libraries with a peer, and uses no broker': `
     avro-values avro-compatibility protoc connect-data streams-scenarios streams-recorded
-    connect-data-recorded incident-resolver ksqldb-cases ksqldb-tutorials
+    connect-data-recorded cdc-conditions incident-resolver ksqldb-cases ksqldb-tutorials
   `,
   'it runs the tasks of a connector against a database, without a broker':
     'jdbc-postgresql jdbc-mariadb jdbc-mysql',
@@ -23,7 +23,7 @@ const OWN_NODES = {
     connect-java-* druid pinot nifi
   `,
   'it tests something else, and its broker is that of @samsa/testing':
-    'cdc-postgresql-short cdc-mongodb-{security,election,shards} copy-types-* copy-samples copy-verify connect-registry console-ldap mirror-guide toolchains strimzi-fields ksqldb-rest-cases',
+    'cdc-postgresql-short cdc-mongodb-{security,election,shards,surprises} copy-types-* copy-samples copy-verify connect-registry console-ldap mirror-guide toolchains strimzi-fields ksqldb-rest-cases',
 }
 
 export const NOT_ON_KAFKA: Exclusions = {

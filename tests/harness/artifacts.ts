@@ -296,6 +296,10 @@ export const debeziumJars = (): Promise<string> =>
 export const debeziumMongoJars = (): Promise<string> =>
   fetched('debezium-mongodb/pom.xml', 'debezium-mongodb-libs', /^groovy-jsr223-/)
 
+/** The folder with GraalVM's JavaScript, which needs Java 21. */
+export const graalJsJars = (): Promise<string> =>
+  fetched('debezium-conditions/pom.xml', 'graal-js-libs', /^js-scriptengine-/)
+
 /**
  * Flink's SQL, Kafka Streams with Debezium's serdes, and our program that reads change events with
  * both.

@@ -1,4 +1,5 @@
 import type { Suite } from '../../harness/suite.ts'
+import { conditionsSuite } from './conditions.ts'
 import { coverageSuites } from './coverage.ts'
 import { differentialSuites } from './differential/index.ts'
 import { eventSuites } from './events.ts'
@@ -7,6 +8,7 @@ import { guide } from './guide.ts'
 import { mongoElection, mongoShards } from './mongodb/clusters.ts'
 import { mongoEvents } from './mongodb/events.ts'
 import { mongoRecovery, mongoSecurity, mongoTakeover } from './mongodb/recovery.ts'
+import { mongoSurprises } from './mongodb/surprises.ts'
 import { pipeline } from './pipeline.ts'
 import { readers } from './readers.ts'
 import { recoverySuites } from './recovery.ts'
@@ -28,6 +30,8 @@ export const cdcSuites: readonly Suite[] = [
   mongoSecurity,
   mongoElection,
   mongoShards,
+  mongoSurprises,
+  conditionsSuite,
   slots,
   readers,
   pipeline,

@@ -1,0 +1,87 @@
+// What would stop a capture of MongoDB for good, or leave documents out without a word.
+import assert from 'node:assert/strict'
+import { testConnect } from '@samsa/connect'
+import { mongodbConnector } from '@samsa/connect-cdc'
+import { startKafka } from '@samsa/testing'
+import { MongoClient } from 'mongodb'
+import { eventually } from '../../../harness/eventually.ts'
+import { freePort } from '../../../harness/nodes.ts'
+import { MongoServer } from '../../../harness/servers/mongodb.ts'
+import type { Suite } from '../../../harness/suite.ts'
+import { allRecords, sendSignal, topicNames } from '../setup.ts'
+import { mongoConfig } from './setup.ts'
+
+const LARGE = 9_000_000
+
+export const mongoSurprises: Suite = {
+  name: 'cdc-mongodb-surprises',
+  title: 'Events above 16 MiB, the filter of a signal that fails late, and a replaced collection',
+  ownNode: true,
+  async run() {
+    await using server = await new MongoServer(await freePort()).start()
+    await using client = new MongoClient(server.uri)
+    await using kafka = await startKafka()
+    await using connect = await testConnect(kafka, { plugins: [mongodbConnector] })
+    const { bootstrapServers } = kafka
+    const items = await client
+      .db('shop')
+      .createCollection<{ _id: number; n: string; big?: string }>('items', {
+        changeStreamPreAndPostImages: { enabled: true },
+      })
+    const expected: string[] = []
+    /** Waits for more events, each as its `op` and the `n` before and after it. */
+    async function expect(...more: string[]): Promise<void> {
+      expected.push(...more)
+      await eventually(`the events are ${expected.join()}`, async () => {
+        if (!(await topicNames(bootstrapServers)).includes('m.shop.items')) return 'no topic'
+        const events = (await allRecords(bootstrapServers, 'm.shop.items')).map(({ value }) => {
+          const { op, before, after } = JSON.parse(value ?? '')
+          return [op, JSON.parse(before)?.n, JSON.parse(after)?.n].join('')
+        })
+        return events.join() === expected.join() ? undefined : events.join()
+      })
+    }
+    const warns = (message: RegExp): Promise<void> =>
+      eventually(`a warning matches ${message}`, async () => {
+        const text = await (await connect.request('GET', '/connectors/m/diagnostics')).text()
+        return message.test(text) ? undefined : text
+      })
+    const config = {
+      ...mongoConfig(server.uri, 'm'),
+      'collection.include.list': 'shop.items',
+      'capture.mode': 'change_streams_update_full_with_pre_image',
+      'field.exclude.list': 'shop.items.big',
+      'signal.enabled.channels': 'kafka',
+    }
+    await sendSignal(bootstrapServers, 'm', '{"type": "log"}')
+    await items.insertOne({ _id: 1, n: '1', big: 'a'.repeat(LARGE) })
+    await connect.run('m', config)
+    await expect('r1')
+
+    await items.updateOne({ _id: 1 }, { $set: { n: '2' } })
+    assert.match(await connect.failure('m'), /more than 16 MiB.*mode=split/)
+    await connect.run('m', { ...config, 'cursor.oversize.handling.mode': 'split' })
+    await expect('u12')
+    // The lookup of the last event now finds a document for which nothing is split.
+    await connect.stop('m')
+    await items.updateOne({ _id: 1 }, { $set: { n: '3' }, $unset: { big: 1 } })
+    await items.insertOne({ _id: 2, n: 'x' })
+    await connect.resume('m')
+    await expect('u23', 'cx')
+
+    const snapshot = (type: string, filter: string): Promise<void> => {
+      const data = { type, 'data-collections': ['shop.items'], 'additional-condition': filter }
+      return sendSignal(bootstrapServers, 'm', JSON.stringify({ type: 'execute-snapshot', data }))
+    }
+    for (const type of ['incremental', 'blocking']) {
+      await snapshot(type, '{"$expr": {"$toInt": "$n"}}')
+      await warns(/snapshot of shop.items was abandoned/)
+      await snapshot(type, '{"_id": 2}')
+      await expect('rx')
+    }
+
+    await client.db('shop').collection('next').insertOne({ n: '4' })
+    await client.db('shop').renameCollection('next', 'items', { dropTarget: true })
+    await warns(/shop.next was renamed to shop.items/)
+  },
+}

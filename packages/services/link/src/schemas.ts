@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import { loadTlsSettings } from '@samsa/auth'
 import { sslConfigOf } from '@samsa/client'
 import type { StoredClient } from '@samsa/config'
@@ -5,19 +6,33 @@ import { withOnlyFiles } from '@samsa/ports'
 import type { World } from '@samsa/ports'
 import { contextOf, qualified } from '@samsa/registry'
 import { RegistryError, SchemaRegistryClient, unlessMissing } from '@samsa/serde'
-import type { RegisteredSchema } from '@samsa/serde'
+import type { CompatibilityLevel, RegisteredSchema } from '@samsa/serde'
 import { messageOf } from '@samsa/stdx'
 import type { Round } from './round.ts'
 
 /** Records may have the id of a version that was deleted since. */
 const WITH_DELETED = { deleted: true }
 
+/** What shows whether a subject of the source has changed. */
+interface Outline {
+  readonly subject: string
+  readonly versions: readonly number[]
+  /** Those of `versions` that are not soft-deleted. */
+  readonly live: readonly number[]
+  /** A subject that was deleted for good can come back with the same version numbers. */
+  readonly latestId: number | undefined
+  /** Also if it is inherited, since this registry may have another default. */
+  readonly compatibility: CompatibilityLevel
+}
+
 /** Copies the versions of all subjects, with their ids, between two registries. */
 export class SchemaCopier {
   readonly #source: SchemaRegistryClient
   readonly #target: SchemaRegistryClient
-  /** `version subject` of those that have the same id on both sides. */
-  readonly #copied = new Set<string>()
+  /** By subject, the outline with which it was last copied in full. */
+  readonly #copied = new Map<string, Outline>()
+  /** `version subject` of those that this round has found with the same id on both sides. */
+  readonly #compared = new Set<string>()
 
   constructor(world: World, registries: { source: StoredClient; target: StoredClient }) {
     this.#source = registryClient(world, registries.source)
@@ -25,20 +40,67 @@ export class SchemaCopier {
   }
 
   async copy({ fail }: Pick<Round, 'fail'>): Promise<void> {
-    for (const subject of await this.#source.subjects(WITH_DELETED)) {
-      try {
-        const versions = await unlessMissing(this.#source.versions(subject, WITH_DELETED))
-        for (const version of versions ?? []) await this.#copyVersion(subject, version, [])
-      } catch (error) {
-        fail(`The schemas of ${subject} are not copied: ${messageOf(error)}`)
-      }
+    let isComplete = true
+    const failed = (subject: string) => (error: unknown) => {
+      isComplete = false
+      fail(`The schemas of ${subject} are not copied: ${messageOf(error)}`)
     }
+    const withDeleted: Outline[] = []
+    const copySubject = async (subject: string): Promise<void> => {
+      const outline = await this.#readOutline(subject)
+      if (isDeepStrictEqual(this.#copied.get(subject), outline)) return
+      for (const version of outline.versions) await this.#copyVersion(subject, version, [])
+      if (this.#deletedVersions(outline).length > 0) withDeleted.push(outline)
+      else await this.#finish(outline)
+    }
+    this.#compared.clear()
+    for (const subject of await this.#source.subjects(WITH_DELETED))
+      await copySubject(subject).catch(failed(subject))
+    // Deletions come last, since a version that is yet to be copied may refer to a deleted one.
+    // One that comes before the deletion of its referrer fails, and succeeds in the next round.
+    if (!isComplete) return
+    for (const outline of withDeleted) await this.#finish(outline).catch(failed(outline.subject))
+  }
+
+  async #readOutline(subject: string): Promise<Outline> {
+    const source = this.#source
+    // A version that is registered between the two requests must not look deleted.
+    const versions = (await unlessMissing(source.versions(subject, WITH_DELETED))) ?? []
+    const [live = [], latest, compatibility] = await Promise.all([
+      unlessMissing(source.versions(subject)),
+      unlessMissing(source.version(subject, 'latest', WITH_DELETED)),
+      unlessAbsent(source.compatibility(subject)).then((own) => own ?? source.compatibility()),
+    ])
+    return { subject, versions, live, latestId: latest?.id, compatibility }
+  }
+
+  /** Also those that the source has deleted for good since they were copied. */
+  #deletedVersions({ subject, versions, live }: Outline): number[] {
+    const known = new Set([...versions, ...(this.#copied.get(subject)?.versions ?? [])])
+    return [...known.difference(new Set(live))]
+  }
+
+  /** Copies the deletions, as soft ones, and the compatibility level of a subject that has its versions. */
+  async #finish(outline: Outline): Promise<void> {
+    const { subject, live, compatibility } = outline
+    const target = this.#target
+    const ours = (await unlessMissing(target.versions(subject))) ?? []
+    const obsolete = this.#deletedVersions(outline).filter((version) => ours.includes(version))
+    const needsLevel = live.length > 0 && compatibility !== (await target.compatibility(subject))
+    const wasInterrupted = (await this.#ownMode(subject)) === 'IMPORT'
+    const needsChange = obsolete.length > 0 || needsLevel
+    if (needsChange || wasInterrupted)
+      await this.#importing(subject, async () => {
+        for (const version of obsolete) await target.deleteVersion(subject, version)
+        if (needsLevel) await target.setCompatibility(compatibility, subject)
+      })
+    this.#copied.set(subject, outline)
   }
 
   /** `referrers` are the versions that wait for this one. */
   async #copyVersion(subject: string, version: number, referrers: string[]): Promise<void> {
     const key = `${version} ${subject}`
-    if (this.#copied.has(key) || referrers.includes(key)) return
+    if (this.#compared.has(key) || referrers.includes(key)) return
     const theirs = await this.#source.version(subject, version, WITH_DELETED)
     for (const reference of theirs.references ?? []) {
       const name = qualified(reference.subject, contextOf(subject))
@@ -50,10 +112,10 @@ export class SchemaCopier {
       throw new Error(`version ${version} has the id ${id} here, and ${theirs.id} at the source`)
     if (ours !== undefined && !(await this.#isSameSchema(theirs, ours)))
       throw new Error(`the id ${id} stands for another schema here than at the source`)
-    this.#copied.add(key)
+    this.#compared.add(key)
   }
 
-  /** Two registries can print one schema differently, so ours looks up the source's text. */
+  /** Two registries can print one schema differently, so ours looks up that of the source. */
   async #isSameSchema(theirs: RegisteredSchema, ours: RegisteredSchema): Promise<boolean> {
     if (theirs.schema === ours.schema) return true
     const { subject, schema, schemaType, references } = theirs
@@ -63,28 +125,33 @@ export class SchemaCopier {
 
   async #import(theirs: RegisteredSchema): Promise<{ readonly id: number }> {
     const { subject, version, id, schemaType, schema, references, metadata, ruleSet } = theirs
-    const path = encodeURIComponent(subject)
-    const config = await unlessAbsent(
-      this.#source.request<{ compatibilityLevel?: string }>('GET', `/config/${path}`),
-    )
-    const before = await unlessAbsent(
-      this.#target.request<{ mode: string }>('GET', `/mode/${path}`),
-    )
+    const content = { version, id, schemaType, schema, references, metadata, ruleSet }
+    return await this.#importing(subject, () => this.#target.register(subject, content))
+  }
+
+  /** Runs `change` in the mode IMPORT, in which producers cannot register, and then ends that mode. */
+  async #importing<Result>(subject: string, change: () => Promise<Result>): Promise<Result> {
+    // IMPORT is left over from an attempt that was killed.
+    const mode = (await this.#ownMode(subject)) ?? 'IMPORT'
     await this.#target.setMode('IMPORT', subject, { force: true })
     try {
-      const compatibility = config?.compatibilityLevel
-      if (compatibility !== undefined)
-        await this.#target.request('PUT', `/config/${path}`, { body: { compatibility } })
-      const content = { version, id, schemaType, schema, references, metadata, ruleSet }
-      return await this.#target.register(subject, content)
+      return await change()
     } finally {
-      // IMPORT is left over from an attempt that was killed.
-      const mode = before?.mode ?? 'IMPORT'
       await (mode === 'IMPORT'
-        ? unlessAbsent(this.#target.request('DELETE', `/mode/${path}`))
-        : this.#target.request('PUT', `/mode/${path}`, { body: { mode } }))
+        ? unlessAbsent(this.#target.request('DELETE', modePath(subject)))
+        : this.#target.request('PUT', modePath(subject), { body: { mode } }))
     }
   }
+
+  /** Undefined if the subject inherits its mode. */
+  async #ownMode(subject: string): Promise<string | undefined> {
+    const request = this.#target.request<{ mode: string }>('GET', modePath(subject))
+    return (await unlessAbsent(request))?.mode
+  }
+}
+
+function modePath(subject: string): string {
+  return `/mode/${encodeURIComponent(subject)}`
 }
 
 async function unlessAbsent<Result>(request: Promise<Result>): Promise<Result | undefined> {

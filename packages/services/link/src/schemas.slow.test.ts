@@ -1,0 +1,94 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { createNodeWorld } from '@samsa/node-runtime'
+import { SchemaRegistryClient } from '@samsa/serde'
+import { startKafka } from '@samsa/testing'
+import { SchemaCopier } from './schemas.ts'
+
+function record(name: string, type: string): string {
+  return JSON.stringify({ type: 'record', name, fields: [{ name: 'field', type }] })
+}
+
+/** Two registries. `copy` runs a round of one copier, and returns what has failed. */
+async function startRegistries() {
+  await using owned = new AsyncDisposableStack()
+  const world = createNodeWorld()
+  owned.defer(() => world.close())
+  const start = async () => {
+    const { registryUrl: url } = owned.use(await startKafka({ registry: true }))
+    const stored = { properties: { 'schema.registry.url': url }, files: {} }
+    return { client: new SchemaRegistryClient({ url }), stored }
+  }
+  const [source, target] = [await start(), await start()]
+  const copier = new SchemaCopier(world, { source: source.stored, target: target.stored })
+  const copy = async (): Promise<string[]> => {
+    const failures: string[] = []
+    await copier.copy({ fail: (failure) => failures.push(failure) })
+    return failures
+  }
+  return Object.assign(owned.move(), { theirs: source.client, ours: target.client, copy })
+}
+
+test('schemas keep their ids and references, and an id that is taken is reported', async () => {
+  await using registries = await startRegistries()
+  const { theirs, ours, copy } = registries
+  await ours.register('clash', { schema: '"int"' })
+  await theirs.register('clash', { schema: '"string"' })
+  await theirs.register('price', { schema: record('Price', 'long') })
+  const references = [{ name: 'Price', subject: 'price', version: 1 }]
+  const { id } = await theirs.register('order', { schema: record('Order', 'Price'), references })
+  assert.deepEqual(await copy(), [
+    'The schemas of clash are not copied: the id 1 stands for another schema here than at the source',
+  ])
+  assert.deepEqual((await ours.schemaById(id)).references, references)
+  assert.equal((await ours.register('new', { schema: '"long"' })).id, id + 1)
+  assert.equal(await ours.mode('order'), 'READWRITE')
+})
+
+test('soft deletions and inherited levels follow, and a killed import is ended', async () => {
+  await using registries = await startRegistries()
+  const { theirs, ours, copy } = registries
+  await theirs.setCompatibility('NONE')
+  await theirs.register('order', { schema: '"int"' })
+  const withdrawn = await theirs.register('order', { schema: '"string"' })
+  await theirs.deleteVersion('order', 2)
+  const { id } = await theirs.register('amount', { schema: record('Amount', 'long') })
+  const references = [{ name: 'Amount', subject: 'amount', version: 1 }]
+  await theirs.register('bill', { schema: record('Bill', 'Amount'), references })
+  await theirs.deleteSubject('bill')
+  await theirs.deleteSubject('amount')
+  await ours.setMode('IMPORT', 'killed')
+  const killed = await theirs.register('killed', { schema: '"long"' })
+  await ours.register('killed', { schema: '"long"', id: killed.id, version: 1 })
+  await copy()
+  assert.deepEqual(await copy(), [])
+  assert.deepEqual(await ours.subjects(), ['killed', 'order'])
+  assert.equal((await ours.version('order')).version, 1)
+  assert.equal((await ours.schemaById(withdrawn.id)).schema, '"string"')
+  assert.equal((await ours.schemaById(id)).schema, record('Amount', 'long'))
+  assert.equal(await ours.compatibility('order'), 'NONE')
+  assert.equal(await ours.mode('killed'), 'READWRITE')
+  await theirs.setCompatibility('FULL', 'killed')
+  await theirs.deleteSubject('order')
+  await theirs.register('order', { schema: '"int"' })
+  assert.deepEqual(await copy(), [])
+  assert.equal(await ours.compatibility('killed'), 'FULL')
+  assert.deepEqual(await ours.versions('order'), await theirs.versions('order'))
+  assert.equal(await ours.compatibility('order'), 'NONE')
+})
+
+test('a subject that comes back with another id is reported until it is deleted here', async () => {
+  await using registries = await startRegistries()
+  const { theirs, ours, copy } = registries
+  const remove = async (registry: SchemaRegistryClient): Promise<void> => {
+    for (const permanent of [false, true]) await registry.deleteSubject('order', { permanent })
+  }
+  await theirs.register('order', { schema: '"int"' })
+  assert.deepEqual(await copy(), [])
+  await remove(theirs)
+  const { id } = await theirs.register('order', { schema: '"string"' })
+  assert.match(String(await copy()), /version 1 has the id 1 here, and 2 at the source/)
+  await remove(ours)
+  assert.deepEqual(await copy(), [])
+  assert.equal((await ours.version('order')).id, id)
+})

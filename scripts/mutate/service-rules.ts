@@ -130,9 +130,14 @@ export const serviceRules: Readonly<Record<string, readonly Rule[]>> = {
       ],
     },
   ],
-  link: ['beyond the mirror', 'further here', 'is promoted only', 'By default', 'deletes only'].map(
-    (line) => ({ line, heldBy: 'tests/simulation/link/link.test.ts' }),
-  ),
+  link: [
+    'beyond the mirror',
+    'further here',
+    'is promoted only',
+    'By default',
+    'deletes only',
+    'neither fill',
+  ].map((line) => ({ line, heldBy: 'tests/simulation/link/link.test.ts' })),
   iceberg: [
     {
       line: 'at most one succeeds',

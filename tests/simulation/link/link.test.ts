@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { reservedFor } from '@samsa/auth'
 import type { AclBinding, Admin, Kafka } from '@samsa/client'
 import { linkKeys, linkValue, STANDARD_AUTHORIZER } from '@samsa/config'
+import type { LinkSettings } from '@samsa/config'
 import type { Links } from '@samsa/link'
 import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
@@ -19,6 +21,8 @@ interface Stage {
   readonly round: () => Promise<void>
   readonly write: (count: number) => Promise<void>
   readonly problems: () => Promise<string>
+  /** Changes the settings of the link, and lets it apply them. */
+  readonly update: (change: Partial<LinkSettings>) => Promise<void>
 }
 
 const ORDERS = { topic: 'orders', partition: 0 }
@@ -30,6 +34,17 @@ const allow = {
   permissionType: 'ALLOW',
 } as const
 
+const everyone = { ...allow, principal: 'User:ANONYMOUS', operation: 'ALL' } as const
+
+function on(resourceName: string, resourceType: AclBinding['resourceType'] = 'TOPIC') {
+  return { resourceType, resourceName, patternType: 'LITERAL' } as const
+}
+
+async function aclsOfAnn(admin: Admin): Promise<string[]> {
+  const acls = await admin.describeAcls({ principal: 'User:ann' })
+  return acls.map(({ resourceName, operation }) => `${operation} ${resourceName}`).sort()
+}
+
 /** The source has `orders` with three records, and the target has `own`. */
 async function withLink(run: (stage: Stage) => Promise<void>): Promise<void> {
   const clusters = new LinkedClusters(1, {
@@ -39,6 +54,11 @@ async function withLink(run: (stage: Stage) => Promise<void>): Promise<void> {
       'allow.everyone.if.no.acl.found': 'true',
     },
     configOf: (side) => (side === 'source' ? { 'log.retention.ms': '-1' } : {}),
+    reserved: reservedFor('connect', {
+      Topic: ['connect-configs'],
+      Group: ['connect'],
+      TransactionalId: ['connect'],
+    }),
   })
   await clusters.nodes.ready()
   await clusters.nodes.client(async (_, world) => {
@@ -56,7 +76,12 @@ async function withLink(run: (stage: Stage) => Promise<void>): Promise<void> {
     const links = await clusters.link(world)
     const problems = async (): Promise<string> => String((await links.view('old')).report?.problems)
     await round()
-    await run({ clusters, world, source, target, theirs, ours, links, round, write, problems })
+    const update = async (change: Partial<LinkSettings>): Promise<void> => {
+      await links.update('old', { ...(await links.view('old')).settings, ...change })
+      await round()
+    }
+    const helpers = { round, write, problems, update }
+    await run({ clusters, world, source, target, theirs, ours, links, ...helpers })
   })
 }
 
@@ -127,22 +152,114 @@ test('offsets stay within the mirror, follow a reset, and leave a group that has
 
 test('ACLs are limited to the mirrors, and only copied ones are revoked', () =>
   withLink(async ({ theirs, ours, round }) => {
-    const everyone = { ...allow, principal: 'User:ANONYMOUS', operation: 'ALL' } as const
-    const on = (resourceName: string) =>
-      ({ resourceType: 'TOPIC', resourceName, patternType: 'LITERAL' }) as const
-    const ofAnn = async (): Promise<string[]> =>
-      (await ours.describeAcls({ principal: 'User:ann' }))
-        .map(({ resourceName, operation }: AclBinding) => `${operation} ${resourceName}`)
-        .sort()
     await theirs.createAcls([{ ...on('*'), ...everyone }])
     await round()
     await ours.createAcls([{ ...on('orders'), ...allow, operation: 'DESCRIBE' }])
     await theirs.createAcls([{ ...on('*'), ...allow }])
     await round()
-    assert.deepEqual(await ofAnn(), ['DESCRIBE orders', 'READ orders'])
+    assert.deepEqual(await aclsOfAnn(ours), ['DESCRIBE orders', 'READ orders'])
     await theirs.deleteAcls([{ principal: 'User:ann' }])
     await round()
-    assert.deepEqual(await ofAnn(), ['DESCRIBE orders'])
+    assert.deepEqual(await aclsOfAnn(ours), ['DESCRIBE orders'])
+  }))
+
+test('--acls all copies patterns but none on the cluster, and narrowing takes them back', () =>
+  withLink(async ({ theirs, ours, round, update }) => {
+    await theirs.createAcls([
+      { ...on('*'), ...everyone },
+      { ...on('*'), ...allow },
+      { ...on('bill', 'GROUP'), ...allow, patternType: 'PREFIXED' },
+      { ...on('*', 'TRANSACTIONAL_ID'), ...allow, operation: 'WRITE' },
+      { ...on('kafka-cluster', 'CLUSTER'), ...everyone },
+      { ...on('kafka-cluster', 'CLUSTER'), ...allow, operation: 'ALTER' },
+    ])
+    await update({ acls: 'all' })
+    const onPatterns = (await aclsOfAnn(ours)).filter((acl) => acl !== 'READ orders')
+    assert.deepEqual(onPatterns, ['READ *', 'READ bill', 'WRITE *'])
+    await update({ acls: 'mirrored', excludedTopics: ['orders'] })
+    assert.deepEqual(await aclsOfAnn(ours), ['READ orders'])
+    // A later topic with this name is not the source's.
+    await ours.deleteTopics(['orders'])
+    await round()
+    assert.deepEqual(await aclsOfAnn(ours), [])
+  }))
+
+test('narrowing leaves the wildcards on which a promoted topic depends', () =>
+  withLink(async ({ theirs, ours, links, update, problems }) => {
+    await update({ acls: 'all' })
+    await theirs.createTopics([{ name: 'later' }])
+    await theirs.createAcls([
+      { ...on('*'), ...everyone },
+      { ...on('*'), ...allow },
+    ])
+    await update({})
+    await links.setState('old', ['orders'], { state: 'promoted' })
+    await update({ acls: 'mirrored' })
+    assert.deepEqual(await aclsOfAnn(ours), ['READ *', 'READ later'])
+    assert.match(await problems(), /wildcards and prefixes stay/)
+  }))
+
+test("the source can neither fill nor open the state of this cluster's services", () =>
+  withLink(async ({ theirs, ours, update, problems }) => {
+    await theirs.createTopics([{ name: 'connect-configs' }])
+    await theirs.alterConsumerGroupOffsets('connect', [{ ...ORDERS, offset: 1 }])
+    await theirs.createAcls([
+      { ...on('connect-configs'), ...everyone },
+      { ...on('connect-configs'), ...allow },
+      { ...on('_console-audit'), ...allow },
+      { ...on('connect', 'GROUP'), ...everyone },
+      { ...on('connect', 'GROUP'), ...allow },
+      { ...on('connect', 'TRANSACTIONAL_ID'), ...allow, operation: 'WRITE' },
+    ])
+    await update({ acls: 'all' })
+    assert.deepEqual(await aclsOfAnn(ours), [])
+    assert.match(await problems(), /^connect-configs is not mirrored: a service [^,]*$/)
+  }))
+
+test('a group that cannot be read here does not hold up the offsets of the others', () =>
+  withLink(async ({ theirs, ours, round, problems }) => {
+    await ours.createAcls([{ ...on('closed', 'GROUP'), ...everyone, permissionType: 'DENY' }])
+    for (const groupId of ['closed', 'billing'])
+      await theirs.alterConsumerGroupOffsets(groupId, [{ ...ORDERS, offset: 2 }])
+    await round()
+    assert.equal(await committed(ours), 2)
+    assert.match(await problems(), /group closed cannot be read here/)
+  }))
+
+test('a promotion can be cancelled while another topic cannot be created', () =>
+  withLink(async ({ theirs, links, round, update }) => {
+    const states = async () => (await links.view('old')).mirrors.map(({ state }) => state)
+    await update({ replicationFactor: 2 })
+    await theirs.createTopics([{ name: 'unplaced' }])
+    await round()
+    await links.setState('old', ['orders'], { state: 'promoting' })
+    assert.deepEqual(await links.setState('old', [], { state: 'mirroring' }), ['orders'])
+    await update({ replicationFactor: 1 })
+    assert.deepEqual(await states(), ['mirroring', 'mirroring'])
+  }))
+
+test('the metrics show what is copied, what was missed and what fails', () =>
+  withLink(async ({ clusters, world, theirs, links, round, write }) => {
+    const metric = (name: string, labels = ',topic="orders",partition="0"') =>
+      clusters.nodes.metric(4, `samsa_link_${name}{link="old"${labels}}`) ?? NaN
+    const copiedAt = (): number => metric('offsets_copied_timestamp_seconds', '')
+    const health = () => [metric('partition_failing'), metric('problems', '')]
+    const connect = async (servers: string): Promise<void> => {
+      const source = { properties: { 'bootstrap.servers': servers }, files: {} }
+      await links.update('old', (await links.view('old')).settings, { source })
+      for (let rounds = 0; rounds < 3; rounds++) await round()
+    }
+    const bytes = metric('bytes_total')
+    assert.deepEqual([bytes > 0, metric('lag'), health()], [true, 0, [0, 0]])
+    assert.ok(world.clock.nowMs() / 1000 - copiedAt() < 3)
+    await connect('node1:1')
+    assert.deepEqual(health(), [1, 1])
+    assert.ok(world.clock.nowMs() / 1000 - copiedAt() > 15)
+    await write(5)
+    await theirs.deleteRecords([{ ...ORDERS, beforeOffset: 5 }])
+    await connect('node1:9092')
+    assert.deepEqual([metric('missed_offsets_total'), metric('bytes_total')], [2, 2 * bytes])
+    assert.deepEqual(health(), [0, 0])
   }))
 
 test('a promotion waits for transactions and consumers, and reports late records', () =>
@@ -174,7 +291,7 @@ test('a promotion waits for transactions and consumers, and reports late records
   }))
 
 test('a mirror keeps its records if the topic is created again, until it is deleted', () =>
-  withLink(async ({ theirs, ours, links, round, write }) => {
+  withLink(async ({ theirs, ours, links, round, write, update }) => {
     await theirs.deleteTopics(['orders'])
     await theirs.createTopics([{ name: 'orders', partitions: 1 }])
     await write(5)
@@ -185,8 +302,7 @@ test('a mirror keeps its records if the topic is created again, until it is dele
     await round()
     await round()
     assert.equal(await endOffset(ours), 5)
-    const { settings } = await links.view('old')
-    await links.update('old', { ...settings, excludedTopics: ['or*s'] })
+    await update({ excludedTopics: ['or*s'] })
     await ours.deleteTopics(['orders'])
     await round()
     assert.deepEqual((await links.view('old')).mirrors, [])
@@ -212,13 +328,8 @@ test('the controller hides the secrets, and rejects changes that would harm a mi
     )
     await links.setState('old', [], { state: 'promoted' })
     assert.match(await change(key, valueOf(key) ?? ''), /cannot become a mirror again/)
-    const cluster = {
-      resourceType: 'CLUSTER',
-      resourceName: 'kafka-cluster',
-      patternType: 'LITERAL',
-    } as const
     await ours.createAcls([
-      { ...cluster, ...allow, principal: 'User:ANONYMOUS', operation: 'ALTER_CONFIGS' },
+      { ...on('kafka-cluster', 'CLUSTER'), ...everyone, operation: 'ALTER_CONFIGS' },
     ])
     assert.equal(await change('log.retention.ms', '5000000'), '')
     assert.match(await change(key, null), /needs Alter and AlterConfigs/)

@@ -1,3 +1,4 @@
+import type { ReservedResource } from '@samsa/auth'
 import type { BrokerContext } from '@samsa/broker'
 import { Kafka } from '@samsa/client'
 import { Links, startLinkService } from '@samsa/link'
@@ -17,6 +18,8 @@ export interface LinkedOptions {
   readonly size: 1 | 3
   readonly config?: Readonly<Record<string, string>>
   readonly configOf?: (side: Side) => Readonly<Record<string, string>>
+  /** By the services of the target. */
+  readonly reserved?: readonly ReservedResource[]
   readonly print?: ((line: string) => void) | undefined
 }
 
@@ -27,7 +30,7 @@ export class LinkedClusters {
   readonly #contexts = new Map<number, BrokerContext>()
   readonly #services = new Map<number, SimNode>()
 
-  constructor(seed: number, { size, config, configOf, print }: LinkedOptions) {
+  constructor(seed: number, { size, config, configOf, reserved = [], print }: LinkedOptions) {
     const ids = { source: [1, 2, 3].slice(0, size), target: [4, 5, 6].slice(0, size) }
     const sideOf = (id: number): Side => (id < 4 ? 'source' : 'target')
     const [replicas, minIsr] = [String(size), size === 1 ? '1' : '2']
@@ -49,6 +52,7 @@ export class LinkedClusters {
         'controller.quorum.voters': ids[sideOf(id)].map((n) => `${n}@node${n}:9093`).join(),
         ...configOf?.(sideOf(id)),
       }),
+      reservedOf: (id) => (sideOf(id) === 'target' ? reserved : []),
       hooksOf: (id) => ({ serving: (context) => this.#contexts.set(id, context) }),
       logged: (error) => this.nodes.simulation.fail(error),
       ...(print && { print }),
@@ -101,8 +105,8 @@ export class LinkedClusters {
         cluster: { world, bootstrapServers: `node${nodeId}:9092` },
         nodeId,
         logger: simLogging(print && ((line) => print(`service${nodeId} ${line}`))).logger('link'),
-        readConfigs: async () =>
-          nodes.isReady(nodeId) ? nodes.node(nodeId).config.defaultConfigs : new Map(),
+        readDefinitions: async () =>
+          nodes.isReady(nodeId) ? nodes.node(nodeId).linkDefinitions() : undefined,
         report: (reports) => nodes.isReady(nodeId) && nodes.node(nodeId).reportLinks(reports),
       })
     })

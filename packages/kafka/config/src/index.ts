@@ -79,9 +79,12 @@ export {
   linkConfig,
   linkKeys,
   linkValue,
+  PUBLIC_LINK_KEY,
 } from './extensions/link-config.ts'
+export { hasLinkVariable } from './extensions/link-variables.ts'
 export type {
   LinkConfig,
+  LinkDefinitions,
   LinkReport,
   LinkSecrets,
   LinkSettings,

@@ -4,14 +4,14 @@ import { KafkaClientError } from '@samsa/client'
 import type { AclBinding, AclBindingFilter, Admin } from '@samsa/client'
 import { linkKeys } from '@samsa/config'
 import { store } from './definitions.ts'
-import { activeMirrors } from './round.ts'
+import { activeMirrors, isReserved } from './round.ts'
 import type { Round } from './round.ts'
 
 const COPIED_TYPES: ReadonlySet<string> = new Set(['TOPIC', 'GROUP', 'TRANSACTIONAL_ID'])
 
 /**
- * Creates the source's ACLs here, and deletes those that it has created and the source has revoked.
- * `groups` have offsets in mirrored topics.
+ * Creates the source's ACLs here. Deletes those that it has created, if the source has revoked them
+ * or they reach further than the link does now. `groups` have offsets in mirrored topics.
  */
 export async function copyAcls(round: Round, groups: readonly string[]): Promise<void> {
   const { link, settings, mirrors, source, target, note } = round
@@ -20,7 +20,7 @@ export async function copyAcls(round: Round, groups: readonly string[]): Promise
   if (all === 'denied')
     return note('ACLs are not copied without Describe on the source cluster (--acls none).')
   if (all === 'disabled') return undefined
-  const theirs = all.filter(isCopied)
+  const theirs = all.filter((acl) => isCopied(round, acl))
   const wanted = settings.acls === 'all' ? theirs : narrowed(round, theirs, groups)
   const ours = await readAcls(target)
   if (typeof ours === 'string')
@@ -39,7 +39,8 @@ export async function copyAcls(round: Round, groups: readonly string[]): Promise
   const isRevoked = (acl: AclBinding): boolean =>
     byGrant.get(grantOf(acl))?.some((granted) => covers(granted, acl)) !== true
   const revoked = ours.filter(
-    (acl) => owned.has(digestOf(acl)) && isRevoked(acl) && !isPromoted(acl),
+    (acl) =>
+      owned.has(digestOf(acl)) && (isRevoked(acl) || isTooWide(round, acl)) && !isPromoted(acl),
   )
   const missing = new Map(wanted.map((acl) => [digestOf(acl), acl]))
   for (const digest of present) missing.delete(digest)
@@ -70,10 +71,23 @@ async function readAcls(admin: Admin): Promise<AclBinding[] | 'disabled' | 'deni
 }
 
 /** Nobody at the source may hand out rights on this cluster itself, or on its services. */
-function isCopied({ resourceType, resourceName, principal, operation }: AclBinding): boolean {
+function isCopied(round: Round, acl: AclBinding): boolean {
+  const { resourceType, resourceName, principal, operation } = acl
   const concernsService =
-    resourceName.includes('_samsa') || principal.startsWith(servicePrincipal(''))
+    isReserved(round, resourceType, resourceName) || principal.startsWith(servicePrincipal(''))
   return COPIED_TYPES.has(resourceType) && operation !== 'UNKNOWN' && !concernsService
+}
+
+/** Whether an ACL is left over from `--acls all`, or from a mirror that has been deleted. */
+function isTooWide({ settings, mirrors, link, note }: Round, acl: AclBinding): boolean {
+  const { resourceType, resourceName, patternType } = acl
+  if (settings.acls === 'all') return false
+  const isPrefix = patternType === 'PREFIXED' && resourceType !== 'TRANSACTIONAL_ID'
+  if (!isPrefix && !isWildcard(acl)) return resourceType === 'TOPIC' && !mirrors.has(resourceName)
+  if (!mirrors.values().some((mirror) => mirror.link === link && mirror.state === 'promoted'))
+    return true
+  note('The ACLs with wildcards and prefixes stay: clients of promoted topics may need them.')
+  return false
 }
 
 /** A wildcard or a prefix would also open this cluster's own topics and groups. */

@@ -2,7 +2,7 @@ import { KafkaClientError } from '@samsa/client'
 import type { CommittedOffset, GroupListing, NewOffset } from '@samsa/client'
 import type { MirrorPartitionStatus } from '@samsa/config'
 import { messageOf, parsePartitionKey } from '@samsa/stdx'
-import { activeMirrors, isSelected } from './round.ts'
+import { activeMirrors, isReserved, isSelected } from './round.ts'
 import type { Round } from './round.ts'
 
 /** A group of the source with its offsets in mirrored topics, by partition key. */
@@ -16,10 +16,9 @@ export async function readGroups(round: Round, requireStable: boolean): Promise<
   const mirrors = activeMirrors(round)
   const { groups, errors } = await source.listGroups()
   for (const error of errors) fail(`Some groups of the source are unknown: ${messageOf(error)}`)
-  const selected = groups.filter(
-    ({ groupId, type }) =>
-      type !== 'Share' && isSelected(groupId, settings.groups, settings.excludedGroups),
-  )
+  const selected = groups
+    .filter(({ groupId, type }) => type !== 'Share' && !isReserved(round, 'GROUP', groupId))
+    .filter(({ groupId }) => isSelected(groupId, settings.groups, settings.excludedGroups))
   const query = Object.fromEntries(selected.map(({ groupId }) => [groupId, null]))
   const outcomes = await source.listConsumerGroupOffsets(query, { requireStable })
   return selected.map((group) => {
@@ -51,11 +50,17 @@ export class OffsetCopier {
     isLast: boolean,
   ): Promise<void> {
     const query = Object.fromEntries(groups.map(({ groupId }) => [groupId, null]))
-    const present = (await round.target.listConsumerGroupOffsets(query)).all()
+    const present = await round.target.listConsumerGroupOffsets(query)
     const seen = new Map<string, Map<string, number>>()
     const copyGroup = async ({ groupId, offsets }: SourceGroup): Promise<void> => {
-      const own = present.get(groupId)?.all()
       const before = this.#seen.get(groupId) ?? new Map<string, number>()
+      const outcome = present.get(groupId)
+      if (outcome instanceof Error) {
+        seen.set(groupId, before)
+        round.fail(`The offsets of the group ${groupId} cannot be read here: ${messageOf(outcome)}`)
+        return
+      }
+      const own = outcome?.all()
       const after = new Map(before)
       const commits: NewOffset[] = []
       for (const [key, theirs] of offsets) {

@@ -1,7 +1,7 @@
 import { Admin, Cluster } from '@samsa/client'
 import type { ClusterOptions } from '@samsa/client'
-import { LINK_PREFIX, linkConfig, linkKeys } from '@samsa/config'
-import type { LinkReport } from '@samsa/config'
+import { linkConfig } from '@samsa/config'
+import type { LinkDefinitions, LinkReport } from '@samsa/config'
 import { sleep } from '@samsa/ports'
 import type { Logger, World } from '@samsa/ports'
 import { RunningLink } from './running-link.ts'
@@ -13,22 +13,23 @@ export interface LinkServiceOptions {
   readonly cluster: ClusterOptions
   readonly nodeId: number
   readonly logger: Logger
-  /** The dynamic configuration of the cluster as this node has it, with the secrets. */
-  readonly readConfigs: () => Promise<ReadonlyMap<string, string>>
+  /** As this node has them; undefined if it has none. */
+  readonly readDefinitions: () => Promise<LinkDefinitions | undefined>
   /** Called with the newest report of each link that runs here. */
   readonly report: (reports: readonly LinkReport[]) => void
 }
 
 interface Entry {
   readonly running: RunningLink
-  /** Other secrets need other connections. */
-  readonly secrets: string | undefined
+  /** As JSON. Other secrets need other connections. */
+  readonly secrets: string
   isBusy: boolean
   report?: LinkReport
 }
 
 const ROUND_MS = 1000
 const TIMEOUT_MS = 10_000
+const NO_LINKS: LinkDefinitions = { stored: new Map(), secrets: new Map(), reserved: [] }
 
 /**
  * Copies topics, configurations, offsets, ACLs and schemas for all links, and promotes mirrors. It
@@ -72,38 +73,38 @@ class LinkService {
 
   /** Each link has its own rounds, so that a slow source does not hold up the others. */
   async #startRounds(): Promise<void> {
-    const { world, readConfigs } = this.#options
+    const { world, readDefinitions } = this.#options
     const isActive = await this.#isActive()
-    const all = isActive ? await readConfigs() : []
+    const { stored, reserved, ...hidden } = (isActive && (await readDefinitions())) || NO_LINKS
     if (this.#stopping.signal.aborted) return
-    const stored = new Map([...all].filter(([key]) => key.startsWith(LINK_PREFIX)))
-    const config = linkConfig(stored)
+    const { mirrors, ...config } = linkConfig(stored)
     for (const [link, { running, secrets }] of this.#links) {
-      if (config.settings.has(link) && stored.get(linkKeys.secrets(link)) === secrets) continue
+      if (config.settings.has(link) && JSON.stringify(hidden.secrets.get(link)) === secrets)
+        continue
       this.#links.delete(link)
       this.#report()
       void running.close()
     }
     for (const [link, settings] of config.settings) {
-      const secrets = config.secrets.get(link)
+      const secrets = hidden.secrets.get(link)
       if (secrets === undefined) continue
       const entry = this.#links.get(link) ?? {
         running: new RunningLink(world, link, secrets, this.#target),
-        secrets: stored.get(linkKeys.secrets(link)),
+        secrets: JSON.stringify(secrets),
         isBusy: false,
       }
       this.#links.set(link, entry)
       if (entry.isBusy) continue
       entry.isBusy = true
       void entry.running
-        .round(settings, config, stored)
+        .round({ settings, mirrors, stored, reserved })
         .then((report) => this.#ended(entry, report))
     }
   }
 
   async #isActive(): Promise<boolean> {
-    const { nodeId, readConfigs } = this.#options
-    if (!(await readConfigs()).keys().some((key) => key.startsWith(LINK_PREFIX))) return false
+    const { nodeId, readDefinitions } = this.#options
+    if (((await readDefinitions()) ?? NO_LINKS).stored.size === 0) return false
     const cluster = await this.#target.describeCluster().catch(() => undefined)
     // Without a response nothing is known that would end its turn, or begin it.
     if (cluster === undefined) return this.#links.size > 0

@@ -98,7 +98,7 @@ export class Links {
 
   /**
    * Changes the state of the mirrors with these names, or of all that are not promoted. Returns the
-   * names. `promoted` is a failover.
+   * names. `promoted` is a failover, and `mirroring` cancels a promotion.
    */
   async setState(
     name: string,
@@ -108,9 +108,11 @@ export class Links {
     const { mirrors } = await this.view(name)
     const unknown = topics.find((topic) => !mirrors.some((mirror) => mirror.topic === topic))
     if (unknown !== undefined) throw new LinkError(`${unknown} is no mirror of the link ${name}.`)
-    const selected = mirrors.filter(
-      ({ topic, state }) => state !== 'promoted' && (topics.length === 0 || topics.includes(topic)),
-    )
+    const isAffected = ({ state }: Mirror): boolean =>
+      change.state === 'mirroring' ? state === 'promoting' : state !== 'promoted'
+    const selected = mirrors
+      .filter(isAffected)
+      .filter(({ topic }) => topics.length === 0 || topics.includes(topic))
     const unready = selected.find(({ state }) => state === 'creating')
     if (unready !== undefined && change.state !== 'promoted')
       throw new LinkError(

@@ -1,5 +1,5 @@
 import type { Admin } from '@samsa/client'
-import type { LinkSettings, Mirror } from '@samsa/config'
+import type { LinkDefinitions, LinkSettings, Mirror } from '@samsa/config'
 
 /** What the steps of one round for a link share. */
 export interface Round {
@@ -9,6 +9,7 @@ export interface Round {
   readonly stored: ReadonlyMap<string, string>
   /** Those of all links, by topic. */
   readonly mirrors: ReadonlyMap<string, Mirror>
+  readonly reserved: LinkDefinitions['reserved']
   readonly source: Admin
   readonly target: Admin
   /** Reports something that will not be copied. */
@@ -24,6 +25,25 @@ export function activeMirrors({ link, mirrors }: Round): Map<string, Mirror> {
   return new Map([...mirrors].filter(([, mirror]) => isActive(mirror)))
 }
 
+/** Whether all mirrors are promoted. The source then changes no ACL and no schema here any more. */
+export function isOver(round: Round): boolean {
+  const isPromoted = ({ link, state }: Mirror): boolean =>
+    link === round.link && state === 'promoted'
+  return activeMirrors(round).size === 0 && round.mirrors.values().some(isPromoted)
+}
+
+/**
+ * Whether a service of this cluster keeps its state there, or would. The source must neither fill it
+ * nor give access to it. `type` is that of an ACL.
+ */
+export function isReserved({ reserved }: Round, type: string, name: string): boolean {
+  const spelled = type.replace('_', '')
+  return (
+    /^(?:connect-cluster-)?_samsa/.test(name) ||
+    reserved.some((own) => own.name === name && own.type.toUpperCase() === spelled)
+  )
+}
+
 /**
  * Whether a pattern matches the name, and no excluded one does. `*` stands for any characters, but
  * not for a leading underscore: such topics and groups hold the state of a cluster's own services.
@@ -35,7 +55,7 @@ export function isSelected(
 ): boolean {
   const allowed = patterns.filter((pattern) => pattern.startsWith('_') === name.startsWith('_'))
   const isMatch = (pattern: string): boolean => matches(pattern, name)
-  return !name.startsWith('_samsa') && allowed.some(isMatch) && !excluded.some(isMatch)
+  return allowed.some(isMatch) && !excluded.some(isMatch)
 }
 
 function matches(pattern: string, name: string): boolean {

@@ -1,12 +1,12 @@
 import { Admin, Cluster } from '@samsa/client'
-import type { LinkConfig, LinkReport, LinkSecrets, LinkSettings } from '@samsa/config'
+import type { LinkReport, LinkSecrets } from '@samsa/config'
 import type { World } from '@samsa/ports'
 import { messageOf } from '@samsa/stdx'
 import { copyAcls } from './acls.ts'
 import { readStatus } from './definitions.ts'
 import { OffsetCopier, readGroups } from './group-offsets.ts'
 import { checkPromoted, Promotion } from './promotion.ts'
-import { activeMirrors } from './round.ts'
+import { activeMirrors, isOver } from './round.ts'
 import type { Round } from './round.ts'
 import type { SchemaCopier } from './schemas.ts'
 import { sourceOptions } from './source.ts'
@@ -38,7 +38,8 @@ type Basis = Omit<Round, 'note' | 'fail'>
 export class RunningLink {
   readonly #world: World
   readonly #link: string
-  readonly #secrets: LinkSecrets
+  /** A string says why they cannot be used. */
+  readonly #secrets: LinkSecrets | string
   readonly #target: Admin
   readonly #offsets = new OffsetCopier()
   readonly #promotion = new Promotion()
@@ -49,7 +50,7 @@ export class RunningLink {
   #full = { dueMs: 0, stored: '', findings: new Findings() }
   #isClosed = false
 
-  constructor(world: World, link: string, secrets: LinkSecrets, target: Admin) {
+  constructor(world: World, link: string, secrets: LinkSecrets | string, target: Admin) {
     this.#world = world
     this.#link = link
     this.#secrets = secrets
@@ -57,11 +58,7 @@ export class RunningLink {
   }
 
   /** Does not reject. */
-  async round(
-    settings: LinkSettings,
-    { mirrors }: LinkConfig,
-    stored: ReadonlyMap<string, string>,
-  ): Promise<LinkReport> {
+  async round(given: Omit<Basis, 'link' | 'source' | 'target'>): Promise<LinkReport> {
     const { clock } = this.#world
     const [link, atMs, findings] = [this.#link, clock.nowMs(), new Findings()]
     let source: Admin | undefined
@@ -70,9 +67,9 @@ export class RunningLink {
       source = await this.#connect()
     })
     if (source !== undefined) {
-      const basis = { link, settings, mirrors, stored, source, target: this.#target }
+      const basis = { ...given, link, source, target: this.#target }
       await this.#copyOffsets(basis, findings, false)
-      const text = JSON.stringify([...stored])
+      const text = JSON.stringify([...given.stored])
       if (text !== this.#full.stored || clock.monotonicMs() >= this.#full.dueMs)
         await this.#copyTheRest(basis)
       await findings.attempt('The promotion is delayed', async () => {
@@ -86,6 +83,7 @@ export class RunningLink {
     ])
     return {
       link,
+      revision: given.settings.revision,
       atMs,
       isSourceReachable: source !== undefined,
       offsetsCopiedAtMs: this.#offsetsCopiedAtMs,
@@ -101,6 +99,7 @@ export class RunningLink {
 
   async #connect(): Promise<Admin> {
     if (this.#isClosed) throw new Error('the link has stopped')
+    if (typeof this.#secrets === 'string') throw new Error(this.#secrets)
     this.#source ??= new Admin(
       new Cluster(sourceOptions(this.#world, this.#link, this.#secrets.source)),
     )
@@ -138,7 +137,7 @@ export class RunningLink {
     const [startedMs, findings] = [clock.monotonicMs(), new Findings()]
     const round = { ...basis, note: findings.note, fail: findings.fail }
     await findings.attempt('Topics are not copied', () => copyTopics(round))
-    if (activeMirrors(round).size > 0) {
+    if (!isOver(round)) {
       await findings.attempt('ACLs are not copied', () => copyAcls(round, this.#groups))
       await findings.attempt('Schemas are not copied', () => this.#copySchemas(round))
     }
@@ -151,7 +150,7 @@ export class RunningLink {
   }
 
   async #copySchemas(round: Round): Promise<void> {
-    const { registries } = this.#secrets
+    const registries = typeof this.#secrets === 'string' ? undefined : this.#secrets.registries
     if (registries === undefined) return
     this.#schemas ??= new (await import('./schemas.ts')).SchemaCopier(this.#world, registries)
     await this.#schemas.copy(round)

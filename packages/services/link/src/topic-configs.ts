@@ -14,6 +14,8 @@ const ALSO_INHERITED: ReadonlySet<string> = new Set([
   'delete.retention.ms',
   'max.compaction.lag.ms',
   'max.message.bytes',
+  'message.timestamp.after.max.ms',
+  'message.timestamp.before.max.ms',
   'message.timestamp.type',
   'min.compaction.lag.ms',
   'retention.bytes',

@@ -4,7 +4,7 @@ import type { Mirror } from '@samsa/config'
 import { ZERO_UUID } from '@samsa/protocol'
 import { isInternalTopic, messageOf } from '@samsa/stdx'
 import { storeMirrors } from './definitions.ts'
-import { activeMirrors, isSelected } from './round.ts'
+import { activeMirrors, isReserved, isSelected } from './round.ts'
 import type { Round } from './round.ts'
 import { copyConfigs, describeConfigs, firstConfigs } from './topic-configs.ts'
 
@@ -20,6 +20,11 @@ export async function copyTopics(round: Round): Promise<void> {
   const wanted = new Set(
     listed.filter((name) => isSelected(name, settings.topics, settings.excludedTopics)),
   )
+  for (const name of wanted) {
+    if (!isReserved(round, 'TOPIC', name)) continue
+    wanted.delete(name)
+    note(`${name} is not mirrored: a service of this cluster keeps its state under that name.`)
+  }
   const unpromoted = new Map(
     [...mirrors].filter(([, mirror]) => mirror.link === link && mirror.state !== 'promoted'),
   )

@@ -7,7 +7,7 @@ export function start({ broker, info, logger }: ServiceContext): HostedService {
     cluster: broker.clusterOf(info, 'link'),
     nodeId: info.nodeId,
     logger,
-    readConfigs: () => broker.link.call('linkConfigs'),
+    readDefinitions: () => broker.link.call('linkDefinitions'),
     report: (reports) => broker.link.notify('reportLinks', reports),
   })
 }

@@ -199,14 +199,9 @@ export class NodeServices {
 
   /** Every broker takes part in delayed delivery and in links as soon as the cluster has any. */
   #startConfigured(): void {
-    if (this.#linkConfigs().size > 0) this.start('link')
-    if (delayedTopicsIn(this.#context.node.config.current.properties).length > 0)
-      this.start('delays')
-  }
-
-  #linkConfigs(): Map<string, string> {
-    const { defaultConfigs } = this.#context.node.config
-    return new Map([...defaultConfigs].filter(([key]) => key.startsWith(LINK_PREFIX)))
+    const { defaultConfigs, current } = this.#context.node.config
+    if (defaultConfigs.keys().some((key) => key.startsWith(LINK_PREFIX))) this.start('link')
+    if (delayedTopicsIn(current.properties).length > 0) this.start('delays')
   }
 
   #ensureThread(name: HostedName): ServiceThread {
@@ -219,7 +214,7 @@ export class NodeServices {
       this.#listening.promise,
       this.#context.memoryMb,
       {
-        linkConfigs: () => (key === 'link' ? this.#linkConfigs() : new Map()),
+        linkDefinitions: () => (key === 'link' ? this.#context.node.linkDefinitions() : undefined),
         reportLinks: (reports) => this.#context.node.reportLinks(reports),
       },
     )

@@ -45,8 +45,8 @@ export type BrokerMethods = SocketMethods & {
 
 /** What the service of cluster links needs. */
 export type LinkMethods = {
-  /** The keys of links with their secrets. Empty for the threads of other services. */
-  linkConfigs(): ReadonlyMap<string, string>
+  /** Undefined for the threads of other services, since it has secrets. */
+  linkDefinitions(): ReturnType<Node['linkDefinitions']> | undefined
   reportLinks: Node['reportLinks']
 }
 

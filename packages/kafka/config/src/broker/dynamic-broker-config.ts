@@ -2,6 +2,8 @@ import { ConfigException, ConfigProblems } from '../value/index.ts'
 import { Rejection } from '@samsa/protocol'
 import { BrokerConfig } from './broker-config.ts'
 import type { Properties } from '../config-entry.ts'
+import type { StoredClient } from '../extensions/link-config.ts'
+import { resolveLinkClient } from '../extensions/link-variables.ts'
 import { resolveVariables } from '../sources/config-providers.ts'
 import type { ProviderAccess } from '../sources/config-providers.ts'
 import { brokerDefinition, brokerKeyType, dynamicBrokerDefinition } from '../definitions.ts'
@@ -64,6 +66,11 @@ export class DynamicBrokerConfig {
   /** The dynamic configuration of the cluster, without values that cannot be applied. */
   get defaultConfigs(): Properties {
     return this.#default
+  }
+
+  /** Reads the values of the variables in a client file of a link. A string is the problem. */
+  resolveLinkClient(client: StoredClient): StoredClient | string {
+    return resolveLinkClient(client, this.static.properties, this.#providers)
   }
 
   /** Adds a listener, which is called after each change that took effect. */

@@ -32,6 +32,8 @@ export interface LinkSettings {
   readonly copiesSchemas?: boolean | undefined
   /** By default that of this cluster. */
   readonly replicationFactor?: number | undefined
+  /** Each `samsa link update` raises it, and waits for a report that has it. */
+  readonly revision?: number | undefined
 }
 
 /** A client file, with the files that it names in Base64 by their paths. */
@@ -71,6 +73,16 @@ export interface LinkConfig {
   readonly invalidKeys: readonly string[]
 }
 
+/** What a node hands to the service of links beside it. */
+export interface LinkDefinitions {
+  /** The keys of all links, without their secrets. */
+  readonly stored: Properties
+  /** By link, with the values of their variables. A string says why one has no value. */
+  readonly secrets: ReadonlyMap<string, LinkSecrets | string>
+  /** The topics, groups and transactional ids with the state of this cluster's services. */
+  readonly reserved: readonly { readonly type: string; readonly name: string }[]
+}
+
 /** A mirror partition, as its leader reports it. */
 export interface MirrorPartitionStatus {
   readonly topic: string
@@ -95,6 +107,8 @@ export interface MirrorPartitionStatus {
 /** What the service has found in its last round for a link. */
 export interface LinkReport {
   readonly link: string
+  /** That of the settings which the round has used. */
+  readonly revision?: number | undefined
   /** When the round began, on the wall clock. */
   readonly atMs: number
   readonly isSourceReachable: boolean

@@ -1,5 +1,12 @@
 import { isMirrorOf, linkConfig } from '@samsa/config'
-import type { LinkConfig, LinkReport, LinkStatus, Mirror } from '@samsa/config'
+import type {
+  DynamicBrokerConfig,
+  LinkConfig,
+  LinkReport,
+  LinkStatus,
+  Mirror,
+  StoredClient,
+} from '@samsa/config'
 import { configKey, ResourceType } from '@samsa/metadata'
 import type { MetadataDelta } from '@samsa/metadata'
 import type { MetricRegistry } from '@samsa/metrics'
@@ -14,6 +21,7 @@ import { SourceCluster } from './source-cluster.ts'
 
 export interface ClusterLinksOptions {
   readonly turnContext: TurnContext & { readonly world: World }
+  readonly config: DynamicBrokerConfig
   readonly metadata: MetadataView
   readonly partitions: HostedPartitions
   readonly logger: Logger
@@ -21,7 +29,7 @@ export interface ClusterLinksOptions {
 }
 
 const ALL_BROKERS = configKey({ type: ResourceType.BROKER, name: '' })
-/** For what no change of the metadata announces, such as a log that could not be opened at once. */
+/** For what the metadata does not announce: a log that has been opened late, or a renewed secret. */
 const CHECK_MS = 1000
 
 /**
@@ -133,17 +141,23 @@ export class ClusterLinks {
   }
 
   #sourceOf(link: string): SourceCluster | undefined {
-    const client = this.#config.secrets.get(link)?.source
-    if (client !== undefined && !this.#sources.has(link)) {
+    const client = this.#sources.has(link) ? undefined : this.#clientOf(link)
+    if (client !== undefined) {
       const cluster = new SourceCluster(this.#options.turnContext, link, client)
       this.#sources.set(link, { cluster, text: JSON.stringify(client) })
     }
     return this.#sources.get(link)?.cluster
   }
 
+  /** A string says why a variable has no value. */
+  #clientOf(link: string): StoredClient | string | undefined {
+    const stored = this.#config.secrets.get(link)?.source
+    return stored && this.#options.config.resolveLinkClient(stored)
+  }
+
   #closeOutdatedSources(): void {
     for (const [link, { cluster, text }] of this.#sources) {
-      const isCurrent = text === JSON.stringify(this.#config.secrets.get(link)?.source)
+      const isCurrent = text === JSON.stringify(this.#clientOf(link))
       if (isCurrent && cluster.size > 0) continue
       cluster.close()
       this.#sources.delete(link)

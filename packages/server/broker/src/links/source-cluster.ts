@@ -42,12 +42,13 @@ export class SourceCluster {
   #needsRetry = false
   #isClosed = false
 
+  /** If `client` is a string, it reports that problem for each partition. */
   constructor(
     turnContext: TurnContext & { readonly world: World },
     link: string,
-    client: StoredClient,
+    client: StoredClient | string,
   ) {
-    const { properties } = client
+    const properties = typeof client === 'string' ? {} : client.properties
     const number = (key: string, initial: number): number => Number(properties[key]) || initial
     this.#turnContext = turnContext
     this.#bootstrap = parseAddresses(properties['bootstrap.servers'] ?? '')
@@ -57,6 +58,10 @@ export class SourceCluster {
       maxBytes: number('fetch.max.bytes', 16 * 1024 * 1024),
       partitionMaxBytes: number('max.partition.fetch.bytes', 1024 * 1024),
       backoffMs: 20,
+    }
+    if (typeof client === 'string') {
+      this.#client = client
+      return
     }
     try {
       const options = {

@@ -271,10 +271,11 @@ export class BrokerRole {
   }
 
   #createLinks(): ClusterLinks {
-    const { world, logging, registry, turns } = this.#options
+    const { world, config, logging, registry, turns } = this.#options
     const { owned, turn, metadata } = this.#shared
     this.links = new ClusterLinks({
       turnContext: { turns, turn, world },
+      config,
       metadata,
       partitions: this.partitions,
       logger: logging.logger('samsa.link'),

@@ -1,4 +1,4 @@
-import type { DynamicBrokerConfig, LinkReport } from '@samsa/config'
+import type { DynamicBrokerConfig, LinkDefinitions, LinkReport } from '@samsa/config'
 import { adviceOn } from '@samsa/log'
 import type { LogStore } from '@samsa/log'
 import { configKey, emptyImage, ResourceType } from '@samsa/metadata'
@@ -28,6 +28,8 @@ import { MetadataView } from '../base/metadata-view.ts'
 import { isOnlyController } from './start/node-checks.ts'
 import { openLogs } from './start/open-logs.ts'
 import { openTimeline } from './start/open-timeline.ts'
+import { linkDefinitions } from '../links/link-definitions.ts'
+import { reservedResources } from '../security/authorization/reserved-resources.ts'
 import { BrokerRole } from './broker-role.ts'
 import { startControllerRole } from './controller-role.ts'
 import { STOP_GRACE_MS } from './shared-context.ts'
@@ -105,6 +107,12 @@ export class NodeRoles implements MetadataPublisher {
 
   port(listenerName: string): number | undefined {
     return this.#shared.servers.port(listenerName)
+  }
+
+  linkDefinitions(): LinkDefinitions {
+    const { config, reserved } = this.#options
+    // Nodes without an authorizer do not announce theirs.
+    return linkDefinitions(config, [...reserved, ...reservedResources(this.#shared.metadata.image)])
   }
 
   reportLinks(reports: readonly LinkReport[]): void {

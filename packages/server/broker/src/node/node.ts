@@ -7,7 +7,7 @@ import {
   schemaValidationConfig,
   scrubConfig,
 } from '@samsa/config'
-import type { BrokerConfig, LinkReport, ProviderAccess } from '@samsa/config'
+import type { BrokerConfig, LinkDefinitions, LinkReport, ProviderAccess } from '@samsa/config'
 import type { TaskAssignor } from '@samsa/group'
 import { MetricRegistry } from '@samsa/metrics'
 import { throttledLogger } from '@samsa/ports'
@@ -93,6 +93,8 @@ export interface Node {
   serviceHost(): ServiceHost
   /** Resolves when the cluster of a node that is ready has the topic, which may be never. */
   whenTopicExists(name: string): Promise<void>
+  /** The links of a node that is ready, for their service. It has their secrets. */
+  linkDefinitions(): LinkDefinitions
   /** Replaces what the service of links beside this node reports to `samsa link status`. */
   reportLinks(reports: readonly LinkReport[]): void
   /**
@@ -164,6 +166,10 @@ class RunningNode implements Node {
 
   whenTopicExists(name: string): Promise<void> {
     return present(this.#roles, 'the node is ready').whenTopicExists(name)
+  }
+
+  linkDefinitions(): LinkDefinitions {
+    return present(this.#roles, 'the node is ready').linkDefinitions()
   }
 
   reportLinks(reports: readonly LinkReport[]): void {

@@ -1,0 +1,26 @@
+import { LINK_PREFIX, linkConfig, PUBLIC_LINK_KEY } from '@samsa/config'
+import type { DynamicBrokerConfig, LinkDefinitions, LinkSecrets } from '@samsa/config'
+
+/** What the service of links beside this node works from. */
+export function linkDefinitions(
+  config: DynamicBrokerConfig,
+  reserved: LinkDefinitions['reserved'],
+): LinkDefinitions {
+  const [stored, hidden] = [new Map<string, string>(), new Map<string, string>()]
+  for (const [key, value] of config.defaultConfigs)
+    if (key.startsWith(LINK_PREFIX)) (PUBLIC_LINK_KEY.test(key) ? stored : hidden).set(key, value)
+  const secrets = new Map<string, LinkSecrets | string>()
+  for (const [link, unresolved] of linkConfig(hidden).secrets)
+    secrets.set(link, resolveSecrets(config, unresolved))
+  return { stored, secrets, reserved }
+}
+
+function resolveSecrets(config: DynamicBrokerConfig, secrets: LinkSecrets): LinkSecrets | string {
+  const source = config.resolveLinkClient(secrets.source)
+  if (typeof source === 'string') return source
+  if (secrets.registries === undefined) return { source }
+  const theirs = config.resolveLinkClient(secrets.registries.source)
+  if (typeof theirs === 'string') return theirs
+  const ours = config.resolveLinkClient(secrets.registries.target)
+  return typeof ours === 'string' ? ours : { source, registries: { source: theirs, target: ours } }
+}

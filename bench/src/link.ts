@@ -1,8 +1,9 @@
 // node bench/src/link.ts [MEBIBYTES] [RECORD_BYTES] [COMPRESSION]: a cluster link and Apache's
 // MirrorMaker 2 copy the same topic from Apache Kafka to Samsa, in the order A B B A. The first third
 // of each copy warms up. The CPU is that of the target and of MirrorMaker together.
+// KAFKA_LIBS can name the folder `libs` of a release, whose broker and MirrorMaker then run.
 import { randomBytes } from 'node:crypto'
-import { writeFileSync } from 'node:fs'
+import { readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Kafka } from '@samsa/client'
 import { mirrorMakerJars } from '../../tests/harness/artifacts.ts'
@@ -24,6 +25,7 @@ interface Result {
 }
 
 const jars = await mirrorMakerJars()
+console.log(readdirSync(jars).find((name) => /^connect-mirror-\d/.test(name)))
 await using source = await Cluster.start(['kafka'], { cheapJvm: false })
 await using target = await Cluster.start(['samsa'])
 await fill()

@@ -109,9 +109,12 @@ export const streamsDriverClassPath = (): Promise<string> =>
 export const sharedCountClassPath = (): Promise<string> =>
   programClassPath('streams', 'SharedCount', /-test\.jar$/)
 
-/** The folder of the jars of Apache Kafka's MirrorMaker. */
-export const mirrorMakerJars = (): Promise<string> =>
-  fetched('mirror/pom.xml', 'mirror-libs', /^connect-mirror-/)
+/** The folder of the jars of Apache Kafka's MirrorMaker: `KAFKA_LIBS` if that has them. */
+export const mirrorMakerJars = async (): Promise<string> => {
+  const [given, jar] = [givenJars()?.dir, /^connect-mirror-/]
+  if (given !== undefined && readdirSync(given).some((name) => jar.test(name))) return given
+  return await fetched('mirror/pom.xml', 'mirror-libs', jar)
+}
 
 /** The folder of the jar with LocalTieredStorage, Apache Kafka's plug-in for a folder. */
 export const tieredStorageJars = (): Promise<string> =>

@@ -34,7 +34,7 @@ export const NOT_ON_KAFKA: Exclusions = {
     connect-java iceberg-changes iceberg-apache
   `,
   'it starts both implementations itself':
-    'sasl-cluster mixed-validation self-healing-mixed tiered-handover mirror link delays-mixed incident-kafka-*',
+    'sasl-cluster mixed-validation self-healing-mixed tiered-handover mirror link link-credentials delays-mixed incident-kafka-*',
   "it replays Apache Kafka's recorded responses": 'security-recorded connect-rest-recorded',
   "it tests a function that only Samsa's nodes have": `
     copy-random-* self-healing gateway-tls serializers registry-guide prometheus traces client-telemetry streams-custom-assignor tiered-small-disk
@@ -54,7 +54,7 @@ export const NOT_ON_THREE: Exclusions = {
     mixed-brokers mixed-controllers mixed-quorum mixed-roll-* mixed-access mixed-validation rolling-restart chaos* client-leaders
     librdkafka-tests-* sarama-tests franz-go-tests apache-tests pipelines-cluster flink spark spring iceberg connect-cluster sasl-cluster connect-java
     console-tour console-cluster self-healing* backup guide-backup balance nestjs-kills share-* tiered tiered-handover tiered-mixed
-    delays-* link tools-cluster incident-*
+    delays-* link link-credentials tools-cluster incident-*
   `,
   'it has the Kerberos principal of one node and counts the authentications there; sasl-cluster is its form for clusters':
     'sasl-clients',

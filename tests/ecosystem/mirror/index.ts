@@ -1,6 +1,13 @@
 import { mirrorComparison } from './comparison.ts'
 import { mirrorExactlyOnce } from './exactly-once.ts'
 import { mirrorGuide } from './guide.ts'
+import { linkCredentials } from './link-credentials.ts'
 import { linkSuite } from './link.ts'
 
-export const mirrorSuites = [mirrorGuide, mirrorComparison, mirrorExactlyOnce, linkSuite]
+export const mirrorSuites = [
+  mirrorGuide,
+  mirrorComparison,
+  mirrorExactlyOnce,
+  linkSuite,
+  linkCredentials,
+]

@@ -24,11 +24,15 @@ export async function clientProperties({
   }
 }
 
-export async function readClientFile(path: string): Promise<Record<string, string>> {
+/** `environment` can name a JAAS file, in `KAFKA_OPTS`. */
+export async function readClientFile(
+  path: string,
+  environment = process.env,
+): Promise<Record<string, string>> {
   const { readProperties } = await import('@samsa/platform/setup')
   const { completedProperties } = await import('@samsa/kafka-tools/client-properties')
   try {
-    return Object.fromEntries(completedProperties(readProperties(path)))
+    return Object.fromEntries(completedProperties(readProperties(path), environment))
   } catch (error) {
     throw new CommandError(`Invalid client file: ${messageOf(error)}`)
   }

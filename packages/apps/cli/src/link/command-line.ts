@@ -1,7 +1,7 @@
 import { Option } from 'commander'
 import type { Command } from 'commander'
 import type { Terminal } from '@samsa/terminal'
-import { bootstrap, integerFrom, outputOption, registryOption, timeoutOption } from '../options.ts'
+import { bootstrap, integerFrom, outputOption, timeoutOption } from '../options.ts'
 
 /** `samsa link`. The cluster of `--bootstrap-server` is the one that gets the mirrors. */
 export function link(root: Command, terminal: Terminal, exit: (code: number) => void): void {
@@ -11,9 +11,9 @@ export function link(root: Command, terminal: Terminal, exit: (code: number) => 
   const verbs = () => import('./verbs.ts')
   const verb = (name: string, description: string): Command =>
     bootstrap(command.command(name)).description(description)
-  definition(verb('create', 'begin to mirror topics, with their groups, ACLs and schemas'))
-    .addOption(timeoutOption())
-    .action(async (name, options) => await (await verbs()).create(terminal, name, options))
+  definition(verb('create', 'begin to mirror topics, with their groups, ACLs and schemas')).action(
+    async (name, options) => await (await verbs()).create(terminal, name, options),
+  )
   definition(verb('update', 'change what a link copies, or its credentials')).action(
     async (name, options) => await (await verbs()).update(terminal, name, options),
   )
@@ -72,5 +72,10 @@ function definition(command: Command): Command {
       '--source-registry <url,…>',
       "copy its schemas to --registry; by default schema.registry.url in the source's client file",
     )
-    .addOption(registryOption())
+    .option(
+      '-r, --registry <url,…>',
+      "this cluster's registry, as the brokers reach it; by default schema.registry.url in the client file, or 127.0.0.1:8081",
+    )
+    .option('--registry-config <file>', 'a client file for --registry, with TLS and credentials')
+    .addOption(timeoutOption())
 }

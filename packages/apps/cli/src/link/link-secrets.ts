@@ -1,10 +1,12 @@
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
+import { parseJaasConfig } from '@samsa/auth'
+import { hasLinkVariable } from '@samsa/config'
 import type { LinkSecrets, StoredClient } from '@samsa/config'
 import { sourceOptions } from '@samsa/link'
 import { SERVICES } from '@samsa/platform/setup'
 import type { World } from '@samsa/ports'
-import { messageOf } from '@samsa/stdx'
+import { listed, messageOf, unlessThrown } from '@samsa/stdx'
 import { CommandError } from '@samsa/terminal'
 import { clientProperties, readClientFile } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
@@ -15,23 +17,45 @@ export interface SourceOptions extends ConnectionOptions {
   readonly sourceConfig?: string
   readonly sourceRegistry?: string
   readonly registry?: string
+  readonly registryConfig?: string
 }
 
 type Properties = Readonly<Record<string, string>>
 
 const REGISTRY_URL = 'schema.registry.url'
 const USER_INFO = 'basic.auth.user.info'
+const JAAS_CONFIG = 'sasl.jaas.config'
+const SECRET_KEY =
+  /(?<!truststore)\.password$|\.(?:secret|passphrase|token|user\.info|keystore\.(?:key|location)|(?:jaas|key|assertion)\.file)$/
 
 /** Reads and checks the client files. The brokers get copies of the files that these name. */
 export async function readSecrets(world: World, options: SourceOptions): Promise<LinkSecrets> {
-  const file = options.sourceConfig === undefined ? {} : await readClientFile(options.sourceConfig)
-  const servers = options.source ?? file['bootstrap.servers']
+  // A JAAS file in KAFKA_OPTS has the caller's credentials for this cluster.
+  const file =
+    options.sourceConfig === undefined ? {} : await readClientFile(options.sourceConfig, {})
+  const source = sourceClient(world, file, options.source ?? file['bootstrap.servers'])
+  const url = options.sourceRegistry ?? file[REGISTRY_URL]
+  if (url !== undefined && url !== '') {
+    const target = await ownRegistryClient(world, options)
+    return { source, registries: { source: registryClient(url, file), target } }
+  }
+  if ((options.registry ?? options.registryConfig) !== undefined)
+    throw new CommandError(
+      `--registry and --registry-config need the registry of the source: --source-registry, or ${REGISTRY_URL} in its client file.`,
+    )
+  return { source }
+}
+
+/** A line that names the secrets which the metadata log gets; empty if there are none. */
+export function storedSecretsNotice({ source, registries }: LinkSecrets): string {
+  const keys = new Set([source, ...Object.values(registries ?? {})].flatMap(secretKeys))
+  if (keys.size === 0) return ''
+  return `The nodes store ${listed([...keys])} unencrypted in their metadata log. A variable such as \${link:/run/secrets/link:password} avoids that (docs/operate/cluster-linking.md#credentials).\n`
+}
+
+function sourceClient(world: World, file: Properties, servers: string | undefined): StoredClient {
   if (servers === undefined)
     throw new CommandError('Name the source: --source HOST:PORT, or --source-config FILE.')
-  const ofBrokers = Object.entries(file).filter(
-    ([key]) => !/^(?:schema\.registry|b\w+\.auth)\./.test(key),
-  )
-  const source = withFiles({ ...Object.fromEntries(ofBrokers), 'bootstrap.servers': servers })
   const usesKerberos =
     /^SASL/i.test(file['security.protocol'] ?? '') &&
     /GSSAPI/i.test(file['sasl.mechanism'] ?? 'GSSAPI')
@@ -39,26 +63,48 @@ export async function readSecrets(world: World, options: SourceOptions): Promise
     throw new CommandError(
       'A link cannot use Kerberos. Set sasl.mechanism to PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER.',
     )
+  const ofBrokers = Object.entries(file).filter(
+    ([key]) => !/^(?:schema\.registry|b\w+\.auth)\./.test(key),
+  )
+  const source = withFiles({ ...Object.fromEntries(ofBrokers), 'bootstrap.servers': servers })
+  // Only the brokers know the values of variables. They report invalid settings too.
+  if (Object.values(source.properties).some(hasLinkVariable)) return source
   try {
     sourceOptions(world, 'check', source)
   } catch (error) {
     throw new CommandError(`The settings of the source are invalid: ${messageOf(error)}`)
   }
-  const url = options.sourceRegistry ?? file[REGISTRY_URL]
-  if (url === undefined || url === '') return { source }
-  const own = await clientProperties(options)
+  return source
+}
+
+/** The caller is an administrator, whose credentials are stored only on request. */
+async function ownRegistryClient(world: World, options: SourceOptions): Promise<StoredClient> {
+  const { registry, registryConfig } = options
+  const own = await (registryConfig === undefined
+    ? clientProperties(options)
+    : readClientFile(registryConfig, {}))
   const scheme = usesTls(new Map(Object.entries(own))) ? 'https' : 'http'
-  const ownUrl =
-    options.registry ?? own[REGISTRY_URL] ?? `${scheme}://127.0.0.1:${SERVICES.registry.port}`
-  const inherited = inheritedCredentials(new Map(Object.entries(own)), ownUrl, world)
+  const url = registry ?? own[REGISTRY_URL] ?? `${scheme}://127.0.0.1:${SERVICES.registry.port}`
+  const inherited = inheritedCredentials(new Map(Object.entries(own)), url, world)
   const credentials = inherited && { [USER_INFO]: `${inherited.username}:${inherited.password}` }
-  return {
-    source,
-    registries: {
-      source: registryClient(url, file),
-      target: registryClient(ownUrl, { ...credentials, ...own }),
-    },
+  const client = registryClient(url, { ...credentials, ...own })
+  if (registryConfig === undefined && secretKeys(client).length > 0)
+    throw new CommandError(
+      "The brokers need a user of this cluster's registry to copy schemas, and your own credentials are not stored for that. Give its client file as --registry-config FILE, or copy no schemas with --source-registry ''.",
+    )
+  return client
+}
+
+/** The keys whose values, or whose files, are secrets. */
+function secretKeys({ properties }: StoredClient): string[] {
+  const isSecret = ([key, value]: [string, string]): boolean => {
+    if (key === JAAS_CONFIG) return /password|secret/i.test(value)
+    return key.endsWith('.url') ? /^file:|@/.test(value) : SECRET_KEY.test(key)
   }
+  return Object.entries(properties)
+    .filter(([, value]) => value !== '' && !hasLinkVariable(value))
+    .filter(isSecret)
+    .map(([key]) => key)
 }
 
 /** Keys with Confluent's prefix `schema.registry.` replace those for the brokers. */
@@ -75,7 +121,9 @@ function registryClient(url: string, file: Properties): StoredClient {
 
 function withFiles(properties: Properties): StoredClient {
   const files: Record<string, string> = {}
-  for (const [key, value] of Object.entries(properties)) {
+  // The stores for an identity provider are options of the JAAS module.
+  const jaas = unlessThrown(() => parseJaasConfig(properties[JAAS_CONFIG] ?? ''))
+  for (const [key, value] of [...Object.entries(properties), ...(jaas?.options ?? [])]) {
     const isUrl = key.endsWith('.url') && value.startsWith('file:')
     const isPath = /^(?:ssl|sasl)\..*\.(?:location|file)$/.test(key) && value !== ''
     if (!isUrl && !isPath) continue

@@ -3,11 +3,12 @@ import type { LinkSecrets, LinkSettings } from '@samsa/config'
 import { isTakenOver, LinkError } from '@samsa/link'
 import type { Links, LinkView, MirrorView } from '@samsa/link'
 import { sleep } from '@samsa/ports'
+import type { World } from '@samsa/ports'
 import { counted, listed, messageOf } from '@samsa/stdx'
 import { CommandError } from '@samsa/terminal'
 import type { Terminal } from '@samsa/terminal'
 import type { ConnectionOptions } from '../connection.ts'
-import { readSecrets } from './link-secrets.ts'
+import { readSecrets, storedSecretsNotice } from './link-secrets.ts'
 import type { SourceOptions } from './link-secrets.ts'
 import { printLink, withLinks } from './status.ts'
 
@@ -52,37 +53,31 @@ export async function create(
       await links.delete(name)
       throw new CommandError(`The link was not created. ${view.report.problems.join(' ')}`)
     }
+    terminal.err(storedSecretsNotice(secrets))
     await printLink(terminal, view)
   })
 }
 
+/** Waits for a round with the change, so that a wrong address or password fails the command. */
 export async function update(
   terminal: Terminal,
   name: string,
-  options: DefinitionOptions,
+  options: DefinitionOptions & WaitOptions,
 ): Promise<void> {
   await withLinks(options, async (links, world) => {
     const { settings } = await links.view(name)
-    const given = [options.source, options.sourceConfig, options.sourceRegistry]
-    if (given.every((value) => value === undefined))
-      return await links.update(name, settingsOf(settings, options))
-    if (options.sourceConfig === undefined)
-      throw new CommandError(
-        'A new address needs --source-config too: the stored credentials are not sent there. For a source without any, use an empty file.',
-      )
-    const secrets = await readSecrets(world, options)
-    const dropsSchemas = settings.copiesSchemas === true && secrets.registries === undefined
-    if (dropsSchemas && options.sourceRegistry === undefined)
-      throw new CommandError(
-        `${name} copies schemas. Repeat --source-registry and --registry, or end that with --source-registry ''.`,
-      )
-    return await links.update(
-      name,
-      settingsOf({ ...settings, ...shownOf(secrets) }, options),
-      secrets,
+    const secrets = await readNewSecrets(world, name, settings, options)
+    const revision = (settings.revision ?? 0) + 1
+    const shown = secrets && shownOf(secrets)
+    await links.update(name, settingsOf({ ...settings, ...shown, revision }, options), secrets)
+    if (secrets !== undefined) terminal.err(storedSecretsNotice(secrets))
+    const view = await follow(terminal, links, name, options, (now) =>
+      (now?.report?.revision ?? 0) < revision ? 'the brokers to apply the change' : undefined,
     )
+    if (view.report?.isSourceReachable === false)
+      throw new CommandError(`The change is stored. ${view.report.problems.join(' ')}`)
+    await printLink(terminal, view)
   })
-  await terminal.out(`Updated the link ${name}. samsa link status ${name} shows the effect.\n`)
 }
 
 export async function promote(
@@ -93,7 +88,11 @@ export async function promote(
 ): Promise<void> {
   await withLinks(options, async (links) => {
     if (options.cancel === true) {
-      await links.setState(name, topics, { state: 'mirroring' })
+      const cancelled = await links.setState(name, topics, { state: 'mirroring' })
+      if (cancelled.length === 0)
+        throw new CommandError(
+          `No promotion is waiting. It may have ended: see samsa link status ${name}.`,
+        )
       return await terminal.out(`The link ${name} goes on mirroring.\n`)
     }
     const change = { state: 'promoting', ignoresConsumers: options.ignoreConsumers } as const
@@ -136,6 +135,29 @@ export async function remove(
 ): Promise<void> {
   await withLinks(options, (links) => links.delete(name))
   await terminal.out(`Deleted the link ${name}.\n`)
+}
+
+/** Undefined if the stored ones stay. They cannot be read back, so all are replaced or none. */
+async function readNewSecrets(
+  world: World,
+  name: string,
+  { copiesSchemas }: LinkSettings,
+  options: SourceOptions,
+): Promise<LinkSecrets | undefined> {
+  const { source, sourceConfig, sourceRegistry, registry, registryConfig } = options
+  const given = [source, sourceConfig, sourceRegistry, registry, registryConfig]
+  if (given.every((value) => value === undefined)) return undefined
+  if (sourceConfig === undefined)
+    throw new CommandError(
+      'This change needs --source-config too: all addresses and credentials are replaced together. For a source without any, use an empty file.',
+    )
+  const secrets = await readSecrets(world, options)
+  const dropsSchemas = copiesSchemas === true && secrets.registries === undefined
+  if (dropsSchemas && sourceRegistry === undefined)
+    throw new CommandError(
+      `${name} copies schemas. Repeat --source-registry and --registry, or end that with --source-registry ''.`,
+    )
+  return secrets
 }
 
 function settingsOf(before: LinkSettings, options: DefinitionOptions): LinkSettings {

@@ -66,13 +66,14 @@ test("Confluent's Java client before 6.0 gets only the fields that it knows", ()
     assert.equal(await fields('POST /subjects/Old/versions'), 'id')
     const byId = `GET /schemas/ids/${await client.register('leader', 'Old')}?fetchMaxId=false`
     assert.equal(await fields(byId), 'schema')
-    for (const line of ['POST /subjects/Old?deleted=false', 'GET /subjects/Old/versions/latest'])
-      assert.equal(await fields(line), 'id schema subject version')
+    assert.equal(await fields('POST /subjects/Old?deleted=false'), 'id schema subject version')
     assert.equal(await fields('GET /config'), 'compatibilityLevel')
 
     const isWhole = /guid .*schemaType/
     assert.match(await fields('POST /subjects/Old/versions?normalize=false'), isWhole)
     assert.match(await fields(`${byId}&subject=Old`), isWhole)
+    assert.match(await fields('GET /subjects/Old/versions/latest'), isWhole)
+    assert.match(await fields('POST /subjects/Old/versions/1/tags'), isWhole)
     assert.match(
       await fields(byId, { ...java, 'confluent-accept-unknown-properties': 'true' }),
       isWhole,

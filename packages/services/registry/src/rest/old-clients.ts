@@ -5,17 +5,20 @@ import type { SchemaVersion } from '../state/schema-content.ts'
 import type { Call } from './call.ts'
 import { MEDIA_TYPE } from './messages.ts'
 
+const RETAGGING = /\/versions\/[^/]+\/tags$/
+
 /**
- * Whether the request can come from such a client. It has no version, so this also holds for some
- * reads of later releases, which need none of the fields that they lose. Their registrations and
- * lookups, for which they need the guid, have the parameter `normalize`.
+ * Whether the request can come from such a client. Later releases are known by a header (from
+ * 8.0.3 and 8.1.1) or by their parameters. A request for a version can have neither, so that route
+ * does not ask, and always responds with all fields.
  */
 export function isFromOldClient({ headers, url }: IncomingMessage): boolean {
   const isJavaClient =
     headers['user-agent']?.startsWith('Java/') === true && headers['content-type'] === MEDIA_TYPE
   if (!isJavaClient || 'confluent-accept-unknown-properties' in headers) return false
-  const { query } = splitUrl(url)
-  return !query.has('normalize') && !query.has('subject')
+  const { path, query } = splitUrl(url)
+  const isOfLaterRelease = query.has('normalize') || query.has('subject') || RETAGGING.test(path)
+  return !isOfLaterRelease
 }
 
 /**

@@ -7,7 +7,6 @@ import type { SchemaVersion } from '../state/schema-content.ts'
 import { ANY_CONTEXT, hasPrefix, qualified } from '../state/subject-name.ts'
 import { route, Write } from './call.ts'
 import type { Call } from './call.ts'
-import { forClient } from './old-clients.ts'
 import { deleted, optionalString, paging, strings, subject, version } from './parameters.ts'
 import { MAX_SCHEMAS, page, presentation, presented } from './presentation.ts'
 
@@ -50,7 +49,7 @@ export const subjectRoutes = [
     params: { subject, version },
     query: { deleted, ...presentation },
     handle: (call, { params, query }) =>
-      forClient(call, presented(call, findVersion(call, params, query.deleted), query)),
+      presented(call, findVersion(call, params, query.deleted), query),
   }),
   route('GET /subjects/:subject/versions/:version/schema', {
     summary: 'Returns only the schema of a version',

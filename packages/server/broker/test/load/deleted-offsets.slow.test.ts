@@ -17,33 +17,34 @@ const DELETE = { request: protocol.DeleteTopicsRequest, response: protocol.Delet
 const METADATA = { request: protocol.MetadataRequest, response: protocol.MetadataResponse }
 
 const groupIds = Array.from({ length: 500 }, (_, index) => `group-${index}`)
-const partitions = Array.from({ length: 200 }, (_, partitionIndex) => ({
+const names = ['orders', 'refunds']
+const partitions = Array.from({ length: 100 }, (_, partitionIndex) => ({
   partitionIndex,
   committedOffset: 1,
   committedMetadata: '',
 }))
 
 // It needs real time: in the simulator, work takes none, and is never split into turns.
-test('the offsets of a deleted topic are never served, although their deletion takes turns', async () => {
+test('the offsets of deleted topics are never served, although their deletion takes turns', async () => {
   await using node = await RunningNode.start({ 'offsets.topic.num.partitions': '50' })
   using closers = new DisposableStack()
   const rpc = connectTo(createNodeWorld(), '127.0.0.1', node.port, 60_000)
   closers.defer(() => rpc.close())
-  await createTopic(rpc, 'orders', partitions.length)
+  for (const name of names) await createTopic(rpc, name, partitions.length)
   await rpc.request(FIND, 4, { keyType: 0, coordinatorKeys: ['any'] })
   for (const groupId of groupIds) {
     await until(async () => {
       const { topics } = await rpc.request(COMMIT, 9, {
         groupId,
-        topics: [{ name: 'orders', partitions }],
+        topics: names.map((name) => ({ name, partitions })),
       })
-      return topics[0]?.partitions.every(({ errorCode }) => errorCode === 0)
+      return topics.every((topic) => topic.partitions.every(({ errorCode }) => errorCode === 0))
     })
   }
-  await rpc.request(DELETE, 6, { topics: [{ name: 'orders' }], timeoutMs: 60_000 })
+  await rpc.request(DELETE, 6, { topics: names.map((name) => ({ name })), timeoutMs: 60_000 })
   await until(async () => {
     const { topics } = await rpc.request(METADATA, 12, { topics: null })
-    return topics.every(({ name }) => name !== 'orders')
+    return topics.every(({ name }) => !names.includes(name ?? ''))
   })
   const { groups } = await rpc.request(FETCH, 8, {
     groups: groupIds.map((groupId) => ({ groupId, topics: null })),

@@ -135,16 +135,25 @@ export class GroupCoordinator {
     inTurns({ turn, turns, world: { clock } }, this.#deleteOffsets(delta), () => {})
   }
 
-  /** A topic can have millions of offsets, so each step is one shard. */
+  /**
+   * All deletions are due from the first step on. A topic can have millions of offsets, so each step
+   * is one topic in one shard.
+   */
   *#deleteOffsets({ deletedTopics }: MetadataDelta): Generator<void, void> {
     const due = this.#dueDeletions
-    for (const [id, name] of deletedTopics) {
-      const deletion: ShardCall = (shard, nowMs) =>
-        shard.topicsDeleted(nowMs, new Map([[name, id]]))
-      const partitions = Array.from(this.#shards.values(), ({ partition }) => partition.index)
-      for (const partition of partitions)
-        due.set(partition, [...(due.get(partition) ?? []), deletion])
-      for (const partition of partitions) yield this.#applyDeletions(partition)
+    const deletions = Array.from(
+      deletedTopics,
+      ([id, name]): ShardCall =>
+        (shard, nowMs) =>
+          shard.topicsDeleted(nowMs, new Map([[name, id]])),
+    )
+    const partitions = Array.from(this.#shards.values(), ({ partition }) => partition.index)
+    for (const partition of partitions)
+      due.set(partition, (due.get(partition) ?? []).concat(deletions))
+    for (const partition of partitions) {
+      for (let deletion; (deletion = due.get(partition)?.pop()) !== undefined;)
+        yield void this.#shards.ask(partition, deletion)
+      due.delete(partition)
     }
   }
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempDisposableSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createLogging, createNodeWorld } from '@samsa/node-runtime'
@@ -21,7 +21,8 @@ export async function startServer(
   settings: Record<string, string>,
   host: Partial<SqlHost> = {},
 ): Promise<RunningServer> {
-  const stateDir = mkdtempSync(join(tmpdir(), 'samsa-sql-test-'))
+  await using starting = new AsyncDisposableStack()
+  const stateDir = starting.use(mkdtempDisposableSync(join(tmpdir(), 'samsa-sql-test-'))).path
   const sink = ({ message, fields }: { message: string; fields: object }): void =>
     void (process.env['SQL_LOG'] && console.error(message, fields))
   const server = await serve(startSqlService, {
@@ -34,8 +35,9 @@ export async function startServer(
     mustEncrypt: false,
     ...host,
   })
-  const dispose = (): Promise<void> =>
-    server.close().finally(() => rmSync(stateDir, { recursive: true, force: true }))
+  starting.use(server)
+  const running = starting.move()
+  const dispose = (): Promise<void> => running.disposeAsync()
   return Object.assign(new SqlRequests(server.url), { stateDir, [Symbol.asyncDispose]: dispose })
 }
 

@@ -28,8 +28,8 @@ export interface SqlHost extends HttpServiceHost {
   readonly ownRegistryUrl?: string | undefined
   /** The node's own Connect worker, which is used unless `connect.url` is set. */
   readonly ownConnectUrl?: string | undefined
-  /** Returns an Authorization header with which the node's own services take a request as a user's. */
-  readonly vouchFor?: ((author: Author) => string) | undefined
+  /** Returns an Authorization header with which a service of the node takes a request as a user's. */
+  readonly vouchFor?: ((author: Author, service: 'registry' | 'connect') => string) | undefined
   /** Sends the requests to the registry and to Connect. */
   readonly web?: Web | undefined
   /** Whether the brokers get passwords only through TLS. Then these two must, too. */

@@ -42,7 +42,7 @@ export function httpHost(
     settings: new ServiceSettings(Object.entries(properties), `${name}.`),
     network: { ...broker.world.network, connect: broker.sockets.connector('http') },
     address,
-    authenticate: broker.authenticate,
+    authenticate: (...request) => broker.authenticate(name, ...request),
     allowedHosts: allowsEveryName ? [...names, '*'] : names,
     httpLimits: info.httpLimits,
     admitAttempt: broker.admitAttempt,

@@ -30,7 +30,8 @@ export function start(context: ServiceContext): HostedService {
     limitUser: userConnectionLimit(info.httpLimits, logger),
     ownRegistryUrl: info.addresses.registry?.url,
     ownConnectUrl: info.addresses.connect?.url,
-    vouchFor: (user) => issueVoucher(info.voucherKey, user, broker.world.clock.nowMs()),
+    vouchFor: (user, service) =>
+      issueVoucher({ key: info.voucherKey, service }, user, broker.world.clock.nowMs()),
     mustEncrypt: info.forClients.protocol === 'SASL_SSL',
     sharedMasks: sharesMasks ? consoleMasks(info.properties) : new Map(),
   })

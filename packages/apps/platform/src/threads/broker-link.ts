@@ -7,11 +7,14 @@ import { createLogging, createNodeWorld } from '@samsa/node-runtime'
 import { addressText, present } from '@samsa/stdx'
 import type { SaslExchange } from '@samsa/wire'
 import type { NodeInfo } from '../node/node-info.ts'
+import type { ServiceName } from '../setup/catalog.ts'
 import type { BrokerMethods, WorkerSettings } from './service-thread.ts'
 import { admitThrough } from './thread-authentication.ts'
 import type { AttemptMethods } from './thread-authentication.ts'
 import { linkThread } from './thread-link.ts'
 import { BorrowedSockets } from './thread-network.ts'
+
+type AuthenticateClient = Authenticate<Pick<Access, 'allows' | 'has' | 'changed'>>
 
 /** What a thread of services borrows from the thread of the broker. */
 export class BrokerLink {
@@ -57,13 +60,14 @@ export class BrokerLink {
     }
   }
 
-  readonly authenticate: Authenticate<Pick<Access, 'allows' | 'has' | 'changed'>> = async (
-    { remoteHost, remotePort, tls },
-    authorization,
-    exemption,
-  ) => {
+  /** For a client of the port of `service`. */
+  async authenticate(
+    service: ServiceName,
+    ...[{ remoteHost, remotePort, tls }, authorization, exemption]: Parameters<AuthenticateClient>
+  ): ReturnType<AuthenticateClient> {
     const caller = await this.link.call(
       'authenticate',
+      service,
       { remoteHost, remotePort, tls },
       authorization,
       exemption,

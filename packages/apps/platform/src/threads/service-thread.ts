@@ -31,6 +31,7 @@ export interface WorkerSettings {
 export type BrokerMethods = SocketMethods & {
   /** Resolves to undefined for a rejected client. A client without `callerId` may do everything. */
   authenticate(
+    service: ServiceName,
     ...args: Parameters<ServiceHost['authenticate']>
   ): Promise<{ callerId?: string; user: string; expiresAtMs: number | undefined } | undefined>
   decide(callerId: string, check: 'allows' | 'has', ...question: Parameters<Access['has']>): void
@@ -138,17 +139,25 @@ function accessMethods(
   info: Promise<NodeInfo>,
 ): Pick<BrokerMethods, 'authenticate' | 'decide' | 'changed'> {
   const callers = new Map<string, { access(): Access }>()
-  const ofVoucher = async (authorization: string): ReturnType<ServiceHost['authenticate']> => {
-    const voucher = readVoucher((await info).voucherKey, authorization, Date.now())
+  const ofVoucher = async (
+    service: ServiceName,
+    authorization: string,
+  ): ReturnType<ServiceHost['authenticate']> => {
+    const voucher = readVoucher(
+      { key: (await info).voucherKey, service },
+      authorization,
+      Date.now(),
+    )
     if (voucher === undefined) return undefined
     const { expiresAtMs, ...user } = voucher
     const [name, identity] = [user.principal.replace(/^User:/, ''), JSON.stringify(user)]
     return { user: name, identity, expiresAtMs, access: () => host.accessOf(user) }
   }
   return {
-    async authenticate(connection, authorization, exemption) {
+    async authenticate(service, connection, authorization, exemption) {
+      // An invalid voucher must not fall back to the certificate, which is that of a node.
       const caller = await (authorization?.startsWith('Voucher ')
-        ? ofVoucher(authorization)
+        ? ofVoucher(service, authorization)
         : host.authenticate(connection, authorization, exemption))
       if (caller === undefined) return undefined
       const { user, expiresAtMs } = caller

@@ -3,31 +3,42 @@
 import { createHmac } from 'node:crypto'
 import { isSameDigest } from '@samsa/auth'
 import type { Impersonation } from '@samsa/auth'
+import type { ServiceName } from '../setup/catalog.ts'
 
 type User = Pick<Impersonation, 'principal' | 'host'>
 
+/**
+ * The one service that accepts a voucher. Requests go to its advertised address, so a proxy may see
+ * them, and a voucher for reading a schema must not start a query or a connector.
+ */
+interface Audience {
+  /** The secret of the node's process. */
+  readonly key: string
+  readonly service: ServiceName
+}
+
 const VALID_MS = 60_000
 
-/** Returns an Authorization header that only the node with this key accepts, for a minute. */
-export function issueVoucher(key: string, { principal, host }: User, nowMs: number): string {
+/** Returns an Authorization header that is valid for a minute. */
+export function issueVoucher(audience: Audience, { principal, host }: User, nowMs: number): string {
   const claims = JSON.stringify({ principal, host, expiresAtMs: nowMs + VALID_MS })
   const encoded = Buffer.from(claims).toString('base64url')
-  return `Voucher ${encoded}.${sign(key, encoded).toString('base64url')}`
+  return `Voucher ${encoded}.${sign(audience, encoded).toString('base64url')}`
 }
 
 /** Returns undefined for any other header, also for a voucher that is forged or has expired. */
 export function readVoucher(
-  key: string,
+  audience: Audience,
   authorization: string | undefined,
   nowMs: number,
 ): (User & { readonly expiresAtMs: number }) | undefined {
   const [, encoded, proof = ''] = /^Voucher ([\w-]+)\.([\w-]+)$/.exec(authorization ?? '') ?? []
-  if (encoded === undefined || !isSameDigest(Buffer.from(proof, 'base64url'), sign(key, encoded)))
-    return undefined
+  if (encoded === undefined) return undefined
+  if (!isSameDigest(Buffer.from(proof, 'base64url'), sign(audience, encoded))) return undefined
   const claims = JSON.parse(Buffer.from(encoded, 'base64url').toString())
   return nowMs < claims.expiresAtMs ? claims : undefined
 }
 
-function sign(key: string, text: string): Buffer {
-  return createHmac('sha256', key).update(text).digest()
+function sign({ key, service }: Audience, encoded: string): Buffer {
+  return createHmac('sha256', key).update(`${service} ${encoded}`).digest()
 }

@@ -74,8 +74,8 @@ function impersonating(host: SqlHost, author: Author, grants?: Grant[]): Cluster
 }
 
 function vouched(host: SqlHost, author: Author, url: string): string | undefined {
-  const isOwn = [host.ownRegistryUrl, host.ownConnectUrl].some((own) => isAt(url, own))
-  return isOwn ? host.vouchFor?.(author) : undefined
+  if (isAt(url, host.ownRegistryUrl)) return host.vouchFor?.(author, 'registry')
+  return isAt(url, host.ownConnectUrl) ? host.vouchFor?.(author, 'connect') : undefined
 }
 
 function ownAuthorization(settings: Settings, url: string): string | undefined {

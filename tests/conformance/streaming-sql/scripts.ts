@@ -6,7 +6,7 @@ import { basename, join } from 'node:path'
 import { SchemaRegistryClient } from '@samsa/serde'
 import { runSqlTests } from '@samsa/streaming-sql'
 import { startKafka } from '@samsa/testing'
-import { splitStatements } from '../../../packages/analytics/streaming-sql/src/syntax/parse.ts'
+import { splitStatements } from '../../../packages/analytics/streaming-sql/src/syntax/split.ts'
 import type { Result } from './results.ts'
 
 const RESOURCES = 'ksqldb-functional-tests/src/test/resources'

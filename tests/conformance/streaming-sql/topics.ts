@@ -2,10 +2,8 @@
 import type { SchemaInfo, SchemaRegistryClient, SchemaType } from '@samsa/serde'
 import { inJavaOrder, javaHashCode, unlessThrown } from '@samsa/stdx'
 import { planChange } from '../../../packages/analytics/streaming-sql/src/catalog/plan-change.ts'
-import {
-  parseStatement,
-  splitStatements,
-} from '../../../packages/analytics/streaming-sql/src/syntax/parse.ts'
+import { parseStatement } from '../../../packages/analytics/streaming-sql/src/syntax/parse.ts'
+import { splitStatements } from '../../../packages/analytics/streaming-sql/src/syntax/split.ts'
 import type {
   Statement,
   StatementOf,

@@ -23,3 +23,9 @@ export function runWithin<T>(timeoutMs: number, work: () => T): { readonly resul
     context['work'] = undefined
   }
 }
+
+/** The CPU time that this thread has used, in milliseconds. A call costs about a microsecond. */
+export function threadCpuMs(): number {
+  const { user, system } = process.threadCpuUsage()
+  return (user + system) / 1000
+}

@@ -6,6 +6,7 @@ import type { User } from './access/users.ts'
 import type { Context } from './context.ts'
 import type { Properties } from './properties.ts'
 import type { Rehearsal } from './statements/rehearsal.ts'
+import { Turns } from './turns.ts'
 
 /** One request: its user, its settings and variables, and the catalog as it sees it. */
 export class Session {
@@ -14,6 +15,7 @@ export class Session {
   /** If it is set, statements only change this. */
   readonly rehearsal: Rehearsal | undefined
   readonly #script: Script
+  readonly #turns: Turns
 
   constructor(
     call: Pick<Session, 'context' | 'user'>,
@@ -25,6 +27,7 @@ export class Session {
     this.user = call.user
     this.rehearsal = rehearsal
     this.#script = new Script(overrides, variables)
+    this.#turns = new Turns(call.context.world.clock)
   }
 
   get catalog(): Catalog {
@@ -42,6 +45,11 @@ export class Session {
 
   get variables(): ReadonlyMap<string, string> {
     return this.#script.variables
+  }
+
+  /** Lets other clients have their turn, if this request has had a long one. */
+  readonly pause = async (): Promise<void> => {
+    if (this.#turns.isOver) await this.#turns.next()
   }
 
   parse(piece: Piece): Statement {

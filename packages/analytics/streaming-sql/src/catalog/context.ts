@@ -21,6 +21,8 @@ export interface PlanningContext {
   readonly describeTopic: (name: string) => Promise<TopicDescription | undefined>
   /** Finds the hash that has placed the keys of a topic. Without it, that is taken to be Java's. */
   readonly findPlacement?: (topic: string) => Promise<Placement>
+  /** Is awaited between long steps, so that a server can serve its other clients. */
+  readonly pause?: () => Promise<void>
   readonly registry?: SchemaRegistryClient | undefined
 }
 

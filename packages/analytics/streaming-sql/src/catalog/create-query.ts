@@ -80,6 +80,7 @@ async function planSelection(
   const placements = replaced
     ? placementsOf(replaced)
     : await findPlacements(planQuery(query, options), context)
+  await context.pause?.()
   const planned = planQuery(query, {
     ...options,
     placementOf: (topic) => placements.get(topic),

@@ -4,7 +4,7 @@ import { SqlError } from '../sql-error.ts'
 import type { Expression } from '../syntax/expression.ts'
 import { printName } from '../syntax/print.ts'
 import type { StatementOf } from '../syntax/statement.ts'
-
+import { withTimeLimit } from '../time-limit.ts'
 import { BIGINT } from '../types/sql-type.ts'
 import type { Field } from '../types/sql-type.ts'
 import type { Row, Value } from '../types/value.ts'
@@ -41,7 +41,7 @@ export function planInsert(
       suggestion: 'Insert into the stream that it is made from.',
     })
   }
-  const given = evaluateValues(statement, source, context.functions)
+  const given = withTimeLimit((all) => evaluateValues(all, source, context.functions), statement)
   const missing = source.keys.find(({ name }) => !given.has(name))
   if (source.kind === 'TABLE' && missing) {
     throw new SqlError(`The primary key ${printName(missing.name)} has no value.`, {

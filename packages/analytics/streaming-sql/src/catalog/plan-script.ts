@@ -1,7 +1,8 @@
 // Compares a file that declares streams, tables, types and queries with the catalog.
 import { SqlError } from '../sql-error.ts'
-import { parseStatement, splitStatements } from '../syntax/parse.ts'
-import type { Piece } from '../syntax/parse.ts'
+import { parseStatement } from '../syntax/parse.ts'
+import { splitStatements } from '../syntax/split.ts'
+import type { Piece } from '../syntax/split.ts'
 import { printName } from '../syntax/print.ts'
 import type { ChangeStatement, SourceKind, Statement, StatementOf } from '../syntax/statement.ts'
 import { endOf, isToken, tokenize } from '../syntax/tokens.ts'
@@ -52,6 +53,7 @@ export async function planScript(
   const rehearsal = new Rehearsal(context, new Session(context.properties, variables))
   const steps: ScriptStep[] = []
   for (const piece of splitStatements(script)) {
+    await context.pause?.()
     const { line } = piece.at
     try {
       const step = await rehearsal.run(piece)

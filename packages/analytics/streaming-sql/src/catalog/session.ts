@@ -1,5 +1,5 @@
 import { parseStatement } from '../syntax/parse.ts'
-import type { Piece } from '../syntax/parse.ts'
+import type { Piece } from '../syntax/split.ts'
 import type { Statement, StatementOf } from '../syntax/statement.ts'
 import type { Catalog } from './catalog.ts'
 import { checkSetting, readSetting, settingName } from './settings.ts'

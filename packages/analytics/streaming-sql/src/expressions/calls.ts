@@ -10,7 +10,7 @@ import type { Row, Value } from '../types/value.ts'
 import { atPlanning, constant, convertTo, fold, guard, Variable } from './compiled.ts'
 import type { Compiled, Node, Scope } from './compiled.ts'
 import { suggestName } from './containers.ts'
-import { WorkLimit } from './work-limit.ts'
+import { canBeLarge, watched, WorkLimit } from './work-limit.ts'
 
 /** An argument after conversion. That for a lambda evaluates to a function. */
 export interface Argument extends Compiled {
@@ -178,7 +178,10 @@ export function compileCall(call: Call, scope: Scope): Compiled {
   const definition = findFunction(call, 'SCALAR', scope)
   const resolved = resolveCall(call, definition, scope)
   const { type, apply } = bindCall(call, resolved, definition.signatures[resolved.signature]!)
-  const evaluate = caller(apply, resolved.operands, null)
+  // A lambda counts its own work.
+  const isWatched =
+    resolved.operands.some(canBeLarge) && !call.arguments.some(({ kind }) => kind === 'lambda')
+  const evaluate = caller(isWatched ? watched(apply) : apply, resolved.operands, null)
   const result = definition.isVolatile
     ? { type, evaluate }
     : fold(type, resolved.operands, evaluate)

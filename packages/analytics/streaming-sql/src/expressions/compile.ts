@@ -3,6 +3,7 @@
 import type { Functions, Implementation } from '../functions/definition.ts'
 import { SqlError } from '../sql-error.ts'
 import type { Call, Expression, Literal } from '../syntax/expression.ts'
+import { spend } from '../time-limit.ts'
 import { decimalTypeOf } from '../types/convert.ts'
 import { Decimal } from '../types/decimal.ts'
 import { BOOLEAN, printType, partsOf } from '../types/sql-type.ts'
@@ -31,6 +32,7 @@ import {
   compileIn,
   compileLike,
 } from './predicates.ts'
+import { metered, OPERATION_WORK } from './work-limit.ts'
 
 export type { Compiled, CompileOptions } from './compiled.ts'
 
@@ -54,7 +56,7 @@ function scopeOf(...[columns, functions, options]: Surroundings): Scope {
 
 /** The type is NULL for an expression that can only be NULL. No part of another type is. */
 export function compileExpression(node: Expression, ...surroundings: Surroundings): Compiled {
-  const compiled = compile(node, scopeOf(...surroundings))
+  const compiled = compileNode(node, scopeOf(...surroundings))
   if (compiled.type.kind !== 'NULL') checkComplete(compiled.type, node)
   return compiled
 }
@@ -134,6 +136,11 @@ function isComplete(type: SqlType): boolean {
 }
 
 function compile(node: Expression, scope: Scope): Compiled {
+  return metered(compileNode(node, scope))
+}
+
+function compileNode(node: Expression, scope: Scope): Compiled {
+  spend(OPERATION_WORK)
   switch (node.kind) {
     case 'literal':
       return atPlanning(node, () => compileLiteral(node))

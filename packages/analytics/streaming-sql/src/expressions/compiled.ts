@@ -3,6 +3,7 @@ import { messageOf } from '@samsa/stdx'
 import type { Functions } from '../functions/definition.ts'
 import { SqlError } from '../sql-error.ts'
 import type { Expression, Located } from '../syntax/expression.ts'
+import { TimeLimitError } from '../time-limit.ts'
 import { converter, unchanged } from '../types/convert.ts'
 import type { ConversionMode } from '../types/convert.ts'
 import { printType } from '../types/sql-type.ts'
@@ -50,7 +51,8 @@ export function fold(type: SqlType, operands: readonly Compiled[], evaluate: Eva
   if (operands.some((operand) => operand.constant === undefined)) return { type, evaluate }
   try {
     return constant(type, evaluate([]))
-  } catch {
+  } catch (error) {
+    if (error instanceof TimeLimitError) throw error
     return { type, evaluate }
   }
 }

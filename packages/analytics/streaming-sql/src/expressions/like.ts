@@ -1,3 +1,5 @@
+import { spendOn } from '../time-limit.ts'
+
 /**
  * Compiles a pattern of LIKE, in which `%` is any text and `_` any character. Throws if it ends
  * with the escape character.
@@ -20,7 +22,7 @@ export function likeMatcher(pattern: string, escape?: string): (text: string) =>
   const pieces = sources
     .filter((source) => !['', '^', '$'].includes(source))
     .map((source) => new RegExp(source, 'gsu'))
-  return (text) => {
+  const matches = (text: string): boolean => {
     let position = 0
     for (const piece of pieces) {
       piece.lastIndex = position
@@ -29,6 +31,7 @@ export function likeMatcher(pattern: string, escape?: string): (text: string) =>
     }
     return true
   }
+  return (text) => spendOn(text.length * pattern.length, () => matches(text))
 }
 
 function quote(character: string): string {

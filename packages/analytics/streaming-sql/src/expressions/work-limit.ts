@@ -1,8 +1,48 @@
+import type { Implementation } from '../functions/definition.ts'
+import { spend, spendOn, WATCHED_WORK } from '../time-limit.ts'
 import type { Value } from '../types/value.ts'
 import type { Compiled } from './compiled.ts'
 
 /** In values, items and characters. */
 const MAX_WORK = 20_000_000
+/** What an operation costs besides the size of its operands. */
+export const OPERATION_WORK = 50
+const LARGE_KINDS: ReadonlySet<string> = new Set([
+  'STRING',
+  'BYTES',
+  'DECIMAL',
+  'ARRAY',
+  'MAP',
+  'STRUCT',
+])
+
+export function canBeLarge({ type }: Compiled): boolean {
+  return LARGE_KINDS.has(type.kind)
+}
+
+/** Counts the size of an operand towards the time limit. */
+export function metered(operand: Compiled): Compiled {
+  if (!canBeLarge(operand)) return operand
+  const { evaluate } = operand
+  return {
+    ...operand,
+    evaluate(row) {
+      const value = evaluate(row)
+      spend(OPERATION_WORK + sizeOf(value))
+      return value
+    },
+  }
+}
+
+/** Lets the time limit stop a function in the middle, if its arguments are very large. */
+export function watched<Result>(apply: Implementation<Result>): Implementation<Result> {
+  const call = apply as (...values: Value[]) => Result
+  return (...values: Value[]) => {
+    let work = 0
+    for (const value of values) work += sizeOf(value)
+    return work < WATCHED_WORK ? call(...values) : spendOn(work, () => call(...values))
+  }
+}
 
 /**
  * Bounds what a lambda and those in it do for one row. Each function limits its own result, but
@@ -19,6 +59,7 @@ export class WorkLimit {
   count(operand: Compiled): Compiled {
     const evaluate: Compiled['evaluate'] = (row) => {
       const value = operand.evaluate(row)
+      spend(OPERATION_WORK)
       this.#work += 1 + sizeOf(value)
       if (this.#work <= MAX_WORK) return value
       throw new RangeError(`A lambda has handled over ${MAX_WORK} items or characters for one row.`)

@@ -1,6 +1,7 @@
 import type { KeyWindow, Source } from '../catalog/source.ts'
 import type { Format } from '../formats/format.ts'
 import { SqlError } from '../sql-error.ts'
+import { withTimeLimit } from '../time-limit.ts'
 import type { Expression } from '../syntax/expression.ts'
 import { printExpression, printName } from '../syntax/print.ts'
 import type { Query } from '../syntax/query.ts'
@@ -52,6 +53,10 @@ export function sourceNames(query: Query): string[] {
 
 /** Checks a persistent or a push query, and returns its steps. Throws a SqlError. */
 export function planQuery(query: Query, options: PlanOptions): PlannedQuery {
+  return withTimeLimit((given) => plan(given, options), query)
+}
+
+function plan(query: Query, options: PlanOptions): PlannedQuery {
   checkEnd(query, options.isPersistent)
   const planner = new Planner(options, options.isPersistent)
   const clauses = planClauses(planner, query)

@@ -5,6 +5,7 @@ import { SqlError } from '../sql-error.ts'
 import { mapChildren } from '../syntax/expression.ts'
 import type { Expression } from '../syntax/expression.ts'
 import type { Ordering, Query } from '../syntax/query.ts'
+import { withTimeLimit } from '../time-limit.ts'
 import { explosion, predicate, projection } from '../topology/row-functions.ts'
 import type { Evaluation } from '../topology/row-functions.ts'
 import type { Problem } from '../topology/runtime.ts'
@@ -49,6 +50,10 @@ export function planPullQuery(
   query: Query,
   context: Omit<QueryContext, 'partitionsOf'>,
 ): PullQuery {
+  return withTimeLimit((given) => plan(given, context), query)
+}
+
+function plan(query: Query, context: Omit<QueryContext, 'partitionsOf'>): PullQuery {
   requireNoState(query)
   const { functions } = context
   const planner = new Planner({ ...context, partitionsOf: () => 1 }, false)
@@ -179,21 +184,33 @@ async function* evaluate(
   runtime: Evaluation,
 ): AsyncIterable<Row> {
   const toRow = recordReader(read)
-  const parts = steps.map((step): ((rows: Row[]) => Row[]) => {
-    if (step.kind === 'filter') {
-      const passes = predicate(step, runtime)
-      return (rows) => rows.filter(passes)
-    }
-    if (step.kind === 'explode') {
-      const explode = explosion(step, runtime)
-      return (rows) => rows.flatMap(explode)
-    }
-    assert(step.kind === 'project', 'A pull query has no steps with state')
-    const project = projection(step, runtime)
-    return (rows) => rows.map(project)
-  })
-  for await (const record of records)
-    yield* parts.reduce((rows, part) => part(rows), [toRow(record)])
+  const results: Row[] = []
+  const keep: Receiver = (row) => void results.push(row)
+  const receive = withTimeLimit(
+    (all) => all.reduceRight((next, step) => before(next, step, runtime), keep),
+    steps,
+  )
+  for await (const record of records) {
+    withTimeLimit(receive, toRow(record))
+    yield* results.splice(0)
+  }
+}
+
+type Receiver = (row: Row) => void
+
+/** Returns a function that applies a step to a row, and passes the results to `next`. */
+function before(next: Receiver, step: Step, runtime: Evaluation): Receiver {
+  if (step.kind === 'filter') {
+    const passes = predicate(step, runtime)
+    return (row) => void (passes(row) && next(row))
+  }
+  if (step.kind === 'explode') {
+    const explode = explosion(step, runtime)
+    return (row) => explode(row, next)
+  }
+  assert(step.kind === 'project', 'A pull query has no steps with state')
+  const project = projection(step, runtime)
+  return (row) => next(project(row))
 }
 
 /** Returns a function that gives a record the columns of a read step. */

@@ -8,7 +8,8 @@ import { SqlError } from '../sql-error.ts'
 import { BIGINT, INTEGER, printType } from '../types/sql-type.ts'
 import type { Field, SqlType } from '../types/sql-type.ts'
 import { SIMPLE_TYPES } from './literals.ts'
-import { expectedAfter, parseStatement, splitStatements } from './parse.ts'
+import { expectedAfter, parseStatement } from './parse.ts'
+import { countTokens, splitStatements } from './split.ts'
 import { printName, printString } from './print.ts'
 import { endOf, isKeyword, isName, isToken, NAMES, readName, tokenize } from './tokens.ts'
 
@@ -47,12 +48,12 @@ export interface KnownNames {
 type Relations = Map<string, readonly Field[]>
 
 /** Each key stroke parses the whole script, while a server's other clients wait. */
-const MAX_SCRIPT_LENGTH = 200_000
+const MAX_SCRIPT_TOKENS = 50_000
 
 /** Returns what can be written at an offset of a script. The script may be wrong or incomplete. */
 export function complete(script: string, offset: number, names: KnownNames): Completion {
   const start = wordStart(script, offset)
-  if (script.length > MAX_SCRIPT_LENGTH) return { from: start, items: [] }
+  if (countTokens(script) > MAX_SCRIPT_TOKENS) return { from: start, items: [] }
   const typed = script.slice(start, offset).toUpperCase()
   const items = completeString(script.slice(0, start), names) ?? completeToken(script, start, names)
   const fits = ({ label }: CompletionItem): boolean =>

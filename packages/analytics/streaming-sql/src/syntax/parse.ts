@@ -2,22 +2,17 @@ import { EOF } from 'chevrotain'
 import type { IToken, TokenType } from 'chevrotain'
 import { checkLimit } from '../limits.ts'
 import { SqlError } from '../sql-error.ts'
-import type { Position } from '../sql-error.ts'
 import type { SqlType } from '../types/sql-type.ts'
 import type { Expression } from './expression.ts'
 import { StatementGrammar } from './grammar/statements.ts'
+import { countTokens } from './split.ts'
+import type { Piece } from './split.ts'
 import type { Statement } from './statement.ts'
 import { syntaxError } from './syntax-error.ts'
 import type { Stop } from './syntax-error.ts'
-import { endOf, isToken, positionOf, tokenize } from './tokens.ts'
+import { tokenize } from './tokens.ts'
 import { replaceVariables } from './variables.ts'
 import type { Tokenized } from './variables.ts'
-
-/** The text of one statement, and where it begins in its script. */
-export interface Piece {
-  readonly text: string
-  readonly at?: Position
-}
 
 export interface ParseOptions {
   /** The types of CREATE TYPE. */
@@ -27,24 +22,6 @@ export interface ParseOptions {
 }
 
 let shared: StatementGrammar | undefined
-
-/**
- * Cuts a script at its semicolons. Each piece reaches from its first token to its semicolon, which
- * the last may lack. Throws a SqlError only for a quote or a comment that is not closed.
- */
-export function splitStatements(script: string): Required<Piece>[] {
-  const { tokens } = tokenize(script)
-  const pieces: Required<Piece>[] = []
-  let first: IToken | undefined
-  for (const token of tokens) {
-    first ??= token
-    if (!isToken(token, ';') && token !== tokens.at(-1)) continue
-    const text = script.slice(first.startOffset, endOf(token))
-    if (text !== ';') pieces.push({ text, at: positionOf(first) })
-    first = undefined
-  }
-  return pieces
-}
 
 /** Parses one statement. Throws a SqlError with a position in the script and a suggestion. */
 export function parseStatement(piece: Piece, options: ParseOptions = {}): Statement {
@@ -77,8 +54,8 @@ function parse<Result>(
   { types, variables }: ParseOptions,
   rule: (grammar: StatementGrammar) => Result,
 ): Result {
+  checkLimit('tokens', countTokens(text), at)
   const written = { text, tokens: tokenize(text, at).tokens }
-  checkLimit('tokens', written.tokens.length, at)
   const input = variables && text.includes('${') ? replaceVariables(written, variables) : written
   const grammar = begin(input, types)
   const result = rule(grammar)

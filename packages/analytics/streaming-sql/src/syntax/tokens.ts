@@ -66,6 +66,12 @@ const LEXED = [
 ]
 export const VOCABULARY = [...LEXED, Name, ...Object.values(NAMES), ...FIXED.values()]
 
+/** Matches the next token, comment or space, as the lexer would. */
+export const LEXEME = new RegExp(
+  LEXED.map(({ PATTERN }) => (PATTERN as RegExp).source).join('|'),
+  'y',
+)
+
 const lexer = new Lexer(LEXED, { positionTracking: 'onlyStart', safeMode: true })
 
 /** Returns the token type of a keyword or a symbol. */

@@ -8,6 +8,7 @@ import type { QueryPlan, ReadStep, RekeyStep, RepartitionStep, Step } from '../p
 import { listColumns } from '../plan/scope.ts'
 import { SqlError } from '../sql-error.ts'
 import type { Expression } from '../syntax/expression.ts'
+import { withTimeLimit } from '../time-limit.ts'
 import { NULL } from '../types/sql-type.ts'
 import type { Row } from '../types/value.ts'
 import { aggregate } from './aggregates.ts'
@@ -28,6 +29,10 @@ const ONLY_STREAMS = 'The planner gives this step a stream'
 
 /** Returns the topology that runs a plan. Throws a SqlError if a function of it no longer exists. */
 export function buildTopology(plan: QueryPlan, runtime: QueryRuntime): Topology {
+  return withTimeLimit((given) => build(given, runtime), plan)
+}
+
+function build(plan: QueryPlan, runtime: QueryRuntime): Topology {
   const version: number = plan.version
   if (version !== PLAN_VERSION)
     throw new SqlError(`This release runs plans of version ${PLAN_VERSION}, not ${version}.`, {
@@ -83,8 +88,13 @@ class TopologyBuilder {
       }
       case 'explode': {
         const explode = explosion(step, runtime)
-        const rows = present(stream, ONLY_STREAMS).flatMapValues(
-          (row) => (row ? explode(row) : []),
+        const rows = present(stream, ONLY_STREAMS).processValues<Row>(
+          (context) => ({
+            process(record) {
+              if (record.value)
+                explode(record.value, (value) => context.forward({ ...record, value }))
+            },
+          }),
           named,
         )
         return { stream: widened(rows) }

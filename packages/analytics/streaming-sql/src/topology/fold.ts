@@ -2,6 +2,7 @@ import type { Serde } from '@samsa/streams'
 import { compileAggregate } from '../expressions/compile.ts'
 import { internalSerde } from '../formats/internal-serde.ts'
 import type { AggregateStep } from '../plan/plan.ts'
+import { withTimeLimit } from '../time-limit.ts'
 import type { SqlType } from '../types/sql-type.ts'
 import type { Row, Value } from '../types/value.ts'
 import { failure, reporting } from './row-functions.ts'
@@ -34,15 +35,19 @@ export function compileFold(step: AggregateStep, runtime: Evaluation): Fold {
   const update =
     (operation: 'add' | 'subtract') =>
     (_key: unknown, row: Row, state: Row): Row =>
-      parts.map((part, index) => {
-        const before = state[index] ?? null
-        try {
-          return part[operation]?.(before, row) ?? null
-        } catch (error) {
-          runtime.report(failure(part.call, error))
-          return before
-        }
-      })
+      withTimeLimit(
+        () =>
+          parts.map((part, index) => {
+            const before = state[index] ?? null
+            try {
+              return part[operation]?.(before, row) ?? null
+            } catch (error) {
+              runtime.report(failure(part.call, error))
+              return before
+            }
+          }),
+        row,
+      )
   const initial = parts.map((part) => part.initial)
   const types = parts.map(({ stateType }) => stateType)
   return {

@@ -9,6 +9,7 @@ import type { CompileOptions } from '../expressions/compile.ts'
 import type { ExplodeStep, FilterStep, ProjectStep } from '../plan/plan.ts'
 import type { Expression } from '../syntax/expression.ts'
 import { printExpression } from '../syntax/print.ts'
+import { spend, TimeLimitError, withTimeLimit } from '../time-limit.ts'
 import type { Field } from '../types/sql-type.ts'
 import type { Row, Value } from '../types/value.ts'
 import type { Problem, QueryRuntime } from './runtime.ts'
@@ -16,9 +17,13 @@ import { shapeOf } from './shape.ts'
 
 export type Evaluation = Pick<QueryRuntime, 'functions' | 'report'>
 
+/** About what the later steps spend on a row. */
+const ROW_WORK = 200
 const FILTERED: Problem = { kind: 'filtered' }
 
+/** Throws a cause that must end the whole query. */
 export function failure(expression: Expression, cause: unknown): Problem {
+  if (cause instanceof TimeLimitError) throw cause
   const error = new Error(`${printExpression(expression)} has failed: ${messageOf(cause)}`, {
     cause,
   })
@@ -63,7 +68,8 @@ export function rowFunction(
     )
     return guarded<Value>(expression, evaluate, null, runtime)
   })
-  return (row) => parts.map((evaluate) => evaluate(row))
+  const evaluateAll = (row: Row): Row => parts.map((evaluate) => evaluate(row))
+  return (row) => withTimeLimit(evaluateAll, row)
 }
 
 export function projection(
@@ -86,14 +92,20 @@ export function predicate(
     runtime,
   )
   return (row) => {
-    if (holds(row)) return true
+    if (withTimeLimit(holds, row)) return true
     runtime.report(FILTERED)
     return false
   }
 }
 
-/** Shorter results are filled up with NULL. */
-export function explosion({ input, calls }: ExplodeStep, runtime: Evaluation): (row: Row) => Row[] {
+/**
+ * Returns a function that passes the rows for a row to `emit`. Shorter results are filled up with
+ * NULL. The later steps of all these rows share one time limit.
+ */
+export function explosion(
+  { input, calls }: ExplodeStep,
+  runtime: Evaluation,
+): (row: Row, emit: (result: Row) => void) => void {
   const { columns } = shapeOf(input, runtime.functions)
   const parts = calls.map(({ expression }) => {
     const { evaluate } = compileTableFunction(
@@ -104,12 +116,13 @@ export function explosion({ input, calls }: ExplodeStep, runtime: Evaluation): (
     )
     return guarded(expression, evaluate, [], runtime)
   })
-  return (row) => {
-    const lists = parts.map((evaluate) => evaluate(row))
-    const length = Math.max(...lists.map((list) => list.length))
-    return Array.from({ length }, (_item, index) => [
-      ...row,
-      ...lists.map((list) => list[index] ?? null),
-    ])
-  }
+  return (first, emit) =>
+    withTimeLimit((row) => {
+      const lists = parts.map((evaluate) => evaluate(row))
+      const length = Math.max(...lists.map((list) => list.length))
+      for (let index = 0; index < length; index++) {
+        spend(ROW_WORK)
+        emit([...row, ...lists.map((list) => list[index] ?? null)])
+      }
+    }, first)
 }

@@ -42,7 +42,18 @@ export const isWindowed = (key: Key): key is Windowed<Row> => !Array.isArray(key
 /** Returns the columns of a key without its window. */
 export const keyRow = (key: Key): Row => (isWindowed(key) ? key.key : key)
 
+/** Each step asks for the shape of its input, which compiles all expressions before it. */
+const shapes = new WeakMap<Step, { readonly functions: Functions; readonly shape: Shape }>()
+
 export function shapeOf(step: Step, functions: Functions): Shape {
+  const known = shapes.get(step)
+  if (known?.functions === functions) return known.shape
+  const shape = findShape(step, functions)
+  shapes.set(step, { functions, shape })
+  return shape
+}
+
+function findShape(step: Step, functions: Functions): Shape {
   if (step.kind === 'read') return readShape(step)
   const input = shapeOf(step.kind === 'join' ? step.left : step.input, functions)
   const typeOf = (expression: Expression): SqlType =>

@@ -58,7 +58,9 @@ export async function startQuery(
   try {
     const pieces = splitStatements(script)
     for (const piece of pieces) {
+      await session.pause()
       const statement = session.parse(piece)
+      await session.pause()
       if (statement.kind === 'set' || statement.kind === 'define') session.assign(statement)
       else if (piece !== pieces.at(-1)) break
       else if (statement.kind === 'print') return await startPrint(session, statement)

@@ -1,4 +1,5 @@
 import { KafkaClientError } from '@samsa/client'
+import { TimeLimitError } from '@samsa/streaming-sql'
 import { deadLetterRecord } from '@samsa/streams'
 import type { ErrorHandlerContext, StreamsConfig } from '@samsa/streams'
 import type { Diagnostics } from '../diagnostics.ts'
@@ -28,7 +29,8 @@ export function deadLetterConfig(applicationId: string, diagnostics: Diagnostics
   return {
     errorsDeadLetterQueueTopicName: topic,
     deserializationExceptionHandler: skip,
-    processingExceptionHandler: skip,
+    processingExceptionHandler: (error, context) =>
+      error instanceof TimeLimitError ? 'fail' : skip(error, context),
     productionExceptionHandler: (error, context, { origin }) => {
       const isTooLarge = KafkaClientError.is(error, 'MESSAGE_TOO_LARGE')
       const isRecordAtFault = origin !== 'send' || (isTooLarge && context.processorNodeId)

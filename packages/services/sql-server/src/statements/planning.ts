@@ -33,6 +33,7 @@ export function planningContext(session: Session): PlanningContext {
     registry: rehearsal?.registry ?? user.clients.registry,
     describeTopic: (name) => describeTopic(session, name),
     findPlacement: (topic) => findPlacement(session, topic),
+    pause: session.pause,
   }
 }
 
@@ -74,7 +75,10 @@ export async function planPushQuery(session: Session, query: Query): Promise<Pla
   const partitionsOf = (topic: string): number => partitions.get(topic) ?? 1
   const options = { ...context, partitionsOf, isPersistent: false }
   const placements = await findPlacements(planQuery(query, options), context)
-  return planQuery(query, { ...options, placementOf: (topic) => placements.get(topic) })
+  await session.pause()
+  const planned = planQuery(query, { ...options, placementOf: (topic) => placements.get(topic) })
+  await session.pause()
+  return planned
 }
 
 /** Rejects with a SqlError, or with an HttpError if the user lacks a right or is at a limit. */

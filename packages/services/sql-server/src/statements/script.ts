@@ -4,7 +4,6 @@ import { isChange, splitStatements, SqlError } from '@samsa/streaming-sql'
 import type { Piece, Statement } from '@samsa/streaming-sql'
 import { StatementFailure, WRONG_ENDPOINT } from '../errors.ts'
 import { Session } from '../session.ts'
-import { Turns } from '../turns.ts'
 import { assertSchema, assertTopic } from './assertions.ts'
 import { rehearseChange, runChange } from './changes.ts'
 import { createConnector, describeConnector, dropConnector } from './connectors.ts'
@@ -23,9 +22,8 @@ export async function runScript(session: Session, script: string): Promise<objec
   const { context } = session
   const pieces = splitStatements(script)
   const entities: object[] = []
-  const turns = new Turns(context.world.clock)
   const attempt = async <T>(piece: Piece, work: () => Promise<T>): Promise<T> => {
-    if (turns.isOver) await turns.next()
+    await session.pause()
     return await work().catch((error: unknown) => {
       throw new StatementFailure(error, piece.text, entities)
     })
@@ -42,6 +40,7 @@ export async function runScript(session: Session, script: string): Promise<objec
     for (const piece of pieces.splice(0, checked.length))
       await attempt(piece, async () => {
         const statement = session.parse(piece)
+        await session.pause()
         const entity = await run(session, statement)
         context.totals.statements++
         if (entity) entities.push({ statementText: statement.text, warnings: [], ...entity })
@@ -52,6 +51,7 @@ export async function runScript(session: Session, script: string): Promise<objec
 
 async function rehearse(session: Session, rehearsal: Rehearsal, piece: Piece): Promise<Statement> {
   const statement = session.parse(piece)
+  await session.pause()
   if (isChange(statement)) {
     const isOpenQuery = findOpenQuery(session, statement) !== undefined
     if (!isOpenQuery) await rehearseChange(session, rehearsal, statement)

@@ -53,6 +53,7 @@ async function* run(session: Session, reading: Reading, limit?: number): AsyncGe
   const { pull, diagnostics } = reading
   const { counts } = diagnostics
   const entries: Entry[] = []
+  await session.pause()
   for await (const row of pull.run(readRecords(session, reading), diagnostics.report)) {
     counts.produced++
     if (entries.push({ row }) >= ROWS_PER_BATCH) yield entries.splice(0)

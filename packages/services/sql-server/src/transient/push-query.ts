@@ -2,7 +2,7 @@
 // and no internal topics, so it starts at once and leaves nothing behind (ADR 0072).
 import { rejectWith } from '@samsa/http'
 import { formatBytes } from '@samsa/stdx'
-import { buildTopology, PLAN_VERSION } from '@samsa/streaming-sql'
+import { buildTopology, PLAN_VERSION, TimeLimitError } from '@samsa/streaming-sql'
 import type { PlannedQuery, QueryPlan, ResultRow, Row } from '@samsa/streaming-sql'
 import type { StatementOf } from '@samsa/streaming-sql'
 import { TopologyRunner } from '@samsa/streams'
@@ -146,7 +146,8 @@ class PushQuery {
       applicationId: this.#query.id,
       stateDir: pushDirectory(settings.stateDir),
       deserializationExceptionHandler: skip,
-      processingExceptionHandler: skip,
+      processingExceptionHandler: (error: Error, place: ErrorHandlerContext) =>
+        error instanceof TimeLimitError ? 'fail' : skip(error, place),
     }
     const counts = this.#cursors.entries().map(([topic, { length }]) => [topic, length] as const)
     return new TopologyRunner(topology, config, new Map(counts))

@@ -1,0 +1,65 @@
+// All queries of a server share a thread, and a short statement can ask for any amount of work.
+// So planning a statement, and each step for one row, has a limit on its CPU time. Unlike the time
+// on the clock, that does not grow on a busy machine.
+import { runWithin, threadCpuMs } from '@samsa/node-runtime'
+import { SqlError } from './sql-error.ts'
+
+const MAX_CPU_MS = 1000
+/** In characters and items. Most rows need less, and so never read the CPU time. */
+const WORK_PER_CHECK = 20_000
+/** Less than this takes milliseconds, and does not pay for a watchdog. */
+export const WATCHED_WORK = 1_000_000
+
+/** It ends a query. A NULL or a dead letter would let the next row take as long again. */
+export class TimeLimitError extends SqlError {
+  constructor() {
+    super(`The query needs more than ${MAX_CPU_MS} ms for its constants or for one record.`, {
+      suggestion: 'Use simpler expressions, or shorter values.',
+    })
+  }
+}
+
+/** The limited work is synchronous, so there is only one at a time. */
+const current = { isRunning: false, isOver: false, uncheckedWork: 0, endMs: Infinity }
+
+/**
+ * Returns `work(input)`. Throws a TimeLimitError if that took too long, even if `work` has caught
+ * the error. Nested calls share the limit of the outermost.
+ */
+export function withTimeLimit<Input, Result>(work: (input: Input) => Result, input: Input): Result {
+  const isOutermost = !current.isRunning
+  current.isRunning = true
+  try {
+    const result = work(input)
+    if (current.isOver) throw new TimeLimitError()
+    return result
+  } finally {
+    if (isOutermost) {
+      current.isRunning = current.isOver = false
+      current.uncheckedWork = 0
+      current.endMs = Infinity
+    }
+  }
+}
+
+/** Notes work of about this many characters or items. Throws a TimeLimitError. */
+export function spend(work: number): void {
+  if (!current.isRunning || (current.uncheckedWork += work) < WORK_PER_CHECK) return
+  const nowMs = threadCpuMs()
+  current.endMs = Math.min(current.endMs, nowMs + MAX_CPU_MS)
+  current.isOver = nowMs > current.endMs
+  if (current.isOver) throw new TimeLimitError()
+  current.uncheckedWork = 0
+}
+
+/** For one operation that may take long. It may be stopped, and started again. */
+export function spendOn<Result>(work: number, operation: () => Result): Result {
+  spend(work)
+  if (!current.isRunning || work < WATCHED_WORK) return operation()
+  // The watchdog goes by the clock, so it can stop an operation that has had little of the CPU.
+  for (let timeoutMs = MAX_CPU_MS / 4; ; timeoutMs *= 2) {
+    const finished = runWithin(timeoutMs, operation)
+    if (finished !== undefined) return finished.result
+    spend(work)
+  }
+}

@@ -247,7 +247,7 @@ export const adapterRules: Readonly<Record<string, readonly Rule[]>> = {
       faults: [
         {
           file: 'masks/topic-masks.ts',
-          code: 'if (sources === undefined) return this.#rules',
+          code: 'if (sources === undefined) return this.rules',
           broken: 'if (sources === undefined) return []',
         },
       ],

@@ -10,6 +10,8 @@ import { SecuredPlatform } from './secured-platform.ts'
 const SETTINGS = [
   'console.mask.a.topics=team.cards',
   'console.mask.a.fields=number',
+  // As on a worker of Apache Kafka.
+  'connect.errors.deadletterqueue.topic.header.enable=false',
   'sql.access.check.ms=200',
   'sql.restart.backoff.max.ms=500',
 ]
@@ -111,6 +113,33 @@ test('connectors are created and listed with the rights of the caller', async ()
     'DROP CONNECTOR hook; DROP CONNECTOR IF EXISTS hook;',
   )
   assert.match(dropped, /drop_connector.*warning_entity/)
+})
+
+test("a connector's dead letters are masked, though they do not name their origin", async () => {
+  const created = await send(
+    'ada',
+    '/ksql',
+    `CREATE STREAM failed (owner STRING, number STRING)
+       WITH (KAFKA_TOPIC='team.failed', PARTITIONS=1, VALUE_FORMAT='JSON');`,
+  )
+  assert.match(created, /^200/)
+  // The records are JSON without the schemas that this converter needs.
+  const connector = `CREATE SINK CONNECTOR picky WITH ('connector.class'='HttpSink',
+    'topics'='team.cards', 'http.url'='http://127.0.0.1:9/', 'errors.tolerance'='all',
+    'value.converter'='org.apache.kafka.connect.json.JsonConverter',
+    'value.converter.schemas.enable'='true', 'errors.deadletterqueue.topic.name'='team.failed');`
+  assert.match(await send('admin', '/ksql', connector), /^200/)
+  await shows('admin', '/query-stream', 'SELECT owner FROM failed;', /\["Ada"\]/)
+  for (const user of ['admin', 'ada']) {
+    await shows(user, '/query-stream', 'SELECT * FROM failed;', /\["Ada","\*+"\]/)
+    const push = "SET 'auto.offset.reset'='earliest'; SELECT * FROM failed EMIT CHANGES LIMIT 1;"
+    assert.match(await send(user, '/query-stream', push), /\["Ada","\*+"\]/)
+    const print = 'PRINT `team.failed` FROM BEGINNING LIMIT 1;'
+    assert.match(await send(user, '/query', print), /"NUMBER":"\*+"/)
+    const copy = "CREATE STREAM leak WITH (KAFKA_TOPIC='team.leak') AS SELECT * FROM failed;"
+    assert.match(await send(user, '/ksql', copy), /^403 .*dead letters from a masked topic/)
+  }
+  assert.match(await send('admin', '/ksql', 'DROP CONNECTOR picky;'), /^200/)
 })
 
 test('it goes on after a restart without a request, and stops when a right is revoked', async () => {

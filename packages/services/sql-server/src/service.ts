@@ -4,6 +4,7 @@ import { sleep } from '@samsa/ports'
 import type { HttpService } from '@samsa/service-kit'
 import { Sequence } from '@samsa/stdx'
 import { Clients } from './access/clients.ts'
+import { identityOfServer } from './access/identities.ts'
 import { Users } from './access/users.ts'
 import { CommandLog } from './commands/command-log.ts'
 import type { Context, Environment } from './context.ts'
@@ -26,8 +27,7 @@ export function startSqlService(host: SqlHost): HttpService {
   const settings = readSettings(host)
   const closing = new AsyncDisposableStack()
   const { serverId } = closing.use(openStateDirectory(world, settings.stateDir))
-  const identity = { connection: cluster, authorization: () => undefined }
-  const own = closing.use(new Clients(host, settings, identity))
+  const own = closing.use(new Clients(host, settings, identityOfServer(host)))
   const users = closing.use(new Users(host, settings))
   const controller = new AbortController()
   const stopping = controller.signal

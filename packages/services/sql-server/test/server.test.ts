@@ -214,6 +214,19 @@ describe('the SQL server', { concurrency: true }, () => {
     assert.doesNotMatch(JSON.stringify(diagnostics), /secret/)
   })
 
+  test('a mask holds for every name by which a column finds its field', async () => {
+    const masks = { 'mask.a.topics': 'names', 'mask.a.fields': 'card_pin,straße' }
+    const settings = { 'service.id': 'names', 'schema.registry.url': kafka.registryUrl, ...masks }
+    await using sql = await startServer(kafka, settings)
+    const over = (name: string, columns: string, format: string): string =>
+      stream(name, columns, format).replace(`'${name}'`, "'names'")
+    await sql.run(`${over('plain', 'card_pin STRING', 'AVRO')} INSERT INTO plain VALUES ('4711');
+      ${over('dotted', '`CARD.PIN` STRING', 'AVRO')} ${over('upper', 'strasse STRING', 'JSON')}`)
+    await kafka.produce('names', { value: '{"straße":"Ring 1"}' })
+    assert.deepEqual(await sql.rows('SELECT * FROM upper;'), [['********']])
+    assert.deepEqual(await sql.rows('SELECT * FROM dotted;'), [['********']])
+  })
+
   test('queries end when their user loses a right, and need the rights of their author', async () => {
     const granted = new Set(['ada Read rights', 'ada Write OUT'])
     const decide = (user: string, operation: string, name: string): boolean =>

@@ -75,8 +75,11 @@ const onEvery = (type: ResourceType, ...operations: Operation[]): Grant => ({
 const SERVICE_GRANTS: ReadonlyMap<string, readonly Grant[]> = new Map([
   // It finds the sources of Streams applications, whose topics inherit masks.
   [servicePrincipal('console'), [onEvery('Topic', 'Describe'), onEvery('Group', 'Describe')]],
-  // It does the same. Its queries have the rights of their authors.
-  [servicePrincipal('sql'), [onEvery('Topic', 'Describe'), onEvery('Group', 'Describe')]],
+  // It does the same, also for connectors. Its queries have the rights of their authors.
+  [
+    servicePrincipal('sql'),
+    [onEvery('Topic', 'Describe'), onEvery('Group', 'Describe'), onCluster('DescribeConfigs')],
+  ],
   // It does the same, and reads the quotas.
   [
     servicePrincipal('gateway'),

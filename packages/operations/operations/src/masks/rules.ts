@@ -60,7 +60,9 @@ export function readMaskRules(properties: ReadonlyMap<string, string>): MaskRule
       topics: namePattern(topics),
       copies: new RegExp(`(?:^|\\.)${alternatives(topics)}(?:${COPY_SUFFIX})*$`),
       except: except === undefined ? undefined : namePattern(except),
-      fields: fields === undefined ? undefined : namePattern(fields, 'i'),
+      // SQL has names in upper case, and the flag does not take SS for ß.
+      fields:
+        fields === undefined ? undefined : namePattern(`${fields},${fields.toUpperCase()}`, 'i'),
       action,
     }
   })

@@ -35,7 +35,7 @@ export function originTopics(headers: readonly RecordHeader[]): string[] {
  * request or a few seconds.
  */
 export class TopicMasks {
-  readonly #rules: readonly MaskRule[]
+  readonly rules: readonly MaskRule[]
   /** The same rules, but they hide everything. */
   readonly #hiding: readonly MaskRule[]
   readonly #admin: Admin
@@ -53,7 +53,7 @@ export class TopicMasks {
     admin: Admin,
     sinks?: (deadLetterTopic: string) => Promise<Sources[]>,
   ) {
-    this.#rules = rules
+    this.rules = rules
     this.#hiding = rules.map((rule) => ({ ...rule, fields: undefined, action: 'replace' }))
     this.#admin = admin
     this.#sinks = sinks
@@ -61,7 +61,7 @@ export class TopicMasks {
 
   /** The masks of all records of a topic, in the order of the rules. */
   async ofTopic(topic: string): Promise<readonly MaskRule[]> {
-    if (this.#rules.length === 0 || invalidTopicName(topic) !== undefined) return []
+    if (this.rules.length === 0 || invalidTopicName(topic) !== undefined) return []
     if (!this.#byTopic.has(topic) && this.#byTopic.size < MAX_TOPICS)
       this.#byTopic.set(topic, this.#lookUp(topic, new Set()))
     return (await this.#byTopic.get(topic)) ?? this.#hiding
@@ -77,7 +77,7 @@ export class TopicMasks {
 
   async #lookUp(topic: string, visited: Set<string>): Promise<readonly MaskRule[]> {
     const inherit = async (sources: Sources): Promise<readonly MaskRule[]> => {
-      if (sources === undefined) return this.#rules
+      if (sources === undefined) return this.rules
       return (
         await Array.fromAsync(sources, (source) =>
           visited.has(source) ? [] : this.#lookUp(source, visited),
@@ -85,7 +85,7 @@ export class TopicMasks {
       ).flat()
     }
     visited.add(topic)
-    const derived = this.#rules.filter(({ copies }) => copies.test(topic))
+    const derived = this.rules.filter(({ copies }) => copies.test(topic))
     if (isStreamsTopic(topic)) {
       // An application can rename a field, or make it the key.
       const names = (await inherit(await this.#applicationSources(topic))).map(({ name }) => name)
@@ -93,7 +93,7 @@ export class TopicMasks {
     }
     for (const sources of (await this.#sinks?.(topic)) ?? [])
       derived.push(...(await inherit(sources)))
-    const named = this.#rules.filter(({ topics }) => topics.test(topic))
+    const named = this.rules.filter(({ topics }) => topics.test(topic))
     return this.#ordered([
       ...named,
       ...derived.filter(({ except }) => except?.test(topic) !== true),
@@ -101,7 +101,7 @@ export class TopicMasks {
   }
 
   #ordered(masks: readonly MaskRule[]): MaskRule[] {
-    return [...this.#hiding, ...this.#rules].filter((rule) => masks.includes(rule))
+    return [...this.#hiding, ...this.rules].filter((rule) => masks.includes(rule))
   }
 
   /** The name of a Streams topic begins with that of the application's group. */

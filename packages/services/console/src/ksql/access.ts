@@ -55,8 +55,8 @@ export async function loadMasks(call: Call, topic: string): Promise<readonly Mas
 }
 
 /**
- * Those of a topic's masks that the console has to enforce. A server that shares its rules still
- * does not know where a connector's dead letters without headers come from.
+ * Those of a topic's masks that the console has to enforce. A server that shares its rules may
+ * not know all Connect clusters, and so not where dead letters without headers come from.
  */
 export async function unappliedMasks(
   call: Call,

@@ -1,6 +1,5 @@
-import { HIDDEN, maskData, TopicMasks } from '@samsa/operations'
+import { HIDDEN, maskData, sourcesWithoutHeaders, TopicMasks } from '@samsa/operations'
 import type { MaskRule } from '@samsa/operations'
-import { sinkTopics } from '../operations/connect-clusters.ts'
 import { deadLetterSinks } from '../operations/dead-letter-sinks.ts'
 import type { Call } from '../operations/operation.ts'
 import { Content } from './formats.ts'
@@ -16,23 +15,11 @@ export function masksFor(call: Call): TopicMasks {
   const { settings, ownAdmin } = call.site
   const masks =
     masksOfCall.get(call) ??
-    new TopicMasks(settings.masks, ownAdmin, (topic) => sourcesWithoutHeaders(call, topic))
+    new TopicMasks(settings.masks, ownAdmin, async (topic) =>
+      sourcesWithoutHeaders(await deadLetterSinks(call, topic)),
+    )
   masksOfCall.set(call, masks)
   return masks
-}
-
-/**
- * With context headers, each letter has only the masks of its own origin, and so can be redriven
- * there.
- */
-async function sourcesWithoutHeaders(call: Call, topic: string): Promise<(string[] | undefined)[]> {
-  const sinks = await deadLetterSinks(call, topic)
-  return sinks
-    .filter(
-      (config) =>
-        config['errors.deadletterqueue.context.headers.enable']?.trim().toLowerCase() !== 'true',
-    )
-    .map(sinkTopics)
 }
 
 export function maskContent(

@@ -2,9 +2,9 @@
 // something other than a record ties it to that topic, or if the user names it. An equal record at
 // the original offset is no evidence: it can be guessed, or be a replay.
 import { parsePartitionKey } from '@samsa/client'
+import { sinkTopics } from '@samsa/operations'
 import { DEAD_LETTER_SUFFIX, invalidTopicName, isStateTopic } from '@samsa/stdx'
 import type { DeadLetterDetails, Input, RedriveTarget } from '../api/api.ts'
-import { sinkTopics } from '../operations/connect-clusters.ts'
 import { deadLetterSinks } from '../operations/dead-letter-sinks.ts'
 import type { Call } from '../operations/operation.ts'
 import { resultOf } from '../server/failure.ts'

@@ -1,6 +1,7 @@
 // A Kafka cluster can have several Connect clusters. The console then calls a connector
 // `CLUSTER:NAME`.
 import { rejectWith } from '@samsa/http'
+import { sinkTopics } from '@samsa/operations'
 import type { WebRequest } from '@samsa/ports'
 import type { Call } from './operation.ts'
 
@@ -71,16 +72,4 @@ export async function find(call: Call, name: string): Promise<ReturnType<typeof 
   )
   if (second !== undefined) rejectWith(400, `${name} can be ${first} or ${second}`)
   return locate(call, first ?? rejectWith(404, `There is no connector ${name}`))
-}
-
-/**
- * The topics that a connector reads. Undefined if they are not known: the console does not run the
- * pattern of a connector.
- */
-export function sinkTopics(
-  config: Readonly<Record<string, string>> | undefined,
-): string[] | undefined {
-  if (config === undefined || config['topics.regex']?.trim() || config['topics']?.includes('${'))
-    return undefined
-  return config['topics']?.split(',').flatMap((name) => name.trim() || []) ?? []
 }

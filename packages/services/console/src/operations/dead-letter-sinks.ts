@@ -1,3 +1,4 @@
+import { withDeadLetterTopic } from '@samsa/operations'
 import { fromAllClusters } from './connect-clusters.ts'
 import type { Call } from './operation.ts'
 
@@ -15,9 +16,7 @@ const connectorsOfCall = new WeakMap<Call, Promise<Config[]>>()
 export async function deadLetterSinks(call: Call, topic: string): Promise<Config[]> {
   const connectors = connectorsOfCall.get(call) ?? readConnectors(call)
   connectorsOfCall.set(call, connectors)
-  return (await connectors).filter(
-    (config) => config['errors.deadletterqueue.topic.name']?.trim() === topic,
-  )
+  return withDeadLetterTopic(await connectors, topic)
 }
 
 function readConnectors(call: Call): Promise<Config[]> {

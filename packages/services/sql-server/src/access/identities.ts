@@ -1,4 +1,5 @@
 // With whose identity the server acts. No credential of a user is ever stored (ADR 0072).
+import { servicePrincipal } from '@samsa/auth'
 import type { Grant } from '@samsa/auth'
 import { KafkaClientError } from '@samsa/client'
 import type { ClusterOptions, SaslOptions } from '@samsa/client'
@@ -13,6 +14,12 @@ import { connect } from './clients.ts'
 import type { Identity } from './clients.ts'
 
 const PASSWORD_MECHANISMS = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const
+
+/** For the command topic, and for looking up masks. */
+export function identityOfServer(host: SqlHost): Identity {
+  const service = { principal: servicePrincipal('sql') }
+  return { connection: host.cluster, authorization: (url) => vouched(host, service, url) }
+}
 
 /** For a request: the client's credential, else its impersonated principal, else the server's. */
 export async function identityOfClient(

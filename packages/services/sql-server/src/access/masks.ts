@@ -1,16 +1,9 @@
 // Masks are applied where a record is read. No part of a query sees a masked value, so no
 // expression, condition or copy can reveal it.
-import type { Admin, RecordHeader } from '@samsa/client'
+import type { RecordHeader } from '@samsa/client'
 import { rejectWith } from '@samsa/http'
-import {
-  actionFor,
-  HIDDEN,
-  maskHeaders,
-  originTopics,
-  substitute,
-  TopicMasks,
-} from '@samsa/operations'
-import type { MaskRule } from '@samsa/operations'
+import { actionFor, HIDDEN, maskHeaders, originTopics, substitute } from '@samsa/operations'
+import type { MaskRule, TopicMasks } from '@samsa/operations'
 import type { Field, RecordPart, Row, Source, SqlType, Value } from '@samsa/streaming-sql'
 import type { Serde } from '@samsa/streams'
 
@@ -28,15 +21,15 @@ export class SourceMasks {
   readonly #lookUp: TopicMasks
   readonly #byTopic = new Map<string, Rules>()
 
-  private constructor(rules: Rules, admin: Admin, sources: readonly Source[]) {
-    this.#all = rules
+  private constructor(lookUp: TopicMasks, sources: readonly Source[]) {
+    this.#all = lookUp.rules
     this.#topics = sources.map(({ topic }) => topic)
-    this.#lookUp = new TopicMasks(rules, admin)
+    this.#lookUp = lookUp
   }
 
-  /** `admin` is the server's own. Rejects with an HttpError if a source cannot be masked. */
-  static async load(rules: Rules, admin: Admin, sources: readonly Source[]): Promise<SourceMasks> {
-    const masks = new SourceMasks(rules, admin, sources)
+  /** Rejects with an HttpError if a source cannot be masked. */
+  static async load(lookUp: TopicMasks, sources: readonly Source[]): Promise<SourceMasks> {
+    const masks = new SourceMasks(lookUp, sources)
     for (const source of sources) {
       await masks.#load(source.topic)
       if (masks.isMasked(source) && hasHeaderColumns(source))
@@ -123,7 +116,8 @@ function maskFields(rules: Rules, fields: readonly Field[], row: Row): Row {
 }
 
 function maskField(rules: Rules, name: string, type: SqlType, value: Value): Value {
-  const action = actionFor(rules, name)
+  // A column with a dot also reads the field with an underscore in its place.
+  const action = actionFor(rules, name) ?? actionFor(rules, name.replaceAll('.', '_'))
   if (action === undefined) return maskContent(rules, type, value)
   if (action === 'remove' || type.kind !== 'STRING') return null
   return substitute(action, maskContent(rules, type, value))

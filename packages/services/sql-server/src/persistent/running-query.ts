@@ -2,6 +2,7 @@ import { hash } from 'node:crypto'
 import { KafkaClientError } from '@samsa/client'
 import * as toolkit from '@samsa/client/toolkit'
 import { HttpError } from '@samsa/http'
+import { TopicMasks } from '@samsa/operations'
 import { Conditions } from '@samsa/ports'
 import { addressText, exponentialDelayMs, messageOf, sumOf } from '@samsa/stdx'
 import { buildTopology, planSources, tableStore } from '@samsa/streaming-sql'
@@ -232,7 +233,8 @@ export class RunningQuery {
     const { settings, own, functions } = this.#environment
     const { plan } = query
     const sources = planSources(plan)
-    const { wrapSerde, maskHeaders } = await SourceMasks.load(settings.masks, own.admin, sources)
+    const lookUp = new TopicMasks(settings.masks, own.admin)
+    const { wrapSerde, maskHeaders } = await SourceMasks.load(lookUp, sources)
     const { report } = this.#diagnostics
     const { registry } = clients
     const config = this.#config(query, clients)

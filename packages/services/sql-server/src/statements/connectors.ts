@@ -1,8 +1,9 @@
 // The statements about connectors are requests to Connect's REST API, as the user.
-import { HttpError, rejectWith } from '@samsa/http'
-import { messageOf, redactConfig, unlessThrown } from '@samsa/stdx'
+import { HttpError } from '@samsa/http'
+import { redactConfig } from '@samsa/stdx'
 import { SqlError } from '@samsa/streaming-sql'
 import type { StatementOf } from '@samsa/streaming-sql'
+import { askConnect } from '../connect-requests.ts'
 import type { Session } from '../session.ts'
 import { describeAll } from './source-descriptions.ts'
 
@@ -17,13 +18,11 @@ interface Status {
   readonly tasks: readonly { readonly state: string }[]
 }
 
-const TIMEOUT_MS = 60_000
-
 export async function createConnector(session: Session, given: StatementOf<'create-connector'>) {
   const { name, type, ifNotExists, properties, at } = given
   const config = Object.fromEntries(properties.map((entry) => [entry.name, entry.value.text]))
   const connectorClass = config['connector.class'] ?? ''
-  const plugins = await send<{ class: string; type: string }[]>(
+  const plugins = await askConnect<{ class: string; type: string }[]>(
     session,
     'GET',
     '/connector-plugins',
@@ -34,13 +33,13 @@ export async function createConnector(session: Session, given: StatementOf<'crea
       at,
       suggestion: `Write CREATE ${plugin.type.toUpperCase()} CONNECTOR.`,
     })
-  const info = await send<Info>(session, 'POST', '/connectors', { name, config }).catch(
-    async (error: unknown) => {
-      // A rebalance has the same status.
-      if (!ifNotExists || !hasStatus(error, 409)) throw error
-      return void (await send(session, 'GET', pathOf(name)))
-    },
-  )
+  const info = await askConnect<Info>(session, 'POST', '/connectors', {
+    body: { name, config },
+  }).catch(async (error: unknown) => {
+    // A rebalance has the same status.
+    if (!ifNotExists || !hasStatus(error, 409)) throw error
+    return void (await askConnect(session, 'GET', pathOf(name)))
+  })
   if (info === undefined) return warning(`The connector ${name} already exists.`)
   return {
     '@type': 'connector_info',
@@ -53,7 +52,7 @@ export async function createConnector(session: Session, given: StatementOf<'crea
 export async function dropConnector(session: Session, statement: StatementOf<'drop-connector'>) {
   const { name, ifExists } = statement
   try {
-    await send(session, 'DELETE', pathOf(name))
+    await askConnect(session, 'DELETE', pathOf(name))
   } catch (error) {
     if (ifExists && hasStatus(error, 404)) return warning(`There is no connector ${name}.`)
     throw error
@@ -66,9 +65,13 @@ export async function describeConnector(
   { name }: StatementOf<'describe-connector'>,
 ) {
   const path = pathOf(name)
-  const { config } = await send<Info>(session, 'GET', path)
-  const status = await send<Status>(session, 'GET', `${path}/status`)
-  const tracked = await send<Record<string, { topics: string[] }>>(session, 'GET', `${path}/topics`)
+  const { config } = await askConnect<Info>(session, 'GET', path)
+  const status = await askConnect<Status>(session, 'GET', `${path}/status`)
+  const tracked = await askConnect<Record<string, { topics: string[] }>>(
+    session,
+    'GET',
+    `${path}/topics`,
+  )
     // A worker may have turned the tracking of topics off.
     .catch(() => undefined)
   const topics = tracked?.[name]?.topics ?? []
@@ -91,7 +94,11 @@ export async function describeConnector(
 
 export async function listConnectors(session: Session, type?: 'source' | 'sink') {
   const path = '/connectors?expand=status&expand=info'
-  const all = await send<Record<string, { info?: Info; status?: Status }>>(session, 'GET', path)
+  const all = await askConnect<Record<string, { info?: Info; status?: Status }>>(
+    session,
+    'GET',
+    path,
+  )
   const connectors = Object.entries(all)
     .filter(([, { info }]) => type === undefined || info?.type === type)
     .map(([name, { info, status }]) => ({
@@ -105,7 +112,7 @@ export async function listConnectors(session: Session, type?: 'source' | 'sink')
 
 export async function listPlugins(session: Session) {
   type Plugin = Record<'class' | 'type' | 'version', string>
-  const plugins = await send<Plugin[]>(session, 'GET', '/connector-plugins')
+  const plugins = await askConnect<Plugin[]>(session, 'GET', '/connector-plugins')
   const connectorsPlugins = plugins.map(({ class: className, type, version }) => ({
     className,
     type,
@@ -133,36 +140,4 @@ function pathOf(name: string): string {
 
 function hasStatus(error: unknown, status: number): boolean {
   return error instanceof HttpError && error.status === status
-}
-
-async function send<T>(
-  { context, user }: Session,
-  method: 'GET' | 'POST' | 'DELETE',
-  path: string,
-  body?: object,
-): Promise<T> {
-  const { connectUrl } = context.settings
-  if (connectUrl === undefined)
-    throw new SqlError('The server has no Kafka Connect.', { suggestion: 'Set connect.url.' })
-  const isAnonymous = user.clients.identity.authorization(connectUrl) === undefined
-  const isChecked = context.host.authenticate !== undefined
-  if (isChecked && isAnonymous && connectUrl.startsWith('https:'))
-    rejectWith(403, 'Your certificate cannot be passed on. Send the request to Connect yourself')
-  const response = await user.clients.web
-    .request({
-      url: connectUrl.replace(/\/$/, '') + path,
-      method,
-      headers: { 'content-type': 'application/json', accept: 'application/json' },
-      body: body && JSON.stringify(body),
-      timeoutMs: TIMEOUT_MS,
-      maxResponseBytes: 16 * 1024 * 1024,
-    })
-    .catch((cause: unknown) => {
-      throw new HttpError(503, `Kafka Connect does not respond: ${messageOf(cause)}`, { cause })
-    })
-  const json = unlessThrown(() => JSON.parse(response.body))
-  if (response.status < 300) return json
-  // With 401 a client would take its credentials for this server to be wrong.
-  const status = response.status === 401 ? 403 : response.status
-  throw new HttpError(status, `Kafka Connect: ${json?.message ?? `status ${response.status}`}`)
 }

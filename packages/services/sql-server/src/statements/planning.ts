@@ -1,6 +1,7 @@
 // Plans statements against the cluster, and checks that their user may do what they would.
 import { KafkaClientError } from '@samsa/client'
 import { rejectWith } from '@samsa/http'
+import { TopicMasks } from '@samsa/operations'
 import {
   findPlacements,
   planChange,
@@ -9,11 +10,12 @@ import {
   sourceNames,
   SqlError,
 } from '@samsa/streaming-sql'
-import type { Change, ChangeStatement, Edit, PersistentQuery } from '@samsa/streaming-sql'
+import type { Change, ChangeStatement, Edit, PersistentQuery, Source } from '@samsa/streaming-sql'
 import type { PlannedQuery, PlanningContext, Query, TopicDescription } from '@samsa/streaming-sql'
 import { SourceMasks } from '../access/masks.ts'
 import { denied, findMissingRight, onCluster, onTopic, rightsOfPlan } from '../access/rights.ts'
 import type { Right } from '../access/rights.ts'
+import { masksFor } from '../access/user-masks.ts'
 import type { Session } from '../session.ts'
 import { findPlacement } from './placement.ts'
 
@@ -150,10 +152,25 @@ async function admitQuery(session: Session, query: PersistentQuery): Promise<str
       `${denied(author, missing).message}. A persistent query outlives your token, so the groups in that do not count`,
     )
   const sources = planSources(query.plan)
-  const masks = await SourceMasks.load(settings.masks, own.admin, sources)
+  const lookUp = new TopicMasks(settings.masks, own.admin)
+  await requireKnownMasks(session, lookUp, sources)
+  const masks = await SourceMasks.load(lookUp, sources)
   return sources
     .filter((source) => masks.isMasked(source))
     .map(({ name }) => `${name} is masked, so the query only gets the masked values.`)
+}
+
+/** A persistent query does not ask Connect, whose answer could differ at each of its starts. */
+async function requireKnownMasks(session: Session, known: TopicMasks, sources: readonly Source[]) {
+  const all = masksFor(session)
+  for (const { topic } of sources) {
+    const applied = await known.ofTopic(topic)
+    if ((await all.ofTopic(topic)).every((rule) => applied.includes(rule))) continue
+    rejectWith(
+      403,
+      `${topic} has a connector's dead letters from a masked topic. A persistent query can only read it if that mask names it too`,
+    )
+  }
 }
 
 function checkLimits({ catalog, context, user }: Session, query: PersistentQuery): void {

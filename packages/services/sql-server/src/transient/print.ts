@@ -1,7 +1,8 @@
 // PRINT shows the records of any topic, and guesses their formats.
 import { isUtf8 } from 'node:buffer'
 import { rejectWith } from '@samsa/http'
-import { maskData, TopicMasks } from '@samsa/operations'
+import { maskData } from '@samsa/operations'
+import type { TopicMasks } from '@samsa/operations'
 import type { BoundedRecord } from '@samsa/protocol'
 import { schemaDeserializer } from '@samsa/serde'
 import type { SchemaDeserializer } from '@samsa/serde'
@@ -11,6 +12,7 @@ import type { StatementOf } from '@samsa/streaming-sql'
 import { connect } from '../access/clients.ts'
 import type { Clients } from '../access/clients.ts'
 import { toRead } from '../access/rights.ts'
+import { masksFor } from '../access/user-masks.ts'
 import type { Session } from '../session.ts'
 import type { OpenQuery } from './open-queries.ts'
 import { Turns } from '../turns.ts'
@@ -94,9 +96,9 @@ class Printer {
   /** The format of each schema id that was seen. Undefined if the registry has not given it. */
   readonly #formatOfId = new Map<number, string | undefined>()
 
-  constructor({ context, user }: Session) {
-    this.#masks = new TopicMasks(context.settings.masks, context.own.admin)
-    this.#registry = user.clients.registry
+  constructor(session: Session) {
+    this.#masks = masksFor(session)
+    this.#registry = session.user.clients.registry
     const options = { validate: false, bigints: true, unknownFields: 'drop' } as const
     this.#schemas = this.#registry && schemaDeserializer(this.#registry, undefined, options)
   }

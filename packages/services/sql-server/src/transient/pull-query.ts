@@ -5,6 +5,7 @@ import type { PullQuery, SourceRecord, StatementOf } from '@samsa/streaming-sql'
 import { connect } from '../access/clients.ts'
 import { SourceMasks } from '../access/masks.ts'
 import { toRead } from '../access/rights.ts'
+import { masksFor } from '../access/user-masks.ts'
 import { Diagnostics, findHints } from '../diagnostics.ts'
 import type { Hint } from '../diagnostics.ts'
 import { inspectQueries } from '../persistent/inspection.ts'
@@ -30,10 +31,10 @@ export async function startPullQuery(
   { query: select, text: sql }: StatementOf<'query'>,
 ): Promise<QueryResult> {
   const { context, user, catalog, properties } = session
-  const { functions, settings, own, openQueries } = context
+  const { functions, openQueries } = context
   session.requireRead(select)
   const pull = planPullQuery(select, { catalog, functions, properties })
-  const masks = await SourceMasks.load(settings.masks, own.admin, [pull.source])
+  const masks = await SourceMasks.load(masksFor(session), [pull.source])
   const query = openQueries.open({ kind: 'PULL', user, sql, rights: [toRead(pull.source)] })
   const isTable = pull.source.kind === 'TABLE'
   const isKey = ({ name }: { name: string }, index: number): boolean =>

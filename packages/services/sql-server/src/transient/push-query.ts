@@ -10,6 +10,7 @@ import type { ErrorHandlerContext, RunnerInput } from '@samsa/streams'
 import { connect } from '../access/clients.ts'
 import { SourceMasks } from '../access/masks.ts'
 import { toRead } from '../access/rights.ts'
+import { masksFor } from '../access/user-masks.ts'
 import { Diagnostics, findHints, sumMetric, waitsForWindows } from '../diagnostics.ts'
 import { flag, startsAtEnd } from '../properties.ts'
 import type { Session } from '../session.ts'
@@ -74,9 +75,9 @@ class PushQuery {
   }
 
   async open(): Promise<void> {
-    const { context, properties } = this.#session
+    const { properties } = this.#session
     const { sources } = this.#planned
-    this.#masks = await SourceMasks.load(context.settings.masks, context.own.admin, sources)
+    this.#masks = await SourceMasks.load(masksFor(this.#session), sources)
     // Tables come first, so that a record finds a row that has the same timestamp.
     const isStream = ({ kind }: (typeof sources)[number]): number => Number(kind === 'STREAM')
     for (const source of sources.toSorted((a, b) => isStream(a) - isStream(b))) {

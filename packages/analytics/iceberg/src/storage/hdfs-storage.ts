@@ -13,8 +13,9 @@ import type { ByteRange, Storage } from './storage.ts'
 const TIMEOUT_MS = 120_000
 const NOT_FOUND = 404
 const REDIRECT = 307
-/** They come with status 403, as a missing permission does. */
-const PASSING_FAILURE = /"exception": *"(Standby|Retriable|SafeMode|IO|Connect|Socket\w*)Exception"/
+const FORBIDDEN = 403
+/** Each IOException of Hadoop has status 403. These do not pass by themselves. */
+const LASTING_EXCEPTION = /AccessControl|Security|Auth|Token|Path|Directory|AlreadyExists/
 
 type Query = Readonly<Record<string, string>>
 
@@ -111,12 +112,17 @@ export class HdfsStorage implements Storage {
       if (status === NOT_FOUND && bytes.includes('FileNotFoundException')) return undefined
       const text = String(bytes)
       const reason = `status ${status}: ${/"message": *"(.*?)(?:\\n|"[,}])/.exec(text)?.[1] ?? 'no reason'}`
-      if (status < 500 && !PASSING_FAILURE.test(text))
-        throw new IcebergError(`${failure}: ${reason}`)
+      if (!mayPass(status, text)) throw new IcebergError(`${failure}: ${reason}`)
       reasons.push(`${url}: ${reason}`)
     }
     throw new UnavailableError(`${failure}: ${reasons.join('; ')}`)
   }
+}
+
+function mayPass(status: number, body: string): boolean {
+  if (status !== FORBIDDEN) return status >= 500
+  const exception = /"exception": *"(\w+)"/.exec(body)?.[1]
+  return exception !== undefined && !LASTING_EXCEPTION.test(exception)
 }
 
 /** The name node redirects a request for content to a data node, which gets the body. */

@@ -57,10 +57,12 @@ export async function digestFiles(folder: string): Promise<Record<string, string
 
 /** Rejects unless the worker would load exactly the files that were installed. */
 export async function verifyPlugins(dir: string, plugins: readonly JavaPlugin[]): Promise<void> {
-  for (const name of await readdir(pluginsFolder(dir))) {
+  for (const entry of await readdir(pluginsFolder(dir), { withFileTypes: true })) {
+    const { name } = entry
     const folder = join(pluginsFolder(dir), name)
     const plugin = plugins.find((candidate) => candidate.name === name)
-    if (plugin === undefined && name.startsWith('.')) continue
+    // Such as .DS_Store. Apache's worker loads folders and archives, also hidden ones.
+    if (entry.isFile() && !/\.(jar|zip|class)$/i.test(name)) continue
     if (plugin === undefined)
       throw new ConnectError(
         `${folder} was not installed. Move it elsewhere, and run samsa connect install with its path`,

@@ -1,7 +1,7 @@
 // Maven resolves dependencies, so that mirrors, proxies and credentials work as in any Java build.
 import { hash } from 'node:crypto'
 import { existsSync } from 'node:fs'
-import { readFile, writeFile } from 'node:fs/promises'
+import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
@@ -71,6 +71,8 @@ export async function copyArtifacts(
 ): Promise<void> {
   await inScratch(join(options.dir, 'maven'), async (cwd) => {
     await writeFile(join(cwd, 'pom.xml'), buildPom(artifacts, excluded, repositoriesOf(options)))
+    // Maven takes flags and extensions from the nearest such folder, also one of another user.
+    await mkdir(join(cwd, '.mvn'))
     const args = [
       ...['--batch-mode', '--quiet', '--strict-checksums', '--update-snapshots', COPY_GOAL],
       ...['-DincludeScope=runtime', '-Dmdep.prependGroupId', `-DoutputDirectory=${folder}`],

@@ -1,54 +1,67 @@
 package samsa;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Base64;
+import java.util.Arrays;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
-import org.apache.kafka.connect.data.Date;
-import org.apache.kafka.connect.data.Decimal;
-import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaAndValue;
-import org.apache.kafka.connect.data.Struct;
-import org.apache.kafka.connect.data.Time;
-import org.apache.kafka.connect.data.Timestamp;
-import org.apache.kafka.connect.errors.DataException;
-import org.apache.kafka.connect.json.JsonConverter;
 import org.apache.kafka.connect.storage.Converter;
 
 /**
- * Has Samsa's converter of the same class name do the work. Values travel as the envelopes of
- * JsonConverter.
+ * Has Samsa's converter of the same class name do the work (src/java/converter-calls.ts). A call
+ * takes far longer than a conversion, so Avro values after the first of their topic and schema are
+ * converted here. One task's thread uses it.
  */
 public abstract class HostConverter implements Converter {
-    private final JsonConverter json = new JsonConverter();
+    private static final int MAX_SCHEMAS = 1000;
+    /** A zero, and the id of the schema in the registry. */
+    private static final int PREFIX_BYTES = 5;
+
+    /** Samsa keeps the schema in `slot`. `prefixes` are by topic. */
+    private record Outgoing(int slot, AvroLayout layout, Map<String, byte[]> prefixes) {}
+
+    private record Incoming(Schema schema, AvroLayout layout) {}
+
+    private record Origin(String topic, int schemaId) {}
+
+    private final Payloads payloads = new Payloads();
+    private final Map<Schema, Outgoing> outgoing = new HashMap<>();
+    /** By the number that Samsa has given to the schema. */
+    private final Map<Long, Incoming> incoming = new HashMap<>();
+    private final Map<Origin, Incoming> origins = new HashMap<>();
     private long id;
+    private String idHeader;
 
     @Override
     public void configure(Map<String, ?> settings, boolean isKey) {
-        json.configure(Map.of("replace.null.with.default", false), isKey);
         Map<String, String> properties = new HashMap<>();
         settings.forEach((key, value) -> properties.put(key, String.valueOf(value)));
         properties.put("converter.type", isKey ? "key" : "value");
+        idHeader = isKey ? "__key_schema_id" : "__value_schema_id";
         var converter = Map.of("className", getClass().getName(), "properties", properties);
         id = Host.call("openConverter", converter).asLong();
     }
 
     @Override
     public byte[] fromConnectData(String topic, Schema schema, Object value) {
-        byte[] envelope = json.fromConnectData(topic, schema, value);
-        if (envelope == null) return null;
-        String text = new String(envelope, StandardCharsets.UTF_8);
-        JsonNode written = Host.call("write", Map.of("id", id, "topic", topic, "envelope", text));
-        return written.isTextual() ? bytes(written) : null;
+        if (value == null) return null;
+        Outgoing known = outgoing.get(schema);
+        if (known == null) known = define(schema);
+        byte[] prefix = known.prefixes.get(topic);
+        byte[] bytes = prefix == null ? null : known.layout.tryWrite(prefix, schema, value);
+        if (bytes != null) return bytes;
+        String payload = payloads.write(schema, value);
+        bytes = Payloads.bytes(Host.call(
+            "write", Map.of("id", id, "topic", topic, "slot", known.slot, "payload", payload)));
+        if (known.layout != null) known.prefixes.put(topic, Arrays.copyOf(bytes, PREFIX_BYTES));
+        return bytes;
     }
 
     @Override
@@ -59,21 +72,23 @@ public abstract class HostConverter implements Converter {
     @Override
     public SchemaAndValue toConnectData(String topic, Headers headers, byte[] bytes) {
         if (bytes == null) return SchemaAndValue.NULL;
-        // A header can hold the id of the schema.
+        Header header = headers.lastHeader(idHeader);
+        boolean hasPrefix = header == null && bytes.length >= PREFIX_BYTES && bytes[0] == 0;
+        Origin origin = hasPrefix ? new Origin(topic, ByteBuffer.wrap(bytes).getInt(1)) : null;
+        Incoming known = origins.get(origin);
+        Object value =
+            known == null ? null : known.layout.tryRead(known.schema, bytes, PREFIX_BYTES);
+        if (value != null) return new SchemaAndValue(known.schema, value);
+
         List<Object[]> pairs = new ArrayList<>();
-        for (Header header : headers) pairs.add(new Object[] {header.key(), header.value()});
-        JsonNode text =
+        if (header != null) pairs.add(new Object[] {header.key(), header.value()});
+        JsonNode read =
             Host.call("read", Map.of("id", id, "topic", topic, "bytes", bytes, "headers", pairs));
-        if (!text.isTextual()) return SchemaAndValue.NULL;
-        try {
-            JsonNode envelope = Host.JSON.readTree(text.asText());
-            if (envelope.get("schema").isNull())
-                return json.toConnectData(topic, text.asText().getBytes(StandardCharsets.UTF_8));
-            Schema schema = json.asConnectSchema(envelope.get("schema"));
-            return new SchemaAndValue(schema, read(schema, envelope.get("payload")));
-        } catch (IOException error) {
-            throw new DataException(error);
-        }
+        known = describe(read.get("schema").asLong());
+        if (origins.size() >= 100 * MAX_SCHEMAS) origins.clear();
+        if (hasPrefix && known.layout != null) origins.put(origin, known);
+        value = payloads.read(known.schema, read.get("payload").asText());
+        return new SchemaAndValue(known.schema, value);
     }
 
     @Override
@@ -87,56 +102,25 @@ public abstract class HostConverter implements Converter {
         return "0";
     }
 
-    /** JsonConverter would read NaN, the infinities and -0.0 as 0. */
-    private static Object read(Schema schema, JsonNode node) {
-        if (node == null || node.isNull()) return null;
-        return switch (String.valueOf(schema.name())) {
-            case Decimal.LOGICAL_NAME -> Decimal.toLogical(schema, bytes(node));
-            case Date.LOGICAL_NAME -> Date.toLogical(schema, node.intValue());
-            case Time.LOGICAL_NAME -> Time.toLogical(schema, node.intValue());
-            case Timestamp.LOGICAL_NAME -> Timestamp.toLogical(schema, node.longValue());
-            default -> readPlain(schema, node);
-        };
+    private Outgoing define(Schema schema) {
+        if (outgoing.size() >= MAX_SCHEMAS) outgoing.clear();
+        int slot = outgoing.size();
+        JsonNode layout = Host.call(
+            "defineSchema", Map.of("id", id, "slot", slot, "text", payloads.writeSchema(schema)));
+        var defined = new Outgoing(slot, AvroLayout.of(layout), new HashMap<>());
+        outgoing.put(schema, defined);
+        return defined;
     }
 
-    private static Object readPlain(Schema schema, JsonNode node) {
-        return switch (schema.type()) {
-            case BOOLEAN -> node.booleanValue();
-            case INT8 -> (byte) node.intValue();
-            case INT16 -> (short) node.intValue();
-            case INT32 -> node.intValue();
-            case INT64 -> node.longValue();
-            case FLOAT32 -> Float.valueOf(node.asText());
-            case FLOAT64 -> Double.valueOf(node.asText());
-            case STRING -> node.textValue();
-            case BYTES -> bytes(node);
-            case ARRAY -> {
-                List<Object> items = new ArrayList<>();
-                for (JsonNode item : node) items.add(read(schema.valueSchema(), item));
-                yield items;
-            }
-            case MAP -> readMap(schema.keySchema(), schema.valueSchema(), node);
-            case STRUCT -> {
-                Struct struct = new Struct(schema);
-                for (Field field : schema.fields()) {
-                    Object value = read(field.schema(), node.get(field.name()));
-                    if (value != null) struct.put(field, value);
-                }
-                yield struct;
-            }
-        };
-    }
-
-    /** A map with strings as keys is an object, and any other a list of pairs. */
-    private static Map<Object, Object> readMap(Schema keys, Schema values, JsonNode node) {
-        Map<Object, Object> map = new LinkedHashMap<>();
-        for (var entry : node.properties()) map.put(entry.getKey(), read(values, entry.getValue()));
-        if (node.isArray())
-            for (JsonNode pair : node) map.put(read(keys, pair.get(0)), read(values, pair.get(1)));
-        return map;
-    }
-
-    private static byte[] bytes(JsonNode base64) {
-        return Base64.getDecoder().decode(base64.asText());
+    private Incoming describe(long number) {
+        if (incoming.size() >= MAX_SCHEMAS) {
+            incoming.clear();
+            origins.clear();
+        }
+        return incoming.computeIfAbsent(number, unused -> {
+            JsonNode last = Host.call("lastSchema", Map.of("id", id));
+            Schema schema = payloads.readSchema(last.get("text").asText());
+            return new Incoming(schema, AvroLayout.of(last.path("layout")));
+        });
     }
 }

@@ -43,6 +43,13 @@ const logicalSchemas = new Map([
   ['long timestamp-millis', Schema.timestamp()],
 ])
 
+const writerTypes = new WeakMap<Schema, AvroType>()
+
+/** The type from which `avroReader` has made this schema. */
+export function avroTypeOf(schema: Schema): AvroType | undefined {
+  return writerTypes.get(schema)
+}
+
 /** Compiles the reader of payloads with this schema. Throws DataError if it is recursive. */
 export function avroReader(writer: AvroSchema): (bytes: Buffer, start: number) => SchemaAndValue {
   if (writer.name === avroNames.anything) {
@@ -53,6 +60,7 @@ export function avroReader(writer: AvroSchema): (bytes: Buffer, start: number) =
     })
   }
   const incoming = convertType(writer.root, new TypeWalk())
+  writerTypes.set(incoming.schema, writer.root)
   const decode = compileDecoder({ ...writer, root: withNamedBranches(writer.root, []) }, RAW)
   return (bytes, start) => ({
     schema: incoming.schema,

@@ -34,7 +34,8 @@ export interface AvroOptions {
   readonly useDefaults?: boolean
 }
 
-const primitives = {
+/** Avro's type for each of Connect's primitive ones. */
+export const avroPrimitives = {
   int8: 'int',
   int16: 'int',
   int32: 'int',
@@ -136,7 +137,7 @@ class AvroTypes {
       case 'struct':
         return this.#record(schema.name ?? avroNames.unnamed, schema.fields, schema.parameters)
       default:
-        if (schema.name !== logicalNames.decimal) return { type: primitives[schema.type] }
+        if (schema.name !== logicalNames.decimal) return { type: avroPrimitives[schema.type] }
         return {
           type: 'bytes',
           scale: scaleOf(schema),
@@ -210,5 +211,5 @@ function toAnything(value: Value): Plain {
   const isComposite = type === 'struct' || type === 'array' || type === 'map'
   if (type === undefined || isComposite)
     throw new DataError(`A value of class ${classOf(value)} needs a schema`)
-  return { [primitives[type]]: unsized(value) }
+  return { [avroPrimitives[type]]: unsized(value) }
 }

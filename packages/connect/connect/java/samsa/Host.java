@@ -17,6 +17,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -61,7 +63,7 @@ final class Host {
         WAITING.put(id, result);
         try {
             send(JSON.writeValueAsBytes(Map.of("id", id, "method", method, "with", parameters)));
-            JsonNode response = result.get();
+            JsonNode response = await(result);
             if (!response.has("error")) return response.path("result");
             String message = response.get("error").asText();
             throw switch (response.path("kind").asText()) {
@@ -76,6 +78,21 @@ final class Host {
         } finally {
             WAITING.remove(id);
         }
+    }
+
+    /**
+     * A task may wait for the registry without an end. Apache's worker does not interrupt it, so it
+     * would keep its partitions from its successor.
+     */
+    private static JsonNode await(CompletableFuture<JsonNode> result)
+            throws InterruptedException, ExecutionException {
+        for (long waitMs = 1000; ; waitMs = 100)
+            try {
+                return result.get(waitMs, TimeUnit.MILLISECONDS);
+            } catch (TimeoutException slow) {
+                // With errors.tolerance=all, an Exception would skip the record.
+                if (Tasks.isStopping()) throw new Error("The task stops while it waits for Samsa");
+            }
     }
 
     private static synchronized void send(byte[] json) throws IOException {

@@ -24,7 +24,7 @@ public final class Main extends ConnectDistributed {
         }
     }
 
-    private void serve(JsonNode settings) {
+    private void serve(JsonNode settings) throws ReflectiveOperationException {
         Map<String, String> properties =
             Host.JSON.convertValue(settings.get("properties"), new TypeReference<>() {});
         TokenCheck.token = settings.get("token").asText();
@@ -38,6 +38,7 @@ public final class Main extends ConnectDistributed {
         var policy = new AllConnectorClientConfigOverridePolicy();
         String workerId = settings.get("workerId").asText();
         var herder = createHerder(config, workerId, plugins, policy, server, peers);
+        Tasks.watch(herder);
         var connect = new Connect<>(herder, server);
         connect.start();
         Host.call("listening", Map.of("port", server.serverUrl().getPort()));

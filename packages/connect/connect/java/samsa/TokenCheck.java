@@ -10,7 +10,10 @@ import java.util.Map;
 import org.apache.kafka.connect.rest.ConnectRestExtension;
 import org.apache.kafka.connect.rest.ConnectRestExtensionContext;
 
-/** Rejects every request to the REST API that does not come from this process's Samsa worker. */
+/**
+ * Rejects every request to the REST API that does not come from this process's Samsa worker, and
+ * adds the routes of Tasks.
+ */
 public final class TokenCheck implements ConnectRestExtension {
     static volatile String token;
 
@@ -31,6 +34,7 @@ public final class TokenCheck implements ConnectRestExtension {
     @Override
     public void register(ConnectRestExtensionContext context) {
         context.configurable().register(new Filter());
+        context.configurable().register(Tasks.class);
     }
 
     @Override

@@ -26,12 +26,20 @@ export type Finding =
   | { readonly key: string; readonly level: 'accepted' }
   | { readonly key: string; readonly level: 'warning' | 'error'; readonly message: string }
 
+/** A plugin, as far as its keys go. */
+export interface KeyOwner extends Pick<PluginDescription, 'settings' | 'otherKeys'> {
+  /** A Java plugin can read keys that it does not declare. */
+  readonly mayReadOthers?: boolean
+}
+
+type FindStep = (kind: PluginKind, name: string, version?: string) => KeyOwner | undefined
+
 /** The keys below `prefix` belong to one plugin. */
 interface Section {
   readonly prefix: string
   readonly title: string
   /** Undefined if the worker does not have it, which validation reports. */
-  readonly plugin: Pick<PluginDescription, 'settings' | 'otherKeys'> | undefined
+  readonly plugin: KeyOwner | undefined
   /** The keys that the worker reads there. */
   readonly common: readonly string[]
 }
@@ -42,11 +50,20 @@ const WORKER_KEY = /^(task\.class$|samsa\.)/
 /** Reviews the keys of the connector, and of its converters, transforms and predicates. */
 export function reviewKeys(plugins: PluginCatalog, properties: Properties): Finding[] {
   const connector = unlessThrown(() => plugins.findConnector(properties))?.plugin
-  if (connector === undefined) return []
+  return connector === undefined ? [] : reviewAgainst(connector, stepsOf(plugins), properties)
+}
+
+/** `reviewKeys` for plugins that need not be in a catalog. */
+export function reviewAgainst(
+  connector: KeyOwner & { readonly kind: string },
+  findStep: FindStep,
+  properties: Properties,
+): Finding[] {
   const isSource = connector.kind === 'source'
   const common = { ...(isSource ? sourceSettings : sinkSettings), ...supervisionSettings }
   const own = { prefix: '', title: 'connector', plugin: connector, common: Object.keys(common) }
-  const sections = [...stepSections(plugins, properties), ...clientSections('.override.')]
+  const clients = clientSections('.override.', connector.mayReadOthers)
+  const sections = [...stepSections(findStep, properties), ...clients]
   return Object.keys(properties).flatMap((key): Finding[] => {
     if (WORKER_KEY.test(key) || own.common.includes(key)) return []
     if (isSource && isTopicRule(properties, key)) return []
@@ -78,7 +95,7 @@ export function workerKeyWarnings(plugins: PluginCatalog, config: WorkerConfig):
     common: Object.keys(connection),
   }
   const converters = Object.fromEntries(CONVERTERS.map(({ key }) => [key, config.values[key]]))
-  const sections = [...stepSections(plugins, converters), ...clientSections('.')]
+  const sections = [...stepSections(stepsOf(plugins), converters), ...clientSections('.')]
   return Object.keys(properties)
     .flatMap((key) => {
       const section = sections.find(({ prefix }) => key.startsWith(prefix))
@@ -98,15 +115,19 @@ export function requireSupportedKeys(plugins: PluginCatalog, properties: Propert
   if (errors.length > 0) throw new ConfigException(errors.join('\n'))
 }
 
+function stepsOf(plugins: PluginCatalog): FindStep {
+  return (kind, name, version) => unlessThrown(() => plugins.find([kind], name, version))?.plugin
+}
+
 /** The longest prefix comes first, because an alias may have dots. */
-function stepSections(plugins: PluginCatalog, properties: Properties): Section[] {
+function stepSections(findStep: FindStep, properties: Properties): Section[] {
   const sectionOf = (kind: PluginKind, prefix: string, classKey: string): Section => {
     const [name = '', version] = [properties[classKey], properties[`${prefix}plugin.version`]]
     const isTransform = kind === 'transformation'
     return {
       prefix,
       title: isTransform ? 'transform' : kind.replace('_', ' '),
-      plugin: unlessThrown(() => plugins.find([kind], name, version))?.plugin,
+      plugin: findStep(kind, name, version),
       common: [
         'plugin.version',
         ...(classKey.startsWith(prefix) ? ['type'] : []),
@@ -127,11 +148,11 @@ function stepSections(plugins: PluginCatalog, properties: Properties): Section[]
 }
 
 /** The worker's converters stand in for the serializers of its clients. */
-function clientSections(separator: string): Section[] {
+function clientSections(separator: string, mayReadOthers = false): Section[] {
   return (['producer', 'consumer', 'admin'] as const).map((kind) => ({
     prefix: kind + separator,
     title: kind,
-    plugin: { settings: {} },
+    plugin: { settings: {}, mayReadOthers },
     common: clientKeyNames(kind).filter((name) => !/^(key|value).?(de)?serializer$/i.test(name)),
   }))
 }
@@ -168,7 +189,9 @@ function reviewKey(section: Section, properties: Properties, key: string): Findi
   if (unused !== undefined) return ignored(unused)
   const meant = nearestName(name, [...Object.keys(plugin.settings), ...common], 2)
   const hint = meant === undefined ? '' : ` Did you mean ${prefix}${meant}?`
-  return ignored(`the ${title} has no such key.${hint}`)
+  if (plugin.mayReadOthers !== true) return ignored(`the ${title} has no such key.${hint}`)
+  const message = `The key ${key} may have no effect: the ${title} does not declare it.${hint}`
+  return [{ key, level: 'warning', message }]
 }
 
 /** If `name` is another name of a setting: the name under which that setting is read. */

@@ -5,25 +5,30 @@ import type { Reply } from '@samsa/http'
 import { isSecret, ownValue, REDACTED, redactText } from '@samsa/stdx'
 import { supervisionSettings } from '../config/connector-settings.ts'
 import { withOwner } from '../config/owner.ts'
+import { ValidationReport } from '../config/validation-report.ts'
 import type { RawConfig, WorkerConfig } from '../config/worker-config.ts'
 import { json } from '../rest/route.ts'
 import type { Call } from '../rest/route.ts'
 import { connectorInfo } from '../rest/views.ts'
 import { findClass } from './java-group.ts'
 import type { JavaGroup } from './java-group.ts'
+import { declaredKeys, reviewJavaKeys } from './plugin-keys.ts'
 import { isAddedKey, storedSecrets, toStored } from './stored-config.ts'
 
 interface Prepared {
   /** As the user means it, with its owner. */
   readonly config: RawConfig
   readonly stored: RawConfig
+  /** By key. */
+  readonly warnings: ReadonlyMap<string, string>
   /** Removes the secrets from a message. */
   readonly hide: (text: string) => string
 }
 
 interface Validation {
+  readonly groups: readonly string[]
   readonly configs: {
-    readonly definition: { readonly type: string } | null
+    readonly definition: object | null
     readonly value: { name: string; value: string | null; errors: string[] } | null
   }[]
 }
@@ -38,7 +43,7 @@ export async function putJavaConnector(
 ): Promise<Reply> {
   if (/[/%\\]/.test(name))
     throw new HttpError(400, 'The name of a Java connector cannot contain /, % or \\')
-  const { config, stored, hide } = await prepare(group, call, name, { name, ...given })
+  const { config, stored, warnings, hide } = await prepare(group, call, name, { name, ...given })
   const reply = await group.send(
     creation === undefined
       ? {
@@ -54,6 +59,8 @@ export async function putJavaConnector(
   )
   if (reply.status >= 300) throw toError(call, reply, hide)
   await group.connectors.catchUp()
+  const log = call.services.logs.createLogger(name)
+  for (const message of warnings.values()) log.warn(message)
   const { services } = group.connectors
   const tasks = reply.status === 201 ? [] : services.stores.configs.connectors.get(name)?.tasks
   return json(connectorInfo(services, name, { config, tasks: tasks ?? [] }), reply.status)
@@ -65,7 +72,7 @@ export async function validateJavaConnector(
   path: string,
   given: RawConfig,
 ): Promise<Reply> {
-  const { config, stored, hide } = await prepare(group, call, given['name'] ?? '', given)
+  const { config, stored, warnings, hide } = await prepare(group, call, given['name'] ?? '', given)
   const reply = await group.send({ method: 'PUT', path, body: JSON.stringify(stored) })
   if (reply.status >= 300) throw toError(call, reply, hide)
   const validation: Validation = JSON.parse(reply.body)
@@ -78,7 +85,14 @@ export async function validateJavaConnector(
     if (call.services.config.hasAuthentication && isSecret(value.name, raw)) value.value = REDACTED
     value.errors = value.errors.map((message) => withAdvice(call, hide(message)))
   }
-  return json({ ...validation, configs })
+  const report = new ValidationReport({}, {})
+  for (const [key, message] of warnings) report.warn(key, message)
+  const added = report.toJSON()
+  return json({
+    ...validation,
+    groups: [...validation.groups, ...added.groups],
+    configs: [...configs, ...added.configs],
+  })
 }
 
 async function prepare(
@@ -87,19 +101,33 @@ async function prepare(
   name: string,
   given: RawConfig,
 ): Promise<Prepared> {
-  const { secrets, plugins } = group.connectors.services
+  const { secrets, plugins, config: worker } = group.connectors.services
   const config = withOwner(secrets.restore(name, given), own.config.ownership && caller)
   const className = config['connector.class'] ?? ''
-  const plugin = await describe(group, className, own.plugins.installAdvice)
-  checkRules(group.connectors.services.config, config, plugin.kind)
-  plugins.foreign.set(className, plugin)
+  const found = findClass(await group.classes(), className)
+  if (found === undefined)
+    throw new HttpError(
+      400,
+      `The Java worker has no connector ${className}. ${own.plugins.installAdvice}`,
+    )
+  const [kind, keys] = [found.type, await declaredKeys(group, found.class)]
+  checkRules(worker, config, kind)
+  const warnings = new Map<string, string>()
+  for (const finding of await reviewJavaKeys(group, { kind, keys }, worker.resolve(config))) {
+    if (finding.level === 'error') throw new ConfigException(finding.message)
+    if (finding.level === 'warning') warnings.set(finding.key, finding.message)
+  }
+  const secretKeys = keys.filter(({ type }) => type === 'PASSWORD').map(({ name: key }) => key)
+  plugins.foreign.set(className, { kind, secretKeys })
   const stored = toStored(config, {
-    ...plugin,
+    kind,
+    secretKeys,
+    warnings: [...warnings.values()],
     password: group.connectors.passwordFor(name, config),
   })
   const hidden = [...storedSecrets(stored), ...secrets.list(config)]
   group.connectors.remember(hidden)
-  return { config, stored, hide: (text) => redactText(text, hidden) }
+  return { config, stored, warnings, hide: (text) => redactText(text, hidden) }
 }
 
 /** Throws a ConfigException for what Samsa's worker forbids, or Apache's cannot honour. */
@@ -123,18 +151,6 @@ function checkRules(worker: WorkerConfig, config: RawConfig, kind: string): void
     properties['errors.deadletterqueue.topic.name'] && !/^\s*true/i.test(properties[headers] ?? '')
   if (hasBareLetters && worker.values['errors.deadletterqueue.topic.header.enable'])
     throw new ConfigException(`Set ${headers}=true, so that masks follow the dead letters`)
-}
-
-async function describe(group: JavaGroup, className: string, advice: string) {
-  const found = findClass(await group.classes(), className)
-  if (found === undefined)
-    throw new HttpError(400, `The Java worker has no connector ${className}. ${advice}`)
-  const path = `/connector-plugins/${encodeURIComponent(found.class)}/config`
-  const reply = await group.send({ method: 'GET', path, body: '' })
-  if (reply.status !== 200) throw new HttpError(reply.status, JSON.parse(reply.body).message)
-  const keys: { name: string; type: string }[] = JSON.parse(reply.body)
-  const secretKeys = keys.filter(({ type }) => type === 'PASSWORD').map(({ name }) => name)
-  return { kind: found.type, secretKeys }
 }
 
 function toError(call: Call, { status, body }: Reply, hide: Prepared['hide']): HttpError {

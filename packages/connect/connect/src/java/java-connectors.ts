@@ -51,6 +51,10 @@ export class JavaConnectors {
     return this.services.stores.configs.connectors.has(name)
   }
 
+  warningsOf(name: string): readonly string[] {
+    return fromStored(this.#stored.get(name) ?? {}).notes?.warnings ?? []
+  }
+
   /** Resolves when all earlier changes are in memory. */
   async catchUp(): Promise<void> {
     await this.services.stores.log('config').catchUp()
@@ -104,7 +108,8 @@ export class JavaConnectors {
     const access = this.services.createAccess(properties)
     // It also knows the internal topics of Samsa's worker.
     const ownAccess = this.#own.createAccess(properties)
-    if (kind === 'consumer') await access.checkGroup(kind, 'Read')
+    // The admin client reads, changes and deletes the offsets of the group.
+    if (kind !== 'producer') await access.checkGroup(kind, 'Read')
     const all = config.clientProperties(kind, properties, {}, access.grants)
     return {
       properties: matching(all, (key) => PROXIED_KEY.test(key)),

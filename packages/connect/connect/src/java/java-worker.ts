@@ -4,6 +4,7 @@ import { endsWithin } from '@samsa/ports'
 import { exponentialDelayMs, messageOf, unlessThrown } from '@samsa/stdx'
 import { CONNECTOR } from '../group/work.ts'
 import { json } from '../rest/route.ts'
+import type { Sample } from '../task/calls.ts'
 import { sleepUntilAbort } from '../task/waiting.ts'
 import type { WorkerContext } from '../worker/worker-context.ts'
 import { logLevelNamed } from '../worker/worker-logs.ts'
@@ -26,8 +27,12 @@ const RESTART_BACKOFF = { firstMs: 1000, largestMs: 60_000 }
 const STEADY_MS = 60_000
 const WATCH_MS = 1000
 const START_MS = 300_000
-const PROBE: JavaRequest = { method: 'GET', path: '/', body: '' }
+const PROBE: JavaRequest = { method: 'GET', path: '/samsa/probe', body: '' }
 const PROBE_MS = 5000
+const METRICS: JavaRequest = { method: 'GET', path: '/samsa/metrics', body: '' }
+const METRICS_MS = 3000
+/** Samsa's tasks have totals in their place, from which Prometheus derives such figures. */
+const WINDOWED_METRIC = /-(rate|ratio|percentage|avg|time-ms)$|(size|count)-(min|max)$/
 const SILENCE_MS = 60_000
 const READY_WAIT_MS = 80_000
 const STOP_MARGIN_MS = 10_000
@@ -102,6 +107,14 @@ export class JavaWorker {
     return await this.#jvm.request(request).catch((error: unknown) => {
       throw new HttpError(503, `The Java worker has not responded: ${messageOf(error)}`)
     })
+  }
+
+  /** Those of the tasks. None unless the process responds in time. */
+  async samples(): Promise<Sample[]> {
+    if (!this.isReady) return []
+    const reply = await this.#jvm?.request(METRICS, METRICS_MS).catch(() => undefined)
+    const samples: Sample[] = reply?.status === 200 ? JSON.parse(reply.body) : []
+    return samples.filter(({ name }) => !WINDOWED_METRIC.test(name))
   }
 
   async close(): Promise<void> {

@@ -3,6 +3,7 @@ import { HttpError } from '@samsa/http'
 import type { HttpRequest, Reply } from '@samsa/http'
 import { isPlainObject, parseJson, unlessThrown } from '@samsa/stdx'
 import type { RawConfig } from '../config/worker-config.ts'
+import { CONNECTOR, parseWorkId, workId } from '../group/work.ts'
 import { diagnostics, formatSamples, statusSamples } from '../rest/diagnostics.ts'
 import { flag } from '../rest/http-rules.ts'
 import { json, NO_CONTENT } from '../rest/route.ts'
@@ -29,7 +30,7 @@ interface Routed {
 }
 
 export async function serve(routed: Routed): Promise<Reply> {
-  const { group, route, request } = routed
+  const { route, request } = routed
   const name = request.params['name'] ?? ''
   const line = `${route.method} ${route.path}`
   switch (line) {
@@ -55,10 +56,7 @@ export async function serve(routed: Routed): Promise<Reply> {
   if (route.need === 'signature' || !route.path.startsWith('/connectors/:name'))
     return await runOwn(routed)
   if (!(await isJavaConnector(routed, name))) return await runOwn(routed)
-  if (route.path.endsWith('/diagnostics')) {
-    const { statuses } = group.connectors.services.stores
-    return await diagnostics(routed.call, name, flag(request.query, 'forward', true), statuses)
-  }
+  if (route.path.endsWith('/diagnostics')) return await diagnose(routed, name)
   return READS.test(line) ? await runOnJavaState(routed) : await pass(routed)
 }
 
@@ -75,16 +73,22 @@ async function runOnJavaState({ group, route, call, request, body }: Routed): Pr
 }
 
 /** Passes the request to Apache's worker. */
-async function pass({ group, request, body }: Routed): Promise<Reply> {
+async function pass(routed: Routed): Promise<Reply> {
+  const { group, request, body } = routed
   const query = new URLSearchParams(request.query)
   // It counts the hops between Samsa's workers.
   query.delete('forward')
-  const path = `${request.path}?${query.toString()}`
+  const path = `${pathOf(routed)}?${query.toString()}`
   const reply = await group.send({ method: request.method, path, body })
   if (reply.status >= 300)
     return { ...reply, body: group.connectors.hide(request.params['name'] ?? '', reply.body) }
   if (request.method !== 'GET') await group.connectors.catchUp()
   return reply
+}
+
+/** Not the client's own path: Apache's worker would read `a;b` there as the name `a`. */
+function pathOf({ route, request }: Routed): string {
+  return route.path.replaceAll(/:(\w+)/g, (_, key) => encodeURIComponent(request.params[key] ?? ''))
 }
 
 async function isJavaConnector({ group, call }: Routed, name: string): Promise<boolean> {
@@ -163,7 +167,7 @@ async function validate(routed: Routed, className: string): Promise<Reply> {
   if (!isTextMap(given)) return await runOwn(routed)
   const config = { 'connector.class': className, ...given }
   return (await runsOnJava(routed, given['name'] ?? '', config))
-    ? await validateJavaConnector(routed.group, routed.call, routed.request.path, given)
+    ? await validateJavaConnector(routed.group, routed.call, pathOf(routed), given)
     : await runOwn(routed)
 }
 
@@ -186,18 +190,36 @@ async function listPlugins(routed: Routed): Promise<Reply> {
   return json([...own.filter((plugin) => !isReplaced(plugin)), ...java])
 }
 
+async function diagnose({ group, call, request }: Routed, name: string): Promise<Reply> {
+  const { statuses } = group.connectors.services.stores.statuses
+  const isHere = statuses.get(workId(name))?.workerId === call.reporter.workerId
+  const messages = isHere ? group.connectors.warningsOf(name) : []
+  return await diagnostics(call, name, flag(request.query, 'forward', true), {
+    statuses,
+    warnings: messages.map((message) => ({ task: CONNECTOR, message })),
+    metrics: (await group.local.samples()).filter(({ labels }) => labels['connector'] === name),
+  })
+}
+
 async function metrics(routed: Routed): Promise<Reply> {
   const { connectors, local } = routed.group
   const own = await runOwn(routed)
   if (local.plugins.length === 0) return own
+  const here = [...connectors.services.stores.statuses.statuses].filter(
+    ([, { workerId }]) => workerId === routed.call.reporter.workerId,
+  )
   const samples = [
     ...samplesOf('java-worker-metrics', {
       up: Number(local.isReady),
       'failure-total': local.failureCount,
     }),
-    ...[...connectors.services.stores.statuses.statuses]
-      .filter(([, { workerId }]) => workerId === routed.call.reporter.workerId)
-      .flatMap(([id, { state }]) => statusSamples(id, state)),
+    ...here.flatMap(([id, { state }]) => statusSamples(id, state)),
+    ...here.flatMap(([id]) => {
+      const { connector, task } = parseWorkId(id)
+      const warnings = connectors.warningsOf(connector).length
+      return task === CONNECTOR ? samplesOf('connector-metrics', { warnings }, { connector }) : []
+    }),
+    ...(await local.samples()),
   ]
   const lines = `${own.body}${formatSamples(samples)}`.split(/(?<=\n)/)
   return { ...own, body: lines.sort().join('') }

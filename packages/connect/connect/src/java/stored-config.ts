@@ -16,6 +16,8 @@ const PROXIED_OVERRIDE = new RegExp(
 export interface Notes extends ForeignPlugin {
   /** With this the connector's clients authenticate at the proxy. */
   readonly password: string
+  /** About its keys, as of the last change. */
+  readonly warnings?: readonly string[]
 }
 
 export function jaasConfig(user: string, password: string): string {

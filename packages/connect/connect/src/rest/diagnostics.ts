@@ -27,26 +27,34 @@ export interface Diagnostics {
   readonly logs: readonly ConnectorLogLine[]
 }
 
-/** `statuses` tell which workers have the connector and its tasks. */
+/** What this worker knows of a Java connector. */
+interface OfJava extends Pick<Diagnostics, 'warnings' | 'metrics'> {
+  /** They tell which workers have the connector and its tasks. */
+  readonly statuses: ReadonlyMap<WorkId, { readonly workerId: string }>
+}
+
 export async function diagnostics(
   call: Call,
   name: string,
   asksOthers: boolean,
-  { statuses } = call.services.stores.statuses,
+  java?: OfJava,
 ): Promise<Reply> {
   const { services, supervisor, reporter, membership } = call
+  const { statuses } = java ?? services.stores.statuses
   const isOfConnector = ([id]: readonly [WorkId, unknown]): boolean =>
     parseWorkId(id).connector === name
   const units = [...supervisor.units].filter(isOfConnector)
   const own: Diagnostics = {
     worker_id: reporter.workerId,
-    warnings: units.flatMap(([id, { run }]) =>
-      Array.from(run?.warnings?.values() ?? [], (message) => ({
-        task: parseWorkId(id).task,
-        message: services.secrets.redact(name, message),
-      })),
-    ),
-    metrics: (await Promise.all(units.map(samplesOfUnit))).flat(),
+    warnings:
+      java?.warnings ??
+      units.flatMap(([id, { run }]) =>
+        Array.from(run?.warnings?.values() ?? [], (message) => ({
+          task: parseWorkId(id).task,
+          message: services.secrets.redact(name, message),
+        })),
+      ),
+    metrics: java?.metrics ?? (await Promise.all(units.map(samplesOfUnit))).flat(),
     logs: services.logs.recentLines(name),
   }
   const others = new Set([...statuses].filter(isOfConnector).map(([, { workerId }]) => workerId))

@@ -19,7 +19,7 @@ export async function measure(
   name: string,
   records: number,
   progress: () => Promise<number>,
-): Promise<object> {
+): Promise<Record<'records/s' | 'CPU s' | 'MiB', number>> {
   const endMs = performance.now() + TIMEOUT_MS
   const reach = async (goal: number) => {
     for (; performance.now() < endMs; await sleep(25)) {

@@ -1,4 +1,6 @@
 import { javaConnectors } from './java.ts'
+import { javaCluster } from './java-cluster.ts'
+import { javaConverters } from './java-converters.ts'
 import { javaInstall } from './java-install.ts'
 import { javaSecured } from './java-secured.ts'
 import { mongodb } from './mongodb.ts'
@@ -10,6 +12,8 @@ export const connectorSuites = [
   ...searchSuites,
   mongodb,
   javaConnectors,
+  javaConverters,
   javaSecured,
+  javaCluster,
   javaInstall,
 ]

@@ -1,7 +1,8 @@
 // Java connectors from Maven Central, and what their suites share.
-import { existsSync } from 'node:fs'
-import { join } from 'node:path'
-import { cacheDir } from '../../harness/artifacts.ts'
+import { cpSync, existsSync, mkdtempDisposableSync, readdirSync, statSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { basename, join } from 'node:path'
+import { cacheDir, repositoryDir } from '../../harness/artifacts.ts'
 import { mustRun } from '../../harness/children.ts'
 import type { Database } from '../../harness/databases.ts'
 import { BrokerNode, CHEAP_JVM } from '../../harness/nodes.ts'
@@ -11,6 +12,12 @@ const JDBC_SINK = 'io.debezium.connector.jdbc.JdbcSinkConnector'
 export const MONGO_SOURCE = 'com.mongodb.kafka.connect.MongoSourceConnector'
 export const MONGO_SINK = 'com.mongodb.kafka.connect.MongoSinkConnector'
 export const MONGO_PLUGIN = 'org.mongodb.kafka:mongo-kafka-connect:2.0.1'
+
+export const CONVERTERS = {
+  avro: 'io.confluent.connect.avro.AvroConverter',
+  protobuf: 'io.confluent.connect.protobuf.ProtobufConverter',
+  json: 'io.confluent.connect.json.JsonSchemaConverter',
+}
 
 const PLUGINS = {
   postgres: 'io.debezium:debezium-connector-postgres:3.7.1.Final',
@@ -29,6 +36,28 @@ export async function javaSettings(): Promise<Record<string, string>> {
     await mustRun(command, args, { timeoutMs: 900_000 })
   }
   return { 'java.dir': dir, 'java.options': [...CHEAP_JVM, '-Xmx512m'].join(' ') }
+}
+
+/** Builds and installs samples.Source and samples.Sink. `settings` are those of a worker. */
+export async function samplePlugin(checkout?: string) {
+  const settings = await javaSettings()
+  const scratch = mkdtempDisposableSync(join(tmpdir(), 'samsa-java-'))
+  const [dir, cwd] = [join(scratch.path, 'installed'), scratch.path]
+  const jars = join(dir, 'apache-kafka-4.4.0')
+  cpSync(join(settings['java.dir'] ?? '', basename(jars)), jars, { recursive: true })
+  const folder = join(repositoryDir, 'tests/harness/programs/java/connect-samples')
+  const sources = readdirSync(folder).map((name) => join(folder, name))
+  await mustRun('javac', ['-proc:none', '-cp', `${jars}/*`, '-d', '.', ...sources], { cwd })
+  await mustRun('jar', ['cf', 'samples.jar', 'samples'], { cwd })
+  const line = ['connect', 'install', 'samples.jar', '--dir', dir]
+  const [command = '', ...args] = BrokerNode.samsa(line, checkout)
+  await mustRun(command, args, { cwd })
+  return { settings: { ...settings, 'java.dir': dir }, [Symbol.dispose]: () => scratch.remove() }
+}
+
+/** How many records samples.Sink has counted in a file. */
+export function countOf(counter: string): number {
+  return statSync(counter, { throwIfNoEntry: false })?.size ?? 0
 }
 
 /** The last Java worker that a Samsa process has logged. */

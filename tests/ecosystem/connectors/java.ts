@@ -11,6 +11,7 @@ import { freePort } from '../../harness/nodes.ts'
 import { MongoServer } from '../../harness/servers/mongodb.ts'
 import type { Suite, Transcript } from '../../harness/suite.ts'
 import {
+  CONVERTERS,
   javaProcess,
   javaSettings,
   jdbcSink,
@@ -20,11 +21,6 @@ import {
 } from './java-plugins.ts'
 import { becomes } from './pipeline.ts'
 
-const CONVERTERS = {
-  avro: 'io.confluent.connect.avro.AvroConverter',
-  protobuf: 'io.confluent.connect.protobuf.ProtobufConverter',
-  json: 'io.confluent.connect.json.JsonSchemaConverter',
-}
 const NAMES = ['capture', 'to-mongo', 'from-mongo', 'copy']
 const COLUMNS = 'id, item, amount'
 const SETTINGS = {

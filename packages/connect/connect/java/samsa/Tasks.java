@@ -8,6 +8,7 @@ import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import javax.management.JMException;
 import javax.management.ObjectName;
 import org.apache.kafka.common.utils.internals.Sanitizer;
@@ -71,7 +72,7 @@ public final class Tasks {
                 "group", name.group(), "name", name.name(), "labels", name.tags(), "value", value));
         });
         for (var id : worker.taskIds()) {
-            var labels = Map.of("connector", id.connector(), "task", String.valueOf(id.task()));
+            var labels = new TreeMap<>(Map.of("connector", id.connector(), "task", "" + id.task()));
             double lag = lagOf("connector-consumer-" + id);
             if (lag >= 0) samples.add(Map.of("group", "sink-task-metrics",
                 "name", "sink-record-lag-max", "labels", labels, "value", lag));

@@ -183,11 +183,11 @@ const secured = suite(
 
 const demo = suite(
   'platform-demo',
-  'samsa start --demo with PostgreSQL, twice in the same folder',
+  'samsa start --demo with PostgreSQL, again in the same folder after a stop and a kill',
   async (samsa, _expect, log) => {
     await using database = await Database.start('postgresql')
     const variables = { PGHOST: database.host, PGPORT: `${database.port}`, PGUSER: database.user }
-    for (let starts = 0; starts < 2; starts++) {
+    for (const signal of ['SIGTERM', 'SIGKILL', 'SIGTERM'] as const) {
       await samsa.start(
         ['start', '--port', '0', '--demo', '--override', 'monitor.interval.ms=1000'],
         undefined,
@@ -207,6 +207,14 @@ const demo = suite(
       await samsa.serves(`${lag}/groups/shop-revenue`, /"type":"Streams".*"owner":\{/)
       await samsa.serves(`${lag}/groups/shop-newsletter`, /"STOP"/)
       await samsa.serves(`${samsa.row('Schemas')}/subjects/shop.orders-value/versions`, /^\[1,2]$/)
+      if (signal === 'SIGKILL') {
+        // The first step of the demo's clean-up.
+        const connector = `${samsa.row('Connect')}/connectors/shop-pageviews`
+        await send(`${connector}/stop`, PUT)
+        await samsa.serves(`${connector}/status`, /STOPPED/)
+        await samsa.stop(signal)
+        continue
+      }
       log.equal('the exit code and warnings', [await samsa.stop(), samsa.complaints], [0, []])
       log.equal(
         'slots that are left',

@@ -39,6 +39,8 @@ export async function runConnectors(demo: Demo, url: string): Promise<void> {
       ...plainJson,
       ...config,
     })
+    // A demo that was ended in the middle of its clean-up has left the connector stopped.
+    await request('PUT', `/connectors/${name}/resume`)
     demo.running.defer(async () => {
       await request('PUT', `/connectors/${name}/stop`)
       await request('DELETE', `/connectors/${name}/offsets`)

@@ -115,9 +115,16 @@ export class NodeServices {
   /** Queries, connectors and the demo use the registry until they have stopped. */
   async stop(): Promise<void> {
     this.#isStopped = true
-    for (const name of ['demo', 'sql', 'connect', 'balance']) await this.#threads.get(name)?.stop()
+    for (const name of ['demo', 'sql', 'connect', 'balance']) await this.#stopThread(name)
     for (const listener of this.#listeners) listener.close(() => {})
-    await Promise.all(Array.from(this.#threads.values(), (thread) => thread.stop()))
+    await Promise.all(Array.from(this.#threads.keys(), (name) => this.#stopThread(name)))
+  }
+
+  async #stopThread(name: string): Promise<void> {
+    const logger = this.#context.logging.logger(`samsa.${name}`)
+    await this.#threads
+      .get(name)
+      ?.stop(() => logger.warn('A service did not stop in time, and was ended'))
   }
 
   async #listen(service: PlannedService, { urls, notServed }: Outcomes): Promise<void> {

@@ -124,9 +124,13 @@ export class ServiceThread {
     return this.#sockets.accept(name, connection)
   }
 
-  async stop(): Promise<void> {
+  /** Calls `onTimeout` if the services take too long, and are ended where they are. */
+  async stop(onTimeout: () => void): Promise<void> {
     const end = (): void => void this.#worker.terminate()
-    const timer = setTimeout(end, STOP_MS)
+    const timer = setTimeout(() => {
+      onTimeout()
+      end()
+    }, STOP_MS)
     this.#link.call('stop').then(end, end)
     await this.ended
     clearTimeout(timer)

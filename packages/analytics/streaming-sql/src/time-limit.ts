@@ -4,7 +4,7 @@
 import { runWithin, threadCpuMs } from '@samsa/node-runtime'
 import { SqlError } from './sql-error.ts'
 
-const MAX_CPU_MS = 1000
+let maxCpuMs = 1000
 /** In characters and items. Most rows need less, and so never read the CPU time. */
 const WORK_PER_CHECK = 20_000
 /** Less than this takes milliseconds, and does not pay for a watchdog. */
@@ -13,10 +13,16 @@ export const WATCHED_WORK = 1_000_000
 /** It ends a query. A NULL or a dead letter would let the next row take as long again. */
 export class TimeLimitError extends SqlError {
   constructor() {
-    super(`The query needs more than ${MAX_CPU_MS} ms for its constants or for one record.`, {
-      suggestion: 'Use simpler expressions, or shorter values.',
+    super(`The query needs more than ${maxCpuMs} ms for its constants or for one record.`, {
+      suggestion:
+        'Use simpler expressions, or shorter values. A server has the setting max.step.cpu.ms.',
     })
   }
+}
+
+/** Changes the limit for all queries of this thread. */
+export function setTimeLimit(cpuMs: number): void {
+  maxCpuMs = cpuMs
 }
 
 /** The limited work is synchronous, so there is only one at a time. */
@@ -46,7 +52,7 @@ export function withTimeLimit<Input, Result>(work: (input: Input) => Result, inp
 export function spend(work: number): void {
   if (!current.isRunning || (current.uncheckedWork += work) < WORK_PER_CHECK) return
   const nowMs = threadCpuMs()
-  current.endMs = Math.min(current.endMs, nowMs + MAX_CPU_MS)
+  current.endMs = Math.min(current.endMs, nowMs + maxCpuMs)
   current.isOver = nowMs > current.endMs
   if (current.isOver) throw new TimeLimitError()
   current.uncheckedWork = 0
@@ -57,7 +63,7 @@ export function spendOn<Result>(work: number, operation: () => Result): Result {
   spend(work)
   if (!current.isRunning || work < WATCHED_WORK) return operation()
   // The watchdog goes by the clock, so it can stop an operation that has had little of the CPU.
-  for (let timeoutMs = MAX_CPU_MS / 4; ; timeoutMs *= 2) {
+  for (let timeoutMs = maxCpuMs / 4; ; timeoutMs *= 2) {
     const finished = runWithin(timeoutMs, operation)
     if (finished !== undefined) return finished.result
     spend(work)

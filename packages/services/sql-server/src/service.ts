@@ -3,6 +3,7 @@ import { HttpError } from '@samsa/http'
 import { sleep } from '@samsa/ports'
 import type { HttpService } from '@samsa/service-kit'
 import { Sequence } from '@samsa/stdx'
+import { setTimeLimit } from '@samsa/streaming-sql'
 import { Clients } from './access/clients.ts'
 import { identityOfServer } from './access/identities.ts'
 import { Users } from './access/users.ts'
@@ -25,6 +26,7 @@ export function startSqlService(host: SqlHost): HttpService {
   const { logger, cluster } = host
   const { world } = cluster
   const settings = readSettings(host)
+  setTimeLimit(settings.maxStepCpuMs)
   const closing = new AsyncDisposableStack()
   const { serverId } = closing.use(openStateDirectory(world, settings.stateDir))
   const own = closing.use(new Clients(host, settings, identityOfServer(host)))

@@ -40,6 +40,11 @@ const serverKeys = {
     { min: 1024 },
     'The memory of a pull query that reads a table from its topic. A larger one takes more passes.',
   ),
+  'max.step.cpu.ms': int(
+    1000,
+    { min: 10 },
+    'The CPU time for planning a statement, or for one step of a query with one record.',
+  ),
   'access.check.ms': int(5000, { min: 50 }, 'How often the rights of a query are checked again.'),
   'restart.backoff.ms': int(1000, { min: 10 }, 'A failed query waits this long, and then twice.'),
   'restart.backoff.max.ms': int(60_000, { min: 10 }, 'The longest wait of a failed query.'),

@@ -6,7 +6,7 @@ import { eventually, startServer } from './running-server.ts'
 import { EARLIEST } from './sql-requests.ts'
 
 const kafka = await startKafka()
-const sql = await startServer(kafka, { 'restart.backoff.ms': '60000' })
+const sql = await startServer(kafka, { 'restart.backoff.ms': '60000', 'max.step.cpu.ms': '500' })
 after(async () => {
   await sql[Symbol.asyncDispose]()
   await kafka.close()
@@ -15,7 +15,7 @@ await sql.run(`CREATE STREAM s (n INT, t STRING)
     WITH (KAFKA_TOPIC='s', PARTITIONS=1, VALUE_FORMAT='JSON');
   INSERT INTO s VALUES (100000, 'a');`)
 
-const OVER_LIMIT = /needs more than 1000 ms/
+const OVER_LIMIT = /needs more than 500 ms/
 const distinct = (count: string): string =>
   `ARRAY_LENGTH(ARRAY_DISTINCT(GENERATE_SERIES(1, ${count})))`
 const repeated = (expression: string): string => Array(1000).fill(expression).join(', ')

@@ -17,7 +17,7 @@ export function packageFolder(name: string): string {
   return folder
 }
 
-/** Whether `npm test` can run this file. System tests and nightly tests need more than the clone. */
+/** Whether `npm test` can run this file. System and nightly tests need more than the clone. */
 export function isPortableTest(path: string): boolean {
   return /(?<!\.system|\.nightly)\.test\.ts$/.test(path)
 }

@@ -33,8 +33,8 @@ export function isOver(round: Round): boolean {
 }
 
 /**
- * Whether a service of this cluster keeps its state there, or would. The source must neither fill it
- * nor give access to it. `type` is that of an ACL.
+ * Whether a service of this cluster keeps its state there, or would. The source must neither fill
+ * it nor give access to it. `type` is that of an ACL.
  */
 export function isReserved({ reserved }: Round, type: string, name: string): boolean {
   const spelled = type.replace('_', '')

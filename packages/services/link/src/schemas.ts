@@ -80,7 +80,7 @@ export class SchemaCopier {
     return [...known.difference(new Set(live))]
   }
 
-  /** Copies the deletions, as soft ones, and the compatibility level of a subject that has its versions. */
+  /** After a subject's versions, copies its deletions, as soft ones, and its compatibility. */
   async #finish(outline: Outline): Promise<void> {
     const { subject, live, compatibility } = outline
     const target = this.#target
@@ -129,7 +129,7 @@ export class SchemaCopier {
     return await this.#importing(subject, () => this.#target.register(subject, content))
   }
 
-  /** Runs `change` in the mode IMPORT, in which producers cannot register, and then ends that mode. */
+  /** Runs `change` in the mode IMPORT, in which producers cannot register, and then ends it. */
   async #importing<Result>(subject: string, change: () => Promise<Result>): Promise<Result> {
     // IMPORT is left over from an attempt that was killed.
     const mode = (await this.#ownMode(subject)) ?? 'IMPORT'

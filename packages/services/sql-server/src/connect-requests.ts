@@ -4,7 +4,7 @@ import { SqlError } from '@samsa/streaming-sql'
 import type { User } from './access/users.ts'
 import type { Environment } from './context.ts'
 
-/** Calls Connect's REST API with the identity of `user`. Rejects with an HttpError or a SqlError. */
+/** Calls Connect's REST API as `user`. Rejects with an HttpError or a SqlError. */
 export async function askConnect<T>(
   { context, user }: { readonly context: Environment; readonly user: Pick<User, 'clients'> },
   method: 'GET' | 'POST' | 'DELETE',

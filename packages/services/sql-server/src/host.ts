@@ -28,7 +28,7 @@ export interface SqlHost extends HttpServiceHost {
   readonly ownRegistryUrl?: string | undefined
   /** The node's own Connect worker, which is used unless `connect.url` is set. */
   readonly ownConnectUrl?: string | undefined
-  /** Returns an Authorization header with which a service of the node takes a request as a user's. */
+  /** Returns an Authorization header with which that service takes a request as the author's. */
   readonly vouchFor?: ((author: Author, service: 'registry' | 'connect') => string) | undefined
   /** Sends the requests to the registry and to Connect. */
   readonly web?: Web | undefined

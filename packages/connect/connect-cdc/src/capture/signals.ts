@@ -1,4 +1,4 @@
-// The commands that users insert into the signal table or send to the signal topic, in Debezium's format.
+// The commands in the signal table or the signal topic, in Debezium's format.
 import { RetriableError } from '@samsa/connect'
 import { compilePattern } from '../patterns.ts'
 import { idOf } from '../table.ts'

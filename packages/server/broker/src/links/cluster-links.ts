@@ -29,7 +29,7 @@ export interface ClusterLinksOptions {
 }
 
 const ALL_BROKERS = configKey({ type: ResourceType.BROKER, name: '' })
-/** For what the metadata does not announce: a log that has been opened late, or a renewed secret. */
+/** For what the metadata does not announce: a log that was opened late, or a renewed secret. */
 const CHECK_MS = 1000
 
 /**

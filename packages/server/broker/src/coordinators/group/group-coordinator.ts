@@ -136,8 +136,8 @@ export class GroupCoordinator {
   }
 
   /**
-   * All deletions are due from the first step on. A topic can have millions of offsets, so each step
-   * is one topic in one shard.
+   * All deletions are due from the first step on. A topic can have millions of offsets, so each
+   * step is one topic in one shard.
    */
   *#deleteOffsets({ deletedTopics }: MetadataDelta): Generator<void, void> {
     const due = this.#dueDeletions

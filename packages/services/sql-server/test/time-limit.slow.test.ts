@@ -1,19 +1,23 @@
 // Without the limit, each of these statements would hold up the server for minutes or for ever.
 import assert from 'node:assert/strict'
-import { after, test } from 'node:test'
+import { after, before, test } from 'node:test'
 import { startKafka } from '@samsa/testing'
 import { eventually, startServer } from './running-server.ts'
+import type { RunningServer } from './running-server.ts'
 import { EARLIEST } from './sql-requests.ts'
 
-const kafka = await startKafka()
-const sql = await startServer(kafka, { 'restart.backoff.ms': '60000', 'max.step.cpu.ms': '500' })
-after(async () => {
-  await sql[Symbol.asyncDispose]()
-  await kafka.close()
+const running = new AsyncDisposableStack()
+let sql: RunningServer
+
+// The limit is that of the last server that has started in this thread.
+before(async () => {
+  const settings = { 'restart.backoff.ms': '60000', 'max.step.cpu.ms': '500' }
+  sql = running.use(await startServer(running.use(await startKafka()), settings))
+  await sql.run(`CREATE STREAM s (n INT, t STRING)
+      WITH (KAFKA_TOPIC='s', PARTITIONS=1, VALUE_FORMAT='JSON');
+    INSERT INTO s VALUES (100000, 'a');`)
 })
-await sql.run(`CREATE STREAM s (n INT, t STRING)
-    WITH (KAFKA_TOPIC='s', PARTITIONS=1, VALUE_FORMAT='JSON');
-  INSERT INTO s VALUES (100000, 'a');`)
+after(() => running.disposeAsync())
 
 const OVER_LIMIT = /needs more than 500 ms/
 const distinct = (count: string): string =>

@@ -16,7 +16,7 @@ import { assert } from '@samsa/stdx'
 
 import { nodeClock } from '../clock.ts'
 import { NodeConnection, plainAddress } from '../connection.ts'
-import { messageOf } from '../disk/disk-error.ts'
+import { messageOf, systemCode } from '../disk/disk-error.ts'
 import { networkError } from '../network-error.ts'
 import { descriptorOf, readDecrypted } from '../read-buffer.ts'
 import { formatSubject } from './distinguished-name.ts'
@@ -31,6 +31,7 @@ const HANDSHAKE_TIMEOUT_MS = 30_000
 const HANDSHAKE_RECORD = 22
 /** A record with the fatal alert `bad_certificate` (RFC 8446, 6). */
 const BAD_CERTIFICATE = Uint8Array.of(21, 3, 3, 0, 2, 2, 42)
+const NO_CERTIFICATE = 'ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE'
 
 /** One queue for each thread, whose time all listeners share. */
 const handshakes = new HandshakeQueue(nodeClock)
@@ -150,7 +151,11 @@ export class AcceptedTlsConnection implements Connection {
     // Outside a `tls.Server`, Node reports errors after the handshake only with the second of these
     // events.
     for (const event of ['error', '_tlsError'])
-      socket.on(event, (cause) => this.#fail(networkError(cause)))
+      socket.on(event, (cause) => {
+        // Node drops OpenSSL's own alert if the client is so fast that a write is still pending.
+        if (systemCode(cause) === NO_CERTIFICATE) sendAlert(plain)
+        this.#fail(networkError(cause))
+      })
     socket.once('close', ended)
     socket.once('secure', () => {
       ended()

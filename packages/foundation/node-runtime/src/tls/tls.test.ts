@@ -277,3 +277,10 @@ test('file ranges are encrypted', async (t) => {
   })
   await echo(server, client(), content)
 })
+
+// A client's response overtakes the callback of the server's write in a few of 100 handshakes.
+nodeTest(`a client without a certificate gets an alert each time${IN_THREAD}`, async (t) => {
+  const [server, tls] = [await echoServer(t, { clientAuth: 'required' }), client()]
+  for (let attempt = 0; attempt < 200; attempt++)
+    await assert.rejects(echo(server, tls), { code: TLS_FAILED })
+})

@@ -295,6 +295,14 @@ const pluginKeys = (plugins: string, ...replacements: Replacement[]): KnownDiffe
 
 const known: readonly KnownDifference[] = [
   ...debezium,
+  {
+    suites: ['files'],
+    step: /files of the directory$/,
+    why: 'Samsa keeps the journal of its timeline there, which Apache Kafka ignores',
+    replacements: [
+      ['cleaner-offset-checkpoint\n', 'cleaner-offset-checkpoint\ncluster-events.jsonl\n'],
+    ],
+  },
   pluginKeys(
     '(Extract|Insert|Mask|Replace)Field|HeaderFrom|SetSchemaMetadata|ValueToKey',
     keepsNull,

@@ -1,6 +1,7 @@
 import { Kafka, Outcomes } from '@samsa/client'
 import type { Admin } from '@samsa/client'
 import { sleep } from '../../harness/children.ts'
+import { eventually } from '../../harness/eventually.ts'
 import type { SuiteContext } from '../../harness/suite.ts'
 
 /** Among several nodes, these ids differ between runs. */
@@ -70,16 +71,20 @@ export async function adminSteps(context: SuiteContext, admin: Admin): Promise<v
       },
     ]),
   )
-  await sleep(300)
-  await show('configs then', () =>
+  const describeChanged = () =>
     admin.describeConfigs(
       [
         { type: 'TOPIC', name: a },
         { type: 'BROKER', name: '1' },
       ],
       { configNames: ['retention.ms', 'cleanup.policy', 'log.cleaner.threads'] },
-    ),
-  )
+    )
+  // Apache Kafka can need longer than for other changes to show these.
+  await eventually('the changes are visible', async () => {
+    const shown = text(await describeChanged())
+    return shown.includes('delete,compact') && shown.includes('"2"') ? undefined : shown
+  })
+  await show('configs then', describeChanged)
   await show('offsets', () =>
     admin.listOffsets([
       { topic: 'client-codecs', partition: 0, offset: 'latest' },

@@ -42,7 +42,7 @@ export const consoleTour: Suite = {
     // Apache Kafka has no Prometheus endpoint of its own.
     log.equal(
       'the operations that the tour has not used',
-      unused,
+      unused.toSorted(),
       target === 'kafka' ? ['brokerTraffic', 'metrics'] : [],
     )
     log.note(

@@ -7,6 +7,9 @@ const NEEDED = ['package.json', 'README.md', 'LICENSE', 'dist/index.js', 'dist/i
 /** Scripts, the licences of what they contain, the console's page, and the Java worker's sources. */
 const ALLOWED =
   /^(package\.json|README\.md|LICENSE|dist\/[\w-]+\.js|dist\/THIRD-PARTY\.txt|dist\/index\.d\.ts|dist\/java\/.+|dist\/(instrumented|deep)\/.+\.(c?js|json)|dist\/web\/.+|bin\/[\w-]+\.js)$/
+/** What Node 22 lacks, and the bundler does not replace. */
+const OF_NODE_24 =
+  /\b(new (Async)?DisposableStack|mkdtempDisposable(Sync)?|Promise\.try|RegExp\.escape|Error\.isError)\(/g
 
 /** Lists the problems with the files of an archive. */
 export function tarballFaults(tarball: string): string[] {
@@ -14,14 +17,23 @@ export function tarballFaults(tarball: string): string[] {
     .trim()
     .split('\n')
     .map((file) => file.replace(/^package\//, ''))
+  const read = (...paths: string[]): string =>
+    execFileSync('tar', ['-xzOf', tarball, ...paths.map((path) => `package/${path}`)], {
+      encoding: 'utf8',
+      maxBuffer: 2 ** 30,
+    })
+  const manifest: Manifest = JSON.parse(read('package.json'))
+  const code = read(...files.filter((file) => /^dist\/[\w-]+\.js$/.test(file)))
+  const tooNew = manifest.engines?.['node']?.startsWith('>=22') ? code.match(OF_NODE_24) : []
   return [
     ...NEEDED.filter((file) => !files.includes(file)).map((file) => `${tarball} has no ${file}`),
     ...files
       .filter((file) => !ALLOWED.test(file))
       .map((file) => `${tarball} has ${file}, which is not needed`),
-    ...undeclared(tarball, files).map(
+    ...undeclared(manifest, code).map(
       (name) => `${tarball} loads ${name}, which its manifest does not name`,
     ),
+    ...Array.from(new Set(tooNew), (call) => `${tarball} calls ${call}), which Node 22 lacks`),
   ]
 }
 
@@ -29,18 +41,10 @@ export function tarballFaults(tarball: string): string[] {
  * npm's flat layout often hides such a fault. pnpm and Plug'n'Play report it, but only when that
  * code runs.
  */
-function undeclared(tarball: string, files: readonly string[]): string[] {
-  const read = (...paths: string[]): string =>
-    execFileSync('tar', ['-xzOf', tarball, ...paths.map((path) => `package/${path}`)], {
-      encoding: 'utf8',
-      maxBuffer: 2 ** 30,
-    })
-  const { dependencies, optionalDependencies, peerDependencies }: Manifest = JSON.parse(
-    read('package.json'),
-  )
+function undeclared(manifest: Manifest, code: string): string[] {
+  const { dependencies, optionalDependencies, peerDependencies } = manifest
   // Plug'n'Play provides `pnpapi` itself.
   const declared = { ...dependencies, ...optionalDependencies, ...peerDependencies, pnpapi: '' }
-  const code = read(...files.filter((file) => /^dist\/[\w-]+\.js$/.test(file)))
   const loaded = Array.from(
     code.matchAll(/\b(?:require|import)\("((?:@[\w-]+\/)?\w[\w.:-]*)[^"]*"\)/g),
     ([, name = '']) => name,

@@ -27,16 +27,16 @@ export function startSqlService(host: SqlHost): HttpService {
   const { world } = cluster
   const settings = readSettings(host)
   setTimeLimit(settings.maxStepCpuMs)
-  const closing = new AsyncDisposableStack()
-  const { serverId } = closing.use(openStateDirectory(world, settings.stateDir))
-  const own = closing.use(new Clients(host, settings, identityOfServer(host)))
-  const users = closing.use(new Users(host, settings))
+  const directory = openStateDirectory(world, settings.stateDir)
+  const { serverId } = directory
+  const own = new Clients(host, settings, identityOfServer(host))
+  const users = new Users(host, settings)
   const controller = new AbortController()
   const stopping = controller.signal
   setMaxListeners(0, stopping)
 
   const started = loadFunctions(settings.functionsModules, world).then((functions) =>
-    startComponents({ host, world, logger, settings, functions, own, serverId, stopping }, closing),
+    startComponents({ host, world, logger, settings, functions, own, serverId, stopping }),
   )
   const { server } = new Endpoint(host, users, started)
   return {
@@ -47,23 +47,26 @@ export function startSqlService(host: SqlHost): HttpService {
     ),
     accept: (connection) => server.accept(connection),
     async close() {
+      // They are disposed of at the end, from the last to the first.
+      using _directory = directory
+      await using _own = own
+      await using _users = users
       controller.abort(new HttpError(503, 'The server is stopping', { code: 50_303 }))
       const context = await started.catch(() => undefined)
       context?.openQueries.closeAll(stopping.reason)
       // The clients of open queries learn why they end.
       await sleep(world.clock, 0)
       server.close()
-      await closing.disposeAsync()
+      context?.commands.stop()
+      await context?.queries.close()
     },
   }
 }
 
-function startComponents(environment: Environment, closing: AsyncDisposableStack): Context {
+function startComponents(environment: Environment): Context {
   const { settings, own, logger } = environment
   const commands = new CommandLog(`${settings.prefix}commands`, own, logger)
   const queries = new PersistentQueries(environment, commands.state)
-  closing.defer(() => queries.close())
-  closing.defer(() => commands.stop())
   void commands.follow(() => queries.update())
   return {
     ...environment,

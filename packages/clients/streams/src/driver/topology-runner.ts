@@ -115,12 +115,15 @@ export class TopologyRunner implements Disposable {
   /** Closes the processors, and deletes the stores. */
   close(): void {
     const { disk } = this.#app.world
-    using closing = new DisposableStack()
-    closing.defer(() => disk.stat(this.#directory) && disk.removeTree(this.#directory))
-    for (const { task, state } of this.#tasks.splice(0)) {
-      closing.defer(() => state.close())
-      closing.defer(() => task.close())
-    }
+    const errors: unknown[] = []
+    for (const part of this.#tasks.splice(0).flatMap(({ task, state }) => [task, state]))
+      try {
+        part.close()
+      } catch (error) {
+        errors.push(error)
+      }
+    if (disk.stat(this.#directory)) disk.removeTree(this.#directory)
+    if (errors.length > 0) throw errors[0]
   }
 
   /** Calls {@link close} at the end of a `using` block. */

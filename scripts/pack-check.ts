@@ -24,7 +24,7 @@ import type { Publication } from './pack/manifest.ts'
 import { publications } from './pack/publications.ts'
 import { walkthroughs, writeFiles } from './pack/walkthrough.ts'
 
-const INSTALL = ['install', '--no-audit', '--no-fund', '--prefer-offline', '--loglevel', 'error']
+const INSTALL = ['install', '--no-audit', '--no-fund', '--loglevel', 'error']
 const RUNNERS = ['kafkajs@2.2.4', 'vitest@5.1.1', 'jest@30.5.2', '@jest/globals@30.5.2']
 const OPEN_TELEMETRY = [
   '@opentelemetry/instrumentation-kafkajs@0.33.0',

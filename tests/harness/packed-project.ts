@@ -21,7 +21,7 @@ export async function createPackedProject(
   await mustRun(process.execPath, pack, { timeoutMs: TIMEOUT_MS })
   mkdirSync(path)
   writeFileSync(join(path, 'package.json'), '{ "private": true }')
-  const install = ['install', '--ignore-scripts', '--no-audit', '--no-fund', '--prefer-offline']
+  const install = ['install', '--ignore-scripts', '--no-audit', '--no-fund']
   const packages = [...globSync(`${packed}/*.tgz`), ...others]
   await mustRun('npm', [...install, ...packages], { cwd: path, timeoutMs: TIMEOUT_MS })
   return Object.assign(cleanup.move(), { path })

@@ -5,9 +5,11 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { connect } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { Duplex } from 'node:stream'
 import { after, test as nodeTest } from 'node:test'
 import type { TestContext } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { connect as connectTls } from 'node:tls'
 
 import { createCa, issueCertificate } from '../certificates.ts'
 import type { Credentials } from '../certificates.ts'
@@ -278,9 +280,19 @@ test('file ranges are encrypted', async (t) => {
   await echo(server, client(), content)
 })
 
-// A client's response overtakes the callback of the server's write in a few of 100 handshakes.
-nodeTest(`a client without a certificate gets an alert each time${IN_THREAD}`, async (t) => {
-  const [server, tls] = [await echoServer(t, { clientAuth: 'required' }), client()]
-  for (let attempt = 0; attempt < 200; attempt++)
-    await assert.rejects(echo(server, tls), { code: TLS_FAILED })
+// Node drops OpenSSL's encrypted alert only in a race, so this looks at the bytes on the wire.
+test('a client without a certificate also gets an alert that Node cannot drop', async (t) => {
+  if (process.platform === 'win32') return t.skip('Sockets have no descriptors there')
+  const { port } = await echoServer(t, { clientAuth: 'required' })
+  const wire = connect(port, '127.0.0.1')
+  const received: Buffer[] = []
+  const socket = new Duplex({
+    read() {},
+    write: (chunk, _encoding, done) => void wire.write(chunk, done),
+  })
+  wire.on('data', (chunk: Buffer) => received.push(chunk) && socket.push(chunk))
+  connectTls({ socket, rejectUnauthorized: false }).on('error', () => {})
+  // The server resets a connection that still has unread bytes.
+  await new Promise((resolve) => wire.on('error', () => {}).on('close', resolve))
+  assert.deepEqual([...Buffer.concat(received).subarray(-7)], [21, 3, 3, 0, 2, 2, 42])
 })

@@ -512,11 +512,11 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
       line: 'After a revocation',
       faults: [
         {
-          file: 'consumer/fetch/fetcher.ts',
-          code: 'fetched.version !== state.version',
-          broken: 'false',
+          file: 'consumer/positions/partition-state.ts',
+          code: 'this.giveBack()',
+          broken: '',
         },
-        { file: 'consumer/fetch/fetcher.ts', code: '!state.isReadable', broken: 'false' },
+        { file: 'consumer/fetch/fetch-buffer.ts', code: 'state.isReadable', broken: 'true' },
       ],
     },
     {
@@ -532,7 +532,13 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
     {
       line: 'Memory for fetched',
       faults: [
-        { file: 'consumer/fetch/fetcher.ts', code: 'if (freeBytes <= 0) return', broken: '' },
+        {
+          file: 'consumer/fetch/fetch-planner.ts',
+          code: 'if (!fits && !isStarved) continue',
+          broken: '',
+        },
+        { file: 'consumer/fetch/fetch-planner.ts', code: '!fits && !isStarved', broken: '!fits' },
+        { file: 'consumer/fetch/fetch-buffer.ts', code: 'state.giveBack()', broken: 'continue' },
       ],
     },
     { line: 'only accessed through', heldBy: NO_CLOCK },

@@ -72,8 +72,8 @@ test('deferred records count as open, and hold the commit back', async () => {
   })
 })
 
-test('maxOpenRecords counts the records of batches', async () => {
-  await withConsumer(40, { maxPollRecords: 5 }, async (consumer, world) => {
+test('maxOpenRecords limits a batch, and none is queued behind the running one', async () => {
+  await withConsumer(40, {}, async (consumer, world) => {
     const run = consumer.run({
       maxOpenRecords: 10,
       eachBatch: async (_batch, { wait }) => await wait(60_000),

@@ -91,6 +91,18 @@ export class ConsumerLoop {
     this.#run?.stop().catch(() => undefined)
   }
 
+  /** The consumer must know of a pause too, or it would fetch records only to hold them. */
+  applyPauses(): void {
+    const consumer = this.#consumer
+    if (consumer === undefined) return
+    const { paused = [], resumed = [] } = Object.groupBy(consumer.assignment(), (place) => {
+      const topic = place.topic.slice(0, place.topic.length - this.#suffix.length)
+      return this.#runtime.gate.holds(topic, place.partition) ? 'paused' : 'resumed'
+    })
+    consumer.pause(paused)
+    consumer.resume(resumed)
+  }
+
   enforceRebalance(): void {
     this.#consumer?.enforceRebalance()
   }
@@ -228,6 +240,7 @@ export class ConsumerLoop {
 
   async #assigned(consumer: AnyConsumer, partitions: readonly TopicPartition[]): Promise<void> {
     this.#idleCheck?.abort()
+    this.applyPauses()
     const reset = this.#runtime.settings.consumer?.autoOffsetReset
     // Without this commit, the next owner would skip the records that arrive before the first
     // regular one.

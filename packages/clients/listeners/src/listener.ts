@@ -102,6 +102,7 @@ export class Listener {
    */
   pause(partitions?: readonly TopicPartition[]): void {
     this.#runtime.gate.pause(partitions)
+    for (const loop of this.#loops) loop.applyPauses()
     this.#emit({ type: 'paused', partitions })
   }
 
@@ -111,6 +112,7 @@ export class Listener {
    */
   resume(partitions?: readonly TopicPartition[]): void {
     this.#runtime.gate.resume(partitions)
+    for (const loop of this.#loops) loop.applyPauses()
     this.#emit({ type: 'resumed', partitions })
   }
 

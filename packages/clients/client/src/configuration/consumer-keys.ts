@@ -143,9 +143,9 @@ export const consumerKeys = {
     'The largest number of bytes per partition in a fetch response. A single batch that is larger is returned anyway.',
   ),
   'prefetch.max.bytes': int(
-    67_108_864,
+    8_388_608,
     { min: 1 },
-    'The memory for records that are fetched but not returned yet, for all partitions together.',
+    'The memory for records that are fetched, decompressed or queued for handlers, for all partitions together. One fetch, poll or batch gets a quarter of it. The default grows to four times `max.partition.fetch.bytes` or `fetch.min.bytes`, and to `fetch.max.bytes` if that is set.',
     {
       isOwn: true,
     },

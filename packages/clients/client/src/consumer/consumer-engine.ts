@@ -16,7 +16,8 @@ import type { Warn } from './consumer-warnings.ts'
 import { DeserializerGate } from './records/deserializer-gate.ts'
 import { FetchMeters } from './fetch/fetch-meters.ts'
 import { Fetcher } from './fetch/fetcher.ts'
-import type { FetchSettings, TakenRecords } from './fetch/fetcher.ts'
+import type { TakenRecords } from './fetch/fetch-buffer.ts'
+import type { FetchSettings } from './fetch/fetcher.ts'
 import type { TopicPartitionOffset } from './offset-and-metadata.ts'
 import { Ownership } from './ownership.ts'
 import { Positions } from './positions/positions.ts'
@@ -293,8 +294,8 @@ export class ConsumerEngine {
   }
 
   /**
-   * Does the work of a poll besides returning records: rebalances, positions, auto commit and
-   * fetches. Returns undefined if it did not have to wait.
+   * Does the work of a poll besides fetching records: rebalances, positions and auto
+   * commit. Returns undefined if it did not have to wait.
    */
   attend(): Promise<void> | undefined {
     this.wakeup.hasRung = false
@@ -326,7 +327,6 @@ export class ConsumerEngine {
       if (this.#isClosing || isOver?.() === true) return []
       const taken = this.fetcher.take(limit, maxPartitions, advance)
       if (taken.length > 0) {
-        this.fetcher.send()
         this.#idleSinceMs = this.#lastPollAtMs
         for (const fetched of taken) this.meters.records += fetched.count
         return taken
@@ -382,7 +382,6 @@ export class ConsumerEngine {
   #proceed(): void {
     this.positions.update()
     this.commits?.automatic()
-    this.fetcher.send()
   }
 
   #nextWakeMs(): number {

@@ -55,5 +55,18 @@ export function readConsumerConfig<K, V>(config: ConsumerConfig<K, V>): ReadSett
       'Heartbeat must be set lower than the session timeout',
     )
   }
-  return { settings: values, isAutoCommit: values.enableAutoCommit && hasGroup, warnings }
+  // The default must not undo a setting that asks for larger fetches. One gets a quarter of it.
+  const prefetchMaxBytes = given.has('prefetch.max.bytes')
+    ? values.prefetchMaxBytes
+    : Math.max(
+        values.prefetchMaxBytes,
+        4 *
+          Math.min(
+            values.fetchMaxBytes,
+            Math.max(values.maxPartitionFetchBytes, values.fetchMinBytes),
+          ),
+        given.has('fetch.max.bytes') ? values.fetchMaxBytes : 0,
+      )
+  const settings = { ...values, prefetchMaxBytes }
+  return { settings, isAutoCommit: values.enableAutoCommit && hasGroup, warnings }
 }

@@ -19,7 +19,7 @@ import { computeLag, buildStatus } from './consumer-status.ts'
 import type { ConsumerStatus } from './consumer-status.ts'
 import { warningsOf } from './consumer-warnings.ts'
 import type { Deserializer } from './records/deserializer.ts'
-import type { TakenRecords } from './fetch/fetcher.ts'
+import type { TakenRecords } from './fetch/fetch-buffer.ts'
 import { InterceptorChain } from './interceptor-chain.ts'
 import type { ConsumerInterceptor } from './interceptor.ts'
 import { transactionListeners } from './offset-and-metadata.ts'
@@ -35,6 +35,7 @@ import type { PartitionState } from './positions/partition-state.ts'
 import type { RebalanceListener } from './rebalance-listener.ts'
 import { SubscriptionPattern, checkSubscription } from './rebalance-listener.ts'
 import { publishReceive } from './receive-tracing.ts'
+import type { ReaderQueues } from './fetch/reader-queues.ts'
 import type { RecordSlice } from './fetch/record-slice.ts'
 import { RecordStream } from './records/record-stream.ts'
 import type { StreamOptions } from './records/record-stream.ts'
@@ -259,7 +260,7 @@ export class Consumer<K = Buffer | null, V = Buffer | null> implements AsyncDisp
    *
    * **Order.** Up to `concurrency` handlers run at a time. The records of one partition, or with
    * `orderedBy: 'key'` those of one key, are handled one after another. A partition pauses while it
-   * has `maxOpenRecords` unfinished records.
+   * has `maxOpenRecords` unfinished records, or its share of `prefetch.max.bytes`.
    *
    * **Delivery** is at least once: an offset is only committed when its record and all before it
    * are handled.
@@ -440,7 +441,12 @@ export class Consumer<K = Buffer | null, V = Buffer | null> implements AsyncDisp
    * returned, except `held`. After the first call it must be called regularly.
    */
   recycle(held: Iterable<RecordSlice>): void {
-    this.#engine.fetcher.recycle(held)
+    this.#engine.fetcher.buffer.recycle(held)
+  }
+
+  /** For frameworks that queue what `poll` returns: counts that towards `prefetch.max.bytes`. */
+  setQueues(queues: ReaderQueues): void {
+    this.#engine.fetcher.buffer.queues = queues
   }
 
   /**

@@ -26,7 +26,7 @@ export class ActiveTask {
   readonly #state: TaskState
   readonly #subtopology: Subtopology
   readonly #collector: RecordCollector
-  readonly #fetching = new Set<string>()
+  #isFetching = false
   #recordsPerStep = 1
 
   constructor(
@@ -91,17 +91,12 @@ export class ActiveTask {
     this.task.initialize()
   }
 
-  /** Pauses the partitions whose queues are full, and resumes the others. */
-  throttle(): void {
-    const { consumer, app } = this.#thread
-    for (const queue of this.task.input.queues) {
-      if (queue.size > app.config.bufferedRecordsPerPartition) {
-        if (this.#fetching.delete(queue.topic)) consumer.pause([queue])
-      } else if (!this.#fetching.has(queue.topic)) {
-        this.#fetching.add(queue.topic)
-        consumer.resume([queue])
-      }
-    }
+  /** Resumes the inputs before the task's first poll, and frees the batches that it has finished. */
+  beforePoll(): void {
+    const { input, inFlight } = this.task
+    if (!this.#isFetching) this.#thread.consumer.resume(input.queues)
+    this.#isFetching = true
+    if (inFlight === 0) for (const queue of input.queues) queue.trim()
   }
 
   /** Processes records for a short time and returns their number. */

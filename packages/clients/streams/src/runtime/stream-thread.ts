@@ -1,5 +1,5 @@
 import type { Metric, TopicPartition } from '@samsa/client'
-import { asError, messageOf, present } from '@samsa/stdx'
+import { asError, messageOf, partitionName, present } from '@samsa/stdx'
 
 import type { HostPartitions } from '../assignment/user-data.ts'
 import { StreamsError } from '../errors.ts'
@@ -11,6 +11,7 @@ import { queryTasks } from '../query/partition-query.ts'
 import type { LocalTask } from '../query/partition-query.ts'
 import type { QueryResponse, QueryRequest } from '../query/query-messages.ts'
 import { createThreadState } from './application.ts'
+import type { RecordQueue } from '../task/record-queue.ts'
 import { ChangelogReader, isOutOfRange } from './changelog-reader.ts'
 import { Committer } from './committer.ts'
 import type { LeaveOperation, StreamThreadState, ThreadHandle, ThreadMetadata } from './events.ts'
@@ -42,6 +43,8 @@ export class StreamThread implements ThreadHandle {
   readonly #meters: ThreadMeters
   /** Responds to the queries that must not see uncommitted work. */
   readonly #awaitingCommit: (() => void)[] = []
+  /** The inputs of the tasks that were running at the last poll, by `topic-partition`. */
+  #queues = new Map<string, RecordQueue>()
   #isPaused = false
   /** A new size of the caches that has not been applied yet. */
   #cacheMaxBytes: number | undefined
@@ -77,6 +80,11 @@ export class StreamThread implements ThreadHandle {
     this.tasks = new ThreadTasks(this.#context, this.#membership)
     this.#meters = new ThreadMeters(world.clock)
     this.#committer = new Committer(this.#context, this.tasks, this.#meters.commit)
+    this.#context.consumer.setQueues({
+      takesBatches: false,
+      isStarved: () => this.#isStarved,
+      queueOf: ({ key }) => this.#queues.get(key),
+    })
   }
 
   get hosts(): readonly HostPartitions[] {
@@ -207,15 +215,24 @@ export class StreamThread implements ThreadHandle {
     return this.#mayProcess && !this.#isPaused && this.#stopping === undefined
   }
 
+  /**
+   * Tasks with asynchronous calls take turns if the consumer's memory is too small for all. A join
+   * cannot: it only frees the records of one input when it has those of the other.
+   */
+  get #isStarved(): boolean {
+    if (this.#hasWork || !this.#isProcessing) return false
+    const { running } = this.tasks
+    const idle = running.filter(({ task }) => task.inFlight === 0)
+    return idle.length === running.length || idle.some(({ task }) => task.input.lacksInput)
+  }
+
   async #poll(): Promise<void> {
     const { clock } = this.#context.app.world
-    for (const task of this.tasks.running) task.throttle()
-    this.#context.consumer.recycle(
-      this.tasks.running
-        .flatMap(({ task }) => task.input.queues)
-        .values()
-        .flatMap((queue) => queue.heldSlices()),
-    )
+    const { running } = this.tasks
+    for (const task of running) task.beforePoll()
+    const queues = running.flatMap(({ task }) => task.input.queues)
+    this.#queues = new Map(queues.map((queue) => [queue.key, queue]))
+    this.#context.consumer.recycle(queues.values().flatMap((queue) => queue.heldSlices()))
     const startedAtMs = clock.monotonicMs()
     const timeoutMs = this.#hasWork ? 0 : this.#idleMs()
     this.#waiting = timeoutMs === 0 ? undefined : new AbortController()
@@ -225,11 +242,10 @@ export class StreamThread implements ThreadHandle {
       )
       if (this.#failure !== undefined) return
       for (const records of partitions) {
-        const { task } = present(
-          this.tasks.readerOf(records)?.running,
+        const queue = present(
+          this.#queues.get(partitionName(records)),
           'only the partitions of running tasks are fetched',
         )
-        const queue = task.queue(records.topic)
         for (const slice of records.slices) queue.add(slice)
       }
       this.#meters.polled.add(partitions.reduce((sum, { count }) => sum + count, 0))

@@ -39,8 +39,7 @@ export function isTransient(error: unknown): boolean {
 }
 
 /**
- * A consumer warns if its partitions stay paused. Here that is normal: their tasks are restored,
- * busy or paused.
+ * A consumer warns if its partitions stay paused. Here that is normal: their tasks are restored.
  */
 function clientLogger(logger: Logger): Logger {
   return createLogger(logger.name, (level, message, fields) =>

@@ -1,5 +1,5 @@
-import type { RecordSlice } from '@samsa/client'
-import { messageOf, Ring, unlessThrown } from '@samsa/stdx'
+import type { ReaderQueue, RecordSlice } from '@samsa/client'
+import { messageOf, partitionName, Ring, unlessThrown } from '@samsa/stdx'
 
 import { StreamsError } from '../errors.ts'
 import { Traffic } from '../metrics/meters.ts'
@@ -25,9 +25,11 @@ export interface RawRecord extends RawInput {
  * The fetched records of one input partition. They stay in their batches; only the first one is
  * deserialized.
  */
-export class RecordQueue {
+export class RecordQueue implements ReaderQueue {
   readonly topic: string
   readonly partition: number
+  /** `topic-partition`. */
+  readonly key: string
   readonly source: SourceNode
   readonly children: readonly Step[]
   readonly traffic = new Traffic()
@@ -46,6 +48,7 @@ export class RecordQueue {
   readonly #extractor: TimestampExtractor
   readonly #waiting = new Ring<RecordSlice | RawRecord>()
   readonly #needsSchemas: boolean
+  #waitingBytes = 0
   #fetched: FetchedRecord | undefined
   /** The record that was read last. */
   #raw: RawRecord | undefined
@@ -61,6 +64,7 @@ export class RecordQueue {
   ) {
     this.topic = topic
     this.partition = partition
+    this.key = partitionName({ topic, partition })
     this.source = source
     this.children = children
     this.#scope = scope
@@ -92,6 +96,21 @@ export class RecordQueue {
   add(records: RecordSlice | RawRecord): void {
     this.#waiting.push(records)
     this.size += 'count' in records ? records.count : 1
+    if ('count' in records) this.#waitingBytes += records.end - records.start
+  }
+
+  get queuedBytes(): number {
+    const fetched = this.size > 0 ? this.#fetched : undefined
+    return this.#waitingBytes + (fetched ? fetched.slice.end - fetched.cursor.start : 0)
+  }
+
+  get isFull(): boolean {
+    return this.size > this.#scope.config.bufferedRecordsPerPartition
+  }
+
+  /** Whether the next record waits for its schema. */
+  get isWaiting(): boolean {
+    return this.#preparation === 'pending'
   }
 
   /**
@@ -138,6 +157,11 @@ export class RecordQueue {
     this.nextOffset = (this.#raw?.offset ?? -1) + 1
   }
 
+  /** Lets go of the last batch if the queue is empty. No record of it may be in process. */
+  trim(): void {
+    if (this.size === 0) this.#fetched = this.#raw = undefined
+  }
+
   #read(): RawRecord {
     for (;;) {
       if (this.#fetched?.next() === true) return this.#fetched
@@ -148,6 +172,7 @@ export class RecordQueue {
           `The batch at offset ${this.#fetched?.slice.baseOffset} of ${this.topic}-${this.partition} is corrupt: ${error}`,
         )
       if (!('count' in next)) return next
+      this.#waitingBytes -= next.end - next.start
       this.#fetched = new FetchedRecord(next)
     }
   }

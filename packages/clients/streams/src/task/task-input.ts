@@ -36,6 +36,13 @@ export class TaskInput {
     }
   }
 
+  /** Whether one input has records, and another has some that the task has not received. */
+  get lacksInput(): boolean {
+    const lagOf = this.#lagOf
+    if (lagOf === undefined || this.queues.every(({ size }) => size === 0)) return false
+    return this.queues.some((queue) => queue.size === 0 && lagOf(queue) !== 0)
+  }
+
   /** The queue whose head is next; undefined if the task must wait. */
   next(): RecordQueue | undefined {
     const { queues } = this

@@ -153,13 +153,17 @@ export interface ConsumerSettings {
    */
   readonly 'max.partition.fetch.bytes'?: Keys['max.partition.fetch.bytes']
   /**
-   * The memory for records that are fetched but not returned yet, for all partitions together.
-   * Default: 67108864 bytes.
+   * The memory for records that are fetched, decompressed or queued for handlers, for all
+   * partitions together. One fetch, poll or batch gets a quarter of it. The default grows to four
+   * times `max.partition.fetch.bytes` or `fetch.min.bytes`, and to `fetch.max.bytes` if that is
+   * set. Default: 8388608 bytes.
    */
   readonly prefetchMaxBytes?: Keys['prefetchMaxBytes']
   /**
-   * The memory for records that are fetched but not returned yet, for all partitions together.
-   * Default: 67108864 bytes.
+   * The memory for records that are fetched, decompressed or queued for handlers, for all
+   * partitions together. One fetch, poll or batch gets a quarter of it. The default grows to four
+   * times `max.partition.fetch.bytes` or `fetch.min.bytes`, and to `fetch.max.bytes` if that is
+   * set. Default: 8388608 bytes.
    */
   readonly 'prefetch.max.bytes'?: Keys['prefetch.max.bytes']
   /**

@@ -11,6 +11,7 @@ import { messageOf } from '@samsa/stdx'
 import { AbortedTransactions } from './aborted-transactions.ts'
 import type { DeserializerGate } from '../records/deserializer-gate.ts'
 import { modernRecords } from './legacy-records.ts'
+import { ResponseMemory } from './memory-budget.ts'
 import { RecordSlice } from './record-slice.ts'
 import type { PartitionState } from '../positions/partition-state.ts'
 
@@ -22,6 +23,20 @@ export interface ReadOptions {
   /** Only if a deserializer has `prepare`. */
   readonly gate?: DeserializerGate | undefined
 }
+
+export interface TakeLimits {
+  /** No more records are taken once they have this size, after decompression. */
+  readonly bytes: number
+  /** Whether `bytes` also applies within a batch. */
+  readonly splitsBatches: boolean
+  /** Whether another batch may be decompressed. */
+  readonly decompresses: boolean
+}
+
+const UNLIMITED: TakeLimits = { bytes: Infinity, splitsBatches: false, decompresses: true }
+
+/** A partition that is at most this many records behind its end has no backlog. */
+export const FEW_RECORDS = 100
 
 interface OpenBatch {
   readonly batch: RecordBatch
@@ -37,11 +52,9 @@ interface OpenBatch {
  */
 export class FetchedPartition {
   readonly state: PartitionState
-  /** The `version` of the partition at the time of the request. */
-  readonly version: number
   readonly bytes: number
-  /** That of the whole response. */
-  readonly memory: ArrayBufferLike
+  /** The size of the largest complete batch; 0 if there is none. */
+  readonly batchBytes: number = 0
   /** The offset after the last complete batch, which is the offset of the next fetch. */
   readonly endOffset: number
   /** The offset after the records that were taken. */
@@ -51,11 +64,15 @@ export class FetchedPartition {
    * see; -1 before the first.
    */
   leaderEpoch = -1
-  readonly #reader: BatchReader
+  readonly #fetchOffset: number
+  readonly #isCompressed: boolean = false
+  #records: Buffer
+  #reader: BatchReader
+  #response: ResponseMemory | undefined
   readonly #options: ReadOptions
   readonly #aborted: AbortedTransactions
   #open: OpenBatch | undefined
-  readonly #batchCount: number
+  #decompressedBytes = 0
   #failure: unknown
   isExhausted = false
 
@@ -67,37 +84,94 @@ export class FetchedPartition {
   ) {
     const records = modernRecords(response.records ?? new Uint8Array(0))
     this.state = state
-    this.version = state.version
+    this.#fetchOffset = fetchOffset
     this.nextOffset = fetchOffset
     this.bytes = records.length
-    this.memory = records.buffer
+    this.#records = records
     this.#reader = new BatchReader(records)
     const headers = new BatchReader(records)
     let endOffset = fetchOffset
-    let batchCount = 0
     for (let batch = headers.next(); batch !== undefined; batch = headers.next()) {
       endOffset = batch.nextOffset
-      batchCount++
+      this.batchBytes = Math.max(this.batchBytes, batch.sizeInBytes)
+      this.#isCompressed ||= batch.compressionType !== 'none'
     }
     this.endOffset = Math.max(endOffset, fetchOffset)
-    this.#batchCount = batchCount
     this.#options = options
     this.#aborted = new AbortedTransactions(response.abortedTransactions)
+  }
+
+  /** That of the whole response. */
+  get memory(): ArrayBufferLike {
+    return this.#records.buffer
+  }
+
+  /** Whether there is only a part of one batch. */
+  get isTruncated(): boolean {
+    return this.batchBytes === 0
+  }
+
+  /** Whether some records of a batch were taken, and others not. */
+  get isOpen(): boolean {
+    return this.#open !== undefined
+  }
+
+  /** Whether the open batch has memory of its own. */
+  get isDecompressed(): boolean {
+    return this.#decompressedBytes > 0
+  }
+
+  /** Whether these are among the last few records of the partition, and none was taken yet. */
+  get isFreshTail(): boolean {
+    const { nextOffset, state } = this
+    return nextOffset === this.#fetchOffset && state.highWatermark - nextOffset <= FEW_RECORDS
+  }
+
+  /** Counts the records towards the consumer's budget, until `release`. */
+  countIn(response: ResponseMemory): void {
+    this.#response = response
+    response.retain(this.bytes)
+  }
+
+  release(): void {
+    this.#setOpen(undefined)
+    this.#response?.release(this.bytes)
+    this.#response = undefined
+  }
+
+  /** Copies the records if they keep a much larger response in memory. */
+  compact(): void {
+    if (this.#response?.isSparse !== true) return
+    const own = new ResponseMemory(this.#response.budget)
+    this.release()
+    this.countIn(own)
+    this.#records = Buffer.from(this.#records)
+    this.#reader = new BatchReader(this.#records)
+  }
+
+  /** Frees a decompressed batch. The next `take` decompresses it again. */
+  closeBatch(): void {
+    if (!this.isDecompressed) return
+    this.#setOpen(undefined)
+    this.#reader = new BatchReader(this.#records)
   }
 
   /**
    * Adds up to `limit` records to `slices` and returns their number. Throws if a batch is corrupt;
    * `nextOffset` is then the offset of this batch.
    */
-  take(limit: number, slices: RecordSlice[]): number {
+  take(limit: number, slices: RecordSlice[], limits = UNLIMITED): number {
+    const mayOpen = limits.decompresses || !this.#isCompressed
     let taken = 0
+    let bytesLeft = limits.bytes
     if (this.#failure !== undefined) throw this.#failure
     try {
-      while (taken < limit) {
-        const open = this.#open ?? this.#nextBatch()
+      while (taken < limit && bytesLeft > 0) {
+        if (this.#open === undefined && mayOpen) this.#setOpen(this.#nextBatch())
+        const open = this.#open
         if (open === undefined) break
-        this.#open = open
-        const wanted = Math.min(open.remaining, limit - taken)
+        const fitting = limits.splitsBatches ? countWithin(open, bytesLeft) : open.remaining
+        const wanted = Math.min(fitting, limit - taken)
         const count =
           this.#options.gate?.admit(
             this.state,
@@ -105,9 +179,11 @@ export class FetchedPartition {
             wanted,
           ) ?? wanted
         if (count === 0) break
-        slices.push(this.#slice(open, count))
+        const slice = this.#slice(open, count)
+        slices.push(slice)
+        bytesLeft -= slice.end - slice.start
         taken += count
-        if (open.remaining === 0) this.#open = undefined
+        if (open.remaining === 0) this.#setOpen(undefined)
       }
     } catch (error) {
       // Records before the corrupt batch are returned first. Then every call fails until the caller
@@ -117,9 +193,18 @@ export class FetchedPartition {
       return taken
     }
     const isExhausted =
-      this.#open === undefined && this.#batchCount > 0 && this.nextOffset >= this.endOffset
+      this.#open === undefined && !this.isTruncated && this.nextOffset >= this.endOffset
     if (isExhausted) this.isExhausted = true
     return taken
+  }
+
+  #setOpen(open: OpenBatch | undefined): void {
+    const isOwn = open !== undefined && open.buffer !== open.batch.buffer
+    const bytes = isOwn ? open.buffer.buffer.byteLength : 0
+    if (this.#response !== undefined)
+      this.#response.budget.decompressedBytes += bytes - this.#decompressedBytes
+    this.#decompressedBytes = bytes
+    this.#open = open
   }
 
   #slice(open: OpenBatch, count: number): RecordSlice {
@@ -239,7 +324,7 @@ export class FetchedPartition {
       throw new CorruptBatchError(
         `Partition ${this.state.key} at offset ${this.nextOffset}: ${error}`,
       )
-    if (this.#batchCount === 0 && this.bytes > 0) {
+    if (this.isTruncated && this.bytes > 0) {
       throw new CorruptBatchError(
         `Partition ${this.state.key} at offset ${this.nextOffset}: the response has ${this.bytes} bytes but no complete record batch: increase max.partition.fetch.bytes`,
       )
@@ -254,3 +339,11 @@ export class FetchedPartition {
 }
 
 const MAX_BATCH_BYTES = 256 * 1024 * 1024
+
+/** How many of the next records it takes to reach this size. */
+function countWithin({ buffer, at, end, remaining }: OpenBatch, bytes: number): number {
+  if (end - at <= bytes) return remaining
+  const cursor = new RecordCursor(buffer, at, end, remaining)
+  while (cursor.next()) if (cursor.end - at >= bytes) return cursor.read
+  return remaining
+}

@@ -1,11 +1,14 @@
 import { FetchRequest, FetchResponse } from '@samsa/protocol'
-import { recycleResponse } from '@samsa/wire'
 import { backoffMs } from '../../backoff.ts'
 import type { BrokerConnection } from '../../broker-connection.ts'
 import { isTopicId } from '../../cluster.ts'
 import type { Cluster } from '../../cluster.ts'
 import { isRetriable } from '../../retry.ts'
 import { partitionKey } from '../../topic-partition.ts'
+import { FetchBuffer } from './fetch-buffer.ts'
+import type { TakenRecords } from './fetch-buffer.ts'
+import { FetchPlanner } from './fetch-planner.ts'
+import type { FetchSizes, PlannedFetch } from './fetch-planner.ts'
 import { FetchResponses } from './fetch-responses.ts'
 import type { FetchFailure } from './fetch-responses.ts'
 import { FetchSession } from './fetch-session.ts'
@@ -14,34 +17,17 @@ import { FetchedPartition } from './fetched-partition.ts'
 import type { ReadOptions } from './fetched-partition.ts'
 import type { FetchMeters } from './fetch-meters.ts'
 import type { PartitionState } from '../positions/partition-state.ts'
-import type { RecordSlice } from './record-slice.ts'
+import { MemoryBudget, ResponseMemory } from './memory-budget.ts'
 import type { SubscriptionState } from '../positions/subscription-state.ts'
 import type { ResetStrategy } from '../positions/offset-reset.ts'
 import type { Wakeup } from '../wakeup.ts'
 
-export interface FetchSettings extends ReadOptions {
-  readonly minBytes: number
-  readonly maxBytes: number
+export interface FetchSettings extends ReadOptions, FetchSizes {
   readonly maxWaitMs: number
-  readonly maxPartitionBytes: number
   readonly prefetchMaxBytes: number
   readonly rack: string
   readonly resetStrategy: ResetStrategy
   readonly metadataMaxAgeMs: number
-}
-
-/** Records of one partition that were taken from the fetch buffer. */
-export interface TakenRecords {
-  readonly state: PartitionState
-  readonly slices: RecordSlice[]
-  readonly count: number
-  /** The offset of the first record. */
-  readonly firstOffset: number
-  readonly nextOffset: number
-  /** The leader epoch of the batch before `nextOffset`. */
-  readonly leaderEpoch: number
-  /** `state.seeks` when the records were taken. */
-  readonly seeks: number
 }
 
 interface FetchNode {
@@ -61,6 +47,9 @@ const LAST_VERSION_WITH_NAMES = 12
  * caller processes the previous ones.
  */
 export class Fetcher {
+  readonly buffer: FetchBuffer
+  readonly #budget: MemoryBudget
+  readonly #planner: FetchPlanner
   readonly #cluster: Cluster
   readonly #subscription: SubscriptionState
   readonly #settings: FetchSettings
@@ -68,20 +57,15 @@ export class Fetcher {
   readonly #meters: FetchMeters
   readonly #responses: FetchResponses
   readonly #nodes = new Map<number, FetchNode>()
-  /** Fetched records in the order of the responses. */
-  #ready: FetchedPartition[] = []
   /**
    * The last error of each partition, and of whole fetches. Fetches are repeated in the background,
    * also while no poll takes their errors.
    */
   readonly #failures = new Map<PartitionState | undefined, FetchFailure>()
   readonly #refreshing = new Set<string>()
-  /**
-   * The responses from which a partition has been taken completely; undefined until the first
-   * `recycle`.
-   */
-  #taken: Set<ArrayBufferLike> | undefined
   #isClosed = false
+  /** Whether the reader had nothing to do after its last `take`, and nothing has arrived since. */
+  #isStarved = false
   /** When records arrived last, on the monotonic clock. */
   #receivedAtMs = -Infinity
 
@@ -97,35 +81,26 @@ export class Fetcher {
     this.#settings = settings
     this.#wakeup = wakeup
     this.#meters = meters
+    this.#budget = new MemoryBudget(settings.prefetchMaxBytes)
+    this.buffer = new FetchBuffer(subscription, this.#budget)
+    this.#planner = new FetchPlanner(subscription, this.buffer, this.#budget, settings)
     this.#responses = new FetchResponses(cluster, subscription, settings, (failure) =>
       this.#failures.set(failure.state, failure),
     )
   }
 
-  /** Sends fetch requests for all partitions that need records. */
+  /** Sends fetch requests for the partitions that need records, as far as there is memory. */
   send(): void {
     if (this.#isClosed) return
     const nowMs = this.#cluster.world.clock.monotonicMs()
-    let freeBytes = this.#settings.prefetchMaxBytes
-    for (const state of this.#subscription.assigned.values()) freeBytes -= state.bufferedBytes
-    if (freeBytes <= 0) return
-    const byNode = new Map<number, PartitionState[]>()
-    for (const state of this.#subscription.assigned.values()) {
-      if (!state.isFetchable(nowMs) || state.bufferedBytes >= this.#settings.maxPartitionBytes)
-        continue
-      const nodeId = this.#nodeFor(state, nowMs)
-      if (nodeId === undefined) continue
-      const node = this.#nodes.get(nodeId)
+    const idleNodeFor = (state: PartitionState): number | undefined => {
+      const nodeId = state.isFetchable(nowMs) ? this.#nodeFor(state, nowMs) : undefined
+      const node = nodeId === undefined ? undefined : this.#nodes.get(nodeId)
       const mustWait = node !== undefined && (node.isBusy || node.notBeforeMs > nowMs)
-      if (mustWait) continue
-      const same = byNode.get(nodeId)
-      if (same === undefined) byNode.set(nodeId, [state])
-      else same.push(state)
+      return mustWait ? undefined : nodeId
     }
-    if (byNode.size === 0) return
-    // Each node may return as many bytes as the request allows.
-    const shareBytes = Math.ceil(freeBytes / (byNode.size + this.busyNodes().length))
-    for (const [nodeId, states] of byNode) {
+    for (const planned of this.#planner.plan(idleNodeFor, this.#isStarved)) {
+      const { nodeId } = planned
       const node = this.#nodes.get(nodeId) ?? {
         session: new FetchSession(),
         isBusy: false,
@@ -134,79 +109,22 @@ export class Fetcher {
       }
       this.#nodes.set(nodeId, node)
       node.isBusy = true
-      void this.#fetch(nodeId, node, states, Math.min(this.#settings.maxBytes, shareBytes))
+      void this.#fetch(node, planned)
     }
   }
 
   /**
-   * Takes up to `limit` records, in the order in which they were fetched. If a partition has
-   * failed, throws its error when there are no other records. With `advance` the positions move
-   * with the records; otherwise the caller moves them.
+   * Takes records as {@link FetchBuffer.take} does, and fetches the next ones. If a partition has
+   * failed, throws its error when there are no other records.
    */
-  take(limit: number, maxPartitions: number, advance: boolean): TakenRecords[] {
-    const taken: TakenRecords[] = []
-    const kept: FetchedPartition[] = []
-    let left = limit
-    let failure: unknown
-    while (left > 0 && taken.length < maxPartitions && failure === undefined) {
-      const fetched = this.#ready[0]
-      if (fetched === undefined) break
-      const { state } = fetched
-      if (fetched.version !== state.version) {
-        this.#ready.shift()
-        continue
-      }
-      if (!state.isReadable || state.preparation?.isPending === true) {
-        this.#ready.shift()
-        kept.push(fetched)
-        continue
-      }
-      const slices: RecordSlice[] = []
-      const firstOffset = fetched.nextOffset
-      let count = 0
-      try {
-        count = fetched.take(left, slices)
-      } catch (error) {
-        failure = error
-        break
-      }
-      // The first record waits for its deserializer.
-      if (count === 0 && state.preparation?.isPending) continue
-      if (count > 0) {
-        taken.push({
-          state,
-          slices,
-          count,
-          firstOffset,
-          nextOffset: fetched.nextOffset,
-          leaderEpoch: fetched.leaderEpoch,
-          seeks: state.seeks,
-        })
-        left -= count
-        state.hasReturned = true
-        if (advance) state.advance(fetched.nextOffset, fetched.leaderEpoch)
-      } else if (state.position < fetched.nextOffset)
-        state.advance(fetched.nextOffset, fetched.leaderEpoch)
-      if (count === 0 || fetched.isExhausted) this.#release(fetched)
-      // The response only contained control batches and aborted records. The caller does not fetch
-      // after an empty result, so the next fetch is sent here.
-      if (count === 0) this.send()
-    }
-    if (kept.length > 0) this.#ready.unshift(...kept)
-    if (taken.length > 0) return taken
-    if (failure !== undefined) throw failure
-    this.#throwFailure()
+  take(limit: number, maxParts: number, advance: boolean): TakenRecords[] {
+    const taken = this.buffer.take(limit, maxParts, advance)
+    const isEmpty = taken.length === 0
+    this.#isStarved = isEmpty && (this.buffer.queues?.isStarved() ?? true)
+    if (isEmpty && this.#planner.isShortOfMemory) this.buffer.reclaim()
+    this.send()
+    if (isEmpty) this.#throwFailure()
     return taken
-  }
-
-  /** Recycles the responses that have no records here or in `held`. */
-  recycle(held: Iterable<RecordSlice>): void {
-    this.#taken ??= new Set()
-    if (this.#taken.size === 0) return
-    const inUse = new Set(this.#ready.map((fetched) => fetched.memory))
-    for (const slice of held) inUse.add(slice.buffer.buffer)
-    for (const memory of this.#taken)
-      if (!inUse.has(memory) && this.#taken.delete(memory)) recycleResponse(memory)
   }
 
   /** The nodes that have not responded to a fetch yet. */
@@ -214,10 +132,9 @@ export class Fetcher {
     return [...this.#nodes].filter(([, node]) => node.isBusy).map(([nodeId]) => nodeId)
   }
 
-  /** Discards all records and closes the fetch sessions at the brokers. Errors are ignored. */
+  /** Closes the fetch sessions at the brokers. Errors are ignored. */
   async close(): Promise<void> {
     this.#isClosed = true
-    this.#ready = []
     const closing = [...this.#nodes].map(async ([nodeId, node]) => {
       const request = node.session.close()
       const connection = this.#cluster.openNode(nodeId)
@@ -225,16 +142,6 @@ export class Fetcher {
       await this.#call(connection, request, 0, 0).catch(() => undefined)
     })
     await Promise.all(closing)
-  }
-
-  #release(fetched: FetchedPartition): void {
-    this.#ready.shift()
-    this.#taken?.add(fetched.memory)
-    const { state } = fetched
-    const at = state.buffered.indexOf(fetched)
-    if (at < 0) return
-    state.buffered.splice(at, 1)
-    state.bufferedBytes -= fetched.bytes
   }
 
   #throwFailure(): void {
@@ -296,12 +203,8 @@ export class Fetcher {
     )
   }
 
-  async #fetch(
-    nodeId: number,
-    node: FetchNode,
-    states: PartitionState[],
-    maxBytes: number,
-  ): Promise<void> {
+  async #fetch(node: FetchNode, planned: PlannedFetch): Promise<void> {
+    const { nodeId, states, maxBytes } = planned
     const { clock, random } = this.#cluster.world
     const requested = new Map(
       states.map((state) => [
@@ -310,6 +213,7 @@ export class Fetcher {
       ]),
     )
     for (const state of states) state.fetchingSinceMs = clock.monotonicMs()
+    let served = new Set<PartitionState>()
     try {
       const connection = this.#cluster.openNode(nodeId) ?? (await this.#cluster.node(nodeId))
       // A session does not repeat a high watermark. A partition that was assigned again has
@@ -328,7 +232,7 @@ export class Fetcher {
       this.#meters.responded(clock.monotonicMs() - startedAtMs, response.throttleTimeMs)
       if (response.errorCode === 0) {
         node.session.succeeded(response.sessionId)
-        this.#accept(response, node, requested, nodeId)
+        served = this.#accept(response, node, requested, nodeId)
       } else {
         node.session.rejected(response.errorCode)
         this.#pause(node, backoffMs(0, random, { firstMs: 10, largestMs: 100 }))
@@ -346,27 +250,28 @@ export class Fetcher {
       this.#pause(node, backoffMs(node.failures++, random, this.#cluster.retryBackoff))
     } finally {
       node.isBusy = false
+      this.#planner.ended(planned, served)
       for (const { state, version } of requested.values())
         if (state.version === version) state.fetchingSinceMs = undefined
     }
-    this.send()
+    // The reader goes first: what it takes or lacks decides the next fetch.
+    if (this.#planner.isShortOfMemory) clock.after(0, () => this.send())
+    else this.send()
     this.#wakeup.ring()
   }
 
   /**
-   * A fetch leaves out partitions that are paused or have a full buffer. If the other partitions
+   * A fetch leaves out partitions that are paused or have no memory. If the other partitions
    * are idle, it would wait at the broker and delay the next fetch of the busy ones. So it only
    * waits as long as no records have arrived: briefly at first, then longer.
    */
   #maxWaitMs(nowMs: number): number {
-    const { maxWaitMs, maxPartitionBytes } = this.#settings
-    for (const state of this.#subscription.assigned.values()) {
-      if (state.isPaused || state.bufferedBytes >= maxPartitionBytes)
-        return Math.min(
-          maxWaitMs,
-          Math.max(SHORTEST_WAIT_MS, Math.floor(nowMs - this.#receivedAtMs)),
-        )
-    }
+    const { maxWaitMs } = this.#settings
+    const briefMs = Math.max(SHORTEST_WAIT_MS, Math.floor(nowMs - this.#receivedAtMs))
+    if (briefMs >= maxWaitMs) return maxWaitMs
+    if (this.#planner.isShortOfMemory) return briefMs
+    for (const state of this.#subscription.assigned.values())
+      if (this.#planner.hasEnough(state)) return briefMs
     return maxWaitMs
   }
 
@@ -389,7 +294,7 @@ export class Fetcher {
       partition: state.partition,
       fetchOffset: state.fetchOffset,
       leaderEpoch: state.leaderEpoch,
-      maxBytes: this.#settings.maxPartitionBytes,
+      maxBytes: this.#planner.partitionBytes(state),
     }
   }
 
@@ -433,6 +338,7 @@ export class Fetcher {
     )
   }
 
+  /** Returns the partitions that have got records. */
   #accept(
     response: FetchResponse,
     node: FetchNode,
@@ -441,7 +347,9 @@ export class Fetcher {
       { readonly state: PartitionState; readonly version: number; readonly offset: number }
     >,
     nodeId: number,
-  ): void {
+  ): Set<PartitionState> {
+    const served = new Set<PartitionState>()
+    const memory = new ResponseMemory(this.#budget)
     // If a response of a fetch session does not contain a partition, the partition has no error.
     const unmentioned = new Set<PartitionState>()
     for (const { state, version } of requested.values())
@@ -465,17 +373,20 @@ export class Fetcher {
         if (result.records === null || result.records === undefined || result.records.length === 0)
           continue
         const fetched = new FetchedPartition(state, offset, result, this.#settings)
+        // The limits may have cut off any batch but the first of the response.
+        if (fetched.isTruncated && served.size > 0) continue
+        fetched.countIn(memory)
         this.#meters.fetched(state, fetched.bytes)
         this.#receivedAtMs = this.#cluster.world.clock.monotonicMs()
-        state.buffered.push(fetched)
-        state.bufferedBytes += fetched.bytes
-        state.fetchOffset = fetched.endOffset
         this.#subscription.moveToEnd(state)
-        this.#ready.push(fetched)
+        this.buffer.add(fetched)
+        this.#isStarved = false
+        served.add(state)
       }
     }
     for (const state of unmentioned) state.succeeded()
     if (retryAtMs > 0) this.#sendAt(retryAtMs)
+    return served
   }
 
   /** Without another fetch in flight, nothing else ends the backoff of a partition. */
@@ -487,22 +398,15 @@ export class Fetcher {
   }
 }
 
-function byTopic(
-  partitions: readonly SessionPartition[],
-): { topic: string; topicId: string | undefined; partitions: SessionPartition[] }[] {
-  const topics = new Map<
-    string,
-    { topic: string; topicId: string | undefined; partitions: SessionPartition[] }
-  >()
+/** Keeps the order, in which the broker fills its response. A topic may so appear several times. */
+function byTopic(partitions: readonly SessionPartition[]) {
+  const topics: { topic: string; topicId: string | undefined; partitions: SessionPartition[] }[] =
+    []
   for (const partition of partitions) {
-    const found = topics.get(partition.topic)
-    if (found === undefined)
-      topics.set(partition.topic, {
-        topic: partition.topic,
-        topicId: partition.topicId,
-        partitions: [partition],
-      })
-    else found.partitions.push(partition)
+    const { topic, topicId } = partition
+    const last = topics.at(-1)
+    if (last?.topic === topic) last.partitions.push(partition)
+    else topics.push({ topic, topicId, partitions: [partition] })
   }
-  return [...topics.values()]
+  return topics
 }

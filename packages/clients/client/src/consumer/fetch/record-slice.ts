@@ -89,3 +89,26 @@ export interface BatchInfo {
   readonly logAppendTime: number
   readonly leaderEpoch: number
 }
+
+/** A copy is not worth its time while slices keep less than this multiple of their size in memory. */
+const TOLERATED_SLACK = 2.5
+
+export function sizeOfSlices(slices: readonly RecordSlice[]): number {
+  return slices.reduce((sum, { start, end }) => sum + end - start, 0)
+}
+
+/** Returns copies if the slices would keep much larger buffers in memory. */
+export function compactSlices(slices: readonly RecordSlice[]): readonly RecordSlice[] {
+  const bytes = sizeOfSlices(slices)
+  let keptBytes = 0
+  for (const memory of new Set(slices.map(({ buffer }) => buffer.buffer)))
+    keptBytes += memory.byteLength
+  if (keptBytes <= TOLERATED_SLACK * bytes) return slices
+  const buffer = Buffer.allocUnsafeSlow(bytes)
+  let end = 0
+  return slices.map((slice) => {
+    const start = end
+    end += slice.buffer.copy(buffer, start, slice.start, slice.end)
+    return new RecordSlice({ buffer, start, end, count: slice.count }, slice)
+  })
+}

@@ -13,8 +13,6 @@ export type PartitionStage = 'initializing' | 'resetting' | 'validating' | 'read
 export interface Preparation {
   /** On the monotonic clock. */
   readonly sinceMs: number
-  /** False when it is time to try again after a failure. */
-  isPending: boolean
   failure: unknown
 }
 
@@ -45,8 +43,6 @@ export class PartitionState {
   sinceMs: number
   /** When the partition was paused, on the monotonic clock. */
   pausedSinceMs: number | undefined
-  /** Whether `run` has paused the partition, because its handlers have enough records. */
-  isHeld = false
   /**
    * How often the application has moved the position. A run drops the records that it took before.
    */
@@ -78,6 +74,8 @@ export class PartitionState {
   /** Fetched records that have not been returned yet, in order. */
   readonly buffered: FetchedPartition[] = []
   bufferedBytes = 0
+  /** The size of the largest batch of the last fetch that had any. */
+  batchBytes: number | undefined
   preparation: Preparation | undefined
   /**
    * The offset after the record or batch that a loop was given last, its leader epoch, and the
@@ -136,13 +134,7 @@ export class PartitionState {
 
   /** Whether records of the partition may be returned to the caller. */
   get isReadable(): boolean {
-    return (
-      !this.isPaused &&
-      !this.isHeld &&
-      !this.isRevoking &&
-      !this.awaitsListener &&
-      this.stage === 'ready'
-    )
+    return !this.isPaused && !this.isRevoking && !this.awaitsListener && this.stage === 'ready'
   }
 
   /** Sets a new position. Discards buffered records and the responses of requests in flight. */
@@ -219,12 +211,31 @@ export class PartitionState {
     this.polledOffset = -1
   }
 
+  addBuffered(fetched: FetchedPartition): void {
+    this.buffered.push(fetched)
+    this.bufferedBytes += fetched.bytes
+    this.batchBytes = fetched.batchBytes
+    this.fetchOffset = fetched.endOffset
+  }
+
+  /** Frees the oldest fetch. */
+  shiftBuffered(): void {
+    const fetched = this.buffered.shift()
+    this.bufferedBytes -= fetched?.bytes ?? 0
+    fetched?.release()
+  }
+
+  /** Frees the buffered records, to fetch them again. Those that the reader has taken stay valid. */
+  giveBack(): void {
+    this.fetchOffset = this.buffered[0]?.nextOffset ?? this.fetchOffset
+    while (this.buffered.length > 0) this.shiftBuffered()
+  }
+
   /** Discards the buffered records. The next fetch starts at the position. */
   drop(): void {
     this.version++
     this.preparation = undefined
-    this.buffered.length = 0
-    this.bufferedBytes = 0
+    this.giveBack()
     this.fetchingSinceMs = undefined
     this.fetchOffset = this.position
   }

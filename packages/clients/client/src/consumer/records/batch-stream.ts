@@ -1,7 +1,7 @@
 import type { ConsumerEngine, Reader } from '../consumer-engine.ts'
 import type { BatchSize } from './batch-size.ts'
 import type { PartitionRecords } from './consumer-records.ts'
-import type { TakenRecords } from '../fetch/fetcher.ts'
+import type { TakenRecords } from '../fetch/fetch-buffer.ts'
 import { watchEnds } from '../positions/partition-ends.ts'
 import type { PartitionState } from '../positions/partition-state.ts'
 import type { StreamOptions } from './record-stream.ts'

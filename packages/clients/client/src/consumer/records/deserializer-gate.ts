@@ -1,6 +1,6 @@
 import { sleep } from '@samsa/ports'
 import type { Clock } from '@samsa/ports'
-import type { RecordCursor } from '@samsa/protocol'
+import { RecordCursor } from '@samsa/protocol'
 import { readHeaders } from './consumer-record.ts'
 import type { Warn } from '../consumer-warnings.ts'
 import type { Deserializer } from './deserializer.ts'
@@ -36,41 +36,47 @@ export class DeserializerGate {
    * `preparation`.
    */
   admit(state: PartitionState, cursor: RecordCursor, count: number): number {
-    if (state.preparation?.isPending === true) return 0
-    const { keyDeserializer, valueDeserializer } = this.#deserializers
-    const { topic } = state
+    if (state.preparation !== undefined) return 0
     // The iteration reports a malformed record.
     for (let index = 0; index < count && cursor.next(); index++) {
-      const headers = readHeaders(cursor)
-      const pending =
-        keyDeserializer?.prepare?.(cursor.key(), { topic, isKey: true, headers }) ??
-        valueDeserializer?.prepare?.(cursor.value(), { topic, isKey: false, headers })
+      const pending = this.#prepare(state.topic, cursor)
       if (pending === undefined) continue
-      void this.#hold(state, pending)
+      void this.#hold(state, pending, copyRecord(cursor))
       return index
     }
-    state.preparation = undefined
     return count
   }
 
-  async #hold(state: PartitionState, pending: Promise<unknown>): Promise<void> {
-    const preparation: Preparation = {
-      sinceMs: this.#clock.monotonicMs(),
-      failure: undefined,
-      ...state.preparation,
-      isPending: true,
-    }
-    state.preparation = preparation
-    try {
-      await pending
-      if (state.preparation === preparation) state.preparation = undefined
-    } catch (error) {
-      if (preparation.failure === undefined)
-        this.#warn(`Partition ${state.key} waits for its deserializer: ${String(error)}`)
-      preparation.failure = error
-      await sleep(this.#clock, RETRY_MS)
-      preparation.isPending = false
-    }
-    this.#wakeup.ring()
+  #prepare(topic: string, record: RecordCursor): Promise<unknown> | undefined {
+    const { keyDeserializer, valueDeserializer } = this.#deserializers
+    const headers = readHeaders(record)
+    return (
+      keyDeserializer?.prepare?.(record.key(), { topic, isKey: true, headers }) ??
+      valueDeserializer?.prepare?.(record.value(), { topic, isKey: false, headers })
+    )
   }
+
+  /** Retries with a copy of the record, since the partition may give its fetches back meanwhile. */
+  async #hold(state: PartitionState, first: Promise<unknown>, record: RecordCursor): Promise<void> {
+    const preparation: Preparation = { sinceMs: this.#clock.monotonicMs(), failure: undefined }
+    state.preparation = preparation
+    for (let attempt = 0; state.preparation === preparation; attempt++) {
+      try {
+        await (attempt === 0 ? first : this.#prepare(state.topic, record))
+        if (state.preparation === preparation) state.preparation = undefined
+      } catch (error) {
+        if (attempt === 0)
+          this.#warn(`Partition ${state.key} waits for its deserializer: ${String(error)}`)
+        preparation.failure = error
+        await sleep(this.#clock, RETRY_MS)
+      }
+      this.#wakeup.ring()
+    }
+  }
+}
+
+function copyRecord({ buffer, start, end }: RecordCursor): RecordCursor {
+  const copy = new RecordCursor(Buffer.from(buffer.subarray(start, end)), 0, end - start, 1)
+  copy.next()
+  return copy
 }

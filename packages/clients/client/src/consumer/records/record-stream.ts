@@ -1,7 +1,7 @@
 import type { ConsumerEngine, Reader } from '../consumer-engine.ts'
 import type { ConsumerRecord } from './consumer-record.ts'
 import type { PartitionRecords, RecordIterator } from './consumer-records.ts'
-import type { TakenRecords } from '../fetch/fetcher.ts'
+import type { TakenRecords } from '../fetch/fetch-buffer.ts'
 import { watchEnds } from '../positions/partition-ends.ts'
 import type { PartitionState } from '../positions/partition-state.ts'
 
@@ -118,6 +118,7 @@ export class RecordStream<K, V>
       if (this.#engine.isTurnDue) await this.#engine.turn()
       const attention = this.#engine.attend()
       if (attention !== undefined) await attention
+      this.#engine.fetcher.send()
       const record = this.#current()
       if (record !== undefined) return record
     }

@@ -2,17 +2,30 @@ import type { ConsumerRecord } from '../records/consumer-record.ts'
 import { RecordIterator } from '../records/consumer-records.ts'
 import type { PartitionRecords } from '../records/consumer-records.ts'
 import type { PartitionState } from '../positions/partition-state.ts'
+import type { ReaderQueue } from '../fetch/reader-queues.ts'
 import { DoneOffsets } from './done-offsets.ts'
 import type { RecordContext } from './run-options.ts'
 
 /** The argument of a handler: one record, or a batch. */
 export type Work<K, V> = ConsumerRecord<K, V> | PartitionRecords<K, V>
 
+/** What the partitions of a run have in common. */
+export interface RunLoad {
+  readonly unit: 'record' | 'key' | 'batch'
+  readonly concurrency: number
+  readonly maxOpenRecords: number
+  /** How much all partitions may queue in search of keys that no handler is busy with. */
+  readonly maxLookAheadBytes: number
+  queuedBytes: number
+}
+
 /** A queue of records that must be handled in order: all of a partition, or those of some keys. */
 export class Lane<K, V> {
   readonly source: WorkSource<K, V>
   /** An iterator stands for all records that it returns. */
   readonly #queue: (Work<K, V> | RecordIterator<K, V>)[] = []
+  /** The size of each entry of the queue. */
+  readonly #sizes: number[] = []
   #head = 0
   isBusy = false
   /** The argument of the running handler. */
@@ -29,8 +42,17 @@ export class Lane<K, V> {
     return this.#head === this.#queue.length
   }
 
-  push(work: Work<K, V> | RecordIterator<K, V>): void {
+  /** Whether other lanes have finished most records after the one that its handler has. */
+  get isBehind(): boolean {
+    const { current, source } = this
+    if (current === undefined || !('offset' in current)) return false
+    return source.latest.firstOffset - current.offset > 2 * source.done.open
+  }
+
+  push(work: Work<K, V> | RecordIterator<K, V>, bytes: number): void {
     this.#queue.push(work)
+    this.#sizes.push(bytes)
+    this.source.countBytes(bytes)
   }
 
   shift(): Work<K, V> | undefined {
@@ -49,21 +71,21 @@ export class Lane<K, V> {
   }
 
   clear(): void {
-    this.#queue.length = 0
-    this.#head = 0
+    while (!this.isEmpty) this.#advance()
   }
 
   #advance(): void {
-    this.#head++
+    this.source.countBytes(-(this.#sizes[this.#head++] ?? 0))
     if (this.#head > 512 || this.#head === this.#queue.length) {
       this.#queue.splice(0, this.#head)
+      this.#sizes.splice(0, this.#head)
       this.#head = 0
     }
   }
 }
 
 /** One assigned partition during a run. */
-export class WorkSource<K, V> {
+export class WorkSource<K, V> implements ReaderQueue {
   readonly state: PartitionState
   done: DoneOffsets
   readonly lanes = new Map<number, Lane<K, V>>()
@@ -77,12 +99,56 @@ export class WorkSource<K, V> {
    * `wait`.
    */
   readonly busySince = new Map<Lane<K, V>, number>()
+  /** The number of handlers that are in `wait`. */
+  waiting = 0
+  /** The first offset and the size of the records that were queued last. */
+  latest = { firstOffset: -1, bytes: 0 }
+  readonly #load: RunLoad
+  #queuedBytes = 0
   #seeks: number
 
-  constructor(state: PartitionState, start: number) {
+  constructor(state: PartitionState, start: number, load: RunLoad) {
+    this.#load = load
     this.state = state
     this.done = new DoneOffsets(start)
     this.#seeks = state.seeks
+  }
+
+  /** A batch also counts while its handler has it. */
+  get queuedBytes(): number {
+    const isInHandler = this.#load.unit === 'batch' && this.busySince.size > 0
+    return isInHandler ? this.latest.bytes : this.#queuedBytes
+  }
+
+  /** The records after a seek wait for the handlers that were running, which keeps the order. */
+  get isFull(): boolean {
+    if (this.isSought) return this.busySince.size > 0
+    const { unit, maxOpenRecords } = this.#load
+    return this.done.open >= maxOpenRecords || (unit === 'batch' && this.queuedBytes > 0)
+  }
+
+  /** All its handlers are in `wait`, or it has only deferred records. */
+  get isWaiting(): boolean {
+    const busy = this.busySince.size
+    return busy > 0 ? this.waiting >= busy : this.#queuedBytes === 0
+  }
+
+  get wantsMore(): boolean {
+    const { unit, concurrency, queuedBytes, maxLookAheadBytes } = this.#load
+    if (unit !== 'key' || this.isFull) return false
+    const isTooFewForHandlers = this.waiting === 0 && this.done.open < concurrency
+    return isTooFewForHandlers || queuedBytes < maxLookAheadBytes
+  }
+
+  /** Whether the consumer has records that could be queued now, for other keys' handlers. */
+  get hasDrained(): boolean {
+    return this.wantsMore && this.state.buffered.length > 0
+  }
+
+  /** Records have entered one of its lanes, or have left it if `bytes` is negative. */
+  countBytes(bytes: number): void {
+    this.#queuedBytes += bytes
+    this.#load.queuedBytes += bytes
   }
 
   /** Whether `done` describes records from before a seek. */

@@ -9,14 +9,16 @@ import type { BatchSize } from '../records/batch-size.ts'
 import type { ConsumerRecord } from '../records/consumer-record.ts'
 import { PartitionRecords } from '../records/consumer-records.ts'
 import type { RecordIterator } from '../records/consumer-records.ts'
-import type { TakenRecords } from '../fetch/fetcher.ts'
+import type { TakenRecords } from '../fetch/fetch-buffer.ts'
+import type { ReaderQueues } from '../fetch/reader-queues.ts'
+import { compactSlices, RecordSlice } from '../fetch/record-slice.ts'
 import type { TopicPartitionOffset } from '../offset-and-metadata.ts'
 import type { RunningRecords } from '../running-records.ts'
 import { isTracingPending, loadTracing } from '../../tracing.ts'
 import { RebalanceInProgressError } from '../consumer-errors.ts'
 import { HandlerCalls, hasLeft } from './handler-calls.ts'
 import { WorkSource } from './lane.ts'
-import type { Work, Lane } from './lane.ts'
+import type { Work, Lane, RunLoad } from './lane.ts'
 import { runOptionNames } from './run-options.ts'
 import type { ConsumerRun, RecordContext, RunOptions } from './run-options.ts'
 
@@ -26,6 +28,8 @@ const WAIT_MS = 1000
 const LANES_PER_PARTITION = 64
 /** A lane checks after this many records whether other handlers must run. */
 const RECORDS_PER_CHECK = 64
+/** The memory of a record's object. */
+const RECORD_OBJECT_BYTES = 128
 
 export function runConsumer<K, V>(
   engine: ConsumerEngine,
@@ -58,14 +62,14 @@ export function isCalledByHandler(engine: ConsumerEngine): boolean {
   return insideOf.getStore() === engine
 }
 
-class Runner<K, V> implements RunningRecords {
+class Runner<K, V> implements RunningRecords, ReaderQueues {
+  readonly takesBatches: boolean
   readonly #engine: ConsumerEngine
   readonly #wrap: (taken: TakenRecords) => PartitionRecords<K, V>
   readonly #size: BatchSize
   readonly #options: RunOptions<K, V>
   readonly #calls: HandlerCalls<K, V>
-  readonly #concurrency: number
-  readonly #maxOpen: number
+  readonly #load: RunLoad
   readonly #sources = new Map<string, WorkSource<K, V>>()
   /** The lanes that have records but no running handler. */
   readonly #runnable: Lane<K, V>[] = []
@@ -90,8 +94,15 @@ class Runner<K, V> implements RunningRecords {
     this.#wrap = wrap
     this.#size = size
     this.#options = options
-    this.#concurrency = Math.max(1, options.concurrency ?? 1)
-    this.#maxOpen = Math.max(1, options.maxOpenRecords ?? 5000)
+    this.takesBatches = options.eachBatch !== undefined
+    const recordUnit = options.orderedBy === 'key' ? 'key' : 'record'
+    this.#load = {
+      unit: this.takesBatches ? 'batch' : recordUnit,
+      concurrency: Math.max(1, options.concurrency ?? 1),
+      maxOpenRecords: Math.max(1, options.maxOpenRecords ?? 5000),
+      maxLookAheadBytes: engine.settings.prefetchMaxBytes / 4,
+      queuedBytes: 0,
+    }
     this.#calls = new HandlerCalls(engine, options, {
       createContext: (lane, attempt) => this.#createContext(lane, attempt),
       wait: (lane, delayMs) => this.#wait(lane, delayMs),
@@ -108,10 +119,13 @@ class Runner<K, V> implements RunningRecords {
     const stop = (): void => this.stop()
     signal?.addEventListener('abort', stop, { once: true })
     const work = async (): Promise<void> => {
+      const { buffer } = this.#engine.fetcher
+      buffer.queues = this
       try {
         if (isTracingPending()) await loadTracing()
         await this.#loop()
       } finally {
+        buffer.queues = undefined
         await this.#end()
       }
     }
@@ -130,6 +144,15 @@ class Runner<K, V> implements RunningRecords {
     throw error
   }
 
+  isStarved(): boolean {
+    return this.#busyHandlers < this.#load.concurrency
+  }
+
+  queueOf(partition: { readonly key: string }): WorkSource<K, V> | undefined {
+    const source = this.#sources.get(partition.key)
+    return source?.state === partition ? source : undefined
+  }
+
   get #mustStop(): boolean {
     const isCancelled = this.#isStopping || this.#options.signal?.aborted === true
     return isCancelled || this.#engine.isClosing || this.#failure !== undefined
@@ -141,10 +164,10 @@ class Runner<K, V> implements RunningRecords {
       // If the queues are full, this only processes rebalances and waits for a handler to end.
       const taken = await this.#engine.collect({
         limit: Math.min(
-          this.#options.eachBatch === undefined ? this.#size.fixedLimit : this.#size.limit,
-          this.#maxOpen,
+          this.takesBatches ? this.#size.limit : this.#size.fixedLimit,
+          this.#load.maxOpenRecords,
         ),
-        maxPartitions: Infinity,
+        maxPartitions: this.takesBatches ? 1 : Infinity,
         advance: true,
         timeoutMs: WAIT_MS,
         signal: undefined,
@@ -173,43 +196,57 @@ class Runner<K, V> implements RunningRecords {
   }
 
   #take(taken: TakenRecords): void {
-    const { state, nextOffset } = taken
+    const { state, firstOffset, nextOffset, bytes } = taken
     // A handler may have moved the position since the records were taken.
     if (taken.seeks !== state.seeks) return
     const records = this.#wrap(taken)
     let source = this.#sources.get(state.key)
-    if (source?.state === state && source.isSought) source.restart(taken.firstOffset)
+    if (source?.state === state && source.isSought) source.restart(firstOffset)
     if (source === undefined || source.state !== state || source.done.returned > nextOffset) {
-      source = new WorkSource(state, taken.firstOffset)
+      source = new WorkSource(state, firstOffset, this.#load)
       this.#sources.set(state.key, source)
     }
-    if (this.#options.eachBatch !== undefined) {
+    if (this.takesBatches) {
       source.done.handOutBatch(nextOffset - 1, records.count)
-      this.#queue(source.lane(0), records)
-    } else if (this.#options.orderedBy === 'key') {
-      let turn = 0
-      for (const record of records) {
-        source.done.handOut(record.offset)
-        this.#queue(source.lane(laneOf(record, turn++)), record)
-      }
-    } else {
+      this.#queue(source.lane(0), records, bytes)
+    } else if (this.#load.unit === 'key') this.#queueByKey(source, taken)
+    else {
       source.done.handOutInOrder(records.count)
-      this.#queue(source.lane(0), records[Symbol.iterator]())
+      this.#queue(source.lane(0), records[Symbol.iterator](), bytes)
     }
+    source.latest = { firstOffset, bytes }
     source.done.reach(nextOffset)
-    if (this.#options.commitAfter === 'batch') source.fetchEnds.push(nextOffset)
-    if (source.done.open >= this.#maxOpen) state.isHeld = true
+    const endsBatch = this.takesBatches || !taken.isCutShort
+    if (this.#options.commitAfter === 'batch' && endsBatch) source.fetchEnds.push(nextOffset)
     this.#dispatch()
   }
 
-  #queue(lane: Lane<K, V>, work: Work<K, V> | RecordIterator<K, V>): void {
+  #queueByKey(source: WorkSource<K, V>, taken: TakenRecords): void {
+    for (const slice of taken.slices) {
+      const cursor = slice.cursor()
+      for (const record of this.#wrap({ ...taken, slices: [slice] })) {
+        cursor.next()
+        const { buffer, start, end } = cursor
+        const bytes = end - start + RECORD_OBJECT_BYTES
+        const lane = source.lane(laneOf(record))
+        source.done.handOut(record.offset)
+        if (lane.isBehind) {
+          // Its records would keep those of all other keys in memory.
+          const slices = compactSlices([new RecordSlice({ buffer, start, end, count: 1 }, slice)])
+          for (const copy of this.#wrap({ ...taken, slices })) this.#queue(lane, copy, bytes)
+        } else this.#queue(lane, record, bytes)
+      }
+    }
+  }
+
+  #queue(lane: Lane<K, V>, work: Work<K, V> | RecordIterator<K, V>, bytes: number): void {
     const wasIdle = lane.isEmpty && !lane.isBusy
-    lane.push(work)
+    lane.push(work, bytes)
     if (wasIdle) this.#runnable.push(lane)
   }
 
   #dispatch(): void {
-    while (this.#busyHandlers < this.#concurrency) {
+    while (this.#busyHandlers < this.#load.concurrency) {
       const resume = this.#resuming.shift()
       if (resume !== undefined) {
         this.#busyHandlers++
@@ -218,7 +255,8 @@ class Runner<K, V> implements RunningRecords {
       }
       const lane =
         this.#isStopping || this.#failure !== undefined ? undefined : this.#runnable.shift()
-      if (lane === undefined) return
+      // A handler is free, so the loop must look for records.
+      if (lane === undefined) return this.#engine.wakeup.ring()
       if (lane.isEmpty || lane.isBusy) continue
       if (lane.source.state.isPaused) {
         this.#paused.add(lane)
@@ -237,7 +275,7 @@ class Runner<K, V> implements RunningRecords {
   async #work(lane: Lane<K, V>): Promise<void> {
     const { source } = lane
     const { clock } = this.#engine.cluster.world
-    const isBatch = this.#options.eachBatch !== undefined
+    const isBatch = this.takesBatches
     let handled = 0
     source.busySince.set(lane, clock.monotonicMs())
     try {
@@ -251,7 +289,7 @@ class Runner<K, V> implements RunningRecords {
         }
         if (isBatch && work instanceof PartitionRecords)
           this.#size.processed(work.count, clock.monotonicMs() - startMs)
-        if (source.state.isHeld) this.#fetchIfRoom(source)
+        if (this.isStarved() && source.hasDrained) this.#engine.wakeup.ring()
         if (this.#options.commitAfter !== undefined && this.#isCommitDue(work, source))
           await this.#commit()
         if (this.#engine.isTurnDueAfterRecord()) {
@@ -272,22 +310,13 @@ class Runner<K, V> implements RunningRecords {
       lane.current = undefined
       lane.isBusy = false
       this.#busyHandlers--
-      if (source.isSought) this.#fetchIfRoom(source)
+      if (source.isSought) this.#engine.wakeup.ring()
       if (!lane.isEmpty) this.#runnable.push(lane)
       this.#dispatch()
       const waiters = this.#idleWaiters
       this.#idleWaiters = []
       for (const wake of waiters) wake()
     }
-  }
-
-  /** The records after a seek wait for the handlers that were running, which keeps the order. */
-  #fetchIfRoom({ state, done, isSought, busySince }: WorkSource<K, V>): void {
-    if (!state.isHeld) return
-    const mustWait = isSought ? busySince.size > 0 : done.open > this.#maxOpen / 2
-    if (mustWait) return
-    state.isHeld = false
-    this.#engine.wakeup.ring()
   }
 
   #isCommitDue(work: Work<K, V>, { fetchEnds, done }: WorkSource<K, V>): boolean {
@@ -320,8 +349,9 @@ class Runner<K, V> implements RunningRecords {
         current instanceof PartitionRecords ? source.done.returned : current.offset,
       )
       return () => {
+        const wasFull = source.isFull
         end()
-        this.#fetchIfRoom(source)
+        if (wasFull) this.#engine.wakeup.ring()
       }
     }
     return { attempt, signal: source.abort.signal, wait: (until) => this.#wait(lane, until), defer }
@@ -331,6 +361,7 @@ class Runner<K, V> implements RunningRecords {
     const { busySince, leaving } = lane.source
     const { clock } = this.#engine.cluster.world
     if (lane.isBusy) busySince.set(lane, Infinity)
+    lane.source.waiting++
     this.#busyHandlers--
     this.#dispatch()
     try {
@@ -342,6 +373,7 @@ class Runner<K, V> implements RunningRecords {
         this.#resuming.push(resolve)
         this.#dispatch()
       })
+      lane.source.waiting--
       if (lane.isBusy) busySince.set(lane, clock.monotonicMs())
     }
     leaving.signal.throwIfAborted()
@@ -390,8 +422,6 @@ class Runner<K, V> implements RunningRecords {
     const source = this.#sources.get(partitionKey(topic, partition))
     if (source?.isSought !== true) return
     for (const lane of source.lanes.values()) lane.clear()
-    source.state.isHeld = true
-    this.#fetchIfRoom(source)
   }
 
   resumed(): void {
@@ -417,7 +447,6 @@ class Runner<K, V> implements RunningRecords {
     for (const source of sources) {
       source.abort.abort()
       const { state, done } = source
-      state.isHeld = false
       if (source.isSought) continue
       // Records that were not handled are read again by the next poll or run.
       const mustRewind =
@@ -436,9 +465,9 @@ class Runner<K, V> implements RunningRecords {
  * Records with the same key have the same lane. Records without a key are distributed over all
  * lanes.
  */
-function laneOf(record: ConsumerRecord<unknown, unknown>, turn: number): number {
+function laneOf(record: ConsumerRecord<unknown, unknown>): number {
   const key = record.keyBytes
   return key === null
-    ? turn % LANES_PER_PARTITION
+    ? record.offset % LANES_PER_PARTITION
     : (murmur2(key) & 0x7fffffff) % LANES_PER_PARTITION
 }

@@ -1,0 +1,265 @@
+// prefetch.max.bytes is scaled down here, and measured as the consumer's lead over its handlers.
+// tests/e2e/delivery measures the memory of real processes.
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { sleep } from '@samsa/ports'
+import type { World } from '@samsa/ports'
+import fc from 'fast-check'
+import { ClientCluster } from '../scenarios/client-cluster.ts'
+import type {
+  Consumer,
+  ConsumerConfig,
+  ConsumerRecord,
+  Kafka,
+  ProducerConfig,
+} from '../src/index.ts'
+
+const BUDGET = 400_000
+const PARTITIONS = 20
+const RECORDS = 300
+const VALUE_BYTES = 1000
+
+type Handle = (record: ConsumerRecord) => unknown
+
+const ways = {
+  async poll(consumer, handle, signal) {
+    for (;;) for (const record of await consumer.poll({ signal })) await handle(record)
+  },
+  async records(consumer, handle, signal) {
+    for await (const record of consumer.records({ signal })) await handle(record)
+  },
+  async batches(consumer, handle, signal) {
+    for await (const batch of consumer.batches({ signal }))
+      for (const record of batch) await handle(record)
+  },
+  eachRecord: (consumer, eachRecord, signal) => consumer.run({ eachRecord, signal }).finished,
+  byKey: (consumer, eachRecord, signal) =>
+    consumer.run({ eachRecord, signal, orderedBy: 'key', concurrency: 3 }).finished,
+  eachBatch: (consumer, handle, signal) =>
+    consumer.run({
+      signal,
+      async eachBatch(batch) {
+        for (const record of batch) await handle(record)
+      },
+    }).finished,
+} satisfies Record<
+  string,
+  (consumer: Consumer, handle: Handle, signal: AbortSignal) => Promise<void>
+>
+type Way = keyof typeof ways
+const WAYS = Object.keys(ways) as Way[]
+
+interface Job extends Pick<World, 'clock' | 'random'> {
+  readonly kafka: Kafka
+  readonly consumer: Consumer
+  readonly read: (way: Way, handle: Handle) => void
+  readonly until: (isDone: () => boolean, withinMs: number) => Promise<void>
+}
+
+/** The consumer has a backlog in the topic `old`, and nothing in `live`. */
+async function withBacklog(
+  setup: {
+    producer?: ProducerConfig
+    consumer?: ConsumerConfig
+    seed?: number
+    partitions?: number
+  },
+  job: (job: Job) => Promise<void>,
+): Promise<void> {
+  const { seed = 1, partitions = PARTITIONS } = setup
+  const cluster = new ClientCluster(seed)
+  await cluster.ready()
+  await cluster.client(async (make, { clock, random }) => {
+    const kafka = make()
+    await kafka.admin().createTopics([
+      { name: 'old', partitions },
+      { name: 'live', partitions: 1 },
+    ])
+    const producer = kafka.producer({ batchSize: 30_000, ...setup.producer })
+    const value = Buffer.alloc(VALUE_BYTES)
+    for (let partition = 0; partition < partitions; partition++)
+      await producer.sendBatch(
+        'old',
+        Array.from({ length: RECORDS }, (_, n) => ({ partition, key: `${n % 10}`, value })),
+      )
+    const consumer = kafka.consumer({
+      groupId: 'g',
+      autoOffsetReset: 'earliest',
+      prefetchMaxBytes: BUDGET,
+      ...setup.consumer,
+    })
+    consumer.subscribe(['old', 'live'])
+    const end = new AbortController()
+    await job({
+      kafka,
+      consumer,
+      clock,
+      random,
+      read: (way, handle) =>
+        void ways[way](consumer, handle, end.signal).catch((error: unknown) =>
+          assert.equal(error, end.signal.reason),
+        ),
+      async until(isDone, withinMs) {
+        for (let waitedMs = 0; !isDone(); waitedMs += 50) {
+          assert.ok(waitedMs < withinMs, `not within ${withinMs} ms: ${String(isDone)}`)
+          await sleep(clock, 50)
+        }
+      },
+    })
+    end.abort()
+    await kafka.close()
+  })
+}
+
+function heldBytes(consumer: Consumer, handled: number): number {
+  let bytes = -handled * VALUE_BYTES
+  for (const { position = 0, bufferedBytes } of consumer.status().partitions)
+    bytes += position * VALUE_BYTES + bufferedBytes
+  return bytes
+}
+
+for (const compressionType of ['none', 'lz4'] as const) {
+  const setup = { producer: { compressionType } }
+  for (const way of WAYS) {
+    test(`${way}, ${compressionType}: a backlog stays within the budget, and all partitions get turns`, async () => {
+      await withBacklog(setup, async ({ kafka, consumer, clock, read, until }) => {
+        const seen = new Set<string>()
+        let handled = 0
+        let peakBytes = 0
+        read(way, async ({ topic, partition }) => {
+          seen.add(`${topic}-${partition}`)
+          if (++handled % 20 === 0) peakBytes = Math.max(peakBytes, heldBytes(consumer, handled))
+          await sleep(clock, 10)
+        })
+        await until(() => handled > 100, 20_000)
+        await kafka.producer({ compressionType }).send({ topic: 'live', value: 'now' })
+        await until(() => handled > (PARTITIONS * RECORDS) / 2, 32_000)
+        assert.equal(seen.size, PARTITIONS + 1)
+        assert.ok(peakBytes <= BUDGET, `${peakBytes} bytes`)
+      })
+    })
+  }
+
+  test(`${compressionType}: a new record does not wait for the backlog of another topic`, async () => {
+    await withBacklog(setup, async ({ kafka, clock, read, until }) => {
+      const topics: string[] = []
+      read('eachRecord', ({ topic }) => sleep(clock, 100).then(() => topics.push(topic)))
+      await until(() => topics.length > 10, 20_000)
+      await kafka.producer({ compressionType }).send({ topic: 'live', value: 'now' })
+      await until(() => topics.includes('live'), 12_000)
+    })
+  })
+
+  test(`${compressionType}: partitions whose handlers wait give their memory back`, async () => {
+    await withBacklog(setup, async ({ kafka, consumer, until }) => {
+      const database = Promise.withResolvers<void>()
+      const handled = { old: 0, live: 0 }
+      consumer.run({
+        async eachRecord({ topic }, { wait }) {
+          if (topic === 'old' && handled.live < 1000) await wait(database.promise)
+          handled[topic === 'old' ? 'old' : 'live']++
+        },
+      })
+      const value = Buffer.alloc(VALUE_BYTES)
+      await kafka.producer().sendBatch(
+        'live',
+        Array.from({ length: 1000 }, () => ({ value })),
+      )
+      await until(() => handled.live === 1000, 10_000)
+      assert.ok(heldBytes(consumer, 1000) <= BUDGET)
+      database.resolve()
+      await until(() => handled.old === PARTITIONS * RECORDS, 10_000)
+    })
+  })
+
+  test(`${compressionType}: the budget does not lower the concurrency`, async () => {
+    await withBacklog(
+      { ...setup, consumer: { prefetchMaxBytes: 1000 } },
+      async ({ consumer, clock, until }) => {
+        let running = 0
+        consumer.run({
+          concurrency: PARTITIONS,
+          async eachRecord() {
+            running++
+            await sleep(clock, 20_000)
+            running--
+          },
+        })
+        await until(() => running === PARTITIONS, 10_000)
+      },
+    )
+  })
+}
+
+for (const way of WAYS) {
+  test(`${way}: a paused backlog gives its memory to another`, async () => {
+    await withBacklog({}, async ({ kafka, consumer, clock, read, until }) => {
+      let live = 0
+      read(way, async ({ topic, partition }) => {
+        if (topic === 'live') return live++
+        await sleep(clock, 1)
+        return consumer.pause([{ topic, partition }])
+      })
+      await until(() => consumer.paused().length === PARTITIONS, 20_000)
+      const value = Buffer.alloc(VALUE_BYTES)
+      await kafka.producer().sendBatch(
+        'live',
+        Array.from({ length: 1000 }, () => ({ value })),
+      )
+      await until(() => live === 1000, 3000)
+      const { partitions } = consumer.status()
+      assert.ok(partitions.reduce((sum, { bufferedBytes }) => sum + bufferedBytes, 0) < BUDGET / 2)
+    })
+  })
+}
+
+test('a key that waits does not stop the other keys of its partition', async () => {
+  await withBacklog({ partitions: 1 }, async ({ consumer, until }) => {
+    let handled = 0
+    consumer.run({
+      orderedBy: 'key',
+      eachRecord: ({ key }, { wait }) => (String(key) === '0' ? wait(500_000) : handled++),
+    })
+    await until(() => handled >= 0.8 * RECORDS, 10_000)
+  })
+})
+
+test('each record arrives once and in order, whatever the budget, the batches and the pauses', async () => {
+  const conditions = fc.record({
+    seed: fc.nat(),
+    way: fc.constantFrom(...WAYS),
+    partitions: fc.integer({ min: 1, max: 6 }),
+    producer: fc.record({
+      compressionType: fc.constantFrom('none', 'lz4', 'gzip'),
+      batchSize: fc.constantFrom(3000, 30_000, 400_000),
+    }),
+    consumer: fc.record({
+      prefetchMaxBytes: fc.constantFrom(1, 20_000, BUDGET),
+      maxPartitionFetchBytes: fc.constantFrom(1, 50_000, 1_000_000),
+      maxPollRecords: fc.constantFrom(7, 500),
+    }),
+  })
+  const property = fc.asyncProperty(conditions, async (setup) => {
+    await withBacklog(setup, async ({ consumer, clock, random, read, until }) => {
+      const next = new Map<string, number>()
+      let inOrder = 0
+      let handled = 0
+      read(setup.way, async ({ topic, partition, offset, key }) => {
+        const name = `${partition} ${String(key)}`
+        if (offset === (next.get(name) ?? Number(String(key)))) inOrder++
+        next.set(name, offset + 10)
+        handled++
+        if (random.below(10) === 0) await sleep(clock, random.below(20))
+        if (random.below(50) > 0) return
+        const paused = [{ topic, partition: random.below(setup.partitions) }]
+        consumer.pause(paused)
+        clock.after(random.below(500), () => consumer.resume(paused))
+      })
+      const total = setup.partitions * RECORDS
+      await until(() => handled >= total, 60_000)
+      await sleep(clock, 2000)
+      assert.deepEqual({ handled, inOrder }, { handled: total, inOrder: total })
+    })
+  })
+  await fc.assert(property, { numRuns: 60, endOnFailure: true })
+})

@@ -61,6 +61,7 @@ const develop = [
     'dead-letters',
     'delayed-delivery',
     'delivery',
+    'older-brokers',
     'gateway',
   ]),
   group('Process', 'develop', [

@@ -20,6 +20,7 @@ import type { RpcApi, SaslClient } from '@samsa/wire'
 import { TLS_FAILED } from '@samsa/ports'
 import type { World } from '@samsa/ports'
 import type { BrokerAddress } from './bootstrap.ts'
+import { explainMissingField, missingApi } from './broker-releases.ts'
 import { KafkaClientError, SslAuthenticationError } from './kafka-client-error.ts'
 import { clientRequests } from './request-channel.ts'
 
@@ -229,7 +230,7 @@ export class BrokerConnection {
       const error = this.#hasResponded ? thrown : closedEarly(thrown, AFTER_VERSIONS)
       if (!this.#hasResponded) this.#firstRequestEnded?.(error)
       told?.end(error)
-      throw error
+      throw explainMissingField(error, api.request, `${this.address.host}:${this.address.port}`)
     }
   }
 
@@ -266,11 +267,9 @@ export class BrokerConnection {
     const version = this.versionFor(request, atMost)
     if (version !== undefined) return version
     const { host, port } = this.address
+    if (request !== MetadataRequest) throw missingApi(request, `${host}:${port}`)
     // Every broker supports Metadata requests; a controller does not.
-    const message =
-      request === MetadataRequest
-        ? `${host}:${port} is a controller, not a broker: set bootstrap.servers to the addresses of brokers`
-        : `The broker ${host}:${port} does not support ${request.name}.`
+    const message = `${host}:${port} is a controller, not a broker: set bootstrap.servers to the addresses of brokers`
     throw new KafkaClientError(errors.UNSUPPORTED_VERSION.code, message)
   }
 }

@@ -149,6 +149,7 @@ export class Cluster {
     | undefined
   #authenticationFailure: KafkaClientError | undefined
   #closed = false
+  readonly #warned = new Set<string>()
 
   constructor(options: ClusterOptions) {
     this.#options = options
@@ -206,6 +207,12 @@ export class Cluster {
     )
     this.metricsPusher = new MetricsPusher(this)
     this.#controllers = options.isControllers === true ? new ControllerEndpoints() : undefined
+  }
+
+  /** Warns of a lasting condition, unless this client has already done so. */
+  warnOnce(message: string): void {
+    if (!this.#warned.has(message)) this.#options.warn?.(message)
+    this.#warned.add(message)
   }
 
   /** Whether the bootstrap servers are controllers (`bootstrap.controllers`). */

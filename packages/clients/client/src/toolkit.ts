@@ -1,11 +1,14 @@
 // The entry point `@samsa/client/toolkit`: internals of the client that Samsa's other packages
 // build on. They may change in any release, since each published package bundles its own copy.
 export type { NodeReport } from '@samsa/protocol'
+export { replaceConfigs } from './admin/configs.ts'
 export { NodeAdmin } from './admin/node-admin.ts'
 export { partitionsOfTasks } from './admin/streams-groups.ts'
 export { createMissingTopic } from './admin/topics.ts'
 export { backoffMs } from './backoff.ts'
 export { BrokerConnection } from './broker-connection.ts'
+export { needsRelease } from './broker-releases.ts'
+export { isTopicId } from './cluster.ts'
 export { boolean, custom, int, list, nonEmpty, oneOf, string } from './configuration/key.ts'
 export type { InputOf, Key, ValuesOf } from './configuration/key.ts'
 export { checkOptions } from './configuration/other-names.ts'

@@ -10,7 +10,7 @@ export interface SourceGroup extends GroupListing {
   readonly offsets: ReadonlyMap<string, CommittedOffset>
 }
 
-/** `requireStable` waits for the offsets of transactions. */
+/** `requireStable` waits for the offsets of transactions, if the source has Kafka 2.5. */
 export async function readGroups(round: Round, requireStable: boolean): Promise<SourceGroup[]> {
   const { source, settings, fail } = round
   const mirrors = activeMirrors(round)
@@ -21,6 +21,10 @@ export async function readGroups(round: Round, requireStable: boolean): Promise<
     .filter(({ groupId }) => isSelected(groupId, settings.groups, settings.excludedGroups))
   const query = Object.fromEntries(selected.map(({ groupId }) => [groupId, null]))
   const outcomes = await source.listConsumerGroupOffsets(query, { requireStable })
+  const isTooOld = [...outcomes.values()].some((outcome) =>
+    KafkaClientError.is(outcome, 'UNSUPPORTED_VERSION'),
+  )
+  if (requireStable && isTooOld) return await readGroups(round, false)
   return selected.map((group) => {
     const offsets = new Map<string, CommittedOffset>()
     const outcome = outcomes.get(group.groupId) ?? []

@@ -3,6 +3,8 @@ import type { AdminContext, AdminOptions } from './admin-context.ts'
 import { outcome } from './admin-context.ts'
 import type { AclOperation, AclPatternType, AclPermissionType, AclResourceType } from './names.ts'
 import { aclOperations, aclPatternTypes, aclPermissionTypes, aclResourceTypes } from './names.ts'
+import type { BrokerConnection } from '../broker-connection.ts'
+import { unsupported } from '../broker-releases.ts'
 import { KafkaClientError } from '../kafka-client-error.ts'
 
 export interface AclBinding {
@@ -46,6 +48,21 @@ const DESCRIBE_ACLS = {
 const CREATE_ACLS = { request: protocol.CreateAclsRequest, response: protocol.CreateAclsResponse }
 const DELETE_ACLS = { request: protocol.DeleteAclsRequest, response: protocol.DeleteAclsResponse }
 
+/** From this version on, the three requests know the resource type USER (KIP-373). */
+const USER_VERSION = 3
+
+/** Returns `body` for a broker that knows all `acls`. Others would close the connection. */
+function ifKnown<Body>(acls: readonly (AclBinding | AclBindingFilter)[], body: Body) {
+  const isForTokens = acls.some(
+    ({ resourceType, operation }) => resourceType === 'USER' || operation?.endsWith('_TOKENS'),
+  )
+  return (connection: BrokerConnection): Body => {
+    if (isForTokens && (connection.versionFor(CREATE_ACLS.request) ?? 0) < USER_VERSION)
+      throw unsupported('An ACL for the tokens of a USER', '3.3')
+    return body
+  }
+}
+
 function filterFields(filter: AclBindingFilter) {
   return {
     resourceTypeFilter: aclResourceTypes.code(filter.resourceType ?? 'ANY'),
@@ -65,7 +82,7 @@ export async function describeAcls(
 ): Promise<AclBinding[]> {
   const response = await context.atAnyNode(
     DESCRIBE_ACLS,
-    filterFields(filter),
+    ifKnown([filter], filterFields(filter)),
     options,
     (result) => result,
   )
@@ -93,7 +110,8 @@ export async function createAcls(
     permissionType:
       acl.permissionType === 'UNKNOWN' ? 0 : aclPermissionTypes.code(acl.permissionType),
   }))
-  const response = await context.atController(CREATE_ACLS, { creations }, options, (reply) =>
+  const body = ifKnown(acls, { creations })
+  const response = await context.atController(CREATE_ACLS, body, options, (reply) =>
     reply.results.map((result) => result.errorCode),
   )
   return acls.map((_acl, index) => {
@@ -111,7 +129,7 @@ export async function deleteAcls(
   filters: readonly AclBindingFilter[],
   options: AdminOptions,
 ): Promise<(DeletedAcls | KafkaClientError)[]> {
-  const body = { filters: filters.map(filterFields) }
+  const body = ifKnown(filters, { filters: filters.map(filterFields) })
   const response = await context.atController(DELETE_ACLS, body, options, (reply) =>
     reply.filterResults.map((result) => result.errorCode),
   )

@@ -12,6 +12,11 @@ import type { OperationOptions } from '../retry.ts'
  */
 export type AdminOptions = OperationOptions
 
+/** A request, or a function that builds it for the versions that a connection supports. */
+type Body<Request extends MessageSchema> =
+  | Input<Request>
+  | ((connection: BrokerConnection) => Input<Request> | Promise<Input<Request>>)
+
 /** These change nothing, so they may be sent through a second broker while the first is silent. */
 const CONTROLLER_READS: ReadonlySet<string> = new Set([
   'DescribeQuorumRequest',
@@ -37,13 +42,14 @@ export class AdminContext {
    */
   async atController<Request extends MessageSchema, Response extends MessageSchema>(
     api: RpcApi<Request, Response>,
-    body: Input<Request>,
+    body: Body<Request>,
     options: AdminOptions,
     codesOf: (response: Message<Response>) => Iterable<number>,
   ): Promise<Message<Response>> {
     const ask = async (connection: BrokerConnection): Promise<Message<Response>> => {
+      const request = typeof body === 'function' ? await body(connection) : body
       options.signal?.throwIfAborted()
-      const response = await connection.call(api, body, this.callTimeout(options))
+      const response = await connection.call(api, request, this.callTimeout(options))
       for (const code of codesOf(response)) {
         if (code === errors.NOT_CONTROLLER.code) {
           this.cluster.forgetController()
@@ -66,14 +72,15 @@ export class AdminContext {
    */
   async atAnyNode<Request extends MessageSchema, Response extends MessageSchema>(
     api: RpcApi<Request, Response>,
-    body: Input<Request>,
+    body: Body<Request>,
     options: AdminOptions,
     errorOf: (response: Message<Response>) => TopLevelError = () => NONE,
   ): Promise<Message<Response>> {
     return await this.attempt(api.request.name, options, async () => {
       const response = await this.askAnyNode(async (connection) => {
+        const request = typeof body === 'function' ? await body(connection) : body
         options.signal?.throwIfAborted()
-        return await connection.call(api, body, this.callTimeout(options))
+        return await connection.call(api, request, this.callTimeout(options))
       })
       throwError(errorOf(response))
       return response
@@ -106,11 +113,12 @@ export class AdminContext {
   async atNode<Request extends MessageSchema, Response extends MessageSchema>(
     nodeId: number,
     api: RpcApi<Request, Response>,
-    body: Input<Request>,
+    body: Body<Request>,
     options: AdminOptions,
   ): Promise<Message<Response>> {
     const connection = await this.node(nodeId, options)
-    return await connection.call(api, body, this.callTimeout(options))
+    const request = typeof body === 'function' ? await body(connection) : body
+    return await connection.call(api, request, this.callTimeout(options))
   }
 
   /**

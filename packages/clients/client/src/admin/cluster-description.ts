@@ -1,5 +1,6 @@
 import * as protocol from '@samsa/protocol'
 import { machinesByHost } from '@samsa/stdx'
+import { unsupported } from '../broker-releases.ts'
 import { KafkaClientError } from '../kafka-client-error.ts'
 import type { AdminContext, AdminOptions } from './admin-context.ts'
 import { throwError } from './admin-context.ts'
@@ -42,6 +43,8 @@ export async function describeCluster(
     async () =>
       await context.askAnyNode(async (connection) => {
         if (connection.versionFor(protocol.DescribeClusterRequest) === undefined) {
+          if (options.includeFencedBrokers === true)
+            throw unsupported('includeFencedBrokers', '4.0')
           // Brokers before 2.8 return the same in the Metadata response.
           const response = await connection.call(METADATA, {
             topics: [],

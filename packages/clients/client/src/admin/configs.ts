@@ -1,7 +1,10 @@
 import * as protocol from '@samsa/protocol'
+import type { BrokerConnection } from '../broker-connection.ts'
+import { unsupported } from '../broker-releases.ts'
+import type { Cluster } from '../cluster.ts'
 import { KafkaClientError } from '../kafka-client-error.ts'
-import type { AdminContext, AdminOptions } from './admin-context.ts'
-import { outcome } from './admin-context.ts'
+import type { AdminOptions } from './admin-context.ts'
+import { AdminContext, outcome, throwError } from './admin-context.ts'
 import { drive } from './driver.ts'
 import type {
   AlterConfigOperation,
@@ -77,9 +80,35 @@ const INCREMENTAL_ALTER_CONFIGS = {
   request: protocol.IncrementalAlterConfigsRequest,
   response: protocol.IncrementalAlterConfigsResponse,
 }
+const ALTER_CONFIGS = {
+  request: protocol.AlterConfigsRequest,
+  response: protocol.AlterConfigsResponse,
+}
 const LIST_CONFIG_RESOURCES = {
   request: protocol.ListConfigResourcesRequest,
   response: protocol.ListConfigResourcesResponse,
+}
+
+/**
+ * A broker does not tell which types of resources it knows, and may close the connection at an
+ * unknown one. These are the release of each newer type, and an API version of the same release.
+ */
+const NEWER_TYPES: Partial<
+  Record<ConfigResourceType, readonly [string, protocol.MessageSchema, number]>
+> = {
+  BROKER_LOGGER: ['2.4', protocol.ApiVersionsRequest, 3],
+  CLIENT_METRICS: ['3.7', protocol.DescribeClusterRequest, 1],
+  GROUP: ['4.0', protocol.DescribeClusterRequest, 2],
+}
+
+function checkTypes(connection: BrokerConnection, resources: readonly ConfigResource[]): void {
+  for (const { type } of resources) {
+    const since = NEWER_TYPES[type]
+    if (since === undefined) continue
+    const [release, request, version] = since
+    if ((connection.versionFor(request) ?? -1) < version)
+      throw unsupported(`A configuration of type ${type}`, release)
+  }
 }
 
 const ANY_NODE = -1
@@ -118,10 +147,17 @@ export async function describeConfigs(
         includeSynonyms: options.includeSynonyms ?? false,
         includeDocumentation: options.includeDocumentation ?? false,
       }
+      const ask = async (node: BrokerConnection): Promise<protocol.DescribeConfigsResponse> => {
+        checkTypes(
+          node,
+          keys.flatMap((key) => byKey.get(key) ?? []),
+        )
+        return await node.call(DESCRIBE_CONFIGS, request)
+      }
       const response =
         nodeId === ANY_NODE
-          ? await context.askAnyNode(async (node) => await node.call(DESCRIBE_CONFIGS, request))
-          : await (await context.node(nodeId, options)).call(DESCRIBE_CONFIGS, request)
+          ? await context.askAnyNode(ask)
+          : await ask(await context.node(nodeId, options))
       for (const result of response.results) {
         const key = `${configResourceTypes.name(result.resourceType)} ${result.resourceName}`
         const { errorCode, errorMessage } = result
@@ -171,7 +207,7 @@ export async function incrementalAlterConfigs(
   const byNode = Map.groupBy(alterations, (alteration) => nodeOf(alteration) ?? CONTROLLER)
   await Promise.all(
     [...byNode].map(async ([nodeId, group]) => {
-      const body = {
+      const request = {
         resources: group.map((alteration) => ({
           resourceType: configResourceTypes.code(alteration.type),
           resourceName: alteration.name,
@@ -182,6 +218,10 @@ export async function incrementalAlterConfigs(
           })),
         })),
         validateOnly: options.validateOnly ?? false,
+      }
+      const body = (connection: BrokerConnection): typeof request => {
+        checkTypes(connection, group)
+        return request
       }
       const response =
         nodeId === CONTROLLER
@@ -210,6 +250,41 @@ export async function incrementalAlterConfigs(
 }
 
 /**
+ * Replaces all settings of a resource by AlterConfigs, which every broker has: those that are not
+ * in `configs` return to their defaults. Throws the rejection of the cluster.
+ */
+export async function replaceConfigs(
+  cluster: Cluster,
+  resource: ConfigResource,
+  configs: readonly { readonly name: string; readonly value: string | null }[],
+  options: AdminOptions & { readonly validateOnly?: boolean },
+): Promise<void> {
+  const context = new AdminContext(cluster)
+  const body = {
+    resources: [
+      {
+        resourceType: configResourceTypes.code(resource.type),
+        resourceName: resource.name,
+        configs,
+      },
+    ],
+    validateOnly: options.validateOnly ?? false,
+  }
+  const nodeId = findBroker(resource)
+  const { responses } =
+    nodeId === undefined
+      ? await context.atController(ALTER_CONFIGS, body, options, (reply) =>
+          reply.responses.map((result) => result.errorCode),
+        )
+      : await context.attempt(
+          'alterConfigs',
+          options,
+          async () => await context.atNode(nodeId, ALTER_CONFIGS, body, options),
+        )
+  for (const response of responses) throwError(response)
+}
+
+/**
  * Lists the resources that have their own configuration, of these types or of all. Brokers before
  * 4.1 only list client metrics subscriptions.
  */
@@ -218,7 +293,12 @@ export async function listConfigResources(
   types: readonly ConfigResourceType[],
   options: AdminOptions,
 ): Promise<{ readonly type: ConfigResourceType | 'UNKNOWN'; readonly name: string }[]> {
-  const body = { resourceTypes: types.map((type) => configResourceTypes.code(type)) }
+  const body = (connection: BrokerConnection) => {
+    if ((connection.versionFor(LIST_CONFIG_RESOURCES.request) ?? 0) > 0)
+      return { resourceTypes: types.map((type) => configResourceTypes.code(type)) }
+    if (types.length === 1 && types[0] === 'CLIENT_METRICS') return {}
+    throw unsupported('listConfigResources for other types than CLIENT_METRICS', '4.1')
+  }
   const response = await context.atAnyNode(LIST_CONFIG_RESOURCES, body, options, (result) => ({
     errorCode: result.errorCode,
   }))

@@ -64,10 +64,7 @@ export async function createDelegationToken(
     tokenId: response.tokenId,
     hmac: response.hmac,
     owner: { type: response.principalType, name: response.principalName },
-    requester: {
-      type: response.tokenRequesterPrincipalType,
-      name: response.tokenRequesterPrincipalName,
-    },
+    requester: requester(response),
     renewers: options.renewers ?? [],
     issueTimestampMs: response.issueTimestampMs,
     expiryTimestampMs: response.expiryTimestampMs,
@@ -112,7 +109,7 @@ export async function describeDelegationToken(
     tokenId: token.tokenId,
     hmac: token.hmac,
     owner: { type: token.principalType, name: token.principalName },
-    requester: { type: token.tokenRequesterPrincipalType, name: token.tokenRequesterPrincipalName },
+    requester: requester(token),
     renewers: token.renewers.map(({ principalType, principalName }) => ({
       type: principalType,
       name: principalName,
@@ -121,6 +118,16 @@ export async function describeDelegationToken(
     expiryTimestampMs: token.expiryTimestamp,
     maxTimestampMs: token.maxTimestamp,
   }))
+}
+
+/** Brokers before Kafka 3.3 name none, because only its owner can request a token there. */
+function requester(
+  token: Record<`${'principal' | 'tokenRequesterPrincipal'}${'Type' | 'Name'}`, string>,
+): Principal {
+  return {
+    type: token.tokenRequesterPrincipalType || token.principalType,
+    name: token.tokenRequesterPrincipalName || token.principalName,
+  }
 }
 
 function fields(

@@ -1,5 +1,6 @@
 import * as protocol from '@samsa/protocol'
 import { errors } from '@samsa/protocol'
+import { unsupported } from '../broker-releases.ts'
 import { KafkaClientError } from '../kafka-client-error.ts'
 import type { PartitionMetadata } from '../metadata-cache.ts'
 import type { AdminContext, AdminOptions } from './admin-context.ts'
@@ -34,6 +35,8 @@ const DESCRIBE_TOPIC_PARTITIONS = {
   response: protocol.DescribeTopicPartitionsResponse,
 }
 const METADATA = { request: protocol.MetadataRequest, response: protocol.MetadataResponse }
+/** Versions 10 and 11 of Metadata have the field, but brokers do not read it. */
+const BY_ID_VERSION = 12
 
 /**
  * Describes topics by name or id. For names, DescribeTopicPartitions is used if the broker supports
@@ -101,10 +104,14 @@ async function byMetadata(
   const keys = byId ? topics.topicIds : topics
   const response = await context.atAnyNode(
     METADATA,
-    {
-      topics: keys.map((key) => (byId ? { name: null, topicId: key } : { name: key })),
-      allowAutoTopicCreation: false,
-      includeTopicAuthorizedOperations: options.includeAuthorizedOperations ?? false,
+    (connection) => {
+      if (byId && (connection.versionFor(METADATA.request) ?? Infinity) < BY_ID_VERSION)
+        throw unsupported('describeTopics with topicIds', '3.1')
+      return {
+        topics: keys.map((key) => (byId ? { name: null, topicId: key } : { name: key })),
+        allowAutoTopicCreation: false,
+        includeTopicAuthorizedOperations: options.includeAuthorizedOperations ?? false,
+      }
     },
     options,
     (result) => ({ errorCode: result.errorCode }),

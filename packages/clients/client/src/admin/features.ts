@@ -80,15 +80,17 @@ export async function updateFeatures(
   updates: Readonly<Record<string, FeatureUpdate>>,
   options: AdminOptions & { readonly validateOnly?: boolean },
 ): Promise<Outcomes<undefined>> {
-  const body = {
+  const body = (connection: BrokerConnection) => ({
     timeoutMs: context.timeoutMs(options),
     featureUpdates: Object.entries(updates).map(([feature, { maxVersionLevel, upgradeType }]) => ({
       feature,
       maxVersionLevel,
-      upgradeType: UPGRADE_TYPES[upgradeType],
+      ...(upgradeType === 'SAFE_DOWNGRADE' && connection.versionFor(UPDATE_FEATURES.request) === 0
+        ? { allowDowngrade: true }
+        : { upgradeType: UPGRADE_TYPES[upgradeType] }),
     })),
     validateOnly: options.validateOnly ?? false,
-  }
+  })
   const response = await context.atController(UPDATE_FEATURES, body, options, (reply) => [
     reply.errorCode,
     ...reply.results.map((result) => result.errorCode),

@@ -1,4 +1,5 @@
 import * as protocol from '@samsa/protocol'
+import { needsRelease } from '../broker-releases.ts'
 import type { AdminContext, AdminOptions } from './admin-context.ts'
 import { outcome } from './admin-context.ts'
 import { drive } from './driver.ts'
@@ -20,6 +21,7 @@ const DELETE_GROUPS = {
 }
 /** From this version on a request can contain several members. */
 const MEMBERS_VERSION = 3
+const REASON_VERSION = 5
 const DEFAULT_REASON = 'member was removed by an admin'
 const MAX_REASON_LENGTH = 255
 
@@ -43,7 +45,12 @@ export async function removeMembersFromConsumerGroup(
     locate: toCoordinators(context.cluster, 'group'),
     ask: async (nodeId, _keys, sink) => {
       const connection = await context.node(nodeId, options)
-      if ((connection.versionFor(protocol.LeaveGroupRequest) ?? 0) < MEMBERS_VERSION) {
+      const version = connection.versionFor(protocol.LeaveGroupRequest) ?? 0
+      if (version < REASON_VERSION && reason !== DEFAULT_REASON)
+        context.cluster.warnOnce(
+          `${needsRelease('The reason for removing a member', '3.2')} It is not sent.`,
+        )
+      if (version < MEMBERS_VERSION && leaving.every((member) => member.groupInstanceId === null)) {
         const results = new Outcomes<undefined>()
         for (const { memberId } of leaving) {
           options.signal?.throwIfAborted()

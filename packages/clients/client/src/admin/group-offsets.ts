@@ -23,7 +23,7 @@ export interface NewOffset extends TopicPartition {
 }
 
 export interface ListGroupOffsetsOptions extends AdminOptions {
-  /** Waits until no transaction has pending offsets (KIP-447). */
+  /** Waits until no transaction has pending offsets (KIP-447). Needs Kafka 2.5. */
   readonly requireStable?: boolean
 }
 
@@ -46,7 +46,6 @@ const OFFSET_DELETE = {
 }
 /** From this version on a request can contain several groups. */
 const GROUPS_VERSION = 8
-const REQUIRE_STABLE_VERSION = 7
 /** Later versions contain topic ids instead of names, and the admin may not know the id. */
 const LAST_BY_NAME = 9
 
@@ -62,7 +61,7 @@ export async function listConsumerGroupOffsets(
     ask: async (nodeId, keys, sink) => {
       const connection = await context.node(nodeId, options)
       const version = connection.versionFor(protocol.OffsetFetchRequest, LAST_BY_NAME) ?? 0
-      const requireStable = options.requireStable === true && version >= REQUIRE_STABLE_VERSION
+      const requireStable = options.requireStable === true
       const requestedTopics = (key: string) => {
         const partitions = query[key]
         if (partitions === undefined || partitions === null) return null

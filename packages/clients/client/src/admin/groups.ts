@@ -1,7 +1,6 @@
 import * as protocol from '@samsa/protocol'
 import { errors } from '@samsa/protocol'
 import { decodeAssignment } from '../group/consumer-protocol.ts'
-import { KafkaClientError } from '../kafka-client-error.ts'
 import type { TopicPartition } from '../topic-partition.ts'
 import type { AdminContext, AdminOptions } from './admin-context.ts'
 import { throwError } from './admin-context.ts'
@@ -28,7 +27,7 @@ export interface GroupListing {
   readonly groupId: string
   /** `consumer`, `connect`, …; empty for a group that only commits offsets. */
   readonly protocolType: string
-  /** undefined before version 5 (Kafka 3.7). */
+  /** undefined before version 5 (Kafka 3.8). */
   readonly type: GroupType | undefined
   /** undefined before version 4 (Kafka 2.6). */
   readonly state: GroupState | undefined
@@ -109,7 +108,6 @@ const DESCRIBE_CONSUMER_GROUPS = {
   request: protocol.ConsumerGroupDescribeRequest,
   response: protocol.ConsumerGroupDescribeResponse,
 }
-const STATES_VERSION = 4
 const TYPES_VERSION = 5
 
 /** Lists the groups of all types, from all brokers. */
@@ -122,22 +120,10 @@ export async function listGroups(
     const version = connection.versionFor(protocol.ListGroupsRequest) ?? 0
     // A broker that does not support the filter by type only has classic groups.
     const { types = [] } = options
-    const excludesClassic = types.length > 0 && !types.includes('Classic')
-    if (version < TYPES_VERSION && excludesClassic) {
-      throw new KafkaClientError(
-        errors.UNSUPPORTED_VERSION.code,
-        `The broker can't list groups with types filter.`,
-      )
-    }
-    if (version < STATES_VERSION && (options.states?.length ?? 0) > 0) {
-      throw new KafkaClientError(
-        errors.UNSUPPORTED_VERSION.code,
-        'The broker cannot list groups by state.',
-      )
-    }
+    const isImplied = version < TYPES_VERSION && types.includes('Classic')
     const response = await connection.call(LIST_GROUPS, {
-      ...(version >= STATES_VERSION ? { statesFilter: [...(options.states ?? [])] } : {}),
-      ...(version >= TYPES_VERSION ? { typesFilter: [...(options.types ?? [])] } : {}),
+      statesFilter: [...(options.states ?? [])],
+      typesFilter: isImplied ? [] : [...types],
     })
     throwError(response)
     return response.groups.map((group) => ({
@@ -163,16 +149,7 @@ export async function listConsumerGroups(
   options: ListGroupsOptions,
 ): Promise<GroupListings> {
   const types = options.types ?? (['Classic', 'Consumer'] as const)
-  return await listGroups(context, { ...options, types, protocolTypes: ['consumer', ''] }).then(
-    async (listed) => {
-      const unsupported = listed.errors.some((error) =>
-        KafkaClientError.is(error, 'UNSUPPORTED_VERSION'),
-      )
-      return unsupported && options.types === undefined
-        ? await listGroups(context, { ...options, protocolTypes: ['consumer', ''] })
-        : listed
-    },
-  )
+  return await listGroups(context, { ...options, types, protocolTypes: ['consumer', ''] })
 }
 
 function isWanted(group: GroupListing, options: ListGroupsOptions): boolean {

@@ -1,6 +1,5 @@
 import * as protocol from '@samsa/protocol'
-import { errors } from '@samsa/protocol'
-import { KafkaClientError } from '../kafka-client-error.ts'
+import { unsupported } from '../broker-releases.ts'
 import { byTopic, partitionKey } from '../topic-partition.ts'
 import type { TopicPartition } from '../topic-partition.ts'
 import type { AdminContext, AdminOptions } from './admin-context.ts'
@@ -40,14 +39,14 @@ const TIMESTAMPS = {
   latestTiered: -5,
   earliestPendingUpload: -6,
 } as const
-/** The first version of ListOffsets that supports each name. */
-const VERSIONS = {
-  latest: 1,
-  earliest: 1,
-  maxTimestamp: 7,
-  earliestLocal: 8,
-  latestTiered: 9,
-  earliestPendingUpload: 11,
+/** The first version of ListOffsets that supports each name, and its release of Apache Kafka. */
+const SINCE = {
+  latest: [1, '2.1'],
+  earliest: [1, '2.1'],
+  maxTimestamp: [7, '3.0'],
+  earliestLocal: [8, '3.5'],
+  latestTiered: [9, '3.9'],
+  earliestPendingUpload: [11, '4.2'],
 } as const
 const LIST_OFFSETS = {
   request: protocol.ListOffsetsRequest,
@@ -73,11 +72,16 @@ export async function listOffsets(
       const version = connection.versionFor(protocol.ListOffsetsRequest) ?? 0
       const requested = keys
         .flatMap((key) => byKey.get(key) ?? [])
-        .filter((query) => {
-          const isKnown = typeof query.offset === 'object' || VERSIONS[query.offset] <= version
-          if (!isKnown)
-            sink.failed(partitionKey(query.topic, query.partition), unsupported(query.offset))
-          return isKnown
+        .filter(({ topic, partition, offset }) => {
+          if (typeof offset === 'object') return true
+          if (!Object.hasOwn(SINCE, offset)) throw new TypeError(`There is no offset '${offset}'`)
+          const [firstVersion, release] = SINCE[offset]
+          if (version >= firstVersion) return true
+          sink.failed(
+            partitionKey(topic, partition),
+            unsupported(`The offset '${offset}'`, release),
+          )
+          return false
         })
       if (requested.length === 0) return
       const response = await connection.call(
@@ -107,13 +111,6 @@ export async function listOffsets(
       }
     },
   })
-}
-
-function unsupported(spec: OffsetSpec): KafkaClientError {
-  return new KafkaClientError(
-    errors.UNSUPPORTED_VERSION.code,
-    `The broker does not support the offset '${String(spec)}'.`,
-  )
 }
 
 export interface RecordsToDelete extends TopicPartition {

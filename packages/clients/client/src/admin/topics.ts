@@ -7,6 +7,8 @@ import { KafkaClientError } from '../kafka-client-error.ts'
 import type { AdminContext, AdminOptions } from './admin-context.ts'
 import { outcome } from './admin-context.ts'
 import { Outcomes } from './outcomes.ts'
+import { appliesDefaults, explainUnknownDefault, readDefaults } from './topic-defaults.ts'
+import type { TopicCounts } from './topic-defaults.ts'
 
 export interface NewTopic {
   readonly name: string
@@ -76,6 +78,9 @@ const createOptionNames: readonly (keyof CreateTopicsOptions)[] = [
   'retryOnQuotaViolation',
 ]
 
+/** From this version on DeleteTopics has a list of names or ids, in place of a list of names. */
+const DELETE_BY_ID_VERSION = 6
+
 interface TopicResult {
   readonly errorCode: number
   readonly errorMessage: string | null
@@ -101,39 +106,52 @@ export async function createTopics(
     topics.map((topic) => topic.name),
     options,
     async (names) => {
+      const requested = topics.filter((topic) => names.has(topic.name))
+      /** Only for a broker that does not apply them itself. */
+      let defaults: TopicCounts | undefined
       const response = await context.atController(
         api,
-        {
-          topics: topics
-            .filter((topic) => names.has(topic.name))
-            .map((topic) => ({
-              name: topic.name,
-              numPartitions: topic.assignments === undefined ? (topic.partitions ?? -1) : -1,
-              replicationFactor:
-                topic.assignments === undefined ? (topic.replicationFactor ?? -1) : -1,
-              assignments: [...(topic.assignments ?? [])].map(([partitionIndex, nodes]) => ({
-                partitionIndex,
-                brokerIds: [...nodes],
-              })),
-              configs: Object.entries(topic.configs ?? {}).map(([name, value]) => ({
-                name,
-                value,
-              })),
-            })),
-          timeoutMs: context.timeoutMs(options),
-          validateOnly: options.validateOnly ?? false,
+        async (connection) => {
+          if (!appliesDefaults(connection) && requested.some(usesDefaults))
+            defaults ??= await readDefaults(context, options)
+          return {
+            topics: requested.map((topic) => creatable(topic, defaults)),
+            timeoutMs: context.timeoutMs(options),
+            validateOnly: options.validateOnly ?? false,
+          }
         },
         options,
         (result) => result.topics.map((topic) => topic.errorCode),
       )
-      return {
-        throttleTimeMs: response.throttleTimeMs,
-        results: new Map(
-          response.topics.map((topic) => [topic.name, { ...topic, result: () => created(topic) }]),
-        ),
-      }
+      const results = response.topics.map((topic) => {
+        const sent = defaults && requested.find(({ name }) => name === topic.name)
+        const error = sent && explainUnknownDefault(topic.errorCode, creatable(sent, defaults))
+        return [topic.name, { ...topic, ...error, result: () => created(topic) }] as const
+      })
+      return { throttleTimeMs: response.throttleTimeMs, results: new Map(results) }
     },
   )
+}
+
+function usesDefaults({ partitions = -1, replicationFactor = -1, assignments }: NewTopic): boolean {
+  return assignments === undefined && [partitions, replicationFactor].includes(-1)
+}
+
+function creatable(topic: NewTopic, defaults: TopicCounts | undefined) {
+  const count = (given: number | undefined, byDefault = -1): number => {
+    if (topic.assignments !== undefined) return -1
+    return given === -1 ? byDefault : (given ?? byDefault)
+  }
+  return {
+    name: topic.name,
+    numPartitions: count(topic.partitions, defaults?.numPartitions),
+    replicationFactor: count(topic.replicationFactor, defaults?.replicationFactor),
+    assignments: [...(topic.assignments ?? [])].map(([partitionIndex, nodes]) => ({
+      partitionIndex,
+      brokerIds: [...nodes],
+    })),
+    configs: Object.entries(topic.configs ?? {}).map(([name, value]) => ({ name, value })),
+  }
 }
 
 function created(topic: protocol.CreateTopicsResponse['topics'][number]): CreatedTopic {
@@ -167,16 +185,13 @@ export async function deleteTopics(
     async (requested) => {
       const response = await context.atController(
         api,
-        byId
-          ? {
-              topics: [...requested].map((topicId) => ({ name: null, topicId })),
-              timeoutMs: context.timeoutMs(options),
-            }
-          : {
-              topics: [...requested].map((name) => ({ name })),
-              topicNames: [...requested],
-              timeoutMs: context.timeoutMs(options),
-            },
+        (connection) => {
+          const [keys, timeoutMs] = [[...requested], context.timeoutMs(options)]
+          if (byId) return { topics: keys.map((topicId) => ({ name: null, topicId })), timeoutMs }
+          return (connection.versionFor(api.request) ?? 0) < DELETE_BY_ID_VERSION
+            ? { topicNames: keys, timeoutMs }
+            : { topics: keys.map((name) => ({ name })), timeoutMs }
+        },
         options,
         (result) => result.responses.map((topic) => topic.errorCode),
       )

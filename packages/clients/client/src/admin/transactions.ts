@@ -85,8 +85,6 @@ const INIT_PRODUCER_ID = {
   request: protocol.InitProducerIdRequest,
   response: protocol.InitProducerIdResponse,
 }
-const DURATION_VERSION = 1
-const PATTERN_VERSION = 2
 
 /**
  * The active producers of partitions, as their leaders know them, or the replicas on one broker.
@@ -185,23 +183,18 @@ export async function listTransactions(
     options,
     async (nodeId) => {
       const connection = await context.node(nodeId, options)
-      const version = connection.versionFor(protocol.ListTransactionsRequest) ?? 0
-      const lacksDurationFilter =
-        options.durationMs !== undefined && options.durationMs >= 0 && version < DURATION_VERSION
-      if (lacksDurationFilter) throw unsupported('a filter by duration')
-      if (options.transactionalIdPattern !== undefined && version < PATTERN_VERSION)
-        throw unsupported('a pattern of transactional ids')
       const response = await connection.call(LIST_TRANSACTIONS, {
         stateFilters: [...(options.states ?? [])],
         producerIdFilters: [...(options.producerIds ?? [])],
-        ...(version >= DURATION_VERSION ? { durationFilter: options.durationMs ?? -1 } : {}),
-        ...(version >= PATTERN_VERSION
-          ? { transactionalIdPattern: options.transactionalIdPattern ?? null }
-          : {}),
+        durationFilter: Math.max(options.durationMs ?? -1, -1),
+        transactionalIdPattern: options.transactionalIdPattern ?? null,
       })
       throwError({ errorCode: response.errorCode })
       if (response.unknownStateFilters.length > 0)
-        throw unsupported(`the states ${response.unknownStateFilters.join(', ')}`)
+        throw new KafkaClientError(
+          errors.UNSUPPORTED_VERSION.code,
+          `A broker does not support the states ${response.unknownStateFilters.join(', ')}.`,
+        )
       return response.transactionStates.map(
         ({ transactionalId, producerId, transactionState: state }) => ({
           transactionalId,
@@ -216,10 +209,6 @@ export async function listTransactions(
     if (response instanceof Error) throw response
     return response
   })
-}
-
-function unsupported(what: string): KafkaClientError {
-  return new KafkaClientError(errors.UNSUPPORTED_VERSION.code, `A broker does not support ${what}.`)
 }
 
 /** Aborts a hanging transaction on one partition by writing an abort marker (KIP-664). */

@@ -271,7 +271,7 @@ export class ConsumerMember implements GroupMember {
       if (version < FIRST_VERSION && request.subscribedTopicRegex !== null) {
         throw new KafkaClientError(
           errors.UNSUPPORTED_VERSION.code,
-          'The cluster does not support resolution of SubscriptionPattern on the broker side.',
+          'A pattern that the broker resolves needs Apache Kafka 4.0 or later.',
         )
       }
       const response = await this.#coordinator.callOn(connection, HEARTBEAT, {

@@ -425,7 +425,7 @@ export class ConsumerMembership {
 }
 
 export const NOT_SUPPORTED =
-  'The cluster does not support the new CONSUMER group protocol. Set group.protocol=classic on the consumer configs to revert to the CLASSIC protocol until the cluster is upgraded.'
+  'group.protocol=consumer needs Apache Kafka 4.0 or later. The cluster does not support the new CONSUMER group protocol: set group.protocol to classic.'
 
 function topicsKey(topics: readonly string[]): string {
   return [...topics].sort().join('\n')

@@ -1,6 +1,7 @@
 import { sleep } from '@samsa/ports'
-import { ProduceRequest, ProduceResponse } from '@samsa/protocol'
+import { ProduceRequest, ProduceResponse, errors } from '@samsa/protocol'
 import type { BrokerConnection } from '../broker-connection.ts'
+import { needsRelease } from '../broker-releases.ts'
 import type { Cluster } from '../cluster.ts'
 import { isTopicId } from '../cluster.ts'
 import type { ProducerBatch } from './batches/producer-batch.ts'
@@ -11,6 +12,7 @@ export interface BatchResponse {
   readonly errorMessage: string | null
   readonly baseOffset: number
   readonly logAppendTimeMs: number
+  readonly logStartOffset?: number
   readonly recordErrors?: readonly {
     readonly batchIndex: number
     readonly batchIndexErrorMessage: string | null
@@ -28,6 +30,8 @@ const PRODUCE = { request: ProduceRequest, response: ProduceResponse }
 const TOPIC_ID_VERSION = 13
 /** Up to this version a request does not add its partitions to the transaction (KIP-890). */
 const VERSION_1 = 11
+/** Before this version an invalid record causes CORRUPT_MESSAGE, which is retriable (KIP-467). */
+const INVALID_RECORD_VERSION = 8
 const SENT: BatchResponse = {
   errorCode: 0,
   errorMessage: null,
@@ -96,9 +100,20 @@ export async function exchange(
             { topic: name, partition, leaderId, leaderEpoch },
             response.nodeEndpoints,
           )
-        return partitionResponse
+        const isInvalid =
+          partitionResponse.errorCode === errors.CORRUPT_MESSAGE.code &&
+          (connection.versionFor(ProduceRequest) ?? 0) < INVALID_RECORD_VERSION
+        return isInvalid ? invalidBatch(batch) : partitionResponse
       }
     }
     return undefined
+  }
+}
+
+function invalidBatch({ queue }: ProducerBatch): BatchResponse {
+  return {
+    ...SENT,
+    errorCode: errors.INVALID_RECORD.code,
+    errorMessage: `A batch for ${queue.key} has an invalid record, such as one without a key in a compacted topic. ${needsRelease('Failing only that record', '2.4')}`,
   }
 }

@@ -1,5 +1,6 @@
-import { InitProducerIdRequest, InitProducerIdResponse } from '@samsa/protocol'
+import { InitProducerIdRequest, InitProducerIdResponse, errors } from '@samsa/protocol'
 import { asError } from '@samsa/stdx'
+import { needsRelease } from '../broker-releases.ts'
 import type { Cluster } from '../cluster.ts'
 import { KafkaClientError } from '../kafka-client-error.ts'
 import type { Transactions } from '../transaction/transactions.ts'
@@ -107,6 +108,11 @@ export class IdempotentState implements ProducerState {
       const response = await this.#cluster.askAnyNode(
         async (connection) => await connection.call(INIT_PRODUCER_ID, request),
       )
+      if (response.errorCode === errors.CLUSTER_AUTHORIZATION_FAILED.code)
+        throw new KafkaClientError(
+          response.errorCode,
+          `Cluster authorization failed. ${needsRelease('Idempotence with only the right to write to a topic', '2.8')} Grant Write, and on older brokers also IdempotentWrite on the cluster, or set enable.idempotence to false.`,
+        )
       if (response.errorCode !== 0) throw new KafkaClientError(response.errorCode)
       this.#identity = { producerId: response.producerId, producerEpoch: response.producerEpoch }
     })

@@ -306,6 +306,7 @@ export class Sender {
     const isWritten = errorCode === 0 || errorCode === CODE.duplicate || isForgotten
     if (isWritten) {
       queue.knownProducerId = batch.identity?.producerId
+      queue.writtenOffset = response.baseOffset
       // The offsets of these batches are not known.
       for (const written of queue.takeWritten(batch)) {
         this.#options.meters.acknowledged += written.recordCount
@@ -338,9 +339,13 @@ export class Sender {
         queue.mustRenumber = true
         return this.#putBack(batch)
       }
-      return this.#fail(batch, failure, true)
+      if (batch.identity === undefined || !hasOutlivedRecords(batch, response))
+        return this.#fail(batch, failure, true)
+      this.#putBack(batch)
+      return queue.renumber(batch.identity)
     }
     if (errorCode === CODE.tooLarge && batch.recordCount > 1) return this.#split(batch)
+    if (!error.retriable && error.name !== 'UNKNOWN_SERVER_ERROR') queue.reuseSequence(batch)
     const rejected = findRejectedRecords(response)
     if (rejected !== undefined) this.#reject(batch, rejected)
     else if (error.retriable) this.#retryOrFail(batch, failure, UNCLEAR.has(errorCode))
@@ -470,6 +475,16 @@ export class Sender {
         this.wake()
       })
   }
+}
+
+/**
+ * Brokers before Kafka 2.5 forget a producer when its last records are deleted, and then expect the
+ * sequence number 0 (KIP-360).
+ */
+function hasOutlivedRecords(batch: ProducerBatch, response: BatchResponse): boolean {
+  if (response.errorCode !== CODE.unknownProducer || batch.mayBeWritten) return false
+  const { writtenOffset } = batch.queue
+  return writtenOffset >= 0 && writtenOffset < (response.logStartOffset ?? -1)
 }
 
 function expiry(batch: ProducerBatch, cause?: Error): Error {

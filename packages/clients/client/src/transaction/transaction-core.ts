@@ -1,5 +1,6 @@
 import { errorByCode, errors } from '@samsa/protocol'
 import { asError } from '@samsa/stdx'
+import { needsRelease } from '../broker-releases.ts'
 import { KafkaClientError } from '../kafka-client-error.ts'
 import type { ProducerIdentity } from '../producer/batches/producer-batch.ts'
 import { partitionKey } from '../topic-partition.ts'
@@ -85,6 +86,8 @@ export class TransactionCore {
    */
   readonly #partitions = new Set<string>()
   readonly #newPartitions = new Set<string>()
+  /** Offsets whose member must be checked just before the commit, because the broker has not. */
+  #unchecked: OffsetsToCommit[] = []
   /** Whether InitProducerId can increase the epoch (version 3 and later, KIP-360). */
   canBumpEpoch = true
 
@@ -243,6 +246,11 @@ export class TransactionCore {
     if (first === undefined) return undefined
     if (first.request.kind !== 'endTxn') return first.request
     if (hasBatches) return undefined
+    const commit = first.request.committed ? this.#unchecked.pop() : undefined
+    if (commit !== undefined) {
+      this.#waiting.unshift({ request: { kind: 'checkMember', commit }, settle: undefined })
+      return this.next(hasBatches)
+    }
     if (this.#isStarted) return first.request
     // No record was sent, so the coordinator does not know the transaction.
     this.#waiting.shift()
@@ -269,6 +277,8 @@ export class TransactionCore {
         return this.#offsetsAdded(request, response)
       case 'commitOffsets':
         return this.#offsetsCommitted(request, response)
+      case 'checkMember':
+        return this.#memberChecked(request, response)
       case 'endTxn':
         return this.#ended(request, response)
     }
@@ -283,7 +293,10 @@ export class TransactionCore {
     // gap in the sequence numbers, or may still be written.
     if (!this.#isVersion2) {
       if (this.canBumpEpoch) this.#mustBumpEpoch = true
-      else if (isOutcomeUnknown) return this.fail(fatal(code, reason))
+      else if (isOutcomeUnknown) {
+        const need = needsRelease('Continuing with the same producer after this failure', '2.5')
+        return this.fail(fatal(code, reason, `${need} ${reason.message}`))
+      }
     }
     this.#abortable(code, reason)
   }
@@ -376,7 +389,10 @@ export class TransactionCore {
           : (codes.get(partitionKey(offset.topic, offset.partition)) ?? 0)
       return code !== 0
     })
-    if (open.length === 0) return this.#done(request)
+    if (open.length === 0) {
+      if (response.isMemberUnchecked === true) this.#unchecked.push(commit)
+      return this.#done(request)
+    }
     let verdict: ResponseVerdict = 'again'
     for (const { topic, partition } of open) {
       const code =
@@ -393,6 +409,15 @@ export class TransactionCore {
       settle: waiting?.settle,
     }
     return verdict
+  }
+
+  #memberChecked(request: TransactionRequest, response: TransactionResponse): ResponseVerdict {
+    const { errorCode } = response
+    // A member keeps its partitions until it has joined the rebalance.
+    if (errorCode === 0 || errorCode === errors.REBALANCE_IN_PROGRESS.code)
+      return this.#done(request)
+    if (errorByCode(errorCode).retriable) return 'again'
+    return this.#reject(response, CODES.abortableOffsets)
   }
 
   #ended(
@@ -457,6 +482,7 @@ export class TransactionCore {
   #finishTransaction(): void {
     this.#partitions.clear()
     this.#newPartitions.clear()
+    this.#unchecked = []
     this.#isStarted = false
     this.#error = undefined
     this.#state = this.#mustBumpEpoch ? 'INITIALIZING' : 'READY'

@@ -10,7 +10,7 @@ export interface OffsetsToCommit {
   readonly offsets: readonly TopicPartitionOffset[]
 }
 
-/** A request to the transaction coordinator, or for `commitOffsets` to the group coordinator. */
+/** A request to the transaction coordinator; `commitOffsets` and `checkMember` go to the group's. */
 export type TransactionRequest =
   | {
       readonly kind: 'initProducerId'
@@ -33,6 +33,7 @@ export type TransactionRequest =
       readonly commit: OffsetsToCommit
       readonly identity: ProducerIdentity
     }
+  | { readonly kind: 'checkMember'; readonly commit: OffsetsToCommit }
   | {
       readonly kind: 'endTxn'
       readonly committed: boolean
@@ -48,6 +49,8 @@ export interface TransactionResponse {
   readonly identity?: ProducerIdentity | undefined
   /** The error codes by partition, from `addPartitions` and `commitOffsets`. */
   readonly partitionCodes?: ReadonlyMap<string, number>
+  /** From `commitOffsets`: the coordinator is too old to check the member and its generation. */
+  readonly isMemberUnchecked?: boolean
 }
 
 /**

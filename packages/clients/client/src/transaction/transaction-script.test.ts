@@ -96,6 +96,7 @@ class Script {
       errorCode: codeOf(words[0] ?? ''),
       identity:
         id === undefined ? undefined : { producerId: Number(id), producerEpoch: Number(epoch) },
+      isMemberUnchecked: !this.#core.canBumpEpoch,
       partitionCodes: new Map([...details].map(([partition, name]) => [partition, codeOf(name)])),
     })
     this.#out.push(verdict)
@@ -127,6 +128,8 @@ function shown(request: TransactionRequest): string {
       return `AddOffsetsToTxn ${identity(request.identity)} ${request.commit.group.groupId}`
     case 'commitOffsets':
       return `TxnOffsetCommit ${identity(request.identity)} ${request.commit.group.groupId} ${request.commit.offsets.map((offset) => `${offset.topic}-${offset.partition}`).join(' ')}`
+    case 'checkMember':
+      return `Heartbeat ${request.commit.group.groupId}`
     case 'endTxn':
       return `EndTxn ${identity(request.identity)} ${request.committed ? 'commit' : 'abort'}${request.isVersion2 ? ' v2' : ''}`
   }

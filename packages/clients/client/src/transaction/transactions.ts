@@ -5,6 +5,7 @@ import { asError } from '@samsa/stdx'
 import { findCoordinators } from '../admin/lookup.ts'
 import { backoffMs } from '../backoff.ts'
 import type { BrokerConnection } from '../broker-connection.ts'
+import { needsRelease } from '../broker-releases.ts'
 import { isTopicId } from '../cluster.ts'
 import type { Cluster } from '../cluster.ts'
 import { transactionListeners } from '../consumer/offset-and-metadata.ts'
@@ -42,10 +43,12 @@ export interface BatchWork {
 }
 
 /** The last version of each API that a client sends with transaction.version 0 and 1. */
-const VERSION_1 = { addPartitions: 3, endTxn: 4, commitOffsets: 4 } as const
+const VERSION_1 = { addPartitions: 3, endTxn: 4, commitOffsets: 4, produce: 11 } as const
 /** Later versions contain topic ids instead of names. */
 const LAST_NAMED_COMMIT = 5
 const FIRST_BUMP_VERSION = 3
+/** From this version on TxnOffsetCommit names the member and its generation (KIP-447). */
+const FIRST_MEMBER_VERSION = 3
 const SOON_MS = 20
 
 /**
@@ -215,7 +218,7 @@ export class Transactions {
    * TransactionCore was given a permanent error.
    */
   async #coordinator(request: TransactionRequest): Promise<BrokerConnection | undefined> {
-    const isGroup = request.kind === 'commitOffsets'
+    const isGroup = isForGroup(request)
     const key = this.#coordinatorKey(request)
     let nodeId = this.#coordinators.get(key)
     if (nodeId === undefined) {
@@ -239,14 +242,12 @@ export class Transactions {
       this.core.canBumpEpoch =
         (connection.versionFor(protocol.InitProducerIdRequest) ?? 0) >= FIRST_BUMP_VERSION
     }
-    this.core.learnVersion((connection.features.finalized.get('transaction.version') ?? 0) >= 2)
+    this.core.learnVersion(hasVersion2(connection))
     return connection
   }
 
   #coordinatorKey(request: TransactionRequest): string {
-    return request.kind === 'commitOffsets'
-      ? `group ${request.commit.group.groupId}`
-      : 'transaction'
+    return isForGroup(request) ? `group ${request.commit.group.groupId}` : 'transaction'
   }
 
   async #ask(
@@ -300,6 +301,16 @@ export class Transactions {
       }
       case 'commitOffsets':
         return await this.#commitOffsets(connection, request.commit, request.identity)
+      case 'checkMember': {
+        const { groupId, generationId, memberId, groupInstanceId = null } = request.commit.group
+        this.#cluster.warnOnce(
+          `${needsRelease(`Exactly once across the rebalances of group ${groupId}`, '2.5')} Here the client checks the member before each commit, so records can repeat if partitions move during a commit.`,
+        )
+        return await connection.call(
+          { request: protocol.HeartbeatRequest, response: protocol.HeartbeatResponse },
+          { groupId, generationId, memberId, groupInstanceId },
+        )
+      }
       case 'endTxn': {
         const response = await connection.call(
           { request: protocol.EndTxnRequest, response: protocol.EndTxnResponse },
@@ -333,14 +344,18 @@ export class Transactions {
       : knowsIds
         ? undefined
         : LAST_NAMED_COMMIT
+    const namesMember =
+      (connection.versionFor(protocol.TxnOffsetCommitRequest) ?? 0) >= FIRST_MEMBER_VERSION
     const response = await connection.call(
       { request: protocol.TxnOffsetCommitRequest, response: protocol.TxnOffsetCommitResponse },
       {
         transactionalId: this.#options.transactionalId,
         groupId: group.groupId,
-        generationIdOrMemberEpoch: group.generationId,
-        memberId: group.memberId,
-        groupInstanceId: group.groupInstanceId ?? null,
+        ...(namesMember && {
+          generationIdOrMemberEpoch: group.generationId,
+          memberId: group.memberId,
+          groupInstanceId: group.groupInstanceId ?? null,
+        }),
         ...identity,
         topics: topics.map(({ name, topicId, offsets }) => ({
           name,
@@ -367,8 +382,24 @@ export class Transactions {
         partitionCodes.set(partitionKey(name, partitionIndex), errorCode)
       }
     }
-    return { errorCode: 0, partitionCodes }
+    const isMember = group.generationId >= 0 || group.memberId !== ''
+    return { errorCode: 0, partitionCodes, isMemberUnchecked: isMember && !namesMember }
   }
+}
+
+/** A proxy may pass on the features of a cluster, and support only older versions of its APIs. */
+function hasVersion2(connection: BrokerConnection): boolean {
+  if ((connection.features.finalized.get('transaction.version') ?? 0) < 2) return false
+  const lastOfVersion1 = [
+    [protocol.ProduceRequest, VERSION_1.produce],
+    [protocol.TxnOffsetCommitRequest, VERSION_1.commitOffsets],
+    [protocol.EndTxnRequest, VERSION_1.endTxn],
+  ] as const
+  return lastOfVersion1.every(([request, last]) => (connection.versionFor(request) ?? 0) > last)
+}
+
+function isForGroup(request: TransactionRequest) {
+  return request.kind === 'commitOffsets' || request.kind === 'checkMember'
 }
 
 function toIdentity({ producerId, producerEpoch }: ProducerIdentity): ProducerIdentity {

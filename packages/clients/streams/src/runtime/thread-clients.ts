@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events'
 
-import { Cluster, ConfigError, Kafka, KafkaTimeoutError } from '@samsa/client'
+import { Cluster, ConfigError, Kafka, KafkaClientError, KafkaTimeoutError } from '@samsa/client'
 import type {
   Admin,
   CommittedOffset,
@@ -14,6 +14,7 @@ import * as toolkit from '@samsa/client/toolkit'
 import { sleep } from '@samsa/ports'
 import type { Logger } from '@samsa/ports'
 
+import { StreamsError } from '../errors.ts'
 import { outageWaiter } from '../task/outage.ts'
 import type { WaitOutOutage } from '../task/outage.ts'
 import type { OffsetReset } from '../topology/plan.ts'
@@ -179,18 +180,24 @@ export class ThreadClients {
 
   /**
    * By `topic-partition`. With `requireStable` it waits for transactions that are committing these
-   * offsets (KIP-447).
+   * offsets (KIP-447). If the broker cannot do that, exactly-once throws a StreamsError.
    */
   async committed(
     partitions: readonly TopicPartition[],
     requireStable: boolean,
   ): Promise<Map<string, CommittedOffset>> {
     if (partitions.length === 0) return new Map()
-    const { applicationId } = this.#app.config
+    const { applicationId, isExactlyOnce } = this.#app.config
     const groups = await this.admin.listConsumerGroupOffsets(
       { [applicationId]: partitions },
       { requireStable, signal: this.signal },
     )
+    const cause = groups.get(applicationId)
+    if (requireStable && KafkaClientError.is(cause, 'UNSUPPORTED_VERSION')) {
+      if (!isExactlyOnce) return await this.committed(partitions, false)
+      const feature = 'processing.guarantee=exactly_once_v2'
+      throw new StreamsError(toolkit.needsRelease(feature, '2.5'), { cause })
+    }
     return new Map(
       [...groups.one(applicationId).all()].flatMap(([key, offset]) =>
         offset === null ? [] : [[key, offset]],

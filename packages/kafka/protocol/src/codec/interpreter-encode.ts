@@ -5,7 +5,7 @@ import { INT64_MAX, INT64_MIN, buildPlan } from '../schema/plan.ts'
 import type { FieldPlan, Scalar, StructPlan } from '../schema/plan.ts'
 import { unknownTaggedFields } from '../schema/unknown-tagged-fields.ts'
 import type { RawTaggedField } from '../schema/unknown-tagged-fields.ts'
-import { ProtocolError } from './protocol-error.ts'
+import { MISSING_FIELD, ProtocolError } from './protocol-error.ts'
 import { writer } from './writer.ts'
 
 /**
@@ -50,7 +50,7 @@ class Encoder {
       this.path.push(`.${field.name}`)
       if (field.presence === 'inline') this.field(field, value)
       if (field.presence === 'absent' && !field.ignorable && !isDefault(field, value))
-        this.fail('this version cannot carry a value here')
+        this.fail(MISSING_FIELD)
       this.path.pop()
     }
     const unknown = unknownTaggedFields(input)

@@ -1,3 +1,5 @@
+export const MISSING_FIELD = 'this version cannot carry a value here'
+
 /**
  * The one error of the message codecs: bytes that are not the message they claim to be, or a value
  * that a version cannot carry. `path` names the field, as in `topics[3].partitions[0].index`; it is
@@ -16,5 +18,10 @@ export class ProtocolError extends Error {
     this.version = version
     this.path = path
     this.reason = reason
+  }
+
+  /** Whether a value was given for a field that this version does not have. */
+  get isMissingField(): boolean {
+    return this.reason === MISSING_FIELD
   }
 }

@@ -1,6 +1,7 @@
 import { FetchRequest, FetchResponse } from '@samsa/protocol'
 import { backoffMs } from '../../backoff.ts'
 import type { BrokerConnection } from '../../broker-connection.ts'
+import { needsRelease } from '../../broker-releases.ts'
 import { isTopicId } from '../../cluster.ts'
 import type { Cluster } from '../../cluster.ts'
 import { isRetriable } from '../../retry.ts'
@@ -40,6 +41,7 @@ interface FetchNode {
 const FETCH = { request: FetchRequest, response: FetchResponse }
 const SHORTEST_WAIT_MS = 5
 const LAST_VERSION_WITH_NAMES = 12
+const RACK_VERSION = 11
 
 /**
  * Kafka's Fetcher: keeps one fetch in flight to each node from which partitions are read, and
@@ -305,6 +307,8 @@ export class Fetcher {
     maxWaitMs: number,
   ): Promise<FetchResponse> {
     const { usesTopicIds } = request
+    if (this.#settings.rack !== '' && (connection.versionFor(FetchRequest) ?? 0) < RACK_VERSION)
+      this.#cluster.warnOnce(`${needsRelease('client.rack', '2.4')} Records come from the leaders.`)
     return await connection.call(
       FETCH,
       {

@@ -58,6 +58,8 @@ export class PartitionQueue {
   nextSequence = 0
   /** The producer id with which the broker has accepted a batch. */
   knownProducerId: number | undefined
+  /** The base offset of the last acknowledged batch; -1 if it is not known. */
+  writtenOffset = -1
   /** The end of the backoff after a failure. */
   notBeforeMs = 0
   /** Whether sequences must start again at 0, because a batch before these was lost. */
@@ -285,6 +287,15 @@ export class PartitionQueue {
     batch.identity = this.identity ?? identity
     batch.baseSequence = this.nextSequence
     this.nextSequence = (this.nextSequence + batch.recordCount) % SEQUENCES
+  }
+
+  /**
+   * The broker has rejected a batch of a transaction. The next transaction uses its sequence
+   * numbers, unless it has a new epoch, which brokers before Kafka 2.5 do not give (KIP-360).
+   */
+  reuseSequence(batch: ProducerBatch): void {
+    if (this.#options.isTransactional && !batch.mayBeWritten)
+      this.nextSequence = Math.min(this.nextSequence, batch.baseSequence)
   }
 
   /**

@@ -116,7 +116,7 @@ test('the admin repeats its request if the controller or a leader has moved', as
       () => admin.createPartitions({ topicPartitions: [{ topic, count: 2 }] }),
     ],
     [
-      'IncrementalAlterConfigs',
+      'AlterConfigs',
       'NOT_CONTROLLER',
       () => admin.alterConfigs({ resources: [{ type: 2, name: topic, configEntries }] }),
     ],

@@ -1,5 +1,6 @@
 import { configResourceKey } from '@samsa/client'
 import type { Admin as NativeAdmin } from '@samsa/client'
+import * as toolkit from '@samsa/client/toolkit'
 import { checkResources, resourceTypeName } from './checks.ts'
 import type {
   AlterConfigsResponse,
@@ -8,7 +9,7 @@ import type {
   IResourceConfig,
   ResourceConfigQuery,
 } from './types.ts'
-import { ConfigResourceTypes, ConfigSource } from '../enums.ts'
+import { ConfigSource } from '../enums.ts'
 import { KafkaJSNonRetriableError } from '../errors/errors.ts'
 import { isAbsent } from '../given-values.ts'
 
@@ -83,10 +84,7 @@ export function checkAlterations(resources: readonly IResourceConfig[]): void {
   })
 }
 
-/**
- * Replaces all settings of each resource, like an AlterConfigs request: settings that are missing
- * return to their defaults.
- */
+/** Replaces all settings of each resource: those that are missing return to their defaults. */
 export async function alterConfigs(
   admin: NativeAdmin,
   resources: readonly IResourceConfig[],
@@ -94,27 +92,7 @@ export async function alterConfigs(
 ): Promise<AlterConfigsResponse> {
   for (const { type, name, configEntries } of resources) {
     const resource = { type: resourceTypeName(type), name }
-    const own =
-      type === ConfigResourceTypes.TOPIC
-        ? 'DYNAMIC_TOPIC_CONFIG'
-        : name === ''
-          ? 'DYNAMIC_DEFAULT_BROKER_CONFIG'
-          : 'DYNAMIC_BROKER_CONFIG'
-    const present = (await admin.describeConfigs([resource]))
-      .one(configResourceKey(resource))
-      .filter(({ source }) => source === own)
-    const dropped = present.filter(
-      (entry) => !configEntries.some((configEntry) => configEntry.name === entry.name),
-    )
-    const configs = [
-      ...configEntries.map((entry) => ({
-        name: entry.name,
-        operation: 'SET' as const,
-        value: entry.value,
-      })),
-      ...dropped.map((entry) => ({ name: entry.name, operation: 'DELETE' as const })),
-    ]
-    ;(await admin.incrementalAlterConfigs([{ ...resource, configs }], { validateOnly })).all()
+    await toolkit.replaceConfigs(admin.cluster, resource, configEntries, { validateOnly })
   }
   return {
     throttleTime: 0,

@@ -69,7 +69,7 @@ const words: Readonly<Record<number, Words>> = {
 
 /**
  * The kafkajs error for an error code, with the message of kafkajs. The message of the broker is in
- * its cause.
+ * its cause. A message that names the release which a feature needs is appended.
  */
 export function protocolError(error: KafkaClientError): KafkaJSProtocolError {
   const { code, errorName, retriable } = error
@@ -78,8 +78,15 @@ export function protocolError(error: KafkaClientError): KafkaJSProtocolError {
     message = new KafkaClientError(code).message.replace(/\.$/, ''),
     helpUrl,
   } = words[code] ?? {}
+  const need = error.message.includes(' needs Apache Kafka ') ? `: ${error.message}` : ''
   return new KafkaJSProtocolError(
-    { message, type, code, retriable, ...(helpUrl === undefined ? {} : { helpUrl }) },
+    {
+      message: message + need,
+      type,
+      code,
+      retriable,
+      ...(helpUrl === undefined ? {} : { helpUrl }),
+    },
     { cause: error },
   )
 }

@@ -81,7 +81,7 @@ export class KafkaApplication<const Topics extends TopicMap = TopicMap> implemen
         { ...producer, keySerializer, valueSerializer },
         options.transactionalIdPrefix,
       ),
-      topics: new TopicSetup(this.admin, options.createTopics ?? true),
+      topics: new TopicSetup(this.admin, options.createTopics ?? true, logger),
       headerNames,
       shutdownTimeoutMs: options.shutdownTimeoutMs ?? 10_000,
       emit: (event) => this.#emit(event),

@@ -1,4 +1,4 @@
-import { partitionKey } from '@samsa/client'
+import { KafkaClientError, partitionKey } from '@samsa/client'
 import type {
   Consumer,
   ConsumerRun,
@@ -29,7 +29,10 @@ const IDLE_CHECK_MS = 250
  * one continues from the committed offsets.
  */
 export class ConsumerLoop {
-  /** Resolves when the loop is closed. Rejects with a ListenerStoppedError. */
+  /**
+   * Resolves when the loop is closed. Rejects with a ListenerStoppedError, or if the brokers are too
+   * old for the listener.
+   */
   readonly finished: Promise<void>
   /**
    * Whether the consumer has received its partitions, so that it reads all records that are sent
@@ -140,6 +143,7 @@ export class ConsumerLoop {
       } catch (error) {
         if (signal.aborted) return
         if (error instanceof ListenerStoppedError) throw error
+        if (KafkaClientError.is(error, 'UNSUPPORTED_VERSION')) throw error
         const count = this.failure === undefined ? 0 : (this.#failure?.count ?? 0) + 1
         const failure = (this.#failure = { error, count, untilMs: Infinity })
         const delayMs = toolkit.backoffMs(count, random, RESTART_BACKOFF)

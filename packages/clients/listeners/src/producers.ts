@@ -106,9 +106,23 @@ export class Producers {
   async #abortLeftovers(admin: Admin, number: number): Promise<void> {
     const id = `${this.#prefix}${number}`
     const found = (await admin.describeTransactions([id], { timeoutMs: ABORT_TIMEOUT_MS })).get(id)
+    if (KafkaClientError.is(found, 'UNSUPPORTED_VERSION'))
+      return await this.#fenceAll(admin, number)
     if (found === undefined || found instanceof Error) return
     if (found.state === 'Ongoing') await admin.fenceProducers([id], { timeoutMs: ABORT_TIMEOUT_MS })
     await this.#abortLeftovers(admin, number + 1)
+  }
+
+  /**
+   * Before Kafka 3.0, only fencing shows whether an id was in use. It also creates the id, so each
+   * start finds one more, up to a limit.
+   */
+  async #fenceAll(admin: Admin, first: number): Promise<void> {
+    for (let number = first; number < MOST_FENCED_IDS; number++) {
+      const id = `${this.#prefix}${number}`
+      const fenced = (await admin.fenceProducers([id], { timeoutMs: ABORT_TIMEOUT_MS })).get(id)
+      if (fenced instanceof Error || fenced?.producerEpoch === 0) return
+    }
   }
 
   /**
@@ -184,12 +198,15 @@ export class Producers {
 type Outcome<T> = { readonly result: T } | { readonly error: unknown }
 
 const ABORT_TIMEOUT_MS = 5000
+const MOST_FENCED_IDS = 32
 /**
  * A send fails with one of these if the transaction has timed out, for example while a broker was
- * down.
+ * down. Before Kafka 2.5, a commit fails with the last two if the group has rebalanced.
  */
 const ENDED_BY_COORDINATOR: ReadonlySet<string> = new Set([
   'INVALID_PRODUCER_EPOCH',
   'INVALID_TXN_STATE',
   'TRANSACTION_ABORTABLE',
+  'ILLEGAL_GENERATION',
+  'UNKNOWN_MEMBER_ID',
 ])

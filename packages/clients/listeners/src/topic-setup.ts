@@ -1,6 +1,9 @@
 import { KafkaClientError } from '@samsa/client'
-import type { Admin } from '@samsa/client'
+import type { Admin, PartitionMetadata } from '@samsa/client'
 import * as toolkit from '@samsa/client/toolkit'
+import { messageOf } from '@samsa/stdx'
+import type { ApplicationLogger } from './application-options.ts'
+import { declareConfigs } from './topic-configs.ts'
 
 export interface DeclaredTopic {
   readonly name: string
@@ -12,39 +15,41 @@ export interface DeclaredTopic {
 }
 
 /**
- * Creates the topics of an application. It first looks whether a topic exists, so a user who may
- * not create topics can use existing ones.
+ * Creates the topics of an application. It looks before it changes anything, so a user who may not
+ * create or alter topics can use those that are as declared.
  */
 export class TopicSetup {
   readonly #admin: Admin
   readonly #createsOwn: boolean
+  readonly #logger: ApplicationLogger
   readonly #ensured = new Map<string, Promise<void>>()
 
-  constructor(admin: Admin, createsOwn: boolean) {
+  constructor(admin: Admin, createsOwn: boolean, logger: ApplicationLogger) {
     this.#admin = admin
     this.#createsOwn = createsOwn
+    this.#logger = logger
   }
 
   /** Creates the topic, or adds its missing partitions and sets its configs. Removes nothing. */
   async declare(topic: DeclaredTopic): Promise<void> {
     const { name, partitions = 0, configs = {} } = topic
-    const existing = await this.#partitionCount(name)
+    const existing = (await this.#partitions(name))?.length
     if (existing === undefined) return await this.#create(topic)
-    if (existing < partitions) {
-      const outcome = (await this.#admin.createPartitions({ [name]: { total: partitions } })).get(
-        name,
-      )
+    if (existing < partitions) await this.#grow(name, existing, partitions)
+    await declareConfigs(this.#admin, name, configs, this.#logger)
+  }
+
+  async #grow(name: string, existing: number, total: number): Promise<void> {
+    try {
+      ;(await this.#admin.createPartitions({ [name]: { total } })).all()
+    } catch (cause) {
       // Another instance may have added them meanwhile.
-      if (outcome instanceof Error && !KafkaClientError.is(outcome, 'INVALID_PARTITIONS'))
-        throw outcome
+      if (KafkaClientError.is(cause, 'INVALID_PARTITIONS')) return
+      throw new Error(
+        `Topic ${name} cannot grow from ${existing} to ${total} partitions: ${messageOf(cause)}`,
+        { cause },
+      )
     }
-    const changes = Object.entries(configs).map(([key, value]) => ({
-      name: key,
-      operation: 'SET' as const,
-      value,
-    }))
-    if (changes.length > 0)
-      (await this.#admin.incrementalAlterConfigs([{ type: 'TOPIC', name, configs: changes }])).all()
   }
 
   /**
@@ -62,24 +67,32 @@ export class TopicSetup {
   }
 
   async #ensure(name: string, like: string | undefined): Promise<void> {
-    if ((await this.#partitionCount(name)) !== undefined) return
-    const partitions = like === undefined ? undefined : await this.#partitionCount(like)
-    await this.#create({ name, ...(partitions !== undefined && { partitions }) })
-  }
-
-  async #create(topic: DeclaredTopic): Promise<void> {
-    await toolkit.createMissingTopic(
-      this.#admin,
-      topic,
-      (cause) => new Error(`Topic ${topic.name} cannot be created: ${cause.message}`, { cause }),
+    if ((await this.#partitions(name)) !== undefined) return
+    const model = like === undefined ? undefined : await this.#partitions(like)
+    await this.#create(
+      { name, ...(model && { partitions: model.length }) },
+      model?.[0]?.replicas.length,
     )
   }
 
-  async #partitionCount(name: string): Promise<number | undefined> {
+  /** `otherFactor` is the replication factor to try if the cluster does not accept its default. */
+  async #create(topic: DeclaredTopic, otherFactor?: number): Promise<void> {
+    try {
+      await toolkit.createMissingTopic(this.#admin, topic)
+    } catch (cause) {
+      if (!(cause instanceof KafkaClientError)) throw cause
+      const mayNeedFactor = ['UNSUPPORTED_VERSION', 'POLICY_VIOLATION'].includes(cause.errorName)
+      if (mayNeedFactor && otherFactor !== undefined)
+        return await this.#create({ ...topic, replicationFactor: otherFactor })
+      throw new Error(`Topic ${topic.name} cannot be created: ${cause.message}`, { cause })
+    }
+  }
+
+  async #partitions(name: string): Promise<readonly PartitionMetadata[] | undefined> {
     const outcome = (await this.#admin.describeTopics([name])).get(name)
     if (KafkaClientError.is(outcome, 'UNKNOWN_TOPIC_OR_PARTITION')) return undefined
     if (outcome instanceof Error)
       throw new Error(`Topic ${name} cannot be described: ${outcome.message}`, { cause: outcome })
-    return outcome?.partitions.length
+    return outcome?.partitions
   }
 }

@@ -190,7 +190,7 @@ export class StreamsHeartbeats {
     const connection = await this.#coordinator.connection()
     if (connection.versionFor(HEARTBEAT.request) === undefined)
       throw new StreamsError(
-        'The broker does not support streams groups: set group.protocol to classic',
+        'group.protocol=streams needs Apache Kafka 4.2 or later. The broker does not support streams groups: set group.protocol to classic',
       )
     const response = await this.#coordinator
       .callOn(connection, HEARTBEAT, { ...this.#request(), ...fields }, options)

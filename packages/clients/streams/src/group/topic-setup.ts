@@ -1,5 +1,5 @@
 import { KafkaClientError, KafkaTimeoutError } from '@samsa/client'
-import type { Admin, PartitionMetadata, TopicDescription } from '@samsa/client'
+import type { Admin, NewTopic, PartitionMetadata, TopicDescription } from '@samsa/client'
 import { sleep } from '@samsa/ports'
 
 import { internalTopics } from '../assignment/internal-topics.ts'
@@ -13,6 +13,7 @@ type Topics = Map<string, readonly PartitionMetadata[]>
 
 const RETRY_MS = 100
 const ATTEMPTS = 300
+const OF_SETTINGS = ['POLICY_VIOLATION', 'INVALID_CONFIG', 'UNSUPPORTED_VERSION'] as const
 
 /** The partitions of those of the topics that exist. */
 export async function existingTopics(admin: Admin, names: readonly string[]): Promise<Topics> {
@@ -57,9 +58,10 @@ export function partitionCounts(topics: Topics): Map<string, number> {
  */
 export async function ensureInternalTopics(
   admin: Admin,
-  { plan, config, world }: Application,
+  app: Application,
   counts: ReadonlyMap<string, number>,
 ): Promise<Topics> {
+  const { plan, config, world } = app
   const wanted = [...internalTopics(plan, config)]
     .map(([name, configs]) => ({
       name,
@@ -86,12 +88,67 @@ export async function ensureInternalTopics(
       throw new KafkaTimeoutError(
         `The new topics ${missing.map(({ name }) => name).join(', ')} have not appeared`,
       )
-    for (const [name, error] of (await admin.createTopics(missing)).errors()) {
-      if (!KafkaClientError.is(error, 'TOPIC_ALREADY_EXISTS'))
-        throw failure(`Cannot create the internal topic ${name}`, error)
-    }
+    await createInternalTopics(admin, app, missing)
     if (attempt > 0) await sleep(world.clock, RETRY_MS)
   }
+}
+
+/**
+ * A hosted or an old cluster may reject what the user has not asked for: the default replication
+ * factor, or the segment size of a repartition topic. Such a topic gets a second attempt, with the
+ * replication factor of the input and the cluster's segment size.
+ */
+async function createInternalTopics(
+  admin: Admin,
+  { plan, config, logger }: Application,
+  topics: readonly NewTopic[],
+): Promise<void> {
+  for (const [topic, rejection] of await tryToCreate(admin, topics)) {
+    if (!OF_SETTINGS.some((name) => KafkaClientError.is(rejection, name)))
+      throw notCreated(topic, rejection)
+    const configs = { ...topic.configs }
+    const isOurSize = plan.repartitionTopics.has(topic.name) && !('segment.bytes' in config.topic)
+    if (isOurSize && !KafkaClientError.is(rejection, 'UNSUPPORTED_VERSION'))
+      delete configs['segment.bytes']
+    const inputs = [...(await sourceTopics(admin, plan)).values()]
+    const replicationFactor =
+      config.replicationFactor === -1
+        ? Math.max(-1, ...inputs.map(([first]) => first?.replicas.length ?? -1))
+        : config.replicationFactor
+    const [again] = await tryToCreate(admin, [{ ...topic, configs, replicationFactor }])
+    if (again !== undefined) throw notCreated(...again)
+    logger.warn(
+      'Created an internal topic with other settings, because the cluster rejects the defaults',
+      {
+        topic: topic.name,
+        replicationFactor,
+        configs: JSON.stringify(configs),
+        error: rejection.message,
+      },
+    )
+  }
+}
+
+/** Returns the topics that the cluster has rejected. */
+async function tryToCreate(
+  admin: Admin,
+  topics: readonly NewTopic[],
+): Promise<[NewTopic, Error][]> {
+  const outcomes = await admin.createTopics(topics).catch((error: unknown) => {
+    if (!KafkaClientError.is(error, 'UNSUPPORTED_VERSION')) throw error
+    return new Map(topics.map(({ name }) => [name, error]))
+  })
+  return topics.flatMap((topic): [NewTopic, Error][] => {
+    const outcome = outcomes.get(topic.name)
+    if (KafkaClientError.is(outcome, 'TOPIC_ALREADY_EXISTS')) return []
+    return outcome instanceof Error ? [[topic, outcome]] : []
+  })
+}
+
+/** The message has all that an operator needs to create the topic. */
+function notCreated({ name, partitions, configs = {} }: NewTopic, cause: Error): Error {
+  const settings = Object.entries({ partitions, ...configs }).map((entry) => entry.join('='))
+  return failure(`Cannot create the internal topic ${name} (${settings.join(' ')})`, cause)
 }
 
 function failure(action: string, cause: Error): Error {

@@ -1,6 +1,8 @@
 // A topic that was deleted and created again has another id (KIP-516). Its offsets and its records
-// have nothing to do with those of its predecessor.
+// have nothing to do with those of its predecessor. Brokers before Kafka 2.8 have no ids, and give
+// one to each topic when they are upgraded.
 import type { Admin } from '@samsa/client'
+import * as toolkit from '@samsa/client/toolkit'
 
 import { StreamsError } from '../errors.ts'
 import { describeExisting } from '../group/topic-setup.ts'
@@ -20,7 +22,7 @@ export type TopicIdentities = ReadonlyMap<
 export function adoptTopics({ changelogs }: TaskState, topics: TopicIdentities): void {
   for (const store of changelogs) {
     const topicId = topics.get(store.changelogTopic)?.topicId
-    if (topicId === undefined || store.adoptTopic('topicId', topicId)) continue
+    if (!toolkit.isTopicId(topicId) || store.adoptTopic('topicId', topicId)) continue
     throw new StaleStateError(
       `The topic ${store.changelogTopic} of store ${store.name} was deleted and created again`,
     )
@@ -35,7 +37,7 @@ export function adoptTableTopics({ changelogs }: TaskState, topics: TopicIdentit
   for (const store of changelogs) {
     const { tableTopic = '' } = store.store
     const topicId = topics.get(tableTopic)?.topicId
-    if (topicId === undefined || store.adoptTopic('tableTopicId', topicId)) continue
+    if (!toolkit.isTopicId(topicId) || store.adoptTopic('tableTopicId', topicId)) continue
     throw new StreamsError(
       `The topic ${tableTopic} was deleted and created again, and store ${store.name} has the ` +
         'rows of the old one. To remove them, reset the application with ' +
@@ -54,8 +56,9 @@ export async function recreatedTopics(
     known.flatMap((topics) => [...topics.keys()]),
   )
   return known.map((topics) =>
-    [...topics].flatMap(([name, { topicId }]) =>
-      (current.get(name)?.topicId ?? topicId) === topicId ? [] : name,
-    ),
+    [...topics].flatMap(([name, { topicId }]) => {
+      const currentId = current.get(name)?.topicId
+      return [topicId, currentId].every(toolkit.isTopicId) && currentId !== topicId ? name : []
+    }),
   )
 }

@@ -12,6 +12,7 @@ const REAL_SERVERS = [
   'console-ldap',
   'console-first-visit',
   'sql-clients-short',
+  'old-kafka-2.1',
 ]
 
 const node = process.execPath

@@ -16,6 +16,7 @@ const NO_BROKER = {
 }
 
 const OWN_NODES = {
+  'it tests our libraries, and starts an older release of Apache Kafka for them': 'old-kafka-*',
   'it tests the commands and files with which users start nodes of Samsa': `
     guide-local* guide-replacement guide-growth guide-machines guide-lost-quorum guide-migration guide-secure-* guide-tiered guide-gateway
     platform platform-* image systemd kubernetes strimzi terraform console-first-visit console-pictures analytics-guide

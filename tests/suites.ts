@@ -118,6 +118,7 @@ import { streamsEos } from './conformance/streams/streams-eos.ts'
 import { streamsLargeStore } from './conformance/streams/streams-large-store.ts'
 import { streamsMigration } from './conformance/streams/streams-migration.ts'
 import { streamsQueries } from './conformance/streams/streams-queries.ts'
+import { oldBrokerSuites } from './ecosystem/old-brokers/index.ts'
 import { tieredSuites } from './conformance/tiered/index.ts'
 import { tls } from './conformance/access/tls.ts'
 import { transactionClients } from './conformance/transactions/transaction-clients.ts'
@@ -154,6 +155,7 @@ export const suites: readonly Suite[] = [
   clientPartitioners,
   clientSoak,
   toolchains,
+  ...oldBrokerSuites,
   ...mixedClusterSuites,
   rollingRestart,
   chaosSmoke,

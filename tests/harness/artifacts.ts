@@ -29,12 +29,17 @@ const olderThan = (file: string, source: string): boolean =>
  * Fetches what a pom lists, in the release in use, unless the folder already holds a jar of that
  * name.
  */
-const fetched = async (pom: string, folder: string, jar: RegExp): Promise<string> => {
+const fetched = async (
+  pom: string,
+  folder: string,
+  jar: RegExp,
+  version = kafkaVersion(),
+): Promise<string> => {
   const dir = join(releaseCache(), folder)
   if (existsSync(dir) && readdirSync(dir).some((name) => jar.test(name))) return dir
   const file = join(programsDir, 'java', pom)
   const args = [
-    `-Dkafka.version=${kafkaVersion()}`,
+    `-Dkafka.version=${version}`,
     'dependency:copy-dependencies',
     `-DoutputDirectory=${dir}`,
   ]
@@ -131,6 +136,19 @@ export const jdbcSinkJars = (): Promise<string> =>
 /** Flink, Spark, Spring or Iceberg, and our job for it. */
 export const frameworkClassPath = (name: string): Promise<string> =>
   programClassPath(name, 'Job', /^kafka-clients-/)
+
+/** An older broker, its ZooKeeper, and our policy for new topics. */
+export const oldBrokerClassPath = async (version: string): Promise<string> => {
+  await debianProgram('javac', 'default-jdk-headless')
+  await debianProgram('mvn', 'maven')
+  const jars = await fetched('old-broker/pom.xml', `old-broker-${version}-libs`, /^kafka_/, version)
+  const source = join(programsDir, 'java/old-broker/HostedPolicy.java')
+  if (olderThan(join(jars, 'HostedPolicy.class'), source))
+    await mustRun('javac', ['--release', '11', '-cp', `${jars}/*`, '-d', jars, source], {
+      timeoutMs: 120_000,
+    })
+  return `${jars}:${jars}/*`
+}
 
 /** Kafka Streams and the clients of release 2.1, and our programs for them. */
 export const oldClientClassPath = (): Promise<string> =>

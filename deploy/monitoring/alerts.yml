@@ -126,6 +126,12 @@ groups:
         annotations:
           summary: The group {{ $labels.consumergroup }} is {{ $value | humanizeDuration }} behind.
           description: Add members, or make the handler faster.
+      - alert: SamsaQueueDropsRecords
+        expr: increase(samsa_share_broker_droppedrecords_total[1h]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: A share group has dropped records on {{ $labels.instance }} without dead letters.
+          description: samsa doctor names the group, and the broker's log has the offsets.
       - alert: SamsaMonitorBlind
         expr: samsa_monitor_up == 0
         for: 5m

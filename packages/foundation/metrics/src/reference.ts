@@ -48,6 +48,15 @@ export function metricsReference(): string {
     '|---|---|',
     ...Object.entries(MEMORY_METRICS).map(([name, meaning]) => `| \`${name}\` | ${meaning} |`),
     '',
+    '## Share groups',
+    '',
+    'Only Samsa has these. They count the records that were [given up without a dead letter](../develop/queues.md#jobs-that-are-given-up).',
+    '',
+    '| Prometheus | meaning |',
+    '|---|---|',
+    '| `samsa_share_broker_droppedrecords_total` | of all groups, in the partitions that the broker leads |',
+    '| `samsa_share_group_droppedrecords_total` | the same by the label `group`, from its first such record on |',
+    '',
     '## What Samsa lacks',
     ...ABSENT_METRICS.map(
       ([reason, parts]) =>

@@ -40,7 +40,7 @@ export { parseDurationMs } from './duration.ts'
 export * from './cluster-events.ts'
 export * from './findings.ts'
 export * from './failure-domains.ts'
-export { counted, formatBytes, listed } from './words.ts'
+export { counted, formatBytes, formatOffsetRanges, listed } from './words.ts'
 export { addressGroup, addressText, isLoopback } from './hosts.ts'
 export {
   DEAD_LETTER_SUFFIX,

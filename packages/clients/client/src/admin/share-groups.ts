@@ -30,6 +30,8 @@ export interface SharePartitionOffset {
   readonly startOffset: number
   readonly leaderEpoch: number | undefined
   readonly lag: number | undefined
+  /** Present if records were given up without a dead letter. Only Samsa reports them. */
+  readonly dropped?: protocol.DroppedRecords
 }
 
 const DESCRIBE = {
@@ -38,7 +40,7 @@ const DESCRIBE = {
 }
 const DESCRIBE_OFFSETS = {
   request: protocol.DescribeShareGroupOffsetsRequest,
-  response: protocol.DescribeShareGroupOffsetsResponse,
+  response: protocol.WITH_DROPPED_RECORDS.offsetsResponse,
 }
 const ALTER_OFFSETS = {
   request: protocol.AlterShareGroupOffsetsRequest,
@@ -130,6 +132,7 @@ export async function listShareGroupOffsets(
                         startOffset: partition.startOffset,
                         leaderEpoch: partition.leaderEpoch < 0 ? undefined : partition.leaderEpoch,
                         lag: partition.lag < 0 ? undefined : partition.lag,
+                        ...(partition.dropped !== null && { dropped: partition.dropped }),
                       }
                 offsets.set(
                   partitionKey(topicName, partition.partitionIndex),

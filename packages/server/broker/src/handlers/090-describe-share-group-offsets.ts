@@ -2,7 +2,7 @@ import {
   errorByCode,
   errors,
   DescribeShareGroupOffsetsRequest,
-  DescribeShareGroupOffsetsResponse,
+  WITH_DROPPED_RECORDS,
 } from '@samsa/protocol'
 import type { Input } from '@samsa/protocol'
 import { handleInTurns } from '../requests/respond-in-turns.ts'
@@ -15,7 +15,9 @@ import { Gather } from '../base/gather.ts'
 import { describeShareOffset } from '../coordinators/share/share-offsets.ts'
 import type { ShareOffset } from '../coordinators/share/share-offsets.ts'
 
-type Group = NonNullable<Input<typeof DescribeShareGroupOffsetsResponse>['groups']>[number]
+const RESPONSE = WITH_DROPPED_RECORDS.offsetsResponse
+
+type Group = NonNullable<Input<typeof RESPONSE>['groups']>[number]
 type Topics = NonNullable<DescribeShareGroupOffsetsRequest['groups'][number]['topics']>
 
 const DENIED = {
@@ -27,10 +29,10 @@ const DENIED = {
 export const describeShareGroupOffsets = apiHandler<
   BrokerContext,
   typeof DescribeShareGroupOffsetsRequest,
-  typeof DescribeShareGroupOffsetsResponse
+  typeof RESPONSE
 >({
   request: DescribeShareGroupOffsetsRequest,
-  response: DescribeShareGroupOffsetsResponse,
+  response: RESPONSE,
   needs: [eachOf('Group', 'Describe'), eachOf('Topic', 'Describe')],
   handle: (context, request, call) =>
     handleInTurns(context, call, describeGroups(context, call, request)),
@@ -38,7 +40,7 @@ export const describeShareGroupOffsets = apiHandler<
 
 function* describeGroups(
   context: BrokerContext,
-  call: Call<typeof DescribeShareGroupOffsetsResponse>,
+  call: Call<typeof RESPONSE>,
   request: DescribeShareGroupOffsetsRequest,
 ): Generator<void, void> {
   const described = new Gather<Group>()

@@ -1,14 +1,13 @@
 import { readVersion, recordKind } from '@samsa/coordinator'
 import type { EncodedRecord } from '@samsa/coordinator'
-import {
-  ShareSnapshotKey,
-  ShareSnapshotValue,
-  ShareUpdateKey,
-  ShareUpdateValue,
-} from '@samsa/protocol'
+import { ShareSnapshotKey, ShareUpdateKey, WITH_DROPPED_RECORDS } from '@samsa/protocol'
+import type { Message } from '@samsa/protocol'
 
-const snapshot = recordKind('ShareSnapshot', ShareSnapshotKey, ShareSnapshotValue)
-const update = recordKind('ShareUpdate', ShareUpdateKey, ShareUpdateValue)
+const snapshot = recordKind('ShareSnapshot', ShareSnapshotKey, WITH_DROPPED_RECORDS.snapshot)
+const update = recordKind('ShareUpdate', ShareUpdateKey, WITH_DROPPED_RECORDS.update)
+
+export type ShareSnapshotValue = Message<typeof WITH_DROPPED_RECORDS.snapshot>
+export type ShareUpdateValue = Message<typeof WITH_DROPPED_RECORDS.update>
 
 /**
  * A record of `__share_group_state`: the whole state of a share partition, or a change of it. A

@@ -1,7 +1,7 @@
 import { decide } from '@samsa/coordinator'
 import type { Result, CoordinatorEffect, Decision } from '@samsa/coordinator'
 import { errorByCode, Rejection } from '@samsa/protocol'
-import type { ShareSnapshotKey, ShareUpdateValue } from '@samsa/protocol'
+import type { DroppedRecords, ShareSnapshotKey } from '@samsa/protocol'
 import type { StateBatch } from '../state-batches.ts'
 import type { ShareRecord } from './record.ts'
 import { StoredState, UNKNOWN } from './stored-state.ts'
@@ -19,6 +19,8 @@ interface StateFields {
    */
   readonly deliveryCompleteCount?: number
   readonly stateBatches?: readonly StateBatch[]
+  /** A total, so that a repeated write counts nothing twice. */
+  readonly dropped?: DroppedRecords | null
 }
 
 /** One partition of a request. */
@@ -212,14 +214,11 @@ export class ShareShard {
       startOffset = UNKNOWN,
       deliveryCompleteCount = UNKNOWN,
       stateBatches = [],
+      dropped = null,
     } = request
     // The read of a new leader records its epoch, which fences the writes of the former one.
     if (operation === 'read' && leaderEpoch === state.value.leaderEpoch) return undefined
-    const value: ShareUpdateValue = state.updateFor(
-      startOffset,
-      deliveryCompleteCount,
-      stateBatches,
-    )
+    const value = state.updateFor(startOffset, deliveryCompleteCount, stateBatches, dropped)
     if (operation === 'read') value.leaderEpoch = leaderEpoch
     return state.updateCount < this.#settings.updatesPerSnapshot
       ? { type: 'ShareUpdate', key: state.key, value }
@@ -246,6 +245,7 @@ function initialRecord(
     createTimestamp: nowMs,
     writeTimestamp: nowMs,
     stateBatches: [],
+    dropped: null,
   }
   return { type: 'ShareSnapshot', key: { groupId, topicId, partition }, value }
 }

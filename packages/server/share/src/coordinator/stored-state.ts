@@ -1,7 +1,7 @@
-import type { ShareSnapshotKey, ShareSnapshotValue, ShareUpdateValue } from '@samsa/protocol'
+import type { DroppedRecords, ShareSnapshotKey } from '@samsa/protocol'
 import { combineBatches } from '../state-batches.ts'
 import type { StateBatch } from '../state-batches.ts'
-import type { ShareRecord } from './record.ts'
+import type { ShareRecord, ShareSnapshotValue, ShareUpdateValue } from './record.ts'
 
 /**
  * The start offset and the delivery complete count of a share partition that no leader has written
@@ -33,6 +33,7 @@ export class StoredState {
     startOffset: number,
     completeCount: number,
     batches: readonly StateBatch[],
+    dropped: DroppedRecords | null,
   ): ShareUpdateValue {
     const { value } = this
     const newStart = Math.max(startOffset, value.startOffset)
@@ -48,6 +49,7 @@ export class StoredState {
       startOffset: newStart,
       deliveryCompleteCount,
       stateBatches: combineBatches(batches, newStart),
+      dropped: (dropped?.count ?? 0) > (value.dropped?.count ?? 0) ? dropped : null,
     }
   }
 
@@ -71,6 +73,7 @@ export class StoredState {
       leaderEpoch: Math.max(update.leaderEpoch, value.leaderEpoch),
       deliveryCompleteCount: update.deliveryCompleteCount,
       stateBatches: combineBatches([...value.stateBatches, ...update.stateBatches], startOffset),
+      dropped: update.dropped ?? value.dropped,
     }
   }
 }

@@ -33,7 +33,7 @@ export interface SharePartitionSettings extends Limits {
   readonly deadLetterTopic: string
 }
 
-/** Records for the dead-letter topic. */
+/** Records that the group has given up. */
 export interface DeadLetters extends AcquiredRange {
   /** Otherwise they have reached the delivery count limit. */
   readonly isRejected: boolean
@@ -46,6 +46,8 @@ export interface StateChange {
   readonly stateBatches: readonly StateBatch[]
   /** To be produced after the change is stored. */
   readonly deadLetters: readonly DeadLetters[]
+  /** The records that are given up and get no dead letter. */
+  readonly drops: readonly DeadLetters[]
 }
 
 /**
@@ -58,6 +60,7 @@ export class SharePartition {
   readonly #settings: () => SharePartitionSettings
   #changed: StateBatch[] = []
   #deadLetters: DeadLetters[] = []
+  #drops: DeadLetters[] = []
   #hasChanged = false
 
   /** `settings` returns the group's current configuration. */
@@ -204,6 +207,12 @@ export class SharePartition {
     for (const span of this.#records.isolate(firstOffset, lastOffset)) this.#change(span, ARCHIVED)
   }
 
+  /** These dead letters cannot be produced. */
+  drop(letters: DeadLetters): void {
+    this.#drops.push(letters)
+    this.archive(letters)
+  }
+
   /**
    * Returns the changes since the last call, and moves the start offset past the complete records.
    * As in Kafka, the next change stores that offset.
@@ -215,9 +224,11 @@ export class SharePartition {
       deliveryCompleteCount: completeCount,
       stateBatches: this.#changed,
       deadLetters: this.#deadLetters,
+      drops: this.#drops,
     }
     this.#changed = []
     this.#deadLetters = []
+    this.#drops = []
     this.#hasChanged = false
     this.#records.advance()
     return change
@@ -236,7 +247,8 @@ export class SharePartition {
   #giveUp(span: Span, isRejected: boolean): void {
     const { firstOffset, lastOffset, deliveryCount } = span
     const hasTopic = this.#settings().deadLetterTopic !== ''
-    if (hasTopic) this.#deadLetters.push({ firstOffset, lastOffset, deliveryCount, isRejected })
+    const givenUp = hasTopic ? this.#deadLetters : this.#drops
+    givenUp.push({ firstOffset, lastOffset, deliveryCount, isRejected })
     this.#change(span, hasTopic ? ARCHIVING : ARCHIVED)
   }
 

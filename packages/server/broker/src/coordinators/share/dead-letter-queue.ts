@@ -39,7 +39,7 @@ export class DeadLetterQueue {
   readonly #connections: NodeConnections
   readonly #group: Group
   readonly #source: Partition
-  readonly #ended: (letters: readonly DeadLetters[]) => void
+  readonly #ended: (letters: readonly DeadLetters[], isProduced: boolean) => void
   #waiting: DeadLetters[] = []
   /** Single offsets in ascending order, which are being produced. */
   readonly #due: DeadLetters[] = []
@@ -57,7 +57,7 @@ export class DeadLetterQueue {
     connections: NodeConnections,
     group: Group,
     source: Partition,
-    ended: (letters: readonly DeadLetters[]) => void,
+    ended: (letters: readonly DeadLetters[], isProduced: boolean) => void,
   ) {
     this.#dependencies = dependencies
     this.#connections = connections
@@ -202,7 +202,7 @@ export class DeadLetterQueue {
     const letters = this.#due.splice(0, count)
     this.#failures = 0
     if (!this.isEmpty) this.#attemptAfter(0)
-    this.#dependencies.turn.run(() => this.#ended(letters))
+    this.#dependencies.turn.run(() => this.#ended(letters, problem === undefined))
   }
 
   #about(problem: string): Record<string, unknown> {

@@ -1,20 +1,24 @@
 import type { Timer } from '@samsa/ports'
 import { errorByCode, Rejection } from '@samsa/protocol'
+import type { DroppedRecords } from '@samsa/protocol'
 import { SharePartition } from '@samsa/share'
 import type {
   AcknowledgementBatch,
   AcquiredRange,
+  DeadLetters,
   Demand,
   LogBatch,
   StateRequest,
   StateResult,
 } from '@samsa/share'
+import { formatOffsetRanges, sumOf } from '@samsa/stdx'
 import type { Flushable } from '@samsa/wire'
 import { code } from '../../base/error-codes.ts'
 import type { NodeConnections } from '../../network/node-connections.ts'
 import type { Partition, PartitionWatcher } from '../../replicas/partitions/partition.ts'
 import { DeadLetterQueue } from './dead-letter-queue.ts'
 import type { ShareDependencies } from './share-dependencies.ts'
+import { countDropped } from './share-meters.ts'
 import type { ShareSettings } from './share-settings.ts'
 import { findStartOffset } from './start-offset.ts'
 import type { StateClient } from './state-client.ts'
@@ -53,6 +57,7 @@ export class LedSharePartition implements PartitionWatcher, Flushable {
   #identity: StateRequest
   #leaderEpoch: number
   #state: SharePartition | undefined
+  #dropped: DroppedRecords | null = null
   #isWriting = false
   /** Acknowledgements that the next write confirms. */
   #unconfirmed: Done[] = []
@@ -76,8 +81,8 @@ export class LedSharePartition implements PartitionWatcher, Flushable {
       dependencies.deadLetterConnections,
       group,
       partition,
-      (letters) => {
-        for (const letter of letters) this.#state?.archive(letter)
+      (letters, isProduced) => {
+        for (const letter of letters) this.#state?.[isProduced ? 'archive' : 'drop'](letter)
         this.#changed()
       },
     )
@@ -96,6 +101,7 @@ export class LedSharePartition implements PartitionWatcher, Flushable {
       const { log, epochStartOffset } = this.partition
       if (result.errorCode !== 0 || log === undefined) return this.close(rejectionFor(result))
       this.#identity = { ...this.#identity, stateEpoch }
+      this.#dropped = result.dropped ?? null
       const { autoOffsetReset } = this.#group.settings
       const begin = (offset: number | Rejection): void => {
         if (offset instanceof Rejection) return this.close(offset)
@@ -219,7 +225,10 @@ export class LedSharePartition implements PartitionWatcher, Flushable {
     const change = state.takeChange()
     const confirmed = this.#unconfirmed.splice(0)
     this.#isWriting = true
-    this.#dependencies.states.ask('write', { ...this.#identity, ...change }, (result) => {
+    // Before the write, which may be stored even if it is not confirmed.
+    if (change.drops.length > 0) this.#reportDrops(change.drops)
+    const request = { ...this.#identity, ...change, dropped: this.#dropped }
+    this.#dependencies.states.ask('write', request, (result) => {
       this.#isWriting = false
       const rejection = result.errorCode === 0 ? undefined : rejectionFor(result)
       if (rejection === undefined) this.#deadLetters.add(change.deadLetters)
@@ -238,6 +247,25 @@ export class LedSharePartition implements PartitionWatcher, Flushable {
       this.#changed()
       for (const done of confirmed) done(rejection)
     })
+  }
+
+  #reportDrops(drops: readonly DeadLetters[]): void {
+    const { logger, registry, world } = this.#dependencies
+    for (const [isRejected, ranges] of Map.groupBy(drops, (range) => range.isRejected)) {
+      const count = sumOf(ranges, (range) => range.lastOffset - range.firstOffset + 1)
+      countDropped(registry, this.#group.groupId, count)
+      logger.warn('a share group has dropped records without dead letters', {
+        group: this.#group.groupId,
+        partition: this.partition.name,
+        records: formatOffsetRanges(ranges),
+        cause: isRejected ? 'rejected by a consumer' : 'delivery limit reached',
+      })
+      this.#dropped = {
+        count: (this.#dropped?.count ?? 0) + count,
+        lastOffset: drops.at(-1)?.lastOffset ?? -1,
+        lastAtMs: Math.floor(world.clock.nowMs()),
+      }
+    }
   }
 
   #expireLocksAt(atMs: number): void {

@@ -253,6 +253,9 @@ export class ShareFetch {
       for (const { firstOffset, lastOffset } of acquired) maxRecords -= lastOffset - firstOffset + 1
       if (acquired.length > 0)
         this.#deliver(source, keepAcquired(bytes, batches, acquired), acquired)
+      // A crash on one last delivery must not end those of other partitions.
+      const { deliveryCountLimit } = this.#session.group.settings
+      if (acquired.some(({ deliveryCount }) => deliveryCount >= deliveryCountLimit)) break
     }
     // It may have no records: they were aborted, or another fetch took them during a read from the
     // disk. The client then asks again.

@@ -1,5 +1,6 @@
 import type { TopicImage } from '@samsa/metadata'
 import { errorByCode, ListOffsetsRequest, ListOffsetsResponse } from '@samsa/protocol'
+import type { DroppedRecords } from '@samsa/protocol'
 import type { DynamicBrokerConfig } from '@samsa/config'
 import { code } from '../../base/error-codes.ts'
 import type { MetadataView } from '../../base/metadata-view.ts'
@@ -21,6 +22,7 @@ export interface ShareOffset {
   readonly startOffset?: number
   readonly leaderEpoch?: number
   readonly lag?: number
+  readonly dropped?: DroppedRecords | null
   readonly errorCode?: number
   readonly errorMessage?: string
 }
@@ -59,6 +61,7 @@ export function describeShareOffset(
             startOffset,
             leaderEpoch,
             lag: offset - startOffset - deliveryCompleteCount,
+            dropped: result.dropped ?? null,
           })
       })
     },

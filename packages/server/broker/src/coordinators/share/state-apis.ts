@@ -4,10 +4,8 @@ import {
   InitializeShareGroupStateRequest,
   InitializeShareGroupStateResponse,
   ReadShareGroupStateRequest,
-  ReadShareGroupStateResponse,
   ReadShareGroupStateSummaryRequest,
-  ReadShareGroupStateSummaryResponse,
-  WriteShareGroupStateRequest,
+  WITH_DROPPED_RECORDS,
   WriteShareGroupStateResponse,
 } from '@samsa/protocol'
 import type { StateOperation } from '@samsa/share'
@@ -18,12 +16,12 @@ export const stateApis = {
     request: InitializeShareGroupStateRequest,
     response: InitializeShareGroupStateResponse,
   },
-  read: { request: ReadShareGroupStateRequest, response: ReadShareGroupStateResponse },
-  write: { request: WriteShareGroupStateRequest, response: WriteShareGroupStateResponse },
+  read: { request: ReadShareGroupStateRequest, response: WITH_DROPPED_RECORDS.readResponse },
+  write: { request: WITH_DROPPED_RECORDS.writeRequest, response: WriteShareGroupStateResponse },
   delete: { request: DeleteShareGroupStateRequest, response: DeleteShareGroupStateResponse },
   summarize: {
     request: ReadShareGroupStateSummaryRequest,
-    response: ReadShareGroupStateSummaryResponse,
+    response: WITH_DROPPED_RECORDS.summaryResponse,
   },
 } as const
 

@@ -1,6 +1,13 @@
-import { comparePartitions, ownValue } from '@samsa/stdx'
-import { Admin, parsePartitionKey, partitionKey } from '@samsa/client'
-import type { Cluster, NewOffset, OffsetSpec, TopicPartition } from '@samsa/client'
+import { comparePartitions, counted, ownValue } from '@samsa/stdx'
+import { Admin, KafkaClientError, parsePartitionKey, partitionKey } from '@samsa/client'
+import type {
+  Cluster,
+  ConsumerGroupDescription,
+  NewOffset,
+  OffsetSpec,
+  ShareGroupDescription,
+  TopicPartition,
+} from '@samsa/client'
 import { hasOpenTransaction, logRanges, RecordCounter, unreadRange } from '@samsa/operations'
 import type { OffsetRange, RecordCount } from '@samsa/operations'
 import { CommandError } from '@samsa/terminal'
@@ -25,6 +32,11 @@ export interface GroupsOptions extends ConnectionOptions {
 
 /** A command counts only once. */
 const COUNT_LIMITS = { fetches: Infinity, bytes: 64 * 1024 * 1024, ms: 5000 }
+
+/** The responses for a group of another type, and of a broker without share groups. */
+const NO_SHARE_GROUP = ['GROUP_ID_NOT_FOUND', 'UNSUPPORTED_VERSION'] as const
+
+type Row = (string | number | null)[]
 
 type Verb = (
   terminal: Terminal,
@@ -75,7 +87,10 @@ async function describe(
   options: GroupsOptions,
   cluster: Cluster,
 ): Promise<void> {
-  const described = (await admin.describeConsumerGroups(required(names))).all()
+  const shared = await findShareGroups(admin, required(names))
+  const described = (
+    await admin.describeConsumerGroups(names.filter((name) => !shared.has(name)))
+  ).all()
   for (const { groupId, members } of described.values()) {
     if (!members.some((member) => member.subscribedTopicRegex)) continue
     terminal.err(
@@ -83,11 +98,11 @@ async function describe(
     )
   }
   if (options.members) {
-    const rows = [...described.values()].flatMap((group) =>
+    const rows = [...described.values(), ...shared.values()].flatMap((group) =>
       group.members.map((member) => [
         group.groupId,
         member.memberId,
-        member.groupInstanceId,
+        'groupInstanceId' in member ? member.groupInstanceId : null,
         member.clientId,
         member.host,
         member.assignment
@@ -103,7 +118,7 @@ async function describe(
     )
     return
   }
-  const rows: (string | number | null)[][] = []
+  const rows: Row[] = []
   const counter = new RecordCounter(cluster, COUNT_LIMITS)
   for (const group of described.values()) {
     const owners = new Map(
@@ -128,10 +143,7 @@ async function describe(
       }),
     )
     await counter.update([...unread.values()])
-    if (options.output === 'table')
-      await terminal.out(
-        `${group.groupId}  ${group.type} group, ${group.state}, ${group.members.length} members, coordinator ${group.coordinator.id}\n`,
-      )
+    if (options.output === 'table') await terminal.out(heading(group, group.type))
     for (const { topic, partition } of places) {
       const key = partitionKey(topic, partition)
       const [log, range] = [logs.get(key), unread.get(key)]
@@ -149,12 +161,67 @@ async function describe(
       ])
     }
   }
-  await printRows(
-    terminal,
-    options.output,
-    ['group', 'topic', 'partition', 'offset', 'log end', 'lag', 'member'],
-    rows,
+  const headings = ['group', 'topic', 'partition', 'offset', 'log end', 'lag', 'member']
+  for (const group of shared.values()) {
+    if (options.output === 'table') await terminal.out(heading(group, 'Share'))
+    rows.push(...(await describeSharePartitions(terminal, admin, group)))
+  }
+  if (shared.size > 0) headings.push('dropped')
+  const filled = rows.map((row) => headings.map((_, column) => row[column] ?? null))
+  await printRows(terminal, options.output, headings, filled)
+}
+
+function heading(group: ConsumerGroupDescription | ShareGroupDescription, type: string): string {
+  return `${group.groupId}  ${type} group, ${group.state}, ${group.members.length} members, coordinator ${group.coordinator.id}\n`
+}
+
+/** The share groups among these names. */
+async function findShareGroups(
+  admin: Admin,
+  names: readonly string[],
+): Promise<Map<string, ShareGroupDescription>> {
+  const found = new Map<string, ShareGroupDescription>()
+  for (const [name, outcome] of await admin.describeShareGroups(names)) {
+    if (!(outcome instanceof Error)) found.set(name, outcome)
+    else if (!NO_SHARE_GROUP.some((error) => KafkaClientError.is(outcome, error))) throw outcome
+  }
+  return found
+}
+
+/** The offset is the start offset. A partition may have several members. */
+async function describeSharePartitions(
+  terminal: Terminal,
+  admin: Admin,
+  { groupId, members }: ShareGroupDescription,
+): Promise<Row[]> {
+  const offsets = (await admin.listShareGroupOffsets({ [groupId]: null })).one(groupId).all()
+  const places = [...offsets.keys()].map(parsePartitionKey).sort(comparePartitions)
+  const logs = await logRanges(admin, places)
+  const owners = Map.groupBy(
+    members.flatMap(({ memberId, assignment }) =>
+      assignment.map((place) => ({ ...place, memberId })),
+    ),
+    ({ topic, partition }) => partitionKey(topic, partition),
   )
+  return places.map(({ topic, partition }) => {
+    const key = partitionKey(topic, partition)
+    const { startOffset = null, lag = null, dropped } = offsets.get(key) ?? {}
+    if (dropped !== undefined)
+      terminal.err(
+        `${groupId} has dropped ${counted(dropped.count, 'record')} of ${key} without a dead letter. The last was offset ${dropped.lastOffset}, at ${new Date(dropped.lastAtMs).toISOString()}.\n`,
+      )
+    const memberIds = owners.get(key)?.map(({ memberId }) => memberId)
+    return [
+      groupId,
+      topic,
+      partition,
+      startOffset,
+      logs.get(key)?.to ?? null,
+      lag,
+      memberIds?.join(' ') ?? null,
+      dropped?.count ?? null,
+    ]
+  })
 }
 
 function remarkOn(log: OffsetRange, count: RecordCount | undefined): string | undefined {
@@ -171,16 +238,18 @@ async function reset(
 ): Promise<void> {
   if (options.to === undefined)
     throw new CommandError('--to is missing: use earliest, latest, an offset, a time, +n or -n')
-  const rows: (string | number | null)[][] = []
-  for (const groupId of required(names)) {
-    const committed = (await admin.listConsumerGroupOffsets({ [groupId]: null })).one(groupId).all()
-    const current = new Map([...committed].map(([key, offset]) => [key, offset?.offset]))
+  const rows: Row[] = []
+  const shared = await findShareGroups(admin, required(names))
+  for (const groupId of names) {
+    const isShared = shared.has(groupId)
+    const current = await currentOffsets(admin, groupId, isShared)
     const places =
       options.topic.length === 0
         ? [...current.keys()].map(parsePartitionKey)
         : await resolvePartitions(admin, options.topic)
     const offsets = await targets(admin, places.sort(comparePartitions), options.to, current)
-    if (options.execute) (await admin.alterConsumerGroupOffsets(groupId, offsets)).all()
+    const alter = isShared ? 'alterShareGroupOffsets' : 'alterConsumerGroupOffsets'
+    if (options.execute) (await admin[alter](groupId, offsets)).all()
     rows.push(
       ...offsets.map((offset) => [
         groupId,
@@ -199,6 +268,19 @@ async function reset(
     ['group', 'topic', 'partition', 'offset', 'new offset'],
     rows,
   )
+}
+
+async function currentOffsets(
+  admin: Admin,
+  groupId: string,
+  isShared: boolean,
+): Promise<Map<string, number | undefined>> {
+  if (isShared) {
+    const starts = (await admin.listShareGroupOffsets({ [groupId]: null })).one(groupId).all()
+    return new Map([...starts].map(([key, offset]) => [key, offset?.startOffset]))
+  }
+  const committed = (await admin.listConsumerGroupOffsets({ [groupId]: null })).one(groupId).all()
+  return new Map([...committed].map(([key, offset]) => [key, offset?.offset]))
 }
 
 async function remove(

@@ -3,6 +3,7 @@ import type { Cluster } from '@samsa/client'
 import {
   compareViews,
   diagnose,
+  findDroppedRecords,
   isRejection,
   stateOfSurvey,
   surveyCluster,
@@ -62,6 +63,7 @@ async function examine(cluster: Cluster, findsWorkers: boolean): Promise<Finding
   const checks = [
     missingReplicas(admin, state),
     longTransactions(admin, state),
+    findDroppedRecords(admin, cluster.world.clock.nowMs()).then((found) => [...found.values()]),
     exposedServices(admin),
     ...(findsWorkers ? [clusterSlotFindings(admin)] : []),
   ]

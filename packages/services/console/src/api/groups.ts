@@ -79,6 +79,8 @@ export interface GroupPartition extends Lag {
   waitsForTransaction: boolean
   endOffset: number | null
   memberId: string | null
+  /** Present if a share group has given up records without a dead letter. */
+  dropped?: { count: number; lastOffset: number; lastAtMs: number } | undefined
 }
 
 export type ResetTarget =

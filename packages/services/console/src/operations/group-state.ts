@@ -21,8 +21,11 @@ interface Description {
   readonly authorizedOperations: readonly AclOperation[] | undefined
 }
 
-/** Only a share group reports its lag. */
-type Position = { readonly offset: number; readonly lag?: number | undefined }
+/** Only a share group reports its lag and dropped records. */
+interface Position extends Pick<GroupPartition, 'dropped'> {
+  readonly offset: number
+  readonly lag?: number | undefined
+}
 /** By partition. */
 type Positions = Map<string, Position>
 
@@ -169,7 +172,10 @@ async function fetchPositions(
     positions.set(
       groupId,
       new Map(
-        known(outcome).map(([key, { startOffset, lag }]) => [key, { offset: startOffset, lag }]),
+        known(outcome).map(([key, { startOffset, ...rest }]) => [
+          key,
+          { offset: startOffset, ...rest },
+        ]),
       ),
     )
   return positions
@@ -200,6 +206,7 @@ function toGroup(
   const partitions = Array.from(new Set([...positions.keys(), ...owners.keys()]), (key) => ({
     ...parsePartitionKey(key),
     memberId: owners.get(key) ?? null,
+    dropped: positions.get(key)?.dropped,
     ...measurePosition(call, positions.get(key), logs.get(key), figures.get(key)),
   })).sort(comparePartitions)
   return {

@@ -1,5 +1,19 @@
-import { diagnose, readClusterState, transactionFindings } from '@samsa/operations'
-import { counted, critical, messageOf, note, sum, warning, worstFirst } from '@samsa/stdx'
+import {
+  diagnose,
+  findDroppedRecords,
+  readClusterState,
+  transactionFindings,
+} from '@samsa/operations'
+import {
+  counted,
+  critical,
+  isProblem,
+  messageOf,
+  note,
+  sum,
+  warning,
+  worstFirst,
+} from '@samsa/stdx'
 import type { Overview, Problem } from '../api/api.ts'
 import { deadLetterTopics, waitingLetter } from '../messages/dead-letters.ts'
 import type { Clients } from '../server/clients.ts'
@@ -78,6 +92,12 @@ const transactionProblems = slowCheck('transactions', async (call) => {
   }))
 })
 
+const queueProblems = slowCheck('share groups', async ({ admin, site }) =>
+  [...(await findDroppedRecords(admin, site.clock.nowMs()))]
+    .filter(([, finding]) => isProblem(finding))
+    .map(([name, finding]) => ({ ...finding, about: { kind: 'group', name } })),
+)
+
 async function overview(call: Call): Promise<Overview> {
   const { admin, site } = call
   const [{ clusterId, nodes }, activity, state, features, ...slow] = await Promise.all([
@@ -88,6 +108,7 @@ async function overview(call: Call): Promise<Overview> {
     connectProblems(call),
     deadLetterProblems(call),
     transactionProblems(call),
+    queueProblems(call),
   ])
   const ofCluster: Problem[] =
     state === null

@@ -7,7 +7,7 @@ import { ChartCard } from '../../components/chart.tsx'
 import { Page, Tabs } from '../../components/page.tsx'
 import { Loaded, Notice, State } from '../../components/status.tsx'
 import { Table } from '../../components/table.tsx'
-import { count, counted, duration } from '../../text/figures.ts'
+import { count, counted, duration, time } from '../../text/figures.ts'
 import { Configuration } from '../configuration.tsx'
 import { Acls } from '../security/acls.tsx'
 import { Throughput } from '../traffic.tsx'
@@ -58,9 +58,11 @@ export function GroupPage() {
 
 function GroupLag({ group }: { group: Group }) {
   const clientIds = new Map(group.members.map(({ memberId, clientId }) => [memberId, clientId]))
+  const hasDrops = group.partitions.some(({ dropped }) => dropped !== undefined)
   return (
     <>
       <Blockage group={group} />
+      <Drops group={group} />
       <LagFigures lag={group} />
       {useSession().has.monitor && <History group={group} />}
       <Table
@@ -86,6 +88,7 @@ function GroupLag({ group }: { group: Group }) {
               ),
           },
           column.figure('End', (row) => row.endOffset),
+          ...(hasDrops ? [column.figure('Dropped', (row) => row.dropped?.count ?? 0)] : []),
           column.text('Client', (row) => clientIds.get(row.memberId ?? '')),
         ]}
       />
@@ -130,6 +133,34 @@ function Blockage({ group }: { group: Group }) {
             Transactions
           </Link>
         )}
+      </div>
+    </Notice>
+  )
+}
+
+/** The lag of a share group does not show the records that it has given up. */
+function Drops({ group }: { group: Group }) {
+  const drops = group.partitions.flatMap(({ topic, partition, dropped }) =>
+    dropped === undefined ? [] : { topic, partition, ...dropped },
+  )
+  const [last] = drops.sort((a, b) => b.lastAtMs - a.lastAtMs)
+  if (last === undefined) return null
+  const total = drops.reduce((sum, drop) => sum + drop.count, 0)
+  return (
+    <Notice tone="warning">
+      <div className="problem">
+        <div>
+          <strong>The group has dropped {counted(total, 'record')} without a dead letter.</strong>
+          <p>
+            The last was offset {count(last.lastOffset)} of {last.topic}-{last.partition}, at{' '}
+            {time(last.lastAtMs)}. The logs of the brokers have all offsets. To keep records that
+            are rejected or reach the delivery limit, set{' '}
+            <code>errors.deadletterqueue.topic.name</code>.
+          </p>
+        </div>
+        <Link className="button" to={messagePath({ ...last, offset: last.lastOffset })}>
+          Open the last one
+        </Link>
       </div>
     </Notice>
   )

@@ -1,0 +1,45 @@
+import assert from 'node:assert/strict'
+import { after, test } from 'node:test'
+import { startKafka } from '@samsa/testing'
+import { samsa } from '../../test/command-line.ts'
+
+const broker = await startKafka({ topics: ['jobs'] })
+after(() => broker.close())
+const run = (line: string) => samsa(`${line} -b ${broker.bootstrapServers}`)
+const rows = async (line: string) => JSON.parse((await run(`${line} --output json`)).out)
+
+test('groups handles a share group in all verbs, and it and doctor report dropped records', async () => {
+  const kafka = broker.client()
+  const admin = kafka.admin()
+  const place = { topic: 'jobs', partition: 0 }
+  await broker.produce('jobs', [{ value: 'a' }, { value: 'b' }, { value: 'c' }])
+  ;(await admin.alterShareGroupOffsets('queue', [{ ...place, offset: 0 }])).all()
+  ;(await admin.alterConsumerGroupOffsets('readers', [{ ...place, offset: 1 }])).all()
+  const consumer = kafka.shareConsumer({ groupId: 'queue', clientId: 'worker' }).subscribe('jobs')
+  for await (const job of consumer) {
+    if (job.offset === 2) break
+    job.reject()
+  }
+  await consumer.commit()
+  assert.partialDeepStrictEqual(await rows('groups list'), [{ group: 'queue', type: 'Share' }])
+  assert.partialDeepStrictEqual(await rows('groups describe queue --members'), [
+    { client: 'worker', partitions: 'jobs-0' },
+  ])
+  assert.partialDeepStrictEqual(await rows('groups describe queue readers'), [
+    { group: 'readers', lag: 2, dropped: null },
+    { group: 'queue', logEnd: 3, lag: 1, dropped: 2 },
+  ])
+  await consumer.close()
+  assert.match(
+    (await run('doctor')).out,
+    /WARNING +The share group queue has dropped 2 records .* offset 1 of jobs-0/,
+  )
+
+  await run('groups reset queue --to 1 --execute')
+  assert.partialDeepStrictEqual(await rows('groups describe queue'), [
+    { offset: 1, lag: 2, dropped: null },
+  ])
+  assert.doesNotMatch((await run('doctor')).out, /dropped/)
+  await run('groups delete queue')
+  assert.equal((await rows('groups list')).length, 1)
+})

@@ -1,0 +1,22 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { startKafka } from '@samsa/testing'
+import { visit } from './running-console.ts'
+
+test('the overview and the group show the records that a share group has dropped', async () => {
+  await using broker = await startKafka({ topics: ['jobs'] })
+  await using page = await visit(broker)
+  const kafka = broker.client()
+  await broker.produce('jobs', 'bad')
+  const start = { topic: 'jobs', partition: 0, offset: 0 }
+  ;(await kafka.admin().alterShareGroupOffsets('queue', [start])).all()
+  const consumer = kafka.shareConsumer({ groupId: 'queue' }).subscribe('jobs')
+  for (const job of await consumer.poll()) job.reject()
+  await consumer.commit()
+  const { partitions } = await page.call('group', { group: 'queue' })
+  assert.partialDeepStrictEqual(partitions, [{ lag: 0, dropped: { count: 1, lastOffset: 0 } }])
+  let problems: string
+  do problems = JSON.stringify((await page.call('overview', {})).problems)
+  while (problems.includes('still running'))
+  assert.match(problems, /The share group queue has dropped 1 record/)
+})

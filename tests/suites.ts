@@ -109,6 +109,7 @@ import { ksqlCases, ksqlTutorials } from './conformance/streaming-sql/suites.ts'
 import { avroValues } from './conformance/serializers/avro-values.ts'
 import { serializers } from './conformance/serializers/serializers.ts'
 import { validators } from './conformance/serializers/validators.ts'
+import { failingJobs } from './chaos/share/failing-jobs.ts'
 import { shareSuites } from './chaos/share/share-kills.ts'
 import { storageTool } from './conformance/java-tools/storage-tool.ts'
 import { streamsRunningGuide } from './conformance/streams/guide.ts'
@@ -247,6 +248,7 @@ export const suites: readonly Suite[] = [
   registrySecurity,
   registryPython,
   ...shareSuites,
+  failingJobs,
   ...tieredSuites,
   ...platformSuites,
   ...productionSuites,

@@ -9,12 +9,14 @@ const rejected = (line: string): TwinStep => [
   line,
   { clean: (text) => text.replace(/^Option +Description[^]*/m, '') },
 ]
+/** Java's consumer does not log the records that it gives up. */
+const withoutGivenUp = (text: string): string => text.replaceAll(/^WARN .* has given up .*\n/gm, '')
 /**
  * Java prints `shutdown_requested` when its process ends, and the offsets of an event in the order
  * of a set.
  */
 const events = (text: string): string =>
-  text
+  withoutGivenUp(text)
     .replaceAll(/"timestamp":\d+|.*shutdown_requested.*\n?/g, '')
     .replaceAll(/(?<="offsets":\[)[\d,]+/g, (offsets) => offsets.split(',').sort().join())
 
@@ -24,7 +26,7 @@ export const shareConsumerLines: readonly TwinStep[] = [
   ['kafka-console-producer --topic jobs --sync', { stdin: 'one\ntwo\nthree\n' }],
   earliest('console-share-consumer'),
   consume('--max-messages 3 --release'),
-  consume('--max-messages 1 --reject'),
+  [consume('--max-messages 1 --reject'), { clean: withoutGivenUp }],
   consume('--max-messages 2 --formatter-property print.offset=true'),
   'kafka-share-groups --describe --group console-share-consumer',
   rejected(consume('--release --reject')),

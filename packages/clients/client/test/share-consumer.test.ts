@@ -13,6 +13,9 @@ interface Site {
   readonly restart: () => Promise<void>
   readonly send: (...values: string[]) => Promise<unknown>
   readonly join: (config?: ShareConsumerConfig) => ShareConsumer
+  readonly dropped: () => Promise<number | undefined>
+  /** Of the broker and the clients. */
+  readonly logged: () => string
   readonly lag: () => Promise<number | null | undefined>
 }
 
@@ -22,7 +25,8 @@ function queueTest(
   workload: (site: Site) => Promise<void>,
 ): void {
   test(name, async () => {
-    const cluster = new ClientCluster(1)
+    const lines: string[] = []
+    const cluster = new ClientCluster(1, (line) => lines.push(line))
     await cluster.ready()
     await cluster.client(async (connect, world) => {
       await using kafka = connect()
@@ -39,6 +43,8 @@ function queueTest(
         operation: 'SET' as const,
       }))
       ;(await admin.incrementalAlterConfigs([{ type: 'GROUP', name: 'g', configs }])).all()
+      const offset = async () =>
+        (await admin.listShareGroupOffsets({ g: null })).one('g').all().get('jobs-0')
       await workload({
         kafka,
         admin,
@@ -54,8 +60,9 @@ function queueTest(
           ),
         join: (config) =>
           kafka.shareConsumer({ groupId: 'g', fetchMaxWaitMs: 2000, ...config }).subscribe('jobs'),
-        lag: async () =>
-          (await admin.listShareGroupOffsets({ g: null })).all().get('g')?.all().get('jobs-0')?.lag,
+        lag: async () => (await offset())?.lag,
+        dropped: async () => (await offset())?.dropped?.count,
+        logged: () => lines.join('\n'),
       })
     })
   })
@@ -90,7 +97,7 @@ const DEAD_LETTERS = {
 queueTest(
   'run acknowledges by outcome, and failed records become dead letters',
   DEAD_LETTERS,
-  async ({ kafka, world, send, join, lag }) => {
+  async ({ kafka, world, send, join, lag, dropped }) => {
     await send('good', 'flaky', 'failing', 'invalid', 'invalid'.repeat(200))
     let errors = 0
     void join().run({
@@ -99,6 +106,8 @@ queueTest(
         if (String(value) === 'failing' || (String(value) === 'flaky' && deliveryCount < 3))
           throw new Error('later')
       },
+      retryBackoff: { firstMs: 100, largestMs: 100 },
+      outageMs: 0,
       onError: () => errors++,
     })
     await sleep(world.clock, 5000)
@@ -112,19 +121,63 @@ queueTest(
       'jobs,0,3,g,1,Offset rejected by client.,invalid',
       'jobs,0,4,g,1,Offset rejected by client.,null',
     ])
-    assert.deepEqual([errors, await lag()], [9, 0])
+    assert.deepEqual([errors, await lag(), await dropped()], [9, 0, undefined])
   },
 )
 
 queueTest(
   'a topic that has not agreed gets no dead letters',
   { 'errors.deadletterqueue.topic.name': 'dlq.other' },
-  async ({ kafka, send, join, lag }) => {
+  async ({ kafka, send, join, lag, dropped }) => {
     await send('a')
     for (const record of await join().poll()) record.reject()
     const reader = kafka.consumer({ autoOffsetReset: 'earliest' })
     reader.assign([{ topic: 'dlq.other', partition: 0 }])
     assert.deepEqual([(await reader.poll({ timeoutMs: 2000 })).count, await lag()], [0, 0])
+    assert.equal(await dropped(), 1)
+  },
+)
+
+queueTest(
+  'broker and client name each record that is given up, and the count survives a crash',
+  { 'share.delivery.count.limit': '2' },
+  async ({ world, send, join, restart, dropped, logged }) => {
+    const consumer = join({ shareAcknowledgementMode: 'explicit', maxPollIntervalMs: 1000 })
+    await send('a', 'b')
+    for (const record of await consumer.poll()) record.reject()
+    await consumer.commit()
+    await restart()
+    for (const end of [
+      async (record: ShareRecord) => record.release(),
+      () => sleep(world.clock, 35_000),
+      () => consumer.close(),
+    ]) {
+      await send('c')
+      for (const record of await consumer.poll()) record.release()
+      for (const record of await consumer.poll()) await end(record)
+    }
+    await sleep(world.clock, 1000)
+    for (const pattern of [/(?<=given up )offsets? [\d-]+/g, /(?<=records=")offsets? [\d-]+/g])
+      assert.equal(logged().match(pattern)?.join(), 'offsets 0-1,offset 2,offset 3,offset 4')
+    assert.equal(await dropped(), 5)
+    assert.partialDeepStrictEqual(consumer.metrics(), [
+      { name: 'records-given-up-total', value: 5 },
+    ])
+  },
+)
+
+queueTest(
+  'a signal ends a run during a back-off, and a poll at once',
+  {},
+  async ({ world, send, join }) => {
+    await send('a')
+    const [consumer, end] = [join(), new AbortController()]
+    const { signal } = end
+    const retryBackoff = { firstMs: 3_600_000, largestMs: 3_600_000 }
+    world.clock.after(40_000, () => end.abort())
+    await consumer.run({ eachRecord: () => assert.fail(), retryBackoff, signal })
+    await assert.rejects(consumer.poll({ signal }), { name: 'AbortError' })
+    assert.equal(await next(consumer), 'a2')
   },
 )
 
@@ -247,6 +300,9 @@ queueTest(
 
 queueTest('wrong uses of a share consumer are explained', {}, async ({ kafka, admin, join }) => {
   assert.throws(() => kafka.shareConsumer({}), /needs a groupId/)
+  const unknown = { eachRecord() {}, retries: 3 }
+  await assert.rejects(join().run(unknown), /has no option 'retries'/)
+  await assert.rejects(join().run({ eachRecord() {}, outageMs: NaN }), /outageMs must be/)
   const config = { groupId: 'g', autoOffsetReset: 'earliest' }
   assert.throws(() => join(config), /Set share.auto.offset.reset/)
   await assert.rejects(kafka.shareConsumer({ groupId: 'g' }).poll(), /call subscribe first/)

@@ -32,7 +32,11 @@ export const shareKeys = {
     'How long the consumer renews the lock of a record that the program has not acknowledged.',
   ),
   'fetch.min.bytes': consumerKeys['fetch.min.bytes'],
-  'fetch.max.bytes': consumerKeys['fetch.max.bytes'],
+  'fetch.max.bytes': int(
+    8_388_608,
+    { min: 0 },
+    'The largest size of a fetch response of one broker, and of the decompressed records that wait for the program. A single batch that is larger is returned anyway.',
+  ),
   'fetch.max.wait.ms': consumerKeys['fetch.max.wait.ms'],
   'check.crcs': consumerKeys['check.crcs'],
   'client.rack': consumerKeys['client.rack'],

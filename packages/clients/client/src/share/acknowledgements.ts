@@ -16,6 +16,12 @@ export interface AcknowledgementResult extends TopicPartition {
   readonly error: Error | undefined
 }
 
+export interface GivenUp {
+  readonly firstOffset: number
+  readonly lastOffset: number
+  readonly isRejected: boolean
+}
+
 interface Batch {
   readonly firstOffset: number
   lastOffset: number
@@ -25,6 +31,8 @@ interface Batch {
 /** The acknowledgements of one partition for one request. */
 export class Acknowledgements {
   readonly partition: SharePartition
+  /** The records that they end without success. */
+  readonly givenUp: GivenUp[] = []
   readonly #batches: Batch[] = []
 
   constructor(partition: SharePartition) {

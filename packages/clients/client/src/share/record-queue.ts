@@ -1,12 +1,24 @@
 import type { Clock } from '@samsa/ports'
+import { comparePartitions } from '@samsa/stdx'
 import { Wakeup } from '../consumer/wakeup.ts'
+import type { GroupLimits } from './group-limits.ts'
 import type { ShareValues } from './share-config.ts'
+import { placeOf } from './share-record.ts'
 import type { ShareRecord } from './share-record.ts'
 
 export interface Demand {
   readonly maxRecords: number
   /** Whether the broker must not round it up to the end of a batch. */
   readonly isExact: boolean
+  readonly maxWaitMs: number
+}
+
+interface QueueHost {
+  readonly values: ShareValues
+  readonly limits: GroupLimits
+  /** Whether no records and no acknowledgements are on their way. */
+  readonly isSettled: boolean
+  warn(message: string): void
 }
 
 /**
@@ -14,73 +26,188 @@ export interface Demand {
  * locked here while other members are idle.
  */
 const SUPPLY_MS = 250
+/** The longest time that a suspect waits for running handlers and requests. */
+const DRAIN_MS = 30_000
+/** For this time after a suspect, more are expected. */
+const CAUTION_MS = 1000
+/** A suspect waits for the fetches from other brokers, so these are short meanwhile. */
+const CAUTIOUS_WAIT_MS = 10
+/** With this many failed records, the consumer fetches one more in each `PROBE_MS`. */
+const MAX_FAILED_RECORDS = 500
+const PROBE_MS = 1000
+/** With this size of failed records, it fetches none. */
+const MAX_FAILED_BYTES = 32 * 1024 * 1024
 
 /**
  * The records that are fetched and not yet given to the program. Sessions fetch only while it is
  * empty and the program waits.
+ *
+ * A crash costs each locked record a delivery. So a record in one of its last two deliveries is a
+ * suspect: it comes first, and nothing is started or fetched until it is acknowledged (ADR 0077).
  */
 export class RecordQueue<K, V> {
   readonly wakeup: Wakeup
-  /** The number of fetch results that wait for their deserializers. */
-  preparing = 0
+  /** The number of handlers and bodies of loops that run. */
+  running = 0
+  /** The records that wait for a retry. */
+  readonly failed = { count: 0, bytes: 0 }
+  /** The size of the records that were added since it was empty. */
+  bytes = 0
   readonly #clock: Clock
-  readonly #values: ShareValues
+  readonly #host: QueueHost
   #records: ShareRecord<K, V>[] = []
   #taken = 0
+  /** The last is the next. */
+  readonly #suspects: ShareRecord<K, V>[] = []
+  #alone: { readonly record: ShareRecord<K, V>; readonly untilMs: number } | undefined
+  #drainEndMs: number | undefined
+  #cautiousUntilMs = -Infinity
+  #singleUntilMs = -Infinity
   #filledAtMs = 0
-  #supply = 1
+  /** The mean size of the latest records; 0 before the first. */
+  #recordBytes = 0
+  /** 0 until the first records are taken. */
+  #supply = 0
   #wanted = 0
 
-  constructor(clock: Clock, values: ShareValues) {
+  constructor(clock: Clock, host: QueueHost) {
     this.#clock = clock
-    this.#values = values
+    this.#host = host
     this.wakeup = new Wakeup(clock)
   }
 
+  /** Whether it has records, or the program has a suspect. */
+  get isOccupied(): boolean {
+    return this.#records.length > 0 || this.#suspects.length > 0 || this.#alone !== undefined
+  }
+
   get demand(): Demand | undefined {
-    const hasNoDemand = this.#wanted === 0 || this.#records.length > 0 || this.preparing > 0
+    const hasNoDemand =
+      this.#wanted === 0 || this.isOccupied || this.failed.bytes >= MAX_FAILED_BYTES
     if (hasNoDemand) return undefined
-    const { maxPollRecords, shareAcquireMode } = this.#values
-    const maxRecords = Math.min(maxPollRecords, Math.max(this.#wanted, this.#supply))
+    const nowMs = this.#clock.monotonicMs()
+    const isProbe = this.failed.count >= MAX_FAILED_RECORDS
+    if (isProbe && nowMs < this.#filledAtMs + PROBE_MS) return undefined
+    const isSerial = nowMs < this.#singleUntilMs
+    if (isSerial && this.running > 0) return undefined
+    const { maxPollRecords, shareAcquireMode, fetchMaxBytes, fetchMaxWaitMs } = this.#host.values
+    const isCautious = nowMs < this.#cautiousUntilMs
+    // A new consumer may replace one that has crashed. A poll still gets all that it asks for.
+    const isNew = this.#supply === 0 && this.#wanted < maxPollRecords
+    const isSingle = isProbe || isNew || isSerial
+    const fitting = Math.ceil(fetchMaxBytes / this.#recordBytes) || 1
+    const maxRecords = isSingle
+      ? 1
+      : Math.min(maxPollRecords, fitting, Math.max(this.#wanted, this.#supply))
     return {
       maxRecords,
-      isExact: maxRecords < maxPollRecords || shareAcquireMode === 'record_limit',
+      isExact: isSingle || maxRecords < maxPollRecords || shareAcquireMode === 'record_limit',
+      maxWaitMs: Math.min(fetchMaxWaitMs, isCautious ? CAUTIOUS_WAIT_MS : Infinity),
     }
   }
 
   add(records: readonly ShareRecord<K, V>[]): void {
     if (this.#records.length === 0) this.#filledAtMs = this.#clock.monotonicMs()
-    this.#records = this.#records.concat(records)
+    const suspectFrom = Math.max(2, this.#host.limits.deliveries - 1)
+    const mayFollowCrash = this.#supply === 0 && (records[0]?.deliveryCount ?? 0) > 1
+    if (mayFollowCrash) this.fetchSingly(CAUTION_MS)
+    let bytes = 0
+    for (const record of records) {
+      bytes += record.sizeBytes
+      if (record.deliveryCount < suspectFrom) this.#records.push(record)
+      else this.#suspects.push(record)
+    }
+    this.#suspects.sort(compareSuspects)
+    this.bytes += bytes
+    if (records.length > 0) this.#recordBytes = bytes / records.length
     this.wakeup.ring()
   }
 
-  /** The next record that is still locked. */
-  take(): ShareRecord<K, V> | undefined {
-    while (this.#taken < this.#records.length) {
-      const record = this.#records[this.#taken++]
-      if (record?.isLocked === true) return record
+  /**
+   * The next record that is still locked, if it may start now. If it is a suspect, it holds the
+   * others back for at most `aloneMs`.
+   */
+  take(aloneMs: number, nowMs = this.#clock.monotonicMs()): ShareRecord<K, V> | undefined {
+    if (this.#alone !== undefined) {
+      const { record, untilMs } = this.#alone
+      if (record.isLocked && nowMs < untilMs) return undefined
+      this.#alone = undefined
+      // A healthy suspect has probably lost its deliveries to another record.
+      if (record.acknowledgement === 'accept') this.fetchSingly(CAUTION_MS)
+      this.#cautiousUntilMs = nowMs + CAUTION_MS
+      this.wakeup.ring()
     }
-    if (this.#taken > 0) {
-      this.#supply = Math.floor(
-        this.#taken * Math.min(2, SUPPLY_MS / (this.#clock.monotonicMs() - this.#filledAtMs)),
-      )
-      this.#records = []
-      this.#taken = 0
-    }
-    return undefined
+    while (this.#suspects.at(-1)?.isLocked === false) this.#suspects.pop()
+    const suspect = this.#suspects.at(-1)
+    if (suspect !== undefined) return this.#takeSuspect(suspect, nowMs, aloneMs)
+    this.#drainEndMs = undefined
+    while (this.#records[this.#taken]?.isLocked === false) this.#taken++
+    const record = this.#records[this.#taken]
+    if (record === undefined) this.#clear(nowMs)
+    // Handlers that never yield to the event loop would keep the renewal from being sent.
+    else if (nowMs >= record.lock.renewalMs) return undefined
+    else this.#taken++
+    return record
   }
 
   /** Asks for this many records until some arrive or the time has passed. */
   async wait(count: number, timeoutMs: number, signal: AbortSignal | undefined): Promise<void> {
     this.#wanted += count
     try {
-      await this.wakeup.wait(timeoutMs, signal)
+      // Nothing rings when a time limit of this queue ends.
+      const limitMs = this.demand === undefined ? PROBE_MS : Infinity
+      await this.wakeup.wait(Math.min(timeoutMs, limitMs), signal)
     } finally {
       this.#wanted -= count
     }
   }
 
-  releaseAll(): void {
-    for (let record = this.take(); record !== undefined; record = this.take()) record.release()
+  /** For this time the consumer has one record at a time, so that a bad one harms no others. */
+  fetchSingly(durationMs: number): void {
+    this.#singleUntilMs = Math.max(this.#singleUntilMs, this.#clock.monotonicMs() + durationMs)
   }
+
+  /** Releases the records of all other topics. */
+  keepOnly(topics: readonly string[]): void {
+    for (const record of [...this.#records.slice(this.#taken), ...this.#suspects])
+      if (!topics.includes(record.topic)) record.release()
+  }
+
+  #takeSuspect(
+    record: ShareRecord<K, V>,
+    nowMs: number,
+    aloneMs: number,
+  ): ShareRecord<K, V> | undefined {
+    const { limits, isSettled, values } = this.#host
+    const isLast = record.deliveryCount >= limits.deliveries
+    const mustDrain = !isSettled || (isLast && this.running > 0)
+    if (mustDrain && nowMs < (this.#drainEndMs ??= nowMs + DRAIN_MS)) return undefined
+    if (nowMs >= record.lock.renewalMs) return undefined
+    this.#drainEndMs = undefined
+    this.#alone = { record, untilMs: nowMs + aloneMs }
+    // After a crash it is too late to name it.
+    if (isLast)
+      this.#host.warn(
+        `Delivery ${record.deliveryCount} of ${placeOf(record)} is ${limits.isKnown ? '' : 'probably '}its last in share group ${values.groupId}, so it runs alone`,
+      )
+    return this.#suspects.pop()
+  }
+
+  #clear(nowMs: number): void {
+    this.bytes = 0
+    if (this.#taken === 0) return
+    const growth = Math.min(this.#supply === 0 ? 1 : 2, SUPPLY_MS / (nowMs - this.#filledAtMs))
+    this.#supply = Math.max(1, Math.floor(this.#taken * growth))
+    this.#records = []
+    this.#taken = 0
+  }
+}
+
+/**
+ * The record with the most deliveries runs first. The order of equal ones turns around with each
+ * delivery, so a record that has waited behind a crashing one runs before it the next time.
+ */
+function compareSuspects<K, V>(a: ShareRecord<K, V>, b: ShareRecord<K, V>): number {
+  const order = comparePartitions(a, b) || a.offset - b.offset
+  return a.deliveryCount - b.deliveryCount || (a.deliveryCount % 2 === 0 ? -order : order)
 }

@@ -2,9 +2,7 @@ import { asError } from '@samsa/stdx'
 import type { Cluster } from '../cluster.ts'
 import { ConfigError } from '../configuration/key.ts'
 import { ConsumerStateError } from '../consumer/consumer-errors.ts'
-import { isProcessWatched, traceProcess } from '../consumer/receive-tracing.ts'
 import { isTracingPending, loadTracing } from '../tracing.ts'
-import { isWorthRetry } from '../consumer/run/retriable.ts'
 import type { Metric } from '../producer/producer-metrics.ts'
 import type { OperationOptions } from '../retry.ts'
 import type { AcknowledgementResult } from './acknowledgements.ts'
@@ -12,31 +10,18 @@ import type { Decoding } from './lease.ts'
 import type { ShareValues } from './share-config.ts'
 import { ShareEngine } from './share-engine.ts'
 import type { ShareRecord } from './share-record.ts'
+import { ShareRun } from './share-run.ts'
+import type { ShareRunOptions } from './share-run.ts'
 
-export interface ShareRunOptions<K, V> {
-  /**
-   * Handles a record. Unless it acknowledges the record itself, returning accepts the record and
-   * throwing releases it.
-   */
-  readonly eachRecord: (record: ShareRecord<K, V>) => unknown
-  /** The number of handlers that run at the same time. Default: 1. */
-  readonly concurrency?: number
-  /**
-   * If it returns false for a handler's error, the record is rejected instead of released. A
-   * NotRetriableError and a failed deserializer always reject it.
-   */
-  readonly isRetriable?: (error: unknown) => boolean
-  /**
-   * Receives the errors of handlers, which are warnings by default. If it throws, the run ends with
-   * that error.
-   */
-  readonly onError?: (error: unknown, record: ShareRecord<K, V>) => unknown
-  /** Ends the run after the running handlers. */
-  readonly signal?: AbortSignal
-}
+export type { ShareRunOptions } from './share-run.ts'
 
 const LONGEST_WAIT_MS = 60_000
 const CLOSE_TIMEOUT_MS = 30_000
+/**
+ * In the explicit mode a program may want more records before it acknowledges one. So a record in
+ * its last deliveries holds the others back only this long.
+ */
+const EXPLICIT_ALONE_MS = 10_000
 
 /**
  * A member of a share group (KIP-932), which reads topics as a queue: each record goes to one
@@ -46,7 +31,9 @@ const CLOSE_TIMEOUT_MS = 30_000
 export class ShareConsumer<K = Buffer | null, V = Buffer | null> {
   readonly #engine: ShareEngine<K, V>
   readonly #isImplicit: boolean
-  readonly #workers = new Set<Promise<unknown>>()
+  readonly #aloneMs: number
+  /** The runs, and when their handlers have ended. */
+  readonly #runs = new Map<ShareRun<K, V>, Promise<unknown>>()
   /** The result of the last poll, in the implicit mode. */
   #polled: readonly ShareRecord<K, V>[] = []
   #closing: Promise<void> | undefined
@@ -58,6 +45,7 @@ export class ShareConsumer<K = Buffer | null, V = Buffer | null> {
     this.#engine = new ShareEngine(cluster, values.groupId, values, values as Decoding<K, V>, warn)
     if (values.enableMetricsPush) cluster.metricsPusher.add(() => this.metrics())
     this.#isImplicit = values.shareAcknowledgementMode === 'implicit'
+    this.#aloneMs = this.#isImplicit ? Infinity : EXPLICIT_ALONE_MS
   }
 
   /**
@@ -86,13 +74,15 @@ export class ShareConsumer<K = Buffer | null, V = Buffer | null> {
   /**
    * Returns records as soon as there are any; none after `timeoutMs` (by default it waits) or when
    * the consumer is closed. Rejects with errors that retries cannot end, such as a missing
-   * permission. In the implicit mode it first accepts what is left of the last poll.
+   * permission. In the implicit mode it first accepts what is left of the last poll. A record in one
+   * of its last two deliveries is returned alone.
    */
   async poll({ timeoutMs = Infinity, signal }: OperationOptions = {}): Promise<
     ShareRecord<K, V>[]
   > {
     this.#checkSubscribed()
     this.#acceptPolled()
+    signal?.throwIfAborted()
     const { queue, values, cluster } = this.#engine
     const { clock } = cluster.world
     const deadlineMs = clock.monotonicMs() + timeoutMs
@@ -100,9 +90,11 @@ export class ShareConsumer<K = Buffer | null, V = Buffer | null> {
     const records: ShareRecord<K, V>[] = []
     for (let hasWaited = false; this.#closing === undefined; hasWaited = true) {
       this.#engine.throwFailure()
-      for (let record = queue.take(); record !== undefined; record = queue.take())
+      const nowMs = clock.monotonicMs()
+      const take = () => queue.take(this.#aloneMs, nowMs)
+      for (let record = take(); record !== undefined; record = take())
         if (records.push(record) >= most) break
-      const restMs = Math.max(0, deadlineMs - clock.monotonicMs())
+      const restMs = Math.max(0, deadlineMs - nowMs)
       const hasTimedOut = hasWaited && restMs === 0
       if (records.length > 0 || hasTimedOut) break
       await this.#engine.wait(
@@ -122,20 +114,29 @@ export class ShareConsumer<K = Buffer | null, V = Buffer | null> {
    */
   async *[Symbol.asyncIterator](): AsyncGenerator<ShareRecord<K, V>, void, undefined> {
     this.#checkSubscribed()
-    let record: ShareRecord<K, V> | undefined
-    try {
-      while ((record = this.#take() ?? (await this.#next(() => false))) !== undefined) {
+    const engine = this.#engine
+    while (this.#closing === undefined) {
+      engine.throwFailure()
+      const record = engine.queue.take(this.#aloneMs)
+      if (record === undefined) {
+        await engine.wait(1, LONGEST_WAIT_MS)
+        continue
+      }
+      engine.queue.running++
+      try {
         yield record
         if (this.#isImplicit && record.acknowledgement === undefined) record.accept()
+      } finally {
+        engine.queue.running--
+        if (this.#isImplicit && record.acknowledgement === undefined) record.release()
       }
-    } finally {
-      if (this.#isImplicit && record?.acknowledgement === undefined) record?.release()
     }
   }
 
   /**
    * Runs a handler for each record and acknowledges it by the outcome. Resolves when the consumer
-   * is closed or the signal is aborted. Rejects as `poll` does.
+   * is closed or the signal is aborted. Rejects as `poll` does. A failed record is retried with
+   * back-off, and its last delivery runs alone.
    *
    * @example
    * ```ts
@@ -146,33 +147,31 @@ export class ShareConsumer<K = Buffer | null, V = Buffer | null> {
    */
   async run(options: ShareRunOptions<K, V>): Promise<void> {
     this.#checkSubscribed()
-    const { concurrency = 1, signal } = options
-    if (typeof options.eachRecord !== 'function')
-      throw new TypeError('run needs a function eachRecord')
-    if (!Number.isInteger(concurrency) || concurrency < 1)
-      throw new RangeError(`concurrency must be a whole number from 1 on, not ${concurrency}`)
+    const run = new ShareRun(this.#engine, options)
+    const { signal } = options
     const errors: unknown[] = []
     const isOver = (): boolean => errors.length > 0 || signal?.aborted === true
     const wake = (): void => this.#engine.queue.wakeup.ring()
     const work = async (): Promise<void> => {
       try {
         if (isTracingPending()) await loadTracing()
-        for (
-          let record = await this.#next(isOver);
-          record !== undefined;
-          record = await this.#next(isOver)
-        )
-          await this.#handle(record, options)
+        while (this.#closing === undefined && !isOver()) {
+          this.#engine.throwFailure()
+          // The handler starts at once, so the next take sees how long it has blocked.
+          const record = this.#engine.queue.take(Infinity)
+          await (record === undefined ? this.#engine.wait(1, LONGEST_WAIT_MS) : run.handle(record))
+        }
       } catch (error) {
         errors.push(error)
         wake()
       }
     }
     signal?.addEventListener('abort', wake)
-    const workers = Promise.all(Array.from({ length: concurrency }, work))
-    this.#workers.add(workers)
+    const workers = Promise.all(Array.from({ length: run.concurrency }, work))
+    this.#runs.set(run, workers)
     await workers
-    this.#workers.delete(workers)
+    run.stop()
+    this.#runs.delete(run)
     signal?.removeEventListener('abort', wake)
     if (errors.length > 0) throw errors[0]
   }
@@ -186,12 +185,12 @@ export class ShareConsumer<K = Buffer | null, V = Buffer | null> {
   async commit(options: OperationOptions = {}): Promise<void> {
     this.#checkOpen()
     this.#acceptPolled()
-    const error = await this.#engine.cluster.retrying(
+    await this.#engine.cluster.retrying(
       'commit of acknowledgements',
       async () => await this.#engine.flush(),
       options,
     )
-    if (error !== undefined) throw error
+    this.#engine.throwUnconfirmed()
   }
 
   /**
@@ -210,7 +209,10 @@ export class ShareConsumer<K = Buffer | null, V = Buffer | null> {
     return await this.#engine.cluster.metricsPusher.instanceId(options)
   }
 
-  /** Totals since the consumer was created, under Kafka's names. */
+  /**
+   * Totals since the consumer was created, under Kafka's names. Only Samsa has
+   * `records-given-up-total`: the records that were rejected, or not accepted in their last delivery.
+   */
   metrics(): Metric[] {
     const { metrics, cluster } = this.#engine
     const metric = (name: string, value: number): Metric => ({
@@ -223,6 +225,7 @@ export class ShareConsumer<K = Buffer | null, V = Buffer | null> {
       metric('records-consumed-total', metrics.fetchedRecords),
       metric('bytes-consumed-total', metrics.fetchedBytes),
       metric('acknowledgements-error-total', metrics.failedAcknowledgements),
+      metric('records-given-up-total', metrics.givenUp),
     ]
   }
 
@@ -247,50 +250,19 @@ export class ShareConsumer<K = Buffer | null, V = Buffer | null> {
     const late = (error: unknown): void => warn(asError(error).message)
     queue.wakeup.ring()
     await cluster
-      .retrying('the handlers of a share consumer', async () => await Promise.all(this.#workers), {
-        timeoutMs,
-      })
+      .retrying(
+        'the handlers of a share consumer',
+        async () => await Promise.all(this.#runs.values()),
+        {
+          timeoutMs,
+        },
+      )
       .catch(late)
+    for (const run of this.#runs.keys()) run.stop()
     await cluster
       .retrying('closing a share consumer', async () => await this.#engine.close(), { timeoutMs })
       .catch(late)
     await cluster.close()
-  }
-
-  #take(): ShareRecord<K, V> | undefined {
-    return this.#closing === undefined ? this.#engine.queue.take() : undefined
-  }
-
-  async #next(isOver: () => boolean): Promise<ShareRecord<K, V> | undefined> {
-    while (this.#closing === undefined && !isOver()) {
-      this.#engine.throwFailure()
-      const record = this.#take()
-      if (record !== undefined) return record
-      await this.#engine.wait(1, LONGEST_WAIT_MS)
-    }
-    return undefined
-  }
-
-  async #handle(
-    record: ShareRecord<K, V>,
-    { eachRecord, isRetriable, onError }: ShareRunOptions<K, V>,
-  ): Promise<void> {
-    const { identity, warn } = this.#engine
-    try {
-      await (isProcessWatched()
-        ? traceProcess(record, identity.groupId, () => eachRecord(record))
-        : eachRecord(record))
-      if (record.acknowledgement === undefined) record.accept()
-    } catch (error) {
-      if (record.acknowledgement === undefined)
-        record[isWorthRetry(error, isRetriable) ? 'release' : 'reject']()
-      const { topic, partition, offset, deliveryCount } = record
-      if (onError === undefined)
-        warn(
-          `Delivery ${deliveryCount} of offset ${offset} of ${topic}-${partition} failed: ${asError(error).message}`,
-        )
-      else await onError(error, record)
-    }
   }
 
   #acceptPolled(): void {

@@ -1,19 +1,24 @@
 import { sleep } from '@samsa/ports'
-import { asError } from '@samsa/stdx'
+import { asError, formatOffsetRanges, partitionName, pushAll, sumOf } from '@samsa/stdx'
 import type { Cluster } from '../cluster.ts'
 import { newMemberId } from '../group/consumer-member.ts'
 import { KafkaClientError } from '../kafka-client-error.ts'
 import { isRetriable, isTransportError } from '../retry.ts'
 import type { AcknowledgementResult, Acknowledgements, SharePartition } from './acknowledgements.ts'
-import type { Decoding, Lease } from './lease.ts'
+import { GroupLimits } from './group-limits.ts'
+import type { Acquired, Decoding, Lease } from './lease.ts'
 import { RecordQueue } from './record-queue.ts'
 import type { Demand } from './record-queue.ts'
 import type { ShareValues } from './share-config.ts'
 import { ShareMember } from './share-member.ts'
+import { placeOf } from './share-record.ts'
+import type { ShareRecord } from './share-record.ts'
 import { ShareSession } from './share-session.ts'
 import type { SessionHost } from './share-session.ts'
 
 const PREPARE_RETRY_MS = 1000
+/** The records of an expired lock come again within this time. */
+const AFTER_EXPIRY_MS = 5000
 /** Errors that retries should have ended by now are reported as a warning, once in this time. */
 const WARNING_MS = 30_000
 
@@ -28,13 +33,17 @@ export class ShareEngine<K, V> implements SessionHost<K, V> {
   readonly identity: { readonly groupId: string; readonly memberId: string }
   readonly member: ShareMember
   readonly queue: RecordQueue<K, V>
+  readonly limits: GroupLimits
   readonly listeners = new Set<(result: AcknowledgementResult) => void>()
-  readonly metrics = { fetchedRecords: 0, fetchedBytes: 0, failedAcknowledgements: 0 }
+  readonly metrics = { fetchedRecords: 0, fetchedBytes: 0, failedAcknowledgements: 0, givenUp: 0 }
+  isPreparing = false
   readonly warn: (message: string) => void
   readonly #sessions = new Map<number, ShareSession<K, V>>()
+  /** The leases with records that are not in the queue yet. */
+  #unread: Lease<K, V>[] = []
   /** An error that retries cannot end, until the program has got it. */
   #failure: Error | undefined
-  /** The first failed acknowledgement since the last `flush`. */
+  /** The first failed acknowledgement since the last `throwUnconfirmed`. */
   #unconfirmed: Error | undefined
   #trouble = { sinceMs: 0, lastMs: -Infinity }
   #isRefreshing = false
@@ -53,13 +62,18 @@ export class ShareEngine<K, V> implements SessionHost<K, V> {
     this.warn = warn
     this.identity = { groupId, memberId: newMemberId(cluster.world.random.bytes(16)) }
     this.member = new ShareMember(this, values.clientRack)
-    this.queue = new RecordQueue(cluster.world.clock, values)
+    this.limits = new GroupLimits(cluster, groupId)
+    this.queue = new RecordQueue(cluster.world.clock, this)
+  }
+
+  get isSettled(): boolean {
+    return !this.isPreparing && this.#sessions.values().every(({ isSettled }) => isSettled)
   }
 
   subscribe(topics: readonly string[]): void {
-    const dropsTopics = this.member.topics.some((topic) => !topics.includes(topic))
     this.member.subscribe(topics)
-    if (dropsTopics) this.queue.releaseAll()
+    this.queue.keepOnly(topics)
+    this.#read()
     if (topics.length > 0) void this.#refresh()
     this.#route()
   }
@@ -72,16 +86,22 @@ export class ShareEngine<K, V> implements SessionHost<K, V> {
 
   /** Fetches, and waits until records or an error have arrived or the time has passed. */
   async wait(count: number, timeoutMs: number, signal?: AbortSignal): Promise<void> {
-    for (const session of this.#sessions.values()) session.wakeup.ring()
-    await this.queue.wait(count, timeoutMs, signal)
+    const waiting = this.queue.wait(count, timeoutMs, signal)
+    this.#read()
+    if (this.demand() !== undefined)
+      for (const session of this.#sessions.values()) session.wakeup.ring()
+    await waiting
   }
 
-  /** Waits for the results of all acknowledgements. Returns the first error since the last call. */
-  async flush(): Promise<Error | undefined> {
+  /** Waits for the results of all acknowledgements. */
+  async flush(): Promise<void> {
     await Promise.all(Array.from(this.#sessions.values(), async (session) => await session.flush()))
+  }
+
+  throwUnconfirmed(): void {
     const error = this.#unconfirmed
     this.#unconfirmed = undefined
-    return error
+    if (error !== undefined) throw error
   }
 
   async close(): Promise<void> {
@@ -91,25 +111,44 @@ export class ShareEngine<K, V> implements SessionHost<K, V> {
   }
 
   demand(): Demand | undefined {
-    return this.queue.demand
+    return this.isPreparing || this.#unread.length > 0 ? undefined : this.queue.demand
+  }
+
+  advanced(): void {
+    if (this.queue.isOccupied) this.queue.wakeup.ring()
   }
 
   assigned(): void {
     if (!this.#route()) void this.#refresh()
   }
 
-  fetched(lease: Lease<K, V>, bytes: number): void {
-    const { keyDeserializer, valueDeserializer } = this.decoding
-    this.metrics.fetchedRecords += lease.records.length
+  fetched(leases: readonly Lease<K, V>[], bytes: number): void {
     this.metrics.fetchedBytes += bytes
-    if (!this.member.topics.includes(lease.partition.topic))
-      for (const record of lease.records) record.release()
-    else if ((keyDeserializer?.prepare ?? valueDeserializer?.prepare) === undefined)
-      this.queue.add(lease.records)
-    else void this.#prepare(lease)
+    this.#unread = [...this.#unread, ...leases].sort(
+      (a, b) => b.maxDeliveryCount - a.maxDeliveryCount,
+    )
+    this.#read()
+  }
+
+  lost(partition: SharePartition, records: readonly Acquired[], hasExpired: boolean): void {
+    if (hasExpired) {
+      this.queue.fetchSingly(AFTER_EXPIRY_MS)
+      this.warn(
+        `The lock of ${formatOffsetRanges(records)} of ${partitionName(partition)} in share group ${this.identity.groupId} has expired, which uses up a delivery. The event loop was blocked, the work has exceeded max.poll.interval.ms, or the broker has not renewed the lock`,
+      )
+    }
+    const last = records.filter(({ deliveryCount }) => deliveryCount >= this.limits.deliveries)
+    // A new leader would repeat the delivery.
+    this.#reportGivenUp(partition, last, 'the lock has ended in the last delivery', false)
   }
 
   acknowledged(acknowledgements: Acknowledgements, error: Error | undefined): void {
+    const { partition, givenUp } = acknowledgements
+    for (const [isRejected, ranges] of Map.groupBy(givenUp, (range) => range.isRejected)) {
+      const cause = isRejected ? 'rejected' : 'the delivery limit is reached'
+      const isCertain = error === undefined && (isRejected || this.limits.isKnown)
+      this.#reportGivenUp(partition, ranges, cause, isCertain)
+    }
     if (error === undefined && this.listeners.size === 0) return
     const result = acknowledgements.result(error)
     if (result.offsets.length === 0) return
@@ -135,6 +174,19 @@ export class ShareEngine<K, V> implements SessionHost<K, V> {
   #fail(error: Error): void {
     this.#failure ??= error
     this.queue.wakeup.ring()
+  }
+
+  #reportGivenUp(
+    partition: SharePartition,
+    ranges: readonly Omit<Acquired, 'deliveryCount'>[],
+    cause: string,
+    isCertain: boolean,
+  ): void {
+    if (ranges.length === 0) return
+    this.metrics.givenUp += sumOf(ranges, (range) => range.lastOffset - range.firstOffset + 1)
+    this.warn(
+      `Share group ${this.identity.groupId} has ${isCertain ? '' : 'probably '}given up ${formatOffsetRanges(ranges)} of ${partitionName(partition)}: ${cause}`,
+    )
   }
 
   #warnIfLasting(error: Error): void {
@@ -194,14 +246,43 @@ export class ShareEngine<K, V> implements SessionHost<K, V> {
     this.#isRefreshing = false
   }
 
-  /**
-   * Lets the deserializers load what they need, such as schemas. The locks are renewed meanwhile.
-   */
-  async #prepare(lease: Lease<K, V>): Promise<void> {
+  /** Decompresses fetched records until the queue has `fetch.max.bytes`. */
+  #read(): void {
+    if (this.isPreparing || this.#unread.length === 0) return
     const { keyDeserializer, valueDeserializer } = this.decoding
-    this.queue.preparing++
-    for (const { topic, headers, keyBytes, valueBytes } of lease.records) {
-      while (lease.isHeld) {
+    const leases = this.#unread
+    const records: ShareRecord<K, V>[] = []
+    let roomBytes = Math.max(1, this.values.fetchMaxBytes) - this.queue.bytes
+    for (const lease of leases) {
+      if (!this.member.topics.includes(lease.partition.topic)) lease.releaseUnread()
+      const read = lease.read(roomBytes, this.decoding)
+      roomBytes -= read.bytes
+      pushAll(records, read.records)
+      if (read.damage !== undefined) this.failed(read.damage)
+    }
+    this.#unread = leases.filter(({ hasUnread }) => hasUnread)
+    if (records.length === 0) return
+    this.metrics.fetchedRecords += records.length
+    // No limit is below two, so a program without redeliveries never asks for them.
+    const needsLimits = leases.some((lease) => lease.maxDeliveryCount > 1) && this.limits.isStale
+    const needsSchemas = (keyDeserializer?.prepare ?? valueDeserializer?.prepare) !== undefined
+    if (needsLimits || needsSchemas) void this.#prepare(records, needsLimits)
+    else this.queue.add(records)
+  }
+
+  /**
+   * Loads what the records need, such as schemas. Their locks are renewed for as long as that takes,
+   * and nothing is fetched.
+   */
+  async #prepare(records: readonly ShareRecord<K, V>[], needsLimits: boolean): Promise<void> {
+    const { keyDeserializer, valueDeserializer } = this.decoding
+    const { clock } = this.cluster.world
+    let warnAtMs = -Infinity
+    this.isPreparing = true
+    if (needsLimits) await this.limits.load()
+    for (const record of records) {
+      const { topic, headers, keyBytes, valueBytes } = record
+      while (record.isLocked && this.member.topics.includes(topic)) {
         try {
           const loading =
             keyDeserializer?.prepare?.(keyBytes, { topic, headers, isKey: true }) ??
@@ -209,12 +290,19 @@ export class ShareEngine<K, V> implements SessionHost<K, V> {
           if (loading === undefined) break
           await loading
         } catch (error) {
-          this.#warnIfLasting(asError(error))
-          await sleep(this.cluster.world.clock, PREPARE_RETRY_MS)
+          if (clock.monotonicMs() >= warnAtMs) {
+            warnAtMs = clock.monotonicMs() + WARNING_MS
+            this.warn(
+              `The share consumer of group ${this.identity.groupId} waits for the deserializer of ${placeOf(record)}: ${asError(error).message}`,
+            )
+          }
+          await sleep(clock, PREPARE_RETRY_MS)
         }
       }
     }
-    this.queue.preparing--
-    this.queue.add(lease.records)
+    this.isPreparing = false
+    this.queue.add(records)
+    this.queue.keepOnly(this.member.topics)
+    this.#read()
   }
 }

@@ -1,18 +1,28 @@
 import type { RecordCursor } from '@samsa/protocol'
 import { ConsumerStateError } from '../consumer/consumer-errors.ts'
+import { RecordSlice } from '../consumer/fetch/record-slice.ts'
 import { ConsumerRecord } from '../consumer/records/consumer-record.ts'
 import type { RecordOrigin } from '../consumer/records/consumer-record.ts'
+import type { TopicPartition } from '../topic-partition.ts'
+import type { SharePartition } from './acknowledgements.ts'
 
 export type AcknowledgeType = 'accept' | 'release' | 'reject'
 
 /** The lock that a record shares with the others of its fetch. */
 export interface RecordLock {
   readonly isHeld: boolean
-  /** The number of `keepLockedDuring` calls that have not ended. */
-  keepers: number
-  /** Whether one of them has ended since the last renewal. */
-  wasKept: boolean
+  readonly partition: SharePartition
+  /** When the next renewal is due, on the monotonic clock. */
+  readonly renewalMs: number
+  /** Lifts `max.poll.interval.ms` until the matching `endKeep`. */
+  keep(): void
+  endKeep(): void
   acknowledge(offset: number, type: AcknowledgeType): void
+}
+
+/** `offset 7 of mails-0` */
+export function placeOf({ topic, partition, offset }: TopicPartition & { offset: number }): string {
+  return `offset ${offset} of ${topic}-${partition}`
 }
 
 /**
@@ -25,6 +35,9 @@ export class ShareRecord<K = Buffer | null, V = Buffer | null> extends ConsumerR
    */
   readonly deliveryCount: number
   readonly #lock: RecordLock
+  readonly #origin: RecordOrigin<K, V>
+  readonly #start: number
+  readonly #end: number
   #acknowledgement: AcknowledgeType | undefined = undefined
 
   /** @internal */
@@ -37,6 +50,33 @@ export class ShareRecord<K = Buffer | null, V = Buffer | null> extends ConsumerR
     super(origin, cursor)
     this.deliveryCount = deliveryCount
     this.#lock = lock
+    this.#origin = origin
+    this.#start = cursor.start
+    this.#end = cursor.end
+  }
+
+  /** @internal */
+  get lock(): RecordLock {
+    return this.#lock
+  }
+
+  /** @internal Its size in its decompressed batch. */
+  get sizeBytes(): number {
+    return this.#end - this.#start
+  }
+
+  /**
+   * @internal Passes the lock to a copy, which does not keep the batch and the response in memory.
+   * This record then counts as released.
+   */
+  handOver(): ShareRecord<K, V> {
+    const origin = this.#origin
+    const buffer = Buffer.from(origin.slice.buffer.subarray(this.#start, this.#end))
+    const slice = new RecordSlice({ buffer, start: 0, end: buffer.length, count: 1 }, origin.slice)
+    const cursor = slice.cursor()
+    cursor.next()
+    this.#acknowledgement = 'release'
+    return new ShareRecord({ ...origin, slice }, cursor, this.deliveryCount, this.#lock)
   }
 
   /** Undefined until the record is acknowledged. */
@@ -57,12 +97,11 @@ export class ShareRecord<K = Buffer | null, V = Buffer | null> extends ConsumerR
    * is renewed regardless of `maxPollIntervalMs`, which starts again afterwards.
    */
   async keepLockedDuring<T>(work: Promise<T>): Promise<T> {
-    this.#lock.keepers++
+    this.#lock.keep()
     try {
       return await work
     } finally {
-      this.#lock.keepers--
-      this.#lock.wasKept = true
+      this.#lock.endKeep()
     }
   }
 
@@ -75,7 +114,8 @@ export class ShareRecord<K = Buffer | null, V = Buffer | null> extends ConsumerR
   }
 
   /**
-   * The record is delivered again, unless it has reached the group's `share.delivery.count.limit`.
+   * The record is delivered again at once, unless it has reached the group's
+   * `share.delivery.count.limit`.
    */
   release(): void {
     this.#acknowledge('release')

@@ -13,8 +13,9 @@ import { Wakeup } from '../consumer/wakeup.ts'
 import { KafkaClientError } from '../kafka-client-error.ts'
 import { Acknowledgements, requestTopics, TYPES } from './acknowledgements.ts'
 import type { SharePartition } from './acknowledgements.ts'
+import type { GroupLimits } from './group-limits.ts'
 import { Lease } from './lease.ts'
-import type { Decoding } from './lease.ts'
+import type { Acquired } from './lease.ts'
 import type { Demand } from './record-queue.ts'
 import type { ShareValues } from './share-config.ts'
 
@@ -36,11 +37,17 @@ const IDLE_MS = 60_000
 export interface SessionHost<K, V> {
   readonly cluster: Cluster
   readonly values: ShareValues
-  readonly decoding: Decoding<K, V>
+  readonly limits: GroupLimits
+  /** Whether records wait for their deserializers. That time is not the program's. */
+  readonly isPreparing: boolean
   readonly identity: { readonly groupId: string; readonly memberId: string }
   /** Undefined while the program does not wait for records. */
   demand(): Demand | undefined
-  fetched(lease: Lease<K, V>, bytes: number): void
+  fetched(leases: readonly Lease<K, V>[], bytes: number): void
+  /** The locks of these records have ended before their acknowledgement. */
+  lost(partition: SharePartition, records: readonly Acquired[], hasExpired: boolean): void
+  /** A request may have ended. */
+  advanced(): void
   acknowledged(acknowledgements: Acknowledgements, error: Error | undefined): void
   failed(error: Error): void
 }
@@ -69,6 +76,7 @@ export class ShareSession<K, V> {
   #fetchAtMs = 0
   #failures = 0
   readonly #flushes: (() => void)[] = []
+  #isFetching = false
   #isClosing = false
 
   constructor(host: SessionHost<K, V>, nodeId: number) {
@@ -76,6 +84,11 @@ export class ShareSession<K, V> {
     this.#nodeId = nodeId
     this.wakeup = new Wakeup(host.cluster.world.clock)
     this.#running = this.#run()
+  }
+
+  /** Whether no records and no acknowledgements are on their way. */
+  get isSettled(): boolean {
+    return !this.#isFetching && this.#pending.size === 0 && this.#sent.size === 0
   }
 
   /** Resolves when all acknowledgements so far have their results. */
@@ -116,7 +129,9 @@ export class ShareSession<K, V> {
         this.#reset(asError(error))
         this.#backOff(asError(error))
       }
+      this.#isFetching = false
       for (const resolve of flushes) resolve()
+      this.#host.advanced()
     }
     this.#reset(
       new KafkaClientError(errorCodes.SHARE_SESSION_NOT_FOUND, 'The share consumer is closed'),
@@ -137,10 +152,15 @@ export class ShareSession<K, V> {
     await this.wakeup.wait(Math.max(1, Math.ceil(nextMs - nowMs)))
   }
 
-  async #fetch({ maxRecords, isExact }: Demand): Promise<void> {
+  async #fetch(demand: Demand): Promise<void> {
     const { cluster, values, identity } = this.#host
-    this.#connection ??= await cluster.node(this.#nodeId, 'share')
-    if (this.#isClosing) return
+    if (this.#connection === undefined) {
+      // The demand may end meanwhile, so the next step fetches.
+      this.#connection = await cluster.node(this.#nodeId, 'share')
+      return
+    }
+    this.#isFetching = true
+    const { maxRecords, isExact } = demand
     const { assigned } = this
     const listed = new Map(this.#takePending())
     for (const [key, partition] of assigned)
@@ -148,10 +168,7 @@ export class ShareSession<K, V> {
         listed.set(key, new Acknowledgements(partition))
     const forgotten = [...this.#known.values()].filter(({ key }) => !assigned.has(key))
     this.#known = assigned
-    const maxWaitMs = Math.min(
-      values.fetchMaxWaitMs,
-      this.#leases.size > 0 ? BUSY_WAIT_MS : Infinity,
-    )
+    const maxWaitMs = Math.min(demand.maxWaitMs, this.#leases.size > 0 ? BUSY_WAIT_MS : Infinity)
     const request = {
       ...identity,
       shareSessionEpoch: this.#nextEpoch(),
@@ -167,6 +184,7 @@ export class ShareSession<K, V> {
         partitions: [partition],
       })),
     }
+    const sentMs = this.#nowMs
     const response = await this.#connection.call(FETCH, request, {
       timeoutMs: cluster.requestTimeoutMs + maxWaitMs,
     })
@@ -175,11 +193,16 @@ export class ShareSession<K, V> {
       errorOf(results.get(key)?.acknowledgeErrorCode, results.get(key)?.acknowledgeErrorMessage),
     )
     let failure: Error | undefined
+    // The response may have waited for a blocked event loop.
+    const lockedMs = Math.min(this.#nowMs, sentMs + maxWaitMs)
+    const leases: Lease<K, V>[] = []
+    let bytes = 0
     for (const [key, result] of results) {
       const partition = assigned.get(key)
       if (partition === undefined) continue
       if (result.acquiredRecords.length > 0)
-        this.#lease(partition, result, response.acquisitionLockTimeoutMs)
+        leases.push(this.#lease(partition, result, lockedMs, response.acquisitionLockTimeoutMs))
+      bytes += result.records?.length ?? 0
       if (result.errorCode === 0) continue
       const { message } = new KafkaClientError(result.errorCode, result.errorMessage)
       failure = new KafkaClientError(
@@ -187,35 +210,40 @@ export class ShareSession<K, V> {
         `Cannot fetch from ${partition.topic}-${partition.partition}: ${message}`,
       )
     }
+    if (leases.length > 0) this.#host.fetched(leases, bytes)
     if (failure === undefined) this.#failures = 0
-    else if (results.values().some(({ acquiredRecords }) => acquiredRecords.length > 0))
-      this.#host.failed(failure)
+    else if (leases.length > 0) this.#host.failed(failure)
     else this.#backOff(failure)
   }
 
   #lease(
     partition: SharePartition,
-    { records, acquiredRecords }: ShareFetchResponse['responses'][number]['partitions'][number],
+    result: ShareFetchResponse['responses'][number]['partitions'][number],
+    lockedMs: number,
     durationMs: number,
-  ): void {
+  ): Lease<K, V> {
     // If a record comes again while it seems locked, the broker has lost the earlier lock.
-    const isAcquired = (offset: number): boolean =>
-      acquiredRecords.some((record) => record.firstOffset <= offset && offset <= record.lastOffset)
-    for (const earlier of this.#leases)
-      if (earlier.partition.key === partition.key && earlier.lockedOffsets().some(isAcquired))
-        this.#lose(earlier)
-    const lease: Lease<K, V> = new Lease(partition, this.#nowMs, (first, last, type) =>
-      this.#acknowledge(lease, first, last, type),
+    const isAcquired = ({ firstOffset, lastOffset }: Acquired | Lease<K, V>): boolean =>
+      result.acquiredRecords.some(
+        (range) => range.firstOffset <= lastOffset && firstOffset <= range.lastOffset,
+      )
+    for (const earlier of this.#leases) {
+      const overlaps = earlier.partition.key === partition.key && isAcquired(earlier)
+      if (overlaps && earlier.locked().some(isAcquired)) this.#lose(earlier)
+    }
+    const lease: Lease<K, V> = new Lease(partition, this.#nowMs, result, (records, type) =>
+      this.#acknowledge(lease, records, type),
     )
-    lease.extend(this.#nowMs, durationMs)
-    const damage = lease.read(records ?? new Uint8Array(0), acquiredRecords, this.#host.decoding)
-    if (!lease.isDone) this.#leases.add(lease)
-    this.#host.fetched(lease, records?.length ?? 0)
-    if (damage !== undefined) this.#host.failed(damage)
+    lease.extend(lockedMs, durationMs)
+    this.#leases.add(lease)
+    return lease
   }
 
-  #acknowledge(lease: Lease<K, V>, firstOffset: number, lastOffset: number, type: number): void {
+  #acknowledge(lease: Lease<K, V>, records: Acquired, type: number): void {
     const { partition } = lease
+    const { firstOffset, lastOffset, deliveryCount } = records
+    // No timer has noticed this if the program has blocked the event loop.
+    if (lease.isHeld && this.#nowMs >= lease.endMs) this.#lose(lease, [records])
     if (!lease.isHeld) {
       // It is not sent, because the broker would reject the partition's other acknowledgements with
       // it.
@@ -232,7 +260,10 @@ export class ShareSession<K, V> {
       this.#sendAtMs = this.#nowMs + LINGER_MS
       this.wakeup.ring()
     }
-    ensureEntry(this.#pending, partition).add(firstOffset, lastOffset, type)
+    const { givenUp } = ensureEntry(this.#pending, partition).add(firstOffset, lastOffset, type)
+    const isRejected = type === TYPES.reject
+    const isAtLimit = type === TYPES.release && deliveryCount >= this.#host.limits.deliveries
+    if (isRejected || isAtLimit) givenUp.push({ firstOffset, lastOffset, isRejected })
     if (lease.isDone) this.#leases.delete(lease)
   }
 
@@ -249,28 +280,28 @@ export class ShareSession<K, V> {
 
   /**
    * Renewals have a request of their own, so that a group that forbids them rejects nothing else.
+   * When one is due all are sent, because many leases would otherwise need as many requests.
    */
   async #renew(): Promise<void> {
     const nowMs = this.#nowMs
     const connection = this.#connection
     const due: Lease<K, V>[] = []
+    const isDue = this.#leases.values().some(({ renewalMs }) => nowMs >= renewalMs)
     for (const lease of this.#leases) {
       if (nowMs >= lease.endMs) this.#lose(lease)
-      else if (nowMs >= lease.renewalMs) {
-        lease.renewalMs = Infinity
-        if (lease.mayRenew(nowMs, this.#host.values.maxPollIntervalMs)) due.push(lease)
+      else if (isDue && lease.renewalMs < Infinity) {
+        if (this.#host.isPreparing) lease.restartInterval()
+        const isSupported = (connection?.versionFor(ShareAcknowledgeRequest) ?? 0) >= RENEW_VERSION
+        if (isSupported && lease.mayRenew(nowMs, this.#host.values.maxPollIntervalMs))
+          due.push(lease)
+        else lease.renewalMs = Infinity
       }
     }
-    if (
-      due.length === 0 ||
-      connection === undefined ||
-      (connection.versionFor(ShareAcknowledgeRequest) ?? 0) < RENEW_VERSION
-    )
-      return
+    if (due.length === 0 || connection === undefined) return
     const renewals: ByPartition<Acknowledgements> = new Map()
     for (const lease of due)
-      for (const offset of lease.lockedOffsets())
-        ensureEntry(renewals, lease.partition).add(offset, offset, TYPES.renew)
+      for (const { firstOffset, lastOffset } of lease.locked())
+        ensureEntry(renewals, lease.partition).add(firstOffset, lastOffset, TYPES.renew)
     const request = {
       ...this.#host.identity,
       shareSessionEpoch: this.#nextEpoch(),
@@ -282,6 +313,7 @@ export class ShareSession<K, V> {
     for (const lease of due)
       if (results.get(lease.partition.key)?.errorCode === 0)
         lease.extend(nowMs, response.acquisitionLockTimeoutMs)
+      else lease.renewalMs = Infinity
   }
 
   #nextEpoch(): number {
@@ -304,9 +336,11 @@ export class ShareSession<K, V> {
       this.#host.acknowledged(acknowledgements, errorFor(key))
   }
 
-  #lose(lease: Lease<K, V>): void {
+  /** `late` has the records whose acknowledgement has revealed it. */
+  #lose(lease: Lease<K, V>, late: readonly Acquired[] = []): void {
     lease.isHeld = false
     this.#leases.delete(lease)
+    this.#host.lost(lease.partition, [...late, ...lease.locked()], this.#nowMs >= lease.endMs)
   }
 
   /** Gives up the session. Closing the connection makes the broker release its records. */

@@ -62,13 +62,13 @@ export interface ShareSettings {
    */
   readonly 'fetch.min.bytes'?: Keys['fetch.min.bytes']
   /**
-   * The largest size of a fetch response. A single batch that is larger is returned anyway.
-   * Default: 52428800 bytes.
+   * The largest size of a fetch response of one broker, and of the decompressed records that wait
+   * for the program. A single batch that is larger is returned anyway. Default: 8388608 bytes.
    */
   readonly fetchMaxBytes?: Keys['fetchMaxBytes']
   /**
-   * The largest size of a fetch response. A single batch that is larger is returned anyway.
-   * Default: 52428800 bytes.
+   * The largest size of a fetch response of one broker, and of the decompressed records that wait
+   * for the program. A single batch that is larger is returned anyway. Default: 8388608 bytes.
    */
   readonly 'fetch.max.bytes'?: Keys['fetch.max.bytes']
   /** The longest time that the broker waits for `fetch.min.bytes`. Default: 500 ms. */

@@ -13,11 +13,12 @@ const JITTER = 0.2
 export function backoffMs(
   failures: number,
   random: Random,
-  { firstMs, largestMs }: Backoff = RETRY_BACKOFF,
+  backoff: Backoff = RETRY_BACKOFF,
 ): number {
-  const exact = exponentialDelayMs(Math.min(failures, 16), {
-    firstMs,
+  const { firstMs, largestMs, jitter = JITTER } = backoff
+  const exact = exponentialDelayMs(failures, {
+    ...backoff,
     largestMs: Math.max(largestMs, firstMs),
   })
-  return Math.round(exact * (1 - JITTER + (2 * JITTER * random.below(1001)) / 1000))
+  return Math.round(exact * (1 - jitter + (2 * jitter * random.below(1001)) / 1000))
 }

@@ -21,6 +21,7 @@ import { TLS_FAILED } from '@samsa/ports'
 import type { World } from '@samsa/ports'
 import type { BrokerAddress } from './bootstrap.ts'
 import { explainMissingField, missingApi } from './broker-releases.ts'
+import { InFlightLimit } from './connections/in-flight-limit.ts'
 import { KafkaClientError, SslAuthenticationError } from './kafka-client-error.ts'
 import { clientRequests } from './request-channel.ts'
 
@@ -34,6 +35,7 @@ export interface ConnectionOptions {
    * it is a different one (KIP-1242).
    */
   readonly meant?: { readonly clusterId: string; readonly nodeId: number } | undefined
+  readonly maxInFlight?: number | undefined
   readonly sasl?: SaslClient | undefined
   readonly impersonation?: string | undefined
   /** Ends the attempt to connect. It must not be aborted once the connection is open. */
@@ -67,6 +69,7 @@ export class BrokerConnection {
   readonly address: BrokerAddress
   readonly features: BrokerFeatures
   readonly #rpc: RpcClient
+  readonly #limit: InFlightLimit | undefined
   readonly #world: World
   readonly #waits: (() => void) | undefined
   readonly #firstRequestEnded: ConnectionOptions['firstRequestEnded']
@@ -84,11 +87,12 @@ export class BrokerConnection {
   private constructor(
     address: BrokerAddress,
     rpc: RpcClient,
-    { world, waits, firstRequestEnded }: ConnectionOptions,
+    { world, waits, firstRequestEnded, maxInFlight }: ConnectionOptions,
     versions: ApiVersionsResponse,
   ) {
     this.address = address
     this.#rpc = rpc
+    this.#limit = maxInFlight === undefined ? undefined : new InFlightLimit(maxInFlight)
     this.#world = world
     this.#waits = waits
     this.#firstRequestEnded = firstRequestEnded
@@ -218,7 +222,8 @@ export class BrokerConnection {
     this.#waits?.()
     const told = clientRequests.start(this.address, api.request, version, this.#world.clock)
     try {
-      const response = await this.#rpc.request(api, version, body, options.timeoutMs)
+      const request = () => this.#rpc.request(api, version, body, options.timeoutMs)
+      const response = await (this.#limit?.run(request) ?? request())
       this.lastUsedMs = this.#world.clock.monotonicMs()
       const throttleTimeMs = throttleOf(response)
       if (throttleTimeMs > 0) this.#rpc.throttle(throttleTimeMs)

@@ -25,6 +25,7 @@ import {
 import { MetadataCache } from './metadata-cache.ts'
 import { MetricsPusher } from './metrics-pusher.ts'
 import type { LeaderEndpoint, NewLeader, NodeAddress, TopicMetadata } from './metadata-cache.ts'
+import type { ClientOverrides } from './overrides.ts'
 import { Reachability, whyUnreachable } from './reachability.ts'
 import { PermanentError, retrying } from './retry.ts'
 import type { OperationOptions } from './retry.ts'
@@ -95,6 +96,8 @@ export interface ClusterOptions {
   readonly tlsProbe?: () => World
   /** The key `impersonation`. A broker that does not accept it counts as unreachable. */
   readonly impersonation?: string | undefined
+  /** @internal */
+  readonly overrides?: ClientOverrides
   /** Called once when the cluster or one of its nodes cannot be reached for a while. */
   readonly warn?: (message: string) => void
   /** Called when the cluster has been closed. */
@@ -121,6 +124,8 @@ export class Cluster {
   readonly retryBackoff: Backoff
   readonly clientId: string
   readonly retries: number
+  /** @internal */
+  readonly overrides: ClientOverrides
   readonly metricsPusher: MetricsPusher
   readonly #options: ClusterOptions
   readonly #bootstrap: readonly BrokerAddress[]
@@ -165,6 +170,7 @@ export class Cluster {
     this.apiTimeoutMs = options.apiTimeoutMs ?? 60_000
     this.retryBackoff = options.retryBackoff ?? RETRY_BACKOFF
     this.retries = options.retries ?? Infinity
+    this.overrides = options.overrides ?? {}
     const { clock } = options.world
     const rebootstraps = options.metadataRecoveryStrategy !== 'none'
     const knowledge = SharedKnowledge.of(clock, `${options.bootstrapServers} ${options.trust}`)
@@ -177,6 +183,7 @@ export class Cluster {
       connectTimeoutMaxMs: options.connectTimeoutMaxMs ?? 30_000,
       reconnectBackoff: options.reconnectBackoff ?? { firstMs: 50, largestMs: 1000 },
       maxIdleMs: options.connectionsMaxIdleMs ?? 540_000,
+      maxInFlight: this.overrides.maxInFlight,
       sasl: options.sasl,
       tlsProbe: options.tlsProbe,
       impersonation: options.impersonation,

@@ -134,11 +134,14 @@ export class AdminContext {
   }
 
   async attempt<T>(what: string, options: AdminOptions, run: () => Promise<T>): Promise<T> {
-    return await this.cluster.retrying(what.replace(/Request$/, ''), run, options)
+    const limits = this.cluster.overrides.countsRetries === true ? {} : options
+    return await this.cluster.retrying(what.replace(/Request$/, ''), run, limits)
   }
 
   /** The broker may use the whole timeout of the request before it responds. */
   callTimeout(options: AdminOptions): { readonly timeoutMs: number } {
+    if (this.cluster.overrides.countsRetries === true)
+      return { timeoutMs: this.cluster.requestTimeoutMs }
     return {
       timeoutMs: Math.max(
         this.cluster.requestTimeoutMs,

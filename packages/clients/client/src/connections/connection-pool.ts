@@ -20,6 +20,7 @@ export interface ConnectionPoolOptions {
   readonly reconnectBackoff: Backoff
   /** -1 keeps idle connections. */
   readonly maxIdleMs: number
+  readonly maxInFlight?: number | undefined
   readonly sasl: SaslClient | undefined
   readonly tlsProbe?: (() => World) | undefined
   readonly impersonation: string | undefined
@@ -233,6 +234,7 @@ export class ConnectionPool {
       clientId: this.#options.clientId,
       requestTimeoutMs: this.#options.requestTimeoutMs,
       connectTimeoutMs: exponentialDelayMs(failed?.count ?? 0, timeouts),
+      maxInFlight: this.#options.maxInFlight,
       sasl: this.#options.sasl,
       impersonation: this.#options.impersonation,
       meant: this.#expectedNode(target),

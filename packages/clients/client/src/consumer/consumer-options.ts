@@ -3,7 +3,7 @@ import type { GroupMembershipOperation } from '../group/group-member.ts'
 
 export interface ConsumerExtras {
   /** Receives warnings. Without a logger they are emitted as warnings of the Node.js process. */
-  readonly logger?: Logger
+  readonly logger?: Pick<Logger, 'warn'>
   /** Whether `close()` also closes the cluster. */
   readonly ownsCluster?: boolean
 }

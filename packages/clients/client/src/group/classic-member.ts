@@ -392,7 +392,7 @@ export class ClassicMember implements GroupMember {
         {
           groupId: this.#coordinator.groupId,
           sessionTimeoutMs,
-          rebalanceTimeoutMs: maxPollIntervalMs,
+          rebalanceTimeoutMs: this.#cluster.overrides.rebalanceTimeoutMs ?? maxPollIntervalMs,
           memberId,
           groupInstanceId: groupInstanceId ?? null,
           protocolType: PROTOCOL_TYPE,

@@ -64,8 +64,10 @@ export class GroupMembership implements Identities {
       rackId: settings.clientRack === '' ? undefined : settings.clientRack,
       heartbeatIntervalMs: settings.heartbeatIntervalMs,
       maxPollIntervalMs: settings.maxPollIntervalMs,
-      backoffMs: (failures: number) =>
-        backoffMs(failures, cluster.world.random, cluster.retryBackoff),
+      backoffMs: (failures: number) => {
+        cluster.overrides.failed?.('join', failures, this.#coordinator.lastFailure)
+        return backoffMs(failures, cluster.world.random, cluster.retryBackoff)
+      },
     }
     if (settings.groupProtocol === 'consumer') {
       const serverAssignor = settings.groupRemoteAssignor

@@ -72,7 +72,7 @@ export async function exchange(
   const body = {
     transactionalId: state.transactionalId,
     acks: options.acks,
-    timeoutMs: options.requestTimeoutMs,
+    timeoutMs: cluster.overrides.ackTimeoutMs?.() ?? options.requestTimeoutMs,
     topicData: byId
       ? topicData
       : topicData.map(({ name, partitionData }) => ({ name, partitionData })),

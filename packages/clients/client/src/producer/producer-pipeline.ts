@@ -61,6 +61,7 @@ export function createPipeline({
     readCompression(values),
     Math.max(bulkBytes, values.batchSize * (isCompressed ? MAX_COMPRESSION_RATIO : 1)),
     values.bufferMemoryAllocationStrategy === 'full' ? values.batchSize : 0,
+    isTransactional ? cluster.overrides.transactionCodec : undefined,
   )
   const meters = new ProducerMeters(cluster.world.clock.monotonicMs(), isTransactional)
   const { state, transactions } = createState(cluster, values, settings, () => sender)
@@ -122,7 +123,8 @@ function createState(
   const state = new IdempotentState(cluster, (error) => {
     // If the brokers cannot be reached at the moment, the batches wait until `delivery.timeout.ms`
     // has passed.
-    if (error !== undefined && !mayPass(error)) sender().failWaiting(error)
+    const waits = mayPass(error) && cluster.overrides.countsRetries !== true
+    if (error !== undefined && !waits) sender().failWaiting(error)
     sender().wake()
   })
   return { state }

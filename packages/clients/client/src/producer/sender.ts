@@ -404,16 +404,22 @@ export class Sender {
     else if (isLate) this.#fail(batch, expiry(batch, error), isOutcomeUnknown)
     else if (batch.failures >= this.#options.retries) this.#fail(batch, error, isOutcomeUnknown)
     else {
+      const { resendAfterMs } = this.#cluster.overrides
+      const waitMs = resendAfterMs?.(batch, error)
       batch.lastFailure = error
-      this.#putBack(batch)
+      if (resendAfterMs !== undefined && waitMs === undefined)
+        this.#fail(batch, error, isOutcomeUnknown)
+      else this.#putBack(batch, waitMs)
     }
   }
 
-  #putBack(batch: ProducerBatch): void {
+  #putBack(batch: ProducerBatch, waitMs?: number): void {
     const { clock, random } = this.#cluster.world
     this.#options.meters.retried(batch)
     batch.queue.notBeforeMs =
-      clock.monotonicMs() + backoffMs(batch.failures++, random, this.#cluster.retryBackoff)
+      clock.monotonicMs() +
+      (waitMs ?? backoffMs(batch.failures, random, this.#cluster.retryBackoff))
+    batch.failures++
     batch.queue.putBack(batch)
     this.#busy.add(batch.queue)
   }
@@ -460,7 +466,7 @@ export class Sender {
       .catch(async (error: unknown) => {
         // The brokers cannot be reached at the moment. The batches wait until `delivery.timeout.ms`
         // has passed.
-        if (mayPass(error)) {
+        if (mayPass(error) && this.#cluster.overrides.countsRetries !== true) {
           await sleep(this.#cluster.world.clock, this.#cluster.retryBackoff.firstMs)
           return
         }

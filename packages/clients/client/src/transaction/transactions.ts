@@ -184,9 +184,13 @@ export class Transactions {
       let verdict = 'lookup'
       try {
         const connection = await this.#coordinator(request)
-        if (connection !== undefined)
-          verdict = this.core.responded(request, await this.#ask(connection, request))
+        if (connection !== undefined) {
+          const response = await this.#ask(connection, request)
+          verdict = this.core.responded(request, response)
+          if (verdict !== 'done' && verdict !== 'soon') this.#failed(firstError(response))
+        }
       } catch (error) {
+        this.#failed(error)
         if (error instanceof KafkaClientError && !error.retriable)
           this.core.fail(new FatalTransactionError(error.code, error.message, error))
         else if (!isTransportError(error) && !(error instanceof KafkaClientError)) {
@@ -211,6 +215,10 @@ export class Transactions {
             : backoffMs(this.#failures++, random, this.#cluster.retryBackoff),
         )
     }
+  }
+
+  #failed(error: unknown): void {
+    this.#cluster.overrides.failed?.('transaction', this.#failures, error)
   }
 
   /**
@@ -404,4 +412,9 @@ function isForGroup(request: TransactionRequest) {
 
 function toIdentity({ producerId, producerEpoch }: ProducerIdentity): ProducerIdentity {
   return { producerId, producerEpoch }
+}
+
+function firstError({ errorCode, partitionCodes }: TransactionResponse): KafkaClientError {
+  const codes = [errorCode, ...(partitionCodes?.values() ?? [])]
+  return new KafkaClientError(codes.find((code) => code !== 0) ?? errorCode)
 }

@@ -33,6 +33,13 @@ export interface SaslClient {
    * it rejects.
    */
   authenticate(exchange: SaslExchange): Promise<void>
+  /** The timeout of each request of the exchange; by default that of other requests. */
+  readonly requestTimeoutMs?: number | undefined
+  /**
+   * Returns after how many milliseconds of a session to authenticate again. By default that is after
+   * 85 to 95 % of it.
+   */
+  readonly renewAfterMs?: (lifetimeMs: number) => number | undefined
 }
 
 export interface BuiltInClient extends SaslClient {
@@ -64,11 +71,11 @@ export function saslAuthentication(
   versions: ApiVersionsResponse,
   random: Random,
 ): RpcAuthentication {
-  const { mechanism } = client
+  const { mechanism, requestTimeoutMs } = client
   const theirs = versions.apiKeys.find(({ apiKey }) => apiKey === apiKeys.SaslAuthenticate)
   const version = Math.min(HIGHEST_VERSION, theirs?.maxVersion ?? 0)
   return async ({ host, port, request }) => {
-    const handshake = await request(HANDSHAKE, 1, { mechanism })
+    const handshake = await request(HANDSHAKE, 1, { mechanism }, requestTimeoutMs)
     if (handshake.errorCode !== 0)
       throw new SaslAuthenticationError(
         handshake.errorCode,
@@ -76,9 +83,12 @@ export function saslAuthentication(
       )
     let lifetimeMs = 0
     const send = async (authBytes: Uint8Array): Promise<Uint8Array> => {
-      const { errorCode, errorMessage, ...response } = await request(AUTHENTICATE, version, {
-        authBytes,
-      })
+      const { errorCode, errorMessage, ...response } = await request(
+        AUTHENTICATE,
+        version,
+        { authBytes },
+        requestTimeoutMs,
+      )
       if (errorCode !== 0)
         throw new SaslAuthenticationError(errorCode, errorMessage || errorByCode(errorCode).message)
       lifetimeMs = response.sessionLifetimeMs
@@ -91,8 +101,9 @@ export function saslAuthentication(
       const message = `Authentication with ${mechanism} failed: ${cause instanceof Error ? cause.message : String(cause)}`
       throw new SaslAuthenticationError(errors.SASL_AUTHENTICATION_FAILED.code, message, { cause })
     }
+    if (lifetimeMs <= 0) return Infinity
     // After 85 to 95 % of the session, as in Kafka's clients.
-    return lifetimeMs > 0 ? (lifetimeMs * (850 + random.below(100))) / 1000 : Infinity
+    return client.renewAfterMs?.(lifetimeMs) ?? (lifetimeMs * (850 + random.below(100))) / 1000
   }
 }
 

@@ -153,6 +153,7 @@ export class FetchResponses {
 
   #wait(state: PartitionState): void {
     const { clock, random } = this.#cluster.world
+    this.#cluster.overrides.failed?.('fetch', state.failures, state.lastFailure)
     state.retryAtMs =
       clock.monotonicMs() + backoffMs(state.failures++, random, this.#cluster.retryBackoff)
   }

@@ -65,6 +65,8 @@ export class Fetcher {
    */
   readonly #failures = new Map<PartitionState | undefined, FetchFailure>()
   readonly #refreshing = new Set<string>()
+  /** By topic, how often in a row the request for its metadata has failed. */
+  readonly #refreshFailures = new Map<string, number>()
   #isClosed = false
   /** Whether the reader had nothing to do after its last `take`, and nothing has arrived since. */
   #isStarved = false
@@ -192,6 +194,7 @@ export class Fetcher {
     }
     this.#cluster.refresh([topic]).then(
       () => {
+        this.#refreshFailures.delete(topic)
         const leaderless =
           this.#cluster.known(topic)?.partitions.some((partition) => partition.leaderId < 0) ?? true
         if (leaderless) clock.after(backoffMs(0, random, this.#cluster.retryBackoff), done)
@@ -200,7 +203,10 @@ export class Fetcher {
       (error: unknown) => {
         for (const state of this.#subscription.assigned.values())
           if (state.topic === topic) state.failed(error, clock.monotonicMs())
-        clock.after(backoffMs(2, random, this.#cluster.retryBackoff), done)
+        const failures = this.#refreshFailures.get(topic) ?? 0
+        this.#refreshFailures.set(topic, failures + 1)
+        this.#cluster.overrides.failed?.('fetch', failures, error)
+        clock.after(backoffMs(failures, random, this.#cluster.retryBackoff), done)
       },
     )
   }
@@ -249,6 +255,7 @@ export class Fetcher {
       if (!isRetriable(error) && !this.#cluster.isClosed) {
         this.#failures.set(undefined, { error, state: undefined, version: 0 })
       }
+      this.#cluster.overrides.failed?.('fetch', node.failures, error)
       this.#pause(node, backoffMs(node.failures++, random, this.#cluster.retryBackoff))
     } finally {
       node.isBusy = false
@@ -309,10 +316,12 @@ export class Fetcher {
     const { usesTopicIds } = request
     if (this.#settings.rack !== '' && (connection.versionFor(FetchRequest) ?? 0) < RACK_VERSION)
       this.#cluster.warnOnce(`${needsRelease('client.rack', '2.4')} Records come from the leaders.`)
+    const { overrides, world } = this.#cluster
+    const quietMs = Math.floor(world.clock.monotonicMs() - this.#receivedAtMs)
     return await connection.call(
       FETCH,
       {
-        maxWaitMs,
+        maxWaitMs: Math.min(maxWaitMs, overrides.fetchWaitMs?.(quietMs) ?? Infinity),
         minBytes: this.#settings.minBytes,
         maxBytes,
         isolationLevel: this.#settings.readCommitted ? 1 : 0,

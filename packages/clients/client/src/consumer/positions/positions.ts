@@ -282,6 +282,7 @@ export class Positions {
 
   #retry(state: PartitionState, error: unknown): void {
     const { clock, random } = this.#cluster.world
+    this.#cluster.overrides.failed?.('position', state.failures, error)
     const delayMs = backoffMs(state.failures++, random, this.#cluster.retryBackoff)
     state.failed(error, clock.monotonicMs())
     state.retryAtMs = clock.monotonicMs() + delayMs

@@ -9,13 +9,21 @@ const MOST_IDLE_BYTES = 8 * 1024 * 1024
 /** Reuses batch builders, so that a busy producer does not allocate memory for each batch. */
 export class BuilderPool {
   readonly #options: BatchOptions
+  /** Replaces the options, if they differ between batches. */
+  readonly #nextOptions: (() => BatchOptions) | undefined
   readonly #largestBytes: number
   readonly #smallestBytes: number
   readonly #idle: BatchBuilder[] = []
   #idleBytes = 0
 
   /** Keeps builders of up to `largestBytes`; new ones have at least `smallestBytes`. */
-  constructor(options: BatchOptions, largestBytes: number, smallestBytes = 0) {
+  constructor(
+    options: BatchOptions,
+    largestBytes: number,
+    smallestBytes = 0,
+    nextOptions?: () => BatchOptions,
+  ) {
+    this.#nextOptions = nextOptions
     this.#smallestBytes = smallestBytes
     this.#options = options
     this.#largestBytes = 2 * (largestBytes + SLACK_BYTES)
@@ -23,13 +31,12 @@ export class BuilderPool {
 
   /** Returns a builder for about this many bytes. */
   take(expectedBytes: number): BatchBuilder {
+    const options = this.#nextOptions?.() ?? this.#options
     const idle = this.#idle.pop()
     if (idle === undefined)
-      return new BatchBuilder(
-        this.#options,
-        Math.max(expectedBytes, this.#smallestBytes) + SLACK_BYTES,
-      )
+      return new BatchBuilder(options, Math.max(expectedBytes, this.#smallestBytes) + SLACK_BYTES)
     this.#idleBytes -= idle.heldBytes
+    idle.reset(options)
     return idle
   }
 
@@ -37,7 +44,6 @@ export class BuilderPool {
     if (this.#idle.length >= MOST_IDLE || builder.sizeInBytes > this.#largestBytes) return
     if (this.#idleBytes + builder.heldBytes > MOST_IDLE_BYTES) return
     this.#idleBytes += builder.heldBytes
-    builder.reset(this.#options)
     this.#idle.push(builder)
   }
 }

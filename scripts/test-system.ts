@@ -9,6 +9,7 @@ import { root, run } from './command.ts'
 const PACKAGES = [
   'bash',
   'python3',
+  'kcat',
   'libisal2',
   'libdeflate0',
   'libzstd1',

@@ -1,18 +1,13 @@
-import type { Kafka as NativeKafka } from '@samsa/client'
+import type { Cluster } from '@samsa/client'
 import type { CommitMarks } from './consumer/commit-marks.ts'
 import type { Logger } from './logger.ts'
+import type { ClusterNeeds } from './native-cluster.ts'
 import type { RetryOptions } from './retry.ts'
-import type { WireListener } from './wire/wire-tap.ts'
-
-/**
- * Creates the native client for a kafkajs client, with a listener for its connections. It does not
- * connect.
- */
-export type NativeFactory = (listener: WireListener) => Promise<NativeKafka>
 
 /** The settings that all clients of a `Kafka` share. */
 export interface ClientEnvironment {
-  readonly native: NativeFactory
+  /** Creates the native cluster of a client. It does not connect. */
+  readonly createCluster: (needs: ClusterNeeds) => Promise<Cluster>
   readonly logger: Logger
   readonly marks: CommitMarks
   readonly clientId: string

@@ -15,7 +15,7 @@ import { Kafka as OwnKafka } from './kafka.ts'
  */
 export const Kafka: typeof OwnKafka = instrumentedKafka(OwnKafka)
 export type Kafka = OwnKafka
-export type { BrokersFunction, KafkaConfig } from './kafka.ts'
+export type { BrokersFunction, KafkaConfig } from './connection-settings.ts'
 export { AssignerProtocol } from './consumer/assigner-protocol.ts'
 export type {
   Assignment,

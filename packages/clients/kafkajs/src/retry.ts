@@ -1,4 +1,6 @@
-import type { KafkaConfig as NativeConfig } from '@samsa/client'
+import { backoffMs } from '@samsa/client/toolkit'
+import { exponentialDelayMs } from '@samsa/stdx'
+import type { Backoff } from '@samsa/stdx'
 import { KafkaJSNonRetriableError } from './errors/errors.ts'
 import { givenNumber, shown } from './given-values.ts'
 import { random } from './world.ts'
@@ -39,85 +41,71 @@ export function retryOptions(...given: readonly (RetryOptions | null | undefined
   )
 }
 
-const INT_MAX = 0x7fffffff
-const MAX_RETRY_MS = 30_000
+/** The largest timeout that a request or a native setting can hold. It stands for no limit. */
+export const NO_TIMEOUT_MS = 0x7fffffff
+const RETRIES = 5
+/** Half a minute of short waits. kafkajs's nine seconds do not outlast the election of a leader. */
+const OUTAGE_RETRY: RetryOptions = { retries: 32, maxRetryTime: 1000 }
 
-/**
- * The retry settings for the requests of the native client. Its backoff doubles and varies randomly
- * by 20 %, which is the default of kafkajs.
- */
-export function nativeRetries({ retries, initialRetryTime, maxRetryTime }: RetryOptions): Pick<
-  NativeConfig,
-  'retryBackoffMs' | 'retryBackoffMaxMs'
-> & {
-  readonly retries?: number
-} {
-  return {
-    ...(retries === undefined ? {} : { retries: Math.min(retries, INT_MAX) }),
-    ...(initialRetryTime === undefined
-      ? {}
-      : { retryBackoffMs: Math.min(initialRetryTime, INT_MAX) }),
-    ...(initialRetryTime === undefined && maxRetryTime === undefined
-      ? {}
-      : { retryBackoffMaxMs: Math.min(maxRetryTime ?? MAX_RETRY_MS, INT_MAX) }),
-  }
+/** The options for brokers that cannot be reached: those of the program, if it has set any. */
+export function outageRetry(retry: RetryOptions): RetryOptions {
+  return Object.keys(retry).length > 0 ? retry : OUTAGE_RETRY
 }
 
 /**
- * The waits between attempts. They grow by `multiplier` up to `maxRetryTime` and vary randomly by
- * `factor`.
+ * The options for the lookups and transactions of a client. kafkajs takes those of the `Kafka`, so
+ * a client with fewer `retries` of its own still waits for a new topic or coordinator.
  */
+export function lookupRetry(ofKafka: RetryOptions, ofClient: RetryOptions): RetryOptions {
+  return retriesOf(ofClient) > retriesOf(ofKafka) ? ofClient : ofKafka
+}
+
+export function retriesOf(retry: RetryOptions): number {
+  return retry.retries ?? RETRIES
+}
+
+/** The waits grow by `multiplier` up to `maxRetryTime`, and vary randomly by `factor`. */
+export function backoffOf(retry: RetryOptions): Required<Backoff> {
+  const { initialRetryTime = 300, maxRetryTime = 30_000, multiplier = 2, factor = 0.2 } = retry
+  const firstMs = Math.min(initialRetryTime, maxRetryTime)
+  return { firstMs, largestMs: maxRetryTime, multiplier, jitter: factor }
+}
+
+/** Counts the attempts of one operation. */
 export class RetryTimes {
-  readonly retries: number
-  readonly #maxMs: number
-  readonly #factor: number
-  readonly #multiplier: number
-  #nextMs: number
+  readonly #retries: number
+  readonly #backoff: Backoff
   /** The number of failed attempts. */
   count = 0
 
-  constructor(options: RetryOptions = {}, retries = 5) {
-    this.retries = options.retries ?? retries
-    this.#maxMs = options.maxRetryTime ?? MAX_RETRY_MS
-    this.#factor = options.factor ?? 0.2
-    this.#multiplier = options.multiplier ?? 2
-    this.#nextMs = options.initialRetryTime ?? 300
+  constructor(options: RetryOptions = {}) {
+    this.#retries = retriesOf(options)
+    this.#backoff = backoffOf(options)
   }
 
   /** How long to wait before the next attempt; undefined if there are no more attempts. */
   next(): number | undefined {
-    if (this.count >= this.retries) return undefined
-    this.count++
-    const ms = Math.min(this.#nextMs, this.#maxMs)
-    this.#nextMs = Math.min(ms * this.#multiplier, this.#maxMs)
-    return ms * (1 - this.#factor + 2 * this.#factor * (random.below(1_000_000) / 1_000_000))
+    return this.count < this.#retries ? backoffMs(this.count++, random, this.#backoff) : undefined
   }
 
-  /** The last wait, or before the first attempt the initial one. */
+  /** The next wait, without its random part. */
   get currentMs(): number {
-    return Math.min(this.#nextMs, this.#maxMs)
+    return exponentialDelayMs(this.count, this.#backoff)
   }
 }
 
-/**
- * The time for the attempts themselves, in addition to the waits, because a busy broker may respond
- * slowly.
- */
-const ATTEMPTS_MS = 5000
-const MOST_RETRIES = 1000
+const MOST_RETRIES = 100_000
 
 /**
- * The approximate time for which kafkajs retries. Its options limit the number of attempts, while
- * the native client has a timeout.
+ * The time that all attempts and waits can take. The native client needs a timeout, which must not
+ * pass before the last retry.
  */
-export function retryDurationMs(retry: RetryOptions): number {
-  const times = new RetryTimes({ ...retry, factor: 0 })
-  let waitsMs = 0
-  for (
-    let waitMs = times.next();
-    waitMs !== undefined && times.count <= MOST_RETRIES;
-    waitMs = times.next()
-  )
-    waitsMs += waitMs
-  return waitsMs + ATTEMPTS_MS
+export function retryDurationMs(retry: RetryOptions, attemptMs: number): number {
+  const outage = outageRetry(retry)
+  if (retriesOf(outage) > MOST_RETRIES) return NO_TIMEOUT_MS
+  const backoff = backoffOf(outage)
+  let totalMs = (retriesOf(retry) + 1) * attemptMs
+  for (let failures = 0; failures < retriesOf(outage); failures++)
+    totalMs += exponentialDelayMs(failures, backoff) * (1 + backoff.jitter)
+  return Math.min(Math.ceil(totalMs), NO_TIMEOUT_MS)
 }

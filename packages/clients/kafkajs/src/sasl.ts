@@ -1,6 +1,8 @@
 import { oauthBearerMessage, plainMessage } from '@samsa/auth'
 import { KafkaClientError } from '@samsa/client'
 import type { SaslClient, SaslExchange, SaslOptions } from '@samsa/client'
+import { RpcError } from '@samsa/client/toolkit'
+import { messageOf } from '@samsa/stdx'
 import { KafkaJSSASLAuthenticationError } from './errors/errors.ts'
 import type { Logger } from './logger.ts'
 import type { AuthenticationProviderArgs, Mechanism, SASLOptions } from './security-types.ts'
@@ -23,8 +25,8 @@ const LENGTH_BYTES = 4
  */
 export function nativeSasl(sasl: SASLOptions | Mechanism, logger: Logger): SaslOptions {
   const mechanism = sasl.mechanism.toUpperCase()
-  if ('authenticationProvider' in sasl)
-    return custom(mechanism, sasl, logger.namespace(`SaslAuthenticator-${mechanism}`))
+  const saslLogger = logger.namespace(`SaslAuthenticator-${mechanism}`)
+  if ('authenticationProvider' in sasl) return custom(mechanism, sasl, saslLogger)
   const given: Credentials = sasl
   const required = <Value>(
     value: Value | undefined | null,
@@ -62,7 +64,11 @@ export function nativeSasl(sasl: SASLOptions | Mechanism, logger: Logger): SaslO
       // kafkajs calls the provider for every authentication, and leaves it to the program to reuse
       // tokens.
       const authenticate = async ({ send }: SaslExchange): Promise<void> => {
-        const { value, extensions } = await provider()
+        const { value, extensions } = await Promise.resolve()
+          .then(() => provider())
+          .catch((error: unknown) => {
+            throw providerOutage('oauthBearerProvider', error, saslLogger)
+          })
         const error = await send(
           oauthBearerMessage(
             required(value, 'Invalid OAuth bearer token'),
@@ -96,18 +102,41 @@ function custom(mechanism: string, sasl: Mechanism, logger: Logger): SaslClient 
   return {
     mechanism,
     async authenticate({ host, port, send }) {
+      let hasSent = false
+      // Providers wrap errors, which would turn a lost connection into rejected credentials.
+      let lost: RpcError | undefined
       const saslAuthenticate: AuthenticationProviderArgs['saslAuthenticate'] = async ({
         request,
         response,
       }) => {
-        const received = await send((await request.encode()).subarray(LENGTH_BYTES))
+        const message = (await request.encode()).subarray(LENGTH_BYTES)
+        hasSent = true
+        const received = await send(message).catch((error: unknown) => {
+          if (error instanceof RpcError) lost = error
+          throw error
+        })
         const framed = Buffer.alloc(LENGTH_BYTES + received.length)
         framed.set(received, framed.writeInt32BE(received.length))
         return response?.parse(await response.decode(framed))
       }
-      await sasl.authenticationProvider({ host, port, logger, saslAuthenticate }).authenticate()
+      try {
+        await sasl.authenticationProvider({ host, port, logger, saslAuthenticate }).authenticate()
+      } catch (error) {
+        throw hasSent ? (lost ?? error) : providerOutage('authenticationProvider', error, logger)
+      }
     },
   }
+}
+
+/**
+ * A provider usually asks another service, so its error is retried like a broker that cannot be
+ * reached, unless it has `retriable: false`.
+ */
+function providerOutage(name: string, error: unknown, logger: Logger): Error {
+  if (error instanceof Error && Reflect.get(error, 'retriable') === false) return error
+  const message = `${name} threw: ${messageOf(error)}`
+  logger.error(message)
+  return new RpcError('connect', message)
 }
 
 function shownName(mechanism: string): string {

@@ -77,9 +77,7 @@ export interface ISocketFactoryArgs {
   host: string
   port: number
   ssl: ConnectionOptions
-  /**
-   * Reports that the socket is connected. Only for the types: socket factories are not supported.
-   */
+  /** Must be called when the socket is connected, with TLS after its handshake. */
   onConnect: () => void
 }
 

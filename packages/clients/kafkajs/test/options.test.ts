@@ -6,12 +6,7 @@ import { createRequire } from 'node:module'
 import { before, after, describe, test } from 'node:test'
 import { startKafka } from '@samsa/testing'
 import type { TestKafka } from '@samsa/testing'
-import {
-  Kafka,
-  KafkaJSNonRetriableError,
-  KafkaJSNotImplemented,
-  PartitionAssigners,
-} from '../src/index.ts'
+import { Kafka, KafkaJSNonRetriableError, PartitionAssigners } from '../src/index.ts'
 import type {
   ConsumerConfig,
   ConsumerCrashEvent,
@@ -109,8 +104,8 @@ describe('options', { timeout: 120_000, concurrency: true }, () => {
     )
   })
 
-  test('socketFactory throws an error, unless it is false', () => {
-    assert.throws(() => createKafka({ socketFactory: {} }), KafkaJSNotImplemented)
+  test('socketFactory must be a function, or missing', () => {
+    assert.throws(() => createKafka({ socketFactory: {} }), /Invalid socketFactory/)
     for (const none of [null, undefined, false]) createKafka({ socketFactory: none, sasl: none })
   })
 

@@ -1,4 +1,3 @@
-import type { Admin as NativeAdmin } from '@samsa/client'
 import { mustBeText } from './checks.ts'
 import { alterConfigs, checkAlterations, checkQueries, describeConfigs } from './configs.ts'
 import { adminEvents } from './types.ts'
@@ -9,10 +8,9 @@ import { KafkaJSNonRetriableError } from '../errors/errors.ts'
 import { deleteTopicRecords } from './records.ts'
 import { describeGroups } from './group-description.ts'
 import { Instrumentation } from '../instrumentation.ts'
-import { reach } from '../connect.ts'
-import { nativeRetries } from '../retry.ts'
+import { Session } from '../session.ts'
+import { retriesOf } from '../retry.ts'
 import type { RetryOptions } from '../retry.ts'
-import { translating } from '../errors/translation.ts'
 import {
   createPartitions,
   createTopics,
@@ -41,28 +39,19 @@ export function createAdmin(environment: ClientEnvironment, retry: RetryOptions)
   const logger = environment.logger.namespace('Admin')
   const instrumentation = new Instrumentation('admin', adminEvents, logger)
   const wire = new AdminWire({ ...environment, instrumentation, names: adminEvents })
-  let native: Promise<NativeAdmin> | undefined
-  const ask: AdminContext['ask'] = async (use) =>
-    await translating(async () => {
-      const made = (native ??= environment
-        .native(wire)
-        .then((kafka) => kafka.admin(nativeRetries(retry))))
-      const admin = await made.catch((error: unknown) => {
-        if (native === made) native = undefined
-        throw error
-      })
-      return await use(admin)
-    })
+  const session = new Session(environment, {
+    listener: wire,
+    retry: { ...retry, retries: retriesOf(retry) },
+  })
+  const ask: AdminContext['ask'] = async (use) => await session.ask(use)
   const context = { ask, wire }
   return {
     connect: async () => {
-      await translating(async () => await reach(await environment.native(wire), environment))
+      await session.connect()
       instrumentation.emit(adminEvents.CONNECT)
     },
     disconnect: async () => {
-      const closing = native
-      native = undefined
-      await (await closing)?.close()
+      await session.disconnect()
       instrumentation.emit(adminEvents.DISCONNECT)
     },
     listTopics: listTopics.bind(undefined, context),

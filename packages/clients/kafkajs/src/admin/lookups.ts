@@ -6,9 +6,14 @@ import { givenNumber, givenOffset, partitionNumber } from '../given-values.ts'
 import { describeGroups } from './group-description.ts'
 import { clock } from '../world.ts'
 
-export function timeoutOf(timeout: unknown): { readonly timeoutMs?: number } {
-  const timeoutMs = givenNumber('timeout', timeout)
-  return timeoutMs === undefined ? {} : { timeoutMs }
+/** For kafkajs's admin a partition ends before its first open transaction. */
+export const COMMITTED = { isolationLevel: 'read_committed' } as const
+
+const BROKER_TIMEOUT_MS = 5000
+
+/** How long the broker may take for a request. It does not limit the retries. */
+export function timeoutOf(timeout: unknown): { readonly timeoutMs: number } {
+  return { timeoutMs: givenNumber('timeout', timeout) ?? BROKER_TIMEOUT_MS }
 }
 
 /** Parses partitions with offsets. Numbers may be strings. */
@@ -55,14 +60,15 @@ export async function resolveSpecialOffsets<
     partition,
     offset: offset === -2 ? ('earliest' as const) : ('latest' as const),
   }))
-  const found = queries.length === 0 ? undefined : (await admin.listOffsets(queries)).all()
+  const found =
+    queries.length === 0 ? undefined : (await admin.listOffsets(queries, COMMITTED)).all()
   return places.map((place) => ({
     ...place,
     offset: found?.get(`${place.topic}-${place.partition}`)?.offset ?? place.offset,
   }))
 }
 
-const LEADERS_MS = 5000
+const LEADERS_MS = 10_000
 const LEADERS_INTERVAL_MS = 100
 
 /**

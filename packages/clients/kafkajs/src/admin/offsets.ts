@@ -1,6 +1,12 @@
 import { parsePartitionKey } from '@samsa/stdx'
 import { mustBeText, mustName } from './checks.ts'
-import { mustBeIdle, fetchPartitions, placesOf, resolveSpecialOffsets } from './lookups.ts'
+import {
+  COMMITTED,
+  mustBeIdle,
+  fetchPartitions,
+  placesOf,
+  resolveSpecialOffsets,
+} from './lookups.ts'
 import type { FetchOffsetsPartition, SeekEntry } from './types.ts'
 import { KafkaJSNonRetriableError } from '../errors/errors.ts'
 import { givenNumber, isAbsent } from '../given-values.ts'
@@ -75,10 +81,16 @@ export async function fetchTopicOffsets(
   return await ask(async (admin) => {
     const places = await fetchPartitions(admin, topic)
     const high = (
-      await admin.listOffsets(places.map((place) => ({ ...place, offset: 'latest' as const })))
+      await admin.listOffsets(
+        places.map((place) => ({ ...place, offset: 'latest' as const })),
+        COMMITTED,
+      )
     ).all()
     const low = (
-      await admin.listOffsets(places.map((place) => ({ ...place, offset: 'earliest' as const })))
+      await admin.listOffsets(
+        places.map((place) => ({ ...place, offset: 'earliest' as const })),
+        COMMITTED,
+      )
     ).all()
     return places.map(({ partition }) => {
       const end = String(high.get(`${topic}-${partition}`)?.offset ?? -1)
@@ -105,11 +117,17 @@ export async function fetchTopicOffsetsByTimestamp(
     const timestampMs = givenNumber('timestamp', given instanceof Date ? Number(given) : given, -2)
     const requested = timestampMs === undefined ? 'latest' : { atOrAfterMs: timestampMs }
     const found = (
-      await admin.listOffsets(places.map((place) => ({ ...place, offset: requested })))
+      await admin.listOffsets(
+        places.map((place) => ({ ...place, offset: requested })),
+        COMMITTED,
+      )
     ).all()
     // If no message has this timestamp or a later one, kafkajs returns the end offset.
     const ends = (
-      await admin.listOffsets(places.map((place) => ({ ...place, offset: 'latest' as const })))
+      await admin.listOffsets(
+        places.map((place) => ({ ...place, offset: 'latest' as const })),
+        COMMITTED,
+      )
     ).all()
     return places.map(({ partition }) => {
       const key = `${topic}-${partition}`

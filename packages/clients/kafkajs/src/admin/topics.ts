@@ -46,7 +46,7 @@ export async function createTopics(
   if (failures.length === 0) {
     const names = topics.map(({ topic }) => topic)
     if (givenBoolean(waitForLeaders, true) && !validateOnly)
-      await ask(async (admin) => await awaitLeaders(admin, names, timeout))
+      await ask(async (admin) => await awaitLeaders(admin, names, givenNumber('timeout', timeout)))
     return true
   }
   if (

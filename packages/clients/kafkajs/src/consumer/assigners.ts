@@ -99,6 +99,7 @@ export function nativeAssignor(
   { groupId, logger, topics, known }: AssignorOptions,
 ): Assignor {
   const partitions = new Map<string, PartitionMetadata[]>()
+  const userDataByMember = new Map<string, Uint8Array | undefined>()
   const assigner = create({
     cluster: { findTopicPartitionMetadata: (topic) => partitions.get(topic) ?? [] },
     groupId,
@@ -116,7 +117,9 @@ export function nativeAssignor(
       )
       return userData.length === 0 ? null : userData
     },
+    assignmentData: (memberId) => userDataByMember.get(memberId) ?? null,
     async assign(assignable, members) {
+      userDataByMember.clear()
       partitions.clear()
       for (const [topic, topicPartitions] of assignable) {
         partitions.set(
@@ -148,6 +151,7 @@ export function nativeAssignor(
           numbers.map((partition) => ({ topic, partition })),
         )
         found.set(memberId, list)
+        userDataByMember.set(memberId, decoded?.userData)
       }
       return found
     },

@@ -1,10 +1,6 @@
-import { KafkaClientError } from '@samsa/client'
-import type {
-  Admin as NativeAdmin,
-  Consumer as NativeConsumer,
-  TopicPartition,
-  TopicPartitionOffset,
-} from '@samsa/client'
+import { Consumer as NativeConsumer, KafkaClientError } from '@samsa/client'
+import type { TopicPartition, TopicPartitionOffset } from '@samsa/client'
+import type { ClientOverrides } from '@samsa/client/toolkit'
 import type { Timer } from '@samsa/ports'
 import { partitionName } from '@samsa/stdx'
 import { AdminWire } from '../wire/admin-wire.ts'
@@ -12,7 +8,7 @@ import { nativeAssignor } from './assigners.ts'
 import type { ClientEnvironment } from '../client-environment.ts'
 import { checkSelection, offsetsToCommit, checkPartition, subscribedTopics } from './checks.ts'
 import { ConsumerLoop } from './loop.ts'
-import { consumerSettings, nativeConfig, runSettings } from './settings.ts'
+import { consumerSettings, nativeConfig, nativeOverrides, runSettings } from './settings.ts'
 import type { ConsumerSettings, RunSettings } from './settings.ts'
 import { consumerEvents } from './types.ts'
 import type {
@@ -34,7 +30,9 @@ import type { RemoveInstrumentationEventListener } from '../instrumentation.ts'
 import type { Logger } from '../logger.ts'
 import { PausedPartitions } from './paused-partitions.ts'
 import { plainClient } from '../plain-client.ts'
-import { reach } from '../connect.ts'
+import { RetryLimit } from './retry-limit.ts'
+import { Session } from '../session.ts'
+import { lookupRetry } from '../retry.ts'
 import type { RetryOptions } from '../retry.ts'
 import { afterRetries, translateKnown, translating } from '../errors/translation.ts'
 import { clock } from '../world.ts'
@@ -82,6 +80,8 @@ class KafkaJsConsumer implements Consumer {
   readonly #instrumentation: Instrumentation
   readonly #wire: ConsumerWire
   readonly #adminWire: AdminWire
+  /** For the calls outside of a run. Each run has connections of its own. */
+  readonly #session: Session
   readonly #topics = new Map<string, { readonly fromBeginning: boolean }>()
   #paused = new PausedPartitions()
   #run: ActiveRun | undefined
@@ -115,12 +115,15 @@ class KafkaJsConsumer implements Consumer {
     }
     this.#wire = new ConsumerWire(network, () => this.#currentLoop)
     this.#adminWire = new AdminWire(network)
+    this.#session = new Session(environment, {
+      listener: this.#adminWire,
+      retry: lookupRetry(environment.retry, retry),
+      overrides: nativeOverrides(this.#settings),
+    })
   }
 
   async connect(): Promise<void> {
-    await translating(
-      async () => await reach(await this.#environment.native(this.#adminWire), this.#environment),
-    )
+    await this.#session.connect()
     this.#instrumentation.emit(consumerEvents.CONNECT)
   }
 
@@ -135,6 +138,7 @@ class KafkaJsConsumer implements Consumer {
       this.#stopping = undefined
     })
     await this.#stopping
+    await this.#session.disconnect()
   }
 
   async #stop(): Promise<void> {
@@ -162,7 +166,7 @@ class KafkaJsConsumer implements Consumer {
     const { fromBeginning = false } = subscription
     const wanted = subscribedTopics(subscription)
     const all = wanted.some((topic) => topic instanceof RegExp)
-      ? await this.#withAdmin(async (admin) => (await admin.listTopics()).map(({ name }) => name))
+      ? await this.#session.ask(async (admin) => (await admin.listTopics()).map(({ name }) => name))
       : []
     for (const topic of wanted) {
       if (typeof topic === 'string') this.#topics.set(topic, { fromBeginning })
@@ -178,14 +182,14 @@ class KafkaJsConsumer implements Consumer {
   /** Rejects for a topic that is invalid, forbidden, or missing and not created by the consumer. */
   async #checkTopics(topics: string[]): Promise<void> {
     if (topics.length === 0) return
-    await this.#withAdmin(async (admin) => {
-      const described = await admin.describeTopics([...new Set(topics)])
-      for (const topic of topics) {
-        const outcome = described.get(topic)
-        const isMissing =
-          outcome instanceof KafkaClientError && outcome.errorName === 'UNKNOWN_TOPIC_OR_PARTITION'
-        const willBeCreated = isMissing && this.#settings.allowAutoTopicCreation
-        if (outcome instanceof Error && !willBeCreated) throw outcome
+    const autoCreate = this.#settings.allowAutoTopicCreation
+    await this.#session.ask(async ({ cluster }) => {
+      const refresh = () => cluster.refresh([...new Set(topics)], { autoCreate })
+      for (const { errorCode } of (await cluster.retrying('metadata', refresh)).topics) {
+        if (errorCode === 0) continue
+        const error = new KafkaClientError(errorCode)
+        const staysMissing = error.errorName === 'UNKNOWN_TOPIC_OR_PARTITION' && !autoCreate
+        if (staysMissing || !error.retriable) throw error
       }
     })
   }
@@ -204,8 +208,7 @@ class KafkaJsConsumer implements Consumer {
     this.#paused = new PausedPartitions()
     this.#earlySeeks.length = 0
     this.#run = undefined
-    const { joined } = await this.#begin(settings)
-    await joined
+    await this.#begin(settings)
   }
 
   async commitOffsets(
@@ -216,7 +219,7 @@ class KafkaJsConsumer implements Consumer {
     await this.#beginning
     const { loop } = this.#run ?? {}
     try {
-      await translating(async () => await loop?.commitOffsets(list))
+      await translating(async () => await loop?.commitOffsets(list), this.#settings.requestRetry)
     } catch (error) {
       throw error instanceof Error ? afterRetries(error, this.#settings.retry) : error
     }
@@ -242,7 +245,7 @@ class KafkaJsConsumer implements Consumer {
 
   async describeGroup(): Promise<GroupDescription> {
     const { groupId } = this.#settings
-    const [found] = await this.#withAdmin(
+    const [found] = await this.#session.ask(
       async (admin) => await describeGroups(admin, this.#adminWire, [groupId]),
     )
     if (found === undefined)
@@ -287,14 +290,22 @@ class KafkaJsConsumer implements Consumer {
     return this.#logger
   }
 
-  /** Starts a run. Calls that need it wait for this promise. */
-  async #begin(config: RunSettings): Promise<ActiveRun> {
+  /** Starts a run. Resolves when it has joined the group, or has crashed. */
+  async #begin(config: RunSettings): Promise<void> {
     const beginning = this.#start(config)
     this.#beginning = beginning.then(
       () => undefined,
       () => undefined,
     )
-    return await beginning
+    await beginning.then(
+      async ({ joined }) => await joined,
+      async (error: unknown) => {
+        // The function for the brokers may work again later, but an invalid option will not.
+        if (isRetriableCause(error)) return await this.#crashed(translateKnown(error), config)
+        this.#isStarted = false
+        throw error
+      },
+    )
   }
 
   async #start(config: RunSettings): Promise<ActiveRun> {
@@ -307,7 +318,11 @@ class KafkaJsConsumer implements Consumer {
       if (!isConnected) this.#instrumentation.emit(consumerEvents.CONNECT)
       isConnected = true
     }
-    const native = await this.#native()
+    const limit = new RetryLimit(this.#environment.retry, this.#settings.requestRetry)
+    const native = await this.#native((step, failures, thrown) => {
+      const error = limit.check(step, failures, thrown)
+      if (error !== undefined) loop.crash(error)
+    })
     const loop = this.#loop(native, config)
     const startedMs = clock.nowMs()
     this.#currentLoop = loop
@@ -323,6 +338,7 @@ class KafkaJsConsumer implements Consumer {
       native.subscribe([...this.#topics.keys()], {
         assigned: async (partitions) => {
           await this.#setPositions(native, partitions)
+          limit.hasJoined = true
           loop.assigned(partitions)
           native.pause(this.#paused.of(partitions))
           connected()
@@ -347,7 +363,7 @@ class KafkaJsConsumer implements Consumer {
         forget()
         joined.resolve()
         loop.stop()
-        await this.#crashed(translateKnown(error), config, native, loop)
+        await this.#crashed(translateKnown(error), config, { native, loop })
       },
     )
     this.#run = { native, loop, over, joined: joined.promise }
@@ -373,20 +389,31 @@ class KafkaJsConsumer implements Consumer {
     })
   }
 
-  async #native(): Promise<NativeConsumer> {
-    const { groupId, assigners } = this.#settings
-    const kafka = await this.#environment.native(this.#wire)
+  async #native(failed: NonNullable<ClientOverrides['failed']>): Promise<NativeConsumer> {
+    const { groupId, assigners, fallbackAssignors, requestRetry, metadataMaxAgeMs } = this.#settings
+    const cluster = await this.#environment.createCluster({
+      listener: this.#wire,
+      retry: requestRetry,
+      metadataMaxAgeMs,
+      overrides: { ...nativeOverrides(this.#settings), failed },
+    })
     const topics = (): string[] => [...this.#topics.keys()]
     const known = (topic: string) => this.#wire.partitionsOf(topic)
-    return kafka.consumer({
+    const config = {
       ...nativeConfig(this.#settings),
+      defaultApiTimeoutMs: cluster.apiTimeoutMs,
       autoOffsetReset: topics().some((topic) => this.#topics.get(topic)?.fromBeginning === true)
         ? 'earliest'
         : 'latest',
-      partitionAssignmentStrategy: assigners.map((create) =>
-        nativeAssignor(create, { groupId, logger: this.#logger, topics, known }),
-      ),
-    })
+      partitionAssignmentStrategy: [
+        ...assigners.map((create) =>
+          nativeAssignor(create, { groupId, logger: this.#logger, topics, known }),
+        ),
+        ...fallbackAssignors,
+      ],
+    } as const
+    const logger = { warn: (message: string) => this.#logger.warn(message, { groupId }) }
+    return new NativeConsumer(cluster, config, { ownsCluster: true, logger })
   }
 
   /**
@@ -456,13 +483,14 @@ class KafkaJsConsumer implements Consumer {
   async #crashed(
     error: Error,
     config: RunSettings,
-    native: NativeConsumer,
-    loop: ConsumerLoop,
+    run?: Pick<ActiveRun, 'native' | 'loop'>,
   ): Promise<void> {
     const { groupId, retry } = this.#settings
     this.#logger.error(`Crash: ${error.name}: ${error.message}`, { groupId, stack: error.stack })
-    for (const place of await loop.unread()) this.#unread.set(partitionName(place), place)
-    await native.close().catch(() => undefined)
+    for (const place of (await run?.loop.unread()) ?? [])
+      this.#unread.set(partitionName(place), place)
+    await run?.native.close().catch(() => undefined)
+    await this.#session.disconnect()
     this.#run = undefined
     this.#instrumentation.emit(consumerEvents.STOP)
     this.#instrumentation.emit(consumerEvents.DISCONNECT)
@@ -470,13 +498,15 @@ class KafkaJsConsumer implements Consumer {
     const restart =
       isRetriable &&
       (retry.restartOnFailure === undefined ||
-        (await retry.restartOnFailure(error).catch((failure: unknown) => {
-          this.#logger.error('restartOnFailure has thrown; restarting the consumer', {
-            error: String(failure),
-            groupId,
-          })
-          return true
-        })))
+        (await Promise.resolve(error)
+          .then(retry.restartOnFailure)
+          .catch((failure: unknown) => {
+            this.#logger.error('restartOnFailure has thrown; restarting the consumer', {
+              error: String(failure),
+              groupId,
+            })
+            return true
+          })))
     this.#instrumentation.emit(consumerEvents.CRASH, { error, groupId, restart })
     if (!restart || !this.#isStarted) {
       this.#isStarted = false
@@ -504,17 +534,6 @@ class KafkaJsConsumer implements Consumer {
         'Consumer group was not initialized, consumer#run must be called first',
       )
     return this.#run
-  }
-
-  async #withAdmin<T>(use: (admin: NativeAdmin) => Promise<T>): Promise<T> {
-    return await translating(async () => {
-      const admin = (await this.#environment.native(this.#adminWire)).admin()
-      try {
-        return await use(admin)
-      } finally {
-        await admin.close()
-      }
-    })
   }
 }
 

@@ -8,6 +8,7 @@ import { sleep } from '@samsa/ports'
 import type { Timer } from '@samsa/ports'
 import { partitionName } from '@samsa/stdx'
 import { KafkaJsBatch, BatchOffsets, toMessage } from './batch.ts'
+import { CommitCalls } from './commit-calls.ts'
 import { consumerEvents } from './types.ts'
 import type { RunSettings } from './settings.ts'
 import {
@@ -57,6 +58,7 @@ const LATEST = -1
 export class ConsumerLoop {
   readonly offsets: ResolvedOffsets
   readonly #options: LoopOptions
+  readonly #commits: CommitCalls
   readonly #end = new AbortController()
   /** The partitions with a running handler. */
   readonly #busy = new Map<string, Promise<void>>()
@@ -69,6 +71,7 @@ export class ConsumerLoop {
     { readonly place: TopicPartition; readonly offset: number }
   >()
   #failure: Error | undefined
+  #crash: Error | undefined
   #retryTimes: RetryTimes
   #heartbeatMs = clock.monotonicMs()
   /** The first position of each partition, before any offset was resolved. */
@@ -83,6 +86,7 @@ export class ConsumerLoop {
 
   constructor(options: LoopOptions) {
     this.#options = options
+    this.#commits = new CommitCalls(options.native, this.#end.signal)
     this.offsets = new ResolvedOffsets(
       options.config.autoCommitInterval,
       options.config.autoCommitThreshold,
@@ -120,6 +124,14 @@ export class ConsumerLoop {
       }
     }
     await Promise.allSettled(this.#busy.values())
+    if (this.#crash !== undefined) throw this.#crash
+  }
+
+  /** Makes `run` reject, when the running handlers have finished. */
+  crash(error: Error): void {
+    if (!this.isRunning) return
+    this.#crash = error
+    this.stop()
   }
 
   /**
@@ -169,10 +181,8 @@ export class ConsumerLoop {
     }[],
   ): Promise<void> {
     if (list.length === 0) return
-    const { native, instrumentation, groupId } = this.#options
-    await native.commitSync(list).catch((error: unknown) => {
-      throw translateMembership(error)
-    })
+    const { instrumentation, groupId } = this.#options
+    await this.#commits.commit(list)
     this.offsets.committed(list)
     instrumentation.emit(consumerEvents.COMMIT_OFFSETS, {
       ...this.#member(),

@@ -1,3 +1,5 @@
+import type { AssignorName } from '@samsa/client'
+import type { ClientOverrides } from '@samsa/client/toolkit'
 import { PartitionAssigners } from './assigners.ts'
 import type { PartitionAssigner } from './assigners.ts'
 import type {
@@ -7,7 +9,7 @@ import type {
   EachMessageHandler,
 } from './types.ts'
 import { KafkaJSNonRetriableError } from '../errors/errors.ts'
-import { givenBoolean, givenNumber, givenText, shown } from '../given-values.ts'
+import { givenBoolean, givenNumber, givenText, isAbsent, shown } from '../given-values.ts'
 import type { RetryOptions } from '../retry.ts'
 
 /**
@@ -15,25 +17,31 @@ import type { RetryOptions } from '../retry.ts'
  * `rebalanceTimeout` is longer.
  */
 const LONGEST_HANDLER_MS = 300_000
-/**
- * The largest wait of a fetch. There is always a fetch in flight, also while a handler runs, and a
- * seek has to wait for its response.
- */
-const LONGEST_FETCH_MS = 500
+/** The wait of a fetch soon after messages, and by default. */
+const SHORT_FETCH_MS = 500
+/** A timer refreshes the metadata, so an age of 0 would keep the broker busy. */
+const LEAST_METADATA_AGE_MS = 100
 
 /** The validated configuration of a consumer, with the defaults of kafkajs. */
 export interface ConsumerSettings {
   readonly groupId: string
+  /** For handlers and restarts. */
   readonly retry: RetryOptions
+  /** For requests. It only has the options that the program has set. */
+  readonly requestRetry: RetryOptions
   readonly assigners: readonly PartitionAssigner[]
+  /** The assignors of Java and librdkafka that the member offers after its assigners. */
+  readonly fallbackAssignors: readonly AssignorName[]
+  readonly maxInFlightRequests: number | undefined
   readonly sessionTimeoutMs: number
-  readonly rebalanceTimeoutMs: number
+  readonly rebalanceTimeoutMs: number | undefined
   readonly heartbeatIntervalMs: number
   readonly maxBytesPerPartition: number
   readonly minBytes: number
   readonly maxBytes: number
   readonly maxWaitMs: number
-  readonly metadataMaxAgeMs: number | undefined
+  readonly isMaxWaitGiven: boolean
+  readonly metadataMaxAgeMs: number
   readonly allowAutoTopicCreation: boolean
   readonly readUncommitted: boolean
   readonly rackId: string
@@ -62,24 +70,51 @@ export function consumerSettings(
     throw new KafkaJSNonRetriableError(
       `Invalid partitionAssigners ${shown(assigners)}: it must be an array of functions, such as PartitionAssigners.roundRobin`,
     )
-  // There is always one fetch in flight per broker, regardless of this limit.
-  givenNumber('maxInFlightRequests', config.maxInFlightRequests)
+  const maxWaitMs = givenNumber('maxWaitTimeInMs', config.maxWaitTimeInMs)
   return {
     groupId,
-    retry,
+    // As in kafkajs, the `retries` of the Kafka only count if the consumer has a `retry`.
+    retry: isAbsent(config.retry) ? { ...retry, retries: 5 } : retry,
+    requestRetry: retry,
     assigners,
+    fallbackAssignors: fallbackAssignors(config),
+    maxInFlightRequests:
+      givenNumber('maxInFlightRequests', config.maxInFlightRequests) || undefined,
     sessionTimeoutMs,
-    rebalanceTimeoutMs: givenNumber('rebalanceTimeout', config.rebalanceTimeout) ?? 60_000,
+    rebalanceTimeoutMs: givenNumber('rebalanceTimeout', config.rebalanceTimeout),
     heartbeatIntervalMs,
     maxBytesPerPartition:
       givenNumber('maxBytesPerPartition', config.maxBytesPerPartition) ?? 1_048_576,
     minBytes: givenNumber('minBytes', config.minBytes) ?? 1,
     maxBytes: givenNumber('maxBytes', config.maxBytes) ?? 10_485_760,
-    maxWaitMs: givenNumber('maxWaitTimeInMs', config.maxWaitTimeInMs) ?? 5000,
-    metadataMaxAgeMs: givenNumber('metadataMaxAge', config.metadataMaxAge),
+    maxWaitMs: maxWaitMs ?? 5000,
+    isMaxWaitGiven: maxWaitMs !== undefined,
+    metadataMaxAgeMs: Math.max(
+      givenNumber('metadataMaxAge', config.metadataMaxAge) ?? 300_000,
+      LEAST_METADATA_AGE_MS,
+    ),
     allowAutoTopicCreation: givenBoolean(config.allowAutoTopicCreation, true),
     readUncommitted: givenBoolean(config.readUncommitted, false),
     rackId: givenText('rackId', config.rackId) ?? '',
+  }
+}
+
+/** No other client knows the name of kafkajs's assigner, and a group needs one that all know. */
+function fallbackAssignors({ partitionAssigners }: Partial<ConsumerConfig>): AssignorName[] {
+  if (isAbsent(partitionAssigners)) return ['roundrobin', 'range', 'cooperative-sticky']
+  return partitionAssigners.includes(PartitionAssigners.roundRobin) ? ['roundrobin'] : []
+}
+
+export function nativeOverrides(settings: ConsumerSettings): ClientOverrides {
+  return {
+    maxInFlight: settings.maxInFlightRequests,
+    rebalanceTimeoutMs: settings.rebalanceTimeoutMs,
+    // Unlike in kafkajs, a fetch is in flight while a handler runs, and its seek or retry has to
+    // wait for the response. A shorter wait only changes the batches if there is a `minBytes`.
+    fetchWaitMs(quietMs) {
+      if (settings.minBytes > 1) return Infinity
+      return settings.isMaxWaitGiven ? Math.max(quietMs, SHORT_FETCH_MS) : SHORT_FETCH_MS
+    },
   }
 }
 
@@ -91,7 +126,7 @@ export function nativeConfig(settings: ConsumerSettings) {
     sessionTimeoutMs: settings.sessionTimeoutMs,
     heartbeatIntervalMs: settings.heartbeatIntervalMs,
     maxPollIntervalMs: Math.max(
-      settings.rebalanceTimeoutMs,
+      settings.rebalanceTimeoutMs ?? 0,
       settings.sessionTimeoutMs,
       LONGEST_HANDLER_MS,
     ),
@@ -100,13 +135,11 @@ export function nativeConfig(settings: ConsumerSettings) {
     maxPartitionFetchBytes: settings.maxBytesPerPartition,
     fetchMinBytes: settings.minBytes,
     fetchMaxBytes: settings.maxBytes,
-    fetchMaxWaitMs: Math.min(settings.maxWaitMs, LONGEST_FETCH_MS),
+    fetchMaxWaitMs: settings.maxWaitMs,
     isolationLevel: settings.readUncommitted ? 'read_uncommitted' : 'read_committed',
     allowAutoCreateTopics: settings.allowAutoTopicCreation,
     ...(settings.rackId === '' ? {} : { clientRack: settings.rackId }),
-    ...(settings.metadataMaxAgeMs === undefined
-      ? {}
-      : { metadataMaxAgeMs: settings.metadataMaxAgeMs }),
+    metadataMaxAgeMs: settings.metadataMaxAgeMs,
   } as const
 }
 

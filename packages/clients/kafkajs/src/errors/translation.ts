@@ -4,14 +4,17 @@ import {
   SslAuthenticationError,
   UnreachableError,
 } from '@samsa/client'
+import { RpcError } from '@samsa/client/toolkit'
+import { exponentialDelayMs } from '@samsa/stdx'
 import {
   KafkaJSConnectionError,
   KafkaJSError,
   KafkaJSNonRetriableError,
   KafkaJSNumberOfRetriesExceeded,
+  KafkaJSRequestTimeoutError,
 } from './errors.ts'
 import { protocolError } from './protocol-messages.ts'
-import { RetryTimes } from '../retry.ts'
+import { backoffOf, retriesOf } from '../retry.ts'
 import type { RetryOptions } from '../retry.ts'
 import { translateAuthenticationFailure } from '../sasl.ts'
 
@@ -20,35 +23,38 @@ import { translateAuthenticationFailure } from '../sasl.ts'
  * retried.
  */
 export function translateKnown(thrown: unknown): Error {
-  const isNative =
-    thrown instanceof KafkaClientError ||
-    thrown instanceof UnreachableError ||
-    thrown instanceof KafkaTimeoutError
-  if (isNative || !(thrown instanceof Error)) return translate(thrown)
-  return thrown
+  const isNative = thrown instanceof KafkaClientError || wasRetried(thrown)
+  return isNative || !(thrown instanceof Error) ? translateAttempt(thrown) : thrown
 }
 
-/** Converts an error of the native client to one of kafkajs. */
-export function translate(thrown: unknown): Error {
-  if (thrown instanceof KafkaJSError || !(thrown instanceof Error))
-    return thrown instanceof Error ? thrown : new KafkaJSError(String(thrown))
-  if (thrown instanceof SslAuthenticationError) return new KafkaJSConnectionError(thrown)
+/** Converts the error of an operation that the native client has retried as `retry` allows. */
+export function translate(thrown: unknown, retry?: RetryOptions): Error {
+  const error = translateAttempt(thrown)
+  return wasRetried(thrown) ? retriesExceeded(error, retry) : error
+}
+
+function wasRetried(thrown: unknown): boolean {
+  const kinds = [RpcError, UnreachableError, KafkaTimeoutError]
+  return (
+    kinds.some((kind) => thrown instanceof kind) || KafkaClientError.is(thrown, 'NOT_CONTROLLER')
+  )
+}
+
+/** Converts the error of one attempt. It is retriable if the next one can succeed. */
+export function translateAttempt(thrown: unknown): Error {
+  if (!(thrown instanceof Error)) return new KafkaJSError(String(thrown))
+  if (thrown instanceof KafkaJSError) return thrown
+  if (thrown instanceof KafkaTimeoutError)
+    return thrown.cause instanceof Error
+      ? translateAttempt(thrown.cause)
+      : new KafkaJSRequestTimeoutError(thrown)
+  const rpcError = [thrown, thrown.cause].find((error) => error instanceof RpcError)
+  if (rpcError?.reason === 'timeout')
+    return new KafkaJSRequestTimeoutError(`Request timed out: ${thrown.message}`)
+  if ([RpcError, UnreachableError, SslAuthenticationError].some((kind) => thrown instanceof kind))
+    return new KafkaJSConnectionError(`Connection error: ${thrown.message}`)
   if (thrown instanceof KafkaClientError)
     return translateAuthenticationFailure(thrown) ?? protocolError(thrown)
-  if (thrown instanceof UnreachableError)
-    return new KafkaJSNumberOfRetriesExceeded(new KafkaJSConnectionError(thrown), {
-      retryCount: 0,
-      retryTime: 0,
-    })
-  if (thrown instanceof KafkaTimeoutError) {
-    return new KafkaJSNumberOfRetriesExceeded(
-      thrown.cause instanceof Error ? translate(thrown.cause) : thrown,
-      {
-        retryCount: 0,
-        retryTime: 0,
-      },
-    )
-  }
   if ('retriable' in thrown && thrown.retriable === true)
     return new KafkaJSError(thrown, { cause: thrown })
   return new KafkaJSNonRetriableError(thrown, { cause: thrown })
@@ -71,17 +77,18 @@ export function afterRetries(error: Error, retry?: RetryOptions): Error {
 /** The error that kafkajs throws if a retriable error remains after its last retry. */
 export function retriesExceeded(
   error: Error,
-  retry: RetryOptions | undefined,
+  retry: RetryOptions = {},
 ): KafkaJSNumberOfRetriesExceeded {
-  const { retries, currentMs } = new RetryTimes(retry)
-  return new KafkaJSNumberOfRetriesExceeded(error, { retryCount: retries, retryTime: currentMs })
+  const retryCount = retriesOf(retry)
+  const retryTime = exponentialDelayMs(retryCount, backoffOf(retry))
+  return new KafkaJSNumberOfRetriesExceeded(error, { retryCount, retryTime })
 }
 
 /** Calls the native client and converts its errors. */
-export async function translating<T>(call: () => Promise<T>): Promise<T> {
+export async function translating<T>(call: () => Promise<T>, retry?: RetryOptions): Promise<T> {
   try {
     return await call()
   } catch (thrown) {
-    throw translate(thrown)
+    throw translate(thrown, retry)
   }
 }

@@ -1,7 +1,6 @@
-import type { Admin as NativeAdmin, Cluster as NativeCluster } from '@samsa/client'
+import type { Cluster as NativeCluster } from '@samsa/client'
 import type { MetadataResponse } from '@samsa/protocol'
 import type { ClientEnvironment } from '../client-environment.ts'
-import { reach } from '../connect.ts'
 import {
   KafkaJSBrokerNotFound,
   KafkaJSError,
@@ -10,10 +9,10 @@ import {
 } from '../errors/errors.ts'
 import { translating } from '../errors/translation.ts'
 import { createEnvironment } from '../kafka.ts'
-import type { KafkaConfig } from '../kafka.ts'
+import type { KafkaConfig } from '../connection-settings.ts'
 import type { Logger } from '../logger.ts'
 import type { PartitionMetadata } from '../producer/types.ts'
-import { nativeRetries } from '../retry.ts'
+import { Session } from '../session.ts'
 import { clock } from '../world.ts'
 import { Broker, checkCode } from './broker.ts'
 import { addMissingMethods } from './missing.ts'
@@ -41,7 +40,7 @@ export class Cluster {
   readonly targetTopics = new Set<string>()
   readonly #config: ClusterConfig
   readonly #environment: ClientEnvironment
-  #connecting: Promise<NativeAdmin> | undefined
+  #connecting: Promise<NativeCluster> | undefined
   #isConnected = false
   #metadata: Metadata | undefined
   #expiresAtMs = 0
@@ -63,11 +62,11 @@ export class Cluster {
   }
 
   async disconnect(): Promise<void> {
-    const admin = await this.#connecting?.catch(() => undefined)
+    const cluster = await this.#connecting?.catch(() => undefined)
     this.#connecting = undefined
     this.#isConnected = false
     this.#metadata = undefined
-    await admin?.close()
+    await cluster?.close()
   }
 
   /** Asks a broker. An empty list stands for all topics. */
@@ -175,17 +174,20 @@ export class Cluster {
     this.#expiresAtMs = clock.monotonicMs() + (this.#config.metadataMaxAge ?? 0)
   }
 
-  async #open(): Promise<NativeAdmin> {
+  async #open(): Promise<NativeCluster> {
     const environment = this.#environment
-    const kafka = await translating(() => environment.native({}))
-    await translating(() => reach(kafka, environment))
+    const session = new Session(environment, {
+      listener: {},
+      retry: { retries: 5, ...environment.retry },
+    })
+    await session.connect()
     this.#isConnected = true
-    return kafka.admin(nativeRetries({ retries: 5, ...environment.retry }))
+    return await session.cluster()
   }
 
   async #native(): Promise<NativeCluster> {
     if (this.#connecting === undefined) throw new KafkaJSError('The cluster is not connected')
-    return (await this.#connecting).cluster
+    return await this.#connecting
   }
 }
 

@@ -2,7 +2,7 @@ import type { ISocketFactory } from '../security-types.ts'
 
 const KEEP_ALIVE_MS = 60_000
 
-/** Opens the same sockets as the native client, so it is the only `socketFactory` allowed. */
+/** Opens the same sockets as the native client, which therefore does not call it. */
 export const defaultSocketFactory: ISocketFactory = ({ host, port, ssl, onConnect }) => {
   const { connect, isIP } = process.getBuiltinModule('node:net')
   const servername = isIP(host) === 0 ? { servername: host } : {}

@@ -1,14 +1,13 @@
-import type {
-  Kafka as NativeKafka,
-  Producer as NativeProducer,
-  ProducerConfig as NativeProducerConfig,
-} from '@samsa/client'
+import { Producer as NativeProducer, UnreachableError } from '@samsa/client'
+import type { Cluster, ProducerConfig as NativeProducerConfig } from '@samsa/client'
+import type { ClientOverrides } from '@samsa/client/toolkit'
 import { CompressionTypes } from '../enums.ts'
-import { KafkaJSNonRetriableError } from '../errors/errors.ts'
+import { KafkaJSError, KafkaJSNonRetriableError } from '../errors/errors.ts'
 import { givenNumber, shown } from '../given-values.ts'
+import type { Logger } from '../logger.ts'
 import type { ProducerSettings } from './settings.ts'
 import type { ProducerBatch } from './types.ts'
-import { nativeRetries } from '../retry.ts'
+import { NO_TIMEOUT_MS, outageRetry, RetryTimes } from '../retry.ts'
 
 /**
  * The largest request that a broker accepts by default. As in kafkajs, only the topic limits the
@@ -17,118 +16,108 @@ import { nativeRetries } from '../retry.ts'
 const MOST_REQUEST_BYTES = 104_857_600
 /** With more requests in flight, an idempotent producer could not keep the order of its batches. */
 const MOST_IDEMPOTENT_REQUESTS = 5
-const LEAST_DELIVERY_MS = 30_000
+const ACK_TIMEOUT_MS = 30_000
 const TRANSACTION_TIMEOUT_MS = 60_000
 
 const codecs = { 0: 'none', 1: 'gzip', 2: 'snappy', 3: 'lz4', 4: 'zstd' } as const
 
 type SendOptions = Pick<ProducerBatch, 'acks' | 'timeout' | 'compression'>
 
+type Codec = (typeof codecs)[CompressionTypes]
+
 /**
- * In kafkajs each `send` chooses acks, codec and timeout; in the native client the producer does.
- * This class creates one native producer for each combination that is used.
+ * In kafkajs each `send` chooses acks and codec; in the native client the producer does. This class
+ * creates one native producer for each combination that is used. They share their connections.
  */
 export class NativeProducers {
-  readonly #kafka: () => Promise<NativeKafka>
+  readonly overrides: ClientOverrides
   readonly #settings: ProducerSettings
-  readonly #requestTimeoutMs: number
-  readonly #made = new Map<string, Promise<NativeProducer>>()
-  #transactional: Promise<NativeProducer> | undefined
+  readonly #logger: Logger
+  readonly #made = new Map<string, NativeProducer>()
+  /** For each batch that has failed: its attempts without a connection, and those with one. */
+  readonly #attempts = new WeakMap<object, { unsent: RetryTimes; sent: RetryTimes }>()
+  #ackTimeoutMs = ACK_TIMEOUT_MS
+  #codec: Codec = 'none'
 
-  constructor(
-    kafka: () => Promise<NativeKafka>,
-    settings: ProducerSettings,
-    requestTimeoutMs: number,
-  ) {
-    this.#kafka = kafka
+  constructor(settings: ProducerSettings, logger: Logger) {
+    this.#logger = logger
     this.#settings = settings
-    this.#requestTimeoutMs = requestTimeoutMs
+    this.overrides = {
+      maxInFlight: settings.maxInFlightRequests,
+      ackTimeoutMs: () => this.#ackTimeoutMs,
+      transactionCodec: () => ({ compression: this.#codec }),
+      resendAfterMs: (batch, error) => this.#resendAfterMs(batch, error),
+    }
   }
 
-  async for(options: SendOptions): Promise<NativeProducer> {
+  /** Applies the options of a send to the next requests, and returns the producer for it. */
+  for(cluster: Cluster, options: SendOptions, transactional?: NativeProducer): NativeProducer {
     const acks = parseAcks(options.acks)
     const compressionType = parseCodec(options.compression)
-    // The request timeout must not be shorter than the time that the broker waits for its replicas,
-    // or requests would time out that still succeed.
-    const requestTimeoutMs = Math.max(
-      this.#requestTimeoutMs,
-      givenNumber('timeout', options.timeout, -1) ?? 0,
-    )
-    const flavour = `${acks}/${compressionType}/${requestTimeoutMs}`
-    const known = this.#made.get(flavour)
-    if (known !== undefined) return await known
-    const made = this.#kafka().then((kafka) =>
-      kafka.producer({
-        ...this.#common(this.#settings.isIdempotent),
-        acks,
-        enableIdempotence: this.#settings.isIdempotent,
-        compressionType,
-        requestTimeoutMs,
-        deliveryTimeoutMs: Math.max(requestTimeoutMs, LEAST_DELIVERY_MS),
-      }),
-    )
-    this.#made.set(flavour, made)
-    made.catch(() => this.#made.delete(flavour))
-    return await made
-  }
-
-  /**
-   * The producer for transactions. When this resolves, it has its producer id, and earlier
-   * producers with the transactional id are fenced.
-   */
-  async transactional(transactionalId: string): Promise<NativeProducer> {
-    const made = (this.#transactional ??= this.#initialized(transactionalId))
-    try {
-      return await made
-    } catch (error) {
-      if (this.#transactional === made) this.#transactional = undefined
-      throw error
+    const timeoutMs = givenNumber('timeout', options.timeout, -1) ?? ACK_TIMEOUT_MS
+    this.#ackTimeoutMs = Math.min(Math.trunc(timeoutMs), NO_TIMEOUT_MS)
+    if (transactional !== undefined) {
+      this.#codec = compressionType
+      return transactional
     }
+    const flavour = `${acks}/${compressionType}`
+    const { isIdempotent: enableIdempotence } = this.#settings
+    return (
+      this.#made.get(flavour) ??
+      this.#create(flavour, cluster, { acks, compressionType, enableIdempotence })
+    )
   }
 
-  async close(): Promise<void> {
-    const all = [
-      ...this.#made.values(),
-      ...(this.#transactional === undefined ? [] : [this.#transactional]),
-    ]
-    this.#made.clear()
-    this.#transactional = undefined
-    await Promise.allSettled(all.map(async (producer) => await (await producer).close()))
-  }
-
-  async #initialized(transactionalId: string): Promise<NativeProducer> {
+  /** Creates the producer for transactions, in place of an earlier one that the caller closes. */
+  transactional(cluster: Cluster, transactionalId: string): NativeProducer {
     const transactionTimeoutMs = this.#settings.transactionTimeoutMs ?? TRANSACTION_TIMEOUT_MS
-    const producer = (await this.#kafka()).producer({
-      ...this.#common(true),
+    return this.#create('transactional', cluster, {
       transactionalId,
       transactionTimeoutMs,
+      enableIdempotence: true,
     })
-    try {
-      await producer.initTransactions()
-      return producer
-    } catch (error) {
-      await producer.close().catch(() => undefined)
-      throw error
-    }
   }
 
-  #common(isIdempotent: boolean): NativeProducerConfig {
-    const { maxInFlightRequests, metadataMaxAgeMs, allowAutoTopicCreation, retry } = this.#settings
-    const inFlight =
-      isIdempotent && maxInFlightRequests !== undefined
-        ? Math.min(maxInFlightRequests, MOST_IDEMPOTENT_REQUESTS)
-        : maxInFlightRequests
-    return {
+  async close(timeoutMs: number): Promise<void> {
+    const all = [...this.#made.values()]
+    this.#made.clear()
+    await Promise.allSettled(all.map(async (producer) => await producer.close({ timeoutMs })))
+  }
+
+  #create(flavour: string, cluster: Cluster, config: NativeProducerConfig): NativeProducer {
+    if (cluster.isClosed) throw new KafkaJSError('The producer is disconnected')
+    const { maxInFlightRequests = MOST_IDEMPOTENT_REQUESTS, allowAutoTopicCreation } =
+      this.#settings
+    const mostRequests = config.enableIdempotence === true ? MOST_IDEMPOTENT_REQUESTS : 2 ** 31 - 1
+    const producer = new NativeProducer(cluster, {
+      ...config,
       lingerMs: 0,
       // The instrumentations of kafkajs create the spans.
       enableTracing: false,
       maxRequestSize: MOST_REQUEST_BYTES,
       allowAutoCreateTopics: allowAutoTopicCreation,
-      // Transactions need idempotence, which needs retries.
-      ...nativeRetries(isIdempotent && retry.retries === 0 ? { ...retry, retries: 1 } : retry),
-      ...(inFlight === undefined ? {} : { maxInFlightRequestsPerConnection: inFlight }),
-      ...(metadataMaxAgeMs === undefined ? {} : { metadataMaxAgeMs }),
+      maxInFlightRequestsPerConnection: Math.min(maxInFlightRequests, mostRequests),
+      requestTimeoutMs: cluster.requestTimeoutMs,
+      deliveryTimeoutMs: cluster.apiTimeoutMs,
+      maxBlockMs: cluster.apiTimeoutMs,
+    })
+    this.#made.set(flavour, producer)
+    return producer
+  }
+
+  #resendAfterMs(batch: object, error: Error): number | undefined {
+    const { retry, isIdempotent } = this.#settings
+    const attempts = this.#attempts.get(batch) ?? {
+      unsent: new RetryTimes(outageRetry(retry)),
+      // kafkajs documents unlimited retries as the default of an idempotent producer.
+      sent: new RetryTimes(isIdempotent ? { retries: Infinity, ...retry } : retry),
     }
+    this.#attempts.set(batch, attempts)
+    const times = error instanceof UnreachableError ? attempts.unsent : attempts.sent
+    const attempt = { retryCount: times.count, retryTime: times.currentMs }
+    if (times === attempts.sent)
+      this.#logger.error(`Failed to send messages: ${error.message}`, attempt)
+    return times.next()
   }
 }
 
@@ -140,7 +129,7 @@ export function parseAcks(given: unknown): -1 | 0 | 1 {
   )
 }
 
-function parseCodec(given: unknown): (typeof codecs)[CompressionTypes] {
+function parseCodec(given: unknown): Codec {
   const type = givenNumber('compression', given) ?? CompressionTypes.None
   const [, codec] = Object.entries(codecs).find(([number]) => Number(number) === type) ?? []
   if (codec !== undefined) return codec

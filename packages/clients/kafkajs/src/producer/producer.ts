@@ -1,11 +1,4 @@
-import { KafkaClientError } from '@samsa/client'
-import type {
-  Kafka as NativeKafka,
-  PartitionMetadata as NativePartition,
-  Producer as NativeProducer,
-  WrittenRun,
-} from '@samsa/client'
-import { sleep } from '@samsa/ports'
+import type { OperationOptions, Producer as NativeProducer, WrittenRun } from '@samsa/client'
 import type { ClientEnvironment } from '../client-environment.ts'
 import { KafkaJSError, KafkaJSNonRetriableError, KafkaJSProtocolError } from '../errors/errors.ts'
 import { shown } from '../given-values.ts'
@@ -23,7 +16,6 @@ import type { ProducerSettings } from './settings.ts'
 import { producerEvents } from './types.ts'
 import type {
   Message,
-  PartitionMetadata,
   Producer,
   ProducerBatch,
   ProducerConfig,
@@ -32,12 +24,13 @@ import type {
   TopicMessages,
   Transaction,
 } from './types.ts'
-import { reach } from '../connect.ts'
-import { RetryTimes, retryDurationMs } from '../retry.ts'
+import { lookupRetry } from '../retry.ts'
 import type { RetryOptions } from '../retry.ts'
+import { Session } from '../session.ts'
+import { TopicLookup } from './topic-lookup.ts'
+import { TransactionCalls } from './transaction-calls.ts'
 import { createTransaction } from './transaction.ts'
 import { retriesExceeded, translate, translating } from '../errors/translation.ts'
-import { clock } from '../world.ts'
 
 export function createProducer(
   environment: ClientEnvironment,
@@ -64,13 +57,17 @@ class KafkaJsProducer implements Producer {
   readonly #settings: ProducerSettings
   readonly #logger: Logger
   readonly #instrumentation: Instrumentation
-  readonly #network: NetworkEvents
+  readonly #session: Session
   readonly #place: (
     args: Parameters<ReturnType<NonNullable<ProducerConfig['createPartitioner']>>>[0],
   ) => unknown
   readonly #producers: NativeProducers
-  /** The calls of `send` and `sendBatch` that have no outcome yet. */
-  readonly #sends = new Set<Promise<unknown>>()
+  readonly #topics: TopicLookup
+  readonly #calls: TransactionCalls
+  /** The native producer for transactions, once it has its producer id. */
+  #transactional: NativeProducer | undefined
+  /** The number of calls of `disconnect`. */
+  #disconnects = 0
   #transaction: Transaction | undefined
   #state: 'connected' | 'disconnecting' | 'disconnected' = 'disconnected'
 
@@ -79,17 +76,26 @@ class KafkaJsProducer implements Producer {
     this.#settings = producerSettings(config, retry)
     this.#logger = environment.logger.namespace('Producer')
     this.#instrumentation = new Instrumentation('producer', producerEvents, this.#logger)
-    this.#network = new NetworkEvents({
+    const listener = new NetworkEvents({
       ...environment,
       instrumentation: this.#instrumentation,
       names: producerEvents,
     })
     this.#place = (config.createPartitioner ?? Partitioners.DefaultPartitioner)()
-    this.#producers = new NativeProducers(
-      async () => await this.#kafka(),
-      this.#settings,
-      environment.requestTimeoutMs,
-    )
+    this.#producers = new NativeProducers(this.#settings, this.#logger)
+    const lookups = lookupRetry(environment.retry, retry)
+    this.#topics = new TopicLookup(this.#settings, lookups)
+    this.#calls = new TransactionCalls(lookups, environment.requestTimeoutMs)
+    this.#session = new Session(environment, {
+      listener,
+      retry,
+      // TopicLookup refreshes old metadata before a send.
+      metadataMaxAgeMs: Infinity,
+      overrides: {
+        ...this.#producers.overrides,
+        failed: (_step, _failures, error) => this.#calls.failed(error),
+      },
+    })
     const limitsRetries =
       this.#settings.isIdempotent &&
       retry.retries !== undefined &&
@@ -101,17 +107,21 @@ class KafkaJsProducer implements Producer {
   }
 
   async connect(): Promise<void> {
-    await translating(async () => await reach(await this.#kafka(), this.#environment))
-    this.#state = 'connected'
+    const disconnects = this.#disconnects
+    await this.#session.connect()
+    if (disconnects === this.#disconnects) this.#state = 'connected'
     this.#instrumentation.emit(producerEvents.CONNECT)
   }
 
   async disconnect(): Promise<void> {
     this.#state = 'disconnecting'
-    // A send that was not awaited may not have reached its native producer yet. kafkajs delivers
-    // it.
-    await Promise.allSettled(this.#sends)
-    await this.#producers.close()
+    this.#disconnects++
+    await this.#session.disconnect(async (timeoutMs) => {
+      await this.#producers.close(timeoutMs)
+      this.#calls.stop()
+      this.#transactional = undefined
+      this.#transaction = undefined
+    })
     this.#state = 'disconnected'
     this.#instrumentation.emit(producerEvents.DISCONNECT)
   }
@@ -126,10 +136,6 @@ class KafkaJsProducer implements Producer {
 
   logger(): Logger {
     return this.#logger
-  }
-
-  async #kafka(): Promise<NativeKafka> {
-    return await this.#environment.native(this.#network)
   }
 
   async send(record: ProducerRecord): Promise<RecordMetadata[]> {
@@ -148,12 +154,10 @@ class KafkaJsProducer implements Producer {
   }
 
   readonly sendBatch = instrumentedSendBatch(async (batch: ProducerBatch) => {
-    const topicMessages = this.#checked(batch)
-    return await this.#sending(async () => {
-      const written = await this.#write(await this.#producers.for(batch), topicMessages)
-      // With acks=0 the offsets are not known.
-      return parseAcks(batch.acks) === 0 ? [] : written
-    })
+    const topicMessages = this.#checked(batch, this.#settings.isIdempotent)
+    const written = await this.#sending(this.#write(batch, topicMessages))
+    // With acks=0 the offsets are not known.
+    return parseAcks(batch.acks) === 0 ? [] : written
   })
 
   async transaction(): Promise<Transaction> {
@@ -165,41 +169,52 @@ class KafkaJsProducer implements Producer {
         'There is already an ongoing transaction for this producer. Please end the transaction before beginning another.',
       )
     }
-    const producer = await translating(async () => {
-      const native = await this.#producers.transactional(transactionalId)
-      native.beginTransaction()
-      return native
+    await this.#calls.run(async (options) => {
+      this.#transactional ??= await this.#initialized(transactionalId, options)
     })
+    const producer = this.#transactional
+    if (producer === undefined) throw new KafkaJSError('The producer is disconnected')
+    await translating(async () => producer.beginTransaction())
     this.#transaction = createTransaction({
       producer,
+      calls: this.#calls,
+      session: this.#session,
       marks: this.#environment.marks,
       write: instrumentedSendBatch(async (batch: ProducerBatch) => {
-        const topicMessages = this.#checked(batch)
-        return await this.#sending(async () => await this.#write(producer, topicMessages))
+        const topicMessages = this.#checked(batch, true)
+        return await this.#sending(this.#calls.limited(this.#write(batch, topicMessages, producer)))
       }),
     })
     return this.#transaction
   }
 
-  /** Converts errors of the native client. It has already retried retriable errors. */
-  async #sending<T>(call: () => Promise<T>): Promise<T> {
-    const sent = call()
-    this.#sends.add(sent)
+  /** When this resolves, earlier producers with the transactional id are fenced. */
+  async #initialized(transactionalId: string, options: OperationOptions): Promise<NativeProducer> {
+    const producer = this.#producers.transactional(await this.#session.cluster(), transactionalId)
     try {
-      return await sent
+      await producer.initTransactions(options)
+      return producer
+    } catch (error) {
+      await producer.close().catch(() => undefined)
+      throw error
+    }
+  }
+
+  /** Converts errors of the native client. It has already retried retriable errors. */
+  async #sending<T>(sent: Promise<T>): Promise<T> {
+    try {
+      return await this.#session.track(sent)
     } catch (thrown) {
       if (thrown instanceof PartitionerFailure) throw thrown.cause
-      const error = translate(thrown)
+      const error = translate(thrown, this.#settings.retry)
       if (error instanceof KafkaJSProtocolError && error.retriable)
         throw retriesExceeded(error, this.#settings.retry)
       throw error
-    } finally {
-      this.#sends.delete(sent)
     }
   }
 
   /** Validates the messages of a batch. Throws the same errors as kafkajs. */
-  #checked(batch: ProducerBatch): readonly TopicMessages[] {
+  #checked(batch: ProducerBatch, isIdempotent: boolean): readonly TopicMessages[] {
     const given: unknown = batch
     if (typeof given !== 'object' || given === null)
       throw new KafkaJSNonRetriableError(
@@ -214,7 +229,7 @@ class KafkaJsProducer implements Producer {
     const all: readonly { readonly topic: unknown; readonly messages: unknown }[] = topicMessages
     if (all.some((entry) => typeof entry?.topic !== 'string' || entry.topic === ''))
       throw new KafkaJSNonRetriableError('Invalid topic')
-    if (this.#settings.isIdempotent && parseAcks(acks) !== -1) {
+    if (isIdempotent && parseAcks(acks) !== -1) {
       throw new KafkaJSNonRetriableError(
         "Not requiring ack for all messages invalidates the idempotent producer's EoS guarantees",
       )
@@ -241,30 +256,13 @@ class KafkaJsProducer implements Producer {
     return topicMessages
   }
 
-  /** Retries as often as kafkajs, because not every broker knows a topic that was just created. */
-  async #fetchPartitions(producer: NativeProducer, topic: string): Promise<PartitionMetadata[]> {
-    const times = new RetryTimes(this.#settings.retry)
-    for (;;) {
-      try {
-        return (
-          await producer.partitionsFor(topic, { timeoutMs: retryDurationMs(this.#settings.retry) })
-        ).map(partitionMetadata)
-      } catch (error) {
-        const waitMs =
-          error instanceof KafkaClientError && error.errorName === 'UNKNOWN_TOPIC_OR_PARTITION'
-            ? times.next()
-            : undefined
-        if (waitMs === undefined) throw error
-        await sleep(clock, waitMs)
-      }
-    }
-  }
-
   /** Validates all messages of the call before it sends the first one. */
   async #write(
-    producer: NativeProducer,
+    batch: ProducerBatch,
     topicMessages: readonly TopicMessages[],
+    transactional?: NativeProducer,
   ): Promise<RecordMetadata[]> {
+    const cluster = await this.#session.cluster()
     const merged = Map.groupBy(topicMessages, ({ topic }) => topic)
     const outgoing = Array.from(merged, ([topic, pipeline]) => {
       const messages = pipeline.flatMap((part) => part.messages)
@@ -278,7 +276,8 @@ class KafkaJsProducer implements Producer {
     })
     const placed = await Promise.all(
       outgoing.map(async ({ topic, messages }) => {
-        const partitions = messages.length === 0 ? [] : await this.#fetchPartitions(producer, topic)
+        const partitions =
+          messages.length === 0 ? [] : await this.#topics.partitions(cluster, topic)
         const place = (message: Message): unknown => {
           try {
             return this.#place({ topic, partitionMetadata: partitions, message })
@@ -286,15 +285,16 @@ class KafkaJsProducer implements Producer {
             throw new PartitionerFailure('the partitioner failed', { cause: error })
           }
         }
-        return {
-          topic,
-          records: messages.map(({ message, at, record }) => ({
-            ...record,
-            partition: checkPartition(place(message), at),
-          })),
-        }
+        const records = messages.map(({ message, at, record }) => ({
+          ...record,
+          partition: checkPartition(place(message), at),
+        }))
+        if (records.some(({ partition }) => partitions[partition]?.leader === -1))
+          await this.#topics.awaitLeaders(cluster, topic, records)
+        return { topic, records }
       }),
     )
+    const producer = this.#producers.for(cluster, batch, transactional)
     const written = await Promise.all(
       placed.map(async ({ topic, records }) =>
         records.length === 0 ? [] : await producer.sendBatch(topic, records),
@@ -325,21 +325,4 @@ function recordMetadata(runs: readonly WrittenRun[]): RecordMetadata[] {
     logAppendTime: '-1',
     logStartOffset: '0',
   }))
-}
-
-function partitionMetadata({
-  partition,
-  leaderId,
-  replicas,
-  isr,
-  offlineReplicas,
-}: NativePartition): PartitionMetadata {
-  return {
-    partitionErrorCode: 0,
-    partitionId: partition,
-    leader: leaderId,
-    replicas: [...replicas],
-    isr: [...isr],
-    offlineReplicas: [...offlineReplicas],
-  }
 }

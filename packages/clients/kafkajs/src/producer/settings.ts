@@ -10,7 +10,7 @@ export interface ProducerSettings {
   readonly allowAutoTopicCreation: boolean
   readonly transactionalId: string | undefined
   readonly transactionTimeoutMs: number | undefined
-  readonly metadataMaxAgeMs: number | undefined
+  readonly metadataMaxAgeMs: number
   readonly maxInFlightRequests: number | undefined
 }
 
@@ -32,7 +32,7 @@ export function producerSettings(config: ProducerConfig, retry: RetryOptions): P
     allowAutoTopicCreation: givenBoolean(config.allowAutoTopicCreation, true),
     transactionalId: givenText('transactionalId', config.transactionalId),
     transactionTimeoutMs: givenNumber('transactionTimeout', config.transactionTimeout),
-    metadataMaxAgeMs: givenNumber('metadataMaxAge', config.metadataMaxAge),
+    metadataMaxAgeMs: givenNumber('metadataMaxAge', config.metadataMaxAge) ?? 300_000,
     // As in kafkajs, 0 stands for no limit.
     maxInFlightRequests:
       givenNumber('maxInFlightRequests', config.maxInFlightRequests) || undefined,

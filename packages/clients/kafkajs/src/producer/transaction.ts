@@ -1,6 +1,6 @@
 import type { Producer as NativeProducer } from '@samsa/client'
 import type { CommitMarks } from '../consumer/commit-marks.ts'
-import { KafkaJSNonRetriableError } from '../errors/errors.ts'
+import { KafkaJSNonRetriableError, KafkaJSNumberOfRetriesExceeded } from '../errors/errors.ts'
 import { plainClient } from '../plain-client.ts'
 import type {
   Offsets,
@@ -10,10 +10,13 @@ import type {
   Transaction,
 } from './types.ts'
 import { offsetsFrom } from '../consumer/resolved-offsets.ts'
-import { translating } from '../errors/translation.ts'
+import type { Session } from '../session.ts'
+import type { TransactionCalls } from './transaction-calls.ts'
 
 export interface TransactionOptions {
   readonly producer: NativeProducer
+  readonly calls: TransactionCalls
+  readonly session: Session
   readonly marks: CommitMarks
   readonly write: (batch: ProducerBatch) => Promise<RecordMetadata[]>
 }
@@ -58,29 +61,41 @@ class KafkaJsTransaction implements Transaction {
     if (typeof consumerGroupId !== 'string' || consumerGroupId === '')
       throw new KafkaJSNonRetriableError('Missing consumerGroupId')
     if (!Array.isArray(topics)) throw new KafkaJSNonRetriableError('Missing offset topics')
-    const { producer, marks } = this.#options
+    const { producer, calls, marks } = this.#options
     const offsets = offsetsFrom({ topics })
-    await translating(
-      async () =>
-        await producer.sendOffsets(offsets, {
-          groupId: consumerGroupId,
-          generationId: -1,
-          memberId: '',
-        }),
-    )
+    const group = { groupId: consumerGroupId, generationId: -1, memberId: '' }
+    await calls.run(async (options) => await producer.sendOffsets(offsets, group, options))
     marks.mark(consumerGroupId, offsets)
   }
 
   async commit(): Promise<void> {
-    this.#mustBeActive()
-    await translating(async () => await this.#options.producer.commitTransaction())
-    this.#hasEnded = true
+    const { producer } = this.#options
+    await this.#end(async (options) => {
+      try {
+        await producer.commitTransaction(options)
+      } catch (error) {
+        // If the program has given up, it can no longer abort.
+        if (this.#hasEnded && options.signal?.aborted !== true)
+          await producer.abortTransaction(options).catch(() => undefined)
+        throw error
+      }
+    })
   }
 
   async abort(): Promise<void> {
+    await this.#end(async (options) => await this.#options.producer.abortTransaction(options))
+  }
+
+  async #end(call: Parameters<TransactionCalls['run']>[0]): Promise<void> {
     this.#mustBeActive()
-    await translating(async () => await this.#options.producer.abortTransaction())
-    this.#hasEnded = true
+    try {
+      await this.#options.session.track(this.#options.calls.run(call))
+      this.#hasEnded = true
+    } catch (error) {
+      // The coordinator may have the decision, so it cannot be changed.
+      if (error instanceof KafkaJSNumberOfRetriesExceeded) this.#hasEnded = true
+      throw error
+    }
   }
 
   #mustBeActive(): void {

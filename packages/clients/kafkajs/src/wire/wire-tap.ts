@@ -1,11 +1,4 @@
-import type {
-  Clock,
-  Connection,
-  ConnectionHandler,
-  Network,
-  RemoteAddress,
-  Timer,
-} from '@samsa/ports'
+import type { Clock, Connection, ConnectionHandler, Network, RemoteAddress } from '@samsa/ports'
 import { FrameScanner } from './frame-scanner.ts'
 
 /** A request that was observed on a connection. Times are in milliseconds since 1970. */
@@ -27,7 +20,7 @@ export interface WireListener {
   reads?(apiKey: number): boolean
   /** Receives a response with its header. */
   read?(request: SeenRequest, frame: Buffer): void
-  /** The time without a response after which `timedOut` is called; undefined to turn this off. */
+  /** `timedOut` is called if the client gives up a request of this age; undefined for never. */
   timeoutMs?(): number | undefined
   timedOut?(request: SeenRequest): void
   /** Called when the number of requests without a response changes. */
@@ -38,12 +31,13 @@ const REQUEST_HEAD_BYTES = 8
 const RESPONSE_HEAD_BYTES = 4
 /** The native client starts its own timeout shortly before the request is written. */
 const TIMEOUT_LEAD_MS = 10
+/** Requests with acks=0 get no response, which would remove them. */
+const MOST_WAITING = 10_000
 
 interface Waiting {
   readonly request: SeenRequest
-  timer?: Timer
-  /** On the monotonic clock. Infinity if there is no timeout, or it has been reported. */
-  timeoutAtMs: number
+  /** On the monotonic clock. Infinity if there is no timeout. */
+  readonly timeoutAtMs: number
 }
 
 /**
@@ -115,10 +109,10 @@ class ConnectionTap {
       return inner.write(chunks, released)
     }
     const destroy = (): void => {
-      // A timeout closes the connection, often before the timer here has run.
+      // A timeout closes the connection. Until then a fetch or a join may be waiting on purpose.
       const soonMs = this.#clock.monotonicMs() + TIMEOUT_LEAD_MS
       for (const waiting of this.#waiting.values())
-        if (waiting.timeoutAtMs <= soonMs) this.#timedOut(waiting)
+        if (waiting.timeoutAtMs <= soonMs) this.#listener.timedOut?.(waiting.request)
       this.#closed()
       inner.destroy()
     }
@@ -160,16 +154,10 @@ class ConnectionTap {
       request,
       timeoutAtMs: this.#clock.monotonicMs() + (timeoutMs ?? Infinity),
     }
-    if (timeoutMs !== undefined)
-      waiting.timer = this.#clock.after(timeoutMs, () => this.#timedOut(waiting))
+    this.#waiting.delete(request.correlationId - MOST_WAITING)
     this.#waiting.set(request.correlationId, waiting)
     this.#listener.sent?.(request)
     this.#listener.waiting?.(this.#broker, this.#waiting.size)
-  }
-
-  #timedOut(waiting: Waiting): void {
-    waiting.timeoutAtMs = Infinity
-    this.#listener.timedOut?.(waiting.request)
   }
 
   #responded(frame: Buffer, bytes: number): void {
@@ -178,8 +166,7 @@ class ConnectionTap {
     const found = this.#waiting.get(correlationId)
     if (found === undefined) return
     // Responses arrive in order, so earlier requests have no response (Produce with acks=0).
-    for (const [id, { timer }] of this.#waiting) {
-      timer?.cancel()
+    for (const id of this.#waiting.keys()) {
       this.#waiting.delete(id)
       if (id === correlationId) break
     }
@@ -192,7 +179,6 @@ class ConnectionTap {
 
   #closed(): void {
     if (this.#waiting.size === 0) return
-    for (const { timer } of this.#waiting.values()) timer?.cancel()
     this.#waiting.clear()
     this.#listener.waiting?.(this.#broker, 0)
   }

@@ -1,9 +1,11 @@
 import { ClientKafka } from '@nestjs/microservices'
-import { lastValueFrom } from 'rxjs'
+import { firstValueFrom, lastValueFrom, race, timer } from 'rxjs'
 import type { Observable } from 'rxjs'
 import { createKafka } from './kafka-client.ts'
 import type { TransportOptions } from './kafka-client.ts'
 import { replyAssigner } from './reply-assigner.ts'
+
+const CLOSE_TIMEOUT_MS = 30_000
 
 /**
  * Nest's ClientKafka on Samsa's client: `{ customClass: SamsaClientKafka, options }` in place of
@@ -29,6 +31,20 @@ export class SamsaClientKafka extends ClientKafka {
     ) as never
   }
 
+  /** @internal Nest 11 would keep a failed attempt, and reject all later calls with its error. */
+  override async connect(): ReturnType<ClientKafka['connect']> {
+    const connecting = super.connect()
+    const attempt = this.initialized
+    try {
+      return await connecting
+    } catch (error) {
+      if (this.initialized !== attempt) throw error
+      this.initialized = null
+      await Promise.allSettled([this._consumer?.disconnect(), this._producer?.disconnect()])
+      throw error
+    }
+  }
+
   /**
    * Sends an event to the topic `pattern`, whether or not the result is subscribed to. The result
    * completes when the broker has acknowledged it; {@link close} waits for that.
@@ -48,11 +64,11 @@ export class SamsaClientKafka extends ClientKafka {
   }
 
   /**
-   * Waits for all events first. Nest drops those that still wait for the connection or the
-   * serializer.
+   * Waits for all events first, for up to 30 seconds. Nest drops those that still wait for the
+   * connection or the serializer.
    */
   override async close(): Promise<void> {
-    await Promise.all(this.#emits)
+    await firstValueFrom(race(Promise.all(this.#emits), timer(CLOSE_TIMEOUT_MS)))
     await super.close()
   }
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { mkdtempDisposableSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdtempDisposableSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { test } from 'node:test'
@@ -8,6 +8,7 @@ import { present } from '@samsa/stdx'
 import {
   ancestry,
   commitFiles,
+  Content,
   dataFiles,
   expireSnapshots,
   findMark,
@@ -72,7 +73,7 @@ test('merges and expiry keep all files and marks, and leave nothing unused', asy
     'commit.manifest.min-count-to-merge': '3',
     'history.expire.max-snapshot-age-ms': '1500',
     'write.metadata.previous-versions-max': '2',
-    'write.metadata.delete-after-commit.enabled': 'true',
+    'write.metadata.delete-after-commit.enabled': 'True',
   })
   let table = test.first
   for (const name of 'abcdefg')
@@ -132,6 +133,67 @@ test('expiry keeps the files of tagged snapshots, and deletes the other replaced
   )
 })
 
+/** Three snapshots, each of which replaces the file of the one before. Two are due to expire. */
+async function agedLake() {
+  const made = await lake({ 'history.expire.max-snapshot-age-ms': '1' })
+  let table = made.first
+  for (const name of 'abc') {
+    const path = join(made.path, name)
+    writeFileSync(path, '')
+    table = present(await made.add(table, path, {}, await dataFiles(table)), 'no conflict')
+  }
+  const files = readdirSync(made.path, { recursive: true, encoding: 'utf8' })
+  const missingFiles = (): string[] => files.filter((name) => !existsSync(join(made.path, name)))
+  return { ...made, table, missingFiles }
+}
+
+const withMetadata = (table: Table, change: Partial<Table['metadata']>): Table => ({
+  ...table,
+  metadata: { ...table.metadata, ...change },
+})
+
+/** Adds a branch at the snapshot before the current one of `from`. */
+function withBranch(table: Table, from = table): Table {
+  const audit = {
+    type: 'branch',
+    'snapshot-id': ancestry(from.metadata)[1]!['snapshot-id'],
+  } as const
+  return withMetadata(table, { refs: { ...table.metadata.refs, audit } })
+}
+
+test('expiry deletes nothing that a property or a branch keeps', async () => {
+  using test = await agedLake()
+  const withProperty = (name: string, value: string): Table =>
+    withMetadata(test.table, { properties: { ...test.table.metadata.properties, [name]: value } })
+  const keeping = [
+    ...['false', 'False', 'no'].map((value) => withProperty('gc.enabled', value)),
+    ...['3', 'many'].map((value) => withProperty('history.expire.min-snapshots-to-keep', value)),
+    withProperty('history.expire.max-snapshot-age-ms', '3600000'),
+    withBranch(test.table),
+  ]
+  for (const table of keeping) {
+    await expireSnapshots(test.catalog, table)
+    assert.deepEqual(test.missingFiles(), [], JSON.stringify(table.metadata.properties))
+  }
+  await expireSnapshots(test.catalog, withProperty('gc.enabled', 'TRUE'))
+  assert.ok(test.missingFiles().includes('a'))
+})
+
+test('expiry deletes nothing if another writer has committed or added a branch', async () => {
+  using test = await agedLake()
+  const { catalog, table } = test
+  const next = present(await test.add(table, 'd'), 'no conflict')
+  await expireSnapshots(catalog, table)
+  assert.deepEqual(test.missingFiles(), [])
+
+  // A REST catalog accepts the commit, and returns the table with the new branch.
+  const commit = catalog.commit.bind(catalog)
+  catalog.commit = async (...args) =>
+    withBranch(present(await commit(...args), 'no conflict'), next)
+  await expireSnapshots(catalog, next)
+  assert.deepEqual(test.missingFiles(), [])
+})
+
 test('local files outside the warehouse are rejected', async () => {
   using test = await lake({ 'write.metadata.path': tmpdir() })
   await assert.rejects(test.add(test.first, 'a'), /it is outside/)
@@ -155,4 +217,23 @@ test('a commit to a dropped table does not replace its successor', async () => {
     (await test.catalog.load('lake.t'))?.metadata['table-uuid'],
     successor.metadata['table-uuid'],
   )
+})
+
+test('what would be read or written wrongly is rejected', async () => {
+  using test = await lake({})
+  await assert.rejects(
+    test.add(withMetadata(test.first, { 'format-version': 3 }), 'a'),
+    /version 3/,
+  )
+  let table = present(await test.add(test.first, 'a'), 'no conflict')
+  const { file } = present((await dataFiles(table))[0], 'it was added')
+  const cases = [
+    [{ file_path: 'b', file_format: 'ORC' }, /b is ORC/],
+    [{ file_path: 'c', content: Content.EQUALITY_DELETES }, /has equality deletes/],
+  ] as const
+  for (const [change, message] of cases) {
+    const files = [{ file: { ...file, ...change }, spec }]
+    table = present(await commitFiles(test.catalog, table, { files, marks: {} }), 'no conflict')
+    await assert.rejects(dataFiles(table), message)
+  }
 })

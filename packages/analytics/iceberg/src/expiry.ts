@@ -3,7 +3,7 @@
 import type { Catalog, Table } from './catalogs/catalog.ts'
 import { EntryStatus, liveEntries, readManifest, readManifestList } from './manifests.ts'
 import type { ManifestEntry, ManifestFile } from './manifests.ts'
-import { ancestry } from './metadata.ts'
+import { ancestry, isEnabled } from './metadata.ts'
 import type { Snapshot, TableMetadata } from './metadata.ts'
 
 const DEFAULT_MAX_AGE_MS = 5 * 86_400_000
@@ -37,7 +37,7 @@ export async function expireSnapshots(catalog: Catalog, base: Table): Promise<Ta
 
 function dueSnapshots(metadata: TableMetadata, nowMs: number): Snapshot[] {
   const { properties = {}, refs = {}, snapshots = [] } = metadata
-  if (properties['gc.enabled'] === 'false') return []
+  if (!isEnabled(properties['gc.enabled'], true)) return []
   const main = refs['main'] as Readonly<Record<string, unknown>> | undefined
   const limit = (name: string, usual: number): number =>
     Number(main?.[name] ?? properties[`history.expire.${name}`] ?? usual)

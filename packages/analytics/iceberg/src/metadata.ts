@@ -202,3 +202,8 @@ export function applyUpdate(metadata: TableMetadata, update: Update): TableMetad
       return { ...metadata, properties: { ...metadata.properties, ...update.updates } }
   }
 }
+
+/** Reads a boolean property as Apache Iceberg does: only `true`, in any letter case, is true. */
+export function isEnabled(value: string | undefined, byDefault: boolean): boolean {
+  return value === undefined ? byDefault : value.toLowerCase() === 'true'
+}

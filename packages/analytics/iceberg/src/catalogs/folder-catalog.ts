@@ -2,7 +2,7 @@
 // commit creates the next of these files.
 import { javaUuid, printJson } from '@samsa/stdx'
 import { IcebergError, UnavailableError } from '../errors.ts'
-import { applyUpdate, firstMetadata, parseJson } from '../metadata.ts'
+import { applyUpdate, firstMetadata, isEnabled, parseJson } from '../metadata.ts'
 import type { NewTable, TableMetadata, Update } from '../metadata.ts'
 import type { Storage } from '../storage/storage.ts'
 import { splitTableName } from './catalog.ts'
@@ -96,7 +96,7 @@ export class FolderCatalog implements Catalog {
     const table = { name, metadata, metadataLocation, storage: this.#storage }
     await this.recover(table)
     if (
-      base.properties?.['write.metadata.delete-after-commit.enabled'] === 'true' &&
+      isEnabled(base.properties?.['write.metadata.delete-after-commit.enabled'], false) &&
       dropped.length > 0
     ) {
       const newestDropped = versionOf(dropped.at(-1)?.['metadata-file'] ?? '')

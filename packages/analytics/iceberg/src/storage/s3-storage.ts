@@ -12,6 +12,7 @@ import {
 } from '@aws-sdk/client-s3'
 import { isTransientS3Failure, s3ClientOptions } from '@samsa/object-store'
 import { IcebergError, UnavailableError } from '../errors.ts'
+import { isEnabled } from '../metadata.ts'
 import type { Properties } from '../metadata.ts'
 import type { ByteRange, Storage } from './storage.ts'
 
@@ -43,7 +44,7 @@ export class S3Storage implements Storage {
         properties['s3.region'] ??
         process.env['AWS_REGION'] ??
         'us-east-1',
-      pathStyle: (properties['s3.path-style-access'] ?? String(endpoint !== undefined)) === 'true',
+      pathStyle: isEnabled(properties['s3.path-style-access'], endpoint !== undefined),
       accessKeyId: properties['s3.access-key-id'],
       secretAccessKey: properties['s3.secret-access-key'],
       sessionToken: properties['s3.session-token'],

@@ -290,6 +290,21 @@ test('a promotion waits for transactions and consumers, and reports late records
     assert.deepEqual(await links.list(), [])
   }))
 
+test('a promotion of two topics waits for each partition of the second', () =>
+  withLink(async ({ source, theirs, links, round }) => {
+    await theirs.createTopics([{ name: 'refunds', partitions: 2 }])
+    const producer = source.producer({ transactionalId: 'open' })
+    await producer.initTransactions()
+    producer.beginTransaction()
+    await producer.send({ topic: 'refunds', partition: 1, value: 'open' })
+    await round()
+    await links.setState('old', [], { state: 'promoting' })
+    await round()
+    const { report, mirrors } = await links.view('old')
+    assert.equal(report?.obstacle, 'an open transaction in refunds-1')
+    assert.equal(mirrors.map(({ state }) => state).join(), 'promoting,promoting')
+  }))
+
 test('a mirror keeps its records if the topic is created again, until it is deleted', () =>
   withLink(async ({ theirs, ours, links, round, write, update }) => {
     await theirs.deleteTopics(['orders'])

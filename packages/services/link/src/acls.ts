@@ -42,7 +42,14 @@ export async function copyAcls(round: Round, groups: readonly string[]): Promise
     (acl) =>
       owned.has(digestOf(acl)) && (isRevoked(acl) || isTooWide(round, acl)) && !isPromoted(acl),
   )
-  const missing = new Map(wanted.map((acl) => [digestOf(acl), acl]))
+  // A denial that is only too wide must still limit the permissions that stay.
+  const tooWide = revoked.filter((acl) => !isRevoked(acl))
+  const staying = [...new Set(ours).difference(new Set(revoked))]
+  const limits = narrowDenials(
+    tooWide,
+    staying.filter((acl) => owned.has(digestOf(acl))),
+  )
+  const missing = new Map([...wanted, ...limits].map((acl) => [digestOf(acl), acl]))
   for (const digest of present) missing.delete(digest)
   // They are noted before they exist, so that a crash leaves none that nobody would revoke.
   await storeOwned(round, owned.union(missing), missing.keys())
@@ -114,7 +121,22 @@ function narrowed(
   for (const { principal } of onIds.filter(isWildcard))
     round.note(`The ACL of ${principal} on all transactional ids is only copied with --acls all.`)
   // The name of a group can be `*` too.
-  return [...onTopics, ...on('GROUP', groups), ...onIds].filter((acl) => !isWildcard(acl))
+  const named = [...onTopics, ...on('GROUP', groups), ...onIds].filter((acl) => !isWildcard(acl))
+  return [...named, ...narrowDenials(onIds.filter(isWildcard), named)]
+}
+
+/** Repeats each denial of `wide` for the names and prefixes within it that `copies` allow. */
+function narrowDenials(wide: readonly AclBinding[], copies: readonly AclBinding[]): AclBinding[] {
+  return wide.filter(isDenial).flatMap((denial) =>
+    copies
+      .filter((acl) => !isDenial(acl) && acl.resourceType === denial.resourceType)
+      .map(({ resourceName, patternType }) => ({ ...denial, resourceName, patternType }))
+      .filter((copy) => covers(denial, copy)),
+  )
+}
+
+function isDenial({ permissionType }: AclBinding): boolean {
+  return permissionType === 'DENY'
 }
 
 function isWildcard({ patternType, resourceName }: AclBinding): boolean {
@@ -126,8 +148,9 @@ function matches(acl: AclBinding, name: string): boolean {
   return acl.resourceName === name || isWildcard(acl)
 }
 
-/** Whether `copy` is the ACL itself, or that ACL for one name. */
+/** Whether `copy` is the ACL itself, that ACL for one name, or a denial on `*` for a prefix. */
 function covers(acl: AclBinding, copy: AclBinding): boolean {
+  if (isDenial(acl) && isWildcard(acl)) return true
   return copy.patternType === 'LITERAL'
     ? matches(acl, copy.resourceName)
     : digestOf(acl) === digestOf(copy)

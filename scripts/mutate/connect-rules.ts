@@ -94,6 +94,12 @@ export const connectRules: Readonly<Record<string, readonly Rule[]>> = {
     {
       line: 'in a table once',
       faults: [
+        {
+          file: 'positions.ts',
+          code: 'offsetsMark(connectorName)',
+          broken: "offsetsMark('export')",
+        },
+        { file: 'positions.ts', code: 'record.originalTopic', broken: 'record.topic' },
         { file: 'positions.ts', code: 'offset > base', broken: 'false' },
         { file: 'table-writer.ts', code: 'this.positions.isNew(record)', broken: 'record' },
       ],
@@ -101,6 +107,8 @@ export const connectRules: Readonly<Record<string, readonly Rule[]>> = {
     {
       line: 'the last row of each id',
       faults: [
+        { file: 'position-deletes.ts', code: 'path === live.file.file_path', broken: 'true' },
+        { file: 'position-deletes.ts', code: 'live.deletes', broken: 'live.deletes.slice(0, 1)' },
         { file: 'changed-keys.ts', code: 'positions.push(before.position)', broken: '' },
         { file: 'file-merge.ts', code: 'positions.push(next)', broken: 'void next' },
         { file: 'file-merge.ts', code: '!deleted.has(position++)', broken: 'true' },
@@ -129,6 +137,22 @@ export const connectRules: Readonly<Record<string, readonly Rule[]>> = {
     {
       line: 'only through the proxy',
       faults: [
+        {
+          file: 'java/proxy-rules.ts',
+          code: "'Write', topicData",
+          broken: "'Write', topicData.slice(0, 1)",
+        },
+        {
+          file: 'java/proxy-rules.ts',
+          code: "'Create', topics",
+          broken: "'Create', topics.slice(0, 1)",
+        },
+        {
+          file: 'java/proxy-rules.ts',
+          code: 'FetchResponse).responses',
+          broken: 'FetchResponse).responses.slice(0, 1)',
+        },
+        { file: 'java/proxy-rules.ts', code: 'throw error', broken: 'return undefined' },
         { file: 'java/proxy-rules.ts', code: 'await check(operation, name)', broken: 'void name' },
         { file: 'java/kafka-proxy.ts', code: 'target.cluster !== cluster', broken: 'false' },
       ],
@@ -194,6 +218,23 @@ export const connectRules: Readonly<Record<string, readonly Rule[]>> = {
     {
       line: 'The values of variables',
       faults: [{ file: 'worker/connector-run.ts', code: ', ...variables', broken: '' }],
+    },
+    {
+      line: 'with a wrong checksum',
+      faults: [
+        { file: 'java/install/maven.ts', code: "'--strict-checksums', ", broken: '' },
+        {
+          file: 'java/install/maven.ts',
+          code: "hash('sha256', bytes) === MAVEN_SHA256",
+          broken: 'true',
+        },
+        {
+          file: 'java/install/install.ts',
+          code: 'await checkDigests(',
+          broken: 'if (index === 0) await checkDigests(',
+        },
+        { file: 'java/install/install.ts', code: 'of expected', broken: 'of expected.slice(0, 1)' },
+      ],
     },
   ],
 }

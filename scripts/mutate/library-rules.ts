@@ -41,7 +41,18 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
     },
     {
       line: 'its state means the same',
-      faults: [{ file: 'plan/compatibility.ts', code: 'printAll(step.calls)', broken: "''" }],
+      faults: [
+        { file: 'plan/compatibility.ts', code: 'window.sizeMs, ', broken: '' },
+        { file: 'plan/compatibility.ts', code: 'window.advanceMs, ', broken: '' },
+        { file: 'plan/compatibility.ts', code: 'printAll(step.keys)', broken: "''" },
+        {
+          file: 'plan/compatibility.ts',
+          code: 'oldSources.every',
+          broken: 'oldSources.slice(0, 1).every',
+        },
+        { file: 'plan/compatibility.ts', code: 'oldKeys === nextKeys', broken: 'true' },
+        { file: 'plan/compatibility.ts', code: 'printAll(step.calls)', broken: "''" },
+      ],
     },
     {
       line: 'skips no key',

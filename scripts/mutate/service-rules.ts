@@ -39,6 +39,16 @@ export const serviceRules: Readonly<Record<string, readonly Rule[]>> = {
       line: 'only while its author',
       faults: [
         {
+          file: 'access/rights.ts',
+          code: 'planSources(plan)',
+          broken: 'planSources(plan).slice(0, 1)',
+        },
+        {
+          file: 'transient/push-query.ts',
+          code: 'rights = planned.sources',
+          broken: 'rights = planned.sources.slice(0, 1)',
+        },
+        {
           file: 'persistent/running-query.ts',
           code: 'if (missing !== undefined) return denied(author, missing)',
           broken: '',
@@ -79,7 +89,38 @@ export const serviceRules: Readonly<Record<string, readonly Rule[]>> = {
     },
     {
       line: 'of the same service',
-      faults: [{ file: 'http/endpoint.ts', code: "route.from === 'peer'", broken: 'false' }],
+      faults: [
+        { file: 'persistent/peers.ts', code: '!isRecent || !isSigned()', broken: '!isRecent' },
+        { file: 'persistent/peers.ts', code: '<= VALID_MS', broken: '<= Infinity' },
+        { file: 'http/endpoint.ts', code: "route.from === 'peer'", broken: 'false' },
+      ],
+    },
+    {
+      line: 'each of its rights',
+      faults: [
+        {
+          file: 'session.ts',
+          code: 'of sourceNames(query)',
+          broken: 'of sourceNames(query).slice(0, 1)',
+        },
+        {
+          file: 'persistent/inspection.ts',
+          code: 'mayRead = planSources(query.plan)',
+          broken: 'mayRead = planSources(query.plan).slice(0, 1)',
+        },
+        {
+          file: 'statements/planning.ts',
+          code: 'if (deleteTopic) user',
+          broken: 'if (false) user',
+        },
+        { file: 'http/service-state.ts', code: "user.require(...onCluster('Alter'))", broken: '' },
+      ],
+    },
+    {
+      line: 'only its own topics',
+      faults: [
+        { file: 'persistent/cleanup.ts', code: '`${applicationId}-`', broken: 'applicationId' },
+      ],
     },
   ],
   console: [
@@ -131,13 +172,36 @@ export const serviceRules: Readonly<Record<string, readonly Rule[]>> = {
     },
   ],
   link: [
-    'beyond the mirror',
-    'further here',
-    'is promoted only',
-    'By default',
-    'deletes only',
-    'neither fill',
-  ].map((line) => ({ line, heldBy: 'tests/simulation/link/link.test.ts' })),
+    ...['beyond the mirror', 'further here', 'is promoted only'].map((line) => ({
+      line,
+      heldBy: 'tests/simulation/link/link.test.ts',
+    })),
+    {
+      line: 'By default',
+      faults: [
+        { file: 'acls.ts', code: "settings.acls === 'all' ? theirs", broken: 'true ? theirs' },
+      ],
+    },
+    {
+      line: 'deletes only',
+      faults: [{ file: 'acls.ts', code: 'owned.has(digestOf(acl)) && ', broken: '' }],
+    },
+    {
+      line: 'neither fill',
+      heldBy: 'tests/simulation/link/link.test.ts, for topics and offsets',
+      faults: [{ file: 'acls.ts', code: ' && !concernsService', broken: '' }],
+    },
+    {
+      line: 'the denials',
+      faults: [
+        { file: 'acls.ts', code: "['DENY', 'ALLOW']", broken: "['ALLOW']" },
+        { file: 'acls.ts', code: '[...names]', broken: '[...names].slice(0, 1)' },
+        { file: 'acls.ts', code: '...wanted, ...limits', broken: '...wanted' },
+        { file: 'acls.ts', code: 'onIds.filter(isWildcard), named', broken: '[], named' },
+        { file: 'acls.ts', code: 'isDenial(acl) && isWildcard(acl)', broken: 'false' },
+      ],
+    },
+  ],
   iceberg: [
     {
       line: 'at most one succeeds',
@@ -147,11 +211,33 @@ export const serviceRules: Readonly<Record<string, readonly Rule[]>> = {
     },
     {
       line: 'Expiry deletes no file',
-      faults: [{ file: 'expiry.ts', code: '!used.has(path)', broken: 'true' }],
+      faults: [
+        { file: 'expiry.ts', code: "ref.type === 'tag'", broken: 'true' },
+        {
+          file: 'expiry.ts',
+          code: 'Object.keys(table.metadata.refs ?? {})',
+          broken: 'Object.keys(base.metadata.refs ?? {})',
+        },
+        { file: 'expiry.ts', code: '!used.has(path)', broken: 'true' },
+      ],
     },
     {
       line: 'only used below',
       faults: [{ file: 'storage/local-storage.ts', code: 'join(this.#root, sep)', broken: 'sep' }],
+    },
+    {
+      line: 'gc.enabled',
+      faults: [
+        { file: 'expiry.ts', code: "!isEnabled(properties['gc.enabled'], true)", broken: 'false' },
+        { file: 'expiry.ts', code: 'Math.max(minCount, 1)', broken: '1' },
+      ],
+    },
+    {
+      line: 'is rejected',
+      faults: [
+        { file: 'scan.ts', code: 'equalityDeletes.length > 0', broken: 'false' },
+        { file: 'commit.ts', code: 'requireWritable(base)', broken: '' },
+      ],
     },
   ],
   sql: [
@@ -345,6 +431,7 @@ export const serviceRules: Readonly<Record<string, readonly Rule[]>> = {
     {
       line: 'has the offset n',
       faults: [
+        { file: 'restore/partition-restore.ts', code: 'baseOffset !== offset', broken: 'false' },
         {
           file: 'restore/partition-restore.ts',
           code: 'setProducerState(producerId, 0,',
@@ -354,7 +441,15 @@ export const serviceRules: Readonly<Record<string, readonly Rule[]>> = {
     },
     {
       line: 'changes nothing before',
-      faults: [{ file: 'restore/selection.ts', code: '!skipsDamaged', broken: 'false' }],
+      faults: [
+        {
+          file: 'restore/restore.ts',
+          code: 'existing: present.has',
+          broken: 'existing: tasks.length === 0 && present.has',
+        },
+        { file: 'restore/restore.ts', code: 'twice !== undefined', broken: 'false' },
+        { file: 'restore/selection.ts', code: '!skipsDamaged', broken: 'false' },
+      ],
     },
     {
       line: 'never mixes the records',
@@ -383,6 +478,12 @@ export const serviceRules: Readonly<Record<string, readonly Rule[]>> = {
       faults: [
         { file: 'restore/waiting-records.ts', code: 'hasLeft && dueMs <= atMs', broken: 'false' },
         { file: 'restore/waiting-records.ts', code: 'deliveredMs <= atMs', broken: 'true' },
+      ],
+    },
+    {
+      line: 'keeps its timestamp',
+      faults: [
+        { file: 'restore/partition-restore.ts', code: 'options.checkWritable()', broken: '' },
       ],
     },
   ],

@@ -69,6 +69,21 @@ test('a replaced task deletes its files, and reads its records again', async () 
   )
 })
 
+test('the offsets of one topic or connector do not hide the records of another', async () => {
+  using lake = new Lake()
+  const origins = [
+    { connectorName: 'export', originalTopic: 'orders' },
+    { connectorName: 'export', originalTopic: 'old-orders' },
+    { connectorName: 'other', originalTopic: 'orders' },
+  ]
+  for (const [id, { connectorName, originalTopic }] of [...origins, ...origins].entries()) {
+    const task = lake.task({ connectorName, more: { 'iceberg.tables.metadata-columns': '' } })
+    await task.put([{ ...recordAt(0, { id }), originalTopic }])
+    await task.close([{ topic: originalTopic, partition: 0 }])
+  }
+  assert.equal((await lake.rows()).join(' '), '0 1 2')
+})
+
 test('a topic that was created again is not taken for a repetition', async () => {
   using lake = new Lake()
   const task = lake.task()

@@ -45,6 +45,7 @@ export class Lake implements Disposable {
   task({
     catalog = this.catalog,
     seek = (_offset: number): void => {},
+    connectorName = 'export',
     more = {},
   } = {}): IcebergSinkTask {
     const properties = {
@@ -54,7 +55,7 @@ export class Lake implements Disposable {
     }
     const nothing = (): void => {}
     const context = {
-      connectorName: 'export',
+      connectorName,
       properties,
       log: createLogging({ sink: nothing }).logger('test'),
       warning: (_subject: string, message?: string) =>

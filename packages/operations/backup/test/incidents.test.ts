@@ -234,3 +234,41 @@ test('a restored queue has only the records that were waiting', async () => {
   await downgrade(both)
   assert.deepEqual(await both.values('old-queue', { topics }), ['late'])
 })
+
+test('a restore fails if another producer writes after the target was checked', async () => {
+  const it = await newCase('raced')
+  await it.write('a', 'b')
+  await it.backUp()
+  await target.createTopic('raced')
+  const { get } = it
+  const writeBeforeRead = async (key: string) => {
+    await target.produce('raced', { value: 'foreign' })
+    return await get(key)
+  }
+  await assert.rejects(
+    it.restore({ onStart: () => void (it.get = writeBeforeRead) }),
+    /Another producer has written to raced-0/,
+  )
+})
+
+test('a restore that is rejected for its second topic does not begin with the first', async () => {
+  const it = await newCase('pair-a')
+  for (const kafka of [source, target]) await kafka.createTopic('pair-b', { partitions: 2 })
+  await it.backUp({ topics: ['pair-a', 'pair-b'] })
+  await target.produce('pair-b', { partition: 1, value: 'foreign' })
+  const rename = (from: string, to: string) => it.restore({ names: new Map([[from, to]]) })
+  await assert.rejects(it.restore(), /pair-b-1 has been written to/)
+  await assert.rejects(rename('pair-b', 'pair-a'), /Two topics would be restored as pair-a/)
+  await assert.rejects(rename('pair-c', 'other'), /pair-c has a new name, but is not among/)
+  const topics = await target.client().admin().listTopics()
+  assert.ok(!topics.some(({ name }) => name === 'pair-a'))
+})
+
+test('a target that would replace the timestamps gets no record', async () => {
+  const it = await newCase('restamped')
+  await it.write('a')
+  await it.backUp()
+  await target.createTopic('restamped', { configs: { 'message.timestamp.type': 'LogAppendTime' } })
+  await assert.rejects(it.restore(), /would replace the timestamps/)
+  assert.equal(await valuesIn('restamped'), '')
+})

@@ -127,8 +127,11 @@ describe('the SQL server', { concurrency: true }, () => {
     assert.equal(await sql.metric('query_dead_letters_total{query="CTAS_SUMS_0"}'), 1)
 
     assert.ok(existsSync(`${sql.stateDir}/${consumerGroupId}`))
+    const ofLongerId = `${consumerGroupId}2-store-changelog`
+    await kafka.createTopic(ofLongerId)
     await sql.run('TERMINATE CTAS_SUMS_0;')
-    await becomes(() => topics(consumerGroupId), [diagnostics.deadLetterTopic])
+    await becomes(() => topics(`${consumerGroupId}-`), [diagnostics.deadLetterTopic])
+    assert.deepEqual(await topics(ofLongerId), [ofLongerId])
     assert.ok(!existsSync(`${sql.stateDir}/${consumerGroupId}`))
     assert.deepEqual(await values(diagnostics.deadLetterTopic), ['{"n":'])
     await total(13)

@@ -187,3 +187,28 @@ test('CREATE OR REPLACE accepts only what leaves the meaning of the state as it 
   await assert.rejects(replace(counts, 'GROUP BY', 'WHERE id > 3 GROUP BY'), /WHERE before/)
   await assert.rejects(replace(pairs, 'grams', 'grams, cents'), /a join/)
 })
+
+test('CREATE OR REPLACE cannot change a window, a key, a join or its second source', async () => {
+  const hops = `TABLE o AS SELECT shop AS k, COUNT(*) AS n FROM orders
+    WINDOW HOPPING (SIZE 10 SECONDS, ADVANCE BY 5 SECONDS) GROUP BY shop EMIT CHANGES`
+  const sessions = hops.replace(/HOPPING \(.*\)/, 'SESSION (10 SECONDS)')
+  const pairs =
+    'STREAM o AS SELECT a.id, shop FROM orders a JOIN refunds b WITHIN 1 DAY ON a.id = b.id'
+  const lookups = 'STREAM o AS SELECT a.id, cents FROM orders a JOIN owners b ON a.id = b.id'
+  const moves = 'STREAM o AS SELECT shop + 1 AS k, cents FROM orders PARTITION BY shop + 1'
+  const cases: [old: string, from: string, to: string, message: RegExp][] = [
+    [sessions, '10 SECONDS', '20 SECONDS', /cannot change the window/],
+    [hops, 'SIZE 10', 'SIZE 20', /window/],
+    [hops, 'BY 5', 'BY 2', /cannot change the window/],
+    [hops, 'CHANGES', 'FINAL', /cannot change the window/],
+    [hops, 'shop', 'shop + 1', /cannot change GROUP BY/],
+    [pairs, '1 DAY', '2 DAYS', /cannot change a join/],
+    [lookups, 'JOIN', 'LEFT JOIN', /cannot change a join/],
+    [lookups, 'owners', 'shops', /cannot change its sources/],
+    [moves, '+ 1', '+ 2', /cannot change the key/],
+  ]
+  for (const [old, from, to, message] of cases) {
+    const script = `CREATE ${old}; CREATE OR REPLACE ${old.replaceAll(from, to)};`
+    await assert.rejects(plan(script), message)
+  }
+})

@@ -4,6 +4,7 @@
 import { basename } from 'node:path'
 import { parseArgs } from 'node:util'
 
+import { EXCUSED_AT_NIGHT } from '../tests/exclusions.ts'
 import { suites } from '../tests/suites.ts'
 import { cores, sampledPackages } from './mutate/packages.ts'
 import { runSteps } from './steps.ts'
@@ -12,6 +13,7 @@ import type { Step } from './steps.ts'
 /** Each night has its own seeds. A failing one is printed with the command that runs it again. */
 const seed = Math.floor(Date.now() / 1000)
 const suiteNames = suites.map(({ name }) => name)
+const excuses = EXCUSED_AT_NIGHT.map((name) => `--excuse ${name}`).join(' ')
 const QUORUM_TEST = 'packages/server/raft/src/raft-cluster.test.ts'
 const FAIRNESS_TEST = 'packages/server/broker/test/load/one-client.slow.test.ts'
 
@@ -45,8 +47,8 @@ const jobs: readonly Step[] = [
   job('confluent-client', '--test bench/src/clients/confluent.nightly.test.ts'),
   job('packages', 'scripts/pack-check.ts'),
   job('release', 'scripts/release-check.ts'),
-  ...shards('suites', 16, suiteNames, 'tests/main.ts --nightly'),
-  ...shards('suites-three-nodes', 4, suiteNames, 'tests/main.ts --nodes 3'),
+  ...shards('suites', 16, suiteNames, `tests/main.ts --nightly ${excuses}`),
+  ...shards('suites-three-nodes', 4, suiteNames, `tests/main.ts --nodes 3 ${excuses}`),
 ]
 
 const { values, positionals } = parseArgs({

@@ -74,6 +74,20 @@ export const NOT_ON_THREE: Exclusions = {
     'kafkajs-specs',
 }
 
+/**
+ * These need a checkout or a program that nightly.yml does not provide, so `npm run nightly`
+ * excuses them. Each still runs where its variables are set.
+ */
+export const EXCUSED_AT_NIGHT = [
+  'ksqldb-cases',
+  'ksqldb-rest-cases',
+  'ksqldb-tutorials',
+  'kafkajs-specs',
+  'copy-samples',
+  'lag-burrow',
+  'nifi',
+]
+
 /** The names and patterns of a table. */
 export const namesIn = (names: string): string[] => names.trim().split(/\s+/)
 

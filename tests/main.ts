@@ -1,6 +1,6 @@
 // The same scripts against Apache Kafka and Samsa: `node tests/main.ts [suite…] [--target
 // kafka|samsa|both] [--nodes 3] [--kafka 4.3.1] [--smoke | --light | --nightly] [--record]
-// [--verbose] [--list]`.
+// [--excuse SUITE]… [--verbose] [--list]`.
 import { parseArgs } from 'node:util'
 import { readBaseline, record, runTarget } from './harness/runner.ts'
 import type { SuiteResult } from './harness/runner.ts'
@@ -18,6 +18,7 @@ const { values, positionals } = parseArgs({
     target: { type: 'string', default: 'both' },
     nodes: { type: 'string', default: '1' },
     kafka: { type: 'string' },
+    excuse: { type: 'string', multiple: true, default: [] },
     smoke: { type: 'boolean', default: false },
     nightly: { type: 'boolean', default: false },
     verbose: { type: 'boolean', default: false },
@@ -34,7 +35,9 @@ try {
 
   if (values.nodes !== '1' && usesRecording)
     throw new Error('the recorded responses are those of one node')
-  const unknown = positionals.filter((name) => !suites.some((suite) => suite.name === name))
+  const unknown = [...positionals, ...values.excuse].filter(
+    (name) => !suites.some((suite) => suite.name === name),
+  )
   if (unknown.length > 0) throw new Error(`no such suite: ${unknown.join(', ')}; --list shows them`)
   if (values.kafka !== undefined) compareWith(values.kafka)
   kafkaVersion()
@@ -103,4 +106,4 @@ const compared = chosen.filter(({ name }) => whyNotOnKafka(name) === undefined)
 const kafka =
   results.get('kafka') ??
   (values.light ? new Map<string, SuiteResult>() : readBaseline(compared, modes))
-process.exit(report(chosen, kafka, results.get('samsa'), values.light))
+process.exit(report(chosen, kafka, results.get('samsa'), values.light, values.excuse))

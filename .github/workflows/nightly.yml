@@ -58,6 +58,7 @@ jobs:
           cache: false
       - uses: mamba-org/setup-micromamba@v2
         if: startsWith(matrix.job, 'suites-')
+      # A suite that lacks a checkout or a program fails, unless tests/exclusions.ts excuses it.
       - run: npm run nightly -- "$JOB"
         env:
           JOB: ${{ matrix.job }}

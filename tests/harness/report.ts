@@ -22,12 +22,17 @@ function compare(
   return compareWithRecording(readRecording()[suite] ?? {}, samsa.steps, knownIn(suite))
 }
 
-const verdict = (
+/** A cell of the table. One that starts with `FAIL` fails the run. */
+export const verdict = (
   result: SuiteResult | undefined,
+  isExcused: boolean,
   differences: readonly Difference[] = [],
 ): string => {
   if (!result) return '-'
-  if (result.problems.length + differences.length === 0) return result.skipped ? 'skipped' : 'pass'
+  if (result.problems.length + differences.length === 0) {
+    if (result.skipped === undefined) return 'pass'
+    return isExcused ? 'excused' : 'FAIL (cannot run)'
+  }
   return `FAIL (${[result.problems.length > 0 ? `${result.problems.length} checks` : '', differences.length > 0 ? `${differences.length} of ${result.steps.length} steps differ` : ''].filter(Boolean).join(', ')})`
 }
 
@@ -36,13 +41,16 @@ export const report = (
   suites: readonly Suite[],
   kafka: Map<string, SuiteResult>,
   samsa: Map<string, SuiteResult> | undefined,
-  recorded = false,
+  recorded: boolean,
+  excused: readonly string[],
 ): number => {
   const details: string[] = []
   const rows: string[] = []
   let failed = false
   for (const suite of suites) {
     const reference = kafka.get(suite.name)
+    const isExcused = excused.includes(suite.name)
+    const advice = isExcused ? '' : `, which only --excuse ${suite.name} allows`
     const ours = samsa?.get(suite.name)
     const differences = ours && compare(suite.name, reference, ours, recorded)
     for (const [target, result] of [
@@ -51,7 +59,8 @@ export const report = (
     ] as const) {
       for (const problem of result?.problems ?? [])
         details.push(`## ${suite.name} on ${target}: check failed\n${problem}`)
-      if (result?.skipped) details.push(`## ${suite.name} on ${target}: skipped\n${result.skipped}`)
+      if (result?.skipped)
+        details.push(`## ${suite.name} on ${target}: cannot run${advice}\n${result.skipped}`)
       for (const note of result?.notes ?? [])
         details.push(`## ${suite.name} on ${target}: note\n${note}`)
     }
@@ -68,10 +77,11 @@ export const report = (
     const failing = differences?.filter(({ known }) => !known) ?? []
     for (const failure of failing)
       details.push(`## ${suite.name}: - kafka, + samsa\n${failure.step}\n${failure.details}`)
-    const onSamsa = samsa ? verdict(ours, failing) : '-'
-    failed ||= verdict(reference).startsWith('FAIL') || onSamsa.startsWith('FAIL')
+    const onKafka = verdict(reference, isExcused)
+    const onSamsa = verdict(ours, isExcused, failing)
+    failed ||= onKafka.startsWith('FAIL') || onSamsa.startsWith('FAIL')
     rows.push(
-      `${suite.name.padEnd(26)} ${verdict(reference).padEnd(28)} ${onSamsa.padEnd(36)} ${String(ours?.steps.length ?? reference?.steps.length ?? 0).padStart(5)}  ${(ours?.seconds ?? reference?.seconds ?? 0).toFixed(1)}`,
+      `${suite.name.padEnd(26)} ${onKafka.padEnd(28)} ${onSamsa.padEnd(36)} ${String(ours?.steps.length ?? reference?.steps.length ?? 0).padStart(5)}  ${(ours?.seconds ?? reference?.seconds ?? 0).toFixed(1)}`,
     )
   }
   if (details.length > 0) console.log(`${details.join('\n\n')}\n`)

@@ -169,7 +169,8 @@ export const readBaseline = (suites: readonly Suite[], modes: Modes): Map<string
   const results = new Map<string, SuiteResult>()
   for (const suite of suites) {
     try {
-      results.set(suite.name, readTranscript('kafka', suite, modes))
+      const result = readTranscript('kafka', suite, modes)
+      if (result.skipped === undefined) results.set(suite.name, result)
     } catch {
       // Never run against Apache Kafka in this mode: only the suite's own checks count.
     }

@@ -79,7 +79,7 @@ export class Transcript {
     this.notes.push(text)
   }
 
-  /** The suite ends without a result, because this machine lacks something. */
+  /** This machine lacks something that the suite needs. It fails, unless `--excuse` names it. */
   skip(reason: string): void {
     this.skipped = reason
   }

@@ -158,7 +158,7 @@ export const samples: Suite = {
   ownNode: true,
   async run({ log }) {
     const given = [pagila, sakila].filter(({ variable }) => process.env[variable])
-    if (given.length === 0) return log.skip('set PAGILA_DIR or SAKILA_DIR')
+    if (given.length < 2) log.skip('set both PAGILA_DIR and SAKILA_DIR')
     for (const sample of given)
       await copySample(sample, process.env[sample.variable]!, log).catch((error: unknown) =>
         log.check(sample.name, false, String(error)),

@@ -28,7 +28,7 @@ import type { LeaderEndpoint, NewLeader, NodeAddress, TopicMetadata } from './me
 import type { ClientOverrides } from './overrides.ts'
 import { Reachability, whyUnreachable } from './reachability.ts'
 import { PermanentError, retrying } from './retry.ts'
-import type { OperationOptions } from './retry.ts'
+import type { AttemptOptions } from './retry.ts'
 
 export interface ClusterOptions {
   readonly world: World
@@ -230,6 +230,16 @@ export class Cluster {
   /** True as soon as {@link close} has been called, also while connections are still closing. */
   get isClosed(): boolean {
     return this.#closed
+  }
+
+  /** Whether the last request for metadata has failed. */
+  get isMetadataFailing(): boolean {
+    return this.#metadataFailingSinceMs !== undefined
+  }
+
+  /** Writes to the client's logger, or else emits a warning of the process. */
+  warn(message: string): void {
+    this.#options.warn?.(message)
   }
 
   /**
@@ -491,7 +501,7 @@ export class Cluster {
    */
   async topic(
     name: string,
-    options: OperationOptions & {
+    options: AttemptOptions & {
       readonly autoCreate?: boolean
       readonly withLeaders?: boolean
     } = {},
@@ -525,13 +535,13 @@ export class Cluster {
   async retrying<T>(
     what: string,
     attempt: () => Promise<T>,
-    options: OperationOptions = {},
+    options: AttemptOptions = {},
   ): Promise<T> {
     const retry = {
+      ...options,
       timeoutMs: options.timeoutMs ?? this.apiTimeoutMs,
       backoff: this.retryBackoff,
       retries: this.retries,
-      ...(options.signal === undefined ? {} : { signal: options.signal }),
     }
     return await retrying(this.world, what, retry, async () => {
       if (this.#closed) throw new Error('The client is closed')

@@ -63,6 +63,7 @@ export { offsetsFor } from './consumer/positions/offsets.ts'
 export type { OffsetPosition } from './consumer/positions/offsets.ts'
 export {
   BatchRefusedError,
+  BufferExhaustedError,
   KafkaClientError,
   KafkaTimeoutError,
   SslAuthenticationError,

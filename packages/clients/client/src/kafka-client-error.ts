@@ -89,3 +89,16 @@ export class KafkaTimeoutError extends Error {
     this.name = 'KafkaTimeoutError'
   }
 }
+
+/**
+ * Kafka's BufferExhaustedException: the record was not sent, because too many earlier ones wait for
+ * metadata, a serializer or `buffer.memory`. The same call can succeed later.
+ */
+export class BufferExhaustedError extends KafkaTimeoutError {
+  constructor(limitBytes: number) {
+    super(
+      `Too many records wait to be sent (over ${limitBytes} bytes): await earlier sends before you make more, or increase buffer.memory`,
+    )
+    this.name = 'BufferExhaustedError'
+  }
+}

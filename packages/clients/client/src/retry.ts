@@ -1,9 +1,9 @@
 import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
-import { asError } from '@samsa/stdx'
 import type { Backoff } from '@samsa/stdx'
 import { RpcError } from '@samsa/wire'
 import { RETRY_BACKOFF, backoffMs } from './backoff.ts'
+import { Deadline, timedOut } from './deadline.ts'
 import { KafkaClientError, KafkaTimeoutError, UnreachableError } from './kafka-client-error.ts'
 
 /** Options that every operation of a client has. */
@@ -17,7 +17,12 @@ export interface OperationOptions {
   readonly signal?: AbortSignal
 }
 
-export interface RetryOptions extends OperationOptions {
+export interface AttemptOptions extends OperationOptions {
+  /** Called with each error that is retried. */
+  readonly failed?: (error: unknown) => void
+}
+
+export interface RetryOptions extends AttemptOptions {
   readonly timeoutMs: number
   readonly backoff?: Backoff
   /** The number of attempts after the first one; unlimited by default. */
@@ -50,13 +55,15 @@ export function mayPass(error: unknown): boolean {
   return isRetriable(error) || error instanceof KafkaTimeoutError
 }
 
+/** Whether the error states that a retry can succeed, as that of a schema registry does. */
+export function isUnavailable(error: unknown): boolean {
+  return error instanceof Error && 'retriable' in error && error.retriable === true
+}
+
 /** Whether there was no response, in contrast to a response with an error code. */
 export function isTransportError(error: unknown): boolean {
   return error instanceof RpcError || error instanceof UnreachableError
 }
-
-/** The longest delay that a timer of Node.js supports. Longer timeouts do not need a timer. */
-const LONGEST_TIMER_MS = 2 ** 31 - 1
 
 /**
  * Retries until an attempt succeeds or fails with an error that is not retriable, or until the
@@ -69,55 +76,22 @@ export async function retrying<T>(
   attempt: () => Promise<T>,
 ): Promise<T> {
   const { clock, random } = world
-  const deadlineMs = clock.monotonicMs() + options.timeoutMs
+  const deadline = new Deadline(clock, options)
   const retries = options.retries ?? Infinity
   let last: unknown
   for (let failures = 0; ; failures++) {
     options.signal?.throwIfAborted()
     try {
-      return await inTime(world, what, options, { deadlineMs, last }, attempt())
+      // The timeout of a request may be longer than that of the operation.
+      return await deadline.race(what, attempt(), () => last)
     } catch (error) {
       if (error instanceof PermanentError) throw error.reason
       if (!isRetriable(error) || failures >= retries) throw error
       last = error
+      options.failed?.(error)
       const waitMs = backoffMs(failures, random, options.backoff ?? RETRY_BACKOFF)
-      if (clock.monotonicMs() + waitMs > deadlineMs) throw timedOut(what, options.timeoutMs, error)
+      if (waitMs > deadline.rest.timeoutMs) throw timedOut(what, options.timeoutMs, error)
       await sleep(clock, waitMs, options.signal)
     }
-  }
-}
-
-export function timedOut(what: string, timeoutMs: number, cause?: unknown): KafkaTimeoutError {
-  const detail = cause === undefined ? '' : `: ${asError(cause).message}`
-  return new KafkaTimeoutError(`Timed out after ${timeoutMs} ms: ${what}${detail}`, { cause })
-}
-
-/**
- * Rejects if the timeout passes or the signal is aborted before the promise settles. The timeout of
- * a request may be longer than that of the operation.
- */
-async function inTime<T>(
-  world: World,
-  what: string,
-  options: RetryOptions,
-  { deadlineMs, last }: { readonly deadlineMs: number; readonly last: unknown },
-  promise: Promise<T>,
-): Promise<T> {
-  const { signal } = options
-  const end = Promise.withResolvers<never>()
-  const aborted = (): void => end.reject(signal?.reason)
-  const restMs = Math.max(0, deadlineMs - world.clock.monotonicMs())
-  const timer =
-    restMs < LONGEST_TIMER_MS
-      ? world.clock.after(restMs, () =>
-          end.reject(new PermanentError(timedOut(what, options.timeoutMs, last))),
-        )
-      : undefined
-  signal?.addEventListener('abort', aborted, { once: true })
-  try {
-    return await Promise.race([promise, end.promise])
-  } finally {
-    timer?.cancel()
-    signal?.removeEventListener('abort', aborted)
   }
 }

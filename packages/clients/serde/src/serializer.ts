@@ -7,6 +7,7 @@ import type { Origin } from './origins.ts'
 import { PayloadWriters } from './payload-writers.ts'
 import type { Destination, PayloadWriter } from './payload-writers.ts'
 import type { SchemaRegistryClient } from './registry-client.ts'
+import { RegistryUnavailableError } from './registry-errors.ts'
 import { toDefinition } from './standard-schema.ts'
 import type { SchemaSource } from './standard-schema.ts'
 import { compileCompletion, createValidator } from './validation.ts'
@@ -35,7 +36,8 @@ export interface SchemaSerializer<T> {
 /**
  * Creates a serializer for Confluent's wire format. `source` may be undefined if a `use…` option
  * selects the schema. Throws an InvalidSchemaError or a TypeError at once. The serializer fails
- * with an InvalidValueError, a RegistryError or a RegistryUnavailableError.
+ * with an InvalidValueError, a RegistryError or a RegistryUnavailableError. In a producer it
+ * waits for a registry that is not available, until the send times out.
  *
  * @example
  * ```ts
@@ -63,6 +65,22 @@ export function schemaSerializer<T = unknown>(
   const complete = definition && validator && compileCompletion(definition, validator, options)
   const checkKeyOrder = compileKeyOrderCheck(definition, options)
 
+  /** Waits out an outage of the registry for as long as the caller does. */
+  async function awaitWriter(
+    first: Promise<PayloadWriter>,
+    context: SerializerContext,
+    origin: Origin | undefined,
+  ): Promise<PayloadWriter> {
+    for (let loading = first; ; loading = Promise.resolve(writers.get(context, origin))) {
+      try {
+        return await loading
+      } catch (error) {
+        if (!(error instanceof RegistryUnavailableError) || !context.waitToRetry) throw error
+        await context.waitToRetry(error)
+      }
+    }
+  }
+
   /**
    * Encodes before it waits if the schema is known, because the caller may change the value
    * meanwhile.
@@ -74,7 +92,7 @@ export function schemaSerializer<T = unknown>(
     origin: Origin | undefined,
   ): Promise<Buffer> {
     const early = writers.earlyEncoder(context.isKey, origin)?.encode(value)
-    const { encode, identity } = await loading
+    const { encode, identity } = await awaitWriter(loading, context, origin)
     const payload = early ?? encode(value)
     return isInHeader ? withHeader(payload, identity, context) : Buffer.concat([identity, payload])
   }

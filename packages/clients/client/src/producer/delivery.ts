@@ -1,5 +1,6 @@
 import type { Record } from '@samsa/protocol'
 import { messageOf } from '@samsa/stdx'
+import { KafkaTimeoutError } from '../kafka-client-error.ts'
 import type { RecordMetadata } from './records/record-metadata.ts'
 
 /**
@@ -98,8 +99,6 @@ export class PendingBatch implements Delivery {
   readonly #reject: (error: Error) => void
   #open = 0
   readonly call = this
-  /** Whether every record has been added to a batch. */
-  isPlaced = false
   #isComplete = false
   #error: Error | undefined
 
@@ -111,6 +110,10 @@ export class PendingBatch implements Delivery {
   /** A record was added. */
   added(): void {
     this.#open++
+  }
+
+  throwIfExpired(): void {
+    if (this.#error instanceof KafkaTimeoutError) throw this.#error
   }
 
   /** No more records will be added. `error` is set if adding a record has failed. */

@@ -1,4 +1,4 @@
-import { messageOf } from '@samsa/stdx'
+import { asError, messageOf } from '@samsa/stdx'
 import type { ProducerInterceptor } from './interceptor.ts'
 import type { ProducerRecord } from './records/outgoing-record.ts'
 import type { RecordMetadata } from './records/record-metadata.ts'
@@ -33,7 +33,23 @@ export class InterceptorChain {
     return current
   }
 
-  onAcknowledgement(metadata: RecordMetadata, error: Error | undefined): void {
+  /** Settles like `outcome`, after the interceptors have seen it. The record may be invalid. */
+  async report(
+    record: Partial<ProducerRecord<unknown, unknown>> | undefined,
+    outcome: Promise<RecordMetadata>,
+  ): Promise<RecordMetadata> {
+    const { topic = '', partition = -1, timestampMs = -1 } = record ?? {}
+    try {
+      const metadata = await outcome
+      this.#onAcknowledgement(metadata, undefined)
+      return metadata
+    } catch (error) {
+      this.#onAcknowledgement({ topic, partition, offset: -1, timestampMs }, asError(error))
+      throw error
+    }
+  }
+
+  #onAcknowledgement(metadata: RecordMetadata, error: Error | undefined): void {
     for (const interceptor of this.#interceptors)
       attempt('onAcknowledgement', () => interceptor.onAcknowledgement?.(metadata, error))
   }

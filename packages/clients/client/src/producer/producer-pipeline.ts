@@ -103,14 +103,14 @@ export function createPipeline({
  */
 function createState(
   cluster: Cluster,
-  { transactionalId, transactionTimeoutMs, maxBlockMs }: ProducerValues,
+  { transactionalId, transactionTimeoutMs }: ProducerValues,
   settings: ProducerSettings,
   sender: () => Sender,
 ): { readonly state: ProducerState; readonly transactions?: Transactions } {
   if (transactionalId !== undefined) {
     const transactions = new Transactions(
       cluster,
-      { transactionalId, transactionTimeoutMs, maxBlockMs },
+      { transactionalId, transactionTimeoutMs },
       {
         hasBatches: () => sender().hasBatches,
         wake: () => sender().wake(),

@@ -1,13 +1,12 @@
 import type { Cluster } from '../cluster.ts'
 import type { TopicMetadata } from '../metadata-cache.ts'
-import type { OperationOptions } from '../retry.ts'
+import type { AttemptOptions } from '../retry.ts'
 import { loadTracing } from '../tracing.ts'
 import type { QueueOptions } from './batches/partition-queue.ts'
 import { TopicQueues } from './batches/topic-queues.ts'
 import { StickyPartitioner } from './partitioner.ts'
 import { preference } from './producer-settings.ts'
 import type { ProducerValues } from './producer-settings.ts'
-import { checkPartition } from './records/record-checks.ts'
 
 /** The topics that a producer has used, each with the queues of its partitions. */
 export class ProducerTopics {
@@ -28,7 +27,7 @@ export class ProducerTopics {
   }
 
   /** Requests the metadata of a topic that is used for the first time, and creates its queues. */
-  async load(name: string, options: OperationOptions): Promise<TopicQueues> {
+  async load(name: string, options: AttemptOptions): Promise<TopicQueues> {
     const held = this.#queues.get(name)
     if (held !== undefined) return held
     await loadTracing()
@@ -47,7 +46,7 @@ export class ProducerTopics {
   }
 
   /** Waits for up to `max.block.ms`, unless `options` has a timeout. */
-  metadata(name: string, options: OperationOptions): Promise<TopicMetadata> {
+  metadata(name: string, options: AttemptOptions): Promise<TopicMetadata> {
     return this.#cluster.topic(name, {
       autoCreate: this.#values.allowAutoCreateTopics,
       timeoutMs: options.timeoutMs ?? this.#values.maxBlockMs,
@@ -55,18 +54,13 @@ export class ProducerTopics {
     })
   }
 
-  /**
-   * Throws if the topic does not have this partition. Refreshes the metadata first, because
-   * partitions may have been added.
-   */
-  async requirePartition(
-    topic: TopicQueues,
-    partition: number,
-    options: OperationOptions,
-  ): Promise<void> {
-    this.#cluster.forget(topic.name)
-    await this.metadata(topic.name, options)
+  /** Like `load`, but also requests the metadata of a known topic, which may have grown. */
+  async reload(name: string, options: AttemptOptions): Promise<void> {
+    if (this.#queues.has(name)) {
+      this.#cluster.forget(name)
+      await this.metadata(name, options)
+    }
+    const topic = await this.load(name, options)
     topic.refresh()
-    checkPartition(partition, topic.name, topic.partitionCount)
   }
 }

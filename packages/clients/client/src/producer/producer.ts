@@ -7,10 +7,14 @@ import type {
   ConsumerGroupMetadata,
   TopicPartitionOffset,
 } from '../consumer/offset-and-metadata.ts'
+import { Deadline, within } from '../deadline.ts'
 import { KafkaTimeoutError } from '../kafka-client-error.ts'
 import type { PartitionMetadata } from '../metadata-cache.ts'
 import type { OperationOptions } from '../retry.ts'
-import { TransactionStateError } from '../transaction/transaction-errors.ts'
+import {
+  TransactionAbortedError,
+  TransactionStateError,
+} from '../transaction/transaction-errors.ts'
 import type { Transactions } from '../transaction/transactions.ts'
 import { PendingBatch, PendingCallback, PendingSend } from './delivery.ts'
 import type { Delivery, DeliveryCallback, WrittenRun } from './delivery.ts'
@@ -37,7 +41,10 @@ import {
 import { RecordSerializers } from './records/record-serializers.ts'
 import { RoomQueue } from './batches/room-queue.ts'
 import type { Sender } from './sender.ts'
-import { TopicOrder } from './topic-order.ts'
+import { BatchCall, RecordCall } from './calls/send-call.ts'
+import type { CallContext } from './calls/send-call.ts'
+import { SendQueue } from './calls/send-queue.ts'
+import { SerializerRetries } from './calls/serializer-retries.ts'
 import { ProducerTopics } from './producer-topics.ts'
 import { TopicWriter } from './topic-writer.ts'
 import { runTransaction } from './transaction-run.ts'
@@ -60,7 +67,8 @@ export class Producer<K = Data, V = Data> {
   readonly #room: RoomQueue
   readonly #maxRequestBytes: number
   readonly #maxBlockMs: number
-  readonly #order = new TopicOrder()
+  readonly #context: CallContext
+  readonly #queue: SendQueue
   readonly #incomplete = new IncompleteBatches()
   #firstError: Error | undefined
   /**
@@ -68,9 +76,8 @@ export class Producer<K = Data, V = Data> {
    */
   #phase: 'open' | 'closing' | 'closed' = 'open'
   #closing: Promise<void> | undefined
-  readonly #closeTimeout = Promise.withResolvers<'late'>()
+  readonly #closeTimeout = Promise.withResolvers<void>()
   #flushing = 0
-  #initialized: Promise<void> | undefined
   /** For records that were enqueued without a callback: the next `flush` reports a failure. */
   readonly #withoutCallback: Delivery = {
     settle: (error) => {
@@ -91,7 +98,7 @@ export class Producer<K = Data, V = Data> {
     this.#maxBlockMs = values.maxBlockMs
     if (values.enableMetricsPush) cluster.metricsPusher.add(() => this.metrics())
     this.#maxRequestBytes = values.maxRequestSize
-    this.#room = new RoomQueue(cluster.world.clock, values.bufferMemory)
+    this.#room = new RoomQueue(values.bufferMemory)
     this.#serializers = new RecordSerializers(values.keySerializer, values.valueSerializer)
     this.#interceptors = new InterceptorChain(values.interceptorClasses)
     const pipeline = createPipeline({
@@ -108,6 +115,18 @@ export class Producer<K = Data, V = Data> {
     this.#topics = new ProducerTopics(cluster, values, pipeline.queueOptions)
     this.#sender = pipeline.sender
     this.#appender = pipeline.appender
+    this.#context = {
+      clock: cluster.world.clock,
+      topics: this.#topics,
+      room: this.#room,
+      serializers: this.#serializers,
+      serializerRetries: new SerializerRetries(cluster),
+      appender: this.#appender,
+    }
+    this.#queue = new SendQueue(cluster, this.#context, {
+      maxBlockMs: values.maxBlockMs,
+      failed: (error) => this.#rejected(error),
+    })
   }
 
   /**
@@ -120,11 +139,11 @@ export class Producer<K = Data, V = Data> {
    * many, use {@link sendBatch} or {@link sendAll}.
    *
    * **Backpressure.** The call never blocks the thread. Before the record enters a batch it waits
-   * for the topic's metadata, and for free space if `buffer.memory` is used up. Each wait ends
-   * after `options.timeoutMs`, by default `max.block.ms`.
+   * for the topic's metadata, its serializers and free `buffer.memory`: for up to `max.block.ms`
+   * from the call. In the batch it is retried for up to `delivery.timeout.ms`.
    *
-   * **Cancelling.** `options.signal` ends only those two waits. A record that is in a batch cannot
-   * be taken back: it is retried until `delivery.timeout.ms` has passed.
+   * **Cancelling.** `options.signal` and `options.timeoutMs`, which replaces `max.block.ms`, end
+   * the whole call. A record that is in a batch cannot be taken back, and may still be written.
    *
    * In a transaction, a record that fails prevents the commit.
    *
@@ -134,6 +153,7 @@ export class Producer<K = Data, V = Data> {
    * or TOPIC_AUTHORIZATION_FAILED.
    * @throws {@link KafkaTimeoutError} if a wait or the delivery times out. After a delivery timeout
    * the record may have been written nevertheless.
+   * @throws {@link BufferExhaustedError} if too many earlier calls wait.
    * @example
    * ```ts
    * const { partition, offset } = await producer.send({
@@ -145,8 +165,9 @@ export class Producer<K = Data, V = Data> {
    * ```
    */
   send(record: ProducerRecord<K, V>, options?: OperationOptions): Promise<RecordMetadata> {
-    const mayAppendAtOnce = this.#phase === 'open' && this.#order.isEmpty && this.#room.isFree
-    const topic = mayAppendAtOnce ? this.#topics.get(topicOf(record)) : undefined
+    const mayAppendAtOnce = this.#phase === 'open' && this.#queue.isEmpty && this.#room.isFree
+    const topic =
+      mayAppendAtOnce && options === undefined ? this.#topics.get(topicOf(record)) : undefined
     const hasPlugins = this.#interceptors.isUsed || this.#serializers.isUsed
     if (topic === undefined || hasPlugins || (record.partition ?? 0) >= topic.partitionCount)
       return this.#sendSlowly(record, options)
@@ -193,7 +214,8 @@ export class Producer<K = Data, V = Data> {
    * Sends several records to one topic; the fastest way to send. Resolves when all are
    * acknowledged, to the partitions and offsets of the records. If one fails, rejects with the
    * first error as soon as all have an outcome. If an array contains an invalid record, none of its
-   * records are sent. Waits while the buffer is full.
+   * records are sent. Waits like {@link send}, but `max.block.ms` starts again whenever some of
+   * its records have entered the buffer.
    *
    * @example
    * ```ts
@@ -207,81 +229,28 @@ export class Producer<K = Data, V = Data> {
     records: Iterable<BatchRecord<K, V>>,
     options: OperationOptions = {},
   ): Promise<WrittenRun[]> {
-    const pending = Promise.withResolvers<WrittenRun[]>()
-    const delivery = new PendingBatch(pending.resolve, pending.reject)
-    const placed = this.#placeBatch(topicName, records, delivery, options).then(
-      () => delivery.complete(),
-      (error: unknown) => delivery.complete(this.#rejected(error)),
-    )
-    // An invalid batch fails before its turn, while earlier records may still wait.
-    if (!delivery.isPlaced)
-      this.#order.hold(topicName, Promise.all([this.#order.before(topicName), placed]))
-    // An `await` would keep the records in memory until they are acknowledged.
-    return pending.promise
-  }
-
-  async #placeBatch(
-    topicName: string,
-    records: Iterable<BatchRecord<K, V>>,
-    delivery: PendingBatch,
-    options: OperationOptions,
-  ): Promise<void> {
-    if (this.#phase !== 'open') throw new Error(CLOSED)
-    const isSerialized = this.#serializers.isUsed
-    checkMany('sendBatch', records, topicName)
-    const largest = Array.isArray(records)
-      ? checkRecords(records, isSerialized ? Infinity : this.#maxRequestBytes)
-      : undefined
-    const before = this.#order.before(topicName)
-    if (before !== undefined) await before
-    const topic = this.#topics.get(topicName) ?? (await this.#topics.load(topicName, options))
-    if (largest !== undefined && largest >= topic.partitionCount)
-      await this.#topics.requirePartition(topic, largest, options)
-    const { clock } = this.#cluster.world
-    let nowMs = clock.nowMs()
-    let turn = this.#appender.turn(topic, true)
-    for (const record of records) {
-      if (!this.#room.isFree) {
-        await this.#waitForRoom(options)
-        nowMs = clock.nowMs()
-        turn = this.#appender.turn(topic, true)
-      }
-      if (largest === undefined) checkRecord(record)
-      const timestampMs = record.timestampMs ?? nowMs
-      if (isSerialized) {
-        const serialized = this.#serializers.serialize(topicName, record)
-        const [key, value, headers] = serialized instanceof Promise ? await serialized : serialized
-        this.#appender.add(
-          topic,
-          record,
-          key,
-          value,
-          timestampMs,
-          this.#appender.turn(topic, true),
-          delivery,
-          headers,
-        )
-      } else {
-        this.#appender.add(
-          topic,
-          record,
-          toBytes(record.key, 'key'),
-          toBytes(record.value, 'value'),
-          timestampMs,
-          turn,
-          delivery,
-        )
-      }
-      delivery.added()
+    try {
+      if (this.#phase !== 'open') throw new Error(CLOSED)
+      checkMany('sendBatch', records, topicName)
+      const largest = Array.isArray(records) ? checkRecords(records, this.#checkedBytes) : undefined
+      options.signal?.throwIfAborted()
+      this.#queue.admit(topicName)
+      const { promise, resolve, reject } = Promise.withResolvers<WrittenRun[]>()
+      const delivery = new PendingBatch(resolve, reject)
+      const call = new BatchCall(this.#context, topicName, records, largest, delivery)
+      // An `await` would keep the records in memory until they are acknowledged.
+      return this.#queue.submit(call, promise, options)
+    } catch (error) {
+      return Promise.reject(this.#rejected(error))
     }
-    delivery.isPlaced = true
   }
 
   /**
    * Adds a record without a promise. `callback` receives the outcome; without a callback the next
    * `flush` rejects if the record failed. Call `prepare` for the topic first. Returns whether there
    * is free memory: if not, await `room()` before you add more records. Key and value are copied
-   * before the call returns. Throws if the record is invalid.
+   * before the call returns. Throws if the record is invalid, and a {@link BufferExhaustedError} if
+   * the program has gone on adding records far beyond `buffer.memory`.
    *
    * @example
    * ```ts
@@ -297,6 +266,7 @@ export class Producer<K = Data, V = Data> {
     try {
       if (this.#phase !== 'open') throw new Error(CLOSED)
       checkSend('enqueue', record, Infinity)
+      if (!this.#room.isFree) this.#queue.admit(record.topic)
       const topic = this.#topics.get(record.topic)
       if (topic === undefined)
         throw new Error(
@@ -330,11 +300,14 @@ export class Producer<K = Data, V = Data> {
 
   /**
    * Requests the metadata of the topic and prepares the serializers. The topic is created if the
-   * broker allows it.
+   * broker allows it. Waits for up to `options.timeoutMs`, by default `max.block.ms`.
    */
   async prepare(topic: string, options: OperationOptions = {}): Promise<void> {
+    const deadline = this.#deadline(options)
     await this.#topics.load(topic, options)
-    if (this.#serializers.isUsed) await this.#serializers.prepare(topic)
+    if (!this.#serializers.isUsed) return
+    const prepare = (): Promise<void> => this.#serializers.prepare(topic)
+    await this.#context.serializerRetries.run(`the serializer of topic ${topic}`, deadline, prepare)
   }
 
   /**
@@ -368,28 +341,39 @@ export class Producer<K = Data, V = Data> {
     return this.#room.isFree
   }
 
-  /** Resolves when there is free memory in the buffer. */
-  async room(): Promise<void> {
-    if (!this.#room.isFree) await this.#room.wait(Infinity)
+  /**
+   * Resolves when there is free memory in the buffer: at the latest when its records expire after
+   * `delivery.timeout.ms`. `options` can end the wait earlier.
+   */
+  async room(options: OperationOptions = {}): Promise<void> {
+    if (this.#room.isFree) return
+    const { promise, resolve } = Promise.withResolvers<void>()
+    this.#room.wait(resolve)
+    try {
+      await within(this.#context.clock, options, 'free memory in the buffer', promise)
+    } finally {
+      this.#room.cancel(resolve)
+    }
   }
 
   /**
    * Sends all waiting records at once, and resolves when they have an outcome. Rejects with the
-   * first error of a record that was enqueued without a callback since the last flush.
+   * first error of a record that was enqueued without a callback since the last flush. It has no
+   * timeout but those of the records. `options` can end the wait earlier; the records remain.
    */
-  async flush(): Promise<void> {
-    await this.#settleAll()
+  async flush(options: OperationOptions = {}): Promise<void> {
+    const deadline = new Deadline(this.#context.clock, options)
+    this.#flushing++
+    this.#sender.wake()
+    try {
+      await this.#queue.calls.settle('flush', deadline)
+      await this.#incomplete.settle('flush', deadline)
+    } finally {
+      this.#flushing--
+    }
     const error = this.#firstError
     this.#firstError = undefined
     if (error !== undefined) throw error
-  }
-
-  async #settleAll(): Promise<void> {
-    this.#flushing++
-    this.#sender.wake()
-    await this.#order.settle()
-    await this.#incomplete.settle()
-    this.#flushing--
   }
 
   /**
@@ -398,7 +382,7 @@ export class Producer<K = Data, V = Data> {
    * transaction.
    */
   async initTransactions(options: OperationOptions = {}): Promise<void> {
-    await this.#transactional('initTransactions').initialize(options)
+    await this.#transactional('initTransactions').initialize(this.#deadline(options))
   }
 
   /**
@@ -422,7 +406,10 @@ export class Producer<K = Data, V = Data> {
     group: ConsumerGroupMetadata,
     options: OperationOptions = {},
   ): Promise<void> {
-    await this.#transactional('sendOffsets').sendOffsets({ offsets, group }, options)
+    await this.#transactional('sendOffsets').sendOffsets(
+      { offsets, group },
+      this.#deadline(options),
+    )
   }
 
   /**
@@ -437,16 +424,17 @@ export class Producer<K = Data, V = Data> {
    */
   async commitTransaction(options: OperationOptions = {}): Promise<void> {
     const transactions = this.#transactional('commitTransaction')
-    await this.#order.settle()
-    await transactions.commit(options)
+    const deadline = this.#deadline(options)
+    await this.#queue.calls.settle('commitTransaction', deadline)
+    await transactions.commit(deadline)
   }
 
   /** Aborts the transaction. Records that were not sent yet are discarded. */
   async abortTransaction(options: OperationOptions = {}): Promise<void> {
-    await this.#transactional('abortTransaction').abort(options)
-    // Records that wait for metadata, a serializer or memory must be rejected before the next
-    // transaction begins, or they would join it.
-    await this.#order.settle()
+    const aborted = this.#transactional('abortTransaction').abort(this.#deadline(options))
+    // Records that wait for metadata, a serializer or memory would join the next transaction.
+    if (!this.#queue.isEmpty) this.#queue.failAll(new TransactionAbortedError())
+    await aborted
   }
 
   /**
@@ -460,6 +448,8 @@ export class Producer<K = Data, V = Data> {
    * @throws {@link TransactionStateError} if a transaction is already open. Calls are not queued.
    * @throws {@link AbortableTransactionError} if a record has failed. The transaction is aborted,
    * and the call can be repeated.
+   * @throws {@link KafkaTimeoutError} if a step times out. A commit may then still succeed. The
+   * next call first waits for that step.
    * @throws {@link FatalTransactionError} if the producer cannot be used any more: close it.
    * @example
    * ```ts
@@ -479,12 +469,7 @@ export class Producer<K = Data, V = Data> {
     options: OperationOptions = {},
   ): Promise<T> {
     const transactions = this.#transactional('transaction')
-    if (transactions.core.state === 'UNINITIALIZED' || this.#initialized !== undefined) {
-      this.#initialized ??= this.initTransactions(options)
-      await this.#initialized.finally(() => {
-        this.#initialized = undefined
-      })
-    }
+    if (transactions.needsRecovery) await transactions.recover(this.#deadline(options))
     return await runTransaction(this, transactions, work, options)
   }
 
@@ -512,22 +497,17 @@ export class Producer<K = Data, V = Data> {
   }
 
   /**
-   * Waits until all records have an outcome. After `timeoutMs` the remaining records fail. An open
-   * transaction is aborted. With acks=0 it also waits until the brokers have read the records, for
-   * up to `request.timeout.ms`. A later call waits too, but only the first reports an error.
+   * Waits until all records have an outcome. After `options.timeoutMs`, or when `options.signal` is
+   * aborted, the remaining records fail and the producer closes at once. An open transaction is
+   * aborted. With acks=0 it also waits until the brokers have read the records, for up to
+   * `request.timeout.ms`. A later call waits too, but only the first reports an error.
    */
-  async close({ timeoutMs }: { readonly timeoutMs?: number } = {}): Promise<void> {
-    const timer =
-      timeoutMs === undefined
-        ? undefined
-        : this.#cluster.world.clock.after(timeoutMs, () => this.#closeTimeout.resolve('late'))
-    try {
-      await (this.#phase === 'open'
-        ? (this.#closing = this.#close())
-        : this.#closing?.catch(() => undefined))
-    } finally {
-      timer?.cancel()
-    }
+  async close(options: OperationOptions = {}): Promise<void> {
+    const closing = this.#closing?.catch(() => undefined) ?? (this.#closing = this.#close())
+    await within(this.#context.clock, options, 'close', closing).catch(() =>
+      this.#closeTimeout.resolve(),
+    )
+    await closing
   }
 
   /** Calls {@link close}, without a timeout, at the end of an `await using` block. */
@@ -538,12 +518,14 @@ export class Producer<K = Data, V = Data> {
   async #close(): Promise<void> {
     this.#phase = 'closing'
     try {
-      const end = await Promise.race([this.#finish(), this.#closeTimeout.promise])
-      if (end === 'late')
-        this.#sender.failWaiting(
-          new KafkaTimeoutError('The producer was closed before the record could be sent'),
-        )
+      await Promise.race([this.#finish(), this.#closeTimeout.promise])
     } finally {
+      const unsent = new KafkaTimeoutError(
+        'The producer was closed before the record could be sent',
+      )
+      this.#queue.failAll(unsent)
+      this.#sender.failWaiting(unsent)
+      this.#context.serializerRetries.close()
       this.#phase = 'closed'
       this.#appender.isClosed = true
       this.#transactions?.close()
@@ -572,67 +554,32 @@ export class Producer<K = Data, V = Data> {
     return this.#transactions
   }
 
-  #waitForRoom({ timeoutMs, signal }: OperationOptions): Promise<void> {
-    return this.#room.wait(timeoutMs ?? this.#maxBlockMs, signal)
+  #deadline({ timeoutMs = this.#maxBlockMs, signal }: OperationOptions): Deadline {
+    return new Deadline(this.#context.clock, { timeoutMs, signal })
   }
 
-  /** Sends a record that has to wait for something. Later records of the topic wait behind it. */
-  async #sendSlowly(
+  /** Without serializers the size of a record can be checked before any wait. */
+  get #checkedBytes(): number {
+    return this.#serializers.isUsed ? Infinity : this.#maxRequestBytes
+  }
+
+  /** Sends a record that may have to wait. Later records of the topic wait behind it. */
+  #sendSlowly(
     given: ProducerRecord<K, V>,
     options: OperationOptions = {},
   ): Promise<RecordMetadata> {
-    if (this.#phase !== 'open') throw new Error(CLOSED)
+    if (this.#phase !== 'open') return Promise.reject(new Error(CLOSED))
     const record = this.#interceptors.onSend(given)
-    const work = async (
-      before: Promise<unknown> | undefined,
-    ): Promise<{ acknowledged: Promise<RecordMetadata> }> => {
-      const serialized = this.#serializers.begin(record.topic, record)
-      if (before !== undefined) await before
-      const topic = await this.#topics.load(record.topic, options)
-      if (record.partition !== undefined && record.partition >= topic.partitionCount)
-        await this.#topics.requirePartition(topic, record.partition, options)
-      const [key, value, headers] = await (serialized ??
-        this.#serializers.serialize(record.topic, record))
-      if (!this.#room.isFree) await this.#waitForRoom(options)
-      const timestampMs = record.timestampMs ?? this.#cluster.world.clock.nowMs()
-      const { promise, resolve, reject } = Promise.withResolvers<RecordMetadata>()
-      // Wrapped in an object: the next record may follow when this one has its place in a batch,
-      // before it is acknowledged.
-      this.#appender.add(
-        topic,
-        record,
-        key,
-        value,
-        timestampMs,
-        this.#appender.turn(topic),
-        new PendingSend(timestampMs, resolve, reject),
-        headers,
-      )
-      return { acknowledged: promise }
-    }
+    let outcome: Promise<RecordMetadata>
     try {
-      // Without serializers the record can be validated completely before any wait.
-      checkSend('send', record, this.#serializers.isUsed ? Infinity : this.#maxRequestBytes)
+      checkSend('send', record, this.#checkedBytes)
+      options.signal?.throwIfAborted()
+      this.#queue.admit(record.topic)
+      const call = new RecordCall(this.#context, record)
+      outcome = this.#queue.submit(call, call.outcome.promise, options)
     } catch (error) {
-      throw this.#rejected(error)
+      outcome = Promise.reject(this.#rejected(error))
     }
-    const placed = work(this.#order.before(record.topic)).catch((error: unknown) => {
-      throw this.#rejected(error)
-    })
-    this.#order.hold(record.topic, placed)
-    try {
-      const metadata = await (await placed).acknowledged
-      this.#interceptors.onAcknowledgement(metadata, undefined)
-      return metadata
-    } catch (error) {
-      const failed = {
-        topic: record.topic,
-        partition: record.partition ?? -1,
-        offset: -1,
-        timestampMs: record.timestampMs ?? -1,
-      }
-      this.#interceptors.onAcknowledgement(failed, asError(error))
-      throw error
-    }
+    return this.#interceptors.isUsed ? this.#interceptors.report(record, outcome) : outcome
   }
 }

@@ -1,4 +1,4 @@
-import { sleep } from '@samsa/ports'
+import { Conditions } from '@samsa/ports'
 import * as protocol from '@samsa/protocol'
 import { errors, ZERO_UUID } from '@samsa/protocol'
 import { asError } from '@samsa/stdx'
@@ -9,10 +9,10 @@ import { needsRelease } from '../broker-releases.ts'
 import { isTopicId } from '../cluster.ts'
 import type { Cluster } from '../cluster.ts'
 import { transactionListeners } from '../consumer/offset-and-metadata.ts'
+import type { Deadline } from '../deadline.ts'
 import { KafkaClientError } from '../kafka-client-error.ts'
 import type { ProducerIdentity } from '../producer/batches/producer-batch.ts'
-import { isTransportError, timedOut } from '../retry.ts'
-import type { OperationOptions } from '../retry.ts'
+import { isTransportError } from '../retry.ts'
 import { byTopic, parsePartitionKey, partitionKey } from '../topic-partition.ts'
 import { TransactionCore } from './transaction-core.ts'
 import type { Settle } from './transaction-core.ts'
@@ -26,8 +26,6 @@ import type {
 export interface TransactionsOptions {
   readonly transactionalId: string
   readonly transactionTimeoutMs: number
-  /** `max.block.ms` */
-  readonly maxBlockMs: number
 }
 
 /** The methods of the sender that transactions use. */
@@ -51,6 +49,8 @@ const FIRST_BUMP_VERSION = 3
 const FIRST_MEMBER_VERSION = 3
 const SOON_MS = 20
 
+type Step = 'initTransactions' | 'sendOffsets' | 'commitTransaction' | 'abortTransaction'
+
 /**
  * The transactional part of Kafka's Sender: sends the requests of TransactionCore to the
  * coordinators, one at a time, and retries them.
@@ -64,45 +64,66 @@ export class Transactions {
   readonly #coordinators = new Map<string, number>()
   /** The offsets of the current transaction. */
   #sentOffsets: OffsetsToCommit[] = []
+  readonly #timers: Conditions
   #isRunning = false
   #isClosed = false
   #failures = 0
+  /** The step whose caller has stopped waiting. The same call reports its outcome. */
+  #abandoned: { readonly step: Step; readonly outcome: Promise<void> } | undefined
 
   constructor(cluster: Cluster, options: TransactionsOptions, work: BatchWork) {
     this.#cluster = cluster
     this.#options = options
     this.#work = work
+    this.#timers = new Conditions(cluster.world.clock)
   }
 
-  async initialize(options: OperationOptions): Promise<void> {
-    await this.#call('initTransactions', options, (settle) => this.core.initialize(settle))
+  async initialize(deadline: Deadline): Promise<void> {
+    await this.#call('initTransactions', deadline, (settle) => this.core.initialize(settle))
+  }
+
+  get #isUninitialized(): boolean {
+    return this.core.identity === undefined || this.core.state === 'UNINITIALIZED'
+  }
+
+  /** Whether `begin` needs `recover` first. */
+  get needsRecovery(): boolean {
+    return this.#abandoned !== undefined || this.#isUninitialized
+  }
+
+  /** Initializes the producer, or waits for the step that has timed out and cleans up after it. */
+  async recover(deadline: Deadline): Promise<void> {
+    if (this.#isUninitialized) return await this.initialize(deadline)
+    await deadline.race('the previous transaction', Promise.allSettled([this.#abandoned?.outcome]))
+    if (this.core.state === 'ABORTABLE_ERROR') await this.abort(deadline)
   }
 
   begin(): void {
     this.core.begin()
+    this.#abandoned = undefined
     this.#sentOffsets = []
   }
 
-  async sendOffsets(commit: OffsetsToCommit, options: OperationOptions): Promise<void> {
-    await this.#call('sendOffsets', options, (settle) => {
+  async sendOffsets(commit: OffsetsToCommit, deadline: Deadline): Promise<void> {
+    await this.#call('sendOffsets', deadline, (settle) => {
       this.core.sendOffsets(commit, settle)
       this.#sentOffsets.push(commit)
     })
   }
 
-  async commit(options: OperationOptions): Promise<void> {
-    await this.#call('commitTransaction', options, (settle) => this.core.commit(settle))
+  async commit(deadline: Deadline): Promise<void> {
+    await this.#call('commitTransaction', deadline, (settle) => this.core.commit(settle))
     for (const { group, offsets } of this.#sentOffsets.splice(0))
       transactionListeners.get(group)?.(offsets)
   }
 
-  async abort(options: OperationOptions): Promise<void> {
+  async abort(deadline: Deadline): Promise<void> {
     const { state } = this.core
     if (state === 'IN_TRANSACTION' || state === 'ABORTABLE_ERROR') {
       const error = new TransactionAbortedError(this.core.error)
       if (this.#work.failWaiting(error)) this.core.batchFailed(error, true)
     }
-    await this.#call('abortTransaction', options, (settle) => this.core.abort(settle))
+    await this.#call('abortTransaction', deadline, (settle) => this.core.abort(settle))
   }
 
   batchFailed(error: Error, isOutcomeUnknown: boolean): void {
@@ -118,6 +139,8 @@ export class Transactions {
 
   close(): void {
     this.#isClosed = true
+    this.#timers.close()
+    if (this.core.state !== 'FATAL_ERROR') this.core.fail(new Error('The producer is closed'))
   }
 
   /** After an error no more records of the transaction are sent. */
@@ -144,37 +167,29 @@ export class Transactions {
    * Rejects after `max.block.ms`. The operation continues, and the caller can make the same call
    * again to wait for it.
    */
-  async #call(
-    what: string,
-    options: OperationOptions,
-    start: (settle: Settle) => void,
-  ): Promise<void> {
-    const { clock } = this.#cluster.world
-    const timeoutMs = options.timeoutMs ?? this.#options.maxBlockMs
-    await new Promise<void>((resolve, reject) => {
-      const timer = clock.after(timeoutMs, () =>
-        end(timedOut(`${what}: call it again to wait for it`, timeoutMs)),
-      )
-      const aborted = (): void => end(asError(options.signal?.reason))
-      const end: Settle = (error) => {
-        timer.cancel()
-        options.signal?.removeEventListener('abort', aborted)
-        if (error === undefined) resolve()
-        else reject(error)
-      }
-      options.signal?.addEventListener('abort', aborted, { once: true })
-      try {
-        start(end)
-      } catch (error) {
-        end(asError(error))
-      }
-      this.#work.wake()
-      this.wake()
-    })
+  async #call(step: Step, deadline: Deadline, start: (settle: Settle) => void): Promise<void> {
+    // A transaction that a signal has interrupted must still be aborted.
+    if (step !== 'abortTransaction') deadline.signal?.throwIfAborted()
+    const outcome =
+      this.#abandoned?.step === step
+        ? this.#abandoned.outcome
+        : new Promise<void>((resolve, reject) =>
+            start((error) => (error === undefined ? resolve() : reject(error))),
+          )
+    this.#work.wake()
+    this.wake()
+    let hasEnded = false
+    const watched = outcome.finally(() => (hasEnded = true))
+    try {
+      await deadline.race(`${step}: call it again to wait for it`, watched)
+    } finally {
+      if (!hasEnded && step !== 'sendOffsets') this.#abandoned = { step, outcome }
+      else if (this.#abandoned?.outcome === outcome) this.#abandoned = undefined
+    }
   }
 
   async #run(): Promise<void> {
-    const { clock, random } = this.#cluster.world
+    const { random } = this.#cluster.world
     // A batch that was in flight at the error may have returned for a retry, which it will never
     // get.
     if (this.core.state === 'FATAL_ERROR') this.#failBatches()
@@ -208,8 +223,7 @@ export class Transactions {
       if (verdict === 'lookup') this.#coordinators.delete(this.#coordinatorKey(request))
       if (verdict === 'done') this.#failures = 0
       else
-        await sleep(
-          clock,
+        await this.#timers.sleep(
           verdict === 'soon'
             ? SOON_MS
             : backoffMs(this.#failures++, random, this.#cluster.retryBackoff),

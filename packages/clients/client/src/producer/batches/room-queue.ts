@@ -1,10 +1,5 @@
-import type { Clock } from '@samsa/ports'
-import { asError } from '@samsa/stdx'
+import { inMicrotask } from '@samsa/stdx'
 import { KafkaTimeoutError } from '../../kafka-client-error.ts'
-
-interface Waiter {
-  readonly resolve: () => void
-}
 
 /**
  * Kafka's BufferPool: limits the memory of unacknowledged records to `buffer.memory`. When it is
@@ -12,26 +7,29 @@ interface Waiter {
  */
 export class RoomQueue {
   readonly totalBytes: number
-  readonly #clock: Clock
   #usedBytes = 0
-  #waiters: Waiter[] = []
+  readonly #waiters = new Set<() => void>()
 
-  constructor(clock: Clock, totalBytes: number) {
-    this.#clock = clock
+  constructor(totalBytes: number) {
     this.totalBytes = totalBytes
   }
 
   /** Whether there is free memory and no caller waits for it. */
   get isFree(): boolean {
-    return this.#usedBytes < this.totalBytes && this.#waiters.length === 0
+    return this.#usedBytes < this.totalBytes && this.#waiters.size === 0
   }
 
   get availableBytes(): number {
     return Math.max(0, this.totalBytes - this.#usedBytes)
   }
 
+  /** What callers have added although the buffer was full. */
+  get excessBytes(): number {
+    return Math.max(0, this.#usedBytes - this.totalBytes)
+  }
+
   get waiting(): number {
-    return this.#waiters.length
+    return this.#waiters.size
   }
 
   take(bytes: number): void {
@@ -40,42 +38,30 @@ export class RoomQueue {
 
   give(bytes: number): void {
     this.#usedBytes -= bytes
-    if (this.#waiters.length === 0 || this.#usedBytes >= this.totalBytes) return
-    const waiters = this.#waiters
-    this.#waiters = []
-    for (const waiter of waiters) waiter.resolve()
+    // Not at once: the sender is still working on the queues.
+    if (this.#waiters.size > 0) inMicrotask(() => this.#wake())
   }
 
-  /** Resolves when there is free memory. Rejects after `timeoutMs`. */
-  async wait(timeoutMs: number, signal?: AbortSignal): Promise<void> {
-    const deadlineMs = this.#clock.monotonicMs() + timeoutMs
-    do {
-      signal?.throwIfAborted()
-      const restMs = deadlineMs - this.#clock.monotonicMs()
-      if (restMs <= 0) throw full(timeoutMs, this.totalBytes)
-      await new Promise<void>((resolve, reject) => {
-        const end = (error: Error | undefined): void => {
-          timer?.cancel()
-          signal?.removeEventListener('abort', aborted)
-          this.#waiters = this.#waiters.filter((other) => other !== waiter)
-          if (error === undefined) resolve()
-          else reject(error)
-        }
-        const waiter: Waiter = { resolve: () => end(undefined) }
-        const aborted = (): void => end(asError(signal?.reason))
-        const timer =
-          restMs === Infinity
-            ? undefined
-            : this.#clock.after(restMs, () => end(full(timeoutMs, this.totalBytes)))
-        signal?.addEventListener('abort', aborted, { once: true })
-        this.#waiters.push(waiter)
-      })
-    } while (this.#usedBytes >= this.totalBytes)
+  /** Calls `resume` once, when there is free memory. Only for a buffer that is not free. */
+  wait(resume: () => void): void {
+    this.#waiters.add(resume)
   }
-}
 
-function full(timeoutMs: number, totalBytes: number): Error {
-  return new KafkaTimeoutError(
-    `The buffer was full for ${timeoutMs} ms (max.block.ms): ${totalBytes} bytes (buffer.memory) are not acknowledged yet`,
-  )
+  cancel(resume: () => void): void {
+    this.#waiters.delete(resume)
+  }
+
+  timedOut(timeoutMs: number): Error {
+    return new KafkaTimeoutError(
+      `The buffer was full for ${timeoutMs} ms (max.block.ms): ${this.totalBytes} bytes (buffer.memory) are not acknowledged yet`,
+    )
+  }
+
+  #wake(): void {
+    for (const resume of this.#waiters) {
+      if (this.availableBytes === 0) return
+      this.#waiters.delete(resume)
+      resume()
+    }
+  }
 }

@@ -4,7 +4,7 @@ import { toBytes } from './outgoing-record.ts'
 import type { BatchRecord, OutgoingHeader } from './outgoing-record.ts'
 import { checkHeaders, shown } from './record-checks.ts'
 import { RecordSerializationError } from './serializer.ts'
-import type { Serializer } from './serializer.ts'
+import type { Serializer, SerializerContext } from './serializer.ts'
 
 /** The bytes of key and value, and the headers after the serializers were called. */
 export type SerializedRecord = [
@@ -40,14 +40,15 @@ export class RecordSerializers {
   serialize(
     topic: string,
     record: BatchRecord<unknown, unknown>,
+    waitToRetry?: SerializerContext['waitToRetry'],
   ): SerializedRecord | Promise<SerializedRecord> {
     if (!this.isUsed)
       return [toBytes(record.key, 'key'), toBytes(record.value, 'value'), record.headers]
     const headers = record.headers ? [...withoutPrematureSchemaHeaders(record.headers, record)] : []
-    const key = run(this.#key, 'key', topic, record.key, headers)
+    const key = run(this.#key, record.key, { topic, isKey: true, headers, waitToRetry })
     // If the value's serializer throws, nothing awaits the key.
     if (key instanceof Promise) key.catch(() => undefined)
-    const value = run(this.#value, 'value', topic, record.value, headers)
+    const value = run(this.#value, record.value, { topic, isKey: false, headers, waitToRetry })
     const checked = (keyBytes: Bytes, valueBytes: Bytes): SerializedRecord => {
       checkHeaders(headers)
       return [keyBytes, valueBytes, headers]
@@ -57,23 +58,6 @@ export class RecordSerializers {
         checked(keyBytes, valueBytes),
       )
     return checked(key, value)
-  }
-
-  /**
-   * Calls the serializers before a record waits, because the caller may change its objects
-   * meanwhile. Undefined without serializers.
-   */
-  begin(
-    topic: string,
-    record: BatchRecord<unknown, unknown>,
-  ): Promise<SerializedRecord> | undefined {
-    if (!this.isUsed) return undefined
-    const serialized = new Promise<SerializedRecord>((resolve) =>
-      resolve(this.serialize(topic, record)),
-    )
-    // The record reports a failure when it has its turn.
-    serialized.catch(() => undefined)
-    return serialized
   }
 
   /** Throws if a serializer returns a promise. */
@@ -87,22 +71,17 @@ export class RecordSerializers {
 
 function run(
   serializer: Serializer<never> | undefined,
-  part: 'key' | 'value',
-  topic: string,
   given: unknown,
-  headers: OutgoingHeader[],
+  context: SerializerContext,
 ): Bytes | Promise<Bytes> {
+  const part = context.isKey ? 'key' : 'value'
   if (serializer === undefined) return toBytes(given, part)
   const failed = (error: unknown): never => {
-    throw new RecordSerializationError(topic, part, error)
+    throw new RecordSerializationError(context.topic, part, error)
   }
   try {
     // TypeScript has checked that the serializer accepts this type.
-    const made = (serializer as Serializer<unknown>)(given ?? null, {
-      topic,
-      isKey: part === 'key',
-      headers,
-    })
+    const made = (serializer as Serializer<unknown>)(given ?? null, context)
     return made instanceof Promise ? made.then(mustBeBytes).catch(failed) : mustBeBytes(made)
   } catch (error) {
     return failed(error)

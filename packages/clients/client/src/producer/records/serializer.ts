@@ -7,6 +7,12 @@ export interface SerializerContext {
   readonly topic: string
   readonly isKey: boolean
   readonly headers: OutgoingHeader[]
+  /**
+   * For a serializer whose service, such as a schema registry, is not available. Logs the error and
+   * resolves after a back-off, when the serializer should try again. Rejects with the error if the
+   * send has timed out or was aborted. Absent if the caller cannot wait.
+   */
+  readonly waitToRetry?: ((error: unknown) => Promise<void>) | undefined
 }
 
 /**

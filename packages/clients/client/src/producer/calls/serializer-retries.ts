@@ -1,0 +1,58 @@
+import { Conditions } from '@samsa/ports'
+import { messageOf } from '@samsa/stdx'
+import { backoffMs } from '../../backoff.ts'
+import type { Cluster } from '../../cluster.ts'
+import type { Deadline } from '../../deadline.ts'
+import { isUnavailable } from '../../retry.ts'
+
+/** Failures that are further apart belong to different outages. */
+const OUTAGE_GAP_MS = 60_000
+
+/** One back-off and one warning for all records whose serializer waits for a service. */
+export class SerializerRetries {
+  readonly #cluster: Cluster
+  readonly #timers: Conditions
+  #pause: Promise<void> | undefined
+  #failures = 0
+  #last: { readonly error: unknown; readonly atMs: number } | undefined
+
+  constructor(cluster: Cluster) {
+    this.#cluster = cluster
+    this.#timers = new Conditions(cluster.world.clock)
+  }
+
+  /** The last failure of the current outage. */
+  get failure(): unknown {
+    const ageMs = this.#cluster.world.clock.monotonicMs() - (this.#last?.atMs ?? -Infinity)
+    return ageMs < OUTAGE_GAP_MS ? this.#last?.error : undefined
+  }
+
+  async backOff(error: unknown): Promise<void> {
+    const { world, retryBackoff } = this.#cluster
+    if (this.failure === undefined) {
+      this.#failures = 0
+      this.#cluster.warn(`Records wait for their serializer: ${messageOf(error)}. Trying again.`)
+    }
+    this.#last = { error, atMs: world.clock.monotonicMs() }
+    this.#pause ??= this.#timers
+      .sleep(backoffMs(this.#failures++, world.random, retryBackoff))
+      .finally(() => (this.#pause = undefined))
+    await this.#pause
+  }
+
+  /** Repeats `attempt` while its service is not available. */
+  async run(what: string, deadline: Deadline, attempt: () => Promise<void>): Promise<void> {
+    for (;;) {
+      try {
+        return await deadline.race(what, attempt(), () => this.failure)
+      } catch (error) {
+        if (!isUnavailable(error) || this.#timers.isClosed) throw error
+        await deadline.race(what, this.backOff(error), () => error)
+      }
+    }
+  }
+
+  close(): void {
+    this.#timers.close()
+  }
+}

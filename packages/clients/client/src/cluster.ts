@@ -204,7 +204,13 @@ export class Cluster {
       connect: async (target, signal) => await this.#connect(target, signal),
       isClosed: () => this.#closed,
     })
-    this.#silence = new SilenceWatch(clock, this.#connections, (silent) => this.#findGone(silent))
+    const orToken = options.sasl?.mechanism === 'OAUTHBEARER' ? ', or the token provider hangs' : ''
+    this.#silence = new SilenceWatch(
+      clock,
+      this.#connections,
+      (silent) => this.#findGone(silent),
+      (problem) => this.warn(`The broker ${problem}${orToken}. Still waiting.`),
+    )
     this.#lookups = new EarlyLookups(options.world, knowledge)
     this.#reachability = new Reachability(options.world.clock, options.warn)
     this.#metadata = new MetadataCache(

@@ -61,6 +61,15 @@ export class Deadline {
     return this.signal === undefined ? { timeoutMs } : { timeoutMs, signal: this.signal }
   }
 
+  get isOver(): boolean {
+    return this.signal?.aborted === true || this.#clock.monotonicMs() >= this.#atMs
+  }
+
+  /** Waits for `work` until the deadline, and ignores its outcome. For steps of a shutdown. */
+  async allow(work: Promise<unknown> | undefined): Promise<void> {
+    if (work !== undefined) await this.race('shutdown', work).catch(() => undefined)
+  }
+
   /** Like {@link within}. `cause` returns the last failure, for the error of a timeout. */
   race<T>(what: string, work: Promise<T>, cause?: () => unknown): Promise<T> {
     return within(this.#clock, this.rest, () => timedOut(what, this.#timeoutMs, cause?.()), work)

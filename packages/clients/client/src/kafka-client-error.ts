@@ -102,3 +102,6 @@ export class BufferExhaustedError extends KafkaTimeoutError {
     this.name = 'BufferExhaustedError'
   }
 }
+
+/** `commitTransaction` has timed out, and the transaction may still be committed. */
+export class CommitTimeoutError extends KafkaTimeoutError {}

@@ -55,11 +55,6 @@ export function mayPass(error: unknown): boolean {
   return isRetriable(error) || error instanceof KafkaTimeoutError
 }
 
-/** Whether the error states that a retry can succeed, as that of a schema registry does. */
-export function isUnavailable(error: unknown): boolean {
-  return error instanceof Error && 'retriable' in error && error.retriable === true
-}
-
 /** Whether there was no response, in contrast to a response with an error code. */
 export function isTransportError(error: unknown): boolean {
   return error instanceof RpcError || error instanceof UnreachableError

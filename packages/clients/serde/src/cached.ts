@@ -1,4 +1,5 @@
 import type { Clock } from '@samsa/ports'
+import { RegistryUnavailableError } from './registry-errors.ts'
 
 /**
  * A failure is kept for this time, so that a thousand waiting records do not cause a thousand
@@ -45,6 +46,10 @@ export class Cached<T> {
       this.#value = await this.#fetch()
       ttlMs = this.#ttlMs
       return this.#value
+    } catch (error) {
+      // The request has backed off already, and the registry may be back for the next caller.
+      if (error instanceof RegistryUnavailableError && this.#value === undefined) ttlMs = 0
+      throw error
     } finally {
       this.#expiresAtMs = this.#clock.monotonicMs() + ttlMs
     }

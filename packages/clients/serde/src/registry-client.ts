@@ -32,9 +32,24 @@ type Permanent = { readonly permanent?: boolean | undefined }
  */
 export class SchemaRegistryClient {
   readonly #transport: RegistryTransport
+  readonly #config: RegistryConfig
 
   constructor(config: RegistryConfig) {
     this.#transport = new RegistryTransport(config)
+    this.#config = config
+  }
+
+  /**
+   * Returns a client with the same settings, whose calls reject with the reason of `signal` as soon
+   * as it is aborted. The registry may still process a request that was already sent.
+   *
+   * @example
+   * ```ts
+   * console.log(await registry.withSignal(AbortSignal.timeout(2000)).subjects())
+   * ```
+   */
+  withSignal(signal: AbortSignal): SchemaRegistryClient {
+    return new SchemaRegistryClient({ ...this.#config, signal })
   }
 
   /** The URLs of the registry's nodes, without credentials. */

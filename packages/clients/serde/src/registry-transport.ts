@@ -1,5 +1,5 @@
 import { createNodeWorld } from '@samsa/node-runtime'
-import { sleep, staggeredRace } from '@samsa/ports'
+import { endsWithin, sleep, staggeredRace, unlessAborted } from '@samsa/ports'
 import type { Clock, Random, TlsSettings, Web, WebResponse, World } from '@samsa/ports'
 import { basicAuthorization, exponentialDelayMs, urlAuthorization } from '@samsa/stdx'
 import { RegistryError, RegistryUnavailableError } from './registry-errors.ts'
@@ -11,7 +11,7 @@ export interface RegistryConfig {
    */
   readonly url: string | readonly string[]
   readonly basicAuth?: { readonly username: string; readonly password: string } | undefined
-  /** A function is called for each request. */
+  /** A function is called for each request, and retried if it throws or exceeds `timeoutMs`. */
   readonly bearerToken?: string | (() => string | Promise<string>) | undefined
   /** Further headers for each request. */
   readonly headers?: Readonly<Record<string, string>> | undefined
@@ -29,6 +29,8 @@ export interface RegistryConfig {
    * 250.
    */
   readonly retriesWaitMs?: number | undefined
+  /** Aborts all calls of the client, which reject with its reason. See also `withSignal`. */
+  readonly signal?: AbortSignal | undefined
   /** Clock, HTTP and random numbers. By default those of the process. */
   readonly world?: Pick<World, 'clock' | 'random' | 'web'> | undefined
 }
@@ -84,10 +86,12 @@ export class RegistryTransport {
     path: string,
     { query = {}, body }: RequestOptions,
   ): Promise<unknown> {
-    const { maxRetries = 3, retriesWaitMs = 250 } = this.#config
+    const { maxRetries = 3, retriesWaitMs = 250, signal: outer } = this.#config
     const target = path + queryString(query)
     const ask = (node: RegistryNode) => async (signal: AbortSignal) => {
-      const result = readResult(await this.#send(node, method, target, body, signal))
+      const either = outer === undefined ? signal : AbortSignal.any([signal, outer])
+      either.throwIfAborted()
+      const result = readResult(await this.#send(node, method, target, body, either))
       if (!signal.aborted) this.#nodes = [node, ...this.#nodes.filter((other) => other !== node)]
       return result
     }
@@ -101,6 +105,7 @@ export class RegistryTransport {
       try {
         return await staggeredRace(this.clock, this.#nodes.map(ask), race)
       } catch (error) {
+        outer?.throwIfAborted()
         if (!(error instanceof AggregateError)) throw error
         failure = error.errors.at(-1)
       }
@@ -108,7 +113,7 @@ export class RegistryTransport {
       const waitMs = this.#random.below(
         exponentialDelayMs(attempt, { firstMs: retriesWaitMs, largestMs: LONGEST_WAIT_MS }) + 1,
       )
-      await sleep(this.clock, waitMs)
+      await sleep(this.clock, waitMs, outer)
     }
     throw new RegistryUnavailableError(this.urls, failure)
   }
@@ -125,7 +130,7 @@ export class RegistryTransport {
     signal: AbortSignal,
   ): Promise<WebResponse> {
     const { headers, timeoutMs = 10_000, tls } = this.#config
-    const authorization = (await this.#authorization()) ?? node.authorization
+    const authorization = (await this.#authorization(timeoutMs, signal)) ?? node.authorization
     return await this.#web.request({
       url: node.url + target,
       method,
@@ -144,10 +149,14 @@ export class RegistryTransport {
     })
   }
 
-  async #authorization(): Promise<string | undefined> {
+  async #authorization(timeoutMs: number, signal: AbortSignal): Promise<string | undefined> {
     const { basicAuth, bearerToken } = this.#config
-    if (bearerToken !== undefined)
-      return `Bearer ${typeof bearerToken === 'string' ? bearerToken : await bearerToken()}`
+    if (typeof bearerToken === 'string') return `Bearer ${bearerToken}`
+    if (bearerToken !== undefined) {
+      const token = unlessAborted(Promise.resolve(bearerToken()), signal)
+      if (await endsWithin(this.clock, timeoutMs, token)) return `Bearer ${await token}`
+      throw new Error(`bearerToken has not returned within ${timeoutMs} ms`)
+    }
     return basicAuth === undefined
       ? undefined
       : basicAuthorization(basicAuth.username, basicAuth.password)

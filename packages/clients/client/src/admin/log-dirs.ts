@@ -203,6 +203,7 @@ export async function alterReplicaLogDirs(
           }
         }
       } catch (error) {
+        options.signal?.throwIfAborted()
         for (const move of requested) outcomes.set(replicaKey(move), asError(error))
       }
     }),

@@ -1,4 +1,5 @@
 import type { Clock, Timer } from '@samsa/ports'
+import { addressText } from '@samsa/stdx'
 import type { ConnectionPool, PooledConnection } from './connection-pool.ts'
 
 const TICK_MS = 1000
@@ -6,6 +7,9 @@ const TICK_MS = 1000
 const ASK_AFTER_TICKS = 2
 const EAGER_TICKS = 15
 const LATE_INTERVAL_TICKS = 5
+/** A request and the next attempt to connect would take a minute to time out. */
+const WARN_AFTER_TICKS = 15
+const WARNING_INTERVAL_MS = 300_000
 
 /**
  * Notices connections that owe a response and receive nothing. A broker whose machine has vanished
@@ -17,6 +21,8 @@ export class SilenceWatch {
   readonly #clock: Clock
   readonly #pool: ConnectionPool
   readonly #findGone: (silent: readonly PooledConnection[]) => Promise<readonly PooledConnection[]>
+  readonly #warn: (problem: string) => void
+  #nextWarningMs = -Infinity
   #timer: Timer | undefined
   #isStopped = false
 
@@ -24,10 +30,12 @@ export class SilenceWatch {
     clock: Clock,
     pool: ConnectionPool,
     findGone: (silent: readonly PooledConnection[]) => Promise<readonly PooledConnection[]>,
+    warn: (problem: string) => void,
   ) {
     this.#clock = clock
     this.#pool = pool
     this.#findGone = findGone
+    this.#warn = warn
   }
 
   /** A connection has begun to wait for its broker. */
@@ -50,6 +58,19 @@ export class SilenceWatch {
       silentTicks <= EAGER_TICKS || silentTicks % LATE_INTERVAL_TICKS === 0
     // An earlier question may still be open: it may have gone to the broker that has vanished.
     if (silent.some(isDue)) void this.#ask(silent)
+    this.#report(silent)
+  }
+
+  /** Not for the connection to a coordinator, which may hold a JoinGroup for minutes. */
+  #report(silent: readonly PooledConnection[]): void {
+    const late = silent.find(
+      ({ silentTicks, isReserved }) => silentTicks === WARN_AFTER_TICKS && !isReserved,
+    )
+    if (late === undefined || this.#clock.monotonicMs() < this.#nextWarningMs) return
+    this.#nextWarningMs = this.#clock.monotonicMs() + WARNING_INTERVAL_MS
+    this.#warn(
+      `${addressText(late.address)} has not responded for ${WARN_AFTER_TICKS * TICK_MS} ms`,
+    )
   }
 
   async #ask(silent: readonly PooledConnection[]): Promise<void> {

@@ -1,10 +1,12 @@
-import { endsWithin, sleep } from '@samsa/ports'
+import { sleep } from '@samsa/ports'
 import type { Cluster } from '../cluster.ts'
+import { Deadline } from '../deadline.ts'
+import type { Limits } from '../deadline.ts'
 import { GroupCoordinator } from '../group/group-coordinator.ts'
 import { GroupMembership } from '../group/group-membership.ts'
 import type { GroupMember, GroupMembershipOperation } from '../group/group-member.ts'
 import { GroupOffsets } from '../group/group-offsets.ts'
-import { Commits } from './positions/commits.ts'
+import { Commits, LAST_COMMIT_MS } from './positions/commits.ts'
 import {
   CommitFailedError,
   ConsumerStateError,
@@ -135,6 +137,7 @@ export class ConsumerEngine {
       const commitSettings = {
         isAutomatic: isAutoCommit,
         intervalMs: settings.autoCommitIntervalMs,
+        timeoutMs: settings.defaultApiTimeoutMs,
       }
       this.commits = new Commits(
         this.offsets,
@@ -238,16 +241,6 @@ export class ConsumerEngine {
     for (const state of this.subscription.assigned.values()) state.polledOffset = -1
   }
 
-  /**
-   * Resolves when the current poll has ended, or after the timeout: a listener that closes its
-   * consumer would otherwise wait for itself.
-   */
-  async idle(timeoutMs: number): Promise<void> {
-    this.wakeup.ring()
-    const active = this.#active?.catch(() => undefined)
-    if (active !== undefined) await endsWithin(this.cluster.world.clock, timeoutMs, active)
-  }
-
   /** Whether timers and sockets must run before more records are returned. */
   get isTurnDue(): boolean {
     return this.nowMs - this.#turnAtMs > TURN_MS
@@ -319,6 +312,7 @@ export class ConsumerEngine {
   async collect(options: CollectOptions): Promise<TakenRecords[]> {
     const { limit, maxPartitions, advance, timeoutMs, signal, isOver } = options
     const untilMs = this.nowMs + timeoutMs
+    this.ownership.pollSignal = signal
     for (;;) {
       signal?.throwIfAborted()
       if (this.isTurnDue) await this.turn()
@@ -348,34 +342,51 @@ export class ConsumerEngine {
   }
 
   /** Ends the current poll, leaves the group and closes the fetch sessions. */
-  async close(operation: GroupMembershipOperation, timeoutMs: number): Promise<void> {
+  async close(
+    operation: GroupMembershipOperation,
+    timeoutMs: number,
+    signal?: AbortSignal,
+  ): Promise<void> {
+    const { clock } = this.cluster.world
+    const whole = new Deadline(clock, { timeoutMs, signal })
     this.#isClosing = true
-    await this.idle(timeoutMs)
-    await this.release(operation, timeoutMs)
-    await this.fetcher.close()
+    this.wakeup.ring()
+    // Without a limit, a listener that closes its consumer would wait for itself.
+    await whole.allow(this.#active)
+    const restMs = Math.max(whole.rest.timeoutMs, Math.min(timeoutMs, LAST_COMMIT_MS))
+    const deadline = new Deadline(clock, { timeoutMs: restMs, signal })
+    await this.#release(operation, deadline)
+    await deadline.allow(this.fetcher.close())
+  }
+
+  /** Releases all partitions, and leaves the group if there is one. */
+  async unsubscribe({
+    timeoutMs = this.settings.defaultApiTimeoutMs,
+    signal,
+  }: Limits): Promise<void> {
+    if (this.subscription.usesGroup)
+      await this.#release('default', new Deadline(this.cluster.world.clock, { timeoutMs, signal }))
+    else {
+      this.watch.stop()
+      this.subscription.clear()
+    }
+    this.wakeup.ring()
   }
 
   /** Commits, calls the rebalance listener, leaves the group and clears the subscription. */
-  async release(operation: GroupMembershipOperation, timeoutMs: number): Promise<void> {
+  async #release(operation: GroupMembershipOperation, deadline: Deadline): Promise<void> {
     this.watch.stop()
-    const { member } = this
-    // An earlier commit with a longer timeout may be ahead of this one.
-    const untilMs = this.nowMs + timeoutMs
-    if (this.commits !== undefined)
-      await endsWithin(this.cluster.world.clock, timeoutMs, this.commits.beforeLeaving(timeoutMs))
+    const { member, commits } = this
+    if (commits !== undefined) commits.releaseDeadline = deadline
+    await commits?.beforeLeaving(deadline.rest.timeoutMs)
     if (member !== undefined) {
       const owned = this.ownership.owned()
       if (member.isMember && !member.isRebalancing) await this.ownership.revoke(owned)
       else await this.ownership.lose(owned)
-      await this.#membership?.leave(operation, timeoutMs)
+      await this.#membership?.leave(operation, deadline)
     }
-    if (this.commits !== undefined)
-      await endsWithin(
-        this.cluster.world.clock,
-        Math.max(0, untilMs - this.nowMs),
-        this.commits.settled(),
-      )
-    this.commits?.stop()
+    await commits?.settled(deadline)
+    commits?.stop()
     this.subscription.clear()
   }
 

@@ -19,10 +19,12 @@ export interface PollOptions {
 
 export interface CloseOptions {
   /**
-   * How long to wait for the current poll, the commit and the response to LeaveGroup; the default
-   * is 30000.
+   * How long to wait for the current poll, the commit and the response to LeaveGroup, in all; the
+   * default is 30000. If the poll or a handler uses it up, the other two get one more second.
    */
   readonly timeoutMs?: number
+  /** Ends these waits. The consumer closes nevertheless, perhaps without its last commit. */
+  readonly signal?: AbortSignal
   /**
    * Whether the consumer leaves its group (KIP-1092). By default static members remain and others
    * leave.

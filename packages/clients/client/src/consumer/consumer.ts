@@ -129,18 +129,11 @@ export class Consumer<K = Buffer | null, V = Buffer | null> implements AsyncDisp
 
   /**
    * Commits as `close` does, calls the rebalance listener, leaves the group and releases all
-   * partitions.
+   * partitions. `options` limits the wait for the cluster; the call resolves nevertheless.
    */
-  async unsubscribe(): Promise<void> {
-    const { subscription } = this.#engine
+  async unsubscribe(options: OperationOptions = {}): Promise<void> {
     this.#finishReadPoll()
-    if (subscription.usesGroup)
-      await this.#engine.release('default', this.#engine.settings.defaultApiTimeoutMs)
-    else {
-      this.#engine.watch.stop()
-      subscription.clear()
-    }
-    this.#engine.wakeup.ring()
+    await this.#engine.unsubscribe(options)
   }
 
   /**
@@ -267,7 +260,8 @@ export class Consumer<K = Buffer | null, V = Buffer | null> implements AsyncDisp
    *
    * **Errors.** If a handler throws, its record is retried `retries` times, then sent to
    * `retryTopic`, and finally to `deadLetterTopic`. Without a dead letter topic the run ends,
-   * `finished` rejects, and the record is not committed.
+   * `finished` rejects, and the record is not committed. A failure because a broker, the token
+   * provider or the schema registry is away does not count: the record is retried in place.
    *
    * **Cancelling.** `stop()` of the result, `options.signal` and {@link close} end the run after
    * the running handlers.
@@ -380,7 +374,7 @@ export class Consumer<K = Buffer | null, V = Buffer | null> implements AsyncDisp
 
   /**
    * Commits in the background, without retries. The commits of a consumer are always processed in
-   * order.
+   * order. While 100 of them wait, further ones are merged into one.
    */
   commitAsync(offsets?: readonly TopicPartitionOffset[], callback?: CommitCallback): void {
     const commits = this.#commits()
@@ -474,11 +468,12 @@ export class Consumer<K = Buffer | null, V = Buffer | null> implements AsyncDisp
   }
 
   /** The names of all topics that the client is authorized to see. */
-  async listTopics(): Promise<string[]> {
+  async listTopics(options: OperationOptions = {}): Promise<string[]> {
     const { cluster } = this.#engine
     const { topics } = await cluster.retrying(
       'topics of the cluster',
       async () => await cluster.refresh(null),
+      options,
     )
     return topics
       .flatMap((topic) => (topic.errorCode === 0 && topic.name !== null ? [topic.name] : []))
@@ -531,7 +526,7 @@ export class Consumer<K = Buffer | null, V = Buffer | null> implements AsyncDisp
    * call from a handler of `run` returns at once, and the consumer closes after the handler.
    */
   async close(options: CloseOptions = {}): Promise<void> {
-    checkOptions('close()', options, ['timeoutMs', 'groupMembershipOperation'])
+    checkOptions('close()', options, ['timeoutMs', 'signal', 'groupMembershipOperation'])
     this.#finishReadPoll()
     await this.#closeOnce(options)
   }
@@ -552,9 +547,10 @@ export class Consumer<K = Buffer | null, V = Buffer | null> implements AsyncDisp
 
   async #close({
     timeoutMs = CLOSE_TIMEOUT_MS,
+    signal,
     groupMembershipOperation = 'default',
   }: CloseOptions): Promise<void> {
-    await this.#engine.close(groupMembershipOperation, timeoutMs)
+    await this.#engine.close(groupMembershipOperation, timeoutMs, signal)
     const thrown = this.#engine.ownership.takeListenerError()
     this.#interceptors.close()
     if (this.#extras.ownsCluster === true) await this.#engine.cluster.close()

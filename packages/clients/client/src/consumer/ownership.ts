@@ -1,7 +1,9 @@
+import { endsWithin, unlessAborted } from '@samsa/ports'
 import type { Clock } from '@samsa/ports'
 import type { PartitionHost } from '../group/group-member.ts'
 import { partitionKey } from '../topic-partition.ts'
 import type { TopicPartition } from '../topic-partition.ts'
+import { LAST_COMMIT_MS } from './positions/commits.ts'
 import type { Commits } from './positions/commits.ts'
 import type { Warn } from './consumer-warnings.ts'
 import type { CurrentRun } from './running-records.ts'
@@ -27,6 +29,8 @@ export class Ownership implements PartitionHost {
   activity = 0
   #seenActivity = 0
   waitsForHandlers = false
+  /** That of the poll within which a rebalance runs. */
+  pollSignal: AbortSignal | undefined
   rebalances = 0
   lastRebalanceAtMs = -1
 
@@ -74,7 +78,11 @@ export class Ownership implements PartitionHost {
   }
 
   async commitBeforeRebalance(): Promise<void> {
-    await this.#commits?.beforeLeaving(this.#commitTimeoutMs)
+    const commit = this.#commits?.beforeLeaving(this.#commitTimeoutMs)
+    if (commit === undefined || this.pollSignal === undefined) return await commit
+    await unlessAborted(commit, this.pollSignal).catch(() =>
+      endsWithin(this.#clock, LAST_COMMIT_MS, commit),
+    )
   }
 
   async revoke(partitions: readonly TopicPartition[]): Promise<void> {

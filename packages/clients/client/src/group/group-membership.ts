@@ -1,5 +1,6 @@
 import { backoffMs } from '../backoff.ts'
 import type { Cluster } from '../cluster.ts'
+import type { Deadline } from '../deadline.ts'
 import type { ConsumerValues } from '../consumer/consumer-config.ts'
 import { ClassicMember } from './classic-member.ts'
 import { pollTimeoutMessage } from './classic-membership.ts'
@@ -40,8 +41,8 @@ export class GroupMembership implements Identities {
     else this.#member.subscriptionChanged()
   }
 
-  async leave(operation: GroupMembershipOperation, timeoutMs: number): Promise<void> {
-    await this.#member?.leave(operation, timeoutMs)
+  async leave(operation: GroupMembershipOperation, deadline: Deadline): Promise<void> {
+    await deadline.allow(this.#member?.leave(operation, deadline.rest.timeoutMs))
     this.#member = undefined
   }
 

@@ -202,7 +202,7 @@ export class Producer<K = Data, V = Data> {
   ): Promise<RecordMetadata[]> {
     checkMany('sendAll', records)
     const outcomes = await Promise.allSettled(
-      Array.from(records, async (record) => await this.send(record, options)),
+      this.#queue.together(() => Array.from(records, (record) => this.send(record, options))),
     )
     return outcomes.map((outcome) => {
       if (outcome.status === 'rejected') throw asError(outcome.reason)

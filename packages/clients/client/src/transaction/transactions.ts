@@ -10,7 +10,7 @@ import { isTopicId } from '../cluster.ts'
 import type { Cluster } from '../cluster.ts'
 import { transactionListeners } from '../consumer/offset-and-metadata.ts'
 import type { Deadline } from '../deadline.ts'
-import { KafkaClientError } from '../kafka-client-error.ts'
+import { CommitTimeoutError, KafkaClientError, KafkaTimeoutError } from '../kafka-client-error.ts'
 import type { ProducerIdentity } from '../producer/batches/producer-batch.ts'
 import { isTransportError } from '../retry.ts'
 import { byTopic, parsePartitionKey, partitionKey } from '../topic-partition.ts'
@@ -182,6 +182,9 @@ export class Transactions {
     const watched = outcome.finally(() => (hasEnded = true))
     try {
       await deadline.race(`${step}: call it again to wait for it`, watched)
+    } catch (error) {
+      const isUndecided = step === 'commitTransaction' && error instanceof KafkaTimeoutError
+      throw isUndecided ? new CommitTimeoutError(error.message) : error
     } finally {
       if (!hasEnded && step !== 'sendOffsets') this.#abandoned = { step, outcome }
       else if (this.#abandoned?.outcome === outcome) this.#abandoned = undefined

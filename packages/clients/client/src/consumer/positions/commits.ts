@@ -1,19 +1,34 @@
 import type { Clock, Timer } from '@samsa/ports'
-import { messageOf, Sequence } from '@samsa/stdx'
+import { messageOf } from '@samsa/stdx'
+import { Deadline } from '../../deadline.ts'
 import type { GroupOffsets } from '../../group/group-offsets.ts'
-import { isRetriable } from '../../retry.ts'
+import { mayPass } from '../../retry.ts'
 import type { OperationOptions } from '../../retry.ts'
 import { partitionKey } from '../../topic-partition.ts'
 import { RebalanceInProgressError } from '../consumer-errors.ts'
 import type { TopicPartitionOffset } from '../offset-and-metadata.ts'
 import type { CurrentRun } from '../running-records.ts'
+import { CommitQueue } from './commit-queue.ts'
 import type { SubscriptionState } from './subscription-state.ts'
 import type { Wakeup } from '../wakeup.ts'
 
 export interface CommitSettings {
   readonly isAutomatic: boolean
   readonly intervalMs: number
+  /** `default.api.timeout.ms` */
+  readonly timeoutMs: number
 }
+
+/** Calls of `commitAsync` that are sent as one commit. */
+interface MergedCommit {
+  readonly offsets: Map<string, TopicPartitionOffset>
+  readonly callbacks: ((error: unknown) => void)[]
+}
+
+/** What a last commit gets when the caller's time is over, or its signal is aborted. */
+export const LAST_COMMIT_MS = 1000
+/** From this length of the queue on, a `commitAsync` joins the one before it. */
+const MERGE_LENGTH = 100
 
 export type CommitCallback = (error: unknown, offsets: readonly TopicPartitionOffset[]) => void
 
@@ -38,7 +53,11 @@ export class Commits {
   readonly #wakeup: Wakeup
   readonly #committed: (offsets: readonly TopicPartitionOffset[]) => void
   readonly #warn: (message: string) => void
-  readonly #queue = new Sequence()
+  readonly #queue = new CommitQueue()
+  /** The last commit of the queue, if it is of `commitAsync` and has not begun. */
+  #mergeable: MergedCommit | undefined
+  /** While the consumer releases its partitions: also limits the commits of its listener. */
+  releaseDeadline: Deadline | undefined
   #timer: Timer | undefined
   #isDue = false
   #isBusy = false
@@ -113,28 +132,50 @@ export class Commits {
   }
 
   async sync(offsets: readonly TopicPartitionOffset[], options: OperationOptions): Promise<void> {
-    await this.#queue.run(
-      async () => await this.#measured(async () => await this.#offsets.commit(offsets, options)),
-    )
+    await this.#enqueue(options, (deadline) => this.#offsets.commit(offsets, deadline.rest))
     this.#done(offsets)
   }
 
   /** Commits in the background, without retries. The callback receives the outcome. */
   async(offsets: readonly TopicPartitionOffset[], callback?: CommitCallback): void {
-    this.#queue
-      .run(async () => await this.#measured(async () => await this.#offsets.commitOnce(offsets)))
-      .then(
-        () => {
-          this.#done(offsets)
-          callback?.(undefined, offsets)
-        },
-        (error: unknown) => {
-          const reason = unwrapped(error)
-          if (callback === undefined)
-            this.#warn(`Commit of ${offsets.length} offsets failed: ${messageOf(reason)}`)
-          else callback(reason, offsets)
-        },
-      )
+    const earlier = this.#queue.length >= MERGE_LENGTH ? this.#mergeable : undefined
+    const commit: MergedCommit = earlier ?? { offsets: new Map(), callbacks: [] }
+    for (const offset of offsets)
+      commit.offsets.set(partitionKey(offset.topic, offset.partition), offset)
+    if (callback !== undefined) commit.callbacks.push((error) => callback(error, offsets))
+    if (earlier !== undefined) return
+    void this.#sendMerged(commit)
+    if (this.#queue.length > 1) this.#mergeable = commit
+  }
+
+  async #sendMerged(commit: MergedCommit): Promise<void> {
+    const seal = (): TopicPartitionOffset[] => {
+      if (this.#mergeable === commit) this.#mergeable = undefined
+      return [...commit.offsets.values()]
+    }
+    const error = await this.#once(seal).catch(unwrapped)
+    const offsets = seal()
+    if (error === undefined) this.#done(offsets)
+    else if (commit.callbacks.length === 0)
+      this.#warn(`Commit of ${offsets.length} offsets failed: ${messageOf(error)}`)
+    for (const callback of commit.callbacks) callback(error)
+  }
+
+  #once(offsets: () => readonly TopicPartitionOffset[]): Promise<void> {
+    return this.#enqueue({}, (deadline) =>
+      deadline.race('commit of offsets', this.#offsets.commitOnce(offsets())),
+    )
+  }
+
+  #enqueue(
+    options: OperationOptions,
+    commit: (deadline: Deadline) => Promise<void>,
+  ): Promise<void> {
+    const limits = { ...this.releaseDeadline?.rest, ...options }
+    const { timeoutMs = this.#settings.timeoutMs, signal } = limits
+    const deadline = new Deadline(this.#clock, { timeoutMs, signal })
+    this.#mergeable = undefined
+    return this.#queue.run(deadline, () => this.#measured(() => commit(deadline)))
   }
 
   /** Starts the timer of auto commit. */
@@ -151,6 +192,7 @@ export class Commits {
   stop(): void {
     this.#timer?.cancel()
     this.#timer = undefined
+    this.releaseDeadline = undefined
     this.#isDue = false
   }
 
@@ -170,14 +212,13 @@ export class Commits {
     const offsets = this.committable()
     if (offsets.length === 0) return
     this.#isBusy = true
-    this.#queue
-      .run(async () => await this.#measured(async () => await this.#offsets.commitOnce(offsets)))
+    this.#once(() => offsets)
       .then(
         () => this.#done(offsets),
         (error: unknown) => {
           const reason = unwrapped(error)
           // During a rebalance commits fail. Revoked partitions have already been committed.
-          if (isRetriable(reason) || reason instanceof RebalanceInProgressError) this.#isDue = true
+          if (mayPass(reason) || reason instanceof RebalanceInProgressError) this.#isDue = true
           else this.#warn(`Auto commit failed: ${messageOf(reason)}`)
         },
       )
@@ -209,9 +250,9 @@ export class Commits {
     for (const key of keys) this.#last.delete(key)
   }
 
-  /** Resolves when all commits have finished. */
-  async settled(): Promise<void> {
-    await this.#queue.idle()
+  /** Resolves when all commits have finished, or at the deadline. */
+  async settled(deadline: Deadline): Promise<void> {
+    await deadline.allow(this.#queue.run(deadline, async () => undefined))
   }
 
   #done(offsets: readonly TopicPartitionOffset[]): void {

@@ -1,5 +1,6 @@
-import { isThenable } from '@samsa/stdx'
+import { isThenable, messageOf } from '@samsa/stdx'
 import { backoffMs } from '../../backoff.ts'
+import { isOutage, waitOutOutage } from '../../outage.ts'
 import type { ConsumerEngine } from '../consumer-engine.ts'
 import type { ConsumerRecord } from '../records/consumer-record.ts'
 import { PartitionRecords } from '../records/consumer-records.ts'
@@ -51,7 +52,12 @@ export class HandlerCalls<K, V> {
     return this.#attempt(work, lane, 0)
   }
 
-  #attempt(work: Work<K, V>, lane: Lane<K, V>, attempt: number): true | Promise<boolean> {
+  #attempt(
+    work: Work<K, V>,
+    lane: Lane<K, V>,
+    attempt: number,
+    outages = 0,
+  ): true | Promise<boolean> {
     const { source } = lane
     const context =
       attempt === 0
@@ -66,7 +72,7 @@ export class HandlerCalls<K, V> {
           this.#options.eachRecord?.(work, context),
         )
     } catch (error) {
-      return this.#recover(work, lane, attempt, error)
+      return this.#recover(work, lane, attempt, outages, error)
     }
     if (!isThenable(result)) {
       this.#complete(work, source)
@@ -77,7 +83,7 @@ export class HandlerCalls<K, V> {
         this.#complete(work, source)
         return true
       },
-      (error: unknown) => this.#recover(work, lane, attempt, error),
+      (error: unknown) => this.#recover(work, lane, attempt, outages, error),
     )
   }
 
@@ -97,6 +103,7 @@ export class HandlerCalls<K, V> {
     work: Work<K, V>,
     lane: Lane<K, V>,
     attempt: number,
+    outages: number,
     error: unknown,
   ): Promise<boolean> {
     const { source } = lane
@@ -106,13 +113,16 @@ export class HandlerCalls<K, V> {
       this.#complete(work, source)
       return true
     }
-    const { clock, random } = this.#engine.cluster.world
     const record = work instanceof PartitionRecords ? undefined : work
     const isRetriable = isWorthRetry(error, this.#options.isRetriable)
+    if (isRetriable && isOutage(error)) {
+      this.#options.onError?.(error, record, 'retry')
+      await this.#pauseForOutage(lane, error, outages)
+      return await this.#attempt(work, lane, attempt, outages + 1)
+    }
     if (isRetriable && attempt < (this.#options.retries ?? 0)) {
       this.#options.onError?.(error, record, 'retry')
-      const delayMs = backoffMs(attempt, random, this.#options.retryBackoff ?? DEFAULT_BACKOFF)
-      await this.#host.wait(lane, delayMs)
+      await this.#backOff(lane, attempt)
       return await this.#attempt(work, lane, attempt + 1)
     }
     const unreadable =
@@ -134,7 +144,7 @@ export class HandlerCalls<K, V> {
     this.#options.onError?.(error, record, outcome)
     if (outcome === 'stop') throw error
     for (const { each: failed, to } of steps)
-      if (to !== 'stop') await this.#failed.hand(failed, to, error, clock.nowMs())
+      if (to !== 'stop') await this.#forward(lane, failed, to, error)
     this.#complete(work, source)
     return true
   }
@@ -152,11 +162,38 @@ export class HandlerCalls<K, V> {
     const record = work.toArray().find((stored) => stored.offset === offset)
     if (record === undefined) throw error
     this.#options.onError?.(error, record, 'dead-letter')
-    await this.#failed.hand(record, 'dead-letter', error, this.#engine.cluster.world.clock.nowMs())
+    await this.#forward(lane, record, 'dead-letter', error)
     const rest = work.without(offset)
     if (!rest.isEmpty) return await this.#attempt(rest, lane, 0)
     this.#complete(rest, lane.source)
     return true
+  }
+
+  async #forward(
+    lane: Lane<K, V>,
+    record: ConsumerRecord<K, V>,
+    to: 'retry-topic' | 'dead-letter',
+    error: unknown,
+  ): Promise<void> {
+    const { clock } = this.#engine.cluster.world
+    await waitOutOutage(
+      () => this.#failed.hand(record, to, error, clock.nowMs()),
+      (outage, failures) => this.#pauseForOutage(lane, outage, failures),
+    )
+  }
+
+  async #pauseForOutage(lane: Lane<K, V>, error: unknown, failures: number): Promise<void> {
+    const { key } = lane.source.state
+    this.#engine.warn(`Partition ${key} waits for the end of an outage: ${messageOf(error)}`)
+    await this.#backOff(lane, failures)
+  }
+
+  async #backOff(lane: Lane<K, V>, failures: number): Promise<void> {
+    const { retryBackoff = DEFAULT_BACKOFF } = this.#options
+    await this.#host.wait(
+      lane,
+      backoffMs(failures, this.#engine.cluster.world.random, retryBackoff),
+    )
   }
 
   #complete(work: Work<K, V>, source: WorkSource<K, V>): void {

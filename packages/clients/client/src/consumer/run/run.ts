@@ -16,6 +16,7 @@ import type { TopicPartitionOffset } from '../offset-and-metadata.ts'
 import type { RunningRecords } from '../running-records.ts'
 import { isTracingPending, loadTracing } from '../../tracing.ts'
 import { RebalanceInProgressError } from '../consumer-errors.ts'
+import { LAST_COMMIT_MS } from '../positions/commits.ts'
 import { HandlerCalls, hasLeft } from './handler-calls.ts'
 import { WorkSource } from './lane.ts'
 import type { Work, Lane, RunLoad } from './lane.ts'
@@ -443,7 +444,9 @@ class Runner<K, V> implements RunningRecords, ReaderQueues {
     const sources = [...this.#sources.values()]
     for (const source of sources) source.clear()
     await this.#idle(sources)
-    await this.#engine.commits?.beforeLeaving(this.#engine.settings.defaultApiTimeoutMs)
+    const { commits, settings } = this.#engine
+    const isAborted = this.#options.signal?.aborted === true
+    await commits?.beforeLeaving(isAborted ? LAST_COMMIT_MS : settings.defaultApiTimeoutMs)
     for (const source of sources) {
       source.abort.abort()
       const { state, done } = source

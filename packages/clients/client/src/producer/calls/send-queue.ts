@@ -38,6 +38,7 @@ export class SendQueue implements LineOwner {
   #bytes = 0
   #ticker: Timer | undefined
   #idleTicks = 0
+  #admitsAll = false
   /** Shared by all calls: a stack for each would take more memory than its record. */
   #exhausted: Error | undefined
 
@@ -56,8 +57,19 @@ export class SendQueue implements LineOwner {
   admit(topic: string): void {
     const { room } = this.#context
     if (room.isFree && !this.#lines.has(topic)) return
+    if (this.#admitsAll) return
     const limitBytes = this.#limitBytes * (this.#isStalled ? 1 : BURST_FACTOR)
     if (this.#bytes + room.excessBytes > limitBytes) throw this.#exhaustedError()
+  }
+
+  /** For `sendAll`: if the queue is short now, it admits all calls that `send` makes. */
+  together<T>(send: () => T): T {
+    this.#admitsAll = this.#bytes <= this.#limitBytes && !this.#isStalled
+    try {
+      return send()
+    } finally {
+      this.#admitsAll = false
+    }
   }
 
   /** Adds the call's records to batches, now or later. Returns `outcome`, limited by `options`. */

@@ -3,7 +3,7 @@ import { messageOf } from '@samsa/stdx'
 import { backoffMs } from '../../backoff.ts'
 import type { Cluster } from '../../cluster.ts'
 import type { Deadline } from '../../deadline.ts'
-import { isUnavailable } from '../../retry.ts'
+import { waitOutOutage } from '../../outage.ts'
 
 /** Failures that are further apart belong to different outages. */
 const OUTAGE_GAP_MS = 60_000
@@ -42,14 +42,11 @@ export class SerializerRetries {
 
   /** Repeats `attempt` while its service is not available. */
   async run(what: string, deadline: Deadline, attempt: () => Promise<void>): Promise<void> {
-    for (;;) {
-      try {
-        return await deadline.race(what, attempt(), () => this.failure)
-      } catch (error) {
-        if (!isUnavailable(error) || this.#timers.isClosed) throw error
-        await deadline.race(what, this.backOff(error), () => error)
-      }
-    }
+    const attempts = waitOutOutage(attempt, async (error) => {
+      if (!deadline.isOver) await this.backOff(error)
+      if (deadline.isOver || this.#timers.isClosed) throw error
+    })
+    await deadline.race(what, attempts, () => this.failure)
   }
 
   close(): void {

@@ -50,6 +50,8 @@ export interface ApplicationOptions<Topics extends TopicMap = TopicMap> {
   readonly replyTopic?: string | undefined
   /** Other names for the headers of requests and replies, for the template and all listeners. */
   readonly replyHeaders?: ReplyHeaderNames | undefined
+  /** How long `start` waits for a cluster or a token provider that is away; 300000 by default. */
+  readonly startTimeoutMs?: number | undefined
   /** How long `close` waits for running handlers, and then for unsent records; 10000 by default. */
   readonly shutdownTimeoutMs?: number | undefined
   /** `console` by default. */
@@ -67,6 +69,7 @@ export const applicationOptionNames: readonly (keyof ApplicationOptions)[] = [
   'transactionalIdPrefix',
   'replyTopic',
   'replyHeaders',
+  'startTimeoutMs',
   'shutdownTimeoutMs',
   'logger',
 ]

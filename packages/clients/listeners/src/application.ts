@@ -32,6 +32,7 @@ export interface ApplicationHealth {
 }
 
 const READY_CHECK_MS = 10
+const START_TIMEOUT_MS = 300_000
 
 /**
  * The listeners and the template of one service, with one start, one health report and one
@@ -48,6 +49,7 @@ export class KafkaApplication<const Topics extends TopicMap = TopicMap> implemen
   readonly #listeners = new Map<Listener, ListenerSettings>()
   readonly #observers = new Set<(event: ListenerEvent) => void>()
   #declared: Promise<unknown> | undefined
+  readonly #closed = new AbortController()
   #closing: Promise<void> | undefined
 
   /** Throws a TypeError or a ConfigError if an option is invalid. */
@@ -174,6 +176,10 @@ export class KafkaApplication<const Topics extends TopicMap = TopicMap> implemen
 
   /** The first step of `start`, for a program that sends records before its listeners start. */
   async declareTopics(): Promise<void> {
+    await this.#waitForCluster(() => this.#declareTopics())
+  }
+
+  async #declareTopics(): Promise<void> {
     const { topics = [] } = this.#options
     await (this.#declared ??= Promise.all(
       topics.map((topic) => this.#environment.topics.declare(topic)),
@@ -184,19 +190,12 @@ export class KafkaApplication<const Topics extends TopicMap = TopicMap> implemen
   }
 
   /**
-   * Creates the declared topics and starts the listeners. If it rejects, the application is closed.
+   * Creates the declared topics and starts the listeners. Waits for up to `startTimeoutMs` if the
+   * cluster is away; {@link close} ends that wait. If it rejects, the application is closed.
    */
   async start(): Promise<void> {
     try {
-      await this.declareTopics()
-      await this.#inbox?.open()
-      await this.#environment.producers.recover(this.admin)
-      if (this.#closing !== undefined) throw new Error('The application is closed')
-      await Promise.all(
-        [...this.#listeners].flatMap(([listener, { autoStart }]) =>
-          autoStart === false ? [] : [listener.start()],
-        ),
-      )
+      await this.#waitForCluster(() => this.#start())
     } catch (error) {
       await this.close()
       throw error
@@ -264,7 +263,35 @@ export class KafkaApplication<const Topics extends TopicMap = TopicMap> implemen
     await this.close()
   }
 
+  async #start(): Promise<void> {
+    await this.#declareTopics()
+    await this.#inbox?.open()
+    await this.#environment.producers.recover(this.admin)
+    if (this.#closing !== undefined) throw new Error('The application is closed')
+    await Promise.all(
+      [...this.#listeners].flatMap(([listener, { autoStart }]) =>
+        autoStart === false ? [] : [listener.start()],
+      ),
+    )
+  }
+
+  async #waitForCluster(step: () => Promise<void>): Promise<void> {
+    const { clock, random, logger } = this.#environment
+    const { startTimeoutMs: timeoutMs = START_TIMEOUT_MS } = this.#options
+    const { signal } = this.#closed
+    const deadline = new toolkit.Deadline(clock, { timeoutMs, signal })
+    let failure: unknown
+    const attempts = toolkit.waitOutOutage(step, async (error, failures) => {
+      if (deadline.isOver) throw error
+      failure = error
+      logger.warn(`The application cannot start yet, and tries again: ${messageOf(error)}`)
+      await sleep(clock, toolkit.backoffMs(failures, random), signal)
+    })
+    await deadline.race('the start of the application (startTimeoutMs)', attempts, () => failure)
+  }
+
   async #close(): Promise<void> {
+    this.#closed.abort(new Error('The application is closed'))
     try {
       await this.stop()
       await this.#inbox?.close()

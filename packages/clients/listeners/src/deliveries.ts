@@ -52,6 +52,8 @@ interface Call {
   readonly nextOffset: number
   readonly round: number
   readonly retries: number
+  /** The retries because of an outage, which do not count as `retries`. */
+  readonly outages?: number
   /** Set if the call has been made and has failed. */
   readonly failed?: { readonly error: unknown } | undefined
 }
@@ -155,8 +157,12 @@ export class Deliveries {
         action === 'retry' || action === 'retry-topic' ? 'warn' : 'error'
       ](line)
       if (action === 'retry') {
-        await run.wait(policy.backoffMs(call.retries))
-        calls.push({ ...call, retries: call.retries + 1, failed: undefined })
+        const { retries, outages = 0 } = call
+        await run.wait(policy.backoffMs(retries + outages))
+        const count = toolkit.isOutage(failure.error)
+          ? { outages: outages + 1 }
+          : { retries: retries + 1 }
+        calls.push({ ...call, ...count, failed: undefined })
       } else {
         const disposal = this.#dispose(call, failure, action)
         await (run.keep?.(disposal) ?? disposal)

@@ -121,7 +121,7 @@ export class ErrorPolicy {
   #plan({ error, records, round, retries }: Failure): ErrorAction {
     const { isRetriable, retryTopics, deadLetterTopic } = this.#settings
     if (toolkit.isWorthRetry(error, isRetriable)) {
-      if (retries < this.#retries) return 'retry'
+      if (retries < this.#retries || toolkit.isOutage(error)) return 'retry'
       const oldestMs =
         this.#environment.clock.nowMs() -
         ((retryTopics ? retryTopics.timeoutMs : undefined) ?? Infinity)

@@ -1,7 +1,7 @@
 // Request and reply, with the headers that Spring for Apache Kafka and NestJS both use.
-import { NotRetriableError, toolkit } from '@samsa/client'
-import type { Consumer, OutgoingHeader, ProducerRecord } from '@samsa/client'
-import { sleep, unlessAborted } from '@samsa/ports'
+import { BufferExhaustedError, KafkaTimeoutError, NotRetriableError, toolkit } from '@samsa/client'
+import type { Consumer, OperationOptions, OutgoingHeader, ProducerRecord } from '@samsa/client'
+import { sleep } from '@samsa/ports'
 import { int32Bytes, messageOf, replyTopicProblem } from '@samsa/stdx'
 import type { Environment } from './environment.ts'
 import { Serialized } from './formats.ts'
@@ -53,7 +53,10 @@ export class ReplyError extends Error {
   override name = 'ReplyError'
 }
 
-/** No reply has arrived in time. The request may still be handled. */
+/**
+ * No reply has arrived in time. The request may still be handled. It has a `cause` if no broker has
+ * acknowledged the request.
+ */
 export class ReplyTimeoutError extends Error {
   override name = 'ReplyTimeoutError'
 }
@@ -108,10 +111,10 @@ export async function sendReply(
   const address = addressReply(environment, request, replyTo)
   const needsReply = result !== undefined || replyTo === true
   if (address === undefined || !needsReply) return
-  await environment.producers.current.send(
-    { ...address, value: result },
-    replyTo === true ? { timeoutMs: REPLY_METADATA_TIMEOUT_MS } : {},
-  )
+  const producer = environment.producers.current
+  if (replyTo === true)
+    await producer.partitionsFor(address.topic, { timeoutMs: REPLY_METADATA_TIMEOUT_MS })
+  await producer.send({ ...address, value: result })
 }
 
 export async function sendErrorReply(
@@ -164,7 +167,7 @@ export class ReplyInbox {
    * there is none by then.
    */
   async exchange(
-    send: (headers: OutgoingHeader[]) => Promise<unknown>,
+    send: (headers: OutgoingHeader[], limits: OperationOptions) => Promise<unknown>,
     count: number,
     options: RequestOptions,
   ): Promise<AnyRecord[]> {
@@ -173,36 +176,41 @@ export class ReplyInbox {
     signal?.throwIfAborted()
     const id = Buffer.from(random.bytes(16)).toString('hex')
     const replies: AnyRecord[] = []
+    const deadline = new toolkit.Deadline(clock, { timeoutMs, signal })
     const { promise, resolve, reject } = Promise.withResolvers<void>()
-    const timer = clock.after(timeoutMs, resolve)
     this.#waiting.set(id, (reply) => replies.push(reply) >= count && resolve())
+    let isSent = false
     const request = async (): Promise<void> => {
       const partition = await this.open()
       if (!this.#waiting.has(id)) return
-      await send([
+      const headers = [
         { key: headerNames.correlationId, value: id },
         { key: headerNames.topic, value: this.#topic },
         { key: headerNames.partition, value: int32Bytes(partition) },
-      ])
+      ]
+      await send(headers, deadline.rest)
+      isSent = true
     }
     try {
       request().catch(reject)
-      const closable = unlessAborted(promise, this.#closing.signal)
-      await (signal === undefined ? closable : unlessAborted(closable, signal))
+      const closable = toolkit.within(clock, { signal: this.#closing.signal }, 'a reply', promise)
+      await deadline.race('the request', closable)
+    } catch (error) {
+      if (!(error instanceof KafkaTimeoutError) || error instanceof BufferExhaustedError)
+        throw error
+      const message = `No reply has arrived on ${this.#topic} within ${timeoutMs} ms`
+      if (replies.length === 0) throw new ReplyTimeoutError(message, isSent ? {} : { cause: error })
     } finally {
       // After an abort, this removes the listener from the signal of the inbox.
       resolve()
-      timer.cancel()
       this.#waiting.delete(id)
     }
-    if (replies.length === 0)
-      throw new ReplyTimeoutError(`No reply has arrived on ${this.#topic} within ${timeoutMs} ms`)
     return replies.slice(0, count)
   }
 
   async close(): Promise<void> {
     this.#closing.abort(new Error('The application was closed before the reply arrived'))
-    await this.#consumer?.close()
+    await this.#consumer?.close({ timeoutMs: this.#environment.shutdownTimeoutMs })
   }
 
   async #open(): Promise<number> {

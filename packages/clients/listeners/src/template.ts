@@ -81,8 +81,9 @@ export class KafkaTemplate<Topics extends TopicMap = TopicMap> {
   async sendOffsets(
     offsets: readonly TopicPartitionOffset[],
     group: ConsumerGroupMetadata,
+    options?: OperationOptions,
   ): Promise<void> {
-    await this.#environment.producers.current.sendOffsets(offsets, group)
+    await this.#environment.producers.current.sendOffsets(offsets, group, options)
   }
 
   /**
@@ -115,8 +116,8 @@ export class KafkaTemplate<Topics extends TopicMap = TopicMap> {
     options: RequestOptions & { readonly count: number },
   ): Promise<ConsumerRecord<string | null, Reply>[]> {
     if (this.#inbox === undefined) throw new TypeError('Requests need the option replyTopic')
-    const send = async (headers: OutgoingHeader[]): Promise<unknown> =>
-      await this.#environment.producers.plain.send(outgoing(record, headers))
+    const send = async (headers: OutgoingHeader[], limits: OperationOptions): Promise<unknown> =>
+      await this.#environment.producers.plain.send(outgoing(record, headers), limits)
     return (await this.#inbox.exchange(send, options.count, options)) as ConsumerRecord<
       string | null,
       Reply
@@ -129,7 +130,7 @@ export class KafkaTemplate<Topics extends TopicMap = TopicMap> {
    */
   async receive(
     place: TopicPartitionOffset,
-    { timeoutMs = 5000 }: Pick<OperationOptions, 'timeoutMs'> = {},
+    { timeoutMs = 5000, signal }: OperationOptions = {},
   ): Promise<AnyRecord | undefined> {
     const { kafka, formats } = this.#environment
     const deserializers = formats.deserializers({}, (topic) => topic)
@@ -139,21 +140,24 @@ export class KafkaTemplate<Topics extends TopicMap = TopicMap> {
       allowAutoCreateTopics: false,
     })
     consumer.assign([place])
-    const [record] = await consumer.poll({ timeoutMs, maxRecords: 1 })
+    const [record] = await consumer.poll({ timeoutMs, maxRecords: 1, ...(signal && { signal }) })
     return record?.offset === place.offset ? record : undefined
   }
 
   /** Resolves when all records that were sent have an outcome. */
-  async flush(): Promise<void> {
-    await this.#environment.producers.current.flush()
+  async flush(options?: OperationOptions): Promise<void> {
+    await this.#environment.producers.current.flush(options)
   }
 
   /**
    * Returns the leader, replicas and ISR of each partition, from cached metadata unless it is
    * stale.
    */
-  async partitionsFor(topic: string): Promise<readonly PartitionMetadata[]> {
-    return await this.#environment.producers.plain.partitionsFor(topic)
+  async partitionsFor(
+    topic: string,
+    options?: OperationOptions,
+  ): Promise<readonly PartitionMetadata[]> {
+    return await this.#environment.producers.plain.partitionsFor(topic, options)
   }
 
   /** The metrics of the producer for records outside transactions, with Kafka's names. */

@@ -3,7 +3,9 @@ import type { KafkaContext, MessageHandler, ReadPacket } from '@nestjs/microserv
 import * as kafkajs from '@samsa/kafkajs'
 import { replyHeaderNames } from '@samsa/listeners'
 import type { ReplyHeaderNames } from '@samsa/listeners'
-import { replyTopicProblem } from '@samsa/stdx'
+import { createNodeWorld } from '@samsa/node-runtime'
+import { sleep } from '@samsa/ports'
+import { messageOf, replyTopicProblem } from '@samsa/stdx'
 import { isObservable } from 'rxjs'
 import { createKafka } from './kafka-client.ts'
 import type { TransportOptions } from './kafka-client.ts'
@@ -17,6 +19,9 @@ const HAS_METADATA = 'readMetadata' in ServerKafka.prototype
 const CORRELATION_ID: string = KafkaHeaders.CORRELATION_ID
 /** Far below the size from which Nest's parser rejects a message. */
 const SMALL_BYTES = 1024 * 1024
+const START_TIMEOUT_MS = 300_000
+/** Each attempt has backed off already. */
+const START_PAUSE_MS = 1000
 
 /**
  * A stream or an error of a handler that was called directly. The versions of Nest differ in what
@@ -47,6 +52,7 @@ export class SamsaServerKafka extends ServerKafka {
   }
   readonly #allowedReplyTopics: readonly string[] | undefined
   readonly #headerNames: ReplyHeaderNames | undefined
+  #starting: AbortController | undefined
 
   /**
    * `allowedReplyTopics` are the topics that a request may name; by default all but internal ones.
@@ -66,6 +72,35 @@ export class SamsaServerKafka extends ServerKafka {
     super(options)
     this.#allowedReplyTopics = allowedReplyTopics
     this.#headerNames = replyHeaders && replyHeaderNames(replyHeaders)
+  }
+
+  /**
+   * @internal Waits for a cluster that is away, unless the options set `retries`. The default ones
+   * of kafkajs end after ten seconds.
+   */
+  override async start(callback: () => void): Promise<void> {
+    const { client, consumer, producer } = this.options
+    const isLimited = [client, consumer, producer].some((own) => own?.retry?.retries !== undefined)
+    const { clock } = createNodeWorld()
+    const untilMs = clock.monotonicMs() + (isLimited ? 0 : START_TIMEOUT_MS)
+    const { signal } = (this.#starting = new AbortController())
+    for (;;) {
+      try {
+        return await super.start(callback)
+      } catch (error) {
+        signal.throwIfAborted()
+        if (!isUnreachable(error) || clock.monotonicMs() >= untilMs) throw error
+        this.logger.warn(`The server cannot start yet, and tries again: ${messageOf(error)}`)
+        await Promise.allSettled([this.consumer?.disconnect(), this.producer?.disconnect()])
+        await sleep(clock, START_PAUSE_MS, signal)
+      }
+    }
+  }
+
+  /** @internal */
+  override async close(): Promise<void> {
+    this.#starting?.abort(new Error('The server was closed before it had started'))
+    await super.close()
   }
 
   /** @internal */
@@ -207,4 +242,12 @@ function isSmallEvent({ message: { key, value, headers } }: Payload): boolean {
     bytes += name.length + (header?.length ?? 0)
   }
   return bytes < SMALL_BYTES
+}
+
+function isUnreachable(error: unknown): boolean {
+  const last = error instanceof kafkajs.KafkaJSNumberOfRetriesExceeded ? error.cause : error
+  return (
+    last instanceof kafkajs.KafkaJSConnectionError ||
+    last instanceof kafkajs.KafkaJSRequestTimeoutError
+  )
 }

@@ -1,6 +1,7 @@
 // What waits during an outage is bounded, and continues correctly after it.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { queryObjects } from 'node:v8'
 import { BufferExhaustedError, Kafka, KafkaTimeoutError } from '@samsa/client'
 import { KafkaApplication } from '@samsa/listeners'
 import { avro, schemaSerializer } from '@samsa/serde'
@@ -44,6 +45,19 @@ for (const fault of ['refuses', 'hangs'] as const) {
       },
     )
 }
+
+simulated('a send that gave up behind another one releases its record', async (site) => {
+  class Outgoing {
+    readonly topic = 'out'
+    readonly value = 'x'
+  }
+  const producer = new Kafka(site.config()).producer()
+  site.fail('broker', 'hangs')
+  for (let count = 0; count < 1000; count++)
+    producer.send(new Outgoing(), count === 0 ? {} : { timeoutMs: 100 }).catch(() => {})
+  await site.sleep(1000)
+  assert.ok(queryObjects(Outgoing, { format: 'count' }) < 10)
+})
 
 simulated('one sendAll may be larger than a burst', async (site) => {
   const producer = new Kafka(site.config()).producer({ valueSerializer: async () => null })

@@ -16,7 +16,7 @@ export class TopicLine {
   readonly #context: CallContext
   readonly #owner: LineOwner
   /** A new iterator would have to skip all deleted entries. */
-  readonly #cursor = this.calls.values()
+  #cursor = this.calls.values()
   #first: SendCall | undefined
   #waitsFor: Wait | undefined
   /** The request for metadata outlives the call that began it, if others still need it. */
@@ -35,7 +35,11 @@ export class TopicLine {
   remove(call: SendCall): void {
     this.calls.delete(call)
     if (this.calls.size === 0) this.#loading?.abort()
-    if (call !== this.#first) return
+    if (call !== this.#first) {
+      // An iterator that stands still keeps deleted entries in memory.
+      this.#cursor = this.calls.values()
+      return
+    }
     this.#first = undefined
     if (this.#waitsFor === undefined) return
     this.#context.room.cancel(this.#resume)

@@ -535,8 +535,8 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
       faults: [
         {
           file: 'consumer/positions/commits.ts',
-          code: 'this.#queue.run(',
-          broken: 'new Sequence().run(',
+          code: 'return this.#queue.run(',
+          broken: 'return new CommitQueue().run(',
         },
       ],
     },

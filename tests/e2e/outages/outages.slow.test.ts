@@ -17,8 +17,8 @@ const OUTAGES: readonly (readonly [Service, Fault])[] = [
   ['registry', 'hangs'],
   ['registry token', 'hangs'],
 ]
-/** Longer than `max.block.ms`, `default.api.timeout.ms` and `transaction.timeout.ms`. */
-const OUTAGE_MS = Number(process.env['OUTAGE_MS'] ?? 70_000)
+/** Longer than `max.block.ms`, `delivery.timeout.ms` and `transaction.timeout.ms`. */
+const OUTAGE_MS = 130_000
 const LOGGED_WITHIN_MS = 50_000
 const VALUES = ['a', 'b', 'c']
 
@@ -32,7 +32,10 @@ async function meetOutage(
 ): Promise<void> {
   const hasSchemas = service.startsWith('registry')
   const valueSerializer = hasSchemas ? schemaSerializer(site.startRegistry(), TEXT) : 'string'
-  const producer = site.kafka.producer<string, string>({ valueSerializer })
+  const producer = site.kafka.producer<string, string>({
+    valueSerializer,
+    deliveryTimeoutMs: 2 * OUTAGE_MS,
+  })
   const send = (value: string): Promise<unknown> => producer.send({ topic: 'in', key: 'k', value })
   let hasBegun = false
   const handling = (value: unknown): void => {
@@ -48,7 +51,7 @@ async function meetOutage(
     (error: unknown) => (failure = error),
   )
   await site.sleep(5000)
-  const sent = [send('b')]
+  const sent = send('b')
   await site.sleep(10_000)
   assert.ok(hasBegun, String(failure))
   if (service !== 'broker') await send('c')
@@ -58,7 +61,7 @@ async function meetOutage(
   assert.equal(isLogged, isNoticed, `the outage is not logged: ${site.log.join('\n')}`)
   await site.sleep(OUTAGE_MS - LOGGED_WITHIN_MS)
   site.repair()
-  await Promise.all(sent).catch(() => send('b'))
+  await sent
   if (service === 'broker') await send('c')
   assert.ok(site.failedCalls < OUTAGE_MS / 200, `${site.failedCalls} calls without a back-off`)
 

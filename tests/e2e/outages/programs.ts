@@ -58,8 +58,8 @@ const loop: Program = async (setup) => {
   const { consumer, producer } = clients(setup)
   for await (const { value } of consumer) {
     setup.handling(value)
-    const send = (): Promise<unknown> => producer.send({ topic: 'out', value })
-    await send().catch(send).catch(send)
+    const send = (): Promise<unknown> => producer.send({ topic: 'out', value }).catch(send)
+    await send()
   }
 }
 

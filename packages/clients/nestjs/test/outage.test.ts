@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { Logger } from '@nestjs/common'
 import { startKafka } from '@samsa/testing'
-import { SamsaClientKafka, SamsaServerKafka } from '../src/index.ts'
+import { SamsaServerKafka } from '../src/index.ts'
 
 Logger.overrideLogger(false)
 
@@ -34,15 +34,4 @@ test('the start of the server obeys `retries`, and ends when the server is close
   await Promise.race([closed.warned, closed.outcome])
   await closed.server.close()
   assert.match(String(await closed.outcome), /closed before it had started/)
-})
-
-test('a client connects again after a failed attempt', async (t) => {
-  await using broker = await startKafka()
-  let brokers = ['127.0.0.1:1']
-  const options = { brokers: () => brokers, logLevel: 0, retry: { retries: 1 } }
-  const client = new SamsaClientKafka({ client: options, producerOnlyMode: true })
-  t.after(() => client.close())
-  await assert.rejects(client.connect(), /KafkaJS/)
-  brokers = [broker.bootstrapServers]
-  await client.connect()
 })

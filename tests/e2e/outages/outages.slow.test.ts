@@ -44,6 +44,10 @@ async function meetOutage(
     site.fail(service, fault)
   }
   await send('a')
+  if (name.includes('share')) {
+    const start = { topic: 'in', partition: 0, offset: 0 }
+    ;(await site.kafka.admin().alterShareGroupOffsets('queue', [start])).all()
+  }
   handling('the start')
   let failure: unknown
   const registry = hasSchemas ? site.registry() : undefined
@@ -72,6 +76,8 @@ async function meetOutage(
     copies = (await site.read('out')).map((bytes) => bytes.toString().slice(-1))
   }
   const distinct = name.endsWith('exactly once') ? copies : [...new Set(copies)]
+  // A queue has no order.
+  if (name.includes('share')) distinct.sort()
   assert.deepEqual(distinct, VALUES, `${copies.join()} after ${site.log.slice(-4).join('\n')}`)
 }
 

@@ -76,6 +76,19 @@ const deadLetters: Program = async (setup) => {
   }).finished
 }
 
+const share: Program = async (setup) => {
+  const kafka = new Kafka(setup.client)
+  const format = formats(setup)
+  const producer = kafka.producer<null, string | null>(format.producer)
+  const consumer = kafka.shareConsumer({ groupId: 'queue', ...format.consumer })
+  await consumer.subscribe('in').run({
+    async eachRecord({ value }) {
+      setup.handling(value)
+      await producer.send({ topic: 'out', value })
+    },
+  })
+}
+
 function listener(options: ListenerDefaults & { readonly transactional?: boolean }): Program {
   return async (setup) => {
     const { consumer, producer } = formats(setup)
@@ -114,6 +127,7 @@ export const programs: Readonly<Record<string, Program>> = {
   'for await': loop,
   run: run('classic'),
   'run with the consumer protocol': run('consumer'),
+  'a share consumer': share,
   'run that writes dead letters': deadLetters,
   'a listener without retries': listener({ retries: 0 }),
   'a listener with retry topics': listener({ retryTopics: { attempts: 2, delayMs: 1000 } }),

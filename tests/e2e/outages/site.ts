@@ -17,6 +17,8 @@ export type Fault = 'refuses' | 'hangs' | number
 
 const BROKER = {
   ...SINGLE_NODE,
+  'share.coordinator.state.topic.replication.factor': '1',
+  'share.coordinator.state.topic.num.partitions': '1',
   listeners: `${SINGLE_NODE['listeners']},SASL_PLAINTEXT://broker:9094`,
   'listener.security.protocol.map':
     'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT',

@@ -48,11 +48,6 @@ const MOCKED =
 
 const differences: readonly Difference[] = [
   {
-    file: 'loggers/',
-    tests: /Console logs|includes the namespace|calls log function|logLevel after instantiation/,
-    reason: 'expects the timestamp of a faked Date; the clients keep the real time',
-  },
-  {
     file: 'index.spec.js',
     tests: /commit mapping|passes options|isolation level|retry configurations/,
     reason: 'mocks every client and checks the arguments of their constructors',

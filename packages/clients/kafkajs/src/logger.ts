@@ -1,4 +1,4 @@
-import { clock } from './world.ts'
+import { displayedDate } from '@samsa/node-runtime'
 
 /**
  * The log levels of kafkajs. An entry is written if its level is not higher than that of the
@@ -70,7 +70,7 @@ export function createLogger(
       (message: string, extra: object = {}): void => {
         if (logLevel[label] > (ownLevel ?? shared.level)) return
         const log = {
-          timestamp: new Date(clock.nowMs()).toISOString(),
+          timestamp: displayedDate().toISOString(),
           logger: 'kafkajs',
           message,
           ...extra,

@@ -29,3 +29,8 @@ export const clearImmediate = original(nodeGlobals, 'clearImmediate')
 export const nextTick = original(nodeGlobals.process, 'nextTick')
 export const performance = original(nodeGlobals, 'performance')
 export const Date = original(nodeGlobals, 'Date')
+
+/** The time that the program sees, which its tests may have faked. Only for display. */
+export function displayedDate(): globalThis.Date {
+  return new globalThis.Date()
+}

@@ -16,6 +16,12 @@ const LONG_TURN_MS = 20
 /** Marking the start of a turn costs an immediate, which is too much for every small request. */
 const MARK_INTERVAL_MS = 2
 
+/** A timeout that is this late waits as long again, up to `MAX_GRACE_MS`. */
+const LATE_MS = 50
+const MAX_GRACE_MS = 1000
+/** The loop may be blocked again during that wait. A dead peer must still time out. */
+const MAX_GRACES = 5
+
 /** Timers that have neither fired nor been cancelled. */
 const pending = new Set<NodeTimer>()
 
@@ -54,11 +60,23 @@ class NodeTimer implements Timer {
   }
 }
 
+function startTimeout(delayMs: number, fire: () => void): Timer {
+  let graces = 0
+  const due = (): void => {
+    const lateMs = performance.now() - timer.dueMs
+    if (lateMs < LATE_MS || graces++ === MAX_GRACES) fire()
+    else timer = new NodeTimer(Math.min(lateMs, MAX_GRACE_MS), due)
+  }
+  let timer = new NodeTimer(delayMs, due)
+  return { cancel: () => timer.cancel() }
+}
+
 /** The operating system's clock. Timers keep the process alive until they fire or are cancelled. */
 export const nodeClock: Clock = {
   nowMs: () => Date.now(),
   monotonicMs: () => performance.now(),
-  after: (delayMs, fire) => new NodeTimer(delayMs, fire),
+  after: (delayMs, fire, kind) =>
+    kind === 'timeout' ? startTimeout(delayMs, fire) : new NodeTimer(delayMs, fire),
 }
 
 let isTurnMarked = false

@@ -18,6 +18,7 @@ import { nodeNames, passAddresses } from './names/resolver.ts'
 import { networkError } from './network-error.ts'
 import { sharedRead, withSharedRead } from './read-buffer.ts'
 import { NetworkThreads } from './threads/network-threads.ts'
+import { RepeaterConnection } from './threads/repeater-connection.ts'
 import { ThreadConnection } from './threads/thread-connection.ts'
 import { AcceptedTlsConnection } from './tls/accepted-tls-connection.ts'
 import { NodeTlsContext } from './tls/tls-context.ts'
@@ -36,7 +37,12 @@ export function createNodeNetwork(
 ): Network {
   return {
     listen: (address, handlers) => listen(address, handlers, readMode, threads),
-    connect: connectTo,
+    connect(address, handler) {
+      if (address.onThread === undefined) return connectTo(address, handler)
+      const connection = new RepeaterConnection(address, handler)
+      address.onThread(connection)
+      return connection
+    },
     lookUp: (host, found) =>
       isIP(host) === 0 ? nodeNames.lookUp(host, found) : nextTick(found, [host]),
     tlsContext: (settings) => new NodeTlsContext(settings),

@@ -72,6 +72,7 @@ export function createNodeWorld(options: NodeWorldOptions = {}): NodeWorld {
     get cores() {
       return availableParallelism()
     },
+    canBlock: true,
     memory: nodeMemory,
     web: nodeWeb,
     kerberos: systemKerberos,

@@ -11,7 +11,8 @@ export interface Clock {
   monotonicMs(): number
   /**
    * Calls `fire` once, after at least `delayMs`. A delay of 0 fires in a later turn, never in this
-   * one.
+   * one. A `timeout` is the limit of a wait for a peer. If it becomes due while the event loop is
+   * blocked, it fires up to a second after the block, since the peer's bytes may be in the socket.
    */
-  after(delayMs: number, fire: () => void): Timer
+  after(delayMs: number, fire: () => void, kind?: 'timeout'): Timer
 }

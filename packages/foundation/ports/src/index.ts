@@ -20,6 +20,7 @@ export type { Memory } from './memory.ts'
 export { NameCache } from './name-cache.ts'
 export type { Dialer, Resolved, Resolver } from './name-cache.ts'
 export { NetworkError, withTls } from './network.ts'
+export type { Repeater, RepeatPlan } from './repeater.ts'
 export type {
   Connection,
   ConnectionHandler,

@@ -1,5 +1,6 @@
 import type { File } from './disk.ts'
 import type { Logger } from './logger.ts'
+import type { Repeater } from './repeater.ts'
 import type { TlsContext, TlsSession, TlsSettings } from './tls.ts'
 
 /**
@@ -79,6 +80,11 @@ export interface RemoteAddress {
   readonly host: string
   readonly port: number
   readonly tls?: TlsContext
+  /**
+   * Asks for a socket in another thread. A network that provides one calls this before `connect`
+   * returns; others ignore it.
+   */
+  readonly onThread?: (repeater: Repeater) => void
 }
 
 export interface ListenHandlers {

@@ -20,6 +20,8 @@ export interface World {
   readonly random: Random
   /** The number of cores that the process may use. 1 in the simulator. */
   readonly cores: number
+  /** Whether a program's code may block the event loop while time passes. Not in a simulation. */
+  readonly canBlock?: boolean
   /** Absent in the simulator. */
   readonly memory?: Memory
   /** Only for a node, which sheds load near the limit. Absent in the simulator. */

@@ -6,6 +6,7 @@ import type {
   ConnectionHandler,
   Network,
   NetworkError,
+  RemoteAddress,
   Timer,
 } from '@samsa/ports'
 import { inMicrotask, messageOf } from '@samsa/stdx'
@@ -56,6 +57,7 @@ export interface RpcClientOptions {
    * request is sent.
    */
   readonly reusesMemory?: boolean
+  readonly onThread?: RemoteAddress['onThread']
   readonly traffic?: Traffic | undefined
   /** Called when the connection is open. Requests that were sent before are written then. */
   readonly opened?: () => void
@@ -154,7 +156,11 @@ export class RpcClient {
       data: (chunk) => this.#data(chunk),
       closed: (error) => this.#closed(error),
     }
-    this.#connection = options.network.connect({ host: options.host, port: options.port }, handler)
+    const { host, port, onThread } = options
+    this.#connection = options.network.connect(
+      { host, port, ...(onThread && { onThread }) },
+      handler,
+    )
     this.#watch(this.#openDeadlineMs)
   }
 
@@ -279,8 +285,10 @@ export class RpcClient {
     const { host, port, clock, requestTimeoutMs } = this.#options
     // Authentication may wait for a callback of the program, which has no timeout of its own.
     const ended = Promise.withResolvers<never>()
-    const limit = clock.after(requestTimeoutMs, () =>
-      this.#end(new RpcError('timeout', `no authentication at ${host}:${port} in time`)),
+    const limit = clock.after(
+      requestTimeoutMs,
+      () => this.#end(new RpcError('timeout', `no authentication at ${host}:${port} in time`)),
+      'timeout',
     )
     const held = (this.#held = { chunks: [], pending: [], abandon: ended.reject })
     this.#nextAuthentication = undefined
@@ -489,7 +497,7 @@ export class RpcClient {
     this.#timer?.cancel()
     this.#timerAtMs = deadlineMs
     const delayMs = Math.max(0, deadlineMs - this.#options.clock.monotonicMs())
-    this.#timer = this.#options.clock.after(delayMs, () => this.#expire())
+    this.#timer = this.#options.clock.after(delayMs, () => this.#expire(), 'timeout')
   }
 
   #expire(): void {

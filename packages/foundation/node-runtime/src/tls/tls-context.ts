@@ -1,7 +1,13 @@
 import type { X509Certificate } from 'node:crypto'
 import { isIP } from 'node:net'
 import type { LookupFunction, OnReadOpts } from 'node:net'
-import type { ConnectionOptions, SecureContext, SecureContextOptions, TLSSocket } from 'node:tls'
+import type {
+  ConnectionOptions,
+  PeerCertificate,
+  SecureContext,
+  SecureContextOptions,
+  TLSSocket,
+} from 'node:tls'
 
 import { TlsSettingsError } from '@samsa/ports'
 import type { Certificate, TlsContext, TlsSettings } from '@samsa/ports'
@@ -38,6 +44,7 @@ export class NodeTlsContext implements TlsContext {
   readonly #chain: readonly X509Certificate[]
   readonly #trusted: readonly X509Certificate[] | undefined
   readonly #connectOptions: ConnectionOptions
+  readonly #secureOptions: SecureContextOptions
   /** The last session ticket of each server, by `host:port`. */
   readonly #sessions = new Map<string, Buffer>()
 
@@ -72,10 +79,12 @@ export class NodeTlsContext implements TlsContext {
         // A second handshake would take the event loop's time without waiting in the queue.
         secureOptions: nodeCrypto().constants.SSL_OP_NO_RENEGOTIATION,
         sessionIdContext: 'samsa',
-        dhparam: 'auto',
+        // Only a listener needs it, and Bun rejects it.
+        ...(!('bun' in process.versions) && { dhparam: 'auto' }),
         // With the same keys, a session of one thread can be resumed in another.
         ticketKeys: nodeCrypto().randomBytes(TICKET_KEYS_BYTES),
       }
+      this.#secureOptions = secureOptions
       this.secureContext = nodeTls().createSecureContext({ ...secureOptions, ...nodeOptions })
       this.serverOptions = nodeOptions === undefined ? { secureOptions, clientAuth } : undefined
     } catch (error) {
@@ -98,6 +107,39 @@ export class NodeTlsContext implements TlsContext {
         (anchor) => anchor.raw.equals(certificate.raw) || isIssuedBy(certificate, anchor),
       ),
     )
+  }
+
+  /**
+   * The options of `tls.connect` for another thread, which must pass the server's certificate to
+   * `checkIdentity`.
+   */
+  threadOptions(host: string): ConnectionOptions {
+    const { checkServerIdentity: _check, session: _session, ...options } = this.#connectOptions
+    return { ...this.#secureOptions, servername: isIP(host) === 0 ? host : undefined, ...options }
+  }
+
+  /** Returns why a certificate with a trusted chain is not that of the host; undefined if it is. */
+  checkIdentity(host: string, certificate: PeerCertificate | undefined): string | undefined {
+    const {
+      servername,
+      checkServerIdentity = nodeTls().checkServerIdentity,
+      rejectUnauthorized = process.env['NODE_TLS_REJECT_UNAUTHORIZED'] !== '0',
+    } = this.#connectOptions
+    // As in Node, other values than false do not turn the check off.
+    if (Object.is(rejectUnauthorized, false)) return undefined
+    if (certificate === undefined) return 'the certificate of the server is not known'
+    try {
+      // Buffers arrive from a thread as plain arrays of bytes.
+      const { raw, pubkey } = certificate
+      const buffers = {
+        ...(raw && { raw: Buffer.from(raw) }),
+        ...(pubkey && { pubkey: Buffer.from(pubkey) }),
+      }
+      const error = checkServerIdentity(servername || host, { ...certificate, ...buffers })
+      return error ? messageOf(error) : undefined
+    } catch (error) {
+      return messageOf(error)
+    }
   }
 
   /** Starts a connection. The socket emits `secureConnect` when the server is verified. */

@@ -18,7 +18,7 @@ import {
 } from '@samsa/wire'
 import type { RpcApi, SaslClient } from '@samsa/wire'
 import { TLS_FAILED } from '@samsa/ports'
-import type { World } from '@samsa/ports'
+import type { RemoteAddress, World } from '@samsa/ports'
 import type { BrokerAddress } from './bootstrap.ts'
 import { explainMissingField, missingApi } from './broker-releases.ts'
 import { InFlightLimit } from './connections/in-flight-limit.ts'
@@ -38,6 +38,7 @@ export interface ConnectionOptions {
   readonly maxInFlight?: number | undefined
   readonly sasl?: SaslClient | undefined
   readonly impersonation?: string | undefined
+  readonly onThread?: RemoteAddress['onThread']
   /** Ends the attempt to connect. It must not be aborted once the connection is open. */
   readonly signal?: AbortSignal
   /** Called with each request. */
@@ -260,7 +261,12 @@ export class BrokerConnection {
    * its unsent bytes are lost.
    */
   async confirmCasts(): Promise<void> {
-    if (this.#hasCast) await this.call(API_VERSIONS, SOFTWARE)
+    if (this.#hasCast) await this.ping()
+  }
+
+  /** Resolves when the broker has responded to a request without any effect. */
+  async ping(): Promise<void> {
+    await this.call(API_VERSIONS, SOFTWARE)
   }
 
   /** Closes the socket at once. Requests that have no response yet reject, with `error`. */
@@ -314,6 +320,7 @@ async function negotiate(
     clientId: options.clientId,
     requestTimeoutMs: options.requestTimeoutMs,
     connectTimeoutMs: options.connectTimeoutMs,
+    onThread: options.onThread,
     closed: () => {
       if (isAdopted) closed()
     },

@@ -5,7 +5,7 @@ import type { Backoff } from '@samsa/stdx'
 import { RpcError } from '@samsa/wire'
 import type { SaslClient } from '@samsa/wire'
 import { RETRY_BACKOFF } from './backoff.ts'
-import type { BrokerConnection } from './broker-connection.ts'
+import type { BrokerConnection, ConnectionOptions } from './broker-connection.ts'
 import { parseBootstrapServers } from './bootstrap.ts'
 import type { BrokerAddress } from './bootstrap.ts'
 import { BootstrapNames } from './bootstrap-names.ts'
@@ -108,10 +108,7 @@ export interface ClusterOptions {
 const PATIENCE_MS = 1000
 
 const METADATA = { request: MetadataRequest, response: MetadataResponse }
-const TOPIC_AUTHORIZATION_FAILED = errors.TOPIC_AUTHORIZATION_FAILED.code
 const UNKNOWN_TOPIC_OR_PARTITION = errors.UNKNOWN_TOPIC_OR_PARTITION.code
-const LEADER_NOT_AVAILABLE = errors.LEADER_NOT_AVAILABLE.code
-const REBOOTSTRAP_REQUIRED = errors.REBOOTSTRAP_REQUIRED.code
 
 /**
  * Kafka's NetworkClient and Metadata: the connections to the nodes of a cluster, and the metadata
@@ -127,6 +124,8 @@ export class Cluster {
   /** @internal */
   readonly overrides: ClientOverrides
   readonly metricsPusher: MetricsPusher
+  /** For a connection outside the pools, which its user opens and closes. */
+  readonly connectionOptions: ConnectionOptions
   readonly #options: ClusterOptions
   readonly #bootstrap: readonly BrokerAddress[]
   readonly #bootstrapNames: BootstrapNames
@@ -191,6 +190,7 @@ export class Cluster {
       checksCluster: (options.metadataClusterCheck ?? true) && rebootstraps,
       clusterId: () => this.#metadata.clusterId ?? undefined,
     }
+    this.connectionOptions = pooling
     this.#connections = new ConnectionPool({ ...pooling, waits: () => this.#silence.wake() })
     this.#addressed = new ConnectionPool({ ...pooling, waits() {} })
     this.#search = new NodeSearch({
@@ -454,7 +454,7 @@ export class Cluster {
           allowAutoTopicCreation: options.autoCreate ?? false,
         })
       })
-      if (response.errorCode === REBOOTSTRAP_REQUIRED) {
+      if (response.errorCode === errors.REBOOTSTRAP_REQUIRED.code) {
         this.#rebootstrap()
         throw new UnreachableError(
           'The broker returned REBOOTSTRAP_REQUIRED: the client starts again from the bootstrap servers',
@@ -524,11 +524,11 @@ export class Cluster {
       if (code === UNKNOWN_TOPIC_OR_PARTITION && options.autoCreate !== true) {
         throw new PermanentError(new KafkaClientError(code, `Topic '${name}' does not exist.`))
       }
-      if (code === TOPIC_AUTHORIZATION_FAILED)
+      if (code === errors.TOPIC_AUTHORIZATION_FAILED.code)
         throw new KafkaClientError(code, `Not authorized to access topics: [${name}]`)
       if (code !== 0) throw new KafkaClientError(code)
       const topic = this.known(name)
-      if (topic === undefined) throw new KafkaClientError(LEADER_NOT_AVAILABLE)
+      if (topic === undefined) throw new KafkaClientError(errors.LEADER_NOT_AVAILABLE.code)
       return topic
     }
     return await this.retrying(`metadata of topic ${name}`, attempt, options)

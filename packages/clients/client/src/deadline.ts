@@ -31,7 +31,7 @@ export async function within<T>(
   if (signal?.aborted === true) reject(signal.reason)
   const expire = (): void =>
     reject(typeof late === 'string' ? timedOut(late, timeoutMs) : late(timeoutMs))
-  const timer = timeoutMs < LONGEST_TIMER_MS ? clock.after(timeoutMs, expire) : undefined
+  const timer = timeoutMs < LONGEST_TIMER_MS ? clock.after(timeoutMs, expire, 'timeout') : undefined
   const stopListening = signal && onAbort(signal, reject)
   try {
     return await promise

@@ -31,5 +31,7 @@ export { bindSchemaHeaders, withoutPrematureSchemaHeaders } from './schema-heade
 export { reasonOfFailure, RpcError } from '@samsa/wire'
 export { isRetriable } from './retry.ts'
 export { clusterOptions } from './cluster-settings.ts'
+export { BackupHeartbeats } from './group/backup-heartbeats.ts'
+export type { HeartbeatEncoder, PreparedHeartbeats } from './group/prepared-heartbeats.ts'
 export { GroupOffsets } from './group/group-offsets.ts'
 export type { BackgroundStep, ClientOverrides } from './overrides.ts'

@@ -43,7 +43,8 @@ export class BrokerLink {
    * thread.
    */
   clusterOf({ forBrokers, hasServicePrincipals }: NodeInfo, service: string): ClusterOptions {
-    const { world } = this
+    // The consumers of services need no heartbeat threads.
+    const world = { ...this.world, canBlock: false }
     const { saslMechanism: mechanism } = present(this.settings, 'the thread is configured')
     return {
       world: forBrokers.protocol.endsWith('SSL')

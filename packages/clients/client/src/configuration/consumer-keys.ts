@@ -97,6 +97,14 @@ export const consumerKeys = {
     { min: 0 },
     'Classic groups: the time between two heartbeats. Should be at most a third of `session.timeout.ms`.',
   ),
+  'heartbeat.thread': {
+    ...oneOf(
+      'auto',
+      ['auto', 'always', 'after-block'],
+      'When the thread starts that sends heartbeats while the event loop is blocked. `after-block`: once the event loop has been blocked for a second. `auto`: also when the group has other members. `always`: before the first record.',
+    ),
+    isOwn: true,
+  },
   'max.poll.interval.ms': int(
     300_000,
     { min: 1 },

@@ -283,6 +283,11 @@ export class ConsumerEngine {
   /** Lets timers and sockets run. */
   async turn(): Promise<void> {
     await sleep(this.cluster.world.clock, 0)
+    const catchingUp = this.member?.backup.catchUp()
+    if (catchingUp !== undefined) {
+      await catchingUp
+      await this.member?.heartbeatIfDue()
+    }
     this.#turnAtMs = this.nowMs
   }
 

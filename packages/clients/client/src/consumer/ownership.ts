@@ -1,5 +1,6 @@
 import { endsWithin, unlessAborted } from '@samsa/ports'
 import type { Clock } from '@samsa/ports'
+import { Deadline } from '../deadline.ts'
 import type { PartitionHost } from '../group/group-member.ts'
 import { partitionKey } from '../topic-partition.ts'
 import type { TopicPartition } from '../topic-partition.ts'
@@ -101,10 +102,15 @@ export class Ownership implements PartitionHost {
     this.#remove(partitions)
   }
 
-  async lose(partitions: readonly TopicPartition[]): Promise<void> {
+  async lose(partitions: readonly TopicPartition[], wasBlocked = false): Promise<void> {
     if (partitions.length === 0) return
     this.#stop(partitions)
     await this.#call(async () => await this.#currentRun.records?.leaving(partitions))
+    if (wasBlocked) {
+      // These commits succeed only until the member joins again.
+      await this.commitBeforeRebalance()
+      await this.#commits?.settled(new Deadline(this.#clock, { timeoutMs: this.#commitTimeoutMs }))
+    }
     const { listener } = this.#subscription
     await this.#call(
       async () =>

@@ -10,6 +10,7 @@ import {
   SyncGroupResponse,
   errors,
 } from '@samsa/protocol'
+import type { BrokerConnection } from '../broker-connection.ts'
 import type { Cluster } from '../cluster.ts'
 import {
   CommitFailedError,
@@ -21,6 +22,8 @@ import { KafkaClientError } from '../kafka-client-error.ts'
 import { isRetriable } from '../retry.ts'
 import { partitionKey } from '../topic-partition.ts'
 import type { Assignor } from './assignors/assignor.ts'
+import { BackupHeartbeats } from './backup-heartbeats.ts'
+import type { BackupSettings } from './backup-heartbeats.ts'
 import { ClassicDivision } from './classic-division.ts'
 import type { ClassicEffect } from './classic-effect.ts'
 import { ClassicMembership } from './classic-membership.ts'
@@ -35,8 +38,9 @@ import type { GroupCoordinator } from './group-coordinator.ts'
 import type { GroupMember, GroupMembershipOperation, PartitionHost } from './group-member.ts'
 import type { CommitIdentity } from './group-offsets.ts'
 import { MemberTimer } from './member-timer.ts'
+import type { HeartbeatEncoder, PreparedHeartbeats } from './prepared-heartbeats.ts'
 
-export interface ClassicMemberSettings extends ClassicSettings {
+export interface ClassicMemberSettings extends ClassicSettings, BackupSettings {
   readonly assignors: readonly Assignor[]
   readonly rackId: string | undefined
 }
@@ -64,6 +68,7 @@ export class ClassicMember implements GroupMember {
   readonly #core: ClassicMembership
   readonly #division: ClassicDivision
   readonly #isCooperative: boolean
+  readonly backup: BackupHeartbeats
   readonly meters = { heartbeats: 0, lastHeartbeatAtMs: -1, heartbeatLatencyMaxMs: 0, joins: 0 }
   /** The actions that wait for the next poll. */
   readonly #inbox: (ClassicEffect & { do: 'prepare' | 'install' })[] = []
@@ -75,6 +80,8 @@ export class ClassicMember implements GroupMember {
   /** When the state changed last, on the monotonic clock. */
   #stateSinceMs: number
   #lastState = ''
+  #sessionTimeoutMs: number
+  #sessionsLostToBlocks = 0
 
   constructor(
     cluster: Cluster,
@@ -86,8 +93,13 @@ export class ClassicMember implements GroupMember {
     this.#coordinator = coordinator
     this.#host = host
     this.#settings = settings
+    this.#sessionTimeoutMs = settings.sessionTimeoutMs
     this.#core = new ClassicMembership(settings)
     this.#division = new ClassicDivision(cluster, settings.assignors)
+    this.backup = new BackupHeartbeats(cluster, coordinator, settings, {
+      prepare: (encoder) => this.#prepareHeartbeats(encoder),
+      warn: (message) => host.warn(message),
+    })
     this.#timer = new MemberTimer(cluster.world.clock, () => this.#tick())
     // The rebalance protocol is the one that all configured assignors support.
     this.#isCooperative = settings.assignors.every((assignor) => assignor.isCooperative)
@@ -129,6 +141,8 @@ export class ClassicMember implements GroupMember {
     if (failure !== undefined) throw failure
     this.#run(this.#core.polled(this.#nowMs))
     for (let work = this.#inbox.shift(); work !== undefined; work = this.#inbox.shift()) {
+      const ready = work.do === 'install' ? this.backup.ready() : undefined
+      if (ready !== undefined) await ready
       if (work.do === 'prepare') await this.#prepare(work.lost)
       // The member may have left or lost its generation since the assignment arrived.
       else if (this.#core.state === 'installing')
@@ -179,7 +193,8 @@ export class ClassicMember implements GroupMember {
   identity(): CommitIdentity {
     const { groupInstanceId } = this.#settings
     if (!this.#core.isMember || this.#core.state === 'failed') {
-      if (this.#core.isRebalancing) throw new RebalanceInProgressError()
+      const isSavingWork = this.#core.state === 'preparing' && this.backup.blockedMs > 0
+      if (this.#core.isRebalancing && !isSavingWork) throw new RebalanceInProgressError()
       throw new CommitFailedError()
     }
     const isRebalancing =
@@ -244,6 +259,7 @@ export class ClassicMember implements GroupMember {
     this.#isClosed = true
     const effects = this.#core.leave('the consumer is being closed', operation === 'leave_group')
     this.#timer.stop()
+    this.backup.close()
     if (operation === 'remain_in_group') return
     for (const effect of effects)
       if (effect.do === 'leave') await this.#leave(effect.memberId, effect.reason, timeoutMs)
@@ -254,6 +270,7 @@ export class ClassicMember implements GroupMember {
     if (this.#lastState !== this.#core.state) {
       this.#lastState = this.#core.state
       this.#stateSinceMs = this.#nowMs
+      this.backup.update()
     }
     if (!this.#isClosed) this.#timer.set(this.#core.nextTickMs())
   }
@@ -300,14 +317,19 @@ export class ClassicMember implements GroupMember {
   #tick(): void {
     if (this.#isClosed) return
     if (this.#host.wasActive()) this.#core.alive(this.#nowMs)
+    for (const { errorCode } of this.backup.takeResponses(HEARTBEAT))
+      this.#core.backupResponded(this.#nowMs, errorCode)
     this.#run(this.#core.tick(this.#nowMs, this.#host.waitsForHandlers))
     if (this.#core.rejoinReason !== undefined) this.#host.ring()
   }
 
   async #prepare(lost: boolean): Promise<void> {
     const owned = this.#host.owned()
-    if (lost) await this.#host.lose(owned)
-    else {
+    if (lost) {
+      const { blockedMs } = this.backup
+      if (owned.length > 0) this.#outlast(blockedMs)
+      await this.#host.lose(owned, blockedMs > 0)
+    } else {
       await this.#host.commitBeforeRebalance()
       await this.#host.revoke(
         this.#isCooperative
@@ -318,6 +340,39 @@ export class ClassicMember implements GroupMember {
     for (const assignor of this.#settings.assignors)
       if (assignor.beforeJoin !== undefined) await assignor.beforeJoin()
     this.#run(this.#core.prepared(this.#nowMs))
+  }
+
+  /** The last resort if the heartbeat thread cannot help: a session that outlasts such a block. */
+  #outlast(blockedMs: number): void {
+    const { heartbeatIntervalMs, maxPollIntervalMs } = this.#settings
+    if (blockedMs + heartbeatIntervalMs < this.#sessionTimeoutMs) return
+    const lacksThread = this.backup.hasOtherMembers && !this.backup.isConnected
+    if (++this.#sessionsLostToBlocks === 1 && !lacksThread) return
+    this.#sessionTimeoutMs = Math.ceil(
+      Math.min(2 * blockedMs, maxPollIntervalMs) + heartbeatIntervalMs,
+    )
+    this.#host.warn(
+      `The session ended while the event loop was blocked for ${Math.round(blockedMs)} ms. The consumer joins again with a session timeout of ${this.#sessionTimeoutMs} ms.`,
+    )
+  }
+
+  #prepareHeartbeats(encoder: HeartbeatEncoder): PreparedHeartbeats | undefined {
+    const { isMember, memberId, generationId, state } = this.#core
+    if (!isMember) return undefined
+    const { groupInstanceId = null, heartbeatIntervalMs } = this.#settings
+    const member = { groupId: this.#coordinator.groupId, memberId, groupInstanceId }
+    // The join may end during the block. The heartbeat of the wrong generation has no effect.
+    const generations = state === 'joining' ? [generationId, generationId + 1] : [generationId]
+    const leave = this.#leaveRequest(encoder.connection, memberId, 'the event loop is blocked')
+    return {
+      key: `${memberId} ${generationId} ${state}`,
+      requests: generations.map((id) =>
+        encoder.encode(HeartbeatRequest, { ...member, generationId: id }),
+      ),
+      intervalMs: heartbeatIntervalMs,
+      lastRequest: groupInstanceId === null ? encoder.encode(LeaveGroupRequest, leave) : undefined,
+      epochAt: undefined,
+    }
   }
 
   async #install(protocol: string, bytes: Uint8Array): Promise<void> {
@@ -365,8 +420,7 @@ export class ClassicMember implements GroupMember {
   }
 
   async #join(memberId: string, reason: string): Promise<void> {
-    const { assignors, rackId, groupInstanceId, sessionTimeoutMs, maxPollIntervalMs } =
-      this.#settings
+    const { assignors, rackId, groupInstanceId, maxPollIntervalMs } = this.#settings
     this.meters.joins++
     const isCurrent = this.#sameJoin()
     try {
@@ -391,8 +445,8 @@ export class ClassicMember implements GroupMember {
         JOIN,
         {
           groupId: this.#coordinator.groupId,
-          sessionTimeoutMs,
           rebalanceTimeoutMs: this.#cluster.overrides.rebalanceTimeoutMs ?? maxPollIntervalMs,
+          sessionTimeoutMs: this.#sessionTimeoutMs,
           memberId,
           groupInstanceId: groupInstanceId ?? null,
           protocolType: PROTOCOL_TYPE,
@@ -401,11 +455,25 @@ export class ClassicMember implements GroupMember {
         },
         { timeoutMs: Math.max(this.#cluster.requestTimeoutMs, maxPollIntervalMs + JOIN_GRACE_MS) },
       )
-      if (isCurrent()) this.#run(this.#core.joined(this.#nowMs, response))
+      if (isCurrent()) this.#run(this.#joined(response))
     } catch (error) {
       if (isCurrent()) this.#noResponse(error, () => this.#core.joinFailed(this.#nowMs))
     }
     this.#host.ring()
+  }
+
+  #joined(response: JoinGroupResponse): ClassicEffect[] {
+    const { sessionTimeoutMs } = this.#settings
+    const isInvalid = response.errorCode === errors.INVALID_SESSION_TIMEOUT.code
+    if (isInvalid && this.#sessionTimeoutMs !== sessionTimeoutMs) {
+      this.#host.warn(`The broker rejects a session timeout of ${this.#sessionTimeoutMs} ms`)
+      this.#sessionTimeoutMs = sessionTimeoutMs
+      return this.#core.joinFailed(this.#nowMs)
+    }
+    // Only the leader receives the members.
+    if (response.errorCode === 0 && response.members.length !== 1)
+      this.backup.hasOtherMembers = true
+    return this.#core.joined(this.#nowMs, response)
   }
 
   async #divide(effect: ClassicEffect & { do: 'divide' }): Promise<void> {
@@ -423,6 +491,7 @@ export class ClassicMember implements GroupMember {
   }
 
   async #sync(effect: ClassicEffect & { do: 'sync' }): Promise<void> {
+    const accepted = this.backup.sending()
     const isCurrent = this.#sameJoin()
     try {
       const response = await this.#coordinator.call(
@@ -447,6 +516,7 @@ export class ClassicMember implements GroupMember {
         },
       )
       if (!isCurrent()) return
+      if (response.errorCode === 0) accepted()
       this.#division.generation(
         this.#core.generationId,
         response.errorCode === 0 ? response.assignment : undefined,
@@ -470,6 +540,7 @@ export class ClassicMember implements GroupMember {
   async #heartbeat(): Promise<void> {
     const { generationId, memberId } = this.#core
     const sentAtMs = this.#nowMs
+    const accepted = this.backup.sending()
     const isCurrent = (): boolean =>
       this.#core.generationId === generationId && this.#core.memberId === memberId
     try {
@@ -481,6 +552,7 @@ export class ClassicMember implements GroupMember {
         groupInstanceId,
       })
       if (this.#isClosed) return
+      if (response.errorCode === 0) accepted()
       this.meters.heartbeats++
       this.meters.lastHeartbeatAtMs = this.#nowMs
       this.meters.heartbeatLatencyMaxMs = Math.max(
@@ -502,17 +574,19 @@ export class ClassicMember implements GroupMember {
   async #leave(memberId: string, reason: string, timeoutMs: number): Promise<void> {
     try {
       const connection = await this.#coordinator.connection()
-      const { groupId } = this.#coordinator
-      const groupInstanceId = this.#settings.groupInstanceId ?? null
-      const hasMembers =
-        (connection.versionFor(LeaveGroupRequest) ?? 0) >= LEAVE_VERSION_WITH_MEMBERS
-      const body = hasMembers
-        ? { groupId, members: [{ memberId, groupInstanceId, reason: reason.slice(0, 255) }] }
-        : { groupId, memberId }
+      const body = this.#leaveRequest(connection, memberId, reason)
       await this.#coordinator.callOn(connection, LEAVE, body, { timeoutMs })
     } catch {
       // The coordinator removes the member after the session timeout.
     }
+  }
+
+  #leaveRequest(connection: BrokerConnection, memberId: string, reason: string) {
+    const { groupId } = this.#coordinator
+    const groupInstanceId = this.#settings.groupInstanceId ?? null
+    return (connection.versionFor(LeaveGroupRequest) ?? 0) >= LEAVE_VERSION_WITH_MEMBERS
+      ? { groupId, members: [{ memberId, groupInstanceId, reason: reason.slice(0, 255) }] }
+      : { groupId, memberId }
   }
 
   #noResponse(error: unknown, next: () => ClassicEffect[]): void {

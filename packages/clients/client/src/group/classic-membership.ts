@@ -243,6 +243,13 @@ export class ClassicMembership {
     }
   }
 
+  /** The heartbeat thread has received this. The member's next heartbeat finds other errors. */
+  backupResponded(nowMs: number, errorCode: number): void {
+    const isRebalancing = errorCode === REBALANCE_IN_PROGRESS.code
+    if (errorCode === 0 || isRebalancing) this.#respondedAtMs = nowMs
+    if (isRebalancing && this.state === 'stable') this.requestRejoin('the group is rebalancing')
+  }
+
   heartbeatFailed(): ClassicEffect[] {
     this.#isHeartbeating = false
     return []

@@ -12,6 +12,8 @@ import { KafkaClientError } from '../kafka-client-error.ts'
 import { isRetriable } from '../retry.ts'
 import { partitionKey } from '../topic-partition.ts'
 import type { TopicPartition } from '../topic-partition.ts'
+import { BackupHeartbeats } from './backup-heartbeats.ts'
+import type { BackupSettings } from './backup-heartbeats.ts'
 import { createFailure } from './classic-member.ts'
 import { ConsumerMembership, NOT_SUPPORTED } from './consumer-membership.ts'
 import type {
@@ -24,6 +26,7 @@ import type { GroupCoordinator } from './group-coordinator.ts'
 import type { GroupMember, GroupMembershipOperation, PartitionHost } from './group-member.ts'
 import type { CommitIdentity } from './group-offsets.ts'
 import { MemberTimer } from './member-timer.ts'
+import type { HeartbeatEncoder, PreparedHeartbeats } from './prepared-heartbeats.ts'
 
 const HEARTBEAT = {
   request: ConsumerGroupHeartbeatRequest,
@@ -48,6 +51,7 @@ export class ConsumerMember implements GroupMember {
    * assignment changes.
    */
   readonly #names = new Map<string, string>()
+  readonly backup: BackupHeartbeats
   readonly meters = { heartbeats: 0, lastHeartbeatAtMs: -1, heartbeatLatencyMaxMs: 0, joins: 0 }
   #failure: unknown
   readonly #timer: MemberTimer
@@ -63,13 +67,17 @@ export class ConsumerMember implements GroupMember {
     cluster: Cluster,
     coordinator: GroupCoordinator,
     host: PartitionHost,
-    settings: ConsumerMembershipSettings,
+    settings: ConsumerMembershipSettings & BackupSettings,
   ) {
     this.#cluster = cluster
     this.#coordinator = coordinator
     this.#host = host
     this.#settings = settings
     this.#core = new ConsumerMembership(newMemberId(cluster.world.random.bytes(16)), settings)
+    this.backup = new BackupHeartbeats(cluster, coordinator, settings, {
+      prepare: (encoder) => this.#prepareHeartbeats(encoder),
+      warn: (message) => host.warn(message),
+    })
     this.#timer = new MemberTimer(cluster.world.clock, () => this.#tick())
     this.#stateSinceMs = this.#nowMs
   }
@@ -107,6 +115,7 @@ export class ConsumerMember implements GroupMember {
   }
 
   async #attend(): Promise<void> {
+    this.#readBackup()
     if (this.#core.state === 'unsubscribed') this.#core.subscribe(this.#subscription())
     this.#run(this.#core.polled(this.#nowMs))
     for (let work = this.#inbox.shift(); work !== undefined; work = this.#inbox.shift()) {
@@ -149,6 +158,7 @@ export class ConsumerMember implements GroupMember {
   }
 
   identity(): CommitIdentity {
+    this.#readBackup()
     if (!this.#core.isMember) throw new CommitFailedError()
     return {
       generationId: this.#core.epoch,
@@ -169,6 +179,7 @@ export class ConsumerMember implements GroupMember {
   }
 
   groupMetadata(): ConsumerGroupMetadata {
+    this.#readBackup()
     const { groupInstanceId } = this.#settings
     return {
       groupId: this.#coordinator.groupId,
@@ -210,6 +221,7 @@ export class ConsumerMember implements GroupMember {
     const request = this.#core.leave(operation === 'leave_group', isSilent)
     this.#isClosed = true
     this.#timer.stop()
+    this.backup.close()
     if (request === undefined) return
     await this.#coordinator
       .call(HEARTBEAT, { groupId: this.#coordinator.groupId, ...request }, { timeoutMs })
@@ -225,6 +237,7 @@ export class ConsumerMember implements GroupMember {
     if (this.#lastState !== this.#core.state) {
       this.#lastState = this.#core.state
       this.#stateSinceMs = this.#nowMs
+      this.backup.update()
     }
     if (!this.#isClosed) this.#timer.set(this.#core.nextTickMs())
     if (this.#core.wantsPoll) this.#host.ring()
@@ -256,12 +269,40 @@ export class ConsumerMember implements GroupMember {
 
   #tick(): void {
     if (this.#isClosed) return
+    this.#readBackup()
     if (this.#host.wasActive()) this.#core.alive(this.#nowMs)
     this.#run(this.#core.tick(this.#nowMs))
   }
 
+  #readBackup(): void {
+    for (const { errorCode, memberEpoch } of this.backup.takeResponses(HEARTBEAT))
+      if (errorCode === 0) this.#core.backupResponded(memberEpoch)
+  }
+
+  #prepareHeartbeats(encoder: HeartbeatEncoder): PreparedHeartbeats | undefined {
+    const { isMember, state, memberId, epoch, intervalMs, owned } = this.#core
+    if (!isMember || state === 'failed') return undefined
+    const { groupId } = this.#coordinator
+    const instanceId = this.#settings.groupInstanceId ?? null
+    // With the partitions, the coordinator also accepts the epoch before an unread response.
+    return encoder.withEpoch(
+      ConsumerGroupHeartbeatRequest,
+      (memberEpoch) => ({ groupId, memberId, memberEpoch, instanceId, topicPartitions: owned }),
+      { memberId, epoch, intervalMs, isStatic: instanceId !== null },
+    )
+  }
+
+  /** No response names other members, but they show as partitions that this one does not get. */
+  #isPartial(assigned: readonly TopicPartition[]): boolean {
+    let count = 0
+    for (const topic of new Set([...this.#host.topics(), ...assigned.map((own) => own.topic)]))
+      count += this.#cluster.lastKnown(topic)?.partitions.length ?? 0
+    return assigned.length > 0 && assigned.length < count
+  }
+
   async #heartbeat(request: ConsumerHeartbeat): Promise<void> {
     const sentAtMs = this.#nowMs
+    const accepted = this.backup.sending()
     if (request.memberEpoch === 0) this.meters.joins++
     try {
       const connection = await this.#coordinator.connection()
@@ -279,6 +320,10 @@ export class ConsumerMember implements GroupMember {
         ...request,
       })
       if (this.#isClosed) return
+      if (response.errorCode === 0 && response.memberEpoch > 0) accepted()
+      // The epoch rises when a member comes or goes.
+      if (response.memberEpoch > this.#core.epoch && this.#core.owned.length > 0)
+        this.backup.hasOtherMembers = true
       this.meters.heartbeats++
       this.meters.lastHeartbeatAtMs = this.#nowMs
       this.meters.heartbeatLatencyMaxMs = Math.max(
@@ -286,6 +331,7 @@ export class ConsumerMember implements GroupMember {
         this.#nowMs - sentAtMs,
       )
       this.#run(this.#core.responded(this.#nowMs, response))
+      this.backup.update()
     } catch (error) {
       if (this.#isClosed) return
       if (!isRetriable(error)) this.#failure = error
@@ -295,7 +341,7 @@ export class ConsumerMember implements GroupMember {
   }
 
   async #lose(): Promise<void> {
-    await this.#host.lose(this.#host.owned())
+    await this.#host.lose(this.#host.owned(), this.backup.blockedMs > 0)
     this.#run(this.#core.lost(this.#nowMs))
   }
 
@@ -326,6 +372,9 @@ export class ConsumerMember implements GroupMember {
     )
     await this.#host.commitBeforeRebalance()
     if (revoked.length > 0) await this.#host.revoke(revoked)
+    if (this.#isPartial(all)) this.backup.hasOtherMembers = true
+    const ready = this.backup.ready()
+    if (ready !== undefined) await ready
     // The member was fenced meanwhile: `lose` releases the remaining partitions.
     if (this.#core.state !== 'reconciling') {
       this.#core.notReconciled()
@@ -343,6 +392,7 @@ export class ConsumerMember implements GroupMember {
         new Map(named.map(({ topicId, partitions }) => [topicId, partitions])),
       ),
     )
+    this.backup.update()
   }
 
   #nameOf(topicId: string): string | undefined {

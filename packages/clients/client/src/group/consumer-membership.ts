@@ -114,6 +114,18 @@ export class ConsumerMembership {
     return this.#target
   }
 
+  get intervalMs(): number {
+    return this.#intervalMs
+  }
+
+  /** The partitions that the member has, as a heartbeat reports them. */
+  get owned(): NonNullable<ConsumerHeartbeat['topicPartitions']> {
+    return [...(this.#current ?? NO_PARTITIONS)].map(([topicId, partitions]) => ({
+      topicId,
+      partitions: [...partitions],
+    }))
+  }
+
   get isReconciling(): boolean {
     return this.state === 'reconciling'
   }
@@ -185,7 +197,8 @@ export class ConsumerMembership {
       this.state === 'leaving' || this.state === 'unsubscribed' || this.state === 'stale'
     const isExcluded = this.state === 'fenced' || this.state === 'failed'
     if (hasLeft || isExcluded) return []
-    if (response.memberEpoch < 0) return []
+    // A response to the heartbeat thread may have overtaken this one.
+    if (response.memberEpoch < this.epoch) return []
     this.epoch = response.memberEpoch
     if (response.assignment !== null) {
       const before = this.#target
@@ -202,6 +215,16 @@ export class ConsumerMembership {
       else if (this.state === 'reconciling') this.state = 'stable'
     } else if (this.state === 'joining') this.state = 'stable'
     return []
+  }
+
+  /**
+   * The heartbeat thread has received this epoch. The next heartbeat contains all fields, which
+   * makes the coordinator send the assignment again.
+   */
+  backupResponded(epoch: number): void {
+    if (!this.isMember) return
+    this.epoch = Math.max(this.epoch, epoch)
+    this.#sent = {}
   }
 
   /** There was no response to the heartbeat. */
@@ -359,9 +382,7 @@ export class ConsumerMembership {
       subscribedTopicNames: tellsTopics ? [...topics] : null,
       subscribedTopicRegex: tellsPattern ? (pattern ?? '') : null,
       serverAssignor: tellsAssignor ? serverAssignor : null,
-      topicPartitions: tellsOwned
-        ? [...current].map(([topicId, partitions]) => ({ topicId, partitions: [...partitions] }))
-        : null,
+      topicPartitions: tellsOwned ? this.owned : null,
     }
   }
 

@@ -1,5 +1,6 @@
 import type { ConsumerGroupMetadata } from '../consumer/offset-and-metadata.ts'
 import type { TopicPartition } from '../topic-partition.ts'
+import type { BackupHeartbeats } from './backup-heartbeats.ts'
 import type { Identities } from './group-offsets.ts'
 
 /**
@@ -45,6 +46,7 @@ export interface GroupMember extends Identities {
   enforceRebalance(reason: string): void
   groupMetadata(): ConsumerGroupMetadata
   readonly meters: MemberMeters
+  readonly backup: BackupHeartbeats
   /** Whether the consumer is a member of the group, as far as it knows. */
   readonly isMember: boolean
   readonly isRebalancing: boolean
@@ -69,7 +71,8 @@ export interface PartitionHost {
    * Calls the listener and then releases the partitions. Never rejects: see `takeListenerError`.
    */
   revoke(partitions: readonly TopicPartition[]): Promise<void>
-  lose(partitions: readonly TopicPartition[]): Promise<void>
+  /** With `wasBlocked`, it first tries to commit what has been processed. */
+  lose(partitions: readonly TopicPartition[], wasBlocked: boolean): Promise<void>
   install(all: readonly TopicPartition[], added: readonly TopicPartition[]): Promise<void>
   /** Whether the caller has read records without a poll since the last call. */
   wasActive(): boolean

@@ -7,12 +7,8 @@ import { pollTimeoutMessage } from './classic-membership.ts'
 import { ConsumerMember } from './consumer-member.ts'
 import type { GroupCoordinator } from './group-coordinator.ts'
 import type { GroupMember, GroupMembershipOperation, PartitionHost } from './group-member.ts'
+import { NO_MEMBER } from './group-offsets.ts'
 import type { CommitIdentity, Identities } from './group-offsets.ts'
-
-/**
- * A consumer that has a group id and assigns partitions to itself commits without being a member.
- */
-const NO_MEMBER: CommitIdentity = { generationId: -1, memberId: '', groupInstanceId: undefined }
 
 /**
  * The membership of a consumer in its group. It begins when the consumer subscribes and ends when
@@ -58,12 +54,17 @@ export class GroupMembership implements Identities {
     this.#member?.rejected(errorCode)
   }
 
+  wasBlocked(): boolean {
+    return (this.#member?.backup.blockedMs ?? 0) > 0
+  }
+
   #newMember(host: PartitionHost): GroupMember {
     const [cluster, settings] = [this.#cluster, this.#settings]
     const shared = {
       groupInstanceId: settings.groupInstanceId,
       rackId: settings.clientRack === '' ? undefined : settings.clientRack,
       heartbeatIntervalMs: settings.heartbeatIntervalMs,
+      heartbeatThread: settings.heartbeatThread,
       maxPollIntervalMs: settings.maxPollIntervalMs,
       backoffMs: (failures: number) => {
         cluster.overrides.failed?.('join', failures, this.#coordinator.lastFailure)

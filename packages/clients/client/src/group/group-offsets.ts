@@ -30,6 +30,15 @@ export interface CommitIdentity {
   readonly groupInstanceId: string | undefined
 }
 
+/**
+ * A consumer that has a group id and assigns partitions to itself commits without being a member.
+ */
+export const NO_MEMBER: CommitIdentity = {
+  generationId: -1,
+  memberId: '',
+  groupInstanceId: undefined,
+}
+
 /** Provides the current member for commits. */
 export interface Identities {
   /** Throws if the member cannot commit now. */
@@ -41,6 +50,8 @@ export interface Identities {
   asMember(): { readonly memberId: string; readonly memberEpoch: number } | undefined
   /** The coordinator rejected a request of the member with this error code. */
   rejected(errorCode: number): void
+  /** Whether a blocked event loop may have ended the membership within `max.poll.interval.ms`. */
+  wasBlocked?(): boolean
 }
 
 const COMMIT = { request: OffsetCommitRequest, response: OffsetCommitResponse }
@@ -98,12 +109,43 @@ export class GroupOffsets {
    * KafkaClientErrors, RpcErrors and UnreachableErrors.
    */
   async commitOnce(offsets: readonly TopicPartitionOffset[]): Promise<void> {
-    let identity: CommitIdentity
     try {
-      identity = this.#identities.identity()
+      await this.#commitAs(this.#identity(), offsets)
+    } catch (error) {
+      const isExpelled =
+        error instanceof PermanentError && error.reason instanceof CommitFailedError
+      if (!isExpelled || this.#identities.wasBlocked?.() !== true) throw error
+      await this.#commitToEmptyGroup(offsets)
+    }
+  }
+
+  /**
+   * Saves the work of a member that was alone and had no heartbeat thread yet. The coordinator
+   * accepts a commit without a member only while the group is empty. Another member may have come
+   * and gone, so no offset may move back.
+   */
+  async #commitToEmptyGroup(offsets: readonly TopicPartitionOffset[]): Promise<void> {
+    const committed = await this.#fetchOnce(offsets, false)
+    const isOvertaken = offsets.some(
+      ({ topic, partition, offset }) =>
+        offset < (committed.get(partitionKey(topic, partition))?.offset ?? 0),
+    )
+    if (isOvertaken) throw new PermanentError(new CommitFailedError())
+    await this.#commitAs(NO_MEMBER, offsets)
+  }
+
+  #identity(): CommitIdentity {
+    try {
+      return this.#identities.identity()
     } catch (error) {
       throw new PermanentError(asError(error))
     }
+  }
+
+  async #commitAs(
+    identity: CommitIdentity,
+    offsets: readonly TopicPartitionOffset[],
+  ): Promise<void> {
     const { generationId, memberId, groupInstanceId } = identity
     const committed = new Map(
       offsets.map((offset) => [partitionKey(offset.topic, offset.partition), offset]),
@@ -161,7 +203,10 @@ export class GroupOffsets {
     )
   }
 
-  async #fetchOnce(partitions: readonly TopicPartition[]): Promise<Map<string, OffsetAndMetadata>> {
+  async #fetchOnce(
+    partitions: readonly TopicPartition[],
+    isMember = true,
+  ): Promise<Map<string, OffsetAndMetadata>> {
     const { groupId } = this.#coordinator
     const requested = byTopic(partitions)
     const ids = this.#topicIds(requested.keys())
@@ -177,7 +222,10 @@ export class GroupOffsets {
       connection,
       FETCH,
       isGrouped
-        ? { groups: [{ groupId, topics, ...this.#identities.asMember() }], requireStable: true }
+        ? {
+            groups: [{ groupId, topics, ...(isMember && this.#identities.asMember()) }],
+            requireStable: true,
+          }
         : { groupId, topics, requireStable: (connection.versionFor(OffsetFetchRequest) ?? 0) >= 7 },
       { atMost: ids.atMost },
     )
@@ -269,7 +317,7 @@ export class GroupOffsets {
         throw new PermanentError(new RebalanceInProgressError())
       case errors.UNKNOWN_MEMBER_ID.code:
       case errors.ILLEGAL_GENERATION.code:
-        this.#identities.rejected(errorCode)
+        if (identity !== NO_MEMBER) this.#identities.rejected(errorCode)
         throw new PermanentError(new CommitFailedError())
       case errors.STALE_MEMBER_EPOCH.code:
         this.#identities.rejected(errorCode)

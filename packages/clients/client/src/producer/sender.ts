@@ -50,6 +50,7 @@ const UNCLEAR = new Set<number>([
 ])
 /** How often batches are checked for the delivery timeout. */
 const EXPIRY_CHECK_MS = 1000
+const MAX_SKIPPED_CHECKS = 5
 
 /**
  * Kafka's Sender: sends batches to the leaders, one batch per partition and request, with up to
@@ -70,6 +71,7 @@ export class Sender {
   #isStopped = false
   #timer: Timer | undefined
   #timerAtMs = Infinity
+  #skippedChecks = 0
   #nextExpiryCheckMs = 0
 
   constructor(
@@ -148,6 +150,7 @@ export class Sender {
   }
 
   #run(): void {
+    if (this.#busy.size === 0) this.#skippedChecks = 0
     if (this.#isStopped || this.#busy.size === 0) return
     const { clock } = this.#cluster.world
     const nowMs = clock.monotonicMs()
@@ -213,7 +216,11 @@ export class Sender {
   }
 
   #expire(nowMs: number): void {
+    const isLate = nowMs - this.#nextExpiryCheckMs > EXPIRY_CHECK_MS
     this.#nextExpiryCheckMs = nowMs + EXPIRY_CHECK_MS
+    // After a block of the event loop, responses may be waiting in the socket.
+    if (isLate && this.#skippedChecks++ < MAX_SKIPPED_CHECKS) return
+    this.#skippedChecks = 0
     for (const queue of this.#busy) {
       for (const batch of queue.takeExpired(nowMs))
         this.#fail(batch, expiry(batch, batch.lastFailure), batch.wasSent)

@@ -1,5 +1,5 @@
 import { KafkaClientError } from '@samsa/client'
-import type { GroupCoordinator } from '@samsa/client'
+import type { Cluster, GroupCoordinator } from '@samsa/client'
 import * as toolkit from '@samsa/client/toolkit'
 import * as protocol from '@samsa/protocol'
 import { asError } from '@samsa/stdx'
@@ -48,6 +48,7 @@ const MAX_POLL_INTERVAL_MS = 300_000
  */
 export class StreamsHeartbeats {
   readonly memberId: string
+  readonly backup: toolkit.BackupHeartbeats
   epoch = Epoch.join
   /** The tasks that the coordinator wants here. Undefined while the group is not ready. */
   target: TaskSets | undefined
@@ -68,16 +69,20 @@ export class StreamsHeartbeats {
   readonly #wakeup: toolkit.Wakeup
   readonly #maxPollIntervalMs: number
   #polledAtMs = 0
+  #intervalMs = IMPATIENT_MS
   #owned = NO_TASKS
   #assigned = NO_TASKS
   #endpointEpoch = 0
   #offsetsDueMs = 0
   #waitingSinceMs: number | undefined
   #isStopped = false
+  /** Responses to the heartbeat thread. They wait for that of the member's own last request. */
+  #unread: Response[] = []
 
   constructor(
     app: Application,
     clients: ThreadClients,
+    cluster: Cluster,
     coordinator: GroupCoordinator,
     offsetSums: () => Map<TaskId, number>,
   ) {
@@ -90,6 +95,14 @@ export class StreamsHeartbeats {
     this.#maxPollIntervalMs = Number(
       clients.mainSetting('maxPollIntervalMs') ?? MAX_POLL_INTERVAL_MS,
     )
+    const settings = {
+      heartbeatThread: clients.heartbeatThread,
+      maxPollIntervalMs: this.#maxPollIntervalMs,
+    }
+    this.backup = new toolkit.BackupHeartbeats(cluster, coordinator, settings, {
+      prepare: (encoder) => this.#prepare(encoder),
+      warn: (message) => app.logger.warn(message, { thread: clients.name }),
+    })
   }
 
   async run(): Promise<void> {
@@ -99,7 +112,7 @@ export class StreamsHeartbeats {
       let pauseMs = IMPATIENT_MS
       try {
         const mayContinue = !this.#isStopped && !this.isFenced && !this.hasMissedResponse
-        if (mayContinue) pauseMs = this.#accept(await this.#send({}))
+        if (mayContinue) pauseMs = await this.#heartbeat()
         failures = 0
       } catch (error) {
         if (
@@ -111,8 +124,15 @@ export class StreamsHeartbeats {
           this.failure = asError(error)
         pauseMs = toolkit.backoffMs(failures++, this.#app.world.random)
       }
+      this.backup.update()
       if (!this.#wakeup.hasRung) await this.#wakeup.wait(pauseMs)
     }
+  }
+
+  /** The epoch for a commit. The heartbeat thread may have received a newer one. */
+  currentEpoch(): number {
+    this.#readBackup()
+    return Math.max(this.epoch, ...this.#unread.map(({ memberEpoch }) => memberEpoch))
   }
 
   /** The loop of the thread has begun another round. */
@@ -124,6 +144,7 @@ export class StreamsHeartbeats {
   acknowledge(owned: TaskSets): void {
     this.#owned = owned
     this.#offsetsDueMs = 0
+    this.backup.update()
     this.#wakeup.ring()
   }
 
@@ -131,11 +152,13 @@ export class StreamsHeartbeats {
     this.isFenced = this.hasMissedResponse = false
     this.epoch = Epoch.join
     this.target = undefined
+    this.#unread = []
     this.acknowledge((this.#assigned = NO_TASKS))
   }
 
   stop(): void {
     this.#isStopped = true
+    this.backup.close()
     this.#wakeup.ring()
   }
 
@@ -145,6 +168,36 @@ export class StreamsHeartbeats {
     await this.#send(
       { memberEpoch: isTemporary ? Epoch.leaveStatic : Epoch.leave, shutdownApplication },
       { timeoutMs: LEAVE_TIMEOUT_MS },
+    )
+  }
+
+  /** Returns the time until the next one. */
+  async #heartbeat(): Promise<number> {
+    this.#readBackup()
+    for (const response of this.#unread.splice(0)) {
+      if (response.memberEpoch >= this.epoch) this.#accept(response)
+      else if (response.activeTasks !== null) this.hasMissedResponse = true
+    }
+    const accepted = this.backup.sending()
+    const response = await this.#send({})
+    accepted()
+    return this.#accept(response)
+  }
+
+  #readBackup(): void {
+    for (const response of this.backup.takeResponses(HEARTBEAT))
+      if (response.errorCode === 0) this.#unread.push(response)
+  }
+
+  #prepare(encoder: toolkit.HeartbeatEncoder): toolkit.PreparedHeartbeats | undefined {
+    const hasEnded = this.isFenced || this.failure !== undefined
+    if (this.epoch === Epoch.join || hasEnded) return undefined
+    const { memberId, epoch } = this
+    const isStatic = this.#clients.groupInstanceId !== undefined
+    return encoder.withEpoch(
+      HEARTBEAT.request,
+      (memberEpoch) => ({ ...this.#state(), memberEpoch }),
+      { memberId, epoch, isStatic, intervalMs: this.#intervalMs },
     )
   }
 
@@ -204,6 +257,18 @@ export class StreamsHeartbeats {
     throw error
   }
 
+  /** The fields of every heartbeat. */
+  #state(): protocol.Input<typeof HEARTBEAT.request> {
+    return {
+      groupId: this.#app.config.applicationId,
+      memberId: this.memberId,
+      memberEpoch: this.epoch,
+      instanceId: this.#clients.groupInstanceId ?? null,
+      endpointInformationEpoch: this.#endpointEpoch,
+      ...this.#owned,
+    }
+  }
+
   #request(): protocol.Input<typeof HEARTBEAT.request> {
     const { config, instanceId, world } = this.#app
     const sums =
@@ -211,18 +276,13 @@ export class StreamsHeartbeats {
         ? undefined
         : [...this.#offsetSums()].filter(([, sum]) => sum >= 0)
     const request = {
-      groupId: config.applicationId,
-      memberId: this.memberId,
-      memberEpoch: this.epoch,
-      instanceId: this.#clients.groupInstanceId ?? null,
-      endpointInformationEpoch: this.#endpointEpoch,
+      ...this.#state(),
       taskOffsets:
         sums?.map(([id, offset]) => ({
           subtopologyId: String(parseTaskId(id).subtopology),
           partition: parseTaskId(id).partition,
           offset,
         })) ?? null,
-      ...this.#owned,
     }
     if (this.epoch !== Epoch.join) return request
     return {
@@ -249,7 +309,11 @@ export class StreamsHeartbeats {
     // A new epoch may stand for new partitions of the same tasks, so the thread looks at them
     // again.
     if (response.memberEpoch !== this.epoch) this.#assigned = { ...this.#assigned }
+    // The epoch rises when a member comes or goes.
+    if (response.memberEpoch > this.epoch && this.#owned.activeTasks.length > 0)
+      this.backup.hasOtherMembers = true
     this.epoch = response.memberEpoch
+    this.#intervalMs = heartbeatIntervalMs
     this.#endpointEpoch = response.endpointInformationEpoch
     if (this.#offsetsDueMs <= nowMs) this.#offsetsDueMs = nowMs + response.taskOffsetIntervalMs
     const flat = (topics: readonly { topic: string; partitions: readonly number[] }[]) =>

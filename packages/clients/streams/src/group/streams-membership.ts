@@ -50,7 +50,9 @@ export class StreamsMembership implements Membership {
     this.consumer = clients.mainConsumer()
     this.#cluster = clients.cluster()
     const coordinator = new GroupCoordinator(this.#cluster, app.config.applicationId)
-    this.#heartbeats = new StreamsHeartbeats(app, clients, coordinator, () => owner.offsetSums())
+    this.#heartbeats = new StreamsHeartbeats(app, clients, this.#cluster, coordinator, () =>
+      owner.offsetSums(),
+    )
     this.#offsets = new toolkit.GroupOffsets(this.#cluster, coordinator, {
       identity: () => ({ groupInstanceId: undefined, ...this.groupMetadata() }),
       asMember: () => ({
@@ -59,6 +61,7 @@ export class StreamsMembership implements Membership {
       }),
       // The next heartbeat finds out whether the member is fenced.
       rejected: () => undefined,
+      wasBlocked: () => this.#heartbeats.backup.blockedMs > 0,
     })
   }
 
@@ -76,6 +79,8 @@ export class StreamsMembership implements Membership {
 
   async poll(options: PollOptions): Promise<readonly PartitionRecords[]> {
     this.#heartbeats.polled()
+    const catchingUp = this.#heartbeats.backup.catchUp()
+    if (catchingUp !== undefined) await catchingUp
     if (this.consumer.assignment().length > 0) return (await this.consumer.poll(options)).partitions
     await sleep(this.#app.world.clock, options.timeoutMs ?? 0, options.signal)
     return []
@@ -95,12 +100,12 @@ export class StreamsMembership implements Membership {
   }
 
   groupMetadata(): ConsumerGroupMetadata {
-    const { memberId, epoch, isFenced } = this.#heartbeats
+    const { memberId, isFenced } = this.#heartbeats
     const { groupInstanceId } = this.#clients
     if (isFenced) throw new CommitFailedError()
     return {
       groupId: this.#app.config.applicationId,
-      generationId: epoch,
+      generationId: this.#heartbeats.currentEpoch(),
       memberId,
       ...(groupInstanceId === undefined ? {} : { groupInstanceId }),
     }
@@ -141,6 +146,10 @@ export class StreamsMembership implements Membership {
     // The broker that has described the topics does not know new partitions yet. The next round
     // tries again.
     if ([...assignment.active.keys()].some((id) => !inputs.has(id))) return
+    const { backup } = this.#heartbeats
+    if (assignment.active.size > 0 && assignment.active.size < inputs.size)
+      backup.hasOtherMembers = true
+    await backup.ready()
     if (this.#applied === undefined || !isDeepStrictEqual(assignment, this.#assignment))
       await this.#apply(assignment)
     this.#applied = target

@@ -99,6 +99,11 @@ export class ThreadClients {
     return id === undefined ? undefined : `${id}-${this.#index}`
   }
 
+  get heartbeatThread() {
+    const given = { heartbeatThread: this.mainSetting('heartbeatThread') }
+    return toolkit.readConfig(toolkit.clientKeys, given).values.heartbeatThread
+  }
+
   /** `auto.offset.reset`, whose default in Streams is `earliest`. */
   get offsetReset(): OffsetReset {
     const text = this.mainSetting('autoOffsetReset') ?? 'earliest'

@@ -80,7 +80,12 @@ export class SinkDriver implements Driver, SinkDriverCalls {
     this.#context = context
     this.#commits = new Stopwatch(services.world.clock)
     this.#batchSize = 'max.poll.records' in given ? undefined : SMALLEST_BATCH
-    this.#consumer = services.kafka.consumer({ ...given, 'enable.auto.commit': false })
+    this.#consumer = services.kafka.consumer({
+      // The task runs in a thread of its own.
+      'heartbeat.thread': 'after-block',
+      ...given,
+      'enable.auto.commit': false,
+    })
   }
 
   async prepare(): Promise<void> {

@@ -81,6 +81,18 @@ export interface ConsumerSettings {
    */
   readonly 'heartbeat.interval.ms'?: Keys['heartbeat.interval.ms']
   /**
+   * When the thread starts that sends heartbeats while the event loop is blocked. `after-block`:
+   * once the event loop has been blocked for a second. `auto`: also when the group has other
+   * members. `always`: before the first record. Default: `auto`.
+   */
+  readonly heartbeatThread?: Keys['heartbeatThread']
+  /**
+   * When the thread starts that sends heartbeats while the event loop is blocked. `after-block`:
+   * once the event loop has been blocked for a second. `auto`: also when the group has other
+   * members. `always`: before the first record. Default: `auto`.
+   */
+  readonly 'heartbeat.thread'?: Keys['heartbeat.thread']
+  /**
    * The longest time between two polls. A consumer that takes longer leaves the group and joins it
    * again with the next poll. Default: 300000 ms.
    */

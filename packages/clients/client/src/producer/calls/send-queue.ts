@@ -148,8 +148,10 @@ export class SendQueue implements LineOwner {
 
   #startTimer(call: SendCall): void {
     call.timer?.cancel()
-    call.timer = this.#context.clock.after(this.#options.maxBlockMs, () =>
-      this.end(call, this.#timedOut(call, this.#options.maxBlockMs)),
+    call.timer = this.#context.clock.after(
+      this.#options.maxBlockMs,
+      () => this.end(call, this.#timedOut(call, this.#options.maxBlockMs)),
+      'timeout',
     )
   }
 

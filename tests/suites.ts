@@ -101,6 +101,7 @@ import { selfHealingSuites } from './chaos/self-healing.ts'
 import { registryPython } from './conformance/registry/registry-python.ts'
 import { registrySecurity } from './conformance/registry/registry-security.ts'
 import { rollingRestart } from './chaos/rolling-restart.ts'
+import { blockedLoop } from './e2e/blocked-loop/suite.ts'
 import { runtimes } from './ecosystem/client/runtimes.ts'
 import { avroCompatibility } from './conformance/schema-formats/avro-compatibility.ts'
 import { protoc } from './conformance/schema-formats/protoc.ts'
@@ -150,6 +151,7 @@ export const suites: readonly Suite[] = [
   platformatic,
   client,
   runtimes,
+  blockedLoop,
   clientGroups,
   clientTrouble,
   clientLeaders,

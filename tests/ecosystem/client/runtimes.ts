@@ -15,7 +15,7 @@ interface Runtime {
   readonly args: readonly string[]
 }
 
-const RUNTIMES: readonly Runtime[] = [
+export const RUNTIMES: readonly Runtime[] = [
   { name: 'node', args: [] },
   {
     name: 'deno',
@@ -27,7 +27,7 @@ const RUNTIMES: readonly Runtime[] = [
 ]
 
 /** The runtime's program, fetched once into the cache. */
-async function prepareProgram(runtime: Runtime): Promise<string> {
+export async function prepareProgram(runtime: Runtime): Promise<string> {
   if (runtime.package === undefined) return process.execPath
   const folder = join(cacheDir, 'runtimes', runtime.name)
   const program = join(folder, 'package', runtime.binary ?? '')

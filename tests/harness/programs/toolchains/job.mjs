@@ -58,7 +58,9 @@ export async function runJob() {
 }
 
 async function throughSchemas(text) {
-  const kafka = new Kafka({ bootstrapServers })
+  // A consumer warns if its heartbeat thread does not work.
+  const warnings = []
+  const kafka = new Kafka({ bootstrapServers, logger: { warn: (line) => warnings.push(line) } })
   const registry = new SchemaRegistryClient({ url: REGISTRY })
   const schemas = {
     snappy: avro({ type: 'record', name: 'Word', fields: [{ name: 'text', type: 'string' }] }),
@@ -72,13 +74,14 @@ async function throughSchemas(text) {
     for await (const record of typed.consumer([topic], {
       groupId: topic,
       autoOffsetReset: 'earliest',
+      heartbeatThread: 'always',
     })) {
       text = record.value.text.trim()
       break
     }
   }
   await kafka.close()
-  return text
+  return warnings.find((line) => line.includes('No heartbeats')) ?? text
 }
 
 function openTruststore() {

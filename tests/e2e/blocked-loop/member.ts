@@ -1,5 +1,6 @@
 // One member of a group. A record is `NAME:MS`: the handler prints the name, and blocks that long.
 import { writeSync } from 'node:fs'
+import { connect } from 'node:net'
 import { Kafka } from '@samsa/client'
 import type { Consumer, ConsumerConfig } from '@samsa/client'
 
@@ -10,6 +11,7 @@ export interface MemberJob {
   readonly folder: string
   readonly client: { readonly bootstrapServers: string; readonly ssl?: { readonly ca: string } }
   readonly consumer: ConsumerConfig
+  readonly hasSocketFactory?: boolean
   readonly streams?: object | undefined
   readonly security?: 'scram' | 'oauth' | 'own context' | undefined
 }
@@ -79,6 +81,9 @@ const programs = {
     const consumer = new kafkajs.Kafka({
       brokers: [client.bootstrapServers],
       logLevel: 0,
+      ...(job.hasSocketFactory === true && {
+        socketFactory: ({ host, port, onConnect }) => connect({ host, port }, onConnect),
+      }),
     }).consumer({
       groupId: topic,
       sessionTimeout: Number(job.consumer.sessionTimeoutMs),

@@ -87,15 +87,17 @@ const scenarios = {
     first.member.kill('SIGKILL')
     assert.ok((await group.call(1)).atMs - first.atMs < 5 * SESSION_MS)
   },
-  async 'two members without a thread'(group) {
+  async 'two members without a thread'(group, setup) {
     await group.join()
     await group.join()
     await group.send({ a: HEAVY_MS })
     await group.untilCommitted()
-    assert.match(group.warnings, /No heartbeats are sent while the event loop is blocked/)
+    // The kafkajs API has its logger turned off here.
+    if (setup.api !== 'kafkajs')
+      assert.match(group.warnings, /No heartbeats are sent while the event loop is blocked/)
     assert.match(group.names.join(), /^a(,a){0,2}$/)
   },
-} satisfies Record<string, (group: Group) => Promise<void>>
+} satisfies Record<string, (group: Group, setup: Setup) => Promise<void>>
 
 async function keepsMembers(group: Group, blocksMs: Record<string, number>): Promise<void> {
   const before = await group.memberIds()
@@ -130,6 +132,10 @@ const MATRIX: Record<string, [Setup, Scenario[]]> = {
   loop: [{ api: 'loop' }, BASIC],
   poll: [{ api: 'poll and commit' }, [...BASIC, 'many short handlers']],
   kafkajs: [{ api: 'kafkajs' }, [...BASIC, 'many short handlers', ...JOINS]],
+  'kafkajs, socketFactory': [
+    { api: 'kafkajs', hasSocketFactory: true },
+    ['alone, with one repeat', 'two members without a thread'],
+  ],
   listener: [{ api: 'listener' }, BASIC],
   Nest: [{ api: 'Nest' }, BASIC],
   Streams: [{ api: 'Streams' }, [...BASIC, ...JOINS, 'many short handlers']],
@@ -160,7 +166,7 @@ export function buildCase(row: string, setup: Setup, scenario: Scenario): Case {
     async run(stage) {
       using group = new Group(stage, { ...setup, consumer: { ...setup.consumer, ...limit } })
       await group.create()
-      await scenarios[scenario](group).catch((cause: unknown) => {
+      await scenarios[scenario](group, setup).catch((cause: unknown) => {
         throw new Error(`${String(cause)}\n${group.warnings.slice(-1500)}`, { cause })
       })
     },

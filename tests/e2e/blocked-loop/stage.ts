@@ -14,7 +14,10 @@ export const SESSION_MS = 4000
 const HEARTBEAT_MS = 500
 
 /** How the members of a group are written and started. */
-export interface Setup extends Pick<MemberJob, 'api' | 'streams' | 'security'> {
+export interface Setup extends Pick<
+  MemberJob,
+  'api' | 'streams' | 'security' | 'hasSocketFactory'
+> {
   readonly consumer?: MemberJob['consumer']
   /** The runtime with its arguments; Node by default. */
   readonly command?: readonly string[]

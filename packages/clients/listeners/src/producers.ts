@@ -165,11 +165,16 @@ export class Producers {
 
   async close(timeoutMs: number): Promise<void> {
     this.#isClosed = true
-    await Promise.all(
-      [{ producer: this.plain }, ...this.#pool].map(
-        async ({ producer }) => await producer?.close({ timeoutMs }),
-      ),
-    )
+    try {
+      await Promise.all(
+        [{ producer: this.plain }, ...this.#pool].map(
+          async ({ producer }) => await producer?.close({ timeoutMs }),
+        ),
+      )
+    } finally {
+      // Until then Node 22 keeps the storage, and copies its value to every new promise.
+      this.#scope.disable()
+    }
   }
 
   /** Returns an error only if the transaction is aborted for certain. */

@@ -86,3 +86,34 @@ test('reading a missing topic fails, and does not create it', async () => {
     )
   assert.ok((await kafka.admin().listTopics()).every(({ name }) => name !== 'typo'))
 })
+
+test('a commit is repeated after its timeout, unless the command has a timeout itself', async () => {
+  await broker.produce('outage', 'a')
+  const file = join(folder.path, 'impatient.properties')
+  writeFileSync(file, 'default.api.timeout.ms=2000\nrequest.timeout.ms=2000\n')
+  const line = `consume outage --from-beginning --until-end -b ${broker.bootstrapServers} --command-config ${file}`
+  for (const groupId of ['patient', 'timed'])
+    broker.faults.drop('OffsetCommit', { groupId, at: 'request' })
+  const [{ out, err }] = await Promise.all([
+    samsa(`${line} -g patient`),
+    assert.rejects(samsa(`${line} -g timed --timeout-ms 60000`), /Timed out .* commit/),
+  ])
+  assert.equal(out, 'a\n')
+  assert.match(err, /Retrying the commit/)
+  assert.equal(await broker.groups.lag('patient', 'outage'), 0)
+})
+
+test('a member that was removed joins again, and fails only if its last commit has', async () => {
+  await broker.produce('removed', 'a')
+  const consume = (groupId: string, count: number) => {
+    broker.faults.fail('OffsetCommit', { groupId, error: 'ILLEGAL_GENERATION' })
+    return samsa(
+      `consume removed -g ${groupId} --from-beginning --max-messages ${count} -b ${broker.bootstrapServers}`,
+    )
+  }
+  const { out, err } = await consume('again', 2)
+  assert.equal(out, 'a\na\n')
+  assert.match(err, /may be printed again/)
+  assert.equal(await broker.groups.lag('again', 'removed'), 0)
+  await assert.rejects(consume('last', 1), { name: 'CommitFailedError' })
+})

@@ -1,5 +1,11 @@
-import { Kafka, partitionKey } from '@samsa/client'
-import type { Admin, Consumer, ConsumerRecord } from '@samsa/client'
+import {
+  CommitFailedError,
+  Kafka,
+  KafkaTimeoutError,
+  RebalanceInProgressError,
+  partitionKey,
+} from '@samsa/client'
+import type { Admin, Consumer, ConsumerRecord, TopicPartitionOffset } from '@samsa/client'
 import * as toolkit from '@samsa/client/toolkit'
 import { clientWarnings, codeAfter, CommandError, Progress } from '@samsa/terminal'
 import type { Terminal } from '@samsa/terminal'
@@ -47,15 +53,23 @@ export async function consumeInGroup(
   const progress = new Progress(terminal, 'consumed', terminal.isTty?.stdout)
   let left = options.maxMessages ?? Infinity
   let lastMs = terminal.clock.monotonicMs()
+  let rejection: Error | undefined
   const isDone = async (): Promise<boolean> =>
     member.isSettled && (await finished(consumer, admin, ends))
   while (left > 0 && !terminal.interrupted.aborted && !(await isDone())) {
-    const printed = await printNext(terminal, consumer, { format, limit: left }, progress)
+    const { printed, offsets } = await printNext(
+      terminal,
+      consumer,
+      { format, limit: left },
+      progress,
+    )
+    if (printed > 0) rejection = await commit(terminal, consumer, offsets, options)
     left -= printed
     const nowMs = terminal.clock.monotonicMs()
     if (printed > 0) lastMs = nowMs
     else if (options.timeoutMs !== undefined && nowMs - lastMs >= options.timeoutMs) break
   }
+  if (rejection !== undefined && !terminal.interrupted.aborted) throw rejection
   if (!options.quiet) progress.finish()
   return codeAfter(terminal.interrupted)
 }
@@ -68,12 +82,9 @@ async function printNext(
     limit,
   }: { readonly format: (record: ConsumerRecord) => Line | Promise<Line>; readonly limit: number },
   progress: Progress,
-): Promise<number> {
+): Promise<{ printed: number; offsets: TopicPartitionOffset[] }> {
   const out: Uint8Array[] = []
-  const next = new Map<
-    string,
-    { readonly topic: string; readonly partition: number; readonly offset: number }
-  >()
+  const next = new Map<string, TopicPartitionOffset>()
   let count = 0
   let bytes = 0
   for (const record of await consumer.poll({ timeoutMs: POLL_MS })) {
@@ -93,10 +104,34 @@ async function printNext(
     })
   }
   progress.add(count, bytes)
-  if (count === 0) return 0
-  await terminal.out(Buffer.concat(out))
-  await consumer.commitSync([...next.values()])
-  return count
+  if (count > 0) await terminal.out(Buffer.concat(out))
+  return { printed: count, offsets: [...next.values()] }
+}
+
+/**
+ * Waits out an outage, unless the command has a timeout or is interrupted. Returns the error if the
+ * group has gone on without this member, which then joins again with its next poll.
+ */
+async function commit(
+  terminal: Terminal,
+  consumer: Consumer,
+  offsets: readonly TopicPartitionOffset[],
+  { timeoutMs }: ConsumeOptions,
+): Promise<Error | undefined> {
+  for (;;) {
+    try {
+      await consumer.commitSync(offsets)
+      return undefined
+    } catch (error) {
+      if (error instanceof CommitFailedError || error instanceof RebalanceInProgressError) {
+        terminal.err(`WARN The last records may be printed again. ${error.message}\n`)
+        return error
+      }
+      const mayWait = timeoutMs === undefined && !terminal.interrupted.aborted
+      if (!(mayWait && error instanceof KafkaTimeoutError)) throw error
+      terminal.err(`WARN Retrying the commit. ${error.message}\n`)
+    }
+  }
 }
 
 function chooseStart({ from, fromBeginning }: ConsumeOptions): 'earliest' | 'latest' {

@@ -31,6 +31,8 @@ const PROPERTIES = [
 ] as const
 
 const LINE_READER = 'org.apache.kafka.tools.LineMessageReader'
+/** Each takes about 1 kB of the heap besides its line, which `buffer.memory` does not count. */
+const MAX_RECORDS_UNDER_WAY = 20_000
 
 /** `kafka-console-producer`. */
 export const consoleProducer: Tool = async (io, args) => {
@@ -73,6 +75,10 @@ async function sendLines(
   { sync, underWay }: { readonly sync: boolean; readonly underWay: Set<Promise<void>> },
 ): Promise<void> {
   const { interrupted } = io
+  const flush = async (): Promise<void> => {
+    void producer.flush().catch(() => {})
+    await unlessAborted(Promise.all(underWay), interrupted)
+  }
   await unlessAborted(
     producer.prepare(reader.topic).catch(() => {}),
     interrupted,
@@ -97,13 +103,13 @@ async function sendLines(
           if (error !== undefined) logFailure(io, record, error)
         })
         underWay.add(told)
+        if (underWay.size >= MAX_RECORDS_UNDER_WAY) await flush()
         if (!producer.hasRoom) await unlessAborted(producer.room(), interrupted)
       }
       if (io.prompting) io.out('>')
     }
   }
-  void producer.flush().catch(() => {})
-  await unlessAborted(Promise.all(underWay), interrupted)
+  await flush()
 }
 
 function logFailure(io: ToolIo, record: ProducerRecord, error: JavaError): void {

@@ -16,6 +16,7 @@ const suiteNames = suites.map(({ name }) => name)
 const excuses = EXCUSED_AT_NIGHT.map((name) => `--excuse ${name}`).join(' ')
 const QUORUM_TEST = 'packages/server/raft/src/raft-cluster.test.ts'
 const FAIRNESS_TEST = 'packages/server/broker/test/load/one-client.slow.test.ts'
+const DELIVERY_TESTS = 'tests/e2e/delivery/stress/*.test.ts'
 
 const jobs: readonly Step[] = [
   job('invariants', 'scripts/mutate.ts --rules'),
@@ -38,6 +39,8 @@ const jobs: readonly Step[] = [
   ),
   job('quorum', `--test ${QUORUM_TEST}`, 'RAFT_SEEDS=1000'),
   job('fairness', `--test ${FAIRNESS_TEST}`, 'LOAD_PARTITIONS=20000'),
+  job('delivery', `--test --test-skip-pattern=close: ${DELIVERY_TESTS}`, 'DELIVERY_FORM=full'),
+  job('leaks', `--test --test-name-pattern=close: ${DELIVERY_TESTS}`, 'DELIVERY_FORM=full'),
   job('known-bugs', 'scripts/sim-bugs.ts'),
   job('sql-scans', '--test packages/analytics/sql/test/direct-reader.nightly.test.ts'),
   job(

@@ -3,17 +3,18 @@
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
-import { setTimeout as sleep } from 'node:timers/promises'
-import { startKafka } from '@samsa/testing'
 import { BATCH } from './consumers.ts'
+import { listMembers } from './members.ts'
 import { BACKLOG, CRITICAL, startConsumer, startProducer } from './programs.ts'
 import type { Host } from './programs.ts'
-import { cellsIn, COLUMNS, CONSUMING, PRODUCING, toMarkdown } from './table.ts'
+import { FAST_HEARTBEATS, openSite } from './site.ts'
+import * as stress from './stress/table.ts'
+import { cellsIn, COLUMNS, CONSUMING, hasOutput, isShared, PRODUCING, toMarkdown } from './table.ts'
 import type { Cell, ConsumerName, ProducerName, Repeated, Written } from './table.ts'
+import { until, WAIT_MS, without } from './values.ts'
 
 type ProducerCell = Cell<ProducerName, Written>
 type ConsumerCell = Cell<ConsumerName, Repeated>
@@ -24,34 +25,28 @@ const MOST_REPEATED: Record<Repeated, number> = {
   batch: BATCH,
   uncommitted: Infinity,
 }
-const WAIT_MS = 45_000
 
-const broker = await startKafka({
+const { broker, admin, connection, prepareGroup, append, valuesIn, close } = await openSite({
   config: {
     'group.min.session.timeout.ms': 1000,
     'group.share.min.record.lock.duration.ms': 1000,
-    'group.share.min.heartbeat.interval.ms': 250,
-    'group.share.heartbeat.interval.ms': 250,
-    'group.consumer.min.heartbeat.interval.ms': 250,
-    'group.consumer.heartbeat.interval.ms': 250,
+    ...FAST_HEARTBEATS,
   },
 })
-const admin = broker.client().admin()
 const reports: Parameters<Host['report']>[] = []
 const host: Host = {
-  bootstrapServers: broker.bootstrapServers,
-  folder: mkdtempSync(join(tmpdir(), 'samsa-delivery-')),
+  ...connection,
   report: (...report) => void reports.push(report),
 }
 
-after(async () => {
-  await broker.close()
-  rmSync(host.folder, { recursive: true })
-})
+after(close)
 
 test('the guide shows the tables', () => {
   const guide = readFileSync(new URL('../../../docs/develop/delivery.md', import.meta.url), 'utf8')
-  for (const table of [PRODUCING, CONSUMING].map(toMarkdown))
+  const tables = [{ COLUMNS, PRODUCING, CONSUMING }, stress].flatMap((part) =>
+    [part.PRODUCING, part.CONSUMING].map((rows) => toMarkdown(part.COLUMNS, rows)),
+  )
+  for (const table of tables)
     assert.ok(guide.includes(`\n${table}\n`), `docs/develop/delivery.md needs:\n${table}`)
 })
 
@@ -128,21 +123,7 @@ async function checkWritten({ name, topic, promised }: ProducerCell): Promise<vo
 
 async function prepareInput(cell: ConsumerCell): Promise<void> {
   const { topic, column } = cell
-  await broker.createTopic(topic, { partitions: 2 })
-  if (hasOutput(cell)) await broker.createTopic(`${topic}-out`)
-  if (isShared(cell)) {
-    const lockMs = column === 'backlog' ? BACKLOG.patienceMs : 30_000
-    const settings = {
-      'share.auto.offset.reset': 'earliest',
-      'share.record.lock.duration.ms': String(lockMs),
-    }
-    const configs = Object.entries(settings).map(([name, value]) => ({
-      name,
-      value,
-      operation: 'SET' as const,
-    }))
-    ;(await admin.incrementalAlterConfigs([{ type: 'GROUP', name: topic, configs }])).all()
-  }
+  await prepareGroup(cell, column === 'backlog' ? BACKLOG.patienceMs : undefined)
   await append(topic, column === 'backlog' ? [BACKLOG.records] : [BATCH, BATCH])
 }
 
@@ -154,11 +135,11 @@ async function runConsumer(cell: ConsumerCell): Promise<void> {
   const first = await start()
   await first.critical
   if (column === 'break' || column === 'throw' || column === 'close at once') return
-  const members = await listMembers(cell)
+  const members = await listMembers(admin, cell)
   if (column === 'rebalance') {
     const second = start().then((program) => program.resume())
     assert.ok(
-      await until(async () => (await listMembers(cell)).length === 2),
+      await until(async () => (await listMembers(admin, cell)).length === 2),
       'the second member has not joined',
     )
     first.resume()
@@ -172,7 +153,7 @@ async function runConsumer(cell: ConsumerCell): Promise<void> {
     'some records were never handled',
   )
   assert.deepEqual(
-    without(members, await listMembers(cell)),
+    without(members, await listMembers(admin, cell)),
     [],
     'the member was removed from its group',
   )
@@ -182,7 +163,7 @@ async function checkRepeated(cell: ConsumerCell): Promise<void> {
   const { topic, column, promised } = cell
   assert.ok(reported(topic, 'finished').length >= BATCH)
   if (column !== 'kill -9')
-    assert.deepEqual(await listMembers(cell), [], 'a member has not left its group')
+    assert.deepEqual(await listMembers(admin, cell), [], 'a member has not left its group')
   const input = await valuesIn(topic)
   const finished = hasOutput(cell) ? await valuesIn(`${topic}-out`) : reported(topic, 'finished')
   const left = isShared(cell)
@@ -227,54 +208,8 @@ async function readShared(topic: string, expected: readonly number[]): Promise<n
   return without(values, ends)
 }
 
-/**
- * Writes this many records to each partition, and returns their values, which number the records of
- * the topic.
- */
-async function append(topic: string, counts: readonly number[]): Promise<number[]> {
-  let next = (await valuesIn(topic)).length
-  const records = counts.flatMap((length, partition) =>
-    Array.from({ length }, () => ({ partition, key: 'k', value: String(next++) })),
-  )
-  await broker.produce(topic, records)
-  return records.map(({ value }) => Number(value))
-}
-
-async function valuesIn(topic: string): Promise<number[]> {
-  return (await broker.records(topic, { isolation: 'read_committed' })).map(({ value }) =>
-    Number(value),
-  )
-}
-
-async function listMembers(cell: ConsumerCell): Promise<string[]> {
-  const groups = isShared(cell)
-    ? await admin.describeShareGroups([cell.topic])
-    : await admin.describeConsumerGroups([cell.topic])
-  return groups.one(cell.topic).members.map(({ memberId }) => memberId)
-}
-
-function isShared({ name }: ConsumerCell): boolean {
-  return name.includes('share')
-}
-
-/** Whether a record is finished only when its result is in a topic. */
-function hasOutput({ name }: ConsumerCell): boolean {
-  return name.startsWith('Streams')
-}
-
 function reported(topic: string, event: 'begun' | 'finished'): number[] {
   return reports
     .filter((report) => report[0] === topic && report[1] === event)
     .map(([, , value]) => value)
-}
-
-function without<T>(values: readonly T[], others: readonly T[]): T[] {
-  return values.filter((value) => !others.includes(value))
-}
-
-/** Returns false if the condition has not held in time. */
-async function until(holds: () => boolean | Promise<boolean>): Promise<boolean> {
-  for (const endMs = Date.now() + WAIT_MS; Date.now() < endMs; await sleep(50))
-    if (await holds()) return true
-  return false
 }

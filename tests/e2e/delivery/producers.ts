@@ -3,19 +3,21 @@ import assert from 'node:assert/strict'
 import { PassThrough } from 'node:stream'
 import { setImmediate as turn } from 'node:timers/promises'
 import { Kafka } from '@samsa/client'
+import * as toolkit from '@samsa/client/toolkit'
 import { Kafka as SamsaKafkaJs } from '@samsa/kafkajs'
 import { KafkaApplication } from '@samsa/listeners'
 import { SamsaClientKafka } from '@samsa/nestjs'
 import { Kafka as KafkaJs } from 'kafkajs'
 import { lastValueFrom } from 'rxjs'
-import { startGateway } from '../../../packages/services/gateway/test/running-gateway.ts'
+import { startGateway, world } from '../../../packages/services/gateway/test/running-gateway.ts'
 import { runCommand } from './command-line.ts'
+import { clientConfig, kafkaJsConfig, toolOptions } from './connection.ts'
+import type { Connection } from './connection.ts'
 import type { ProducerName } from './table.ts'
 
-export type Send = (value: number) => Promise<unknown>
+export type Send = (value: number | string) => Promise<unknown>
 
-interface Job {
-  readonly bootstrapServers: string
+interface Job extends Connection {
   readonly topic: string
   readonly work: (send: Send) => Promise<void>
 }
@@ -24,19 +26,15 @@ interface Job {
 type Program = (job: Job) => Promise<void>
 
 function client(acks: 0 | 1 | 'all'): Program {
-  return async ({ bootstrapServers, topic, work }) => {
-    await using producer = new Kafka({ bootstrapServers }).producer({ acks })
+  return async ({ topic, work, ...connection }) => {
+    await using producer = new Kafka(clientConfig(connection)).producer({ acks })
     await work((value) => producer.send({ topic, value: String(value) }))
   }
 }
 
 function kafkaJs(Client: typeof KafkaJs | typeof SamsaKafkaJs, acks: number): Program {
-  return async ({ bootstrapServers, topic, work }) => {
-    const producer = new (Client as typeof SamsaKafkaJs)({
-      brokers: [bootstrapServers],
-      logLevel: 0,
-      connectionTimeout: 30_000,
-    }).producer()
+  return async ({ topic, work, ...connection }) => {
+    const producer = new (Client as typeof SamsaKafkaJs)(kafkaJsConfig(connection)).producer()
     await producer.connect()
     await using _closing = { [Symbol.asyncDispose]: () => producer.disconnect() }
     await work((value) => producer.send({ topic, acks, messages: [{ value: String(value) }] }))
@@ -45,15 +43,17 @@ function kafkaJs(Client: typeof KafkaJs | typeof SamsaKafkaJs, acks: number): Pr
 
 /** A send is a line of the input. When `work` throws, reading fails after the earlier lines. */
 function command(start: string): Program {
-  return async ({ bootstrapServers, topic, work }) => {
+  return async ({ topic, work, ...connection }) => {
     async function* input(): AsyncGenerator<Uint8Array> {
       const lines = new PassThrough()
-      const worked = work((value) => turn(lines.write(`${value}\n`)))
+      const worked = work((value) =>
+        new Promise((taken) => lines.write(`${value}\n`, taken)).then(turn),
+      )
       void Promise.allSettled([worked]).then(() => lines.end())
       yield* lines
       await worked
     }
-    await runCommand(`${start} ${topic} --bootstrap-server ${bootstrapServers}`, {
+    await runCommand(`${start} ${topic} ${toolOptions(connection, topic)}`, {
       stdin: input(),
       interrupted: new AbortController().signal,
     })
@@ -64,20 +64,20 @@ export const producers: Record<ProducerName, Program> = {
   'send, acks=0': client(0),
   'send, acks=1': client(1),
   'send, acks=all': client('all'),
-  async transaction({ bootstrapServers, topic, work }) {
-    await using producer = new Kafka({ bootstrapServers }).producer({ transactionalId: topic })
+  async transaction({ topic, work, ...connection }) {
+    await using producer = new Kafka(clientConfig(connection)).producer({ transactionalId: topic })
     await producer.transaction((transaction) =>
       work((value) => transaction.send({ topic, value: String(value) })),
     )
   },
-  async template({ bootstrapServers, topic, work }) {
-    await using app = new KafkaApplication({ client: { bootstrapServers } })
+  async template({ topic, work, ...connection }) {
+    await using app = new KafkaApplication({ client: clientConfig(connection) })
     await app.start()
     await work((value) => app.template.send({ topic, value }))
   },
-  async 'template, transaction'({ bootstrapServers, topic, work }) {
+  async 'template, transaction'({ topic, work, ...connection }) {
     await using app = new KafkaApplication({
-      client: { bootstrapServers },
+      client: clientConfig(connection),
       transactionalIdPrefix: topic,
     })
     await app.start()
@@ -87,9 +87,9 @@ export const producers: Record<ProducerName, Program> = {
   'kafkajs 2.2.4, acks=0': kafkaJs(KafkaJs, 0),
   '@samsa/kafkajs, acks=all': kafkaJs(SamsaKafkaJs, -1),
   'kafkajs 2.2.4, acks=all': kafkaJs(KafkaJs, -1),
-  async 'Nest emit, acks=0'({ bootstrapServers, topic, work }) {
+  async 'Nest emit, acks=0'({ topic, work, ...connection }) {
     const proxy = new SamsaClientKafka({
-      client: { brokers: [bootstrapServers], logLevel: 0 },
+      client: kafkaJsConfig(connection),
       producerOnlyMode: true,
       send: { acks: 0 },
     })
@@ -97,8 +97,10 @@ export const producers: Record<ProducerName, Program> = {
     await using _closing = { [Symbol.asyncDispose]: () => proxy.close() }
     await work((value) => lastValueFrom(proxy.emit(topic, value)))
   },
-  async gateway({ bootstrapServers, topic, work }) {
-    await using gateway = await startGateway(bootstrapServers)
+  async gateway({ topic, work, ...connection }) {
+    const { values } = toolkit.readConfig(toolkit.clientKeys, clientConfig(connection))
+    const cluster = toolkit.clusterOptions(world, values)
+    await using gateway = await startGateway(connection.bootstrapServers, { cluster })
     await work(async (value) =>
       assert.match(
         await gateway.send(`/topics/${topic}/records`, [{ value: String(value) }]),

@@ -3,6 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { inspect } from 'node:util'
 import { ConsumerStateError } from '@samsa/client'
+import type { Connection } from './connection.ts'
 import { BATCH, consumers } from './consumers.ts'
 import { producers } from './producers.ts'
 import type { Send } from './producers.ts'
@@ -16,9 +17,7 @@ const FAILURE = 'the planned failure'
 /** How long the critical record goes on after `close` was called. */
 const REST_MS = 300
 
-export interface Host {
-  readonly bootstrapServers: string
-  readonly folder: string
+export interface Host extends Connection {
   /** A send has begun, or a send or a handler has finished. */
   readonly report: (topic: string, event: 'begun' | 'finished', value: number) => void
 }
@@ -31,7 +30,7 @@ export interface Program {
 
 export function startProducer(
   { name, column, topic }: Cell<ProducerName, unknown>,
-  { bootstrapServers, report }: Host,
+  { report, ...connection }: Host,
 ): Program {
   const critical = Promise.withResolvers<void>()
   const closing = Promise.withResolvers<void>()
@@ -54,7 +53,7 @@ export function startProducer(
     void Promise.allSettled(sendMany(CRITICAL))
     if (column === 'kill -9') await new Promise(() => {})
   }
-  const ended = producers[name]({ bootstrapServers, topic, work }).catch(allowPlanned)
+  const ended = producers[name]({ ...connection, topic, work }).catch(allowPlanned)
   return {
     critical: Promise.race([critical.promise, ended]),
     async close() {
@@ -89,9 +88,11 @@ export async function startConsumer(
   const running = await consumers[name]({
     ...host,
     topic,
-    patienceMs: column === 'backlog' ? BACKLOG.patienceMs : 60_000,
-    // Elsewhere a timer would hide a missing commit.
-    commitIntervalMs: column === 'kill -9' || column === 'backlog' ? 100 : 30_000,
+    tuning: {
+      patienceMs: column === 'backlog' ? BACKLOG.patienceMs : 60_000,
+      // Elsewhere a timer would hide a missing commit.
+      commitIntervalMs: column === 'kill -9' || column === 'backlog' ? 100 : 30_000,
+    },
     maxRecords,
     isOver: () => count >= (maxRecords ?? Infinity),
     handle,

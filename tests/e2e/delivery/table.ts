@@ -101,7 +101,19 @@ export function cellsIn<Name extends string, Promised>(
   })
 }
 
-export function toMarkdown(table: Record<string, readonly string[]>): string {
+export function isShared({ name }: { readonly name: string }): boolean {
+  return name.includes('share')
+}
+
+/** Whether a record is finished only when its result is in a topic. */
+export function hasOutput({ name }: { readonly name: string }): boolean {
+  return name.startsWith('Streams')
+}
+
+export function toMarkdown(
+  columns: readonly string[],
+  table: Record<string, readonly string[]>,
+): string {
   const rows = Object.entries(table).map(([name, cells]) => `| ${name} | ${cells.join(' | ')} |\n`)
-  return `| | ${COLUMNS.join(' | ')} |\n|---|${'---|'.repeat(COLUMNS.length)}\n${rows.join('')}`
+  return `| | ${columns.join(' | ')} |\n|---|${'---|'.repeat(columns.length)}\n${rows.join('')}`
 }

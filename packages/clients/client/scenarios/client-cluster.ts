@@ -4,6 +4,7 @@ import { BrokerConfig } from '@samsa/config'
 import type { LoggerLevels, World } from '@samsa/ports'
 import { simLogging, Simulation, SINGLE_NODE } from '@samsa/sim'
 import type { SimNode } from '@samsa/sim'
+import { present } from '@samsa/stdx'
 import { Kafka } from '../src/index.ts'
 import type { KafkaConfig } from '../src/index.ts'
 
@@ -51,6 +52,27 @@ export class ClientCluster {
       await this.#node.ready
     })
     this.broker.start()
+  }
+
+  /** Starts a further broker, which is no controller, and advances the time until it is ready. */
+  async addBroker(id: number): Promise<SimNode> {
+    const settings = {
+      ...SINGLE_NODE,
+      'process.roles': 'broker',
+      'node.id': `${id}`,
+      listeners: `PLAINTEXT://broker${id}:9092`,
+    }
+    const config = new BrokerConfig(new Map(Object.entries(settings)))
+    const newClusterId = present(this.#node?.clusterId, 'the first broker is ready')
+    let isReady = false
+    const machine = this.simulation.node(`broker${id}`, async (world) => {
+      await startNode({ world, config, logging: this.logging, newClusterId }).ready
+      isReady = true
+    })
+    machine.start()
+    if (!(await this.simulation.until(() => isReady, 60_000)))
+      throw new Error(`broker ${id} did not become ready`)
+    return machine
   }
 
   /** Advances the time until the broker is ready. */

@@ -2,114 +2,12 @@
 // tests/e2e/delivery measures the memory of real processes.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { queryObjects } from 'node:v8'
 import { sleep } from '@samsa/ports'
-import type { World } from '@samsa/ports'
 import fc from 'fast-check'
-import { ClientCluster } from '../scenarios/client-cluster.ts'
-import type {
-  Consumer,
-  ConsumerConfig,
-  ConsumerRecord,
-  Kafka,
-  ProducerConfig,
-} from '../src/index.ts'
-
-const BUDGET = 400_000
-const PARTITIONS = 20
-const RECORDS = 300
-const VALUE_BYTES = 1000
-
-type Handle = (record: ConsumerRecord) => unknown
-
-const ways = {
-  async poll(consumer, handle, signal) {
-    for (;;) for (const record of await consumer.poll({ signal })) await handle(record)
-  },
-  async records(consumer, handle, signal) {
-    for await (const record of consumer.records({ signal })) await handle(record)
-  },
-  async batches(consumer, handle, signal) {
-    for await (const batch of consumer.batches({ signal }))
-      for (const record of batch) await handle(record)
-  },
-  eachRecord: (consumer, eachRecord, signal) => consumer.run({ eachRecord, signal }).finished,
-  byKey: (consumer, eachRecord, signal) =>
-    consumer.run({ eachRecord, signal, orderedBy: 'key', concurrency: 3 }).finished,
-  eachBatch: (consumer, handle, signal) =>
-    consumer.run({
-      signal,
-      async eachBatch(batch) {
-        for (const record of batch) await handle(record)
-      },
-    }).finished,
-} satisfies Record<
-  string,
-  (consumer: Consumer, handle: Handle, signal: AbortSignal) => Promise<void>
->
-type Way = keyof typeof ways
-const WAYS = Object.keys(ways) as Way[]
-
-interface Job extends Pick<World, 'clock' | 'random'> {
-  readonly kafka: Kafka
-  readonly consumer: Consumer
-  readonly read: (way: Way, handle: Handle) => void
-  readonly until: (isDone: () => boolean, withinMs: number) => Promise<void>
-}
-
-/** The consumer has a backlog in the topic `old`, and nothing in `live`. */
-async function withBacklog(
-  setup: {
-    producer?: ProducerConfig
-    consumer?: ConsumerConfig
-    seed?: number
-    partitions?: number
-  },
-  job: (job: Job) => Promise<void>,
-): Promise<void> {
-  const { seed = 1, partitions = PARTITIONS } = setup
-  const cluster = new ClientCluster(seed)
-  await cluster.ready()
-  await cluster.client(async (make, { clock, random }) => {
-    const kafka = make()
-    await kafka.admin().createTopics([
-      { name: 'old', partitions },
-      { name: 'live', partitions: 1 },
-    ])
-    const producer = kafka.producer({ batchSize: 30_000, ...setup.producer })
-    const value = Buffer.alloc(VALUE_BYTES)
-    for (let partition = 0; partition < partitions; partition++)
-      await producer.sendBatch(
-        'old',
-        Array.from({ length: RECORDS }, (_, n) => ({ partition, key: `${n % 10}`, value })),
-      )
-    const consumer = kafka.consumer({
-      groupId: 'g',
-      autoOffsetReset: 'earliest',
-      prefetchMaxBytes: BUDGET,
-      ...setup.consumer,
-    })
-    consumer.subscribe(['old', 'live'])
-    const end = new AbortController()
-    await job({
-      kafka,
-      consumer,
-      clock,
-      random,
-      read: (way, handle) =>
-        void ways[way](consumer, handle, end.signal).catch((error: unknown) =>
-          assert.equal(error, end.signal.reason),
-        ),
-      async until(isDone, withinMs) {
-        for (let waitedMs = 0; !isDone(); waitedMs += 50) {
-          assert.ok(waitedMs < withinMs, `not within ${withinMs} ms: ${String(isDone)}`)
-          await sleep(clock, 50)
-        }
-      },
-    })
-    end.abort()
-    await kafka.close()
-  })
-}
+import { ConsumerRecord } from '../src/consumer/records/consumer-record.ts'
+import type { Consumer } from '../src/index.ts'
+import { BUDGET, PARTITIONS, RECORDS, VALUE_BYTES, WAYS, withBacklog } from './with-backlog.ts'
 
 function heldBytes(consumer: Consumer, handled: number): number {
   let bytes = -handled * VALUE_BYTES
@@ -262,4 +160,27 @@ test('each record arrives once and in order, whatever the budget, the batches an
     })
   })
   await fc.assert(property, { numRuns: 60, endOnFailure: true })
+})
+
+test('a queue that never runs empty lets go of the records that are handled', async () => {
+  await withBacklog({ partitions: 1 }, async ({ consumer, clock, until }) => {
+    const before = queryObjects(ConsumerRecord, { format: 'count' })
+    let handled = 0
+    consumer.run({
+      orderedBy: 'key',
+      concurrency: 20,
+      eachRecord: () => sleep(clock, 100).then(() => handled++),
+    })
+    await until(() => handled >= RECORDS - 50, 20_000)
+    const alive = queryObjects(ConsumerRecord, { format: 'count' }) - before
+    assert.ok(alive < 100, `${alive} records`)
+  })
+})
+
+test('free handlers do not fill the memory with records of busy keys', async () => {
+  await withBacklog({ partitions: 4 }, async ({ consumer, clock }) => {
+    consumer.run({ orderedBy: 'key', concurrency: 500, eachRecord: () => sleep(clock, 10_000) })
+    await sleep(clock, 9000)
+    assert.ok(heldBytes(consumer, 0) < 1.5 * BUDGET, `${heldBytes(consumer, 0)} bytes`)
+  })
 })

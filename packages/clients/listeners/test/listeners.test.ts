@@ -357,3 +357,21 @@ test('listeners of one group can be static members, with either group protocol',
     assert.equal((await kafka.groups.describe(groupProtocol)).members.length, 2)
   }
 })
+
+test('a partition that is paused before it is assigned is not fetched until resume', async (t) => {
+  const { kafka, application } = await fixture(t, { topics: [{ name: 'orders', partitions: 2 }] })
+  await kafka.produce(
+    'orders',
+    [0, 1].map((partition) => ({ partition, value: `${partition}` })),
+  )
+  const app = application()
+  const seen: unknown[] = []
+  const listener = app.listen({ topics: 'orders' }, ({ value }) => void seen.push(value))
+  listener.pause([{ topic: 'orders', partition: 0 }])
+  await app.start()
+  await until(() => seen.length > 0)
+  assert.equal(listener.status().partitions.find(({ partition }) => partition === 0)?.position, 0)
+  listener.resume()
+  await until(() => seen.length === 2)
+  assert.deepEqual(seen, [1, 0])
+})

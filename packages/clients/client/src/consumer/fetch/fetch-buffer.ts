@@ -25,6 +25,12 @@ export interface TakenRecords {
   readonly seeks: number
 }
 
+/**
+ * A partition that stalls often would fetch the same records many times. So its fetches shrink when
+ * one is given back, and grow when one is read.
+ */
+const FETCH_SCALE = { givenBack: 1 / 4, read: 1.25, least: 1 / 256 }
+
 /** One call of `take`: what it has so far, and how much more it may have. */
 interface Taking {
   readonly taken: TakenRecords[]
@@ -97,6 +103,11 @@ export class FetchBuffer {
     return this.#hasRoom(state) || this.queues?.queueOf(state)?.wantsMore === true
   }
 
+  /** Whether a starved reader gets records of this partition beyond the budget. */
+  mayOverdraw(state: PartitionState): boolean {
+    return this.queues?.queueOf(state)?.mayOverdraw !== false
+  }
+
   /**
    * Makes room for another response. Records that keep a much larger response in memory are copied,
    * and stalled partitions give theirs back, to fetch them again later.
@@ -105,8 +116,10 @@ export class FetchBuffer {
     const budget = this.#budget
     for (const state of [...this.#turns].reverse()) {
       if (budget.fetchedBytes <= budget.maxBacklogBytes - budget.maxResponseBytes) return
-      if (this.isStalled(state)) state.giveBack()
-      else for (const fetched of state.buffered) fetched.compact()
+      if (state.buffered.length > 0 && this.isStalled(state)) {
+        state.giveBack()
+        state.fetchScale = Math.max(FETCH_SCALE.least, state.fetchScale * FETCH_SCALE.givenBack)
+      } else for (const fetched of state.buffered) fetched.compact()
     }
   }
 
@@ -166,7 +179,8 @@ export class FetchBuffer {
     // A batch that is decompressed already costs no further memory.
     const open = states.filter(({ buffered }) => buffered[0]?.isDecompressed)
     for (const state of [...open, ...states])
-      if (taking.taken.length === 0) this.#fill(taking, state, bytes, true)
+      if (taking.taken.length === 0 && this.mayOverdraw(state))
+        this.#fill(taking, state, bytes, true)
   }
 
   /** Takes about `maxBytes` of one partition for its queue, and ends its turn if there were any. */
@@ -215,6 +229,7 @@ export class FetchBuffer {
     if (!isExhausted) return
     this.#finished?.add(fetched.memory)
     state.shiftBuffered()
+    state.fetchScale = Math.min(1, state.fetchScale * FETCH_SCALE.read)
   }
 
   #endTurn(state: PartitionState): void {

@@ -14,6 +14,7 @@ export interface FetchSizes {
 export interface PlannedFetch {
   readonly nodeId: number
   readonly states: readonly PartitionState[]
+  readonly minBytes: number
   readonly maxBytes: number
   /** The memory that is set aside for the response: none if it will probably be small. */
   readonly reservedBytes: number
@@ -32,7 +33,8 @@ export class FetchPlanner {
   readonly #buffer: FetchBuffer
   readonly #budget: MemoryBudget
   readonly #sizes: FetchSizes
-  readonly #inFlight = new Set<PlannedFetch>()
+  /** By node. */
+  readonly #inFlight = new Map<number, PlannedFetch>()
   /** By node: the partition whose turn it was, and whose batch did not fit into the response. */
   readonly #passedOver = new Map<number, PartitionState>()
   /** The number of partitions that shared the memory for backlogs at the last plan. */
@@ -53,32 +55,34 @@ export class FetchPlanner {
   }
 
   /**
-   * Plans at most one fetch for each node. `idleNodeFor` returns the node of a partition if it can
+   * Plans at most one fetch for each idle node. `nodeFor` returns the node of a partition if it can
    * be fetched now. A reader that `isStarved` gets a small fetch even if the budget is used up.
    * Report the end of each fetch with `ended`.
    */
-  plan(
-    idleNodeFor: (state: PartitionState) => number | undefined,
-    isStarved: boolean,
-  ): PlannedFetch[] {
+  plan(nodeFor: (state: PartitionState) => number | undefined, isStarved: boolean): PlannedFetch[] {
     const { maxBacklogBytes, maxFetchedBytes, maxResponseBytes } = this.#budget
-    const { byNode, backlogged } = this.#candidates(idleNodeFor)
+    const { byNode, backlogged } = this.#candidates(nodeFor)
     const planned: PlannedFetch[] = []
     if (byNode.size === 0) return planned
     this.isShortOfMemory = false
     const nodeCount = byNode.size + this.#inFlight.size
-    const reserving = [...this.#inFlight].filter(({ reservedBytes }) => reservedBytes > 0)
+    const reserving = [...this.#inFlight.values()].filter(({ reservedBytes }) => reservedBytes > 0)
     const nodeBytes = maxResponseBytes / (backlogged.size + reserving.length)
     let usedBytes = this.#budget.fetchedBytes
     for (const { reservedBytes } of reserving) usedBytes += reservedBytes
+    // What is kept for nodes whose turn it is. Those after them would else take it every time.
+    let keptBytes = 0
     for (const [nodeId, first] of backlogged) {
-      const freeBytes = maxBacklogBytes - usedBytes
+      const freeBytes = maxBacklogBytes - usedBytes - keptBytes
       const leastBytes = Math.min(maxResponseBytes, this.partitionBytes(first))
       // It is not worth a request to fill every small gap.
       const fits = freeBytes >= Math.max(leastBytes, maxResponseBytes / 4)
+      const all = byNode.get(nodeId)
+      if (!fits || all === undefined) keptBytes += Math.max(leastBytes, nodeBytes)
+      if (all === undefined) continue
       this.isShortOfMemory ||= !fits
       if (!fits && !isStarved) continue
-      const states = (byNode.get(nodeId) ?? []).filter((state) => fits || this.#isMissed(state))
+      const states = fits ? all : all.filter((state) => this.#isMissed(state, true))
       if (!states.some((state) => this.#hasBacklog(state))) continue
       const maxBytes = fits
         ? Math.min(freeBytes, Math.max(leastBytes, nodeBytes))
@@ -95,7 +99,7 @@ export class FetchPlanner {
     const maxBytes = Math.min(maxResponseBytes, Math.max(freeBytes, maxResponseBytes / 4))
     for (const [nodeId, all] of byNode) {
       const states = this.isShortOfMemory
-        ? all.filter((state) => !this.#hasBacklog(state) && this.#isMissed(state))
+        ? all.filter((state) => !this.#hasBacklog(state) && this.#isMissed(state, freeBytes <= 0))
         : all
       if (states.length > 0) planned.push(this.#begin(nodeId, states, maxBytes / nodeCount, false))
     }
@@ -104,7 +108,7 @@ export class FetchPlanner {
 
   /** `served` are the partitions of which the response had records. */
   ended(fetch: PlannedFetch, served: ReadonlySet<PartitionState>): void {
-    this.#inFlight.delete(fetch)
+    this.#inFlight.delete(fetch.nodeId)
     if (served.size === 0) return
     for (const state of served) this.#batchBytes = state.batchBytes ?? 0
     const first = fetch.states.find((state) => served.has(state) || this.#lag(state) > 0)
@@ -118,13 +122,13 @@ export class FetchPlanner {
   partitionBytes(state: PartitionState): number {
     const { maxPartitionBytes } = this.#sizes
     const isShared = this.#buffer.queues?.takesBatches === false && this.#hasBacklog(state)
-    if (!isShared) return maxPartitionBytes
     const batchBytes = state.batchBytes ?? this.#batchBytes
-    const bytes = Math.max(
+    const shareBytes = Math.max(
       this.#budget.maxBacklogBytes / this.#backlogs,
       Math.min(SEVERAL_BATCHES.count * batchBytes, SEVERAL_BATCHES.maxBytes),
-      BATCH_HEADROOM * batchBytes,
     )
+    const fullBytes = isShared ? Math.min(shareBytes, maxPartitionBytes) : maxPartitionBytes
+    const bytes = Math.max(state.fetchScale * fullBytes, BATCH_HEADROOM * batchBytes)
     return Math.min(maxPartitionBytes, Math.ceil(bytes))
   }
 
@@ -135,22 +139,25 @@ export class FetchPlanner {
   }
 
   /**
-   * The partitions that could be fetched, and the first backlog of each node. Those come first that
-   * were served longest ago.
+   * The partitions that could be fetched, and the first backlog of each node that has no memory
+   * reserved. Those come first that were served longest ago.
    */
-  #candidates(idleNodeFor: (state: PartitionState) => number | undefined) {
+  #candidates(nodeFor: (state: PartitionState) => number | undefined) {
     const byNode = new Map<number, PartitionState[]>()
     const backlogged = new Map<number, PartitionState>()
     let backlogs = 0
     for (const state of this.#subscription.assigned.values()) {
       const hasBacklog = !state.isPaused && this.#hasBacklog(state)
       if (hasBacklog) backlogs++
-      const nodeId = idleNodeFor(state)
+      const nodeId = nodeFor(state)
       if (nodeId === undefined || this.hasEnough(state)) continue
+      const inFlight = this.#inFlight.get(nodeId)
+      const needsMemory = hasBacklog && (inFlight?.reservedBytes ?? 0) === 0
+      if (needsMemory && !backlogged.has(nodeId)) backlogged.set(nodeId, state)
+      if (inFlight !== undefined) continue
       const same = byNode.get(nodeId)
       if (same === undefined) byNode.set(nodeId, [state])
       else same.push(state)
-      if (hasBacklog && !backlogged.has(nodeId)) backlogged.set(nodeId, state)
     }
     this.#backlogs = Math.max(1, backlogs)
     return { byNode, backlogged }
@@ -167,15 +174,18 @@ export class FetchPlanner {
     const fetch = {
       nodeId,
       states: isAlone && this.#lag(passedOver) > 0 ? [passedOver] : states,
+      // The limits may keep a response below `fetch.min.bytes`, however large the backlog is.
+      minBytes: states.some((state) => this.#lag(state) > FEW_RECORDS) ? 1 : sizes.minBytes,
       maxBytes,
       reservedBytes: reserves ? maxBytes : 0,
     }
-    this.#inFlight.add(fetch)
+    this.#inFlight.set(nodeId, fetch)
     return fetch
   }
 
   /** Whether the reader would take records of the partition, and there are none. */
-  #isMissed(state: PartitionState): boolean {
+  #isMissed(state: PartitionState, overdraws: boolean): boolean {
+    if (overdraws && !this.#buffer.mayOverdraw(state)) return false
     return state.buffered.length === 0 && this.#buffer.relievesStarvation(state)
   }
 

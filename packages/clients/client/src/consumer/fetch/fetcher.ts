@@ -97,13 +97,13 @@ export class Fetcher {
   send(): void {
     if (this.#isClosed) return
     const nowMs = this.#cluster.world.clock.monotonicMs()
-    const idleNodeFor = (state: PartitionState): number | undefined => {
+    const nodeFor = (state: PartitionState): number | undefined => {
       const nodeId = state.isFetchable(nowMs) ? this.#nodeFor(state, nowMs) : undefined
       const node = nodeId === undefined ? undefined : this.#nodes.get(nodeId)
-      const mustWait = node !== undefined && (node.isBusy || node.notBeforeMs > nowMs)
+      const mustWait = node !== undefined && node.notBeforeMs > nowMs
       return mustWait ? undefined : nodeId
     }
-    for (const planned of this.#planner.plan(idleNodeFor, this.#isStarved)) {
+    for (const planned of this.#planner.plan(nodeFor, this.#isStarved)) {
       const { nodeId } = planned
       const node = this.#nodes.get(nodeId) ?? {
         session: new FetchSession(),
@@ -143,7 +143,7 @@ export class Fetcher {
       const request = node.session.close()
       const connection = this.#cluster.openNode(nodeId)
       if (request === undefined || connection === undefined || node.isBusy) return
-      await this.#call(connection, request, 0, 0).catch(() => undefined)
+      await this.#call(connection, request, { minBytes: 0, maxBytes: 0 }, 0).catch(() => undefined)
     })
     await Promise.all(closing)
   }
@@ -157,7 +157,13 @@ export class Fetcher {
   }
 
   #nodeFor(state: PartitionState, nowMs: number): number | undefined {
-    const metadata = this.#cluster.known(state.topic)?.partitions[state.partition]
+    let topic = this.#cluster.known(state.topic)
+    // A broker that is down makes the metadata stale again and again. The others are still read.
+    if (topic === undefined && state.lastFailure === undefined) {
+      this.#refresh(state.topic)
+      topic = this.#cluster.lastKnown(state.topic)
+    }
+    const metadata = topic?.partitions[state.partition]
     if (metadata === undefined || metadata.leaderId < 0) {
       if (metadata !== undefined) state.troubledSinceMs ??= nowMs
       this.#refresh(state.topic)
@@ -212,7 +218,7 @@ export class Fetcher {
   }
 
   async #fetch(node: FetchNode, planned: PlannedFetch): Promise<void> {
-    const { nodeId, states, maxBytes } = planned
+    const { nodeId, states } = planned
     const { clock, random } = this.#cluster.world
     const requested = new Map(
       states.map((state) => [
@@ -235,7 +241,7 @@ export class Fetcher {
         states.map((state) => this.#sessionPartition(state, connection)),
       )
       const startedAtMs = clock.monotonicMs()
-      const response = await this.#call(connection, request, maxBytes, this.#maxWaitMs(startedAtMs))
+      const response = await this.#call(connection, request, planned, this.#maxWaitMs(startedAtMs))
       node.failures = 0
       this.#meters.responded(clock.monotonicMs() - startedAtMs, response.throttleTimeMs)
       if (response.errorCode === 0) {
@@ -279,8 +285,10 @@ export class Fetcher {
     const briefMs = Math.max(SHORTEST_WAIT_MS, Math.floor(nowMs - this.#receivedAtMs))
     if (briefMs >= maxWaitMs) return maxWaitMs
     if (this.#planner.isShortOfMemory) return briefMs
-    for (const state of this.#subscription.assigned.values())
-      if (this.#planner.hasEnough(state)) return briefMs
+    for (const state of this.#subscription.assigned.values()) {
+      const staysPaused = nowMs - (state.pausedSinceMs ?? nowMs) > maxWaitMs
+      if (!staysPaused && this.#planner.hasEnough(state)) return briefMs
+    }
     return maxWaitMs
   }
 
@@ -310,7 +318,7 @@ export class Fetcher {
   async #call(
     connection: BrokerConnection,
     request: SessionRequest,
-    maxBytes: number,
+    { minBytes, maxBytes }: Pick<PlannedFetch, 'minBytes' | 'maxBytes'>,
     maxWaitMs: number,
   ): Promise<FetchResponse> {
     const { usesTopicIds } = request
@@ -322,7 +330,7 @@ export class Fetcher {
       FETCH,
       {
         maxWaitMs: Math.min(maxWaitMs, overrides.fetchWaitMs?.(quietMs) ?? Infinity),
-        minBytes: this.#settings.minBytes,
+        minBytes,
         maxBytes,
         isolationLevel: this.#settings.readCommitted ? 1 : 0,
         sessionId: request.sessionId,

@@ -9,6 +9,8 @@ export interface ReaderQueue {
   readonly isWaiting: boolean
   /** Whether records beyond the partition's share would give a starved reader work. */
   readonly wantsMore?: boolean
+  /** False if the reader is only starved of other partitions' records. */
+  readonly mayOverdraw?: boolean
 }
 
 /**

@@ -76,6 +76,8 @@ export class PartitionState {
   bufferedBytes = 0
   /** The size of the largest batch of the last fetch that had any. */
   batchBytes: number | undefined
+  /** The part of its limit that the partition asks for in a fetch. */
+  fetchScale = 1
   preparation: Preparation | undefined
   /**
    * The offset after the record or batch that a loop was given last, its leader epoch, and the

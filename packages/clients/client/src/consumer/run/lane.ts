@@ -23,7 +23,7 @@ export interface RunLoad {
 export class Lane<K, V> {
   readonly source: WorkSource<K, V>
   /** An iterator stands for all records that it returns. */
-  readonly #queue: (Work<K, V> | RecordIterator<K, V>)[] = []
+  readonly #queue: (Work<K, V> | RecordIterator<K, V> | undefined)[] = []
   /** The size of each entry of the queue. */
   readonly #sizes: number[] = []
   #head = 0
@@ -75,6 +75,7 @@ export class Lane<K, V> {
   }
 
   #advance(): void {
+    this.#queue[this.#head] = undefined
     this.source.countBytes(-(this.#sizes[this.#head++] ?? 0))
     if (this.#head > 512 || this.#head === this.#queue.length) {
       this.#queue.splice(0, this.#head)
@@ -136,7 +137,9 @@ export class WorkSource<K, V> implements ReaderQueue {
   get wantsMore(): boolean {
     const { unit, concurrency, queuedBytes, maxLookAheadBytes } = this.#load
     if (unit !== 'key' || this.isFull) return false
-    const isTooFewForHandlers = this.waiting === 0 && this.done.open < concurrency
+    // If most records queue behind busy keys, further ones would probably do so too.
+    const usefulRecords = Math.min(concurrency, 2 * this.busySince.size + 1)
+    const isTooFewForHandlers = this.waiting === 0 && this.done.open < usefulRecords
     return isTooFewForHandlers || queuedBytes < maxLookAheadBytes
   }
 

@@ -11,7 +11,6 @@ import { queryTasks } from '../query/partition-query.ts'
 import type { LocalTask } from '../query/partition-query.ts'
 import type { QueryResponse, QueryRequest } from '../query/query-messages.ts'
 import { createThreadState } from './application.ts'
-import type { RecordQueue } from '../task/record-queue.ts'
 import { ChangelogReader, isOutOfRange } from './changelog-reader.ts'
 import { Committer } from './committer.ts'
 import type { LeaveOperation, StreamThreadState, ThreadHandle, ThreadMetadata } from './events.ts'
@@ -20,6 +19,7 @@ import { resetOffset } from './start-offsets.ts'
 import { ThreadClients } from './thread-clients.ts'
 import type { ThreadContext } from './thread-context.ts'
 import { ThreadProducer } from './thread-producer.ts'
+import { ThreadQueues } from './thread-queues.ts'
 import { ThreadTasks } from './thread-tasks.ts'
 
 /**
@@ -43,8 +43,7 @@ export class StreamThread implements ThreadHandle {
   readonly #meters: ThreadMeters
   /** Responds to the queries that must not see uncommitted work. */
   readonly #awaitingCommit: (() => void)[] = []
-  /** The inputs of the tasks that were running at the last poll, by `topic-partition`. */
-  #queues = new Map<string, RecordQueue>()
+  readonly #queues: ThreadQueues
   #isPaused = false
   /** A new size of the caches that has not been applied yet. */
   #cacheMaxBytes: number | undefined
@@ -80,11 +79,8 @@ export class StreamThread implements ThreadHandle {
     this.tasks = new ThreadTasks(this.#context, this.#membership)
     this.#meters = new ThreadMeters(world.clock)
     this.#committer = new Committer(this.#context, this.tasks, this.#meters.commit)
-    this.#context.consumer.setQueues({
-      takesBatches: false,
-      isStarved: () => this.#isStarved,
-      queueOf: ({ key }) => this.#queues.get(key),
-    })
+    this.#queues = new ThreadQueues(clients.prefetchMaxBytes)
+    this.#context.consumer.setQueues(this.#queues)
   }
 
   get hosts(): readonly HostPartitions[] {
@@ -215,23 +211,13 @@ export class StreamThread implements ThreadHandle {
     return this.#mayProcess && !this.#isPaused && this.#stopping === undefined
   }
 
-  /**
-   * Tasks with asynchronous calls take turns if the consumer's memory is too small for all. A join
-   * cannot: it only frees the records of one input when it has those of the other.
-   */
-  get #isStarved(): boolean {
-    if (this.#hasWork || !this.#isProcessing) return false
-    const { running } = this.tasks
-    const idle = running.filter(({ task }) => task.inFlight === 0)
-    return idle.length === running.length || idle.some(({ task }) => task.input.lacksInput)
-  }
-
   async #poll(): Promise<void> {
     const { clock } = this.#context.app.world
     const { running } = this.tasks
     for (const task of running) task.beforePoll()
-    const queues = running.flatMap(({ task }) => task.input.queues)
-    this.#queues = new Map(queues.map((queue) => [queue.key, queue]))
+    const tasks = running.map(({ task }) => task)
+    this.#queues.update(tasks, { isProcessing: this.#isProcessing, hasWork: this.#hasWork })
+    const queues = this.#queues.byKey
     this.#context.consumer.recycle(queues.values().flatMap((queue) => queue.heldSlices()))
     const startedAtMs = clock.monotonicMs()
     const timeoutMs = this.#hasWork ? 0 : this.#idleMs()
@@ -243,7 +229,7 @@ export class StreamThread implements ThreadHandle {
       if (this.#failure !== undefined) return
       for (const records of partitions) {
         const queue = present(
-          this.#queues.get(partitionName(records)),
+          queues.get(partitionName(records)),
           'only the partitions of running tasks are fetched',
         )
         for (const slice of records.slices) queue.add(slice)

@@ -39,6 +39,9 @@ export function isTransient(error: unknown): boolean {
   return error instanceof KafkaTimeoutError || toolkit.isRetriable(error)
 }
 
+/** The consumer's default. */
+const PREFETCH_MAX_BYTES = 8 * 1024 * 1024
+
 /**
  * A consumer warns if its partitions stay paused. Here that is normal: their tasks are restored.
  */
@@ -92,6 +95,10 @@ export class ThreadClients {
     const { mainConsumer, consumer, clients } = this.#app.config
     const value = mainConsumer[name] ?? consumer[name] ?? clients[name]
     return value === undefined ? undefined : String(value)
+  }
+
+  get prefetchMaxBytes(): number {
+    return Number(this.mainSetting('prefetchMaxBytes') ?? PREFETCH_MAX_BYTES)
   }
 
   get groupInstanceId(): string | undefined {

@@ -23,8 +23,8 @@ interface Lane {
 /** One call of a processor, or of a punctuator, which has no record. */
 class Call {
   readonly owner: AsyncCalls
-  readonly record: StreamRecord | undefined
-  readonly raw: RawInput | undefined
+  record: StreamRecord | undefined
+  raw: RawInput | undefined
   readonly forwarded: [StreamRecord, childName: string | undefined][] = []
   context: RecordContext
   lane: Lane | undefined
@@ -38,6 +38,16 @@ class Call {
     this.context = scope.record
     this.raw = scope.rawInput(this.context)
     this.startedAtMs = scope.clock.monotonicMs()
+  }
+
+  get bytes(): number {
+    return (this.raw?.key?.length ?? 0) + (this.raw?.value?.length ?? 0)
+  }
+
+  /** The task keeps its first and its last call, and so does any timer or socket that one creates. */
+  release(): void {
+    this.record = this.raw = this.lane = undefined
+    this.forwarded.length = 0
   }
 }
 
@@ -118,6 +128,7 @@ export class AsyncCalls {
     const call = new Call(this, record, this.#scope)
     this.#calls.push(call)
     this.#scope.inFlight++
+    this.#scope.inFlightBytes += call.bytes
     if (key === undefined) return call
     call.lane = this.#lanes.get(key) ?? { key, calls: [] }
     if (call.lane.calls.push(call) === 1) this.#lanes.set(key, call.lane)
@@ -183,6 +194,7 @@ export class AsyncCalls {
   #passOn(call: Call): void {
     const scope = this.#scope
     this.#calls.shift()
+    scope.inFlightBytes -= call.bytes
     scope.rawInput = ({ topic, offset }) =>
       topic === call.context.topic && offset === call.context.offset ? call.raw : undefined
     scope.within(call.context, () => {
@@ -191,6 +203,7 @@ export class AsyncCalls {
       processingFailed(scope, call.failure.thrown, this.#node.name, call.record)
       this.#leaveLane(call)
     })
+    call.release()
   }
 }
 

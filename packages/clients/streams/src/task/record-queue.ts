@@ -33,6 +33,9 @@ export class RecordQueue implements ReaderQueue {
   readonly source: SourceNode
   readonly children: readonly Step[]
   readonly traffic = new Traffic()
+  mayOverdraw = false
+  /** Whether the asynchronous calls of the task hold too much memory for it to get more records. */
+  isThrottled = false
   /** The highest timestamp that was processed, or -1. */
   partitionTimeMs = -1
   /** The next record, once `peek` has deserialized it. */
@@ -105,7 +108,7 @@ export class RecordQueue implements ReaderQueue {
   }
 
   get isFull(): boolean {
-    return this.size > this.#scope.config.bufferedRecordsPerPartition
+    return this.isThrottled || this.size > this.#scope.config.bufferedRecordsPerPartition
   }
 
   /** Whether the next record waits for its schema. */

@@ -14,6 +14,7 @@ import { RecordQueue } from './record-queue.ts'
 import type { RawRecord } from './record-queue.ts'
 import { SinkStep } from './sink-step.ts'
 import { reads, sourcesOf } from './source-topics.ts'
+import { parseTaskId } from './task-id.ts'
 import type { TaskId } from './task-id.ts'
 import { TaskInput } from './task-input.ts'
 import type { LagOf } from './task-input.ts'
@@ -43,6 +44,7 @@ export interface StreamTaskOptions extends ScopeOptions {
  */
 export class StreamTask {
   readonly id: TaskId
+  readonly subtopology: number
   readonly scope: TaskScope
   readonly input: TaskInput
   /** Parents before their children. */
@@ -58,6 +60,7 @@ export class StreamTask {
   constructor(options: StreamTaskOptions) {
     const { subtopology, state, globalStore = () => undefined, lagOf = () => 0 } = options
     this.id = options.id
+    this.subtopology = parseTaskId(options.id).subtopology
     this.scope = new TaskScope(options)
     this.input = new TaskInput(this.scope, options.lagOf)
     this.scope.isCaughtUp = () =>

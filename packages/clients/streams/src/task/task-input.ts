@@ -36,6 +36,11 @@ export class TaskInput {
     }
   }
 
+  /** Whether there are records that need not wait for those of another input. */
+  get isReady(): boolean {
+    return this.queues.some(({ size }) => size > 0) && !this.lacksInput
+  }
+
   /** Whether one input has records, and another has some that the task has not received. */
   get lacksInput(): boolean {
     const lagOf = this.#lagOf

@@ -83,6 +83,8 @@ export class TaskScope implements StoreHost {
   /** Those of the dropped records whose window had closed. */
   late = 0
   inFlight = 0
+  /** The size of the input records of the asynchronous calls. */
+  inFlightBytes = 0
   /** The first error of asynchronous work. The task throws it at its next step. */
   failure: Error | undefined
   /** The loading of schemas for records that have not been processed yet. It never rejects. */

@@ -1,5 +1,6 @@
 import * as protocol from '@samsa/protocol'
 import { needsRelease } from '../broker-releases.ts'
+import { Deadline } from '../deadline.ts'
 import type { AdminContext, AdminOptions } from './admin-context.ts'
 import { outcome } from './admin-context.ts'
 import { drive } from './driver.ts'
@@ -38,9 +39,11 @@ export async function removeMembersFromConsumerGroup(
   const reason = (
     options.reason === undefined || options.reason === '' ? DEFAULT_REASON : options.reason
   ).slice(0, MAX_REASON_LENGTH)
+  const limits = { ...options, timeoutMs: context.timeoutMs(options) }
+  const deadline = new Deadline(context.cluster.world.clock, limits)
   const leaving =
     members === 'all' ? await allMembers(context, groupId, options) : members.map(identity)
-  const driven = await drive<string, Outcomes<undefined>>(context, [groupId], options, {
+  const driven = await drive<string, Outcomes<undefined>>(context, [groupId], deadline.rest, {
     what: 'removeMembersFromConsumerGroup',
     locate: toCoordinators(context.cluster, 'group'),
     ask: async (nodeId, _keys, sink) => {

@@ -11,3 +11,18 @@ test('a commit that is retried does not overwrite a later one', async () => {
   await Promise.all([1, 2].map((offset) => consumer.commitSync([{ ...place, offset }])))
   assert.equal((await consumer.committed([place])).get('t-0')?.offset, 2)
 })
+
+for (const groupProtocol of ['classic', 'consumer'] as const)
+  test(`${groupProtocol}: close() finishes the commits under way before it leaves`, async () => {
+    await using broker = await startKafka({ topics: ['t'] })
+    const settings = { groupId: 'g', groupProtocol, enableAutoCommit: false }
+    // A static member keeps the group from becoming empty, which would accept any commit.
+    await using consumer = broker.client().consumer({ ...settings, groupInstanceId: 'a' })
+    consumer.subscribe(['t'])
+    while (consumer.assignment().length === 0) await consumer.poll({ timeoutMs: 20 })
+    const place = { topic: 't', partition: 0 }
+    for (const offset of [1, 2, 3]) consumer.commitAsync([{ ...place, offset }])
+    await Promise.all([consumer.commitSync([{ ...place, offset: 4 }]), consumer.close()])
+    await using next = broker.client().consumer(settings)
+    assert.equal((await next.committed([place])).get('t-0')?.offset, 4)
+  })

@@ -388,9 +388,10 @@ export class ConsumerEngine {
       const owned = this.ownership.owned()
       if (member.isMember && !member.isRebalancing) await this.ownership.revoke(owned)
       else await this.ownership.lose(owned)
-      await this.#membership?.leave(operation, deadline)
     }
+    // The coordinator rejects the commits of a member that has left.
     await commits?.settled(deadline)
+    if (member !== undefined) await this.#membership?.leave(operation, deadline)
     commits?.stop()
     this.subscription.clear()
   }

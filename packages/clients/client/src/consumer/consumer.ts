@@ -333,7 +333,8 @@ export class Consumer<K = Buffer | null, V = Buffer | null> implements AsyncDisp
 
   /**
    * Returns no records of these partitions until `resume`. The consumer remains a member of its
-   * group.
+   * group. As in Java, a pause ends when its partition is revoked, which the default assignor does
+   * at every rebalance: pause again in the listener's `assigned`.
    */
   pause(partitions: readonly TopicPartition[]): void {
     const { subscription, nowMs } = this.#engine

@@ -153,6 +153,7 @@ simulated(
     const streams = await cluster.start(stuck)
     await cluster.sleep(200)
     assert.equal(await streams.close({ timeoutMs: 500 }), false)
+    assert.match(cluster.log.join(), /close\(\) has timed out/)
     await streams.stopped()
     await cluster.start(counting())
     assert.deepEqual(await cluster.read('out', 1), ['a=1'])

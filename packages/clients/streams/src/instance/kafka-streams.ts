@@ -164,8 +164,10 @@ export class KafkaStreams implements AsyncDisposable {
   }: StreamsCloseOptions = {}): Promise<boolean> {
     if (this.#state === 'CREATED' || this.#isActive) void this.#shutDown(groupMembershipOperation)
     const isInTime = await endsWithin(this.#app.world.clock, timeoutMs, this.#stopped.promise)
-    if (!isInTime) for (const thread of this.#pool?.threads ?? []) thread.abandon()
-    return isInTime
+    if (isInTime) return true
+    this.#app.logger.warn('close() has timed out: uncommitted work will be repeated', { timeoutMs })
+    for (const thread of this.#pool?.threads ?? []) thread.abandon()
+    return false
   }
 
   /** Calls {@link close} at the end of an `await using` block. */

@@ -12,6 +12,8 @@ export interface ClientEnvironment {
   readonly marks: CommitMarks
   readonly clientId: string
   readonly saslMechanism: string | undefined
+  /** Whether a function of the program supplies the credentials. */
+  readonly hasSaslProvider: boolean
   /** Where tracers read the cluster's id. It is undefined until a client has connected. */
   readonly cluster: {
     readonly brokerPool: { readonly metadata: { clusterId: string | undefined } }

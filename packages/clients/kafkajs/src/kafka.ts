@@ -85,6 +85,9 @@ export function createEnvironment(
   return {
     logger,
     saslMechanism: config.sasl?.mechanism,
+    hasSaslProvider: ['oauthBearerProvider', 'authenticationProvider'].some(
+      (name) => name in { ...config.sasl },
+    ),
     marks: new CommitMarks(),
     clientId: settings.clientId,
     cluster: { brokerPool: { metadata: { clusterId: undefined } } },

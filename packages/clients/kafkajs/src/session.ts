@@ -6,7 +6,7 @@ import type { ClientEnvironment } from './client-environment.ts'
 import { KafkaJSNonRetriableError } from './errors/errors.ts'
 import { retriesExceeded, translateAttempt, translating } from './errors/translation.ts'
 import type { ClusterNeeds } from './native-cluster.ts'
-import { RetryTimes } from './retry.ts'
+import { outageRetry, RetryTimes } from './retry.ts'
 import { translateAuthenticationFailure } from './sasl.ts'
 import { clock } from './world.ts'
 
@@ -102,8 +102,8 @@ export class Session {
   }
 
   async #reach(cluster: Cluster, signal: AbortSignal): Promise<void> {
-    const { retry, saslMechanism, logger } = this.#environment
-    const times = new RetryTimes(retry)
+    const { retry, saslMechanism, hasSaslProvider, logger } = this.#environment
+    const times = new RetryTimes(hasSaslProvider ? outageRetry(retry) : retry)
     for (;;) {
       try {
         await (cluster.brokers.size === 0 ? cluster.refresh([]) : cluster.anyNode())

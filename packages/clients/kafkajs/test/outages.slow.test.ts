@@ -114,6 +114,18 @@ describe('outages', { concurrency: true }, () => {
       assert.ok(failures < 300, `${failures} calls`)
     })
 
+  scenario('connect() outlasts more than five failures of a provider', async (trial, broker) => {
+    let calls = 0
+    const sasl = customPlain(() => 'b')
+    const authenticationProvider: Mechanism['authenticationProvider'] = (given) => {
+      if (++calls <= 12) throw new TypeError('fetch failed')
+      return sasl.authenticationProvider(given)
+    }
+    const brokers = [broker.bootstrapServersOf('LOGIN')]
+    await reading(trial, { brokers, sasl: { ...sasl, authenticationProvider } })
+    assert.ok(calls > 12)
+  })
+
   scenario('a wrong password is tried once, and ends a running consumer', async (trial, broker) => {
     const brokers = [broker.bootstrapServersOf('LOGIN')]
     let attempts = 0
@@ -221,6 +233,19 @@ describe('outages', { concurrency: true }, () => {
       const consumer = await trial.consume({ retry: { retries: Infinity, maxRetryTime: 500 } })
       await trial.first('OffsetCommit', 'groupId')
       await consumer.disconnect()
+    },
+  )
+
+  scenario(
+    'the last commit and the leave share the time of disconnect()',
+    async (trial, broker) => {
+      await trial.fill(1)
+      const commits = broker.faults.drop('OffsetCommit', trial.always)
+      broker.faults.drop('LeaveGroup', trial.always)
+      const consumer = await trial.consume({})
+      await until('it commits', () => commits.hits > 0)
+      const late = sleep(50_000, 'late', { ref: false })
+      assert.equal(await Promise.race([outcome(consumer.disconnect()), late]), 'ok')
     },
   )
 

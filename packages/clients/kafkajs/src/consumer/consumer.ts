@@ -31,13 +31,15 @@ import type { Logger } from '../logger.ts'
 import { PausedPartitions } from './paused-partitions.ts'
 import { plainClient } from '../plain-client.ts'
 import { RetryLimit } from './retry-limit.ts'
-import { Session } from '../session.ts'
+import { DISCONNECT_MS, Session } from '../session.ts'
 import { lookupRetry } from '../retry.ts'
 import type { RetryOptions } from '../retry.ts'
 import { afterRetries, translateKnown, translating } from '../errors/translation.ts'
 import { clock } from '../world.ts'
 
 const RESTART_MS = 300
+/** The time to leave the group if handlers or commits have used up `DISCONNECT_MS`. */
+const LEAVE_MS = 5000
 
 interface ActiveRun {
   readonly native: NativeConsumer
@@ -147,12 +149,13 @@ class KafkaJsConsumer implements Consumer {
     await this.#beginning
     const run = this.#run
     if (run === undefined) return
+    const deadlineMs = clock.monotonicMs() + DISCONNECT_MS
     run.loop.stop()
     // The last handlers may still commit, seek and pause.
     await run.over
     if (this.#run === run) this.#run = undefined
     await run.native
-      .close()
+      .close({ timeoutMs: Math.max(LEAVE_MS, Math.ceil(deadlineMs - clock.monotonicMs())) })
       .catch((error: unknown) =>
         this.#logger.warn('The consumer could not leave its group', { error: String(error) }),
       )

@@ -80,14 +80,14 @@ const share: Program = async (setup) => {
   const kafka = new Kafka(setup.client)
   const format = formats(setup)
   const producer = kafka.producer<null, string | null>(format.producer)
-  const consumer = kafka.shareConsumer<unknown, string | null>({
+  const consumer = kafka.shareConsumer({
     groupId: 'queue',
     ...format.consumer,
   })
   await consumer.subscribe('in').run({
     async eachRecord({ value }) {
       setup.handling(value)
-      await producer.send({ topic: 'out', value })
+      await producer.send({ topic: 'out', value: String(value) })
     },
   })
 }

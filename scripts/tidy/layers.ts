@@ -33,7 +33,14 @@ const EXCEPTION = { from: 'nestjs', to: 'testing' }
 const CORES: ReadonlySet<string> = new Set(['auth', 'schema'])
 
 /** Like the cores, these import nothing of Node's. */
-const PORTABLE: ReadonlySet<string> = new Set(['stdx', 'ports', 'protocol', 'config', 'metrics'])
+const PORTABLE: ReadonlySet<string> = new Set([
+  'stdx',
+  'values',
+  'ports',
+  'protocol',
+  'config',
+  'metrics',
+])
 
 const ALLOWED_OF_NODE: Readonly<Record<string, readonly string[]>> = { protocol: ['node:zlib'] }
 

@@ -1,7 +1,7 @@
-import { isDay } from '@samsa/stdx'
 import { InvalidArgumentError, Option } from 'commander'
 import type { Command } from 'commander'
 import { CommandError } from '@samsa/terminal'
+import { isDay } from '@samsa/values'
 
 export const DEFAULT_BOOTSTRAP = '127.0.0.1:9092'
 

@@ -8,7 +8,8 @@ import type {
   SerializerName,
 } from '@samsa/client'
 import type { StandardSchema, TopicSerdes } from '@samsa/serde'
-import { copyData, isBytes, ownValue, restoreDefaults, Validator } from '@samsa/stdx'
+import { isBytes, ownValue } from '@samsa/stdx'
+import { copyData, restoreDefaults, Validator } from '@samsa/values'
 import type { ListenerOptions } from './listener-options.ts'
 
 /** A key or value that is sent as it is, whatever the format of its topic. */

@@ -1,8 +1,8 @@
 // The JSON Schema that is registered for a validator. The converters of Zod and Valibot throw for
 // what JSON Schema cannot express, or describe it too strictly. Other readers and the broker use
 // this schema, so it must allow every record that the validator accepts.
-import { findDifference, isLiteral, mapProperties } from '@samsa/stdx'
-import type { StandardSchema } from '@samsa/stdx'
+import { findDifference, isLiteral, mapProperties } from '@samsa/values'
+import type { StandardSchema } from '@samsa/values'
 import { toStandardJsonSchema } from '@valibot/to-json-schema'
 import type { ConversionConfig } from '@valibot/to-json-schema'
 import { NATIVE_TYPE } from './schema-walk.ts'

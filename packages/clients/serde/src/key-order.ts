@@ -1,5 +1,5 @@
 import { compileKeyOrder } from '@samsa/schema'
-import { KeyOrderCheck } from '@samsa/stdx'
+import { KeyOrderCheck } from '@samsa/values'
 import type { SerializerOptions } from './options.ts'
 import { parseTree } from './schema-definition.ts'
 import type { SchemaDefinition } from './schema-definition.ts'

@@ -1,6 +1,6 @@
 import { parseSchema } from '@samsa/schema'
 import type { Schema } from '@samsa/schema'
-import type { StandardSchema } from '@samsa/stdx'
+import type { StandardSchema } from '@samsa/values'
 import type { SchemaType } from './registry-entities.ts'
 
 /** A schema that another one uses. It has the same format. */

@@ -1,5 +1,6 @@
 // Walks a value along the JSON Schema that was derived from a validator.
-import { isLiteral, mapProperties, ownValue } from '@samsa/stdx'
+import { ownValue } from '@samsa/stdx'
+import { isLiteral, mapProperties } from '@samsa/values'
 
 /** The keyword for a type that JSON lacks: `Date`, `bigint`, `Set` or `Map`. */
 export const NATIVE_TYPE = 'javascript.type'

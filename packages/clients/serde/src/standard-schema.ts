@@ -1,11 +1,11 @@
 // Zod, Valibot, ArkType and other validators as schemas, through the interfaces of
 // standardschema.dev (version 1).
-import type { StandardSchema } from '@samsa/stdx'
+import type { StandardSchema } from '@samsa/values'
 import { deriveJsonSchema } from './derived-schema.ts'
 import { jsonSchema } from './schema-definition.ts'
 import type { SchemaDefinition } from './schema-definition.ts'
 
-export type { StandardSchema } from '@samsa/stdx'
+export type { StandardSchema } from '@samsa/values'
 
 /** Anything that describes the keys or values of a topic. */
 export type SchemaSource<Output = unknown, Input = Output> =

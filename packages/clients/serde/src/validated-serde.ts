@@ -2,6 +2,7 @@
 // repartition topics hold its output.
 import type { DeserializerContext, SerializerContext } from '@samsa/client'
 import { compileDecoder, compileEncoder } from '@samsa/schema'
+import { unlessThrown } from '@samsa/stdx'
 import {
   findDifference,
   findEnclosedRecord,
@@ -9,8 +10,7 @@ import {
   isEnvelope,
   isPlainJson,
   StoredValues,
-  unlessThrown,
-} from '@samsa/stdx'
+} from '@samsa/values'
 import { compileKeyOrderCheck } from './key-order.ts'
 import type { SerializerOptions } from './options.ts'
 import { parseTree } from './schema-definition.ts'

@@ -1,8 +1,9 @@
 // Runs the validator of a schema: where a producer writes a record, and where a program reads one.
 import { compileEncoder, findOrigin, InvalidValueError, jsonValidator } from '@samsa/schema'
 import type { Encoder, JsonValidator, ValueOptions } from '@samsa/schema'
-import { toJsonForm, unlessThrown, Validator } from '@samsa/stdx'
-import type { Carrier } from '@samsa/stdx'
+import { unlessThrown } from '@samsa/stdx'
+import { toJsonForm, Validator } from '@samsa/values'
+import type { Carrier } from '@samsa/values'
 import type { SerializerOptions } from './options.ts'
 import { parseTree } from './schema-definition.ts'
 import type { SchemaDefinition } from './schema-definition.ts'

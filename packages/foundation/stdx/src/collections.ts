@@ -60,3 +60,11 @@ export function addCount<Key>(counts: Map<Key, number>, key: Key, change: number
   if (count === 0) counts.delete(key)
   else counts.set(key, count)
 }
+
+export function isPlainObject(value: unknown): value is Record<string, unknown> {
+  return (
+    typeof value === 'object' &&
+    value !== null &&
+    !(Array.isArray(value) || value instanceof Uint8Array || value instanceof Date)
+  )
+}

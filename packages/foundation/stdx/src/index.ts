@@ -18,6 +18,7 @@ export {
   addCount,
   chunksOf,
   compareText,
+  isPlainObject,
   mapValues,
   ownValue,
   pushAll,
@@ -27,15 +28,6 @@ export {
 } from './collections.ts'
 export { awaitedLater, inMicrotask, isThenable, Sequence } from './promises.ts'
 export { inJavaOrder, javaBucketCount, javaHashCode, topicPartitionHashCode } from './java-hash.ts'
-export {
-  expandReplacement,
-  javaGroups,
-  javaPattern,
-  javaReplacement,
-  translatedPattern,
-  wholeMatch,
-} from './java-regex.ts'
-export { isDay } from './day.ts'
 export { parseDurationMs } from './duration.ts'
 export * from './cluster-events.ts'
 export * from './findings.ts'
@@ -62,39 +54,6 @@ export {
   restoreSecrets,
 } from './secrets.ts'
 export { VERSION } from './version.ts'
-export * from './decode-limits.ts'
-export { isPlainObject, parseJson, printJson } from './exact-json.ts'
-export {
-  hasInexactNumbers,
-  isRoundedByDouble,
-  isInvalidDate,
-  KEPT,
-  MAX_JSON_DIGITS,
-  parseExactJson,
-  stringifyExactJson,
-  withJsonSource,
-  withKeptOf,
-  withSpellingOf,
-} from './lossless-json.ts'
 export { CallLink } from './call-link.ts'
 export type { CallErrors, CallMessage } from './call-link.ts'
-export {
-  copyData,
-  isLiteral,
-  mapProperties,
-  orderProperties,
-  printPath,
-  toJsonForm,
-} from './values/plain-data.ts'
-export {
-  findEnclosedRecord,
-  isEnvelope,
-  readEnvelope,
-  StoredValues,
-  writeEnvelope,
-} from './values/stored-values.ts'
-export { findDifference, isPlainJson, sortDeeply } from './values/typed-json.ts'
-export { KeyOrderCheck } from './values/key-order.ts'
-export { findOrigin, printDefaults, restoreDefaults, Validator } from './values/validator.ts'
-export type { Carrier, StandardSchema } from './values/validator.ts'
 export { localPath } from './local-path.ts'

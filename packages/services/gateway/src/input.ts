@@ -3,7 +3,8 @@
 import { isUtf8 } from 'node:buffer'
 import { HttpError, plainObject, rejectWith, validate } from '@samsa/http'
 import type { Problem } from '@samsa/http'
-import { messageOf, parseJson } from '@samsa/stdx'
+import { messageOf } from '@samsa/stdx'
+import { parseJson } from '@samsa/values'
 import * as v from 'valibot'
 
 export function invalidInput({ message }: Problem): HttpError {

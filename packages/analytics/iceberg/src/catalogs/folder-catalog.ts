@@ -1,6 +1,7 @@
 // The layout of Iceberg's HadoopCatalog: WAREHOUSE/NAMESPACE/TABLE/metadata/vN.metadata.json. A
 // commit creates the next of these files.
-import { javaUuid, printJson } from '@samsa/stdx'
+import { javaUuid } from '@samsa/stdx'
+import { printJson } from '@samsa/values'
 import { IcebergError, UnavailableError } from '../errors.ts'
 import { applyUpdate, firstMetadata, isEnabled, parseJson } from '../metadata.ts'
 import type { NewTable, TableMetadata, Update } from '../metadata.ts'

@@ -1,5 +1,5 @@
 import type { WebRequest, WebResponse } from '@samsa/ports'
-import { printJson } from '@samsa/stdx'
+import { printJson } from '@samsa/values'
 import { IcebergError, UnavailableError } from '../errors.ts'
 import { parseJson } from '../metadata.ts'
 import type { Properties } from '../metadata.ts'

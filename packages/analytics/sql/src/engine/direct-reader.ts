@@ -2,7 +2,7 @@
 // It never rejects a value or widens a column. It declines the record, which is then decoded whole.
 import { RECORD_LIMITS, SCHEMA_ID_HEADERS } from '@samsa/protocol/reading'
 import type { RecordCursor } from '@samsa/protocol'
-import { MAX_JSON_DIGITS, MAX_PROCESSED_ELEMENTS } from '@samsa/stdx'
+import { MAX_JSON_DIGITS, MAX_PROCESSED_ELEMENTS } from '@samsa/values'
 import { cellConverter } from '../values/cells.ts'
 import type { ColumnType } from '../values/column-type.ts'
 import { JsonFields, shortNumber } from '../values/json-fields.ts'

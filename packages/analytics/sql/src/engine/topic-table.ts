@@ -1,5 +1,6 @@
 import { InvalidValueError } from '@samsa/schema/values'
-import { counted, DecodeLimitError, isPlainObject, printJson } from '@samsa/stdx'
+import { counted, isPlainObject } from '@samsa/stdx'
+import { DecodeLimitError, printJson } from '@samsa/values'
 import type { Condition, QueryOptions, Range } from '../calls.ts'
 import { QueryError } from '../query-error.ts'
 import { cellConverter } from '../values/cells.ts'

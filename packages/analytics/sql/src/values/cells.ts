@@ -1,7 +1,8 @@
 // Converts decoded values to cells, which have DuckDB's units: days, microseconds, unscaled
 // decimals. A struct becomes an array of its fields' cells, and a map an array of pairs.
 import { formatDecimal, toUnscaled } from '@samsa/schema/values'
-import { isDay, isPlainObject, printJson } from '@samsa/stdx'
+import { isPlainObject } from '@samsa/stdx'
+import { isDay, printJson } from '@samsa/values'
 import type { ColumnType, Scalar } from './column-type.ts'
 import { microsOfText } from './json.ts'
 

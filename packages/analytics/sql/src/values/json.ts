@@ -1,4 +1,4 @@
-import { isDay } from '@samsa/stdx'
+import { isDay } from '@samsa/values'
 import { MAX_DEPTH, merged, buildStruct } from './column-type.ts'
 import type { ColumnType } from './column-type.ts'
 

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { parseExactJson, unlessThrown } from '@samsa/stdx'
+import { unlessThrown } from '@samsa/stdx'
+import { parseExactJson } from '@samsa/values'
 import fc from 'fast-check'
 import { Decimal } from '../types/decimal.ts'
 import { readType } from '../types/type-pattern.ts'

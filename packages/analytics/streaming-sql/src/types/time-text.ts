@@ -1,5 +1,5 @@
 // Dates and times in ISO 8601, in UTC. Parts at the end may be missing: `2026-01` is 1 January.
-import { isDay } from '@samsa/stdx'
+import { isDay } from '@samsa/values'
 
 import { DAY_MS } from '../time/calendar.ts'
 

@@ -1,5 +1,5 @@
 import type { OutgoingHeader, ProducerRecord } from '@samsa/client'
-import { translatedPattern } from '@samsa/stdx'
+import { translatedPattern } from '@samsa/values'
 import { JavaError } from '../java/java-error.ts'
 import { javaSplit } from '../java/split.ts'
 

@@ -1,4 +1,5 @@
-import { isInternalTopic, wholeMatch } from '@samsa/stdx'
+import { isInternalTopic } from '@samsa/stdx'
+import { wholeMatch } from '@samsa/values'
 import { illegalArgument, JavaError, runtimeError } from '../java/java-error.ts'
 
 /**

@@ -1,4 +1,5 @@
-import { isThenable, withSpellingOf } from '@samsa/stdx'
+import { isThenable } from '@samsa/stdx'
+import { withSpellingOf } from '@samsa/values'
 import { StreamsError } from '../errors.ts'
 import type { ProcessorContext, ProcessorSupplier } from '../processor/processor.ts'
 import type { StreamRecord } from '../processor/record.ts'

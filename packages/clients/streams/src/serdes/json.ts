@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer'
 
+import { unlessThrown } from '@samsa/stdx'
 import {
   isEnvelope,
   isPlainJson,
@@ -12,11 +13,10 @@ import {
   StoredValues,
   stringifyExactJson,
   toJsonForm,
-  unlessThrown,
   Validator,
   writeEnvelope,
-} from '@samsa/stdx'
-import type { Carrier, StandardSchema } from '@samsa/stdx'
+} from '@samsa/values'
+import type { Carrier, StandardSchema } from '@samsa/values'
 
 import { SerializationError } from './serde.ts'
 import type { Serde, SerdeContext, ValidatingSerde } from './serde.ts'

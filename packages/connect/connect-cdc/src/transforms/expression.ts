@@ -3,7 +3,8 @@
 // the worker.
 import { DataError, Decimal, displayText, wholeMatch } from '@samsa/connect'
 import type { ConnectRecord, Value } from '@samsa/connect'
-import { ownValue, translatedPattern } from '@samsa/stdx'
+import { ownValue } from '@samsa/stdx'
+import { translatedPattern } from '@samsa/values'
 import {
   calculate,
   compare,

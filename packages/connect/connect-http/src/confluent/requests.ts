@@ -10,7 +10,7 @@ import {
   toJsonText,
 } from '@samsa/connect'
 import type { Properties, SinkRecord, SinkTaskContext, Value } from '@samsa/connect'
-import { expandReplacement, javaGroups } from '@samsa/stdx'
+import { expandReplacement, javaGroups } from '@samsa/values'
 import { parseHeaders, parseReplacements } from './settings.ts'
 import type { Config } from './settings.ts'
 

@@ -1,5 +1,6 @@
 import { invalidValue } from '@samsa/config/value'
-import { messageOf, wholeMatch } from '@samsa/stdx'
+import { messageOf } from '@samsa/stdx'
+import { wholeMatch } from '@samsa/values'
 import type { PluginContext } from '../api/connector.ts'
 import { parseSettings, withPrefix } from '../api/settings.ts'
 import type { Properties, Settings } from '../api/settings.ts'

@@ -5,7 +5,8 @@ import type {
   ProducerRecord,
   TopicPartition,
 } from '@samsa/client'
-import { messageOf, partitionKey, partitionName, present, wholeMatch } from '@samsa/stdx'
+import { messageOf, partitionKey, partitionName, present } from '@samsa/stdx'
+import { wholeMatch } from '@samsa/values'
 import type { SinkOffset } from '../api/sink.ts'
 import { aliasesAt } from '../config/plugin-validation.ts'
 import { samplesOf } from '../task/calls.ts'

@@ -1,4 +1,4 @@
-import { wholeMatch } from '@samsa/stdx'
+import { wholeMatch } from '@samsa/values'
 import { parseSettings, setting, withPrefix } from '../api/settings.ts'
 import type { Properties } from '../api/settings.ts'
 import { aliasesAt } from '../config/plugin-validation.ts'

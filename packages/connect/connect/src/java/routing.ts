@@ -1,7 +1,8 @@
 // One REST API for both workers. Requests arrive here when they are authenticated and authorized.
 import { HttpError } from '@samsa/http'
 import type { HttpRequest, Reply } from '@samsa/http'
-import { isPlainObject, parseJson, unlessThrown } from '@samsa/stdx'
+import { isPlainObject, unlessThrown } from '@samsa/stdx'
+import { parseJson } from '@samsa/values'
 import type { RawConfig } from '../config/worker-config.ts'
 import { CONNECTOR, parseWorkId, workId } from '../group/work.ts'
 import { diagnostics, formatSamples, statusSamples } from '../rest/diagnostics.ts'

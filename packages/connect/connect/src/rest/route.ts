@@ -1,6 +1,6 @@
 import { dictionary, HttpError, plainObject, routeFactory, stringParameter } from '@samsa/http'
 import type { Identity, Reply, Route } from '@samsa/http'
-import { printJson } from '@samsa/stdx'
+import { printJson } from '@samsa/values'
 import * as v from 'valibot'
 import { parseJsonAsTexts } from '../storage/json.ts'
 import type { WorkerContext } from '../worker/worker-context.ts'

@@ -1,4 +1,5 @@
-import { inJavaOrder, javaHashCode, parseJson, printJson } from '@samsa/stdx'
+import { inJavaOrder, javaHashCode } from '@samsa/stdx'
+import { parseJson, printJson } from '@samsa/values'
 import type { SourceOffset } from '../api/source.ts'
 import type { SourcePosition } from '../data/record.ts'
 import { checkPosition, partitionIdentity } from './source-position.ts'

@@ -1,4 +1,5 @@
-import { compareText, isPlainObject, printJson } from '@samsa/stdx'
+import { compareText, isPlainObject } from '@samsa/stdx'
+import { printJson } from '@samsa/values'
 import { DataError } from '../data/errors.ts'
 import type { SourcePosition } from '../data/record.ts'
 

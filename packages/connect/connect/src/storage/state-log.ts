@@ -2,7 +2,8 @@ import { fsync } from 'node:fs'
 import { open, readFile, rename, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { promisify } from 'node:util'
-import { isPlainObject, parseJson, printJson, Sequence } from '@samsa/stdx'
+import { isPlainObject, Sequence } from '@samsa/stdx'
+import { parseJson, printJson } from '@samsa/values'
 import type { JsonObject } from './json.ts'
 
 /** A key with its new value; null removes the key. */

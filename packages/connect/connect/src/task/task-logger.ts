@@ -1,5 +1,6 @@
 import type { LogFields, Logger, LogLevel } from '@samsa/ports'
-import { messageOf, printJson } from '@samsa/stdx'
+import { messageOf } from '@samsa/stdx'
+import { printJson } from '@samsa/values'
 
 export const LOG_LEVELS = ['TRACE', 'DEBUG', 'INFO', 'WARN', 'ERROR', 'FATAL', 'OFF'] as const
 

@@ -1,6 +1,7 @@
 import { invalidValue } from '@samsa/config/value'
 import type { Validator } from '@samsa/config/value'
-import { expandReplacement, javaGroups, messageOf, translatedPattern } from '@samsa/stdx'
+import { messageOf } from '@samsa/stdx'
+import { expandReplacement, javaGroups, translatedPattern } from '@samsa/values'
 import { DataError } from '../data/errors.ts'
 
 /** A validator for settings that hold a regular expression in Java's syntax. */

@@ -2,7 +2,7 @@
 import { KafkaClientError, parsePartitionKey } from '@samsa/client'
 import type { Admin, TopicPartition } from '@samsa/client'
 import { HttpError } from '@samsa/http'
-import { printJson } from '@samsa/stdx'
+import { printJson } from '@samsa/values'
 import { parseSettings } from '../api/settings.ts'
 import type { Properties } from '../api/settings.ts'
 import type { SinkConnector, SinkOffset } from '../api/sink.ts'

@@ -1,7 +1,7 @@
 import { createLogging, createNodeWorld } from '@samsa/node-runtime'
 import type { LogLine } from '@samsa/node-runtime'
 import { sleep } from '@samsa/ports'
-import { parseJson, printJson } from '@samsa/stdx'
+import { parseJson, printJson } from '@samsa/values'
 import type { Awaitable } from '../api/connector.ts'
 import type { Properties } from '../api/settings.ts'
 import type { SourceOffset } from '../api/source.ts'

@@ -1,4 +1,4 @@
-import { javaPattern, javaReplacement } from '@samsa/stdx'
+import { javaPattern, javaReplacement } from '@samsa/values'
 import { SaslConfigError } from './jaas.ts'
 
 /**

@@ -1,5 +1,5 @@
 import { TlsSettingsError } from '@samsa/ports'
-import { javaPattern, javaReplacement } from '@samsa/stdx'
+import { javaPattern, javaReplacement } from '@samsa/values'
 
 /** Returns the user name for the subject of a certificate; undefined if no rule applies. */
 export type PrincipalMapping = (subject: string) => string | undefined

@@ -1,5 +1,5 @@
 import type { RecordHeader } from '@samsa/protocol'
-import { isDay } from '@samsa/stdx'
+import { isDay } from '@samsa/values'
 
 export const DELAY_HEADERS = {
   /** Milliseconds after the record has reached the queue. */

@@ -1,5 +1,6 @@
 import { invalidValue } from '../value/index.ts'
-import { ownValue, unlessThrown, wholeMatch } from '@samsa/stdx'
+import { ownValue, unlessThrown } from '@samsa/stdx'
+import { wholeMatch } from '@samsa/values'
 import type { Properties } from '../config-entry.ts'
 import { parseProperties } from './properties-file.ts'
 

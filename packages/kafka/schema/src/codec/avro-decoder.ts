@@ -1,6 +1,6 @@
 // Reads data of a writer's schema as values of a reader's schema (Avro 1.12, "Schema Resolution").
 // `from` is the writer's type, `to` the reader's.
-import { KEPT } from '@samsa/stdx'
+import { KEPT } from '@samsa/values'
 import { branchName, matchesName, unwrapOptional } from '../avro/types.ts'
 import type { AvroEnum, AvroField, AvroRecord, AvroType, AvroUnion } from '../avro/types.ts'
 import { defaultBytes } from './avro-default.ts'

@@ -1,6 +1,6 @@
 // What an Avro value cannot show of its payload. It hangs on the record, array or map around it,
 // under the symbol KEPT, so it follows that object through a program.
-import { KEPT } from '@samsa/stdx'
+import { KEPT } from '@samsa/values'
 import type { AvroType } from '../avro/types.ts'
 
 /** A part of a payload, with its type in the writer's schema. */

@@ -1,5 +1,6 @@
 // Writes a record of the program's `own` type as the `target` type, which is usually the same.
-import { KEPT, nearestName } from '@samsa/stdx'
+import { nearestName } from '@samsa/stdx'
+import { KEPT } from '@samsa/values'
 import type { AvroField, AvroRecord, AvroType } from '../avro/types.ts'
 import { simpleName } from '../names.ts'
 import { defaultBytes } from './avro-default.ts'

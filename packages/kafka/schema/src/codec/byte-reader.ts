@@ -1,4 +1,5 @@
-import { DecodeLimitError, sumOf } from '@samsa/stdx'
+import { sumOf } from '@samsa/stdx'
+import { DecodeLimitError } from '@samsa/values'
 import { DROP_HINT, fail, failOverLimit } from './value-error.ts'
 
 /** The limit for nested records and messages. */

@@ -1,5 +1,5 @@
 // Keys are compared and partitioned by their bytes, so equal keys must have equal bytes.
-import { mapProperties, orderProperties, withKeptOf } from '@samsa/stdx'
+import { mapProperties, orderProperties, withKeptOf } from '@samsa/values'
 import { listSubschemas } from '../json/documents.ts'
 import { allReferences } from '../schema.ts'
 import type { Schema } from '../schema.ts'

@@ -1,6 +1,11 @@
 // Converts between values and the payloads of records, in all three formats.
 // docs/develop/schemas.md lists the value of each type.
-import { checkPayloadSize, checkPrintedSize, DISPLAY_LIMITS, isRoundedByDouble } from '@samsa/stdx'
+import {
+  checkPayloadSize,
+  checkPrintedSize,
+  DISPLAY_LIMITS,
+  isRoundedByDouble,
+} from '@samsa/values'
 import type { AvroType } from '../avro/types.ts'
 import { InvalidSchemaError } from '../invalid-schema.ts'
 import { protoMessages } from '../protobuf/link.ts'

@@ -1,6 +1,6 @@
 // A decimal is a string such as '-12.30', since a number would round it. On the wire it is an
 // integer in two's complement, and a scale.
-import { DecodeLimitError } from '@samsa/stdx'
+import { DecodeLimitError } from '@samsa/values'
 import { expected, fail, failOverLimit } from './value-error.ts'
 
 /** Scales beyond this are shown as an exponent. */

@@ -1,5 +1,6 @@
 // The payloads of JSON Schema: `JSON.stringify` and `JSON.parse`, with Ajv's validation and checks
 // for what these two would change silently.
+import { messageOf } from '@samsa/stdx'
 import {
   checkJsonSize,
   DecodeLimitError,
@@ -7,12 +8,11 @@ import {
   isInvalidDate,
   KEPT,
   MAX_JSON_DIGITS,
-  messageOf,
   parseExactJson,
   stringifyExactJson,
   withJsonSource,
   withKeptOf,
-} from '@samsa/stdx'
+} from '@samsa/values'
 import { isStackOverflow } from '../invalid-schema.ts'
 import { MAX_DEPTH } from './byte-reader.ts'
 import type { Read } from './byte-reader.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { DecodeLimitError } from '@samsa/stdx'
+import { DecodeLimitError } from '@samsa/values'
 import { compileDecoder, compileEncoder, formatDecimal, parseSchema } from '../index.ts'
 import type { SchemaType } from '../index.ts'
 

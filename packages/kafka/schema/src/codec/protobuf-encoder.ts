@@ -1,6 +1,7 @@
 // Protobuf's binary encoding (protobuf.dev, "Encoding"). Fields are written by ascending number, as
 // Google's libraries do.
-import { isBytes, KEPT, nearestName } from '@samsa/stdx'
+import { isBytes, nearestName } from '@samsa/stdx'
+import { KEPT } from '@samsa/values'
 import { isMessage } from '../protobuf/types.ts'
 import type { ProtoField, ProtoMessage, ProtoScalar } from '../protobuf/types.ts'
 import { putBigint } from './byte-writer.ts'

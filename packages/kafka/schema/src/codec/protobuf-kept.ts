@@ -1,6 +1,6 @@
 // The fields of a payload that the reader's message does not show. They hang on the decoded object
 // under the symbol KEPT, and the encoder writes them again, as Google's libraries do.
-import { KEPT } from '@samsa/stdx'
+import { KEPT } from '@samsa/values'
 import { isMessage } from '../protobuf/types.ts'
 import type { ProtoField, ProtoMessage } from '../protobuf/types.ts'
 import { ByteReader } from './byte-reader.ts'

@@ -1,4 +1,4 @@
-import type { DecodeLimitError } from '@samsa/stdx'
+import type { DecodeLimitError } from '@samsa/values'
 
 const MAX_SHOWN_LENGTH = 40
 const MAX_PATH_LENGTH = 300

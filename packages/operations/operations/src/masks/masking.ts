@@ -1,4 +1,5 @@
-import { isPlainObject, printJson } from '@samsa/stdx'
+import { isPlainObject } from '@samsa/stdx'
+import { printJson } from '@samsa/values'
 import type { MaskRule } from './rules.ts'
 
 interface Header {

@@ -10,7 +10,8 @@ import {
   recordNameOfPayload,
 } from '@samsa/schema'
 import type { Decoder, Schema } from '@samsa/schema'
-import { MAX_PROCESSED_ELEMENTS, present } from '@samsa/stdx'
+import { present } from '@samsa/stdx'
+import { MAX_PROCESSED_ELEMENTS } from '@samsa/values'
 import { checkBatch } from './batch-check.ts'
 import type { BatchRules, DeepCheck, RegistrySchema, SchemaText, Verdict } from './batch-check.ts'
 

@@ -1,6 +1,7 @@
 // Pull and push queries. The server ends a query when its connection closes.
 import { rejectWith } from '@samsa/http'
-import { isPlainObject, printJson } from '@samsa/stdx'
+import { isPlainObject } from '@samsa/stdx'
+import { printJson } from '@samsa/values'
 import * as v from 'valibot'
 import type { Input, KsqlRows } from '../api/api.ts'
 import { mayUseCluster } from '../operations/lookups.ts'

@@ -9,7 +9,7 @@ import {
   transactionRecordTypes,
 } from '@samsa/protocol'
 import type { CoordinatorRecordType, MessageSchema } from '@samsa/protocol'
-import { DISPLAY_LIMITS } from '@samsa/stdx'
+import { DISPLAY_LIMITS } from '@samsa/values'
 import type { DetectedFormat, ReadFormat } from '../api/api.ts'
 import type { FieldMapper } from './field-types.ts'
 import { coordinatorRecord } from './formats.ts'

@@ -1,6 +1,7 @@
 import { createConversion, findMessage, plainJson } from '@samsa/schema'
 import type { AvroType, ProtoField, Schema } from '@samsa/schema'
-import { checkPrintedSize, DecodeLimitError, isPlainObject, mapValues, ownValue } from '@samsa/stdx'
+import { isPlainObject, mapValues, ownValue } from '@samsa/stdx'
+import { checkPrintedSize, DecodeLimitError } from '@samsa/values'
 
 const UUID = '00000000-0000-4000-8000-000000000000'
 /** Types can be shared, so a short schema can describe a huge value. */

@@ -1,7 +1,7 @@
 // CEL has no decimals, and no arithmetic on numbers of different types. A filter has both, since
 // nobody who reads `"total": 250` knows its type.
 import type { ASTNode, Environment } from '@marcbachmann/cel-js'
-import { parseJson } from '@samsa/stdx'
+import { parseJson } from '@samsa/values'
 import { Decimal } from './decimal.ts'
 import type { FieldKind } from './field-types.ts'
 import type { Content } from './formats.ts'

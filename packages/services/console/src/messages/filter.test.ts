@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { compileDecoder, compileEncoder, parseSchema, valueOfJson } from '@samsa/schema'
-import { parseJson } from '@samsa/stdx'
+import { parseJson } from '@samsa/values'
 import { fieldsOfSchema } from './field-types.ts'
 import { Filter } from './filter.ts'
 import { Content, guess } from './formats.ts'

@@ -4,16 +4,15 @@ import * as msgpack from '@msgpack/msgpack'
 import { rejectWith } from '@samsa/http'
 import { decodeMessage, groupRecordTypes } from '@samsa/protocol'
 import type { CoordinatorRecordType } from '@samsa/protocol'
+import { messageOf, uuidText } from '@samsa/stdx'
 import {
   checkJsonSize,
   checkPayloadSize,
   checkPrintedSize,
   DecodeLimitError,
-  messageOf,
   parseJson,
   printJson,
-  uuidText,
-} from '@samsa/stdx'
+} from '@samsa/values'
 import type { DetectedFormat, Format, Payload } from '../api/api.ts'
 import type { FieldMapper } from './field-types.ts'
 import { decodeMessagePack } from './message-pack.ts'

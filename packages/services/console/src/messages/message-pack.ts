@@ -1,7 +1,7 @@
 // The layout is that of the MessagePack specification (msgpack.org), "Formats".
 import { decode } from '@msgpack/msgpack'
 import { rejectWith } from '@samsa/http'
-import { DecodeLimitError, DISPLAY_LIMITS } from '@samsa/stdx'
+import { DecodeLimitError, DISPLAY_LIMITS } from '@samsa/values'
 
 /**
  * For the types from 0xc0 to 0xdf: the bytes of the length after the type, and the further bytes

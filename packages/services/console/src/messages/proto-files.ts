@@ -10,7 +10,7 @@ import {
   valueOfJson,
 } from '@samsa/schema'
 import type { Schema } from '@samsa/schema'
-import { DISPLAY_LIMITS } from '@samsa/stdx'
+import { DISPLAY_LIMITS } from '@samsa/values'
 import { fieldsOfSchema } from './field-types.ts'
 import type { MessageNames, Plugin, TypedCodec } from './plugins.ts'
 

@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer'
-import { DecodeLimitError, DISPLAY_LIMITS } from '@samsa/stdx'
+import { DecodeLimitError, DISPLAY_LIMITS } from '@samsa/values'
 
 const MAX_DEPTH = 16
 

@@ -5,13 +5,8 @@ import { maskHeaders } from '@samsa/operations'
 import type { MaskRule } from '@samsa/operations'
 import { readSchemaId, SCHEMA_ID_HEADERS, schemaIdBytes } from '@samsa/protocol'
 import type { SchemaId } from '@samsa/protocol'
-import {
-  checkPayloadSize,
-  checkPrintedSize,
-  DecodeLimitError,
-  messageOf,
-  present,
-} from '@samsa/stdx'
+import { messageOf, present } from '@samsa/stdx'
+import { checkPayloadSize, checkPrintedSize, DecodeLimitError } from '@samsa/values'
 import type { Formats, Header, Message, Payload, ReadFormat } from '../api/api.ts'
 import type { Call } from '../operations/operation.ts'
 import { toHttpStatus } from '../server/failure.ts'

@@ -5,7 +5,7 @@ import { compileDecoder, compileEncoder, indexedMessageName, valueOfJson } from 
 import type { Decoder } from '@samsa/schema'
 import { parseStored, rejectRules } from '@samsa/serde'
 import type { SchemaRegistryClient } from '@samsa/serde'
-import { DISPLAY_LIMITS, parseJson, printJson } from '@samsa/stdx'
+import { DISPLAY_LIMITS, parseJson, printJson } from '@samsa/values'
 import type { Draft, SchemaHelp } from '../api/api.ts'
 import { ifAvailable } from '../server/failure.ts'
 import { generateExample } from './examples.ts'

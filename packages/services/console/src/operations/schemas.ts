@@ -1,6 +1,6 @@
 import type { RegisteredSchema, SchemaRegistryClient } from '@samsa/serde'
 import * as v from 'valibot'
-import { parseJson, printJson } from '@samsa/stdx'
+import { parseJson, printJson } from '@samsa/values'
 import type { SchemasApi, SchemaSettings, SchemaVersion } from '../api/api.ts'
 import { ifAvailable, toHttpStatus } from '../server/failure.ts'
 import { fields, int32, name, nothing, optional } from './operation.ts'

@@ -3,7 +3,7 @@ import { isUtf8 } from 'node:buffer'
 import { rejectWith } from '@samsa/http'
 import type { Parsed } from '@samsa/http'
 import type { BoundedRecord } from '@samsa/protocol'
-import { checkJsonSize, checkPayloadSize, printJson } from '@samsa/stdx'
+import { checkJsonSize, checkPayloadSize, printJson } from '@samsa/values'
 import { choice } from '../input.ts'
 import type { Schemas } from './schemas.ts'
 

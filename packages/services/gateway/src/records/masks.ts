@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer'
 import { HIDDEN, maskData, maskHeaders } from '@samsa/operations'
 import type { MaskRule } from '@samsa/operations'
 import type { BoundedRecord } from '@samsa/protocol'
-import { checkJsonSize, checkPayloadSize, parseJson, printJson } from '@samsa/stdx'
+import { checkJsonSize, checkPayloadSize, parseJson, printJson } from '@samsa/values'
 import type { Formats, Part } from './formats.ts'
 import type { Schemas } from './schemas.ts'
 

@@ -8,7 +8,7 @@ import {
 } from '@samsa/schema'
 import type { AvroSchema, Decoder, JsonSchema, ProtobufSchema, Schema } from '@samsa/schema'
 import { fail, written } from '@samsa/schema/values'
-import { MAX_PROCESSED_ELEMENTS } from '@samsa/stdx'
+import { MAX_PROCESSED_ELEMENTS } from '@samsa/values'
 import type { SqlType } from '../../types/sql-type.ts'
 import type { Value } from '../../types/value.ts'
 import { jsonReader } from '../json-reader.ts'

@@ -1,5 +1,5 @@
 // JSON inside strings. `JSON.parse` alone would round numbers, and move keys such as "2" forward.
-import { checkJsonSize, MAX_PROCESSED_ELEMENTS } from '@samsa/stdx'
+import { checkJsonSize, MAX_PROCESSED_ELEMENTS } from '@samsa/values'
 
 /** A string, number, boolean or null is its JSON text. */
 export type JsonTree = string | JsonTree[] | Map<string, JsonTree>

@@ -1,4 +1,4 @@
-import { expandReplacement } from '@samsa/stdx'
+import { expandReplacement } from '@samsa/values'
 
 import type { ScalarFunction } from '../definition.ts'
 import { regex } from './regex-engine.ts'

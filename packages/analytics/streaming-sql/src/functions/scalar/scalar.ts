@@ -1,5 +1,6 @@
 // What the definitions of the scalar functions share.
-import { MAX_PROCESSED_ELEMENTS, messageOf } from '@samsa/stdx'
+import { messageOf } from '@samsa/stdx'
+import { MAX_PROCESSED_ELEMENTS } from '@samsa/values'
 
 import { SqlError } from '../../sql-error.ts'
 import { NULL } from '../../types/sql-type.ts'

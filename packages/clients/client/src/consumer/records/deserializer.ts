@@ -1,5 +1,5 @@
 import type { RecordHeader } from '@samsa/protocol'
-import { parseExactJson } from '@samsa/stdx'
+import { parseExactJson } from '@samsa/values'
 
 /** The topic and headers of the record. */
 export interface DeserializerContext {

@@ -1,4 +1,5 @@
-import { KeyOrderCheck, messageOf, orderProperties, stringifyExactJson } from '@samsa/stdx'
+import { messageOf } from '@samsa/stdx'
+import { KeyOrderCheck, orderProperties, stringifyExactJson } from '@samsa/values'
 import type { OutgoingHeader } from './outgoing-record.ts'
 import { shown } from './record-checks.ts'
 

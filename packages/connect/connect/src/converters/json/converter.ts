@@ -1,4 +1,5 @@
-import { checkJsonSize, MAX_PROCESSED_ELEMENTS, messageOf } from '@samsa/stdx'
+import { messageOf } from '@samsa/stdx'
+import { checkJsonSize, MAX_PROCESSED_ELEMENTS } from '@samsa/values'
 import type { HeaderConverter } from '../../api/converter.ts'
 import { setting } from '../../api/settings.ts'
 import { valid } from '../../api/valid.ts'

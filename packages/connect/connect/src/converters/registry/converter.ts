@@ -8,7 +8,7 @@ import {
   schemaSerializer,
 } from '@samsa/serde'
 import type { SchemaSerializer, SerializerOptions } from '@samsa/serde'
-import { checkJsonSize, MAX_PROCESSED_ELEMENTS } from '@samsa/stdx'
+import { checkJsonSize, MAX_PROCESSED_ELEMENTS } from '@samsa/values'
 import type { Converter, StepContext } from '../../api/converter.ts'
 import { withPrefix } from '../../api/settings.ts'
 import type { ConfigOf } from '../../api/settings.ts'

@@ -1,6 +1,6 @@
 import { compileDecoder, plainJson } from '@samsa/schema'
 import type { AvroField, AvroRecord, AvroSchema, AvroType, AvroUnion } from '@samsa/schema'
-import { MAX_PROCESSED_ELEMENTS } from '@samsa/stdx'
+import { MAX_PROCESSED_ELEMENTS } from '@samsa/values'
 import { scaleOf } from '../../data/checks.ts'
 import { isTemporal, numberToDate } from '../../data/dates.ts'
 import { Decimal } from '../../data/decimal.ts'

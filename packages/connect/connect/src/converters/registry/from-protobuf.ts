@@ -1,6 +1,7 @@
 import { compileDecoder, fieldParameters, protoMessages, recordNameOfPayload } from '@samsa/schema'
 import type { ProtobufSchema, ProtoField, ProtoMessage, ProtoScalar } from '@samsa/schema'
-import { MAX_PROCESSED_ELEMENTS, ownValue } from '@samsa/stdx'
+import { ownValue } from '@samsa/stdx'
+import { MAX_PROCESSED_ELEMENTS } from '@samsa/values'
 import { Decimal } from '../../data/decimal.ts'
 import { LossError } from '../../data/errors.ts'
 import { logicalNames, Schema } from '../../data/schema.ts'

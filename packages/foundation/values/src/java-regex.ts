@@ -1,4 +1,4 @@
-import { ownValue } from './collections.ts'
+import { ownValue } from '@samsa/stdx'
 
 /**
  * Compiles a regular expression of Java with the flag `g`; throws a SyntaxError. In its strict mode

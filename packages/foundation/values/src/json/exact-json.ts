@@ -27,11 +27,3 @@ export function printJson(root: unknown, indent?: number): string {
   }
   return JSON.stringify(root, replace, indent)
 }
-
-export function isPlainObject(value: unknown): value is Record<string, unknown> {
-  return (
-    typeof value === 'object' &&
-    value !== null &&
-    !(Array.isArray(value) || value instanceof Uint8Array || value instanceof Date)
-  )
-}

@@ -1,5 +1,5 @@
 // JSON for the keys and values of records: what is parsed and written again keeps its numbers.
-import { hiddenField } from './hidden-field.ts'
+import { hiddenField } from '../hidden-field.ts'
 
 /** TypeScript's library lacks the source text access of ES2026. */
 const json = JSON as unknown as {

@@ -1,8 +1,8 @@
 // Keeps a validator's input and its output apart. Topics hold the input; programs get the output,
 // which transforms, codecs and defaults have made of it.
-import { messageOf, unlessThrown } from '../errors.ts'
+import { messageOf, unlessThrown } from '@samsa/stdx'
 import { hiddenField } from '../hidden-field.ts'
-import { withSpellingOf } from '../lossless-json.ts'
+import { withSpellingOf } from '../json/lossless-json.ts'
 import { withHiddenContentOf } from './hidden-content.ts'
 import {
   copyData,

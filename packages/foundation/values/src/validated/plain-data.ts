@@ -1,5 +1,5 @@
 // Copies, orders and converts trees of plain objects and arrays.
-import { isInvalidDate, KEPT, withKeptOf } from '../lossless-json.ts'
+import { isInvalidDate, KEPT, withKeptOf } from '../json/lossless-json.ts'
 
 export type Path = readonly (string | number)[]
 export type Properties = Record<string, unknown>

@@ -1,6 +1,6 @@
 // JSON that keeps JavaScript's types. A value that JSON lacks is `{ "$samsa": TYPE, "value": … }`.
-import { compareText } from '../collections.ts'
-import { withKeptOf } from '../lossless-json.ts'
+import { compareText } from '@samsa/stdx'
+import { withKeptOf } from '../json/lossless-json.ts'
 import { hasToJson, isLiteral, mapProperties } from './plain-data.ts'
 import type { Path, Properties } from './plain-data.ts'
 

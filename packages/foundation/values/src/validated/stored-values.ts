@@ -5,8 +5,8 @@
 //   {"$samsa":"output","output":…,"input":…}  typed JSON; `input` if a sink could not derive it
 //   {"$samsa":"output","record":…,"output":…} the input in the serde's format, in base64
 //   {"$samsa":"input","input":…}              for outputs with instances of the program's classes
-import { unlessThrown } from '../errors.ts'
-import { hasSpelledNumbers, parseExactJson, stringifyExactJson } from '../lossless-json.ts'
+import { unlessThrown } from '@samsa/stdx'
+import { hasSpelledNumbers, parseExactJson, stringifyExactJson } from '../json/lossless-json.ts'
 import { findHiddenFormat, withHiddenContentOf } from './hidden-content.ts'
 import { copyData, isLiteral, listAdditions, mapProperties, toJsonForm } from './plain-data.ts'
 import type { Properties } from './plain-data.ts'

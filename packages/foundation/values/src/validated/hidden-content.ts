@@ -1,5 +1,5 @@
 // A validator returns new objects, which lack what a decoder has kept under the symbol KEPT.
-import { KEPT, withKeptOf } from '../lossless-json.ts'
+import { KEPT, withKeptOf } from '../json/lossless-json.ts'
 import { isLiteral, mapProperties } from './plain-data.ts'
 import { findDifference } from './typed-json.ts'
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 
-import { parseExactJson, stringifyExactJson } from '../lossless-json.ts'
+import { parseExactJson, stringifyExactJson } from '../json/lossless-json.ts'
 import { withHiddenContentOf } from './hidden-content.ts'
 
 test('hidden content stays with its item when a list is sorted, filtered or converted', () => {

@@ -1,0 +1,42 @@
+export {
+  expandReplacement,
+  javaGroups,
+  javaPattern,
+  javaReplacement,
+  translatedPattern,
+  wholeMatch,
+} from './java-regex.ts'
+export { isDay } from './time/day.ts'
+export * from './decode-limits.ts'
+export { parseJson, printJson } from './json/exact-json.ts'
+export {
+  hasInexactNumbers,
+  isRoundedByDouble,
+  isInvalidDate,
+  KEPT,
+  MAX_JSON_DIGITS,
+  parseExactJson,
+  stringifyExactJson,
+  withJsonSource,
+  withKeptOf,
+  withSpellingOf,
+} from './json/lossless-json.ts'
+export {
+  copyData,
+  isLiteral,
+  mapProperties,
+  orderProperties,
+  printPath,
+  toJsonForm,
+} from './validated/plain-data.ts'
+export {
+  findEnclosedRecord,
+  isEnvelope,
+  readEnvelope,
+  StoredValues,
+  writeEnvelope,
+} from './validated/stored-values.ts'
+export { findDifference, isPlainJson, sortDeeply } from './validated/typed-json.ts'
+export { KeyOrderCheck } from './validated/key-order.ts'
+export { findOrigin, printDefaults, restoreDefaults, Validator } from './validated/validator.ts'
+export type { Carrier, StandardSchema } from './validated/validator.ts'

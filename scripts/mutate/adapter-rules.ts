@@ -177,7 +177,7 @@ export const adapterRules: Readonly<Record<string, readonly Rule[]>> = {
       ],
     },
   ],
-  sql: [
+  'batch-sql': [
     {
       line: 'A file that is not read',
       faults: [

@@ -240,7 +240,7 @@ export const serviceRules: Readonly<Record<string, readonly Rule[]>> = {
       ],
     },
   ],
-  sql: [
+  'batch-sql': [
     {
       line: 'A range that is not read',
       faults: [

@@ -26,7 +26,7 @@ const forbidden: readonly (readonly [RegExp, string])[] = [
  */
 const allowed: Readonly<Record<string, RegExp>> = {
   'packages/testing/sim/src/turns.ts': /setImmediate/,
-  'packages/analytics/sql/src/engine/sql-engine.ts': /setInterval/,
+  'packages/analytics/batch-sql/src/engine/sql-engine.ts': /setInterval/,
 }
 
 export function ambientFindings(sources: ReadonlyMap<string, Source>): Finding[] {

@@ -1,4 +1,4 @@
-import type { ResultColumn } from '@samsa/sql'
+import type { ResultColumn } from '@samsa/batch-sql'
 
 type Rows = readonly (readonly (string | null)[])[]
 

@@ -6,6 +6,7 @@ import { documentFindings, loadDocuments } from './tidy/documents.ts'
 import { dependencyFindings, layerFindings, packageCycleFindings } from './tidy/layers.ts'
 import { ownerFindings } from './tidy/owners.ts'
 import { plantedFaultFindings } from './tidy/planted-faults.ts'
+import { secondCopyFindings } from './tidy/single.ts'
 import { loadSources } from './tidy/sources.ts'
 
 const sources = loadSources()
@@ -20,6 +21,7 @@ const findings = [
   ...dialectFindings(sources),
   ...documentFindings(files, pages),
   ...ownerFindings(sources),
+  ...secondCopyFindings(sources.values()),
   ...plantedFaultFindings(sources, pages),
 ]
 const filters = process.argv.slice(2)

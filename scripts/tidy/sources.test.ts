@@ -73,7 +73,10 @@ test('a dependency that only a test imports is unused', () => {
     'packages/kafka/auth/src/a.ts': "import { x } from '@samsa/ports'\n",
     'packages/kafka/auth/src/a.test.ts': "import { x } from '@samsa/stdx'\n",
   }
-  assert.deepEqual(said(dependencyFindings(sources(files))), ['no source imports @samsa/stdx'])
+  assert.deepEqual(said(dependencyFindings(sources(files))), [
+    'no source imports @samsa/stdx',
+    'no source imports @samsa/values',
+  ])
 })
 
 test('direct uses of time and random numbers are found in code, not in text', () => {

@@ -1,0 +1,64 @@
+// Foundations that exist once. Each rule knows a second copy by a line that it could hardly do
+// without, and names the first.
+import type { Finding, Source } from './sources.ts'
+
+interface Single {
+  /** Tried on each line of the packages' sources, except for comments. */
+  readonly sign: RegExp
+  /** A line of a second copy. A test checks that the rule finds it. */
+  readonly example: string
+  /** What to use instead. */
+  readonly use: string
+  /** The file or folder of the first copy, below `packages/`. */
+  readonly home: string
+  /** Other files and folders that may have the sign. A comment gives the reason for each. */
+  readonly except?: readonly string[]
+  /** Whether the rule applies to the tests instead of the sources. */
+  readonly inTests?: true
+}
+
+/** Decimals, dates and regular expressions. */
+const SCALARS: readonly Single[] = []
+
+/** Reading and writing JSON. */
+const JSON_TEXT: readonly Single[] = []
+
+/** The types of schemas. */
+const TYPES: readonly Single[] = []
+
+/** How a record names its schema. */
+const FRAMINGS: readonly Single[] = []
+
+/** Reading settings. */
+const SETTINGS: readonly Single[] = []
+
+/** Clients and servers of HTTP. */
+const HTTP: readonly Single[] = []
+
+/** Retries, state, signatures, object stores and caches. */
+const SERVICES: readonly Single[] = []
+
+/** What tests share. */
+const TESTS: readonly Single[] = []
+
+export const SINGLES = [SCALARS, JSON_TEXT, TYPES, FRAMINGS, SETTINGS, HTTP, SERVICES, TESTS].flat()
+
+const COMMENT = /^\s*(\/\/|\/\*|\*)/
+
+export function secondCopyFindings(
+  sources: Iterable<Pick<Source, 'path' | 'isTest' | 'lines'>>,
+): Finding[] {
+  const found: Finding[] = []
+  for (const { path, isTest, lines } of sources) {
+    if (!path.startsWith('packages/')) continue
+    for (const { sign, use, home, except = [], inTests = false } of SINGLES) {
+      const isAllowed = [home, ...except].some((place) => path.startsWith(`packages/${place}`))
+      if (isAllowed || isTest !== inTests) continue
+      lines.forEach((line, index) => {
+        if (sign.test(line) && !COMMENT.test(line))
+          found.push({ path, line: index + 1, what: `this exists: use ${use} (packages/${home})` })
+      })
+    }
+  }
+  return found
+}

@@ -60,7 +60,7 @@ async function layOut(publication: Publication): Promise<string> {
   await bundleDeclarations(declared, folder, join(target, 'dist'))
   if (folder === 'samsa') cpSync(await builtPage(), join(target, 'dist/web'), { recursive: true })
   if (code.includes('samsa.Main'))
-    cpSync(join(root, 'packages/connect/connect/java'), join(target, 'dist/java'), {
+    cpSync(join(root, 'packages/connect/java-bridge/java'), join(target, 'dist/java'), {
       recursive: true,
     })
   writeFileSync(

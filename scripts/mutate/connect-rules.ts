@@ -133,30 +133,53 @@ export const connectRules: Readonly<Record<string, readonly Rule[]>> = {
       ],
     },
   ],
-  connect: [
+  'java-bridge': [
     {
       line: 'only through the proxy',
       faults: [
         {
-          file: 'java/proxy-rules.ts',
+          file: 'proxy-rules.ts',
           code: "'Write', topicData",
           broken: "'Write', topicData.slice(0, 1)",
         },
         {
-          file: 'java/proxy-rules.ts',
+          file: 'proxy-rules.ts',
           code: "'Create', topics",
           broken: "'Create', topics.slice(0, 1)",
         },
         {
-          file: 'java/proxy-rules.ts',
+          file: 'proxy-rules.ts',
           code: 'FetchResponse).responses',
           broken: 'FetchResponse).responses.slice(0, 1)',
         },
-        { file: 'java/proxy-rules.ts', code: 'throw error', broken: 'return undefined' },
-        { file: 'java/proxy-rules.ts', code: 'await check(operation, name)', broken: 'void name' },
-        { file: 'java/kafka-proxy.ts', code: 'target.cluster !== cluster', broken: 'false' },
+        {
+          file: 'proxy-rules.ts',
+          code: 'check(operation, name)',
+          broken: 'check(operation, name).catch(() => undefined)',
+        },
+        { file: 'proxy-rules.ts', code: 'await check(operation, name)', broken: 'void name' },
+        { file: 'kafka-proxy.ts', code: 'target.cluster !== cluster', broken: 'false' },
       ],
     },
+    {
+      line: 'with a wrong checksum',
+      faults: [
+        { file: 'install/maven.ts', code: "'--strict-checksums', ", broken: '' },
+        {
+          file: 'install/maven.ts',
+          code: "hash('sha256', bytes) === MAVEN_SHA256",
+          broken: 'true',
+        },
+        {
+          file: 'install/install.ts',
+          code: 'await checkDigests(',
+          broken: 'if (index === 0) await checkDigests(',
+        },
+        { file: 'install/install.ts', code: 'of expected', broken: 'of expected.slice(0, 1)' },
+      ],
+    },
+  ],
+  connect: [
     {
       line: 'A name belongs to at most one',
       faults: [
@@ -218,23 +241,6 @@ export const connectRules: Readonly<Record<string, readonly Rule[]>> = {
     {
       line: 'The values of variables',
       faults: [{ file: 'worker/connector-run.ts', code: ', ...variables', broken: '' }],
-    },
-    {
-      line: 'with a wrong checksum',
-      faults: [
-        { file: 'java/install/maven.ts', code: "'--strict-checksums', ", broken: '' },
-        {
-          file: 'java/install/maven.ts',
-          code: "hash('sha256', bytes) === MAVEN_SHA256",
-          broken: 'true',
-        },
-        {
-          file: 'java/install/install.ts',
-          code: 'await checkDigests(',
-          broken: 'if (index === 0) await checkDigests(',
-        },
-        { file: 'java/install/install.ts', code: 'of expected', broken: 'of expected.slice(0, 1)' },
-      ],
     },
   ],
 }

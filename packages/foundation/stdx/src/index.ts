@@ -53,7 +53,7 @@ export {
   redactText,
   restoreSecrets,
 } from './secrets.ts'
-export { VERSION } from './version.ts'
+export { KAFKA_VERSION, VERSION } from './version.ts'
 export { CallLink } from './call-link.ts'
 export type { CallErrors, CallMessage } from './call-link.ts'
 export { localPath } from './local-path.ts'

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path'
-import { loadWorkerTools } from '@samsa/connect'
+import * as installer from '@samsa/java-bridge/install'
 import { messageOf } from '@samsa/stdx'
 import { CommandError } from '@samsa/terminal'
 import type { Terminal } from '@samsa/terminal'
@@ -22,7 +22,6 @@ export async function install(
   sources: readonly string[],
   options: InstallOptions,
 ): Promise<void> {
-  const installer = await (await loadWorkerTools()).loadInstaller()
   const installed = await installer
     .install(sources, {
       ...options,
@@ -47,7 +46,6 @@ export async function uninstall(
   name: string,
   { dir }: { readonly dir: string },
 ): Promise<void> {
-  const installer = await (await loadWorkerTools()).loadInstaller()
   await installer.uninstall(dir, name).catch(asCommandError)
   await terminal.out(`Removed ${name}. Its connectors keep their configurations and offsets.\n`)
 }

@@ -1,13 +1,12 @@
 // The configuration of the Java worker follows from that of Samsa's.
 import { servicePrincipal } from '@samsa/auth'
 import { ConfigException } from '@samsa/config/value'
+import { LOOPBACK, pluginsFolder } from '@samsa/java-bridge'
 import { withPrefix } from '../api/settings.ts'
 import type { Properties } from '../api/settings.ts'
 import { CONVERTERS } from '../config/plugin-validation.ts'
 import { javaGroupNames, matching, WorkerConfig } from '../config/worker-config.ts'
 import type { Services } from '../worker/services.ts'
-import { pluginsFolder } from './folder.ts'
-import { LOOPBACK } from './proxy-rules.ts'
 import { CLIENT_KINDS, jaasConfig, PROXIED_KEY } from './stored-config.ts'
 
 /** The user of the proxy for the worker's own group and topics. */

@@ -1,8 +1,10 @@
 import { hash, timingSafeEqual } from 'node:crypto'
+import type { ProxyIdentity } from '@samsa/java-bridge'
 import { redactText, setNewest } from '@samsa/stdx'
 import { storedOwner } from '../config/owner.ts'
 import { matching } from '../config/worker-config.ts'
 import type { RawConfig } from '../config/worker-config.ts'
+import { ConnectError } from '../data/errors.ts'
 import { parseWorkId } from '../group/work.ts'
 import { configEntries } from '../storage/config-state.ts'
 import { isTextMap } from '../storage/json.ts'
@@ -10,7 +12,6 @@ import type { Entry } from '../storage/state-log.ts'
 import { statusEntries } from '../storage/status-state.ts'
 import { Services } from '../worker/services.ts'
 import { javaWorkerConfig, WORKER_USER } from './java-config.ts'
-import type { ProxyIdentity } from './kafka-proxy.ts'
 import { fromStored, parseUser, PROXIED_KEY, storedSecrets } from './stored-config.ts'
 
 const KEPT_SECRETS = 200
@@ -114,7 +115,14 @@ export class JavaConnectors {
     return {
       properties: matching(all, (key) => PROXIED_KEY.test(key)),
       async check(operation, topic) {
-        for (const rules of [access, ownAccess]) await rules.check(kind, operation, 'Topic', topic)
+        try {
+          for (const rules of [access, ownAccess])
+            await rules.check(kind, operation, 'Topic', topic)
+          return undefined
+        } catch (error) {
+          if (error instanceof ConnectError) return { reason: error.message }
+          throw error
+        }
       },
     }
   }

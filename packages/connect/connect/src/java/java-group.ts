@@ -1,14 +1,13 @@
 import { KafkaClientError } from '@samsa/client'
 import { HttpError } from '@samsa/http'
 import type { Reply } from '@samsa/http'
+import type { JavaClass, JavaRequest } from '@samsa/java-bridge'
 import { shortNames } from '../plugins/catalog.ts'
 import { sleepUntilAbort } from '../task/waiting.ts'
 import { configEntries } from '../storage/config-state.ts'
 import type { WorkerContext } from '../worker/worker-context.ts'
-import type { JavaClass } from './folder.ts'
 import { JavaConnectors } from './java-connectors.ts'
 import { JavaWorker, LIST_CLASSES } from './java-worker.ts'
-import type { JavaRequest } from './jvm.ts'
 import { relay } from './relay.ts'
 
 const REBALANCE_ATTEMPTS = 60

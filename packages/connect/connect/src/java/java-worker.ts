@@ -1,23 +1,28 @@
 import { HttpError } from '@samsa/http'
 import type { Reply } from '@samsa/http'
+import {
+  buildClassPath,
+  findJava,
+  Jvm,
+  KafkaProxy,
+  readPlugins,
+  verifyPlugins,
+} from '@samsa/java-bridge'
+import type { JavaClass, JavaPlugin, JavaRequest } from '@samsa/java-bridge'
 import { endsWithin } from '@samsa/ports'
 import { exponentialDelayMs, messageOf, unlessThrown } from '@samsa/stdx'
+import { DataError, RetriableError } from '../data/errors.ts'
 import { CONNECTOR } from '../group/work.ts'
+import { REQUEST_TIMEOUT_MS } from '../rest/peers.ts'
 import { json } from '../rest/route.ts'
 import type { Sample } from '../task/calls.ts'
 import { sleepUntilAbort } from '../task/waiting.ts'
 import type { WorkerContext } from '../worker/worker-context.ts'
 import { logLevelNamed } from '../worker/worker-logs.ts'
 import { converterCalls } from './converter-calls.ts'
-import { readPlugins, verifyPlugins } from './folder.ts'
-import type { JavaClass, JavaPlugin } from './folder.ts'
 import { jvmProperties } from './java-config.ts'
 import type { JavaConnectors } from './java-connectors.ts'
-import { Jvm } from './jvm.ts'
-import type { JavaRequest } from './jvm.ts'
-import { KafkaProxy } from './kafka-proxy.ts'
 import { relay } from './relay.ts'
-import { buildClassPath, findJava } from './runtime.ts'
 
 /** Samsa responds to this request, so it works while the process restarts. */
 export const LIST_CLASSES: JavaRequest = { method: 'GET', path: '/installed', body: '' }
@@ -104,7 +109,7 @@ export class JavaWorker {
     await this.#worker.services.changes.until(isDecided, READY_WAIT_MS)
     if (this.#jvm === undefined || !this.isReady)
       throw new HttpError(503, this.#problem ?? 'The Java worker is not running yet')
-    return await this.#jvm.request(request).catch((error: unknown) => {
+    return await this.#jvm.request(request, REQUEST_TIMEOUT_MS).catch((error: unknown) => {
       throw new HttpError(503, `The Java worker has not responded: ${messageOf(error)}`)
     })
   }
@@ -204,6 +209,10 @@ export class JavaWorker {
       flags: [...FLAGS, ...(config.values['java.options'].match(/\S+/g) ?? []), '-cp', classPath],
       workerId: reporter.workerId,
       properties,
+      classifyError(error) {
+        if (error instanceof RetriableError) return 'retriable'
+        return error instanceof DataError ? 'data' : ''
+      },
       calls: {
         ...converterCalls(services, ended.signal),
         variable: ({ text }: { text: string }) => config.replaceVariables({ text })['text'],

@@ -1,12 +1,12 @@
 // What the Java plugins of a configuration declare, and the review of its keys against that.
 import { HttpError } from '@samsa/http'
+import type { JavaClass } from '@samsa/java-bridge'
 import { setting } from '../api/settings.ts'
 import type { Properties } from '../api/settings.ts'
 import { reviewAgainst } from '../config/key-review.ts'
 import type { Finding, KeyOwner } from '../config/key-review.ts'
 import { aliasesAt, CHAINS, CONVERTERS } from '../config/plugin-validation.ts'
 import { registryConverters } from '../converters/registry/plugins.ts'
-import type { JavaClass } from './folder.ts'
 import { findClass } from './java-group.ts'
 import type { JavaGroup } from './java-group.ts'
 

@@ -1,6 +1,6 @@
 import type { Reply } from '@samsa/http'
+import type { JavaRequest } from '@samsa/java-bridge'
 import type { WorkerContext } from '../worker/worker-context.ts'
-import type { JavaRequest } from './jvm.ts'
 
 /** Sends a request to the Java worker behind the Samsa worker at `host`, as `host:port`. */
 export function relay(

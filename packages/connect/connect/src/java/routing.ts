@@ -1,6 +1,7 @@
 // One REST API for both workers. Requests arrive here when they are authenticated and authorized.
 import { HttpError } from '@samsa/http'
 import type { HttpRequest, Reply } from '@samsa/http'
+import type { JavaClass } from '@samsa/java-bridge'
 import { isPlainObject, unlessThrown } from '@samsa/stdx'
 import { parseJson } from '@samsa/values'
 import type { RawConfig } from '../config/worker-config.ts'
@@ -14,7 +15,6 @@ import { samplesOf } from '../task/calls.ts'
 import { WORKER_KEY } from '../worker/connector-changes.ts'
 import { Leader } from '../worker/leader.ts'
 import { putJavaConnector, validateJavaConnector } from './changes.ts'
-import type { JavaClass } from './folder.ts'
 import { findClass } from './java-group.ts'
 import type { JavaGroup } from './java-group.ts'
 

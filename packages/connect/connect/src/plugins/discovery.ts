@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url'
 import type { Installed } from './catalog.ts'
 import { BUILT_IN, exportedPlugins } from './plugin.ts'
 import { resolvePluginImports } from './resolution.ts'
-import { KAFKA_VERSION } from './versions.ts'
+import { KAFKA_VERSION } from '@samsa/stdx'
 
 /** Marks a package as a plugin, among the `keywords` of its package.json. */
 const KEYWORD = 'samsa-connect-plugin'

@@ -1,8 +1,5 @@
 import { ConfigException } from '@samsa/config/value'
 
-/** The release of Apache Kafka whose built-in plugins and REST API ours follow. */
-export const KAFKA_VERSION = '4.4.0'
-
 /** Orders versions by their numbers. A pre-release such as `1.2.0-rc1` comes before `1.2`. */
 export function compareVersions(a: string, b: string): number {
   const [left, right] = [parseVersion(a), parseVersion(b)]

@@ -5,7 +5,6 @@ import type { BrokerAddress } from '@samsa/client'
 import { BrokerConnection } from '@samsa/client/toolkit'
 import type { Listener, Logger, World } from '@samsa/ports'
 import { addressText } from '@samsa/stdx'
-import type { Properties } from '../api/settings.ts'
 import { ProxyConnection } from './proxy-connection.ts'
 import type { Upstream } from './proxy-connection.ts'
 import { LOOPBACK } from './proxy-rules.ts'
@@ -15,7 +14,7 @@ const MAX_PORTS = 1000
 
 /** How a client reaches its cluster. */
 export interface ProxyIdentity {
-  readonly properties: Properties
+  readonly properties: Readonly<Record<string, string>>
   readonly check: TopicCheck
 }
 

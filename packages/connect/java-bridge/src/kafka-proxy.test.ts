@@ -3,7 +3,6 @@ import { test } from 'node:test'
 import { Kafka } from '@samsa/client'
 import { createLogging, createNodeWorld } from '@samsa/node-runtime'
 import { startKafka } from '@samsa/testing'
-import { ConnectError } from '../data/errors.ts'
 import { KafkaProxy } from './kafka-proxy.ts'
 
 test('a client of the proxy uses only the proxy, and only the topics that it may', async () => {
@@ -14,7 +13,7 @@ test('a client of the proxy uses only the proxy, and only the topics that it may
     return {
       properties: { 'bootstrap.servers': user === 'ada' ? cluster.bootstrapServers : 'other:1' },
       async check(operation, topic) {
-        if (topic !== 'open') throw new ConnectError(`Needs ${operation} on ${topic}`)
+        return topic !== 'open' ? { reason: `Needs ${operation} on ${topic}` } : undefined
       },
     }
   })

@@ -2,9 +2,7 @@
 import { existsSync, statSync } from 'node:fs'
 import { cp, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
 import { basename, join, resolve } from 'node:path'
-import { present } from '@samsa/stdx'
-import { ConnectError } from '../../data/errors.ts'
-import { KAFKA_VERSION } from '../../plugins/versions.ts'
+import { KAFKA_VERSION, present } from '@samsa/stdx'
 import { digestFiles, digestOf, MANIFEST, pluginsFolder, readPlugins } from '../folder.ts'
 import type { JavaClass, JavaPlugin } from '../folder.ts'
 import {
@@ -74,7 +72,7 @@ export async function install(
 export async function uninstall(dir: string, name: string): Promise<void> {
   const names = (await readPlugins(dir)).map((plugin) => plugin.name)
   if (!names.includes(name))
-    throw new ConnectError(`${dir} has no plugin ${name}. It has: ${names.join(', ') || 'none'}`)
+    throw new Error(`${dir} has no plugin ${name}. It has: ${names.join(', ') || 'none'}`)
   await inScratch(join(dir, 'uninstall'), (scratch) =>
     rename(join(pluginsFolder(dir), name), join(scratch, name)),
   )
@@ -83,11 +81,11 @@ export async function uninstall(dir: string, name: string): Promise<void> {
 function checkSource(source: string): void {
   const stats = statSync(source, { throwIfNoEntry: false })
   if (stats === undefined && parseCoordinates(source) === undefined)
-    throw new ConnectError(
+    throw new Error(
       `${source} is no file or folder, nor Maven coordinates such as GROUP:ARTIFACT:VERSION`,
     )
   if (stats?.isFile() === true && !/\.(jar|zip)$/i.test(source))
-    throw new ConnectError(`${source} is no jar or zip file. Unpack it, and install the folder`)
+    throw new Error(`${source} is no jar or zip file. Unpack it, and install the folder`)
 }
 
 function nameOf(source: string): string {
@@ -97,7 +95,7 @@ function nameOf(source: string): string {
 
 function checkName(name: string): string {
   if (/^\w[\w.-]*$/.test(name)) return name
-  throw new ConnectError(`"${name}" cannot name a plugin. Give --name with letters, digits, - or _`)
+  throw new Error(`"${name}" cannot name a plugin. Give --name with letters, digits, - or _`)
 }
 
 /** Returns the class path. */
@@ -143,7 +141,7 @@ async function gather(
 async function checkDigests(path: string, sha256: string | undefined): Promise<void> {
   const expected: [algorithm: string, digest: string][] = []
   if (sha256 !== undefined && statSync(path).isDirectory())
-    throw new ConnectError(`--sha256 needs a file or Maven coordinates, but ${path} is a folder`)
+    throw new Error(`--sha256 needs a file or Maven coordinates, but ${path} is a folder`)
   if (sha256 !== undefined) expected.push(['sha256', sha256])
   for (const algorithm of ['sha512', 'sha256', 'sha1'])
     if (existsSync(`${path}.${algorithm}`))
@@ -151,7 +149,7 @@ async function checkDigests(path: string, sha256: string | undefined): Promise<v
   for (const [algorithm, text] of expected) {
     const [found, wanted] = [await digestOf(path, algorithm), text.trim().split(/\s/)[0]]
     if (found !== wanted?.toLowerCase())
-      throw new ConnectError(
+      throw new Error(
         `The ${algorithm} checksum of ${basename(path)} is ${found}, and not ${wanted}. Nothing was installed`,
       )
   }
@@ -165,7 +163,7 @@ async function scan(java: string, classPath: string, folder: string): Promise<Ja
   const classes: JavaClass[] = code === 0 ? JSON.parse(await readFile(list, 'utf8')) : []
   if (classes.length > 0) return classes
   const causes = new Set(output.match(/[\w.]+(Error|Exception): [^\\"\n]+/g))
-  throw new ConnectError(
+  throw new Error(
     [
       `${basename(folder)} has no connector, converter or transform that loads on Apache Kafka ${KAFKA_VERSION}. Nothing was installed`,
       ...[...causes].slice(0, 5),

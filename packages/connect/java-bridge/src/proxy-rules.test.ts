@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { apiKeys, errorCodes } from '@samsa/protocol'
-import { ConnectError } from '../data/errors.ts'
 import { rejectRequest, reviseResponse } from './proxy-rules.ts'
 import type { TopicCheck } from './proxy-rules.ts'
 
@@ -9,7 +8,7 @@ const NAMES = ['first', 'closed', 'last']
 const errorCode = errorCodes.TOPIC_AUTHORIZATION_FAILED
 
 const check: TopicCheck = async (operation, topic) => {
-  if (topic === 'closed') throw new ConnectError(`Needs ${operation}`)
+  return topic === 'closed' ? { reason: `Needs ${operation}` } : undefined
 }
 
 test('one forbidden topic among others rejects a whole Produce or CreateTopics', async () => {

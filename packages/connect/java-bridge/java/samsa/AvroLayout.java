@@ -16,7 +16,7 @@ import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.errors.DataException;
 
 /**
- * Avro's binary encoding of the values of a Connect schema, as src/java/avro-layout.ts describes
+ * Avro's binary encoding of the values of a Connect schema, as Connect's avro-layout.ts describes
  * it. It gives up at anything unusual, so that Samsa's converter decides on that and on all errors.
  */
 record AvroLayout(int nullIndex, List<AvroLayout> parts, List<String> symbols) {

@@ -3,7 +3,6 @@ import { createHash } from 'node:crypto'
 import { createReadStream } from 'node:fs'
 import { readdir, readFile } from 'node:fs/promises'
 import { join, relative } from 'node:path'
-import { ConnectError } from '../data/errors.ts'
 
 export const MANIFEST = 'samsa-plugin.json'
 
@@ -64,7 +63,7 @@ export async function verifyPlugins(dir: string, plugins: readonly JavaPlugin[])
     // Such as .DS_Store. Apache's worker loads folders and archives, also hidden ones.
     if (entry.isFile() && !/\.(jar|zip|class)$/i.test(name)) continue
     if (plugin === undefined)
-      throw new ConnectError(
+      throw new Error(
         `${folder} was not installed. Move it elsewhere, and run samsa connect install with its path`,
       )
     const found = await digestFiles(folder)
@@ -72,7 +71,7 @@ export async function verifyPlugins(dir: string, plugins: readonly JavaPlugin[])
       (file) => plugin.files[file] !== found[file],
     )
     if (changed !== undefined)
-      throw new ConnectError(
+      throw new Error(
         `${join(folder, changed)} is not as it was installed. Run: samsa connect install ${plugin.sources.join(' ')} --name ${name} --dir ${dir}`,
       )
   }

@@ -6,9 +6,6 @@ import type { Reply } from '@samsa/http'
 import { endsWithin } from '@samsa/ports'
 import type { World } from '@samsa/ports'
 import { messageOf, ownValue } from '@samsa/stdx'
-import type { Properties } from '../api/settings.ts'
-import { DataError, RetriableError } from '../data/errors.ts'
-import { REQUEST_TIMEOUT_MS } from '../rest/peers.ts'
 import { LOOPBACK } from './proxy-rules.ts'
 
 const CALL_PREFIX = 'samsa:'
@@ -25,9 +22,11 @@ export interface JvmOptions {
   readonly java: string
   readonly flags: readonly string[]
   readonly workerId: string
-  readonly properties: Properties
+  readonly properties: Readonly<Record<string, string>>
   /** What java/samsa/Host.java may call. */
   readonly calls: Readonly<Record<string, (parameters: never) => unknown>>
+  /** Selects the exception that Java throws for the error of a call. */
+  readonly classifyError: (error: unknown) => 'retriable' | 'data' | ''
   readonly printed: (line: string) => void
 }
 
@@ -44,8 +43,19 @@ export class Jvm {
   readonly #world: World
   readonly #child: ChildProcessWithoutNullStreams
   readonly #token: string
+  readonly #classifyError: JvmOptions['classifyError']
 
-  constructor({ world, java, flags, workerId, properties, calls, printed }: JvmOptions) {
+  constructor({
+    world,
+    java,
+    flags,
+    workerId,
+    properties,
+    calls,
+    classifyError,
+    printed,
+  }: JvmOptions) {
+    this.#classifyError = classifyError
     this.#world = world
     const token = (this.#token = Buffer.from(world.random.bytes(32)).toString('hex'))
     // Ctrl-C must not reach it, since Samsa stops it in order.
@@ -73,7 +83,7 @@ export class Jvm {
     return this.#child.pid
   }
 
-  request(request: JavaRequest, timeoutMs = REQUEST_TIMEOUT_MS): Promise<Reply> {
+  request(request: JavaRequest, timeoutMs: number): Promise<Reply> {
     const { network, clock } = this.#world
     const address = { host: LOOPBACK, port: this.port ?? 0 }
     const headers = { authorization: `Bearer ${this.#token}` }
@@ -96,9 +106,7 @@ export class Jvm {
     try {
       this.#send({ id: call.id, result: await ownValue(calls, call.method)?.(call.with) })
     } catch (error) {
-      const kind =
-        error instanceof RetriableError ? 'retriable' : error instanceof DataError ? 'data' : ''
-      this.#send({ id: call.id, error: messageOf(error), kind })
+      this.#send({ id: call.id, error: messageOf(error), kind: this.#classifyError(error) })
     }
   }
 

@@ -4,14 +4,12 @@ import { hash } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { cp, mkdtemp, readdir, rename, rm } from 'node:fs/promises'
 import { delimiter, join } from 'node:path'
-import { messageOf } from '@samsa/stdx'
-import { ConnectError } from '../data/errors.ts'
-import { KAFKA_VERSION } from '../plugins/versions.ts'
+import { KAFKA_VERSION, messageOf } from '@samsa/stdx'
 import { digestFiles } from './folder.ts'
 
 /** An archive has them beside its bundled code. */
 const PACKED = join(import.meta.dirname, 'java')
-const SOURCES = existsSync(PACKED) ? PACKED : join(import.meta.dirname, '../../java')
+const SOURCES = existsSync(PACKED) ? PACKED : join(import.meta.dirname, '../java')
 const LOWEST_JAVA = 17
 const JAVA_ADVICE = `Java connectors need Java ${LOWEST_JAVA} or later. Install it, such as with "apt install default-jre-headless" or "brew install --cask temurin", or set JAVA_HOME`
 
@@ -41,11 +39,11 @@ export function runProgram(
 export async function findJava(home = process.env['JAVA_HOME']): Promise<string> {
   const java = home ? join(home, 'bin', 'java') : 'java'
   const { output } = await runProgram(java, ['-version']).catch((error: unknown) => {
-    throw new ConnectError(`${JAVA_ADVICE}. (${messageOf(error)})`)
+    throw new Error(`${JAVA_ADVICE}. (${messageOf(error)})`)
   })
   const version = /version "(\d+)/.exec(output)?.[1]
   if (Number(version) >= LOWEST_JAVA) return java
-  throw new ConnectError(`${JAVA_ADVICE}. ${java} -version prints: ${output.split('\n')[0]}`)
+  throw new Error(`${JAVA_ADVICE}. ${java} -version prints: ${output.split('\n')[0]}`)
 }
 
 /**
@@ -55,7 +53,7 @@ export async function findJava(home = process.env['JAVA_HOME']): Promise<string>
 export async function buildClassPath(java: string, dir: string): Promise<string> {
   const jars = jarsFolder(dir)
   if (!existsSync(jars))
-    throw new ConnectError(
+    throw new Error(
       `Apache Kafka's worker ${KAFKA_VERSION} is not installed. Run: samsa connect install --dir ${dir}`,
     )
   const digests = Object.values(await digestFiles(SOURCES)).sort()
@@ -69,7 +67,7 @@ export async function buildClassPath(java: string, dir: string): Promise<string>
         ...['-cp', join(jars, 'compiler', '*'), 'org.eclipse.jdt.internal.compiler.batch.Main'],
         ...[`-${LOWEST_JAVA}`, '-nowarn', '-proc:none', '-cp', libraries.join(delimiter), folder],
       ])
-      if (code !== 0) throw new ConnectError(`Cannot compile the Java worker:\n${output}`)
+      if (code !== 0) throw new Error(`Cannot compile the Java worker:\n${output}`)
     })
   return [classes, join(jars, '*')].join(delimiter)
 }

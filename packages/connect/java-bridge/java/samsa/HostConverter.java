@@ -15,7 +15,7 @@ import org.apache.kafka.connect.data.SchemaAndValue;
 import org.apache.kafka.connect.storage.Converter;
 
 /**
- * Has Samsa's converter of the same class name do the work (src/java/converter-calls.ts). A call
+ * Has Samsa's converter of the same class name do the work (Connect's converter-calls.ts). A call
  * takes far longer than a conversion, so Avro values after the first of their topic and schema are
  * converted here. One task's thread uses it.
  */

@@ -7,8 +7,7 @@ import type {
   FetchResponse,
   ProduceRequest,
 } from '@samsa/protocol'
-import { isPlainObject, messageOf } from '@samsa/stdx'
-import { ConnectError } from '../data/errors.ts'
+import { isPlainObject } from '@samsa/stdx'
 import type { Upstream } from './proxy-connection.ts'
 
 export const LOOPBACK = '127.0.0.1'
@@ -16,8 +15,11 @@ export const LOOPBACK = '127.0.0.1'
 /** A request or response of any API. Its key tells the type. */
 export type Body = Record<string, unknown>
 
-/** Rejects if the client may not do it. */
-export type TopicCheck = (operation: Operation, topic: string) => Promise<void>
+/** Resolves to a refusal, or to undefined if the client may. Rejects if that is not known. */
+export type TopicCheck = (
+  operation: Operation,
+  topic: string,
+) => Promise<{ reason: string } | undefined>
 
 /** Later versions have the ids of topics in place of their names. */
 const LAST_WITH_NAMES = 12
@@ -90,13 +92,11 @@ async function findDenial(
   operation: Operation,
   topics: readonly { readonly name: string }[],
 ): Promise<string | undefined> {
-  try {
-    for (const { name } of topics) await check(operation, name)
-    return undefined
-  } catch (error) {
-    if (error instanceof ConnectError) return messageOf(error)
-    throw error
+  for (const { name } of topics) {
+    const refusal = await check(operation, name)
+    if (refusal !== undefined) return refusal.reason
   }
+  return undefined
 }
 
 /** -1 for an API that the proxy cannot read. */

@@ -28,7 +28,7 @@ function buildZip(entries: readonly Entry[]): Buffer {
     record.writeUInt16LE(mode, 40)
     record.writeUInt32LE(files.length, 42)
     directory = Buffer.concat([directory, record, Buffer.from(name)])
-    files = Buffer.concat([files, Buffer.alloc(30), packed])
+    files = Buffer.concat([files, Buffer.from('PK\x03\x04'), Buffer.alloc(26), packed])
   }
   const end = Buffer.alloc(22)
   end.writeUInt32LE(0x06054b50)
@@ -50,17 +50,18 @@ test('a zip is unpacked below its folder, or not at all', async () => {
   const unsafe: [Entry, RegExp][] = [
     ...['../b', 'a/../../b', '..\\b', '/b', 'C:b'].map((name): [Entry, RegExp] => [
       { name },
-      /outside of its folder/,
+      /(invalid relative|absolute) path/,
     ]),
     [{ name: 'link', mode: 0o120777 }, /symbolic link/],
-    [{ name: 'huge', byteLength: 2 ** 32 - 1 }, /larger than/],
+    [{ name: 'huge', byteLength: 2 ** 32 - 2 }, /larger than/],
+    [{ name: 'lib/a:b' }, /no plain file/],
   ]
   for (const [entry, reason] of unsafe)
     await assert.rejects(unpack(buildZip([good, entry]), 'unsafe'), reason)
   assert.ok(!existsSync(join(scratch.path, 'unsafe')))
 
   await assert.rejects(unpack(buildZip([{ ...good, crc: 1 }]), 'crc'), /a.jar is damaged/)
-  await assert.rejects(unpack(buildZip([{ ...good, byteLength: 9 }]), 'size'), /damaged/)
+  await assert.rejects(unpack(buildZip([{ ...good, byteLength: 9 }]), 'size'), /too many bytes/)
   await assert.rejects(unpack(buildZip([good, good]), 'twice'), /already exists/)
-  await assert.rejects(unpack(buildZip([good]).subarray(0, -30), 'cut'), /incomplete/)
+  await assert.rejects(unpack(buildZip([good]).subarray(0, -30), 'cut'), /truncated/)
 })

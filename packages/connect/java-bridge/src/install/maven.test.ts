@@ -17,9 +17,11 @@ test("coordinates have Maven's order", () => {
 test('a repository is reached through its mirror, with the password of that', () => {
   const mirror = (id: string, of: string): string =>
     `<mirror>\n<id>${id}</id><url> https://${id} </url><mirrorOf>${of}</mirrorOf></mirror>`
-  const settings = `<!-- ${mirror('old', 'central')} -->${mirror('all', '*, !own')}
-    ${mirror('near', 'central')}
-    <server><id>near</id><username>ada</username><password>a&amp;b</password></server>`
+  const settings = `<settings><mirrors>
+    <!-- ${mirror('old', 'central')} -->${mirror('all', '*, !own')}
+    ${mirror('near', 'central')}</mirrors><servers>
+    <server><id>near</id><username>ada</username><password>a&amp;b</password></server>
+    </servers></settings>`
   const find = (id: string) => locate(settings, { id, url: 'https://direct' })
   assert.deepEqual(find('central'), {
     url: 'https://near',
@@ -27,4 +29,14 @@ test('a repository is reached through its mirror, with the password of that', ()
   })
   assert.deepEqual(find('other'), { url: 'https://all', authorization: undefined })
   assert.deepEqual(find('own'), { url: 'https://direct', authorization: undefined })
+})
+
+test('a password is read as XML, and stays text', () => {
+  const passwords = { '007': '007', 'a&lt;&#35;b': 'a<#b', '<![CDATA[a<b]]>': 'a<b' }
+  for (const [written, password] of Object.entries(passwords)) {
+    const server = `<id>own</id><username>ada</username><password>${written}</password>`
+    const xml = `<settings><servers><server>${server}</server></servers></settings>`
+    const { authorization } = locate(xml, { id: 'own', url: 'https://example.com' })
+    assert.equal(authorization, `Basic ${btoa(`ada:${password}`)}`)
+  }
 })

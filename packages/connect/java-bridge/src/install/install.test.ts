@@ -47,7 +47,10 @@ test('a download of Maven itself is rejected if its checksum is wrong', { skip }
   await once(server.listen(0, '127.0.0.1'), 'listening')
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
   const mirror = `<mirror><id>near</id><url>${url}</url><mirrorOf>*</mirrorOf></mirror>`
-  const settings = machine.write('settings.xml', mirror)
+  const settings = machine.write(
+    'settings.xml',
+    `<settings><mirrors>${mirror}</mirrors></settings>`,
+  )
   await assert.rejects(install([], { ...machine.options, settings }), /the checksum is wrong/)
 })
 

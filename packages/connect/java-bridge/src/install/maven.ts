@@ -6,7 +6,7 @@ import { homedir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import { basicAuthorization, messageOf } from '@samsa/stdx'
-import { ConnectError } from '../../data/errors.ts'
+import { XMLParser } from 'fast-xml-parser'
 import { fillFolder, inScratch, QUICK_JVM, runProgram } from '../runtime.ts'
 import { unzip } from './zip.ts'
 
@@ -87,7 +87,7 @@ export async function copyArtifacts(
     if (code === 0) return
     // The rest only says how to run Maven again.
     const [reason] = stripVTControlCharacters(output).replaceAll('[ERROR] ', '').split('-> [Help')
-    throw new ConnectError(
+    throw new Error(
       `Maven has failed: ${reason?.trim()}\n--repository URL adds a repository, and --exclude GROUP:ARTIFACT leaves a dependency out`,
     )
   })
@@ -97,7 +97,7 @@ function repositoriesOf({ repositories }: MavenOptions): Repository[] {
   return repositories.map((text, index) => {
     const [, id = `repository-${index}`, url = ''] = /^(?:([\w.-]+)::)?(.*)$/s.exec(text) ?? []
     if (!/^(https?|file):\/\//.test(url))
-      throw new ConnectError(`The repository ${text} is neither URL nor ID::URL`)
+      throw new Error(`The repository ${text} is neither URL nor ID::URL`)
     return { id, url }
   })
 }
@@ -168,7 +168,7 @@ async function downloadMaven(options: MavenOptions): Promise<Buffer> {
       failures.push(`${url}: ${messageOf(error)}`)
     }
   }
-  throw new ConnectError(
+  throw new Error(
     `Cannot download Maven (${failures.join('; ')}). Put mvn on the PATH, or name a --repository`,
   )
 }
@@ -178,28 +178,33 @@ export function locate(
   settings: string,
   repository: Repository,
 ): { url: string; authorization: string | undefined } {
-  const elements = (xml: string, name: string): string[] =>
-    Array.from(
-      xml.matchAll(new RegExp(`<${name}>(.*?)</${name}>`, 'gs')),
-      ([, inner = '']) => inner,
-    )
-  const text = (xml: string | undefined, name: string): string | undefined =>
-    elements(xml ?? '', name)[0]
-      ?.trim()
-      .replaceAll(/\$\{env\.(\w+)\}/g, (whole, variable) => process.env[variable] ?? whole)
-      .replaceAll('&amp;', '&')
-  const xml = settings.replaceAll(/<!--.*?-->/gs, '')
-  const mirrorOf = (...patterns: string[]): string | undefined =>
-    elements(xml, 'mirror').find((mirror) => {
-      const listed = text(mirror, 'mirrorOf')?.split(/\s*,\s*/) ?? []
+  const { mirrors, servers } = parseSettings(settings)
+  const findMirror = (...patterns: string[]) =>
+    mirrors?.mirror?.find(({ mirrorOf = '' }) => {
+      const listed = mirrorOf.split(/\s*,\s*/)
       return patterns.some((one) => listed.includes(one)) && !listed.includes(`!${repository.id}`)
     })
-  const mirror = mirrorOf(repository.id) ?? mirrorOf('*', 'external:*')
-  const id = text(mirror, 'id') ?? repository.id
-  const server = elements(xml, 'server').find((candidate) => text(candidate, 'id') === id)
-  const user = text(server, 'username')
-  return {
-    url: text(mirror, 'url') ?? repository.url,
-    authorization: user && basicAuthorization(user, text(server, 'password') ?? ''),
+  const { id, url } = {
+    ...repository,
+    ...(findMirror(repository.id) ?? findMirror('*', 'external:*')),
   }
+  const { username, password = '' } = servers?.server?.find((server) => server.id === id) ?? {}
+  return { url, authorization: username && basicAuthorization(username, password) }
+}
+
+interface Settings {
+  readonly mirrors?: { mirror?: (Repository & { mirrorOf?: string })[] }
+  readonly servers?: { server?: { id?: string; username?: string; password?: string }[] }
+}
+
+function parseSettings(xml: string): Settings {
+  const parser = new XMLParser({
+    parseTagValue: false,
+    // Also turns on references by number, such as &#35;.
+    htmlEntities: true,
+    isArray: (name) => name === 'mirror' || name === 'server',
+    tagValueProcessor: (_, text) =>
+      text.replaceAll(/\$\{env\.(\w+)\}/g, (whole, variable) => process.env[variable] ?? whole),
+  })
+  return parser.parse(xml).settings ?? {}
 }

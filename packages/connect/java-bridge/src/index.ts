@@ -1,0 +1,8 @@
+export { pluginsFolder, readPlugins, verifyPlugins } from './folder.ts'
+export type { JavaClass, JavaPlugin } from './folder.ts'
+export { Jvm } from './jvm.ts'
+export type { JavaRequest } from './jvm.ts'
+export { KafkaProxy } from './kafka-proxy.ts'
+export type { ProxyIdentity } from './kafka-proxy.ts'
+export { LOOPBACK } from './proxy-rules.ts'
+export { buildClassPath, findJava } from './runtime.ts'

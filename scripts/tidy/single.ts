@@ -18,7 +18,14 @@ interface Single {
 }
 
 /** Decimals, dates and regular expressions. */
-const SCALARS: readonly Single[] = []
+const SCALARS: readonly Single[] = [
+  {
+    sign: /\b(class|interface) (Big)?Decimal\b|asU?[iI]ntN\((8 \*|\S+ \* 8)/,
+    example: 'const unscaled = BigInt.asIntN(8 * bytes.length, unsigned)',
+    use: 'Decimal or twosComplement of @samsa/values/decimal',
+    home: 'foundation/values/src/decimal.ts',
+  },
+]
 
 /** Reading and writing JSON. */
 const JSON_TEXT: readonly Single[] = []

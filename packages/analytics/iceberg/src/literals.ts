@@ -1,6 +1,6 @@
 // The binary form of single values, in which manifests hold bounds (Iceberg specification, appendix
 // D).
-import { twosComplement } from '@samsa/schema'
+import { fromTwosComplement, twosComplement } from '@samsa/values/decimal'
 import type { Literal } from './types.ts'
 
 /** Iceberg's default, `truncate(16)`. */
@@ -9,7 +9,7 @@ const BOUND_LENGTH = 16
 export function literalBytes(type: string, value: Literal): Buffer {
   if (typeof value === 'string' || value instanceof Uint8Array) return Buffer.from(value)
   if (typeof value === 'boolean') return Buffer.of(Number(value))
-  if (type.startsWith('decimal')) return Buffer.from(twosComplement(BigInt(value)))
+  if (type.startsWith('decimal')) return twosComplement(BigInt(value))
   const bytes = Buffer.alloc(['int', 'date', 'float'].includes(type) ? 4 : 8)
   if (type === 'float') bytes.writeFloatLE(Number(value))
   else if (type === 'double') bytes.writeDoubleLE(Number(value))
@@ -28,8 +28,7 @@ export function decodeLiteral(type: string, value: Uint8Array): Literal {
   if (type === 'boolean') return bytes[0] !== 0
   if (type === 'float' || type === 'double')
     return bytes.length === 4 ? bytes.readFloatLE() : bytes.readDoubleLE()
-  if (type.startsWith('decimal'))
-    return BigInt.asIntN(8 * bytes.length, BigInt(`0x0${bytes.toString('hex')}`))
+  if (type.startsWith('decimal')) return fromTwosComplement(bytes)
   if (type === 'int' || type === 'date') return bytes.readInt32LE()
   if (type === 'long' || type.startsWith('time'))
     return bytes.length === 4 ? BigInt(bytes.readInt32LE()) : bytes.readBigInt64LE()

@@ -1,6 +1,6 @@
 // A snapshot has a list of manifests, and each manifest lists data files with their partitions and
 // statistics.
-import { twosComplement } from '@samsa/schema'
+import { twosComplement } from '@samsa/values/decimal'
 import { avroFile, readAvroFile } from './avro-files.ts'
 import type { Table } from './catalogs/catalog.ts'
 import { compareLiterals, literalBytes, decodeLiteral } from './literals.ts'
@@ -74,12 +74,10 @@ export function partitionRecord(
   return Object.fromEntries(
     fields.map(({ name, type }, index) => {
       const value = values[index] ?? null
-      return [
-        avroName(name),
-        typeof value === 'bigint' && type.startsWith('decimal')
-          ? twosComplement(value, fixedBytesOf(type))
-          : value,
-      ]
+      if (typeof value !== 'bigint' || !type.startsWith('decimal')) return [avroName(name), value]
+      const bytes = twosComplement(value, fixedBytesOf(type))
+      if (bytes === undefined) throw new RangeError(`The partition ${name} does not fit ${type}`)
+      return [avroName(name), bytes]
     }),
   )
 }

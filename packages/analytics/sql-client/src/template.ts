@@ -99,7 +99,7 @@ function literal(value: unknown): string {
   if (typeof value === 'bigint' || Number.isSafeInteger(value)) return `${BigInt(value as number)}`
   if (typeof value === 'number') return numberLiteral(value)
   if (value instanceof Sql) return value.toString()
-  if (value instanceof Decimal) return `${value.toString()}${value.scale === 0 ? '.' : ''}`
+  if (value instanceof Decimal) return `${value.toPlainString()}${value.scale <= 0 ? '.' : ''}`
   if (value instanceof Date) return `CAST('${value.toISOString().slice(0, -1)}' AS TIMESTAMP)`
   if (value instanceof Uint8Array)
     return `TO_BYTES('${Buffer.from(value).toString('base64')}', 'base64')`

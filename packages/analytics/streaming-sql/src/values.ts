@@ -6,7 +6,7 @@ export type {
   FunctionDeclaration,
   TableFunctionDeclaration,
 } from './functions/user-functions.ts'
-export { Decimal } from './types/decimal.ts'
+export { Decimal } from '@samsa/values/decimal'
 export { isSameType } from './types/sql-type.ts'
 export type { SqlType } from './types/sql-type.ts'
 export { readType } from './types/type-pattern.ts'

@@ -13,7 +13,7 @@ export function coerce(type: string, given: Value, schema: Schema | null): Value
   const value = unsized(given)
   if (typeof value === 'string') return fromText(type, value)
   if (type === 'string') {
-    if (value instanceof Decimal) return String(value)
+    if (value instanceof Decimal) return value.toJavaString()
     const isNested = isList(value) || namesIn(value) !== undefined
     return isNested ? toJsonText(schema, value) : undefined
   }

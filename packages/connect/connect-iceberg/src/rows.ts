@@ -241,7 +241,6 @@ function primitiveConverter(type: string): ConvertPrimitive {
           ? new Uint8Array(value)
           : undefined)
     )
-  const limit = 10n ** BigInt(decimal.precision)
   return (given) => {
     const value = unsized(given)
     const number =
@@ -250,10 +249,6 @@ function primitiveConverter(type: string): ConvertPrimitive {
         : typeof value === 'object'
           ? undefined
           : Decimal.tryParse(String(value))
-    const scaled = number?.withScale(decimal.scale)
-    // A value is never rounded.
-    if (scaled === undefined || scaled.withScale(number?.scale ?? 0).unscaled !== number?.unscaled)
-      return undefined
-    return -limit < scaled.unscaled && scaled.unscaled < limit ? scaled.unscaled : undefined
+    return number?.tryFit(decimal)?.unscaled
   }
 }

@@ -87,7 +87,7 @@ export function toBson(schema: Schema | null, value: Value): unknown {
       : Long.fromBigInt(value)
   if (value instanceof Date && Number(epochMs(value)) !== value.getTime())
     throw new DataError('A date is beyond the year 275760: cast it to an integer')
-  if (value instanceof Decimal) return Decimal128.fromString(value.toString())
+  if (value instanceof Decimal) return Decimal128.fromString(value.toJavaString())
   if (value instanceof Struct)
     return Object.fromEntries(
       value.schema.fields.map((field) => [

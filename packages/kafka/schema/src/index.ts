@@ -27,7 +27,7 @@ export type {
 } from './codec/codec.ts'
 export { createConversion } from './codec/avro-logical.ts'
 export { unionBranch } from './codec/avro-union.ts'
-export { formatDecimal, twosComplement, toUnscaled } from './codec/decimal.ts'
+export { formatDecimal, toUnscaled } from './codec/decimal.ts'
 export { jsonValidator } from './codec/json-validator.ts'
 export type { JsonValidator } from './codec/json-validator.ts'
 export { findMessage, indexedMessageName } from './codec/message-indexes.ts'

@@ -1,8 +1,8 @@
+import type { Decimal } from '@samsa/values/decimal'
 import { SqlError } from '../sql-error.ts'
 import type { ArithmeticOperator, Expression } from '../syntax/expression.ts'
 import { asDecimalType, commonType, isNumeric } from '../types/convert.ts'
 import type { DecimalType } from '../types/convert.ts'
-import type { Decimal } from '../types/decimal.ts'
 import {
   addLongs,
   divideLongs,

@@ -5,10 +5,9 @@ import { SqlError } from '../sql-error.ts'
 import type { Call, Expression, Literal } from '../syntax/expression.ts'
 import { spend } from '../time-limit.ts'
 import { decimalTypeOf } from '../types/convert.ts'
-import { Decimal } from '../types/decimal.ts'
 import { BOOLEAN, printType, partsOf } from '../types/sql-type.ts'
 import type { Field, SqlType } from '../types/sql-type.ts'
-import { textParser } from '../types/text.ts'
+import { decimalLiteral, textParser } from '../types/text.ts'
 import type { Row, Value } from '../types/value.ts'
 import { compileArithmetic, compileSign } from './arithmetic.ts'
 import { bindCall, caller, compileCall, findFunction, readArguments, resolveCall } from './calls.ts'
@@ -213,7 +212,7 @@ function misplaced({ at }: Expression, what: string): never {
 function compileLiteral({ type: kind, text }: Literal): Compiled {
   if (kind === 'NULL') return constant({ kind }, null)
   if (kind !== 'DECIMAL') return constant({ kind }, textParser({ kind })!(text))
-  const value = Decimal.parse(text)
+  const value = decimalLiteral(text)
   return constant(decimalTypeOf(value), value)
 }
 

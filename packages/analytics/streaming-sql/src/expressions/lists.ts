@@ -1,12 +1,12 @@
 // The items of ARRAY, MAP and IN get one type. The first item decides its kind, and literals adapt:
 // `ARRAY[1, '2']` has integers, and `ARRAY['1', 2]` strings.
+import type { Decimal } from '@samsa/values/decimal'
 import { SqlError } from '../sql-error.ts'
 import type { Expression } from '../syntax/expression.ts'
 import { commonType, decimalTypeOf, isNumeric } from '../types/convert.ts'
-import { Decimal } from '../types/decimal.ts'
 import { BIGINT, INTEGER, NULL, printType } from '../types/sql-type.ts'
 import type { SqlType } from '../types/sql-type.ts'
-import { parseBoolean } from '../types/text.ts'
+import { decimalLiteral, parseBoolean } from '../types/text.ts'
 import { convertTo } from './compiled.ts'
 import type { Compiled, Scope } from './compiled.ts'
 
@@ -69,7 +69,7 @@ function adaptLiteral(text: string, type: SqlType, wanted: SqlType): SqlType {
 function numberType(text: string): SqlType | undefined {
   let number: Decimal
   try {
-    number = Decimal.parse(text)
+    number = decimalLiteral(text)
   } catch {
     return undefined
   }

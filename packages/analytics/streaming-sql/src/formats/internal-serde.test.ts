@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
-import { Decimal } from '../types/decimal.ts'
+import { Decimal } from '@samsa/values/decimal'
 import { STRING } from '../types/sql-type.ts'
 import type { Row, Value } from '../types/value.ts'
 import { internalSerde } from './internal-serde.ts'

@@ -3,7 +3,7 @@
 import { fail, SPARE_BYTES } from '@samsa/schema/values'
 import type { ByteWriter } from '@samsa/schema/values'
 import type { Serde } from '@samsa/streams'
-import { Decimal } from '../types/decimal.ts'
+import { Decimal } from '@samsa/values/decimal'
 import type { SqlType } from '../types/sql-type.ts'
 import type { Row, Value } from '../types/value.ts'
 import { directSerde } from './direct-serde.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { Decimal } from '../types/decimal.ts'
+import { Decimal } from '@samsa/values/decimal'
 import type { Field } from '../types/sql-type.ts'
 import { printDouble } from '../types/text.ts'
 import { readType } from '../types/type-pattern.ts'

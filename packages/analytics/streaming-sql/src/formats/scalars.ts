@@ -1,19 +1,17 @@
 // Numbers and bytes from text, for the formats that are text. A value that would change is an
 // error. Errors never show the value, since those who read them may not be allowed to see it.
 import { fail } from '@samsa/schema/values'
-import { asBuffer } from '@samsa/stdx'
-import { Decimal } from '../types/decimal.ts'
+import { Decimal, fromTwosComplement } from '@samsa/values/decimal'
 import { printType } from '../types/sql-type.ts'
 import type { SqlType } from '../types/sql-type.ts'
-import { printDouble } from '../types/text.ts'
+import { DECIMAL_LIMIT, printDouble } from '../types/text.ts'
 import { DAY_MS } from '../time/calendar.ts'
 import { toLong } from '../types/value.ts'
 import type { Long, Value } from '../types/value.ts'
 
 const MAX_INTEGER = 2 ** 31 - 1
-/** This and the same bound in the pattern keep the work for one number small. */
+/** Keeps the work for one number small. */
 const MAX_DIGITS = 1000
-const DECIMAL_TEXT = /^([-+]?)(?=\.?\d)(\d{0,1000})(?:\.(\d{0,1000}))?(?:e([-+]?\d{1,3}))?$/i
 const DOUBLE_TEXT = /^[-+]?(?:(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][-+]?\d+)?|NaN|Infinity)$/
 const BASE64 = /^[A-Za-z\d+/]*={0,2}$/
 
@@ -38,32 +36,25 @@ export function toExactLong(value: bigint): Long {
 
 function parseLong(text: string): Long {
   if (/^[-+]?\d{1,15}$/.test(text)) return Number(text) + 0
-  return toExactLong(withScale(parseDecimal(text), 0, 'a whole number'))
+  const value = parseDecimal(text)
+  if (!value.fitsScale(0)) fail('the number has more digits after the point than a whole number')
+  return toExactLong(value.toBigInt())
 }
 
 function parseDecimal(text: string): Decimal {
-  const [, sign = '', whole = '', fraction = '', exponent = '0'] =
-    DECIMAL_TEXT.exec(text) ?? fail('expected a number')
-  return new Decimal(BigInt(sign + whole + fraction), fraction.length - Number(exponent))
-}
-
-function withScale({ unscaled, scale }: Decimal, wanted: number, target: string): bigint {
-  if (scale === wanted) return unscaled
-  const factor = 10n ** BigInt(Math.abs(scale - wanted))
-  if (scale < wanted) return unscaled * factor
-  if (unscaled % factor === 0n) return unscaled / factor
-  return fail(`the number has more digits after the point than ${target}`)
+  return Decimal.tryParse(text, DECIMAL_LIMIT) ?? fail('expected a number')
 }
 
 /** Returns a function that gives a decimal the scale of the type. It never rounds. */
 export function decimalCheck(type: SqlType & { kind: 'DECIMAL' }): (value: Decimal) => Decimal {
-  const limit = 10n ** BigInt(type.precision)
   const name = printType(type)
-  return (value) => {
-    const unscaled = withScale(value, type.scale, name)
-    if (unscaled >= limit || unscaled <= -limit) fail(`the number does not fit ${name}`)
-    return value.scale === type.scale ? value : new Decimal(unscaled, type.scale)
-  }
+  return (value) =>
+    value.tryFit(type) ??
+    fail(
+      value.fitsScale(type.scale)
+        ? `the number does not fit ${name}`
+        : `the number has more digits after the point than ${name}`,
+    )
 }
 
 export function parseDouble(text: string): number {
@@ -108,9 +99,7 @@ export function scalarParser(type: SqlType): (text: string) => Value {
 /** Reads an integer in two's complement, as Avro and Protobuf have it. */
 export function decimalFromBytes(bytes: Uint8Array, scale: number): Decimal {
   if (Math.max(bytes.length, Math.abs(scale)) > MAX_DIGITS) fail('the decimal is too long')
-  const unsigned = BigInt(`0x0${asBuffer(bytes).toString('hex')}`)
-  const unscaled = BigInt.asIntN(8 * bytes.length, unsigned)
-  return scale < 0 ? new Decimal(unscaled * 10n ** BigInt(-scale), 0) : new Decimal(unscaled, scale)
+  return new Decimal(fromTwosComplement(bytes), scale).rescale(scale)
 }
 
 /** The reverse of `scalarParser`, for values that are not NULL. */

@@ -12,7 +12,7 @@ import {
 } from '@samsa/serde'
 import type { SchemaDefinition } from '@samsa/serde'
 import { startKafka } from '@samsa/testing'
-import { Decimal } from '../types/decimal.ts'
+import { Decimal } from '@samsa/values/decimal'
 import { printField } from '../types/sql-type.ts'
 import type { Field } from '../types/sql-type.ts'
 import { readType } from '../types/type-pattern.ts'

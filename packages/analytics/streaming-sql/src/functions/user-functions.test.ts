@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 
+import { Decimal } from '@samsa/values/decimal'
 import { compileAggregate, compileTableFunction } from '../expressions/compile.ts'
 import { columnsOf, evaluateText } from '../expressions/test/evaluate.ts'
 import type { Call } from '../syntax/expression.ts'
 import { parseExpression } from '../syntax/parse.ts'
-import { Decimal } from '../types/decimal.ts'
 import { BUILT_IN_FUNCTIONS } from './built-in.ts'
 import type { SqlFunction } from './definition.ts'
 import {

@@ -1,7 +1,7 @@
 // A state that is too large for its changelog would fail the query again after every restart, and
 // so stop all other groups, too.
+import { Decimal } from '@samsa/values/decimal'
 import type { AggregateStep } from '../plan/plan.ts'
-import { Decimal } from '../types/decimal.ts'
 import type { Row, Value } from '../types/value.ts'
 import type { Fold } from './fold.ts'
 import { failure } from './row-functions.ts'

@@ -1,4 +1,4 @@
-import type { Decimal } from './decimal.ts'
+import type { Decimal } from '@samsa/values/decimal'
 import type { SqlType } from './sql-type.ts'
 import type { Row, Value } from './value.ts'
 

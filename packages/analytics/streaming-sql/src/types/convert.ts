@@ -1,5 +1,5 @@
+import { Decimal } from '@samsa/values/decimal'
 import { mapBuilder } from './compare.ts'
-import { Decimal } from './decimal.ts'
 import { isSameType } from './sql-type.ts'
 import type { Field, SqlType } from './sql-type.ts'
 import { textParser, textPrinter } from './text.ts'

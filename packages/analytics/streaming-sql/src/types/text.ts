@@ -1,6 +1,6 @@
 // Values as strings, for CAST. The spellings are those of ksqlDB, and so mostly Java's.
 import { inJavaOrder, javaHashCode } from '@samsa/stdx'
-import { Decimal } from './decimal.ts'
+import { Decimal } from '@samsa/values/decimal'
 import type { SqlType } from './sql-type.ts'
 import {
   parseIsoDate,
@@ -13,6 +13,8 @@ import {
 import { toLong } from './value.ts'
 import type { Long, Row, Value } from './value.ts'
 
+/** Bounds the work for a string such as `1e999999999`. The exact form of any double is shorter. */
+export const DECIMAL_LIMIT = { maxDigits: 2000 }
 const INTEGER = /^[+-]?\d{1,40}$/
 const DOUBLE = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i
 const BASE64 = /^[A-Za-z\d+/]*={0,2}$/
@@ -89,7 +91,7 @@ export function textParser(type: SqlType): ((text: string) => Value) | undefined
     case 'DOUBLE':
       return parseDouble
     case 'DECIMAL':
-      return (text) => Decimal.parse(text).fit(type, 'half-up')
+      return (text) => Decimal.parse(text, DECIMAL_LIMIT).fit(type, 'half-up')
     case 'BYTES':
       return parseBase64
     case 'DATE':
@@ -127,4 +129,10 @@ function parseBase64(text: string): Buffer {
   const compact = text.replaceAll(/\r?\n/g, '')
   if (!BASE64.test(compact)) throw new RangeError(`'${text}' is not Base64.`)
   return Buffer.from(compact, 'base64')
+}
+
+/** A decimal whose type follows from its text. Throws if the text is no number. */
+export function decimalLiteral(text: string): Decimal {
+  const value = Decimal.parse(text, DECIMAL_LIMIT)
+  return value.rescale(value.scale)
 }

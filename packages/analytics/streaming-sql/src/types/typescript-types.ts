@@ -1,5 +1,5 @@
 // Derives TypeScript's types from the text of SQL types, as `typescript-values.ts` converts them.
-import type { Decimal } from './decimal.ts'
+import type { Decimal } from '@samsa/values/decimal'
 
 /** Whether a program gets a value, gives it, or gets back what it gave, such as a state. */
 export type Direction = 'gets' | 'gives' | 'keeps'

@@ -1,6 +1,6 @@
 // SQL values as programs see them: in functions written in TypeScript, and in the client.
+import { Decimal } from '@samsa/values/decimal'
 import { mapBuilder } from './compare.ts'
-import { Decimal } from './decimal.ts'
 import { printType } from './sql-type.ts'
 import type { Field, SqlType } from './sql-type.ts'
 import { DAY_MS } from '../time/calendar.ts'

@@ -1,4 +1,4 @@
-import type { Decimal } from './decimal.ts'
+import type { Decimal } from '@samsa/values/decimal'
 
 /**
  * A value while a query runs. It is never changed, and only has a meaning with its type:

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 
+import { Decimal } from '@samsa/values/decimal'
 import { comparator, equality } from './compare.ts'
-import { Decimal } from './decimal.ts'
 import { readType } from './type-pattern.ts'
 
 test('a decimal keeps its digits', () => {

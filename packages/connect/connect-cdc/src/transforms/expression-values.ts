@@ -34,7 +34,8 @@ function toDecimal(value: Numeric): Decimal | undefined {
   return isInteger ? new Decimal(BigInt(value), 0) : undefined
 }
 
-export type Arithmetic = '+' | '-' | '*' | '%'
+const DECIMAL_METHODS = { '+': 'add', '-': 'subtract', '*': 'multiply', '%': 'remainder' } as const
+export type Arithmetic = keyof typeof DECIMAL_METHODS
 
 /** Integers and decimals are computed exactly. */
 export function calculate(operator: Arithmetic, left: Value, right: Value): Value {
@@ -44,10 +45,7 @@ export function calculate(operator: Arithmetic, left: Value, right: Value): Valu
   const [x, y, a, b] = [toDouble(left), toDouble(right), toDecimal(left), toDecimal(right)]
   if (operator === '%' && y === 0) throw new DataError('"%" needs a divisor other than 0')
   if (!a || !b) return { '+': x + y, '-': x - y, '*': x * y, '%': x % y }[operator]
-  if (operator === '*') return new Decimal(a.unscaled * b.unscaled, a.scale + b.scale)
-  const scale = Math.max(a.scale, b.scale)
-  const [p, q] = [a.withScale(scale).unscaled, b.withScale(scale).unscaled]
-  return new Decimal(operator === '%' ? p % q : operator === '+' ? p + q : p - q, scale)
+  return a[DECIMAL_METHODS[operator]](b)
 }
 
 /** Groovy also counts an empty list or map as false. */
@@ -63,10 +61,7 @@ const order = <T>(left: T, right: T): number => Number(left > right) - Number(le
 /** As in Java, NaN is the largest number. */
 function compareNumbers(left: Numeric, right: Numeric): number {
   const [a, b] = [toDecimal(left), toDecimal(right)]
-  if (a && b) {
-    const scale = Math.max(a.scale, b.scale)
-    return order(a.withScale(scale).unscaled, b.withScale(scale).unscaled)
-  }
+  if (a && b) return a.compare(b)
   const [x, y] = [toDouble(left), toDouble(right)]
   return order(Number.isNaN(x), Number.isNaN(y)) || order(x, y)
 }

@@ -93,7 +93,7 @@ function hasScale(cell: Cell, scale: number): boolean {
   const isWholeNumber = scale >= 0 && (typeof cell === 'bigint' || Number.isInteger(cell))
   if (isWholeNumber) return true
   const decimal = toDecimal(cell)
-  return decimal === undefined || decimal.scale <= scale || decimal.equals(decimal.withScale(scale))
+  return decimal === undefined || decimal.fitsScale(scale)
 }
 
 function isInt64(cell: Cell): boolean {

@@ -156,14 +156,8 @@ function toPrimitive(
   value: Value,
 ): unknown {
   if (logical === 'UTF8') return typeof value === 'string' ? value : undefined
-  if (logical === 'DECIMAL') {
-    if (!(value instanceof Decimal)) return undefined
-    const scaled = value.withScale(scale)
-    const { unscaled } = scaled
-    // A value is never rounded.
-    if (!scaled.equals(value)) return undefined
-    return String(unscaled < 0n ? -unscaled : unscaled).length <= precision ? unscaled : undefined
-  }
+  if (logical === 'DECIMAL')
+    return value instanceof Decimal ? value.tryFit({ precision, scale })?.unscaled : undefined
   if (logical !== undefined) {
     if (!(value instanceof Date) || Number.isNaN(value.getTime())) return undefined
     if (logical === 'DATE') return Math.floor(Number(epochMs(value)) / DAY_MS)

@@ -20,7 +20,10 @@ test("transforms, predicates and converters give Apache Kafka's results for rand
       differences[reason] = (differences[reason] ?? 0) + 1
     }
     if ('error' in result)
-      assert.match(JSON.stringify(result.error), /^{"type":"(DataError|ConfigException)"/)
+      assert.match(
+        JSON.stringify(result.error),
+        /^{"type":"(DataError|DecimalError|ConfigException)"/,
+      )
   }
   // The counts keep a reason from covering more cases than it was written for.
   assert.deepEqual(differences, {

@@ -1,8 +1,8 @@
 // The messages are Apache Kafka's, with the names of Java's classes, because dead letters carry
 // them.
 import { isDeepStrictEqual } from 'node:util'
+import { Decimal } from '@samsa/values/decimal'
 import { isTemporal } from './dates.ts'
-import { Decimal } from './decimal.ts'
 import { DataError } from './errors.ts'
 import { logicalNames } from './schema.ts'
 import type { Schema, SchemaType, StructSchema } from './schema.ts'

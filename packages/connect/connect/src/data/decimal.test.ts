@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
+import { Decimal } from '@samsa/values/decimal'
 import { smallFromBase64, smallToBase64 } from '../converters/json/base64-decimal.ts'
-import { Decimal } from './decimal.ts'
 
 const nearPowers = fc
   .tuple(fc.bigInt(0n, 80n), fc.bigInt(-3n, 3n), fc.bigInt(-2n, 2n))
@@ -14,7 +14,7 @@ test('a decimal survives its text, its bytes and base64', () => {
     const bytes = decimal.toBytes()
     assert.deepEqual(
       [
-        Decimal.parse(decimal.toString()),
+        Decimal.parse(decimal.toJavaString()),
         Decimal.parse(decimal.toPlainString()).withScale(scale),
         Decimal.fromBytes(bytes, scale),
       ],

@@ -1,3 +1,5 @@
+import { DecimalError } from '@samsa/values/decimal'
+
 /** A failure in a connector, converter or transform. */
 export class ConnectError extends Error {
   override readonly name: string = 'ConnectError'
@@ -12,10 +14,22 @@ export class ConnectError extends Error {
 export class DataError extends ConnectError {
   override readonly name: string = 'DataError'
   override readonly javaClass: string = 'org.apache.kafka.connect.errors.DataException'
+
+  /** The errors of `Decimal`, which other packages share, are also faults of the record. */
+  static override [Symbol.hasInstance](error: unknown): boolean {
+    if (this === DataError && error instanceof DecimalError) return true
+    return super[Symbol.hasInstance](error)
+  }
 }
 
 /** A step would change a value. Apache Kafka's and Confluent's plugins do that without an error. */
 export class LossError extends DataError {}
+
+/** The class that a dead letter names. */
+export function javaClassOf(error: Error): string {
+  if (error instanceof DecimalError) return new DataError().javaClass
+  return error instanceof ConnectError ? error.javaClass : error.name
+}
 
 /** Names the field in a DataError that passes through it. */
 export function inField(error: unknown, name: string | undefined): unknown {

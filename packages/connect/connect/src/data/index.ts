@@ -1,4 +1,4 @@
-export { Decimal } from './decimal.ts'
+export { Decimal } from '@samsa/values/decimal'
 export { ConnectError, DataError, OutageError, RetriableError } from './errors.ts'
 export { floatHolds } from './numbers.ts'
 export type * from './record.ts'

@@ -1,5 +1,5 @@
+import { Decimal } from '@samsa/values/decimal'
 import { floatText } from '../text/float-text.ts'
-import { Decimal } from './decimal.ts'
 import { LossError } from './errors.ts'
 import type { NumberType } from './schema.ts'
 
@@ -73,7 +73,7 @@ export function narrowExactly(type: NumberType, value: number | bigint | Decimal
 }
 
 function isWhole(value: number | bigint | Decimal): boolean {
-  if (value instanceof Decimal) return value.equals(value.withScale(0))
+  if (value instanceof Decimal) return value.fitsScale(0)
   return typeof value === 'bigint' || Number.isInteger(value)
 }
 

@@ -1,4 +1,4 @@
-import { Decimal } from './decimal.ts'
+import { Decimal } from '@samsa/values/decimal'
 import { DataError } from './errors.ts'
 import { fieldOf } from './schema.ts'
 import type { Field, NumberType, Schema, SchemaType, StructSchema } from './schema.ts'

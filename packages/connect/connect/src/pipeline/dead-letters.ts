@@ -1,7 +1,7 @@
 import type { OutgoingHeader, PlainRecord, ProducerRecord, retryHeaders } from '@samsa/client'
 import { redactText } from '@samsa/stdx'
 import { parseSettings } from '../api/settings.ts'
-import { ConnectError } from '../data/errors.ts'
+import { ConnectError, javaClassOf } from '../data/errors.ts'
 import { formatTrace } from '../task/failure.ts'
 import type { ErrorCounters, Place } from './error-policy.ts'
 import { deadLetterSettings } from './error-settings.ts'
@@ -104,7 +104,7 @@ function contextHeaders(
     'task.id': setup.taskId,
     stage: place.stage,
     'class.name': place.className,
-    'exception.class.name': error instanceof ConnectError ? error.javaClass : error.name,
+    'exception.class.name': javaClassOf(error),
     'exception.message': redactText(error.message, setup.secrets ?? []),
     'exception.stacktrace': redactText(formatTrace(error), setup.secrets ?? []),
   }

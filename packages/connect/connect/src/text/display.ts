@@ -1,4 +1,5 @@
 import { asBuffer, inJavaOrder, javaHashCode } from '@samsa/stdx'
+import { Decimal } from '@samsa/values/decimal'
 import { DAY_MS, dayAndTime, epochMs } from '../data/dates.ts'
 import { logicalNames } from '../data/schema.ts'
 import type { Schema } from '../data/schema.ts'
@@ -71,6 +72,7 @@ function nested(value: Value, schema: Schema | null): string {
 
 function scalarText(value: Value, schema: Schema | null): string {
   if (value instanceof Uint8Array) return asBuffer(value).toString('base64')
+  if (value instanceof Decimal) return value.toJavaString()
   const type = typeOf(sized(schema?.type, value))
   return type === 'float32' || type === 'float64'
     ? floatText(type, Number(unsized(value)))

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
+import { Decimal } from '@samsa/values/decimal'
 import { dateAt, DAY_MS, numberToDate } from '../data/dates.ts'
-import { Decimal } from '../data/decimal.ts'
 import { integerBits, narrow } from '../data/numbers.ts'
 import { logicalNames, mixedSchema, Schema } from '../data/schema.ts'
 import type { SchemaType } from '../data/schema.ts'
@@ -187,11 +187,7 @@ function number(token: string): SchemaAndValue | undefined {
   if (decimal === undefined) return undefined
   const near = decimal.toNumber()
   if (decimal.unscaled === 0n) return { schema: Schema.int8(), value: 0 }
-  if (
-    Math.abs(near) >= 1 &&
-    Math.abs(near) < 1e19 &&
-    decimal.withScale(0).withScale(decimal.scale).unscaled === decimal.unscaled
-  ) {
+  if (Math.abs(near) >= 1 && Math.abs(near) < 1e19 && decimal.fitsScale(0)) {
     const whole = decimal.toBigInt()
     const type = integerTypes.find(
       (integerType) => BigInt.asIntN(integerBits[integerType], whole) === whole,

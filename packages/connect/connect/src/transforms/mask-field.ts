@@ -1,7 +1,7 @@
+import { Decimal } from '@samsa/values/decimal'
 import { setting } from '../api/settings.ts'
 import { valid } from '../api/valid.ts'
 import { checkedStruct, classOf } from '../data/checks.ts'
-import { Decimal } from '../data/decimal.ts'
 import { DataError } from '../data/errors.ts'
 import { narrow } from '../data/numbers.ts'
 import { isNumberType, sized, typeOf, unsized } from '../data/value.ts'

@@ -1,13 +1,14 @@
 // The logical types of Avro 1.12. The specification requires that unknown and invalid ones are
 // treated as their underlying type.
 import { uuidText } from '@samsa/stdx'
+import { twosComplement } from '@samsa/values/decimal'
 import type { AvroType } from '../avro/types.ts'
 import { plainJson } from '../json-text.ts'
 import { ByteReader } from './byte-reader.ts'
 import { written } from './byte-writer.ts'
-import { formatDecimal, parseDecimal, twosComplement, toUnscaled } from './decimal.ts'
+import { formatDecimal, parseDecimal, toUnscaled } from './decimal.ts'
 import { asObject, asUint32, epochMsOf, hiddenNanos, toDate } from './value-checks.ts'
-import { expected } from './value-error.ts'
+import { expected, fail } from './value-error.ts'
 
 /** Converts between the values of a program and those of the underlying type. */
 export interface Conversion {
@@ -118,7 +119,9 @@ function decimalConversion(type: AvroType): Conversion | undefined {
   const size = type.kind === 'fixed' ? type.size : undefined
   return {
     valueType: 'string',
-    toRaw: (value) => twosComplement(toUnscaled(value, precision, scale), size),
+    toRaw: (value) =>
+      twosComplement(toUnscaled(value, precision, scale), size) ??
+      fail(`the decimal does not fit ${size} bytes`),
     fromRaw: (raw: Buffer) => formatDecimal(raw, scale),
   }
 }

@@ -1,9 +1,10 @@
 // The values of Protobuf that are not objects: scalars, enums, and two well-known messages.
+import { twosComplement } from '@samsa/values/decimal'
 import type { ProtoEnum, ProtoField, ProtoMessage, ProtoScalar } from '../protobuf/types.ts'
 import type { Conversion } from './avro-logical.ts'
 import type { Read } from './byte-reader.ts'
 import type { Write } from './byte-writer.ts'
-import { digitsOf, formatDecimal, parseDecimal, twosComplement } from './decimal.ts'
+import { formatDecimal, parseDecimal } from './decimal.ts'
 import {
   asBoolean,
   asBytes,
@@ -203,8 +204,8 @@ const timestamp: Conversion = {
 const decimal: Conversion = {
   valueType: 'string',
   toRaw(value) {
-    const { unscaled, scale } = parseDecimal(value)
-    return { value: twosComplement(unscaled), precision: digitsOf(unscaled).length, scale }
+    const { unscaled, precision, scale } = parseDecimal(value)
+    return { value: twosComplement(unscaled), precision, scale }
   },
   fromRaw: ({ value, scale }: { value: Buffer; scale: number }) => formatDecimal(value, scale),
 }

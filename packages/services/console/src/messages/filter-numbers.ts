@@ -2,11 +2,16 @@
 // nobody who reads `"total": 250` knows its type.
 import type { ASTNode, Environment } from '@marcbachmann/cel-js'
 import { parseJson } from '@samsa/values'
-import { Decimal } from './decimal.ts'
+import { Decimal } from '@samsa/values/decimal'
 import type { FieldKind } from './field-types.ts'
 import type { Content } from './formats.ts'
 
 type Operators<Operand, Result> = Record<string, (left: Operand, right: Operand) => Result>
+
+/** Within this, an operation takes microseconds. */
+const LIMIT = { maxDigits: 1000 }
+/** The digits that a quotient gets beyond those of its dividend, as in IEEE 754's decimal128. */
+const QUOTIENT_DIGITS = 34
 
 const ON_DOUBLES: Operators<number, number> = {
   '+': (left, right) => left + right,
@@ -16,10 +21,13 @@ const ON_DOUBLES: Operators<number, number> = {
   '%': (left, right) => left % right,
 }
 const ON_DECIMALS: Operators<Decimal, Decimal> = {
-  '+': (left, right) => left.plus(right),
-  '-': (left, right) => left.plus(right.negated()),
-  '*': (left, right) => left.times(right),
-  '/': (left, right) => left.dividedBy(right),
+  '+': (left, right) => left.add(right),
+  '-': (left, right) => left.subtract(right),
+  '*': (left, right) => checkScale(left.multiply(right)),
+  '/': (left, right) =>
+    checkScale(
+      left.divide(right, left.scale - right.scale + right.precision + QUOTIENT_DIGITS, 'down'),
+    ),
   '%': (left, right) => left.remainder(right),
 }
 const COMPARISONS: Operators<Decimal, boolean> = {
@@ -47,11 +55,11 @@ export function registerNumbers(environment: Environment): Environment {
   for (const other of ['decimal', 'int', 'uint', 'double', 'string'])
     environment.registerOperator(`decimal == ${other}`, isEqual)
   for (const type of ['decimal', 'int', 'double', 'string'])
-    environment.registerFunction(`decimal(${type}): decimal`, (value) => Decimal.from(value))
+    environment.registerFunction(`decimal(${type}): decimal`, (value) => toDecimal(value))
   return environment
     .registerOperator('double % double', (left: number, right: number) => left % right)
-    .registerOperator('-decimal', (value: Decimal) => value.negated())
-    .registerFunction('double(decimal): double', (value: Decimal) => Number(String(value)))
+    .registerOperator('-decimal', (value: Decimal) => value.negate())
+    .registerFunction('double(decimal): double', (value: Decimal) => value.toNumber())
     .registerFunction('int(decimal): int', (value: Decimal) => value.toBigInt())
     .registerFunction('string(decimal): string', String)
 }
@@ -88,7 +96,7 @@ export function typedData(content: Content): unknown {
 function forFilter(kind: FieldKind, value: unknown): unknown {
   if (kind === 'int') return Number.isInteger(value) ? BigInt(Number(value)) : value
   if (typeof value !== 'string' || kind === 'float') return value
-  if (kind === 'decimal') return Decimal.parse(value) ?? value
+  if (kind === 'decimal') return tryDecimal(value) ?? value
   return Number.isNaN(Date.parse(value)) ? value : new Date(value)
 }
 
@@ -97,13 +105,28 @@ function parseExactly(text: string): unknown {
     const source = context?.source ?? ''
     if (typeof value !== 'number' || source.length < 16) return value
     if (/^-?\d+$/.test(source)) return parseJson(source)
-    return isRounded(source) ? Decimal.from(source) : value
+    return isRounded(source) ? toDecimal(source) : value
   })
 }
 
 function isRounded(number: string): boolean {
-  const [exact, rounded] = [Decimal.parse(number), Decimal.parse(String(Number(number)))]
+  const exact = tryDecimal(number)
+  const rounded = tryDecimal(String(Number(number)))
   return exact !== undefined && rounded !== undefined && exact.compare(rounded) !== 0
+}
+
+function tryDecimal(text: string): Decimal | undefined {
+  return Decimal.tryParse(text, LIMIT)
+}
+
+/** A double counts as the digits with which it is written: 0.1 is a tenth. Throws a RangeError. */
+function toDecimal(value: unknown): Decimal {
+  return value instanceof Decimal ? value : Decimal.parse(String(value), LIMIT)
+}
+
+function checkScale(value: Decimal): Decimal {
+  if (Math.abs(value.scale) <= LIMIT.maxDigits) return value
+  throw new RangeError('The decimal has too many digits')
 }
 
 function isDecimal(value: unknown): boolean {
@@ -113,7 +136,7 @@ function isDecimal(value: unknown): boolean {
 function isEqual(left: unknown, right: unknown): boolean {
   if (!isDecimal(left) && !isDecimal(right)) return left === right
   const [first, second] = [left, right].map((value) =>
-    value instanceof Decimal ? value : Decimal.parse(String(value)),
+    value instanceof Decimal ? value : tryDecimal(String(value)),
   )
   return first !== undefined && second !== undefined && first.compare(second) === 0
 }
@@ -130,6 +153,6 @@ function registerOnDecimals(
       `${other} ${operator} decimal`,
     ]))
       environment.registerOperator(`${operands}: ${result}`, (left, right) =>
-        apply(Decimal.from(left), Decimal.from(right)),
+        apply(toDecimal(left), toDecimal(right)),
       )
 }

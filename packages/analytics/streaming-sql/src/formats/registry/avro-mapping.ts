@@ -1,8 +1,9 @@
 // The SQL type of an Avro schema. It is the one that ksqlDB gets through Kafka Connect's types.
-import { plainJson, twosComplement } from '@samsa/schema'
+import { plainJson } from '@samsa/schema'
 import type { AvroField, AvroRecord, AvroType, AvroUnion } from '@samsa/schema'
 import { fail } from '@samsa/schema/values'
-import type { Decimal } from '../../types/decimal.ts'
+import type { Decimal } from '@samsa/values/decimal'
+import { twosComplement } from '@samsa/values/decimal'
 import {
   BIGINT,
   BOOLEAN,
@@ -98,7 +99,8 @@ function decimalMapping(type: Single): Mapping {
   return {
     type: { kind: 'DECIMAL', precision, scale },
     read: (bytes: Uint8Array) => decimalFromBytes(bytes, scale),
-    write: ({ unscaled }: Decimal) => twosComplement(unscaled, size),
+    write: ({ unscaled }: Decimal) =>
+      twosComplement(unscaled, size) ?? fail(`the decimal does not fit ${size} bytes`),
   }
 }
 

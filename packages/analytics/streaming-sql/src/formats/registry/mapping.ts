@@ -1,7 +1,7 @@
 // A schema of the registry has an SQL type of its own. The columns of a source need not be that
 // type: they can be fewer, wider, or in upper case. `adapter` converts between the two.
 import { fail, within } from '@samsa/schema/values'
-import type { Decimal } from '../../types/decimal.ts'
+import type { Decimal } from '@samsa/values/decimal'
 import { isSameType, printType } from '../../types/sql-type.ts'
 import type { Field, SqlType } from '../../types/sql-type.ts'
 import type { Long, Row, Value } from '../../types/value.ts'

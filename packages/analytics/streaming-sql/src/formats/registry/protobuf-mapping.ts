@@ -1,8 +1,9 @@
 // The SQL type of a Protobuf message. It is the one that ksqlDB gets through Kafka Connect's types.
-import { fieldParameters, twosComplement } from '@samsa/schema'
+import { fieldParameters } from '@samsa/schema'
 import type { ProtoField, ProtoMessage, ProtoScalar } from '@samsa/schema'
 import { fail } from '@samsa/schema/values'
-import type { Decimal } from '../../types/decimal.ts'
+import type { Decimal } from '@samsa/values/decimal'
+import { twosComplement } from '@samsa/values/decimal'
 import {
   BIGINT,
   BOOLEAN,

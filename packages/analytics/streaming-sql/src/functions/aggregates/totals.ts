@@ -1,9 +1,9 @@
 // Counts, sums, averages and extremes.
+import { Decimal } from '@samsa/values/decimal'
 import { SqlError } from '../../sql-error.ts'
 import { comparator, isOrdered } from '../../types/compare.ts'
 import type { Comparator } from '../../types/compare.ts'
 import { asDecimalType } from '../../types/convert.ts'
-import { Decimal } from '../../types/decimal.ts'
 import { addLongs, subtractLongs } from '../../types/long.ts'
 import { BIGINT, DOUBLE, printType } from '../../types/sql-type.ts'
 import type { SqlType } from '../../types/sql-type.ts'

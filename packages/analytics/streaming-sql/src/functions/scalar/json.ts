@@ -1,7 +1,7 @@
 import { compareText, unlessThrown } from '@samsa/stdx'
 
+import type { Decimal } from '@samsa/values/decimal'
 import { cached } from '../../cached.ts'
-import type { Decimal } from '../../types/decimal.ts'
 import { NULL } from '../../types/sql-type.ts'
 import type { SqlType } from '../../types/sql-type.ts'
 import { textPrinter } from '../../types/text.ts'

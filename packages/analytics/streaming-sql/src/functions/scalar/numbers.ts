@@ -1,4 +1,4 @@
-import { Decimal } from '../../types/decimal.ts'
+import { Decimal } from '@samsa/values/decimal'
 import { NULL } from '../../types/sql-type.ts'
 import { toLong } from '../../types/value.ts'
 import type { Long, Value } from '../../types/value.ts'

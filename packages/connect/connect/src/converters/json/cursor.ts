@@ -1,4 +1,4 @@
-import { Decimal } from '../../data/decimal.ts'
+import { Decimal } from '@samsa/values/decimal'
 import { DataError } from '../../data/errors.ts'
 import { toDoubleOrDecimal } from '../../data/numbers.ts'
 import { sized } from '../../data/value.ts'

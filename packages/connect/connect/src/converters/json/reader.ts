@@ -1,6 +1,6 @@
+import { Decimal } from '@samsa/values/decimal'
 import { scaleOf } from '../../data/checks.ts'
 import { isTemporal, numberToDate } from '../../data/dates.ts'
-import { Decimal } from '../../data/decimal.ts'
 import { DataError, inField, LossError } from '../../data/errors.ts'
 import {
   integerBits,

@@ -1,7 +1,7 @@
 import { asBuffer } from '@samsa/stdx'
+import { Decimal } from '@samsa/values/decimal'
 import { classOf, decimalBytes, fits, misfit, scaleOf } from '../../data/checks.ts'
 import { dateToNumber, isTemporal } from '../../data/dates.ts'
-import { Decimal } from '../../data/decimal.ts'
 import { DataError, inField } from '../../data/errors.ts'
 import { logicalNames, mixedSchema, perSchema } from '../../data/schema.ts'
 import type { Schema, StructSchema } from '../../data/schema.ts'
@@ -108,7 +108,7 @@ function decimalWriter(
   let scale: number | undefined
   return (out, value) => {
     if (!(value instanceof Decimal)) return otherwise(out, value)
-    if (decimalFormat === 'NUMERIC') return out.ascii(value.toString())
+    if (decimalFormat === 'NUMERIC') return out.ascii(value.toJavaString())
     const small =
       value.scale === (scale ??= scaleOf(schema))
         ? smallToBase64(Number(value.unscaled))
@@ -225,7 +225,7 @@ function writeAny(out: JsonOutput, value: Value = null): void {
       ? writeFloat(out, value.type, value.value)
       : out.ascii(String(value.value))
   if (value instanceof Uint8Array) return writeBytes(out, value)
-  if (value instanceof Decimal) return out.ascii(value.toString())
+  if (value instanceof Decimal) return out.ascii(value.toJavaString())
   if (isList(value)) return writeList(out, value, writeAny)
   const map = asMap(value)
   if (map === undefined) throw new DataError(`A value of class ${classOf(value)} needs a schema`)

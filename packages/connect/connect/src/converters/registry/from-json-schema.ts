@@ -1,9 +1,9 @@
 import { allReferences } from '@samsa/schema'
 import type { JsonSchema } from '@samsa/schema'
 import { ownValue } from '@samsa/stdx'
+import { Decimal } from '@samsa/values/decimal'
 import { fits, scaleOf } from '../../data/checks.ts'
 import { isTemporal, numberToDate } from '../../data/dates.ts'
-import { Decimal } from '../../data/decimal.ts'
 import { DataError, LossError } from '../../data/errors.ts'
 import { narrow, narrowExactly, narrowInRange, parseSpecialFloat } from '../../data/numbers.ts'
 import { fieldOf, logicalNames, Schema } from '../../data/schema.ts'
@@ -60,9 +60,10 @@ const primitives = new Map<unknown, readonly PrimitiveType[]>([
 const freeForm: Incoming = {
   schema: Schema.string({ optional: true }),
   read: (plain: unknown) =>
-    JSON.stringify(plain, (_key, value: unknown) =>
-      value instanceof Decimal ? exactNumber(value) : value,
-    ),
+    JSON.stringify(plain, function (this: Record<string, unknown>, key, value: unknown) {
+      const original = this[key]
+      return original instanceof Decimal ? exactNumber(original) : value
+    }),
 }
 
 /** Compiles the reader of payloads with this schema. Throws DataError if it is recursive. */

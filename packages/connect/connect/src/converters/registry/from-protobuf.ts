@@ -2,7 +2,7 @@ import { compileDecoder, fieldParameters, protoMessages, recordNameOfPayload } f
 import type { ProtobufSchema, ProtoField, ProtoMessage, ProtoScalar } from '@samsa/schema'
 import { ownValue } from '@samsa/stdx'
 import { MAX_PROCESSED_ELEMENTS } from '@samsa/values'
-import { Decimal } from '../../data/decimal.ts'
+import { Decimal } from '@samsa/values/decimal'
 import { LossError } from '../../data/errors.ts'
 import { logicalNames, Schema } from '../../data/schema.ts'
 import type { SchemaAndValue } from '../../data/value.ts'

@@ -1,9 +1,9 @@
 // What the three formats share. A "plain" value is one that the codecs of @samsa/schema take and
 // give with `logicalTypes: false`.
 import { ownValue } from '@samsa/stdx'
+import { Decimal } from '@samsa/values/decimal'
 import { decimalBytes, fits, misfit } from '../../data/checks.ts'
 import { dateToNumber } from '../../data/dates.ts'
-import { Decimal } from '../../data/decimal.ts'
 import { DataError, inField } from '../../data/errors.ts'
 import { Schema } from '../../data/schema.ts'
 import type { MapSchema, SchemaOptions } from '../../data/schema.ts'
@@ -198,7 +198,7 @@ declare const JSON: typeof globalThis.JSON & { rawJSON(text: string): unknown }
 
 /** A number that `JSON.stringify` writes with all its digits. */
 export function exactNumber(number: bigint | Decimal | '-0.0'): unknown {
-  return JSON.rawJSON(String(number))
+  return JSON.rawJSON(number instanceof Decimal ? number.toJavaString() : String(number))
 }
 
 /** The text of a schema whose defaults are plain values. Avro writes bytes as Latin-1. */

@@ -1,6 +1,6 @@
 // The well-known messages that stand for Connect's logical types and for optional primitives.
+import { Decimal } from '@samsa/values/decimal'
 import { dateAt, dateToNumber, DAY_MS, epochMs } from '../../data/dates.ts'
-import { Decimal } from '../../data/decimal.ts'
 import { LossError } from '../../data/errors.ts'
 import { Schema } from '../../data/schema.ts'
 import type { PrimitiveType } from '../../data/schema.ts'

@@ -1,6 +1,6 @@
 // Connect schemas as JSON Schema, with the keywords of Confluent's JsonSchemaConverter.
 import { asBuffer } from '@samsa/stdx'
-import { Decimal } from '../../data/decimal.ts'
+import { Decimal } from '@samsa/values/decimal'
 import { logicalNames } from '../../data/schema.ts'
 import type { Schema } from '../../data/schema.ts'
 import { floatText } from '../../text/float-text.ts'

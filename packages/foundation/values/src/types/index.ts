@@ -1,0 +1,6 @@
+export { connectJsonScalars, connectJsonType, isConnectEnvelope } from './connect-json.ts'
+export * from './data-type.ts'
+export * from './logical-names.ts'
+export * from './stored-times.ts'
+export * from './stored-values.ts'
+export { valueMapper } from './value-mapper.ts'

@@ -1,0 +1,109 @@
+import { isPlainObject, mapValues } from '@samsa/stdx'
+import { within } from '../value-error.ts'
+import { identityOf } from './data-type.ts'
+import type { DataType, MapType, StructType, UnionType } from './data-type.ts'
+import { logicalTypeOf } from './logical-names.ts'
+
+export type Convert = (value: unknown) => unknown
+/** Returns the conversion of a type's values other than null, or undefined to look inside them. */
+type Choose = (type: DataType) => Convert | undefined
+
+const same: Convert = (value) => value
+
+/**
+ * Returns a function that copies a decoded value with some of its parts converted, or undefined if
+ * the type has no such parts. What has another shape than its type stays as it is. An
+ * InvalidValueError gets the path of its part.
+ */
+export function valueMapper(root: DataType, choose: Choose): Convert | undefined {
+  const structs = new Map<object, Convert | undefined>()
+  let isNeeded = false
+
+  function compile(type: DataType): Convert | undefined {
+    const chosen = choose(type)
+    if (chosen !== undefined) {
+      isNeeded = true
+      return (value) => (value === null || value === undefined ? value : chosen(value))
+    }
+    if (type.type === 'array') return listMapper(compile(type.items))
+    if (type.type === 'map') return mapMapper(type, compile)
+    if (!('fields' in type)) return undefined
+    const identity = identityOf(type)
+    if (!structs.has(identity)) {
+      // Its uses within itself get this function.
+      structs.set(identity, (value) => (structs.get(identity) ?? same)(value))
+      const mapper =
+        type.type === 'union' ? unionMapper(type, compile) : structMapper(type, compile)
+      structs.set(identity, mapper)
+    }
+    return structs.get(identity)
+  }
+
+  const convert = compile(root)
+  return isNeeded ? convert : undefined
+}
+
+function convertAt(convert: Convert, value: unknown, step: string | number): unknown {
+  try {
+    return convert(value)
+  } catch (error) {
+    throw within(error, step)
+  }
+}
+
+function listMapper(convert: Convert | undefined): Convert | undefined {
+  if (convert === undefined) return undefined
+  return (list) =>
+    Array.isArray(list) ? list.map((item, index) => convertAt(convert, item, index)) : list
+}
+
+function mapMapper({ keys, values, entry }: MapType, compile: Choose): Convert | undefined {
+  if (entry !== undefined) return listMapper(compile(entry))
+  const convertKey = compile(keys) ?? same
+  const convert = compile(values) ?? same
+  if (convertKey === same && convert === same) return undefined
+  const convertPairs = listMapper((pair) =>
+    Array.isArray(pair) ? [convertKey(pair[0]), convert(pair[1])] : pair,
+  )!
+  return (map) => (isPlainObject(map) ? mapValues(map, convert) : convertPairs(map))
+}
+
+function structMapper({ fields }: StructType, compile: Choose): Convert | undefined {
+  const changed = fields.flatMap(({ name, schema }) => {
+    const convert = compile(schema)
+    return convert === undefined ? [] : { name, convert }
+  })
+  if (changed.length === 0) return undefined
+  return (struct) => {
+    if (!isPlainObject(struct)) return struct
+    const copy = { ...struct }
+    for (const { name, convert } of changed)
+      if (Object.hasOwn(copy, name)) copy[name] = convertAt(convert, copy[name], name)
+    return copy
+  }
+}
+
+/** A decoded value does not name its branch. It is converted if it can only be of one. */
+function unionMapper({ fields }: UnionType, compile: Choose): Convert | undefined {
+  const branches = fields.map(({ schema }) => ({ schema, convert: compile(schema) }))
+  if (branches.every(({ convert }) => convert === undefined)) return undefined
+  return (value) => {
+    const [branch, rival] = branches.filter(({ schema }) => canHold(schema, value))
+    return rival === undefined && branch?.convert !== undefined ? branch.convert(value) : value
+  }
+}
+
+function canHold(branch: DataType, value: unknown): boolean {
+  const { type, formatName } = branch
+  if (Array.isArray(value))
+    return type === 'array' || (type === 'map' && branch.entry !== undefined)
+  if (isPlainObject(value))
+    return type === 'struct'
+      ? (value['$type'] ?? formatName) === formatName
+      : type === 'map' && !('$type' in value)
+  if (typeof value === 'number')
+    return type.startsWith('float') || (/^int(8|16|32)/.test(type) && Number.isInteger(value))
+  if (typeof value === 'bigint') return type === 'int64'
+  if (value instanceof Uint8Array) return type === 'bytes'
+  return typeof value === 'string' && (type === 'string' || logicalTypeOf(branch) !== undefined)
+}

@@ -112,6 +112,7 @@ export {
 } from './transaction/transaction-errors.ts'
 export { byTopic, parsePartitionKey, partitionKey } from './topic-partition.ts'
 export type { TopicPartition } from './topic-partition.ts'
+export { isRetriable } from './retry.ts'
 export type { OperationOptions } from './retry.ts'
 export { Producer } from './producer/producer.ts'
 export type { ProducerConfig } from './producer/producer-config.ts'

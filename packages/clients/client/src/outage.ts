@@ -17,21 +17,6 @@ export function isOutage(error: unknown): boolean {
   return !lacksTopic && chain.some(isAway)
 }
 
-/** Repeats `attempt` during an outage. `pause` logs and backs off, or rejects to give up. */
-export async function waitOutOutage<T>(
-  attempt: () => Promise<T>,
-  pause: (error: unknown, failures: number) => Promise<void>,
-): Promise<T> {
-  for (let failures = 0; ; failures++) {
-    try {
-      return await attempt()
-    } catch (error) {
-      if (!isOutage(error)) throw error
-      await pause(error, failures)
-    }
-  }
-}
-
 function isAway(error: Error): boolean {
   // By its name, because `@samsa/serde` depends on this package.
   if (error.name === 'RegistryUnavailableError') return true

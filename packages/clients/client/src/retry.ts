@@ -1,8 +1,7 @@
-import { sleep } from '@samsa/ports'
-import type { World } from '@samsa/ports'
+import { retry } from '@samsa/ports'
+import type { RetryPolicy, World } from '@samsa/ports'
 import type { Backoff } from '@samsa/stdx'
 import { RpcError } from '@samsa/wire'
-import { RETRY_BACKOFF, backoffMs } from './backoff.ts'
 import { Deadline, timedOut } from './deadline.ts'
 import { KafkaClientError, KafkaTimeoutError, UnreachableError } from './kafka-client-error.ts'
 
@@ -70,23 +69,22 @@ export async function retrying<T>(
   options: RetryOptions,
   attempt: () => Promise<T>,
 ): Promise<T> {
-  const { clock, random } = world
-  const deadline = new Deadline(clock, options)
-  const retries = options.retries ?? Infinity
+  const deadline = new Deadline(world.clock, options)
+  const { retries = Infinity, timeoutMs } = options
   let last: unknown
-  for (let failures = 0; ; failures++) {
-    options.signal?.throwIfAborted()
-    try {
-      // The timeout of a request may be longer than that of the operation.
-      return await deadline.race(what, attempt(), () => last)
-    } catch (error) {
-      if (error instanceof PermanentError) throw error.reason
-      if (!isRetriable(error) || failures >= retries) throw error
+  const policy: RetryPolicy = {
+    ...options,
+    isRetriable,
+    onRetry(error) {
       last = error
       options.failed?.(error)
-      const waitMs = backoffMs(failures, random, options.backoff ?? RETRY_BACKOFF)
-      if (waitMs > deadline.rest.timeoutMs) throw timedOut(what, options.timeoutMs, error)
-      await sleep(clock, waitMs, options.signal)
-    }
+    },
+    exhausted: (error, failures) => (failures < retries ? timedOut(what, timeoutMs, error) : error),
+  }
+  try {
+    // The timeout of a request may be longer than that of the operation.
+    return await retry(world, policy, () => deadline.race(what, attempt(), () => last))
+  } catch (error) {
+    throw error instanceof PermanentError ? error.reason : error
   }
 }

@@ -1,4 +1,4 @@
-import { backoffMs } from '@samsa/client/toolkit'
+import { backoffMs } from '@samsa/ports'
 import { exponentialDelayMs } from '@samsa/stdx'
 import type { Backoff } from '@samsa/stdx'
 import { KafkaJSNonRetriableError } from './errors/errors.ts'

@@ -1,6 +1,5 @@
-import { Admin, SslAuthenticationError } from '@samsa/client'
+import { Admin, isRetriable, SslAuthenticationError } from '@samsa/client'
 import type { Cluster } from '@samsa/client'
-import { isRetriable } from '@samsa/client/toolkit'
 import { endsWithin, sleep } from '@samsa/ports'
 import type { ClientEnvironment } from './client-environment.ts'
 import { KafkaJSNonRetriableError } from './errors/errors.ts'

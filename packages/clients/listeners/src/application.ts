@@ -2,8 +2,8 @@ import { Kafka } from '@samsa/client'
 import type { Admin } from '@samsa/client'
 import * as toolkit from '@samsa/client/toolkit'
 import { createNodeWorld } from '@samsa/node-runtime'
-import { sleep } from '@samsa/ports'
-import type { Logger } from '@samsa/ports'
+import { retry, sleep } from '@samsa/ports'
+import type { Logger, RetryPolicy } from '@samsa/ports'
 import type { TopicMap } from '@samsa/serde'
 import { messageOf } from '@samsa/stdx'
 import { applicationOptionNames } from './application-options.ts'
@@ -281,12 +281,15 @@ export class KafkaApplication<const Topics extends TopicMap = TopicMap> implemen
     const { signal } = this.#closed
     const deadline = new toolkit.Deadline(clock, { timeoutMs, signal })
     let failure: unknown
-    const attempts = toolkit.waitOutOutage(step, async (error, failures) => {
-      if (deadline.isOver) throw error
-      failure = error
-      logger.warn(`The application cannot start yet, and tries again: ${messageOf(error)}`)
-      await sleep(clock, toolkit.backoffMs(failures, random), signal)
-    })
+    const policy: RetryPolicy = {
+      signal,
+      isRetriable: (error) => toolkit.isOutage(error) && !deadline.isOver,
+      onRetry(error) {
+        failure = error
+        logger.warn(`The application cannot start yet, and tries again: ${messageOf(error)}`)
+      },
+    }
+    const attempts = retry({ clock, random }, policy, step)
     await deadline.race('the start of the application (startTimeoutMs)', attempts, () => failure)
   }
 

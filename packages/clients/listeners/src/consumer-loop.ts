@@ -10,7 +10,8 @@ import type {
   TopicPartition,
 } from '@samsa/client'
 import * as toolkit from '@samsa/client/toolkit'
-import { sleep, unlessAborted } from '@samsa/ports'
+import { backoffMs, retry, sleep, unlessAborted } from '@samsa/ports'
+import type { RetryPolicy } from '@samsa/ports'
 import { messageOf } from '@samsa/stdx'
 import { Deliveries, ListenerStoppedError } from './deliveries.ts'
 import type { ListenerRuntime } from './deliveries.ts'
@@ -146,7 +147,7 @@ export class ConsumerLoop {
         if (KafkaClientError.is(error, 'UNSUPPORTED_VERSION')) throw error
         const count = this.failure === undefined ? 0 : (this.#failure?.count ?? 0) + 1
         const failure = (this.#failure = { error, count, untilMs: Infinity })
-        const delayMs = toolkit.backoffMs(count, random, RESTART_BACKOFF)
+        const delayMs = backoffMs(count, random, RESTART_BACKOFF)
         logger.error(
           `Listener ${this.#runtime.settings.id} restarts its consumer in ${delayMs} ms: ${messageOf(error)}`,
         )
@@ -356,25 +357,26 @@ export class ConsumerLoop {
     const wait = (until: number | Promise<unknown>): Promise<void> =>
       keep(typeof until === 'number' ? sleep(clock, until, signal) : unlessAborted(until, signal))
     try {
-      for (let count = 0; ; count++) {
-        try {
-          return await deliveries.deliver([record], record.offset + 1, {
-            wait,
-            keep,
-            defer: () => () => undefined,
-          })
-        } catch (error) {
-          if (signal.aborted || error instanceof ListenerStoppedError) throw error
-          const delayMs = toolkit.backoffMs(count, random, RESTART_BACKOFF)
+      const policy: RetryPolicy = {
+        isRetriable: (error) => !signal.aborted && !(error instanceof ListenerStoppedError),
+        backoff: RESTART_BACKOFF,
+        sleep: wait,
+        onRetry: (error, _failures, delayMs) => {
           const place = `offset ${record.offset} of ${record.topic}-${record.partition}`
           logger.error(
             `Listener ${this.#runtime.settings.id} keeps ${place} locked, and tries again in ${delayMs} ms: ${messageOf(error)}`,
           )
           this.#held.set(record, { error })
           this.#emit({ type: 'restarting', error })
-          await wait(delayMs)
-        }
+        },
       }
+      return await retry({ clock, random }, policy, () =>
+        deliveries.deliver([record], record.offset + 1, {
+          wait,
+          keep,
+          defer: () => () => undefined,
+        }),
+      )
     } finally {
       this.#held.delete(record)
     }

@@ -1,6 +1,7 @@
 import { RecordDeserializationError, retryHeaders } from '@samsa/client'
 import type { OutgoingHeader } from '@samsa/client'
 import * as toolkit from '@samsa/client/toolkit'
+import { backoffMs } from '@samsa/ports'
 import { unlessThrown } from '@samsa/stdx'
 import { printDefaults } from '@samsa/values'
 import type { Environment } from './environment.ts'
@@ -51,11 +52,7 @@ export class ErrorPolicy {
   }
 
   backoffMs(retries: number): number {
-    return toolkit.backoffMs(
-      retries,
-      this.#environment.random,
-      this.#settings.retryBackoff ?? BACKOFF,
-    )
+    return backoffMs(retries, this.#environment.random, this.#settings.retryBackoff ?? BACKOFF)
   }
 
   async decide(failure: Failure): Promise<ErrorAction> {

@@ -1,4 +1,4 @@
-import { KafkaClientError } from '@samsa/client'
+import { isRetriable, KafkaClientError } from '@samsa/client'
 import type { Admin, ConfigEntry, ErrorName } from '@samsa/client'
 import * as toolkit from '@samsa/client/toolkit'
 import { messageOf } from '@samsa/stdx'
@@ -51,7 +51,7 @@ async function describe(admin: Admin, name: string): Promise<ConfigEntry[] | und
   const [outcome] = (await admin.describeConfigs([{ type: 'TOPIC', name }])).values()
   if (!(outcome instanceof Error)) return outcome
   // The broker that was asked may not know a topic that another instance has just created.
-  if (isRefusal(outcome) || toolkit.isRetriable(outcome)) return undefined
+  if (isRefusal(outcome) || isRetriable(outcome)) return undefined
   throw new Error(`Topic ${name} cannot be described: ${outcome.message}`, { cause: outcome })
 }
 

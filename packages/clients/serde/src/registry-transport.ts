@@ -1,6 +1,6 @@
 import { createNodeWorld } from '@samsa/node-runtime'
-import { endsWithin, sleep, staggeredRace, unlessAborted } from '@samsa/ports'
-import type { Clock, Random, TlsSettings, Web, WebResponse, World } from '@samsa/ports'
+import { endsWithin, retry, staggeredRace, unlessAborted } from '@samsa/ports'
+import type { Clock, Random, RetryPolicy, TlsSettings, Web, WebResponse, World } from '@samsa/ports'
 import { basicAuthorization, exponentialDelayMs, urlAuthorization } from '@samsa/stdx'
 import { RegistryError, RegistryUnavailableError } from './registry-errors.ts'
 
@@ -100,22 +100,18 @@ export class RegistryTransport {
       delayMs: method === 'GET' || method === 'POST' ? PATIENCE_MS : Infinity,
       isFatal: (error: unknown) => error instanceof RegistryError && !isRetriable(error.status),
     }
-    let failure: unknown
-    for (let attempt = 0; ; attempt++) {
-      try {
-        return await staggeredRace(this.clock, this.#nodes.map(ask), race)
-      } catch (error) {
-        outer?.throwIfAborted()
-        if (!(error instanceof AggregateError)) throw error
-        failure = error.errors.at(-1)
-      }
-      if (attempt >= maxRetries) break
-      const waitMs = this.#random.below(
-        exponentialDelayMs(attempt, { firstMs: retriesWaitMs, largestMs: LONGEST_WAIT_MS }) + 1,
-      )
-      await sleep(this.clock, waitMs, outer)
+    const backoff = { firstMs: retriesWaitMs, largestMs: LONGEST_WAIT_MS }
+    const policy: RetryPolicy = {
+      isRetriable: (error) => error instanceof AggregateError || outer?.aborted === true,
+      backoff: (failures) => this.#random.below(exponentialDelayMs(failures, backoff) + 1),
+      retries: maxRetries,
+      signal: outer,
+      exhausted: (error) =>
+        new RegistryUnavailableError(this.urls, (error as AggregateError).errors.at(-1)),
     }
-    throw new RegistryUnavailableError(this.urls, failure)
+    return await retry({ clock: this.clock, random: this.#random }, policy, () =>
+      staggeredRace(this.clock, this.#nodes.map(ask), race),
+    )
   }
 
   get urls(): string[] {

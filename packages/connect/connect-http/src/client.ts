@@ -4,7 +4,9 @@ import { sslConfigOf } from '@samsa/client'
 import { ConnectError, RetriableError, setting, valid, withPrefix } from '@samsa/connect'
 import type { ConfigOf, Properties, TaskContext } from '@samsa/connect'
 import { NodeTlsContext } from '@samsa/node-runtime'
-import { exponentialDelayMs } from '@samsa/stdx'
+import { retry } from '@samsa/ports'
+import type { RetryPolicy } from '@samsa/ports'
+import { exponentialDelayMs, messageOf } from '@samsa/stdx'
 
 // Every worker loads this plugin. An import of node:http would also load all of undici.
 const http = () => process.getBuiltinModule('node:http')
@@ -162,29 +164,25 @@ export const retrySettings = {
  */
 export async function retrying<T>(
   config: ConfigOf<typeof retrySettings>,
-  { signal, sleep, warning }: TaskContext,
+  { world, signal, sleep, warning }: TaskContext,
   work: () => Promise<T>,
 ): Promise<T> {
-  for (let retries = 0; ; retries++) {
-    try {
-      const result = await work()
-      if (retries > 0) warning('server', undefined)
-      return result
-    } catch (error) {
-      if (!(error instanceof RetriableError) || signal.aborted) throw error
-      if (retries >= config['max.retries'])
-        throw new ConnectError(`${error.message} (after ${retries} retries)`, { cause: error })
-      warning('server', error.message)
-      const backoffMs = exponentialDelayMs(retries, {
-        firstMs: config['retry.backoff.ms'],
-        largestMs: MAX_BACKOFF_MS,
-      })
-      await sleep(
-        Math.min(
-          Math.max(backoffMs, error instanceof BusyError ? error.response.retryAfterMs : 0),
-          MAX_BACKOFF_MS,
-        ),
-      )
-    }
+  const backoff = { firstMs: config['retry.backoff.ms'], largestMs: MAX_BACKOFF_MS }
+  const policy: RetryPolicy = {
+    isRetriable: (error) => error instanceof RetriableError && !signal.aborted,
+    backoff(failures, error) {
+      const askedMs = error instanceof BusyError ? error.response.retryAfterMs : 0
+      return Math.max(exponentialDelayMs(failures, backoff), Math.min(askedMs, MAX_BACKOFF_MS))
+    },
+    retries: config['max.retries'],
+    sleep,
+    onRetry: (error) => warning('server', messageOf(error)),
+    exhausted: (cause, retries) =>
+      new ConnectError(`${messageOf(cause)} (after ${retries} retries)`, { cause }),
   }
+  return await retry(world, policy, async (failures) => {
+    const result = await work()
+    if (failures > 0) warning('server', undefined)
+    return result
+  })
 }

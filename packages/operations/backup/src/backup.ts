@@ -96,7 +96,7 @@ export async function backUp(
 ): Promise<BackupReport> {
   const { chunkBytes = 16 * 1024 * 1024, waitMs = 70_000 } = options
   const { clock } = cluster.world
-  const store = retrying(target, clock)
+  const store = retrying(target, cluster.world)
   const admin = new Admin(cluster)
   const newestFirst = (await listRuns(store)).reverse()
   const previous = await newestFirst[0]?.read()

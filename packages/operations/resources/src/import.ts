@@ -1,5 +1,4 @@
-import { Admin, KafkaTimeoutError } from '@samsa/client'
-import * as toolkit from '@samsa/client/toolkit'
+import { Admin, isRetriable, KafkaTimeoutError } from '@samsa/client'
 import type { RoleAcl } from '@samsa/operations'
 import type { Schema } from '@samsa/schema'
 import { parseStored } from '@samsa/serde'
@@ -113,7 +112,7 @@ async function existingConfigs(admin: Admin): Promise<ConfigKeyResource[]> {
   const listed = await admin
     .listConfigResources(['GROUP', 'CLIENT_METRICS'])
     .catch((error: unknown) => {
-      if (error instanceof KafkaTimeoutError || toolkit.isRetriable(error)) throw error
+      if (error instanceof KafkaTimeoutError || isRetriable(error)) throw error
       return []
     })
   const entities = [

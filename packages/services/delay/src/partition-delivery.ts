@@ -1,8 +1,8 @@
+import { isRetriable } from '@samsa/client'
 import type { Cluster, FetchedRecords, TopicPartition } from '@samsa/client'
-import * as toolkit from '@samsa/client/toolkit'
 import { parseDueTime, queueOf, rejectedTopicOf } from '@samsa/config'
-import { sleep } from '@samsa/ports'
-import type { Logger } from '@samsa/ports'
+import { backoffMs, retry, sleep } from '@samsa/ports'
+import type { Logger, RetryPolicy } from '@samsa/ports'
 import { messageOf } from '@samsa/stdx'
 import { DueIndex } from './due-index.ts'
 import type { IndexLimits } from './due-index.ts'
@@ -116,13 +116,15 @@ export class PartitionDelivery {
   }
 
   async #run(): Promise<void> {
+    const { clock, random } = this.#dependencies.cluster.world
     for (let failures = 0; !this.#stop.signal.aborted; failures++) {
       try {
         const [index, outbox] = await this.#recover()
         for (; ; failures = 0) await this.#round(index, outbox)
       } catch (error) {
         this.#index = undefined
-        await this.#afterFailure(error, failures)
+        this.#reportFailure(error)
+        await sleep(clock, backoffMs(failures, random, BACKOFF), this.#stop.signal).catch(() => {})
       }
     }
   }
@@ -276,15 +278,13 @@ export class PartitionDelivery {
   }
 
   readonly #persist = async <T>(work: () => Promise<T>): Promise<T> => {
-    for (let failures = 0; ; failures++) {
-      this.#stop.signal.throwIfAborted()
-      try {
-        return await work()
-      } catch (error) {
-        if (error instanceof StateConflict) throw error
-        await this.#afterFailure(error, failures)
-      }
+    const policy: RetryPolicy = {
+      isRetriable: (error) => !(error instanceof StateConflict),
+      backoff: BACKOFF,
+      signal: this.#stop.signal,
+      onRetry: (error) => this.#reportFailure(error),
     }
+    return await retry(this.#dependencies.cluster.world, policy, work)
   }
 
   readonly #written = (records: readonly QueuedRecord[], rejection: string | undefined): void => {
@@ -301,13 +301,12 @@ export class PartitionDelivery {
       })
   }
 
-  async #afterFailure(error: unknown, failures: number): Promise<void> {
+  #reportFailure(error: unknown): void {
     const { cluster, topic, partition, logger } = this.#dependencies
-    const { clock, random } = cluster.world
+    const { clock } = cluster.world
     if (this.#stop.signal.aborted) return
     this.#warnAtMs ??=
-      clock.monotonicMs() +
-      (toolkit.isRetriable(error) || error instanceof StateConflict ? WARN_MS : 0)
+      clock.monotonicMs() + (isRetriable(error) || error instanceof StateConflict ? WARN_MS : 0)
     if (clock.monotonicMs() >= this.#warnAtMs) {
       this.#warnAtMs = clock.monotonicMs() + WARN_MS
       logger.warn('Delayed records cannot be delivered now', {
@@ -316,8 +315,5 @@ export class PartitionDelivery {
         reason: messageOf(error),
       })
     }
-    await sleep(clock, toolkit.backoffMs(failures, random, BACKOFF), this.#stop.signal).catch(
-      () => undefined,
-    )
   }
 }

@@ -1,4 +1,4 @@
-import { toolkit } from '@samsa/client'
+import { isRetriable } from '@samsa/client'
 import type { LinkSecrets, LinkSettings } from '@samsa/config'
 import { isTakenOver, LinkError } from '@samsa/link'
 import type { Links, LinkView, MirrorView } from '@samsa/link'
@@ -244,7 +244,7 @@ async function follow(
       reason = obstacle(view)
       if (reason === undefined && view !== undefined) return view
     } catch (error) {
-      if (!toolkit.isRetriable(error)) throw error
+      if (!isRetriable(error)) throw error
       reason = `this cluster: ${messageOf(error)}`
     }
     reason ??= ''

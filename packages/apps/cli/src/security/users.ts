@@ -2,9 +2,10 @@ import { randomBytes } from 'node:crypto'
 import { existsSync, readFileSync, renameSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { Admin, KafkaClientError } from '@samsa/client'
+import type { Cluster } from '@samsa/client'
 import type { Endpoint } from '@samsa/config'
+import { createNodeWorld } from '@samsa/node-runtime'
 import {
   editedText,
   editProperties,
@@ -14,6 +15,8 @@ import {
   SECURED_NODE_FILE,
   validConfiguration,
 } from '@samsa/platform/setup'
+import { retry } from '@samsa/ports'
+import type { RetryPolicy } from '@samsa/ports'
 import { addressText } from '@samsa/stdx'
 import { CommandError } from '@samsa/terminal'
 import type { Terminal } from '@samsa/terminal'
@@ -173,23 +176,15 @@ export async function setPassword(
 
 /** A broker learns of a password slightly later than the controller. */
 async function authenticateAndListBrokers(settings: Settings): Promise<string> {
-  for (let attempt = 1; ; attempt++) {
-    try {
-      const { nodes } = await withClusterOf(
-        settings,
-        (cluster) => new Admin(cluster).describeCluster({ includeFencedBrokers: true }),
-        {
-          warn() {},
-        },
-      )
-      return nodes.map(addressText).join(',')
-    } catch (error) {
-      if (
-        attempt === AUTHENTICATION_ATTEMPTS ||
-        !KafkaClientError.is(error, 'SASL_AUTHENTICATION_FAILED')
-      )
-        throw error
-      await sleep(250)
-    }
+  const describe = (cluster: Cluster) =>
+    new Admin(cluster).describeCluster({ includeFencedBrokers: true })
+  const policy: RetryPolicy = {
+    isRetriable: (error) => KafkaClientError.is(error, 'SASL_AUTHENTICATION_FAILED'),
+    backoff: () => 250,
+    retries: AUTHENTICATION_ATTEMPTS - 1,
   }
+  const { nodes } = await retry(createNodeWorld(), policy, () =>
+    withClusterOf(settings, describe, { warn() {} }),
+  )
+  return nodes.map(addressText).join(',')
 }

@@ -1,7 +1,6 @@
-import { sleep } from '@samsa/ports'
+import { backoffMs, sleep } from '@samsa/ports'
 import { errorCodes } from '@samsa/protocol'
 import { asError } from '@samsa/stdx'
-import { backoffMs } from '../backoff.ts'
 import { timedOut } from '../deadline.ts'
 import { KafkaClientError } from '../kafka-client-error.ts'
 import { isRetriable, mayPass, retrying } from '../retry.ts'

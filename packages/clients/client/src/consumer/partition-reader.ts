@@ -1,4 +1,4 @@
-import { sleep } from '@samsa/ports'
+import { backoffMs, sleep } from '@samsa/ports'
 import {
   BatchReader,
   errorByCode,
@@ -7,7 +7,6 @@ import {
   FetchResponse,
   RecordBatch,
 } from '@samsa/protocol'
-import { backoffMs } from '../backoff.ts'
 import { isTopicId } from '../cluster.ts'
 import type { Cluster } from '../cluster.ts'
 import { KafkaClientError, KafkaTimeoutError } from '../kafka-client-error.ts'

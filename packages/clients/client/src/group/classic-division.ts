@@ -1,8 +1,7 @@
-import { sleep } from '@samsa/ports'
+import { retry } from '@samsa/ports'
 import type { Cluster } from '../cluster.ts'
 import { isRetriable } from '../retry.ts'
 import type { TopicPartition } from '../topic-partition.ts'
-import { backoffMs } from '../backoff.ts'
 import type { AssignablePartition, Assignor } from './assignors/assignor.ts'
 import type { JoinedMember, MemberAssignment } from './classic-effect.ts'
 import { decodeAssignment, decodeSubscription, encodeAssignment } from './consumer-protocol.ts'
@@ -120,15 +119,7 @@ export class ClassicDivision {
   }
 
   async #refresh(topics: readonly string[]): Promise<void> {
-    const { clock, random } = this.#cluster.world
-    for (let failures = 0; ; failures++) {
-      try {
-        await this.#cluster.refresh(topics)
-        return
-      } catch (error) {
-        if (!isRetriable(error)) throw error
-        await sleep(clock, backoffMs(failures, random, this.#cluster.retryBackoff))
-      }
-    }
+    const { world, retryBackoff: backoff } = this.#cluster
+    await retry(world, { isRetriable, backoff }, () => this.#cluster.refresh(topics))
   }
 }

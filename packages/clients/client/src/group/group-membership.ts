@@ -1,4 +1,4 @@
-import { backoffMs } from '../backoff.ts'
+import { backoffMs } from '@samsa/ports'
 import type { Cluster } from '../cluster.ts'
 import type { Deadline } from '../deadline.ts'
 import type { ConsumerValues } from '../consumer/consumer-config.ts'

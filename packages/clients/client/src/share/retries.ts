@@ -1,7 +1,7 @@
+import { backoffMs } from '@samsa/ports'
 import type { Timer } from '@samsa/ports'
 import { counted, setNewest } from '@samsa/stdx'
 import type { Backoff } from '@samsa/stdx'
-import { backoffMs } from '../backoff.ts'
 import { GroupProgress } from './group-progress.ts'
 import type { ShareEngine } from './share-engine.ts'
 import { placeOf } from './share-record.ts'

@@ -1,10 +1,10 @@
+import { backoffMs } from '@samsa/ports'
 import {
   errorCodes,
   ShareGroupHeartbeatRequest,
   ShareGroupHeartbeatResponse,
 } from '@samsa/protocol'
 import { asError } from '@samsa/stdx'
-import { backoffMs } from '../backoff.ts'
 import type { Cluster } from '../cluster.ts'
 import { Wakeup } from '../consumer/wakeup.ts'
 import { GroupCoordinator } from '../group/group-coordinator.ts'

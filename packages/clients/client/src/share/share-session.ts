@@ -1,3 +1,4 @@
+import { backoffMs } from '@samsa/ports'
 import {
   errorCodes,
   ShareAcknowledgeRequest,
@@ -6,7 +7,6 @@ import {
   ShareFetchResponse,
 } from '@samsa/protocol'
 import { asError } from '@samsa/stdx'
-import { backoffMs } from '../backoff.ts'
 import type { BrokerConnection } from '../broker-connection.ts'
 import type { Cluster } from '../cluster.ts'
 import { Wakeup } from '../consumer/wakeup.ts'

@@ -1,6 +1,5 @@
-import { KafkaTimeoutError } from '@samsa/client'
+import { isRetriable, KafkaTimeoutError } from '@samsa/client'
 import type { Consumer as NativeConsumer, TopicPartitionOffset } from '@samsa/client'
-import { isRetriable } from '@samsa/client/toolkit'
 import { endsWithin, unlessAborted } from '@samsa/ports'
 import { DISCONNECT_MS } from '../session.ts'
 import { clock } from '../world.ts'

@@ -1,5 +1,5 @@
-import { KafkaClientError } from '@samsa/client'
-import { isRetriable, RpcError } from '@samsa/client/toolkit'
+import { isRetriable, KafkaClientError } from '@samsa/client'
+import { RpcError } from '@samsa/client/toolkit'
 import type { BackgroundStep } from '@samsa/client/toolkit'
 import { errorCodes } from '@samsa/protocol'
 import { retriesExceeded, translateAttempt } from '../errors/translation.ts'

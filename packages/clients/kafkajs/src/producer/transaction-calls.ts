@@ -1,6 +1,5 @@
-import { KafkaClientError } from '@samsa/client'
+import { isRetriable, KafkaClientError } from '@samsa/client'
 import type { OperationOptions } from '@samsa/client'
-import { isRetriable } from '@samsa/client/toolkit'
 import { KafkaJSError, KafkaJSRequestTimeoutError } from '../errors/errors.ts'
 import { retriesExceeded, translateAttempt } from '../errors/translation.ts'
 import { lookupRetry, NO_TIMEOUT_MS, outageRetry, retriesOf, retryDurationMs } from '../retry.ts'

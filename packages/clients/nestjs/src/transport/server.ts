@@ -4,7 +4,8 @@ import * as kafkajs from '@samsa/kafkajs'
 import { replyHeaderNames } from '@samsa/listeners'
 import type { ReplyHeaderNames } from '@samsa/listeners'
 import { createNodeWorld } from '@samsa/node-runtime'
-import { sleep } from '@samsa/ports'
+import { retry } from '@samsa/ports'
+import type { RetryPolicy } from '@samsa/ports'
 import { messageOf, replyTopicProblem } from '@samsa/stdx'
 import { isObservable } from 'rxjs'
 import { createKafka } from './kafka-client.ts'
@@ -81,20 +82,18 @@ export class SamsaServerKafka extends ServerKafka {
   override async start(callback: () => void): Promise<void> {
     const { client, consumer, producer } = this.options
     const isLimited = [client, consumer, producer].some((own) => own?.retry?.retries !== undefined)
-    const { clock } = createNodeWorld()
-    const untilMs = clock.monotonicMs() + (isLimited ? 0 : START_TIMEOUT_MS)
     const { signal } = (this.#starting = new AbortController())
-    for (;;) {
-      try {
-        return await super.start(callback)
-      } catch (error) {
-        signal.throwIfAborted()
-        if (!isUnreachable(error) || clock.monotonicMs() >= untilMs) throw error
+    const policy: RetryPolicy = {
+      isRetriable: (error) => signal.aborted || isUnreachable(error),
+      backoff: () => START_PAUSE_MS,
+      timeoutMs: isLimited ? 0 : START_TIMEOUT_MS,
+      signal,
+      onRetry: async (error) => {
         this.logger.warn(`The server cannot start yet, and tries again: ${messageOf(error)}`)
         await Promise.allSettled([this.consumer?.disconnect(), this.producer?.disconnect()])
-        await sleep(clock, START_PAUSE_MS, signal)
-      }
+      },
     }
+    await retry(createNodeWorld(), policy, () => super.start(callback))
   }
 
   /** @internal */

@@ -1,6 +1,7 @@
 import { KafkaClientError } from '@samsa/client'
 import type { Cluster, GroupCoordinator } from '@samsa/client'
 import * as toolkit from '@samsa/client/toolkit'
+import { backoffMs } from '@samsa/ports'
 import * as protocol from '@samsa/protocol'
 import { asError } from '@samsa/stdx'
 
@@ -122,7 +123,7 @@ export class StreamsHeartbeats {
           this.isFenced = true
         else if (!isTransient(error) && !this.#awaitsFormerSession(error))
           this.failure = asError(error)
-        pauseMs = toolkit.backoffMs(failures++, this.#app.world.random)
+        pauseMs = backoffMs(failures++, this.#app.world.random)
       }
       this.backup.update()
       if (!this.#wakeup.hasRung) await this.#wakeup.wait(pauseMs)

@@ -1,7 +1,8 @@
 import type { Server } from 'node:http'
 
-import { sleep } from '@samsa/ports'
-import { exponentialDelayMs, messageOf } from '@samsa/stdx'
+import { retry } from '@samsa/ports'
+import type { RetryPolicy } from '@samsa/ports'
+import { messageOf } from '@samsa/stdx'
 
 import { hostOf } from '../assignment/user-data.ts'
 import type { HostInfo, HostPartitions } from '../assignment/user-data.ts'
@@ -246,19 +247,15 @@ export class ClusterQueries {
   }
 
   async #retry<T>(deadlineMs: number, attempt: () => Promise<T>): Promise<T> {
-    const { clock } = this.#app.world
-    for (let failures = 0; ; failures++) {
-      const backoffMs = exponentialDelayMs(failures, BACKOFF)
-      this.#local.runningPool()
-      try {
-        return await attempt()
-      } catch (error) {
-        if (
-          !(error instanceof InvalidStateStoreError && clock.monotonicMs() + backoffMs < deadlineMs)
-        )
-          throw error
-      }
-      await sleep(clock, backoffMs)
+    const { world } = this.#app
+    this.#local.runningPool()
+    const policy: RetryPolicy = {
+      isRetriable: (error) => error instanceof InvalidStateStoreError,
+      backoff: BACKOFF,
+      timeoutMs: deadlineMs - world.clock.monotonicMs(),
+      // It throws if the instance has stopped.
+      onRetry: () => this.#local.runningPool(),
     }
+    return await retry(world, policy, attempt)
   }
 }

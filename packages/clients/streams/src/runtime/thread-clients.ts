@@ -1,6 +1,13 @@
 import { setMaxListeners } from 'node:events'
 
-import { Cluster, ConfigError, Kafka, KafkaClientError, KafkaTimeoutError } from '@samsa/client'
+import {
+  Cluster,
+  ConfigError,
+  isRetriable,
+  Kafka,
+  KafkaClientError,
+  KafkaTimeoutError,
+} from '@samsa/client'
 import type {
   Admin,
   CommittedOffset,
@@ -11,8 +18,8 @@ import type {
   TopicPartition,
 } from '@samsa/client'
 import * as toolkit from '@samsa/client/toolkit'
-import { sleep } from '@samsa/ports'
-import type { Logger } from '@samsa/ports'
+import { retry } from '@samsa/ports'
+import type { Logger, RetryPolicy } from '@samsa/ports'
 
 import { StreamsError } from '../errors.ts'
 import { outageWaiter } from '../task/outage.ts'
@@ -36,7 +43,7 @@ const FIXED = {
 const TRANSACTION_TIMEOUT_MS = 10_000
 
 export function isTransient(error: unknown): boolean {
-  return error instanceof KafkaTimeoutError || toolkit.isRetriable(error)
+  return error instanceof KafkaTimeoutError || isRetriable(error)
 }
 
 /** The consumer's default. */
@@ -224,31 +231,28 @@ export class ThreadClients {
     signal: AbortSignal = this.signal,
   ): Promise<T> {
     const { config, logger, world } = this.#app
-    const untilMs = world.clock.monotonicMs() + config.taskTimeoutMs
-    for (let failures = 0; ; failures++) {
-      try {
-        const result = await work()
-        signal.throwIfAborted()
-        return result
-      } catch (error) {
-        const mustGiveUp =
-          signal.aborted || !isTransient(error) || world.clock.monotonicMs() >= untilMs
-        if (mustGiveUp) throw error
+    const policy: RetryPolicy = {
+      isRetriable: (error) => !signal.aborted && isTransient(error),
+      timeoutMs: config.taskTimeoutMs,
+      signal,
+      onRetry: (error) => {
         if (error instanceof KafkaTimeoutError)
           logger.warn('Retrying after a timeout', {
             thread: this.name,
             action,
             error: error.message,
           })
-        await sleep(world.clock, toolkit.backoffMs(failures, world.random), signal)
-      }
+      },
     }
+    const result = await retry(world, policy, work)
+    signal.throwIfAborted()
+    return result
   }
 
   /** For the schemas of a task. */
   outageWaiter(task: string, signal: AbortSignal = this.signal): WaitOutOutage {
     const { world, logger } = this.#app
-    return outageWaiter({ clock: world.clock, logger }, task, signal)
+    return outageWaiter({ world, logger }, task, signal)
   }
 
   abort(reason?: Error): void {

@@ -1,6 +1,7 @@
 import { KafkaClientError } from '@samsa/client'
-import { sleep } from '@samsa/ports'
-import type { Clock, Logger } from '@samsa/ports'
+import { retry, sleep } from '@samsa/ports'
+import type { Logger, RetryPolicy, World } from '@samsa/ports'
+import { messageOf } from '@samsa/stdx'
 
 /** Loads schemas. It can be called again after an error. */
 export type Load = () => Promise<unknown> | undefined
@@ -22,22 +23,26 @@ export function isOutage(error: unknown): error is Error {
  * memory. The result rejects with any other error, and when `signal` is aborted.
  */
 export function outageWaiter(
-  { clock, logger }: { readonly clock: Clock; readonly logger: Logger },
+  { world, logger }: { readonly world: World; readonly logger: Logger },
   task: string,
   signal: AbortSignal,
 ): WaitOutOutage {
   return async (load, stalled) => {
-    for (let nextWarningMs = -Infinity; ; await sleep(clock, RETRY_MS, signal)) {
-      try {
-        await load()
-        return signal.throwIfAborted()
-      } catch (error) {
-        if (signal.aborted || !isOutage(error)) throw error
+    let nextWarningMs = -Infinity
+    const policy: RetryPolicy = {
+      isRetriable: isOutage,
+      backoff: () => RETRY_MS,
+      // The first attempt must also run after an abort, since it handles a load that has begun.
+      sleep: (delayMs) => sleep(world.clock, delayMs, signal),
+      onRetry(error) {
+        if (signal.aborted) throw error
         stalled?.()
-        if (clock.monotonicMs() < nextWarningMs) continue
-        nextWarningMs = clock.monotonicMs() + WARNING_INTERVAL_MS
-        logger.warn(`Task ${task} waits for its schemas`, { task, error: error.message })
-      }
+        if (world.clock.monotonicMs() < nextWarningMs) return
+        nextWarningMs = world.clock.monotonicMs() + WARNING_INTERVAL_MS
+        logger.warn(`Task ${task} waits for its schemas`, { task, error: messageOf(error) })
+      },
     }
+    await retry(world, policy, load)
+    signal.throwIfAborted()
   }
 }

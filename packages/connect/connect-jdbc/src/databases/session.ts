@@ -1,4 +1,7 @@
 import type { PluginContext } from '@samsa/connect'
+import { retry } from '@samsa/ports'
+import type { RetryPolicy } from '@samsa/ports'
+import { messageOf } from '@samsa/stdx'
 import { parseAddress } from './address.ts'
 import type { ConnectionSettings } from './address.ts'
 import { hasFault } from './database.ts'
@@ -26,24 +29,29 @@ export class Session implements AsyncDisposable {
 
   /** Runs `work`, and repeats it on a new connection after a transient fault. */
   async run<T>(work: (database: Database) => Promise<T>): Promise<T> {
-    const { log, sleep, signal } = this.#context
+    const { world, log, sleep, signal } = this.#context
     const { retries, retryDelayMs } = this.#options
-    for (let attempt = 0; ; attempt++) {
-      const wasOpen = this.#database !== undefined
+    const wasOpen = this.#database !== undefined
+    const policy: RetryPolicy = {
+      isRetriable: (error) => hasFault(error, 'transient') && !signal.aborted,
+      // Servers close idle connections, which is no reason to wait.
+      backoff: (failures) => (wasOpen && failures === 0 ? 0 : retryDelayMs),
+      retries,
+      sleep,
+      onRetry: (error, failures) =>
+        log.warn('A request to the database failed and is repeated', {
+          reason: messageOf(error),
+          retriesLeft: retries - failures,
+        }),
+    }
+    return await retry(world, policy, async () => {
       try {
         return await work((this.#database ??= await this.#connect()))
       } catch (error) {
-        if (!hasFault(error, 'transient')) throw error
-        await this.close()
-        if (attempt >= retries || signal.aborted) throw error
-        log.warn('A request to the database failed and is repeated', {
-          reason: error.message,
-          retriesLeft: retries - attempt,
-        })
-        // Servers close idle connections, which is no reason to wait.
-        if (!wasOpen) await sleep(retryDelayMs)
+        if (hasFault(error, 'transient')) await this.close()
+        throw error
       }
-    }
+    })
   }
 
   async #connect(): Promise<Database> {

@@ -7,6 +7,8 @@ import {
   statSync,
   writeSync,
 } from 'node:fs'
+import { retry } from '@samsa/ports'
+import type { RetryPolicy } from '@samsa/ports'
 import { setting } from '../api/settings.ts'
 import { sinkConnector } from '../api/sink.ts'
 import type { SinkTaskContext } from '../api/sink.ts'
@@ -56,19 +58,18 @@ export const fileSink = sinkConnector({
 
 /** Opens a file, or a named pipe as soon as it has a reader. */
 async function openWhenRead(file: string, context: SinkTaskContext): Promise<number> {
-  for (;;) {
-    context.checkPath(file)
-    try {
-      const descriptor = openSync(file, FLAGS, 0o600)
-      context.warning('file', undefined)
-      return descriptor
-    } catch (error) {
-      if (!hasCode(error, 'ENXIO') || !statSync(file).isFIFO()) throw error
-    }
-    context.warning('file', `The task waits for a reader of the pipe ${file}`)
-    await context.sleep(MAX_PAUSE_MS)
-    context.signal.throwIfAborted()
+  const policy: RetryPolicy = {
+    isRetriable: (error) => hasCode(error, 'ENXIO') && statSync(file).isFIFO(),
+    backoff: () => MAX_PAUSE_MS,
+    signal: context.signal,
+    onRetry: () => context.warning('file', `The task waits for a reader of the pipe ${file}`),
   }
+  return await retry(context.world, policy, () => {
+    context.checkPath(file)
+    const descriptor = openSync(file, FLAGS, 0o600)
+    context.warning('file', undefined)
+    return descriptor
+  })
 }
 
 /** Writes all bytes. Waits while a pipe is full. */

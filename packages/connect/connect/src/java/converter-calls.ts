@@ -1,6 +1,8 @@
 // Maven Central has no converters for the registry's protocol, so Java tasks use Samsa's
 // (java/samsa/HostConverter.java). Values travel as the payloads of JsonConverter.
-import { asBuffer, exponentialDelayMs, present } from '@samsa/stdx'
+import { retry } from '@samsa/ports'
+import type { RetryPolicy } from '@samsa/ports'
+import { asBuffer, messageOf, present } from '@samsa/stdx'
 import type { Awaitable } from '../api/connector.ts'
 import type { Converted, Converter } from '../api/converter.ts'
 import { parseSettings } from '../api/settings.ts'
@@ -127,12 +129,12 @@ async function despiteOutage<T>(
   closed: AbortSignal,
   convert: () => Awaitable<T>,
 ): Promise<T> {
-  for (let failures = 0; ; failures++)
-    try {
-      return await convert()
-    } catch (error) {
-      if (!(error instanceof OutageError) || closed.aborted) throw error
-      log.warn('A Java task waits for the registry', { reason: error.message })
-      await sleepUntilAbort(world.clock, exponentialDelayMs(failures, OUTAGE_BACKOFF), closed)
-    }
+  const policy: RetryPolicy = {
+    isRetriable: (error) => error instanceof OutageError && !closed.aborted,
+    backoff: OUTAGE_BACKOFF,
+    sleep: (delayMs) => sleepUntilAbort(world.clock, delayMs, closed),
+    onRetry: (error) =>
+      log.warn('A Java task waits for the registry', { reason: messageOf(error) }),
+  }
+  return await retry(world, policy, convert)
 }

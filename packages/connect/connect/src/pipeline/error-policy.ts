@@ -1,4 +1,5 @@
-import type { LogFields } from '@samsa/ports'
+import { retry } from '@samsa/ports'
+import type { LogFields, RetryPolicy } from '@samsa/ports'
 import { exponentialDelayMs } from '@samsa/stdx'
 import type { Awaitable } from '../api/connector.ts'
 import { parseSettings } from '../api/settings.ts'
@@ -154,27 +155,29 @@ export class ErrorPolicy<Original> {
     const { 'errors.retry.timeout': timeoutMs, 'errors.retry.delay.max.ms': maxDelayMs } =
       this.config
     const deadlineMs = timeoutMs < 0 ? Infinity : world.clock.monotonicMs() + timeoutMs
-    for (let attempt = 0; ; attempt++) {
-      try {
-        return await (attempt === 0 ? first : again())
-      } catch (error) {
-        const leftMs = deadlineMs - world.clock.monotonicMs()
-        if (!(error instanceof RetriableError) || leftMs <= 0) throw error
-        const delayMs = exponentialDelayMs(attempt, {
+    const leftMs = (): number => deadlineMs - world.clock.monotonicMs()
+    const policy: RetryPolicy = {
+      isRetriable: (error) => error instanceof RetriableError && leftMs() > 0,
+      backoff(failures) {
+        const delayMs = exponentialDelayMs(failures, {
           firstMs: FIRST_DELAY_MS,
           largestMs: Infinity,
         })
-        await sleep(
-          Math.min(
-            leftMs,
-            delayMs <= maxDelayMs ? delayMs : (maxDelayMs * (1 + world.random.below(1000))) / 1000,
-          ),
-        )
+        return delayMs <= maxDelayMs
+          ? delayMs
+          : (maxDelayMs * (1 + world.random.below(1000))) / 1000
+      },
+      async sleep(delayMs, error) {
+        await sleep(Math.min(leftMs(), delayMs))
         if (signal.aborted) throw error
-        this.#reporting.counters['total-record-failures']++
-        this.#reporting.counters['total-retries']++
-      }
+      },
     }
+    return await retry(world, policy, (failures) => {
+      if (failures === 0) return first
+      this.#reporting.counters['total-record-failures']++
+      this.#reporting.counters['total-retries']++
+      return again()
+    })
   }
 }
 

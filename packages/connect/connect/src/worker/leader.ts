@@ -1,5 +1,7 @@
 import { HttpError } from '@samsa/http'
-import { exponentialDelayMs, messageOf, Sequence } from '@samsa/stdx'
+import { retry } from '@samsa/ports'
+import type { RetryPolicy } from '@samsa/ports'
+import { messageOf, Sequence } from '@samsa/stdx'
 import type { RawConfig } from '../config/worker-config.ts'
 import { RetriableError } from '../data/errors.ts'
 import type { Membership } from '../group/membership.ts'
@@ -8,7 +10,6 @@ import { found, WrongWorker } from '../rest/rest-error.ts'
 import { configEntries } from '../storage/config-state.ts'
 import type { StoredConnector } from '../storage/config-state.ts'
 import type { Entry } from '../storage/state-log.ts'
-import { sleepUntilAbort } from '../task/waiting.ts'
 import type { Services } from './services.ts'
 
 const REBALANCE_WAIT_MS = 60_000
@@ -206,17 +207,16 @@ export class Leader {
         )
       await this.#services.stores.log('config').catchUp()
     }
-    for (let attempt = 1; !signal.aborted; attempt++) {
-      try {
-        return await asLeader().catch(forward)
-      } catch (error) {
-        if (attempt === ATTEMPTS) throw new RetriableError(messageOf(error), { cause: error })
-        await sleepUntilAbort(
-          this.#services.world.clock,
-          exponentialDelayMs(attempt - 1, { firstMs: FIRST_RETRY_MS, largestMs: Infinity }),
-          signal,
-        )
-      }
+    const policy: RetryPolicy = {
+      backoff: { firstMs: FIRST_RETRY_MS, largestMs: Infinity },
+      retries: ATTEMPTS - 1,
+      signal,
+      exhausted: (cause) => new RetriableError(messageOf(cause), { cause }),
     }
+    await retry(this.#services.world, policy, () => asLeader().catch(forward)).catch(
+      (error: unknown) => {
+        if (!signal.aborted) throw error
+      },
+    )
   }
 }

@@ -97,7 +97,7 @@ export async function restore(
   from: ObjectStore,
   options: RestoreOptions = {},
 ): Promise<RestoreReport> {
-  const store = retrying(from, cluster.world.clock)
+  const store = retrying(from, cluster.world)
   const admin = new Admin(cluster)
   const runs = (await readRuns(store)).filter(({ timeMs }) => timeMs <= (options.runMs ?? Infinity))
   const lastRun = runs.at(-1)

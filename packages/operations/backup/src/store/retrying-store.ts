@@ -1,24 +1,18 @@
-import { ObjectStoreError, sleep } from '@samsa/ports'
-import type { Clock, ObjectStore } from '@samsa/ports'
+import { ObjectStoreError, retry } from '@samsa/ports'
+import type { ObjectStore, RetryPolicy, World } from '@samsa/ports'
 
-const PAUSES_MS = [100, 500, 2000, 5000]
+const POLICY: RetryPolicy = {
+  isRetriable: (error) => error instanceof ObjectStoreError,
+  backoff: { firstMs: 100, largestMs: 5000, multiplier: 5 },
+  retries: 4,
+}
 
 /**
  * Repeats reads and writes of single objects. A listing comes first in every command, and reports a
  * wrong address or key at once.
  */
-export function retrying(store: ObjectStore, clock: Clock): ObjectStore {
-  const attempt = async <Result>(call: () => Promise<Result>): Promise<Result> => {
-    for (const pauseMs of PAUSES_MS) {
-      try {
-        return await call()
-      } catch (error) {
-        if (!(error instanceof ObjectStoreError)) throw error
-        await sleep(clock, pauseMs)
-      }
-    }
-    return await call()
-  }
+export function retrying(store: ObjectStore, world: World): ObjectStore {
+  const attempt = <Result>(call: () => Promise<Result>) => retry(world, POLICY, call)
   return {
     url: store.url,
     put: (key, content) => attempt(() => store.put(key, content)),

@@ -1,7 +1,8 @@
 import { KafkaClientError, offsetsFor } from '@samsa/client'
 import type { Cluster, OffsetPosition, TopicMetadata } from '@samsa/client'
 import { rejectWith } from '@samsa/http'
-import { sleep } from '@samsa/ports'
+import { retry } from '@samsa/ports'
+import type { RetryPolicy } from '@samsa/ports'
 import type { Grant } from '../access/session.ts'
 import type { Context } from '../context.ts'
 import { toHttpError } from '../errors.ts'
@@ -160,15 +161,13 @@ export class Subscription {
   }
 
   /** A stream outlasts a cluster that does not respond. */
-  async #metadata(): Promise<TopicMetadata> {
-    for (;;) {
-      try {
-        return await this.#cluster.topic(this.#request.topic)
-      } catch (error) {
-        if (toHttpError(error).status < 500) throw error
-        await sleep(this.#context.clock, RETRY_MS, this.#stop.signal)
-      }
+  #metadata(): Promise<TopicMetadata> {
+    const policy: RetryPolicy = {
+      isRetriable: (error) => toHttpError(error).status >= 500,
+      backoff: () => RETRY_MS,
+      signal: this.#stop.signal,
     }
+    return retry(this.#cluster.world, policy, () => this.#cluster.topic(this.#request.topic))
   }
 
   async *#pageWrites(page: Page, encoding: Encoding, waiting: Waiting): AsyncGenerator<Buffer> {

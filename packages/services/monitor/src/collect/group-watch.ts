@@ -1,6 +1,11 @@
-import { Admin, KafkaClientError, KafkaTimeoutError, parsePartitionKey } from '@samsa/client'
+import {
+  Admin,
+  isRetriable,
+  KafkaClientError,
+  KafkaTimeoutError,
+  parsePartitionKey,
+} from '@samsa/client'
 import type { Cluster, CommittedOffset, SharePartitionOffset } from '@samsa/client'
-import * as toolkit from '@samsa/client/toolkit'
 import { decodeMessage, OffsetCommitKey, OffsetCommitValue } from '@samsa/protocol'
 import type { Record } from '@samsa/protocol'
 import { chunksOf, messageOf, partitionName } from '@samsa/stdx'
@@ -210,8 +215,7 @@ export class GroupWatch {
 /** Why a part of the lag cannot be known now. What the monitor may not read is no gap. */
 function findGap(group: WatchedGroup, offsets: Offsets | Error): string | undefined {
   for (const outcome of offsets instanceof Error ? [offsets] : offsets.values())
-    if (outcome instanceof KafkaTimeoutError || toolkit.isRetriable(outcome))
-      return messageOf(outcome)
+    if (outcome instanceof KafkaTimeoutError || isRetriable(outcome)) return messageOf(outcome)
   const source = group.positions.keys().find(({ recentEnds }) => recentEnds.length === 0)
   return source && `no leader has reported the end of ${partitionName(source)}`
 }

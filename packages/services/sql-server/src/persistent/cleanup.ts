@@ -1,8 +1,7 @@
 // Removes what a terminated query leaves: its group, its internal topics and its stores. Every
 // server does so after its own instance has stopped, so the last one succeeds.
 import { KafkaClientError, offsetsFor } from '@samsa/client'
-import { sleep } from '@samsa/ports'
-import { exponentialDelayMs } from '@samsa/stdx'
+import { retry, sleep } from '@samsa/ports'
 import { Clients } from '../access/clients.ts'
 import { identityOfQuery } from '../access/identities.ts'
 import type { AuthoredApplication } from '../commands/shared-state.ts'
@@ -24,14 +23,10 @@ export async function removeApplication(
   application: AuthoredApplication,
 ): Promise<void> {
   await using clients = new Clients(host, settings, identityOfQuery(host, settings, application))
-  for (let attempt = 0; ; attempt++) {
-    try {
-      return await remove(clients, application.applicationId)
-    } catch (error) {
-      if (attempt === MAX_ATTEMPTS) throw error
-      await sleep(world.clock, exponentialDelayMs(attempt, BACKOFF), stopping)
-    }
-  }
+  // A server that is stopping still makes one attempt.
+  const pause = (delayMs: number): Promise<void> => sleep(world.clock, delayMs, stopping)
+  const policy = { backoff: BACKOFF, retries: MAX_ATTEMPTS, sleep: pause }
+  await retry(world, policy, () => remove(clients, application.applicationId))
 }
 
 async function remove({ admin, cluster }: Clients, applicationId: string): Promise<void> {

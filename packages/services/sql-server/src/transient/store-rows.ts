@@ -1,6 +1,7 @@
 // The rows of a table, from the stores of its query on whichever servers have them.
 import { rejectWith } from '@samsa/http'
-import { endsWithin, sleep } from '@samsa/ports'
+import { endsWithin, retry } from '@samsa/ports'
+import type { RetryPolicy } from '@samsa/ports'
 import { addressText, messageOf } from '@samsa/stdx'
 import type { PullQuery, Row, SourceRecord } from '@samsa/streaming-sql'
 import type { Context } from '../context.ts'
@@ -89,18 +90,18 @@ export class StoreRows {
 
   /** A page may be too large for its rows, so each attempt asks for fewer. */
   async #nextPage({ partition, next: after }: Page): Promise<Page> {
-    for (let attempt = 0; ; attempt++) {
-      try {
-        const host = (await this.#locate(this.#table())).get(partition)
-        const limit = Math.max(4, ROWS_PER_PAGE >> (2 * attempt))
-        const [page] = await this.#ask(host, { partitions: [partition], after, limit })
-        return page ?? rejectWith(503, 'The response has no page')
-      } catch (error) {
-        if (attempt === ATTEMPTS)
-          rejectWith(503, `The result lacks rows of partition ${partition}: ${messageOf(error)}`)
-        await sleep(this.#context.world.clock, 250 * attempt)
-      }
+    const policy: RetryPolicy = {
+      backoff: (failures) => 250 * failures,
+      retries: ATTEMPTS,
+      exhausted: (error) =>
+        rejectWith(503, `The result lacks rows of partition ${partition}: ${messageOf(error)}`),
     }
+    return await retry(this.#context.world, policy, async (failures) => {
+      const host = (await this.#locate(this.#table())).get(partition)
+      const limit = Math.max(4, ROWS_PER_PAGE >> (2 * failures))
+      const [page] = await this.#ask(host, { partitions: [partition], after, limit })
+      return page ?? rejectWith(503, 'The response has no page')
+    })
   }
 
   async #ask(

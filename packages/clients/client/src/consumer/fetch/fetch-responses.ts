@@ -1,6 +1,6 @@
+import { backoffMs } from '@samsa/ports'
 import { errors } from '@samsa/protocol'
 import type { FetchResponse } from '@samsa/protocol'
-import { backoffMs } from '../../backoff.ts'
 import type { Cluster } from '../../cluster.ts'
 import { KafkaClientError } from '../../kafka-client-error.ts'
 import { OffsetOutOfRangeError } from '../consumer-errors.ts'

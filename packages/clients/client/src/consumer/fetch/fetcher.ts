@@ -1,5 +1,5 @@
+import { backoffMs } from '@samsa/ports'
 import { FetchRequest, FetchResponse } from '@samsa/protocol'
-import { backoffMs } from '../../backoff.ts'
 import type { BrokerConnection } from '../../broker-connection.ts'
 import { needsRelease } from '../../broker-releases.ts'
 import { isTopicId } from '../../cluster.ts'

@@ -1,5 +1,5 @@
+import { backoffMs } from '@samsa/ports'
 import { OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse } from '@samsa/protocol'
-import { backoffMs } from '../../backoff.ts'
 import type { Cluster } from '../../cluster.ts'
 import { KafkaClientError } from '../../kafka-client-error.ts'
 import type { GroupOffsets } from '../../group/group-offsets.ts'

@@ -1,6 +1,6 @@
+import { backoffMs, retry } from '@samsa/ports'
 import { isThenable, messageOf } from '@samsa/stdx'
-import { backoffMs } from '../../backoff.ts'
-import { isOutage, waitOutOutage } from '../../outage.ts'
+import { isOutage } from '../../outage.ts'
 import type { ConsumerEngine } from '../consumer-engine.ts'
 import type { ConsumerRecord } from '../records/consumer-record.ts'
 import { PartitionRecords } from '../records/consumer-records.ts'
@@ -175,10 +175,11 @@ export class HandlerCalls<K, V> {
     to: 'retry-topic' | 'dead-letter',
     error: unknown,
   ): Promise<void> {
-    const { clock } = this.#engine.cluster.world
-    await waitOutOutage(
-      () => this.#failed.hand(record, to, error, clock.nowMs()),
-      (outage, failures) => this.#pauseForOutage(lane, outage, failures),
+    const { world } = this.#engine.cluster
+    const sleep = (_delayMs: number, outage: unknown, failures: number): Promise<void> =>
+      this.#pauseForOutage(lane, outage, failures)
+    await retry(world, { isRetriable: isOutage, sleep }, () =>
+      this.#failed.hand(record, to, error, world.clock.nowMs()),
     )
   }
 

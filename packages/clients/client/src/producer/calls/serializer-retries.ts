@@ -1,9 +1,8 @@
-import { Conditions } from '@samsa/ports'
+import { backoffMs, Conditions, retry } from '@samsa/ports'
 import { messageOf } from '@samsa/stdx'
-import { backoffMs } from '../../backoff.ts'
 import type { Cluster } from '../../cluster.ts'
 import type { Deadline } from '../../deadline.ts'
-import { waitOutOutage } from '../../outage.ts'
+import { isOutage } from '../../outage.ts'
 
 /** Failures that are further apart belong to different outages. */
 const OUTAGE_GAP_MS = 60_000
@@ -42,10 +41,11 @@ export class SerializerRetries {
 
   /** Repeats `attempt` while its service is not available. */
   async run(what: string, deadline: Deadline, attempt: () => Promise<void>): Promise<void> {
-    const attempts = waitOutOutage(attempt, async (error) => {
+    const sleep = async (_delayMs: number, error: unknown): Promise<void> => {
       if (!deadline.isOver) await this.backOff(error)
       if (deadline.isOver || this.#timers.isClosed) throw error
-    })
+    }
+    const attempts = retry(this.#cluster.world, { isRetriable: isOutage, sleep }, attempt)
     await deadline.race(what, attempts, () => this.failure)
   }
 

@@ -1,6 +1,7 @@
 import type { BrokerConfig } from '@samsa/config'
+import { backoffMs } from '@samsa/ports'
 import type { Clock, Logger, Random, Timer } from '@samsa/ports'
-import { AssertionFailure, exponentialDelayMs, Ring } from '@samsa/stdx'
+import { AssertionFailure, Ring } from '@samsa/stdx'
 
 /** The timers of tiered storage, so that none outlives the node. */
 export class Timers {
@@ -150,13 +151,8 @@ export class Task {
     const { config, world } = this.#dependencies
     const firstMs = config.static.get('remote.log.manager.task.retry.backoff.ms')
     const largestMs = config.static.get('remote.log.manager.task.retry.backoff.max.ms')
-    const delayMs = exponentialDelayMs(failures - 1, { firstMs, largestMs })
-    return (
-      delayMs *
-      (1 +
-        config.static.get('remote.log.manager.task.retry.jitter') *
-          (world.random.below(2001) / 1000 - 1))
-    )
+    const jitter = config.static.get('remote.log.manager.task.retry.jitter')
+    return backoffMs(failures - 1, world.random, { firstMs, largestMs, jitter })
   }
 }
 

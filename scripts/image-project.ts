@@ -25,8 +25,8 @@ for (const { folder } of own) {
     readFileSync(join(tarballs, 'packages', folder, 'package.json'), 'utf8'),
   )
   for (const [name, range] of Object.entries(peerDependencies)) {
-    // Plugins get Connect from the worker that loads them.
-    if (name === CONNECT || dependencies.has(name)) continue
+    // Plugins get Connect from the worker that loads them, and samsa has its build of Koffi.
+    if ([CONNECT, 'koffi'].includes(name) || dependencies.has(name)) continue
     if (name.startsWith('@samsa/')) throw new Error(`${folder} needs ${name}, which is not packed`)
     dependencies.set(name, range)
   }

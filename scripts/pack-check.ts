@@ -14,7 +14,7 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 
 import { root } from './command.ts'
 import { tarballFaults } from './pack/tarball-check.ts'
@@ -57,6 +57,7 @@ try {
   for (const publication of publications())
     if (!isConnectPlugin(publication.folder)) checkAlone(publication, nodes)
   checkTogether(nodes)
+  checkNativeCode()
   if (!isShort) {
     checkRunners()
     checkInstrumentation()
@@ -79,7 +80,7 @@ function checkAlone(
   nodes: readonly string[],
 ): void {
   const oldest = Number.parseInt(needed)
-  const project = newProject(`alone-${fileName}`)
+  const project = newProject(`alone-${basename(name)}`)
   run(project, 'npm', ...INSTALL, ...tarballs(fileName))
   checkSize(name, project)
   if (name === 'samsa') {
@@ -199,6 +200,12 @@ function checkTogether(nodes: readonly string[]): void {
   run(project, process.execPath, 'connect.mts')
   cpSync(`${root}scripts/pack/streams-program.ts`, join(project, 'streams.mts'))
   run(project, process.execPath, 'streams.mts')
+}
+
+/** The installed platform and the installed client, each alone in its project. */
+function checkNativeCode(): void {
+  const projects = ['alone-samsa', 'alone-client'].map((name) => join(folder, name))
+  run(folder, process.execPath, `${root}scripts/pack/native-code.ts`, ...projects)
 }
 
 function checkRunners(): void {

@@ -21,7 +21,7 @@ const { values: options } = parseArgs({
   options: {
     quick: { type: 'boolean', default: false },
     rows: { type: 'string', default: '' },
-    clients: { type: 'string', default: 'samsa,kafkajs,platformatic,confluent,java' },
+    clients: { type: 'string', default: 'samsa,installed,kafkajs,platformatic,confluent,java' },
     target: { type: 'string', default: 'both' },
     unpinned: { type: 'boolean', default: false },
     json: { type: 'string' },
@@ -284,7 +284,7 @@ for (const target of targets) {
         : `${shown(rate(client))}/s, ${shown(of(client, (measurement) => measurement.cpuSecondsPerMillion))} µs CPU, ${shown(of(client, (measurement) => measurement.residentMib))} MiB`,
     )
     const others = clients
-      .filter((client) => client !== 'samsa' && client !== 'java' && client !== 'frames')
+      .filter((client) => !['samsa', 'installed', 'java', 'frames'].includes(client))
       .map(rate)
       .filter((otherRate) => !Number.isNaN(otherRate))
     const best = Math.max(...others)

@@ -1,5 +1,5 @@
 // `node bench/src/io-threads.ts CHECKOUT|kafka [--pairs N] [--rows name,…] [--connections N]
-// [--pinned] [--without-koffi]`: compressed produce on all cores, beside another checkout of Samsa
+// [--pinned]`: compressed produce on all cores, beside another checkout of Samsa
 // in which `npm ci` has run, or Apache Kafka.
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
@@ -29,7 +29,6 @@ const { values, positionals } = parseArgs({
     rows: { type: 'string', default: Object.keys(rows).join() },
     connections: { type: 'string', default: '1' },
     pinned: { type: 'boolean', default: false },
-    'without-koffi': { type: 'boolean', default: false },
   },
 })
 const [peer = 'kafka'] = positionals
@@ -46,9 +45,7 @@ const mainThreadSeconds = ({ node: { pid } }: Session): number =>
 const generator = await buildGenerator()
 const options = { quick: true, pinned: values.pinned }
 const settings = { 'log.segment.delete.delay.ms': '0' }
-const preload = JSON.stringify(resolve(import.meta.dirname, 'without-koffi.cjs'))
-const environment = values['without-koffi'] ? { NODE_OPTIONS: `--require ${preload}` } : {}
-const samsa = { settings, environment }
+const samsa = { settings }
 await using other =
   peer === 'kafka'
     ? await Session.open('kafka', generator, options, { settings })

@@ -154,6 +154,7 @@ const internals = [
     'architecture',
     'principles',
     'verification',
+    'private-interfaces',
     '../../tests/README',
     '../../CONTRIBUTING',
   ]),

@@ -45,10 +45,11 @@ export interface Publication {
 const TYPES = { '@types/node': '*' }
 /** Native code that is quicker than ours: without it everything works. */
 const ACCELERATORS: ReadonlySet<string> = new Set(['@node-rs/crc32', 'lz4-napi', 'snappy'])
+/** Koffi's builds have no public interface of their own, so their version is exact. */
+const isKoffiBuild = (dependency: string): boolean => dependency.startsWith('@koromix/')
 /**
  * Used if the program has them. OpenTelemetry's API comes with the SDK that a program registers;
- * koffi reaches libraries of the machine, and its install script, which is not needed, would make
- * npm warn.
+ * koffi reaches the libraries of the machine where no build of it comes with the package.
  */
 const PEERS: Readonly<Record<string, string>> = { '@opentelemetry/api': '^1.0.0', koffi: '^3.0.0' }
 /** Optional peers of the two clients, whose size they would double. */
@@ -81,15 +82,16 @@ export function publishedManifest(
   bin: Readonly<Record<string, string>>,
 ): object {
   const { name, version, license, peerDependencies } = readManifest(publication.folder)
-  const used = Object.entries(foreignDependencies())
+  const isClient = ['client', 'kafkajs'].includes(publication.folder)
+  const used = Object.entries({ ...foreignDependencies(), ...PEERS })
     .filter(([dependency]) => code.includes(`"${dependency}"`) || code.includes(`("${dependency}/`))
     .filter(([dependency]) => !INLINED.has(dependency))
+    .filter(([dependency]) => !(isClient && isKoffiBuild(dependency)))
     .map(([dependency, wanted]): [string, string] => [
       dependency,
-      PEERS[dependency] ?? `^${wanted}`,
+      PEERS[dependency] ?? (isKoffiBuild(dependency) ? wanted : `^${wanted}`),
     ])
     .concat(Object.entries(TYPES))
-  const isClient = ['client', 'kafkajs'].includes(publication.folder)
   const isPeer = (dependency: string): boolean => {
     if (isClient && NOT_IN_CLIENTS.has(dependency)) return true
     return dependency in PEERS || isOptionalFeature(publication.folder, dependency)
@@ -99,7 +101,7 @@ export function publishedManifest(
   if (code.includes(`("${TESTING}")`)) peers.push([TESTING, `^${version}`])
   const others = used.filter(([dependency]) => !isPeer(dependency))
   const isOptional = ([dependency = '']: readonly (string | undefined)[]): boolean =>
-    ACCELERATORS.has(dependency)
+    ACCELERATORS.has(dependency) || isKoffiBuild(dependency)
   const hasCommands = Object.keys(bin).length > 0
   return {
     name,

@@ -7,6 +7,8 @@ interface Ownership {
   /** The files and folders that may have the code. */
   readonly owners: readonly string[]
   readonly code: RegExp
+  /** Whether strings and comments count as code. */
+  readonly inStrings?: true
   readonly what: string
 }
 
@@ -19,6 +21,17 @@ const OWNED: readonly Ownership[] = [
     owners: ['packages/server/broker/src/replicas/partitions/partition-leader.ts'],
     code: /\.(appendBriefly|appendChecked|maybeIncrementHighWatermark)\(/,
     what: 'only PartitionLeader writes to a partition that this node leads and moves its high watermark',
+  },
+  {
+    within: 'packages/',
+    owners: [
+      'packages/kafka/protocol/src/compression/zlib-',
+      'packages/foundation/node-runtime/src/read-buffer.ts',
+      'packages/foundation/node-runtime/src/tls/server-handshake.ts',
+    ],
+    code: /\b_(handle|writeState|readableState|writableState|tlsError)\b|\bprocess\.binding\b/,
+    inStrings: true,
+    what: "a private name of Node's needs a fallback and a row in docs/internals/private-interfaces.md",
   },
   {
     within: 'packages/',
@@ -64,11 +77,11 @@ export function ownerFindings(
 ): Finding[] {
   const found: Finding[] = []
   for (const { path, isTest, lines } of sources.values()) {
-    for (const { within, owners, code, what } of OWNED) {
+    for (const { within, owners, code, inStrings, what } of OWNED) {
       const isExempt = isTest || owners.some((owner) => path.startsWith(owner))
       if (isExempt || !path.startsWith(within)) continue
       lines.forEach((line, index) => {
-        if (code.test(codeOf(line))) found.push({ path, line: index + 1, what })
+        if (code.test(inStrings ? line : codeOf(line))) found.push({ path, line: index + 1, what })
       })
     }
   }

@@ -7,6 +7,7 @@ import { values } from './values.ts'
 
 const OPENERS: { readonly [client: string]: () => Promise<{ open: OpenClient }> } = {
   samsa: () => import('./samsa.ts'),
+  installed: () => import('./installed.ts'),
   kafkajs: () => import('./kafkajs.ts'),
   platformatic: () => import('./platformatic.ts'),
   confluent: () => import('./confluent.ts'),

@@ -9,7 +9,7 @@ const PAGE_BYTES = 4096
 let loaded: { readonly isCached: IsCached | undefined } | undefined
 
 /**
- * Uses Linux's `cachestat` (from 6.5 on) with the optional package `koffi`; undefined if it is not
+ * Uses Linux's `cachestat` (from 6.5 on) with Koffi; undefined if it is not
  * available.
  */
 export function systemPageCache(): IsCached | undefined {

@@ -17,7 +17,7 @@ const HEAD_FLAGS = 0x40 | 0x4000 | 0x8000
 let loaded: { readonly sendFile: SendFile | undefined } | undefined
 
 /**
- * Loads Linux's `sendfile` with the optional package `koffi`. The kernel then sends pages of its
+ * Loads Linux's `sendfile` with Koffi. The kernel then sends pages of its
  * cache without a copy. Loaded for the first large response; undefined on other systems.
  */
 export function systemSendFile(): SendFile | undefined {

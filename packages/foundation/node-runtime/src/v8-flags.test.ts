@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
+import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
 
 const PROGRAM = `
@@ -48,4 +49,12 @@ test('the heap limit of a thread can apply although the process has a larger one
   const output = execFileSync(process.execPath, [...flags, '--eval', program], { encoding: 'utf8' })
   const [before, after] = JSON.parse(output)
   assert.ok(before >= 900 && after < 32, output)
+})
+
+test('this V8 knows each flag; it would ignore another one, with a message', () => {
+  const known = execFileSync(process.execPath, ['--v8-options'], { encoding: 'utf8' })
+  const source = readFileSync(new URL('./v8-flags.ts', import.meta.url), 'utf8')
+  const flags = [...source.matchAll(/setFlagsFromString\(.--(?:no-)?([\w-]+)/g)]
+  assert.ok(flags.length > 0)
+  for (const [, flag] of flags) assert.ok(known.includes(`  --${flag} (`), flag)
 })

@@ -8,7 +8,7 @@ import type { LibraryFunction } from '../native/koffi.ts'
 let loaded: { readonly syncfs: LibraryFunction | undefined } | undefined
 
 /**
- * Flushes a volume with Linux's `syncfs` and the optional package `koffi`, in the thread pool.
+ * Flushes a volume with Linux's `syncfs` and Koffi, in the thread pool.
  * Fails with ENOSYS if they are not available.
  */
 export function syncVolumeLater(path: string, done: Completion): void {

@@ -1,5 +1,3 @@
-import { createRequire } from 'node:module'
-
 export interface LibraryFunction {
   (...values: unknown[]): number
   /** Runs the call in the thread pool. The last value is the callback. */
@@ -22,15 +20,25 @@ export interface Koffi {
 }
 
 /**
- * Loads the optional package `koffi`, which calls native libraries. It is loaded when it is needed,
- * and only in Node.
+ * Koffi's own builds for Linux. Samsa depends on them directly, because the package `koffi` adds
+ * only a loader and an install script, at which npm warns and pnpm stops.
  */
+const BUILDS: Readonly<Record<string, string>> = {
+  'linux-x64': '@koromix/koffi-linux-x64',
+  'linux-arm64': '@koromix/koffi-linux-arm64',
+}
+
+/** Loads Koffi, which calls native libraries. Undefined if it is not installed, or outside Node. */
 export function loadKoffi(): Koffi | undefined {
   if (process.versions['bun'] !== undefined || process.versions['deno'] !== undefined)
     return undefined
+  const build = BUILDS[`${process.platform}-${process.arch}`]
+  return (build === undefined ? undefined : load(build)) ?? load('koffi')
+}
+
+function load(name: string): Koffi | undefined {
   try {
-    const loaded: Koffi | { readonly default: Koffi } = createRequire(import.meta.url)('koffi')
-    return 'default' in loaded ? loaded.default : loaded
+    return process.getBuiltinModule('node:module').createRequire(import.meta.url)(name)
   } catch {
     return undefined
   }

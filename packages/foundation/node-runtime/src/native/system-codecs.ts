@@ -19,7 +19,7 @@ const CODECS: {
 }
 
 /**
- * Loads a codec of the system with the optional package `koffi`: libdeflate for gzip (which needs
+ * Loads a codec of the system with Koffi: libdeflate for gzip (which needs
  * half the time of zlib at the same level), the zstd library in Node, liblz4 and libsnappy. They
  * keep their state between calls and write into memory of the caller, while `node:zlib` creates a
  * stream and buffers for every call. Returns undefined if the library is missing. The first call

@@ -128,6 +128,17 @@ test('threads start for connections under load, up to their count', async (t) =>
   await once(second.client, 'data')
 })
 
+test('a Node that cannot move sockets keeps TLS on the loop, and says so', async (t) => {
+  const { getOwnPropertySymbols } = Object
+  t.mock.method(Object, 'getOwnPropertySymbols', (owner: object) =>
+    getOwnPropertySymbols(owner).filter(({ description }) => !description?.includes('transfer')),
+  )
+  const server = await listen(t, new NetworkThreads())
+  const { mock } = t.mock.method(server.policy.logger, 'warn')
+  assert.equal((await server.open()).isInThread, false)
+  assert.match(String(mock.calls[0]?.arguments[0]), /stays on the event loop/)
+})
+
 test('busy connections that could have had a thread are reported once', (t) => {
   const logger = createLogging({ level: 'OFF' }).logger('test')
   const { mock } = t.mock.method(logger, 'warn')

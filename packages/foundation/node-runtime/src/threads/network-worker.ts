@@ -25,7 +25,7 @@ function receive(event: Command | BytesEvent): void {
     case 'context': {
       const { secureOptions, clientAuth } = event[2]
       const secureContext = nodeTls().createSecureContext(secureOptions)
-      return void contexts.set(event[1], { secureContext, clientAuth })
+      return void contexts.set(event[1], { secureContext, secureOptions, clientAuth })
     }
     case 'accept':
       return accept(event[1], event[2])

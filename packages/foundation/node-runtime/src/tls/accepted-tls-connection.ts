@@ -22,7 +22,7 @@ import { descriptorOf, readDecrypted } from '../read-buffer.ts'
 import { formatSubject } from './distinguished-name.ts'
 import { HandshakeQueue } from './handshake-queue.ts'
 import type { Handshake } from './handshake-queue.ts'
-import { nodeTls } from './node-modules.ts'
+import { startHandshake } from './server-handshake.ts'
 import type { ServerContext } from './tls-context.ts'
 
 /** The default of `socket.connection.setup.timeout.max.ms`, after which Kafka's clients give up. */
@@ -136,37 +136,26 @@ export class AcceptedTlsConnection implements Connection {
   readonly #handshake: Handshake = (ended) => {
     if (this.#socket.destroyed) return ended()
     this.#state = 'started'
-    const { secureContext, clientAuth } = this.#context()
-    const isRequired = clientAuth === 'required'
-    const options = {
-      isServer: true,
-      secureContext,
-      requestCert: clientAuth !== 'none',
-      rejectUnauthorized: isRequired,
-      ...(this.#offersHttp2 && { ALPNProtocols: ['h2', 'http/1.1'] }),
-    }
+    const context = this.#context()
     const plain = this.#socket
-    const socket = new (nodeTls().TLSSocket)(plain, options)
-    this.#socket = socket
-    // Outside a `tls.Server`, Node reports errors after the handshake only with the second of these
-    // events.
-    for (const event of ['error', '_tlsError'])
-      socket.on(event, (cause) => {
+    this.#socket = startHandshake(plain, context, this.#offersHttp2, {
+      failed: (cause) => {
         // Node drops OpenSSL's own alert if the client is so fast that a write is still pending.
         if (systemCode(cause) === NO_CERTIFICATE) sendAlert(plain)
         this.#fail(networkError(cause))
-      })
-    socket.once('close', ended)
-    socket.once('secure', () => {
-      ended()
-      try {
-        this.tls = verifiedSession(socket, isRequired)
-      } catch (error) {
-        sendAlert(plain)
-        return this.#fail(new NetworkError(TLS_FAILED, messageOf(error)))
-      }
-      this.#open(socket)
+      },
+      secured: (socket, distrust) => {
+        ended()
+        try {
+          this.tls = verifiedSession(socket, context.clientAuth === 'required', distrust)
+        } catch (error) {
+          sendAlert(plain)
+          return this.#fail(new NetworkError(TLS_FAILED, messageOf(error)))
+        }
+        this.#open(socket)
+      },
     })
+    this.#socket.once('close', ended)
   }
 
   #open(socket: Socket): void {
@@ -224,18 +213,17 @@ function beginsWithHandshake(socket: Socket): boolean {
  * Throws unless the client's certificate is trusted, or may be missing. Node leaves this check to
  * the owner of the socket.
  */
-function verifiedSession(socket: TLSSocket, isCertificateRequired: boolean): TlsSession {
+function verifiedSession(
+  socket: TLSSocket,
+  isCertificateRequired: boolean,
+  distrust: Error | null,
+): TlsSession {
   const certificate = socket.getPeerX509Certificate()
   const peerSubject = certificate && formatSubject(certificate.raw)
   if (peerSubject === undefined) {
     if (isCertificateRequired) throw new Error('the client has sent no certificate')
-  } else {
-    // Undocumented. If a version of Node lacks it, this throws and the client is rejected.
-    const handle: { verifyError(): Error | null } = Reflect.get(socket, '_handle')
-    const problem = handle.verifyError()
-    if (problem !== null)
-      throw new Error(`the certificate of ${peerSubject} is not trusted: ${problem.message}`)
-  }
+  } else if (distrust !== null)
+    throw new Error(`the certificate of ${peerSubject} is not trusted: ${distrust.message}`)
   return {
     version: socket.getProtocol() ?? '',
     cipherSuite: socket.getCipher().standardName,

@@ -20,7 +20,7 @@ import { formatSubject } from './distinguished-name.ts'
 import { nodeCrypto, nodeTls } from './node-modules.ts'
 
 /** What the handshake of a listener needs. */
-export type ServerContext = Pick<NodeTlsContext, 'secureContext' | 'clientAuth'>
+export type ServerContext = Pick<NodeTlsContext, 'secureContext' | 'secureOptions' | 'clientAuth'>
 
 /** The same as data, from which another thread builds its own context. */
 export interface ServerOptions {
@@ -38,13 +38,13 @@ export class NodeTlsContext implements TlsContext {
   readonly chain: readonly Certificate[]
   readonly trusted: readonly Certificate[]
   readonly secureContext: SecureContext
+  readonly secureOptions: SecureContextOptions
   readonly clientAuth: NonNullable<TlsSettings['clientAuth']>
   /** Undefined with `nodeOptions`, which may contain functions. */
   readonly serverOptions: ServerOptions | undefined
   readonly #chain: readonly X509Certificate[]
   readonly #trusted: readonly X509Certificate[] | undefined
   readonly #connectOptions: ConnectionOptions
-  readonly #secureOptions: SecureContextOptions
   /** The last session ticket of each server, by `host:port`. */
   readonly #sessions = new Map<string, Buffer>()
 
@@ -84,8 +84,8 @@ export class NodeTlsContext implements TlsContext {
         // With the same keys, a session of one thread can be resumed in another.
         ticketKeys: nodeCrypto().randomBytes(TICKET_KEYS_BYTES),
       }
-      this.#secureOptions = secureOptions
-      this.secureContext = nodeTls().createSecureContext({ ...secureOptions, ...nodeOptions })
+      this.secureOptions = { ...secureOptions, ...nodeOptions }
+      this.secureContext = nodeTls().createSecureContext(this.secureOptions)
       this.serverOptions = nodeOptions === undefined ? { secureOptions, clientAuth } : undefined
     } catch (error) {
       throw new TlsSettingsError(`The TLS settings cannot be used: ${messageOf(error)}`)
@@ -114,8 +114,9 @@ export class NodeTlsContext implements TlsContext {
    * `checkIdentity`.
    */
   threadOptions(host: string): ConnectionOptions {
-    const { checkServerIdentity: _check, session: _session, ...options } = this.#connectOptions
-    return { ...this.#secureOptions, servername: isIP(host) === 0 ? host : undefined, ...options }
+    const all = { ...this.secureOptions, ...this.#connectOptions }
+    const { checkServerIdentity: _check, session: _session, ...options } = all
+    return { servername: isIP(host) === 0 ? host : undefined, ...options }
   }
 
   /** Returns why a certificate with a trusted chain is not that of the host; undefined if it is. */

@@ -27,6 +27,8 @@ import { nodeDisk } from '../disk/disk.ts'
 import { createLogging } from '../logging/logging.ts'
 import { createNodeNetwork } from '../network.ts'
 import { NetworkThreads } from '../threads/network-threads.ts'
+import { tlsInternals } from './server-handshake.ts'
+import { NodeTlsContext } from './tls-context.ts'
 
 const threads = new NetworkThreads()
 after(() => threads.close())
@@ -55,11 +57,19 @@ async function keystore(
   return store(key + certificate + issuer.certificate)
 }
 
-/** Runs a test with its connections on the event loop, and again with them in a network thread. */
+/** Runs a test with its connections on the event loop, in a network thread, and by the fallback. */
 function test(name: string, body: (t: TestContext) => Promise<void>): void {
   nodeTest(name, body)
   nodeTest(`${name}${IN_THREAD}`, body)
+  nodeTest(`${name}, without Node's private names`, (t) => {
+    t.mock.method(tlsInternals, 'areKnown', () => false)
+    return body(t)
+  })
 }
+
+nodeTest('this Node has the private names of TLS sockets', () => {
+  assert.ok(tlsInternals.areKnown(new NodeTlsContext({ keystore: node })))
+})
 
 const sendBack = (connection: Connection, chunk: Uint8Array): void =>
   void connection.write([Buffer.from(chunk)])

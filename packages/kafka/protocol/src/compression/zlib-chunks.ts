@@ -1,7 +1,11 @@
 import { CompressionError } from './compression-error.ts'
+import { DecompressionBuffer } from './decompression-buffer.ts'
 import { lastFlush, openEngine } from './zlib-engine.ts'
 import type { ZlibCodec } from './zlib-engine.ts'
-import { fault } from './zlib.ts'
+import { decompressGzip, decompressZstd, fault } from './zlib.ts'
+
+/** Without an engine, only Node's public functions remain, which return all output at once. */
+const MAX_BYTES_AT_ONCE = 256 * 1024 * 1024
 
 /**
  * Members or frames one after another, in pieces of at most `chunkBytes`, each valid until the
@@ -11,12 +15,15 @@ export function* zlibChunks(
   codec: ZlibCodec,
   bytes: Uint8Array,
   chunkBytes: number,
+  open = openEngine,
 ): Generator<Buffer, void, undefined> {
-  const engine = openEngine(codec)
-  if (engine === undefined)
-    throw new Error(
-      `Node ${process.version} has another zlib than known: large batches cannot be read`,
-    )
+  const engine = open(codec)
+  if (engine === undefined) {
+    const decompress = codec === 'gzip' ? decompressGzip : decompressZstd
+    const all = decompress(bytes, new DecompressionBuffer(), MAX_BYTES_AT_ONCE)
+    for (let at = 0; at < all.length; at += chunkBytes) yield all.subarray(at, at + chunkBytes)
+    return
+  }
   const output = Buffer.allocUnsafeSlow(chunkBytes)
   try {
     for (let at = 0; ;) {

@@ -4,6 +4,7 @@ import { gunzipSync, gzipSync, zstdCompressSync, zstdDecompressSync } from 'node
 import { decompress } from './codec.ts'
 import { DecompressionBuffer } from './decompression-buffer.ts'
 import { offerSystemCodecs } from './system-codecs.ts'
+import { zlibChunks } from './zlib-chunks.ts'
 import { reusedDecompressor } from './zlib-engine.ts'
 
 const text = Buffer.from(Array.from({ length: 60 }, (_, index) => index * 7919).join(',"id":'))
@@ -30,6 +31,14 @@ for (const [codec, pack, unpack] of [
     }
     for (const room of [1, text.length - 1, text.length]) assert.equal(check(packed, room), -1)
     assert.equal(check(Buffer.concat([packed, Buffer.from('more')])), -1)
+  })
+
+  test(`${codec}: a runtime without Node's private engine reads the same chunks`, () => {
+    const read = (source: Buffer) => [...zlibChunks(codec, source, 100, () => undefined)]
+    const chunks = read(Buffer.concat([packed, packed]))
+    assert.ok(chunks.every(({ length }) => length <= 100))
+    assert.deepEqual(Buffer.concat(chunks), Buffer.concat([text, text]))
+    assert.throws(() => read(packed.subarray(0, -9)), { fault: 'truncated' })
   })
 
   test(`${codec}: without a system library, much data is written into reused memory`, (context) => {

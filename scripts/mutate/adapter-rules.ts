@@ -242,11 +242,13 @@ export const adapterRules: Readonly<Record<string, readonly Rule[]>> = {
       line: 'A role grants',
       faults: [{ file: 'roles.ts', code: "['TOPIC', 'READ']", broken: "['TOPIC', 'ALL']" }],
     },
+  ],
+  masks: [
     {
       line: 'origin is unknown',
       faults: [
         {
-          file: 'masks/topic-masks.ts',
+          file: 'topic-masks.ts',
           code: 'if (sources === undefined) return this.rules',
           broken: 'if (sources === undefined) return []',
         },

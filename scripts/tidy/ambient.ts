@@ -6,7 +6,7 @@ import type { Finding, Source } from './sources.ts'
  * platform.
  */
 const exempt =
-  /^(packages\/[^/]+\/(node-runtime|terminal|platform|kafka-tools|cli|samsa|console|monitor)\/|examples\/|scripts\/|bench\/|tests\/)/
+  /^(packages\/[^/]+\/(node-runtime|terminal|platform|kafka-tools|cli|samsa|console|monitor|waits)\/|examples\/|scripts\/|bench\/|tests\/)/
 
 const forbidden: readonly (readonly [RegExp, string])[] = [
   [

@@ -46,7 +46,15 @@ const HTTP: readonly Single[] = []
 const SERVICES: readonly Single[] = []
 
 /** What tests share. */
-const TESTS: readonly Single[] = []
+const TESTS: readonly Single[] = [
+  {
+    sign: /\bfunction (until|eventually|waitFor|waitUntil)(<\w+>)?\((\w+: string, )?\w+: \(\) =>/,
+    example: 'async function until(holds: () => boolean): Promise<void> {',
+    use: 'until or eventually',
+    home: 'testing/waits/',
+    inTests: true,
+  },
+]
 
 export const SINGLES = [SCALARS, JSON_TEXT, TYPES, FRAMINGS, SETTINGS, HTTP, SERVICES, TESTS].flat()
 

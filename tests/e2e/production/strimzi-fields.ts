@@ -1,10 +1,8 @@
 // Sets each field of Strimzi's CRDs by itself. It must change the output or be named.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { convertStrimzi } from '../../../packages/apps/cli/src/strimzi/conversion.ts'
-import { parseResources } from '../../../packages/apps/cli/src/strimzi/documents.ts'
-import { isList, isMap } from '../../../packages/apps/cli/src/strimzi/field.ts'
-import type { Fields } from '../../../packages/apps/cli/src/strimzi/field.ts'
+import { convertStrimzi, isList, isMap, parseResources } from '@samsa/strimzi'
+import type { Fields } from '@samsa/strimzi'
 import { testsDir } from '../../harness/artifacts.ts'
 import type { Suite } from '../../harness/suite.ts'
 import { strimziFiles } from './strimzi-files.ts'

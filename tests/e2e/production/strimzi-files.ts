@@ -1,8 +1,8 @@
 // Strimzi's own CRDs and sample resources.
 import { existsSync, globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { parseResources } from '../../../packages/apps/cli/src/strimzi/documents.ts'
-import type { Input } from '../../../packages/apps/cli/src/strimzi/documents.ts'
+import { parseResources } from '@samsa/strimzi'
+import type { Input } from '@samsa/strimzi'
 import { cacheDir } from '../../harness/artifacts.ts'
 import { mustRun } from '../../harness/children.ts'
 

@@ -24,7 +24,7 @@ import { schemas } from './schemas/command-line.ts'
 import { doctor } from './doctor/command-line.ts'
 import { secure } from './security/command-line.ts'
 import { streams } from './streams/command-line.ts'
-import { strimzi } from './strimzi/command-line.ts'
+import { strimzi } from './commands/strimzi.ts'
 import {
   consume,
   GROUP_VERBS,

@@ -5,10 +5,10 @@ import { test } from 'node:test'
 import type { TestContext } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { startKafka } from '@samsa/testing'
+import { until } from '@samsa/waits'
 import original from 'kafkajs'
 import { Kafka } from '../src/index.ts'
 import type { ConsumerConfig, ConsumerRunConfig } from '../src/index.ts'
-import { until } from './until.ts'
 
 const libraries = { kafkajs: original.Kafka as unknown as typeof Kafka, samsa: Kafka }
 const BACKLOG = 300
@@ -78,7 +78,7 @@ for (const [library, Client] of Object.entries(libraries)) {
               await member(t, 'long'),
             ]
             await first.consumer.run({ ...handler(work), partitionsConsumedConcurrently })
-            await until('a message', () => seen.length > 0)
+            await until(() => seen.length > 0, 'a message')
             await second.consumer.run(handler(work))
             isSlow = false
             assert.ok(!seen.some((id) => id.endsWith(`@${BACKLOG / 2 - 1}`)))
@@ -106,7 +106,7 @@ for (const [library, Client] of Object.entries(libraries)) {
               if (id === '0@0') Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 210)
             }),
           )
-          await until('the commit', () => commits.includes(10))
+          await until(() => commits.includes(10), 'the commit')
           assert.match(steps.join(' '), /0@0 heartbeat/)
         },
       )
@@ -115,7 +115,7 @@ for (const [library, Client] of Object.entries(libraries)) {
         const { consumer, commits } = await member(t, 'ten')
         let calls = 0
         await consumer.run(handler(async () => assert.notEqual(++calls, 4)))
-        await until('the commit', () => commits.includes(10))
+        await until(() => commits.includes(10), 'the commit')
         assert.deepEqual([commits, calls], [[3, 10], 11])
       })
     }
@@ -141,7 +141,7 @@ for (const [library, Client] of Object.entries(libraries)) {
               }
             },
           })
-          await until('the commit', () => commits.includes(10))
+          await until(() => commits.includes(10), 'the commit')
           const committed = error === 'UNKNOWN_MEMBER_ID' ? [] : [2]
           assert.deepEqual(
             [thrown, jobs, crashes],
@@ -164,7 +164,7 @@ for (const [library, Client] of Object.entries(libraries)) {
       await suite.test(`the commits of eachMessage with ${JSON.stringify(config)}`, async (t) => {
         const { consumer, commits } = await member(t, 'ten')
         await consumer.run({ ...config, eachMessage: () => sleep(4) })
-        await until('the commit', () => commits.includes(10))
+        await until(() => commits.includes(10), 'the commit')
         assert.deepEqual(commits, expected)
       })
     }
@@ -203,7 +203,7 @@ for (const [library, Client] of Object.entries(libraries)) {
             const { offset } = payload.message
             seen.push(offset)
             if (offset === '1')
-              void until('the commit', () => commits.includes(2)).then(payload.pause())
+              void until(() => commits.includes(2), 'the commit').then(payload.pause())
             if (offset === '3') consumer.seek({ topic: 'ten', partition: 0, offset: '6' })
             if (offset === '7') disconnected.resolve(consumer.disconnect())
             await sleep(1)

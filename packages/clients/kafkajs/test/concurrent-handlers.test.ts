@@ -2,9 +2,9 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { setTimeout } from 'node:timers/promises'
 import { startKafka } from '@samsa/testing'
+import { until } from '@samsa/waits'
 import { Kafka } from '../src/index.ts'
 import type { EachMessagePayload } from '../src/index.ts'
-import { until } from './until.ts'
 
 async function member(
   brokers: string,
@@ -32,11 +32,11 @@ test('a rebalance waits for concurrent handlers', { timeout: 60_000 }, async () 
     await setTimeout(300)
   }
   const first = await member(broker.bootstrapServers, handle)
-  await until('the first message', () => seen.length === 1)
+  await until(() => seen.length === 1, 'the first message')
   first.on(first.events.REBALANCING, rebalancing.resolve)
   const second = await member(broker.bootstrapServers, handle)
   await broker.produce('t', [{ value: 'b' }])
-  await until('the second message', () => seen.includes('1'))
+  await until(() => seen.includes('1'), 'the second message')
   await Promise.all([first.disconnect(), second.disconnect()])
   assert.deepEqual(seen, ['0', '1'])
 })
@@ -54,7 +54,7 @@ test('resume does not start a second handler for a partition', { timeout: 60_000
     }
     steps.push(message.offset)
   })
-  await until('both messages', () => steps.length >= 2)
+  await until(() => steps.length >= 2, 'both messages')
   await consumer.disconnect()
   assert.deepEqual(steps, ['0', '1'])
 })
@@ -71,10 +71,10 @@ test(
       if (steps.push('start') === 1) await rejoined.promise.then(() => setTimeout(500))
       steps.push('end')
     })
-    await until('the first message', () => steps.length === 1)
+    await until(() => steps.length === 1, 'the first message')
     consumer.on(consumer.events.GROUP_JOIN, rejoined.resolve)
     broker.faults.fail('Heartbeat', { error: 'ILLEGAL_GENERATION', next: 1 })
-    await until('the repeated message', () => steps.length >= 4)
+    await until(() => steps.length >= 4, 'the repeated message')
     await consumer.disconnect()
     assert.deepEqual(steps, ['start', 'end', 'start', 'end'])
   },
@@ -92,15 +92,15 @@ test('a failure in one partition repeats no message of another', { timeout: 60_0
   let calls = 0
   const handle = async ({ message }: EachMessagePayload): Promise<void> => {
     const isFirst = ++calls === 1
-    await until('both handlers', () => calls >= 2)
+    await until(() => calls >= 2, 'both handlers')
     if (isFirst) throw new Error('fails once')
     await setTimeout(200)
     handled.push(String(message.value))
   }
   const consumer = await member(broker.bootstrapServers, handle, false)
-  await until('the first messages', () => handled.length >= 2)
+  await until(() => handled.length >= 2, 'the first messages')
   await produce('b')
-  await until('the second messages', () => handled.length >= 4)
+  await until(() => handled.length >= 4, 'the second messages')
   await consumer.disconnect()
   assert.deepEqual(handled, ['a', 'a', 'b', 'b'])
 })

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { startKafka } from '@samsa/testing'
+import { until } from '@samsa/waits'
 import { AssignerProtocol, Kafka, logLevel } from '../src/index.ts'
 import type {
   ConsumerEndBatchProcessEvent,
@@ -9,7 +10,6 @@ import type {
   ConsumerGroupJoinEvent,
   RequestEvent,
 } from '../src/index.ts'
-import { until } from './until.ts'
 
 async function withTopic(
   broker: { readonly bootstrapServers: string },
@@ -44,7 +44,7 @@ test('events are emitted for requests, fetches and the group', { timeout: 60_000
   await consumer.connect()
   await consumer.subscribe({ topics: ['heard'], fromBeginning: true })
   await consumer.run({ eachMessage: async () => {} })
-  await until('a fetch', () => fetches.length > 0)
+  await until(() => fetches.length > 0, 'a fetch')
   const [versions] = requests
   assert.equal(versions?.payload.apiName, 'ApiVersions')
   assert.equal(versions?.payload.broker, broker.bootstrapServers)
@@ -101,13 +101,13 @@ test(
     const transaction = await producer.transaction()
     await transaction.send({ topic: 'aborted', messages: [{ value: 'never seen' }] })
     await transaction.abort()
-    await until('the empty batch', () => batches.some(({ payload }) => payload.lastOffset === '1'))
+    await until(() => batches.some(({ payload }) => payload.lastOffset === '1'), 'the empty batch')
     assert.ok(batches.every(({ payload }) => payload.batchSize === 0))
     assert.equal(seen, 0)
-    await until('the commit', async () => {
+    await until(async () => {
       const [offsets] = await admin.fetchOffsets({ groupId: 'readers', topics: ['aborted'] })
       return offsets?.partitions[0]?.offset === '2'
-    })
+    }, 'the commit')
     await producer.disconnect()
     await consumer.disconnect()
     await admin.disconnect()
@@ -142,11 +142,11 @@ test(
     consumer.seek({ topic: 'sought', partition: 0, offset: '2' })
     consumer.pause([{ topic: 'sought', partitions: [1] }])
     await running
-    await until('the last message', () => seen.length > 0)
+    await until(() => seen.length > 0, 'the last message')
     assert.deepEqual(seen, ['0-2'])
     assert.deepEqual(consumer.paused(), [{ topic: 'sought', partitions: [1] }])
     consumer.resume([{ topic: 'sought' }])
-    await until('the other partition', () => seen.length === 4)
+    await until(() => seen.length === 4, 'the other partition')
     assert.deepEqual(seen.slice(1), ['1-0', '1-1', '1-2'])
     await consumer.disconnect()
     await producer.disconnect()

@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { startKafka } from '@samsa/testing'
+import { until } from '@samsa/waits'
 import { Kafka } from '../src/index.ts'
-import { until } from './until.ts'
 
 for (const autoCommit of [true, false]) {
   test(
@@ -31,14 +31,14 @@ for (const autoCommit of [true, false]) {
       // The offsets are known after the first fetch.
       await new Promise((resolve) => setTimeout(resolve, 300))
       await broker.produce('t', [{ value: 'first', partition: 0 }])
-      await until('the first message', () => seen.length === 1)
+      await until(() => seen.length === 1, 'the first message')
       await broker.produce('t', [{ value: 'second', partition: 0 }])
       await crashed
       // Written while the consumer is stopped, to a partition without earlier messages.
       await broker.produce('t', [{ value: 'meanwhile', partition: 1 }])
       await until(
-        'all messages',
         () => seen.includes('meanwhile') && seen.filter((value) => value === 'second').length === 2,
+        'all messages',
       )
       // Messages that were not committed are read again.
       assert.equal(seen.filter((value) => value === 'first').length, autoCommit ? 1 : 2)
@@ -72,7 +72,7 @@ test(
     await rebalancing
     const offsets = async () =>
       (await broker.groups.offsets('g')).map(({ partition, offset }) => [partition, offset])
-    await until('both places are kept', async () => (await offsets()).length === 2)
+    await until(async () => (await offsets()).length === 2, 'both places are kept')
     assert.deepEqual(await offsets(), [
       [0, 0],
       [1, 0],
@@ -81,7 +81,7 @@ test(
       { value: 'a', partition: 0 },
       { value: 'b', partition: 1 },
     ])
-    await until('both messages', () => seen.length === 2)
+    await until(() => seen.length === 2, 'both messages')
     await Promise.all([first.disconnect(), (await second).disconnect()])
   },
 )

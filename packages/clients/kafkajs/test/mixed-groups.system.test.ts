@@ -5,9 +5,9 @@ import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 import { after, describe, test } from 'node:test'
 import { startKafka } from '@samsa/testing'
+import { until } from '@samsa/waits'
 import original from 'kafkajs'
 import { AssignerProtocol, Kafka } from '../src/index.ts'
-import { until } from './until.ts'
 
 const broker = await startKafka()
 const admin = new Kafka({ brokers: [broker.bootstrapServers], logLevel: 0 }).admin()
@@ -66,14 +66,14 @@ const others: Record<string, Join> = {
 }
 
 async function shared(name: string, count: number): Promise<void> {
-  await until(`${count} members share the partitions`, async () => {
+  await until(async () => {
     const [group] = (await admin.describeGroups([name])).groups
     const shares = group?.members.map(
       ({ memberAssignment }) =>
         AssignerProtocol.MemberAssignment.decode(memberAssignment)?.assignment[name],
     )
     return shares?.filter((share) => share?.length === 4 / count).length === count
-  })
+  }, `${count} members share the partitions`)
 }
 
 describe('mixed groups', { concurrency: true }, () => {
@@ -90,7 +90,7 @@ describe('mixed groups', { concurrency: true }, () => {
           name,
           [0, 1, 2, 3].map((partition) => ({ partition, value: `${partition}` })),
         )
-        await until('both have read', () => first.values.length >= 2 && second.values.length >= 2)
+        await until(() => first.values.length >= 2 && second.values.length >= 2, 'both have read')
         assert.deepEqual([...first.values, ...second.values].sort(), ['0', '1', '2', '3'])
         assert.equal((leads ? first : second).isLeader, leads)
       })

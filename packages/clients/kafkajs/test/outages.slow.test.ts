@@ -5,10 +5,10 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { unsecuredToken } from '@samsa/auth'
 import { startKafka } from '@samsa/testing'
 import type { TestKafka } from '@samsa/testing'
+import { until } from '@samsa/waits'
 import { Kafka } from '../src/index.ts'
 import type { KafkaConfig, Mechanism } from '../src/index.ts'
 import { outcome, Trial } from './differential/trial.ts'
-import { until } from './until.ts'
 
 const SHORT = { retries: 2, initialRetryTime: 20 }
 const EXCEEDED = 'KafkaJSNumberOfRetriesExceeded 2'
@@ -55,10 +55,10 @@ async function reading(trial: Trial, config: Partial<KafkaConfig>, handled?: () 
       seen.values.push(String(message.value))
     },
   })
-  await until('it reads', () => seen.values.length > 0)
+  await until(() => seen.values.length > 0, 'it reads')
   const readsAgain = async (): Promise<void> => {
     await trial.broker.produce('t', 'after')
-    await until('it reads again', () => seen.values.includes('after'))
+    await until(() => seen.values.includes('after'), 'it reads again')
   }
   return { ...seen, readsAgain }
 }
@@ -137,7 +137,7 @@ describe('outages', { concurrency: true }, () => {
     let password = 'b'
     const { restarts } = await reading(trial, { brokers, sasl: customPlain(() => password) })
     password = 'x'
-    await until('it has crashed', () => restarts.length > 0)
+    await until(() => restarts.length > 0, 'it has crashed')
     assert.deepEqual(restarts, [false])
   })
 
@@ -149,7 +149,7 @@ describe('outages', { concurrency: true }, () => {
       const run = await reading(trial, { brokers, retry: SHORT })
       isDown = true
       await broker.stop()
-      await until('it has crashed often', () => run.restarts.length > 4)
+      await until(() => run.restarts.length > 4, 'it has crashed often')
       await broker.start()
       isDown = false
       // The group waits for the member that could not leave.
@@ -243,7 +243,7 @@ describe('outages', { concurrency: true }, () => {
       const commits = broker.faults.drop('OffsetCommit', trial.always)
       broker.faults.drop('LeaveGroup', trial.always)
       const consumer = await trial.consume({})
-      await until('it commits', () => commits.hits > 0)
+      await until(() => commits.hits > 0, 'it commits')
       const late = sleep(50_000, 'late', { ref: false })
       assert.equal(await Promise.race([outcome(consumer.disconnect()), late]), 'ok')
     },

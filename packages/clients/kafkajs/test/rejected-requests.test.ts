@@ -3,10 +3,10 @@
 import assert from 'node:assert/strict'
 import { after, test } from 'node:test'
 import { startKafka } from '@samsa/testing'
+import { until } from '@samsa/waits'
 import original from 'kafkajs'
 import { Kafka } from '../src/index.ts'
 import type { RetryOptions } from '../src/index.ts'
-import { until } from './until.ts'
 
 const broker = await startKafka()
 const config = {
@@ -59,7 +59,7 @@ for (const api of ['JoinGroup', 'OffsetCommit'] as const) {
     ].entries()) {
       using _fault = broker.faults.fail(api, { error, next: Infinity })
       await using run = await consume(client, `${api}-${index}`)
-      await until('the consumer has crashed', () => run.crashes.length > 0)
+      await until(() => run.crashes.length > 0, 'the consumer has crashed')
       const [crash] = run.crashes
       outcomes.push([
         crash?.error.name,
@@ -78,9 +78,9 @@ test('a consumer restarts after a retriable error of its join, unless restartOnF
     await using run = await consume(kafka, `restart-${restart}`, {
       restartOnFailure: () => Promise.resolve(restart),
     })
-    await until('the consumer has crashed', () => run.crashes.length > 0)
+    await until(() => run.crashes.length > 0, 'the consumer has crashed')
     assert.equal(run.crashes[0]?.restart, restart)
-    if (restart) await until('the message has arrived', () => run.offsets.length > 0)
+    if (restart) await until(() => run.offsets.length > 0, 'the message has arrived')
   }
 })
 
@@ -92,7 +92,7 @@ test('a consumer whose committed offset is out of range starts again at the begi
     partitions: [{ partition: 0, offset: '11' }],
   })
   await using run = await consume(kafka, 'range')
-  await until('the message has arrived', () => run.offsets.length > 0)
+  await until(() => run.offsets.length > 0, 'the message has arrived')
   assert.deepEqual([run.offsets, run.crashes], [['0'], []])
 })
 

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { setImmediate as turn } from 'node:timers/promises'
 import { startKafka } from '@samsa/testing'
+import { until } from '@samsa/waits'
 import original from 'kafkajs'
 import { Kafka } from '../src/index.ts'
-import { until } from './until.ts'
 
 for (const [library, Client] of Object.entries({
   kafkajs: original.Kafka as unknown as typeof Kafka,
@@ -44,7 +44,7 @@ for (const [library, Client] of Object.entries({
         eachMessage: async ({ message }) => void finished.push(String(message.value)),
       })
       assert.deepEqual(consumer.paused(), [])
-      await until('the second run has a message', () => finished.length > 1)
+      await until(() => finished.length > 1, 'the second run has a message')
       assert.deepEqual(finished, ['a', 'b'])
     },
   )

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { startKafka } from '@samsa/testing'
+import { until } from '@samsa/waits'
 import kafkajs from 'kafkajs'
 import {
   CompressionTypes,
@@ -12,7 +13,6 @@ import {
   Partitioners,
   logLevel,
 } from '../src/index.ts'
-import { until } from './until.ts'
 
 test(
   'messages are sent with every codec and received by eachMessage, with their headers',
@@ -59,7 +59,7 @@ test(
         seen.push(`${topic} ${String(message.key)} ${String(message.value)}`)
       },
     })
-    await until('five messages', () => seen.length === 5)
+    await until(() => seen.length === 5, 'five messages')
     assert.deepEqual(
       seen.toSorted(),
       [0, 1, 2, 3, 4].map((codec) => `words k${codec} v${codec}`),
@@ -111,7 +111,7 @@ test(
         if (seen.length === 3) throw new Error('once')
       },
     })
-    await until('the last message', () => seen.at(-1) === '3')
+    await until(() => seen.at(-1) === '3', 'the last message')
     assert.deepEqual(seen, ['0', '1', '2', '2', '3'])
     await consumer.disconnect()
     await producer.disconnect()
@@ -139,13 +139,13 @@ test(
         resolveOffset(batch.firstOffset() ?? '')
       },
     })
-    await until('three batches', () => batches.length >= 3)
+    await until(() => batches.length >= 3, 'three batches')
     assert.deepEqual(batches.slice(0, 3), ['abc', 'bc', 'c'])
     consumer.pause([{ topic: 'lines' }])
     assert.deepEqual(consumer.paused(), [{ topic: 'lines', partitions: [0] }])
     consumer.seek({ topic: 'lines', partition: 0, offset: '1' })
     consumer.resume([{ topic: 'lines' }])
-    await until('what was sought', () => batches.slice(3).includes('bc'))
+    await until(() => batches.slice(3).includes('bc'), 'what was sought')
     await consumer.stop()
     await producer.disconnect()
   },
@@ -177,7 +177,7 @@ test('transactions are atomic and include offsets', { timeout: 60_000 }, async (
   const consumer = kafka.consumer({ groupId: 'careful', maxWaitTimeInMs: 100 })
   await consumer.subscribe({ topics: ['out'], fromBeginning: true })
   await consumer.run({ eachMessage: async ({ message }) => void seen.push(String(message.value)) })
-  await until('a message', () => seen.length > 0)
+  await until(() => seen.length > 0, 'a message')
   assert.deepEqual(seen, ['always'])
   const admin = kafka.admin()
   const [offsets] = await admin.fetchOffsets({ groupId: 'with' })
@@ -235,10 +235,10 @@ test(
       eachMessage: async ({ message }) => void seen.get('ours')?.push(String(message.value)),
     })
     await until(
-      'two members',
       async () =>
         (await ours.describeGroup()).members.length === 2 &&
         (await ours.describeGroup()).state === 'Stable',
+      'two members',
     )
     const producer = kafka.producer()
     await producer.connect()
@@ -249,7 +249,7 @@ test(
         partition: index % 4,
       })),
     })
-    await until('all messages', () => [...seen.values()].flat().length >= 40)
+    await until(() => [...seen.values()].flat().length >= 40, 'all messages')
     assert.deepEqual(
       [...seen.values()].map((values) => values.length),
       [20, 20],

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { until } from '@samsa/waits'
 import { BatchFailedError, NotRetriableError, readDeadLetter } from '../src/index.ts'
 import type { ListenerOptions } from '../src/index.ts'
-import { fixture, numbers, until } from './fixture.ts'
+import { fixture, numbers } from './fixture.ts'
 
 test('a failing record is retried in place, becomes a dead letter, and the next one follows', async (t) => {
   const { kafka, application } = await fixture(t)

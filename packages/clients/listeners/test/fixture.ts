@@ -1,5 +1,4 @@
 import type { TestContext } from 'node:test'
-import { setTimeout as sleep } from 'node:timers/promises'
 import type { TopicMap } from '@samsa/serde'
 import { startKafka } from '@samsa/testing'
 import type { KafkaOptions, TestKafka } from '@samsa/testing'
@@ -47,14 +46,6 @@ export async function fixture(t: TestContext, options: KafkaOptions = {}): Promi
     },
     committed: async (groupId = 'shop') =>
       (await kafka.groups.offsets(groupId)).reduce((sum, { offset }) => sum + offset, 0),
-  }
-}
-
-export async function until(condition: () => boolean | Promise<boolean>): Promise<void> {
-  const deadline = Date.now() + 30_000
-  while (!(await condition())) {
-    if (Date.now() > deadline) throw new Error(`Still false after 30 s: ${String(condition)}`)
-    await sleep(3)
   }
 }
 

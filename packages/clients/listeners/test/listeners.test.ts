@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { avro, SchemaRegistryClient, TopicSerdes } from '@samsa/serde'
+import { until } from '@samsa/waits'
 import { z } from 'zod'
 import { readDeadLetter } from '../src/index.ts'
 import type { ListenerContext } from '../src/index.ts'
-import { fixture, numbers, until } from './fixture.ts'
+import { fixture, numbers } from './fixture.ts'
 
 test('records of different keys are handled at the same time, those of one key in order', async (t) => {
   const { kafka, application } = await fixture(t)

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { fixture, until } from './fixture.ts'
+import { until } from '@samsa/waits'
+import { fixture } from './fixture.ts'
 
 test('a start aborts the transactions that a crashed process has left open, and no others', async (t) => {
   const { kafka, application } = await fixture(t)

@@ -3,8 +3,9 @@ import { getEventListeners } from 'node:events'
 import { test } from 'node:test'
 import { runInNewContext } from 'node:vm'
 import type { TestKafka } from '@samsa/testing'
+import { until } from '@samsa/waits'
 import { BatchFailedError, ReplyError, ReplyTimeoutError } from '../src/index.ts'
-import { fixture, numbers, until } from './fixture.ts'
+import { fixture, numbers } from './fixture.ts'
 
 const visible = async (kafka: TestKafka, topic: string): Promise<unknown[]> =>
   (await kafka.records(topic, { isolation: 'read_committed' })).map(({ value }) => value)

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { TestKafka } from '@samsa/testing'
-import { fixture, numbers, until } from './fixture.ts'
+import { until } from '@samsa/waits'
+import { fixture, numbers } from './fixture.ts'
 
 const visible = async (kafka: TestKafka, topic: string): Promise<unknown[]> =>
   (await kafka.records(topic, { isolation: 'read_committed' })).map(({ value }) => value)

@@ -29,9 +29,6 @@ export {
 export { awaitedLater, inMicrotask, isThenable, Sequence } from './promises.ts'
 export { inJavaOrder, javaBucketCount, javaHashCode, topicPartitionHashCode } from './java-hash.ts'
 export { parseDurationMs } from './duration.ts'
-export * from './cluster-events.ts'
-export * from './findings.ts'
-export * from './failure-domains.ts'
 export { counted, formatBytes, formatOffsetRanges, listed } from './words.ts'
 export { addressGroup, addressText, isLoopback } from './hosts.ts'
 export {

@@ -2,20 +2,15 @@ import assert from 'node:assert/strict'
 import { connect } from 'node:net'
 import { test } from 'node:test'
 import type { TestContext } from 'node:test'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { createNodeWorld } from '@samsa/node-runtime'
 import type { Clock } from '@samsa/ports'
+import { until } from '@samsa/waits'
 import { defaultHttpLimits, readHttpLimits } from '@samsa/wire'
 import { HttpServer } from './http-server.ts'
 import { readBody } from './request.ts'
 
 const post = (path: string, bytes = 0): string =>
   `POST ${path} HTTP/1.1\r\nHost: a\r\nContent-Length: ${bytes}\r\n\r\n`
-
-async function until(holds: () => boolean): Promise<void> {
-  for (const endMs = Date.now() + 30_000; !holds(); await sleep(1))
-    assert.ok(Date.now() < endMs, String(holds))
-}
 
 /** A server on a real socket, whose time only passes when the test says so. */
 async function serve(t: TestContext) {

@@ -9,15 +9,11 @@ import type { TestContext } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { createNodeWorld } from '@samsa/node-runtime'
 import type { Clock } from '@samsa/ports'
+import { until } from '@samsa/waits'
 import { defaultHttpLimits } from '@samsa/wire'
 import { HttpServer } from './http-server.ts'
 import type { ServerReply } from './reply.ts'
 import { readBody } from './request.ts'
-
-async function until(holds: () => boolean): Promise<void> {
-  for (const endMs = Date.now() + 30_000; !holds(); await sleep(1))
-    assert.ok(Date.now() < endMs, String(holds))
-}
 
 /** A server on a real socket, whose time only passes when the test says so. */
 async function serve(t: TestContext) {

@@ -1,14 +1,6 @@
-import {
-  counted,
-  critical,
-  formatBytes,
-  listed,
-  note,
-  partitionName,
-  warning,
-  worstFirst,
-} from '@samsa/stdx'
-import type { Finding } from '@samsa/stdx'
+import { critical, note, warning, worstFirst } from '@samsa/health'
+import type { Finding } from '@samsa/health'
+import { counted, formatBytes, listed, partitionName } from '@samsa/stdx'
 import type { ClusterState, PartitionState } from './cluster-state.ts'
 import { clockFindings, reportedFindings } from './node-findings.ts'
 import { sharedDomains } from './shared-domains.ts'

@@ -1,6 +1,7 @@
 import type { Admin } from '@samsa/client'
-import { counted, note, sumOf, warning } from '@samsa/stdx'
-import type { Finding } from '@samsa/stdx'
+import { note, warning } from '@samsa/health'
+import type { Finding } from '@samsa/health'
+import { counted, sumOf } from '@samsa/stdx'
 import { RESPONSE_TIMEOUT_MS } from './node-views.ts'
 
 const RECENT_MS = 86_400_000

@@ -1,6 +1,7 @@
 // What the nodes report about themselves, and how their clocks compare.
-import { addressText, note, warning } from '@samsa/stdx'
-import type { Finding } from '@samsa/stdx'
+import { note, warning } from '@samsa/health'
+import type { Finding } from '@samsa/health'
+import { addressText } from '@samsa/stdx'
 import type { ClusterState } from './cluster-state.ts'
 import type { ClockOffset } from './node-views.ts'
 

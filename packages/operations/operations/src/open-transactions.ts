@@ -1,7 +1,8 @@
 import { KafkaClientError } from '@samsa/client'
 import type { Admin, ProducerState, TopicPartition } from '@samsa/client'
-import { counted, critical, listed, partitionName, warning } from '@samsa/stdx'
-import type { Finding } from '@samsa/stdx'
+import { critical, warning } from '@samsa/health'
+import type { Finding } from '@samsa/health'
+import { counted, listed, partitionName } from '@samsa/stdx'
 import { isRejection, RESPONSE_TIMEOUT_MS } from './node-views.ts'
 
 /** A transaction in one of its partitions. `read_committed` consumers stop at its start. */

@@ -1,5 +1,6 @@
-import { counted, FailureDomains, listed, note, partitionName, warning } from '@samsa/stdx'
-import type { Finding, SharedDomain } from '@samsa/stdx'
+import { FailureDomains, note, warning } from '@samsa/health'
+import type { Finding, SharedDomain } from '@samsa/health'
+import { counted, listed, partitionName } from '@samsa/stdx'
 import type { BrokerState, ClusterState, PartitionState } from './cluster-state.ts'
 
 /** Whether all its directories are cordoned (KIP-1066), so that it gets no replicas. */

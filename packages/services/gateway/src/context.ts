@@ -1,4 +1,4 @@
-import type { TopicMasks } from '@samsa/operations'
+import type { TopicMasks } from '@samsa/masks'
 import type { Clock } from '@samsa/ports'
 import type { Counts } from './access/counts.ts'
 import type { Quotas } from './access/quotas.ts'

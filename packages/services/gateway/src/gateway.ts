@@ -15,8 +15,8 @@ import {
   withHeaders,
 } from '@samsa/http'
 import type { HttpRequest, Reply, ServerReply, SitePolicy } from '@samsa/http'
+import { readMaskRules, TopicMasks } from '@samsa/masks'
 import { MetricRegistry } from '@samsa/metrics'
-import { readMaskRules, TopicMasks } from '@samsa/operations'
 import type { Connection, ConnectionHandler, Timer } from '@samsa/ports'
 import { WebSocketServer } from 'ws'
 import { Counts } from './access/counts.ts'

@@ -1,4 +1,4 @@
-import { isMaskKey } from '@samsa/operations'
+import { isMaskKey } from '@samsa/masks'
 import type { Web } from '@samsa/ports'
 import { checkedUrl } from '@samsa/service-kit'
 import type { HttpService, HttpServiceHost } from '@samsa/service-kit'

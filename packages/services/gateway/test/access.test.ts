@@ -3,9 +3,10 @@ import { request } from 'node:http'
 import { after, before, describe, test } from 'node:test'
 import { startKafka } from '@samsa/testing'
 import type { TestKafka } from '@samsa/testing'
+import { until } from '@samsa/waits'
 import { parseHttpCredential } from '@samsa/wire'
 import type { GatewayOptions } from '../src/index.ts'
-import { startGateway, until, world } from './running-gateway.ts'
+import { startGateway, world } from './running-gateway.ts'
 import type { GatewayClient } from './running-gateway.ts'
 
 const as = (user: string): Record<string, string> => ({

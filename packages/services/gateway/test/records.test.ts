@@ -9,8 +9,9 @@ import { encodeSchemaId, RECORD_LIMITS } from '@samsa/protocol'
 import { SchemaRegistryClient } from '@samsa/serde'
 import { startKafka } from '@samsa/testing'
 import type { TestKafka } from '@samsa/testing'
+import { until } from '@samsa/waits'
 import { gatewayKeys } from '../src/settings.ts'
-import { startGateway, until } from './running-gateway.ts'
+import { startGateway } from './running-gateway.ts'
 import type { GatewayClient } from './running-gateway.ts'
 
 describe('records', () => {

@@ -130,12 +130,3 @@ export class GatewayClient {
     }
   }
 }
-
-export async function until(holds: () => Promise<boolean> | boolean): Promise<void> {
-  for (
-    const endMs = Date.now() + 60_000;
-    !(await holds());
-    await new Promise((resolve) => setTimeout(resolve, 10))
-  )
-    assert.ok(Date.now() < endMs, `still false: ${String(holds)}`)
-}

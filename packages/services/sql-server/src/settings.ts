@@ -1,6 +1,6 @@
 import * as toolkit from '@samsa/client/toolkit'
-import { isMaskKey, readMaskRules } from '@samsa/operations'
-import type { MaskRule } from '@samsa/operations'
+import { isMaskKey, readMaskRules } from '@samsa/masks'
+import type { MaskRule } from '@samsa/masks'
 import { checkedUrl, SetupError } from '@samsa/service-kit'
 import { messageOf } from '@samsa/stdx'
 import type { SqlHost } from './host.ts'

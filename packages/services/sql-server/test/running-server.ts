@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { createLogging, createNodeWorld } from '@samsa/node-runtime'
 import { serve, ServiceSettings } from '@samsa/service-kit'
 import type { TestKafka } from '@samsa/testing'
+import { eventually } from '@samsa/waits'
 import { startSqlService } from '../src/index.ts'
 import type { SqlHost } from '../src/index.ts'
 import { SqlRequests } from './sql-requests.ts'
@@ -39,18 +40,6 @@ export async function startServer(
   const running = starting.move()
   const dispose = (): Promise<void> => running.disposeAsync()
   return Object.assign(new SqlRequests(server.url), { stateDir, [Symbol.asyncDispose]: dispose })
-}
-
-/** Repeats a check until it does not throw. */
-export async function eventually<T>(check: () => T | Promise<T>, timeoutMs = 60_000): Promise<T> {
-  for (const endMs = Date.now() + timeoutMs; ;) {
-    try {
-      return await check()
-    } catch (error) {
-      if (Date.now() > endMs) throw error
-    }
-    await new Promise((resolve) => setTimeout(resolve, 20))
-  }
 }
 
 export async function becomes(read: () => unknown, expected: unknown): Promise<void> {

@@ -4,7 +4,8 @@ import { after, before, describe, test } from 'node:test'
 import { SchemaRegistryClient } from '@samsa/serde'
 import { startKafka } from '@samsa/testing'
 import type { TestKafka } from '@samsa/testing'
-import { becomes, eventually, startServer } from './running-server.ts'
+import { eventually } from '@samsa/waits'
+import { becomes, startServer } from './running-server.ts'
 import { EARLIEST } from './sql-requests.ts'
 
 const stream = (name: string, columns = 'k STRING KEY, n INT', format = 'JSON'): string =>

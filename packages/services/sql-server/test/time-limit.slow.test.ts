@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict'
 import { after, before, test } from 'node:test'
 import { startKafka } from '@samsa/testing'
-import { eventually, startServer } from './running-server.ts'
+import { eventually } from '@samsa/waits'
+import { startServer } from './running-server.ts'
 import type { RunningServer } from './running-server.ts'
 import { EARLIEST } from './sql-requests.ts'
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { findingsText } from '@samsa/stdx'
+import { findingsText } from '@samsa/health'
 import type { ClusterState, PartitionState } from '@samsa/operations'
 import { diagnose, rejectRemoval } from '@samsa/operations'
 

@@ -1,16 +1,9 @@
 import { diagnose, failures, isRejection } from '@samsa/operations'
 import type { ClusterState } from '@samsa/operations'
 import { SetupError } from '@samsa/service-kit'
-import {
-  counted,
-  critical,
-  findingsText,
-  formatBytes,
-  isProblem,
-  messageOf,
-  worstFirst,
-} from '@samsa/stdx'
-import type { Finding } from '@samsa/stdx'
+import { critical, findingsText, isProblem, worstFirst } from '@samsa/health'
+import type { Finding } from '@samsa/health'
+import { counted, formatBytes, messageOf } from '@samsa/stdx'
 import { CommandError, table } from '@samsa/terminal'
 import { processFindings, supervisorState } from '../local-cluster/supervisor-state.ts'
 import type { ClusterSession } from './cluster-session.ts'

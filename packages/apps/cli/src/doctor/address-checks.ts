@@ -1,10 +1,11 @@
 import { lookup } from 'node:dns/promises'
 import type { BrokerConfig } from '@samsa/config'
+import { critical, note, warning } from '@samsa/health'
+import type { Finding } from '@samsa/health'
 import type { PlannedService } from '@samsa/platform/node'
 import { isFree, isWildcard, listensOn, portHolder, SERVICES } from '@samsa/platform/setup'
 import type { HostAndPort } from '@samsa/platform/setup'
-import { addressText, critical, isLoopback, messageOf, note, warning } from '@samsa/stdx'
-import type { Finding } from '@samsa/stdx'
+import { addressText, isLoopback, messageOf } from '@samsa/stdx'
 
 /** Whether a node can listen and be found. `pid` is its process, if it runs. */
 export async function* addressFindings(

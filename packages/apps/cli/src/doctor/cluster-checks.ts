@@ -1,5 +1,7 @@
 import { Admin } from '@samsa/client'
 import type { Cluster } from '@samsa/client'
+import { critical, note, warning } from '@samsa/health'
+import type { Finding } from '@samsa/health'
 import {
   compareViews,
   diagnose,
@@ -9,8 +11,7 @@ import {
   surveyCluster,
 } from '@samsa/operations'
 import type { ClusterState, Survey } from '@samsa/operations'
-import { addressText, critical, listed, messageOf, note, warning } from '@samsa/stdx'
-import type { Finding } from '@samsa/stdx'
+import { addressText, listed, messageOf } from '@samsa/stdx'
 import { withCluster } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
 import { hintFor } from '../hints.ts'

@@ -4,9 +4,10 @@ import { dirname, join } from 'node:path'
 import { isOnlyController } from '@samsa/broker'
 import { BROKERS_FOLDER } from '@samsa/config'
 import type { BrokerConfig } from '@samsa/config'
+import { critical, warning } from '@samsa/health'
+import type { Finding } from '@samsa/health'
 import { readProperties } from '@samsa/platform/setup'
-import { critical, formatBytes, messageOf, warning } from '@samsa/stdx'
-import type { Finding } from '@samsa/stdx'
+import { formatBytes, messageOf } from '@samsa/stdx'
 
 const NOT_DATA = ['lost+found', BROKERS_FOLDER]
 const LITTLE_SPACE_BYTES = 256 * 1024 * 1024

@@ -2,6 +2,8 @@ import { hostname } from 'node:os'
 import { resolve } from 'node:path'
 import { authorizerProblem, isOnlyController } from '@samsa/broker'
 import type { BrokerConfig, LoadedConfig } from '@samsa/config'
+import { critical, findingsText, isProblem, warning, worstFirst } from '@samsa/health'
+import type { Finding } from '@samsa/health'
 import { planServices } from '@samsa/platform/node'
 import {
   defaultFile,
@@ -11,16 +13,7 @@ import {
   readStartConfiguration,
   readProperties,
 } from '@samsa/platform/setup'
-import {
-  addressText,
-  counted,
-  critical,
-  findingsText,
-  isProblem,
-  warning,
-  worstFirst,
-} from '@samsa/stdx'
-import type { Finding } from '@samsa/stdx'
+import { addressText, counted } from '@samsa/stdx'
 import type { Terminal } from '@samsa/terminal'
 import { clientProperties, withCluster } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'

@@ -2,9 +2,9 @@ import { AclCode, aclText, ALWAYS_RESERVED, Authorizer, Requester, reservedFor }
 import type { Acl, Operation, ReservedResource } from '@samsa/auth'
 import { KafkaClientError } from '@samsa/client'
 import type { Admin } from '@samsa/client'
+import { critical } from '@samsa/health'
+import type { Finding } from '@samsa/health'
 import { connectResources, registryResources } from '@samsa/platform/setup'
-import { critical } from '@samsa/stdx'
-import type { Finding } from '@samsa/stdx'
 import { toAcl, authorizerState } from '../access/cluster-rules.ts'
 
 /** Each of these reads or changes a service's state. */

@@ -1,8 +1,9 @@
 // `samsa doctor --topic`: which partitioner has placed the keys of a topic.
 import { keyPartitioners, offsetsFor, partitionForKey, PartitionReader } from '@samsa/client'
 import type { Cluster, KeyPartitioner } from '@samsa/client'
-import { counted, note, warning } from '@samsa/stdx'
-import type { Finding } from '@samsa/stdx'
+import { note, warning } from '@samsa/health'
+import type { Finding } from '@samsa/health'
+import { counted } from '@samsa/stdx'
 import { CommandError } from '@samsa/terminal'
 
 const OFFSETS_PER_PARTITION = 200

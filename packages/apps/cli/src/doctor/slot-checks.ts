@@ -1,7 +1,8 @@
 import type { Admin } from '@samsa/client'
 import type { ReplicationSlot } from '@samsa/connect'
-import { formatBytes, messageOf, note, warning } from '@samsa/stdx'
-import type { Finding } from '@samsa/stdx'
+import { note, warning } from '@samsa/health'
+import type { Finding } from '@samsa/health'
+import { formatBytes, messageOf } from '@samsa/stdx'
 import { WorkerClient } from '../connect/connect-client.ts'
 import type { ConnectOptions } from '../connect/connect-client.ts'
 

@@ -1,7 +1,7 @@
 import type { Admin } from '@samsa/client'
+import type { Finding } from '@samsa/health'
 import { findOpenTransactions, transactionFindings } from '@samsa/operations'
 import type { ClusterState } from '@samsa/operations'
-import type { Finding } from '@samsa/stdx'
 
 /** The transactions that keep `read_committed` consumers waiting. */
 export async function longTransactions(

@@ -1,6 +1,6 @@
 import { InvalidArgumentError } from 'commander'
 import type { Command } from 'commander'
-import { EVENT_KINDS } from '@samsa/stdx'
+import { EVENT_KINDS } from '@samsa/health'
 import type { Terminal } from '@samsa/terminal'
 import { bootstrap, integerFrom, outputOption, parseTimeMs } from '../options.ts'
 

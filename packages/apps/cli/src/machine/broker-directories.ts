@@ -2,8 +2,9 @@ import { readdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { BROKERS_FOLDER, processesConfig } from '@samsa/config'
 import type { BrokerConfig } from '@samsa/config'
-import { counted, critical, unlessThrown } from '@samsa/stdx'
-import type { Finding } from '@samsa/stdx'
+import { critical } from '@samsa/health'
+import type { Finding } from '@samsa/health'
+import { counted, unlessThrown } from '@samsa/stdx'
 
 const PARTITION_FOLDER = /^(?!__cluster_metadata-0$).+-\d+$/
 

@@ -6,11 +6,11 @@ import type { PeerCertificate } from 'node:tls'
 import { loadTlsSettings } from '@samsa/auth'
 import { listenerSsl } from '@samsa/broker'
 import type { BrokerConfig } from '@samsa/config'
+import { critical, warning } from '@samsa/health'
+import type { Finding } from '@samsa/health'
 import { createNodeWorld } from '@samsa/node-runtime'
 import { TlsSettingsError } from '@samsa/ports'
 import type { Certificate } from '@samsa/ports'
-import { critical, warning } from '@samsa/stdx'
-import type { Finding } from '@samsa/stdx'
 
 const SOON_MS = 30 * 86_400_000
 

@@ -1,9 +1,10 @@
 import { httpSecurityListener } from '@samsa/broker'
 import { authorizerConfig } from '@samsa/config'
 import type { BrokerConfig, Endpoint } from '@samsa/config'
+import { critical, warning } from '@samsa/health'
+import type { Finding } from '@samsa/health'
 import { hasServicePrincipals } from '@samsa/platform/node'
-import { addressText, critical, isLoopback, warning } from '@samsa/stdx'
-import type { Finding } from '@samsa/stdx'
+import { addressText, isLoopback } from '@samsa/stdx'
 import { lacksMigration, stepsDone } from './secure-settings.ts'
 
 /**

@@ -1,8 +1,9 @@
 import { chmodSync, existsSync, readdirSync, statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import type { BrokerConfig } from '@samsa/config'
-import { messageOf, warning } from '@samsa/stdx'
-import type { Finding } from '@samsa/stdx'
+import { warning } from '@samsa/health'
+import type { Finding } from '@samsa/health'
+import { messageOf } from '@samsa/stdx'
 import { CommandError } from '@samsa/terminal'
 
 const GROUP = 0o070

@@ -1,5 +1,5 @@
 import * as protocol from '@samsa/protocol'
-import { machinesByHost } from '@samsa/stdx'
+import { machinesByHost } from '@samsa/health'
 import { unsupported } from '../broker-releases.ts'
 import { KafkaClientError } from '../kafka-client-error.ts'
 import type { AdminContext, AdminOptions } from './admin-context.ts'

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
+import { until } from '@samsa/waits'
 import { AssignerProtocol, PartitionAssigners } from '../../src/index.ts'
 import type { ConsumerRunConfig, PartitionAssigner } from '../../src/index.ts'
-import { until } from '../until.ts'
 import { countFlights } from './flights.ts'
 import type { Row, Trial } from './trial.ts'
 
@@ -25,7 +25,7 @@ function commitRow(run: ConsumerRunConfig, expected: number[]): Row {
         {},
         { ...run, eachMessage: () => sleep(20).then(() => void count++) },
       )
-      await until('all are handled', () => count === 4)
+      await until(() => count === 4, 'all are handled')
       await consumer.disconnect()
       return commits(trial)
     },
@@ -103,7 +103,7 @@ export const consumerRows: Row[] = [
       const consumer = await trial.consume({ maxWaitTimeInMs: 2500 }, undefined, {
         requestTimeout: 2000,
       })
-      await until('it has fetched twice', () => trial.sent('Fetch').length >= 2)
+      await until(() => trial.sent('Fetch').length >= 2, 'it has fetched twice')
       await consumer.stop()
       return [await trial.first('Fetch', 'maxWaitMs'), (trial.gapsMs('Fetch')[0] ?? 0) > 2400]
     },
@@ -115,8 +115,8 @@ export const consumerRows: Row[] = [
     async observe(trial) {
       await trial.consume({ heartbeatInterval: 200, metadataMaxAge: 200 })
       await until(
-        'both are repeated',
         () => trial.sent('Heartbeat').length > 4 && trial.sent('Metadata').length > 8,
+        'both are repeated',
       )
       const medianMs = trial.gapsMs('Heartbeat').sort((a, b) => a - b)[2] ?? 0
       return medianMs > 150 && medianMs < 2500
@@ -204,7 +204,7 @@ export const consumerRows: Row[] = [
             payload.resolveOffset(payload.batch.messages[0]?.offset ?? ''),
         },
       )
-      await until('all are committed', () => commits(trial).includes(3))
+      await until(() => commits(trial).includes(3), 'all are committed')
       return commits(trial)
     },
     expected: eachBatchAutoResolve ? [3] : [1, 2, 3],
@@ -221,7 +221,7 @@ export const consumerRows: Row[] = [
         ended++
       }
       await trial.consume({}, { partitionsConsumedConcurrently, eachMessage })
-      await until('both are handled', () => ended === 2)
+      await until(() => ended === 2, 'both are handled')
       return most
     },
     expected: partitionsConsumedConcurrently,

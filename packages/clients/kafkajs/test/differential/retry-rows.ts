@@ -1,6 +1,6 @@
 import type { ApiName, ErrorName } from '@samsa/testing'
+import { until } from '@samsa/waits'
 import type { ConsumerConfig, KafkaConfig, RetryOptions } from '../../src/index.ts'
-import { until } from '../until.ts'
 import { outcome } from './trial.ts'
 import type { Row, Trial } from './trial.ts'
 
@@ -142,7 +142,7 @@ export const retryRows: Row[] = [
     options: {},
     async observe(trial) {
       trial.broker.faults.fail('Fetch', { clientId: trial.name, error: 'NOT_LEADER_OR_FOLLOWER' })
-      const fetching = until('it fetches on', () => trial.sent('Fetch').length > 3)
+      const fetching = until(() => trial.sent('Fetch').length > 3, 'it fetches on')
       return await outcome(Promise.race([crash(trial, { retry: { retries: 0 } }), fetching]))
     },
     expected: 'ok',

@@ -1,4 +1,5 @@
 import type { ApiName, TestKafka } from '@samsa/testing'
+import { until } from '@samsa/waits'
 import type {
   ConsumerConfig,
   ConsumerRunConfig,
@@ -6,7 +7,6 @@ import type {
   KafkaConfig,
   ProducerConfig,
 } from '../../src/index.ts'
-import { until } from '../until.ts'
 
 /** A program that runs on kafkajs and on this package, and what it must observe on both. */
 export interface Row {
@@ -63,7 +63,7 @@ export class Trial {
 
   /** Waits for the first request of an API, and returns these fields of it. */
   async first(api: ApiName, fields: string): Promise<Body> {
-    await until(`${api} was sent`, () => this.sent(api).length > 0)
+    await until(() => this.sent(api).length > 0, `${api} was sent`)
     return Object.fromEntries(fields.split(' ').map((field) => [field, this.sent(api)[0]?.[field]]))
   }
 

@@ -12,6 +12,7 @@ import { connect } from 'node:tls'
 import type { Worker } from 'node:worker_threads'
 
 import type { Connection, ListenAddress, NetworkError } from '@samsa/ports'
+import { until } from '@samsa/waits'
 
 import { createCa, issueCertificate } from '../certificates.ts'
 import { createLogging } from '../logging/logging.ts'
@@ -40,13 +41,6 @@ interface Accepted {
   isOpen: boolean
   drains: number
   readonly closed: Promise<NetworkError | undefined>
-}
-
-async function until(isTrue: () => boolean): Promise<void> {
-  for (let waits = 0; !isTrue(); waits++) {
-    assert.ok(waits < 6000, `never: ${String(isTrue)}`)
-    await sleep(5)
-  }
 }
 
 async function listen(t: TestContext, threads = sharedThreads, more: Partial<ListenAddress> = {}) {

@@ -1,4 +1,5 @@
-import { FailureDomains, present, sumOf } from '@samsa/stdx'
+import { FailureDomains } from '@samsa/health'
+import { present, sumOf } from '@samsa/stdx'
 import { GOALS, HARD_GOALS } from './goals.ts'
 import type { Goal } from './goals.ts'
 import type { BrokerModel, ClusterModel, PartitionModel, PlannerOptions, Reason } from './model.ts'

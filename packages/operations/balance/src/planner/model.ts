@@ -1,6 +1,6 @@
 // The input and the output of the planner. Traffic is in bytes per second.
 import type { Assignment } from '@samsa/operations'
-import type { BrokerLocation } from '@samsa/stdx'
+import type { BrokerLocation } from '@samsa/health'
 import type { GoalName } from './goals.ts'
 
 export interface BrokerModel extends BrokerLocation {

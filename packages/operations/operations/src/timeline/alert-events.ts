@@ -1,5 +1,5 @@
 import type { Cluster } from '@samsa/client'
-import type { ClusterEvent } from '@samsa/stdx'
+import type { ClusterEvent } from '@samsa/health'
 import { StateTopic } from '../state-topic.ts'
 
 /** What the timeline needs of an alert of the lag monitor. */

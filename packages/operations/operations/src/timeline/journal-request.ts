@@ -1,6 +1,6 @@
 import type { Cluster, Node } from '@samsa/client'
+import type { ClusterEvent, EventFilter } from '@samsa/health'
 import { DESCRIBE_CLUSTER_WITH_DETAILS } from '@samsa/protocol'
-import type { ClusterEvent, EventFilter } from '@samsa/stdx'
 
 export interface JournalPage {
   /** The oldest first. */

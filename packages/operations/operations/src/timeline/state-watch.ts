@@ -2,8 +2,9 @@
 // misses what changes back between two looks, and knows no causes.
 import { Admin } from '@samsa/client'
 import type { Cluster, ConfigResource } from '@samsa/client'
-import { counted, EventList } from '@samsa/stdx'
-import type { ClusterEvent, PartitionRoles } from '@samsa/stdx'
+import { EventList } from '@samsa/health'
+import type { ClusterEvent, PartitionRoles } from '@samsa/health'
+import { counted } from '@samsa/stdx'
 
 type Topics = Map<string, { readonly id: string; readonly partitions: readonly PartitionRoles[] }>
 /** By the name of the topic, or `''` for the defaults of the brokers. Null is a secret. */

@@ -1,7 +1,8 @@
 import type { MetricRegistry } from '@samsa/metrics'
 import type { Clock, Heap, Logger, MemoryUsage, Timer } from '@samsa/ports'
 import type { NodeCondition } from '@samsa/protocol'
-import { critical, formatBytes, warning } from '@samsa/stdx'
+import { critical, warning } from '@samsa/health'
+import { formatBytes } from '@samsa/stdx'
 import { condition } from './node-health.ts'
 
 /** What a node rejects when its heap is full. Each is new state that would stay in the heap. */

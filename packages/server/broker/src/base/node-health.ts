@@ -1,6 +1,6 @@
 import type { Clock } from '@samsa/ports'
 import type { NodeCondition, NodeReport } from '@samsa/protocol'
-import type { Finding } from '@samsa/stdx'
+import type { Finding } from '@samsa/health'
 
 /** A node with one of these serves clients from metadata that may be out of date. */
 const NOT_READY: ReadonlySet<string> = new Set(['quorum', 'fenced'])

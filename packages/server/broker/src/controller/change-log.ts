@@ -6,7 +6,7 @@ import type {
   PartitionRegistration,
 } from '@samsa/metadata'
 import type { Clock, Logger } from '@samsa/ports'
-import { isCleanElection } from '@samsa/stdx'
+import { isCleanElection } from '@samsa/health'
 import { PartitionLines } from '../base/partition-lines.ts'
 
 /** Logs each fencing, election and ISR change of the active controller, with its cause. */

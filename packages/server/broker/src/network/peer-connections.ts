@@ -1,7 +1,7 @@
 import type { MetadataDelta, MetadataImage } from '@samsa/metadata'
 import type { Clock, Logger } from '@samsa/ports'
 import type { NodeCondition } from '@samsa/protocol'
-import { note, warning } from '@samsa/stdx'
+import { note, warning } from '@samsa/health'
 import { reasonOfFailure } from '@samsa/wire'
 import type { RpcClient, RpcError } from '@samsa/wire'
 import { condition } from '../base/node-health.ts'

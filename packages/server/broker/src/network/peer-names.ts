@@ -1,9 +1,10 @@
 import type { BrokerConfig } from '@samsa/config'
+import { warning } from '@samsa/health'
 import type { MetadataDelta, MetadataImage, MetadataPublisher } from '@samsa/metadata'
 import type { Logger, Timer, World } from '@samsa/ports'
 import type { NodeCondition } from '@samsa/protocol'
 import type { Voter } from '@samsa/raft'
-import { listed, warning } from '@samsa/stdx'
+import { listed } from '@samsa/stdx'
 import { addressOn } from '../base/metadata-view.ts'
 import { condition } from '../base/node-health.ts'
 

@@ -4,7 +4,7 @@ import { adviceOn } from '@samsa/log'
 import type { MetadataImage } from '@samsa/metadata'
 import type { Clock, DiskError } from '@samsa/ports'
 import type { NodeCondition } from '@samsa/protocol'
-import { note, warning } from '@samsa/stdx'
+import { note, warning } from '@samsa/health'
 import { condition } from '../base/node-health.ts'
 import type { QuorumHost } from '../controller/quorum/quorum-host.ts'
 

@@ -1,6 +1,6 @@
 import { DiskError } from '@samsa/ports'
 import type { Disk, Logger } from '@samsa/ports'
-import type { ClusterEvent } from '@samsa/stdx'
+import type { ClusterEvent } from '@samsa/health'
 
 export interface JournalEntry {
   /** Counts the events of this node. */

@@ -1,8 +1,8 @@
 import { CLUSTER_NAME } from '@samsa/auth'
 import type { Access } from '@samsa/auth'
+import { EVENT_KINDS, filterEvent } from '@samsa/health'
+import type { ClusterEvent } from '@samsa/health'
 import type { DESCRIBE_CLUSTER_WITH_DETAILS, Message } from '@samsa/protocol'
-import { EVENT_KINDS, filterEvent } from '@samsa/stdx'
-import type { ClusterEvent } from '@samsa/stdx'
 import type { Journal } from './journal.ts'
 
 type Query = Message<typeof DESCRIBE_CLUSTER_WITH_DETAILS.request>['eventQueries'][number]

@@ -1,6 +1,6 @@
 import type { Rebalance } from '@samsa/group'
+import type { ClusterEvent, EventContent } from '@samsa/health'
 import type { Logger, World } from '@samsa/ports'
-import type { ClusterEvent, EventContent } from '@samsa/stdx'
 import { EventFile } from './event-file.ts'
 import type { JournalEntry } from './event-file.ts'
 

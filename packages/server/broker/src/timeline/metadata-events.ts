@@ -1,5 +1,7 @@
 import { aclText } from '@samsa/auth'
 import { brokerKeyType } from '@samsa/config'
+import { EventList } from '@samsa/health'
+import type { ClusterEvent } from '@samsa/health'
 import { configKey, mergePartition, ResourceType } from '@samsa/metadata'
 import type {
   MetadataDelta,
@@ -8,8 +10,6 @@ import type {
   RecordObserver,
 } from '@samsa/metadata'
 import type { LogBatch } from '@samsa/raft'
-import { EventList } from '@samsa/stdx'
-import type { ClusterEvent } from '@samsa/stdx'
 import type { Journal } from './journal.ts'
 
 /**

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { setTimeout as delay } from 'node:timers/promises'
 import { createNodeWorld } from '@samsa/node-runtime'
 import * as protocol from '@samsa/protocol'
+import { until } from '@samsa/waits'
 import { createTopic } from '../sim-cluster.ts'
 import { connectTo } from '../sim-nodes.ts'
 import { RunningNode } from './running-node.ts'
@@ -54,10 +54,3 @@ test('the offsets of deleted topics are never served, although their deletion ta
     groupIds.length,
   )
 })
-
-async function until(isDone: () => Promise<boolean | undefined>): Promise<void> {
-  for (let attempt = 0; (await isDone()) !== true; attempt++) {
-    assert.ok(attempt < 10_000, 'the node is not ready')
-    await delay(2)
-  }
-}

@@ -1,6 +1,6 @@
 // A broker's registration has no field for its machine. So `broker.machine` travels as the name of
 // a supported feature, which any controller stores.
-import { machinesByHost } from '@samsa/stdx'
+import { machinesByHost } from '@samsa/health'
 import type { MetadataImage, VersionRange } from '../image/metadata-image.ts'
 
 const FEATURE_PREFIX = 'samsa.machine '

@@ -1,6 +1,6 @@
 import type { Random } from '@samsa/ports'
-import { FailureDomains } from '@samsa/stdx'
-import type { BrokerLocation } from '@samsa/stdx'
+import { FailureDomains } from '@samsa/health'
+import type { BrokerLocation } from '@samsa/health'
 
 /** A broker that may get replicas. Fenced brokers get them only if there are not enough others. */
 export interface UsableBroker extends BrokerLocation {

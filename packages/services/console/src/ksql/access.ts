@@ -4,8 +4,8 @@
 // Samsa's SQL server can do both checks itself, and then does them exactly.
 import type { AclOperation } from '@samsa/client'
 import { rejectWith } from '@samsa/http'
-import { TopicMasks } from '@samsa/operations'
-import type { MaskRule } from '@samsa/operations'
+import { TopicMasks } from '@samsa/masks'
+import type { MaskRule } from '@samsa/masks'
 import type { KsqlSource } from '../api/api.ts'
 import { masksFor } from '../messages/masking.ts'
 import { firstRecord } from '../messages/search.ts'

@@ -1,5 +1,5 @@
-import { HIDDEN, maskData, sourcesWithoutHeaders, TopicMasks } from '@samsa/operations'
-import type { MaskRule } from '@samsa/operations'
+import { HIDDEN, maskData, sourcesWithoutHeaders, TopicMasks } from '@samsa/masks'
+import type { MaskRule } from '@samsa/masks'
 import { deadLetterSinks } from '../operations/dead-letter-sinks.ts'
 import type { Call } from '../operations/operation.ts'
 import { Content } from './formats.ts'

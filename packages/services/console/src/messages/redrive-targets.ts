@@ -2,7 +2,7 @@
 // something other than a record ties it to that topic, or if the user names it. An equal record at
 // the original offset is no evidence: it can be guessed, or be a replay.
 import { parsePartitionKey } from '@samsa/client'
-import { sinkTopics } from '@samsa/operations'
+import { sinkTopics } from '@samsa/masks'
 import { DEAD_LETTER_SUFFIX, invalidTopicName, isStateTopic } from '@samsa/stdx'
 import type { DeadLetterDetails, Input, RedriveTarget } from '../api/api.ts'
 import { deadLetterSinks } from '../operations/dead-letter-sinks.ts'

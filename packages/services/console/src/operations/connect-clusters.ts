@@ -1,7 +1,7 @@
 // A Kafka cluster can have several Connect clusters. The console then calls a connector
 // `CLUSTER:NAME`.
 import { rejectWith } from '@samsa/http'
-import { sinkTopics } from '@samsa/operations'
+import { sinkTopics } from '@samsa/masks'
 import type { WebRequest } from '@samsa/ports'
 import type { Call } from './operation.ts'
 

@@ -1,4 +1,4 @@
-import { withDeadLetterTopic } from '@samsa/operations'
+import { withDeadLetterTopic } from '@samsa/masks'
 import { fromAllClusters } from './connect-clusters.ts'
 import type { Call } from './operation.ts'
 

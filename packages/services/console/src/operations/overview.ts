@@ -4,16 +4,8 @@ import {
   readClusterState,
   transactionFindings,
 } from '@samsa/operations'
-import {
-  counted,
-  critical,
-  isProblem,
-  messageOf,
-  note,
-  sum,
-  warning,
-  worstFirst,
-} from '@samsa/stdx'
+import { critical, isProblem, note, warning, worstFirst } from '@samsa/health'
+import { counted, messageOf, sum } from '@samsa/stdx'
 import type { Overview, Problem } from '../api/api.ts'
 import { deadLetterTopics, waitingLetter } from '../messages/dead-letters.ts'
 import type { Clients } from '../server/clients.ts'

@@ -1,5 +1,5 @@
 import { Timeline } from '@samsa/operations'
-import { EVENT_KINDS } from '@samsa/stdx'
+import { EVENT_KINDS } from '@samsa/health'
 import * as v from 'valibot'
 import type { Clients } from '../server/clients.ts'
 import { visibleAlerts } from './alerts.ts'

@@ -1,6 +1,6 @@
 import { ConfigError } from '@samsa/client'
-import { isMaskKey, namePattern, readMaskRules } from '@samsa/operations'
-import type { MaskRule } from '@samsa/operations'
+import { isMaskKey, namePattern, readMaskRules } from '@samsa/masks'
+import type { MaskRule } from '@samsa/masks'
 import { isLoopback, nearestName } from '@samsa/stdx'
 import type { PluginRule } from '../messages/plugins.ts'
 

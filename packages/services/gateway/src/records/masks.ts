@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer'
-import { HIDDEN, maskData, maskHeaders } from '@samsa/operations'
-import type { MaskRule } from '@samsa/operations'
+import { HIDDEN, maskData, maskHeaders } from '@samsa/masks'
+import type { MaskRule } from '@samsa/masks'
 import type { BoundedRecord } from '@samsa/protocol'
 import { checkJsonSize, checkPayloadSize, parseJson, printJson } from '@samsa/values'
 import type { Formats, Part } from './formats.ts'

@@ -1,7 +1,7 @@
 import { PartitionReader } from '@samsa/client'
 import type { Cluster, FetchedRecords } from '@samsa/client'
 import { rejectWith } from '@samsa/http'
-import type { TopicMasks } from '@samsa/operations'
+import type { TopicMasks } from '@samsa/masks'
 import { sleep } from '@samsa/ports'
 import type { Clock } from '@samsa/ports'
 import { boundedRecordAt, oversizedBatch, RECORD_LIMITS } from '@samsa/protocol'

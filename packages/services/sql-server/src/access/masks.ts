@@ -2,8 +2,8 @@
 // expression, condition or copy can reveal it.
 import type { RecordHeader } from '@samsa/client'
 import { rejectWith } from '@samsa/http'
-import { actionFor, HIDDEN, maskHeaders, originTopics, substitute } from '@samsa/operations'
-import type { MaskRule, TopicMasks } from '@samsa/operations'
+import { actionFor, HIDDEN, maskHeaders, originTopics, substitute } from '@samsa/masks'
+import type { MaskRule, TopicMasks } from '@samsa/masks'
 import type { Field, RecordPart, Row, Source, SqlType, Value } from '@samsa/streaming-sql'
 import type { Serde } from '@samsa/streams'
 

@@ -1,6 +1,6 @@
 // Connect's dead letters need not name their origin. Then only Connect knows which masks they have.
 import { asHttpError } from '@samsa/http'
-import { sourcesWithoutHeaders, TopicMasks, withDeadLetterTopic } from '@samsa/operations'
+import { sourcesWithoutHeaders, TopicMasks, withDeadLetterTopic } from '@samsa/masks'
 import { messageOf } from '@samsa/stdx'
 import { askConnect } from '../connect-requests.ts'
 import type { Environment } from '../context.ts'

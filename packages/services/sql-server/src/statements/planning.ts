@@ -1,7 +1,7 @@
 // Plans statements against the cluster, and checks that their user may do what they would.
 import { KafkaClientError } from '@samsa/client'
 import { rejectWith } from '@samsa/http'
-import { TopicMasks } from '@samsa/operations'
+import { TopicMasks } from '@samsa/masks'
 import {
   findPlacements,
   planChange,

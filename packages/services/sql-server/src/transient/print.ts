@@ -1,8 +1,8 @@
 // PRINT shows the records of any topic, and guesses their formats.
 import { isUtf8 } from 'node:buffer'
 import { rejectWith } from '@samsa/http'
-import { maskData } from '@samsa/operations'
-import type { TopicMasks } from '@samsa/operations'
+import { maskData } from '@samsa/masks'
+import type { TopicMasks } from '@samsa/masks'
 import type { BoundedRecord } from '@samsa/protocol'
 import { schemaDeserializer } from '@samsa/serde'
 import type { SchemaDeserializer } from '@samsa/serde'

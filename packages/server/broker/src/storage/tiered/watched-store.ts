@@ -1,6 +1,7 @@
 import type { ByteRange, Clock, FileRange, ListedObject, ObjectStore } from '@samsa/ports'
 import type { NodeCondition } from '@samsa/protocol'
-import { messageOf, warning } from '@samsa/stdx'
+import { warning } from '@samsa/health'
+import { messageOf } from '@samsa/stdx'
 import { condition } from '../../base/node-health.ts'
 
 /** The interval of `probe`, and the time after which one counts as failed. */

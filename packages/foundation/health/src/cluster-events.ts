@@ -1,5 +1,5 @@
 // The events of a cluster's timeline (ADR 0062). Brokers record them, and clients merge them.
-import { listed } from './words.ts'
+import { listed } from '@samsa/stdx'
 
 export const EVENT_KINDS = [
   'controller',

@@ -1,7 +1,7 @@
 import type { Command } from 'commander'
 import type { Terminal } from '@samsa/terminal'
 import { outputOption } from '../options.ts'
-import type { ConvertOptions } from './convert.ts'
+import type { ConvertOptions } from '@samsa/strimzi'
 
 /** `samsa strimzi convert` (docs/operate/strimzi.md). */
 export function strimzi(root: Command, terminal: Terminal, exit: (code: number) => void): void {
@@ -17,6 +17,6 @@ export function strimzi(root: Command, terminal: Terminal, exit: (code: number) 
     .option('--force', 'print the resources although there are errors')
     .addOption(outputOption())
     .action(async (paths: string[], options: ConvertOptions) =>
-      exit(await (await import('./convert.ts')).convert(terminal, paths, options)),
+      exit(await (await import('@samsa/strimzi')).convert(terminal, paths, options)),
     )
 }

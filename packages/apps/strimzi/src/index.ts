@@ -1,0 +1,7 @@
+export { convertStrimzi } from './conversion.ts'
+export { convert } from './convert.ts'
+export type { ConvertOptions } from './convert.ts'
+export { parseResources } from './documents.ts'
+export type { Input } from './documents.ts'
+export { isList, isMap } from './field.ts'
+export type { Fields } from './field.ts'

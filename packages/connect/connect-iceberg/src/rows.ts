@@ -16,7 +16,7 @@ import type { Schema, SinkRecord, Value } from '@samsa/connect'
 import { childrenOf, decimalOf, fixedBytesOf } from '@samsa/iceberg'
 import type { Field, Literal, StructType } from '@samsa/iceberg'
 import { sumOf } from '@samsa/stdx'
-import { isDay } from '@samsa/values'
+import { readIsoTimestamp, toEpochMicros } from '@samsa/values/time'
 import { TIME_TYPES } from './column-types.ts'
 import { namesIn } from './changes.ts'
 import { coerce } from './coercion.ts'
@@ -30,8 +30,6 @@ import type { IcebergConfig } from './settings.ts'
 const CELL_BYTES = 48
 const DAY_MICROS = 86_400_000_000n
 const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i
-const ISO_TIME =
-  /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d)?)(?:\.(\d{1,6})0*)?(Z|[+-]\d\d:\d\d)?)?$/
 
 type Convert = (value: Value, schema: Schema | null) => unknown
 /** Returns undefined for a value that does not fit. */
@@ -181,10 +179,9 @@ function toMicros(value: Value, schema: Schema | null): bigint | undefined {
   if (value instanceof Date)
     return Number.isNaN(value.getTime()) ? undefined : toInteger(BigInt(epochMs(value)) * 1000n, 64)
   if (typeof value === 'string') {
-    const [, day = '', time = '00:00', fraction = '', zone = 'Z'] = ISO_TIME.exec(value) ?? []
-    if (!isDay(day)) return undefined
-    const ms = Date.parse(`${day}T${time}${zone}`)
-    return Number.isNaN(ms) ? undefined : BigInt(ms) * 1000n + BigInt(fraction.padEnd(6, '0'))
+    const time = readIsoTimestamp(value)
+    const isExact = time !== undefined && (time.nanos ?? 0) % 1000 === 0
+    return isExact ? toInteger(toEpochMicros(time), 64) : undefined
   }
   const [unit, count] = [TIME_TYPES.get(schema?.name)?.[1], toInteger(value, 64)]
   return unit === undefined || count === undefined ? undefined : toInteger(count * unit, 64)

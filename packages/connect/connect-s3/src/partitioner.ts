@@ -1,5 +1,6 @@
 import { asMap, DataError, DAY_MS, Struct, unsized } from '@samsa/connect'
 import type { SinkRecord, Value } from '@samsa/connect'
+import { readIsoTimestamp, toEpochMs } from '@samsa/values/time'
 import { shortName } from './settings.ts'
 import type { S3Config } from './settings.ts'
 import { timePath } from './time-path.ts'
@@ -62,11 +63,10 @@ function valueAt(root: Value, path: string): Value {
 }
 
 function milliseconds(value: Value): number | undefined {
-  // Without a zone, Date.parse would use that of the machine.
-  if (typeof value === 'string')
-    return /^\d{4}-\d\d-\d\d/.test(value)
-      ? Date.parse(/[T ][\d:.]+$/.test(value) ? `${value}Z` : value)
-      : undefined
+  if (typeof value === 'string') {
+    const time = readIsoTimestamp(value)
+    return time && toEpochMs(time)
+  }
   return value instanceof Date || typeof value === 'number' || typeof value === 'bigint'
     ? Number(value)
     : undefined

@@ -1,33 +1,18 @@
 // Folders for times. The patterns are the numeric ones of Joda-Time, in which YYYY is the calendar
 // year.
-import { zoneOffset } from '@samsa/connect'
+import { simpleDateFormat } from '@samsa/values/date-patterns'
+import { GREGORIAN, timeZone, toLocal } from '@samsa/values/time'
 
-const TOKENS = /'([^']*)'|([a-zA-Z])\2*/g
-const QUARTER_HOUR_MS = 900_000
-
-const dateFields: Readonly<Record<string, (date: Date) => number>> = {
-  Y: (date) => date.getUTCFullYear(),
-  y: (date) => date.getUTCFullYear(),
-  M: (date) => date.getUTCMonth() + 1,
-  d: (date) => date.getUTCDate(),
-  H: (date) => date.getUTCHours(),
-  m: (date) => date.getUTCMinutes(),
-  s: (date) => date.getUTCSeconds(),
-}
+const TOKENS = /'[^']*'|([a-zA-Z])\1*|'/g
 
 export function pathFormatProblem(format: string): string | undefined {
-  for (const [token, , letter] of format.matchAll(TOKENS)) {
-    if (letter === undefined) continue
-    const isNumeric = letter in dateFields && !token.startsWith('MMM')
-    if (!isNumeric)
-      return `${token} is not supported: use YYYY, MM, dd, HH, mm, ss and 'quoted text'`
-  }
-  return undefined
+  const other = format.match(TOKENS)?.find((token) => !/^('.|[YydHms]|MM?$)/s.test(token))
+  return other && `${other} is not supported: use YYYY, MM, dd, HH, mm, ss and 'quoted text'`
 }
 
-export function timeZoneProblem(timeZone: string): string | undefined {
+export function timeZoneProblem(zoneId: string): string | undefined {
   try {
-    zoneOffset(timeZone)
+    timeZone(zoneId)
     return undefined
   } catch {
     return 'Expected a time zone such as UTC or Europe/Prague'
@@ -38,18 +23,15 @@ export function timeZoneProblem(timeZone: string): string | undefined {
 export function timePath(
   format: string,
   durationMs: number,
-  timeZone: string,
+  zoneId: string,
 ): (timeMs: number) => string {
-  const offsetAt = keepingLast(zoneOffset(timeZone))
-  const pathAt = keepingLast((localMs) =>
-    format.replaceAll(TOKENS, (token, quoted: string | undefined, letter: string) => {
-      if (quoted !== undefined) return quoted
-      const digits = String(dateFields[letter]?.(new Date(localMs))).padStart(token.length, '0')
-      return token.length === 2 ? digits.slice(-2) : digits
-    }),
+  const zone = timeZone(zoneId)
+  const pattern = simpleDateFormat(
+    format.replace(TOKENS, (token, letter) => (letter === 'Y' ? token.toLowerCase() : token)),
+    { calendar: GREGORIAN },
   )
-  return (timeMs) =>
-    pathAt(floorTo(timeMs + offsetAt(floorTo(timeMs, QUARTER_HOUR_MS)), durationMs))
+  const pathAt = keepingLast((localMs) => pattern.format(localMs))
+  return (timeMs) => pathAt(floorTo(toLocal(timeMs, zone), durationMs))
 }
 
 export const floorTo = (timeMs: number, unitMs: number): number =>

@@ -1,8 +1,7 @@
-import { isDay } from '@samsa/values'
+import { readIsoTimestamp, toEpochMicros } from '@samsa/values/time'
 import { MAX_DEPTH, merged, buildStruct } from './column-type.ts'
 import type { ColumnType } from './column-type.ts'
 
-const ISO_TIME = /^(\d{4}-\d\d-\d\d)[Tt ](\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?([Zz]|[+-]\d\d:\d\d)$/
 const MAX_EXACT_DEPTH = 200
 
 /** Integers beyond 2^53 become bigints. Throws a SyntaxError. */
@@ -30,14 +29,10 @@ function hasUnsafeNumber(value: unknown, depth = 0): boolean {
 
 /** The microseconds of a time with a zone (RFC 3339). */
 export function microsOfText(text: string): bigint | undefined {
-  const match = ISO_TIME.exec(text)
-  const ms =
-    match === null || !isDay(match[1] ?? '')
-      ? NaN
-      : Date.parse(`${match[1]}T${match[2]}${match[4]?.toUpperCase()}`)
-  return Number.isNaN(ms)
-    ? undefined
-    : BigInt(ms) * 1000n + BigInt((match?.[3] ?? '').padEnd(6, '0').slice(0, 6))
+  const time = readIsoTimestamp(text)
+  if (time?.nanos === undefined || time.offsetMs === undefined) return undefined
+  const micros = toEpochMicros(time)
+  return BigInt.asIntN(64, micros) === micros ? micros : undefined
 }
 
 /** The type of a value without a schema. */

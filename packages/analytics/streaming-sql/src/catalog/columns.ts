@@ -1,4 +1,5 @@
 // The rules for the columns of a stream or table.
+import { parseTimestamp } from '@samsa/values/date-patterns'
 import { checkLimit } from '../limits.ts'
 import { isSystemColumn } from '../plan/source-columns.ts'
 import { SqlError } from '../sql-error.ts'
@@ -6,7 +7,6 @@ import type { Position } from '../sql-error.ts'
 import { checkUnique } from '../syntax/literals.ts'
 import { printName } from '../syntax/print.ts'
 import type { ColumnDefinition, SourceKind } from '../syntax/statement.ts'
-import { parseTimestamp } from '../time/pattern.ts'
 import { BYTES, isSameType, printType, STRING } from '../types/sql-type.ts'
 import type { Field, SqlType } from '../types/sql-type.ts'
 import { suggestName } from './catalog.ts'

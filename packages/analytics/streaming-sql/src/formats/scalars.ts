@@ -2,10 +2,10 @@
 // error. Errors never show the value, since those who read them may not be allowed to see it.
 import { fail } from '@samsa/schema/values'
 import { Decimal, fromTwosComplement } from '@samsa/values/decimal'
+import { DAY_MS } from '@samsa/values/time'
 import { printType } from '../types/sql-type.ts'
 import type { SqlType } from '../types/sql-type.ts'
 import { DECIMAL_LIMIT, printDouble } from '../types/text.ts'
-import { DAY_MS } from '../time/calendar.ts'
 import { toLong } from '../types/value.ts'
 import type { Long, Value } from '../types/value.ts'
 

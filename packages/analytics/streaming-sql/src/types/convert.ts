@@ -1,9 +1,9 @@
 import { Decimal } from '@samsa/values/decimal'
+import { DAY_MS } from '@samsa/values/time'
 import { mapBuilder } from './compare.ts'
 import { isSameType } from './sql-type.ts'
 import type { Field, SqlType } from './sql-type.ts'
 import { textParser, textPrinter } from './text.ts'
-import { DAY_MS } from '../time/calendar.ts'
 import { toLong } from './value.ts'
 import type { Long, Row, Value } from './value.ts'
 

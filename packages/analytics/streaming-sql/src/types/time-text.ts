@@ -1,46 +1,39 @@
 // Dates and times in ISO 8601, in UTC. Parts at the end may be missing: `2026-01` is 1 January.
-import { isDay } from '@samsa/values'
 
-import { DAY_MS } from '../time/calendar.ts'
+import { DAY_MS, readIsoTime, readIsoTimestamp, toEpochMs } from '@samsa/values/time'
 
-const DATE = /^(\d{4})(?:-(\d\d)(?:-(\d\d))?)?$/
-const TIME = /^(\d\d)(?::(\d\d)(?::(\d\d)(?:\.(\d{1,9}))?)?)?$/
-const TIMESTAMP = /^([\d-]+)(?:T([\d:.]*)(?:Z|([+-])(\d\d?)(?::?(\d\d))?)?)?$/
+const TIMESTAMP = /^(\d{4}(?:-\d\d){0,2})(?:T(?!24)([\d:.]*)(Z|[+-].+)?)?$/
 
-function readDate(text: string): number {
-  const [, year, month = '01', day = '01'] = DATE.exec(text) ?? []
-  const whole = `${year}-${month}-${day}`
-  return isDay(whole) ? Date.parse(whole) / DAY_MS : NaN
+function readTimestamp(text: string): number | undefined {
+  const [, date, time = '', offset = ''] = TIMESTAMP.exec(text) ?? []
+  if (date === undefined) return undefined
+  const whole = readIsoTimestamp(`${date.padEnd(10, '-01')}T${withMinutes(time || '00')}${offset}`)
+  return whole && toEpochMs(whole)
 }
 
-function readTime(text: string): number {
-  const [, hour, minute = 0, second = 0, fraction = ''] = TIME.exec(text) ?? []
-  if (Number(hour) > 23 || Math.max(Number(minute), Number(second)) > 59) return NaN
-  const ms = Number(fraction.slice(0, 3).padEnd(3, '0'))
-  return ((Number(hour) * 60 + Number(minute)) * 60 + Number(second)) * 1000 + ms
+function withMinutes(time: string): string {
+  return time.length === 2 ? `${time}:00` : time
 }
 
-function checked(value: number, text: string, example: string): number {
-  if (Number.isNaN(value)) throw new RangeError(`'${text}' is not a ${example}.`)
-  return value
+function reject(text: string, example: string): never {
+  throw new RangeError(`'${text}' is not a ${example}.`)
 }
 
 /** Returns the days since 1970. */
 export function parseIsoDate(text: string): number {
-  return checked(readDate(text), text, "date such as '2026-01-31'")
+  const ms = text.includes('T') ? undefined : readTimestamp(text)
+  return (ms ?? reject(text, "date such as '2026-01-31'")) / DAY_MS
 }
 
 /** Returns the milliseconds since midnight. */
 export function parseIsoTime(text: string): number {
-  return checked(readTime(text), text, "time such as '23:59:58'")
+  const ms = Math.floor((readIsoTime(withMinutes(text)) ?? NaN) / 1e6)
+  return ms < DAY_MS ? ms : reject(text, "time such as '23:59:58'")
 }
 
 /** Returns the milliseconds since 1970. The time may end in `Z` or an offset such as `+0200`. */
 export function parseIsoTimestamp(text: string): number {
-  const [, date = '', time, sign, hours = '', minutes = '00'] = TIMESTAMP.exec(text) ?? []
-  const offsetMs = readTime(`${hours.padStart(2, '0')}:${minutes}`) * (sign === '-' ? -1 : 1)
-  const ms = readDate(date) * DAY_MS + readTime(time || '00') - offsetMs
-  return checked(ms, text, "timestamp such as '2026-01-31T23:59:58.000+0200'")
+  return readTimestamp(text) ?? reject(text, "timestamp such as '2026-01-31T23:59:58.000+0200'")
 }
 
 /** Such as `2026-01-31`. */

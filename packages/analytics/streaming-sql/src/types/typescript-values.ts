@@ -1,9 +1,9 @@
 // SQL values as programs see them: in functions written in TypeScript, and in the client.
 import { Decimal } from '@samsa/values/decimal'
+import { DAY_MS } from '@samsa/values/time'
 import { mapBuilder } from './compare.ts'
 import { printType } from './sql-type.ts'
 import type { Field, SqlType } from './sql-type.ts'
-import { DAY_MS } from '../time/calendar.ts'
 import { toLong } from './value.ts'
 import type { Long, Row, Value } from './value.ts'
 

@@ -1,5 +1,7 @@
 import { parseDurationMs } from '@samsa/stdx'
-import { JavaError } from './java-error.ts'
+import { simpleDateFormat } from '@samsa/values/date-patterns'
+import { readIsoTimestamp, systemZone, toEpochMs } from '@samsa/values/time'
+import { illegalArgument, JavaError } from './java-error.ts'
 
 /**
  * Milliseconds since 1970 of `2026-01-31T12:00:00.000`, with `Z` or `±hh[[:]mm]`; UTC by default.
@@ -13,24 +15,23 @@ export function dateTimeMs(text: string): number {
       "Error parsing timestamp. It does not contain a 'T' according to ISO8601 format",
     )
   const whole = /[+\-Z]/.test(second) ? text : `${text}Z`
-  const match =
-    /^(\d+)-(\d{1,2})-(\d{1,2})T(\d{1,2}):(\d{1,2}):(\d{1,2})\.(\d{1,3})(?:Z|([+-])(\d{2})(?::?(\d{2}))?)$/.exec(
-      whole,
-    )
-  const unparseable = (): JavaError =>
-    new JavaError('java.text.ParseException', `Unparseable date: "${whole}"`)
-  if (match === null) throw unparseable()
-  const [year = 0, month = 0, day = 0, hour = 0, minute = 0, seconds = 0, millis = 0] = match
-    .slice(1, 8)
-    .map(Number)
-  const utc = Date.UTC(year, month - 1, day, hour, minute, seconds, millis)
-  const back = new Date(utc)
-  const isValidDate = back.getUTCMonth() === month - 1 && back.getUTCDate() === day
-  const isInvalidTime = hour > 23 || minute > 59 || seconds > 59
-  if (!isValidDate || isInvalidTime) throw unparseable()
-  const offsetMinutes =
-    (Number(match[9] ?? 0) * 60 + Number(match[10] ?? 0)) * (match[8] === '-' ? -1 : 1)
-  return utc - offsetMinutes * 60_000
+  // Java needs no zeros in front, and counts the digits after the point as milliseconds.
+  const time = readIsoTimestamp(
+    whole
+      .replace(/(?<=[-T:])\d(?=[-T:.])/g, '0$&')
+      .replace(/(?<=\.)\d+/, (ms) => ms.padStart(3, '0')),
+  )
+  if (time !== undefined && /T(?!24).*\.\d{1,3}[Z+-]/.test(whole)) return toEpochMs(time)
+  throw new JavaError('java.text.ParseException', `Unparseable date: "${whole}"`)
+}
+
+/** A time in the zone of this machine, with a pattern of SimpleDateFormat. */
+export function formatDate(pattern: string, timeMs: number): string {
+  try {
+    return simpleDateFormat(pattern).format(timeMs, systemZone())
+  } catch (error) {
+    throw error instanceof SyntaxError ? illegalArgument(error.message) : error
+  }
 }
 
 /** Milliseconds of an ISO 8601 duration, `PnDTnHnMn.nS`. Throws Java's DateTimeParseException. */

@@ -1,6 +1,6 @@
 import type { Consumer } from '@samsa/client'
 import { openConsumer } from '../cluster/clients.ts'
-import { formatDate } from '../java/date-pattern.ts'
+import { formatDate } from '../java/date-time.ts'
 import { illegalArgument } from '../java/java-error.ts'
 import { fixed } from '../java/number-text.ts'
 import { JoptChecks, parseOrShowUsage } from '../options/jopt.ts'

@@ -1,7 +1,7 @@
 import type { Admin, DelegationToken } from '@samsa/client'
 import { withAccess } from '../cluster/access.ts'
 import { javaFuture } from '../cluster/kafka-error.ts'
-import { formatDate } from '../java/date-pattern.ts'
+import { formatDate } from '../java/date-time.ts'
 import { JavaError, illegalArgument } from '../java/java-error.ts'
 import { JoptChecks, parseJopt } from '../options/jopt.ts'
 import type { JoptOptions } from '../options/jopt.ts'

@@ -1,6 +1,6 @@
 import type { ShareConsumer } from '@samsa/client'
 import { openShareConsumer } from '../cluster/clients.ts'
-import { formatDate } from '../java/date-pattern.ts'
+import { formatDate } from '../java/date-time.ts'
 import { fixed } from '../java/number-text.ts'
 import { JoptChecks, parseOrShowUsage } from '../options/jopt.ts'
 import type { JoptOptions } from '../options/jopt.ts'

@@ -3,7 +3,7 @@
 import { Schema, Struct } from '@samsa/connect'
 import type { Value } from '@samsa/connect'
 import type { Column, ColumnType, Table } from '../table.ts'
-import { parseDays } from '../types/calendar.ts'
+import { parseDays } from '../types/time-text.ts'
 import { EMPTY_GEOMETRY, geometrySchema, buildPoint, pointSchema } from '../types/geometry.ts'
 import {
   binaryType,

@@ -1,7 +1,7 @@
 // The text forms of PostgreSQL's rows and compound values.
 import { inJavaOrder, javaHashCode } from '@samsa/stdx'
 import type { Row } from '../table.ts'
-import { parseMicros } from '../types/calendar.ts'
+import { parseMicros } from '../types/time-text.ts'
 
 const controls: Readonly<Record<string, string>> = {
   b: '\b',

@@ -1,21 +1,23 @@
-import {
-  ConfigException,
-  DAY_MS,
-  defineTransform,
-  logicalNames,
-  setting,
-  Struct,
-  zoneOffset,
-} from '@samsa/connect'
+import { ConfigException, defineTransform, logicalNames, setting, Struct } from '@samsa/connect'
 import type { ConfigOf, Field, Transform, Value } from '@samsa/connect'
 import { ownValue } from '@samsa/stdx'
+import {
+  dayAndTime,
+  isoDate,
+  isoOffset,
+  isoTime,
+  readIsoTimestamp,
+  timeZone,
+  toEpochMs,
+  toInstant,
+} from '@samsa/values/time'
+import type { TimeZone } from '@samsa/values/time'
 import { parsedBy } from '../settings.ts'
-import { isoTime, parseMicros } from '../types/calendar.ts'
 import { blockOf, envelopeOf, mapFields, unitsPerMs } from './envelope.ts'
 
 const settings = {
   'converted.timezone': setting.string({
-    valid: parsedBy('a time zone', zoneOffset),
+    valid: parsedBy('a time zone', timeZone),
     doc: 'A name such as `Europe/Paris`, or an offset such as `+05:30`.',
   }),
   'include.list': setting.list({
@@ -33,28 +35,21 @@ const isFinite = (ms: number): boolean => Math.abs(ms) < 8e15
 
 /** `text` is a timestamp in ISO 8601. */
 function inZone(text: string, offsetAt: (ms: number) => number): string {
-  const ms = Date.parse(text)
+  const time = readIsoTimestamp(text)
+  const ms = time === undefined ? NaN : toEpochMs(time)
   if (!isFinite(ms)) return text
   const offsetMs = offsetAt(ms)
-  const [date, time] = new Date(ms + offsetMs).toISOString().split(/[T.]/)
-  const zone =
-    offsetMs === 0
-      ? 'Z'
-      : (offsetMs < 0 ? '-' : '+') + isoTime(Math.abs(offsetMs) * 1000).replace(/:00$/, '')
-  return `${date}T${isoTime(parseMicros(`${time}${/\.\d+/.exec(text)?.[0] ?? ''}`))}${zone}`
+  const [day, timeMs] = dayAndTime(ms + offsetMs)
+  const nanos = timeMs * 1e6 + ((time?.nanos ?? 0) % 1e6)
+  return `${isoDate(day)}T${isoTime(nanos)}${offsetMs === 0 ? 'Z' : isoOffset(offsetMs)}`
 }
 
 function converterFor(
-  zone: string,
+  zone: TimeZone,
   nowMs: () => number,
 ): (value: Value, field: Field, block: string) => Value {
-  const offsetAt = zoneOffset(zone)
-  // As in Java, a local time that a change of the clocks skips or repeats has the offset before the
-  // change.
-  const offsetOfLocal = (ms: number): number => {
-    if (!isFinite(ms)) return 0
-    return offsetAt(ms - Math.max(offsetAt(ms - DAY_MS), offsetAt(ms + DAY_MS)))
-  }
+  const { offsetAt } = zone
+  const offsetOfLocal = (ms: number): number => (isFinite(ms) ? ms - toInstant(ms, zone) : 0)
   return (value, { name, schema }, block) => {
     if (value instanceof Date)
       return schema.name === logicalNames.timestamp
@@ -98,7 +93,7 @@ function create(config: ConfigOf<typeof settings>, nowMs: () => number): Transfo
   if (includes && config['exclude.list'].length > 0)
     throw new ConfigException('Set either include.list or exclude.list')
   const targets = fieldsByTarget(config[includes ? 'include.list' : 'exclude.list'])
-  const convert = converterFor(config['converted.timezone'], nowMs)
+  const convert = converterFor(timeZone(config['converted.timezone']), nowMs)
   return (record) => {
     const envelope = envelopeOf(record)
     const table = envelope && blockOf(envelope, 'source')?.get('table')

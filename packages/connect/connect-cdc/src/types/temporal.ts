@@ -6,12 +6,12 @@ import type { CaptureConfig } from '../settings.ts'
 import type { ColumnType } from '../table.ts'
 import {
   parseDays,
-  isoDate,
-  isoTime,
+  toIsoDate,
+  toIsoTime,
   isoTimestamp,
   MICROS_PER_DAY,
   parseMicros,
-} from './calendar.ts'
+} from './time-text.ts'
 import { columnType, lossy, named } from './scalars.ts'
 
 type Mode = CaptureConfig['time.precision.mode']
@@ -98,7 +98,7 @@ export function dateType(mode: Mode): ColumnType {
     return calendarType(
       Schema.string(named('time.IsoDate')),
       infinite.text,
-      (text) => `${isoDate(text)}Z`,
+      (text) => `${toIsoDate(text)}Z`,
     )
   return calendarType(Schema.int32(named('time.Date')), infinite.days, parseDays)
 }
@@ -108,7 +108,7 @@ export function timeType(mode: Mode, digits: number): ColumnType {
     return withinDay(columnType(Schema.time(), (text) => new Date(parseMillis(text))))
   if (mode === 'isostring')
     return withinDay(
-      columnType(Schema.string(named('time.IsoTime')), (text) => `${isoTime(parseMicros(text))}Z`),
+      columnType(Schema.string(named('time.IsoTime')), (text) => `${toIsoTime(text)}Z`),
     )
   if (mode === 'nanoseconds')
     return columnType(Schema.int64(named('time.NanoTime')), (text) => parseMicros(text) * 1000)

@@ -2,8 +2,9 @@
 // ISO strings.
 import { DataError, Schema } from '@samsa/connect'
 import type { Value } from '@samsa/connect'
+import { timeZone, toLocal, UTC } from '@samsa/values/time'
 import type { Cell } from '../databases/database.ts'
-import { checkDate, nanosOf, parseTimestamp, parseTimeZone, toInstant, UTC } from '../times.ts'
+import { nanosOf, parseTimestamp, existingInstant } from '../times.ts'
 import type { SourceColumn } from './row-reader.ts'
 import type { SourceConfig } from './settings.ts'
 
@@ -29,7 +30,7 @@ export function fineTime(column: SourceColumn, config: SourceConfig): FineTime |
 function isoString({ kind, optional }: SourceColumn, config: SourceConfig): FineTime | undefined {
   const name = isoNames[kind]
   if (name === undefined) return undefined
-  const zone = kind === 'timestamp' ? parseTimeZone(config['db.timezone']) : UTC
+  const zone = kind === 'timestamp' ? timeZone(config['db.timezone']) : UTC
   return {
     schema: Schema.string({ name, optional }),
     parse(cell) {
@@ -39,8 +40,9 @@ function isoString({ kind, optional }: SourceColumn, config: SourceConfig): Fine
       const text = String(cell)
       if (kind === 'time') return `${text}Z`
       if (text.endsWith('infinity')) return text
-      checkDate(text)
-      const seconds = new Date(toInstant(zone, parseTimestamp(text))).toISOString().slice(0, -5)
+      const seconds = new Date(existingInstant(zone, parseTimestamp(text)))
+        .toISOString()
+        .slice(0, -5)
       return `${seconds}${/\.\d*[1-9]/.exec(text)?.[0] ?? ''}Z`
     },
   }
@@ -48,7 +50,7 @@ function isoString({ kind, optional }: SourceColumn, config: SourceConfig): Fine
 
 function granularTimestamp({ kind, optional }: SourceColumn, config: SourceConfig): FineTime {
   const form = config['timestamp.granularity']
-  const zone = parseTimeZone(config['db.timezone'])
+  const zone = timeZone(config['db.timezone'])
   const columnZone = kind === 'timestamp' ? zone : UTC
   const digits = form.startsWith('nanos') ? 9 : 6
   const isLong = form.endsWith('long')
@@ -58,11 +60,10 @@ function granularTimestamp({ kind, optional }: SourceColumn, config: SourceConfi
       // SQLite can have milliseconds since 1970.
       const isNumber = typeof cell === 'bigint'
       const text = isNumber ? new Date(Number(cell)).toISOString() : String(cell)
-      checkDate(text)
-      const ms = toInstant(isNumber ? UTC : columnZone, parseTimestamp(text))
+      const ms = existingInstant(isNumber ? UTC : columnZone, parseTimestamp(text))
       const fraction = String(nanosOf(text)).padStart(9, '0').slice(0, digits)
       if (form.includes('iso'))
-        return new Date(zone.toLocal(ms)).toISOString().slice(0, -4) + fraction
+        return new Date(toLocal(ms, zone)).toISOString().slice(0, -4) + fraction
       const units = BigInt(Math.floor(ms / 1000)) * 10n ** BigInt(digits) + BigInt(fraction)
       if (isLong && BigInt.asIntN(64, units) !== units)
         throw new DataError(

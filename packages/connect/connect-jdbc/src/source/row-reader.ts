@@ -1,17 +1,9 @@
 import { DataError, dateAt, DAY_MS, Decimal, floatHolds, Schema, Struct } from '@samsa/connect'
 import type { StructSchema, Value } from '@samsa/connect'
+import { timeZone, UTC } from '@samsa/values/time'
+import type { TimeZone } from '@samsa/values/time'
 import type { BasicKind, Cell, ResultColumn, Row } from '../databases/database.ts'
-import {
-  checkDate,
-  INFINITY,
-  MINUS_INFINITY,
-  parseTimestamp,
-  parseTimeZone,
-  toInstant,
-  usualTimestamp,
-  UTC,
-} from '../times.ts'
-import type { TimeZone } from '../times.ts'
+import { INFINITY, MINUS_INFINITY, parseTimestamp, existingInstant } from '../times.ts'
 import { fineTime } from './granularity.ts'
 import type { SourceConfig } from './settings.ts'
 
@@ -46,7 +38,7 @@ export function rowReader(
   )
   const schema = Schema.struct(fields, { name })
   const nulls = columns.map((): Value => null)
-  const zone = parseTimeZone(config['db.timezone'])
+  const zone = timeZone(config['db.timezone'])
   const parsers = columns.map((column, at): Parser => {
     const parse = fine[at]?.parse ?? createParser(column, zone)
     if (column.kind === 'float64' && given[at]?.kind === 'decimal') return exactDouble
@@ -187,11 +179,8 @@ function dateParser(kind: BasicKind, zone: TimeZone): Parser {
   return (cell) => {
     if (typeof cell === 'bigint') return dateAt(cell)
     const text = textOf(cell)
-    checkDate(text)
-    const usualMs = usualTimestamp(text)
-    if (usualMs !== undefined) return dateAt(toInstant(zone, usualMs))
     if (text === 'infinity') return dateAt(kind === 'date' ? (2 ** 31 - 1) * DAY_MS : INFINITY)
     if (text === '-infinity') return dateAt(kind === 'date' ? -(2 ** 31) * DAY_MS : MINUS_INFINITY)
-    return dateAt(toInstant(zone, parseTimestamp(text)))
+    return dateAt(existingInstant(zone, parseTimestamp(text)))
   }
 }

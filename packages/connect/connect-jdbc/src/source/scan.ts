@@ -1,8 +1,9 @@
 // The query of one poll.
 import { ConnectError } from '@samsa/connect'
+import { timeZone, toInstant, toLocal, UTC } from '@samsa/values/time'
 import type { Column, Database, ResultColumn, Row, TableName } from '../databases/database.ts'
 import { singleQuoted, tableText } from '../databases/sql.ts'
-import { nanosOf, parseTimestamp, timestampText, parseTimeZone, UTC } from '../times.ts'
+import { nanosOf, parseTimestamp, timestampText } from '../times.ts'
 import type { Position } from './position.ts'
 import { integerOf } from './row-reader.ts'
 import type { SourceConfig } from './settings.ts'
@@ -62,11 +63,9 @@ export async function scanAfter(
       positionOf: (row, at) => ({ incrementing: integerOf(row[at[0]!]!) }),
     }
 
-  const zone = times.some(({ kind }) => kind === 'instant')
-    ? UTC
-    : parseTimeZone(config['db.timezone'])
+  const zone = times.some(({ kind }) => kind === 'instant') ? UTC : timeZone(config['db.timezone'])
   const literal = (ms: number, micros = 0): string =>
-    database.timestamp(singleQuoted(timestampText(zone.toLocal(ms), micros)))
+    database.timestamp(singleQuoted(timestampText(toLocal(ms, zone), micros)))
   const time = database.timestamp(
     times.length === 1 ? qualified(times[0]!) : `COALESCE(${times.map(qualified).join(', ')})`,
   )
@@ -78,7 +77,7 @@ export async function scanAfter(
   // A column with whole seconds gets more rows with the same value until that second is over.
   const beforeEnd = `${time} < ${literal(Math.floor((nowMs - config['timestamp.delay.interval.ms']) / 1000) * 1000)}`
   const parseTime = (text: string) => ({
-    timestamp: zone.fromLocal(parseTimestamp(text)),
+    timestamp: toInstant(parseTimestamp(text), zone, 'later'),
     timestamp_nanos: nanosOf(text),
   })
   if (mode === 'timestamp')

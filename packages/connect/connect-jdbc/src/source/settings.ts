@@ -1,15 +1,15 @@
 import { setting, valid, wholeMatch } from '@samsa/connect'
 import type { ConfigOf, Properties } from '@samsa/connect'
+import { timeZone } from '@samsa/values/time'
 import { connectionSettings } from '../databases/address.ts'
 import type { SessionOptions } from '../databases/session.ts'
-import { parseTimeZone } from '../times.ts'
 
 /** The property in which a task receives the names of its tables, as JSON. */
 export const TASK_TABLES = 'task.tables'
 
 const validZone = valid.that('a time zone', (name) => {
   try {
-    return void parseTimeZone(name)
+    return void timeZone(name)
   } catch {
     return 'Expected a time zone such as Europe/Prague'
   }

@@ -1,9 +1,8 @@
+import { DAY_MS, dayAndTime } from '@samsa/values/time'
 import { DataError } from './errors.ts'
 import { logicalNames } from './schema.ts'
 import type { Schema } from './schema.ts'
 
-/** The milliseconds of a day in UTC. */
-export const DAY_MS = 86_400_000
 const MAX_DATE_MS = 8.64e15
 
 /**
@@ -31,13 +30,6 @@ export function epochMs(date: Date): number | bigint {
   const ms = date.getTime()
   if (Number.isNaN(ms)) throw new DataError('The date is invalid')
   return ms
-}
-
-/** Splits an instant into days since 1970 and milliseconds since midnight UTC. */
-export function dayAndTime(ms: number | bigint): [day: number, timeMs: number] {
-  const rest = typeof ms === 'number' ? ms % DAY_MS : Number(ms % BigInt(DAY_MS))
-  const timeMs = (rest + DAY_MS) % DAY_MS
-  return [Math.round((Number(ms) - timeMs) / DAY_MS), timeMs]
 }
 
 /** Whether values of this schema are Dates. */

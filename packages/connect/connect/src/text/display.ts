@@ -1,6 +1,7 @@
 import { asBuffer, inJavaOrder, javaHashCode } from '@samsa/stdx'
 import { Decimal } from '@samsa/values/decimal'
-import { DAY_MS, dayAndTime, epochMs } from '../data/dates.ts'
+import { DAY_MS, dayAndTime } from '@samsa/values/time'
+import { epochMs } from '../data/dates.ts'
 import { logicalNames } from '../data/schema.ts'
 import type { Schema } from '../data/schema.ts'
 import { asMap, isList, sized, Struct, typeOf, unsized } from '../data/value.ts'

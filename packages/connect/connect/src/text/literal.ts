@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { Decimal } from '@samsa/values/decimal'
-import { dateAt, DAY_MS, numberToDate } from '../data/dates.ts'
+import { DAY_MS } from '@samsa/values/time'
+import { dateAt, numberToDate } from '../data/dates.ts'
 import { integerBits, narrow } from '../data/numbers.ts'
 import { logicalNames, mixedSchema, Schema } from '../data/schema.ts'
 import type { SchemaType } from '../data/schema.ts'

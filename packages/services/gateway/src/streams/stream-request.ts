@@ -2,6 +2,7 @@ import type { OffsetPosition } from '@samsa/client'
 import { rejectWith } from '@samsa/http'
 import type { Parsed } from '@samsa/http'
 import * as v from 'valibot'
+import { readIsoTimestamp, toEpochMs } from '@samsa/values/time'
 import { choice } from '../input.ts'
 import { formatOptions, formatsIn } from '../records/formats.ts'
 import type { Formats } from '../records/formats.ts'
@@ -80,10 +81,8 @@ function parsePosition(given: unknown, partition: number | undefined): Map<numbe
 
 function startIn(given: unknown = 'latest'): OffsetPosition {
   if (given === 'latest' || given === 'earliest') return given
-  const atOrAfterMs =
-    typeof given === 'string' && /^\d{4}-\d\d-\d\dT.*(Z|[+-]\d\d:\d\d)$/.test(given)
-      ? Date.parse(given)
-      : NaN
+  const time = typeof given === 'string' ? readIsoTimestamp(given) : undefined
+  const atOrAfterMs = time?.offsetMs === undefined ? NaN : toEpochMs(time)
   return atOrAfterMs >= 0
     ? { atOrAfterMs }
     : rejectWith(

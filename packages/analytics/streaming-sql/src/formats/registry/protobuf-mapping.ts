@@ -4,6 +4,7 @@ import type { ProtoField, ProtoMessage, ProtoScalar } from '@samsa/schema'
 import { fail } from '@samsa/schema/values'
 import type { Decimal } from '@samsa/values/decimal'
 import { twosComplement } from '@samsa/values/decimal'
+import { DAY_MS } from '@samsa/values/time'
 import {
   BIGINT,
   BOOLEAN,
@@ -15,7 +16,6 @@ import {
   TIME,
   TIMESTAMP,
 } from '../../types/sql-type.ts'
-import { DAY_MS } from '../../time/calendar.ts'
 import type { Long, Row } from '../../types/value.ts'
 import { decimalFromBytes, toExactLong, wholeNumberCheck } from '../scalars.ts'
 import {

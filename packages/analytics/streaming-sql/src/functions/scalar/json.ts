@@ -1,7 +1,6 @@
-import { compareText, unlessThrown } from '@samsa/stdx'
+import { cached, compareText, unlessThrown } from '@samsa/stdx'
 
 import type { Decimal } from '@samsa/values/decimal'
-import { cached } from '../../cached.ts'
 import { NULL } from '../../types/sql-type.ts'
 import type { SqlType } from '../../types/sql-type.ts'
 import { textPrinter } from '../../types/text.ts'

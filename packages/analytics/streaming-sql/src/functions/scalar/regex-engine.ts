@@ -1,11 +1,10 @@
 // Queries share their thread with other users, so no regular expression may run for long. RE2 takes
 // linear time. Only what it lacks, such as lookahead, goes to V8, and there has a time limit.
 import { runWithin } from '@samsa/node-runtime'
-import { messageOf, unlessThrown } from '@samsa/stdx'
+import { cached, messageOf, unlessThrown } from '@samsa/stdx'
 import { javaGroups, translatedPattern } from '@samsa/values'
 import { RE2JS } from 're2js'
 
-import { cached } from '../../cached.ts'
 import { spend, spendOn } from '../../time-limit.ts'
 import { checkItemCount } from './scalar.ts'
 

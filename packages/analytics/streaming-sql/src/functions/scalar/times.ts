@@ -1,12 +1,16 @@
-import { DAY_MS, modulo } from '../../time/calendar.ts'
-import { dateFormatter, timeFormatter, timestampFormatter } from '../../time/format.ts'
-import { dayParser, lenientDayParser, timeParser, timestampParser } from '../../time/pattern.ts'
-import { timeZone } from '../../time/zone.ts'
+import {
+  dateFormatter,
+  dayParser,
+  lenientDayParser,
+  timeFormatter,
+  timeParser,
+  timestampFormatter,
+  timestampParser,
+} from '@samsa/values/date-patterns'
+import { DAY_MS, modulo, timeZone, UTC } from '@samsa/values/time'
 import type { Long } from '../../types/value.ts'
 import type { ScalarFunction } from '../definition.ts'
 import { checked, choice, scalar } from './scalar.ts'
-
-const UTC = timeZone('UTC')
 
 const unitMs = choice('unit', {
   MILLISECONDS: 1,

@@ -1,7 +1,7 @@
 import type { Clock, Random } from '@samsa/ports'
 import { javaUuid, uuidText } from '@samsa/stdx'
 
-import { DAY_MS } from '../../time/calendar.ts'
+import { DAY_MS } from '@samsa/values/time'
 import type { ScalarFunction } from '../definition.ts'
 import { scalar } from './scalar.ts'
 

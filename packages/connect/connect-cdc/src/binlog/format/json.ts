@@ -1,7 +1,7 @@
 // MySQL's binary JSON as text. The format is described in the server's documentation of
 // json_binary.h.
 import { floatText } from '@samsa/connect'
-import { padded } from '../../types/calendar.ts'
+import { padded } from '@samsa/values/time'
 import { FieldType } from './codes.ts'
 import { Cursor } from './cursor.ts'
 import { clockText, dateTimeText, decimalReader } from './numbers.ts'

@@ -1,6 +1,6 @@
 // Decimal numbers and times in the binlog, as the text that a query would return. `digits` is the
 // precision of the seconds.
-import { padded } from '../../types/calendar.ts'
+import { padded } from '@samsa/values/time'
 import type { Cursor } from './cursor.ts'
 
 const BYTES_FOR_DIGITS = [0, 1, 1, 2, 2, 3, 3, 4, 4, 4]

@@ -1,6 +1,7 @@
 // The well-known messages that stand for Connect's logical types and for optional primitives.
 import { Decimal } from '@samsa/values/decimal'
-import { dateAt, dateToNumber, DAY_MS, epochMs } from '../../data/dates.ts'
+import { DAY_MS } from '@samsa/values/time'
+import { dateAt, dateToNumber, epochMs } from '../../data/dates.ts'
 import { LossError } from '../../data/errors.ts'
 import { Schema } from '../../data/schema.ts'
 import type { PrimitiveType } from '../../data/schema.ts'

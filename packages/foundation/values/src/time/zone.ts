@@ -1,12 +1,11 @@
-import { setNewest, unlessThrown } from '@samsa/stdx'
+import { cached, setNewest, unlessThrown } from '@samsa/stdx'
 
-import { cached } from '../cached.ts'
-import { DAY_MS } from './calendar.ts'
+import { DAY_MS, padded } from './calendar.ts'
 
 export interface TimeZone {
   readonly id: string
   /** The milliseconds that the zone's clocks are ahead of UTC at an instant. */
-  offsetAt(instantMs: number): number
+  readonly offsetAt: (instantMs: number) => number
   /** Such as `PDT` or `Pacific Daylight Time`. */
   nameAt(instantMs: number, length: 'short' | 'long'): string
 }
@@ -54,7 +53,9 @@ const ABBREVIATIONS = [
 const LONG_NAME = /^(.*?)(?: Standard| (Daylight|Summer))? Time$/
 const OFFSET = /^(?:UTC?|GMT)?([+-])(\d\d?)(?::?(\d\d)(?::?(\d\d))?)?$/
 const MAX_OFFSET_MS = 18 * 3_600_000
-const MAX_CACHED_DAYS = 4000
+/** No zone has changed its clocks twice within this time. */
+const SPAN_MS = 4 * DAY_MS
+const MAX_CACHED_SPANS = 10_000
 
 /** Reads an offset such as `+05:30`, `-0800` or `GMT+1` as milliseconds. */
 export function parseOffset(text: string): number | undefined {
@@ -66,15 +67,30 @@ export function parseOffset(text: string): number | undefined {
   return sign === '-' ? 0 - ms : ms
 }
 
-/** The sign of an offset, and its hours, minutes and seconds with two digits each. */
-export function offsetParts(offsetMs: number): [string, string, string, string] {
+/**
+ * The forms 1 to 5 are those of Java's pattern letter x: `+01`, `+0100`, `+01:00`, and the last two
+ * with seconds if there are any.
+ */
+export function isoOffset(offsetMs: number, form = 5): string {
   const seconds = Math.abs(offsetMs) / 1000
-  const digits = (count: number): string => String(Math.floor(count) % 60).padStart(2, '0')
-  return [offsetMs < 0 ? '-' : '+', digits(seconds / 3600), digits(seconds / 60), digits(seconds)]
+  const parts = [Math.floor(seconds / 3600), Math.floor(seconds / 60) % 60, seconds % 60]
+  if (form < 4 || parts[2] === 0) parts.pop()
+  if (form === 1 && parts[1] === 0) parts.pop()
+  const digits = parts.map((part) => padded(part, 2))
+  return (offsetMs < 0 ? '-' : '+') + digits.join(form === 3 || form === 5 ? ':' : '')
+}
+
+export const UTC = fixedZone('UTC', 0)
+
+/** The zone of this machine, or of the variable TZ. */
+export function systemZone(): TimeZone {
+  const id = new Intl.DateTimeFormat().resolvedOptions().timeZone
+  return unlessThrown(() => timeZone(id ?? 'UTC')) ?? UTC
 }
 
 /** Finds a zone by its IANA name or its offset, as Java's `ZoneId.of` does. Throws a RangeError. */
 export const timeZone = cached((id): TimeZone => {
+  if (id === 'UTC') return UTC
   const offsetMs = parseOffset(id)
   if (offsetMs !== undefined) return fixedZone(id, offsetMs)
   const zone = /^[a-z]/i.test(id) ? unlessThrown(() => region(id)) : undefined
@@ -86,27 +102,36 @@ export const timeZone = cached((id): TimeZone => {
 
 /** Also knows names such as `PST` and `Pacific Standard Time`. */
 export function findTimeZone(name: string): TimeZone | undefined {
-  const [short, long] = [name.toUpperCase(), LONG_NAME.exec(name)?.[1]]
+  const short = name.toUpperCase()
+  const long = LONG_NAME.exec(name)?.[1]
   const known = ABBREVIATIONS.find(
     (row) => row[1] === long || row.slice(2).some((n) => n === short),
   )
   return unlessThrown(() => timeZone(known?.[0] ?? name))
 }
 
+/** What the zone's clocks show at an instant. */
+export function toLocal(instantMs: number, zone: TimeZone): number {
+  return instantMs + zone.offsetAt(instantMs)
+}
+
 /**
- * The instant at which the zone's clocks show a time. A time that they show twice is the earlier
- * one, and one that they skip moves forward.
+ * The instant at which the zone's clocks show a time. One that they skip moves forward. Of one that
+ * they show twice, `java.time` takes the earlier, and Java's Calendar and JDBC take the later.
  */
-export function toInstant(localMs: number, zone: TimeZone): number {
+export function toInstant(
+  localMs: number,
+  zone: TimeZone,
+  twice: 'earlier' | 'later' = 'earlier',
+): number {
   const before = zone.offsetAt(localMs - DAY_MS)
-  if (zone.offsetAt(localMs - before) === before) return localMs - before
+  if (twice === 'earlier' && zone.offsetAt(localMs - before) === before) return localMs - before
   const after = zone.offsetAt(localMs + DAY_MS)
   return localMs - (zone.offsetAt(localMs - after) === after ? after : before)
 }
 
 function fixedZone(given: string, offsetMs: number): TimeZone {
-  const [sign, hours, minutes, seconds] = offsetParts(offsetMs)
-  const offset = offsetMs === 0 ? '' : `${sign}${hours}:${minutes}:${seconds}`.replace(/:00$/, '')
+  const offset = offsetMs === 0 ? '' : isoOffset(offsetMs)
   const id = `${/^[A-Z]*/.exec(given)?.[0]}${offset}` || 'Z'
   const longName = { UTC: 'Coordinated Universal Time', GMT: 'Greenwich Mean Time' }[id] ?? id
   return {
@@ -118,49 +143,67 @@ function fixedZone(given: string, offsetMs: number): TimeZone {
 
 /** What holds in a zone between two changes of its clocks. */
 interface Period {
+  /** An instant in it. */
+  readonly instantMs: number
   readonly offsetMs: number
-  readonly short: string
-  readonly long: string
+  names?: { readonly short: string; readonly long: string }
 }
 
-/** Intl takes microseconds for an answer, so it is asked for the two ends of each day only. */
-function region(id: string): TimeZone {
-  const [askOffset, askName] = [zoneName(id, 'longOffset'), zoneName(id, 'long')]
-  const days = new Map<number, { changeMs: number; before: Period; after: Period }>()
+interface Span {
+  readonly changeMs: number
+  readonly before: Period
+  readonly after: Period
+}
 
-  function describe(instantMs: number): Period {
-    const long = askName(instantMs)
-    const offset = askOffset(instantMs)
-    const [, start, summer] = LONG_NAME.exec(long) ?? []
-    const names = ABBREVIATIONS.find((row) => row[1] === start)
-    return { offsetMs: parseOffset(offset) ?? 0, long, short: names?.[summer ? 3 : 2] ?? offset }
+/** Intl takes microseconds for an answer, so it is asked for the two ends of each span only. */
+function region(id: string): TimeZone {
+  const askOffset = zoneName(id, 'longOffset')
+  const askName = zoneName(id, 'long')
+  const spans = new Map<number, Span>()
+
+  function askPeriod(instantMs: number): Period {
+    return { instantMs, offsetMs: parseOffset(askOffset(instantMs)) ?? 0 }
+  }
+
+  function askSpan(startMs: number): Span {
+    let before = askPeriod(startMs)
+    let after = askPeriod(startMs + SPAN_MS)
+    while (before.offsetMs !== after.offsetMs && after.instantMs - before.instantMs > 1) {
+      const middle = askPeriod(Math.floor((before.instantMs + after.instantMs) / 2))
+      if (middle.offsetMs === before.offsetMs) before = middle
+      else after = middle
+    }
+    return { changeMs: after.instantMs, before, after }
   }
 
   function periodAt(instantMs: number): Period {
-    const day = Math.floor(instantMs / DAY_MS)
-    let known = days.get(day)
-    if (known === undefined) {
-      let [low, high] = [day * DAY_MS, (day + 1) * DAY_MS]
-      const [before, after] = [describe(low), describe(high)]
-      while (before.offsetMs !== after.offsetMs && high - low > 1) {
-        const middle = Math.floor((low + high) / 2)
-        if (parseOffset(askOffset(middle)) === before.offsetMs) low = middle
-        else high = middle
-      }
-      setNewest(days, day, (known = { changeMs: high, before, after }), MAX_CACHED_DAYS)
+    const index = Math.floor(instantMs / SPAN_MS)
+    let span = spans.get(index)
+    if (span === undefined) {
+      span = askSpan(index * SPAN_MS)
+      setNewest(spans, index, span, MAX_CACHED_SPANS)
     }
-    return instantMs < known.changeMs ? known.before : known.after
+    return instantMs < span.changeMs ? span.before : span.after
   }
 
   return {
     id,
     offsetAt: (instantMs) => periodAt(instantMs).offsetMs,
-    nameAt: (instantMs, length) => periodAt(instantMs)[length],
+    nameAt(instantMs, length) {
+      const period = periodAt(instantMs)
+      if (period.names === undefined) {
+        const long = askName(period.instantMs)
+        const [, start, summer] = LONG_NAME.exec(long) ?? []
+        const known = ABBREVIATIONS.find((row) => row[1] === start)?.[summer ? 3 : 2]
+        period.names = { long, short: known ?? askOffset(period.instantMs) }
+      }
+      return period.names[length]
+    },
   }
 }
 
 function zoneName(id: string, timeZoneName: 'long' | 'longOffset'): (instantMs: number) => string {
   const format = new Intl.DateTimeFormat('en-US', { timeZone: id, timeZoneName })
-  return (instantMs) =>
-    format.formatToParts(instantMs).find(({ type }) => type === 'timeZoneName')?.value ?? ''
+  // The name follows the date and a comma. `formatToParts` takes several times as long.
+  return (instantMs) => format.format(instantMs).replace(/^.*?, /, '')
 }

@@ -1,4 +1,4 @@
-import { setNewest } from '@samsa/stdx'
+import { setNewest } from './collections.ts'
 
 const MAX_ENTRIES = 1000
 
@@ -9,7 +9,10 @@ export function cached<Result extends object>(
   const results = new Map<string, Result>()
   return (text) => {
     let result = results.get(text)
-    if (result === undefined) setNewest(results, text, (result = compile(text)), MAX_ENTRIES)
+    if (result === undefined) {
+      result = compile(text)
+      setNewest(results, text, result, MAX_ENTRIES)
+    }
     return result
   }
 }

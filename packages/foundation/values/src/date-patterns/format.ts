@@ -1,9 +1,10 @@
-import { cached } from '../cached.ts'
-import { DAY_MS, fromDay } from './calendar.ts'
+import { cached } from '@samsa/stdx'
+import { dayAndTime, GREGORIAN, padded } from '../time/calendar.ts'
+import type { Calendar } from '../time/calendar.ts'
 import { isShortYear, splitPattern } from './letters.ts'
 import type { Aspect, LocalTime, PatternField, PatternPart } from './letters.ts'
-import { offsetParts } from './zone.ts'
-import type { TimeZone } from './zone.ts'
+import { isoOffset } from '../time/zone.ts'
+import type { TimeZone } from '../time/zone.ts'
 
 interface Moment extends LocalTime {
   readonly instantMs: number
@@ -11,7 +12,7 @@ interface Moment extends LocalTime {
   readonly zone: TimeZone
 }
 
-type Printer = (moment: Moment) => string
+export type Printer = (moment: Moment) => string
 
 /** Prints milliseconds since 1970 as the clocks of a zone show them. */
 export type Formatter = (instantMs: number, zone: TimeZone) => string
@@ -39,24 +40,28 @@ function formatterOf(type: string, aspects: readonly Aspect[]): (pattern: string
       throw new SyntaxError(
         `A ${type} has no ${missing.aspect}, but the pattern '${pattern}' does.`,
       )
-    const printers = toPrinters(parts)
+    const print = joinPrinters(toPrinters(parts), GREGORIAN)
     return (instantMs, zone) => {
-      const moment = toMoment(instantMs, zone)
-      let text = ''
-      for (const print of printers) text += print(moment)
-      return text
+      if (Math.abs(instantMs) <= MAX_INSTANT_MS) return print(instantMs, zone)
+      throw new RangeError('The time is more than 270,000 years from 1970.')
     }
   })
 }
 
-function toMoment(instantMs: number, zone: TimeZone): Moment {
-  if (Math.abs(instantMs) > MAX_INSTANT_MS)
-    throw new RangeError('The time is more than 270,000 years from 1970.')
-  const offsetMs = zone.offsetAt(instantMs)
-  const day = Math.floor((instantMs + offsetMs) / DAY_MS)
-  const { year, month, date } = fromDay(day)
-  const timeMs = instantMs + offsetMs - day * DAY_MS
-  return { year, month, date, day, timeMs, instantMs, offsetMs, zone }
+export function joinPrinters(
+  printers: readonly Printer[],
+  calendar: Calendar,
+): (ms: number | bigint, zone: TimeZone) => string {
+  return (ms, zone) => {
+    const instantMs = Number(ms)
+    const offsetMs = zone.offsetAt(instantMs)
+    const [day, timeMs] = dayAndTime(offsetMs === 0 ? ms : instantMs + offsetMs)
+    const { year, month, date } = calendar.fromDay(day)
+    const moment = { calendar, year, month, date, day, timeMs, instantMs, offsetMs, zone }
+    let text = ''
+    for (const print of printers) text += print(moment)
+    return text
+  }
 }
 
 function fieldPrinter(field: PatternField): Printer {
@@ -65,12 +70,12 @@ function fieldPrinter(field: PatternField): Printer {
   const { get, range } = number
   const names = number.names?.(width)
   if (names !== undefined) return (moment) => names[get(moment) - range[0]] ?? ''
-  if (isShortYear(field)) return (moment) => String(Math.abs(get(moment)) % 100).padStart(2, '0')
+  if (isShortYear(field)) return (moment) => padded(Math.abs(get(moment)) % 100, 2)
   const plusFrom = width >= 4 && 'uyY'.includes(letter) ? 10 ** width : Infinity
   return (moment) => {
     const value = get(moment)
     if (value >= plusFrom) return `+${value}`
-    return (value < 0 ? '-' : '') + String(Math.abs(value)).padStart(width, '0')
+    return (value < 0 ? '-' : '') + padded(Math.abs(value), width)
   }
 }
 
@@ -85,19 +90,10 @@ function zonePrinter({ letter, width }: PatternField): Printer {
   if (letter === 'O' || (letter === 'Z' && width === 4))
     return ({ offsetMs }) => {
       if (offsetMs === 0) return 'GMT'
-      const offset = printOffset(offsetMs, 5)
+      const offset = isoOffset(offsetMs, 5)
       return `GMT${width === 4 ? offset : offset.replace(/(?<=^.)0|:00$/g, '')}`
     }
   const form = letter === 'Z' && width < 4 ? 2 : width
   const hasZ = letter === 'X' || (letter === 'Z' && width === 5)
-  return ({ offsetMs }) => (hasZ && offsetMs === 0 ? 'Z' : printOffset(offsetMs, form))
-}
-
-/** The forms 1 to 5 are `+01`, `+0100`, `+01:00`, and the last two with seconds if there are any. */
-function printOffset(offsetMs: number, form: number): string {
-  const [sign, hours, minutes, seconds] = offsetParts(offsetMs)
-  const parts = [hours, minutes, seconds]
-  if (form < 4 || seconds === '00') parts.pop()
-  if (form === 1 && minutes === '00') parts.pop()
-  return sign + parts.join(form === 3 || form === 5 ? ':' : '')
+  return ({ offsetMs }) => (hasZ && offsetMs === 0 ? 'Z' : isoOffset(offsetMs, form))
 }

@@ -1,22 +1,35 @@
-import { DAY_MS } from '../data/dates.ts'
-import { LossError } from '../data/errors.ts'
-import { toEpochDay, modulo, monthNames, sundayOf, weekdayNames, weekdayOf } from './calendar.ts'
+// Parses times with the patterns of Java's SimpleDateFormat.
+import {
+  DAY_MS,
+  daysInMonth,
+  JULIAN_UNTIL_1582,
+  modulo,
+  sundayOf,
+  weekdayOf,
+} from '../time/calendar.ts'
+import { simpleNames } from './letters.ts'
+
+const { toDay } = JULIAN_UNTIL_1582
 
 /** Literal text, or a run of one pattern letter. */
-export type PatternPart = string | PatternField
+export type SimplePart = string | SimpleField
 
-interface PatternField {
+interface SimpleField {
   readonly letter: string
   readonly width: number
   /** An `S` after the seconds and a decimal separator. Elsewhere it counts milliseconds. */
-  readonly isFraction?: boolean
+  readonly isFraction: boolean
 }
 
-export interface ParseOptions {
-  /** Throws DataError for a string that would be read as another time. */
-  readonly isStrict?: boolean
-  /** Lets a strict parser drop the digits below a millisecond. */
-  readonly rounds?: boolean
+export interface SimpleReading {
+  /** Since 1970. */
+  readonly ms: number
+  /** Whether a fraction had digits below a millisecond that are not 0. */
+  readonly isRounded: boolean
+  /** The text after the last field. */
+  readonly rest: string
+  readonly fields: Fields
+  readonly parts: readonly SimplePart[]
 }
 
 /** The numbers that were read, by pattern letter, in the order of the text. */
@@ -41,12 +54,12 @@ const zoneHours: Readonly<Record<string, number>> = {
   AEST: 10, AEDT: 11, EST: -5, EDT: -4, CST: -6, CDT: -5, MST: -7, MDT: -6, PST: -8, PDT: -7, HST: -10,
 }
 
-export function parseDate(
-  parts: readonly PatternPart[],
+export function parseSimple(
+  parts: readonly SimplePart[],
   text: string,
   nowMs: number,
-  { isStrict = false, rounds = false }: ParseOptions = {},
-): number | undefined {
+): SimpleReading | undefined {
+  let isRounded = false
   const fields: Fields = new Map()
   let shortYear: string | undefined
   let rest = text
@@ -65,28 +78,34 @@ export function parseDate(
     if (reading === undefined) return undefined
     const [value, length] = reading
     const { letter, width } = part
-    const mustKeepDigits = isStrict && !rounds && part.isFraction === true
-    if (mustKeepDigits && /[1-9]/.test(rest.slice(start + 3, start + length)))
-      throw new LossError(
-        `The time "${text}" has digits below a millisecond: keep the string, or set rounding.enabled=true`,
-      )
+    if (part.isFraction) isRounded ||= /[1-9]/.test(rest.slice(start + 3, start + length))
     const isTwoDigitYear = 'yY'.includes(letter) && width <= 2 && length === 2 && value >= 0
     if (isTwoDigitYear) shortYear = letter
     fields.set(synonyms[letter] ?? letter, value === zeros[letter] ? 0 : value)
     rest = rest.slice(start + length)
   }
   if (rest === text) return undefined
-  if (isStrict) {
-    checkExact(text, fields, rest)
-    checkLetters(text, parts, fields, rest)
-  }
-  return shortYear === undefined ? toInstant(fields) : inCenturyAround(nowMs, fields, shortYear)
+  const ms = shortYear === undefined ? toInstant(fields) : inCenturyAround(nowMs, fields, shortYear)
+  return { ms, isRounded, rest, fields, parts }
 }
 
-/** Java carries a field that is too large into the next one, and ignores a zone that follows. */
-function checkExact(text: string, fields: Fields, rest: string): void {
-  const [year, month] = [fields.get('y') ?? 2000, fields.get('M') ?? 1]
-  const days = Math.max(toEpochDay(year, month, 1) - toEpochDay(year, month - 1, 1), 28)
+/** What Java's leniency has changed or left out of a text, and how to prevent that. */
+interface Misreading {
+  readonly problem: string
+  readonly advice: string
+}
+
+/** Undefined if `reading` is the time that a person would see in `text`. */
+export function findMisreading(text: string, reading: SimpleReading): Misreading | undefined {
+  return findCarry(text, reading.fields) ?? findIgnored(text, reading)
+}
+
+/** Java carries a field that is too large into the next one. */
+function findCarry(text: string, fields: Fields): Misreading | undefined {
+  const year = fields.get('y') ?? 2000
+  const month = fields.get('M') ?? 1
+  // October 1582 lacks ten days, but has a 31st.
+  const days = Math.max(toDay(year, month + 1, 1) - toDay(year, month, 1), daysInMonth(year, month))
   const limits = {
     M: [1, 12],
     d: [1, days],
@@ -98,44 +117,41 @@ function checkExact(text: string, fields: Fields, rest: string): void {
   for (const [letter, [least, most]] of Object.entries(limits)) {
     const value = fields.get(letter) ?? least
     if (value < least || value > most)
-      throw new LossError(
-        `In "${text}", ${value} is no value for the letter ${letter} of the format: correct the format or the value`,
-      )
+      return {
+        problem: `In "${text}", ${value} is no value for the letter ${letter} of the format`,
+        advice: 'correct the format or the value',
+      }
   }
-  const hasOffset = /^(\.\d+)? ?[+-](?!00:?00|00$)\d\d/.test(rest)
-  if (hasOffset) throw new LossError(`The format ignores the offset of "${text}": add XXX or Z`)
+  return undefined
 }
 
 /** Finds letters that are missing, or mistaken for those of the other case. */
-function checkLetters(
-  text: string,
-  parts: readonly PatternPart[],
-  fields: Fields,
-  rest: string,
-): void {
-  const reject = (what: string, advice: string): never => {
-    throw new LossError(`The format ignores the ${what} of "${text}": ${advice}`)
-  }
+function findIgnored(text: string, { parts, fields, rest }: SimpleReading): Misreading | undefined {
+  const ignores = (what: string, advice: string): Misreading => ({
+    problem: `The format ignores the ${what} of "${text}"`,
+    advice,
+  })
+  if (/^(\.\d+)? ?[+-](?!00:?00|00$)\d\d/.test(rest)) return ignores('offset', 'add XXX or Z')
   const hasWeekYearOnly = lastOf(fields, 'yY') === 'Y' && !fields.has('w')
-  if (hasWeekYearOnly && lastOf(fields, 'MdD')) reject('date', 'write y for Y')
+  if (hasWeekYearOnly && lastOf(fields, 'MdD')) return ignores('date', 'write y for Y')
   const isReadAsJanuary = lastOf(fields, 'dD') === 'D' && fields.get('D')! <= 31
-  if (isReadAsJanuary && (fields.get('M') ?? 1) > 1) reject('month', 'write d for D')
+  if (isReadAsJanuary && (fields.get('M') ?? 1) > 1) return ignores('month', 'write d for D')
   const isTwelve =
     fields.get('K') === 0 && parts.some((part) => typeof part === 'object' && part.letter === 'h')
-  if (isTwelve && !lastOf(fields, 'aH')) reject('hour 12', 'write H for h, or add a')
+  if (isTwelve && !lastOf(fields, 'aH')) return ignores('hour 12', 'write H for h, or add a')
   const word = /^(?:\.\d+)? ?([a-z]+)/i.exec(rest)?.[1]?.toUpperCase() ?? ''
-  if (word === 'PM') reject('PM', 'use h and a')
-  if (zoneHours[word] && !fields.has('Z')) reject('zone', 'add z')
+  if (word === 'PM') return ignores('PM', 'use h and a')
+  return zoneHours[word] && !fields.has('Z') ? ignores('zone', 'add z') : undefined
 }
 
-function isNumeric(part: PatternPart | undefined): boolean {
+function isNumeric(part: SimplePart | undefined): boolean {
   return (
     typeof part === 'object' &&
     ('ML'.includes(part.letter) ? part.width < 3 : !'GEazZX'.includes(part.letter))
   )
 }
 
-function readField(field: PatternField, text: string): Reading {
+function readField(field: SimpleField, text: string): Reading {
   if (field.isFraction) {
     const digits = /^\d+/.exec(text)?.[0]
     return digits === undefined ? undefined : [Number(`${digits}00`.slice(0, 3)), digits.length]
@@ -145,10 +161,8 @@ function readField(field: PatternField, text: string): Reading {
     return digits === undefined ? undefined : [Number(digits) | 0, digits.length]
   }
   const { letter, width } = field
-  if (letter === 'G') return readName(['BC', 'AD'], text)
-  if (letter === 'a') return readName(['AM', 'PM'], text)
-  if (letter === 'E') return readName(weekdayNames, text)
-  if (letter === 'M' || letter === 'L') return readName(monthNames, text, 1)
+  const names = simpleNames(letter, 4)
+  if (names !== undefined) return readName(names, text, 'ML'.includes(letter) ? 1 : 0)
   if (letter === 'X')
     return text.startsWith('Z')
       ? [0, 1]
@@ -163,7 +177,7 @@ function readField(field: PatternField, text: string): Reading {
     : [zone[1] * 60, zone[0].length]
 }
 
-function readName(names: readonly string[], text: string, first = 0): Reading {
+function readName(names: readonly string[], text: string, first: number): Reading {
   for (const [index, name] of names.entries()) {
     const found = [name, name.slice(0, 3)].find((form) =>
       text.toLowerCase().startsWith(form.toLowerCase()),
@@ -209,21 +223,21 @@ function dayFrom(fields: Fields): number {
   const get = (letter: string): number => fields.get(letter) ?? 1
   const weekday = fields.get('E') ?? 0
   const inWeek = (first: number, week: number): number => sundayOf(first) + 7 * (week - 1) + weekday
-  if (lastOf(fields, 'yY') === 'Y') return inWeek(toEpochDay(get('Y'), 0, 1), get('w'))
+  if (lastOf(fields, 'yY') === 'Y') return inWeek(toDay(get('Y'), 1, 1), get('w'))
   const yearOfEra = fields.get('y') ?? 1970
   const year = get('G') === 1 ? yearOfEra : 1 - yearOfEra
-  const firstOfMonth = toEpochDay(year, get('M') - 1, 1)
+  const firstOfMonth = toDay(year, get('M'), 1)
   switch (lastOf(fields, fields.has('E') ? 'dDwWF' : 'dD') ?? lastOf(fields, 'wWFE')) {
     case 'D':
-      return toEpochDay(year, 0, get('D'))
+      return toDay(year, 1, get('D'))
     case 'w':
-      return inWeek(toEpochDay(year, 0, 1), get('w'))
+      return inWeek(toDay(year, 1, 1), get('w'))
     case 'W':
       return inWeek(firstOfMonth, get('W'))
     case 'F':
     case 'E':
-      return firstOfMonth + modulo(weekday - weekdayOf(firstOfMonth), 7) + 7 * (get('F') - 1)
+      return firstOfMonth + modulo(weekday + 1 - weekdayOf(firstOfMonth), 7) + 7 * (get('F') - 1)
     default:
-      return toEpochDay(year, get('M') - 1, get('d'))
+      return toDay(year, get('M'), get('d'))
   }
 }

@@ -1,8 +1,8 @@
 // Reads the fields of a date pattern from a string. Like Java, it never backtracks.
 import { isShortYear } from './letters.ts'
 import type { PatternField, PatternPart } from './letters.ts'
-import { findTimeZone, parseOffset } from './zone.ts'
-import type { TimeZone } from './zone.ts'
+import { findTimeZone, parseOffset } from '../time/zone.ts'
+import type { TimeZone } from '../time/zone.ts'
 
 export interface Scan {
   readonly text: string

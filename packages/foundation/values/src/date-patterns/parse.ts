@@ -1,13 +1,13 @@
 // Parses times with the patterns of Java's DateTimeFormatter. Compiling a pattern throws a
 // SyntaxError, and parsing a string a RangeError. Missing fields are those of 1970-01-01 00:00.
-import { cached } from '../cached.ts'
-import { DAY_MS, modulo, sundayOf, toDay, weekdayOf } from './calendar.ts'
+import { cached } from '@samsa/stdx'
+import { DAY_MS, modulo, sundayOf, toDay, weekdayOf } from '../time/calendar.ts'
 import { splitPattern } from './letters.ts'
 import type { PatternField, PatternPart } from './letters.ts'
 import { scannerOf } from './scanner.ts'
 import type { Scan } from './scanner.ts'
-import { timeZone, toInstant } from './zone.ts'
-import type { TimeZone } from './zone.ts'
+import { timeZone, toInstant } from '../time/zone.ts'
+import type { TimeZone } from '../time/zone.ts'
 
 type Numbers = Readonly<Scan['numbers']>
 
@@ -23,7 +23,8 @@ export const timestampParser = cached((pattern) => {
 
 /** `timestampParser` for one zone. */
 export function parseTimestamp(pattern: string, zoneId = 'UTC'): (text: string) => number {
-  const [parse, zone] = [timestampParser(pattern), timeZone(zoneId)]
+  const parse = timestampParser(pattern)
+  const zone = timeZone(zoneId)
   return (text) => parse(text, zone)
 }
 

@@ -1,10 +1,10 @@
-// The patterns of Java's DateTimeFormatter, with English names. Connect's patterns are those of the
-// older SimpleDateFormat, which has another calendar, no zones, and other meanings for u, S and F.
-import { sundayOf, toDay, fromDay, weekdayOf } from './calendar.ts'
-import type { CalendarDate } from './calendar.ts'
+// The letters of Java's DateTimeFormatter, with English names. SimpleDateFormat shares most of them.
+import { sundayOf, weekdayOf } from '../time/calendar.ts'
+import type { Calendar, CalendarDate } from '../time/calendar.ts'
 
 /** What the clocks and calendars of a zone show. */
 export interface LocalTime extends CalendarDate {
+  readonly calendar: Calendar
   readonly day: number
   /** Since midnight. */
   readonly timeMs: number
@@ -57,7 +57,8 @@ function quarterNames(width: number): readonly string[] | undefined {
 const fromThree = (names: readonly string[]) => (width: number) =>
   width < 3 ? undefined : shortened(names, width)
 const hourOf = ({ timeMs }: LocalTime): number => Math.floor(timeMs / 3_600_000)
-const weekYearOf = ({ day }: LocalTime): number => fromDay(sundayOf(day) + 6).year
+const weekYearOf = ({ calendar, day }: LocalTime): number =>
+  calendar.fromDay(sundayOf(day) + 6).year
 const weekSince = (first: number, day: number): number => (sundayOf(day) - sundayOf(first)) / 7 + 1
 
 const having =
@@ -68,18 +69,21 @@ const having =
     get: NumberLetter['get'],
     names?: NumberLetter['names'],
   ): NumberLetter => ({ aspect, range, maxWidth, get, ...(names && { names }) })
-const [ofDate, ofTime] = [having('date'), having('time')]
+const ofDate = having('date')
+const ofTime = having('time')
 
-const NUMBER_LETTERS: Readonly<Record<string, NumberLetter>> = {
+export const NUMBER_LETTERS: Readonly<Record<string, NumberLetter>> = {
   G: ofDate([0, 1], 5, ({ year }) => Number(year > 0), eraNames),
   u: ofDate(YEARS, 19, ({ year }) => year),
   y: ofDate([1, YEARS[1]], 19, ({ year }) => (year > 0 ? year : 1 - year)),
   Y: ofDate(YEARS, 19, weekYearOf),
   Q: ofDate([1, 4], 5, ({ month }) => Math.ceil(month / 3), quarterNames),
   M: ofDate([1, 12], 5, ({ month }) => month, fromThree(MONTHS)),
-  w: ofDate([1, 53], 2, (time) => weekSince(toDay(weekYearOf(time), 1, 1), time.day)),
-  W: ofDate([1, 6], 1, ({ day, date }) => weekSince(day - date + 1, day)),
-  D: ofDate([1, 366], 3, ({ year, day }) => day - toDay(year, 1, 0)),
+  w: ofDate([1, 53], 2, (time) => weekSince(time.calendar.toDay(weekYearOf(time), 1, 1), time.day)),
+  W: ofDate([1, 6], 1, ({ calendar, year, month, day }) =>
+    weekSince(calendar.toDay(year, month, 1), day),
+  ),
+  D: ofDate([1, 366], 3, ({ calendar, year, day }) => day - calendar.toDay(year, 1, 0)),
   d: ofDate([1, 31], 2, ({ date }) => date),
   F: ofDate([1, 5], 1, ({ date }) => Math.ceil(date / 7)),
   e: ofDate([1, 7], 5, ({ day }) => weekdayOf(day), fromThree(WEEKDAYS)),
@@ -134,6 +138,13 @@ function toField(text: string): PatternField | undefined {
   const number = NUMBER_LETTERS[letter]
   if (number === undefined ? !OTHER_FIELDS.test(text) : width > number.maxWidth) return undefined
   return { letter, width, number, aspect: number?.aspect ?? (letter === 'S' ? 'time' : 'zone') }
+}
+
+/** The names for which a field of SimpleDateFormat stands. Undefined for numbers and zones. */
+export function simpleNames(letter: string, width: number): readonly string[] | undefined {
+  if (letter === 'G' || letter === 'a') return NUMBER_LETTERS[letter]?.names?.(1)
+  if (letter === 'E') return shortened(WEEKDAYS, Math.min(width, 4))
+  return 'ML'.includes(letter) && width >= 3 ? shortened(MONTHS, Math.min(width, 4)) : undefined
 }
 
 /** Whether a field is a year with two digits, which stands for 2000 to 2099. */

@@ -1,8 +1,8 @@
 // Dates and times as the databases print them. Their range and precision exceed those of Date.
 import { DataError } from '@samsa/connect'
+import { isoDate, isoTime, modulo, toDay } from '@samsa/values/time'
 
 export const MICROS_PER_DAY = 86_400_000_000
-const DAYS_PER_400_YEARS = 146_097
 
 /**
  * The days since 1970 of the date at the start of `text`: `2024-02-29`, or
@@ -12,11 +12,9 @@ export function parseDays(text: string): number {
   const dash = text.indexOf('-')
   const written = Number(text.slice(0, dash))
   const year = text.endsWith('BC') ? 1 - written : written
-  // The calendar repeats after 400 years, so a year near 2000 represents any other.
-  const cycles = Math.floor(year / 400) - 5
-  const ms = Date.UTC(year - cycles * 400, twoDigits(text, dash + 1) - 1, twoDigits(text, dash + 4))
-  if (dash < 0 || Number.isNaN(ms)) throw new DataError(`"${text}" is not a date`)
-  return ms / 86_400_000 + cycles * DAYS_PER_400_YEARS
+  const day = toDay(year, twoDigits(text, dash + 1), twoDigits(text, dash + 4))
+  if (dash < 0 || Number.isNaN(day)) throw new DataError(`"${text}" is not a date`)
+  return day
 }
 
 const twoDigits = (text: string, at: number): number =>
@@ -35,25 +33,14 @@ export function parseMicros(text: string): number {
   return found[1] === '-' ? -micros : micros
 }
 
-const TWO_DIGITS = Array.from({ length: 100 }, (_, value) => String(value).padStart(2, '0'))
-
-export const padded = (value: number, digits: number): string =>
-  (digits === 2 ? TWO_DIGITS[value] : undefined) ?? String(value).padStart(digits, '0')
-
 /** The date at the start of `text` in ISO 8601, where a year outside 0 to 9999 has a sign. */
-export function isoDate(text: string): string {
-  const dash = text.indexOf('-')
-  if (!text.endsWith('BC')) return (dash > 4 ? '+' : '') + text.slice(0, dash + 6)
-  const yearsBeforeZero = Number(text.slice(0, dash)) - 1
-  return (yearsBeforeZero > 0 ? '-' : '') + padded(yearsBeforeZero, 4) + text.slice(dash, dash + 6)
+export function toIsoDate(text: string): string {
+  return text[4] === '-' && !text.endsWith('BC') ? text.slice(0, 10) : isoDate(parseDays(text))
 }
 
-/** A time of day in ISO 8601. Without `digits`, the fraction has as many as it needs. */
-export function isoTime(micros: number, digits?: number): string {
-  const ofDay = ((micros % MICROS_PER_DAY) + MICROS_PER_DAY) % MICROS_PER_DAY
-  const seconds = Math.floor(ofDay / 1e6)
-  const clock = `${padded(Math.floor(seconds / 3600), 2)}:${padded(Math.floor(seconds / 60) % 60, 2)}:${padded(seconds % 60, 2)}`
-  return withFraction(clock, padded(ofDay % 1e6, 6), digits)
+/** The time of day in `text` in ISO 8601. Without `digits`, the fraction has as many as it needs. */
+export function toIsoTime(text: string, digits?: number): string {
+  return isoTime(modulo(parseMicros(text), MICROS_PER_DAY) * 1000, digits)
 }
 
 function withFraction(clock: string, micros: string, digits: number | undefined): string {
@@ -68,6 +55,6 @@ const USUAL_TIMESTAMP =
 export function isoTimestamp(text: string, digits?: number): string {
   // Most timestamps need no arithmetic, which would take a tenth of the time of their event.
   const [, date, clock, fraction = ''] = USUAL_TIMESTAMP.exec(text) ?? []
-  if (date === undefined) return `${isoDate(text)}T${isoTime(parseMicros(text), digits)}Z`
+  if (date === undefined) return `${toIsoDate(text)}T${toIsoTime(text, digits)}Z`
   return `${date}T${withFraction(clock!, fraction.padEnd(6, '0'), digits)}Z`
 }

@@ -89,8 +89,8 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
       faults: [
         {
           file: 'json-text.ts',
-          code: 'node.isInteger ? node.text',
-          broken: 'node.isInteger ? String(node.value)',
+          code: 'printJsonNode(node, { quote, spell })',
+          broken: 'JSON.stringify(JSON.parse(printJsonNode(node, { quote, spell })))',
         },
       ],
     },

@@ -1,5 +1,6 @@
 // The metadata file of a table, and the changes to it. Their names are those of the specification
 // and of the REST catalog's API.
+import { reviveNumbers } from '@samsa/values'
 import { IcebergError } from './errors.ts'
 import { FIRST_PARTITION_ID } from './partitioning.ts'
 import type { PartitionSpec } from './partitioning.ts'
@@ -75,10 +76,8 @@ export interface NewTable {
 
 /** The ids of snapshots have 64 bits, and are read as bigints. */
 export function parseJson(text: string): unknown {
-  return JSON.parse(text, (key: string, value: unknown, context?: { source?: string }) =>
-    typeof value === 'number' && key.endsWith('snapshot-id')
-      ? BigInt(context?.source ?? value)
-      : value,
+  return reviveNumbers(text, (source, value, key) =>
+    key.endsWith('snapshot-id') ? BigInt(source) : value,
   )
 }
 

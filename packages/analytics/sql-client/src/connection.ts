@@ -4,6 +4,7 @@ import { createNodeWorld } from '@samsa/node-runtime'
 import type { TlsSettings, WebRequest } from '@samsa/ports'
 import { basicAuthorization, messageOf, present } from '@samsa/stdx'
 import { unlessThrown, urlAuthorization } from '@samsa/stdx'
+import { rawJson, reviveNumbers } from '@samsa/values'
 import { SqlServerError, SqlUnavailableError } from './errors.ts'
 import type { ErrorFields } from './errors.ts'
 
@@ -58,15 +59,6 @@ interface Entry extends ErrorFields {
 
 const MAX_RESPONSE_BYTES = 256 * 1024 * 1024
 const DELIMITED = 'application/vnd.ksqlapi.delimited.v1'
-
-/** TypeScript's library lacks the source text access of ES2026. */
-const json = JSON as unknown as {
-  rawJSON(text: string): unknown
-  parse(
-    text: string,
-    revive: (key: string, value: unknown, at: { source: string }) => unknown,
-  ): unknown
-}
 
 /** Sends each request on a connection of its own, and never repeats one. */
 export class SqlConnection {
@@ -226,9 +218,7 @@ export class SqlConnection {
 }
 
 function parseCells(line: string): unknown {
-  return json.parse(line, (_key, value, { source }) =>
-    typeof value === 'number' ? json.rawJSON(source) : value,
-  )
+  return reviveNumbers(line, rawJson)
 }
 
 /** Entries of an unknown kind are skipped. */

@@ -8,7 +8,6 @@ export {
 } from './java-regex.ts'
 export { isDay } from './time/day.ts'
 export * from './decode-limits.ts'
-export { parseJson, printJson } from './json/exact-json.ts'
 export {
   hasInexactNumbers,
   isRoundedByDouble,
@@ -16,6 +15,10 @@ export {
   KEPT,
   MAX_JSON_DIGITS,
   parseExactJson,
+  parseJson,
+  printJson,
+  rawJson,
+  reviveNumbers,
   stringifyExactJson,
   withJsonSource,
   withKeptOf,

@@ -1,29 +1,13 @@
-/** A number of a JSON text with all its digits. */
-export class JsonNumber {
-  readonly text: string
+import type { JsonNumber } from '@samsa/values/json'
 
-  constructor(text: string) {
-    this.text = text === '-0' ? '0' : text
-  }
-
-  /** The nearest double. */
-  get value(): number {
-    return Number(this.text)
-  }
-
-  /** The number is written without a fraction and without an exponent. */
-  get isInteger(): boolean {
-    return /^-?\d+$/.test(this.text)
-  }
-
-  /** Decides in decimal arithmetic, where 0.3 is a multiple of 0.1. */
-  isMultipleOf(divisor: JsonNumber): boolean {
-    const [own, other] = [toDecimal(this), toDecimal(divisor)]
-    const shift = other.scale - own.scale
-    const power = 10n ** BigInt(Math.abs(shift))
-    const [left, right] = [BigInt(own.digits), BigInt(other.digits)]
-    return right !== 0n && (shift >= 0 ? (left * power) % right : left % (right * power)) === 0n
-  }
+/** Decides in decimal arithmetic, where 0.3 is a multiple of 0.1. */
+export function isMultipleOf(number: JsonNumber, divisor: JsonNumber): boolean {
+  const own = toDecimal(number)
+  const other = toDecimal(divisor)
+  const shift = other.scale - own.scale
+  const power = 10n ** BigInt(Math.abs(shift))
+  const [left, right] = [BigInt(own.digits), BigInt(other.digits)]
+  return right !== 0n && (shift >= 0 ? (left * power) % right : left % (right * power)) === 0n
 }
 
 /** The absolute value is `digits` × 10^-`scale`. */

@@ -1,10 +1,11 @@
 // Schemas that are files of a project. A file names the files that it uses, so its references need
 // not be listed.
+import { textAt } from '@samsa/values/json'
+import type { JsonNode } from '@samsa/values/json'
 import { avroNames } from './avro/names.ts'
 import { parseSchema } from './formats.ts'
 import { invalid, naming } from './invalid-schema.ts'
-import { parseJson, textAt } from './json-text.ts'
-import type { JsonNode } from './json-text.ts'
+import { parseJson } from './json-text.ts'
 import { listSubschemas } from './json/documents.ts'
 import { isBuiltInImport } from './protobuf/built-in.ts'
 import { parseProtoFile } from './protobuf/parse.ts'

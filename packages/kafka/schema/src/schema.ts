@@ -1,5 +1,5 @@
+import type { JsonNode } from '@samsa/values/json'
 import type { AvroNamed, AvroType } from './avro/types.ts'
-import type { JsonNode } from './json-text.ts'
 import type { ProtoFile } from './protobuf/syntax-tree.ts'
 
 /** The formats, as the registry's `schemaType` spells them. */

@@ -2,11 +2,11 @@
 // It never rejects a value or widens a column. It declines the record, which is then decoded whole.
 import { RECORD_LIMITS, SCHEMA_ID_HEADERS } from '@samsa/protocol/reading'
 import type { RecordCursor } from '@samsa/protocol'
-import { MAX_JSON_DIGITS, MAX_PROCESSED_ELEMENTS } from '@samsa/values'
+import { MAX_JSON_DIGITS, MAX_PROCESSED_ELEMENTS, parseJson } from '@samsa/values'
+import { CLOSE_BRACE, JsonScanner, MemberNames, OPEN_BRACE } from '@samsa/values/json'
+import type { JsonDialect } from '@samsa/values/json'
 import { cellConverter } from '../values/cells.ts'
 import type { ColumnType } from '../values/column-type.ts'
-import { JsonFields, shortNumber } from '../values/json-fields.ts'
-import { parseJson } from '../values/json.ts'
 import type { PartDecoder } from './part-decoder.ts'
 import type { EncodedBatch } from './record-cursor.ts'
 import type { TopicColumn } from './topic-columns.ts'
@@ -15,18 +15,20 @@ import type { Cells } from './vectors.ts'
 
 /** Sets a cell from the current record, or returns false. */
 type ReadColumn = (row: number, batch: EncodedBatch) => boolean
-/** Sets a cell from a JSON value in `bytes[start, end)`, or returns false. */
-type ReadJson = (
-  row: number,
-  bytes: Buffer,
-  start: number,
-  end: number,
-  hasEscape: boolean,
-) => boolean
+/** Sets a cell from the next value, which is not null, or returns false. */
+type ReadJson = (row: number, json: JsonScanner) => boolean
+
+interface Field {
+  readonly cells: Cells
+  readonly read: ReadJson
+  /** Whether the current record has had it. */
+  isSet: boolean
+}
 
 const KEY_ID_HEADER = Buffer.from(SCHEMA_ID_HEADERS.key)
 const VALUE_ID_HEADER = Buffer.from(SCHEMA_ID_HEADERS.value)
-const [QUOTE, LETTER_F, LETTER_N, LETTER_T] = Buffer.from('"fnt')
+/** The decoders decide about deeper values. */
+const DIALECT: JsonDialect = { maxDepth: 32 }
 /** A value of this size cannot exceed a limit of the decoders. */
 const MAX_VALUE_BYTES = Math.min(MAX_JSON_DIGITS, MAX_PROCESSED_ELEMENTS)
 const NO_FIELDS = {}
@@ -34,8 +36,8 @@ const NO_HEADERS: readonly unknown[] = []
 
 export class DirectReader {
   readonly #values: PartDecoder
-  readonly #json: JsonFields
-  readonly #fields: { readonly cells: Cells; readonly read: ReadJson }[] = []
+  readonly #names: MemberNames<Field | undefined>
+  readonly #fields: readonly Field[]
   readonly #others: ReadColumn[] = []
   /** `_value` needs the whole value anyway. */
   readonly #isUseful: boolean
@@ -43,13 +45,20 @@ export class DirectReader {
   /** `cells` has those of each column. */
   constructor(columns: readonly TopicColumn[], cells: readonly Cells[], values: PartDecoder) {
     this.#values = values
-    this.#json = new JsonFields(columns.flatMap(({ field }) => field ?? []))
+    const fields = new Map<string, Field>()
     this.#isUseful = columns.every(({ name }) => name !== '_value')
     for (const [index, column] of columns.entries()) {
       const target = cells[index]!
       if (column.field === undefined) this.#others.push(metadataReader(column, target))
-      else this.#fields.push({ cells: target, read: jsonReader(column.type, target) })
+      else
+        fields.set(column.field, {
+          cells: target,
+          read: jsonReader(column.type, target),
+          isSet: false,
+        })
     }
+    this.#fields = [...fields.values()]
+    this.#names = new MemberNames((name) => fields.get(name))
   }
 
   /** Sets a row from the batch's current record. After false, some of its cells may be set. */
@@ -71,14 +80,28 @@ export class DirectReader {
     }
     if (valueLength > MAX_VALUE_BYTES || hasHeader(cursor, VALUE_ID_HEADER)) return false
     const jsonAt = valueAt + this.#values.jsonPrefixBytes(buffer, valueAt, valueLength)
-    if (!this.#json.find(buffer, jsonAt, valueAt + valueLength)) return false
-    const { starts, ends, escapes } = this.#json
-    for (let index = 0; index < fields.length; index++) {
-      const { cells, read } = fields[index]!
-      const start = starts[index]!
-      if (start < 0 || buffer[start] === LETTER_N) cells.set(row, null)
-      else if (!read(row, buffer, start, ends[index]!, escapes[index] === 1)) return false
+    const json = new JsonScanner(buffer, DIALECT, jsonAt, valueAt + valueLength)
+    try {
+      return json.peek() === OPEN_BRACE && this.#readMembers(json, row)
+    } catch (error) {
+      if (error instanceof SyntaxError) return false
+      throw error
     }
+  }
+
+  #readMembers(json: JsonScanner, row: number): boolean {
+    const names = this.#names
+    for (const field of this.#fields) field.isSet = false
+    names.rewind()
+    for (let more = json.open(CLOSE_BRACE); more; more = json.next(CLOSE_BRACE)) {
+      const field = names.read(json)
+      if (field?.isSet === true) return false
+      if (field === undefined || json.kind() === 'NULL') json.skip()
+      else if (field.read(row, json)) field.isSet = true
+      else return false
+    }
+    json.finish()
+    for (const { cells, isSet } of this.#fields) if (!isSet) cells.set(row, null)
     return true
   }
 }
@@ -100,33 +123,31 @@ function setIfFits(cells: Cells, row: number, cell: unknown): boolean {
 /** The usual values of a type are copied. For the others, only this field is parsed. */
 function jsonReader(type: ColumnType, cells: Cells): ReadJson {
   const convert = cellConverter(type)
-  const parse = (row: number, bytes: Buffer, start: number, end: number): boolean =>
-    setIfFits(cells, row, convert(parseJson(bytes.toString('utf8', start, end))))
+  function parse(row: number, json: JsonScanner): boolean {
+    const start = json.at
+    json.skip()
+    return setIfFits(cells, row, convert(parseJson(json.bytes.toString('utf8', start, json.at))))
+  }
   if (cells instanceof StringCells && isText(type))
-    return (row, bytes, start, end, hasEscape) => {
-      if (bytes[start] !== QUOTE || hasEscape) return parse(row, bytes, start, end)
-      cells.setBytes(row, bytes, start + 1, end - 1)
+    return (row, json) => {
+      if (json.kind() !== 'STRING') return parse(row, json)
+      const { bytes, at: start } = json
+      json.skip()
+      if (json.hasEscape)
+        return setIfFits(cells, row, convert(JSON.parse(bytes.toString('utf8', start, json.at))))
+      cells.setBytes(row, bytes, start + 1, json.at - 1)
       return true
     }
-  if (cells instanceof FixedCells && type === 'long')
-    return (row, bytes, start, end) => {
-      const value = shortNumber(bytes, start, end)
-      if (!Number.isInteger(value)) return parse(row, bytes, start, end)
-      cells.setLong(row, value)
-      return true
-    }
-  if (cells instanceof FixedCells && type === 'double')
-    return (row, bytes, start, end) => {
-      const value = shortNumber(bytes, start, end)
-      if (Number.isNaN(value)) return parse(row, bytes, start, end)
-      cells.setDouble(row, value)
+  if (cells instanceof FixedCells && (type === 'long' || type === 'double'))
+    return (row, json) => {
+      const value = json.shortNumber(type === 'double')
+      if (Number.isNaN(value)) return parse(row, json)
+      if (type === 'double') cells.setDouble(row, value)
+      else cells.setLong(row, value)
       return true
     }
   if (type !== 'boolean') return parse
-  return (row, bytes, start) => {
-    const first = bytes[start]
-    return (first === LETTER_T || first === LETTER_F) && setIfFits(cells, row, first === LETTER_T)
-  }
+  return (row, json) => json.kind() === 'BOOLEAN' && setIfFits(cells, row, json.literal())
 }
 
 function metadataReader({ name, type, read }: TopicColumn, cells: Cells): ReadColumn {

@@ -2,8 +2,8 @@
 // next to the scans, with names resolved and constants folded, and the optimized plan can be read
 // as JSON. A filter that is not understood only means that more is read.
 import type { DuckDBConnection } from '@duckdb/node-api'
+import { parseJson } from '@samsa/values'
 import type { Comparison, Condition } from '../calls.ts'
-import { parseJson } from '../values/json.ts'
 import { serialized } from './database.ts'
 
 export const SCAN_FUNCTION = 'samsa_scan'

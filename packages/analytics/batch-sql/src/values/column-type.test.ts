@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { parseJson } from '@samsa/values'
 import fc from 'fast-check'
 import { cellConverter } from './cells.ts'
 import { freeName, merged } from './column-type.ts'
-import { inferredType, parseJson } from './json.ts'
+import { inferredType } from './json.ts'
 
 test('the merged type of JSON values holds each of them', () => {
   const keys = fc.constantFrom('a', 'b', 'constructor', '__proto__')

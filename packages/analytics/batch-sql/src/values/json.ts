@@ -2,31 +2,6 @@ import { readIsoTimestamp, toEpochMicros } from '@samsa/values/time'
 import { MAX_DEPTH, merged, buildStruct } from './column-type.ts'
 import type { ColumnType } from './column-type.ts'
 
-const MAX_EXACT_DEPTH = 200
-
-/** Integers beyond 2^53 become bigints. Throws a SyntaxError. */
-export function parseJson(text: string): unknown {
-  const plain: unknown = JSON.parse(text)
-  if (!hasUnsafeNumber(plain)) return plain
-  return JSON.parse(text, (_key: string, value: unknown, context?: { source?: string }) =>
-    typeof value === 'number' &&
-    !Number.isSafeInteger(value) &&
-    /^-?\d+$/.test(context?.source ?? '')
-      ? BigInt(context?.source ?? 0)
-      : value,
-  )
-}
-
-/** This is quicker than a search for digits in the text. */
-function hasUnsafeNumber(value: unknown, depth = 0): boolean {
-  if (typeof value === 'number') return Math.abs(value) > Number.MAX_SAFE_INTEGER
-  if (typeof value !== 'object' || value === null || depth > MAX_EXACT_DEPTH) return false
-  if (Array.isArray(value)) return value.some((item) => hasUnsafeNumber(item, depth + 1))
-  for (const name in value)
-    if (hasUnsafeNumber((value as Record<string, unknown>)[name], depth + 1)) return true
-  return false
-}
-
 /** The microseconds of a time with a zone (RFC 3339). */
 export function microsOfText(text: string): bigint | undefined {
   const time = readIsoTimestamp(text)

@@ -1,19 +1,14 @@
 // Reads JSON as values of a type, in one pass over its bytes.
-import { fail, within } from '@samsa/schema/values'
+import { fail, InvalidValueError, within } from '@samsa/schema/values'
+import { CLOSE_BRACE, CLOSE_BRACKET, JsonScanner, MemberNames } from '@samsa/values/json'
+import type { JsonDialect } from '@samsa/values/json'
 import type { Field, SqlType } from '../types/sql-type.ts'
 import type { Long, Value } from '../types/value.ts'
-import {
-  CLOSE_BRACE,
-  CLOSE_BRACKET,
-  JsonScanner,
-  OPEN_BRACE,
-  OPEN_BRACKET,
-  QUOTE,
-  startsNumber,
-} from './json-scanner.ts'
 import { parseDouble, scalarParser, wholeNumberCheck } from './scalars.ts'
 
 type Read = (json: JsonScanner) => Value
+
+const DIALECT: JsonDialect = { toError: ({ message }) => new InvalidValueError(message) }
 
 export interface JsonReadOptions {
   /** Of a STRUCT: the fields that are needed. The others are checked, and may be left NULL. */
@@ -34,7 +29,7 @@ export function jsonReader(
       ? structReader(type.fields, options, (name) => options.used?.has(name) ?? true)
       : reader(type, options, true)
   return (bytes, start, end) => {
-    const json = new JsonScanner(bytes, start, end)
+    const json = new JsonScanner(bytes, DIALECT, start, end)
     const value = read(json)
     json.finish()
     return value
@@ -76,25 +71,19 @@ function skip(json: JsonScanner): null {
 
 /** What each reader does with a value that is not of its kind. */
 function readNull(json: JsonScanner, expected: string): null {
-  const byte = json.peek()
-  if (json.acceptNull()) return null
+  const kind = json.kind()
   json.skip()
-  const found = KINDS.get(byte) ?? (startsNumber(byte) ? 'a number' : 'a boolean')
-  return fail(`expected ${expected}, not ${found}`)
+  if (kind === 'NULL') return null
+  const article = kind === 'ARRAY' || kind === 'OBJECT' ? 'an' : 'a'
+  return fail(`expected ${expected}, not ${article} ${kind.toLowerCase()}`)
 }
-
-const KINDS = new Map([
-  [QUOTE, 'a string'],
-  [OPEN_BRACE, 'an object'],
-  [OPEN_BRACKET, 'an array'],
-])
 
 /** Any value can be a STRING. An array is spelled as in ksqlDB, without quotes: `[a, b]`. */
 function readString(json: JsonScanner): string | null {
-  const byte = json.peek()
-  if (byte === QUOTE) return json.string()
-  if (json.acceptNull()) return null
-  if (byte !== OPEN_BRACKET) return json.compactText()
+  const kind = json.kind()
+  if (kind === 'STRING') return json.string()
+  if (kind === 'NULL') return skip(json)
+  if (kind !== 'ARRAY') return json.compactText()
   // This limits the depth.
   const start = json.at
   json.skip()
@@ -105,19 +94,18 @@ function readString(json: JsonScanner): string | null {
 function readArrayText(json: JsonScanner): string {
   const items: string[] = []
   for (let more = json.open(CLOSE_BRACKET); more; more = json.next(CLOSE_BRACKET))
-    items.push(json.peek() === OPEN_BRACKET ? readArrayText(json) : String(readString(json)))
+    items.push(json.kind() === 'ARRAY' ? readArrayText(json) : String(readString(json)))
   return `[${items.join(', ')}]`
 }
 
 function readBoolean(json: JsonScanner): Value {
-  json.peek()
-  return json.boolean() ?? readNull(json, 'a boolean')
+  return json.kind() === 'BOOLEAN' ? json.literal() : readNull(json, 'a boolean')
 }
 
 function readDouble(json: JsonScanner): Value {
-  const byte = json.peek()
-  if (!startsNumber(byte))
-    return byte === QUOTE ? parseDouble(json.string()) : readNull(json, 'a number')
+  const kind = json.kind()
+  if (kind !== 'NUMBER')
+    return kind === 'STRING' ? parseDouble(json.string()) : readNull(json, 'a number')
   const value = json.shortNumber()
   return Number.isNaN(value) ? parseDouble(json.numberText()) : value
 }
@@ -138,16 +126,16 @@ function scalarReader(type: SqlType, options: JsonReadOptions): Read {
   const parseString = textParser(type, options)
   const parseNumber = type.kind === 'BYTES' ? undefined : scalarParser(type)
   return (json) => {
-    const byte = json.peek()
-    if (byte === QUOTE) return parseString(json.string())
+    const kind = json.kind()
+    if (kind === 'STRING') return parseString(json.string())
     if (parseNumber === undefined) return readNull(json, 'bytes in base64')
-    return startsNumber(byte) ? parseNumber(json.numberText()) : readNull(json, 'a number')
+    return kind === 'NUMBER' ? parseNumber(json.numberText()) : readNull(json, 'a number')
   }
 }
 
 function arrayReader(readItem: Read): Read {
   return (json) => {
-    if (json.peek() !== OPEN_BRACKET) return readNull(json, 'an array')
+    if (json.kind() !== 'ARRAY') return readNull(json, 'an array')
     const items: Value[] = []
     try {
       for (let more = json.open(CLOSE_BRACKET); more; more = json.next(CLOSE_BRACKET))
@@ -161,32 +149,23 @@ function arrayReader(readItem: Read): Read {
 
 function mapReader(parseKey: (text: string) => Value, readValue: Read): Read {
   return (json) => {
-    if (json.peek() !== OPEN_BRACE) return readNull(json, 'an object')
+    if (json.kind() !== 'OBJECT') return readNull(json, 'an object')
     const entries = new Map<Value, Value>()
     for (let more = json.open(CLOSE_BRACE); more; more = json.next(CLOSE_BRACE)) {
-      const key = parseKey(json.string())
-      json.colon()
+      const key = parseKey(json.name())
       entries.set(key, readValue(json))
     }
     return entries
   }
 }
 
-/** A name that the objects of a topic have. They mostly have the same names in the same order. */
 interface Member {
   readonly name: string
-  /** The name with its quotes and its colon. */
-  readonly lead: Uint8Array
   /** The index of the field with this name, or -1. */
   readonly exact: number
   /** The index of another field that has this name in upper case, or -1. */
   readonly folded: number
-  /** The member that followed it the last time. */
-  next: Member | undefined
 }
-
-const MAX_KNOWN_MEMBERS = 1000
-const MAX_KNOWN_NAME_LENGTH = 200
 
 /**
  * A field takes the member with its name. Without one it takes a member that has its name in upper
@@ -200,8 +179,7 @@ function structReader(
   const reads = fields.map(({ name, type }) => reader(type, options, isUsed(name)))
   const nulls: Value[] = fields.map(() => null)
   const indexes = new Map(fields.map(({ name }, index) => [name, index]))
-  const known = new Map<string, Member>()
-  const beginning: Pick<Member, 'next'> = { next: undefined }
+  const names = new MemberNames(createMember)
   /** By field: the number of the last object that had its exact name. */
   const exactIn = new Float64Array(fields.length)
   let objects = 0
@@ -211,18 +189,7 @@ function structReader(
     const upperCase = indexes.get(name.toUpperCase()) ?? -1
     if (options.rejectsUnknown === true && Math.max(exact, upperCase) < 0)
       fail(`${name} is none of ${[...indexes.keys()].join(', ')}`)
-    const lead = new TextEncoder().encode(`${JSON.stringify(name)}:`)
-    return { name, lead, exact, folded: upperCase === exact ? -1 : upperCase, next: undefined }
-  }
-
-  function readUnexpectedName(json: JsonScanner, previous: Pick<Member, 'next'>): Member {
-    const name = json.string()
-    json.colon()
-    const member = known.get(name) ?? createMember(name)
-    if (known.size < MAX_KNOWN_MEMBERS && name.length <= MAX_KNOWN_NAME_LENGTH)
-      known.set(name, member)
-    if (known.has(name)) previous.next = member
-    return member
+    return { name, exact, folded: upperCase === exact ? -1 : upperCase }
   }
 
   function readMember(json: JsonScanner, member: Member, row: Value[]): void {
@@ -243,18 +210,12 @@ function structReader(
   }
 
   return (json) => {
-    if (json.peek() !== OPEN_BRACE) return readNull(json, 'an object')
+    if (json.kind() !== 'OBJECT') return readNull(json, 'an object')
     const row = nulls.slice()
     objects++
-    let previous = beginning
-    for (let more = json.open(CLOSE_BRACE); more; more = json.next(CLOSE_BRACE)) {
-      const expected = previous.next
-      json.peek()
-      const isExpected = expected !== undefined && json.accept(expected.lead)
-      const member = isExpected ? expected : readUnexpectedName(json, previous)
-      readMember(json, member, row)
-      previous = member
-    }
+    names.rewind()
+    for (let more = json.open(CLOSE_BRACE); more; more = json.next(CLOSE_BRACE))
+      readMember(json, names.read(json), row)
     return row
   }
 }

@@ -1,5 +1,5 @@
 // Values in the HTTP API: JSON with all digits, dates and times in ISO 8601, and bytes in base64.
-import { fail, written } from '@samsa/schema/values'
+import { fail } from '@samsa/schema/values'
 import { unlessThrown } from '@samsa/stdx'
 import { stringifyExactJson } from '@samsa/values'
 import type { SqlType } from '../types/sql-type.ts'
@@ -31,7 +31,7 @@ function timeParser(type: SqlType): ((text: string) => Value) | undefined {
 /** Returns a function that prints a value of the type as JSON. */
 export function printJsonValue(type: SqlType): (value: Value) => string {
   const write = jsonWriter(type, { textPrinter: timePrinter })
-  return (value) => written(write, value).toString()
+  return (value) => write(value).toString()
 }
 
 /**

@@ -5,7 +5,6 @@ import { SqlError } from '../sql-error.ts'
 import type { Field, SqlType } from '../types/sql-type.ts'
 import type { Row, Value } from '../types/value.ts'
 import { delimitedSerde } from './delimited.ts'
-import { directSerde } from './direct-serde.ts'
 import type { Format, RecordPart } from './format.ts'
 import { jsonReader } from './json-reader.ts'
 import { jsonWriter } from './json-writer.ts'
@@ -72,11 +71,14 @@ function schemaSerde(
 function jsonSerde(format: Format, type: SqlType, used?: ReadonlySet<string>): Serde<Row> {
   const read = jsonReader(type, { used })
   const write = jsonWriter(type)
-  return directSerde(
-    (writer, row) => write(writer, toValue(format, row)),
-    (bytes, start, end) =>
-      start < end && bytes[start] === 0
-        ? fail('the record starts with a schema id, so its format is JSON_SR, AVRO or PROTOBUF')
-        : toRow(format, read(bytes, start, end)),
-  )
+  const deserializeRange = (bytes: Buffer, start: number, end: number): Row =>
+    start < end && bytes[start] === 0
+      ? fail('the record starts with a schema id, so its format is JSON_SR, AVRO or PROTOBUF')
+      : toRow(format, read(bytes, start, end))
+  return {
+    serialize: (row) => write(toValue(format, row)),
+    serializeInto: (row, memory) => write(toValue(format, row), memory),
+    deserialize: (bytes) => deserializeRange(bytes, 0, bytes.length),
+    deserializeRange,
+  }
 }

@@ -1,13 +1,16 @@
 // Reads all forms of extended JSON. Like MongoDB's Java driver, it also takes what people write in
 // its shell: single quotes, names without quotes, /patterns/, and ObjectId(…) or ISODate(…).
-import { ownValue } from '@samsa/stdx'
+import { ownValue, unlessThrown } from '@samsa/stdx'
+import { JsonNumber, parseJsonNode } from '@samsa/values/json'
+import type { JsonNode } from '@samsa/values/json'
 import { isDocument, isTagged, valueAt } from './bson.ts'
 import type { Bson, Document } from './bson.ts'
 
-const TOKEN =
-  /"[^"\\]*(?:\\.[^"\\]*)*"|'[^'\\]*(?:\\.[^'\\]*)*'|\/(?:[^/\\]|\\.)+\/\w*|[\w$.+-]+|\S/gs
-const NUMBER = /^-?(\d+(\.\d*)?(e[+-]?\d+)?|Infinity|NaN)$/i
-const WORDS: Readonly<Record<string, Bson>> = { null: null, true: true, false: false }
+/** A string, a pattern, or a word with the colon or the argument after it. */
+const SHELL_TOKEN =
+  /("[^"\\]*(?:\\.[^"\\]*)*"|'[^'\\]*(?:\\.[^'\\]*)*')|\/((?:[^/\\]|\\.)+)\/(\w*)|([\w$.+-]+)(?:(\s*:)|\s*\(([^()]*)\))?/gs
+/** The doubles that JSON lacks, or spells differently. */
+const SHELL_DOUBLE = /^-?(\d+\.([eE][+-]?\d+)?|Infinity|NaN)$/
 const SHELL_TYPES: Readonly<Record<string, string>> = {
   ObjectId: '$oid',
   ISODate: '$date',
@@ -25,10 +28,27 @@ function unquote(token: string): string {
   return JSON.parse(`"${escaped}"`)
 }
 
-function parseNumber(token: string): Bson {
-  if (!/^-?\d+$/.test(token)) return { type: 'double', value: Number(token) }
-  const value = Number(token)
-  return value === (value | 0) ? value : BigInt(token)
+/** Respells the syntax of the shell as JSON, and leaves errors to the parser. */
+function shellToJson(text: string): string {
+  return text.replace(SHELL_TOKEN, (token, ...groups: (string | undefined)[]) => {
+    const [quoted, pattern, options, word = '', colon, argument] = groups
+    if (quoted !== undefined) return JSON.stringify(unquote(quoted))
+    if (pattern !== undefined) return JSON.stringify({ $regularExpression: { pattern, options } })
+    if (colon !== undefined && /^[\w$]/.test(word)) return `"${word}":`
+    const type = ownValue(SHELL_TYPES, word)
+    if (type !== undefined && argument !== undefined) return `{"${type}":${shellToJson(argument)}}`
+    return SHELL_DOUBLE.test(token) ? `{"$numberDouble":"${token}"}` : token
+  })
+}
+
+function toBson(node: JsonNode): Bson {
+  if (Array.isArray(node)) return node.map(toBson)
+  if (node instanceof Map)
+    return interpret(new Map(Array.from(node, ([name, member]) => [name, toBson(member)])))
+  if (!(node instanceof JsonNumber)) return node
+  const { value } = node
+  if (!node.isInteger) return { type: 'double', value }
+  return value === (value | 0) ? value : BigInt(node.text)
 }
 
 function parseDate(value: Bson): Bson {
@@ -98,53 +118,8 @@ function interpret(document: Document): Bson {
 
 /** Throws a SyntaxError, which does not quote the text. */
 export function fromJson(text: string): Bson {
-  const tokens: readonly string[] = text.match(TOKEN) ?? []
-  let at = 0
-  const take = (token: string): boolean => tokens[at] === token && ++at > 0
-  const unexpected = (what: string): SyntaxError =>
-    new SyntaxError(`Expected ${what} as token ${at + 1} of the JSON`)
-
-  function expect(token: string): void {
-    if (!take(token)) throw unexpected(`"${token}"`)
-  }
-
-  function items<T>(end: string, item: () => T): T[] {
-    const found: T[] = []
-    while (!take(end)) {
-      if (found.length > 0) expect(',')
-      found.push(item())
-    }
-    return found
-  }
-
-  function field(): [string, Bson] {
-    const token = tokens[at] ?? ''
-    if (!/^([\w$]|['"].)/s.test(token)) throw unexpected('a name')
-    at++
-    expect(':')
-    return [/^['"]/.test(token) ? unquote(token) : token, value()]
-  }
-
-  function value(): Bson {
-    if (take('{')) return interpret(new Map(items('}', field)))
-    if (take('[')) return items(']', value)
-    const token = tokens[at++] ?? ''
-    if (/^['"]./s.test(token)) return unquote(token)
-    if (NUMBER.test(token)) return parseNumber(token)
-    const word = ownValue(WORDS, token)
-    if (word !== undefined) return word
-    const [, pattern, options = ''] = /^\/(.+)\/(\w*)$/s.exec(token) ?? []
-    if (pattern !== undefined) return { type: 'regex', pattern, options }
-    const type = ownValue(SHELL_TYPES, token)
-    if (type !== undefined && take('('))
-      return interpret(new Map([[type, items(')', value)[0] ?? null]]))
-    at--
-    throw unexpected('a value')
-  }
-
-  const result = value()
-  if (at < tokens.length) throw unexpected('the end')
-  return result
+  const strict = unlessThrown(() => parseJsonNode(text))
+  return toBson(strict ?? parseJsonNode(shellToJson(text), { leadingZeros: true }))
 }
 
 /** Throws a SyntaxError. */

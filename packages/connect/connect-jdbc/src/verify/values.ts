@@ -1,5 +1,7 @@
 // One spelling for each value, whichever database and column type it comes from. This code shares
 // nothing with the conversions of the connectors, whose faults it has to find.
+import { parseJsonNode } from '@samsa/values/json'
+import type { JsonNode } from '@samsa/values/json'
 import type { Cell } from '../databases/database.ts'
 import { hexOf } from '../databases/sql.ts'
 
@@ -82,20 +84,19 @@ function canonicalInterval(text: string): string {
 
 /** Keeps all digits of numbers, and ignores white space and the order of members. */
 function canonicalJson(text: string, items: Family | undefined): string {
-  const spell = (_key: string, value: unknown, context?: { source?: string }): string => {
-    if (value === null) return 'null'
-    if (Array.isArray(value)) return `[${value.join()}]`
-    if (typeof value === 'object') {
-      const members = Object.entries(value).map(([key, item]) => `${JSON.stringify(key)}:${item}`)
+  function spell(node: JsonNode): string {
+    if (node === null) return 'null'
+    if (Array.isArray(node)) return `[${node.map(spell).join()}]`
+    if (node instanceof Map) {
+      const members = Array.from(node, ([key, item]) => `${JSON.stringify(key)}:${spell(item)}`)
       return `{${members.sort().join()}}`
     }
-    const source = typeof value === 'string' ? value : (context?.source ?? '')
+    const source = typeof node === 'object' ? node.text : String(node)
     if (items !== undefined) return JSON.stringify(canonical(source, { family: items }))
-    if (typeof value === 'string') return JSON.stringify(value)
-    return typeof value === 'number' ? canonicalNumber(source) : source
+    return typeof node === 'object' ? canonicalNumber(source) : JSON.stringify(node)
   }
   try {
-    return JSON.parse(text, spell)
+    return spell(parseJsonNode(text))
   } catch {
     return text
   }

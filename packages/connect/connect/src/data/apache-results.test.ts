@@ -32,7 +32,7 @@ test("transforms, predicates and converters give Apache Kafka's results for rand
     'seconds have a decimal fraction': 25,
     'an early date keeps its day': 15,
     'a header keeps its text': 98,
-    'no JSON follows the value': 14,
+    'no JSON follows the value': 15,
     'a decimal needs no schema': 30,
     'a JSON number keeps its digits and its sign': 5,
     'a string must fit its encoding': 11,

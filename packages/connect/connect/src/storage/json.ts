@@ -1,7 +1,5 @@
 import { isPlainObject } from '@samsa/stdx'
-
-type Reviver = (key: string, value: unknown, context: { readonly source: string }) => unknown
-declare const JSON: { parse(text: string, reviver: Reviver): unknown }
+import { reviveNumbers } from '@samsa/values'
 
 export type JsonObject = Readonly<Record<string, unknown>>
 
@@ -9,8 +7,9 @@ export type JsonObject = Readonly<Record<string, unknown>>
  * Numbers and booleans become the text that they were written with, so that `1.50` stays `1.50`.
  */
 export function parseJsonAsTexts(text: string): unknown {
-  return JSON.parse(text, (_key, value, { source }) =>
-    typeof value === 'number' || typeof value === 'boolean' ? source : value,
+  const withoutNumbers = JSON.stringify(reviveNumbers(text, (source) => source))
+  return JSON.parse(withoutNumbers, (_key, value) =>
+    typeof value === 'boolean' ? String(value) : value,
   )
 }
 

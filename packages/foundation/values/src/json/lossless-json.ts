@@ -1,4 +1,4 @@
-// JSON for the keys and values of records: what is parsed and written again keeps its numbers.
+// JSON as plain objects, with exact numbers. The runtime's own parser builds those the fastest.
 import { hiddenField } from '../hidden-field.ts'
 
 /** TypeScript's library lacks the source text access of ES2026. */
@@ -8,6 +8,19 @@ const json = JSON as unknown as {
     text: string,
     revive: (this: object, key: string, value: unknown, context: { source?: string }) => unknown,
   ): unknown
+}
+
+/** A value that `JSON.stringify` writes as this text, which must be a JSON number or literal. */
+export const rawJson = (text: string): unknown => json.rawJSON(text)
+
+/** `JSON.parse`, with the result of `revive` in the place of each number. Throws a SyntaxError. */
+export function reviveNumbers(
+  text: string,
+  revive: (source: string, value: number, key: string, holder: object) => unknown,
+): unknown {
+  return json.parse(text, function (key, value, { source = '' }) {
+    return typeof value === 'number' ? revive(source, value, key, this) : value
+  })
 }
 
 /**
@@ -111,20 +124,55 @@ export function withSpellingOf<T>(original: unknown, made: T): T {
  */
 export function parseExactJson(text: string, bigints?: boolean): unknown {
   const value: unknown = JSON.parse(text)
-  return withJsonSource(hasInexactNumbers(text, bigints) ? revive(text, bigints) : value, text)
+  return withJsonSource(
+    hasInexactNumbers(text, bigints) ? parseKeeping(text, bigints) : value,
+    text,
+  )
 }
 
-function revive(text: string, bigints: boolean | undefined): unknown {
-  return json.parse(text, function (key, value, { source = '' }) {
-    if (typeof value !== 'number' || source.length < LONG_NUMBER_LENGTH) return value
+function parseKeeping(text: string, bigints: boolean | undefined): unknown {
+  return reviveNumbers(text, (source, value, key, holder: { [KEPT]?: JsonKept }) => {
+    if (source.length < LONG_NUMBER_LENGTH) return value
     if (needsBigint(source, bigints)) return BigInt(source)
     if (isRoundedByDouble(source)) {
-      const holder = this as { [KEPT]?: JsonKept }
       holder[KEPT] ??= { format: 'JSON', numbers: new Map() }
       holder[KEPT].numbers.set(key, source)
     }
     return value
   })
+}
+
+/**
+ * `JSON.parse`, but integers beyond 2^53 are bigints. It keeps nothing for a later writer. Throws a
+ * SyntaxError, or a RangeError for more than MAX_JSON_DIGITS digits.
+ */
+export function parseJson(text: string): unknown {
+  const plain: unknown = JSON.parse(text)
+  if (!hasLongNumber(text) || !mayHaveUnsafeNumber(plain, 0)) return plain
+  return reviveNumbers(text, (source, value) =>
+    needsBigint(source, true) ? BigInt(source) : value,
+  )
+}
+
+function mayHaveUnsafeNumber(value: unknown, depth: number): boolean {
+  if (typeof value === 'number') return Math.abs(value) > Number.MAX_SAFE_INTEGER
+  if (typeof value !== 'object' || value === null) return false
+  if (depth > MAX_PLAIN_DEPTH) return true
+  if (Array.isArray(value)) return value.some((item) => mayHaveUnsafeNumber(item, depth + 1))
+  for (const name in value)
+    if (mayHaveUnsafeNumber((value as Members)[name], depth + 1)) return true
+  return false
+}
+
+/** Bytes become base64, Dates ISO 8601, and NaN and the infinities their names. */
+export function printJson(root: unknown, indent?: number): string {
+  function show(this: Members, key: string, value: unknown): unknown {
+    const original = this[key]
+    if (original instanceof Uint8Array) return Buffer.from(original).toString('base64')
+    if (typeof value === 'bigint') return rawJson(String(value))
+    return typeof value === 'number' && !Number.isFinite(value) ? String(value) : value
+  }
+  return JSON.stringify(root, show, indent)
 }
 
 /** The digits of a parsed number in an object or array, unless the program has replaced it. */
@@ -155,16 +203,14 @@ export function stringifyExactJson(
 
 /** Writes each number as `source` spells it, if that has an equal one at the same place. */
 function respell(root: unknown, source: string): string {
-  const spellings = json.parse(source, (_key, value, context) =>
-    typeof value === 'number' ? new Spelling(context.source ?? '') : value,
-  )
+  const spellings = reviveNumbers(source, (text) => new Spelling(text))
   const models = new Map<unknown, unknown>()
   return JSON.stringify(root, function (this: object, key, value: unknown) {
     const model = models.size === 0 ? spellings : (models.get(this) as Members | null)?.[key]
     if (typeof value === 'object') models.set(value, model)
     const replaced = replace.call(this, key, value)
     const isSame = model instanceof Spelling && Object.is(Number(model.text), replaced)
-    return isSame && !isRoundedByDouble(model.text) ? json.rawJSON(model.text) : replaced
+    return isSame && !isRoundedByDouble(model.text) ? rawJson(model.text) : replaced
   })
 }
 
@@ -179,9 +225,9 @@ class Spelling {
 }
 
 function replace(this: object, key: string, value: unknown): unknown {
-  if (typeof value === 'bigint') return json.rawJSON(String(value))
+  if (typeof value === 'bigint') return rawJson(String(value))
   const digits = typeof value === 'number' ? findKeptDigits(this, key, value) : undefined
-  if (digits !== undefined) return json.rawJSON(digits)
+  if (digits !== undefined) return rawJson(digits)
   // A replacer gets the result of `toJSON`.
   const shown = describeLost(value ?? (this as Members)[key])
   if (shown === undefined) return value

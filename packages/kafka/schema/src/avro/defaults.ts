@@ -1,6 +1,6 @@
+import { JsonNumber } from '@samsa/values/json'
+import type { JsonNode } from '@samsa/values/json'
 import { PairMap } from '../incompatibility.ts'
-import { JsonNumber } from '../json-number.ts'
-import type { JsonNode } from '../json-text.ts'
 import type { AvroType } from './types.ts'
 
 /**

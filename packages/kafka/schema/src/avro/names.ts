@@ -1,5 +1,5 @@
-import { textAt } from '../json-text.ts'
-import type { JsonNode } from '../json-text.ts'
+import { textAt } from '@samsa/values/json'
+import type { JsonNode } from '@samsa/values/json'
 import { qualify, scopeOf } from '../names.ts'
 
 const NAMED_TYPES = new Set(['record', 'error', 'enum', 'fixed'])

@@ -1,8 +1,8 @@
 // Avro specification 1.12, "Schema Declaration". Where it leaves a choice, Java's parser decides.
+import { JsonNumber, textAt } from '@samsa/values/json'
+import type { JsonNode, JsonObject } from '@samsa/values/json'
 import { invalid } from '../invalid-schema.ts'
-import { JsonNumber } from '../json-number.ts'
-import { parseJson, printJson, textAt } from '../json-text.ts'
-import type { JsonNode, JsonObject } from '../json-text.ts'
+import { parseJson, printJson } from '../json-text.ts'
 import { firstDuplicate, scopeOf, simpleName } from '../names.ts'
 import type { AvroSchema, ResolvedReference } from '../schema.ts'
 import { fitsBits, isValidDefault } from './defaults.ts'

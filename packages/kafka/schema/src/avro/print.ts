@@ -1,8 +1,9 @@
 // The canonical text equals that of Java's `Schema.toString`, because a schema's guid is a hash of
 // this text.
-import { javaDouble, JsonNumber } from '../json-number.ts'
+import { JsonNumber } from '@samsa/values/json'
+import type { JsonNode, JsonObject } from '@samsa/values/json'
+import { javaDouble } from '../json-number.ts'
 import { printJson, sortedJson, sortedObject } from '../json-text.ts'
-import type { JsonNode, JsonObject } from '../json-text.ts'
 import { scopeOf, simpleName } from '../names.ts'
 import { allReferences } from '../schema.ts'
 import type { ResolvedReference } from '../schema.ts'

@@ -1,5 +1,5 @@
 // Avro's types with all names resolved. A recursive record is a cycle of objects.
-import type { JsonNode } from '../json-text.ts'
+import type { JsonNode } from '@samsa/values/json'
 import { simpleName } from '../names.ts'
 
 export const AVRO_PRIMITIVES = [

@@ -1,8 +1,8 @@
 // JSON Schema has no rules of evolution. These rules give the verdicts of Confluent's registry,
 // which compares keyword by keyword.
+import { textAt } from '@samsa/values/json'
 import { MAX_INCOMPATIBILITIES, PairMap, stepCounter } from '../incompatibility.ts'
 import type { Incompatibility, Roles } from '../incompatibility.ts'
-import { textAt } from '../json-text.ts'
 import type { JsonSchema } from '../schema.ts'
 import { combinationProblems, readsThroughMember } from './combination-rules.ts'
 import { buildShape } from './load.ts'

@@ -1,8 +1,8 @@
 // Resolves `$ref` (JSON Schema Core 2020-12, section 8.2) within a schema and its references.
 // Nothing is fetched.
+import { textAt } from '@samsa/values/json'
+import type { JsonNode, JsonObject } from '@samsa/values/json'
 import { invalid } from '../invalid-schema.ts'
-import { textAt } from '../json-text.ts'
-import type { JsonNode, JsonObject } from '../json-text.ts'
 import { boundedName } from '../names.ts'
 import type { JsonDraft, JsonSchema } from '../schema.ts'
 import { draftAt } from './parse.ts'

@@ -1,6 +1,6 @@
+import { JsonNumber } from '@samsa/values/json'
+import type { JsonNode, JsonObject } from '@samsa/values/json'
 import { invalid } from '../invalid-schema.ts'
-import { JsonNumber } from '../json-number.ts'
-import type { JsonNode, JsonObject } from '../json-text.ts'
 import { respellPattern } from './patterns.ts'
 
 /**

@@ -1,6 +1,6 @@
 // Turns the keywords of drafts 4 to 2020-12 into shapes.
+import type { JsonNode } from '@samsa/values/json'
 import { invalid } from '../invalid-schema.ts'
-import type { JsonNode } from '../json-text.ts'
 import type { JsonSchema } from '../schema.ts'
 import { Documents } from './documents.ts'
 import { Keywords } from './keywords.ts'

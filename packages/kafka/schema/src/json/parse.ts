@@ -1,7 +1,8 @@
+import { textAt } from '@samsa/values/json'
+import type { JsonNode } from '@samsa/values/json'
 import { invalid } from '../invalid-schema.ts'
 import { javaDecimal } from '../json-number.ts'
-import { printJson, textAt } from '../json-text.ts'
-import type { JsonNode } from '../json-text.ts'
+import { printJson } from '../json-text.ts'
 import type { JsonDraft, JsonSchema, ResolvedReference } from '../schema.ts'
 
 const DRAFTS: ReadonlyMap<string, JsonDraft> = new Map([

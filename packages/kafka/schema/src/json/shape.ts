@@ -1,8 +1,7 @@
 // A JSON Schema in one form for all drafts. Each shape constrains one kind of value; a schema that
 // mixes kinds is an `allOf` of shapes.
+import type { JsonNode, JsonNumber } from '@samsa/values/json'
 import { invalid } from '../invalid-schema.ts'
-import type { JsonNumber } from '../json-number.ts'
-import type { JsonNode } from '../json-text.ts'
 
 interface Sourced {
   /** The schema that the shape comes from, with its annotations. */

@@ -1,7 +1,7 @@
 // Generators such as TypeBox and Wikimedia's jsonschema-tools inline a schema with its `$id` at
 // each use. Ajv rejects an identifier that occurs twice.
-import { textAt } from '../json-text.ts'
-import type { JsonObject } from '../json-text.ts'
+import { textAt } from '@samsa/values/json'
+import type { JsonObject } from '@samsa/values/json'
 import { absolute, listSubschemas, ROOT_URI } from './documents.ts'
 
 /** The identifiers of the documents of one validator. */

@@ -1,6 +1,7 @@
 // The compatibility of limits, strings, numbers and enums.
+import type { JsonNode } from '@samsa/values/json'
+import { isMultipleOf } from '../json-number.ts'
 import { printJson, sortedJson } from '../json-text.ts'
-import type { JsonNode } from '../json-text.ts'
 import { problem } from './problem.ts'
 import type { Problem } from './problem.ts'
 import type { NumberShape, StringShape } from './shape.ts'
@@ -44,9 +45,13 @@ export function* stringProblems(reader: StringShape, writer: StringShape): Gener
 export function* numberProblems(reader: NumberShape, writer: NumberShape): Generator<Problem> {
   yield* limitProblems(reader.limits, writer.limits)
   const [step, written] = [reader.multipleOf, writer.multipleOf]
-  if (step !== undefined && step.text !== written?.text && written?.isMultipleOf(step) !== true) {
+  const isImplied =
+    step === undefined ||
+    step.text === written?.text ||
+    (written !== undefined && isMultipleOf(written, step))
+  if (!isImplied) {
     const change =
-      written === undefined ? 'ADDED' : step.isMultipleOf(written) ? 'EXPANDED' : 'CHANGED'
+      written === undefined ? 'ADDED' : isMultipleOf(step, written) ? 'EXPANDED' : 'CHANGED'
     yield problem(`MULTIPLE_OF_${change}`, '/multipleOf', `allows only multiples of ${step.text}`)
   }
   if (reader.integer && !writer.integer)

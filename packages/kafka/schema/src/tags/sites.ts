@@ -1,7 +1,7 @@
 // The places of a schema that can have tags, with the paths that the REST API gives them.
 import { compareText } from '@samsa/stdx'
-import { textAt } from '../json-text.ts'
-import type { JsonNode } from '../json-text.ts'
+import { textAt } from '@samsa/values/json'
+import type { JsonNode } from '@samsa/values/json'
 import type { ShapeLoader } from '../json/load.ts'
 import type { Shape } from '../json/shape.ts'
 import { qualify } from '../names.ts'

@@ -1,6 +1,7 @@
 // The TypeScript types of the values of a JSON Schema. Limits, patterns, `not` and `if` have no
 // type: the serializer checks them.
-import { printJson, textAt } from '../json-text.ts'
+import { textAt } from '@samsa/values/json'
+import { printJson } from '../json-text.ts'
 import { direct } from '../json/shape.ts'
 import type { ArrayShape, Combination, ObjectShape, Shape } from '../json/shape.ts'
 import { arrayOf, printObject, stringLiteral, printUnion } from './declarations.ts'

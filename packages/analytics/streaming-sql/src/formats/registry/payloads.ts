@@ -7,7 +7,7 @@ import {
   recordNameOfPayload,
 } from '@samsa/schema'
 import type { AvroSchema, Decoder, JsonSchema, ProtobufSchema, Schema } from '@samsa/schema'
-import { fail, written } from '@samsa/schema/values'
+import { fail } from '@samsa/schema/values'
 import { MAX_PROCESSED_ELEMENTS } from '@samsa/values'
 import type { SqlType } from '../../types/sql-type.ts'
 import type { Value } from '../../types/value.ts'
@@ -91,23 +91,20 @@ function jsonPayloadWriter(
   schema: JsonSchema,
   { isOwn, prefix = Buffer.alloc(0) }: PayloadTarget,
 ): (value: Value) => Buffer {
-  if (isOwn) {
-    const writeOwn = jsonWriter(type)
-    return (value) => written(writeOwn, value, prefix)
-  }
+  if (isOwn) return jsonWriter(type, { prefix })
   const schemaType = jsonSchemaType(schema)
   const adapt = adapter(type, schemaType, 'write')
-  const write = jsonWriter(schemaType)
+  const write = jsonWriter(schemaType, { prefix })
   // A property that need not be there can often not be null.
-  const writeSparse = jsonWriter(schemaType, { omitsNull: true })
+  const writeSparse = jsonWriter(schemaType, { prefix, omitsNull: true })
   const validate = jsonValidator(schema, false)
   const findViolation = (bytes: Buffer) =>
     validate(JSON.parse(bytes.toString('utf8', prefix.length)))
   return (value) => {
     const adapted = adapt(value)
-    const full = written(write, adapted, prefix)
+    const full = write(adapted)
     if (findViolation(full) === undefined) return full
-    const sparse = written(writeSparse, adapted, prefix)
+    const sparse = writeSparse(adapted)
     const violation = findViolation(sparse)
     if (violation !== undefined) throw violation
     return sparse

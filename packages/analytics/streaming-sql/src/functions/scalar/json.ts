@@ -1,13 +1,14 @@
 import { cached, compareText, unlessThrown } from '@samsa/stdx'
-
+import { checkJsonSize, MAX_PROCESSED_ELEMENTS } from '@samsa/values'
 import type { Decimal } from '@samsa/values/decimal'
+import { JsonNumber, JsonScanner, printJsonNode, readJsonNode } from '@samsa/values/json'
+import type { JsonNode } from '@samsa/values/json'
+
 import { NULL } from '../../types/sql-type.ts'
 import type { SqlType } from '../../types/sql-type.ts'
 import { textPrinter } from '../../types/text.ts'
 import type { Row, Value } from '../../types/value.ts'
 import type { ScalarFunction, Specialized } from '../definition.ts'
-import { parsePlain, parseTree, printTree, toText } from './json-tree.ts'
-import type { JsonTree } from './json-tree.ts'
 import { byType, checked, checkLength, scalar } from './scalar.ts'
 
 const PATH_STEP = /\.([\p{L}\p{Nd}_:@]+)|\[(-?[\p{L}\p{Nd}_]+)\]|\["((?:[^"\\]|\\["\\])*)"\]/guy
@@ -21,9 +22,36 @@ const pathSteps = cached((path): string[] => {
   )
 })
 
-/** A string needs no exact tree, and is found four times as fast without one. */
+function scan(text: string): JsonScanner {
+  checkJsonSize(text, MAX_PROCESSED_ELEMENTS)
+  return JsonScanner.of(text)
+}
+
+/**
+ * Returns undefined for a blank text, and throws for other text that is not JSON. Like ksqlDB, it
+ * ignores what follows an object or array.
+ */
+function parseTree(text: string): JsonNode | undefined {
+  if (text.trim() === '') return undefined
+  const json = scan(text)
+  const tree = readJsonNode(json)
+  if (!(tree instanceof Map) && !Array.isArray(tree)) json.finish()
+  return tree
+}
+
+function hasOneValue(text: string): boolean {
+  const json = scan(text)
+  json.skip()
+  return json.peek() < 0
+}
+
+/** The content of a string, and the JSON of anything else. */
+const toText = (tree: JsonNode): string => (typeof tree === 'string' ? tree : printJsonNode(tree))
+
+/** A string needs no exact tree, and is found twice as fast without one. */
 function findString(text: string, steps: readonly string[]): string | undefined {
-  let value = unlessThrown(() => parsePlain(text))
+  checkJsonSize(text, MAX_PROCESSED_ELEMENTS)
+  let value = unlessThrown((): unknown => JSON.parse(text))
   for (const step of steps)
     value =
       typeof value === 'object' ? (value as Record<string, unknown> | null)?.[step] : undefined
@@ -44,41 +72,38 @@ function concat(...texts: string[]): string | null {
   const trees = texts.map(parseTree)
   if (!trees.every((tree) => tree !== undefined)) return null
   if (trees.every((tree) => tree instanceof Map))
-    return printTree(new Map(trees.flatMap((tree) => [...tree])))
-  return printTree(trees.length === 1 ? trees[0]! : trees.flat())
+    return printJsonNode(new Map(trees.flatMap((tree) => [...tree])))
+  return printJsonNode(trees.length === 1 ? trees[0]! : trees.flat())
 }
 
-/** Whether the JSON of an item is a value. An integer is not a DOUBLE, and 1.0 is no integer. */
-function matcherOf({ kind }: SqlType): (item: string, value: Value) => boolean {
-  if (kind === 'STRING') return (item, value) => item.startsWith('"') && toText(item) === value
-  if (kind === 'DOUBLE') return (item, value) => /[.e]/i.test(item) && Number(item) === value
-  if (kind === 'DECIMAL')
-    return (item, value) => /[.e]/i.test(item) && Number(item) === (value as Decimal).toNumber()
-  const isLiteral = ['INTEGER', 'BIGINT', 'BOOLEAN'].includes(kind)
-  return (item, value) => isLiteral && item === `${value as number | bigint | boolean}`
+/** An integer is not a DOUBLE, and 1.0 is no integer. */
+function isMatch(item: JsonNode, { kind }: SqlType, value: Value): boolean {
+  if (!(item instanceof JsonNumber) || value === null) return item === value
+  if (kind === 'INTEGER' || kind === 'BIGINT') return item.text === `${value as number | bigint}`
+  if (item.isInteger) return false
+  return kind === 'DECIMAL'
+    ? item.value === (value as Decimal).toNumber()
+    : kind === 'DOUBLE' && item.value === value
 }
 
 const arrayContains: Specialized = {
   bind({ types: [, type = NULL] }) {
-    const matches = matcherOf(type)
     function apply(text: string, value: Value): boolean {
       const tree = unlessThrown(() => parseTree(text))
-      if (!Array.isArray(tree)) return false
-      if (value === null) return tree.includes('null')
-      return tree.some((item) => typeof item === 'string' && matches(item, value))
+      return Array.isArray(tree) && tree.some((item) => isMatch(item, type, value))
     }
     return { apply }
   },
 }
 
 /** Objects have their keys sorted, as in ksqlDB. */
-function treeBuilder(type: SqlType): (value: Value) => JsonTree {
+function treeBuilder(type: SqlType): (value: Value) => JsonNode {
   const build = presentTreeBuilder(type)
-  return (value) => (value === null ? 'null' : build(value))
+  return (value) => (value === null ? null : build(value))
 }
 
-function presentTreeBuilder(type: SqlType): (value: Value) => JsonTree {
-  const sorted = (entries: [string, JsonTree][]): JsonTree =>
+function presentTreeBuilder(type: SqlType): (value: Value) => JsonNode {
+  const sorted = (entries: [string, JsonNode][]): JsonNode =>
     new Map(entries.sort(([a], [b]) => compareText(a, b)))
   if (type.kind === 'ARRAY') {
     const build = treeBuilder(type.item)
@@ -100,20 +125,21 @@ function presentTreeBuilder(type: SqlType): (value: Value) => JsonTree {
       sorted(fields.map(([name, build], at) => [name, build((row as Row)[at] ?? null)]))
   }
   const print = textPrinter(type)
-  if (['BOOLEAN', 'INTEGER', 'BIGINT', 'DECIMAL'].includes(type.kind)) return print
-  const isDouble = type.kind === 'DOUBLE'
-  return (value) =>
-    isDouble && Number.isFinite(value) ? print(value) : JSON.stringify(print(value))
+  if (type.kind === 'BOOLEAN') return (value) => value === true
+  const isExact = ['INTEGER', 'BIGINT', 'DECIMAL'].includes(type.kind)
+  const isNumber = (value: Value): boolean =>
+    isExact || (type.kind === 'DOUBLE' && Number.isFinite(value))
+  return (value) => (isNumber(value) ? new JsonNumber(print(value)) : print(value))
 }
 
-function ofArray(convert: (items: JsonTree[]) => Value): (text: string) => Value {
+function ofArray(convert: (items: JsonNode[]) => Value): (text: string) => Value {
   return (text) => {
     const tree = parseTree(text)
     return Array.isArray(tree) ? convert(tree) : null
   }
 }
 
-function ofObject(convert: (members: Map<string, JsonTree>) => Value): (text: string) => Value {
+function ofObject(convert: (members: Map<string, JsonNode>) => Value): (text: string) => Value {
   return (text) => {
     const tree = parseTree(text)
     return tree instanceof Map ? convert(tree) : null
@@ -128,13 +154,13 @@ export const JSON_FUNCTIONS: readonly ScalarFunction[] = [
   ),
   scalar('IS_JSON_STRING', 'Whether a string is valid JSON.', {
     '(text STRING?) -> BOOLEAN': (text: string | null) =>
-      text !== null && unlessThrown(() => parsePlain(text)) !== undefined,
+      text !== null && unlessThrown(() => hasOneValue(text)) === true,
   }),
   scalar('TO_JSON_STRING', 'Writes any value as JSON, with sorted keys.', {
     '(value T?) -> STRING': byType((type) => {
       const build = treeBuilder(type)
       return (value: Value) => {
-        const json = printTree(build(value))
+        const json = printJsonNode(build(value))
         checkLength(json.length)
         return json
       }
@@ -147,7 +173,7 @@ export const JSON_FUNCTIONS: readonly ScalarFunction[] = [
     '(json STRING) -> INT': ofArray((items) => items.length),
   }),
   scalar('JSON_ITEMS', 'The items of a JSON array, each as JSON.', {
-    '(json STRING) -> ARRAY<STRING>': ofArray((items) => items.map(printTree)),
+    '(json STRING) -> ARRAY<STRING>': ofArray((items) => items.map((item) => printJsonNode(item))),
   }),
   scalar('JSON_KEYS', 'The keys of a JSON object.', {
     '(json STRING) -> ARRAY<STRING>': ofObject((members) => [...members.keys()]),

@@ -1,5 +1,6 @@
 import { messageOf } from '@samsa/stdx'
 import { checkJsonSize, MAX_PROCESSED_ELEMENTS } from '@samsa/values'
+import { EnvelopeReader, JsonOutput, JsonScanner, quoteAsJackson } from '@samsa/values/json'
 import type { HeaderConverter } from '../../api/converter.ts'
 import { setting } from '../../api/settings.ts'
 import { valid } from '../../api/valid.ts'
@@ -8,10 +9,8 @@ import { perSchema } from '../../data/schema.ts'
 import type { Schema } from '../../data/schema.ts'
 import type { SchemaAndValue } from '../../data/value.ts'
 import { NOTHING, universalConverter } from '../plugin.ts'
-import { cursorAt, EnvelopeReader } from './envelope.ts'
 import { lossSettings, parseLosses } from './loss-settings.ts'
-import { JsonOutput } from './output.ts'
-import { jsonReader } from './reader.ts'
+import { JACKSON, jsonReader } from './reader.ts'
 import type { ReadOptions } from './reader.ts'
 import { schemaFromJson, schemaToJson } from './schema-text.ts'
 import { writeJson } from './writer.ts'
@@ -71,16 +70,16 @@ export const jsonConverter = universalConverter('json.JsonConverter', settings, 
   } = config
   const options = { decimalFormat: config['decimal.format'], useDefaults, ...parseLosses(config) }
   const fixedSchema = content ? schemaFromJson(content, options) : null
-  const envelopes =
+  const read =
     enveloped && fixedSchema === null
-      ? new EnvelopeReader(config['schemas.cache.size'], options)
-      : undefined
-  const readBare = bareReader(enveloped ? fixedSchema : null, options)
+      ? envelopeReader(config['schemas.cache.size'], options)
+      : bareReader(enveloped ? fixedSchema : null, options)
   return {
     read(bytes) {
       if (bytes === null) return NOTHING
       if (bytes.length > MAX_PROCESSED_ELEMENTS) checkSize(bytes)
-      return envelopes?.read(bytes) ?? readBare(bytes)
+      const hasByteOrderMark = bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf
+      return read(hasByteOrderMark ? bytes.subarray(3) : bytes)
     },
     write: documentWriter(enveloped, options),
   }
@@ -98,7 +97,7 @@ function documentWriter(enveloped: boolean, options: JsonOptions): HeaderConvert
   const prefixOf = perSchema((schema) =>
     Buffer.from(`{"schema":${schemaToJson(schema, options)},"payload":`),
   )
-  const out = new JsonOutput()
+  const out = new JsonOutput(quoteAsJackson)
   return (schema, value) => {
     if (schema === null && value === null) return null
     out.clear()
@@ -109,18 +108,50 @@ function documentWriter(enveloped: boolean, options: JsonOptions): HeaderConvert
   }
 }
 
+function envelopeReader(
+  cacheSize: number,
+  options: ReadOptions,
+): (bytes: Buffer) => SchemaAndValue {
+  const envelopes = new EnvelopeReader({
+    dialect: JACKSON,
+    cacheSize,
+    checkEnd,
+    compile(text) {
+      const schema = schemaFromJson(text, options)
+      const read = jsonReader(schema, options)
+      return (json) => ({ schema, value: read(json) })
+    },
+  })
+  return (bytes) => {
+    const found = envelopes.read(bytes, 0, bytes.length)
+    if (found !== undefined) return found
+    // What is not JSON at all has another error.
+    const json = new JsonScanner(bytes, JACKSON)
+    if (json.peek() >= 0) json.skip()
+    throw new DataError(
+      'JsonConverter with schemas.enable requires "schema" and "payload" fields and may not contain additional fields. ' +
+        'If you are trying to deserialize plain JSON data, set schemas.enable=false in your converter configuration.',
+    )
+  }
+}
+
 function bareReader(
   schema: Schema | null,
   options: ReadOptions,
 ): (bytes: Buffer) => SchemaAndValue {
   const read = jsonReader(schema, options)
   return (bytes) => {
-    const cursor = cursorAt(bytes)
-    if (schema === null && cursor.peek() < 0) return NOTHING
-    const value = read(cursor)
-    if (cursor.peek() < 0) return { schema, value }
+    const json = new JsonScanner(bytes, JACKSON)
+    if (schema === null && json.peek() < 0) return NOTHING
+    const value = read(json)
+    checkEnd(json)
+    return { schema, value }
+  }
+}
+
+function checkEnd(json: JsonScanner): void {
+  if (json.peek() >= 0)
     throw new LossError(
       'The record has more than one JSON value: send one in each record, or use StringConverter',
     )
-  }
 }

@@ -1,4 +1,6 @@
 import { Decimal } from '@samsa/values/decimal'
+import { CLOSE_BRACE, CLOSE_BRACKET, jsonLabel, JsonScanner } from '@samsa/values/json'
+import type { JsonDialect, JsonKind } from '@samsa/values/json'
 import { scaleOf } from '../../data/checks.ts'
 import { isTemporal, numberToDate } from '../../data/dates.ts'
 import { DataError, inField, LossError } from '../../data/errors.ts'
@@ -9,17 +11,27 @@ import {
   narrowExactly,
   narrowInRange,
   parseSpecialFloat,
+  toDoubleOrDecimal,
 } from '../../data/numbers.ts'
 import { fieldOf, logicalNames } from '../../data/schema.ts'
 import type { MapSchema, Schema, StructSchema } from '../../data/schema.ts'
-import { Struct } from '../../data/value.ts'
+import { sized, Struct } from '../../data/value.ts'
 import type { Value } from '../../data/value.ts'
 import { smallFromBase64 } from './base64-decimal.ts'
-import { ARRAY_END, JsonCursor, OBJECT_END } from './cursor.ts'
-import type { JsonKind } from './cursor.ts'
 
-export type JsonReader = (cursor: JsonCursor) => Value
-type ReadPresent = (cursor: JsonCursor, kind: JsonKind) => Value
+type JsonReader = (json: JsonScanner) => Value
+type ReadPresent = (json: JsonScanner, kind: JsonKind) => Value
+
+/** Jackson as Apache Kafka's JsonConverter sets it up. */
+export const JACKSON: JsonDialect = {
+  leadingZeros: true,
+  maxDepth: 1000,
+  maxDigits: 1000,
+  toError: (cause) =>
+    new DataError('Converting byte[] to Kafka Connect data failed due to serialization error: ', {
+      cause,
+    }),
+}
 
 /** All are false by default. */
 export interface ReadOptions {
@@ -38,13 +50,34 @@ export function unknownMember(name: string): LossError {
 }
 
 /**
- * Reads JSON without a schema: integers that fit into 64 bits become bigints, other numbers
- * doubles or, if that would change them, Decimals, and objects Maps. Throws DataError.
+ * Without a schema, integers that fit into 64 bits become bigints, other numbers doubles or, if
+ * that would change them, Decimals, and objects Maps. Throws DataError.
  */
-export function fromJsonText(text: string): Value {
-  const cursor = new JsonCursor(text)
-  const value = cursor.any()
-  return cursor.peek() < 0 ? value : cursor.fail('the end of the text')
+export function fromJsonText(
+  text: string,
+  schema: Schema | null = null,
+  options: ReadOptions = {},
+): Value {
+  const json = JsonScanner.of(text, JACKSON)
+  const value = jsonReader(schema, options)(json)
+  json.finish()
+  return value
+}
+
+/** Returns a short integer as a number, a longer one as a bigint, and the text of any other. */
+function readNumber(json: JsonScanner): number | bigint | string {
+  const short = json.shortNumber(false)
+  // Adding 0 turns -0 into 0.
+  if (!Number.isNaN(short)) return short + 0
+  const text = json.numberText()
+  return /[.eE]/.test(text) ? text : BigInt(text)
+}
+
+function readUntypedNumber(json: JsonScanner): Value {
+  const number = readNumber(json)
+  if (typeof number === 'number') return BigInt(number)
+  if (typeof number === 'string') return sized('float64', toDoubleOrDecimal(number))
+  return number === BigInt.asIntN(64, number) ? number : new Decimal(number, 0)
 }
 
 /**
@@ -52,13 +85,13 @@ export function fromJsonText(text: string): Value {
  * of which Apache Kafka makes 0, false, an empty array or other digits.
  */
 export function jsonReader(schema: Schema | null, options: ReadOptions): JsonReader {
-  if (schema === null) return (cursor) => cursor.any()
+  if (schema === null) return (json) => json.tree(readUntypedNumber)
   const read = presentReader(schema, options)
-  return (cursor) => {
-    const kind = cursor.kind()
-    return kind === 'NULL' && cursor.accept('null')
-      ? absent(schema, options.useDefaults === true)
-      : read(cursor, kind)
+  return (json) => {
+    const kind = json.kind()
+    if (kind !== 'NULL') return read(json, kind)
+    json.literal()
+    return absent(schema, options.useDefaults === true)
   }
 }
 
@@ -82,12 +115,12 @@ function presentReader(schema: Schema, options: ReadOptions): ReadPresent {
   const { type } = schema
   switch (type) {
     case 'string':
-      return (cursor, kind) => (kind === 'STRING' ? cursor.string() : mismatch(type, kind))
+      return (json, kind) => (kind === 'STRING' ? json.string() : mismatch(type, kind))
     case 'bytes':
-      return (cursor, kind) =>
-        kind === 'STRING' ? base64(cursor.string(), 'Invalid bytes field') : mismatch(type, kind)
+      return (json, kind) =>
+        kind === 'STRING' ? base64(json.string(), 'Invalid bytes field') : mismatch(type, kind)
     case 'boolean':
-      return (cursor, kind) => (kind === 'BOOLEAN' ? cursor.any() : mismatch(type, kind))
+      return (json, kind) => (kind === 'BOOLEAN' ? json.literal() : mismatch(type, kind))
     case 'array':
       return arrayReader(inner(schema.items))
     case 'map':
@@ -104,10 +137,10 @@ function presentReader(schema: Schema, options: ReadOptions): ReadPresent {
 
 /** JSON has no numbers for NaN and the infinities, so they are written as strings. */
 function floatReader(type: 'float32' | 'float64', { rounds }: ReadOptions): ReadPresent {
-  return (cursor, kind) => {
-    if (kind === 'STRING') return parseSpecialFloat(cursor.string()) ?? mismatch(type, kind)
+  return (json, kind) => {
+    if (kind === 'STRING') return parseSpecialFloat(json.string()) ?? mismatch(type, kind)
     if (kind !== 'NUMBER') return mismatch(type, kind)
-    const given = cursor.number()
+    const given = readNumber(json)
     const double = Number(given)
     const number = narrow(type, double)
     if (!Number.isFinite(number)) return mismatch(type, `the number ${given}`)
@@ -119,9 +152,9 @@ function floatReader(type: 'float32' | 'float64', { rounds }: ReadOptions): Read
 function integerReader(type: keyof typeof integerBits): ReadPresent {
   const bits = integerBits[type]
   const shift = 32 - bits
-  return (cursor, kind) => {
+  return (json, kind) => {
     if (kind !== 'NUMBER') return mismatch(type, kind)
-    const number = cursor.number()
+    const number = readNumber(json)
     if (typeof number === 'number' && shift < 0) return BigInt(number)
     if (typeof number === 'number' && (number << shift) >> shift === number) return number
     const isInt64 = typeof number === 'bigint' && BigInt.asIntN(64, number) === number
@@ -141,13 +174,13 @@ function base64(text: string, problem: string): Buffer {
 
 function decimalReader(schema: Schema): ReadPresent {
   let scale: number | undefined
-  return (cursor, kind) => {
-    if (kind === 'NUMBER') return Decimal.parse(String(cursor.number()))
+  return (json, kind) => {
+    if (kind === 'NUMBER') return Decimal.parse(String(readNumber(json)))
     if (kind !== 'STRING')
       throw new DataError(
         `Invalid type for Decimal, underlying representation should be numeric or bytes but was ${kind}`,
       )
-    const text = cursor.string()
+    const text = json.string()
     const small = smallFromBase64(text)
     scale ??= scaleOf(schema)
     return small === undefined
@@ -158,8 +191,8 @@ function decimalReader(schema: Schema): ReadPresent {
 
 function dateReader(schema: Schema): ReadPresent {
   const wide = schema.name === logicalNames.timestamp
-  return (cursor, kind) => {
-    const number = kind === 'NUMBER' ? cursor.number() : undefined
+  return (json, kind) => {
+    const number = kind === 'NUMBER' ? readNumber(json) : undefined
     const isInRange = typeof number === 'number' && (wide || number === (number | 0))
     if (isInRange) return numberToDate(schema, number)
     if (typeof number === 'bigint' && wide)
@@ -172,11 +205,11 @@ function dateReader(schema: Schema): ReadPresent {
 }
 
 function arrayReader(readItem: JsonReader): ReadPresent {
-  return (cursor, kind) => {
+  return (json, kind) => {
     if (kind !== 'ARRAY') return mismatch('array', kind)
     const items: Value[] = []
-    for (let more = cursor.open(ARRAY_END); more; more = cursor.more(ARRAY_END))
-      items.push(readItem(cursor))
+    for (let more = json.open(CLOSE_BRACKET); more; more = json.next(CLOSE_BRACKET))
+      items.push(readItem(json))
     return items
   }
 }
@@ -186,27 +219,27 @@ function mapReader({ keys }: MapSchema, readKey: JsonReader, readValue: JsonRead
     if (!holds)
       throw new DataError('Found invalid map entry, expected an array of a key and a value')
   }
-  return (cursor, kind) => {
+  return (json, kind) => {
     const map = new Map<Value, Value>()
     if (keys.type === 'string') {
       if (kind !== 'OBJECT')
         throw new DataError(
           `Maps with string fields should be encoded as JSON objects, but found ${kind}`,
         )
-      for (let more = cursor.open(OBJECT_END); more; more = cursor.more(OBJECT_END))
-        map.set(cursor.name(), readValue(cursor))
+      for (let more = json.open(CLOSE_BRACE); more; more = json.next(CLOSE_BRACE))
+        map.set(json.name(), readValue(json))
       return map
     }
     if (kind !== 'ARRAY')
       throw new DataError(
         `Maps with non-string fields should be encoded as JSON array of tuples, but found ${kind}`,
       )
-    for (let more = cursor.open(ARRAY_END); more; more = cursor.more(ARRAY_END)) {
-      expect(cursor.kind() === 'ARRAY' && cursor.open(ARRAY_END))
-      const key = readKey(cursor)
-      expect(cursor.more(ARRAY_END))
-      map.set(key, readValue(cursor))
-      expect(!cursor.more(ARRAY_END))
+    for (let more = json.open(CLOSE_BRACKET); more; more = json.next(CLOSE_BRACKET)) {
+      expect(json.kind() === 'ARRAY' && json.open(CLOSE_BRACKET))
+      const key = readKey(json)
+      expect(json.next(CLOSE_BRACKET))
+      map.set(key, readValue(json))
+      expect(!json.next(CLOSE_BRACKET))
     }
     return map
   }
@@ -215,32 +248,28 @@ function mapReader({ keys }: MapSchema, readKey: JsonReader, readValue: JsonRead
 function structReader(schema: StructSchema, options: ReadOptions): ReadPresent {
   const { fields } = schema
   const readers = fields.map((field) => jsonReader(field.schema, options))
-  const labels = fields.map(({ name }) => `${JSON.stringify(name)}:`)
+  const labels = fields.map(({ name }) => jsonLabel(`${JSON.stringify(name)}:`))
   const unread = fields.map((): Value | undefined => undefined)
   /** Reads a name. Of an unknown member it also skips the value, which must be null. */
-  const findMember = (cursor: JsonCursor): number | undefined => {
-    const name = cursor.name()
+  const findMember = (json: JsonScanner): number | undefined => {
+    const name = json.name()
     const field = fieldOf(schema, name)
     if (field !== undefined) return field.index
-    if (options.dropsUnknown !== true && cursor.kind() !== 'NULL') throw unknownMember(name)
-    cursor.skip()
+    if (options.dropsUnknown !== true && json.kind() !== 'NULL') throw unknownMember(name)
+    json.skip()
     return undefined
   }
-  return (cursor, kind) => {
+  return (json, kind) => {
     if (kind !== 'OBJECT')
       throw new DataError(`Structs should be encoded as JSON objects, but found ${kind}`)
     const values = unread.slice()
     // Members usually come in the order of the schema, which saves looking up their names.
-    for (
-      let more = cursor.open(OBJECT_END), next = 0;
-      more;
-      more = cursor.more(OBJECT_END), next++
-    ) {
-      const isNext = next < labels.length && cursor.accept(labels[next]!)
-      const index = isNext ? next : findMember(cursor)
+    for (let more = json.open(CLOSE_BRACE), next = 0; more; more = json.next(CLOSE_BRACE), next++) {
+      const isNext = next < labels.length && json.accept(labels[next]!)
+      const index = isNext ? next : findMember(json)
       if (index === undefined) continue
       try {
-        values[index] = readers[index]!(cursor)
+        values[index] = readers[index]!(json)
       } catch (error) {
         throw error instanceof LossError ? inField(error, fields[index]?.name) : error
       }

@@ -1,5 +1,6 @@
 import { asBuffer } from '@samsa/stdx'
 import { Decimal } from '@samsa/values/decimal'
+import { jsonLabel, JsonOutput, quoteAsJackson } from '@samsa/values/json'
 import { classOf, decimalBytes, fits, misfit, scaleOf } from '../../data/checks.ts'
 import { dateToNumber, isTemporal } from '../../data/dates.ts'
 import { DataError, inField } from '../../data/errors.ts'
@@ -9,7 +10,6 @@ import { asMap, isList, SizedNumber, Struct } from '../../data/value.ts'
 import type { Value } from '../../data/value.ts'
 import { floatText } from '../../text/float-text.ts'
 import { smallToBase64 } from './base64-decimal.ts'
-import { JsonOutput, encodeLabel, quoted } from './output.ts'
 
 export interface JsonOptions {
   /** Default: BASE64, the bytes of the unscaled number. */
@@ -22,7 +22,7 @@ type JsonWriter = (out: JsonOutput, value: Value) => void
 
 /** Four writers for each schema: one for each combination of the options. */
 const writers = perSchema((): (JsonWriter | undefined)[] => [])
-const scratch = new JsonOutput()
+const scratch = new JsonOutput(quoteAsJackson)
 
 /**
  * A value as JsonConverter writes it with `schemas.enable=false`. Throws DataError if it does not
@@ -140,7 +140,7 @@ function structWriter(
   otherwise: JsonWriter,
 ): JsonWriter {
   const labels = schema.fields.map(({ name, index }) =>
-    encodeLabel(`${index === 0 ? '' : ','}${quoted(name)}:`),
+    jsonLabel(`${index === 0 ? '' : ','}${quoteAsJackson(name)}:`),
   )
   const fieldWriters = schema.fields.map((field) => jsonWriter(field.schema, options))
   return (out, value) => {

@@ -2,6 +2,7 @@
 // give with `logicalTypes: false`.
 import { ownValue } from '@samsa/stdx'
 import { Decimal } from '@samsa/values/decimal'
+import { rawJson } from '@samsa/values'
 import { decimalBytes, fits, misfit } from '../../data/checks.ts'
 import { dateToNumber } from '../../data/dates.ts'
 import { DataError, inField } from '../../data/errors.ts'
@@ -193,12 +194,9 @@ export class TypeWalk {
   }
 }
 
-/** ES2026, in Node since 21. */
-declare const JSON: typeof globalThis.JSON & { rawJSON(text: string): unknown }
-
 /** A number that `JSON.stringify` writes with all its digits. */
 export function exactNumber(number: bigint | Decimal | '-0.0'): unknown {
-  return JSON.rawJSON(number instanceof Decimal ? number.toJavaString() : String(number))
+  return rawJson(number instanceof Decimal ? number.toJavaString() : String(number))
 }
 
 /** The text of a schema whose defaults are plain values. Avro writes bytes as Latin-1. */

@@ -3,8 +3,7 @@
 // a MicroTimestamp from any other int64.
 import { logicalNames } from '../../data/schema.ts'
 import type { Schema } from '../../data/schema.ts'
-import { JsonCursor } from '../json/cursor.ts'
-import { jsonReader } from '../json/reader.ts'
+import { fromJsonText } from '../json/reader.ts'
 import { toJsonText } from '../json/writer.ts'
 import { PRECISION, withOptions } from './mapping.ts'
 import type { Incoming } from './mapping.ts'
@@ -53,7 +52,7 @@ export function described(incoming: Incoming, params: Params, prefix: Prefix): I
   // With `time.precision.mode=isostring`, a time has another type than its default.
   const isRetyped = schema.type === 'string' && text?.startsWith('"') === false
   if (text === undefined || isRetyped) return named
-  return withOptions(named, { defaultValue: jsonReader(named.schema, {})(new JsonCursor(text)) })
+  return withOptions(named, { defaultValue: fromJsonText(text, named.schema) })
 }
 
 /** The text of the option, with a space before it. */

@@ -1,6 +1,7 @@
 // Connect schemas as JSON Schema, with the keywords of Confluent's JsonSchemaConverter.
 import { asBuffer } from '@samsa/stdx'
 import { Decimal } from '@samsa/values/decimal'
+import { reviveNumbers } from '@samsa/values'
 import { logicalNames } from '../../data/schema.ts'
 import type { Schema } from '../../data/schema.ts'
 import { floatText } from '../../text/float-text.ts'
@@ -103,9 +104,7 @@ function toJsonFloat(number: number): unknown {
 
 /** `JSON.parse`, except that a number whose text a double would change is passed to `keep`. */
 export function parseExactly(text: string, keep = (number: Decimal): unknown => number): unknown {
-  return JSON.parse(text, (_key, value: unknown, { source = '' }: { source?: string } = {}) =>
-    typeof value === 'number' && value !== 0 && String(value) !== source
-      ? keep(Decimal.parse(source))
-      : value,
+  return reviveNumbers(text, (source, value) =>
+    value !== 0 && String(value) !== source ? keep(Decimal.parse(source)) : value,
   )
 }

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
-import { JsonOutput, quoted } from './output.ts'
+import { JsonOutput, quoteAsJackson } from './output.ts'
 
 test('integers and strings have the bytes of their text, while the buffer grows and shrinks', () => {
-  const output = new JsonOutput()
+  const output = new JsonOutput(quoteAsJackson)
   const check = (values: readonly (number | string)[]): void => {
     output.clear()
     for (const value of values) {
@@ -13,7 +13,7 @@ test('integers and strings have the bytes of their text, while the buffer grows 
     }
     assert.equal(
       String(output.view()),
-      values.map((value) => (typeof value === 'string' ? quoted(value) : value)).join(''),
+      values.map((value) => (typeof value === 'string' ? quoteAsJackson(value) : value)).join(''),
     )
   }
   check([

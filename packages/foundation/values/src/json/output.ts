@@ -1,20 +1,23 @@
+import type { JsonLabel } from './label.ts'
+
 const INITIAL_BYTES = 1024
 /** One large record must not enlarge the buffer for good. */
 const KEPT_BYTES = 1024 * 1024
 /** Up to this length a loop is faster than a call into the runtime. */
 const SHORT = 48
 const MAX_BYTES_PER_CHARACTER = 3
-const [SPACE, QUOTE, ZERO, BACKSLASH, LAST_ASCII] = [0x20, 0x22, 0x30, 0x5c, 0x7f]
+const SPACE = 0x20
+const QUOTE = 0x22
+const ZERO = 0x30
+const BACKSLASH = 0x5c
+const LAST_ASCII = 0x7f
 
 // oxlint-disable-next-line no-control-regex
 const SPECIAL = /["\\\0-\x1f\ud800-\udfff]/
 const EACH_SPECIAL = new RegExp(SPECIAL, 'g')
 
-/**
- * Escapes what Jackson escapes. The same key must have the same bytes, because they choose its
- * partition.
- */
-export function quoted(text: string): string {
+/** Escapes what Jackson escapes when it writes UTF-8, which includes surrogate pairs. */
+export function quoteAsJackson(text: string): string {
   return SPECIAL.test(text) ? `"${text.replace(EACH_SPECIAL, escaped)}"` : `"${text}"`
 }
 
@@ -23,23 +26,6 @@ function escaped(character: string): string {
   return short >= 0
     ? `\\${'"\\bfnrt'[short]}`
     : `\\u${character.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}`
-}
-
-/** A short JSON text that is written often, as little-endian words. */
-export interface Label {
-  readonly length: number
-  readonly words: readonly number[]
-}
-
-export function encodeLabel(json: string): Label {
-  const bytes = Buffer.from(`${json}   `)
-  const length = bytes.length - 3
-  return {
-    length,
-    words: Array.from({ length: Math.ceil(length / 4) }, (_, index) =>
-      bytes.readInt32LE(4 * index),
-    ),
-  }
 }
 
 /**
@@ -53,6 +39,15 @@ export class JsonOutput {
   #view = new DataView(this.#memory)
   #capacity = INITIAL_BYTES
   #length = 0
+  readonly #quote: (text: string) => string
+
+  /**
+   * `quote` chooses the escapes. A writer must keep its choice, because the bytes of a key decide
+   * its partition.
+   */
+  constructor(quote: (text: string) => string = JSON.stringify) {
+    this.#quote = quote
+  }
 
   /** Starts the next document. */
   clear(): void {
@@ -63,6 +58,16 @@ export class JsonOutput {
   /** The next document overwrites the result. */
   view(): Buffer {
     return Buffer.from(this.#memory, 0, this.#length)
+  }
+
+  /** `take` returns a Buffer of that length. */
+  copy(memory?: { take(length: number): Buffer }): Buffer {
+    const bytes = this.#bytes
+    const length = this.#length
+    const copy = memory?.take(length) ?? Buffer.allocUnsafe(length)
+    if (length > SHORT) bytes.copy(copy, 0, 0, length)
+    else for (let at = 0; at < length; at++) copy[at] = bytes[at]!
+    return copy
   }
 
   toString(): string {
@@ -76,11 +81,12 @@ export class JsonOutput {
     this.#length += part.length
   }
 
-  label({ length, words }: Label): void {
+  label({ length, words }: JsonLabel): void {
     const view = this.#reserve(4 * words.length)
     const start = this.#length
+    const last = Math.max(length - 4, 0)
     for (let index = 0; index < words.length; index++)
-      view.setInt32(start + 4 * index, words[index]!, true)
+      view.setInt32(start + Math.min(4 * index, last), words[index]!, true)
     this.#length = start + length
   }
 
@@ -94,7 +100,7 @@ export class JsonOutput {
 
   string(text: string): void {
     if (text.length <= SHORT && this.#plainString(text)) return
-    const json = quoted(text)
+    const json = this.#quote(text)
     this.#reserve(json.length * MAX_BYTES_PER_CHARACTER)
     this.#length += this.#bytes.write(json, this.#length)
   }

@@ -1,0 +1,8 @@
+export { EnvelopeReader } from './envelope-reader.ts'
+export { jsonLabel } from './label.ts'
+export { MemberNames } from './member-names.ts'
+export { JsonOutput, quoteAsJackson } from './output.ts'
+export { CLOSE_BRACE, CLOSE_BRACKET, JsonScanner, OPEN_BRACE } from './scanner.ts'
+export type { JsonDialect, JsonKind } from './scanner.ts'
+export { JsonNumber, parseJsonNode, printJsonNode, readJsonNode, textAt } from './tree.ts'
+export type { JsonNode, JsonObject } from './tree.ts'

@@ -1,0 +1,18 @@
+/**
+ * A short JSON text that most records have, such as `,"total":`. It is compared and written four
+ * bytes at a time.
+ */
+export interface JsonLabel {
+  /** In bytes. */
+  readonly length: number
+  /** Little-endian. The last word ends with the label, and can overlap the one before. */
+  readonly words: Int32Array
+}
+
+export function jsonLabel(json: string): JsonLabel {
+  const length = Buffer.byteLength(json)
+  const bytes = Buffer.from(`${json}\0\0\0`)
+  const last = Math.max(length - 4, 0)
+  const words = new Int32Array(Math.ceil(length / 4))
+  return { length, words: words.map((_, index) => bytes.readInt32LE(Math.min(4 * index, last))) }
+}

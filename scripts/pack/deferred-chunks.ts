@@ -11,6 +11,7 @@ const DEFERRABLE = Object.entries({
   // Without Produce, Metadata, the two of SASL, ApiVersions, InitProducerId and GetTelemetry….
   messages: /\/protocol\/src\/(messages\/(?!000|003|017|036|018|022|071)\d|apis\.ts|api-tables\/)/,
   security: /\/(auth\/src\/(sasl|tls)|wire\/src\/sasl|node-runtime\/src\/tls)\//,
+  web: /\/(node-runtime\/src\/web\/|ports\/src\/oauth)/,
   transactions: /\/client\/src\/transaction\//,
   compression: /\/compression\/(lz4|snappy|zlib|xxh32|block-encoders)/,
   // Without the modules that a producer of kafkajs's API uses.

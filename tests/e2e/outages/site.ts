@@ -3,7 +3,7 @@ import { startNode } from '@samsa/broker'
 import { Kafka } from '@samsa/client'
 import type { KafkaConfig } from '@samsa/client'
 import { BrokerConfig } from '@samsa/config'
-import { exchange } from '@samsa/http'
+import { networkWeb } from '@samsa/http'
 import { sleep } from '@samsa/ports'
 import type { Clock, Logger, Timer, WebRequest, WebResponse, World } from '@samsa/ports'
 import { startRegistry } from '@samsa/registry'
@@ -118,7 +118,7 @@ export class Site {
       })
     })
     node.start()
-    const web = { request: (request: WebRequest) => this.#askRegistry(request) }
+    const web = networkWeb(this.#world)
     return new SchemaRegistryClient({
       url: 'http://registry',
       maxRetries: 10,
@@ -177,19 +177,8 @@ export class Site {
     if (typeof fault === 'number') return { status: fault, body: '<html>' }
     if (fault === 'hangs') await sleep(this.clock, request.timeoutMs, request.signal)
     if (fault !== undefined) throw new Error(`it ${fault}`)
-    if (service === 'registry') return await this.#askRegistry(request)
+    if (service === 'registry') return await networkWeb(this.#world).request(request)
     return { status: 200, body: JSON.stringify({ access_token: await this.#callback(service) }) }
-  }
-
-  async #askRegistry({
-    url,
-    method = 'GET',
-    headers,
-    body = '',
-  }: WebRequest): Promise<WebResponse> {
-    const { pathname, search } = new URL(url)
-    const request = { method, path: pathname + search, headers, body }
-    return await exchange(this.#world.network, this.clock, { host: 'registry', port: 80 }, request)
   }
 }
 

@@ -148,8 +148,9 @@ export class Operator {
     const { api, logger, world } = this.#context
     for (;;) {
       try {
-        for await (const { type, object } of api.watch(kind, selector, WATCH_SECONDS))
-          changed(object, type === 'DELETED')
+        await api.watch(kind, selector, WATCH_SECONDS, ({ type, object }) =>
+          changed(object, type === 'DELETED'),
+        )
       } catch (error) {
         logger.warn('A watch has failed', { kind, namespace: api.namespace, reason: String(error) })
       }

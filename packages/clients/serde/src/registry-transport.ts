@@ -17,6 +17,11 @@ export interface RegistryConfig {
   readonly headers?: Readonly<Record<string, string>> | undefined
   /** For `https:`: a keystore and a truststore, or `{ nodeOptions: { ca, cert, key } }`. */
   readonly tls?: TlsSettings | undefined
+  /**
+   * The URL of an HTTP proxy, which may contain `user:password@`, or false for none. By default
+   * `HTTP_PROXY` or `HTTPS_PROXY` applies, except for loopback and the hosts in `NO_PROXY`.
+   */
+  readonly proxy?: string | false | undefined
   /** For one attempt at one node; the default is 10000. */
   readonly timeoutMs?: number | undefined
   /**
@@ -96,8 +101,7 @@ export class RegistryTransport {
       return result
     }
     const race = {
-      // To register or look up a schema twice is harmless. A second DELETE would fail.
-      delayMs: method === 'GET' || method === 'POST' ? PATIENCE_MS : Infinity,
+      delayMs: isRepeatable(method) ? PATIENCE_MS : Infinity,
       isFatal: (error: unknown) => error instanceof RegistryError && !isRetriable(error.status),
     }
     const backoff = { firstMs: retriesWaitMs, largestMs: LONGEST_WAIT_MS }
@@ -125,7 +129,7 @@ export class RegistryTransport {
     body: unknown,
     signal: AbortSignal,
   ): Promise<WebResponse> {
-    const { headers, timeoutMs = 10_000, tls } = this.#config
+    const { headers, timeoutMs = 10_000, tls, proxy } = this.#config
     const authorization = (await this.#authorization(timeoutMs, signal)) ?? node.authorization
     return await this.#web.request({
       url: node.url + target,
@@ -141,6 +145,8 @@ export class RegistryTransport {
       timeoutMs,
       maxResponseBytes: MAX_RESPONSE_BYTES,
       tls,
+      proxy,
+      isRepeatable: isRepeatable(method),
       signal,
     })
   }
@@ -174,6 +180,11 @@ function queryString(query: NonNullable<RequestOptions['query']>): string {
     [given].flat().map((value) => `${name}=${encodeURIComponent(value)}`),
   )
   return pairs.length === 0 ? '' : `?${pairs.join('&')}`
+}
+
+/** To register or look up a schema twice is harmless. A second DELETE would fail. */
+function isRepeatable(method: Method): boolean {
+  return method === 'GET' || method === 'POST'
 }
 
 function isRetriable(status: number): boolean {

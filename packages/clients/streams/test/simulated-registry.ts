@@ -1,4 +1,4 @@
-import { exchange } from '@samsa/http'
+import { networkWeb } from '@samsa/http'
 import type { Web } from '@samsa/ports'
 import { startRegistry } from '@samsa/registry'
 import { avro, SchemaRegistryClient, schemaSerde, schemaSerializer } from '@samsa/serde'
@@ -63,12 +63,10 @@ export class SimulatedRegistry {
   #connect(isDown: () => boolean, maxRetries: number): SchemaRegistryClient {
     const { clock, random, network } = this.#cluster.world
     const web: Web = {
-      async request({ url, method = 'GET', headers, body = '' }) {
-        if (isDown()) return { status: 503, body: '{}' }
-        const { pathname, search } = new URL(url)
-        const request = { method, path: pathname + search, headers, body }
-        return await exchange(network, clock, { host: 'registry', port: 8081 }, request)
-      },
+      request: async (request) =>
+        isDown()
+          ? { status: 503, body: '{}' }
+          : await networkWeb({ network, clock }).request(request),
     }
     const world = { clock, random, web }
     return new SchemaRegistryClient({ url: 'http://registry:8081', maxRetries, world })

@@ -23,9 +23,6 @@ export const otherSearchKeys = {
   ]),
   ...harmless('An index is created before its first document.', ['auto.create.indices.at.start']),
   ...harmless('They only apply with a key that is rejected.', [
-    'proxy.port',
-    'proxy.username',
-    'proxy.password',
     'data.stream.dataset',
     'data.stream.namespace',
     'data.stream.prefix',
@@ -33,7 +30,6 @@ export const otherSearchKeys = {
     'data.streams.existing.index.template.name',
     'routing.type.record.value.path',
   ]),
-  ...unsupported('Put the address of a reverse proxy into `connection.url`.', ['proxy.host']),
   ...unsupported('Use `connection.username` or `connection.api.key`.', ['kerberos.*', 'aws.*']),
   ...unsupported('Trust the certificate with `connection.ssl.truststore.location`.', [
     'connection.trust.all.certificates=false',

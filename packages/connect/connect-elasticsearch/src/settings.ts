@@ -14,6 +14,14 @@ export const settings = {
     default: null,
     doc: 'An encoded API key, instead of a user.',
   }),
+  'proxy.host': setting.string({
+    default: '',
+    valid: valid.host,
+    doc: 'An HTTP proxy. By default `HTTP_PROXY` or `HTTPS_PROXY` applies.',
+  }),
+  'proxy.port': setting.int({ default: 8080, valid: valid.between(-1, 65_535), doc: 'Its port.' }),
+  'proxy.username': setting.string({ default: '', doc: 'The user at the proxy.' }),
+  'proxy.password': setting.password({ default: '', doc: 'The password of that user.' }),
   'read.timeout.ms': setting.int({
     default: 60_000,
     doc: 'The time limit of a request.',

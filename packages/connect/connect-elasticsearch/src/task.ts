@@ -2,7 +2,7 @@ import { ConnectError, DataError, rejectRecord, RetriableError } from '@samsa/co
 import type { Properties, Schema, SinkRecord, SinkTask, SinkTaskContext } from '@samsa/connect'
 import { HttpClient, retrying, statusText } from '@samsa/connect-http'
 import type { HttpResponse } from '@samsa/connect-http'
-import { basicAuthorization } from '@samsa/stdx'
+import { basicAuthorization, proxyUrl } from '@samsa/stdx'
 import { buildAction, missingMapping } from './documents.ts'
 import type { Action, Mapping } from './documents.ts'
 import type { Config } from './settings.ts'
@@ -46,6 +46,12 @@ export class ElasticsearchTask implements SinkTask {
       context,
       isAivenTls ? 'connection.' : 'elastic.https.',
       config['read.timeout.ms'],
+      proxyUrl(
+        config['proxy.host'],
+        config['proxy.port'],
+        config['proxy.username'],
+        config['proxy.password'],
+      ),
     )
     this.#headers = { 'content-type': 'application/json', ...(authorization && { authorization }) }
     this.#node = context.taskId
@@ -65,10 +71,6 @@ export class ElasticsearchTask implements SinkTask {
       bytes = 0
     }
     if (batch.length > 0) await this.#write(batch)
-  }
-
-  stop(): void {
-    this.#client.close()
   }
 
   #actionOf(record: SinkRecord): Action | undefined {

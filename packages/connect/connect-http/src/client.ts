@@ -1,16 +1,10 @@
-import type { Agent, IncomingMessage } from 'node:http'
 import { loadTlsSettings } from '@samsa/auth'
 import { sslConfigOf } from '@samsa/client'
 import { ConnectError, RetriableError, setting, valid, withPrefix } from '@samsa/connect'
 import type { ConfigOf, Properties, TaskContext } from '@samsa/connect'
-import { NodeTlsContext } from '@samsa/node-runtime'
 import { retry } from '@samsa/ports'
-import type { RetryPolicy } from '@samsa/ports'
-import { exponentialDelayMs, messageOf } from '@samsa/stdx'
-
-// Every worker loads this plugin. An import of node:http would also load all of undici.
-const http = () => process.getBuiltinModule('node:http')
-const https = () => process.getBuiltinModule('node:https')
+import type { RetryPolicy, WebRequest } from '@samsa/ports'
+import { exponentialDelayMs, messageOf, present } from '@samsa/stdx'
 
 export interface HttpRequest {
   readonly method: string
@@ -48,35 +42,26 @@ export class BusyError extends RetriableError {
   }
 }
 
-/**
- * Sends requests over connections that stay open. It does not follow redirects, which could take
- * credentials to another host.
- */
+/** The Web port with the settings of a task, and with Connect's errors. */
 export class HttpClient {
   readonly #context: TaskContext
-  readonly #timeoutMs: number
-  readonly #plain: Agent
-  readonly #secure: Agent
+  readonly #options: Omit<WebRequest, 'url' | 'headers'>
 
   /** Kafka's `ssl.*` keys configure TLS, after `sslPrefix`. `proxy` is a URL. */
   constructor(context: TaskContext, sslPrefix: string, timeoutMs: number, proxy?: string) {
-    const common = {
-      keepAlive: true,
-      // The timeout closes the connection to a proxy that never opens its tunnel.
-      ...(proxy && { proxyEnv: { HTTP_PROXY: proxy, HTTPS_PROXY: proxy }, timeout: timeoutMs }),
-    }
-    this.#plain = new (http().Agent)(common)
     this.#context = context
-    this.#timeoutMs = timeoutMs
     const ssl = Object.entries(withPrefix(context.properties, sslPrefix)).filter(([key]) =>
       key.startsWith('ssl.'),
     )
-    const tls = loadTlsSettings(sslConfigOf(new Map(ssl)), context.world.disk)
-    this.#secure = new (https().Agent)({
-      ...common,
-      ...(ssl.length > 0 && { secureContext: new NodeTlsContext(tls).secureContext }),
-      ...(tls.verifiesHostName === false && { checkServerIdentity: () => undefined }),
-    })
+    this.#options = {
+      timeoutMs,
+      proxy,
+      tls:
+        ssl.length > 0 ? loadTlsSettings(sslConfigOf(new Map(ssl)), context.world.disk) : undefined,
+      maxResponseBytes: MAX_RESPONSE_BYTES,
+      // Delivery is at least once.
+      isRepeatable: true,
+    }
   }
 
   /** Throws RetriableError without a complete response, and for the statuses 408, 429 and 5xx. */
@@ -87,42 +72,21 @@ export class HttpClient {
   }
 
   /** Returns a response of any status. Throws RetriableError without a complete one. */
-  async exchange({ method, url, headers, body }: HttpRequest): Promise<HttpResponse> {
-    const { protocol, origin, pathname } = new URL(url)
-    const target = `${method} ${origin}${pathname}`
-    const options = { method, headers, signal: this.#context.signal }
-    const request =
-      protocol === 'https:'
-        ? https().request(url, { ...options, agent: this.#secure })
-        : http().request(url, { ...options, agent: this.#plain })
-    const timer = this.#context.world.clock.after(this.#timeoutMs, () =>
-      request.destroy(new Error(`no response within ${this.#timeoutMs} ms`)),
-    )
-    try {
-      const message = await new Promise<IncomingMessage>((resolve, reject) =>
-        request.on('response', resolve).on('error', reject).end(body),
-      )
-      return {
-        target,
-        status: message.statusCode ?? 0,
-        text: await readText(message, target),
-        retryAfterMs: this.#delayMs(message.headers['retry-after']),
-      }
-    } catch (cause) {
-      if (cause instanceof ConnectError) throw cause
-      // Node's message may have the password of the proxy.
-      const { code, statusCode = 'no response' } = Object(cause)
-      if (code === 'ERR_PROXY_TUNNEL')
-        throw new RetriableError(`${target} failed: the proxy opened no tunnel (${statusCode})`)
-      throw new RetriableError(`${target} failed: ${String(cause)}`, { cause })
-    } finally {
-      timer.cancel()
-    }
-  }
-
-  close(): void {
-    this.#plain.destroy()
-    this.#secure.destroy()
+  async exchange(request: HttpRequest): Promise<HttpResponse> {
+    const { origin, pathname } = new URL(request.url)
+    const target = `${request.method} ${origin}${pathname}`
+    const { world, signal } = this.#context
+    const { status, headers, body } = await present(world.web, 'a worker has the Web port')
+      .request({ ...this.#options, ...request, signal })
+      .catch((cause: unknown) => {
+        const message = `${target} failed: ${messageOf(cause)}`
+        if (cause instanceof TypeError) throw new TypeError(message)
+        throw cause instanceof RangeError
+          ? new ConnectError(message)
+          : new RetriableError(message, { cause })
+      })
+    const retryAfterMs = this.#delayMs(headers?.['retry-after']?.toString())
+    return { target, status, text: body, retryAfterMs }
   }
 
   /** Retry-After has seconds or a date (RFC 9110, 10.2.3). */
@@ -131,18 +95,6 @@ export class HttpClient {
       ? Number(retryAfter) * 1000
       : Date.parse(retryAfter) - this.#context.world.clock.nowMs() || 0
   }
-}
-
-async function readText(message: IncomingMessage, target: string): Promise<string> {
-  const chunks: Buffer[] = []
-  let bytes = 0
-  for await (const chunk of message) {
-    bytes += chunk.length
-    if (bytes > MAX_RESPONSE_BYTES)
-      throw new ConnectError(`${target} returned more than ${MAX_RESPONSE_BYTES} bytes`)
-    chunks.push(chunk)
-  }
-  return Buffer.concat(chunks).toString()
 }
 
 export const retrySettings = {

@@ -1,6 +1,8 @@
-import { asMap, ConnectError, fromJsonText, setting, valid } from '@samsa/connect'
+import { parseJsonObject } from '@samsa/auth'
+import { ConnectError, fromJsonText, setting, valid } from '@samsa/connect'
 import type { ConfigOf, Properties, TaskContext, Value } from '@samsa/connect'
-import { basicAuthorization } from '@samsa/stdx'
+import { OAuthSession } from '@samsa/ports/oauth'
+import { proxyUrl } from '@samsa/stdx'
 import { HttpClient, retrying, retrySettings, statusText } from './client.ts'
 import type { HttpRequest, HttpResponse } from './client.ts'
 
@@ -28,6 +30,16 @@ export const endpointSettings = {
   'oauth2.client.id': setting.string({ default: '', doc: 'The client for `oauth2`.' }),
   'oauth2.client.secret': setting.password({ default: null, doc: 'The secret of the client.' }),
   'oauth2.client.scope': setting.string({ default: null, doc: 'The scope of tokens.' }),
+  'http.proxy.host': setting.string({
+    default: '',
+    valid: valid.host,
+    doc: 'An HTTP proxy. By default `HTTP_PROXY` or `HTTPS_PROXY` applies.',
+  }),
+  'http.proxy.port': setting.int({
+    default: -1,
+    valid: valid.between(-1, 65_535),
+    doc: 'Its port.',
+  }),
   'http.timeout': setting.int({
     default: 30,
     doc: 'The time limit of a request, in seconds.',
@@ -66,31 +78,14 @@ export function jsonOf({ target, text }: HttpResponse): Value {
   }
 }
 
-interface TokenRequest {
-  readonly url: string
-  readonly headers: Properties
-  /** The parameters besides the grant type. */
-  readonly form: Properties
-  /** The field of the response that has the token. */
-  readonly property?: string
-}
-
-/** Gets a token for client credentials (RFC 6749, 4.4). Throws a ConnectError. */
-export async function requestToken(
+/** Returns the JSON of an identity provider. Throws a ConnectError. */
+export async function postToProvider(
   client: HttpClient,
-  { url, headers, form, property = 'access_token' }: TokenRequest,
-): Promise<string> {
-  const response = await client.send({
-    method: 'POST',
-    url,
-    headers: { ...headers, 'content-type': 'application/x-www-form-urlencoded' },
-    body: String(new URLSearchParams({ grant_type: 'client_credentials', ...form })),
-  })
+  request: Omit<HttpRequest, 'method'>,
+): Promise<unknown> {
+  const response = await client.send({ ...request, method: 'POST' })
   if (!isSuccess(response)) throw new ConnectError(statusText(response))
-  const token = asMap(jsonOf(response))?.get(property)
-  if (typeof token !== 'string')
-    throw new ConnectError(`${response.target} returned no ${property}`)
-  return token
+  return parseJsonObject(response.text)
 }
 
 /** Adds the configured headers, the credentials and retries to requests. */
@@ -99,56 +94,37 @@ export class Endpoint {
   readonly #context: TaskContext
   readonly #client: HttpClient
   readonly #headers: Properties
-  #token: string | undefined
+  readonly #oauth: OAuthSession
 
   constructor(config: EndpointConfig, context: TaskContext) {
     this.#config = config
     this.#context = context
-    this.#client = new HttpClient(context, 'http.', config['http.timeout'] * 1000)
+    const proxy = proxyUrl(config['http.proxy.host'], config['http.proxy.port'])
+    this.#client = new HttpClient(context, 'http.', config['http.timeout'] * 1000, proxy)
     this.#headers = Object.fromEntries(
       config['http.headers.additional'].map((header) => HEADER.exec(header)?.slice(1) ?? []),
+    )
+    const id = config['oauth2.client.id']
+    const secret = config['oauth2.client.secret'] ?? ''
+    const url = config['oauth2.access.token.url'] ?? ''
+    this.#oauth = new OAuthSession(
+      context.world.clock,
+      { client: { id, secret, sentIn: 'header' }, scope: config['oauth2.client.scope'] },
+      (post) => postToProvider(this.#client, { url, ...post }),
     )
   }
 
   send(request: HttpRequest): Promise<HttpResponse> {
-    const attempt = async () =>
-      await this.#client.send({
+    const { 'http.authorization.type': type, 'http.headers.authorization': fixed } = this.#config
+    const attempt = (authorization: string | null) =>
+      this.#client.send({
         ...request,
-        headers: { ...request.headers, ...this.#headers, ...(await this.#authorization()) },
+        headers: { ...request.headers, ...this.#headers, ...(authorization && { authorization }) },
       })
-    return retrying(this.#config, this.#context, async () => {
-      const response = await attempt()
-      if (response.status !== 401 || this.#token === undefined) return response
-      this.#token = undefined
-      return await attempt()
-    })
-  }
-
-  close(): void {
-    this.#client.close()
-  }
-
-  async #authorization(): Promise<Properties> {
-    const type = this.#config['http.authorization.type']
-    if (type === 'oauth2')
-      return { authorization: `Bearer ${(this.#token ??= await this.#newToken())}` }
-    return type === 'static'
-      ? { authorization: this.#config['http.headers.authorization'] ?? '' }
-      : {}
-  }
-
-  async #newToken(): Promise<string> {
-    const {
-      'oauth2.access.token.url': url,
-      'oauth2.client.id': id,
-      'oauth2.client.secret': secret,
-      'oauth2.client.scope': scope,
-    } = this.#config
-    const authorization = basicAuthorization(
-      encodeURIComponent(id),
-      encodeURIComponent(secret ?? ''),
+    return retrying(this.#config, this.#context, () =>
+      type === 'oauth2'
+        ? this.#oauth.authorize(attempt)
+        : attempt(type === 'static' ? fixed : null),
     )
-    const form = scope === null ? {} : { scope }
-    return await requestToken(this.#client, { url: url ?? '', headers: { authorization }, form })
   }
 }

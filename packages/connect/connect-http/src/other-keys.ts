@@ -21,10 +21,6 @@ export const otherSinkKeys = {
       'oauth2.request.client.secret.property=client_secret',
     ],
   ),
-  ...unsupported('Put the address of a reverse proxy into `http.url`.', [
-    'http.proxy.host',
-    'http.proxy.port=-1',
-  ]),
   ...unsupported('Trust the certificate with `http.ssl.truststore.location`.', [
     'http.ssl.trust.all.certs=false',
   ]),

@@ -123,10 +123,6 @@ class HttpSinkTask implements SinkTask {
     return [...others, ...this.#sent.values()]
   }
 
-  stop(): void {
-    this.#endpoint.close()
-  }
-
   #buildItem(record: SinkRecord): Item | undefined {
     const behavior = record.value === null ? this.#config['behavior.on.null.values'] : 'send'
     try {

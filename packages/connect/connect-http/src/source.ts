@@ -124,7 +124,6 @@ export const httpSource = sourceConnector({
           value,
         }))
       },
-      stop: () => endpoint.close(),
     }
   },
 })

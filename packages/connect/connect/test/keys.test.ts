@@ -67,7 +67,7 @@ test('keys are reviewed for the connector, its converters, transforms and predic
     ['schema.include.list', 'a', /^warning .* use `database.include.list`/],
     ['table.includ.list', 'a', /^warning .* Did you mean table.include.list\?/],
     ['constructor', 'a', /^warning .* the connector has no such key/],
-    ['value.converter.proxy.host', 'a', /^error/],
+    ['value.converter.bearer.auth.client.id', 'a', /^error/],
     ['value.converter.schema.registry.ssl.truststore.type', 'PEM', /^accepted$/],
     ['value.converter.schemas.enable', 'true', /^warning .* the converter has no such key/],
     ['key.converter.schemas.enable', 'true', /^warning .* without key.converter/],

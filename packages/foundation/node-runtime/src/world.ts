@@ -1,6 +1,6 @@
 import { randomBytes, randomInt } from 'node:crypto'
 import { availableParallelism } from 'node:os'
-import type { Random, World } from '@samsa/ports'
+import type { Random, Web, World } from '@samsa/ports'
 
 import { nodeClock } from './clock.ts'
 import { NodeCompute } from './compute.ts'
@@ -10,7 +10,8 @@ import { nodeMemory } from './memory.ts'
 import { createNodeNetwork } from './network.ts'
 import type { ReadMode } from './network.ts'
 import { NetworkThreads } from './threads/network-threads.ts'
-import { nodeWeb } from './web.ts'
+import { requestOverSocket } from './web/agents.ts'
+import { sendRequest } from './web/requests.ts'
 
 /**
  * A call for random bytes takes microseconds, however few they are. So those for ids are fetched
@@ -35,6 +36,11 @@ const nodeRandom: Random = {
 
 /** The random bytes are still those of the operating system. */
 const jitterRandom: Random = { ...nodeRandom, below: (bound) => Math.floor(Math.random() * bound) }
+
+/** HTTP with Node's client, which is loaded at the first request. */
+export const nodeWeb: Web = {
+  request: (request) => sendRequest(requestOverSocket, nodeClock, request),
+}
 
 export interface NodeWorldOptions {
   /**

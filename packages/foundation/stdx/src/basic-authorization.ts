@@ -16,3 +16,10 @@ export function urlAuthorization({
 }): string {
   return basicAuthorization(decodeURIComponent(username), decodeURIComponent(password))
 }
+
+/** Joins the settings of an HTTP proxy. Undefined without a host; port -1 is HTTP's, as in Java. */
+export function proxyUrl(host: string, port: number, user = '', password = ''): string | undefined {
+  if (host === '') return undefined
+  const credentials = user && `${encodeURIComponent(user)}:${encodeURIComponent(password)}@`
+  return `http://${credentials}${host}:${port === -1 ? 80 : port}`
+}

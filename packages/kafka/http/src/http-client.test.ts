@@ -57,3 +57,16 @@ test('a response without a length ends with its connection, and one that is cut 
   )
   await assert.rejects(respondWith(''), /socket hang up/)
 })
+
+test('a path is sent unchanged, and the connection is closed after the response', async () => {
+  const { network, clock } = createNodeWorld()
+  await using server = createServer().listen(0, '127.0.0.1')
+  await once(server, 'listening')
+  const address = { host: '127.0.0.1', port: Object(server.address()).port }
+  const path = "/a/%2E%2E/{b}?c='d'"
+  const reply = exchange(network, clock, address, { method: 'GET', path, body: '' })
+  const [socket] = await once(server, 'connection')
+  socket.write('HTTP/1.1 204 No Content\r\n\r\n')
+  assert.equal(String(await socket.toArray()).split(' ')[1], path)
+  assert.equal((await reply).status, 204)
+})

@@ -33,7 +33,7 @@ function withoutAdditions(requests: { body: string; authorization: string | unde
   const web = present(world.web, 'Node has the Web port')
   return {
     async request(request) {
-      const body = request.body ?? ''
+      const body = String(request.body ?? '')
       requests.push({ body, authorization: request.headers?.['authorization'] })
       assert.match(request.url, /\/(info|ksql|query)$/)
       assert.doesNotMatch(body, /"samsa\./)

@@ -1,4 +1,5 @@
 import type { WebRequest, WebResponse } from '@samsa/ports'
+import { OAuthSession } from '@samsa/ports/oauth'
 import { printJson } from '@samsa/values'
 import { IcebergError, UnavailableError } from '../errors.ts'
 import { parseJson } from '../metadata.ts'
@@ -16,12 +17,12 @@ export class RestClient {
   readonly #properties: Properties
   readonly #world: IcebergWorld
   readonly #headers: Properties
-  #token: string | undefined
+  readonly #oauth: OAuthSession | undefined
 
   constructor(properties: Properties, world: IcebergWorld) {
     this.#properties = properties
     this.#world = world
-    this.#token = properties['token']
+    this.#oauth = this.#createSession()
     const headers = Object.entries(properties).filter(([key]) => key.startsWith('header.'))
     this.#headers = Object.fromEntries(
       headers.map(([key, value]) => [key.slice('header.'.length).toLowerCase(), value]),
@@ -34,46 +35,38 @@ export class RestClient {
     expected: number | undefined,
     body?: object,
   ): Promise<T | undefined> {
-    const { credential } = this.#properties
-    const send = (): Promise<WebResponse> =>
+    const { token } = this.#properties
+    const send = (authorization: string | undefined): Promise<WebResponse> =>
       this.#send({
         url,
         headers: {
           'content-type': 'application/json',
           ...this.#headers,
-          ...(this.#token && { authorization: `Bearer ${this.#token}` }),
+          ...(authorization && { authorization }),
         },
         body: body && printJson(body),
       })
-    if (credential !== undefined) this.#token ??= await this.#newToken(credential)
-    let response = await send()
-    // 419 is this API's status for an expired token.
-    if ([401, 419].includes(response.status) && credential !== undefined) {
-      this.#token = await this.#newToken(credential)
-      response = await send()
-    }
+    const response = await (this.#oauth?.authorize(send) ?? send(token && `Bearer ${token}`))
     return response.status === expected ? undefined : (parseContent(url, response) as T)
   }
 
-  async #newToken(credential: string): Promise<string> {
+  #createSession(): OAuthSession | undefined {
     const {
+      credential,
+      token,
       uri = '',
       scope = 'catalog',
       'oauth2-server-uri': url = `${uri.replace(/\/+$/, '')}/v1/oauth/tokens`,
     } = this.#properties
+    if (credential === undefined) return undefined
     const colon = credential.indexOf(':')
-    const form = new URLSearchParams({
-      grant_type: 'client_credentials',
-      scope,
-      client_secret: credential.slice(colon + 1),
-    })
-    if (colon >= 0) form.set('client_id', credential.slice(0, colon))
-    const response = await this.#send({
-      url,
-      headers: { 'content-type': 'application/x-www-form-urlencoded' },
-      body: form.toString(),
-    })
-    return (parseContent(url, response) as { access_token: string }).access_token
+    const id = colon < 0 ? undefined : credential.slice(0, colon)
+    return new OAuthSession(
+      this.#world.clock,
+      { client: { id, secret: credential.slice(colon + 1), sentIn: 'form' }, scope },
+      async (post) => parseContent(url, await this.#send({ url, ...post })),
+      token,
+    )
   }
 
   async #send(request: Omit<WebRequest, 'timeoutMs'>): Promise<WebResponse> {

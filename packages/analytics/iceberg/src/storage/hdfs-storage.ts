@@ -1,11 +1,8 @@
 // HDFS through WebHDFS, the HTTP API that name nodes and HttpFS have.
 import { writeFile } from 'node:fs/promises'
-import { request as httpRequest } from 'node:http'
-import type { IncomingMessage } from 'node:http'
-import { request as httpsRequest } from 'node:https'
-import { buffer } from 'node:stream/consumers'
+import { nodeWeb } from '@samsa/node-runtime'
 import type { Random } from '@samsa/ports'
-import { javaUuid } from '@samsa/stdx'
+import { javaUuid, messageOf } from '@samsa/stdx'
 import { IcebergError, UnavailableError } from '../errors.ts'
 import type { Properties } from '../metadata.ts'
 import type { ByteRange, Storage } from './storage.ts'
@@ -104,7 +101,7 @@ export class HdfsStorage implements Storage {
     // Of several name nodes, one is active. The others reject each request.
     for (const url of this.#urls) {
       const response = await exchange(method, `${url}/webhdfs/v1${path}?${parameters}`, body).catch(
-        (error: Error) => void reasons.push(`${url}: ${String(error.cause ?? error)}`),
+        (error: Error) => void reasons.push(`${url}: ${messageOf(error)}`),
       )
       if (response === undefined) continue
       const { status, bytes } = response
@@ -131,19 +128,19 @@ async function exchange(
   url: string,
   body: Uint8Array | undefined,
 ): Promise<{ status: number; bytes: Buffer }> {
-  let response = await send(method, url, undefined)
-  if (response.statusCode === REDIRECT)
-    response = await send(method, response.resume().headers.location ?? '', body)
-  return { status: response.statusCode ?? 0, bytes: await buffer(response) }
-}
-
-/** A data node sends `100 Continue` unasked, which `fetch` takes for an error. */
-function send(method: string, url: string, body: Uint8Array | undefined): Promise<IncomingMessage> {
-  const request = url.startsWith('https:') ? httpsRequest : httpRequest
-  const headers = { 'content-type': 'application/octet-stream' }
-  return new Promise((resolve, reject) => {
-    request(url, { method, headers, signal: AbortSignal.timeout(TIMEOUT_MS) }, resolve)
-      .on('error', reject)
-      .end(body)
-  })
+  const chunks: Uint8Array[] = []
+  const request = {
+    method,
+    headers: { 'content-type': 'application/octet-stream' },
+    timeoutMs: TIMEOUT_MS,
+    onBody: (chunk: Uint8Array) => void chunks.push(chunk),
+  }
+  let response = await nodeWeb.request({ ...request, url })
+  if (response.status === REDIRECT)
+    response = await nodeWeb.request({
+      ...request,
+      url: String(response.headers?.['location']),
+      body,
+    })
+  return { status: response.status, bytes: Buffer.concat([...chunks, Buffer.from(response.body)]) }
 }

@@ -5,11 +5,9 @@ import { present } from '@samsa/stdx'
 
 /** Requests whose `https` has the TLS of a client file. */
 export function createWeb({ web, disk }: World, client: ReadonlyMap<string, string>): Web {
-  const tls = loadTlsSettings(sslConfigOf(client), disk)
+  // The file may turn this check off for its brokers, but not for other servers.
+  const tls = { ...loadTlsSettings(sslConfigOf(client), disk), verifiesHostName: true }
   return {
-    request: (request) =>
-      present(web, 'Node has the Web port').request(
-        request.url.startsWith('https:') ? { ...request, tls } : request,
-      ),
+    request: (request) => present(web, 'Node has the Web port').request({ ...request, tls }),
   }
 }

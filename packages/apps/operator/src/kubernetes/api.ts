@@ -1,7 +1,8 @@
 import { readFile } from 'node:fs/promises'
-import type { IncomingMessage } from 'node:http'
-import { Agent, request } from 'node:https'
-import { json } from 'node:stream/consumers'
+import { parseJsonObject } from '@samsa/auth'
+import { nodeWeb } from '@samsa/node-runtime'
+import type { WebRequest } from '@samsa/ports'
+import { addressText } from '@samsa/stdx'
 import { KINDS } from './objects.ts'
 import type { Kind, Manifest, Stored } from './objects.ts'
 
@@ -25,6 +26,7 @@ class ApiError extends Error {
 }
 
 const TIMEOUT_MS = 30_000
+const MAX_RESPONSE_BYTES = 256 * 2 ** 20
 const MANAGER = 'fieldManager=samsa-operator'
 
 /**
@@ -33,12 +35,10 @@ const MANAGER = 'fieldManager=samsa-operator'
 export class Api {
   readonly namespace: string
   readonly #server: ApiServer
-  readonly #agent: Agent
 
   constructor(server: ApiServer, namespace: string) {
     this.namespace = namespace
     this.#server = server
-    this.#agent = new Agent({ keepAlive: true, ca: server.ca })
   }
 
   async get<T extends Stored>(kind: Kind, name: string): Promise<T | undefined> {
@@ -117,27 +117,26 @@ export class Api {
     )
   }
 
-  /** Yields all objects, and then each one that changes or is deleted, for `seconds`. */
-  async *watch(
+  /** Reports all objects, and then each one that changes or is deleted, for `seconds`. */
+  async watch(
     kind: Kind,
     labelSelector: string,
     seconds: number,
-  ): AsyncGenerator<{ type: string; object: Stored }> {
+    onEvent: (event: { type: string; object: Stored }) => void,
+  ): Promise<void> {
     const query = `watch=true&timeoutSeconds=${seconds}&labelSelector=${encodeURIComponent(labelSelector)}`
-    const response = await this.#open(
-      'GET',
-      `${this.#path(kind)}?${query}`,
-      seconds * 1000 + TIMEOUT_MS,
-    )
+    const decoder = new TextDecoder()
     let rest = ''
-    for await (const text of response.setEncoding('utf8')) {
-      const lines = `${rest}${text}`.split('\n')
+    const onBody = (chunk: Uint8Array): void => {
+      const lines = (rest + decoder.decode(chunk, { stream: true })).split('\n')
       rest = lines.pop() ?? ''
       for (const event of lines.map((line) => JSON.parse(line))) {
         if (event.type === 'ERROR') throw new ApiError(event.object.code, event.object.message)
-        yield event
+        onEvent(event)
       }
     }
+    const timeoutMs = seconds * 1000 + TIMEOUT_MS
+    await this.#request(`${this.#path(kind)}?${query}`, { timeoutMs, onBody })
   }
 
   #path(kind: Kind): string {
@@ -151,49 +150,25 @@ export class Api {
     body?: object,
     type = 'application/json',
   ): Promise<T> {
-    const response = await this.#open(
-      method,
-      path,
-      TIMEOUT_MS,
-      body && { type, text: JSON.stringify(body) },
-    )
-    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the API server checks the objects against their schemas
-    return (await json(response)) as T
+    const content = body && { headers: { 'content-type': type }, body: JSON.stringify(body) }
+    return JSON.parse(await this.#request(path, { method, ...content }))
   }
 
-  async #open(
-    method: string,
-    path: string,
-    timeoutMs: number,
-    body?: { type: string; text: string },
-  ): Promise<IncomingMessage> {
-    const { host, port, tokenFile } = this.#server
-    const headers = {
-      authorization: `Bearer ${await readFile(tokenFile, 'utf8')}`,
-      ...(body && { 'content-type': body.type }),
-    }
-    const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      request(
-        {
-          host,
-          port,
-          method,
-          path,
-          headers,
-          agent: this.#agent,
-          signal: AbortSignal.timeout(timeoutMs),
-        },
-        resolve,
-      )
-        .on('error', reject)
-        .end(body?.text)
+  async #request(path: string, request: Partial<WebRequest>): Promise<string> {
+    const { ca, tokenFile } = this.#server
+    const { status, body } = await nodeWeb.request({
+      timeoutMs: TIMEOUT_MS,
+      ...request,
+      url: `https://${addressText(this.#server)}${path}`,
+      headers: { ...request.headers, authorization: `Bearer ${await readFile(tokenFile, 'utf8')}` },
+      maxResponseBytes: MAX_RESPONSE_BYTES,
+      tls: { nodeOptions: { ca } },
+      proxy: false,
+      isRepeatable: request.method !== 'POST',
     })
-    const { statusCode = 0 } = response
-    if (statusCode < 300) return response
-    const { message = `status ${statusCode}` }: { message?: string } = Object(
-      await json(response).catch(() => undefined),
-    )
-    throw new ApiError(statusCode, message)
+    if (status < 300) return body
+    const message = parseJsonObject(body)?.['message']
+    throw new ApiError(status, typeof message === 'string' ? message : `status ${status}`)
   }
 }
 

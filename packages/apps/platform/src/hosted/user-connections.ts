@@ -27,7 +27,7 @@ export function userConnections(
       request: (request) =>
         web.request(
           request.url.startsWith('https:')
-            ? { ...request, tls: loadTlsSettings(ssl, world.disk) }
+            ? { ...request, tls: { ...loadTlsSettings(ssl, world.disk), verifiesHostName: true } }
             : request,
         ),
     },
@@ -46,9 +46,8 @@ function withRelayKey(web: Web, { addresses, metricsUrl, relayKey }: NodeInfo): 
   return {
     async request(request) {
       const isOwn = ownOrigins.includes(new URL(request.url).origin)
-      return await web.request(
-        isOwn ? { ...request, headers: { ...request.headers, [RELAY_HEADER]: relayKey } } : request,
-      )
+      const headers = { ...request.headers, [RELAY_HEADER]: relayKey }
+      return await web.request(isOwn ? { ...request, headers, proxy: false } : request)
     },
   }
 }

@@ -1,8 +1,8 @@
-import type { Agent, IncomingMessage } from 'node:http'
 import type { TlsOptions } from 'node:tls'
 
-import type { Clock } from '@samsa/ports'
-import { messageOf } from '@samsa/stdx'
+import { nodeWeb } from '@samsa/node-runtime'
+import type { Clock, WebResponse } from '@samsa/ports'
+import { addressText, messageOf } from '@samsa/stdx'
 
 import type { HostInfo } from '../assignment/user-data.ts'
 import { StreamsError } from '../errors.ts'
@@ -44,7 +44,7 @@ const MAX_REQUEST_MS = 300_000
 export class QueryClient {
   readonly #options: Pick<QueryServerOptions, 'token' | 'tls'>
   readonly #clock: Pick<Clock, 'nowMs'>
-  #agent: Agent | undefined
+  readonly #closing = new AbortController()
 
   constructor(options: Pick<QueryServerOptions, 'token' | 'tls'>, clock: Pick<Clock, 'nowMs'>) {
     this.#clock = clock
@@ -74,44 +74,28 @@ export class QueryClient {
   }
 
   close(): void {
-    this.#agent?.destroy()
+    this.#closing.abort()
   }
 
-  async #post(
-    { host, port }: HostInfo,
-    body: string,
-    timeoutMs: number,
-  ): Promise<{ status: number | undefined; body: string }> {
+  async #post({ host, port }: HostInfo, body: string, timeoutMs: number): Promise<WebResponse> {
     const { token, tls } = this.#options
-    const http = tls === undefined ? await import('node:http') : await import('node:https')
-    const options = {
-      host: host.replace(/^\[(.*)\]$/, '$1'),
-      port,
-      method: 'POST',
-      path: QUERY_PATH,
+    const address = addressText({ host: host.replace(/^\[(.*)\]$/, '$1'), port })
+    return await nodeWeb.request({
+      url: `${tls === undefined ? 'http' : 'https'}://${address}${QUERY_PATH}`,
       headers: {
         'content-type': 'application/json',
         ...(token !== undefined && {
           authorization: signQuery(token, { host, port }, body, this.#clock.nowMs()),
         }),
       },
-      agent: (this.#agent ??= new http.Agent({
-        ...tls,
-        keepAlive: true,
-        maxSockets: MAX_CONNECTIONS_PER_HOST,
-      })),
-      signal: AbortSignal.timeout(Math.ceil(Math.min(timeoutMs, MAX_REQUEST_MS))),
-    }
-    const response = await new Promise<IncomingMessage>(
-      (resolve, reject) => void http.request(options, resolve).on('error', reject).end(body),
-    )
-    const chunks: Buffer[] = []
-    let bytes = 0
-    for await (const chunk of response) {
-      if ((bytes += chunk.length) > MAX_RESPONSE_BYTES)
-        throw new RangeError(`the response has more than ${MAX_RESPONSE_BYTES} bytes`)
-      chunks.push(chunk)
-    }
-    return { status: response.statusCode, body: Buffer.concat(chunks).toString() }
+      body,
+      tls: { nodeOptions: tls },
+      proxy: false,
+      isRepeatable: true,
+      maxConnections: MAX_CONNECTIONS_PER_HOST,
+      maxResponseBytes: MAX_RESPONSE_BYTES,
+      timeoutMs: Math.ceil(Math.min(timeoutMs, MAX_REQUEST_MS)),
+      signal: this.#closing.signal,
+    })
   }
 }

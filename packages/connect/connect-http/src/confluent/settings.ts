@@ -58,10 +58,8 @@ export const settings = {
   }),
   'http.proxy.host': setting.string({
     default: '',
-    valid: valid.that('a host', (host) =>
-      /^([\w.-]*|\[[\da-f:.]+\])$/i.test(host) ? undefined : 'Expected a host, without a port',
-    ),
-    doc: 'An HTTP proxy for all requests, also those for tokens. It needs Node 24.5.',
+    valid: valid.host,
+    doc: 'An HTTP proxy for all requests, also those for tokens.',
   }),
   'http.proxy.port': setting.int({ default: 0, valid: valid.between(0, 65_535), doc: 'Its port.' }),
   'http.proxy.user': text('The user for Basic authentication at the proxy.'),
@@ -214,18 +212,6 @@ export function parseReplacements(config: Config): { pattern: RegExp; replacemen
   })
 }
 
-/** Undefined without a proxy. Throws if it cannot be used. */
-export function proxyUrl(config: Config): string | undefined {
-  const { 'http.proxy.host': host, 'http.proxy.port': port } = config
-  if (host === '') return undefined
-  if (port === 0) throw new ConnectError('http.proxy.host needs http.proxy.port')
-  // An older Node would ignore the proxy, and connect directly.
-  if (/^24\.[0-4]\./.test(process.versions.node))
-    throw new ConnectError('http.proxy.host needs Node 24.5 or later')
-  const login = [config['http.proxy.user'], config['http.proxy.password']].map(encodeURIComponent)
-  return `http://${login[0] === '' ? '' : `${login.join(':')}@`}${host}:${port}`
-}
-
 const neededKeys = {
   NONE: [],
   BASIC: ['connection.user'],
@@ -247,7 +233,8 @@ export function findProblems(config: Config): Record<string, string> {
   check('oauth2.client.headers', () =>
     parseHeaders(config['oauth2.client.headers'], config['oauth2.client.header.separator']),
   )
-  check('http.proxy.host', () => proxyUrl(config))
+  if (config['http.proxy.host'] !== '' && config['http.proxy.port'] === 0)
+    problems['http.proxy.host'] = 'http.proxy.host needs http.proxy.port'
   check('regex.patterns', () => parseReplacements(config))
   if (config['auth.type'] === 'OAUTH2' && !/^https?:\/\/./i.test(config['oauth2.token.url']))
     problems['oauth2.token.url'] = 'Expected an http:// or https:// URL'

@@ -193,7 +193,7 @@ test("the sink with Confluent's keys", async (context) => {
     await run('proxy', { ...settings, 'http.api.url': 'https://api.invalid/a' }, 0)
     await connect.resume('proxy').catch(() => {}) // It may see the failure already.
     const trace = await connect.failure('proxy')
-    assert.match(trace, /the proxy opened no tunnel \(407\)/)
+    assert.match(trace, /the proxy \S+ opened no tunnel to api.invalid:443 \(407\)/)
     assert.doesNotMatch(trace, /hidden/)
   })
 

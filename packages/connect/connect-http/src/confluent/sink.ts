@@ -1,13 +1,14 @@
 import { ConnectError, DataError, sinkConnector } from '@samsa/connect'
 import type { Properties, SinkOffset, SinkRecord, SinkTask, SinkTaskContext } from '@samsa/connect'
-import { basicAuthorization, partitionKey, partitionName } from '@samsa/stdx'
+import { OAuthSession } from '@samsa/ports/oauth'
+import { proxyUrl, basicAuthorization, partitionKey, partitionName } from '@samsa/stdx'
 import { BusyError, HttpClient, isBusy, retrying, statusText } from '../client.ts'
 import type { HttpRequest, HttpResponse } from '../client.ts'
-import { isSuccess, requestToken } from '../endpoint.ts'
+import { isSuccess, postToProvider } from '../endpoint.ts'
 import { Reporter, workerTopics } from './reporter.ts'
 import { RequestFormat } from './requests.ts'
 import type { Item } from './requests.ts'
-import { findProblems, otherSinkKeys, parseHeaders, proxyUrl, settings } from './settings.ts'
+import { findProblems, otherSinkKeys, parseHeaders, settings } from './settings.ts'
 import type { Config } from './settings.ts'
 
 /** A report has the start of a request or a response, so that it fits into a record. */
@@ -54,7 +55,7 @@ class ConfluentSinkTask implements SinkTask {
   readonly #reporter: Reporter
   readonly #format: RequestFormat
   readonly #client: HttpClient
-  #token: string | undefined
+  readonly #oauth: OAuthSession
 
   constructor(config: Config, context: SinkTaskContext, reporter: Reporter) {
     this.#config = config
@@ -66,8 +67,14 @@ class ConfluentSinkTask implements SinkTask {
       context,
       'https.',
       Math.min(timeoutMs, 2 ** 31 - 1),
-      proxyUrl(config),
+      proxyUrl(
+        config['http.proxy.host'],
+        config['http.proxy.port'],
+        config['http.proxy.user'],
+        config['http.proxy.password'],
+      ),
     )
+    this.#oauth = this.#createSession()
   }
 
   async put(records: readonly SinkRecord[]): Promise<void> {
@@ -90,7 +97,6 @@ class ConfluentSinkTask implements SinkTask {
   }
 
   async stop(): Promise<void> {
-    this.#client.close()
     await this.#reporter.close()
   }
 
@@ -144,16 +150,19 @@ class ConfluentSinkTask implements SinkTask {
   }
 
   async #attempt(request: HttpRequest): Promise<HttpResponse> {
-    const exchange = async () =>
-      await this.#client.exchange({
+    const {
+      'auth.type': type,
+      'connection.user': user,
+      'connection.password': password,
+    } = this.#config
+    const exchange = (authorization?: string) =>
+      this.#client.exchange({
         ...request,
-        headers: { ...request.headers, ...(await this.#authorization()) },
+        headers: { ...request.headers, ...(authorization && { authorization }) },
       })
-    let response = await exchange()
-    if (response.status === 401 && this.#token !== undefined) {
-      this.#token = undefined
-      response = await exchange()
-    }
+    const response = await (type === 'OAUTH2'
+      ? this.#oauth.authorize(exchange)
+      : exchange(type === 'BASIC' ? basicAuthorization(user, password) : undefined))
     if (isDelivered(request, response)) return response
     if (isInRanges(response.status, this.#config['retry.on.status.codes']))
       throw new BusyError(response)
@@ -192,33 +201,28 @@ class ConfluentSinkTask implements SinkTask {
       this.#done.set(partitionKey(topic, partition), { topic, partition, offset: offset + 1 })
   }
 
-  async #authorization(): Promise<Properties> {
-    const {
-      'auth.type': type,
-      'connection.user': user,
-      'connection.password': password,
-    } = this.#config
-    if (type === 'OAUTH2')
-      return { authorization: `Bearer ${(this.#token ??= await this.#newToken())}` }
-    return type === 'BASIC' ? { authorization: basicAuthorization(user, password) } : {}
-  }
-
-  #newToken(): Promise<string> {
+  #createSession(): OAuthSession {
     const config = this.#config
     const { 'oauth2.client.id': id, 'oauth2.client.secret': secret } = config
-    const isInHeader = config['oauth2.client.auth.mode'] === 'header'
-    return requestToken(this.#client, {
-      url: config['oauth2.token.url'],
-      headers: {
-        ...parseHeaders(config['oauth2.client.headers'], config['oauth2.client.header.separator']),
-        ...(isInHeader && { authorization: basicAuthorization(id, secret) }),
-      },
-      form: {
-        ...(config['oauth2.client.scope'] !== '' && { scope: config['oauth2.client.scope'] }),
-        ...(!isInHeader && { client_id: id, client_secret: secret }),
-      },
-      property: config['oauth2.token.property'],
-    })
+    const sentIn = config['oauth2.client.auth.mode'] === 'header' ? 'unencoded-header' : 'form'
+    const request = {
+      client: { id, secret, sentIn },
+      scope: config['oauth2.client.scope'],
+      tokenFields: [config['oauth2.token.property']],
+    } as const
+    return new OAuthSession(this.#context.world.clock, request, ({ headers, body }) =>
+      postToProvider(this.#client, {
+        url: config['oauth2.token.url'],
+        headers: {
+          ...parseHeaders(
+            config['oauth2.client.headers'],
+            config['oauth2.client.header.separator'],
+          ),
+          ...headers,
+        },
+        body,
+      }),
+    )
   }
 }
 

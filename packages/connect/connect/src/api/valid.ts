@@ -25,6 +25,15 @@ export const valid = {
    */
   listOf,
   nonEmpty: nonEmptyString,
+  /** A host name or an address without a port, or the empty string. */
+  host: {
+    text: 'a host',
+    /** Throws a ConfigException for anything else, such as a URL. */
+    check(name, { text }) {
+      if (!/^([\w.-]*|\[[\da-f:.]+\])$/i.test(text ?? ''))
+        throw invalidValue(name, text, 'Expected a host, without a port')
+    },
+  } satisfies Validator,
   /** An absolute HTTP or HTTPS address, or a list of them. */
   httpUrl: {
     text: 'an http:// or https:// URL',

@@ -5,6 +5,7 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { homedir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
+import { nodeWeb } from '@samsa/node-runtime'
 import { basicAuthorization, messageOf } from '@samsa/stdx'
 import { XMLParser } from 'fast-xml-parser'
 import { fillFolder, inScratch, QUICK_JVM, runProgram } from '../runtime.ts'
@@ -14,6 +15,7 @@ const CENTRAL = 'https://repo.maven.apache.org/maven2'
 const MAVEN = 'apache-maven-3.9.11'
 const MAVEN_PATH = `org/apache/maven/apache-maven/3.9.11/${MAVEN}-bin.zip`
 const MAVEN_SHA256 = '0d7125e8c91097b36edb990ea5934e6c68b4440eef4ea96510a0f6815e7eeadb'
+const DOWNLOAD_TIMEOUT_MS = 600_000
 const COPY_GOAL = 'org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies'
 
 export interface Coordinates {
@@ -157,11 +159,16 @@ async function downloadMaven(options: MavenOptions): Promise<Buffer> {
   for (const repository of [...repositoriesOf(options), { id: 'central', url: CENTRAL }]) {
     const { url, authorization } = locate(settings, repository)
     try {
-      const response = await fetch(`${url.replace(/\/$/, '')}/${MAVEN_PATH}`, {
+      const chunks: Uint8Array[] = []
+      const { status } = await nodeWeb.request({
+        url: `${url.replace(/\/$/, '')}/${MAVEN_PATH}`,
         headers: authorization === undefined ? {} : { authorization },
+        timeoutMs: DOWNLOAD_TIMEOUT_MS,
+        followsRedirects: true,
+        onBody: (chunk) => void chunks.push(chunk),
       })
-      if (!response.ok) throw new Error(`status ${response.status}`)
-      const bytes = Buffer.from(await response.arrayBuffer())
+      if (status !== 200) throw new Error(`status ${status}`)
+      const bytes = Buffer.concat(chunks)
       if (hash('sha256', bytes) === MAVEN_SHA256) return bytes
       throw new Error('the checksum is wrong')
     } catch (error) {

@@ -100,6 +100,11 @@ export class NodeTlsContext implements TlsContext {
     return context
   }
 
+  /** The options of `tls.connect` that do not depend on the server. */
+  get clientOptions(): ConnectionOptions {
+    return { secureContext: this.secureContext, ...this.#connectOptions }
+  }
+
   trusts(other: TlsContext): boolean {
     const anchors = this.#trusted ?? nodeTls().getCACertificates().map(parseCertificate)
     return NodeTlsContext.of(other).#chain.some((certificate) =>

@@ -1,16 +1,13 @@
 import { parseJsonObject, SaslConfigError } from '@samsa/auth'
 import type { JsonObject, SaslSettings } from '@samsa/auth'
-import type { CertificateStore, World } from '@samsa/ports'
+import type { CertificateStore, WebRequest, World } from '@samsa/ports'
 import { RpcError } from '../rpc-client.ts'
 
 /**
- * Sends a GET, or a POST if there is a form. Rejects with an RpcError if another attempt may
+ * Sends a GET, or a POST if there is a body. Rejects with an RpcError if another attempt may
  * succeed.
  */
-export type ProviderEndpoint = (
-  form?: URLSearchParams,
-  headers?: Readonly<Record<string, string>>,
-) => Promise<JsonObject>
+export type ProviderEndpoint = (post?: Pick<WebRequest, 'headers' | 'body'>) => Promise<JsonObject>
 
 const DEFAULT_TIMEOUT_MS = 5000
 
@@ -44,18 +41,14 @@ export function providerEndpoint(
     }
     return name === undefined ? undefined : { name, bytes: disk.readFile(name), ...passwords }
   }
-  return async (form, ownHeaders) => {
-    const headers = {
-      accept: 'application/json',
-      ...(form && { 'content-type': 'application/x-www-form-urlencoded' }),
-      ...ownHeaders,
-    }
+  return async (post) => {
+    const headers = { accept: 'application/json', ...post?.headers }
     const tls =
       url.protocol === 'https:'
         ? { keystore: store('keystore'), truststore: store('truststore') }
         : undefined
     const { status, body } = await web
-      .request({ url: url.href, headers, body: form?.toString(), timeoutMs, tls })
+      .request({ url: url.href, headers, body: post?.body, timeoutMs, tls })
       .catch((error: Error) => {
         throw new RpcError(
           'connect',

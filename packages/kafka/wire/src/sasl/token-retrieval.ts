@@ -9,6 +9,8 @@ import {
 } from '@samsa/auth'
 import type { JsonObject, SaslSettings } from '@samsa/auth'
 import type { World } from '@samsa/ports'
+import { requestToken } from '@samsa/ports/oauth'
+import type { TokenRequest } from '@samsa/ports/oauth'
 import { providerEndpoint } from './provider-endpoint.ts'
 
 /** An OAuth access token. */
@@ -23,11 +25,7 @@ export interface BearerToken {
   readonly extensions?: Readonly<Record<string, string>> | undefined
 }
 
-/** The form fields and headers of a token request. */
-type Grant = () => {
-  readonly fields: Record<string, string>
-  readonly headers?: Record<string, string>
-}
+type Grant = () => TokenRequest
 
 const URL_KEY = 'sasl.oauthbearer.token.endpoint.url'
 const CLIENT_ID = 'sasl.oauthbearer.client.credentials.client.id'
@@ -68,17 +66,8 @@ export function tokenRetrieval(world: World, settings: SaslSettings): () => Prom
       : clientCredentialsGrant(world, settings)
   const scope = settings.text('sasl.oauthbearer.scope', 'scope')
   return async () => {
-    const { fields, headers } = grant()
-    const askedMs = world.clock.nowMs()
-    const response = await endpoint(
-      new URLSearchParams({ ...fields, ...(scope && { scope }) }),
-      headers,
-    )
-    const value = response['access_token'] ?? response['id_token']
-    if (typeof value !== 'string')
-      throw new Error('the response of the identity provider has no access_token')
-    const seconds = Number(response['expires_in'])
-    return { value, extensions, expiresAtMs: seconds > 0 ? askedMs + seconds * 1000 : undefined }
+    const request = { ...grant(), scope, tokenFields: ['access_token', 'id_token'] }
+    return { ...(await requestToken(world.clock, request, endpoint)), extensions }
   }
 }
 
@@ -95,7 +84,6 @@ function jwtBearerGrant(world: World, settings: SaslSettings): Grant {
  * secret.
  */
 function clientCredentialsGrant(world: World, settings: SaslSettings): Grant {
-  const fields = { grant_type: 'client_credentials' }
   if (
     (settings.text(`${ASSERTION}.file`) ?? settings.text(`${ASSERTION}.claim.iss`)) !== undefined
   ) {
@@ -105,19 +93,14 @@ function clientCredentialsGrant(world: World, settings: SaslSettings): Grant {
       client_assertion_type: 'urn:ietf:params:oauth:client-assertion-type:jwt-bearer',
       ...(id && { client_id: id }),
     }
-    return () => ({ fields: { ...fields, ...about, client_assertion: assertion() } })
+    return () => ({ fields: { ...about, client_assertion: assertion() } })
   }
-  const pair = [
-    settings.required(CLIENT_ID, 'clientId'),
-    settings.required('sasl.oauthbearer.client.credentials.client.secret', 'clientSecret'),
-  ]
-  const basic = (
-    settings.flag('sasl.oauthbearer.header.urlencode') ? pair.map(encodeURIComponent) : pair
-  ).join(':')
-  return () => ({
-    fields,
-    headers: { authorization: `Basic ${Buffer.from(basic).toString('base64')}` },
-  })
+  const client = {
+    id: settings.required(CLIENT_ID, 'clientId'),
+    secret: settings.required('sasl.oauthbearer.client.credentials.client.secret', 'clientSecret'),
+    sentIn: settings.flag('sasl.oauthbearer.header.urlencode') ? 'header' : 'unencoded-header',
+  } as const
+  return () => ({ client })
 }
 
 /** The files are read for each assertion, since other programs replace them. */

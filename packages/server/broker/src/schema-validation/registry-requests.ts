@@ -30,6 +30,7 @@ export function registryGet(
   { web, disk, clock }: World,
   urls: readonly string[],
   properties: Properties,
+  proxy?: false,
 ): Get {
   const store = (kind: string): CertificateStore | undefined => {
     const name = properties.get(`schema.validation.registry.${kind}.location`)
@@ -54,6 +55,7 @@ export function registryGet(
         tls: url.startsWith('https:')
           ? { keystore: store('keystore'), truststore: store('truststore') }
           : undefined,
+        proxy,
         signal,
       })
       if (status === 200) return JSON.parse(body)

@@ -157,7 +157,9 @@ export class SchemaValidation {
     const { registryUrls } = this.#settings
     return new SchemaCache(world.clock, async (id, previous) => {
       const urls = registryUrls.length > 0 ? registryUrls : [ownRegistryUrl?.() ?? []].flat()
-      return await fetchSchema(registryGet(world, urls, config.current.properties), id, previous)
+      const proxy = registryUrls.length > 0 ? undefined : false
+      const get = registryGet(world, urls, config.current.properties, proxy)
+      return await fetchSchema(get, id, previous)
     })
   }
 

@@ -1,7 +1,8 @@
 // The authorization code flow with PKCE (RFC 7636), of OpenID Connect or of plain OAuth 2.
 import { rejectWith } from '@samsa/http'
-import type { Clock, World } from '@samsa/ports'
-import type { Configuration, TokenEndpointResponse } from 'openid-client'
+import type { Clock, Web, World } from '@samsa/ports'
+import { present } from '@samsa/stdx'
+import type { Configuration, CustomFetch, TokenEndpointResponse } from 'openid-client'
 import * as v from 'valibot'
 import type { OidcSettings } from '../server/settings.ts'
 import type { TokenCredential } from './session.ts'
@@ -32,9 +33,11 @@ export class OidcLogins {
   readonly #settings: OidcSettings
   readonly #clock: Clock
   readonly #resource: Record<string, string>
+  readonly #send: CustomFetch
   #provider: Configuration | undefined
 
-  constructor(settings: OidcSettings, { clock }: World) {
+  constructor(settings: OidcSettings, { clock, web }: World) {
+    this.#send = fetchOver(present(web, 'the world has the Web port'))
     this.#settings = settings
     this.#clock = clock
     this.#resource = settings.resource === undefined ? {} : { resource: settings.resource }
@@ -186,6 +189,7 @@ export class OidcLogins {
       }
       // The secret goes in the form, where GitHub expects it.
       const provider = new client.Configuration(server, clientId, clientSecret)
+      provider[client.customFetch] = this.#send
       if (issuer.protocol === 'http:') client.allowInsecureRequests(provider)
       return { client, provider }
     }
@@ -196,10 +200,26 @@ export class OidcLogins {
       ...(issuer.protocol === 'http:' ? [client.allowInsecureRequests] : []),
     ]
     this.#provider ??= await client
-      .discovery(issuer, clientId, undefined, login, { execute, timeout: 10 })
+      .discovery(issuer, clientId, undefined, login, {
+        execute,
+        timeout: 10,
+        [client.customFetch]: this.#send,
+      })
       .catch((error: Error) =>
         rejectWith(503, `The provider ${issuer.href} is not available: ${error.message}`),
       )
     return { client, provider: this.#provider }
+  }
+}
+
+/** Gives the library our HTTP client. Its signal has the deadline, and its bodies are forms. */
+function fetchOver(web: Web): CustomFetch {
+  return async (url, { method, headers, body: form, signal }) => {
+    const body = form instanceof URLSearchParams ? String(form) : undefined
+    const reply = await web.request({ url, method, headers, body, signal, timeoutMs: Infinity })
+    return new Response(reply.body || null, {
+      status: reply.status,
+      headers: Object.entries(reply.headers ?? {}).map(([name, value]) => [name, String(value)]),
+    })
   }
 }

@@ -20,6 +20,8 @@ export async function scrape(
     .request({
       url,
       headers: {},
+      // The console also reaches the brokers directly.
+      proxy: false,
       timeoutMs: RESPONSE_TIMEOUT_MS,
       maxResponseBytes: 64 * 1024 * 1024,
     })

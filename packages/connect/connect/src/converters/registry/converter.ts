@@ -8,6 +8,7 @@ import {
   schemaSerializer,
 } from '@samsa/serde'
 import type { SchemaSerializer, SerializerOptions } from '@samsa/serde'
+import { proxyUrl } from '@samsa/stdx'
 import { checkJsonSize, MAX_PROCESSED_ELEMENTS } from '@samsa/values'
 import type { Converter, StepContext } from '../../api/converter.ts'
 import { withPrefix } from '../../api/settings.ts'
@@ -182,6 +183,7 @@ async function createClient(
     url: config['schema.registry.url'],
     basicAuth: username ? { username, password: password.join(':') } : undefined,
     bearerToken: config['bearer.auth.token'] || undefined,
+    proxy: proxyUrl(config['proxy.host'], config['proxy.port']),
     maxRetries: config['max.retries'],
     tls,
     world,

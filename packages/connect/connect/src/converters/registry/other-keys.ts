@@ -43,10 +43,6 @@ const commonKeys = {
     'bearer.auth.credentials.source=STATIC_TOKEN',
     'bearer.auth.*',
   ]),
-  ...unsupported('Put the address of a reverse proxy into `schema.registry.url`.', [
-    'proxy.host',
-    'proxy.port=-1',
-  ]),
   ...unsupported(
     'Use `use.schema.id`, or `use.latest.version` and restart the task for a new version.',
     ['use.schema.guid', 'use.latest.with.metadata', 'latest.cache.ttl.sec=-1', 'schema.format'],

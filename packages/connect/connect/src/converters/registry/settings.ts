@@ -1,4 +1,5 @@
 import { setting } from '../../api/settings.ts'
+import { valid } from '../../api/valid.ts'
 
 const PREFIX = 'io.confluent.kafka.serializers.subject'
 
@@ -51,6 +52,12 @@ export const registrySettings = {
     default: false,
     doc: 'Rules of data contracts are not executed, so a schema with rules is rejected. True reads and writes without them.',
   }),
+  'proxy.host': setting.string({
+    default: '',
+    valid: valid.host,
+    doc: 'An HTTP proxy. By default `HTTP_PROXY` or `HTTPS_PROXY` applies.',
+  }),
+  'proxy.port': setting.int({ default: -1, valid: valid.between(-1, 65_535), doc: 'Its port.' }),
   'max.retries': setting.int({
     default: 3,
     doc: 'How often a request to the registry is repeated.',

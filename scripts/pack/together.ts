@@ -23,14 +23,16 @@ function ofClient(kafka: Kafka): { readonly producer: Producer; readonly consume
 
 /** The broker loads its validation from a file of its own. */
 async function checkSchemas(): Promise<void> {
+  const topics = { counts: { value: jsonSchema<number>({ type: 'integer' }) } }
   const broker = await startKafka({
-    registry: true,
+    topics,
     config: { 'schema.validation.value.counts': 'payload' },
   })
   const registry = new SchemaRegistryClient({ url: broker.registryUrl })
-  const topics = { counts: { value: jsonSchema<number>({ type: 'integer' }) } }
   const producer = new TypedKafka(broker.client(), registry, topics, { validate: false }).producer()
   await producer.send({ topic: 'counts', value: 1 })
+  const [record] = await broker.records('counts')
+  if (record?.value.toFixed() !== '1') throw new Error('the test broker ignores the topic map')
   const rejected = await producer
     // @ts-expect-error: not a number
     .send({ topic: 'counts', value: 'one' })

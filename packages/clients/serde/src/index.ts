@@ -6,6 +6,7 @@ export { InvalidSchemaError, InvalidValueError, unionBranch } from '@samsa/schem
 export { UnknownSchemaError } from './decoder-cache.ts'
 export { schemaDeserializer, schemaIdOf } from './deserializer.ts'
 export type { SchemaDeserializer } from './deserializer.ts'
+export { jsonWriter } from './json-writer.ts'
 export type {
   DeserializerOptions,
   SerializerOptions,
@@ -22,6 +23,8 @@ export type { SchemaSerializer } from './serializer.ts'
 export { standard } from './standard-schema.ts'
 export type { SchemaSource, StandardSchema } from './standard-schema.ts'
 export { parseStored } from './stored-schemas.ts'
+export { streamSerdes } from './stream-serdes.ts'
+export type { StreamSerdes } from './stream-serdes.ts'
 export * from './topic-map.ts'
 export type { TopicUse } from './topic-use.ts'
 export { TopicSerdes } from './topic-serdes.ts'

@@ -60,16 +60,17 @@ export type OutputOf<F> = F extends SerializerName
     : never
 
 export type TopicName<Topics> = keyof Topics & string
-type KeyFormat<Topic> = Topic extends { readonly key: infer F } ? F : 'string'
+export type KeyFormat<Topic> = Topic extends { readonly key: infer F } ? F : 'string'
 type Tombstone<Topic> = Topic extends { readonly tombstones: infer Allowed }
   ? true extends Allowed
     ? null
     : never
   : never
-type KeyOf<Topic> = OutputOf<KeyFormat<Topic>>
-type ValueOf<Topic extends TopicDefinition> = OutputOf<Topic['value']> | Tombstone<Topic>
+export type KeyOf<Topic> = OutputOf<KeyFormat<Topic>>
+export type ValueOf<Topic extends TopicDefinition> = OutputOf<Topic['value']> | Tombstone<Topic>
 
-type Outgoing<Topic extends TopicDefinition> = BatchRecord<
+/** A record for a topic. */
+export type Outgoing<Topic extends TopicDefinition> = BatchRecord<
   InputOf<KeyFormat<Topic>>,
   InputOf<Topic['value']> | Tombstone<Topic>
 > &

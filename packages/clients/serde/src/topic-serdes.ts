@@ -4,6 +4,7 @@ import type {
   DeserializerContext,
   Serializer,
   SerializerContext,
+  SerializerName,
 } from '@samsa/client'
 import { InvalidValueError } from '@samsa/schema'
 import { ownValue } from '@samsa/stdx'
@@ -87,20 +88,18 @@ function createSerde(
   options: SerializerOptions,
 ): Serde {
   const format = isKey ? (topic.key ?? 'string') : topic.value
-  if (typeof format === 'string') {
-    if (!Object.hasOwn(serializers, format))
-      throw new TypeError(
-        `'${format}' is neither a schema nor one of ${Object.keys(serializers).join(', ')}`,
-      )
-    return {
-      serializer: serializers[format],
-      deserializer: deserializers[format],
-      isNullable: true,
-    }
-  }
+  if (typeof format === 'string') return namedFormat(format)
   return {
     serializer: schemaSerializer(registry, format, options),
     deserializer: schemaDeserializer(registry, format, options),
     isNullable: !isKey && topic.tombstones === true,
   }
+}
+
+export function namedFormat(name: SerializerName): Serde {
+  if (!Object.hasOwn(serializers, name))
+    throw new TypeError(
+      `'${name}' is neither a schema nor one of ${Object.keys(serializers).join(', ')}`,
+    )
+  return { serializer: serializers[name], deserializer: deserializers[name], isNullable: true }
 }

@@ -7,6 +7,7 @@ export type {
   TestInputTopic,
   TestOutputTopic,
   TestRecord,
+  TestTopics,
 } from './driver/test-topics.ts'
 export { TopologyRunner } from './driver/topology-runner.ts'
 export type { RunnerInput } from './driver/topology-runner.ts'

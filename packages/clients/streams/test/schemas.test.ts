@@ -7,6 +7,7 @@ import {
   SchemaRegistryClient,
   schemaSerde,
   schemaSerializer,
+  streamSerdes,
 } from '@samsa/serde'
 import { startKafka } from '@samsa/testing'
 
@@ -176,4 +177,34 @@ test('a table is restored from its input topic if the schema ids are in headers'
     })
     assert.deepEqual(row, { text: 'kept' }, run)
   }
+})
+
+test('the driver takes the names and serdes of a topic map', async () => {
+  const map = {
+    notes: { key: 'integer', value: schema('Note') },
+    echoes: { key: schema('Echo'), value: 'integer' },
+  } as const
+  const serdes = streamSerdes(registry, map)
+  const builder = new StreamsBuilder()
+  builder
+    .stream('notes', serdes.notes)
+    .map((key, value) => [value, key])
+    .to('echoes', serdes.echoes)
+  const built = builder.build()
+  using driver = new TopologyTestDriver(built, { topics: streamSerdes(registry, map) })
+  const notes = driver.createInputTopic('notes', { startMs: 5 })
+  notes.pipeInput(7, { text: 'a' })
+  assert.throws(() => driver.createOutputTopic('echoes').isEmpty(), /await driver.settle/)
+  await driver.settle()
+  const { key, value } = driver.createOutputTopic('echoes').readRecord()
+  assert.deepEqual([key?.text, value?.toFixed()], ['a', '7'])
+
+  // @ts-expect-error: a misspelt topic
+  assert.throws(() => driver.createOutputTopic('echos'), /no topic echos, only notes, echoes/)
+  // @ts-expect-error: also with serdes
+  assert.throws(() => driver.createInputTopic('nots', serdes.notes), /no topic nots/)
+  // @ts-expect-error: a wrong value
+  assert.throws(() => notes.pipeInput(7, { text: 1 }), /text/)
+  // @ts-expect-error: schemas are no serdes
+  assert.throws(() => new TopologyTestDriver(built, { topics: map }), /streamSerdes/)
 })

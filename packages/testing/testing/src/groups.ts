@@ -87,7 +87,7 @@ const isOfCoordinator = ({ errorCode }: { readonly errorCode: number }): boolean
  * Inspects consumer groups and waits for them. All methods wait for a coordinator that loads or
  * moves, and reject if it stays away.
  */
-export class Groups {
+export class Groups<Topic extends string = string> {
   readonly #rpc: Rpc
   readonly #topics: Topics
 
@@ -171,7 +171,7 @@ export class Groups {
    * The number of records that the group has not committed yet: in all partitions of `topic`, or
    * without a topic in the partitions for which it has committed offsets.
    */
-  async lag(groupId: string, topic?: string, options: WaitOptions = {}): Promise<number> {
+  async lag(groupId: string, topic?: Topic, options: WaitOptions = {}): Promise<number> {
     const committed = await this.offsets(groupId, options)
     if (topic === undefined) return committed.reduce((sum, { lag }) => sum + lag, 0)
     const { partitions } = await this.#topics.metadata(topic)
@@ -189,7 +189,7 @@ export class Groups {
    * Resolves when the group has committed all records of the topic. Transaction markers and aborted
    * records at the end of the topic do not count.
    */
-  async caughtUp(groupId: string, topic: string, options: WaitOptions = {}): Promise<void> {
+  async caughtUp(groupId: string, topic: Topic, options: WaitOptions = {}): Promise<void> {
     checkOptions('caughtUp', options, ['timeoutMs'])
     const timeoutMs = options.timeoutMs ?? WAIT_MS
     await this.#topics.metadata(topic, { timeoutMs })

@@ -1,5 +1,6 @@
 import { BrokerConfig, unknownKeys } from '@samsa/config'
 import type { LogLevel } from '@samsa/ports'
+import type { TopicDefinition } from '@samsa/serde'
 import { checkName, checkOptions } from './names.ts'
 
 export interface TopicOptions {
@@ -15,6 +16,9 @@ export interface TopicOptions {
    */
   readonly delays?: boolean
 }
+
+/** A topic map of `@samsa/serde`, whose entries may also say how their topics are created. */
+export type TestTopicMap = Readonly<Record<string, TopicDefinition & Omit<TopicOptions, 'name'>>>
 
 /** One line of the broker's log. */
 export interface KafkaLogLine {
@@ -69,6 +73,10 @@ export interface KafkaOptions {
   readonly logLevel?: LogLevel
 }
 
+export interface StartOptions extends Omit<KafkaOptions, 'topics'> {
+  readonly topics?: KafkaOptions['topics'] | TestTopicMap
+}
+
 const MAX_BROKERS = 32
 const OPTIONS = [
   'brokers',
@@ -86,7 +94,7 @@ const OPTIONS = [
 const LEVELS: readonly LogLevel[] = ['TRACE', 'DEBUG', 'INFO', 'WARN', 'ERROR', 'FATAL', 'OFF']
 
 /** Throws if a setting is unknown, because it would have no effect. */
-export function checkKafkaOptions(options: KafkaOptions): void {
+export function checkKafkaOptions(options: StartOptions): void {
   checkOptions('startKafka', options, OPTIONS)
   const { brokers = 1 } = options
   if (!Number.isInteger(brokers) || brokers < 1 || brokers > MAX_BROKERS)

@@ -1,6 +1,16 @@
-import type { KafkaOptions } from './kafka-options.ts'
+import type { KafkaOptions, StartOptions, TestTopicMap } from './kafka-options.ts'
 import { TestKafka } from './test-kafka.ts'
 
+/**
+ * Starts a broker with a schema registry, and with the topics of a map of `@samsa/serde`.
+ * `produce` and `records` then have the types of each topic, and other names do not compile.
+ */
+export function startKafka<const Topics extends TestTopicMap>(
+  options: Omit<KafkaOptions, 'topics' | 'registry'> & {
+    readonly topics: Topics
+    readonly registry?: true
+  },
+): Promise<TestKafka<Topics>>
 /**
  * Starts a broker in this process, or with `brokers` a cluster, on free ports of the loopback
  * interface. Any Kafka client can use it.
@@ -16,12 +26,11 @@ import { TestKafka } from './test-kafka.ts'
  * const [record] = await kafka.records('orders', { atLeast: 1 })
  * ```
  */
-export async function startKafka(options: KafkaOptions = {}): Promise<TestKafka> {
+export function startKafka(options?: KafkaOptions): Promise<TestKafka>
+export async function startKafka(options: StartOptions = {}): Promise<object> {
   const kafka = new TestKafka(options)
   try {
     await kafka.start()
-    if (options.topics !== undefined && options.topics.length > 0)
-      await kafka.createTopics(options.topics)
   } catch (error) {
     await kafka.close()
     throw error

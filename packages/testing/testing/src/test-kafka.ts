@@ -2,6 +2,7 @@ import { Kafka } from '@samsa/client'
 import type { KafkaConfig } from '@samsa/client'
 import { createNodeWorld } from '@samsa/node-runtime'
 import type { NodeWorld } from '@samsa/node-runtime'
+import type { TopicMap } from '@samsa/serde'
 import type { ListeningService } from '@samsa/service-kit'
 import { present } from '@samsa/stdx'
 import { durationMs } from './duration.ts'
@@ -10,7 +11,7 @@ import { KafkaFaults } from './faults/kafka-faults.ts'
 import { Groups } from './groups.ts'
 import type { WaitOptions } from './groups.ts'
 import { checkKafkaOptions, HOST, listenerNames, MAIN_LISTENER } from './kafka-options.ts'
-import type { KafkaOptions, TopicOptions } from './kafka-options.ts'
+import type { KafkaOptions, StartOptions, TestTopicMap, TopicOptions } from './kafka-options.ts'
 import { checkOptions } from './names.ts'
 import { OwnedClients } from './owned-clients.ts'
 import { Replicas } from './replicas.ts'
@@ -22,8 +23,10 @@ import { startTestRegistry } from './test-registry.ts'
 import { startTestSql } from './test-sql.ts'
 import type { TestSql } from './test-sql.ts'
 import { Topics } from './topics.ts'
-import type { OutgoingRecord, StoredRecord } from './records.ts'
+import { plainFormat } from './records.ts'
+import type { OutgoingRecord, RecordFormat, StoredRecord } from './records.ts'
 import type { PartitionReplicas, RecordsOptions } from './topics.ts'
+import type { NameIn, OutgoingIn, StoredIn } from './typed-records.ts'
 import { AdvanceableClock } from './world/advanceable-clock.ts'
 import { RunClock } from './world/run-clock.ts'
 
@@ -42,11 +45,17 @@ export interface KafkaClock {
 /**
  * A Kafka broker or cluster in this process, on the loopback interface. `startKafka` creates it.
  */
-export class TestKafka implements AsyncDisposable {
+export class TestKafka<Types extends TopicMap | undefined = undefined> implements AsyncDisposable {
   readonly brokers: readonly TestBroker[]
-  readonly faults: KafkaFaults
-  readonly groups: Groups
+  readonly faults: KafkaFaults<NameIn<Types>>
+  readonly groups: Groups<NameIn<Types>>
   readonly clock: KafkaClock
+  /** Writes and reads text and bytes in any topic, whatever the topic map and the registry say. */
+  readonly raw: Pick<TestKafka, 'produce' | 'records'> = {
+    produce: (topic, records) => this.#topics.produce(topic, [records].flat(), plainFormat),
+    records: (topic, options = {}) =>
+      this.#topics.records(topic, options, plainFormat) as Promise<StoredRecord[]>,
+  }
   readonly #world: NodeWorld
   readonly #nodes: TestNodes
   readonly #topics: Topics
@@ -57,12 +66,19 @@ export class TestKafka implements AsyncDisposable {
   readonly #faultClock: RunClock
   readonly #clients = new OwnedClients()
   readonly #options: KafkaOptions
+  readonly #map: TestTopicMap | undefined
+  #formatOf: (topic: string) => RecordFormat = () => plainFormat
   #registry: ListeningService | undefined
   #sql: TestSql | undefined
   #isNew = true
 
-  constructor(options: KafkaOptions) {
-    checkKafkaOptions(options)
+  constructor(given: StartOptions) {
+    checkKafkaOptions(given)
+    const { topics = [] } = given
+    const options = isList(topics)
+      ? { ...given, topics }
+      : { ...given, topics: listTopics(topics), registry: true }
+    this.#map = isList(topics) ? undefined : topics
     this.#options = options
     this.#world = createNodeWorld()
     const time = new AdvanceableClock(this.#world.clock, () =>
@@ -142,12 +158,12 @@ export class TestKafka implements AsyncDisposable {
   }
 
   /** The leader, the replicas and the in-sync replicas of a partition. */
-  async partition(topic: string, partition = 0): Promise<PartitionReplicas> {
+  async partition(topic: NameIn<Types>, partition = 0): Promise<PartitionReplicas> {
     return await this.#topics.partition(topic, partition)
   }
 
   /** The broker that leads a partition. Throws if it has no leader. */
-  async leaderOf(topic: string, partition = 0): Promise<TestBroker> {
+  async leaderOf(topic: NameIn<Types>, partition = 0): Promise<TestBroker> {
     const { leader } = await this.partition(topic, partition)
     if (leader < 0) throw new Error(`${topic}-${partition} has no leader`)
     return this.broker(leader)
@@ -199,30 +215,39 @@ export class TestKafka implements AsyncDisposable {
   }
 
   /** Deletes a topic with its records. Rejects if it does not exist. */
-  async deleteTopic(name: string): Promise<void> {
+  async deleteTopic(name: NameIn<Types>): Promise<void> {
     await this.#topics.delete(name)
   }
 
   /**
    * Writes records without a client. Resolves to their partitions and offsets, in the same order.
+   * Rejects, and writes none, if a record does not fit the topic's schema.
    */
-  async produce(
-    topic: string,
-    records: OutgoingRecord | readonly OutgoingRecord[],
+  async produce<Name extends NameIn<Types>>(
+    topic: Name,
+    records: OutgoingIn<Types, Name> | readonly OutgoingIn<Types, Name>[],
   ): Promise<{ readonly partition: number; readonly offset: number }[]> {
-    return await this.#topics.produce(topic, isList(records) ? records : [records])
+    return await this.#topics.produce(
+      topic,
+      [records].flat() as OutgoingRecord[],
+      this.#formatOf(topic),
+    )
   }
 
   /** Returns all records of a topic. With `atLeast`, waits for this number of records. */
-  async records(topic: string, options: RecordsOptions = {}): Promise<StoredRecord[]> {
-    return await this.#topics.records(topic, options)
+  async records<Name extends NameIn<Types>>(
+    topic: Name,
+    options: RecordsOptions = {},
+  ): Promise<StoredIn<Types, Name>[]> {
+    const records = await this.#topics.records(topic, options, this.#formatOf(topic))
+    return records as StoredIn<Types, Name>[]
   }
 
   /** Starts the stopped brokers again with the same ports and data. */
   async start(): Promise<void> {
     const stopped = this.#nodes.brokers.filter(({ isRunning }) => !isRunning)
     if (stopped.length === 0) throw new Error('The broker is already running')
-    const files = this.#isNew ? this.#options.snapshot : undefined
+    const { snapshot: files, topics = [] } = this.#isNew ? this.#options : {}
     this.#isNew = false
     const loader = files === undefined ? undefined : await import('./snapshots.ts')
     const snapshots = loader?.readSnapshots(files ?? []) ?? []
@@ -230,12 +255,19 @@ export class TestKafka implements AsyncDisposable {
     if (this.brokers.length > 1) await this.inSync()
     const needsRegistry =
       this.#options.registry === true || snapshots.some(({ schemas }) => schemas.length > 0)
-    if (needsRegistry)
-      this.#registry ??= await startTestRegistry(this.#world, this.bootstrapServers, this.#options)
+    if (needsRegistry && this.#registry === undefined) {
+      this.#registry = await startTestRegistry(this.#world, this.bootstrapServers, this.#options)
+      const { schemaFormats } = await import('./typed-records.ts')
+      this.#formatOf = schemaFormats(this.#world, this.#registry.url, this.#map)
+    }
     for (const node of this.#nodes.brokers) node.registryUrl = this.#registry?.url
     for (const snapshot of snapshots)
       await loader?.loadSnapshot(this, this.#nodes, this.#world, snapshot)
     this.#delays.startIfWanted()
+    // A topic map also gives the topics of snapshots their types.
+    const loaded = new Set(this.#map && snapshots.map(({ topic }) => topic))
+    const missing = topics.filter((topic) => typeof topic === 'string' || !loaded.has(topic.name))
+    if (missing.length > 0) await this.createTopics(missing)
     if (this.#options.sql !== true) return
     const cluster = { world: this.#world, bootstrapServers: this.bootstrapServers }
     this.#sql ??= await startTestSql(cluster, this.#registry?.url, this.#options)
@@ -280,8 +312,13 @@ export class TestKafka implements AsyncDisposable {
   }
 }
 
-function isList(
-  records: OutgoingRecord | readonly OutgoingRecord[],
-): records is readonly OutgoingRecord[] {
-  return Array.isArray(records)
+function isList(topics: StartOptions['topics']): topics is NonNullable<KafkaOptions['topics']> {
+  return Array.isArray(topics)
+}
+
+function listTopics(map: TestTopicMap): TopicOptions[] {
+  return Object.entries(map).map(([name, topic]) => {
+    const { key: _key, value: _value, tombstones: _tombstones, options: _options, ...rest } = topic
+    return { ...rest, name }
+  })
 }

@@ -18,13 +18,13 @@ import {
   readBatches,
   ZERO_UUID,
 } from '@samsa/protocol'
-import type { RecordInput } from '@samsa/protocol'
-import { present, pushAll } from '@samsa/stdx'
+import type { Record as ReadRecord, RecordInput } from '@samsa/protocol'
+import { present } from '@samsa/stdx'
 import { partitionForKey } from '@samsa/client'
 import type { TopicOptions } from './kafka-options.ts'
 import { checkName, checkOptions, nameHint } from './names.ts'
-import { toBytes, storedRecord, encodeValue } from './records.ts'
-import type { OutgoingRecord, StoredRecord } from './records.ts'
+import { storedRecord } from './records.ts'
+import type { OutgoingRecord, RecordFormat, StoredRecord } from './records.ts'
 import { throwIfError } from './rpc.ts'
 import type { Rpc } from './rpc.ts'
 
@@ -214,9 +214,12 @@ export class Topics {
   async produce(
     topic: string,
     records: readonly OutgoingRecord[],
+    format: RecordFormat,
   ): Promise<{ readonly partition: number; readonly offset: number }[]> {
     const metadata = await this.metadata(topic, { create: true })
-    const placed = records.map((given, at) => ({ ...this.#record(given, metadata), at }))
+    const placed = []
+    for (const [at, given] of records.entries())
+      placed.push({ ...(await this.#record(given, metadata, format)), at })
     const places: { partition: number; offset: number }[] = []
     for (const [index, batch] of groupBatches(placed)) {
       const partitionData = [
@@ -248,7 +251,11 @@ export class Topics {
   }
 
   /** Returns all records of the topic. */
-  async records(topic: string, options: RecordsOptions = {}): Promise<StoredRecord[]> {
+  async records(
+    topic: string,
+    options: RecordsOptions,
+    format: RecordFormat,
+  ): Promise<StoredRecord<unknown, unknown>[]> {
     checkOptions('records', options, ['partition', 'isolation', 'atLeast', 'timeoutMs'])
     if (options.isolation !== undefined)
       checkName('isolation level', options.isolation, ['read_committed', 'read_uncommitted'])
@@ -258,8 +265,9 @@ export class Topics {
       options.atLeast === undefined ? {} : { timeoutMs: options.timeoutMs ?? LEADERS_MS },
     )
     if (options.partition !== undefined) checkPartition(metadata, options.partition)
-    let found: StoredRecord[] = []
-    const read = async (): Promise<StoredRecord[] | undefined> => {
+    const isCommitted = options.isolation === 'read_committed'
+    let found: StoredRecord<unknown, unknown>[] = []
+    const read = async (): Promise<typeof found | undefined> => {
       // Partitions may be added while the caller waits.
       const { partitions } = await this.metadata(topic)
       const wanted =
@@ -268,10 +276,8 @@ export class Topics {
           : [options.partition]
       found = []
       for (const partition of wanted)
-        pushAll(
-          found,
-          await this.#readAll(metadata, partition, options.isolation === 'read_committed'),
-        )
+        for (const record of await this.#readAll(metadata, partition, isCommitted))
+          found.push(await storedRecord(topic, partition, record, format))
       return found.length >= (options.atLeast ?? 0) ? found : undefined
     }
     return await this.#rpc.poll(
@@ -320,9 +326,9 @@ export class Topics {
     partition: number,
     committed: boolean,
     from = 0,
-  ): Promise<StoredRecord[]> {
+  ): Promise<ReadRecord[]> {
     const end = await this.endOffset(metadata.name, partition, committed)
-    const found: StoredRecord[] = []
+    const found: ReadRecord[] = []
     for (
       let next = Math.max(from, await this.#offset(metadata.name, partition, EARLIEST, committed));
       next < end;
@@ -365,8 +371,7 @@ export class Topics {
         const isWanted =
           !batch.isControlBatch && !(batch.isTransactional && dropped.has(batch.producerId))
         if (isWanted)
-          for (const record of batch.records())
-            if (record.offset >= before) found.push(storedRecord(metadata.name, partition, record))
+          for (const record of batch.records()) if (record.offset >= before) found.push(record)
         next = batch.nextOffset
       }
       if (next === before) break
@@ -374,29 +379,27 @@ export class Topics {
     return found
   }
 
-  #record(
+  async #record(
     given: OutgoingRecord,
     metadata: TopicInfo,
-  ): { readonly partition: number; readonly record: RecordInput } {
+    format: RecordFormat,
+  ): Promise<{ readonly partition: number; readonly record: RecordInput }> {
     const fields = typeof given === 'string' || ArrayBuffer.isView(given) ? { value: given } : given
     checkOptions('a record', fields, ['key', 'value', 'headers', 'partition', 'timestampMs'])
-    const key = toBytes(fields.key)
+    const headers = Object.entries(fields.headers ?? {}).map(([key, value]) => ({ key, value }))
+    const key = await format.encode(fields.key, true, headers)
     const partition =
       fields.partition ??
       (key === null
         ? this.#turn++ % metadata.partitions
         : partitionForKey(key, metadata.partitions))
     checkPartition(metadata, partition)
-    const headers = Object.entries(fields.headers ?? {}).map(([name, value]) => ({
-      key: name,
-      value,
-    }))
     return {
       partition,
       record: {
         timestamp: fields.timestampMs ?? this.#clock.nowMs(),
         key,
-        value: encodeValue(fields.value),
+        value: await format.encode(fields.value, false, headers),
         headers,
       },
     }

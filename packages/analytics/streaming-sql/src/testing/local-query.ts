@@ -58,6 +58,7 @@ export class LocalQuery {
 
   /** Continues where the query that it replaces has stopped, with the contents of its stores. */
   async takeOver({ driver: old, position }: LocalQuery): Promise<void> {
+    await Promise.all([old.settle(), this.driver.settle()])
     const own = this.driver.getAllStateStores()
     for (const [name, { kind }] of old.getAllStateStores()) {
       if (!own.has(name)) continue

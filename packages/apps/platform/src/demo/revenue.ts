@@ -1,4 +1,4 @@
-import { schemaSerde } from '@samsa/serde'
+import { streamSerdes } from '@samsa/serde'
 import type { SchemaRegistryClient } from '@samsa/serde'
 import { Serdes, StreamsBuilder } from '@samsa/streams'
 import type { Topology } from '@samsa/streams'
@@ -7,12 +7,11 @@ import { TOPICS } from './topics.ts'
 /** Joins orders with their payments, and sums the revenue of each item. */
 export function revenueTopology(registry: SchemaRegistryClient): Topology {
   const builder = new StreamsBuilder()
-  const payments = builder.stream('shop.payments', {
-    value: schemaSerde(registry, TOPICS['shop.payments'].value),
-  })
+  const serdes = streamSerdes(registry, TOPICS)
+  const payments = builder.stream('shop.payments', serdes['shop.payments'])
   const sale = Serdes.json<{ item: string; cents: number }>()
   builder
-    .stream('shop.orders', { value: schemaSerde(registry, TOPICS['shop.orders'].value) })
+    .stream('shop.orders', serdes['shop.orders'])
     .join(payments, ({ item }, { cents }) => ({ item, cents }), {
       timeDifferenceMs: 300_000,
       graceMs: 60_000,

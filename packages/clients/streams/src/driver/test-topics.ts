@@ -4,6 +4,7 @@ import { NO_HEADERS } from '../processor/record.ts'
 import type { Headers, StreamRecord } from '../processor/record.ts'
 import { fromBytes } from '../serdes/serde.ts'
 import type { Serde, ValidatingSerde } from '../serdes/serde.ts'
+import type { WithSerdes } from '../topology/options.ts'
 import { checkedAdvance } from './manual-clock.ts'
 
 export type BytesRecord = StreamRecord<Buffer | null, Buffer | null>
@@ -24,6 +25,22 @@ export interface InputTopicOptions<K, V, KeyInput = never, ValueInput = never> {
   /** Added to the topic's time after each such record. */
   readonly autoAdvanceMs?: number
 }
+
+/** The serdes of each topic, such as the result of `streamSerdes` of `@samsa/serde`. */
+export type TestTopics = Readonly<Record<string, WithSerdes<unknown, unknown>>>
+
+/** The keys or values that are read from one of the `TestTopics`. */
+export type Read<Topic, Part extends string> =
+  Topic extends Record<Part, Serde<infer T>> ? T : string
+
+/** Those that can be piped into it. */
+export type Piped<Topic, Part extends string> =
+  | Read<Topic, Part>
+  | (Topic extends Record<Part, { readonly '~input'?: infer Input }>
+      ? unknown extends Input
+        ? never
+        : Input
+      : never)
 
 /**
  * Each method returns after the topology has processed the records, and throws what the topology
@@ -80,38 +97,38 @@ export class TestInputTopic<K, V> {
   }
 }
 
-/** The records that the topology has written to a topic. Reading removes them. */
+/**
+ * The records that the topology has written to a topic. Reading removes them. Each method throws a
+ * StreamsError while the driver has pending work.
+ */
 export class TestOutputTopic<K, V> {
   readonly #topic: string
-  readonly #records: Ring<BytesRecord>
+  readonly #unread: () => Ring<BytesRecord>
   readonly #key: Serde<K>
   readonly #value: Serde<V>
 
-  constructor(topic: string, records: Ring<BytesRecord>, key: Serde<K>, value: Serde<V>) {
+  constructor(topic: string, unread: () => Ring<BytesRecord>, key: Serde<K>, value: Serde<V>) {
     this.#topic = topic
-    this.#records = records
+    this.#unread = unread
     this.#key = key
     this.#value = value
   }
 
   /** Whether all records that were written so far have been read. */
   isEmpty(): boolean {
-    return this.#records.length === 0
+    return this.#unread().length === 0
   }
 
   /** The number of records that have not been read yet. */
   getQueueSize(): number {
-    return this.#records.length
+    return this.#unread().length
   }
 
   /** Removes and returns the oldest unread record. Throws a RangeError if there is none. */
   readRecord(): StreamRecord<K | null, V | null> {
     const topic = this.#topic
-    const record = this.#records.shift()
-    if (record === undefined)
-      throw new RangeError(
-        `Topic ${topic} has no unread record. After asynchronous steps, await driver.settle() first`,
-      )
+    const record = this.#unread().shift()
+    if (record === undefined) throw new RangeError(`Topic ${topic} has no unread record`)
     const { timestamp, headers } = record
     const key = fromBytes(this.#key, record.key, { topic, isKey: true, headers })
     return {
@@ -135,7 +152,7 @@ export class TestOutputTopic<K, V> {
 
   /** Removes and returns all unread records, oldest first. There may be none. */
   readRecordsToList(): StreamRecord<K | null, V | null>[] {
-    return Array.from({ length: this.#records.length }, () => this.readRecord())
+    return Array.from({ length: this.#unread().length }, () => this.readRecord())
   }
 
   /** Like {@link readRecordsToList}, but returns only the values. */
@@ -152,7 +169,7 @@ export class TestOutputTopic<K, V> {
   readKeyValuesToMap(): Map<K | null, V | null> {
     const latest = new Map<string | undefined, [K | null, V | null]>()
     while (!this.isEmpty())
-      latest.set(this.#records.at(0)?.key?.toString('latin1'), this.readKeyValue())
+      latest.set(this.#unread().at(0)?.key?.toString('latin1'), this.readKeyValue())
     return new Map(latest.values())
   }
 }

@@ -67,6 +67,32 @@ test('input is queued behind an asynchronous step, and settle reports its failur
   assert.deepEqual(out.readKeyValuesToMap(), new Map([['k', 2]]))
 })
 
+test('no output and no store can be read while work is pending', async () => {
+  using driver = counting(async (value) => value)
+  const out = driver.createOutputTopic('out', { value: Serdes.long })
+  const counts = driver.getKeyValueStore('counts')
+  const reads = [
+    () => out.isEmpty(),
+    () => out.getQueueSize(),
+    () => out.readValuesToList(),
+    () => out.readKeyValuesToMap(),
+    () => counts.get('k'),
+    () => [...driver.getTimestampedKeyValueStore('counts').all()],
+    () => driver.producedTopicNames(),
+    () => driver.metrics(),
+  ]
+  for (const count of [1, 2]) {
+    driver.createInputTopic('in').pipeInput('k', 'v')
+    for (const read of reads) assert.throws(read, /await driver.settle/)
+    await driver.settle()
+    assert.deepEqual([out.readValue(), counts.get('k')], [count, count])
+  }
+  driver.createInputTopic('in').pipeInput('k', 'v')
+  driver.close()
+  assert.throws(() => out.isEmpty(), /await driver.settle/)
+  await assert.rejects(driver.settle(), /closed before/)
+})
+
 test('with max.task.idle.ms an input waits for an empty one, so that the older record comes first', () => {
   const builder = new StreamsBuilder()
   builder.stream(['a', 'b']).to('out')

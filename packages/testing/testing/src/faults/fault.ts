@@ -4,7 +4,7 @@ import { checkName, checkOptions } from '../names.ts'
 import type { ReceivedRequest } from './received-request.ts'
 
 /** The requests that a fault applies to. Absent fields match all requests. */
-export interface FaultFilter {
+export interface FaultFilter<Topic extends string = string> {
   /**
    * The number of requests that the fault applies to. The default is 1; with `Infinity` it applies
    * until it is removed.
@@ -15,7 +15,7 @@ export interface FaultFilter {
    * Matches requests with this topic, also if they contain its id or refer to it through a fetch
    * session.
    */
-  readonly topic?: string
+  readonly topic?: Topic
   readonly partition?: number
   readonly groupId?: string
   readonly transactionalId?: string

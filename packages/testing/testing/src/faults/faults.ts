@@ -57,7 +57,7 @@ const TRANSACTION_APIS = [
  * Injects faults into the requests to a broker. Each fault applies to the next requests that match
  * it. If several match, the first one that was created applies.
  */
-export class RequestFaults {
+export class RequestFaults<Topic extends string = string> {
   readonly #rules = new Map<Rule, Action>()
   readonly #clock: Clock
   readonly #listeners: readonly string[]
@@ -78,7 +78,7 @@ export class RequestFaults {
   }
 
   /** The broker never responds, and the request of the client times out. */
-  drop(apis: Apis, options: FaultFilter & Timing = {}): Fault {
+  drop(apis: Apis, options: FaultFilter<Topic> & Timing = {}): Fault {
     return this.#add(apis, options, ({ request, serve }) => {
       if (options.at !== 'request')
         serve({ ...request, responses: { respond: (_frame, released) => released?.() } })
@@ -86,7 +86,7 @@ export class RequestFaults {
   }
 
   /** The connection is closed instead of a response. */
-  disconnect(apis: Apis, options: FaultFilter & Timing = {}): Fault {
+  disconnect(apis: Apis, options: FaultFilter<Topic> & Timing = {}): Fault {
     return this.#add(apis, options, ({ request, connection, serve }) => {
       if (options.at === 'request') connection.close()
       else
@@ -101,7 +101,7 @@ export class RequestFaults {
    * The response is delayed by `ms` milliseconds of the clock of the broker. Later responses on the
    * same connection wait too.
    */
-  delay(apis: Apis, options: FaultFilter & Timing & { readonly ms: number }): Fault {
+  delay(apis: Apis, options: FaultFilter<Topic> & Timing & { readonly ms: number }): Fault {
     const { ms } = options
     if (!(ms >= 0 && ms < Infinity))
       throw new RangeError(`ms must be the delay of the response in milliseconds, not ${ms}`)
@@ -123,7 +123,7 @@ export class RequestFaults {
    * The broker processes the request twice, as if the client had sent it twice. The client receives
    * the second response.
    */
-  duplicate(apis: Apis, options: FaultFilter = {}): Fault {
+  duplicate(apis: Apis, options: FaultFilter<Topic> = {}): Fault {
     return this.#add(apis, options, ({ request, serve }) => {
       const again = (released?: () => void): void => {
         released?.()
@@ -149,7 +149,7 @@ export class RequestFaults {
    * console.log(fault.hits) // 2
    * ```
    */
-  fail(apis: Apis, options: FaultFilter & { readonly error: ErrorName }): Fault {
+  fail(apis: Apis, options: FaultFilter<Topic> & { readonly error: ErrorName }): Fault {
     checkName('error', options.error, Object.keys(errors))
     const { code } = errors[options.error]
     return this.#add(apis, options, (context) => {
@@ -178,7 +178,7 @@ export class RequestFaults {
   /** `edit` changes the response of the broker. Its fields have Kafka's names in camelCase. */
   rewrite(
     apis: Apis,
-    options: FaultFilter & { readonly edit: (body: Record<string, unknown>) => void },
+    options: FaultFilter<Topic> & { readonly edit: (body: Record<string, unknown>) => void },
   ): Fault {
     return this.#add(apis, options, (context) => this.#rewritten(context, options.edit))
   }
@@ -187,7 +187,7 @@ export class RequestFaults {
    * The broker appears to have lost the leadership of a partition: it rejects a Produce, Fetch or
    * ListOffsets request with NOT_LEADER_OR_FOLLOWER.
    */
-  notLeader(options: FaultFilter = {}): Fault {
+  notLeader(options: FaultFilter<Topic> = {}): Fault {
     return this.fail(['Produce', 'Fetch', 'ListOffsets'], {
       ...options,
       error: 'NOT_LEADER_OR_FOLLOWER',
@@ -195,7 +195,7 @@ export class RequestFaults {
   }
 
   /** The leader epoch of the client appears to be outdated. */
-  fenceLeaderEpoch(options: FaultFilter = {}): Fault {
+  fenceLeaderEpoch(options: FaultFilter<Topic> = {}): Fault {
     return this.fail(['Fetch', 'ListOffsets', 'OffsetForLeaderEpoch'], {
       ...options,
       error: 'FENCED_LEADER_EPOCH',
@@ -206,7 +206,7 @@ export class RequestFaults {
    * The group coordinator, or with `transactionalId` the transaction coordinator, appears to have
    * moved. Clients look it up again and find it at the same broker.
    */
-  moveCoordinator(options: FaultFilter = {}): Fault {
+  moveCoordinator(options: FaultFilter<Topic> = {}): Fault {
     return this.fail(options.transactionalId === undefined ? GROUP_APIS : TRANSACTION_APIS, {
       ...options,
       error: 'NOT_COORDINATOR',
@@ -214,7 +214,7 @@ export class RequestFaults {
   }
 
   /** Delays the responses to fetches by `ms` milliseconds, until the fault is removed. */
-  slowFetch(options: FaultFilter & { readonly ms: number }): Fault {
+  slowFetch(options: FaultFilter<Topic> & { readonly ms: number }): Fault {
     return this.delay('Fetch', { next: Infinity, ...options })
   }
 

@@ -36,7 +36,7 @@ export interface DiskFault {
 }
 
 /** Injects faults into requests, connections, groups, transactions and the disk. */
-export class KafkaFaults extends RequestFaults {
+export class KafkaFaults<Topic extends string = string> extends RequestFaults<Topic> {
   readonly #nodes: TestNodes
   readonly #replicas: Replicas
   readonly #groups: Groups
@@ -75,7 +75,7 @@ export class KafkaFaults extends RequestFaults {
   /**
    * Elects another in-sync replica as the leader of a partition. Resolves to the id of its broker.
    */
-  async moveLeader(topic: string, partition = 0): Promise<number> {
+  async moveLeader(topic: Topic, partition = 0): Promise<number> {
     return await this.#replicas.moveLeader(topic, partition)
   }
 

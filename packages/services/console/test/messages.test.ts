@@ -223,6 +223,24 @@ describe('messages', () => {
     assert.ok(Math.abs((last?.keys.distinct ?? 0) - COUNT) < 20)
   })
 
+  test("an import and a replay give JSON the target's schema", async () => {
+    const topic = await newTopic('fares')
+    for (const subject of ['fares-key', 'fares-value'])
+      await page.call('registerSchema', { subject, schemaType: 'AVRO', schema: '"int"' })
+    const load = (texts: string[], keepsBytes = false) => {
+      const records = texts.map((text) => ({ keyBase64: btoa('1'), valueBase64: btoa(text) }))
+      return page.call('importRecords', { topic, records, keepsBytes, keepsPartitions: true })
+    }
+    await assert.rejects(load(['2', '"x"']), /400 .*fares-value.*keepsBytes/)
+    await load(['2'])
+    await load(['3'], true)
+    await (await page.post('replay', { topic, to: topic })).text()
+    const stored = (await kafka.records(topic)).map(
+      ({ key, value }) => `${key?.at(-1)}${value?.at(-1)}`,
+    )
+    assert.deepEqual(stored.sort(), ['\x02\x04', '\x02\x04', '\x02\x06', '13'])
+  })
+
   test('a record is written and found with its schema', async () => {
     const topic = await newTopic('typed')
     const schema = JSON.stringify({

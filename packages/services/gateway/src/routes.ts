@@ -31,7 +31,7 @@ import {
   topicSchema,
   wholeNumber,
 } from './input.ts'
-import { formatOptions, formatsIn } from './records/formats.ts'
+import { writeFormatOptions } from './records/formats.ts'
 import { produce, recordFields } from './records/produce.ts'
 import { ENDED_ID, eventStream, failureEvent, STREAM_HEADERS } from './streams/event-stream.ts'
 import { buildStreamRequest, streamOptions } from './streams/stream-request.ts'
@@ -102,11 +102,11 @@ export const ROUTES: readonly GatewayRoute[] = [
     summary: 'Produces a record, or a list of records',
     authorize: (grant, { topic }) => grant.check('Write', parse(topicSchema, topic)),
     params: { topic: topicSchema },
-    query: { ...formatOptions, ticket },
+    query: { ...writeFormatOptions, ticket },
     body: oneOrMoreRecords,
     async handle({ context, grant, incoming }, { params, query, body }) {
       const isList = Array.isArray(body)
-      const request = { ...params, formats: formatsIn(query), records: isList ? body : [body] }
+      const request = { ...params, formats: query, records: isList ? body : [body] }
       const outcomes = await Promise.all(await produce(context, grant, request, incoming.socket))
       const results = outcomes.map((outcome) =>
         outcome instanceof HttpError ? outcome.fields : outcome,

@@ -191,6 +191,24 @@ describe('records', () => {
     assert.equal((await read(ignoring)).value, 'tea')
   })
 
+  test("without a format, keys and values are written with the topic's schemas", async () => {
+    await kafka.createTopic('fares')
+    const registry = new SchemaRegistryClient({ url: kafka.registryUrl })
+    const send = (query: string, record: object) =>
+      web.send(`/topics/fares/records${query}`, record)
+    assert.match(await send('?valueFormat=schema', { value: 'a' }), /^404 .*fares-value/)
+    await registry.register('fares-key', { schema: '"int"' })
+    await registry.register('fares-value', { schema: '"string"' })
+    assert.match(await send('', { key: 'x', value: 'a' }), /^400 .*fares-key/)
+    await send('', { key: 1, value: 'a' })
+    await send('?valueFormat=text', { value: 'raw' })
+    const [framed, raw] = await kafka.records('fares')
+    assert.deepEqual(
+      [framed?.key?.slice(5), framed?.value?.slice(5), raw?.value],
+      ['\x02', '\x02a', 'raw'],
+    )
+  })
+
   test('a record that is too large to decode arrives with the reason, and the stream continues', async () => {
     const topic = 'bounded'
     await kafka.createTopic(topic)

@@ -24,6 +24,25 @@ describe('the SQL server', { concurrency: true }, () => {
   before(async () => (kafka = await startKafka({ registry: true })))
   after(() => kafka.close())
 
+  test('a format without schema ids does not write to a topic with a subject', async () => {
+    const settings = { 'service.id': 'framed', 'schema.registry.url': kafka.registryUrl }
+    await using sql = await startServer(kafka, settings)
+    await new SchemaRegistryClient({ url: kafka.registryUrl }).register('ids-key', {
+      schema: '"int"',
+    })
+    await sql.run(`${stream('fares', 'n INT', 'JSON_SR')} ${stream('tips', 'n INT', 'JSON')}
+      ${stream('ids', 'k INT KEY, n INT', 'JSON')}
+      CREATE STREAM bare (n INT) WITH (KAFKA_TOPIC='fares', VALUE_FORMAT='JSON');`)
+    for (const statement of [
+      'INSERT INTO bare VALUES (1);',
+      'INSERT INTO bare VALUES (2);',
+      'INSERT INTO bare SELECT * FROM tips;',
+      "CREATE STREAM copy WITH (KAFKA_TOPIC='fares') AS SELECT * FROM tips;",
+    ])
+      assert.match(await sql.failure(statement), /fares-value.*VALUE_FORMAT='JSON_SR'/)
+    assert.match(await sql.failure('INSERT INTO ids VALUES (1, 1);'), /KEY_FORMAT='AVRO'/)
+  })
+
   test('a request with a wrong statement changes nothing', async () => {
     const settings = { 'service.id': 'whole', 'schema.registry.url': kafka.registryUrl }
     await using sql = await startServer(kafka, settings)

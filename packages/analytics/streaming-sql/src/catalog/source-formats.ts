@@ -133,6 +133,30 @@ export async function planSchemas(
   return schemas
 }
 
+/**
+ * Consumers of a topic with a subject cannot read records without a schema id. A format that needs
+ * no registry still works while that fails.
+ */
+export async function rejectUnframedWrites(
+  source: Source,
+  registry: SchemaRegistryClient | undefined,
+): Promise<void> {
+  for (const part of ['key', 'value'] as const) {
+    const [format, columns] = partOf(source, part)
+    if (usesRegistry(format) || columns.length === 0) continue
+    const subject = `${source.topic}-${part}`
+    const stored = await registry?.version(subject).catch(() => undefined)
+    if (stored === undefined) continue
+    const fitting = stored.schemaType === 'JSON' ? 'JSON_SR' : (stored.schemaType ?? 'AVRO')
+    throw new SqlError(
+      `The topic has the schema ${subject}, but ${format.name} writes no schema id.`,
+      {
+        suggestion: `Declare ${source.name} with ${PREFIXES[part]}_FORMAT='${fitting}', or delete the subject.`,
+      },
+    )
+  }
+}
+
 /** The registry would take an id or a version as the wish to import the schema with those. */
 function withoutIdentity(stored: SchemaInfo): SchemaInfo {
   const { schema, schemaType, references, metadata, ruleSet } = stored

@@ -108,10 +108,10 @@ export function produce(root: Command, terminal: Terminal, exit: (code: number) 
     .option('--linger <ms>', 'how long a batch waits for more records', integer, 5)
     .option('-q, --quiet', 'print no progress and no summary', false)
     .addOption(outputOption())
-  bootstrap(payloadFormats(command, 'bytes; schema takes JSON'))
+  bootstrap(payloadFormats(command, 'schema (from JSON) if the topic has one, or else bytes'))
     .addHelpText(
       'after',
-      `\nExamples:\n  samsa produce logs < /var/log/syslog\n  echo '{"id": 7}' | samsa produce orders --value-format schema`,
+      `\nExamples:\n  samsa produce logs < /var/log/syslog\n  echo '{"id": 7}' | samsa produce orders`,
     )
     .action(async (argument: string | undefined, options: ProduceFlags) => {
       const { produce: run } = await import('./produce.ts')

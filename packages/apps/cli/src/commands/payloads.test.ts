@@ -108,3 +108,30 @@ test('a record that is too large to decode is reported, and the next one is prin
   assert.match(err, /Offset 0 of lists-0 is skipped.*headers.*\n.*offset 1 .*250000 elements/)
   assert.deepEqual([code, out.split('\n')[1]], [1, '[null]'])
 })
+
+test("by default keys and values are written with the topic's schemas", async () => {
+  const registry = new SchemaRegistryClient({ url: kafka.registryUrl })
+  await registry.register('fares-key', { schema: '"int"' })
+  await registry.register('fares-value', { schema: '"string"' })
+  const produce = (flags: string, input: string) => samsa(`produce fares ${flags}`, { input })
+  await produce(`-k : ${withRegistry}`, '7:"low"\n')
+  assert.match((await produce(withRegistry, '"high"\n')).err, /fares-key.*--key-separator/)
+  const formats = '--format key-value --key-format schema --value-format schema'
+  const { out } = await samsa(`consume fares ${ALL} ${formats} ${withRegistry}`)
+  assert.equal(out, '7\t"low"\nnull\t"high"\n')
+
+  await assert.rejects(produce(`-k : ${withRegistry}`, 'x:"a"\n'), /fares-key. --key-format bytes/)
+  await assert.rejects(produce(withRegistry, '1\n'), /fares-value. --value-format bytes/)
+  await assert.rejects(produce(at, '"a"\n'), /name it with --registry. --value-format bytes/)
+  await produce(`--value-format bytes ${withRegistry}`, 'raw\n')
+  assert.equal((await kafka.records('fares'))[2]?.value, 'raw')
+})
+
+test('a topic without a subject gets bytes, unless the named registry cannot tell', async () => {
+  for (const flags of [withRegistry, at]) await samsa(`produce bare ${flags}`, { input: 'a\n' })
+  await assert.rejects(
+    samsa(`produce bare ${withRegistry}/wrong`, { input: 'b\n' }),
+    /bare-value cannot be looked up/,
+  )
+  assert.equal((await samsa(`consume bare ${ALL} ${at}`)).out, 'a\na\n')
+})

@@ -1,6 +1,8 @@
 // Keys and values that are not text, for `samsa consume` and `samsa produce`.
-import type { DeserializerContext } from '@samsa/client'
-import { encodeSchemaId, readSchemaId, SCHEMA_ID_HEADERS } from '@samsa/protocol'
+import { offsetsFor, PartitionReader } from '@samsa/client'
+import type { Cluster, DeserializerContext } from '@samsa/client'
+import { endsWithin } from '@samsa/ports'
+import { RECORD_LIMITS, readSchemaId, SCHEMA_ID_HEADERS } from '@samsa/protocol'
 import type { Record } from '@samsa/protocol'
 import type { SchemaDeserializer } from '@samsa/serde'
 import { messageOf } from '@samsa/stdx'
@@ -21,6 +23,9 @@ export interface PayloadOptions extends ConnectionOptions {
 
 export type Shown = Pick<Record, 'key' | 'value' | 'offset' | 'timestamp' | 'headers'>
 type Part = 'key' | 'value'
+
+/** How long `produce` may look at the records of a topic. */
+const PEEK_MS = 2000
 
 /** Big-endian, as Kafka's serializers write them. */
 const NUMBERS = {
@@ -142,27 +147,89 @@ export function guessedFormat(record: Shown, part: Part): PayloadFormat {
 
 /**
  * Returns a function from text to the bytes of the part's format. `schema` takes JSON, and writes
- * it with the latest version of the topic's subject.
+ * it with the latest version of the topic's subject. It is the default if there is such a subject.
  */
 export async function payloadWriter(
+  cluster: Cluster,
   topic: string,
   part: Part,
   options: PayloadOptions,
 ): Promise<(text: Uint8Array) => Uint8Array> {
-  const format = options[`${part}Format`] ?? 'bytes'
+  const given = options[`${part}Format`]
+  const format = given ?? ((await hasSchema(cluster, topic, part, options)) ? 'schema' : 'bytes')
   if (format === 'bytes') return (bytes) => bytes
-  const encode =
-    format === 'schema' ? await schemaWriter(`${topic}-${part}`, options) : plainWriter(format)
+  const subject = `${topic}-${part}`
+  const encode = format === 'schema' ? await schemaWriter(subject, options) : plainWriter(format)
+  const advice =
+    given === undefined ? `. It must be JSON that fits ${subject}. ${wayOut(part)}` : ''
   return (bytes) => {
     const text = Buffer.from(bytes).toString()
     try {
       return encode(text.trim())
     } catch (error) {
       throw new CommandError(
-        `The ${part} '${text.slice(0, 80)}' cannot be written as ${format}: ${messageOf(error)}`,
+        `The ${part} '${text.slice(0, 80)}' cannot be written as ${format}: ${messageOf(error)}${advice}`,
       )
     }
   }
+}
+
+function wayOut(part: Part): string {
+  return `--${part}-format bytes writes the ${part}s as they are`
+}
+
+/**
+ * Many clusters have no registry. So it is an error that none responds only if `--registry` names
+ * one, or if the topic's records have schema ids.
+ */
+async function hasSchema(
+  cluster: Cluster,
+  topic: string,
+  part: Part,
+  options: PayloadOptions,
+): Promise<boolean> {
+  try {
+    return await hasSubject(`${topic}-${part}`, options)
+  } catch (error) {
+    if (options.registry === undefined) {
+      // A producer need not have the right to read.
+      const hasId = endsWithSchemaId(cluster, topic, part).catch(() => false)
+      if (!(await endsWithin(cluster.world.clock, PEEK_MS, hasId)) || !(await hasId)) return false
+    }
+    throw new CommandError(
+      `The subject ${topic}-${part} cannot be looked up. ${messageOf(error)}. ${wayOut(part)}`,
+    )
+  }
+}
+
+async function hasSubject(subject: string, options: PayloadOptions): Promise<boolean> {
+  const registry = await openRegistry(options, options.registry === undefined ? 0 : undefined)
+  const { unlessMissing } = await import('@samsa/serde')
+  return (await unlessMissing(registry.versions(subject))) !== undefined
+}
+
+/** A typed consumer rejects a record without a key if keys have a schema. Others accept it. */
+export async function warnOfKeySchema(
+  terminal: Terminal,
+  topic: string,
+  options: PayloadOptions,
+): Promise<void> {
+  if (await hasSubject(`${topic}-key`, options).catch(() => false))
+    terminal.err(`There is a schema ${topic}-key, but without --key-separator all keys are null.\n`)
+}
+
+/** Looks at the end of the longest partition. Its last offset may be a transaction's marker. */
+async function endsWithSchemaId(cluster: Cluster, topic: string, part: Part): Promise<boolean> {
+  const partitions = (await cluster.topic(topic)).partitions.map(({ partition }) => partition)
+  const ends = await offsetsFor(cluster, topic, partitions, 'latest', 0)
+  const [partition, end] = [...ends].reduce((one, other) => (other[1] > one[1] ? other : one))
+  if (end === 0) return false
+  const reader = new PartitionReader(cluster)
+  await reader.assign([{ topic, partition, offset: Math.max(0, end - 2) }])
+  for (const batch of await reader.poll())
+    for (const record of batch.boundedRecords(RECORD_LIMITS.batchBytes))
+      if (guessedFormat(record, part) === 'schema') return true
+  return false
 }
 
 function plainWriter(format: 'hex' | keyof typeof NUMBERS): (text: string) => Buffer {
@@ -179,25 +246,20 @@ async function schemaWriter(
   subject: string,
   options: PayloadOptions,
 ): Promise<(text: string) => Buffer> {
-  const [{ parseStored, rejectRules }, { compileEncoder, valueOfJson }] = await Promise.all([
-    import('@samsa/serde'),
-    import('@samsa/schema'),
-  ])
+  const { jsonWriter } = await import('@samsa/serde')
   const registry = await openRegistry(options)
-  const stored = await registry.version(subject)
-  if (options.ignoreRules !== true)
-    rejectRules(stored, 'WRITE', '--ignore-rules writes without them')
-  const schema = await parseStored(registry, stored)
-  const { encode, indexes } = compileEncoder(schema, { bigints: true })
-  const prefix = Buffer.concat([encodeSchemaId(stored.id), indexes])
-  return (text) => encode(valueOfJson(schema, parseJson(text)), prefix)
+  const write = await jsonWriter(registry, await registry.version(subject), {
+    ignoreRules: options.ignoreRules,
+    rulesWayOut: '--ignore-rules writes without them',
+  })
+  return (text) => write(parseJson(text))
 }
 
 /**
  * The default registry belongs to the default cluster. For another cluster its ids would name the
  * wrong schemas.
  */
-async function openRegistry(options: PayloadOptions) {
+async function openRegistry(options: PayloadOptions, maxRetries?: number) {
   const { 'bootstrap.servers': servers = '', 'schema.registry.url': inFile } =
     await clientProperties(options)
   if (
@@ -207,7 +269,9 @@ async function openRegistry(options: PayloadOptions) {
     throw new CommandError(
       `The schema registry of ${servers} is not known: name it with --registry`,
     )
-  return await (await import('../schemas/registry-connection.ts')).registryClient(options)
+  return await (
+    await import('../schemas/registry-connection.ts')
+  ).registryClient(options, maxRetries)
 }
 
 function whole(text: string): bigint {

@@ -9,7 +9,7 @@ import { closingOf, codeAfter, CommandError, lines, Progress } from '@samsa/term
 import type { Terminal } from '@samsa/terminal'
 import { withCluster } from '../connection.ts'
 import { keyAndValue } from '../options.ts'
-import { payloadWriter } from './payloads.ts'
+import { payloadWriter, warnOfKeySchema } from './payloads.ts'
 import type { PayloadOptions } from './payloads.ts'
 
 type Writers = Readonly<Record<'key' | 'value', (text: Uint8Array) => Uint8Array>>
@@ -31,8 +31,8 @@ export interface ProduceOptions extends PayloadOptions {
 }
 
 /**
- * Each line of the input becomes a record, byte for byte unless it has a format. Returns the exit
- * code.
+ * Each line of the input becomes a record, byte for byte unless it has a format or the topic has a
+ * schema. Returns the exit code.
  */
 export async function produce(
   terminal: Terminal,
@@ -42,14 +42,6 @@ export async function produce(
   const compression = parseCompression(options.compression)
   const acks = parseAcks(options.acks)
   const headers = options.header.map(parseHeader)
-  const write = {
-    key: await payloadWriter(topic, 'key', options),
-    value: await payloadWriter(topic, 'value', options),
-  }
-  const source =
-    options.file === undefined
-      ? terminal.stdin
-      : createReadStream(options.file, { highWaterMark: 256 * 1024 })
   return await withCluster(options, async (cluster) => {
     const producer = new Producer(cluster, {
       acks,
@@ -58,6 +50,18 @@ export async function produce(
       lingerMs: options.linger,
     })
     await unlessAborted(producer.prepare(topic), terminal.interrupted)
+    const load = (part: keyof Writers) =>
+      unlessAborted(payloadWriter(cluster, topic, part, options), terminal.interrupted)
+    const hasKeys = options.keySeparator !== undefined
+    const write: Writers = {
+      key: hasKeys ? await load('key') : (key) => key,
+      value: await load('value'),
+    }
+    if (!hasKeys && options.valueFormat !== 'bytes') await warnOfKeySchema(terminal, topic, options)
+    const source =
+      options.file === undefined
+        ? terminal.stdin
+        : createReadStream(options.file, { highWaterMark: 256 * 1024 })
     const isTyped = terminal.isTty?.stdin === true && options.file === undefined
     if (isTyped && !options.quiet)
       terminal.err(`Each line that you type becomes a record of ${topic}. Ctrl-D ends.\n`)

@@ -18,7 +18,10 @@ export interface SchemasOptions {
  * A client with the certificates and the password of the client file. A password in the URL has
  * priority.
  */
-export async function registryClient(options: SchemasOptions): Promise<SchemaRegistryClient> {
+export async function registryClient(
+  options: SchemasOptions,
+  maxRetries?: number,
+): Promise<SchemaRegistryClient> {
   const file = new Map(Object.entries(await clientProperties(options)))
   const world = createNodeWorld()
   const url =
@@ -30,6 +33,7 @@ export async function registryClient(options: SchemasOptions): Promise<SchemaReg
     return new SchemaRegistryClient({
       url,
       world,
+      maxRetries,
       basicAuth: inheritedCredentials(file, url, world),
       bearerToken: file.get('bearer.auth.token'),
       tls: /https:/i.test(url) ? tls : undefined,

@@ -19,6 +19,8 @@ export interface Placement {
   keepsPartitions?: boolean
   /** Otherwise a record gets the current time. */
   keepsTimestamps?: boolean
+  /** Otherwise JSON without a schema id is written with the topic's schema, if it has one. */
+  keepsBytes?: boolean
 }
 
 /** All bytes are in base64. */

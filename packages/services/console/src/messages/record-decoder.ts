@@ -219,14 +219,17 @@ export function showHeader({ key, value }: RecordHeader): Header {
   return format === 'hex' ? { key, value: `0x${text}`, isBinary: true } : { key, value: text }
 }
 
-function idHeader({ headers }: RawRecord, part: Part): Buffer | null | undefined {
+function idHeader({ headers }: Pick<RawRecord, 'headers'>, part: Part): Buffer | null | undefined {
   return headers.length === 0
     ? undefined
     : headers.findLast(({ key }) => key === SCHEMA_ID_HEADERS[part])?.value
 }
 
 /** No schema has the id 0, but every small 64-bit number begins like it. */
-function schemaIdOf(raw: RawRecord, part: Part): SchemaId | undefined {
+export function schemaIdOf(
+  raw: Pick<RawRecord, Part | 'headers'>,
+  part: Part,
+): SchemaId | undefined {
   const bytes = raw[part]
   return bytes === null ? undefined : readSchemaId(idHeader(raw, part) ?? bytes) || undefined
 }

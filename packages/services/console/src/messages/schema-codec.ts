@@ -1,9 +1,8 @@
 import { rejectWith } from '@samsa/http'
-import { encodeSchemaId } from '@samsa/protocol'
 import type { SchemaId } from '@samsa/protocol'
-import { compileDecoder, compileEncoder, indexedMessageName, valueOfJson } from '@samsa/schema'
+import { compileDecoder, indexedMessageName } from '@samsa/schema'
 import type { Decoder } from '@samsa/schema'
-import { parseStored, rejectRules } from '@samsa/serde'
+import { jsonWriter, parseStored, rejectRules } from '@samsa/serde'
 import type { SchemaRegistryClient } from '@samsa/serde'
 import { DISPLAY_LIMITS, parseJson, printJson } from '@samsa/values'
 import type { Draft, SchemaHelp } from '../api/api.ts'
@@ -64,14 +63,19 @@ export async function encodeWithSchema(
   ignoresRules: boolean,
 ): Promise<Buffer> {
   if (schemaId === undefined) rejectWith(400, 'The format schema needs a schemaId')
-  const stored = await registry.schemaById(schemaId)
-  if (!ignoresRules) rejectRules(stored, 'WRITE', WAY_OUT)
-  const schema = await parseStored(registry, stored)
-  const { encode, indexes } = compileEncoder(schema, { message: messageName, bigints: true })
-  return encode(
-    valueOfJson(schema, parseJson(text), messageName),
-    Buffer.concat([encodeSchemaId(schemaId), indexes]),
-  )
+  const stored = { ...(await registry.schemaById(schemaId)), id: schemaId }
+  const options = { message: messageName, ignoreRules: ignoresRules, rulesWayOut: WAY_OUT }
+  return (await jsonWriter(registry, stored, options))(parseJson(text))
+}
+
+/** Writes JSON with the latest version of a subject. Null if the user sees no such subject. */
+export async function subjectWriter(
+  registry: SchemaRegistryClient,
+  subject: string,
+  ignoreRules: boolean,
+): Promise<((json: unknown) => Buffer) | null> {
+  const stored = await ifAvailable(registry.version(subject))
+  return stored && (await jsonWriter(registry, stored, { ignoreRules, rulesWayOut: WAY_OUT }))
 }
 
 export async function schemaHelp(

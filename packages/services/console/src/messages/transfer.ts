@@ -1,11 +1,13 @@
-// Export, import and replay. The records keep their bytes.
+// Export, import and replay. The records keep their bytes, unless they lack the target's schema.
 import type { Producer, ProducerRecord } from '@samsa/client'
 import { rejectWith } from '@samsa/http'
 import { counted, messageOf } from '@samsa/stdx'
+import { parseJson } from '@samsa/values'
 import type { ExportedRecord, Input, Output, Placement, Selection } from '../api/api.ts'
 import type { Call } from '../operations/operation.ts'
-import { toHttpStatus } from '../server/failure.ts'
+import { ifAvailable, toHttpStatus } from '../server/failure.ts'
 import { requireCopyable, requireTarget } from './copies.ts'
+import { schemaIdOf } from './record-decoder.ts'
 import type { RawRecord } from './record-run.ts'
 import { isInternalTopic } from './redrive-targets.ts'
 import { allHits, PROGRESS_MS } from './search.ts'
@@ -14,6 +16,8 @@ type Copy = Pick<RawRecord, 'key' | 'value' | 'headers'> & {
   readonly partition?: number
   readonly timestampMs?: number
 }
+
+const UTF8 = new TextDecoder('utf-8', { fatal: true })
 
 export async function* exportRecords(call: Call, selection: Selection): Output<'exportRecords'> {
   for await (const hits of copyableHits(call, selection))
@@ -31,12 +35,18 @@ export async function importRecords(
     placement.keepsPartitions ? Math.max(0, ...partitions) : 0,
   )
   await using producer = call.clients.newProducer()
-  await new Writer(producer, topic, placement).write(records.map(fromExported))
+  await new Writer(call, producer, topic, placement).write(records.map(fromExported))
 }
 
 export async function* replay(
   call: Call,
-  { to, keepsPartitions = false, keepsTimestamps = false, ...selection }: Input<'replay'>,
+  {
+    to,
+    keepsPartitions = false,
+    keepsTimestamps = false,
+    keepsBytes = false,
+    ...selection
+  }: Input<'replay'>,
 ): Output<'replay'> {
   const { clients, site } = call
   const { topic, partitions: chosen = [] } = selection
@@ -45,7 +55,7 @@ export async function* replay(
   const last = chosen.length > 0 ? chosen.reduce((a, b) => Math.max(a, b)) : partitions.length - 1
   await requireOrdinaryTarget(call, to, keepsPartitions ? last : 0)
   await using producer = clients.newProducer()
-  const writer = new Writer(producer, to, { keepsPartitions, keepsTimestamps })
+  const writer = new Writer(call, producer, to, { keepsPartitions, keepsTimestamps, keepsBytes })
   let dueMs = 0
   for await (const hits of copyableHits(call, selection)) {
     await writer.write(hits)
@@ -71,11 +81,14 @@ async function requireOrdinaryTarget(call: Call, topic: string, partition: numbe
 
 class Writer {
   written = 0
+  readonly #call: Call
+  readonly #encoders = new Map<string, ((json: unknown) => Buffer) | null>()
   readonly #producer: Producer
   readonly #topic: string
   readonly #placement: Placement
 
-  constructor(producer: Producer, topic: string, placement: Placement) {
+  constructor(call: Call, producer: Producer, topic: string, placement: Placement) {
+    this.#call = call
     this.#producer = producer
     this.#topic = topic
     this.#placement = placement
@@ -83,15 +96,49 @@ class Writer {
 
   /** Its error says how many records have been acknowledged. */
   async write(copies: readonly Copy[]): Promise<void> {
+    const records: ProducerRecord[] = []
+    for (const copy of copies) {
+      const key = await this.#withSchema(copy, 'key')
+      records.push({ ...this.#toRecord(copy), key, value: await this.#withSchema(copy, 'value') })
+    }
     const outcomes = await Promise.allSettled(
-      copies.map(async (copy) => await this.#producer.send(this.#toRecord(copy))),
+      records.map(async (record) => await this.#producer.send(record)),
     )
     this.written += outcomes.filter(({ status }) => status === 'fulfilled').length
     const failure = outcomes.find((outcome) => outcome.status === 'rejected')
-    if (failure === undefined) return
+    if (failure !== undefined) this.#fail(toHttpStatus(failure.reason), messageOf(failure.reason))
+  }
+
+  /** Consumers of a topic with a subject cannot read a key or value without a schema id. */
+  async #withSchema(copy: Copy, part: 'key' | 'value'): Promise<Buffer | null> {
+    const bytes = copy[part]
+    if (bytes === null || this.#placement.keepsBytes) return bytes
+    if (schemaIdOf(copy, part) !== undefined) return bytes
+    const subject = `${this.#topic}-${part}`
+    try {
+      if (!this.#encoders.has(subject)) {
+        const { clients, site } = this.#call
+        const registry = await ifAvailable(clients.registry())
+        const { subjectWriter } = await import('./schema-codec.ts')
+        const { ignoresRules } = site.settings
+        this.#encoders.set(
+          subject,
+          registry && (await subjectWriter(registry, subject, ignoresRules)),
+        )
+      }
+      return this.#encoders.get(subject)?.(parseJson(UTF8.decode(bytes))) ?? bytes
+    } catch (error) {
+      return this.#fail(
+        400,
+        `A ${part} cannot be written with the schema of ${subject}: ${messageOf(error)}. "Keep the bytes" (keepsBytes) writes it as it is.`,
+      )
+    }
+  }
+
+  #fail(status: number, message: string): never {
     const sofar =
       this.written === 0 ? '' : ` ${counted(this.written, 'other record')} went through.`
-    rejectWith(toHttpStatus(failure.reason), `${messageOf(failure.reason)}${sofar}`)
+    return rejectWith(status, message + sofar)
   }
 
   #toRecord({ key, value, headers, partition, timestampMs = -1 }: Copy): ProducerRecord {

@@ -5,7 +5,11 @@ import { selection } from './messages.ts'
 import { fields, int32, int64, name, optional } from './operation.ts'
 import type { Operations } from './operation.ts'
 
-const placement = { keepsPartitions: optional(v.boolean()), keepsTimestamps: optional(v.boolean()) }
+const placement = {
+  keepsPartitions: optional(v.boolean()),
+  keepsTimestamps: optional(v.boolean()),
+  keepsBytes: optional(v.boolean()),
+}
 /** Node's decoder skips what is not base64. */
 const bytes = v.nullable(
   v.pipe(

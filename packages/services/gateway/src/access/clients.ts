@@ -46,6 +46,10 @@ export class Clients {
     }))
   }
 
+  get hasRegistry(): boolean {
+    return this.#options.registry !== undefined
+  }
+
   schemas(): Promise<Schemas> {
     const registry =
       this.#options.registry ??

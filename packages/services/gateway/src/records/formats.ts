@@ -4,6 +4,7 @@ import { rejectWith } from '@samsa/http'
 import type { Parsed } from '@samsa/http'
 import type { BoundedRecord } from '@samsa/protocol'
 import { checkJsonSize, checkPayloadSize, printJson } from '@samsa/values'
+import * as v from 'valibot'
 import { choice } from '../input.ts'
 import type { Schemas } from './schemas.ts'
 
@@ -11,6 +12,11 @@ const FORMATS = ['text', 'json', 'base64', 'schema'] as const
 export const formatOptions = {
   keyFormat: choice('keyFormat', FORMATS),
   valueFormat: choice('valueFormat', FORMATS),
+}
+/** Without a format, a record is written with the topic's schema if it has one. */
+export const writeFormatOptions = {
+  keyFormat: v.nullish(formatOptions.keyFormat.wrapped),
+  valueFormat: v.nullish(formatOptions.valueFormat.wrapped),
 }
 
 export type Part = 'key' | 'value'

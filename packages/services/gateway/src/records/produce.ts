@@ -12,7 +12,7 @@ import { toHttpError } from '../errors.ts'
 import { freshTopic } from '../fresh-topic.ts'
 import { wholeNumber } from '../input.ts'
 import { bytesIn } from './formats.ts'
-import type { Formats, Part } from './formats.ts'
+import type { Format, Part, writeFormatOptions } from './formats.ts'
 
 const HEADER = 'The value of a header is a string, a number, null or { "base64": "…" }'
 const headerValue = v.union(
@@ -35,7 +35,10 @@ export interface Produced {
   readonly offset: number
 }
 
-type Encode = (given: unknown) => Buffer
+interface Encoder {
+  readonly format: Format
+  readonly encode: (given: unknown) => Buffer
+}
 
 /** An estimate of the bytes of a record besides its content, for quotas. */
 const RECORD_OVERHEAD_BYTES = 10
@@ -50,7 +53,7 @@ export async function produce(
   grant: Grant,
   request: {
     readonly topic: string
-    readonly formats: Formats
+    readonly formats: Parsed<typeof writeFormatOptions>
     readonly records: readonly GivenRecord[]
   },
   socket: Duplex,
@@ -59,13 +62,14 @@ export async function produce(
   const { clients, user } = grant.session
   grant.check('Write', topic)
   const { partitions } = await clients.cluster.topic(topic)
+  const hasKeys = request.records.some(({ key = null }) => key !== null)
   const encoders = {
-    key: await loadEncoder(clients, topic, 'key', formats),
-    value: await loadEncoder(clients, topic, 'value', formats),
+    key: await loadEncoder(clients, topic, 'key', hasKeys ? formats.keyFormat : 'text'),
+    value: await loadEncoder(clients, topic, 'value', formats.valueFormat),
   }
   // A forwarded schema id does not describe the bytes that are encoded here.
   const staleHeaders = (['key', 'value'] as const)
-    .filter((part) => formats[part] === 'schema' || formats[part] === 'json')
+    .filter((part) => encoders[part].format === 'schema' || encoders[part].format === 'json')
     .map((part) => SCHEMA_ID_HEADERS[part])
   const records = request.records.map((given) => buildRecord(topic, given, encoders, staleHeaders))
   const named = Math.max(...records.map(({ partition = 0 }) => partition))
@@ -100,25 +104,33 @@ async function loadEncoder(
   clients: Clients,
   topic: string,
   part: Part,
-  formats: Formats,
-): Promise<Encode> {
-  const format = formats[part]
-  return format === 'schema'
-    ? await (await clients.schemas()).encoder(topic, part)
-    : (given) => bytesIn(part, given, format)
+  chosen: Format | null | undefined,
+): Promise<Encoder> {
+  const format = chosen ?? (clients.hasRegistry ? 'schema' : 'text')
+  if (format !== 'schema') return { format, encode: (given) => bytesIn(part, given, format) }
+  const subject = `${topic}-${part}`
+  const schemas = await clients.schemas()
+  const encode = await schemas.encoder(subject).catch((error: unknown) => {
+    const { status, message } = toHttpError(error)
+    return rejectWith(status, chosen ? message : `${message}. ${part}Format=text needs no schema`)
+  })
+  if (encode !== undefined) return { format, encode }
+  if (!chosen) return await loadEncoder(clients, topic, part, 'text')
+  schemas.forget(subject)
+  return rejectWith(404, `The schema registry has no subject ${subject}`)
 }
 
 function buildRecord(
   topic: string,
   given: GivenRecord,
-  encoders: Readonly<Record<Part, Encode>>,
+  encoders: Readonly<Record<Part, Encoder>>,
   staleHeaders: readonly string[],
 ): ProducerRecord {
   const { key = null, value, headers = {}, partition, timestamp: timestampMs } = given
   return {
     topic,
-    key: key === null ? null : encoders.key(key),
-    value: value === null ? null : encoders.value(value),
+    key: key === null ? null : encoders.key.encode(key),
+    value: value === null ? null : encoders.value.encode(value),
     headers: Object.entries(headers)
       .filter(([name]) => !staleHeaders.includes(name))
       .map(buildHeader),

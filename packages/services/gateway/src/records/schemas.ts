@@ -1,11 +1,17 @@
 import { rejectWith } from '@samsa/http'
 import type { Clock, Web, World } from '@samsa/ports'
-import { encodeSchemaId } from '@samsa/protocol'
 import type { BoundedRecord } from '@samsa/protocol'
-import { compileDisplayDecoder, compileEncoder, valueOfJson } from '@samsa/schema'
-import { parseStored, RegistryError, schemaDeserializer, SchemaRegistryClient } from '@samsa/serde'
+import { compileDisplayDecoder, InvalidSchemaError } from '@samsa/schema'
+import {
+  jsonWriter,
+  RegistryError,
+  RegistryUnavailableError,
+  schemaDeserializer,
+  SchemaRegistryClient,
+  unlessMissing,
+} from '@samsa/serde'
 import type { SchemaDeserializer } from '@samsa/serde'
-import { present } from '@samsa/stdx'
+import { messageOf, present } from '@samsa/stdx'
 import { IGNORE_RULES_KEY } from '../options.ts'
 import type { GatewayOptions } from '../options.ts'
 import type { Part } from './formats.ts'
@@ -24,8 +30,7 @@ export class Schemas {
   readonly #ignoreRules: boolean
   readonly #registry: SchemaRegistryClient
   readonly #deserializer: SchemaDeserializer<unknown>
-  readonly #encoders = new Map<string, Promise<Encode>>()
-  #forgetAtMs = 0
+  readonly #encoders = new Map<string, { encoder: Promise<Encode | undefined>; untilMs: number }>()
 
   /** The registry gets the client's `authorization`, and applies its ACLs. */
   constructor(
@@ -77,38 +82,41 @@ export class Schemas {
     }
   }
 
-  /** For the latest version of the topic's subject. */
-  encoder(topic: string, part: Part): Promise<Encode> {
-    if (this.#clock.monotonicMs() >= this.#forgetAtMs) {
-      this.#encoders.clear()
-      this.#forgetAtMs = this.#clock.monotonicMs() + LATEST_MS
-    }
-    const subject = `${topic}-${part}`
-    const encoder = this.#encoders.get(subject) ?? this.#load(subject)
-    this.#encoders.set(subject, encoder)
-    encoder.catch(() => this.#encoders.delete(subject))
+  /**
+   * For the latest version of a subject; undefined if there is none. While the registry is not
+   * available, its last response counts.
+   */
+  encoder(subject: string): Promise<Encode | undefined> {
+    const nowMs = this.#clock.monotonicMs()
+    const known = this.#encoders.get(subject)
+    if (known !== undefined && nowMs < known.untilMs) return known.encoder
+    const encoder = this.#load(subject).catch((error: unknown) => {
+      if (known !== undefined && error instanceof RegistryUnavailableError) return known.encoder
+      this.forget(subject)
+      return error instanceof InvalidSchemaError ? rejectWith(400, error.message) : passOn(error)
+    })
+    this.#encoders.set(subject, { encoder, untilMs: nowMs + LATEST_MS })
     return encoder
   }
 
-  async #load(subject: string): Promise<Encode> {
-    const stored = await this.#registry.version(subject).catch(passOn)
-    const hasRules = Object.values(stored.ruleSet ?? {}).flat().length > 0
-    if (hasRules && !this.#ignoreRules)
-      rejectWith(
-        400,
-        `The schema of ${subject} has rules, which the gateway does not execute. ` +
-          `Its setting ${IGNORE_RULES_KEY} continues without them`,
-      )
-    const schema = await parseStored(this.#registry, stored)
-    const { encode, indexes } = compileEncoder(schema, { bigints: true })
-    const prefix = Buffer.concat([encodeSchemaId(stored.id), indexes])
+  forget(subject: string): void {
+    this.#encoders.delete(subject)
+  }
+
+  async #load(subject: string): Promise<Encode | undefined> {
+    const stored = await unlessMissing(this.#registry.version(subject))
+    if (stored === undefined) return undefined
+    const write = await jsonWriter(this.#registry, stored, {
+      ignoreRules: this.#ignoreRules,
+      rulesWayOut: `The gateway's setting ${IGNORE_RULES_KEY} continues without them`,
+    })
     return (json) => {
       try {
-        return encode(valueOfJson(schema, json), prefix)
+        return write(json)
       } catch (error) {
         return rejectWith(
           400,
-          `The record does not match the schema of ${subject}: ${(error as Error).message}`,
+          `The record does not match the schema of ${subject}: ${messageOf(error)}`,
         )
       }
     }

@@ -8,7 +8,7 @@ import type { Grant } from '../access/session.ts'
 import type { Context } from '../context.ts'
 import { toHttpError } from '../errors.ts'
 import { decodeMessage, fields, parse, parseMessage, topicSchema, wholeNumber } from '../input.ts'
-import { formatOptions, formatsIn } from '../records/formats.ts'
+import { writeFormatOptions } from '../records/formats.ts'
 import { produce, recordFields } from '../records/produce.ts'
 import type { Encoding } from './shared-writes.ts'
 import { buildStreamRequest, streamOptions } from './stream-request.ts'
@@ -32,7 +32,7 @@ const unsubscribeMessage = messageSchema('unsubscribe', {})
 const produceMessage = messageSchema('produce', {
   topic: topicSchema,
   ...recordFields,
-  ...formatOptions,
+  ...writeFormatOptions,
 })
 
 /**
@@ -151,7 +151,7 @@ export class SocketClient {
 
   async #produce(id: Id, message: unknown): Promise<void> {
     const record = parse(produceMessage, message)
-    const request = { topic: record.topic, formats: formatsIn(record), records: [record] }
+    const request = { topic: record.topic, formats: record, records: [record] }
     const sent = this.#sends.run(() => produce(this.#context, this.#grant, request, this.#stream))
     const outcome = await (await sent)[0]
     if (outcome instanceof HttpError) throw outcome

@@ -1,17 +1,29 @@
 import type { ProducerRecord } from '@samsa/client'
-import { payloadColumns, planInsert, rowSerde, writesNull } from '@samsa/streaming-sql'
+import {
+  payloadColumns,
+  planInsert,
+  rejectUnframedWrites,
+  rowSerde,
+  writesNull,
+} from '@samsa/streaming-sql'
 import type { PlannedInsert, RecordPart, Row, Source, StatementOf } from '@samsa/streaming-sql'
 import type { Serde } from '@samsa/streams'
 import { onTopic } from '../access/rights.ts'
 import type { Session } from '../session.ts'
 
+/** So that not every INSERT asks the registry whether its topic has got a subject. */
+const checkedUntilMs = new WeakMap<Source, number>()
+const CHECKED_MS = 10_000
+
 /** Turns the rows of a stream or a table into records. */
 export class RowEncoder {
+  readonly #session: Session
   readonly #source: Source
   readonly #serdes: Record<RecordPart, Serde<Row>>
 
-  constructor({ user }: Session, source: Source) {
-    const { registry } = user.clients
+  constructor(session: Session, source: Source) {
+    const { registry } = session.user.clients
+    this.#session = session
     this.#source = source
     this.#serdes = {
       key: rowSerde(source.keyFormat, source.keys, { part: 'key', registry }),
@@ -21,6 +33,11 @@ export class RowEncoder {
 
   /** Loads the schemas. */
   async prepare(): Promise<void> {
+    const { clock } = this.#session.context.world
+    if (clock.monotonicMs() >= (checkedUntilMs.get(this.#source) ?? 0)) {
+      await rejectUnframedWrites(this.#source, this.#session.user.clients.registry)
+      checkedUntilMs.set(this.#source, clock.monotonicMs() + CHECKED_MS)
+    }
     await this.#serdes.key.prepareTopic?.(this.#source.topic, true)
     await this.#serdes.value.prepareTopic?.(this.#source.topic, false)
   }

@@ -7,6 +7,7 @@ import {
   planChange,
   planQuery,
   planSources,
+  rejectUnframedWrites,
   sourceNames,
   SqlError,
 } from '@samsa/streaming-sql'
@@ -151,6 +152,8 @@ async function admitQuery(session: Session, query: PersistentQuery): Promise<str
       403,
       `${denied(author, missing).message}. A persistent query outlives your token, so the groups in that do not count`,
     )
+  const { sink } = query.plan
+  if (sink !== undefined) await rejectUnframedWrites(sink, planningContext(session).registry)
   const sources = planSources(query.plan)
   const lookUp = new TopicMasks(settings.masks, own.admin)
   await requireKnownMasks(session, lookUp, sources)

@@ -187,6 +187,7 @@ function PlacementFields() {
     <div>
       <Checkbox label="Keep the partitions" name="keepsPartitions" defaultChecked />
       <Checkbox label="Keep the timestamps (retention counts from them)" name="keepsTimestamps" />
+      <Checkbox label="Keep the bytes, even without a schema id" name="keepsBytes" />
     </div>
   )
 }
@@ -195,5 +196,6 @@ function readPlacement(form: Entries): Placement {
   return {
     keepsPartitions: form.has('keepsPartitions'),
     keepsTimestamps: form.has('keepsTimestamps'),
+    keepsBytes: form.has('keepsBytes'),
   }
 }

@@ -44,7 +44,7 @@ const lazySchemas: Plugin = {
   transform: {
     order: 'pre',
     filter: { id: /schema-package\.ts$/ },
-    handler: (code) => code.replace('createRequire(import.meta.url)(', 'require('),
+    handler: (code) => code.replaceAll('createRequire(import.meta.url)(', 'require('),
   },
 }
 

@@ -11,7 +11,7 @@ import { isStruct } from '../values/column-type.ts'
 import type { ColumnType } from '../values/column-type.ts'
 import { inferredType } from '../values/json.ts'
 import { schemas } from '../values/schema-package.ts'
-import { typeOfSchema } from '../values/schema-types.ts'
+import { cellValueMapper, toColumnType } from '../values/schema-types.ts'
 import { host, warn } from './host.ts'
 
 /** Binary numbers look like schema ids, so a topic can seem to have millions of schemas. */
@@ -24,6 +24,8 @@ interface Format {
   /** Returns the value in the shape of the newest schema. */
   readonly decode: Decoder
   readonly decodeAsWritten: Decoder
+  /** Its fields can be read without the schema. */
+  readonly isPlainJson: boolean
   /** Undefined if the schema leaves it to the values. */
   readonly type: ColumnType | undefined
 }
@@ -58,7 +60,7 @@ export class PartDecoder {
   registeredType(): ColumnType | undefined {
     try {
       const schema = this.#latestSchema()
-      return schema && typeOfSchema(schema, undefined)
+      return schema && toColumnType(schemas().dataTypeOf(schema))
     } catch {
       this.#latest = undefined
       return undefined
@@ -99,8 +101,7 @@ export class PartDecoder {
   jsonPrefixBytes(bytes: Buffer, at: number, length: number): number {
     const id = readSchemaId(bytes, at, length)
     if (id === undefined) return 0
-    const writer = this.#writers.get(id)
-    const isJson = writer?.schema.type === 'JSON' && writer.formats.size > 0
+    const isJson = this.#writers.get(id)?.formats.get(undefined)?.isPlainJson === true
     return isJson ? schemaIdBytes(id) : 0
   }
 
@@ -174,10 +175,16 @@ export class PartDecoder {
       reader.text === schema.text
         ? own
         : schemas().compileDecoder(schema, { ...options, reader, message })
-    const type = typeOfSchema(reader, message)
-    const isFreeFormJson = schema.type === 'JSON' && isStruct(type) && type.fields.size === 0
+    const type = toColumnType(schemas().dataTypeOf(reader, message))
+    const isJson = schema.type === 'JSON'
+    // The writer's schema knows the units. The reader's knows those of its defaults.
+    const mappers = (resolved === own || isJson ? [schema] : [schema, reader]).flatMap(
+      (version) => cellValueMapper(schemas().dataTypeOf(version, message), isJson) ?? [],
+    )
+    const isFreeFormJson = isJson && isStruct(type) && type.fields.size === 0
     const format: Format = {
-      decode: resolved === own ? own : withFallback(resolved, own),
+      decode: mappers.reduce(withMapper, resolved === own ? own : withFallback(resolved, own)),
+      isPlainJson: isJson && mappers.length === 0,
       decodeAsWritten: options.logicalTypes
         ? own
         : schemas().compileDecoder(schema, { maxElements: MAX_PROCESSED_ELEMENTS }),
@@ -227,4 +234,8 @@ function withFallback(resolved: Decoder, own: Decoder): Decoder {
       return own(bytes, start, indexes)
     }
   }
+}
+
+function withMapper(decode: Decoder, map: (value: unknown) => unknown): Decoder {
+  return (bytes, start, indexes) => map(decode(bytes, start, indexes))
 }

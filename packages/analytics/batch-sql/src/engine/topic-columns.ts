@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer'
 import { InvalidValueError } from '@samsa/schema/values'
+import { fieldReader } from '@samsa/values/types'
 import type { QueryOptions, Range } from '../calls.ts'
-import { fieldReader } from '../values/cells.ts'
 import { freeName, isStruct, merged } from '../values/column-type.ts'
 import type { ColumnType } from '../values/column-type.ts'
 import { PartDecoder } from './part-decoder.ts'
@@ -81,7 +81,7 @@ export class TopicColumns {
     ]
     const taken = new Set(['_value', ...metadata.map(({ name }) => name)])
     for (const [name, type] of fields) {
-      const read = fieldReader(name)
+      const read = fieldReader({ name })
       this.all.push({
         name: freeName(name, taken),
         type,

@@ -1,15 +1,17 @@
 // Converts decoded values to cells, which have DuckDB's units: days, microseconds, unscaled
 // decimals. A struct becomes an array of its fields' cells, and a map an array of pairs.
 import { formatDecimal, toUnscaled } from '@samsa/schema/values'
-import { isPlainObject } from '@samsa/stdx'
-import { isDay, printJson } from '@samsa/values'
+import { isPlainObject, unlessThrown } from '@samsa/stdx'
+import { printJson } from '@samsa/values'
+import { DAY_MS } from '@samsa/values/time'
+import { fieldReader, readTime } from '@samsa/values/types'
+import type { TimeType, TimeUnit } from '@samsa/values/types'
 import type { ColumnType, Scalar } from './column-type.ts'
 import { microsOfText } from './json.ts'
 
 /** Returns null for null and undefined, and undefined for a value that does not fit. */
 export type ToCell = (value: unknown) => unknown
 
-const DAY_MS = 86_400_000
 const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i
 
 const asLong = (value: bigint): bigint | undefined =>
@@ -17,31 +19,36 @@ const asLong = (value: bigint): bigint | undefined =>
 const asNumber: ToCell = (value) =>
   typeof value === 'number' || typeof value === 'bigint' ? Number(value) : undefined
 
-const asMicros: ToCell = (value) => {
-  if (value instanceof Date) return BigInt(value.getTime()) * 1000n
-  if (typeof value === 'bigint') return asLong(value)
-  if (typeof value === 'string') return microsOfText(value)
-  // google.protobuf.Timestamp
-  const { seconds, nanos } = value as { seconds?: unknown; nanos?: unknown }
-  return typeof seconds === 'bigint' && typeof nanos === 'number'
-    ? asLong(seconds * 1_000_000n + BigInt(Math.floor(nanos / 1000)))
-    : undefined
+/** Undefined for what is no such time. */
+function toCount(time: TimeType, value: unknown, unit = time.unit): bigint | undefined {
+  return unlessThrown(() => BigInt(readTime(time, value, unit)))
+}
+
+/** DuckDB's `infinity` is the largest number of a type. */
+function asInfinity(value: unknown): number {
+  return value === 'infinity' ? 1 : value === '-infinity' ? -1 : 0
+}
+
+function timestampIn(unit: TimeUnit): ToCell {
+  const time: TimeType = { kind: 'timestamp', unit }
+  return (value) => {
+    if (typeof value === 'number') return undefined
+    if (asInfinity(value) !== 0) return BigInt(asInfinity(value)) * (2n ** 63n - 1n)
+    if (typeof value === 'string' && unit === 'micros') return microsOfText(value)
+    const count = toCount(time, value)
+    return count === undefined ? undefined : asLong(count)
+  }
 }
 
 function asDays(value: unknown): number | null | undefined {
-  let ms =
-    value instanceof Date
-      ? value.getTime()
-      : typeof value === 'string' && isDay(value)
-        ? Date.parse(value)
-        : NaN
-  if (isPlainObject(value)) {
-    // google.type.Date, in which 0 means that a part is not given.
-    const { year, month, day } = value as Record<string, number>
-    if (year === 0 || month === 0 || day === 0) return null
-    ms = new Date(0).setUTCFullYear(year ?? NaN, (month ?? NaN) - 1, day)
-  }
-  return ms % DAY_MS === 0 ? ms / DAY_MS : undefined
+  if (asInfinity(value) !== 0) return asInfinity(value) * (2 ** 31 - 1)
+  // google.type.Date, in which 0 means that a part is not given.
+  if (isPlainObject(value) && Object.values(value).includes(0)) return null
+  if (typeof value === 'number' || typeof value === 'bigint') return undefined
+  const ms =
+    value instanceof Date ? value.getTime() : toCount({ kind: 'date', unit: 'millis' }, value)
+  const days = Number(ms) / DAY_MS
+  return (days | 0) === days ? days : undefined
 }
 
 /** JSON.stringify escapes a surrogate only if it is alone. An escaped backslash is skipped. */
@@ -78,13 +85,13 @@ const SCALARS: Readonly<Record<Scalar, ToCell>> = {
       : undefined,
   date: asDays,
   time(value) {
-    const micros =
-      typeof value === 'number' ? value * 1000 : typeof value === 'bigint' ? Number(value) : NaN
+    const unit = typeof value === 'number' ? 'millis' : 'micros'
+    const micros = Number(toCount({ kind: 'time', unit }, value, 'micros'))
     return Number.isInteger(micros) && micros >= 0 && micros <= DAY_MS * 1000 ? micros : undefined
   },
-  timestamp: asMicros,
-  timestamptz: asMicros,
-  timestamp_ns: (value) => (typeof value === 'bigint' ? asLong(value) : undefined),
+  timestamp: timestampIn('micros'),
+  timestamptz: timestampIn('micros'),
+  timestamp_ns: timestampIn('nanos'),
   json: asJson,
 }
 
@@ -106,27 +113,25 @@ function forPresent(type: ColumnType): ToCell {
   }
   if (type.kind === 'map') {
     const item = cellConverter(type.values)
-    return (value) =>
-      isPlainObject(value)
-        ? ifAllFit(Object.entries(value).map(([key, member]) => ifAllFit([key, item(member)])))
+    const toPair = ([key, member]: unknown[]) =>
+      typeof key === 'string' ? ifAllFit([key, item(member)]) : undefined
+    return (map) => {
+      if (isPlainObject(map)) return ifAllFit(Object.entries(map).map(toPair))
+      // Connect and streaming SQL store a map as a list of its entries.
+      return Array.isArray(map)
+        ? ifAllFit(map.map((entry) => toPair([entry?.key, entry?.value])))
         : undefined
+    }
   }
   if (type.fields.size === 0) return asJson
   const fields = Array.from(type.fields, ([name, inner]) => ({
-    read: fieldReader(name),
+    read: fieldReader({ name }),
     convert: cellConverter(inner),
   }))
   return (value) =>
     isPlainObject(value)
       ? ifAllFit(fields.map(({ read, convert }) => convert(read(value))))
       : undefined
-}
-
-/** A missing field with a name such as `constructor` must not be found in the prototype. */
-export function fieldReader(name: string): (object: Readonly<Record<string, unknown>>) => unknown {
-  return name in Object.prototype
-    ? (object) => (Object.hasOwn(object, name) ? object[name] : undefined)
-    : (object) => object[name]
 }
 
 function asUnscaled(value: unknown, precision: number, scale: number): bigint | undefined {

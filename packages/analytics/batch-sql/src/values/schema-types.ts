@@ -1,162 +1,111 @@
 // The SQL types of schemas. A type that contains itself is JSON from its second level on.
-import type { AvroType, ProtoField, ProtoMessage, ProtoScalar, Schema, Shape } from '@samsa/schema'
-import { MAX_DEPTH, MAX_PRECISION, merged, buildStruct } from './column-type.ts'
+import { logicalTypeOf, readBytes, textReader, TypeWalk, valueMapper } from '@samsa/values/types'
+import type { DataType } from '@samsa/values/types'
+import { buildStruct, MAX_DEPTH, MAX_PRECISION, merged } from './column-type.ts'
 import type { ColumnType } from './column-type.ts'
 import { inferredType } from './json.ts'
-import { schemas } from './schema-package.ts'
 
-const AVRO_TYPES = {
+const SCALARS = {
   null: 'unknown',
   boolean: 'boolean',
-  int: 'int',
-  long: 'long',
-  float: 'float',
-  double: 'double',
-  bytes: 'bytes',
-  fixed: 'bytes',
+  int8: 'int',
+  int16: 'int',
+  int32: 'int',
+  uint32: 'long',
+  int64: 'long',
+  uint64: { kind: 'decimal', precision: 20, scale: 0 },
+  float32: 'float',
+  float64: 'double',
   string: 'string',
-  enum: 'string',
+  bytes: 'bytes',
 } as const
 
-const AVRO_LOGICAL_TYPES: ReadonlyMap<string, ColumnType> = new Map<string, ColumnType>([
-  ['int date', 'date'],
-  ['int time-millis', 'time'],
-  ['long time-micros', 'time'],
-  ['long timestamp-millis', 'timestamptz'],
-  ['long timestamp-micros', 'timestamptz'],
-  ['long timestamp-nanos', 'timestamp_ns'],
-  ['long local-timestamp-millis', 'timestamp'],
-  ['long local-timestamp-micros', 'timestamp'],
-  ['long local-timestamp-nanos', 'timestamp_ns'],
-  ['string uuid', 'uuid'],
-  ['bytes big-decimal', 'string'],
-])
-
-const UNSIGNED_LONG: ColumnType = { kind: 'decimal', precision: 20, scale: 0 }
-const PROTOBUF_TYPES: Readonly<Record<ProtoScalar, ColumnType>> = {
-  double: 'double',
-  float: 'float',
-  int32: 'int',
-  sint32: 'int',
-  sfixed32: 'int',
-  uint32: 'long',
-  fixed32: 'long',
-  int64: 'long',
-  sint64: 'long',
-  sfixed64: 'long',
-  uint64: UNSIGNED_LONG,
-  fixed64: UNSIGNED_LONG,
-  bool: 'boolean',
-  string: 'string',
-  bytes: 'bytes',
-}
-
-const PROTOBUF_MESSAGES: ReadonlyMap<string, ColumnType> = new Map<string, ColumnType>([
-  ['google.protobuf.Timestamp', 'timestamptz'],
-  ['google.type.Date', 'date'],
-  // Each value has a scale of its own.
-  ['confluent.type.Decimal', { kind: 'decimal', precision: MAX_PRECISION, scale: 9 }],
-])
-
-export function typeOfSchema(schema: Schema, message: string | undefined): ColumnType {
-  if (schema.type === 'AVRO') return ofAvro(schema.root, [])
-  return schema.type === 'JSON'
-    ? ofShape(schemas().buildShape(schema), [])
-    : ofMessage(schemas().findMessage(schema, message).message, [])
-}
-
-const isTooDeep = (node: object, parents: readonly object[]): boolean =>
-  parents.length >= 2 * MAX_DEPTH || parents.includes(node)
-
-function ofAvro(type: AvroType, parents: readonly AvroType[]): ColumnType {
-  if (isTooDeep(type, parents)) return 'json'
-  const inner = (child: AvroType): ColumnType => ofAvro(child, [...parents, type])
-  if (type.kind === 'union') {
-    const isTagged = type.branches.filter(({ kind }) => kind === 'record').length > 1
-    return type.branches
-      .map(inner)
-      .reduce(merged, isTagged ? buildStruct([['$type', 'string']]) : 'unknown')
-  }
-  if (type.kind === 'record')
-    return buildStruct(type.fields.map((field) => [field.name, inner(field.type)]))
-  if (type.kind === 'array') return { kind: 'list', items: inner(type.items) }
-  if (type.kind === 'map') return { kind: 'map', values: inner(type.values) }
-  const [logicalType, precision, scale] = ['logicalType', 'precision', 'scale'].map((name) =>
-    schemas().plainJson(type.properties.get(name) ?? null),
-  )
-  const logical = AVRO_LOGICAL_TYPES.get(`${type.kind} ${String(logicalType)}`)
-  if (logical !== undefined || schemas().createConversion(type) === undefined)
-    return logical ?? AVRO_TYPES[type.kind]
-  if (logicalType !== 'decimal')
-    return logicalType === 'uuid' ? 'uuid' : inferredType({ months: 0, days: 0, milliseconds: 0 })
-  return Number(scale) > MAX_PRECISION
-    ? 'string'
-    : {
-        kind: 'decimal',
-        precision: Math.min(Number(precision), MAX_PRECISION),
-        scale: Number(scale),
-      }
-}
-
-function ofMessage(message: ProtoMessage, parents: readonly ProtoMessage[]): ColumnType {
-  if (isTooDeep(message, parents)) return 'json'
-  const ofField = ({ type, cardinality }: ProtoField): ColumnType => {
-    const single =
-      typeof type === 'string'
-        ? PROTOBUF_TYPES[type]
-        : type.kind === 'enum'
-          ? 'string'
-          : ofMessage(type, [...parents, message])
-    return cardinality === 'map'
-      ? { kind: 'map', values: single }
-      : cardinality === 'repeated'
-        ? { kind: 'list', items: single }
-        : single
-  }
-  return (
-    PROTOBUF_MESSAGES.get(message.name) ??
-    buildStruct(message.fields.map((field) => [field.name, ofField(field)]))
-  )
-}
-
 /** `unknown` where the schema allows everything. */
-function ofShape(shape: Shape, parents: readonly Shape[]): ColumnType {
-  if (isTooDeep(shape, parents)) return 'json'
-  const inner = (child: Shape | undefined): ColumnType =>
-    child === undefined ? 'unknown' : ofShape(child, [...parents, shape])
-  switch (shape.kind) {
-    case 'ref':
-      return inner(shape.target())
-    case 'boolean':
-      return 'boolean'
-    case 'number':
-      return shape.integer ? 'long' : 'double'
-    case 'string': {
-      const format = shape.node instanceof Map ? shape.node.get('format') : undefined
-      return format === 'date-time'
-        ? 'timestamptz'
-        : format === 'date' || format === 'uuid'
-          ? format
-          : 'string'
-    }
-    case 'enum':
-    case 'const':
-      return shape.values
-        .map((value) => inferredType(schemas().plainJson(value)))
-        .reduce(merged, 'unknown')
+export function toColumnType(type: DataType, walk = new TypeWalk(), depth = 0): ColumnType {
+  const inner = (child: DataType): ColumnType => toColumnType(child, walk, depth + 1)
+  const visit = (): ColumnType => logicalColumn(type) ?? storedColumn(type, inner)
+  return (depth < 2 * MAX_DEPTH ? walk.enter(type, visit) : undefined) ?? 'json'
+}
+
+function storedColumn(type: DataType, inner: (child: DataType) => ColumnType): ColumnType {
+  switch (type.type) {
+    case 'any':
+      return type.isObject === true ? buildStruct([]) : 'unknown'
     case 'array':
-      return { kind: 'list', items: [...shape.tuple, shape.items].map(inner).reduce(merged) }
-    case 'object': {
-      const values = shape.properties.size === 0 ? inner(shape.additional) : 'unknown'
-      return values === 'unknown'
-        ? buildStruct(Array.from(shape.properties, ([name, child]) => [name, inner(child)]))
-        : { kind: 'map', values }
+      return { kind: 'list', items: inner(type.items) }
+    case 'map': {
+      const isList = type.entry !== undefined && type.keys.type !== 'string'
+      if (isList) return { kind: 'list', items: inner(type.entry) }
+      const values = inner(type.values)
+      return values === 'unknown' ? buildStruct([]) : { kind: 'map', values }
     }
-    case 'allOf':
-    case 'anyOf':
-    case 'oneOf':
-      return shape.members.map(inner).reduce(merged, 'unknown')
+    case 'struct':
+      if (type.isWrapper === true) return inner(type.fields[0]!.schema)
+      return buildStruct(type.fields.map(({ name, schema }) => [name, inner(schema)]))
+    case 'union': {
+      const branches = type.fields.map(({ schema }) => schema)
+      const records = branches.filter(
+        (branch) => 'fields' in branch && branch.formatName !== undefined,
+      )
+      const tag = records.length > 1 ? buildStruct([['$type', 'string']]) : 'unknown'
+      return branches.map(inner).reduce(merged, tag)
+    }
     default:
-      return 'unknown'
+      return SCALARS[type.type]
   }
+}
+
+function logicalColumn(type: DataType): ColumnType | undefined {
+  const logical = logicalTypeOf(type)
+  const isMessage = type.type === 'struct' && type.logical !== undefined
+  switch (logical?.kind) {
+    case 'decimal': {
+      // If each value has its own scale, only text holds them all.
+      const { precision = MAX_PRECISION, scale = isMessage ? 9 : Infinity } = logical
+      if (scale > MAX_PRECISION) return 'string'
+      const digits = Math.max(precision - Math.min(scale, 0), scale)
+      return {
+        kind: 'decimal',
+        precision: Math.min(digits, MAX_PRECISION),
+        scale: Math.max(scale, 0),
+      }
+    }
+    case 'timestamp':
+      if (logical.unit === 'nanos' && type.type === 'int64') return 'timestamp_ns'
+      return logical.isZoned === true ? 'timestamptz' : 'timestamp'
+    case 'time':
+      return logical.isZoned === true ? undefined : 'time'
+    case 'date':
+    case 'uuid':
+      return logical.kind
+    case 'duration':
+      return isMessage ? undefined : 'string'
+    case 'interval':
+      return type.type === 'bytes'
+        ? inferredType({ months: 0, days: 0, milliseconds: 0 })
+        : undefined
+    default:
+      return undefined
+  }
+}
+
+/**
+ * Returns what prepares decoded values for their cells, if they need that. A number or bytes that
+ * only a name of Connect explains become text, which means the same under each version of a schema.
+ */
+export function cellValueMapper(
+  root: DataType,
+  isJson: boolean,
+): ((value: unknown) => unknown) | undefined {
+  function choose(type: DataType): ((value: unknown) => unknown) | undefined {
+    if (type.type === 'struct' && type.isWrapper === true) {
+      const convert = choose(type.fields[0]!.schema) ?? ((value) => value)
+      return (wrapper) => convert((wrapper as { value?: unknown }).value ?? wrapper)
+    }
+    if (type.logical !== undefined) return undefined
+    const read = textReader(type)
+    if (isJson) return read ?? (type.type === 'bytes' ? readBytes : undefined)
+    return read && ((value) => (typeof value === 'string' ? value : read(value)))
+  }
+  return valueMapper(root, choose, { restoresNulls: true })
 }

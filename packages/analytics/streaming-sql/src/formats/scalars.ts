@@ -1,7 +1,7 @@
 // Numbers and bytes from text, for the formats that are text. A value that would change is an
 // error. Errors never show the value, since those who read them may not be allowed to see it.
 import { fail } from '@samsa/schema/values'
-import { Decimal, fromTwosComplement } from '@samsa/values/decimal'
+import { Decimal } from '@samsa/values/decimal'
 import { DAY_MS } from '@samsa/values/time'
 import { printType } from '../types/sql-type.ts'
 import type { SqlType } from '../types/sql-type.ts'
@@ -10,8 +10,6 @@ import { toLong } from '../types/value.ts'
 import type { Long, Value } from '../types/value.ts'
 
 const MAX_INTEGER = 2 ** 31 - 1
-/** Keeps the work for one number small. */
-const MAX_DIGITS = 1000
 const DOUBLE_TEXT = /^[-+]?(?:(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][-+]?\d+)?|NaN|Infinity)$/
 const BASE64 = /^[A-Za-z\d+/]*={0,2}$/
 
@@ -94,12 +92,6 @@ export function scalarParser(type: SqlType): (text: string) => Value {
       return (text) => check(parseLong(text))
     }
   }
-}
-
-/** Reads an integer in two's complement, as Avro and Protobuf have it. */
-export function decimalFromBytes(bytes: Uint8Array, scale: number): Decimal {
-  if (Math.max(bytes.length, Math.abs(scale)) > MAX_DIGITS) fail('the decimal is too long')
-  return new Decimal(fromTwosComplement(bytes), scale).rescale(scale)
 }
 
 /** The reverse of `scalarParser`, for values that are not NULL. */

@@ -4,12 +4,11 @@ import type { Schema } from '@samsa/schema'
 import { parseStored, unlessMissing } from '@samsa/serde'
 import type { SchemaInfo, SchemaRegistryClient } from '@samsa/serde'
 import { SqlError } from '../sql-error.ts'
-import { STRING } from '../types/sql-type.ts'
 import type { Field, SqlType } from '../types/sql-type.ts'
 import { usesRegistry, withWrapping } from './features.ts'
 import type { Format, RecordPart } from './format.ts'
+import { schemaSqlType } from './registry/column-types.ts'
 import { AVRO_NAMESPACE, ownSchema, schemaTypeOf } from './registry/own-schema.ts'
-import { schemaSqlType } from './registry/payloads.ts'
 import { subjectName } from './registry/registry-serde.ts'
 
 export interface InferredColumns {
@@ -89,11 +88,9 @@ function readType(schema: Schema, message: string | undefined, part: RecordPart)
   }
 }
 
-/** The keys of a map are always strings. */
 function columnType(type: SqlType, keepsCase: boolean): SqlType {
   if (type.kind === 'ARRAY') return { kind: 'ARRAY', item: columnType(type.item, keepsCase) }
-  if (type.kind === 'MAP')
-    return { kind: 'MAP', key: STRING, value: columnType(type.value, keepsCase) }
+  if (type.kind === 'MAP') return { ...type, value: columnType(type.value, keepsCase) }
   if (type.kind !== 'STRUCT') return type
   const fields = type.fields.map((field) => ({
     name: keepsCase ? field.name : field.name.toUpperCase(),

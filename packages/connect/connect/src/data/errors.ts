@@ -1,4 +1,5 @@
 import { DecimalError } from '@samsa/values/decimal'
+import { within } from '@samsa/values/errors'
 
 /** A failure in a connector, converter or transform. */
 export class ConnectError extends Error {
@@ -34,7 +35,7 @@ export function javaClassOf(error: Error): string {
 /** Names the field in a DataError that passes through it. */
 export function inField(error: unknown, name: string | undefined): unknown {
   if (error instanceof DataError) error.message += ` (in field ${name})`
-  return error
+  return within(error, name)
 }
 
 /**

@@ -1,3 +1,5 @@
+import { logicalNames } from '@samsa/values/types'
+import type { LogicalType } from '@samsa/values/types'
 import { DataError } from './errors.ts'
 import type { Value } from './value.ts'
 
@@ -16,6 +18,11 @@ export interface SchemaOptions {
   readonly parameters?: Readonly<Record<string, string>> | undefined
   /** The value of a required field that has none, and the default of a sink's new column. */
   readonly defaultValue?: Value | undefined
+  /**
+   * What the values mean by the format that they were read from, if Connect has no name for it, as
+   * for Avro's `timestamp-micros`. Sinks choose columns by it. No converter writes it.
+   */
+  readonly logical?: LogicalType | undefined
 }
 
 interface Described extends SchemaOptions {
@@ -56,13 +63,7 @@ export interface Field {
  */
 export type Schema = PrimitiveSchema | ArraySchema | MapSchema | StructSchema
 
-/** The schema names of Connect's logical types. */
-export const logicalNames = {
-  decimal: 'org.apache.kafka.connect.data.Decimal',
-  date: 'org.apache.kafka.connect.data.Date',
-  time: 'org.apache.kafka.connect.data.Time',
-  timestamp: 'org.apache.kafka.connect.data.Timestamp',
-} as const
+export { logicalNames }
 
 /** The options of a schema without its type, always with the same properties. */
 export function optionsOf({
@@ -72,8 +73,17 @@ export function optionsOf({
   doc,
   parameters,
   defaultValue,
+  logical,
 }: SchemaOptions = {}): Described {
-  return { optional, name, version, doc, parameters, defaultValue: defaultValue ?? undefined }
+  return {
+    optional,
+    name,
+    version,
+    doc,
+    parameters,
+    defaultValue: defaultValue ?? undefined,
+    logical,
+  }
 }
 
 function primitive(

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { parseSchema } from '@samsa/schema'
+import { avroNames } from '@samsa/schema/types'
 import { avroReader } from '../converters/registry/from-avro.ts'
-import { avroNames } from '../converters/registry/to-avro.ts'
 import { Schema } from '../data/schema.ts'
 import { incomingLayout, outgoingLayout } from './avro-layout.ts'
 

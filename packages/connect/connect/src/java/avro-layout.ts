@@ -1,9 +1,10 @@
 // Tells java/samsa/AvroLayout.java what a Connect schema does not show of its values in Avro.
 import { parseSchema } from '@samsa/schema'
 import type { AvroType } from '@samsa/schema'
+import { avroNames, avroScalars } from '@samsa/schema/types'
 import { unlessThrown } from '@samsa/stdx'
 import { avroTypeOf } from '../converters/registry/from-avro.ts'
-import { avroMapping, avroNames, avroPrimitives } from '../converters/registry/to-avro.ts'
+import { avroMapping } from '../converters/registry/to-avro.ts'
 import type { Schema } from '../data/schema.ts'
 
 export interface AvroLayout {
@@ -61,7 +62,7 @@ function partTypes(type: AvroType, schema: Schema): AvroType[] | undefined {
       if (type.kind === 'array') return fieldsOf(type.items)
       return type.kind === 'map' ? [MAP_KEY, type.values] : undefined
     default:
-      return type.kind === avroPrimitives[schema.type] ? [] : undefined
+      return type.kind === avroScalars[schema.type] ? [] : undefined
   }
 }
 

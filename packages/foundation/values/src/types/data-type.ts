@@ -1,5 +1,6 @@
 // The types of all schemas (ADR 0078). As in Parquet, a type says how a value is stored, and its
 // logical type what it means. A schema of Kafka Connect is such a type as it is.
+import { ownValue } from '@samsa/stdx'
 import { fail } from '../value-error.ts'
 
 export type TimeUnit = 'days' | 'millis' | 'micros' | 'nanos'
@@ -95,6 +96,26 @@ export interface DataField {
 }
 
 export type DataType = ScalarType | OpenType | ArrayType | MapType | StructType | UnionType
+
+/** The position in a `nullsField` that makes the list itself null. */
+export const WHOLE_FIELD = -1
+
+/** Finds the value of a field in that of its struct. */
+export function fieldReader({
+  name,
+  nullsField,
+}: Omit<DataField, 'schema'>): (struct: Readonly<Record<string, unknown>>) => unknown {
+  if (nullsField !== undefined) return (struct) => withNulls(struct[name], struct[nullsField])
+  // A missing field with a name such as `constructor` must not be found in the prototype.
+  return name in Object.prototype ? (struct) => ownValue(struct, name) : (struct) => struct[name]
+}
+
+function withNulls(items: unknown, positions: unknown): unknown {
+  if (!Array.isArray(positions) || positions.length === 0 || !Array.isArray(items)) return items
+  if (positions[0] === WHOLE_FIELD) return null
+  const nulls = new Set(positions)
+  return items.map((item, index) => (nulls.has(index) ? null : item))
+}
 
 /** Types that use each other twice grow exponentially when they are written out. */
 const MAX_TYPES = 100_000

@@ -1,7 +1,8 @@
 // Times as formats store them: a count, ISO 8601, one of Google's messages, or a Date. Errors never
 // show the value, since those who read them may not be allowed to see it.
 import { isPlainObject } from '@samsa/stdx'
-import { isDay } from '../time/day.ts'
+import { fromDay, padded, toDay } from '../time/calendar.ts'
+import { clockText, isoDate, readIsoTimestamp } from '../time/iso.ts'
 import { fail } from '../value-error.ts'
 import type { DataType, TimeType, TimeUnit } from './data-type.ts'
 
@@ -16,6 +17,7 @@ export const UNIT_NANOS: Readonly<Record<TimeUnit, bigint>> = {
   nanos: 1n,
 }
 const DIGITS = { days: 0, millis: 3, micros: 6, nanos: 9 }
+const MILLIS: TimeType = { kind: 'timestamp', unit: 'millis' }
 
 /** Debezium's `infinity` is at least this, and its `-infinity` at most the negative. */
 const INFINITE_DAYS = 2_146_033_979
@@ -37,18 +39,27 @@ export function readNanos(time: TimeType, stored: unknown): bigint {
     return BigInt(stored as bigint | number) * UNIT_NANOS[time.unit]
   if (typeof stored === 'string')
     return parseIso(time, stored) ?? fail(`expected a ${time.kind} in ISO 8601`)
-  if (stored instanceof Date) return readNanos({ ...time, unit: 'millis' }, stored.getTime())
-  const isMessage = isPlainObject(stored) && ('nanos' in stored || 'year' in stored)
+  if (stored instanceof Date) return readNanos(MILLIS, stored.getTime())
+  const isMessage =
+    isPlainObject(stored) && Number.isInteger(stored[time.kind === 'date' ? 'year' : 'nanos'])
   if (!isMessage) fail(`expected a ${time.kind}`)
-  const { year, month, day, hours = 0, minutes = 0, seconds, nanos } = stored as unknown as Message
+  const {
+    year,
+    month,
+    day,
+    hours = 0,
+    minutes = 0,
+    seconds = 0,
+    nanos,
+  } = stored as unknown as Message
   // In google.type.Date, 0 means that a part is not given.
-  if (time.kind === 'date') return BigInt(epochDay(year, month || 1, day || 1)) * DAY
+  if (time.kind === 'date') return BigInt(toDay(year, month || 1, day || 1)) * DAY
   return (BigInt(hours * 3600 + minutes * 60) + BigInt(seconds)) * SECOND + BigInt(nanos)
 }
 
 /** The fields of Date, TimeOfDay, Timestamp and Duration. */
-type Message = Record<'year' | 'month' | 'day' | 'seconds' | 'nanos', number> &
-  Partial<Record<'hours' | 'minutes', number>>
+type Message = Record<'year' | 'month' | 'day' | 'nanos', number> &
+  Partial<Record<'hours' | 'minutes' | 'seconds', number>>
 
 /** Like `readNanos`, but in a unit. Finer digits are cut off, towards the past. */
 export function readTime(time: TimeType, stored: unknown, unit: TimeUnit): number | bigint {
@@ -64,10 +75,19 @@ export function storeNanos({ type }: DataType, time: TimeType, nanos: bigint): u
   if (nanos % unit !== 0n) fail(`the ${time.kind} is finer than its field, which has ${time.unit}`)
   if (type === 'string') return printNanos(time, nanos)
   if (type !== 'struct') return type === 'int64' ? nanos / unit : Number(nanos / unit)
-  if (time.kind === 'date') return civilDate(Number(nanos / DAY))
-  const seconds = time.kind === 'duration' ? nanos / SECOND : floorDivide(nanos, SECOND)
-  const rest = Number(nanos - seconds * SECOND)
-  return time.kind === 'time' ? { ...clock(seconds), nanos: rest } : { seconds, nanos: rest }
+  return timeMessage(time, nanos / unit)
+}
+
+/** A count as Google's Date, TimeOfDay, Timestamp or Duration. */
+export function timeMessage({ kind, unit }: TimeType, count: number | bigint): object {
+  if (kind === 'date') {
+    const { year, month, date } = fromDay(Number(count))
+    return { year, month, day: date }
+  }
+  const total = BigInt(count) * UNIT_NANOS[unit]
+  const seconds = kind === 'duration' ? total / SECOND : floorDivide(total, SECOND)
+  const nanos = Number(total - seconds * SECOND)
+  return kind === 'time' ? { ...clock(seconds), nanos } : { seconds, nanos }
 }
 
 /** ISO 8601 with the digits of the unit. As in Debezium, a local timestamp also ends in `Z`. */
@@ -75,20 +95,16 @@ export function printNanos(time: TimeType, nanos: bigint): string {
   const { kind, unit } = time
   if (kind === 'date' || kind === 'timestamp') {
     const days = floorDivide(nanos, DAY)
-    const date = printDay(Number(days))
+    const date = isoDate(Number(days))
     return kind === 'date'
       ? date
       : `${date}T${printNanos({ kind: 'time', unit }, nanos - days * DAY)}Z`
   }
   // MySQL's TIME can be negative, and longer than a day.
   if (nanos < 0n) return `-${printNanos(time, -nanos)}`
-  const parts = Object.values(clock(nanos / SECOND)).map((part) => pad(part, 2))
-  const fraction = pad(nanos % SECOND, 9).slice(0, DIGITS[unit])
-  return `${parts.join(':')}.${fraction}${time.isZoned === true ? 'Z' : ''}`
+  const fraction = padded(Number(nanos % SECOND), 9).slice(0, DIGITS[unit])
+  return `${clockText(Number(nanos / SECOND))}.${fraction}${time.isZoned === true ? 'Z' : ''}`
 }
-
-const pad = (number: number | bigint, digits: number): string =>
-  String(number).padStart(digits, '0')
 
 function clock(total: bigint): Record<'hours' | 'minutes' | 'seconds', number> {
   const rest = Number(total % 3600n)
@@ -99,45 +115,20 @@ function floorDivide(dividend: bigint, divisor: bigint): bigint {
   return (dividend < 0n ? dividend - divisor + 1n : dividend) / divisor
 }
 
-const ISO_DATE = /^([+-]?\d{4,9})-(\d\d)-(\d\d)(?:Z|[T ](\d.*))?$/i
-const ISO_TIME =
-  /^(-?)(\d{2,10}):([0-5]\d)(?::([0-5]\d|60)(?:\.(\d{1,9})0*)?)?(?:Z|([+-])(\d\d):?(\d\d)?)?$/i
-
 function parseIso({ kind }: TimeType, text: string): bigint | undefined {
-  const hasDate = kind === 'date' || kind === 'timestamp'
-  const date = hasDate ? ISO_DATE.exec(text) : undefined
-  const time = ISO_TIME.exec(hasDate ? (date?.[4] ?? '00:00') : text)
-  if (date === null || time === null) return undefined
-  const part = (index: number): number => Number(time[index] ?? 0)
-  const offsetMinutes = (time[6] === '-' ? -1 : 1) * (part(7) * 60 + part(8))
-  const seconds = part(2) * 3600 + (part(3) - offsetMinutes) * 60 + part(4)
-  const nanos = BigInt(seconds) * SECOND + BigInt((time[5] ?? '').padEnd(9, '0'))
-  if (date === undefined) {
-    if (offsetMinutes !== 0) return nanos - floorDivide(nanos, DAY) * DAY
-    return time[1] === '-' ? -nanos : nanos
-  }
-  const year = Number(date[1])
-  if (part(2) > 23 || !isDay(`${2000 + (year % 400)}-${date[2]}-${date[3]}`)) return undefined
-  return BigInt(epochDay(year, Number(date[2]), Number(date[3]))) * DAY + nanos
+  if (kind === 'time' || kind === 'duration') return parseClock(text)
+  const parts = readIsoTimestamp(text)
+  if (parts === undefined) return undefined
+  const { day, nanos = 0, offsetMs = 0 } = parts
+  return BigInt(day) * DAY + BigInt(nanos - offsetMs * 1e6)
 }
 
-/** The calendar repeats every 400 years. */
-const CYCLE_DAYS = 146_097
-
-function epochDay(year: number, month: number, day: number): number {
-  const cycles = Math.trunc(year / 400) - 5
-  const days = Date.UTC(year - 400 * cycles, month - 1, day) / 86_400_000 + cycles * CYCLE_DAYS
-  return Number.isInteger(days) ? days : fail('expected a date')
-}
-
-function civilDate(days: number): Record<'year' | 'month' | 'day', number> {
-  const date = new Date((days % CYCLE_DAYS) * 86_400_000)
-  const year = date.getUTCFullYear() + 400 * Math.trunc(days / CYCLE_DAYS)
-  return { year, month: date.getUTCMonth() + 1, day: date.getUTCDate() }
-}
-
-function printDay(days: number): string {
-  const { year, month, day } = civilDate(days)
-  const sign = year < 0 ? '-' : year > 9999 ? '+' : ''
-  return `${sign}${pad(Math.abs(year), sign === '' ? 4 : 6)}-${pad(month, 2)}-${pad(day, 2)}`
+/** The hours can be negative or more than 24. With an offset, it is that time of day in UTC. */
+function parseClock(text: string): bigint | undefined {
+  const [, sign, hours, rest] = /^(-?)(\d{2,10})(:.*)$/.exec(text) ?? []
+  const { nanos, offsetMs = 0 } = readIsoTimestamp(`1970-01-01T00${rest}`) ?? {}
+  if (nanos === undefined) return undefined
+  const total = BigInt(hours!) * 3600n * SECOND + BigInt(nanos - offsetMs * 1e6)
+  if (offsetMs !== 0) return total - floorDivide(total, DAY) * DAY
+  return sign === '-' ? -total : total
 }

@@ -1,8 +1,8 @@
 // Decimals and bytes as formats store them, and the text of all logical values.
 import { asBuffer, isPlainObject, uuidText } from '@samsa/stdx'
-import { Decimal, fromTwosComplement } from '../decimal.ts'
+import { Decimal, fromTwosComplement, twosComplement } from '../decimal.ts'
 import { fail } from '../value-error.ts'
-import type { DataType } from './data-type.ts'
+import type { DataType, DecimalType } from './data-type.ts'
 import { logicalTypeOf } from './logical-names.ts'
 import { infinitySign, printNanos, readNanos } from './stored-times.ts'
 import { valueMapper } from './value-mapper.ts'
@@ -39,6 +39,24 @@ export function decimalReader(type: DataType): (stored: unknown) => Decimal {
     const text = isPlainObject(stored) && 'rawJSON' in stored ? stored['rawJSON'] : stored
     const number = Decimal.tryParse(String(text), TEXT_LIMIT) ?? fail('expected a decimal')
     return scale !== undefined && scale > number.scale ? number.withScale(scale) : number
+  }
+}
+
+/** The reverse of `decimalReader`. For a number in JSON it returns a Decimal. It never rounds. */
+export function decimalWriter(type: DataType): (value: Decimal) => unknown {
+  const { precision = Infinity, scale } = logicalTypeOf(type) as DecimalType
+  const misfit = (): never => fail('the number has more digits than its field in the schema')
+  return (given) => {
+    const value = scale === undefined ? given : (given.tryFit({ precision, scale }) ?? misfit())
+    if (type.type === 'struct') {
+      const struct = { scale: value.scale, value: value.toBytes() }
+      return type.logical === undefined ? struct : { ...struct, precision: value.precision }
+    }
+    if (type.type !== 'bytes' || type.isNumeric === true) return value
+    if (scale === undefined) fail("Avro's big-decimal can only be written as bytes")
+    const bytes = value.toBytes()
+    if (type.size === undefined) return bytes
+    return bytes.length > type.size ? misfit() : twosComplement(value.unscaled, type.size)
   }
 }
 

@@ -23,7 +23,7 @@ test("each of Connect's and Debezium's names has its unit", () => {
     [{ type: 'int32', name: logicalNames.date }, -1, '1969-12-31'],
     [{ type: 'int32', name: logicalNames.time }, 1, '00:00:00.001'],
     [{ type: 'int64', name: logicalNames.timestamp }, -1, '1969-12-31T23:59:59.999Z'],
-    [time('int32', 'Date'), 2_932_897, '+010000-01-01'],
+    [time('int32', 'Date'), 2_932_897, '+10000-01-01'],
     [time('int32', 'Date'), -2_147_472_691, '-infinity'],
     [time('int32', 'Time'), 86_400_000, '24:00:00.000'],
     [time('int64', 'MicroTime'), -3_661_000_001, '-01:01:01.000001'],

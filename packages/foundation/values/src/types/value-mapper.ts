@@ -1,6 +1,6 @@
 import { isPlainObject, mapValues } from '@samsa/stdx'
 import { within } from '../value-error.ts'
-import { identityOf } from './data-type.ts'
+import { fieldReader, identityOf } from './data-type.ts'
 import type { DataType, MapType, StructType, UnionType } from './data-type.ts'
 import { logicalTypeOf } from './logical-names.ts'
 
@@ -13,9 +13,13 @@ const same: Convert = (value) => value
 /**
  * Returns a function that copies a decoded value with some of its parts converted, or undefined if
  * the type has no such parts. What has another shape than its type stays as it is. An
- * InvalidValueError gets the path of its part.
+ * InvalidValueError gets the path of its part. `restoresNulls` applies each `nullsField`.
  */
-export function valueMapper(root: DataType, choose: Choose): Convert | undefined {
+export function valueMapper(
+  root: DataType,
+  choose: Choose,
+  { restoresNulls = false } = {},
+): Convert | undefined {
   const structs = new Map<object, Convert | undefined>()
   let isNeeded = false
 
@@ -30,10 +34,13 @@ export function valueMapper(root: DataType, choose: Choose): Convert | undefined
     if (!('fields' in type)) return undefined
     const identity = identityOf(type)
     if (!structs.has(identity)) {
+      isNeeded ||= restoresNulls && type.fields.some(({ nullsField }) => nullsField !== undefined)
       // Its uses within itself get this function.
       structs.set(identity, (value) => (structs.get(identity) ?? same)(value))
       const mapper =
-        type.type === 'union' ? unionMapper(type, compile) : structMapper(type, compile)
+        type.type === 'union'
+          ? unionMapper(type, compile)
+          : structMapper(type, compile, restoresNulls)
       structs.set(identity, mapper)
     }
     return structs.get(identity)
@@ -68,17 +75,23 @@ function mapMapper({ keys, values, entry }: MapType, compile: Choose): Convert |
   return (map) => (isPlainObject(map) ? mapValues(map, convert) : convertPairs(map))
 }
 
-function structMapper({ fields }: StructType, compile: Choose): Convert | undefined {
-  const changed = fields.flatMap(({ name, schema }) => {
-    const convert = compile(schema)
-    return convert === undefined ? [] : { name, convert }
+function structMapper(
+  { fields }: StructType,
+  compile: Choose,
+  restoresNulls: boolean,
+): Convert | undefined {
+  const changed = fields.flatMap(({ name, schema, nullsField }) => {
+    const hasNulls = restoresNulls && nullsField !== undefined
+    const convert = compile(schema) ?? (hasNulls ? same : undefined)
+    const read = fieldReader({ name, nullsField: hasNulls ? nullsField : undefined })
+    return convert === undefined ? [] : { name, read, convert }
   })
   if (changed.length === 0) return undefined
   return (struct) => {
     if (!isPlainObject(struct)) return struct
     const copy = { ...struct }
-    for (const { name, convert } of changed)
-      if (Object.hasOwn(copy, name)) copy[name] = convertAt(convert, copy[name], name)
+    for (const { name, read, convert } of changed)
+      if (Object.hasOwn(copy, name)) copy[name] = convertAt(convert, read(struct), name)
     return copy
   }
 }

@@ -1,6 +1,7 @@
 // Confluent's wire format: a payload after the id of its schema.
 import { SCHEMA_ID_HEADERS } from '@samsa/protocol'
 import { parseSchema } from '@samsa/schema'
+import { dataTypeOf } from '@samsa/schema/types'
 import { fail } from '@samsa/schema/values'
 import { parseStored, rejectRules, schemaDeserializer, unlessMissing } from '@samsa/serde'
 import type { SchemaInfo, SchemaRegistryClient } from '@samsa/serde'
@@ -9,9 +10,9 @@ import type { Serde } from '@samsa/streams'
 import type { SqlType } from '../../types/sql-type.ts'
 import type { Value } from '../../types/value.ts'
 import type { Format, RecordPart } from '../format.ts'
-import { hasPlaceFor } from './mapping.ts'
+import { hasPlaceFor } from './column-types.ts'
 import { ownSchema, schemaTypeOf } from './own-schema.ts'
-import { payloadReader, payloadWriter, schemaSqlType } from './payloads.ts'
+import { payloadReader, payloadWriter } from './payloads.ts'
 import type { PayloadTarget } from './payloads.ts'
 
 /** The subject of a topic's keys or values. */
@@ -70,8 +71,9 @@ async function loadTarget(
   const latest = known === undefined ? await unlessMissing(registry.version(subject)) : undefined
   if (latest !== undefined && (latest.schemaType ?? 'AVRO') === own.schemaType) {
     const target = await foreign(latest, latest.id)
-    const latestType = unlessThrown(() => schemaSqlType(target.schema, message))
-    if (latestType !== undefined && hasPlaceFor(latestType, type)) return target
+    const latestType = unlessThrown(() => dataTypeOf(target.schema, message))
+    if (latestType !== undefined && hasPlaceFor(latestType, type, own.schemaType === 'JSON'))
+      return target
   }
   const { id } = known ?? (await registry.register(subject, own))
   const schema = parseSchema({ type: own.schemaType, text: own.schema })

@@ -23,7 +23,6 @@ import { avroReader } from './from-avro.ts'
 import { jsonSchemaReader } from './from-json-schema.ts'
 import { protobufReader } from './from-protobuf.ts'
 import type { Outgoing } from './mapping.ts'
-import type { ProtobufOptions } from './protobuf-types.ts'
 import { subjectStrategies } from './settings.ts'
 import type { registrySettings } from './settings.ts'
 import { avroMapping } from './to-avro.ts'
@@ -31,6 +30,7 @@ import type { AvroOptions } from './to-avro.ts'
 import { jsonSchemaMapping } from './to-json-schema.ts'
 import type { JsonSchemaOptions } from './to-json-schema.ts'
 import { protobufMapping } from './to-protobuf.ts'
+import type { ProtobufOptions } from './to-protobuf.ts'
 
 const MAX_SERIALIZERS = 1000
 

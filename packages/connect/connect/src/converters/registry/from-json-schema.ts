@@ -1,60 +1,22 @@
-import { allReferences } from '@samsa/schema'
 import type { JsonSchema } from '@samsa/schema'
-import { ownValue } from '@samsa/stdx'
+import { dataTypeOf } from '@samsa/schema/types'
 import { Decimal } from '@samsa/values/decimal'
+import type { DataType, ScalarType, UnionType } from '@samsa/values/types'
 import { fits, scaleOf } from '../../data/checks.ts'
 import { isTemporal, numberToDate } from '../../data/dates.ts'
 import { DataError, LossError } from '../../data/errors.ts'
 import { narrow, narrowExactly, narrowInRange, parseSpecialFloat } from '../../data/numbers.ts'
 import { fieldOf, logicalNames, Schema } from '../../data/schema.ts'
-import type { PrimitiveSchema, PrimitiveType, SchemaOptions } from '../../data/schema.ts'
+import type { PrimitiveSchema } from '../../data/schema.ts'
 import { Struct } from '../../data/value.ts'
 import type { SchemaAndValue, Value } from '../../data/value.ts'
 import { fromJsonText, unknownMember } from '../json/reader.ts'
 import type { ReadOptions } from '../json/reader.ts'
-import {
-  exactNumber,
-  incomingArray,
-  incomingMap,
-  incomingStruct,
-  readPlain,
-  TypeWalk,
-  unchanged,
-  withOptions,
-} from './mapping.ts'
-import type { Incoming, Plain } from './mapping.ts'
+import { readPlain, scalarSchema, toIncoming } from './incoming.ts'
+import type { Incoming } from './incoming.ts'
+import { exactNumber } from './mapping.ts'
+import type { Plain } from './mapping.ts'
 import { parseExactly } from './to-json-schema.ts'
-
-const UNION = 'io.confluent.connect.json.OneOf'
-
-interface Keywords {
-  readonly $ref?: string
-  readonly type?: string | readonly string[]
-  readonly title?: string
-  readonly description?: string
-  readonly default?: unknown
-  readonly enum?: readonly unknown[]
-  readonly const?: unknown
-  readonly oneOf?: readonly Keywords[]
-  readonly anyOf?: readonly Keywords[]
-  readonly allOf?: readonly Keywords[]
-  readonly items?: Keywords
-  readonly properties?: Readonly<Record<string, Keywords>>
-  readonly additionalProperties?: Keywords | boolean
-  readonly required?: readonly string[]
-  readonly 'connect.type'?: string
-  readonly 'connect.index'?: number
-  readonly 'connect.version'?: number
-  readonly 'connect.parameters'?: Readonly<Record<string, string>>
-}
-
-/** By JSON type, what `connect.type` can say. The first is the default. */
-const primitives = new Map<unknown, readonly PrimitiveType[]>([
-  ['boolean', ['boolean']],
-  ['string', ['string', 'bytes']],
-  ['integer', ['int64', 'int32', 'int16', 'int8']],
-  ['number', ['float64', 'float32', 'bytes']],
-])
 
 /** A subschema that can be anything becomes its JSON text. */
 const freeForm: Incoming = {
@@ -71,114 +33,27 @@ export function jsonSchemaReader(
   writer: JsonSchema,
   options: ReadOptions,
 ): (text: string) => SchemaAndValue {
-  const root = parseExactly(writer.text) as Keywords
-  const incoming = new JsonTypes(writer, options).of(root, root)
+  const incoming = toIncoming(dataTypeOf(writer), {
+    convert(type, inner) {
+      if (type.type === 'any') return freeForm
+      if (type.type === 'union') return union(type, inner)
+      if (['struct', 'array', 'map'].includes(type.type)) return undefined
+      const schema = scalarSchema(type as ScalarType)
+      return { schema, read: (plain: Value) => readPrimitive(schema, plain, options) }
+    },
+    check(type, usual) {
+      const isList = type.type === 'array' || (type.type === 'map' && type.entry !== undefined)
+      const complete = options.dropsUnknown === true ? usual : withAllMembers(usual)
+      return expecting(isList ? 'array' : 'object', complete)
+    },
+    readDefault: (text, usual) => attempt(usual, parseExactly(text)),
+  })
   if (incoming === freeForm) return (text) => ({ schema: null, value: fromJsonText(text) })
   // A double keeps 15 digits, and parsing without a reviver is several times faster.
   return (text) => ({
     schema: incoming.schema,
     value: readPlain(incoming, /[\d.]{16}/.test(text) ? parseExactly(text) : JSON.parse(text)),
   })
-}
-
-class JsonTypes {
-  readonly #walk = new TypeWalk()
-  readonly #documents: ReadonlyMap<string, Keywords>
-  readonly #options: ReadOptions
-
-  constructor({ references }: JsonSchema, options: ReadOptions) {
-    this.#options = options
-    this.#documents = new Map(
-      Array.from(allReferences(references), ([name, { text }]) => [
-        name,
-        parseExactly(text) as Keywords,
-      ]),
-    )
-  }
-
-  /** `document` is where `#` points. In `allOf`, a node only describes some of the members. */
-  of(node: Keywords, document: Keywords, isInAllOf = false): Incoming {
-    const incoming = this.#walk.enter(node, node.title ?? node.$ref ?? 'without a title', () =>
-      this.#shape(node, document, isInAllOf),
-    )
-    const defaultValue = attempt(incoming, node.default)
-    return defaultValue === null ? incoming : withOptions(incoming, { defaultValue })
-  }
-
-  #shape(node: Keywords, document: Keywords, isInAllOf: boolean): Incoming {
-    const inner = (nested: Keywords = {}): Incoming => this.of(nested, document)
-    const complete = (incoming: Incoming): Incoming =>
-      isInAllOf || this.#options.dropsUnknown === true ? incoming : withAllMembers(incoming)
-    if (node.$ref !== undefined) return this.of(...this.#follow(node.$ref, document), isInAllOf)
-    const { allOf, ...own } = node
-    if (allOf !== undefined)
-      return complete(merged([own, ...allOf].map((nested) => this.of(nested, document, true))))
-    const types = typesOf(node)
-    const branches =
-      types.length > 1
-        ? types.map((type) => ({ ...node, type }))
-        : node.properties
-          ? undefined
-          : (node.oneOf ?? node.anyOf)
-    if (branches !== undefined) {
-      const choices = branches
-        .filter(({ type }) => type !== 'null')
-        .map((branch) => inner(node.type && !branch.type ? { type: node.type, ...branch } : branch))
-      return withOptions(
-        choices.length === 1 ? choices[0]! : union(choices),
-        choices.length < branches.length ? { optional: true } : {},
-      )
-    }
-    const options: SchemaOptions = {
-      name: node.title,
-      doc: node.description,
-      version: node['connect.version'],
-      parameters: node['connect.parameters'],
-    }
-    const { items, properties, additionalProperties: others, 'connect.type': connectType } = node
-    if (types[0] === 'array') {
-      const { key, value } = items?.properties ?? {}
-      return expecting(
-        'array',
-        connectType === 'map'
-          ? incomingMap(inner(key), inner(value), options)
-          : incomingArray(inner(items), options),
-      )
-    }
-    if (types[0] === 'object' && properties !== undefined) {
-      const ordered = Object.entries(properties).sort(
-        ([, left], [, right]) => (left['connect.index'] ?? 0) - (right['connect.index'] ?? 0),
-      )
-      const toField = (name: string, field: Keywords): Incoming =>
-        field['connect.index'] !== undefined || node.required?.includes(name)
-          ? inner(field)
-          : withOptions(inner(field), { optional: true })
-      const fields = ordered.map(([name, field]) => [name, toField(name, field)] as const)
-      return expecting('object', complete(incomingStruct(fields, options)))
-    }
-    if (types[0] === 'object' && typeof others === 'object')
-      return expecting('object', incomingMap(unchanged(Schema.string()), inner(others), options))
-    const allowed = primitives.get(types[0])
-    if (allowed === undefined) return freeForm
-    const schema = Schema[allowed.find((type) => type === connectType) ?? allowed[0]!](options)
-    return { schema, read: (plain: Value) => readPrimitive(schema, plain, this.#options) }
-  }
-
-  #follow(reference: string, current: Keywords): [node: Keywords, document: Keywords] {
-    const [name = '', pointer = ''] = reference.split('#')
-    const document = name === '' ? current : this.#documents.get(name)
-    const [anchor, ...steps] = decodeURIComponent(pointer).split('/')
-    const target = steps.reduce(
-      (node: unknown, step) =>
-        node && ownValue(node as Plain, step.replaceAll('~1', '/').replaceAll('~0', '~')),
-      document,
-    )
-    if (document === undefined || !target || anchor !== '')
-      throw new DataError(
-        `The $ref ${reference} is not the name of a reference with a JSON pointer`,
-      )
-    return [target, document]
-  }
 }
 
 function jsonTypeOf(plain: unknown): string {
@@ -189,13 +64,6 @@ function jsonTypeOf(plain: unknown): string {
       : plain instanceof Decimal
         ? 'number'
         : typeof plain
-}
-
-function typesOf(node: Keywords): string[] {
-  if (node.type !== undefined) return [node.type].flat()
-  return node.properties
-    ? ['object']
-    : [...new Set((node.enum ?? (node.const === undefined ? [] : [node.const])).map(jsonTypeOf))]
 }
 
 function expecting(type: string, { schema, read }: Incoming): Incoming {
@@ -218,7 +86,7 @@ function expecting(type: string, { schema, read }: Incoming): Incoming {
 /** Rejects an object with a member that its struct lacks, unless that is null. */
 function withAllMembers(incoming: Incoming): Incoming {
   const { schema, read } = incoming
-  if (schema.type !== 'struct' || schema.name === UNION) return incoming
+  if (schema.type !== 'struct') return incoming
   return {
     schema,
     read(plain: Plain) {
@@ -289,13 +157,13 @@ function attempt(incoming: Incoming, plain: unknown, losses?: LossError[]): Valu
  * The first branch that can read a value gets it; among objects, the one that has most of its
  * properties.
  */
-function union(choices: readonly Incoming[]): Incoming {
-  const branches = choices.map((choice) =>
-    withOptions(choice, { optional: true, defaultValue: undefined }),
+function union(type: UnionType, convert: (type: DataType) => Incoming): Incoming {
+  const branches = type.fields.map(({ schema }) =>
+    convert({ ...schema, optional: true, defaultText: undefined }),
   )
   const schema = Schema.struct(
-    branches.map((branch, index) => [`${UNION}.field.${index}`, branch.schema] as const),
-    { name: UNION },
+    type.fields.map(({ name }, index) => [name, branches[index]!.schema] as const),
+    type,
   )
   const score = (value: Value): number =>
     value instanceof Struct
@@ -315,28 +183,6 @@ function union(choices: readonly Incoming[]): Incoming {
       return new Struct(
         schema,
         values.map((value, index) => (index === best ? value : null)),
-      )
-    },
-  }
-}
-
-/** `allOf` joins the fields of objects. Otherwise its first subschema with a type decides. */
-function merged(subschemas: readonly Incoming[]): Incoming {
-  const objects = subschemas.filter(({ schema }) => schema.type === 'struct')
-  if (objects.length < 2)
-    return objects[0] ?? subschemas.find((subschema) => subschema !== freeForm) ?? freeForm
-  const fields = objects.flatMap(({ schema }) => (schema.type === 'struct' ? schema.fields : []))
-  const schema = Schema.struct(new Map(fields.map((field) => [field.name, field.schema])))
-  const positions = schema.fields.map(({ name }) =>
-    fields.findLastIndex((field) => field.name === name),
-  )
-  return {
-    schema,
-    read(plain) {
-      const values = objects.flatMap(({ read }) => (read(plain) as Struct).values)
-      return new Struct(
-        schema,
-        positions.map((position) => values[position] ?? null),
       )
     },
   }

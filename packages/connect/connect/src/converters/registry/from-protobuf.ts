@@ -1,28 +1,19 @@
-import { compileDecoder, fieldParameters, protoMessages, recordNameOfPayload } from '@samsa/schema'
-import type { ProtobufSchema, ProtoField, ProtoMessage, ProtoScalar } from '@samsa/schema'
-import { ownValue } from '@samsa/stdx'
+import { compileDecoder, recordNameOfPayload } from '@samsa/schema'
+import type { ProtobufSchema } from '@samsa/schema'
+import { dataTypeOf, unwrap } from '@samsa/schema/types'
 import { MAX_PROCESSED_ELEMENTS } from '@samsa/values'
 import { Decimal } from '@samsa/values/decimal'
+import { decimalReader, PRECISION, printNanos, readNanos, readTime } from '@samsa/values/types'
+import type { DataType, ScalarType } from '@samsa/values/types'
+import { dateAt } from '../../data/dates.ts'
 import { LossError } from '../../data/errors.ts'
-import { logicalNames, Schema } from '../../data/schema.ts'
-import type { SchemaAndValue } from '../../data/value.ts'
-import {
-  incomingArray,
-  incomingMap,
-  incomingStruct,
-  PRECISION,
-  readPlain,
-  TypeWalk,
-  unchanged,
-  withOptions,
-} from './mapping.ts'
-import type { Incoming, Plain } from './mapping.ts'
-import { described } from './protobuf-meta.ts'
-import type { Params } from './protobuf-meta.ts'
-import { isWrapper, logicalMessages, NULLS_OF, readLogical, WHOLE_FIELD } from './protobuf-types.ts'
-import type { ProtobufOptions } from './protobuf-types.ts'
-
-const UNION = 'io.confluent.connect.protobuf.Union'
+import { Schema } from '../../data/schema.ts'
+import type { SchemaAndValue, Value } from '../../data/value.ts'
+import { fromJsonText } from '../json/reader.ts'
+import { readPlain, scalarSchema, toIncoming } from './incoming.ts'
+import type { Incoming } from './incoming.ts'
+import type { Plain } from './mapping.ts'
+import type { ProtobufOptions } from './to-protobuf.ts'
 
 /**
  * Compiles the reader of payloads with this schema. It throws DataError for a recursive message.
@@ -35,148 +26,87 @@ export function protobufReader(
     logicalTypes: false,
     maxElements: MAX_PROCESSED_ELEMENTS,
   })
-  const withNested = (message: ProtoMessage): ProtoMessage[] => [
-    message,
-    ...message.messages.flatMap(withNested),
-  ]
-  const messages = protoMessages(writer).flatMap(withNested)
   const known = new Map<string | undefined, Incoming>()
   return (bytes, start, indexes) => {
     const name = recordNameOfPayload(writer, indexes ?? bytes.subarray(start))
-    const incoming =
-      known.get(name) ??
-      new ProtoTypes(options).root(messages.find((message) => message.name === name)!)
+    const incoming = known.get(name) ?? convertMessage(dataTypeOf(writer, name), options)
     known.set(name, incoming)
     return { schema: incoming.schema, value: readPlain(incoming, decode(bytes, start, indexes)) }
   }
 }
 
-class ProtoTypes {
-  readonly #walk = new TypeWalk()
-  readonly #options: ProtobufOptions
+function convertMessage(root: DataType, options: ProtobufOptions): Incoming {
+  return toIncoming(root, {
+    makesFieldsOptional: !options.readsRequired,
+    convert(type, inner) {
+      const wrapped = type === root || options.nullables === 'wrapper' ? unwrap(type) : undefined
+      if (wrapped !== undefined) {
+        const scalar = inner(wrapped)
+        return { schema: scalar.schema, read: ({ value }: Plain) => readPlain(scalar, value) }
+      }
+      if (type === root || type.type === 'array' || type.type === 'map') return undefined
+      return type.type === 'struct'
+        ? convertLogical(type, options)
+        : convertScalar(type as ScalarType, options)
+    },
+    readDefault(text, { schema }) {
+      // With `time.precision.mode=isostring`, a time has another type than its default.
+      const isRetyped = schema.type === 'string' && !text.startsWith('"')
+      return isRetyped ? null : fromJsonText(text, schema)
+    },
+  })
+}
 
-  constructor(options: ProtobufOptions) {
-    this.#options = options
-  }
-
-  root(message: ProtoMessage): Incoming {
-    return isWrapper(message.name) ? this.#unwrapped(message) : this.#struct(message)
-  }
-
-  /** Each oneof becomes a struct of its members. These structs come first and are numbered. */
-  #struct(message: ProtoMessage): Incoming {
-    /** By the name of a repeated field, that of the field with its nulls. */
-    const nulls = new Map(
-      message.fields.map((field) => [fieldParameters(field).get(NULLS_OF), field.name]),
-    )
-    const own = message.fields.filter((field) => !fieldParameters(field).has(NULLS_OF))
-    const named = (field: ProtoField) =>
-      [field.name, this.#field(field, nulls.has(field.name))] as const
-    const groups = Map.groupBy(own, ({ oneof }) => oneof)
-    const oneofs = new Map(
-      [...groups]
-        .filter(([name]) => name !== undefined)
-        .map(([name, members], index) => [`${name}_${index}`, members]),
-    )
-    const pick = (plain: Plain, name: string): unknown => {
-      if (oneofs.get(name)?.some((field) => ownValue(plain, field.name) !== undefined)) return plain
-      const [value, second] = [ownValue(plain, name), nulls.get(name)]
-      return second === undefined ? value : withNulls(value, plain[second] as number[])
-    }
-    return this.#walk.enter(message, message.name, () => {
-      const unions = Array.from(
-        oneofs,
-        ([name, members]) =>
-          [
-            name,
-            incomingStruct(members.map(named), {
-              name: `${UNION}.${members[0]?.oneof}`,
-              optional: true,
-            }),
-          ] as const,
-      )
-      return incomingStruct(
-        [...unions, ...(groups.get(undefined) ?? []).map(named)],
-        { name: message.name },
-        pick,
-      )
-    })
-  }
-
-  #field(field: ProtoField, hasNulls: boolean): Incoming {
-    const { type, cardinality, mapKey } = field
-    const optional = { optional: true }
-    if (mapKey !== undefined)
-      return incomingMap(this.#scalar(mapKey), this.#single(field), optional)
-    if (cardinality !== 'repeated') {
-      const isMessage = typeof type !== 'string' && type.kind !== 'enum'
-      const isRequired = this.#options.readsRequired && !isMessage && cardinality !== 'optional'
-      return withOptions(this.#single(field), { optional: !isRequired })
-    }
-    const repeated =
-      typeof type === 'string' || type.kind === 'enum' || !isEntry(type)
-        ? incomingArray(withOptions(this.#single(field), { optional: hasNulls }), optional)
-        : this.#walk.enter(type, type.name, () => this.#entries(type))
-    return described(repeated, fieldParameters(field), 'connect.repeated.')
-  }
-
-  #entries({ fields }: ProtoMessage): Incoming {
-    const nulls = fields[2]?.name
-    const map = incomingMap(
-      this.#single(fields[0]!),
-      this.#field(fields[1]!, nulls !== undefined),
-      { optional: true },
-    )
-    if (nulls === undefined) return map
-    const restore = (entry: Plain): Plain => ({
-      ...entry,
-      value: withNulls(entry['value'], entry[nulls] as number[]),
-    })
-    return { ...map, read: (entries: Plain[]) => readPlain(map, entries.map(restore)) }
-  }
-
-  #single(field: ProtoField): Incoming {
-    const params = fieldParameters(field)
-    return described(this.#typed(field, params), params, 'connect.')
-  }
-
-  #typed({ type }: ProtoField, params: Params): Incoming {
-    if (typeof type === 'string') return this.#scalar(type, params.get('connect.type'))
-    if (type.kind === 'enum') return { schema: Schema.string({ name: type.name }), read: String }
-    if (this.#options.nullables === 'wrapper' && isWrapper(type.name))
-      return this.#unwrapped(type, params.get('connect.type'))
-    const logical = logicalMessages.find(({ message }) => message === type.name)
-    if (logical === undefined) return this.#struct(type)
-    if (logical.schema.name !== logicalNames.decimal)
-      return readLogical(logical, this.#options.timeMode)
-    const precision = params.get('precision')
-    return withOptions(logical, {
+/** The reader throws LossError for digits that the mode would drop. */
+function convertLogical(type: DataType, { timeMode }: ProtobufOptions): Incoming | undefined {
+  const { logical, optional, parameters } = type
+  if (logical?.kind === 'decimal') {
+    const { precision, scale } = logical
+    const schema = Schema.decimal(scale ?? 0, {
+      optional,
+      logical: scale === undefined ? logical : undefined,
       parameters: {
-        scale: params.get('scale') ?? '0',
-        ...(precision !== undefined && { [PRECISION]: precision }),
+        ...(precision !== undefined && { [PRECISION]: `${precision}` }),
+        ...parameters,
       },
     })
+    return { schema, read: decimalReader(type) }
   }
-
-  #unwrapped({ fields }: ProtoMessage, connectType?: string): Incoming {
-    const inner = this.#scalar(fields[0]?.type as ProtoScalar, connectType)
-    return { schema: inner.schema, read: ({ value }: Plain) => readPlain(inner, value) }
+  if (logical === undefined || !('unit' in logical) || logical.kind === 'duration') return undefined
+  if (timeMode === 'isostring' && logical.kind !== 'date') {
+    const name = `io.debezium.time.${logical.kind === 'time' ? 'IsoTime' : 'ZonedTimestamp'}`
+    const read = (plain: unknown) =>
+      printNanos(logical, readNanos(logical, plain)).replace(/\.?0*Z?$/, 'Z')
+    return { schema: Schema.string({ optional, name, parameters }), read }
   }
-
-  #scalar(type: ProtoScalar, connectType?: string): Incoming {
-    const isUnsigned = type === 'uint64' || type === 'fixed64'
-    if (!isUnsigned || this.#options.unsignedMode === 'long')
-      return convertScalar(type, connectType)
-    return {
-      schema: Schema.decimal(0, { parameters: { [PRECISION]: '20' } }),
-      read: (plain: bigint | number | string) => new Decimal(BigInt(plain), 0),
-    }
+  return {
+    schema: Schema[logical.kind]({ optional, parameters }),
+    read(plain: { nanos?: number }) {
+      if (timeMode === 'truncate' || (plain.nanos ?? 0) % 1e6 === 0)
+        return dateAt(readTime(logical, plain, 'millis'))
+      throw new LossError(
+        "The time has digits below a millisecond: set the converter's time.precision.mode to isostring or truncate",
+      )
+    },
   }
 }
 
-function isEntry({ name, fields }: ProtoMessage): boolean {
-  const own = fields.filter((field) => !fieldParameters(field).has(NULLS_OF))
-  return name.endsWith('Entry') && own.map((field) => field.name).join() === 'key,value'
+function convertScalar(type: ScalarType, { unsignedMode }: ProtobufOptions): Incoming {
+  if (type.type === 'uint64' && unsignedMode === 'precise')
+    return {
+      schema: Schema.decimal(0, { optional: type.optional, parameters: { [PRECISION]: '20' } }),
+      read: (plain: bigint | string) => new Decimal(BigInt(plain), 0),
+    }
+  const schema = scalarSchema(type)
+  return { schema, read: READERS[schema.type] ?? Number }
+}
+
+/** The keys of a decoded map are text, and an open enum can be a number. */
+const READERS: Readonly<Record<string, Incoming['read']>> = {
+  string: String,
+  bytes: (plain: Value) => plain,
+  boolean: (plain: unknown) => plain === true || plain === 'true',
+  int64: toInt64,
 }
 
 /** Java makes a negative number of an unsigned one from 2^63. */
@@ -186,33 +116,4 @@ function toInt64(plain: bigint | number | string): bigint {
   throw new LossError(
     `${integer} does not fit an int64: set the converter's uint64.handling.mode=precise`,
   )
-}
-
-/** The keys of a decoded map are text. */
-function convertScalar(type: ProtoScalar, connectType?: string): Incoming {
-  if (type === 'string' || type === 'bytes') return unchanged(Schema[type]())
-  if (type === 'float' || type === 'double')
-    return unchanged(type === 'float' ? Schema.float32() : Schema.float64())
-  if (type === 'bool')
-    return {
-      schema: Schema.boolean(),
-      read: (plain: unknown) => plain === true || plain === 'true',
-    }
-  if (type !== 'int32' && type !== 'sint32' && type !== 'sfixed32')
-    return {
-      schema: Schema.int64(),
-      read: toInt64,
-    }
-  return {
-    schema: Schema[connectType === 'int8' || connectType === 'int16' ? connectType : 'int32'](),
-    read: Number,
-  }
-}
-
-/** Puts the nulls back into the items of a repeated field. */
-function withNulls(items: unknown, positions: readonly number[]): unknown {
-  if (positions.length === 0) return items
-  if (positions[0] === WHOLE_FIELD) return null
-  const nulls = new Set(positions)
-  return (items as unknown[]).map((item, index) => (nulls.has(index) ? null : item))
 }

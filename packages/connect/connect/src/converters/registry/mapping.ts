@@ -1,22 +1,15 @@
 // What the three formats share. A "plain" value is one that the codecs of @samsa/schema take and
 // give with `logicalTypes: false`.
-import { ownValue } from '@samsa/stdx'
-import { Decimal } from '@samsa/values/decimal'
+import { hasTextKeys } from '@samsa/schema/types'
 import { rawJson } from '@samsa/values'
+import { Decimal } from '@samsa/values/decimal'
+import type { DataType } from '@samsa/values/types'
 import { decimalBytes, fits, misfit } from '../../data/checks.ts'
 import { dateToNumber } from '../../data/dates.ts'
 import { DataError, inField } from '../../data/errors.ts'
-import { Schema } from '../../data/schema.ts'
-import type { MapSchema, SchemaOptions } from '../../data/schema.ts'
-import { asMap, Struct } from '../../data/value.ts'
-import type { Value } from '../../data/value.ts'
-
-export const PRECISION = 'connect.decimal.precision'
-/**
- * Types that use each other twice grow exponentially when they are written out, as Connect's
- * schemas are.
- */
-const MAX_TYPES = 50_000
+import type { Schema } from '../../data/schema.ts'
+import { asMap } from '../../data/value.ts'
+import type { Struct, Value } from '../../data/value.ts'
 
 export type Plain = Readonly<Record<string, unknown>>
 export type ToPlain = (value: Value) => unknown
@@ -26,12 +19,6 @@ export interface Outgoing {
   readonly text: string
   /** Throws DataError for a value that does not fit the schema. */
   readonly toPlain: ToPlain
-}
-
-/** A type of the registry as a Connect schema. `read` does not receive null. */
-export interface Incoming {
-  readonly schema: Schema
-  readonly read: (plain: never) => Value
 }
 
 interface PlainRules {
@@ -50,14 +37,13 @@ export function validName(name: string, scrub = false): string {
   )
 }
 
-/** Other maps are written as arrays of `{ key, value }`. */
-export function hasTextKeys({ keys }: MapSchema): boolean {
-  return keys.type === 'string' && !keys.optional
-}
-
-/** The default for the text of a schema, in which NaN and the infinities have no form. */
-export function jsonDefaultOf({ defaultValue = null }: Schema): Value {
-  return typeof defaultValue === 'number' && !Number.isFinite(defaultValue) ? null : defaultValue
+/** Returns the defaults for the text of a schema, in which NaN and the infinities have no form. */
+export function plainDefaults(writerOf: (schema: Schema) => ToPlain): (type: DataType) => unknown {
+  return (type) => {
+    const { defaultValue = null } = type as Schema
+    const hasNoForm = typeof defaultValue === 'number' && !Number.isFinite(defaultValue)
+    return defaultValue === null || hasNoForm ? undefined : writerOf(type as Schema)(defaultValue)
+  }
 }
 
 export function plainWriter(schema: Schema, rules: PlainRules): ToPlain {
@@ -76,10 +62,8 @@ function usualWriter(schema: Schema, rules: PlainRules): ToPlain {
     return (value) => (value as Value[]).map(writeItem)
   }
   if (schema.type === 'map') {
-    const [writeKey, writeValue] = [
-      plainWriter(schema.keys, rules),
-      plainWriter(schema.values, rules),
-    ]
+    const writeKey = plainWriter(schema.keys, rules)
+    const writeValue = plainWriter(schema.values, rules)
     return (map) => {
       const pairs = Array.from(asMap(map) ?? [], ([key, value]) => [
         writeKey(key),
@@ -116,97 +100,7 @@ function usualWriter(schema: Schema, rules: PlainRules): ToPlain {
   }
 }
 
-export function readPlain({ read }: Incoming, plain: unknown): Value {
-  return plain === null || plain === undefined ? null : read(plain as never)
-}
-
-export function unchanged(schema: Schema): Incoming {
-  return { schema, read: (plain: Value) => plain }
-}
-
-export function withOptions({ schema, read }: Incoming, options: SchemaOptions): Incoming {
-  const changed = { ...schema, ...options, optional: options.optional ?? schema.optional }
-  if (changed.type !== 'struct') return { schema: changed, read }
-  return {
-    schema: changed,
-    read(plain) {
-      const struct = read(plain)
-      return struct instanceof Struct ? new Struct(changed, struct.values) : struct
-    },
-  }
-}
-
-/** `pick` finds the plain value of a field. */
-export function incomingStruct(
-  fields: readonly (readonly [string, Incoming])[],
-  options: SchemaOptions,
-  pick = ownValue<unknown>,
-): Incoming {
-  const schema = Schema.struct(
-    fields.map(([name, field]) => [name, field.schema] as const),
-    options,
-  )
-  const valuesOf = (plain: Plain): Value[] =>
-    fields.map(([name, field]) => {
-      try {
-        return readPlain(field, pick(plain, name))
-      } catch (error) {
-        throw inField(error, name)
-      }
-    })
-  return { schema, read: (plain: Plain) => new Struct(schema, valuesOf(plain)) }
-}
-
-export function incomingArray(items: Incoming, options?: SchemaOptions): Incoming {
-  return {
-    schema: Schema.array(items.schema, options),
-    read: (list: unknown[]) => list.map((item) => readPlain(items, item)),
-  }
-}
-
-/** Reads an object, or an array of `{ key, value }`. */
-export function incomingMap(keys: Incoming, values: Incoming, options?: SchemaOptions): Incoming {
-  return {
-    schema: Schema.map(keys.schema, values.schema, options),
-    read(plain: Plain | Plain[]) {
-      const pairs = Array.isArray(plain)
-        ? plain.map(({ key, value }) => [key, value])
-        : Object.entries(plain)
-      return new Map(pairs.map(([key, value]) => [readPlain(keys, key), readPlain(values, value)]))
-    },
-  }
-}
-
-/** Guards a walk over the types of one schema. */
-export class TypeWalk {
-  readonly #open = new Set<unknown>()
-  #count = 0
-
-  enter<T>(type: unknown, name: string, visit: () => T): T {
-    if (this.#open.has(type))
-      throw new DataError(`The type ${name} contains itself, which a Connect schema cannot express`)
-    if (++this.#count > MAX_TYPES)
-      throw new DataError(`The schema has more than ${MAX_TYPES} nested types`)
-    this.#open.add(type)
-    const result = visit()
-    this.#open.delete(type)
-    return result
-  }
-}
-
 /** A number that `JSON.stringify` writes with all its digits. */
 export function exactNumber(number: bigint | Decimal | '-0.0'): unknown {
   return rawJson(number instanceof Decimal ? number.toJavaString() : String(number))
-}
-
-/** The text of a schema whose defaults are plain values. Avro writes bytes as Latin-1. */
-export function documentText(document: unknown): string {
-  return JSON.stringify(document, function (this: Plain, key, value: unknown) {
-    const original = this[key]
-    return original instanceof Uint8Array
-      ? Buffer.from(original).toString('latin1')
-      : typeof value === 'bigint'
-        ? exactNumber(value)
-        : value
-  })
 }

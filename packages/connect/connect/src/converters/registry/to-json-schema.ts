@@ -1,4 +1,5 @@
-// Connect schemas as JSON Schema, with the keywords of Confluent's JsonSchemaConverter.
+// Connect's values for JSON Schema, as Confluent's JsonSchemaConverter writes them.
+import { jsonSchemaText } from '@samsa/schema/types'
 import { asBuffer } from '@samsa/stdx'
 import { Decimal } from '@samsa/values/decimal'
 import { reviveNumbers } from '@samsa/values'
@@ -6,8 +7,8 @@ import { logicalNames } from '../../data/schema.ts'
 import type { Schema } from '../../data/schema.ts'
 import { floatText } from '../../text/float-text.ts'
 import { toJsonText } from '../json/writer.ts'
-import { documentText, exactNumber, hasTextKeys, jsonDefaultOf, plainWriter } from './mapping.ts'
-import type { Outgoing, Plain, ToPlain } from './mapping.ts'
+import { exactNumber, plainDefaults, plainWriter } from './mapping.ts'
+import type { Outgoing, ToPlain } from './mapping.ts'
 
 export interface JsonSchemaOptions {
   readonly numericDecimals: boolean
@@ -34,66 +35,8 @@ export function jsonSchemaMapping(
       : usual
   }
   const writerOf = (schema: Schema): ToPlain => plainWriter(schema, { useDefaults, adapt })
-
-  function buildShape(schema: Schema): Plain {
-    switch (schema.type) {
-      case 'struct': {
-        const properties = Object.fromEntries(
-          schema.fields.map((field) => [field.name, buildDocument(field.schema, field.index)]),
-        )
-        return { type: 'object', properties, additionalProperties: open ? undefined : false }
-      }
-      case 'array':
-        return { type: 'array', items: buildDocument(schema.items) }
-      case 'map':
-        if (hasTextKeys(schema))
-          return {
-            type: 'object',
-            'connect.type': 'map',
-            additionalProperties: buildDocument(schema.values),
-          }
-        return {
-          type: 'array',
-          'connect.type': 'map',
-          items: {
-            type: 'object',
-            properties: {
-              key: buildDocument(schema.keys, 0),
-              value: buildDocument(schema.values, 1),
-            },
-          },
-        }
-      case 'string':
-      case 'boolean':
-        return { type: schema.type }
-      case 'bytes':
-        return { type: isNumeric(schema) ? 'number' : 'string', 'connect.type': 'bytes' }
-      default:
-        return {
-          type: schema.type.startsWith('int') ? 'integer' : 'number',
-          'connect.type': schema.type,
-        }
-    }
-  }
-
-  function buildDocument(schema: Schema, index?: number): Plain {
-    const { name, doc, version, parameters } = schema
-    const defaultValue = jsonDefaultOf(schema)
-    const document = {
-      ...buildShape(schema),
-      title: name,
-      description: doc,
-      default: defaultValue === null ? undefined : writerOf(schema)(defaultValue),
-      'connect.version': version,
-      'connect.parameters': parameters,
-    }
-    return {
-      ...(schema.optional ? { oneOf: [{ type: 'null' }, document] } : document),
-      'connect.index': index,
-    }
-  }
-
-  return { text: documentText(buildDocument(root)), toPlain: writerOf(root) }
+  const text = jsonSchemaText(root, { numericDecimals, open, defaultOf: plainDefaults(writerOf) })
+  return { text, toPlain: writerOf(root) }
 }
 
 /** `JSON.stringify` would write NaN and the infinities as null, and drop the sign of zero. */

@@ -1,0 +1,163 @@
+import type { DataField, DataType, LogicalType } from '@samsa/values/types'
+import type { AvroField, AvroRecord, AvroType, AvroUnion } from '../avro/types.ts'
+import { plainJson, printJson } from '../json-text.ts'
+import { simpleName } from '../names.ts'
+import type { AvroSchema } from '../schema.ts'
+import { avroNames } from './to-avro.ts'
+
+type Single = Exclude<AvroType, AvroUnion>
+
+const SCALARS = {
+  null: 'null',
+  boolean: 'boolean',
+  int: 'int32',
+  long: 'int64',
+  float: 'float32',
+  double: 'float64',
+  bytes: 'bytes',
+  fixed: 'bytes',
+  string: 'string',
+  enum: 'string',
+} as const
+
+/** Those of Avro 1.12, by the underlying type and the name. */
+const LOGICAL_TYPES = new Map<string, LogicalType>([
+  ['int date', { kind: 'date', unit: 'days' }],
+  ['int time-millis', { kind: 'time', unit: 'millis' }],
+  ['long time-micros', { kind: 'time', unit: 'micros' }],
+  ...(['millis', 'micros', 'nanos'] as const).flatMap((unit): [string, LogicalType][] => [
+    [`long timestamp-${unit}`, { kind: 'timestamp', unit, isZoned: true }],
+    [`long local-timestamp-${unit}`, { kind: 'timestamp', unit }],
+  ]),
+  ['string uuid', { kind: 'uuid' }],
+  ['fixed16 uuid', { kind: 'uuid' }],
+  ['fixed12 duration', { kind: 'interval' }],
+  ['bytes big-decimal', { kind: 'decimal' }],
+])
+
+const recordFields = new WeakMap<AvroRecord, DataField[]>()
+
+export function fromAvro(type: AvroType): DataType {
+  if (type.kind === 'union') return fromUnion(type)
+  const formatName = 'name' in type ? type.name : undefined
+  const ownName = formatName?.startsWith(avroNames.unnamed) === true ? undefined : formatName
+  const annotations = {
+    optional: type.kind === 'null',
+    formatName,
+    name: attribute<string>(type, 'connect.name') ?? ownName,
+    version: attribute<number>(type, 'connect.version'),
+    doc: attribute<string>(type, 'connect.doc'),
+    parameters: attribute<Record<string, string>>(type, 'connect.parameters'),
+  }
+  if (type.kind === 'record') return { type: 'struct', ...annotations, fields: fieldsOf(type) }
+  if (type.kind === 'map') {
+    const keys = { type: 'string', optional: false } as const
+    return { type: 'map', ...annotations, keys, values: fromAvro(type.values) }
+  }
+  if (type.kind === 'array') {
+    const items = fromAvro(type.items)
+    const [key, value, other] = items.type === 'struct' && isEntry(type.items) ? items.fields : []
+    const isMap = key?.name === 'key' && value?.name === 'value' && other === undefined
+    return isMap && items.type === 'struct'
+      ? { type: 'map', ...annotations, keys: key.schema, values: value.schema, entry: items }
+      : { type: 'array', ...annotations, items }
+  }
+  const narrower = type.kind === 'int' ? attribute<string>(type, 'connect.type') : undefined
+  const size = type.kind === 'fixed' ? type.size : undefined
+  const name = attribute<string>(type, 'logicalType')
+  const scalar = narrower === 'int8' || narrower === 'int16' ? narrower : SCALARS[type.kind]
+  const logical =
+    name === 'decimal' && scalar === 'bytes'
+      ? decimalOf(type)
+      : LOGICAL_TYPES.get(`${type.kind}${size ?? ''} ${name}`)
+  return scalar === 'null'
+    ? { type: scalar, ...annotations }
+    : { type: scalar, ...annotations, size, logical }
+}
+
+function attribute<T>({ properties }: Single, name: string): T | undefined {
+  const node = properties.get(name) ?? null
+  return node === null ? undefined : (plainJson(node) as T)
+}
+
+function decimalOf(type: Single): LogicalType {
+  const precision = Number(attribute(type, 'precision')) || undefined
+  return { kind: 'decimal', precision, scale: Number(attribute(type, 'scale') ?? 0) }
+}
+
+function fieldsOf(record: AvroRecord): DataField[] {
+  const known = recordFields.get(record)
+  if (known !== undefined) return known
+  const fields: DataField[] = []
+  recordFields.set(record, fields)
+  for (const { name, type, default: given } of record.fields) {
+    const defaultText = given === undefined ? undefined : printJson(given)
+    fields.push({ name, schema: { ...fromAvro(type), defaultText } })
+  }
+  return fields
+}
+
+/** Connect writes a map as a list of entries if its keys may be null or are no strings. */
+function isEntry(type: AvroType): boolean {
+  if (type.kind !== 'record') return false
+  return (
+    type.name.startsWith(avroNames.mapEntry) ||
+    attribute(type, 'connect.internal.type') === 'MapEntry'
+  )
+}
+
+const choicesOf = ({ branches }: AvroUnion): AvroType[] =>
+  branches.filter(({ kind }) => kind !== 'null')
+
+function fromUnion(union: AvroUnion): DataType {
+  const fields = choicesOf(union).map((branch) => ({
+    name: fieldName(branch, union),
+    schema: fromAvro(branch),
+  }))
+  const optional = fields.length < union.branches.length
+  if (fields.length > 1) return { type: 'union', name: avroNames.union, optional, fields }
+  return { ...(fields[0]?.schema ?? { type: 'null' }), optional }
+}
+
+/** The simple name of the type, unless another branch has that too. */
+function fieldName(branch: AvroType, { branches }: AvroUnion): string {
+  const simple = (type: AvroType): string => ('name' in type ? simpleName(type.name) : type.kind)
+  const isShared = branches.some((other) => other !== branch && simple(other) === simple(branch))
+  return isShared && 'name' in branch ? branch.name.replaceAll('.', '_') : simple(branch)
+}
+
+/**
+ * A schema for the codecs in which a union's value is `{ $type: branch, [branch]: value }`. A
+ * decoded value does not show whether it was an int or a double. A record of one field has the same
+ * bytes as that field, and shows it.
+ */
+export function withNamedBranches(schema: AvroSchema): AvroSchema {
+  const copies = new Map<AvroType, AvroRecord>()
+
+  function copy(type: AvroType): AvroType {
+    if (type.kind === 'array') return { ...type, items: copy(type.items) }
+    if (type.kind === 'map') return { ...type, values: copy(type.values) }
+    if (type.kind === 'union')
+      return { ...type, branches: type.branches.map((branch) => copyBranch(branch, type)) }
+    if (type.kind === 'record' && !copies.has(type)) {
+      const fields: AvroField[] = []
+      copies.set(type, { ...type, fields })
+      for (const field of type.fields) fields.push({ ...field, type: copy(field.type) })
+    }
+    return copies.get(type) ?? type
+  }
+
+  function copyBranch(branch: AvroType, union: AvroUnion): AvroType {
+    if (branch.kind === 'null' || choicesOf(union).length === 1) return copy(branch)
+    const named = {
+      name: fieldName(branch, union),
+      aliases: [],
+      doc: undefined,
+      properties: new Map(),
+    }
+    const field: AvroField = { ...named, type: copy(branch), default: undefined, order: 'ignore' }
+    return { ...named, kind: 'record', isError: false, fields: [field] }
+  }
+
+  return { ...schema, root: copy(schema.root) }
+}

@@ -71,8 +71,8 @@ const families = {
 }
 const sections = Object.entries(families).map(([title, functions]) => section(title, functions))
 const settings = [...SETTINGS].map(([name, setting]) => {
-  const initial = setting.default ? `\`${setting.default}\`` : ''
-  const meaning = `${setting.description}${setting.isOfStreams ? ' Of Streams.' : ''}`
+  const initial = String(setting.initial ?? '') ? `\`${setting.initial}\`` : ''
+  const meaning = `${setting.documentation}${setting.isOfStreams ? ' Of Streams.' : ''}`
   return `| \`${name}\` | ${setting.allowed} | ${initial} | ${meaning} |`
 })
 const table = ['| setting | values | default | meaning |', '|---|---|---|---|', ...settings]

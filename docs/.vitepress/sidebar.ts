@@ -136,6 +136,7 @@ const reference = [
   ]),
   group('Settings', 'reference', [
     'broker-config',
+    'node-config',
     'topic-config',
     'group-config',
     'client-metrics-config',
@@ -145,6 +146,11 @@ const reference = [
     'connect',
     'gateway-config',
     'monitor-config',
+    'registry-config',
+    'console-config',
+    'sql-server-config',
+    'balance-config',
+    'standalone-config',
   ]),
   { text: 'API', items: readApiItems() },
 ]

@@ -6,9 +6,9 @@ const FAST_FAILOVER = 'server/broker/src/controller/fast-failover.ts'
 export const fencingFaults: Readonly<Record<string, PlantedFault>> = {
   'no-failover-delay': {
     what: 'a moment of refused connections counts as a death',
-    file: 'kafka/config/src/extensions/failover-config.ts',
-    code: 'const DEFAULT_MS = 1300',
-    broken: 'const DEFAULT_MS = 100',
+    file: 'kafka/config/src/extensions/own-keys.ts',
+    code: '1300,',
+    broken: '100,',
     scenario: 'fencing',
     seed: 16,
   },

@@ -37,7 +37,22 @@ const TYPES: readonly Single[] = []
 const FRAMINGS: readonly Single[] = []
 
 /** Reading settings. */
-const SETTINGS: readonly Single[] = []
+const SETTINGS: readonly Single[] = [
+  {
+    sign: /for configuration \$\{(key|name|this)\b.*: (expected|it must)|is '\$\{\w+\}', but must be/,
+    example: '`Invalid value ${text} for configuration ${key}: expected a number`',
+    use: 'a table of keys',
+    home: 'foundation/settings/',
+  },
+  {
+    sign: /properties\.get\(.*[=!]== '(true|false)'|Number\([\w.]*properties\.get\(/,
+    example: "const isOn = config.properties.get('a.enable') === 'true'",
+    use: 'a table of keys, or config.get',
+    home: 'foundation/settings/',
+    // These are as lenient as Java's tools.
+    except: ['apps/kafka-tools/'],
+  },
+]
 
 /** Clients and servers of HTTP. */
 const HTTP: readonly Single[] = []

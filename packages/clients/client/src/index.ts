@@ -93,7 +93,7 @@ export type {
   SerializerName,
 } from './producer/records/serializer.ts'
 export { readClientFile } from './configuration/client-file.ts'
-export { ConfigError } from './configuration/key.ts'
+export { ConfigError } from '@samsa/settings'
 export { clientKeyNames } from './configuration/key-names.ts'
 export { Kafka } from './kafka.ts'
 export { closeOnSignals } from './close-on-signals.ts'

@@ -2,7 +2,7 @@ import { storeFilesStamp, loadTlsSettings } from '@samsa/auth'
 import type { SslConfig } from '@samsa/auth'
 import { TlsSettingsError, withTls } from '@samsa/ports'
 import type { TlsContext, TlsSettings, World } from '@samsa/ports'
-import { ConfigError } from './configuration/key.ts'
+import { ConfigError } from '@samsa/settings'
 import type { SslOptions } from './configuration/ssl-keys.ts'
 
 /**

@@ -1,6 +1,7 @@
 import type { ConsumerConfig, ConsumerRecord, TopicPartition } from '@samsa/client'
 import * as toolkit from '@samsa/client/toolkit'
 import type { StandardSchema } from '@samsa/serde'
+import { camelName } from '@samsa/settings'
 import type { RetryTopicOptions } from './retry-topics.ts'
 
 export type AnyRecord = ConsumerRecord<unknown, unknown>
@@ -205,7 +206,7 @@ export function readSettings(
   const id = given.id ?? (topics instanceof RegExp ? String(topics) : topicNames.join(','))
   toolkit.checkOptions(`Listener ${id}`, given, [...defaultNames, ...ownNames])
   const consumer = Object.entries({ ...defaults.consumer, ...given.consumer }).map(
-    ([name, value]) => [toolkit.camelName(name), value],
+    ([name, value]) => [camelName(name), value],
   )
   const groupId = given.groupId ?? defaultGroupId ?? ''
   const settings = {

@@ -383,7 +383,7 @@ test('a web page cannot register a schema', async () => {
 })
 
 test('the broker rejects a batch with an id that is not of the subject', async () => {
-  await assert.rejects(configure('value.ids', 'yes'), /must be none, id or payload/)
+  await assert.rejects(configure('value.ids', 'yes'), /expected none, id or payload/)
   await configure('value.ids', 'id')
   const [valid, foreign] = [
     await serialized('ids', avro(V1)),

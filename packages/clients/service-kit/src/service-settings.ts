@@ -1,34 +1,29 @@
-import { SetupError } from './setup-error.ts'
+import type { Logger } from '@samsa/ports'
+import { ConfigError, readKeys, spellingHint } from '@samsa/settings'
+import type { Definition, ValuesOf } from '@samsa/settings'
 
 /**
- * The settings of a service. It remembers which keys have been read, so that none is ignored
- * unnoticed. An invalid value throws a SetupError.
+ * The properties of a service, from which it and its host read their tables of keys. The last
+ * reader reports the keys that are left, so that none is ignored unnoticed.
  */
 export class ServiceSettings {
-  readonly #properties: ReadonlyMap<string, string>
+  /** By their full keys. */
+  readonly #properties: Map<string, string>
   readonly #prefix: string
-  readonly #unread: Set<string>
+  readonly #given: readonly string[]
+  readonly #known = new Set<string>()
 
   /** `prefix` is what the user has written before these keys, such as `gateway.` in a node. */
   constructor(properties: Iterable<readonly [string, string]> = [], prefix = '') {
-    this.#properties = new Map(properties)
+    const given = new Map(properties)
+    this.#properties = new Map(Array.from(given, ([key, text]) => [prefix + key, text]))
     this.#prefix = prefix
-    this.#unread = new Set(this.#properties.keys())
+    this.#given = [...given.keys()]
   }
 
   /** The keys that have had no effect so far. */
   get unread(): string[] {
-    return [...this.#unread]
-  }
-
-  /** Reads the unread keys that `isWanted` selects; by default all of them. */
-  rest(isWanted: (key: string) => boolean = () => true): Map<string, string> {
-    return new Map(this.unread.filter(isWanted).map((key) => [key, this.text(key) ?? '']))
-  }
-
-  /** Marks a key as read, because it has had its effect elsewhere. */
-  skip(key: string): void {
-    this.#unread.delete(key)
+    return this.#given.filter((key) => !this.#known.has(this.fullKey(key)))
   }
 
   /** The key as the user writes it, for messages. */
@@ -36,44 +31,52 @@ export class ServiceSettings {
     return this.#prefix + key
   }
 
-  /** Reads all keys that match, also those that have been read before. */
-  matching(pattern: RegExp): Map<string, string> {
-    return new Map(
-      [...this.#properties.keys()]
-        .filter((key) => pattern.test(key))
-        .map((key) => [key, this.text(key) ?? '']),
-    )
+  /** A host's default, in place of that of the table. */
+  setDefault(key: string, text: string | undefined): void {
+    if (text !== undefined && !this.#given.includes(key))
+      this.#properties.set(this.fullKey(key), text)
   }
 
-  text(key: string): string | undefined {
-    this.#unread.delete(key)
-    return this.#properties.get(key)
+  /** Reads the keys of a table, with `prefix` before each. Throws a ConfigError. */
+  read<D extends Definition>(definition: D, prefix = ''): ValuesOf<D> {
+    this.take(Object.keys(definition), prefix)
+    return readKeys(definition, this.#properties, this.fullKey(prefix))
   }
 
-  flag(key: string): boolean | undefined {
-    const value = this.oneOf(key, ['true', 'false'])
-    return value && value === 'true'
+  /** The texts of those of these keys that are set, for another component that checks them. */
+  take(keys: readonly string[], prefix = ''): Map<string, string> {
+    const texts = new Map<string, string>()
+    for (const key of keys) {
+      const text = this.#properties.get(this.fullKey(prefix + key))
+      if (text !== undefined) texts.set(key, text)
+      this.#known.add(this.fullKey(prefix + key))
+    }
+    return texts
   }
 
-  oneOf<const Name extends string>(key: string, names: readonly Name[]): Name | undefined {
-    return this.#parsed(key, `one of ${names.join(', ')}`, (text) =>
-      names.find((name) => name.toLowerCase() === text.toLowerCase()),
-    )
+  /** The same for the unread keys that `isWanted` selects. */
+  rest(isWanted: (key: string) => boolean): Map<string, string> {
+    return this.take(this.unread.filter(isWanted))
   }
 
-  positive(key: string): number | undefined {
-    return this.#parsed(key, 'a positive whole number', (text) =>
-      /^[1-9]\d{0,8}$/.test(text) ? Number(text) : undefined,
-    )
+  /** The names in a family of keys: `a` for `mask.a.topics` and the prefix `mask.`. */
+  namesAfter(prefix: string): string[] {
+    const rests = this.#given
+      .filter((key) => key.startsWith(prefix))
+      .map((key) => key.slice(prefix.length))
+    return [...new Set(rests.flatMap((rest) => /^[^.]+(?=\.)/.exec(rest) ?? []))]
   }
 
-  #parsed<T>(key: string, expected: string, parse: (text: string) => T | undefined): T | undefined {
-    const text = this.text(key)
-    const value = text === undefined ? undefined : parse(text)
-    if (text !== undefined && value === undefined)
-      throw new SetupError(
-        `Invalid value ${text} for configuration ${this.fullKey(key)}: expected ${expected}`,
-      )
-    return value
+  /** Logs each unread key, with the nearest known name. */
+  warnOfUnread(logger: Pick<Logger, 'warn'>): void {
+    for (const key of this.unread.map((name) => this.fullKey(name)))
+      logger.warn(`The configuration ${key} has no effect${spellingHint(key, this.#known)}`)
+  }
+
+  /** Throws a ConfigError for the first unread key, with the nearest known name. */
+  rejectUnread(): void {
+    const [key] = this.unread.map((name) => this.fullKey(name))
+    if (key !== undefined)
+      throw new ConfigError(key, `Unknown configuration ${key}${spellingHint(key, this.#known)}`)
   }
 }

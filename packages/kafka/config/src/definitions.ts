@@ -16,8 +16,7 @@ import { topicKeys } from './keys/topic.ts'
 import { transactionKeys } from './keys/transaction.ts'
 import { brokerSynonyms } from './synonyms.ts'
 import { PUBLIC_LINK_KEY } from './extensions/link-config.ts'
-import { DELAYED_DELIVERY_KEY } from './extensions/delayed-delivery-config.ts'
-import { VALIDATION_RULE_KEY } from './extensions/schema-validation-config.ts'
+import { findOwnKey } from './extensions/own-values.ts'
 
 const brokerKeys = {
   ...nodeKeys,
@@ -64,12 +63,16 @@ export function definitionOf(resourceType: number): Definition | undefined {
   }
 }
 
+const OWN_TYPES: Readonly<Record<string, ConfigType>> = { boolean: 'BOOLEAN', int: 'LONG' }
+
 /** The type of a broker key, also with a listener prefix; undefined if the key is unknown. */
 export function brokerKeyType(name: string): ConfigType | undefined {
   const exact = brokerDefinition.keys.get(name) ?? dynamicQuotaDefinition.keys.get(name)
   if (exact !== undefined) return exact.type
-  if (VALIDATION_RULE_KEY.test(name) || PUBLIC_LINK_KEY.test(name)) return 'STRING'
-  if (DELAYED_DELIVERY_KEY.test(name)) return 'BOOLEAN'
+  if (PUBLIC_LINK_KEY.test(name)) return 'STRING'
+  // What can be set while running can be read back. Our other keys are hidden, as Kafka hides them.
+  const own = findOwnKey(name)
+  if (own?.isDynamic && !own.isSecret) return OWN_TYPES[own.type] ?? 'STRING'
   for (const synonym of brokerSynonyms(name, true)) {
     const type = brokerDefinition.keys.get(synonym)?.type
     if (type !== undefined) return type

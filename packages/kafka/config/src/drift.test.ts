@@ -9,7 +9,6 @@ import {
   groupDefinition,
   topicDefinition,
 } from './definitions.ts'
-import { configReference } from './reference.ts'
 import { topicSynonyms } from './synonyms.ts'
 
 const fixture = new URL('../../../../tests/fixtures/kafka/configs.json', import.meta.url)
@@ -72,19 +71,5 @@ test('every key has its own documentation of one or two sentences', () => {
         `${kind} ${key.name}: ${key.documentation.length}`,
       )
     }
-  }
-})
-
-test('the pages of docs/reference are up to date', () => {
-  for (const [name, text] of configReference()) {
-    const written = readFileSync(
-      new URL(`../../../../docs/reference/${name}`, import.meta.url),
-      'utf8',
-    )
-    assert.equal(
-      written,
-      text,
-      `${name}: run node packages/kafka/config/scripts/write-reference.ts`,
-    )
   }
 })

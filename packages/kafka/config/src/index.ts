@@ -1,12 +1,10 @@
-export { auditConfig } from './extensions/audit-config.ts'
-export type { AuditCategory, AuditConfig } from './extensions/audit-config.ts'
 export {
   AUTHORIZER_STATE_KEY,
   authorizerConfig,
   STANDARD_AUTHORIZER,
 } from './broker/authorizer-config.ts'
 export { malformedOperations, validateBrokerOperations } from './alter.ts'
-export { BrokerConfig } from './broker/broker-config.ts'
+export { BrokerConfig, BROKERS_FOLDER } from './broker/broker-config.ts'
 export type { ProcessRole } from './broker/broker-config.ts'
 export {
   parseMatchPatterns,
@@ -48,16 +46,7 @@ export { loadBrokerConfig, unknownKeys } from './sources/loading.ts'
 export type { ConfigSources, LoadedConfig, UnknownKey } from './sources/loading.ts'
 export { parseProperties } from './sources/properties-file.ts'
 export type { ProviderAccess } from './sources/config-providers.ts'
-export { failoverConfig } from './extensions/failover-config.ts'
-export type { FailoverConfig } from './extensions/failover-config.ts'
-export { BROKERS_FOLDER, processesConfig } from './extensions/processes-config.ts'
-export type { ProcessesConfig } from './extensions/processes-config.ts'
-export {
-  networkThreadsConfig,
-  networkThreadsProblems,
-} from './extensions/network-threads-config.ts'
-export { scrubConfig } from './extensions/scrub-config.ts'
-export type { ScrubConfig } from './extensions/scrub-config.ts'
+export { networkThreadsConfig } from './extensions/network-threads-config.ts'
 export {
   DELAY_STATE_TOPIC,
   DELAYED_DELIVERY_PREFIX,
@@ -99,3 +88,5 @@ export type {
   ValidationRule,
 } from './extensions/schema-validation-config.ts'
 export { assignorModuleName, taskAssignorNames } from './broker/task-assignors.ts'
+export { ownKeys, SERVICE_KEY } from './extensions/own-keys.ts'
+export type { OwnValue } from './extensions/own-values.ts'

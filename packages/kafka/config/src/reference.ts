@@ -10,7 +10,7 @@ import { effectOf } from './effect.ts'
 import { groupSynonyms, topicSynonyms } from './synonyms.ts'
 
 const GENERATED =
-  'Generated from `packages/kafka/config/src/keys` by `node packages/kafka/config/scripts/write-reference.ts`.'
+  'Generated from `packages/kafka/config/src/keys` by `node scripts/settings-reference.ts`.'
 
 /** The generated pages of `docs/reference`, by file name. */
 export function configReference(): ReadonlyMap<string, string> {
@@ -19,7 +19,7 @@ export function configReference(): ReadonlyMap<string, string> {
       'broker-config.md',
       page(
         'Broker configuration',
-        `${GENERATED} "Update" says how a key changes while a node runs; others need a restart.`,
+        `${GENERATED} "Update" says how a key changes while a node runs; others need a restart. [Samsa's own keys](node-config.md) have a page of their own.`,
         [
           section(brokerDefinition, false),
           '## Only while running\n',

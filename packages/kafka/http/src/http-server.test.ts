@@ -5,7 +5,7 @@ import type { TestContext } from 'node:test'
 import { createNodeWorld } from '@samsa/node-runtime'
 import type { Clock } from '@samsa/ports'
 import { until } from '@samsa/waits'
-import { defaultHttpLimits, readHttpLimits } from '@samsa/wire'
+import { defaultHttpLimits } from '@samsa/wire'
 import { HttpServer } from './http-server.ts'
 import { readBody } from './request.ts'
 
@@ -105,13 +105,4 @@ test('a connection may have 16 requests without a response', async (t) => {
   socket.write(post('/slow').repeat(17))
   await until(() => socket.closed)
   assert.equal(state.requests, 32)
-})
-
-test('an invalid limit, and one that needs more file descriptors, is an error', () => {
-  const problem = (value: string): string =>
-    JSON.stringify(
-      readHttpLimits((key) => (key === 'http.max.connections' ? value : undefined), 400),
-    )
-  assert.match(problem('1k'), /http.max.connections is '1k'/)
-  assert.match(problem('101'), /allows 100.*ulimit -n to 404/)
 })

@@ -23,7 +23,6 @@ export {
   AuthenticationLimiter,
   ConnectionBudget,
   defaultHttpLimits,
-  readHttpLimits,
   TooManyAttemptsError,
 } from '@samsa/wire'
 export type { AdmitAttempt, HttpLimits } from '@samsa/wire'

@@ -49,7 +49,7 @@ export {
 } from './http/authentication-limiter.ts'
 export type { AdmitAttempt, Attempt, Exemption, Outcome } from './http/authentication-limiter.ts'
 export { ConnectionBudget } from './http/connection-budget.ts'
-export { defaultHttpLimits, readHttpLimits } from './http/http-limits.ts'
+export { defaultHttpLimits } from './http/http-limits.ts'
 export type { HttpLimits } from './http/http-limits.ts'
 export { reasonOfFailure } from './failure-reason.ts'
 export { FIRST_API_VERSIONS } from './first-api-versions.ts'

@@ -167,17 +167,22 @@ test('a batch respects the slots and the free space of each broker', () => {
 })
 
 test('a wrong setting is named', () => {
-  assert.throws(
-    () => balanceSettings({ tolerence: '0.2' }),
-    /no setting tolerence. Did you mean tolerance/,
-  )
+  assert.throws(() => balanceSettings({ tolerence: '0.2' }), /tolerence; did you mean tolerance/)
   assert.throws(
     () => balanceSettings({ throttle: '10 MB' }),
-    /throttle must be a number of at least 1024, not '10 MB'/,
+    /'10 MB' for configuration throttle: expected a number, 1024 or more/,
   )
   assert.throws(
     () => balanceSettings({ 'busy.traffic': '1', 'interval.ms': '0' }),
     /measures no traffic/,
   )
-  assert.throws(() => balanceSettings({ goals: 'disk, cpu' }), /but not 'cpu'/)
+  assert.throws(
+    () => balanceSettings({ goals: 'disk, cpu' }),
+    /'disk, cpu' for configuration goals/,
+  )
+  const { excludedTopics } = balanceSettings({ 'excluded.topics': 'a|b' })
+  assert.deepEqual(
+    ['a', 'ab', 'b'].filter((name) => excludedTopics?.test(name)),
+    ['a', 'b'],
+  )
 })

@@ -13,7 +13,7 @@ function buildRules(parts: Record<string, string>): MaskRule[] {
 }
 
 test('a misspelt mask is an error', () => {
-  assert.throws(() => buildRules({ feilds: 'a' }), /Did you mean mask.pci.fields/)
+  assert.throws(() => buildRules({ feilds: 'a' }), /did you mean mask.pci.fields/)
   assert.throws(() => buildRules({ topics: ' ' }), /needs the configuration mask.pci.topics/)
   assert.throws(() => buildRules({ action: 'hide' }), /Invalid value hide/)
 })

@@ -1,5 +1,6 @@
-import { ConfigError } from '@samsa/client'
-import { DEAD_LETTER_SUFFIX, nearestName } from '@samsa/stdx'
+import { ServiceSettings } from '@samsa/service-kit'
+import { ConfigError, nonEmpty, oneOf } from '@samsa/service-kit/settings'
+import { DEAD_LETTER_SUFFIX } from '@samsa/stdx'
 
 /** The keys `mask.NAME.*` (docs/operate/console-server.md). */
 export interface MaskRule {
@@ -15,11 +16,17 @@ export interface MaskRule {
   /** Names of fields at any depth, and of headers. Undefined hides everything. */
   readonly fields: RegExp | undefined
   /** `mask` keeps the shape: `Xxx nnn`. */
-  readonly action: (typeof ACTIONS)[number]
+  readonly action: typeof maskKeys.action.initial
 }
 
-const ACTIONS = ['replace', 'mask', 'remove'] as const
-const KEY = /^mask\.([^.]+)\.(?:topics|except|fields|action)$/
+/** The keys after `mask.NAME.`. */
+export const maskKeys = {
+  topics: nonEmpty('The names of the topics. Required.'),
+  except: nonEmpty('The names of topics that do not count as derived from them.'),
+  fields: nonEmpty('The names of fields and headers. Without it everything is hidden.'),
+  action: oneOf('replace', ['replace', 'mask', 'remove'], 'What happens to these fields.'),
+}
+
 const COPY_SUFFIX = `${DEAD_LETTER_SUFFIX}|[-._]retry(?:[-._]\\d+)*|\\.delayed(?:\\.refused)?`
 
 export function isMaskKey(key: string): boolean {
@@ -31,29 +38,16 @@ export function isMaskKey(key: string): boolean {
  * mask must not show the data.
  */
 export function readMaskRules(properties: ReadonlyMap<string, string>): MaskRule[] {
-  const names = [...properties.keys()]
-    .filter(isMaskKey)
-    .map((key) => KEY.exec(key)?.[1] ?? unknown(key))
-  return Array.from(new Set(names), (name) => {
-    const text = (part: string): string | undefined =>
-      properties.get(`mask.${name}.${part}`)?.trim() || undefined
-    const [topics, except, fields, given = 'replace'] = [
-      'topics',
-      'except',
-      'fields',
-      'action',
-    ].map(text)
+  const settings = new ServiceSettings([...properties].filter(([key]) => isMaskKey(key)))
+  const rules = settings
+    .namesAfter('mask.')
+    .map((name) => ({ name, ...settings.read(maskKeys, `mask.${name}.`) }))
+  settings.rejectUnread()
+  return rules.map(({ name, topics, except, fields, action }) => {
     if (topics === undefined)
       throw new ConfigError(
         `mask.${name}.topics`,
         `A mask needs the configuration mask.${name}.topics`,
-      )
-    const action = ACTIONS.find((known) => known === given.toLowerCase())
-    const key = `mask.${name}.action`
-    if (action === undefined)
-      throw new ConfigError(
-        key,
-        `Invalid value ${given} for configuration ${key}: expected ${ACTIONS.join(' or ')}`,
       )
     return {
       name,
@@ -78,15 +72,4 @@ function alternatives(list: string): string {
     .split(',')
     .map((name) => name.trim().replace(/\W/g, (sign) => (sign === '*' ? '.*' : `\\${sign}`)))
   return `(?:${names.join('|')})`
-}
-
-function unknown(key: string): never {
-  const nearest = nearestName(
-    key,
-    ['topics', 'except', 'fields', 'action'].map((part) => `mask.${key.split('.')[1]}.${part}`),
-  )
-  throw new ConfigError(
-    key,
-    `There is no configuration ${key}${nearest === undefined ? '' : `. Did you mean ${nearest}?`}`,
-  )
 }

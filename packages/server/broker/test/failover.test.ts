@@ -7,7 +7,7 @@ import {
   MetadataRequest,
   MetadataResponse,
 } from '@samsa/protocol'
-import { encodeBatch, produce, simCluster } from './sim-cluster.ts'
+import { encodeBatch, produce } from './sim-cluster.ts'
 import { simNodes } from './sim-nodes.ts'
 import type { SimNodes } from './sim-nodes.ts'
 
@@ -115,11 +115,4 @@ test('Metadata after the death of a leader waits for its successor, but not for 
     // A second broker keeps its session.
     assert.equal(await leaderAfterKilling(5), 5)
   })
-})
-
-test('an invalid fast.failover.delay.ms fails the start', async () => {
-  const cluster = simCluster(1, { 'fast.failover.delay.ms': '0' })
-  await assert.rejects(cluster.ready(), (error: Error) =>
-    /fast.failover.delay.ms is '0'/.test(`${error.message} ${String(error.cause)}`),
-  )
 })

@@ -10,6 +10,6 @@ type ConsoleHost = Omit<HttpServiceHost, 'cluster' | 'authenticate' | 'allowedHo
  * The console as a service. Throws a ConfigError if the settings are invalid, or would open a
  * cluster by accident.
  */
-export function startConsoleService({ settings, address, ...host }: ConsoleHost): HttpService {
-  return new ConsoleServer({ ...host, scheme: address.scheme, properties: settings.rest() })
+export function startConsoleService({ address, ...host }: ConsoleHost): HttpService {
+  return new ConsoleServer({ ...host, scheme: address.scheme })
 }

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { exchange } from '@samsa/http'
 import { Monitor } from '@samsa/monitor'
+import { ServiceSettings } from '@samsa/service-kit'
 import { startKafka } from '@samsa/testing'
 import type { TestKafka } from '@samsa/testing'
 import { ConsoleServer } from '../src/index.ts'
@@ -192,7 +193,7 @@ describe('access', () => {
     }
     const sessions = new Sessions(
       { name: 'c', own: login, login, web: world.web ?? assert.fail() },
-      readSettings(new Map()),
+      readSettings(new ServiceSettings()),
       world,
     )
     running.defer(() => sessions.close())
@@ -316,13 +317,13 @@ test('settings that would expose data are rejected', () => {
         logger,
         scheme: 'http',
         isLoopback,
-        properties: new Map(Object.entries(settings)),
+        settings: new ServiceSettings(Object.entries(settings)),
         clusters,
       }).close()
     }
   assert.throws(create({}, false), /open c to the network/)
   assert.throws(create({}, true, true), /lend its permissions/)
-  assert.throws(create({ readonly: 'true' }), /Did you mean read.only/)
+  assert.throws(create({ readonly: 'true' }), /did you mean read.only/)
   assert.throws(create({ 'mask.a.fields': 'x' }), /mask.a.topics/)
   assert.throws(
     create({ 'oidc.issuer': 'https://id', 'oidc.client.id': 'c', url: 'https://c' }),

@@ -1,7 +1,6 @@
 import type { IncomingMessage } from 'node:http'
 import type { Duplex } from 'node:stream'
 import { Admin } from '@samsa/client'
-import * as toolkit from '@samsa/client/toolkit'
 import {
   allowedHostsPolicy,
   AuthenticationLimiter,
@@ -18,6 +17,7 @@ import type { HttpRequest, Reply, ServerReply, SitePolicy } from '@samsa/http'
 import { readMaskRules, TopicMasks } from '@samsa/masks'
 import { MetricRegistry } from '@samsa/metrics'
 import type { Connection, ConnectionHandler, Timer } from '@samsa/ports'
+import { readKeys } from '@samsa/service-kit/settings'
 import { WebSocketServer } from 'ws'
 import { Counts } from './access/counts.ts'
 import { Quotas } from './access/quotas.ts'
@@ -59,8 +59,7 @@ export class Gateway implements AsyncDisposable {
   constructor(options: GatewayOptions) {
     const { cluster, logger, config = {}, allowedHosts = [] } = options
     const { world } = cluster
-    const { values: settings, warnings } = toolkit.readConfig(gatewayKeys, config)
-    for (const warning of warnings) logger.warn(warning)
+    const settings = { ...readKeys(gatewayKeys), ...config }
     const sessions = new Sessions(options, settings)
     const streams = new Counts(settings.maxStreams, settings.maxStreamsPerUser)
     const rules = readMaskRules(options.masks ?? new Map())

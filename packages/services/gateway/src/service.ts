@@ -1,10 +1,10 @@
 import { isMaskKey } from '@samsa/masks'
 import type { Web } from '@samsa/ports'
-import { checkedUrl } from '@samsa/service-kit'
+import { requireHttps } from '@samsa/service-kit'
 import type { HttpService, HttpServiceHost } from '@samsa/service-kit'
 import { Gateway } from './gateway.ts'
-import { IGNORE_RULES_KEY } from './options.ts'
 import type { GatewayOptions } from './options.ts'
+import { gatewayKeys, schemaKeys } from './settings.ts'
 
 interface GatewayHost extends HttpServiceHost, Pick<GatewayOptions, 'login' | 'limitUser'> {
   /** The node's own registry, which is used unless `schema.registry.url` is set. */
@@ -17,22 +17,19 @@ interface GatewayHost extends HttpServiceHost, Pick<GatewayOptions, 'login' | 'l
   readonly sharedMasks?: ReadonlyMap<string, string>
 }
 
-const REGISTRY_KEY = 'schema.registry.url'
-
 /** The gateway as a service. Throws a SetupError or a ConfigError for an invalid setting. */
 export function startGatewayService(host: GatewayHost): HttpService {
   const { settings, ownRegistryUrl, web, mustEncrypt, sharedMasks = [], ...options } = host
-  const givenUrl = settings.text(REGISTRY_KEY)
-  const url =
-    givenUrl === undefined
-      ? ownRegistryUrl
-      : checkedUrl(settings.fullKey(REGISTRY_KEY), givenUrl, mustEncrypt)
-  const ignoreRules = settings.flag(IGNORE_RULES_KEY)
+  const config = settings.read(gatewayKeys)
+  const { schemaRegistryUrl, schemaIgnoreRules: ignoreRules } = settings.read(schemaKeys)
+  if (mustEncrypt) requireHttps(settings.fullKey('schema.registry.url'), schemaRegistryUrl)
+  const url = schemaRegistryUrl?.join() ?? ownRegistryUrl
   const masks = new Map([...settings.rest(isMaskKey), ...sharedMasks])
+  settings.warnOfUnread(host.logger)
   return new Gateway({
     ...options,
-    registry: url === undefined ? undefined : { url, web, ignoreRules },
+    registry: url ? { url, web, ignoreRules } : undefined,
     masks,
-    config: Object.fromEntries(settings.rest()),
+    config,
   })
 }

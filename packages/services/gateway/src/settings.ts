@@ -1,6 +1,5 @@
-import * as toolkit from '@samsa/client/toolkit'
-
-const { int } = toolkit
+import { boolean, int, urls } from '@samsa/service-kit/settings'
+import type { ValuesOf } from '@samsa/service-kit/settings'
 
 export const gatewayKeys = {
   'max.connections': int(4096, { min: 1 }, 'Further connections are closed at once.'),
@@ -44,6 +43,16 @@ export const gatewayKeys = {
   'ticket.max.ms': int(3_600_000, { min: 100 }, 'A ticket and its streams end after this time.'),
 }
 
-/** Keys are in camelCase or have dots; values have their own type or are text. */
-export type GatewayConfig = toolkit.InputOf<typeof gatewayKeys>
-export type Settings = toolkit.ValuesOf<typeof gatewayKeys>
+export const schemaKeys = {
+  'schema.registry.url': urls(
+    "For the format `schema`. The registry gets the client's password or token.",
+    { initialText: "the node's registry" },
+  ),
+  'schema.ignore.rules': boolean(
+    false,
+    'Reads and writes schemas with rules (CEL, encryption, migrations), which are not executed. Otherwise they are rejected.',
+  ),
+}
+
+export type Settings = ValuesOf<typeof gatewayKeys>
+export type GatewayConfig = Partial<Settings>

@@ -26,13 +26,13 @@ import type {
   Silence,
   TopicFlow,
 } from './reports.ts'
-import { readSettings } from './settings.ts'
+import { completeSettings } from './settings.ts'
 import type { MonitorConfig, Settings } from './settings.ts'
 
 export interface MonitorOptions {
   /** `clusterOptionsOf` of the client makes these from a properties file. */
   readonly cluster: ClusterOptions
-  /** The keys of docs/operate/lag.md. */
+  /** The keys of docs/reference/monitor-config.md, in camel case. */
   readonly config?: MonitorConfig | undefined
   readonly logger?: Pick<Logger, 'info' | 'warn'> | undefined
 }
@@ -80,7 +80,7 @@ export class Monitor implements LagReports, AsyncDisposable {
 
   /** Throws a ConfigError. An unreachable cluster is reported in `problem`. */
   constructor({ cluster: options, config = {}, logger }: MonitorOptions) {
-    const settings = readSettings(config, (warning) => logger?.warn(warning))
+    const settings = completeSettings(config)
     const cluster = new Cluster({ ...options, ...CONNECTION })
     const topics = new TopicWatch(cluster, settings.windowSize)
     this.#logger = logger

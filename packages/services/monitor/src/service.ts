@@ -3,16 +3,19 @@ import { MonitorApi } from './http/monitor-api.ts'
 import type { MonitorApiOptions } from './http/monitor-api.ts'
 import { Monitor } from './monitor.ts'
 import type { LagReports } from './reports.ts'
+import { monitorKeys } from './settings.ts'
 
 /**
  * The lag monitor with its HTTP API, as a service. A console in the same thread reads `reports`.
- * Throws a ConfigError for an unknown or invalid setting.
+ * Throws a ConfigError for an invalid setting.
  */
 export function startMonitorService(
   host: HttpServiceHost & Pick<MonitorApiOptions, 'logging'>,
 ): HttpService & { readonly reports: LagReports } {
   const { cluster, logger, settings } = host
-  const monitor = new Monitor({ cluster, logger, config: Object.fromEntries(settings.rest()) })
+  const config = settings.read(monitorKeys)
+  settings.warnOfUnread(logger)
+  const monitor = new Monitor({ cluster, logger, config })
   const api = new MonitorApi(monitor, host)
   return {
     reports: monitor,

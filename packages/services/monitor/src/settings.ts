@@ -1,52 +1,28 @@
-import { ConfigError } from '@samsa/client'
-import * as toolkit from '@samsa/client/toolkit'
-
-const { custom, int, list, oneOf, string } = toolkit
-const LONG = { min: 0, max: Number.MAX_SAFE_INTEGER }
-
-function pattern(documentation: string): toolkit.Key<RegExp | undefined, string> {
-  return custom<RegExp | undefined, string>(
-    'string',
-    undefined,
-    'a regular expression',
-    documentation,
-    (text) => {
-      try {
-        return text === '' ? undefined : new RegExp(text)
-      } catch {
-        return undefined
-      }
-    },
-  )
-}
-
-/** Such a URL often contains a password or a token. */
-function url(scheme: string, documentation: string): toolkit.Key<string | undefined, string> {
-  const read = (text: string): string | undefined =>
-    [`${scheme}:`, `${scheme}s:`].includes(URL.parse(text)?.protocol ?? '') ? text : undefined
-  return {
-    ...custom<string | undefined, string>(
-      'password',
-      undefined,
-      `an ${scheme} or ${scheme}s URL`,
-      documentation,
-      read,
-    ),
-    isSecret: true,
-  }
-}
+import {
+  boolean,
+  ConfigError,
+  int,
+  list,
+  oneOf,
+  readKeys,
+  regExp,
+  string,
+  topicName,
+  url,
+} from '@samsa/service-kit/settings'
+import type { ValuesOf } from '@samsa/service-kit/settings'
 
 export const monitorKeys = {
   'cluster.name': string('local', "The name of the cluster in Burrow's API and in alerts."),
   'interval.ms': int(10_000, { min: 100 }, 'The time between two rounds.'),
   'history.ms': int(
     3_600_000,
-    LONG,
+    { min: 0 },
     'How long the lag of a group is kept. A longer history has longer steps.',
   ),
-  'group.allowlist': pattern('Only groups that match are watched.'),
-  'group.denylist': pattern('Groups that match are not watched.'),
-  'read.commits': toolkit.boolean(
+  'group.allowlist': regExp('Only groups that match are watched.'),
+  'group.denylist': regExp('Groups that match are not watched.'),
+  'read.commits': boolean(
     true,
     'Whether commits are read from __consumer_offsets. Otherwise offsets are polled.',
   ),
@@ -57,7 +33,7 @@ export const monitorKeys = {
   ),
   'window.min.distance.ms': int(
     0,
-    LONG,
+    { min: 0 },
     "A commit within this time replaces the previous one (Burrow's min-distance).",
   ),
   'window.min.complete.percent': int(
@@ -65,25 +41,29 @@ export const monitorKeys = {
     { min: 0, max: 100 },
     "A partition is OK until its window is this full (Burrow's minimum-complete).",
   ),
-  'allowed.lag': int(0, LONG, "A partition with at most this lag is OK (Burrow's allowed-lag)."),
-  'state.topic': string(
+  'allowed.lag': int(
+    0,
+    { min: 0 },
+    "A partition with at most this lag is OK (Burrow's allowed-lag).",
+  ),
+  'state.topic': topicName(
     '_samsa-monitor',
     'The topic for silences and alerts. It is created with the first of them.',
   ),
-  'alert.history.enable': toolkit.boolean(
+  'alert.history.enable': boolean(
     true,
     'Stores the open alerts and the last 100 recovered ones in that topic, for the timeline.',
   ),
   'alert.status': oneOf('WARN', ['WARN', 'ERR'], 'The lowest status of a group that is an alert.'),
   'alert.behind.ms': int(
     0,
-    LONG,
+    { min: 0 },
     'A group that is further behind is an alert, whatever its status. 0 means no limit.',
   ),
-  'alert.delay.ms': int(60_000, LONG, 'How long a problem must last to become an alert.'),
+  'alert.delay.ms': int(60_000, { min: 0 }, 'How long a problem must last to become an alert.'),
   'alert.repeat.ms': int(
     14_400_000,
-    LONG,
+    { min: 0 },
     'An open alert is sent again after this time. 0 means never.',
   ),
   'alert.webhook.url': url(
@@ -95,14 +75,12 @@ export const monitorKeys = {
   'alert.mail.to': list([], 'The recipients of mails.'),
 }
 
-/** Keys are in camelCase or have dots; values have their own type or are text. */
-export type MonitorConfig = toolkit.InputOf<typeof monitorKeys>
-export type Settings = toolkit.ValuesOf<typeof monitorKeys>
+export type Settings = ValuesOf<typeof monitorKeys>
+export type MonitorConfig = Partial<Settings>
 
-/** Throws a ConfigError. */
-export function readSettings(config: MonitorConfig, warn: (message: string) => void): Settings {
-  const { values, warnings } = toolkit.readConfig(monitorKeys, config)
-  for (const warning of warnings) warn(warning)
+/** Adds the defaults. Throws a ConfigError if settings contradict each other. */
+export function completeSettings(config: MonitorConfig): Settings {
+  const values = { ...readKeys(monitorKeys), ...config }
   if ((values.alertMailUrl === undefined) !== (values.alertMailTo.length === 0))
     throw new ConfigError(
       'alert.mail.to',

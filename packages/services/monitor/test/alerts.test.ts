@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { readSettings } from '../src/settings.ts'
+import { completeSettings } from '../src/settings.ts'
 import { Shop } from './shop.ts'
 
 const config = {
@@ -75,16 +75,8 @@ test('a group that is too far behind is an alert, which is repeated', () =>
     )
   }))
 
-test('an invalid setting is named, and a URL is not shown', () => {
-  assert.throws(
-    () => readSettings({ alertWebhookUrl: 'ftp://a:secret@b' }, assert.fail),
-    /\[hidden] for configuration alert.webhook.url/,
-  )
-  assert.throws(
-    () => readSettings({ groupAllowlist: '(' }, assert.fail),
-    /expected a regular expression/,
-  )
-  assert.throws(() => readSettings({ alertMailTo: 'a@b' }, assert.fail), /need both/)
+test('recipients of mails need a server', () => {
+  assert.throws(() => completeSettings({ alertMailTo: ['a@b'] }), /need both/)
 })
 
 test('a monitor without a channel stores its alerts for the timeline and the next monitor', () =>

@@ -14,7 +14,7 @@ for (const readCommits of [true, false]) {
     Shop.run(async (shop) => {
       await shop.produce(100, 600_000)
       await shop.commit({ gaining: 0, slow: 0, stopped: 5, rewound: 90, hidden: 1 })
-      const monitor = await shop.monitor({ readCommits, groupDenylist: '^hid', historyMs: 12_000 })
+      const monitor = await shop.monitor({ readCommits, groupDenylist: /^hid/, historyMs: 12_000 })
       for (let round = 1; round <= 4; round++) {
         await shop.pause(5000)
         await shop.produce(10)

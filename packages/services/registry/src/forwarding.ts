@@ -8,7 +8,7 @@ import { urlOf } from './options.ts'
 import type { NodeAddress, RegistryOptions, RegistrySettings } from './options.ts'
 import type { Grant, Permissions } from './rest/call.ts'
 import { MEDIA_TYPE } from './rest/messages.ts'
-import { isFromOldClient } from './rest/old-clients.ts'
+import { ALL_FIELDS_HEADER } from './rest/old-clients.ts'
 import { topicSigner } from './store/topic-signer.ts'
 
 /**
@@ -64,8 +64,8 @@ export class Forwarding {
         'content-type': MEDIA_TYPE,
         'x-forward': 'true',
         ...assertion,
-        // The leader writes the response, so it must recognise an old client too.
-        ...(isFromOldClient(incoming) && { 'user-agent': incoming.headers['user-agent']! }),
+        // The leader writes the response, so it must know which fields the client takes.
+        ...(ALL_FIELDS_HEADER in incoming.headers && { [ALL_FIELDS_HEADER]: 'true' }),
       }
       const reply = await exchange(network, cluster.world.clock, leader, { ...request, headers })
       if (reply.status === 401)

@@ -2,50 +2,13 @@ import type { ClusterOptions } from '@samsa/client'
 import type * as http from '@samsa/http'
 import type { HttpLimits } from '@samsa/http'
 import type { Logger, Network } from '@samsa/ports'
+import { readKeys } from '@samsa/service-kit/settings'
 import { addressText } from '@samsa/stdx'
 import type { Permissions } from './rest/call.ts'
-import type { CompatibilityLevel } from './state/settings.ts'
+import { registryKeys, registrySettings } from './settings.ts'
 
-export interface RegistrySettings {
-  /** `kafkastore.topic`. */
-  readonly topic: string
-  /**
-   * `kafkastore.topic.replication.factor` of a new topic. It has fewer replicas if the cluster has
-   * fewer brokers.
-   */
-  readonly replicationFactor: number
-  /**
-   * `schema.registry.group.id`: the group of the election, and the transactional id of the leader.
-   */
-  readonly groupId: string
-  /**
-   * `kafkagroup.session.timeout.ms`: after this time another node replaces a leader that has
-   * failed.
-   */
-  readonly sessionTimeoutMs: number
-  /**
-   * `schema.check.timeout.ms`: the time for parsing a schema and comparing it with the earlier
-   * versions. Other requests wait meanwhile.
-   */
-  readonly checkTimeoutMs: number
-  /** `leader.eligibility`. */
-  readonly canLead: boolean
-  /** `schema.compatibility.level`: the level of subjects for which none is set. */
-  readonly compatibilityLevel: CompatibilityLevel
-  /** `mode.mutability`. */
-  readonly canChangeModes: boolean
-}
-
-export const defaultSettings: RegistrySettings = {
-  topic: '_schemas',
-  replicationFactor: 3,
-  groupId: 'schema-registry',
-  sessionTimeoutMs: 10_000,
-  checkTimeoutMs: 20_000,
-  canLead: true,
-  compatibilityLevel: 'BACKWARD',
-  canChangeModes: true,
-}
+export const defaultSettings = registrySettings(readKeys(registryKeys))
+export type RegistrySettings = typeof defaultSettings
 
 /** How long a request waits for each of: a leader, the cluster, a forwarded write. */
 export const TIMEOUT_MS = 30_000

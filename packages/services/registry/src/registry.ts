@@ -36,7 +36,7 @@ import { Call, Write } from './rest/call.ts'
 import type { ApiRoute, Permissions } from './rest/call.ts'
 import { contextOfPrefix, withoutContextPrefix } from './rest/context-prefix.ts'
 import { readBodyText, checkMediaTypes, hasBody, withMediaType } from './rest/messages.ts'
-import { isFromOldClient } from './rest/old-clients.ts'
+import { ALL_FIELDS_HEADER } from './rest/old-clients.ts'
 import { apiRoutes } from './rest/routes.ts'
 import { SchemaParser } from './rules/schema-parser.ts'
 import type { RegistryView } from './rules/schema-parser.ts'
@@ -185,7 +185,8 @@ export class Registry implements AsyncDisposable {
       await this.ready.catch((error: unknown) => Promise.reject(errors.store(error)))
     if (this.#state instanceof HttpError) throw this.#state
 
-    const call = new Call(this.#view, context, permissions, isFromOldClient(incoming))
+    const isOldClient = this.#options.hasLegacyResponses && !(ALL_FIELDS_HEADER in incoming.headers)
+    const call = new Call(this.#view, context, permissions, isOldClient)
     // A follower must not respond to a registration with a version that the leader has just
     // deleted.
     if (hasBody(incoming) && !this.#writer.isCurrent) await this.#reader.catchUp()

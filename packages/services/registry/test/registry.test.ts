@@ -52,10 +52,19 @@ for (const [title = '', ...steps] of testdata('rest.txt')
   )
 }
 
-test("Confluent's Java client before 6.0 gets only the fields that it knows", () =>
+test('by default the user agent does not change a response', () =>
   shared.run(async (client) => {
     const java = { 'user-agent': 'Java/11.0.2', 'content-type': MEDIA_TYPE }
-    const fields = async (line: string, headers: object = java): Promise<string> => {
+    const body = { schema: schemaNamed('Java') }
+    assert.ok('guid' in (await client.send('leader', 'POST /subjects/Java/versions', body, java)))
+  }))
+
+test("legacy responses have only the fields that Confluent's Java client before 6.0 knows", async () => {
+  const registries = new SimulatedRegistries(1)
+  registries.start('leader', { hasLegacyResponses: true })
+  registries.start('follower', { hasLegacyResponses: true, canLead: false })
+  await registries.run(async (client) => {
+    const fields = async (line: string, headers = {}): Promise<string> => {
       const body = line.startsWith('POST') ? { schema: schemaNamed('Old') } : undefined
       return Object.keys(await client.send('follower', line, body, headers))
         .sort()
@@ -70,20 +79,15 @@ test("Confluent's Java client before 6.0 gets only the fields that it knows", ()
     assert.equal(await fields('GET /config'), 'compatibilityLevel')
 
     const isWhole = /guid .*schemaType/
-    assert.match(await fields('POST /subjects/Old/versions?normalize=false'), isWhole)
-    assert.match(await fields(`${byId}&subject=Old`), isWhole)
-    assert.match(await fields('GET /subjects/Old/versions/latest'), isWhole)
-    assert.match(await fields('POST /subjects/Old/versions/1/tags'), isWhole)
-    assert.match(
-      await fields(byId, { ...java, 'confluent-accept-unknown-properties': 'true' }),
-      isWhole,
-    )
-    assert.match(await fields(byId, { ...java, 'user-agent': 'curl/8.5.0' }), isWhole)
+    const recent = { 'confluent-accept-unknown-properties': 'true' }
+    assert.match(await fields('POST /subjects/Recent/versions', recent), isWhole)
+    assert.match(await fields(byId, recent), isWhole)
 
     const contract = { schemaType: 'JSON', schema: '{}', metadata: { properties: { a: 'b' } } }
     const { id } = await client.send('leader', 'POST /subjects/OldContract/versions', contract)
     assert.equal(await fields(`GET /schemas/ids/${id}`), 'metadata schema schemaType')
-  }))
+  })
+})
 
 test('other media types and oversized schemas are rejected, and the next write succeeds', () =>
   shared.run(async (client) => {

@@ -1,33 +1,46 @@
-import * as toolkit from '@samsa/client/toolkit'
 import { isMaskKey, readMaskRules } from '@samsa/masks'
 import type { MaskRule } from '@samsa/masks'
-import { checkedUrl, SetupError } from '@samsa/service-kit'
+import { requireHttps, SetupError } from '@samsa/service-kit'
+import { int, list, matching, nonEmpty, urls } from '@samsa/service-kit/settings'
+import type { ValuesOf } from '@samsa/service-kit/settings'
 import { messageOf } from '@samsa/stdx'
+import { SETTINGS } from '@samsa/streaming-sql'
 import type { SqlHost } from './host.ts'
 import { isPropertyName, readProperties } from './properties.ts'
 import type { Properties } from './properties.ts'
 
-const { custom, int, list, nonEmpty } = toolkit
 const MIB = 1024 * 1024
 
-const serverKeys = {
-  'service.id': custom<string>(
-    'string',
+const OF_NODE = { initialText: "the node's own" }
+
+export const serverKeys = {
+  'service.id': matching(/^[\w-]{1,60}$/, "at most 60 letters, digits, '_' and '-'")(
     'default_',
-    "at most 60 letters, digits, '_' and '-'",
-    'Servers with the same id share their streams, tables and queries.',
-    (given) => (/^[\w-]{1,60}$/.test(given) ? given : undefined),
+    'Servers with the same id share their streams, tables and queries. It follows `_samsa-sql-` in the names of topics and groups.',
   ),
-  'state.dir': nonEmpty('The directory for stores. Each server needs its own.'),
-  'schema.registry.url': nonEmpty('For the formats AVRO, JSON_SR and PROTOBUF.'),
+  'state.dir': nonEmpty(
+    'For the stores, which are restored from Kafka if it is lost. Each server needs its own. The name in a node lets Apache Kafka start there and remove it.',
+    {
+      initialText: '`sql-0.query-stores-delete` in the first log directory; alone `samsa-sql/PORT`',
+    },
+  ),
+  'schema.registry.url': urls('For the formats AVRO, JSON_SR and PROTOBUF.', OF_NODE),
   'schema.registry.basic.auth.user.info': nonEmpty(
-    'The `user:password` with which persistent queries read schemas.',
+    "The `user:password` with which persistent queries read schemas from a registry that is not the node's.",
+    { isSecret: true },
   ),
-  'connect.url': nonEmpty('For the statements about connectors.'),
-  'functions.modules': list([], 'The paths of modules that export functions.'),
+  'connect.url': urls('For the statements about connectors.', OF_NODE),
+  'functions.modules': list(
+    [],
+    'The paths of modules with [your own functions](../develop/streaming-sql.md). They run with all rights of the process.',
+  ),
   'max.persistent.queries': int(200, { min: 0 }, 'Of all users together.'),
   'max.persistent.queries.per.user': int(100, { min: 0 }, 'Of one author.'),
-  'max.open.queries': int(512, { min: 1 }, 'Push and pull queries, PRINT and streams of inserts.'),
+  'max.open.queries': int(
+    512,
+    { min: 1 },
+    'Push and pull queries, PRINT and streams of inserts. Further ones get the status 429.',
+  ),
   'max.open.queries.per.user': int(
     128,
     { min: 1 },
@@ -52,7 +65,12 @@ const serverKeys = {
 
 const STREAMS_PREFIX = 'streams.'
 
-export interface Settings extends toolkit.ValuesOf<typeof serverKeys> {
+export interface Settings extends Omit<
+  ValuesOf<typeof serverKeys>,
+  'schemaRegistryUrl' | 'connectUrl'
+> {
+  readonly schemaRegistryUrl: string | undefined
+  readonly connectUrl: string | undefined
   readonly stateDir: string
   /** The beginning of the names of the service's own topics and groups. */
   readonly prefix: string
@@ -72,16 +90,20 @@ export function readSettings(host: SqlHost): Settings {
   const streams = [...settings.rest((key) => key.startsWith(STREAMS_PREFIX))].map(
     ([key, value]) => [key.slice(STREAMS_PREFIX.length), value],
   )
-  const defaults = readDefaults(settings.rest(isPropertyName))
-  const { values, warnings } = toolkit.readConfig(serverKeys, Object.fromEntries(settings.rest()))
-  for (const warning of warnings) logger.warn(warning)
-  const url = (key: string, given: string | undefined): string | undefined =>
-    given && checkedUrl(settings.fullKey(key), given, mustEncrypt)
+  const defaults = readDefaults(
+    new Map([...settings.take([...SETTINGS.keys()]), ...settings.rest(isPropertyName)]),
+  )
+  const values = settings.read(serverKeys)
+  settings.warnOfUnread(logger)
+  const url = (key: string, given: string[] | undefined, own: string | undefined) => {
+    if (mustEncrypt) requireHttps(settings.fullKey(key), given)
+    return (given?.join() ?? own) || undefined
+  }
   return {
     ...values,
     stateDir: values.stateDir ?? host.stateDir,
-    schemaRegistryUrl: url('schema.registry.url', values.schemaRegistryUrl) ?? host.ownRegistryUrl,
-    connectUrl: url('connect.url', values.connectUrl) ?? host.ownConnectUrl,
+    schemaRegistryUrl: url('schema.registry.url', values.schemaRegistryUrl, host.ownRegistryUrl),
+    connectUrl: url('connect.url', values.connectUrl, host.ownConnectUrl),
     prefix: `_samsa-sql-${values.serviceId}`,
     masks,
     streams: Object.fromEntries(streams),

@@ -1,4 +1,4 @@
-import { BrokerConfig, unknownKeys } from '@samsa/config'
+import { BrokerConfig, SERVICE_KEY, unknownKeys } from '@samsa/config'
 import type { LogLevel } from '@samsa/ports'
 import type { TopicDefinition } from '@samsa/serde'
 import { checkName, checkOptions } from './names.ts'
@@ -107,6 +107,9 @@ export function checkKafkaOptions(options: StartOptions): void {
   )
   if (unknown !== undefined)
     throw new TypeError(`Unknown configuration ${unknown.name}${unknown.hint}`)
+  const ofService = Object.keys(options.config ?? {}).find((name) => SERVICE_KEY.test(name))
+  if (ofService !== undefined)
+    throw new TypeError(`${ofService} has no effect: a test broker's services take no settings`)
 }
 
 export const HOST = '127.0.0.1'

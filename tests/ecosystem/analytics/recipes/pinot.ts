@@ -28,7 +28,10 @@ export const pinot: Suite = {
   ownNode: true,
   isolateAfter: async () => void (await pinotJars()),
   async run({ log }) {
-    await using recipe = new Recipe('pinot', log)
+    await using recipe = new Recipe('pinot', log, [
+      '--override',
+      'registry.legacy.responses.enable=true',
+    ])
     await recipe.prepare()
     // Pinot's server finds its own address by the default route, which the namespace lacks.
     await recipe.shell.run('ip route add default dev lo src 127.0.0.1')

@@ -39,11 +39,13 @@ export class Recipe implements AsyncDisposable {
   readonly #committed = new Map<string, Order[]>()
   readonly #name: string
   readonly #log: Transcript
+  readonly #startOptions: readonly string[]
   readonly #samsa = new SamsaProcess()
   #lastId = 0
 
   /** `name` is a folder in examples/. */
-  constructor(name: string, log: Transcript) {
+  constructor(name: string, log: Transcript, startOptions: readonly string[] = []) {
+    this.#startOptions = startOptions
     this.#name = name
     this.#log = log
     this.shell = new GuideShell(log)
@@ -53,7 +55,7 @@ export class Recipe implements AsyncDisposable {
   async prepare(): Promise<void> {
     cpSync(join(repositoryDir, 'examples', this.#name), this.shell.dir, { recursive: true })
     await this.#samsa.run('secure')
-    await this.#samsa.start(['start'])
+    await this.#samsa.start(['start', ...this.#startOptions])
     await this.shell.run(
       `ln -s ${this.#samsa.dir}/samsa-security .`,
       'export SAMSA_COMMAND_CONFIG=samsa-security/admin.properties',
@@ -152,7 +154,7 @@ export class Recipe implements AsyncDisposable {
   /** kill -9, and a new start. */
   async crashSamsa(): Promise<void> {
     await this.#samsa.stop('SIGKILL')
-    await this.#samsa.start(['start'])
+    await this.#samsa.start(['start', ...this.#startOptions])
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -173,7 +173,7 @@ test('wrong statements are rejected with a position and a suggestion', async () 
     [`CREATE STREAM s AS ${doubling} SELECT * FROM orders ${')'.repeat(20)}`, /over 10000 parts/],
     ['CREATE TYPE int AS STRING', /already exists/],
     ["SET 'auto.offset.rest'='earliest'", /Did you mean 'auto.offset.reset'/],
-    ["ALTER SYSTEM 'auto.offset.reset'='first'", /earliest or latest/],
+    ["ALTER SYSTEM 'auto.offset.reset'='first'", /Allowed: earliest, latest/],
   ] as const
   for (const [text, expected] of cases) {
     await assert.rejects(

@@ -1,153 +1,115 @@
 // The settings of SET, ALTER SYSTEM and the properties of a request.
+import { boolean, int, matching, oneOf } from '@samsa/settings'
+import type { Key } from '@samsa/settings'
 import { nearestName } from '@samsa/stdx'
 import { FORMAT_NAMES } from '../formats/features.ts'
 import { SqlError } from '../sql-error.ts'
 import type { Position } from '../sql-error.ts'
 
-interface Values {
-  /** Completes "It must be ...". */
-  readonly allowed: string
-  /** Returns the value in its usual spelling, or undefined if it is not allowed. */
-  readonly read: (value: string) => string | undefined
-}
-
-export interface Setting extends Values {
-  readonly default?: string
-  readonly description: string
+export interface Setting extends Key<string | number | boolean | undefined, never> {
   /** It is passed to Streams under this name. It may be written with `ksql.streams.` before it. */
   readonly isOfStreams?: true
 }
 
-function oneOf(...values: string[]): Values {
-  return {
-    allowed: values.join(values.length === 2 ? ' or ' : ', '),
-    read: (value) => values.find((known) => known.toLowerCase() === value.trim().toLowerCase()),
-  }
-}
-
-function atLeast(lowest: number): Values {
-  const isAllowed = (value: string): boolean =>
-    /^\s*-?\d{1,15}\s*$/.test(value) && Number(value) >= lowest
-  return {
-    allowed: `a whole number from ${lowest}`,
-    read: (value) => (isAllowed(value) ? String(Number(value)) : undefined),
-  }
-}
-
-const FLAG = oneOf('true', 'false')
-const FORMATS = oneOf(...FORMAT_NAMES)
-
-function define(values: Values, initial: string | undefined, description: string): Setting {
-  return { ...values, ...(initial !== undefined && { default: initial }), description }
-}
-
-function ofStreams(values: Values, initial: string | undefined, description: string): Setting {
-  return { ...define(values, initial, description), isOfStreams: true }
+function ofStreams(key: Setting): Setting {
+  return { ...key, isOfStreams: true }
 }
 
 /** A switch of ksqlDB that has only one position here. Scripts that set it to that still run. */
-function fixed(value: string, description: string): Setting {
-  return define(oneOf(value), value, description)
+function fixed(value: string, documentation: string): Setting {
+  return oneOf(value, [value], documentation)
 }
 
 const TABLE = {
   'auto.offset.reset': ofStreams(
-    oneOf('earliest', 'latest'),
-    'latest',
-    'Where a new query starts. A table is read from its beginning, ' +
-      'unless this is set to latest and the table is not joined.',
+    oneOf(
+      'latest',
+      ['earliest', 'latest'],
+      'Where a new query starts. A table is read from its beginning, ' +
+        'unless this is set to latest and the table is not joined.',
+    ),
   ),
   'processing.guarantee': ofStreams(
-    oneOf('exactly_once_v2', 'at_least_once'),
-    'exactly_once_v2',
-    'Whether a persistent query may repeat results after a failure.',
+    oneOf(
+      'exactly_once_v2',
+      ['exactly_once_v2', 'at_least_once'],
+      'Whether a persistent query may repeat results after a failure.',
+    ),
   ),
-  'commit.interval.ms': ofStreams(atLeast(0), undefined, 'How often a query commits.'),
+  'commit.interval.ms': ofStreams(int(undefined, { min: 0 }, 'How often a query commits.')),
   'statestore.cache.max.bytes': ofStreams(
-    atLeast(0),
-    undefined,
-    'The memory in which updates of the same key are merged. With 0 each update is a result.',
+    int(
+      undefined,
+      { min: 0 },
+      'The memory in which updates of the same key are merged. With 0 each update is a result.',
+    ),
   ),
   'max.task.idle.ms': ofStreams(
-    atLeast(-1),
-    undefined,
-    'How long a join waits for an input without records, to process by time.',
+    int(
+      undefined,
+      { min: -1 },
+      'How long a join waits for an input without records, to process by time.',
+    ),
   ),
   'buffered.records.per.partition': ofStreams(
-    atLeast(1),
-    undefined,
-    'How many records of a partition are fetched ahead.',
+    int(undefined, { min: 1 }, 'How many records of a partition are fetched ahead.'),
   ),
   'num.standby.replicas': ofStreams(
-    atLeast(0),
-    undefined,
-    'How many other servers keep a copy of the state.',
+    int(undefined, { min: 0 }, 'How many other servers keep a copy of the state.'),
   ),
-  'replication.factor': ofStreams(atLeast(-1), undefined, 'The replicas of internal topics.'),
+  'replication.factor': ofStreams(int(undefined, { min: -1 }, 'The replicas of internal topics.')),
   'task.timeout.ms': ofStreams(
-    atLeast(0),
-    undefined,
-    'How long a query retries after timeouts before it fails.',
+    int(undefined, { min: 0 }, 'How long a query retries after timeouts before it fails.'),
   ),
   'producer.compression.type': ofStreams(
-    oneOf('none', 'gzip', 'snappy', 'lz4', 'zstd'),
-    undefined,
-    'How results are compressed.',
+    oneOf(undefined, ['none', 'gzip', 'snappy', 'lz4', 'zstd'], 'How results are compressed.'),
   ),
   'window.close.idle.ms': ofStreams(
-    atLeast(-1),
-    undefined,
-    'After this time without records, windows close by the clock, so that EMIT FINAL emits.',
+    int(
+      undefined,
+      { min: -1 },
+      'After this time without records, windows close by the clock, so that EMIT FINAL emits.',
+    ),
   ),
-  'ksql.functions.collect_list.limit': define(
-    atLeast(1),
+  'ksql.functions.collect_list.limit': int(
     undefined,
+    { min: 1 },
     'The most items of COLLECT_LIST.',
   ),
-  'ksql.functions.collect_set.limit': define(
-    atLeast(1),
-    undefined,
-    'The most items of COLLECT_SET.',
-  ),
-  'ksql.output.topic.name.prefix': define(
-    {
-      allowed: "letters, digits, '.', '_' and '-'",
-      read: (value) => (/^[\w.-]*$/.test(value) ? value : undefined),
-    },
+  'ksql.functions.collect_set.limit': int(undefined, { min: 1 }, 'The most items of COLLECT_SET.'),
+  'ksql.output.topic.name.prefix': matching(/^[\w.-]*$/, "letters, digits, '.', '_' and '-'")(
     '',
     'Stands before the name of a stream or table in the default name of its topic.',
   ),
-  'ksql.persistence.default.format.key': define(FORMATS, 'KAFKA', 'The default of KEY_FORMAT.'),
-  'ksql.persistence.default.format.value': define(
-    FORMATS,
+  'ksql.persistence.default.format.key': oneOf('KAFKA', FORMAT_NAMES, 'The default of KEY_FORMAT.'),
+  'ksql.persistence.default.format.value': oneOf(
     undefined,
+    FORMAT_NAMES,
     'The default of VALUE_FORMAT.',
   ),
-  'ksql.persistence.wrap.single.values': define(FLAG, 'true', 'The default of WRAP_SINGLE_VALUE.'),
-  'ksql.sink.partitions': define(atLeast(1), undefined, 'The default of PARTITIONS for a query.'),
-  'ksql.sink.replicas': define(atLeast(1), undefined, 'The default of REPLICAS for a query.'),
-  'ksql.create.or.replace.enabled': define(FLAG, 'true', 'Whether CREATE OR REPLACE may replace.'),
-  'ksql.variable.substitution.enable': define(FLAG, 'true', 'Whether variables are replaced.'),
-  'ksql.assert.topic.default.timeout.ms': define(
-    atLeast(0),
-    '1000',
+  'ksql.persistence.wrap.single.values': boolean(true, 'The default of WRAP_SINGLE_VALUE.'),
+  'ksql.sink.partitions': int(undefined, { min: 1 }, 'The default of PARTITIONS for a query.'),
+  'ksql.sink.replicas': int(undefined, { min: 1 }, 'The default of REPLICAS for a query.'),
+  'ksql.create.or.replace.enabled': boolean(true, 'Whether CREATE OR REPLACE may replace.'),
+  'ksql.variable.substitution.enable': boolean(true, 'Whether variables are replaced.'),
+  'ksql.assert.topic.default.timeout.ms': int(
+    1000,
+    { min: 0 },
     'How long ASSERT TOPIC waits without TIMEOUT.',
   ),
-  'ksql.assert.schema.default.timeout.ms': define(
-    atLeast(0),
-    '1000',
+  'ksql.assert.schema.default.timeout.ms': int(
+    1000,
+    { min: 0 },
     'How long ASSERT SCHEMA waits without TIMEOUT.',
   ),
-  'samsa.hints': define(FLAG, 'false', 'Whether a query says why its result is empty.'),
-  'samsa.tombstones': define(FLAG, 'false', 'Whether /query-stream reports deleted rows.'),
-  'ksql.query.pull.table.scan.enabled': define(
-    FLAG,
-    'true',
+  'samsa.hints': boolean(false, 'Whether a query says why its result is empty.'),
+  'samsa.tombstones': boolean(false, 'Whether /query-stream reports deleted rows.'),
+  'ksql.query.pull.table.scan.enabled': boolean(
+    true,
     'Whether a pull query may read a whole table. Otherwise its WHERE must name or bound the key.',
   ),
-  'ksql.query.pull.range.scan.enabled': define(
-    FLAG,
-    'true',
+  'ksql.query.pull.range.scan.enabled': boolean(
+    true,
     'Whether a bound of the key is enough if tables may not be scanned. The table is still read as a whole.',
   ),
   'ksql.query.pull.stream.enabled': fixed('true', 'A pull query can always read a stream.'),
@@ -185,10 +147,10 @@ export function checkSetting(written: string, value: string, at?: Position): [st
   const name = settingName(written, at)
   const { read, allowed } = SETTINGS.get(name) as Setting
   const usual = read(value)
-  if (usual !== undefined) return [name, usual]
+  if (usual !== undefined) return [name, String(usual)]
   throw new SqlError(`The setting '${written}' cannot be '${value}'.`, {
     at,
-    suggestion: `It must be ${allowed}.`,
+    suggestion: `Allowed: ${allowed}.`,
   })
 }
 
@@ -197,5 +159,5 @@ export function readSetting(
   properties: Readonly<Record<string, string>>,
   name: SettingName,
 ): string | undefined {
-  return properties[name] ?? TABLE[name].default
+  return properties[name] ?? TABLE[name].initial?.toString()
 }

@@ -76,7 +76,7 @@ function completeString(before: string, { topics = [] }: KnownNames): Completion
   }
   if (/KAFKA_TOPIC\s*=\s*'$/i.test(near)) return topics.map((label) => ({ label, kind: 'topic' }))
   if (!/\b(SET|UNSET|SYSTEM)\s+'$/i.test(near)) return undefined
-  return [...SETTINGS].map(([label, { description }]) => {
+  return [...SETTINGS].map(([label, { documentation: description }]) => {
     return { label, kind: 'property', detail: description }
   })
 }

@@ -3,7 +3,8 @@
 import { Admin } from '@samsa/client'
 import type { ServiceKey } from '@samsa/console'
 import { createNodeWorld } from '@samsa/node-runtime'
-import { checkedUrl } from '@samsa/service-kit'
+import { requireHttps } from '@samsa/service-kit'
+import { readProperty, urls } from '@samsa/service-kit/settings'
 import { CommandError } from '@samsa/terminal'
 import { withCluster } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
@@ -34,13 +35,14 @@ export async function tryBrokers(options: ConnectionOptions): Promise<void> {
  */
 export async function tryService(
   { key, path, expected }: Service,
-  urls: string,
+  text: string,
   client: ReadonlyMap<string, string>,
 ): Promise<void> {
-  for (const address of urls.match(/[^,\s]+/g) ?? []) {
-    const url =
-      checkedUrl(key, address, usesTls(client) && client.has('sasl.mechanism')).replace(/\/$/, '') +
-      path
+  const addresses = readProperty(key, urls('The service.'), text) ?? []
+  const getsPasswords = key !== 'metrics.urls' && client.has('sasl.mechanism')
+  if (getsPasswords && usesTls(client)) requireHttps(key, addresses)
+  for (const address of addresses) {
+    const url = address.replace(/\/$/, '') + path
     const request = { url, headers: {}, timeoutMs: 10_000, maxResponseBytes: 64 * 1024 * 1024 }
     const { status, body } = await createWeb(createNodeWorld(), client).request(request)
     const isOtherService =

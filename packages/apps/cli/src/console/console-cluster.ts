@@ -1,14 +1,15 @@
 import { clusterOptionsOf } from '@samsa/client'
 import type { ConsoleCluster } from '@samsa/console'
-import { Monitor } from '@samsa/monitor'
-import { buildConnectUrls } from '@samsa/platform/setup'
+import { Monitor, monitorKeys } from '@samsa/monitor'
+import { readServiceUrls } from '@samsa/platform/setup'
 import type { Logger, Web, World } from '@samsa/ports'
-import { checkedUrl } from '@samsa/service-kit'
 import type { ServiceSettings } from '@samsa/service-kit'
+import { readKeys } from '@samsa/service-kit/settings'
 import { basicAuthorization } from '@samsa/stdx'
 import { clientProperties } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
 import { inheritedCredentials, usesTls } from '../http-credentials.ts'
+import { clusterKeys, clusterRoleKeys } from './keys.ts'
 import { createWeb } from './web.ts'
 
 /** Its monitor runs until the owner closes it. */
@@ -22,60 +23,41 @@ export async function openCluster(
   prefix: string,
   options: ConnectionOptions = {},
 ): Promise<OpenCluster> {
-  const text = (key: string): string | undefined => file.text(prefix + key) || undefined
-  const inFile = {
-    bootstrapServer: text('bootstrap.servers'),
-    commandConfig: text('client.config'),
-  }
+  const values = file.read(clusterKeys, prefix)
+  const inFile = { bootstrapServer: values.bootstrapServers, commandConfig: values.clientConfig }
   const client = new Map(Object.entries(await clientProperties({ ...inFile, ...options })))
   const own = clusterOptionsOf(world, client)
-  const mechanisms =
-    text('login.mechanisms')?.split(/\s*,\s*/) ?? (own.sasl && [own.sasl.mechanism, 'OAUTHBEARER'])
+  const mechanisms = values.loginMechanisms ?? (own.sasl && [own.sasl.mechanism, 'OAUTHBEARER'])
   const login =
     mechanisms === undefined || mechanisms.join() === 'NONE'
       ? undefined
       : {
           world: own.world,
-          bootstrapServers: text('login.bootstrap.servers') ?? own.bootstrapServers,
+          bootstrapServers: values.loginBootstrapServers ?? own.bootstrapServers,
           mechanisms,
         }
-  const urls = (key: string): string[] | undefined =>
-    (text(key) ?? client.get(key))
-      ?.split(/\s*,\s*/)
-      .map((url) => checkedUrl(key, url, login !== undefined && usesTls(client)))
-
-  const ownKeys = file.unread
-    .filter((key) => key.startsWith(prefix))
-    .map((key) => key.slice(prefix.length))
-  const monitorKeys = file.unread.filter((key) => key.startsWith(`${prefix}monitor.`))
-  const config = Object.fromEntries([
-    // A console that only looks at a cluster must not create a topic there.
-    ['alert.history.enable', 'false'],
-    ...monitorKeys.map((key) => [key.slice(`${prefix}monitor.`.length), file.text(key)]),
-  ])
+  for (const key of ['schema.registry.url', 'connect.url', 'ksqldb.url'])
+    file.setDefault(prefix + key, client.get(key))
+  // A console that only looks at a cluster must not create a topic there.
+  file.setDefault(`${prefix}monitor.alert.history.enable`, 'false')
+  const config = file.read(monitorKeys, `${prefix}monitor.`)
   return {
     name,
     own,
     login,
-    roles: await openRoles(world, own.bootstrapServers, ownKeys, text),
+    roles: await openRoles(world, own.bootstrapServers, file, prefix),
     lendsIdentity:
       own.sasl !== undefined ||
       client.has('ssl.keystore.location') ||
       client.has('ssl.keystore.key'),
-    registryUrl: urls('schema.registry.url')?.join(),
-    connectUrls: buildConnectUrls(ownKeys, (key) => urls(key)?.[0]),
-    ksqlUrl: urls('ksqldb.url')?.[0],
-    metricsUrls: urls('metrics.urls'),
-    backupUrl: text('backup.url'),
+    ...readServiceUrls(file, login !== undefined && usesTls(client), prefix),
+    metricsUrls: values.metricsUrls ?? readKeys(clusterKeys, client).metricsUrls,
     // A service could take the console's certificate instead of a person's password.
     web: createWeb(
       world,
       new Map([...client].filter(([key]) => login === undefined || !key.startsWith('ssl.key'))),
     ),
-    monitor:
-      file.flag(`${prefix}monitor`) === false
-        ? undefined
-        : new Monitor({ cluster: own, config, logger }),
+    monitor: values.monitor ? new Monitor({ cluster: own, config, logger }) : undefined,
   }
 }
 
@@ -86,12 +68,16 @@ export async function openCluster(
 async function openRoles(
   world: World,
   bootstrapServer: string,
-  keys: readonly string[],
-  text: (key: string) => string | undefined,
+  file: ServiceSettings,
+  prefix: string,
 ): Promise<ConsoleCluster['roles']> {
   const roles = new Map<string, { own: ConsoleCluster['own']; web: Web }>()
-  for (const name of keys.flatMap((key) => /^role\.(.+)\.client\.config$/.exec(key)?.[1] ?? [])) {
-    const commandConfig = text(`role.${name}.client.config`)
+  // The name of a role can have dots.
+  const keys = file.unread
+    .filter((key) => key.startsWith(prefix))
+    .map((key) => key.slice(prefix.length))
+  for (const name of new Set(keys.flatMap((key) => /^role\.(.+)\.client\./.exec(key)?.[1] ?? []))) {
+    const commandConfig = file.read(clusterRoleKeys, `${prefix}role.${name}.`).clientConfig
     if (commandConfig === undefined) continue
     const client = new Map(
       Object.entries(await clientProperties({ bootstrapServer, commandConfig })),

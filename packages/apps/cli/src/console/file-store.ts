@@ -74,7 +74,7 @@ export class FileStore implements ClusterStore {
     const settings = this.#resolveSettings(draft, written)
     for (const { key, error } of await tryAddresses(settings))
       if (error !== null) throw new CommandError(`${key}: ${error}`)
-    const lines = Array.from(settings, ([key, value]) => `${key}=${value}`)
+    const lines = [...settings].flatMap(([key, value]) => (value === '' ? [] : `${key}=${value}`))
     const cluster = await openCluster(this.#context, readServiceFile(undefined, lines), name, '')
     const file = new ClusterFile(this.#path)
     try {

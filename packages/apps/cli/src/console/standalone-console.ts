@@ -2,18 +2,19 @@ import { existsSync } from 'node:fs'
 import { worldWithTls } from '@samsa/client'
 import { startConsoleService } from '@samsa/console'
 import { createLogging, createNodeWorld } from '@samsa/node-runtime'
-import { isWildcard, listenAddress } from '@samsa/platform/setup'
+import { isWildcard } from '@samsa/platform/setup'
 import { addressText, isLoopback } from '@samsa/stdx'
 import { untilInterrupted } from '@samsa/terminal'
 import type { Terminal } from '@samsa/terminal'
 import { ConnectionBudget } from '@samsa/wire'
 import { serveStandalone } from '../standalone/serve-standalone.ts'
-import { readLimits, readServiceFile } from '../standalone/service-file.ts'
+import { readLimits, readListener, readServiceFile } from '../standalone/service-file.ts'
 import type { StandaloneOptions } from '../standalone/service-file.ts'
 import { listenerTls } from '../standalone/standalone-endpoint.ts'
 import { isAboutClusters, SINGLE_CLUSTER } from './cluster-file.ts'
 import { openCluster } from './console-cluster.ts'
 import type { OpenCluster } from './console-cluster.ts'
+import { clusterListKeys } from './keys.ts'
 
 /** `samsa console`: runs until SIGTERM or Ctrl-C. */
 export async function consoleCommand(
@@ -25,7 +26,7 @@ export async function consoleCommand(
   const editable = editableFile(options)
   const isFirstSetUp = editable !== undefined && !existsSync(editable)
   const file = readServiceFile(isFirstSetUp ? undefined : options.config, options.override)
-  const names = isFirstSetUp ? [] : file.text('clusters')?.split(/\s*,\s*/)
+  const names = isFirstSetUp ? [] : file.read(clusterListKeys).clusters
   const open = running.adopt(new Map<string, OpenCluster>(), async (all) => {
     for (const { monitor } of all.values()) await monitor?.close()
   })
@@ -41,10 +42,8 @@ export async function consoleCommand(
     ? new (await import('./file-store.ts')).FileStore(editable, open, { world, logger })
     : undefined
 
-  const listener = file.text('listeners') ?? '8080'
-  const scheme = listener.startsWith('https://') ? 'https' : 'http'
-  const given = listenAddress('listeners', listener.replace('https://', ''))
-  const address = { scheme, host: given.host, port: options.port ?? given.port }
+  const address = readListener(file, 'console', options.port)
+  const { scheme } = address
   const listening = scheme === 'https' ? worldWithTls(world, listenerTls(file, false)) : world
   const httpLimits = readLimits(file, world)
   const { port } = running.use(
@@ -66,7 +65,7 @@ export async function consoleCommand(
       `${editable} does not exist. The page asks for the first cluster, and saves it there.\n`,
     )
   await terminal.out(
-    `The console is ready: ${scheme}://${addressText({ host: isWildcard(given.host) ? 'localhost' : given.host, port })}\n`,
+    `The console is ready: ${scheme}://${addressText({ host: isWildcard(address.host) ? 'localhost' : address.host, port })}\n`,
   )
   await untilInterrupted(terminal.interrupted)
 }

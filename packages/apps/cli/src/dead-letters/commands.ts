@@ -4,6 +4,7 @@ import type { ClusterOptions } from '@samsa/client'
 import { openRedriver } from '@samsa/console'
 import type { Letter, Redriver, RedriveTarget } from '@samsa/console'
 import { createLogging, createNodeWorld } from '@samsa/node-runtime'
+import { ServiceSettings } from '@samsa/service-kit'
 import { chunksOf, counted } from '@samsa/stdx'
 import { codeAfter, CommandError } from '@samsa/terminal'
 import type { Terminal } from '@samsa/terminal'
@@ -164,7 +165,7 @@ async function open(terminal: Terminal, options: LetterOptions): Promise<Redrive
   return await openRedriver({
     world,
     logger: createLogging({ sink: (line) => terminal.err(terminalText(line)) }).logger('samsa'),
-    properties: new Map(
+    settings: new ServiceSettings(
       options.auditTopic === undefined ? [] : [['audit.topic', options.auditTopic]],
     ),
     cluster: { name: 'cluster', own, serviceTopics: await reservedTopics(own) },

@@ -4,7 +4,7 @@ import { critical, note, warning } from '@samsa/health'
 import type { Finding } from '@samsa/health'
 import type { PlannedService } from '@samsa/platform/node'
 import { isFree, isWildcard, listensOn, portHolder, SERVICES } from '@samsa/platform/setup'
-import type { HostAndPort } from '@samsa/platform/setup'
+import type { HostAndPort } from '@samsa/service-kit/settings'
 import { addressText, isLoopback, messageOf } from '@samsa/stdx'
 
 /** Whether a node can listen and be found. `pid` is its process, if it runs. */

@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto'
 import { readdirSync, renameSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { environmentProperties, processesConfig, unknownKeys } from '@samsa/config'
+import { environmentProperties, ownKeys, unknownKeys } from '@samsa/config'
 import type { Properties } from '@samsa/config'
 import { readMetaProperties } from '@samsa/log'
 import { imageRecords, randomUuid, readMetadataCopy, writeQuorumSnapshot } from '@samsa/metadata'
@@ -16,6 +16,7 @@ import {
   validConfiguration,
 } from '@samsa/platform/setup'
 import type { Voter } from '@samsa/raft'
+import { readKeys } from '@samsa/service-kit/settings'
 import { present } from '@samsa/stdx'
 import { CommandError } from '@samsa/terminal'
 import { formatNode, lockDirectories, buildVoter } from '../cluster/node-storage.ts'
@@ -166,7 +167,7 @@ function portSupply(reserved: readonly number[]): (from: number) => Promise<numb
 
 /** Throws if the settings of a node ask for further brokers, which nothing would start. */
 export function requireOneProcess(properties: Properties): void {
-  if (processesConfig(properties).count > 1)
+  if (readKeys(ownKeys, properties).brokerProcesses > 1)
     throw new CommandError(
       'broker.processes is only for samsa start. A local cluster gets more brokers with --brokers',
     )

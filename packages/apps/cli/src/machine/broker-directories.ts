@@ -1,6 +1,6 @@
 import { readdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { BROKERS_FOLDER, processesConfig } from '@samsa/config'
+import { BROKERS_FOLDER } from '@samsa/config'
 import type { BrokerConfig } from '@samsa/config'
 import { critical } from '@samsa/health'
 import type { Finding } from '@samsa/health'
@@ -15,7 +15,8 @@ export function supervisorFolder({ metadataLogDir }: BrokerConfig): string {
 
 /** The directories with replicas of brokers that this configuration no longer starts. */
 export function* strandedData(first: BrokerConfig): Generator<Finding> {
-  const { count, idStep } = processesConfig(first.properties)
+  const count = first.get('broker.processes')
+  const idStep = first.get('broker.processes.id.step')
   const started = Array.from({ length: count }, (_, at) => String(first.nodeId + at * idStep))
   for (const parent of first.logDirs.map((directory) => join(directory, BROKERS_FOLDER))) {
     for (const id of namesIn(parent).filter((name) => !started.includes(name))) {

@@ -56,7 +56,7 @@ test('a further broker has its own id, ports and files, and no controller or ser
 
 test('settings with which the brokers cannot run together are rejected', () => {
   for (const [changes, expected] of [
-    [{ 'broker.processes': '0' }, /broker.processes is '0'/],
+    [{ 'broker.processes': '0' }, /'0' for configuration broker.processes/],
     [{ 'broker.processes.port.step': '1' }, /Broker 1002 .* port 9093, which broker 2 has/],
     [{ 'console.listener': 'localhost:9112' }, /Broker 2002 .* port 9112, which broker 2 has/],
     [{ 'http.listener': '65530' }, /port 65540, which does not exist/],

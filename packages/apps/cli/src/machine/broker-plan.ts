@@ -1,6 +1,6 @@
 // One server.properties describes all brokers of a machine. The first runs with it as it is, and
 // the settings of each further one follow from its position.
-import { BrokerConfig, BROKERS_FOLDER, processesConfig } from '@samsa/config'
+import { BrokerConfig, BROKERS_FOLDER } from '@samsa/config'
 import type { Endpoint, Properties } from '@samsa/config'
 import { SERVICES } from '@samsa/platform/setup'
 import { addressText } from '@samsa/stdx'
@@ -20,8 +20,7 @@ const LAST_PORT = 65_535
  * CommandError if they cannot run together.
  */
 export function planBrokers(first: BrokerConfig, cores: number): PlannedBroker[] {
-  const { count, problems } = processesConfig(first.properties)
-  if (problems.length > 0) throw new CommandError(problems.join('\n'))
+  const count = first.get('broker.processes')
   if (count === 1) return [{ changes: new Map(), config: first }]
   if (!first.isBroker)
     throw new CommandError(`broker.processes=${count} needs broker in process.roles`)
@@ -54,7 +53,8 @@ function threadSettings({ properties }: BrokerConfig, cores: number): [string, s
 /** A further broker is no controller, and runs no services. */
 function furtherSettings(first: BrokerConfig, position: number): [string, string][] {
   const { properties } = first
-  const { idStep, portStep } = processesConfig(properties)
+  const idStep = first.get('broker.processes.id.step')
+  const portStep = first.get('broker.processes.port.step')
   const id = String(first.nodeId + position * idStep)
   const moved = (port: number): number => (port === 0 ? 0 : port + position * portStep)
   const listeners = (endpoints: readonly Endpoint[]): string =>
@@ -67,7 +67,7 @@ function furtherSettings(first: BrokerConfig, position: number): [string, string
   const below = (directories: readonly string[]): string =>
     directories.map((path) => (path === '*' ? path : `${path}/${BROKERS_FOLDER}/${id}`)).join(',')
   const metadataLogDir = first.get('metadata.log.dir')
-  const auditFile = properties.get('audit.log.file')?.trim()
+  const auditFile = first.get('audit.log.file')
   const ifConfigured = {
     'advertised.listeners': listeners(first.advertisedListeners),
     'early.start.listeners': first.brokerListeners

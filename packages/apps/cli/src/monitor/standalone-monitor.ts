@@ -4,6 +4,7 @@ import { unlessAborted } from '@samsa/ports'
 import { untilInterrupted } from '@samsa/terminal'
 import type { Terminal } from '@samsa/terminal'
 import { clientProperties } from '../connection.ts'
+import { bootstrapKeys } from '../standalone/keys.ts'
 import { serveStandalone } from '../standalone/serve-standalone.ts'
 import { readServiceFile } from '../standalone/service-file.ts'
 import type { StandaloneOptions } from '../standalone/service-file.ts'
@@ -19,7 +20,10 @@ export async function monitorCommand(
   const file = readServiceFile(options.config, options.override)
   const client = new Map(
     Object.entries(
-      await clientProperties({ bootstrapServer: file.text('bootstrap.servers'), ...options }),
+      await clientProperties({
+        bootstrapServer: file.read(bootstrapKeys).bootstrapServers,
+        ...options,
+      }),
     ),
   )
   const opening = standaloneEndpoint('monitor', {

@@ -7,7 +7,7 @@ import type { Terminal } from '@samsa/terminal'
 import { clientProperties } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
 import { serveStandalone } from '../standalone/serve-standalone.ts'
-import { readServiceFile } from '../standalone/service-file.ts'
+import { readServiceFile, takeClientKeys } from '../standalone/service-file.ts'
 import type { StandaloneOptions } from '../standalone/service-file.ts'
 import { standaloneEndpoint } from '../standalone/standalone-endpoint.ts'
 
@@ -47,9 +47,8 @@ async function readClientProperties(
   file: ServiceSettings,
   options: ConnectionOptions,
 ): Promise<Map<string, string>> {
-  const entries = file.matching(/^kafkastore\.(?:bootstrap|security|ssl|sasl)\./)
   const inFile = Object.fromEntries(
-    Array.from(entries, ([key, value]) => [key.slice('kafkastore.'.length), value]),
+    takeClientKeys(file, /^(?:bootstrap|security|ssl|sasl)\./, 'kafkastore.'),
   )
   const bootstrapServer =
     options.bootstrapServer ?? inFile['bootstrap.servers']?.replaceAll(/\w+:\/\//g, '')

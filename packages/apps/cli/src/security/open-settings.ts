@@ -113,12 +113,11 @@ function* ofAuthorizer(config: BrokerConfig): Generator<Finding> {
 }
 
 function* ofHttp(config: BrokerConfig): Generator<Finding> {
-  const address = config.properties.get('http.listener') ?? ''
-  const host = /^(?:https?:\/\/)?(.*):\d+$/i.exec(address)?.[1] ?? 'localhost'
+  const address = config.get('http.listener')
   const isOpen = (httpSecurityListener(config)?.securityProtocol ?? 'PLAINTEXT') === 'PLAINTEXT'
-  if (isOpen && !isLoopback(host))
+  if (isOpen && address && !isLoopback(address.host))
     yield warning(
-      `Everyone who can reach ${address} can read the metrics, with the names of topics and groups.`,
+      `Everyone who can reach ${addressText(address)} can read the metrics, with the names of topics and groups.`,
       'Name a secure listener in http.security.listener.name.',
     )
 }

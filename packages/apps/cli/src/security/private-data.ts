@@ -42,7 +42,7 @@ export function* openDataFindings(
 function dataPaths(config: BrokerConfig, folder: string, file: string | undefined): string[] {
   // Windows has access control lists instead of modes.
   if (process.platform === 'win32') return []
-  const audit = config.properties.get('audit.log.file')?.trim()
+  const audit = config.get('audit.log.file')
   const store = tieredFolder(config)
   const paths = [
     ...config.logDirs,

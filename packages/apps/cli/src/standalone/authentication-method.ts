@@ -1,5 +1,6 @@
 import type { ServiceSettings } from '@samsa/service-kit'
 import { CommandError } from '@samsa/terminal'
+import { endpointKeys } from './keys.ts'
 
 /**
  * By default clients authenticate as the service does at the cluster, so that it does not lend its
@@ -13,7 +14,7 @@ export function authenticationMethod(
   const usesSasl = /^\s*SASL/i.test(client.get('security.protocol') ?? '')
   const hasCertificate = client.has('ssl.keystore.location') || client.has('ssl.keystore.key')
   const method =
-    file.oneOf('authentication.method', ['NONE', 'BASIC', 'SSL']) ??
+    file.read(endpointKeys).authenticationMethod ??
     (usesSasl ? 'BASIC' : hasCertificate ? 'SSL' : undefined)
   if (method === 'BASIC' && !usesSasl)
     throw new CommandError(

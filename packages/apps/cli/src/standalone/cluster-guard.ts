@@ -16,9 +16,9 @@ import type { Authenticate } from '@samsa/registry'
 import type { ServiceSettings } from '@samsa/service-kit'
 import { AuthenticationLimiter, parseHttpCredential } from '@samsa/wire'
 import { toAcl, authorizerState, readQueues } from '../access/cluster-rules.ts'
+import { guardKeys, PASSWORD_MECHANISMS } from './keys.ts'
 import { readLimits } from './service-file.ts'
 
-const PASSWORD_MECHANISMS = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const
 const ACL_MAX_AGE_MS = 1000
 const AUTHENTICATION_TIMEOUT_MS = 10_000
 
@@ -35,11 +35,7 @@ export function passwordMechanism(
   cluster: ClusterOptions,
 ): (typeof PASSWORD_MECHANISMS)[number] {
   const ownMechanism = PASSWORD_MECHANISMS.find((name) => name === cluster.sasl?.mechanism)
-  return (
-    file.oneOf('authentication.sasl.mechanism', PASSWORD_MECHANISMS) ??
-    ownMechanism ??
-    'SCRAM-SHA-512'
-  )
+  return file.read(guardKeys).authenticationSaslMechanism ?? ownMechanism ?? 'SCRAM-SHA-512'
 }
 
 /**
@@ -69,12 +65,11 @@ export class ClusterGuard {
       readLimits(file, dependencies.cluster.world),
     )
     this.#mechanism = passwordMechanism(file, dependencies.cluster)
-    this.#subjectClaim = file.text('sasl.oauthbearer.sub.claim.name') ?? 'sub'
-    this.#userOfCertificate = parsePrincipalMapping(
-      file.text('ssl.principal.mapping.rules') ?? 'DEFAULT',
-    )
-    this.#superUsers = file.text('super.users')?.split(/\s*;\s*/)
-    this.#allowsIfNoAcl = file.flag('allow.everyone.if.no.acl.found')
+    const values = file.read(guardKeys)
+    this.#subjectClaim = values.saslOauthbearerSubClaimName
+    this.#userOfCertificate = parsePrincipalMapping(values.sslPrincipalMappingRules)
+    this.#superUsers = values.superUsers?.split(/\s*;\s*/)
+    this.#allowsIfNoAcl = values.allowEveryoneIfNoAclFound
   }
 
   readonly authenticate: Authenticate = async (connection, authorization, exemption) => {

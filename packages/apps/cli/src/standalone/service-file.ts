@@ -1,10 +1,13 @@
-import { readProperties } from '@samsa/platform/setup'
+import { clientKeyNames } from '@samsa/client'
+import { readProperties, SERVICES } from '@samsa/platform/setup'
+import type { ServiceName } from '@samsa/platform/setup'
 import type { World } from '@samsa/ports'
-import { ServiceSettings, SetupError } from '@samsa/service-kit'
-import { readHttpLimits } from '@samsa/wire'
+import { ServiceSettings } from '@samsa/service-kit'
 import type { HttpLimits } from '@samsa/wire'
+import { buildHttpLimits, httpLimitKeys } from '@samsa/wire/http-limits'
 import type { ConnectionOptions } from '../connection.ts'
 import { keyAndValue } from '../options.ts'
+import { listenerKeys } from './keys.ts'
 
 /** The command line of `samsa registry`, `console`, `monitor` and `gateway`. */
 export interface StandaloneOptions extends ConnectionOptions {
@@ -25,9 +28,24 @@ export function readServiceFile(
   return new ServiceSettings(entries.map(([key, value]) => [key, value.trim()]))
 }
 
-/** Reads the keys `http.*` that limit connections. Throws a SetupError for an invalid value. */
+/** Reads the keys `http.*` that limit connections. Throws a ConfigError for an invalid value. */
 export function readLimits(file: ServiceSettings, { disk }: World): HttpLimits {
-  const limits = readHttpLimits((key) => file.text(key), disk.maxOpenFiles)
-  if (typeof limits === 'string') throw new SetupError(limits)
-  return limits
+  return buildHttpLimits(file.read(httpLimitKeys()), disk.maxOpenFiles)
+}
+
+/** Where the service listens. `port` replaces that in `listeners`. */
+export function readListener(file: ServiceSettings, name: ServiceName, port: number | undefined) {
+  const usual = { scheme: 'http', host: '127.0.0.1', port: SERVICES[name].port }
+  const { listeners = usual } = file.read(listenerKeys)
+  return { ...listeners, port: port ?? listeners.port }
+}
+
+/** The keys of a client that match, and have `prefix` before them in the file. */
+export function takeClientKeys(
+  file: ServiceSettings,
+  pattern: RegExp,
+  prefix = '',
+): Map<string, string> {
+  const keys = clientKeyNames('admin').filter((key) => pattern.test(key))
+  return file.take(keys, prefix)
 }

@@ -1,7 +1,7 @@
 import { hostname } from 'node:os'
 import { clusterOptionsOf, sslConfigOf, worldWithTls } from '@samsa/client'
 import type { ClusterOptions } from '@samsa/client'
-import { isWildcard, listenAddress, SERVICES } from '@samsa/platform/setup'
+import { isWildcard } from '@samsa/platform/setup'
 import type { ServiceName } from '@samsa/platform/setup'
 import type { Logger, World } from '@samsa/ports'
 import type { HttpServiceHost, ServiceSettings } from '@samsa/service-kit'
@@ -10,7 +10,8 @@ import { CommandError } from '@samsa/terminal'
 import { ConnectionBudget } from '@samsa/wire'
 import { ClusterGuard } from './cluster-guard.ts'
 import { authenticationMethod } from './authentication-method.ts'
-import { readLimits } from './service-file.ts'
+import { endpointKeys, tlsKeys } from './keys.ts'
+import { readLimits, readListener, takeClientKeys } from './service-file.ts'
 
 interface EndpointOptions {
   readonly world: World
@@ -37,14 +38,10 @@ export async function standaloneEndpoint(
 ): Promise<StandaloneHost> {
   const warn = (message: string): void => logger.warn(message)
   const cluster: ClusterOptions = { ...clusterOptionsOf(world, client), warn }
-  const listener = file.text('listeners') ?? String(SERVICES[name].port)
-  const isHttps = listener.startsWith('https://')
-  const { host, port } = listenAddress('listeners', listener.replace('https://', ''))
-  const address = {
-    scheme: isHttps ? 'https' : 'http',
-    host: file.text('host.name') ?? (isWildcard(host) ? hostname() : host),
-    port: givenPort ?? port,
-  }
+  const { scheme, host, port } = readListener(file, name, givenPort)
+  const isHttps = scheme === 'https'
+  const { hostName, httpAllowedHosts } = file.read(endpointKeys)
+  const address = { scheme, host: hostName ?? (isWildcard(host) ? hostname() : host), port }
 
   const method = authenticationMethod(file, client, isHttps)
   if (method === undefined && !isLoopback(host))
@@ -58,7 +55,7 @@ export async function standaloneEndpoint(
       ? undefined
       : new ClusterGuard({ cluster, logger, usesCertificates: method === 'SSL' }, file)
   const listening = isHttps ? worldWithTls(world, listenerTls(file, method === 'SSL'), warn) : world
-  if (name === 'gateway' && file.text('http.max.connections.per.ip') !== undefined)
+  if (name === 'gateway' && file.take(['http.max.connections.per.ip']).size > 0)
     throw new CommandError(
       'The gateway has its own limit for an address: replace http.max.connections.per.ip by max.connections.per.ip',
     )
@@ -67,10 +64,7 @@ export async function standaloneEndpoint(
     listening.network,
     name === 'gateway' ? Infinity : undefined,
   )
-  const allowedHosts = [
-    method === undefined ? address.host : '*',
-    ...(file.text('http.allowed.hosts')?.split(',') ?? []),
-  ]
+  const allowedHosts = [method === undefined ? address.host : '*', ...httpAllowedHosts]
   await guard?.authorizer()
   return {
     cluster,
@@ -91,9 +85,9 @@ export function listenerTls(
   usesCertificates: boolean,
 ): Parameters<typeof worldWithTls>[1] {
   const config = sslConfigOf(
-    file.matching(/^ssl\.(?:key|truststore|protocol|enabled|cipher|endpoint)/),
+    takeClientKeys(file, /^ssl\.(?:key|truststore|protocol|enabled|cipher|endpoint)/),
   )
-  const isRequired = file.oneOf('ssl.client.authentication', ['NONE', 'REQUIRED']) === 'REQUIRED'
+  const isRequired = file.read(tlsKeys).sslClientAuthentication === 'REQUIRED'
   const clientAuth = isRequired || usesCertificates ? 'required' : 'none'
   if ((config.sslKeystoreLocation ?? config.sslKeystoreKey) === undefined)
     throw new CommandError('https needs ssl.keystore.location')

@@ -1,10 +1,10 @@
 import { createLogging, createNodeWorld } from '@samsa/node-runtime'
 import { unlessAborted } from '@samsa/ports'
-import { ServiceSettings } from '@samsa/service-kit'
 import { clientProperties } from '../connection.ts'
 import { createWeb } from '../console/web.ts'
 import { authenticationMethod } from './authentication-method.ts'
 import { passwordMechanism } from './cluster-guard.ts'
+import { bootstrapKeys } from './keys.ts'
 import { readServiceFile } from './service-file.ts'
 import type { StandaloneOptions } from './service-file.ts'
 import { standaloneEndpoint } from './standalone-endpoint.ts'
@@ -19,7 +19,10 @@ export async function userServiceHost(
   const file = readServiceFile(options.config, options.override)
   const client = new Map(
     Object.entries(
-      await clientProperties({ bootstrapServer: file.text('bootstrap.servers'), ...options }),
+      await clientProperties({
+        bootstrapServer: file.read(bootstrapKeys).bootstrapServers,
+        ...options,
+      }),
     ),
   )
   const opening = standaloneEndpoint(name, { world, logger, file, client, port: options.port })
@@ -27,9 +30,12 @@ export async function userServiceHost(
   const { cluster, address } = host
 
   const hasPasswords = authenticationMethod(file, client, address.scheme === 'https') === 'BASIC'
-  const mechanisms = [passwordMechanism(file, cluster)]
   const login = hasPasswords
-    ? { world: cluster.world, bootstrapServers: cluster.bootstrapServers, mechanisms }
+    ? {
+        world: cluster.world,
+        bootstrapServers: cluster.bootstrapServers,
+        mechanisms: [passwordMechanism(file, cluster)],
+      }
     : undefined
   const mustEncrypt =
     hasPasswords && client.get('security.protocol')?.trim().toUpperCase() === 'SASL_SSL'
@@ -39,7 +45,6 @@ export async function userServiceHost(
     new Map([...client].filter(([key]) => !hasPasswords || !key.startsWith('ssl.key'))),
   )
   // The client file may have the URL of the registry.
-  const inherited = [...client].filter(([key]) => key === 'schema.registry.url')
-  const settings = new ServiceSettings([...inherited, ...file.rest()])
-  return { ...host, settings, login, web, mustEncrypt }
+  file.setDefault('schema.registry.url', client.get('schema.registry.url'))
+  return { ...host, login, web, mustEncrypt }
 }

@@ -1,5 +1,4 @@
 import { resolve } from 'node:path'
-import { processesConfig } from '@samsa/config'
 import type { BrokerConfig, LoadedConfig } from '@samsa/config'
 import { createLogging, honorThreadHeapLimits, limitYoungGeneration } from '@samsa/node-runtime'
 import { planServices, runNode } from '@samsa/platform/node'
@@ -53,7 +52,7 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
       `The configuration is invalid:\n${loaded.problems.map((problem) => `  ${problem}`).join('\n')}`,
     )
   }
-  const isOneOfSeveral = processesConfig(config.properties).count > 1
+  const isOneOfSeveral = config.get('broker.processes') > 1
   if (options.supervised !== true) {
     const [stranded] = strandedData(config)
     if (stranded !== undefined) throw new CommandError(`${stranded.problem}\n  ${stranded.advice}`)
@@ -181,7 +180,7 @@ function openLogging(
 ): LoggerLevels {
   const { env } = process
   // The brokers of a machine share one log.
-  const isShared = processesConfig(loaded.properties).count > 1
+  const isShared = (loaded.config?.get('broker.processes') ?? 1) > 1
   const fields = isShared ? { process: loaded.config?.nodeId } : undefined
   const logging = createLogging(
     isTerminal ? { sink: (line) => terminal.err(terminalText(line)) } : { fields },

@@ -8,6 +8,7 @@ import type { HostedService, ServiceContext } from './service.ts'
 export function start({ broker, info, logger, properties }: ServiceContext): HostedService {
   const settings = balanceSettings(
     Object.fromEntries(Object.entries(properties).filter(([key]) => key !== 'enable')),
+    'balance.',
   )
   const cluster = new Cluster({ ...broker.clusterOf(info, 'balance'), warn() {} })
   const stopping = new AbortController()

@@ -1,6 +1,6 @@
 import { startConsoleService } from '@samsa/console'
 import type { ConsoleCluster } from '@samsa/console'
-import { checkServiceUrls, connectClusterOf, buildConnectUrls } from '../setup/service-urls.ts'
+import { readServiceUrls } from '../setup/service-urls.ts'
 import { connectionLimit, userConnectionLimit } from './connection-limit.ts'
 import { SERVICE_NAMES } from '../setup/catalog.ts'
 import { hostedResources } from '../setup/service-resources.ts'
@@ -9,16 +9,15 @@ import type { HostedService, ServiceContext } from './service.ts'
 import { userConnections } from './user-connections.ts'
 
 export async function start(context: ServiceContext): Promise<HostedService> {
-  const { broker, info, logger, properties, serviceNamed } = context
-  checkServiceUrls(properties, info.forClients.protocol === 'SASL_SSL')
+  const { broker, info, logger, serviceNamed } = context
   const { world } = broker
   const { addresses, metricsUrl } = info
   const { cluster: auditor, ...host } = httpHost(context, 'console')
   const { settings } = host
-  const connectUrl = settings.text('connect.url') ?? addresses.connect?.url
-  const ownSqlUrl = addresses.sql?.url
-  const ksqlUrl = (settings.text('ksqldb.url') ?? ownSqlUrl) || undefined
-  const sharesMasks = (info.properties.get('sql.console.masks') ?? 'true') === 'true'
+  settings.setDefault('schema.registry.url', addresses.registry?.url)
+  settings.setDefault('connect.url', addresses.connect?.url)
+  settings.setDefault('ksqldb.url', addresses.sql?.url)
+  const urls = readServiceUrls(settings, info.forClients.protocol === 'SASL_SSL')
   const limited = connectionLimit(info.httpLimits, logger)
   const forUsers = broker.clusterOf(info, 'console-users')
   const reserved = hostedResources(
@@ -31,14 +30,8 @@ export async function start(context: ServiceContext): Promise<HostedService> {
     auditor,
     lendsIdentity: info.requiresAuthentication || info.hasAuthorizer,
     serviceTopics: reserved.filter(({ type }) => type === 'Topic').map(({ name }) => name),
-    registryUrl: settings.text('schema.registry.url') ?? addresses.registry?.url,
-    ksqlUrl,
-    ksqlAppliesMasks: ksqlUrl === ownSqlUrl && sharesMasks,
-    backupUrl: settings.text('backup.url') || undefined,
-    connectUrls: buildConnectUrls(
-      settings.unread.filter((key) => connectClusterOf(key) !== undefined),
-      (key) => (key === 'connect.url' ? connectUrl : settings.text(key)),
-    ),
+    ...urls,
+    ksqlAppliesMasks: urls.ksqlUrl === addresses.sql?.url && info.ownValues.sqlConsoleMasks,
     metricsUrls: metricsUrl === undefined ? [] : [metricsUrl],
     monitor: addresses.monitor && (await serviceNamed('monitor')).reports,
     limitUser: userConnectionLimit(info.httpLimits, logger),

@@ -8,8 +8,6 @@ import { userConnections } from './user-connections.ts'
 export function start(context: ServiceContext): HostedService {
   const { broker, info, logger } = context
   const { cluster, ...host } = httpHost(context, 'gateway')
-  host.settings.skip('authentication.method')
-  const sharesMasks = host.settings.flag('console.masks') ?? true
   const limited = connectionLimit(info.httpLimits, logger)
   return startGatewayService({
     ...host,
@@ -18,6 +16,6 @@ export function start(context: ServiceContext): HostedService {
     limitUser: userConnectionLimit(info.httpLimits, logger),
     ownRegistryUrl: info.addresses.registry?.url,
     mustEncrypt: info.forClients.protocol === 'SASL_SSL',
-    sharedMasks: sharesMasks ? consoleMasks(info.properties) : new Map(),
+    sharedMasks: info.ownValues.gatewayConsoleMasks ? consoleMasks(info.properties) : new Map(),
   })
 }

@@ -4,6 +4,5 @@ import type { HostedService, ServiceContext } from './service.ts'
 
 export function start(context: ServiceContext): HostedService {
   const host = httpHost(context, 'monitor')
-  host.settings.skip('authentication.method')
   return startMonitorService({ ...host, logging: context.broker.logging })
 }

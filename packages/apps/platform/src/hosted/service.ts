@@ -32,14 +32,17 @@ export function httpHost(
   name: ServiceName,
 ): HttpServiceHost & { address: ServiceAddress; allowedHosts: readonly string[] } {
   const address = present(info.addresses[name], 'the service listens')
-  const names = info.properties.get('http.allowed.hosts')?.split(',') ?? []
+  const names = info.ownValues.httpAllowedHosts
+  const settings = new ServiceSettings(Object.entries(properties), `${name}.`)
+  // The node has read these.
+  settings.rest((key) => info.ownKeyNames.includes(settings.fullKey(key)))
   // A service with authentication, or one that was opened to the network, responds under every
   // name. None accepts requests from other sites.
   const allowsEveryName = info.requiresAuthentication || !address.isLoopback
   return {
     cluster: broker.clusterOf(info, name),
     logger,
-    settings: new ServiceSettings(Object.entries(properties), `${name}.`),
+    settings,
     network: { ...broker.world.network, connect: broker.sockets.connector('http') },
     address,
     authenticate: (...request) => broker.authenticate(name, ...request),

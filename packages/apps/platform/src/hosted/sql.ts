@@ -17,8 +17,6 @@ const STORES_FOLDER = 'sql-0.query-stores-delete'
 export function start(context: ServiceContext): HostedService {
   const { broker, info, logger } = context
   const { cluster, ...host } = httpHost(context, 'sql')
-  host.settings.skip('authentication.method')
-  const sharesMasks = host.settings.flag('console.masks') ?? true
   const limited = connectionLimit(info.httpLimits, logger)
   return startSqlService({
     ...host,
@@ -33,6 +31,6 @@ export function start(context: ServiceContext): HostedService {
     vouchFor: (user, service) =>
       issueVoucher({ key: info.voucherKey, service }, user, broker.world.clock.nowMs()),
     mustEncrypt: info.forClients.protocol === 'SASL_SSL',
-    sharedMasks: sharesMasks ? consoleMasks(info.properties) : new Map(),
+    sharedMasks: info.ownValues.sqlConsoleMasks ? consoleMasks(info.properties) : new Map(),
   })
 }

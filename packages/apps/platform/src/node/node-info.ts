@@ -2,12 +2,13 @@ import { randomUUID } from 'node:crypto'
 import { hostname } from 'node:os'
 import { requiresAuthentication, listenerSsl, serviceListener } from '@samsa/broker'
 import type { Node } from '@samsa/broker'
-import { authorizerConfig } from '@samsa/config'
+import { authorizerConfig, ownKeys } from '@samsa/config'
 import type { BrokerConfig } from '@samsa/config'
+import { readKeys } from '@samsa/service-kit/settings'
+import type { HostAndPort, ValuesOf } from '@samsa/service-kit/settings'
 import { present } from '@samsa/stdx'
 import type { HttpLimits } from '@samsa/wire'
 import { isWildcard } from '../setup/listen-address.ts'
-import type { HostAndPort } from '../setup/listen-address.ts'
 import type { ServiceName } from '../setup/catalog.ts'
 import { hasServicePrincipals } from './service-plan.ts'
 
@@ -29,6 +30,9 @@ export interface ServiceAddress extends HostAndPort {
 export interface NodeInfo {
   readonly nodeId: number
   readonly properties: ReadonlyMap<string, string>
+  /** The keys of the node that Kafka does not have, and their values. */
+  readonly ownKeyNames: readonly string[]
+  readonly ownValues: ValuesOf<typeof ownKeys>
   /** The listener whose TLS and authentication the services have. */
   readonly forClients: KafkaListener
   /**
@@ -75,6 +79,8 @@ export function describeNode(
   return {
     nodeId: config.nodeId,
     properties: config.properties,
+    ownKeyNames: Object.keys(ownKeys),
+    ownValues: readKeys(ownKeys, config.properties),
     forClients: listenerNamed(listener.listenerName),
     forBrokers: listenerNamed(config.interBrokerListenerName),
     requiresAuthentication: requiresAuthentication(config, listener),

@@ -16,7 +16,7 @@ import { CONNECT_GROUP, SERVICES, sqlCommandTopic } from '../setup/catalog.ts'
 import type { ServiceName } from '../setup/catalog.ts'
 import { describeNode } from './node-info.ts'
 import type { NodeInfo } from './node-info.ts'
-import { hasBalancer } from './service-plan.ts'
+import { serviceKeys } from './service-plan.ts'
 import type { PlannedService } from './service-plan.ts'
 import { ServiceThread } from '../threads/service-thread.ts'
 import type { HostedName } from '../threads/service-thread.ts'
@@ -46,8 +46,6 @@ interface NodeContext {
   readonly configFile: string | undefined
   readonly node: Node
   readonly clock: Clock
-  /** For each thread. */
-  readonly memoryMb: number
   readonly logging: LoggerLevels
   readonly registry: MetricRegistry
   readonly metricsUrl: string | undefined
@@ -182,20 +180,22 @@ export class NodeServices {
   }
 
   #startThoseWithWork(delayMs: number): void {
-    const { properties, logDirs } = this.#context.config
+    const { config } = this.#context
+    const { properties, logDirs } = config
     const topic =
       properties.get('connect.config.storage.topic') ??
       `${properties.get('connect.group.id') ?? CONNECT_GROUP}-configs`
     // In a cluster the topic of the connectors may be on other brokers.
     const mayHaveConnectors =
-      !isOnlyController(this.#context.config, hostname()) ||
+      !isOnlyController(config, hostname()) ||
       logDirs.some((dir) => existsSync(join(dir, `${topic}-0`)))
     const names: ServiceName[] = mayHaveConnectors ? ['monitor', 'connect'] : ['monitor']
     // An invalid setting is then reported at the start, and not at the first visit.
-    names.push(...(['console', 'sql'] as const).filter((name) => hasSettings(properties, name)))
+    for (const name of ['console', 'registry', 'gateway', 'sql'] as const)
+      if (serviceKeys(config, name).length > 0) names.push(name)
     for (const name of names)
       if (name in this.info.addresses) setTimeout(() => this.start(name), delayMs).unref()
-    if (hasBalancer(this.#context.config)) setTimeout(() => this.start('balance'), delayMs).unref()
+    if (config.get('balance.enable')) setTimeout(() => this.start('balance'), delayMs).unref()
     setTimeout(() => this.#startConfigured(), delayMs).unref()
     // Every node with SQL takes its share of the queries, wherever they were created.
     if ('sql' in this.info.addresses)
@@ -219,7 +219,7 @@ export class NodeServices {
       this.#host,
       this.#context.logging,
       this.#listening.promise,
-      this.#context.memoryMb,
+      this.#context.config.get('service.memory.max.mb'),
       {
         linkDefinitions: () => (key === 'link' ? this.#context.node.linkDefinitions() : undefined),
         reportLinks: (reports) => this.#context.node.reportLinks(reports),
@@ -240,10 +240,4 @@ export class NodeServices {
     })
     return thread
   }
-}
-
-function hasSettings(properties: ReadonlyMap<string, string>, name: ServiceName): boolean {
-  // The console checks how its users authenticate. For SQL the node has done that.
-  const ofNode = [`${name}.listener`, 'sql.authentication.method']
-  return properties.keys().some((key) => key.startsWith(`${name}.`) && !ofNode.includes(key))
 }

@@ -6,7 +6,6 @@ import {
   startNode,
 } from '@samsa/broker'
 import type { AppendSpan, Node } from '@samsa/broker'
-import { processesConfig } from '@samsa/config'
 import type { BrokerConfig, ProviderAccess } from '@samsa/config'
 import {
   createNodeHeap,
@@ -19,13 +18,13 @@ import { offerSystemCodecs, useCrc32c } from '@samsa/protocol'
 import { SetupError } from '@samsa/service-kit'
 import { addressText, isLoopback } from '@samsa/stdx'
 import type { ServiceName } from '../setup/catalog.ts'
-import { isWildcard, listenAddress } from '../setup/listen-address.ts'
+import { isWildcard } from '../setup/listen-address.ts'
 import { portHolder } from '../setup/port-holder.ts'
 import { isInUse, takenPort } from '../setup/ports.ts'
 import { hostedResources } from '../setup/service-resources.ts'
 import { NodeServices } from './node-services.ts'
 import { processRegistry } from './process-metrics.ts'
-import { serviceMemoryMb } from './service-plan.ts'
+import { idleKeyWarnings } from './service-plan.ts'
 import type { PlannedService } from './service-plan.ts'
 import { loadTaskAssignors } from './task-assignors.ts'
 
@@ -75,13 +74,13 @@ interface HttpAddress {
  */
 export async function runNode(setup: NodeSetup): Promise<RunningNode> {
   const { config, logging, plan, newClusterId } = setup
-  const http = httpAddress(config.properties.get('http.listener'), setup.httpPort)
-  const memoryMb = serviceMemoryMb(config)
+  const http = httpAddress(config, setup.httpPort)
+  for (const warning of idleKeyWarnings(config, plan)) logging.logger('samsa').warn(warning)
   if (setup.hasDemo === true) checkDemo(config, plan)
   const taskAssignors = await loadTaskAssignors(config, logging.logger('samsa'))
 
   await using starting = new AsyncDisposableStack()
-  const heap = createNodeHeap(processesConfig(config.properties).count)
+  const heap = createNodeHeap(config.get('broker.processes'))
   const world = { ...createNodeWorld(), heap }
   starting.defer(() => world.close())
   const registry = processRegistry(world.clock.monotonicMs())
@@ -118,7 +117,6 @@ export async function runNode(setup: NodeSetup): Promise<RunningNode> {
       tunesV8,
       node,
       clock: world.clock,
-      memoryMb,
       logging,
       registry,
       metricsUrl,
@@ -198,7 +196,8 @@ function withHolder(error: unknown, config: BrokerConfig, http: HttpAddress | un
  * The address of `/metrics` and `/health` from `http.listener`. The default is loopback, and is not
  * served if its port is in use.
  */
-function httpAddress(text: string | undefined, freePort = 9404): HttpAddress | undefined {
-  if (text === undefined) return { host: '127.0.0.1', port: freePort, optional: true }
-  return text === '' ? undefined : listenAddress('http.listener', text)
+function httpAddress(config: BrokerConfig, freePort = 9404): HttpAddress | undefined {
+  const address = config.get('http.listener')
+  if (address === undefined) return { host: '127.0.0.1', port: freePort, optional: true }
+  return address ?? undefined
 }

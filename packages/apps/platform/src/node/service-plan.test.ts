@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { readConfiguration } from '../setup/configuration.ts'
-import { planServices } from './service-plan.ts'
+import { idleKeyWarnings, planServices } from './service-plan.ts'
 import type { PlanOptions } from './service-plan.ts'
 
 function describePlan(options: PlanOptions, ...overrides: string[]): string {
@@ -56,4 +56,20 @@ test('a service leaves loopback only with authentication or by request', () => {
     [wide('registry.authentication.method=NONE'), wide(...tls, 'ssl.client.auth=required')],
     ['registry:8081', 'registry:8081'],
   )
+})
+
+test('the keys of a service that does not run are reported, unless a setting turns it off', () => {
+  const { config } = readConfiguration(undefined, [
+    'registry.mode.mutability=false',
+    'console.mask.a.topics=a',
+    'console.read.only=true',
+    'sql.listener=',
+    'sql.service.id=a',
+    'balance.tolerance=0.2',
+  ])
+  assert.ok(config !== undefined)
+  assert.deepEqual(idleKeyWarnings(config, planServices(config, { config: 'file' })), [
+    'The configuration console.read.only has no effect without console.listener',
+    'The configuration balance.tolerance has no effect without balance.enable',
+  ])
 })

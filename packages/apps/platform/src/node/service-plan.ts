@@ -1,14 +1,12 @@
 import { hostname } from 'node:os'
 import { requiresAuthentication, isOnlyController, serviceListener } from '@samsa/broker'
-import { authorizerConfig } from '@samsa/config'
+import { authorizerConfig, ownKeys } from '@samsa/config'
 import type { BrokerConfig } from '@samsa/config'
 import { SetupError } from '@samsa/service-kit'
+import type { HostAndPort } from '@samsa/service-kit/settings'
 import { isLoopback } from '@samsa/stdx'
-import { listenAddress } from '../setup/listen-address.ts'
-import type { HostAndPort } from '../setup/listen-address.ts'
 import { SERVICE_NAMES, SERVICES } from '../setup/catalog.ts'
 import type { ServiceName } from '../setup/catalog.ts'
-import { DEFAULT_MEMORY_MB } from '../threads/spare-worker.ts'
 
 export interface PlanOptions {
   /**
@@ -31,21 +29,17 @@ export interface PlannedService extends HostAndPort {
 /** With one of these the console authenticates users itself. */
 const CONSOLE_AUTHENTICATION_KEYS = ['console.oidc.issuer', 'console.ldap.url']
 
-/**
- * The services of a node with their addresses. Throws a SetupError for an invalid name or
- * address.
- */
+/** The services of a node with their addresses. Throws a SetupError for an invalid name. */
 export function planServices(config: BrokerConfig, options: PlanOptions): PlannedService[] {
   const [added, removed] = [namesIn('--with', options.with), namesIn('--without', options.without)]
   const isDefault = (name: ServiceName): boolean =>
     (name === 'registry' || options.config === undefined) && isOnlyController(config, hostname())
   return SERVICE_NAMES.flatMap((name) => {
-    const key = `${name}.listener`
-    const text =
-      config.properties.get(key) ??
-      (added.includes(name) || isDefault(name) ? String(SERVICES[name].port) : '')
-    if (text === '' || removed.includes(name) || !config.isBroker) return []
-    const address = listenAddress(key, text)
+    const configured = config.get(`${name}.listener`)
+    const isConfigured = configured !== undefined
+    const hasUsualPort = !isConfigured && (added.includes(name) || isDefault(name))
+    const address = hasUsualPort ? { host: '127.0.0.1', port: SERVICES[name].port } : configured
+    if (!address || removed.includes(name) || !config.isBroker) return []
     const authenticatesItself =
       name === 'console' &&
       CONSOLE_AUTHENTICATION_KEYS.some((loginKey) => config.properties.has(loginKey))
@@ -53,33 +47,35 @@ export function planServices(config: BrokerConfig, options: PlanOptions): Planne
       isLoopback(address.host) ||
       authenticatesItself ||
       requiresAuthentication(config, serviceListener(config)) ||
-      isOpened(config, name)
+      config.get(`${name}.authentication.method`) === 'NONE'
     const rejection = mayListen
       ? undefined
       : `without authentication it listens only on loopback; ${name}.authentication.method=NONE opens it to everyone`
-    return { name, ...address, isConfigured: config.properties.has(key), rejection }
+    return { name, ...address, isConfigured, rejection }
   })
 }
 
-/** The balancer is a service without a port. Throws a SetupError for an invalid value. */
-export function hasBalancer(config: BrokerConfig): boolean {
-  return flag(config, 'balance.enable', false) && config.isBroker
-}
-
-/** Whether each service has its own principal. Throws a SetupError for an invalid value. */
+/** Whether each service has its own principal. */
 export function hasServicePrincipals(config: BrokerConfig): boolean {
-  return flag(config, 'services.impersonation.enable', true) && authorizerConfig(config).isEnabled
+  return config.get('services.impersonation.enable') && authorizerConfig(config).isEnabled
 }
 
-function flag({ properties }: BrokerConfig, key: string, initial: boolean): boolean {
-  const value = properties.get(key)?.trim().toLowerCase() ?? String(initial)
-  if (value !== 'true' && value !== 'false')
-    throw new SetupError(`${key} must be true or false, not ${value}`)
-  return value === 'true'
+/** The keys of a node that one of its services reads. */
+export function serviceKeys({ properties }: BrokerConfig, name: ServiceName | 'balance'): string[] {
+  return [...properties.keys()].filter(
+    (key) => key.startsWith(`${name}.`) && !Object.hasOwn(ownKeys, key),
+  )
 }
 
-function isOpened({ properties }: BrokerConfig, name: ServiceName): boolean {
-  return properties.get(`${name}.authentication.method`)?.trim().toUpperCase() === 'NONE'
+/** Warnings about the keys of services that the node neither runs nor turns off by a setting. */
+export function idleKeyWarnings(config: BrokerConfig, plan: readonly PlannedService[]): string[] {
+  return [...SERVICE_NAMES, 'balance' as const].flatMap((name) => {
+    const needed = name === 'balance' ? 'balance.enable' : `${name}.listener`
+    if (config.properties.has(needed) || plan.some((service) => service.name === name)) return []
+    // Other services apply the console's masks too.
+    const keys = serviceKeys(config, name).filter((key) => !key.startsWith('console.mask.'))
+    return keys.map((key) => `The configuration ${key} has no effect without ${needed}`)
+  })
 }
 
 function namesIn(option: string, given: readonly string[] = []): ServiceName[] {
@@ -91,13 +87,4 @@ function namesIn(option: string, given: readonly string[] = []): ServiceName[] {
         throw new SetupError(`${option} takes ${SERVICE_NAMES.join(', ')} or all, not ${text}`)
       return names
     })
-}
-
-/** Throws a SetupError if `service.memory.max.mb` is invalid. */
-export function serviceMemoryMb({ properties }: BrokerConfig): number {
-  const text = properties.get('service.memory.max.mb')?.trim() ?? String(DEFAULT_MEMORY_MB)
-  if (/^\d{1,7}$/.test(text) && Number(text) >= 64) return Number(text)
-  throw new SetupError(
-    `service.memory.max.mb is '${text}', but must be a whole number of at least 64`,
-  )
 }

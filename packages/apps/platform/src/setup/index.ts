@@ -18,7 +18,6 @@ export {
   validConfiguration,
 } from './configuration.ts'
 export { isWildcard, listenAddress } from './listen-address.ts'
-export type { HostAndPort } from './listen-address.ts'
 export { isRunning, listensOn, lockHolder, portHolder } from './port-holder.ts'
 export {
   choosePorts,
@@ -40,5 +39,5 @@ export {
 } from './properties-file.ts'
 export type { PropertyChanges } from './properties-file.ts'
 export { connectResources, hostedResources, registryResources } from './service-resources.ts'
-export { buildConnectUrls } from './service-urls.ts'
+export { readServiceUrls } from './service-urls.ts'
 export { requireOnlyBroker } from './zookeeper.ts'

@@ -2,7 +2,7 @@ import type { Worker } from 'node:worker_threads'
 import { honorThreadHeapLimits, startLimitedWorker } from '@samsa/node-runtime'
 
 /** The default of `service.memory.max.mb`. */
-export const DEFAULT_MEMORY_MB = 1024
+const DEFAULT_MEMORY_MB = 1024
 
 let spare: Worker | undefined
 

@@ -1,5 +1,5 @@
+import { boolean, int, list } from '@samsa/settings'
 import { connectionKeys, retriesKey, securityKeys } from './common-keys.ts'
-import { boolean, int, list } from './key.ts'
 
 /** The keys of an admin: Kafka's AdminClientConfig. */
 export const adminKeys = {

@@ -1,4 +1,4 @@
-import { boolean, int, list, oneOf, string } from './key.ts'
+import { boolean, int, list, oneOf, string } from '@samsa/settings'
 import { saslKeys } from './sasl-keys.ts'
 import { sslKeys } from './ssl-keys.ts'
 

@@ -1,3 +1,4 @@
+import { boolean, custom, int, nonEmpty, oneOf, string } from '@samsa/settings'
 import type { Assignor } from '../group/assignors/assignor.ts'
 import { assignors } from '../group/assignors/assignors.ts'
 import { deserializers } from '../consumer/records/deserializer.ts'
@@ -6,7 +7,7 @@ import type { ConsumerInterceptor } from '../consumer/interceptor.ts'
 import { parseResetStrategy } from '../consumer/positions/offset-reset.ts'
 import type { ResetStrategy } from '../consumer/positions/offset-reset.ts'
 import { connectionKeys, retriesKey, securityKeys } from './common-keys.ts'
-import { boolean, int, nonEmpty, oneOf, string, custom, serializationName } from './key.ts'
+import { serializationName } from './other-names.ts'
 
 /** The names of Kafka's assignors. */
 export type AssignorName = 'range' | 'roundrobin' | 'sticky' | 'cooperative-sticky'

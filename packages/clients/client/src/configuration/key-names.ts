@@ -1,7 +1,7 @@
+import { camelName } from '@samsa/settings'
 import { adminKeys } from './admin-keys.ts'
 import { consumerKeys } from './consumer-keys.ts'
 import { producerKeys } from './producer-keys.ts'
-import { camelName } from './reading.ts'
 
 /**
  * Returns the configuration keys of a client, with Kafka's names and in camel case. It is for

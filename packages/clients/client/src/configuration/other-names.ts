@@ -87,3 +87,14 @@ export function checkOptions(call: string, given: object, known: readonly string
     throw new TypeError(`${call} has no option '${name}': ${hint}`)
   }
 }
+
+/**
+ * `string` of `org.apache.kafka.common.serialization.StringSerializer`: properties files contain
+ * the names of Java classes.
+ */
+export function serializationName(given: unknown): string {
+  const name = /^org\.apache\.kafka\.common\.serialization\.(\w+?)(?:Des|S)erializer$/
+    .exec(String(given))?.[1]
+    ?.toLowerCase()
+  return name === undefined ? String(given) : name.startsWith('byte') ? 'buffer' : name
+}

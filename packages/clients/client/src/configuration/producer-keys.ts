@@ -1,11 +1,12 @@
 import { compressionTypes } from '@samsa/protocol'
+import { boolean, custom, int, intOr, nonEmpty, oneOf, string } from '@samsa/settings'
 import { keyPartitioners } from '../producer/key-partitions.ts'
 import type { Partitioner, PartitionerName } from '../producer/partitioner.ts'
 import type { ProducerInterceptor } from '../producer/interceptor.ts'
 import { serializers } from '../producer/records/serializer.ts'
 import type { Serializer, SerializerName } from '../producer/records/serializer.ts'
 import { connectionKeys, interceptors, retriesKey, securityKeys } from './common-keys.ts'
-import { boolean, int, intOr, nonEmpty, oneOf, custom, serializationName, string } from './key.ts'
+import { serializationName } from './other-names.ts'
 
 function serializer(part: string) {
   return custom<Serializer<never> | undefined, Serializer<never> | SerializerName>(

@@ -1,14 +1,13 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
+import { camelName, ConfigError } from '@samsa/settings'
+import type { Definition } from '@samsa/settings'
 import fc from 'fast-check'
 import { adminKeys } from './admin-keys.ts'
 import { consumerKeys } from './consumer-keys.ts'
-import { ConfigError } from './key.ts'
-import type { Definition } from './key.ts'
 import { producerKeys } from './producer-keys.ts'
-import { camelName, readConfig } from './reading.ts'
-import { clientConfigReference } from './reference.ts'
+import { readConfig } from './reading.ts'
 import { settingComment, settingsSources, typedKeys } from './settings-source.ts'
 
 const kafka: Readonly<
@@ -34,7 +33,7 @@ const tables: readonly (readonly [string, Definition])[] = [
 for (const [name, keys] of tables) {
   test(`the keys are those of Kafka 4.4's ${name}`, () => {
     const ours = Object.keys(keys).filter(
-      (key) => keys[key]?.isOwn === false && !INTERNAL_IN_JAVA.has(key),
+      (key) => keys[key]?.isOwn !== true && !INTERNAL_IN_JAVA.has(key),
     )
     // Share consumers have a table of their own.
     assert.deepEqual(
@@ -123,26 +122,10 @@ test('integers are returned unchanged', () => {
   )
 })
 
-test('docs/reference/client-config.md is up to date', () => {
-  const written = readFileSync(
-    new URL('../../../../../docs/reference/client-config.md', import.meta.url),
-    'utf8',
-  )
-  assert.equal(
-    written,
-    clientConfigReference(),
-    'run node packages/clients/client/scripts/write-reference.ts',
-  )
-})
-
 test('an editor shows what each setting does and its default', () => {
   const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8')
   for (const [name, text] of settingsSources())
-    assert.equal(
-      read(`settings/${name}`),
-      text,
-      'run node packages/clients/client/scripts/write-reference.ts',
-    )
+    assert.equal(read(`settings/${name}`), text, 'run node scripts/settings-reference.ts')
   const typed = [
     [producerKeys, typedKeys['producer'], read('../producer/producer-config.ts')],
     [consumerKeys, typedKeys['consumer'], read('../consumer/consumer-config.ts')],

@@ -1,19 +1,6 @@
-import { ConfigError } from './key.ts'
-import type { Definition, InputOf, ValuesOf } from './key.ts'
+import { camelName, ConfigError, readValue } from '@samsa/settings'
+import type { Definition, InputOf, ValuesOf } from '@samsa/settings'
 import { suggestedName } from './other-names.ts'
-
-/** Creating a client converts each of some hundred names several times. */
-const camelNames = new Map<string, string>()
-const MAX_CAMEL_NAMES = 1000
-
-/** `linger.ms` to `lingerMs`. */
-export function camelName(name: string): string {
-  const known = camelNames.get(name)
-  if (known !== undefined) return known
-  const camel = name.replace(/\.([a-z0-9])/g, (_dot, letter: string) => letter.toUpperCase())
-  if (camelNames.size < MAX_CAMEL_NAMES) camelNames.set(name, camel)
-  return camel
-}
 
 export interface ReadConfig<D extends Definition> {
   readonly values: ValuesOf<D>
@@ -61,14 +48,4 @@ export function readConfig<D extends Definition>(definition: D, given: InputOf<D
       warnings.push(`The configuration '${name}' has no effect (${key.noEffect})`)
   }
   return { values: values as ValuesOf<D>, given: new Set(raw.keys()), warnings }
-}
-
-function readValue(name: string, key: Definition[string], value: unknown): unknown {
-  const read = value === null ? undefined : (key.read as (value: unknown) => unknown)(value)
-  if (read !== undefined) return read
-  const shown = key.isSecret ? '[hidden]' : typeof value === 'string' ? `'${value}'` : String(value)
-  throw new ConfigError(
-    name,
-    `Invalid value ${shown} for configuration ${name}: expected ${key.allowed}`,
-  )
 }

@@ -1,4 +1,4 @@
-import { boolean, custom, int, list, number, oneOf, secret, string } from './key.ts'
+import { boolean, custom, int, list, number, oneOf, secret, string } from '@samsa/settings'
 import type { SaslOptions } from './sasl-options.ts'
 
 const OWN = { isOwn: true } as const
@@ -80,10 +80,12 @@ export const saslKeys = {
   ),
   'sasl.login.refresh.window.factor': number(
     0.8,
+    {},
     'The fraction of its lifetime after which a credential is refreshed.',
   ),
   'sasl.login.refresh.window.jitter': number(
     0.05,
+    {},
     'The random variation of that time, as a fraction of the lifetime.',
   ),
   'sasl.login.retry.backoff.ms': int(
@@ -111,6 +113,7 @@ export const saslKeys = {
   ),
   'sasl.kerberos.ticket.renew.jitter': number(
     0.05,
+    {},
     'The random variation of the renewal time, as a fraction.',
     {
       noEffect: 'the Kerberos library renews tickets',
@@ -118,6 +121,7 @@ export const saslKeys = {
   ),
   'sasl.kerberos.ticket.renew.window.factor': number(
     0.8,
+    {},
     'The fraction of its lifetime after which a ticket is renewed.',
     {
       noEffect: 'the Kerberos library renews tickets',

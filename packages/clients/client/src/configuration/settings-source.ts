@@ -1,10 +1,9 @@
+import { camelName } from '@samsa/settings'
+import type { Definition } from '@samsa/settings'
 import { adminKeys } from './admin-keys.ts'
 import { connectionKeys, securityKeys } from './common-keys.ts'
 import { consumerKeys } from './consumer-keys.ts'
-import type { Definition } from './key.ts'
 import { producerKeys } from './producer-keys.ts'
-import { camelName } from './reading.ts'
-import { shownDefault } from './reference.ts'
 import { shareKeys } from './share-keys.ts'
 
 /**
@@ -72,9 +71,9 @@ function source(
     return camel === key ? inCode : [...inCode, comment, `  readonly '${key}'?: Keys['${key}']`]
   })
   return [
-    '// Written by `node packages/clients/client/scripts/write-reference.ts` from the tables of keys.',
+    '// Written by `node scripts/settings-reference.ts` from the tables of keys.',
+    "import type { InputOf } from '@samsa/settings'",
     `import type { ${table} } from '${file}'`,
-    "import type { InputOf } from '../key.ts'",
     '',
     `type Keys = InputOf<typeof ${table}>`,
     '',
@@ -88,4 +87,13 @@ function own(keys: Definition): Definition {
   return Object.fromEntries(
     Object.entries(keys).filter(([name]) => !(name in connectionKeys) && !(name in securityKeys)),
   )
+}
+
+/** The default as a string. */
+export function shownDefault(key: Definition[string]): string {
+  if (key.initialText !== undefined) return key.initialText
+  const { initial } = key
+  if (initial === undefined) return 'none'
+  if (Array.isArray(initial)) return initial.length === 0 ? 'empty' : `\`${initial.join(', ')}\``
+  return initial === '' ? 'empty' : `\`${String(initial)}\``
 }

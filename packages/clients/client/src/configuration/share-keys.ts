@@ -1,7 +1,6 @@
+import { camelName, ConfigError, int, nonEmpty, oneOf } from '@samsa/settings'
 import { connectionKeys, securityKeys } from './common-keys.ts'
 import { consumerKeys } from './consumer-keys.ts'
-import { ConfigError, int, nonEmpty, oneOf } from './key.ts'
-import { camelName } from './reading.ts'
 
 /**
  * The keys of a share consumer. The start offset, the isolation level and the lock duration are

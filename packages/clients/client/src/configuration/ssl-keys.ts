@@ -1,5 +1,5 @@
 import type { ConnectionOptions } from 'node:tls'
-import { boolean, custom, list, secret, string } from './key.ts'
+import { boolean, custom, list, secret, string } from '@samsa/settings'
 
 /** Options of Node's `tls.connect`, such as `ca`, `cert`, `key`, `passphrase` and `servername`. */
 export type SslOptions = Omit<ConnectionOptions, 'host' | 'port' | 'path' | 'socket'>

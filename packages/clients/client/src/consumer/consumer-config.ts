@@ -1,5 +1,5 @@
+import type { ValuesOf } from '@samsa/settings'
 import type { consumerKeys } from '../configuration/consumer-keys.ts'
-import type { ValuesOf } from '../configuration/key.ts'
 import type { ConnectionSettings } from '../configuration/settings/connection-settings.ts'
 import type { ConsumerSettings } from '../configuration/settings/consumer-settings.ts'
 import type { SecuritySettings } from '../configuration/settings/security-settings.ts'

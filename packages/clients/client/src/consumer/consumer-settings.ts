@@ -1,5 +1,5 @@
+import { ConfigError } from '@samsa/settings'
 import { consumerKeys } from '../configuration/consumer-keys.ts'
-import { ConfigError } from '../configuration/key.ts'
 import { readConfig } from '../configuration/reading.ts'
 import type { ConsumerConfig, ConsumerValues } from './consumer-config.ts'
 

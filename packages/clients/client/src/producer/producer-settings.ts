@@ -1,6 +1,6 @@
 import type { BatchOptions } from '@samsa/protocol'
-import { ConfigError } from '../configuration/key.ts'
-import type { ValuesOf } from '../configuration/key.ts'
+import { ConfigError } from '@samsa/settings'
+import type { ValuesOf } from '@samsa/settings'
 import type { producerKeys } from '../configuration/producer-keys.ts'
 import type { PartitionPreference } from './batches/topic-queues.ts'
 

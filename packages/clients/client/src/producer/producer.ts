@@ -1,6 +1,6 @@
+import type { InputOf } from '@samsa/settings'
 import { asError } from '@samsa/stdx'
 import type { Cluster } from '../cluster.ts'
-import type { InputOf } from '../configuration/key.ts'
 import { producerKeys } from '../configuration/producer-keys.ts'
 import { readConfig } from '../configuration/reading.ts'
 import type {

@@ -1,4 +1,4 @@
-import type { ValuesOf } from '../configuration/key.ts'
+import type { ValuesOf } from '@samsa/settings'
 import type { ConnectionSettings } from '../configuration/settings/connection-settings.ts'
 import type { SecuritySettings } from '../configuration/settings/security-settings.ts'
 import type { ShareSettings } from '../configuration/settings/share-settings.ts'

@@ -1,6 +1,6 @@
+import { ConfigError } from '@samsa/settings'
 import { asError } from '@samsa/stdx'
 import type { Cluster } from '../cluster.ts'
-import { ConfigError } from '../configuration/key.ts'
 import { ConsumerStateError } from '../consumer/consumer-errors.ts'
 import { isTracingPending, loadTracing } from '../tracing.ts'
 import type { Metric } from '../producer/producer-metrics.ts'

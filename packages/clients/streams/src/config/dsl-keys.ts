@@ -1,7 +1,7 @@
 import * as toolkit from '@samsa/client/toolkit'
+import { boolean, camelName, custom, oneOf } from '@samsa/settings'
+import type { InputOf } from '@samsa/settings'
 import type { TableSupplier } from '../state/engine/supplied-table.ts'
-
-const { boolean, custom, oneOf } = toolkit
 
 const OPTIMIZATIONS = [
   'reuse.ktable.source.topics',
@@ -69,7 +69,7 @@ export const dslKeys = {
   ),
 }
 
-export type DslConfig = toolkit.InputOf<typeof dslKeys> & {
+export type DslConfig = InputOf<typeof dslKeys> & {
   readonly applicationId?: string | undefined
   readonly [name: `${string}.${string}`]: unknown
 }
@@ -86,7 +86,7 @@ export interface DslSettings {
   readonly oldestReader: number
 }
 
-const ownNames = new Set(Object.keys(dslKeys).flatMap((name) => [name, toolkit.camelName(name)]))
+const ownNames = new Set(Object.keys(dslKeys).flatMap((name) => [name, camelName(name)]))
 
 /** Ignores all other keys. Throws a ConfigError. */
 export function dslSettings(config: object): DslSettings {

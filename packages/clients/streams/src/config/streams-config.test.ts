@@ -1,8 +1,6 @@
 import assert from 'node:assert/strict'
-import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
 
-import { streamsConfigReference } from './reference.ts'
 import { readStreamsConfig } from './streams-config.ts'
 
 test('the properties of a Java application are understood', () => {
@@ -48,14 +46,4 @@ test('an invalid setting is named', () => {
       name: 'ConfigError',
       key,
     })
-})
-
-test('the reference is up to date', () => {
-  assert.equal(
-    readFileSync(
-      new URL('../../../../../docs/reference/streams-config.md', import.meta.url),
-      'utf8',
-    ),
-    streamsConfigReference(),
-  )
 })

@@ -4,6 +4,8 @@ import { join } from 'node:path'
 import { ConfigError } from '@samsa/client'
 import type { AdminConfig, ConsumerConfig, KafkaConfig, ProducerConfig } from '@samsa/client'
 import * as toolkit from '@samsa/client/toolkit'
+import { camelName } from '@samsa/settings'
+import type { InputOf, ValuesOf } from '@samsa/settings'
 
 import { streamsKeys } from './streams-keys.ts'
 
@@ -41,13 +43,13 @@ interface Sections {
  * The configuration of an application. Keys are in camelCase or have Kafka's names;
  * docs/reference/streams-config.md lists them.
  */
-export type StreamsConfig = toolkit.InputOf<typeof streamsKeys> &
+export type StreamsConfig = InputOf<typeof streamsKeys> &
   KafkaConfig &
   Sections & { readonly [name: `${string}.${string}`]: unknown }
 
 export interface StreamsValues
   extends
-    toolkit.ValuesOf<typeof streamsKeys>,
+    ValuesOf<typeof streamsKeys>,
     Readonly<Record<Exclude<Section, 'topic' | 'clientTags'>, Settings>> {
   readonly isExactlyOnce: boolean
   /** The settings of clients that have no prefix, in camelCase. */
@@ -86,7 +88,7 @@ export function readStreamsConfig(config: StreamsConfig): StreamsValues {
     )
   const isExactlyOnce = values.processingGuarantee === 'exactly_once_v2'
   const ofClient = (name: Section): Settings =>
-    Object.fromEntries(section(given, name).map(([key, value]) => [toolkit.camelName(key), value]))
+    Object.fromEntries(section(given, name).map(([key, value]) => [camelName(key), value]))
   return {
     ...values,
     commitIntervalMs:
@@ -113,13 +115,13 @@ function unprefixed(given: Settings): { own: Settings; clients: Settings } {
   const clientNames = new Set(
     Object.keys(toolkit.clientKeys)
       .filter((name) => !(name in streamsKeys))
-      .map(toolkit.camelName),
+      .map(camelName),
   )
-  const givenNames = new Set(Object.keys(given).map(toolkit.camelName))
+  const givenNames = new Set(Object.keys(given).map(camelName))
   const own: Record<string, unknown> = {}
   const clients: Record<string, unknown> = {}
   for (const [name, value] of Object.entries(given)) {
-    const camel = toolkit.camelName(name)
+    const camel = camelName(name)
     const isOfSection =
       name in PREFIXES || Object.values(PREFIXES).some((prefix) => name.startsWith(prefix))
     if (isOfSection || READ_ELSEWHERE.test(camel)) continue

@@ -1,4 +1,5 @@
-import * as toolkit from '@samsa/client/toolkit'
+import { boolean, custom, int, list, nonEmpty, oneOf, string } from '@samsa/settings'
+import type { Key } from '@samsa/settings'
 
 import type { TaskAssignor } from '../assignment/task-assignor.ts'
 import type {
@@ -10,8 +11,6 @@ import { TimestampExtractors } from '../task/timestamp-extractors.ts'
 import type { TimestampExtractor } from '../topology/plan.ts'
 import { dslKeys } from './dsl-keys.ts'
 
-const { boolean, custom, int, list, nonEmpty, oneOf, string } = toolkit
-
 /**
  * A function, or the name of a built-in choice. The name of a Java class selects the choice whose
  * name it contains.
@@ -20,7 +19,7 @@ function choice<T, Name extends string>(
   choices: Readonly<Record<Name, T>>,
   initial: Name,
   documentation: string,
-): toolkit.Key<T, T | Name> {
+): Key<T, T | Name> {
   const read = (given: T | string): T | undefined => {
     if (typeof given === 'function') return given
     const javaClass = /^org\.apache\.kafka\.streams\..*\.(\w+)$/
@@ -37,11 +36,7 @@ function choice<T, Name extends string>(
   })
 }
 
-function matching(
-  pattern: RegExp,
-  allowed: string,
-  documentation: string,
-): toolkit.Key<string, string> {
+function matching(pattern: RegExp, allowed: string, documentation: string): Key<string, string> {
   return custom<string>('string', '', allowed, documentation, (given) =>
     typeof given === 'string' && pattern.test(given) ? given : undefined,
   )
@@ -51,7 +46,7 @@ function matching(
  * A setting cannot give a stream its types. Ignoring it would read and write other bytes than the
  * Java application did.
  */
-function defaultSerde(option: string): toolkit.Key<string, string> {
+function defaultSerde(option: string): Key<string, string> {
   return matching(
     /^org\.apache\.kafka\.common\.serialization\.Serdes\$StringSerde$/,
     `Java's StringSerde; pass any other serde as the option ${option}`,

@@ -11,7 +11,6 @@ import {
   HttpServer,
   InvalidAssertion,
   readBody,
-  readHttpLimits,
   rejectUnknownRoute,
   sameSiteOnly,
 } from '@samsa/http'
@@ -26,7 +25,9 @@ import type {
 } from '@samsa/http'
 import { throttledLogger } from '@samsa/ports'
 import type { Connection, ConnectionHandler, Listener, Logger, Network } from '@samsa/ports'
+import { ConfigError, readKeys } from '@samsa/service-kit/settings'
 import { messageOf } from '@samsa/stdx'
+import { buildHttpLimits, httpLimitKeys } from '@samsa/wire/http-limits'
 import { within } from '../task/waiting.ts'
 import type { Services } from '../worker/services.ts'
 import type { WorkerContext } from '../worker/worker-context.ts'
@@ -315,16 +316,18 @@ async function forward(
   return reply
 }
 
-/** A worker in a node has the limits of that node. Throws a ConfigException. */
+/** A worker in a node has the limits of that node. Throws a ConfigError. */
 function workerHttpLimits(
   { config: { properties }, world }: Services,
   ofNode: HttpLimits | undefined,
 ): HttpLimits {
-  const own = readHttpLimits((key) => {
-    if (ofNode !== undefined && key in properties)
-      throw new ConfigException(`${key} is a key of the node: remove its prefix connect.`)
-    return properties[key]
-  }, world.disk.maxOpenFiles)
-  if (typeof own === 'string') throw new ConfigException(own)
-  return ofNode ?? own
+  const keys = httpLimitKeys()
+  if (ofNode === undefined)
+    return buildHttpLimits(
+      readKeys(keys, new Map(Object.entries(properties))),
+      world.disk.maxOpenFiles,
+    )
+  const key = Object.keys(keys).find((name) => name in properties)
+  if (key === undefined) return ofNode
+  throw new ConfigError(key, `${key} is a key of the node: remove its prefix connect.`)
 }

@@ -1,3 +1,5 @@
+import { readKeys, string } from '@samsa/settings'
+import { principals } from '../extensions/own-keys.ts'
 import type { BrokerConfig } from './broker-config.ts'
 
 /** The only value of `authorizer.class.name` that Samsa supports. */
@@ -7,16 +9,13 @@ export const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.Standar
  * The keys that Kafka's authorizer reads. They are not among the keys of a broker, so
  * DescribeConfigs does not show their values.
  */
-export const authorizerKeys: ReadonlyMap<string, string> = new Map([
-  [
-    'super.users',
-    'Principals that may do everything, separated by semicolons: `User:admin;User:node`.',
-  ],
-  [
-    'allow.everyone.if.no.acl.found',
-    'true allows all operations on resources that no ACL matches. The default is false.',
-  ],
-])
+export const authorizerKeys = {
+  'super.users': principals([], 'They may do everything: `User:admin;User:node`.'),
+  'allow.everyone.if.no.acl.found': string(
+    'false',
+    '`true` allows all operations on resources that no ACL matches. As in Kafka, any other text means `false`.',
+  ),
+}
 
 export interface AuthorizerConfig {
   /** Whether `authorizer.class.name` is set. */
@@ -32,19 +31,13 @@ export interface AuthorizerConfig {
 
 /** The settings of the authorizer. */
 export function authorizerConfig(config: BrokerConfig): AuthorizerConfig {
-  const text = (key: string): string => config.properties.get(key)?.trim() ?? ''
-  const principals = (key: string): Set<string> =>
-    new Set(
-      text(key)
-        .split(/\s*;\s*/)
-        .filter((item) => item !== ''),
-    )
+  const { superUsers, allowEveryoneIfNoAclFound } = readKeys(authorizerKeys, config.properties)
   return {
     isEnabled: config.get('authorizer.class.name') !== '',
-    superUsers: principals('super.users'),
-    allowsIfNoAcl: text('allow.everyone.if.no.acl.found').toLowerCase() === 'true',
-    nodePrincipals: principals('authorizer.node.principals'),
-    groupsClaim: text('sasl.oauthbearer.groups.claim.name') || undefined,
+    superUsers: new Set(superUsers),
+    allowsIfNoAcl: allowEveryoneIfNoAclFound.toLowerCase() === 'true',
+    nodePrincipals: new Set(config.get('authorizer.node.principals')),
+    groupsClaim: config.get('sasl.oauthbearer.groups.claim.name'),
   }
 }
 

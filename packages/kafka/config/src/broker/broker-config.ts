@@ -1,9 +1,13 @@
+import { readProperty } from '@samsa/settings'
 import { ConfigException, ConfigProblems } from '../value/index.ts'
 import type { ParsedValue } from '../value/index.ts'
 import { brokerChecks } from './broker-checks.ts'
 import type { Properties } from '../config-entry.ts'
 import { brokerDefinition } from '../definitions.ts'
 import type { BrokerKeyName, BrokerValue } from '../definitions.ts'
+import { perTopicKeys } from '../extensions/own-keys.ts'
+import { findOwnKey, ownKeyProblem } from '../extensions/own-values.ts'
+import type { OwnKeyName, OwnValue } from '../extensions/own-values.ts'
 import {
   listenerSecurityProtocolMap,
   parseEndpoints,
@@ -15,6 +19,10 @@ import { parseQuorumServers, parseQuorumVoters } from './quorum.ts'
 import type { QuorumVoter } from './quorum.ts'
 
 export type ProcessRole = 'broker' | 'controller'
+type PerTopicKeys = typeof perTopicKeys
+
+/** The folder in each log directory that has the directories of the further brokers, by node id. */
+export const BROKERS_FOLDER = 'brokers'
 
 /**
  * The configuration of a node (Kafka's KafkaConfig): its properties, parsed and validated as in
@@ -59,7 +67,9 @@ export class BrokerConfig {
    */
   constructor(given: Properties, workingDirectory?: string) {
     this.properties = withNodeId(given)
-    const { values, problems } = brokerDefinition.parseAll(this.properties)
+    const { values, problems: kafkaProblems } = brokerDefinition.parseAll(this.properties)
+    const ownProblems = [...given].flatMap(([name, text]) => ownKeyProblem(name, text) ?? [])
+    const problems = [...kafkaProblems, ...ownProblems]
     if (problems.length > 0) throw new ConfigProblems(problems)
     this.#values = values
 
@@ -122,8 +132,25 @@ export class BrokerConfig {
 
   /** The value of a key, or its default. LONG values are limited to `Number.MAX_SAFE_INTEGER`. */
   get<K extends BrokerKeyName>(name: K): BrokerValue<K>
+  get<K extends OwnKeyName>(name: K): OwnValue<K>
   get(name: string): unknown {
-    return this.#values.get(name)?.value
+    const parsed = this.#values.get(name)
+    if (parsed !== undefined) return parsed.value
+    const key = findOwnKey(name)
+    return key && readProperty(name, key, this.properties.get(name))
+  }
+
+  /** The values that are set for a key of Samsa's own that ends with a topic, by that topic. */
+  getByTopic<K extends keyof PerTopicKeys>(prefix: K): Map<string, PerTopicKeys[K]['initial']>
+  getByTopic(prefix: keyof PerTopicKeys): Map<string, unknown> {
+    const values = new Map<string, unknown>()
+    for (const [name, text] of this.properties)
+      if (name.startsWith(prefix))
+        values.set(
+          name.slice(prefix.length),
+          readProperty<unknown>(name, perTopicKeys[prefix], text),
+        )
+    return values
   }
 
   /** The exact text of a value as Kafka prints it, null if there is none. */

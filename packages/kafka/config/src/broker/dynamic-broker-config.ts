@@ -7,6 +7,9 @@ import { resolveLinkClient } from '../extensions/link-variables.ts'
 import { resolveVariables } from '../sources/config-providers.ts'
 import type { ProviderAccess } from '../sources/config-providers.ts'
 import { brokerDefinition, brokerKeyType, dynamicBrokerDefinition } from '../definitions.ts'
+import { DELAYED_DELIVERY_KEY } from '../extensions/delayed-delivery-config.ts'
+import { SERVICE_KEY } from '../extensions/own-keys.ts'
+import { findOwnKey, ownKeyHint, ownKeyProblem } from '../extensions/own-values.ts'
 import { reconfigurationProblem } from './reconfiguration.ts'
 import { brokerSynonyms, listenerKeyBase } from '../synonyms.ts'
 
@@ -131,7 +134,9 @@ export class DynamicBrokerConfig {
     )
     const problem = typeProblem(proposed)
     if (problem !== undefined) throw new ConfigException(problem)
-    if (!perBroker)
+    if (perBroker)
+      rejectIfAny(clusterOnly(proposed), 'These configs can only be set for all brokers')
+    else
       rejectIfAny(
         perBrokerOnly(proposed),
         'Cannot update these configs at default cluster level, broker id must be specified',
@@ -170,17 +175,20 @@ export class DynamicBrokerConfig {
     const providers = [...this.static.properties].filter(([name]) =>
       name.startsWith('config.providers'),
     )
-    const { properties, unresolved } = resolveVariables(
+    const { properties, unresolved: missing } = resolveVariables(
       new Map([...secrets, ...providers]),
       this.#providers,
     )
+    const unresolved = [...properties]
+      .filter(([name, text]) => missing.has(name) || ownKeyProblem(name, text) !== undefined)
+      .map(([name]) => name)
     const configs = new Map([...layer, ...properties])
     for (const name of unresolved) {
       const inEffect = this.#current.properties.get(name)
       if (inEffect === undefined) configs.delete(name)
       else configs.set(name, inEffect)
     }
-    return { configs, unresolved: [...unresolved] }
+    return { configs, unresolved }
   }
 
   #apply(): readonly string[] {
@@ -220,9 +228,15 @@ function rejectIfAny(names: readonly string[], message: string): void {
 }
 
 function nonDynamic(configs: Properties): readonly string[] {
-  return [...configs.keys()].filter(
-    (name) => brokerDefinition.keys.has(name) && !dynamicBrokerDefinition.keys.has(name),
-  )
+  return [...configs.keys()].filter((name) => {
+    if (brokerDefinition.keys.has(name)) return !dynamicBrokerDefinition.keys.has(name)
+    const own = findOwnKey(name)
+    return own === undefined ? SERVICE_KEY.test(name) : !own.isDynamic
+  })
+}
+
+function clusterOnly(configs: Properties): readonly string[] {
+  return [...configs.keys()].filter((name) => DELAYED_DELIVERY_KEY.test(name))
 }
 
 function perBrokerOnly(configs: Properties): readonly string[] {
@@ -240,7 +254,20 @@ function perBrokerOnly(configs: Properties): readonly string[] {
 function typeProblem(configs: Properties): string | undefined {
   const bases = new Map<string, string>()
   for (const [name, value] of configs) bases.set(listenerKeyBase(name) ?? name, value)
-  return dynamicBrokerDefinition.parseAll(bases).problems[0]
+  return (
+    dynamicBrokerDefinition.parseAll(bases).problems[0] ??
+    [...configs].map(ownProblem).find(Boolean)
+  )
+}
+
+/** Unknown names are accepted as in Kafka, unless they are nearly one of Samsa's own. */
+function ownProblem([name, text]: readonly [string, string]): string | undefined {
+  const key = findOwnKey(name)
+  // Its value is checked when the variable is resolved.
+  if (key?.isSecret && text.includes('${')) return undefined
+  const isUnknown = key === undefined && brokerKeyType(name) === undefined
+  const hint = isUnknown ? ownKeyHint(name) : ''
+  return hint === '' ? ownKeyProblem(name, text) : `Unknown configuration ${name}${hint}`
 }
 
 /**
@@ -267,7 +294,8 @@ function usable(
     listenerOnly.filter((name) => configs.has(name)),
     'Security configs can be dynamically updated only using listener prefix, base configs will be ignored',
   )
-  if (!perBroker)
+  if (perBroker) drop(clusterOnly(configs), 'Configs for all brokers will be ignored for one')
+  else
     drop(
       perBrokerOnly(configs),
       'Per-broker configs defined at default cluster level will be ignored',

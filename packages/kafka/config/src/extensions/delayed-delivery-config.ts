@@ -1,5 +1,5 @@
 // Delayed delivery is switched on by a broker key with the topic in its name, for the reason in
-// schema-validation-config.ts.
+// own-keys.ts.
 import type { Properties } from '../config-entry.ts'
 
 export const DELAYED_DELIVERY_PREFIX = 'delayed.delivery.'

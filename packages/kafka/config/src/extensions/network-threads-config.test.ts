@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 
 import { BrokerConfig } from '../broker/broker-config.ts'
-import { networkThreadsConfig, networkThreadsProblems } from './network-threads-config.ts'
+import { networkThreadsConfig } from './network-threads-config.ts'
 
 const NODE = {
   'process.roles': 'broker,controller',
@@ -29,10 +29,4 @@ test('the default leaves a core to the event loop, and a setting is taken as it 
     counts({ 'network.threads.mode': 'never', 'num.network.threads': '8' }),
     [0, 0, 0],
   )
-})
-
-test('an unknown mode is named', () => {
-  assert.deepEqual(networkThreadsProblems(new Map([['network.threads.mode', 'on']])), [
-    "network.threads.mode is 'on', but must be under-load, always or never.",
-  ])
 })

@@ -1,3 +1,4 @@
+import { spellingHint } from '@samsa/settings'
 import { nearestName } from '@samsa/stdx'
 import { authorizerKeys } from '../broker/authorizer-config.ts'
 import { BrokerConfig } from '../broker/broker-config.ts'
@@ -8,10 +9,11 @@ import { brokerDefinition, dynamicQuotaDefinition, topicDefinition } from '../de
 import { effectOf } from '../effect.ts'
 import { environmentProperties, listenersForAdvertised } from './environment.ts'
 import { jaasFileOf } from '../broker/listener-sasl.ts'
+import { DELAYED_DELIVERY_KEY } from '../extensions/delayed-delivery-config.ts'
 import { OWN_SASL_KEY, ownKeys, SERVICE_KEY } from '../extensions/own-keys.ts'
+import { findOwnKey, ownKeyHint } from '../extensions/own-values.ts'
 import { parseProperties } from './properties-file.ts'
 import { listenerKeyBase } from '../synonyms.ts'
-import { VALIDATION_RULE_KEY } from '../extensions/schema-validation-config.ts'
 
 export interface ConfigSources extends ProviderAccess {
   /** Values with the lowest precedence, such as those of `samsa start` without a file. */
@@ -118,7 +120,7 @@ function isBrokerKey(name: string): boolean {
   const candidates = base === undefined ? [name] : [base, base.slice(base.indexOf('.') + 1)]
   return (
     candidates.some((key) => brokerDefinition.keys.has(key) || OWN_SASL_KEY.test(key)) ||
-    authorizerKeys.has(name)
+    Object.hasOwn(authorizerKeys, name)
   )
 }
 
@@ -149,27 +151,23 @@ const PEM_LINE = /^[A-Za-z\d+/]{24,}$/
 export function unknownKeys(properties: Properties): readonly UnknownKey[] {
   const unknown: UnknownKey[] = []
   for (const name of properties.keys()) {
-    const isRecognized =
-      isBrokerKey(name) ||
-      isForPlugin(name, properties) ||
-      ownKeys.has(name) ||
-      VALIDATION_RULE_KEY.test(name)
-    if (isRecognized) continue
-    if (SERVICE_KEY.test(name)) continue
-    if (PEM_LINE.test(name))
+    if (dynamicQuotaDefinition.keys.has(name) || DELAYED_DELIVERY_KEY.test(name))
+      unknown.push({ name, hint: ': it can only be set while running' })
+    else if (isRecognized(name, properties)) continue
+    else if (PEM_LINE.test(name))
       unknown.push({
         name: '(not shown)',
         hint: ': it looks like a line of a PEM value, whose previous line must end with \\',
       })
-    else
-      unknown.push({
-        name,
-        hint: dynamicQuotaDefinition.keys.has(name)
-          ? ': it can only be set while running'
-          : hint(name),
-      })
+    else unknown.push({ name, hint: hint(name) })
   }
   return unknown
+}
+
+function isRecognized(name: string, properties: Properties): boolean {
+  if (isBrokerKey(name) || isForPlugin(name, properties)) return true
+  const isOfService = SERVICE_KEY.test(name) && ownKeyHint(name) === ''
+  return isOfService || findOwnKey(name) !== undefined
 }
 
 function hint(name: string): string {
@@ -177,8 +175,8 @@ function hint(name: string): string {
     const near = nearestName(`log.${name}`, brokerDefinition.keys.keys())
     return `: it is a key of topics${near === undefined ? '' : `; for all topics use ${near}`}`
   }
-  const near = nearestName(name, brokerDefinition.keys.keys())
-  return near === undefined ? '' : `; did you mean ${near}?`
+  const names = [...brokerDefinition.keys.keys(), ...Object.keys({ ...authorizerKeys, ...ownKeys })]
+  return ownKeyHint(name) || spellingHint(name, names)
 }
 
 function withoutEffect(properties: Properties): readonly string[] {

@@ -1,3 +1,6 @@
+import { ConfigError, int, readKeys } from '@samsa/settings'
+import type { ValuesOf } from '@samsa/settings'
+
 /** The limits of the HTTP ports of one process (docs/operate/http-limits.md). */
 export interface HttpLimits {
   /** Of all ports of services together. */
@@ -14,28 +17,79 @@ export interface HttpLimits {
   readonly failureIntervalMs: number
 }
 
+/** The keys of the limits. It is a function, so that the client's bundle can leave it out. */
+export function httpLimitKeys() {
+  const positive = { min: 1 }
+  return {
+    'http.max.connections': int(
+      undefined,
+      positive,
+      'Of all HTTP services of the process together. One address gets at most three quarters. A value beyond a tenth of `ulimit -n`, or a quarter for a service alone, stops the start.',
+      { initialText: '8192, or what `ulimit -n` allows' },
+    ),
+    'http.max.connections.per.ip': int(
+      512,
+      positive,
+      'Of one address at one port. The gateway has its own key instead.',
+    ),
+    'http.headers.timeout.ms': int(
+      20_000,
+      positive,
+      'For the TLS handshake and the headers of a request. A handshake never gets more than 30 s.',
+    ),
+    'http.body.timeout.ms': int(60_000, positive, 'For the body of a request; the status is 408.'),
+    // Longer than the 60 s of common load balancers, and than the gateway's longest heartbeat.
+    'http.idle.timeout.ms': int(
+      75_000,
+      positive,
+      'For reading a response, or a part of a stream, and beginning the next request. It limits neither the time that the service needs nor a WebSocket.',
+    ),
+    'http.max.buffered.bytes': int(
+      128 * 1024 * 1024,
+      positive,
+      'The bodies that one port holds, besides what arrives with the headers. One address gets half; the status is 503.',
+    ),
+    'http.authentication.max.failures': int(
+      5,
+      positive,
+      'The wrong passwords for a user from an address after which the status is 429.',
+    ),
+    'http.authentication.failure.interval.ms': int(
+      60_000,
+      positive,
+      'The time after which one more attempt is allowed.',
+    ),
+  }
+}
+
+type LimitValues = ValuesOf<ReturnType<typeof httpLimitKeys>>
+
 /**
- * Reads the `http.*` limits, or returns a message for the user if one is invalid. `maxOpenFiles` is
- * the limit of the process, of which the connections may use one in `openFilesPerConnection`.
+ * `maxOpenFiles` is the limit of the process, of which the connections may use one in
+ * `openFilesPerConnection`. Throws a ConfigError if the settings ask for more.
  */
-export function readHttpLimits(
-  text: (key: string) => string | undefined,
+export function buildHttpLimits(
+  values: LimitValues,
   maxOpenFiles: number,
   openFilesPerConnection = 4,
-): HttpLimits | string {
-  const problems: string[] = []
+): HttpLimits {
   const room = Math.floor(maxOpenFiles / openFilesPerConnection)
-  const limits = buildLimits(room, (key, fallback) => {
-    const given = text(key)?.trim()
-    if (given !== undefined && !/^[1-9]\d{0,11}$/.test(given))
-      problems.push(`${key} is '${given}', but must be a whole number above 0.`)
-    return Number(given ?? fallback)
-  })
-  if (limits.maxConnections > room)
-    problems.push(
-      `http.max.connections is ${limits.maxConnections}, but the limit of ${maxOpenFiles} open files allows ${room}. Lower it, or raise ulimit -n to ${limits.maxConnections * openFilesPerConnection}.`,
+  const maxConnections = values.httpMaxConnections ?? Math.min(8192, room)
+  if (maxConnections > room)
+    throw new ConfigError(
+      'http.max.connections',
+      `http.max.connections is ${maxConnections}, but the limit of ${maxOpenFiles} open files allows ${room}. Lower it, or raise ulimit -n to ${maxConnections * openFilesPerConnection}.`,
     )
-  return problems[0] ?? limits
+  return {
+    maxConnections,
+    maxConnectionsPerIp: values.httpMaxConnectionsPerIp,
+    headersTimeoutMs: values.httpHeadersTimeoutMs,
+    bodyTimeoutMs: values.httpBodyTimeoutMs,
+    idleTimeoutMs: values.httpIdleTimeoutMs,
+    maxBufferedBytes: values.httpMaxBufferedBytes,
+    maxFailures: values.httpAuthenticationMaxFailures,
+    failureIntervalMs: values.httpAuthenticationFailureIntervalMs,
+  }
 }
 
 /**
@@ -43,19 +97,5 @@ export function readHttpLimits(
  * descriptors.
  */
 export function defaultHttpLimits(room = Infinity): HttpLimits {
-  return buildLimits(room, (_key, fallback) => fallback)
-}
-
-function buildLimits(room: number, read: (key: string, fallback: number) => number): HttpLimits {
-  return {
-    maxConnections: read('http.max.connections', Math.min(8192, room)),
-    maxConnectionsPerIp: read('http.max.connections.per.ip', 512),
-    headersTimeoutMs: read('http.headers.timeout.ms', 20_000),
-    bodyTimeoutMs: read('http.body.timeout.ms', 60_000),
-    // Longer than the 60 s of common load balancers, and than the gateway's longest heartbeat.
-    idleTimeoutMs: read('http.idle.timeout.ms', 75_000),
-    maxBufferedBytes: read('http.max.buffered.bytes', 128 * 1024 * 1024),
-    maxFailures: read('http.authentication.max.failures', 5),
-    failureIntervalMs: read('http.authentication.failure.interval.ms', 60_000),
-  }
+  return buildHttpLimits(readKeys(httpLimitKeys()), room, 1)
 }

@@ -53,7 +53,7 @@ const KEY = 'http.security.listener.name'
  * everyone. Throws a NodeStartError for an unknown name.
  */
 export function httpSecurityListener(config: BrokerConfig): Endpoint | undefined {
-  const name = config.properties.get(KEY)?.trim().toUpperCase()
+  const name = config.get(KEY)?.toUpperCase()
   if (name === 'NONE') return undefined
   if (name === undefined) return defaultSecurityListener(config)
   const named = config.listeners.find(({ listenerName }) => listenerName === name)

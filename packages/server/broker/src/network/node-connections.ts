@@ -181,5 +181,5 @@ export class NodeConnections {
  * audit log.
  */
 export function connectsToBrokers(config: BrokerConfig): boolean {
-  return config.isBroker || Boolean(config.properties.get('audit.log.topic'))
+  return config.isBroker || config.get('audit.log.topic') !== undefined
 }

@@ -1,4 +1,3 @@
-import { failoverConfig } from '@samsa/config'
 import { LongWork } from '@samsa/log'
 import type { LogStore } from '@samsa/log'
 import { supportedFeatures } from '@samsa/metadata'
@@ -100,7 +99,7 @@ export class BrokerRole {
       logger: options.logging.logger('broker.fast-failover'),
       metadata: shared.metadata,
       listenerName: options.config.static.interBrokerListenerName,
-      delayMs: failoverConfig(options.config.static.properties).delayMs,
+      delayMs: options.config.static.get('fast.failover.delay.ms'),
       onChange: () => this.#lifecycle?.heartbeatNow(),
     })
   }

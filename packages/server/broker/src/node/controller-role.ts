@@ -1,4 +1,3 @@
-import { failoverConfig } from '@samsa/config'
 import { supportedFeatures } from '@samsa/metadata'
 import type { ControllerChannel } from '../controller/controller-channel.ts'
 import type { ControllerHost } from '../controller/controller-host.ts'
@@ -34,7 +33,7 @@ export function startControllerRole(
       logger: logging.logger('broker.fast-failover'),
       controller,
       listenerName: config.static.interBrokerListenerName,
-      delayMs: failoverConfig(config.static.properties).delayMs,
+      delayMs: config.static.get('fast.failover.delay.ms'),
       sessionTimeoutMs: config.static.get('broker.session.timeout.ms'),
     }),
   )

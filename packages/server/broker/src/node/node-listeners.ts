@@ -1,4 +1,4 @@
-import { networkThreadsConfig, networkThreadsProblems } from '@samsa/config'
+import { networkThreadsConfig } from '@samsa/config'
 import type { BrokerConfig, DynamicBrokerConfig, Endpoint } from '@samsa/config'
 import type { MetricRegistry } from '@samsa/metrics'
 import { throttledLogger } from '@samsa/ports'
@@ -100,7 +100,6 @@ export class BrokerServers {
         this.#server.forget(connection)
       },
     }
-    config.addCheck((next) => networkThreadsProblems(next.properties)[0])
     this.#server = new SocketServer({
       tls: options.tls,
       clock: world.clock,

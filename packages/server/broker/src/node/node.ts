@@ -1,19 +1,14 @@
 import type { ReservedResource } from '@samsa/auth'
-import {
-  DynamicBrokerConfig,
-  failoverConfig,
-  processesConfig,
-  networkThreadsProblems,
-  schemaValidationConfig,
-  scrubConfig,
-} from '@samsa/config'
+import { DynamicBrokerConfig } from '@samsa/config'
 import type { BrokerConfig, LinkDefinitions, LinkReport, ProviderAccess } from '@samsa/config'
 import type { TaskAssignor } from '@samsa/group'
 import { MetricRegistry } from '@samsa/metrics'
 import { throttledLogger } from '@samsa/ports'
 import type { LoggerLevels, Timer, World } from '@samsa/ports'
+import { readKeys } from '@samsa/settings'
 import { Disposables, present } from '@samsa/stdx'
-import { AuthenticationLimiter, FairTurns, readHttpLimits } from '@samsa/wire'
+import { AuthenticationLimiter, FairTurns } from '@samsa/wire'
+import { buildHttpLimits, httpLimitKeys } from '@samsa/wire/http-limits'
 import { httpSecurityListener, requiresAuthentication } from '../http/http-guard.ts'
 import type { HttpGuardContext } from '../http/http-guard.ts'
 import { MetricsListener } from '../http/metrics-listener.ts'
@@ -183,20 +178,11 @@ class RunningNode implements Node {
 
   async #start(): Promise<void> {
     const { config, world } = this.#options
-    const [problem] = [
-      ...schemaValidationConfig(config.properties).problems,
-      ...networkThreadsProblems(config.properties),
-      ...scrubConfig(config.properties).problems,
-      ...failoverConfig(config.properties).problems,
-      ...processesConfig(config.properties).problems,
-    ]
-    if (problem !== undefined) throw new NodeStartError(problem)
-    const limits = readHttpLimits(
-      (key) => config.properties.get(key),
+    const limits = buildHttpLimits(
+      readKeys(httpLimitKeys(), config.properties),
       world.disk.maxOpenFiles,
       OPEN_FILES_PER_CONNECTION.services,
     )
-    if (typeof limits === 'string') throw new NodeStartError(limits)
     this.#owned.add(() => this.#ticker?.cancel())
     this.#tick()
     const dynamic = this.config
@@ -278,7 +264,7 @@ class RunningNode implements Node {
     const checksSites =
       http.isLoopback === true &&
       (listener === undefined || !requiresAuthentication(config, listener))
-    const allowedHosts = config.properties.get('http.allowed.hosts')?.split(',') ?? []
+    const allowedHosts = config.get('http.allowed.hosts')
     const maxConnections = Math.min(
       MAX_METRICS_CONNECTIONS,
       world.disk.maxOpenFiles / OPEN_FILES_PER_CONNECTION.metrics,

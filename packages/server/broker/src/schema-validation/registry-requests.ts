@@ -1,5 +1,5 @@
 // Fetches the subjects and texts of a schema from any registry with Confluent's REST API.
-import type { Properties } from '@samsa/config'
+import type { BrokerConfig } from '@samsa/config'
 import { staggeredRace } from '@samsa/ports'
 import type { CertificateStore, World } from '@samsa/ports'
 import type { SchemaId } from '@samsa/protocol'
@@ -29,16 +29,16 @@ const MAX_REFERENCE_DEPTH = 100
 export function registryGet(
   { web, disk, clock }: World,
   urls: readonly string[],
-  properties: Properties,
+  config: BrokerConfig,
   proxy?: false,
 ): Get {
-  const store = (kind: string): CertificateStore | undefined => {
-    const name = properties.get(`schema.validation.registry.${kind}.location`)
+  const store = (kind: 'keystore' | 'truststore'): CertificateStore | undefined => {
+    const name = config.get(`schema.validation.registry.${kind}.location`)
     return name
       ? {
           name,
           bytes: disk.readFile(name),
-          password: properties.get(`schema.validation.registry.${kind}.password`),
+          password: config.get(`schema.validation.registry.${kind}.password`),
         }
       : undefined
   }

@@ -45,12 +45,11 @@ export class SchemaValidation {
     const { world, config } = options
     this.#options = options
     this.#workers = new ValidationWorkers(world.compute)
-    this.#settings = this.#readSettings()
+    this.#settings = schemaValidationConfig(config.current)
     this.#cache = this.#newCache()
-    config.addCheck((next) => schemaValidationConfig(next.properties).problems[0])
     config.onChange(() => {
       const { registryUrls } = this.#settings
-      this.#settings = this.#readSettings()
+      this.#settings = schemaValidationConfig(config.current)
       if (registryUrls.join() !== this.#settings.registryUrls.join()) this.#cache = this.#newCache()
     })
   }
@@ -145,20 +144,13 @@ export class SchemaValidation {
     }
   }
 
-  #readSettings(): SchemaValidationConfig {
-    const settings = schemaValidationConfig(this.#options.config.current.properties)
-    for (const problem of settings.problems)
-      this.#options.logger.error('dynamic configuration ignored', { problem })
-    return settings
-  }
-
   #newCache(): SchemaCache {
     const { world, config, ownRegistryUrl } = this.#options
     const { registryUrls } = this.#settings
     return new SchemaCache(world.clock, async (id, previous) => {
       const urls = registryUrls.length > 0 ? registryUrls : [ownRegistryUrl?.() ?? []].flat()
       const proxy = registryUrls.length > 0 ? undefined : false
-      const get = registryGet(world, urls, config.current.properties, proxy)
+      const get = registryGet(world, urls, config.current, proxy)
       return await fetchSchema(get, id, previous)
     })
   }

@@ -52,8 +52,7 @@ export class ClientTelemetry {
     this.#world = world
     this.#config = config
     this.#image = image
-    if (config.static.properties.get('telemetry.export.enable')?.trim().toLowerCase() !== 'true')
-      return
+    if (!config.static.get('telemetry.export.enable')) return
     const pushed = (this.#pushed = new PushedMetrics(world.clock))
     registry.collect((into) => pushed.expose(into))
   }

@@ -82,10 +82,7 @@ test('a node does not start with settings that it cannot enforce', async () => {
     /Write User:admin/,
   )
   await rejection({ 'audit.log.file': '/absent/audit.log' }, /Cannot write to audit.log.file/)
-  await rejection(
-    { 'audit.log.topic': 'audit', 'audit.log.events': 'all' },
-    /none of denials, changes/,
-  )
+  await rejection({ 'audit.log.topic': 'audit', 'audit.log.events': '' }, /would record nothing/)
 })
 
 test('the groups of a token count on brokers and controllers, until a node joins that would ignore them', async () => {

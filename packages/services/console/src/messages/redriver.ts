@@ -14,7 +14,7 @@ import { HistoryScan } from './scans.ts'
 
 export type Letter = Message & { readonly deadLetter: DeadLetterDetails }
 
-export interface RedriverOptions extends Pick<ConsoleOptions, 'world' | 'logger' | 'properties'> {
+export interface RedriverOptions extends Pick<ConsoleOptions, 'world' | 'logger' | 'settings'> {
   readonly cluster: ConsoleCluster
   /** For the audit log. */
   readonly host: string
@@ -29,7 +29,7 @@ export class Redriver implements AsyncDisposable {
   readonly #host: string
 
   constructor({ cluster, host, ...options }: RedriverOptions) {
-    const site = new Site(cluster, readSettings(options.properties), options)
+    const site = new Site(cluster, readSettings(options.settings), options)
     const clients = new Clients(cluster.own, { ...cluster, web: site.web })
     this.#call = { site, user: null, isReadOnly: false, clients, admin: clients.admin }
     this.#host = host

@@ -40,7 +40,7 @@ export class ConsoleServer {
 
   /** Throws a ConfigError if the settings are invalid, or would open a cluster by accident. */
   constructor(options: ConsoleOptions) {
-    const settings = readSettings(options.properties)
+    const settings = readSettings(options.settings)
     checkClusters(options.clusters, settings, options)
     this.#options = options
     this.#requestLogger = throttledLogger(options.logger, options.world.clock)

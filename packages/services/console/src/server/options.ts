@@ -2,6 +2,7 @@ import type { ClusterOptions } from '@samsa/client'
 import type { AdmitAttempt, HttpLimits } from '@samsa/http'
 import type { LagReports } from '@samsa/monitor'
 import type { Logger, Web, World } from '@samsa/ports'
+import type { ServiceSettings } from '@samsa/service-kit'
 import type { ClusterDraft, ClusterTrial, ConfiguredCluster } from '../api/api.ts'
 
 export interface ConsoleOptions {
@@ -10,8 +11,8 @@ export interface ConsoleOptions {
   /** Of the listener. */
   readonly scheme: string
   readonly isLoopback: boolean
-  /** The settings of docs/operate/console-server.md. */
-  readonly properties: ReadonlyMap<string, string>
+  /** The settings of docs/reference/console-config.md. */
+  readonly settings: ServiceSettings
   /** At least one, except before the first set-up. */
   readonly clusters: readonly ConsoleCluster[]
   /** Timeouts and memory limits of its connections. */

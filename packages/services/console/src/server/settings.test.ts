@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { ServiceSettings } from '@samsa/service-kit'
 import { readSettings } from './settings.ts'
 
 test('incomplete or unencrypted logins and incomplete serdes stop the start', () => {
@@ -20,7 +21,14 @@ test('incomplete or unencrypted logins and incomplete serdes stop the start', ()
     [oauth, /oidc.token.url/],
     [{ ...oauth, 'oidc.token.url': 'http://example.com/token' }, /oidc.token.url needs https/],
     [{ 'serde.a.topics': 'a', 'serde.a.proto.dir': '.' }, /serde.a.value.message/],
+    [
+      { 'serde.a.topics': 'a', 'serde.a.module': 'a.js', 'serde.b.module': 'b.js' },
+      /serde.b.topics/,
+    ],
+    [{ 'serde.a.topics': 'a', 'serde.a.proto.dir': '.', 'serde.a.module': 'a.js' }, /contradicts/],
+    [{ ...ldap, roles: 'a,b', 'role.a.groups': 'a' }, /role.b.groups/],
+    [{ ...ldap, 'role.a.read.only': 'true' }, /Unknown configuration role.a.read.only/],
   ]
   for (const [settings, reason] of cases)
-    assert.throws(() => readSettings(new Map(Object.entries(settings))), reason)
+    assert.throws(() => readSettings(new ServiceSettings(Object.entries(settings))), reason)
 })

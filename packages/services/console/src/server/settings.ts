@@ -1,10 +1,13 @@
-import { ConfigError } from '@samsa/client'
-import { isMaskKey, namePattern, readMaskRules } from '@samsa/masks'
+import { isMaskKey, readMaskRules } from '@samsa/masks'
 import type { MaskRule } from '@samsa/masks'
-import { isLoopback, nearestName } from '@samsa/stdx'
+import type { ServiceSettings } from '@samsa/service-kit'
+import { ConfigError } from '@samsa/service-kit/settings'
+import type { Definition, ValuesOf } from '@samsa/service-kit/settings'
+import { isLoopback } from '@samsa/stdx'
 import type { PluginRule } from '../messages/plugins.ts'
+import { consoleKeys, ldapKeys, oidcKeys, roleKeys, serdeKeys } from './keys.ts'
 
-/** docs/operate/console-server.md describes the keys. */
+/** keys.ts describes the keys. */
 export interface Settings {
   readonly isReadOnly: boolean
   /** `authentication.method=NONE` */
@@ -70,38 +73,42 @@ export interface OidcSettings {
   readonly teamsUrl: URL | undefined
 }
 
-const HOUR_MS = 3_600_000
-
 /** Throws a ConfigError, also for an unknown key: a misspelt mask must not show the data. */
-export function readSettings(properties: ReadonlyMap<string, string>): Settings {
-  const keys = new Keys(properties)
-  const url = keys.url('url')
+export function readSettings(given: ServiceSettings): Settings {
+  const has = (prefix: string): boolean => given.unread.some((key) => key.startsWith(prefix))
+  const hasOidc = has('oidc.')
+  const hasLdap = has('ldap.')
+  const values = given.read(consoleKeys)
+  const oidc = given.read(oidcKeys, 'oidc.')
+  const ldap = given.read(ldapKeys, 'ldap.')
+  const roles = values.roles.map((name) => ({ name, ...given.read(roleKeys, `role.${name}.`) }))
+  const serdes = given
+    .namesAfter('serde.')
+    .map((name) => ({ name, ...given.read(serdeKeys, `serde.${name}.`) }))
+  const masks = readMaskRules(given.rest(isMaskKey))
+  given.rejectUnread()
+  const url = values.url === undefined ? undefined : new URL(values.url)
   const settings = {
-    isReadOnly: keys.oneOf('read.only', ['true', 'false']) === 'true',
-    isOpen: keys.oneOf('authentication.method', ['NONE']) !== undefined,
+    isReadOnly: values.readOnly,
+    isOpen: values.authenticationMethod === 'NONE',
     url,
     basePath: basePathOf(url),
-    sessionMs: Number(
-      keys.parsed(
-        'session.max.ms',
-        'a number from 1 to 999999999',
-        (text) => /^[1-9]\d{0,8}$/.exec(text)?.[0],
-      ) ?? 8 * HOUR_MS,
-    ),
-    auditTopic: keys.text('audit.topic') ?? '_console-audit',
-    auditsReads: keys.oneOf('audit.reads', ['true', 'false']) === 'true',
-    masks: readMaskRules(properties),
-    plugins: keys.prefixes(/^serde\.[^.]+/).map((prefix) => pluginRule(keys, prefix)),
-    ignoresRules: keys.oneOf('schema.ignore.rules', ['true', 'false']) === 'true',
-    sql: sqlSettings(keys),
-    oidc: properties.keys().some((key) => key.startsWith('oidc.'))
-      ? oidcSettings(keys, url)
-      : undefined,
-    ldap: keys.prefixes(/^ldap\./).length > 0 ? ldapSettings(keys) : undefined,
-    roles: (keys.text('roles')?.split(/\s*,\s*/) ?? []).map((name) => role(keys, name)),
-    setupAdmins: keys.names('setup.admins'),
+    sessionMs: values.sessionMaxMs,
+    auditTopic: values.auditTopic,
+    auditsReads: values.auditReads,
+    masks,
+    plugins: serdes.map(pluginRule),
+    ignoresRules: values.schemaIgnoreRules,
+    sql: {
+      maxQueries: values.sqlMaxQueries,
+      timeoutMs: values.sqlTimeoutMs,
+      memoryMiB: values.sqlMemoryMib,
+    },
+    oidc: hasOidc ? oidcSettings(oidc, url) : undefined,
+    ldap: hasLdap ? ldapSettings(ldap) : undefined,
+    roles: roles.map(role),
+    setupAdmins: values.setupAdmins,
   }
-  keys.rejectUnknown()
   if (settings.isOpen && settings.oidc)
     throw new ConfigError(
       'authentication.method',
@@ -127,92 +134,67 @@ function basePathOf(url: URL | undefined): string {
   )
 }
 
-function role(keys: Keys, name: string): Role {
-  const [ldapFilter, groups] = [
-    keys.text(`role.${name}.ldap.filter`),
-    keys.names(`role.${name}.groups`),
-  ]
+type Named<D extends Definition> = ValuesOf<D> & { readonly name: string }
+
+function role({ name, ldapFilter, groups, readOnly }: Named<typeof roleKeys>): Role {
   if (!ldapFilter && !groups) missing(`role.${name}.ldap.filter or role.${name}.groups`)
-  return {
-    name,
-    ldapFilter,
-    groups,
-    isReadOnly: keys.oneOf(`role.${name}.read.only`, ['true', 'false']) === 'true',
-  }
+  return { name, ldapFilter, groups, isReadOnly: readOnly }
 }
 
-function sqlSettings(keys: Keys): Settings['sql'] {
-  const from = (lowest: number, key: string): number | undefined =>
-    keys.parsed(key, `a number from ${lowest}`, (text) =>
-      /^\d{1,9}$/.test(text) && Number(text) >= lowest ? Number(text) : undefined,
-    )
-  return {
-    maxQueries: from(0, 'sql.max.queries') ?? 2,
-    timeoutMs: from(1, 'sql.timeout.ms') ?? 30_000,
-    memoryMiB: from(32, 'sql.memory.mib') ?? 256,
-  }
-}
-
-function pluginRule(keys: Keys, prefix: string): PluginRule {
-  const topics = keys.names(`${prefix}.topics`) ?? missing(`${prefix}.topics`)
-  const messages = {
-    key: keys.text(`${prefix}.key.message`),
-    value: keys.text(`${prefix}.value.message`),
-  }
-  const folder = keys.text(`${prefix}.proto.dir`)
+function pluginRule({ name, module, protoDir, ...values }: Named<typeof serdeKeys>): PluginRule {
+  const prefix = `serde.${name}`
+  const topics = values.topics ?? missing(`${prefix}.topics`)
+  const messages = { key: values.keyMessage, value: values.valueMessage }
+  if (module !== undefined && protoDir !== undefined)
+    throw new ConfigError(`${prefix}.module`, `${prefix}.module contradicts ${prefix}.proto.dir`)
   if (messages.key ?? messages.value)
-    return { topics, path: folder ?? missing(`${prefix}.proto.dir`), messages }
-  if (folder !== undefined) missing(`${prefix}.value.message`)
-  return { topics, path: keys.text(`${prefix}.module`) ?? missing(`${prefix}.module`) }
+    return { topics, path: protoDir ?? missing(`${prefix}.proto.dir`), messages }
+  if (protoDir !== undefined) missing(`${prefix}.value.message`)
+  return { topics, path: module ?? missing(`${prefix}.module`) }
 }
 
-function oidcSettings(keys: Keys, url: URL | undefined): OidcSettings {
-  const secureUrl = (key: string): URL => encrypted(key, keys.url(key) ?? missing(key), 'https')
-  const isPlain =
-    ['authorization', 'token', 'user'].filter((name) => keys.text(`oidc.${name}.url`)).length > 0
+function oidcSettings(values: ValuesOf<typeof oidcKeys>, url: URL | undefined): OidcSettings {
+  const { authorizationUrl, tokenUrl, userUrl, teamsUrl, ...others } = values
+  const isPlain = (authorizationUrl ?? tokenUrl ?? userUrl) !== undefined
   return {
-    issuer: secureUrl('oidc.issuer'),
+    ...others,
+    issuer: encrypted('oidc.issuer', values.issuer),
     endpoints: isPlain
       ? {
-          authorization: secureUrl('oidc.authorization.url'),
-          token: secureUrl('oidc.token.url'),
-          user: secureUrl('oidc.user.url'),
+          authorization: encrypted('oidc.authorization.url', authorizationUrl),
+          token: encrypted('oidc.token.url', tokenUrl),
+          user: encrypted('oidc.user.url', userUrl),
         }
       : undefined,
     redirectUrl: new URL(`${basePathOf(url)}/api/oidc/callback`, url ?? missing('url')),
-    clientId: keys.text('oidc.client.id') ?? missing('oidc.client.id'),
-    clientSecret: keys.text('oidc.client.secret'),
-    scope: keys.text('oidc.scope') ?? (isPlain ? '' : 'openid'),
-    resource: keys.text('oidc.resource'),
-    userClaim: keys.text('oidc.user.claim') ?? 'sub',
-    allowedUsers: keys.names('oidc.allowed.users'),
-    groupsClaim: keys.text('oidc.groups.claim') ?? 'groups',
-    teamsUrl: keys.text('oidc.teams.url') ? secureUrl('oidc.teams.url') : undefined,
+    clientId: values.clientId ?? missing('oidc.client.id'),
+    scope: values.scope ?? (isPlain ? '' : 'openid'),
+    teamsUrl: teamsUrl === undefined ? undefined : encrypted('oidc.teams.url', teamsUrl),
   }
 }
 
-function ldapSettings(keys: Keys): LdapSettings {
-  const required = (key: string): string => keys.text(key) ?? missing(key)
-  const url = keys.parsed(
-    'ldap.url',
-    'ldaps://HOST[:PORT]',
-    (text) => (/^ldaps?:\/\/[^/,\s]+\/?$/.test(text) && URL.parse(text)) || undefined,
-  )
-  const [dn, password] = [keys.text('ldap.bind.dn'), keys.text('ldap.bind.password')]
+function ldapSettings({
+  bindDn,
+  bindPassword,
+  ...values
+}: ValuesOf<typeof ldapKeys>): LdapSettings {
   return {
-    url: encrypted('ldap.url', url ?? missing('ldap.url'), 'ldaps').href,
-    caFile: keys.text('ldap.ca.file'),
+    ...values,
+    url: encrypted('ldap.url', values.url, 'ldaps').href,
     bind:
-      (dn ?? password)
-        ? { dn: required('ldap.bind.dn'), password: required('ldap.bind.password') }
+      (bindDn ?? bindPassword)
+        ? {
+            dn: bindDn ?? missing('ldap.bind.dn'),
+            password: bindPassword ?? missing('ldap.bind.password'),
+          }
         : undefined,
-    baseDn: required('ldap.base.dn'),
-    userAttribute: keys.text('ldap.user.attribute') ?? 'uid',
-    userFilter: required('ldap.user.filter'),
+    baseDn: values.baseDn ?? missing('ldap.base.dn'),
+    userFilter: values.userFilter ?? missing('ldap.user.filter'),
   }
 }
 
-function encrypted(key: string, url: URL, scheme: string): URL {
+function encrypted(key: string, text: string | undefined, scheme = 'https'): URL {
+  const url = new URL(text ?? missing(key))
   if (url.protocol !== `${scheme}:` && !isLoopback(url.hostname))
     throw new ConfigError(key, `${key} needs ${scheme}`)
   return url
@@ -220,64 +202,4 @@ function encrypted(key: string, url: URL, scheme: string): URL {
 
 function missing(key: string): never {
   throw new ConfigError(key, `The console needs the configuration ${key}`)
-}
-
-/** An empty value counts as absent. */
-class Keys {
-  readonly #properties: ReadonlyMap<string, string>
-  readonly #known: string[] = []
-
-  constructor(properties: ReadonlyMap<string, string>) {
-    this.#properties = properties
-  }
-
-  prefixes(pattern: RegExp): string[] {
-    return [...new Set(this.#properties.keys().flatMap((key) => pattern.exec(key) ?? []))]
-  }
-
-  text(key: string): string | undefined {
-    this.#known.push(key)
-    return this.#properties.get(key)?.trim() || undefined
-  }
-
-  oneOf<const Name extends string>(key: string, names: readonly Name[]): Name | undefined {
-    return this.parsed(key, names.join(' or '), (text) =>
-      names.find((name) => name.toLowerCase() === text.toLowerCase()),
-    )
-  }
-
-  url(key: string): URL | undefined {
-    return this.parsed(key, 'a URL with http or https', (text) =>
-      /^https?:/.test(text) && URL.canParse(text) ? new URL(text) : undefined,
-    )
-  }
-
-  /** A list of names, in which `*` stands for any text. */
-  names(key: string): RegExp | undefined {
-    const list = this.text(key)
-    return list === undefined ? undefined : namePattern(list)
-  }
-
-  parsed<T>(key: string, expected: string, parse: (text: string) => T | undefined): T | undefined {
-    const text = this.text(key)
-    const value = text === undefined ? undefined : parse(text)
-    if (text !== undefined && value === undefined)
-      throw new ConfigError(
-        key,
-        `Invalid value ${text} for configuration ${key}: expected ${expected}`,
-      )
-    return value
-  }
-
-  rejectUnknown(): void {
-    const key = this.#properties
-      .keys()
-      .find((name) => !this.#known.includes(name) && !isMaskKey(name))
-    if (key === undefined) return
-    const nearest = nearestName(key, this.#known)
-    throw new ConfigError(
-      key,
-      `The console has no configuration ${key}${nearest === undefined ? '' : `. Did you mean ${nearest}?`}`,
-    )
-  }
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
-import { readSettings } from '../settings.ts'
+import { completeSettings } from '../settings.ts'
 import type { MonitorConfig } from '../settings.ts'
 import { partitionStatus } from './status-rules.ts'
 
@@ -17,7 +17,7 @@ function evaluateStatus(sequence: string, config: MonitorConfig = {}): string {
     seenAtMs: 0,
   }))
   const lag = Number(recentEnds.at(-1)) - Number(window.at(-1)?.offset)
-  return partitionStatus({ window, recentEnds, lag }, 0, readSettings(config, assert.fail))
+  return partitionStatus({ window, recentEnds, lag }, 0, completeSettings(config))
 }
 
 // The interop suite lag-burrow records the file.

@@ -55,7 +55,7 @@ export class Call implements RegistryView {
   readonly timeLimited: RegistryView['timeLimited']
   /** From the prefix `/contexts/NAME`. */
   readonly context: string | undefined
-  /** See `isFromOldClient`. */
+  /** Whether `legacy.responses.enable` applies to this request. */
   readonly isOldClient: boolean
   readonly grants: Grant[] = []
   readonly #permissions: Permissions

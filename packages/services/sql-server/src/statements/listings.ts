@@ -112,7 +112,7 @@ function listProperties({ context, properties, overrides }: Session): object {
   const ofSession = [...SETTINGS].map(([name, setting]) => ({
     name: shown(name),
     scope: 'KSQL',
-    value: properties[name] ?? setting.default ?? null,
+    value: properties[name] ?? setting.initial?.toString() ?? null,
     editable: true,
     level: 'QUERY',
   }))

@@ -1,6 +1,6 @@
-// Written by `node packages/clients/client/scripts/write-reference.ts` from the tables of keys.
+// Written by `node scripts/settings-reference.ts` from the tables of keys.
+import type { InputOf } from '@samsa/settings'
 import type { securityKeys } from '../common-keys.ts'
-import type { InputOf } from '../key.ts'
 
 type Keys = InputOf<typeof securityKeys>
 

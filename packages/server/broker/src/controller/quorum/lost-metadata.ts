@@ -52,7 +52,7 @@ function check(
   if (!isOnlyVoter) return
   const past = describePast(disk, config, folder)
   if (past === undefined) return
-  if (config.properties.get(ASKED_KEY) === 'true') {
+  if (config.get(ASKED_KEY)) {
     logger.warn('The metadata log is empty: starting an empty cluster, as configured', {
       directory: folder,
       past,
@@ -76,7 +76,7 @@ function checkForDamage(
   const damage = findDamage(disk, folder, wasCleanShutdown)
   if (damage === undefined) return
   const { path, position, offset, reason } = damage
-  if (config.properties.get(ASKED_KEY) === 'true') {
+  if (config.get(ASKED_KEY)) {
     logger.warn('The metadata log is damaged: truncating it there, as configured', {
       path,
       position,

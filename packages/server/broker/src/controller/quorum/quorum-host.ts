@@ -1,4 +1,3 @@
-import { failoverConfig } from '@samsa/config'
 import type { BrokerConfig } from '@samsa/config'
 import { MetadataLoader } from '@samsa/metadata'
 import type { MetadataPublisher } from '@samsa/metadata'
@@ -111,7 +110,7 @@ export class QuorumHost {
         retryBackoffMs: config.get('controller.quorum.retry.backoff.ms'),
         fetchMaxBytes: config.get('controller.quorum.fetch.max.bytes'),
         fetchSnapshotMaxBytes: config.get('controller.quorum.fetch.snapshot.max.bytes'),
-        fastFailoverDelayMs: failoverConfig(config.properties).delayMs,
+        fastFailoverDelayMs: config.get('fast.failover.delay.ms'),
       },
       random: world.random,
       snapshotPolicy: {

@@ -1,5 +1,4 @@
-import { auditConfig, authorizerConfig } from '@samsa/config'
-import { invalidTopicName } from '@samsa/stdx'
+import { authorizerConfig } from '@samsa/config'
 import { AuditLog } from '../../security/audit/audit-log.ts'
 import type { NodeSasl } from '../../security/authentication/node-sasl.ts'
 import { Authorization } from '../../security/authorization/authorization.ts'
@@ -79,14 +78,13 @@ export function connectAccessControl(
 
 function openAuditLog(options: AuthorizationOptions): AuditLog | undefined {
   const config = options.config.static
-  const settings = auditConfig(config)
-  if (settings === undefined) return undefined
-  if (typeof settings === 'string') throw new NodeStartError(settings)
-  const problem = settings.topic === undefined ? undefined : invalidTopicName(settings.topic)
-  if (problem !== undefined) throw new NodeStartError(`audit.log.topic is invalid: ${problem}`)
+  if ((config.get('audit.log.file') ?? config.get('audit.log.topic')) === undefined)
+    return undefined
+  if (config.get('audit.log.events').length === 0)
+    throw new NodeStartError('audit.log.events is empty, so the audit log would record nothing')
   if (!authorizerConfig(config).isEnabled)
     options.logging
       .logger('samsa.audit')
       .warn('without authorizer.class.name the audit log records only authentication')
-  return new AuditLog(settings, config.nodeId, options)
+  return new AuditLog(config, options)
 }

@@ -25,7 +25,7 @@ export function createLifecycle(
   const features = new Map([
     ...registeredFeatures(fixed),
     ...reservationFeatures(reserved),
-    ...machineFeatures(fixed.properties.get('broker.machine')?.trim()),
+    ...machineFeatures(fixed.get('broker.machine')),
   ])
   return new BrokerLifecycle({
     clock: world.clock,

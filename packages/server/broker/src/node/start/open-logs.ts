@@ -1,4 +1,3 @@
-import { scrubConfig } from '@samsa/config'
 import type { DynamicBrokerConfig } from '@samsa/config'
 import { openLogStore } from '@samsa/log'
 import type { LoadOptions, LogDirectoryState, LogStore } from '@samsa/log'
@@ -38,7 +37,7 @@ export function openLogs(
     maxTransactionTimeoutMs: fixed.get('transaction.max.timeout.ms'),
     transactionVerificationEnabled: () =>
       config.current.get('transaction.partition.verification.enable'),
-    checksReads: scrubConfig(fixed.properties).isEnabled,
+    checksReads: fixed.get('log.scrub.enable'),
     onFlush: (_log, durationMs) => flushTime.update(Math.trunc(durationMs)),
     onDirectoryFailed,
   })

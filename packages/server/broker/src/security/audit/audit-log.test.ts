@@ -4,9 +4,10 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { BrokerConfig } from '@samsa/config'
 import { MetricRegistry } from '@samsa/metrics'
 import { createNodeWorld } from '@samsa/node-runtime'
-import { simLogging } from '@samsa/sim'
+import { simLogging, SINGLE_NODE } from '@samsa/sim'
 import { ANONYMOUS } from '@samsa/wire'
 import { AuditLog } from './audit-log.ts'
 
@@ -14,8 +15,8 @@ test('the failures of one address store about 1 MiB, are counted beyond that, an
   using folder = mkdtempDisposableSync(join(tmpdir(), 'samsa-audit-'))
   const [world, file] = [createNodeWorld(), join(folder.path, 'audit')]
   t.after(() => world.close())
-  const settings = { file, maxFileBytes: 0, topic: undefined, categories: new Set(['logins']) }
-  const audit = new AuditLog(settings, 1, {
+  const settings = { ...SINGLE_NODE, 'audit.log.file': file }
+  const audit = new AuditLog(new BrokerConfig(new Map(Object.entries(settings))), {
     world,
     logging: simLogging(),
     registry: new MetricRegistry(),

@@ -1,6 +1,6 @@
 import { principalText, ruleText } from '@samsa/auth'
 import type { Decision, Operation, ResourceType } from '@samsa/auth'
-import type { AuditCategory, AuditConfig } from '@samsa/config'
+import type { BrokerConfig, OwnValue } from '@samsa/config'
 import type { MetricRegistry } from '@samsa/metrics'
 import { sleep } from '@samsa/ports'
 import type { LoggerLevels, World } from '@samsa/ports'
@@ -13,6 +13,8 @@ import { AuditQueue } from './audit-queue.ts'
 import type { AuditQueueOptions } from './audit-queue.ts'
 import { AuditTopic } from './audit-topic.ts'
 import type { AuditTopicOptions } from './audit-topic.ts'
+
+type AuditCategory = OwnValue<'audit.log.events'>[number]
 
 /**
  * The categories of allowed operations. Descriptions and the requests between nodes are recorded
@@ -41,7 +43,8 @@ type EventFields = Readonly<Record<string, unknown> & { host: string }>
  * request only adds to a queue and never waits.
  */
 export class AuditLog implements DecisionListener {
-  readonly #settings: AuditConfig
+  readonly #topicName: string | undefined
+  readonly #categories: ReadonlySet<AuditCategory>
   readonly #nodeId: number
   readonly #queueOptions: AuditQueueOptions
   readonly #queues: AuditQueue[] = []
@@ -57,23 +60,24 @@ export class AuditLog implements DecisionListener {
 
   /** Throws a NodeStartError if the file is not writable. */
   constructor(
-    settings: AuditConfig,
-    nodeId: number,
+    config: BrokerConfig,
     { world, logging, registry }: { world: World; logging: LoggerLevels; registry: MetricRegistry },
   ) {
-    this.#settings = settings
-    this.#nodeId = nodeId
+    this.#topicName = config.get('audit.log.topic')
+    this.#categories = new Set(config.get('audit.log.events'))
+    this.#nodeId = config.nodeId
     this.#queueOptions = {
       clock: world.clock,
       logger: logging.logger('samsa.audit'),
       registry,
       gap: (count) => this.#text('dropped', { count }),
     }
-    if (settings.file !== undefined)
+    const file = config.get('audit.log.file')
+    if (file !== undefined)
       this.#queues.push(
         new AuditQueue(
           'file',
-          auditFile(world, settings.file, settings.maxFileBytes),
+          auditFile(world, file, config.get('audit.log.file.max.bytes')),
           this.#queueOptions,
         ),
       )
@@ -81,8 +85,8 @@ export class AuditLog implements DecisionListener {
 
   /** Adds the topic, if one is configured. Called before the node serves requests. */
   connect(options: AuditTopicOptions): void {
-    if (this.#settings.topic === undefined) return
-    this.#topic = new AuditTopic(this.#settings.topic, options)
+    if (this.#topicName === undefined) return
+    this.#topic = new AuditTopic(this.#topicName, options)
     this.#queues.push(new AuditQueue('topic', this.#topic.write, this.#queueOptions))
   }
 
@@ -94,7 +98,7 @@ export class AuditLog implements DecisionListener {
     decision: Decision,
   ): void {
     const category = decision.isAllowed ? categories[operation] : 'denials'
-    if (category === undefined || !this.#settings.categories.has(category)) return
+    if (category === undefined || !this.#categories.has(category)) return
     const resource = `${type}:${name.slice(0, MAX_TEXT_LENGTH)}`
     if (category === 'data' && !this.#isFirst(request, operation + resource)) return
     this.#add(category, decision.isAllowed ? 'allowed' : 'denied', {
@@ -149,7 +153,7 @@ export class AuditLog implements DecisionListener {
   }
 
   #add(category: AuditCategory, event: string, fields: EventFields): void {
-    if (!this.#settings.categories.has(category)) return
+    if (!this.#categories.has(category)) return
     const text = this.#text(event, fields)
     const isRejection = event === 'denied' || event === 'login-failed'
     const isDropped = isRejection && !this.#admitsRejection(addressGroup(fields.host), text.length)

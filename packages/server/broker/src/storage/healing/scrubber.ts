@@ -1,4 +1,4 @@
-import type { ScrubConfig } from '@samsa/config'
+import type { DynamicBrokerConfig } from '@samsa/config'
 import type { ClosedSegment, LogStore, PartitionLog } from '@samsa/log'
 import type { Clock, Random, Timer } from '@samsa/ports'
 import { IoThrottle } from '../cleaner/io-throttle.ts'
@@ -19,7 +19,7 @@ export interface ScrubberOptions {
   readonly random: Random
   readonly store: LogStore
   readonly counts: HealingCounts
-  readonly settings: () => ScrubConfig
+  readonly config: DynamicBrokerConfig
   /** The bytes that clients have written and read so far. */
   readonly trafficBytes: () => number
   readonly onDamaged: (segment: ClosedSegment) => void
@@ -72,8 +72,8 @@ export class Scrubber {
   }
 
   #next(): void {
-    const { clock, store, settings, counts, onDamaged } = this.#options
-    const { intervalMs } = settings()
+    const { clock, store, config, counts, onDamaged } = this.#options
+    const intervalMs = config.current.get('log.scrub.interval.ms')
     const isDue = (segment: ClosedSegment): boolean =>
       (this.#checkedMs.get(segment) ?? -Infinity) + intervalMs <= clock.monotonicMs()
     for (let searched = 0; this.#segments.length === 0; searched++) {
@@ -98,7 +98,7 @@ export class Scrubber {
   }
 
   #pace(bytes: number): number {
-    const { clock, settings, counts, trafficBytes } = this.#options
+    const { clock, config, counts, trafficBytes } = this.#options
     counts.scrubbedBytes += bytes
     const timeMs = clock.monotonicMs()
     const seconds = (timeMs - this.#traffic.timeMs) / 1000
@@ -107,7 +107,7 @@ export class Scrubber {
       this.#traffic = { bytes: trafficBytes(), timeMs, isBusy }
     }
     this.#throttle.bytesPerSecond =
-      settings().bytesPerSecond / (this.#traffic.isBusy ? BUSY_FACTOR : 1)
+      config.current.get('log.scrub.bytes.per.second') / (this.#traffic.isBusy ? BUSY_FACTOR : 1)
     return this.#throttle.delayAfter(bytes)
   }
 

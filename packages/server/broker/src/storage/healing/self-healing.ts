@@ -1,5 +1,4 @@
-import { scrubConfig } from '@samsa/config'
-import type { DynamicBrokerConfig, ScrubConfig } from '@samsa/config'
+import type { DynamicBrokerConfig } from '@samsa/config'
 import type { ClosedSegment, LogStore, PartitionLog } from '@samsa/log'
 import type { LoggerLevels, World } from '@samsa/ports'
 import type { MetricRegistry } from '@samsa/metrics'
@@ -52,20 +51,17 @@ export class SelfHealing {
       onHealed: (log) => cleaner?.retry(log),
     })
     this.#healer = healer
-    if (!scrubConfig(config.static.properties).isEnabled) return
+    if (!config.static.get('log.scrub.enable')) return
     const onDamaged = (segment: ClosedSegment): void => healer.add(segment)
     store.integrity.watch(onDamaged)
     addHealingMetrics(dependencies.registry, counts, () => healer.segments)
-    let settings: ScrubConfig = scrubConfig(config.current.properties)
     const trafficBytes = (): number =>
       topicMeters.all.bytesIn.count + topicMeters.all.bytesOut.count
-    const options = { ...world, store, counts, settings: () => settings, trafficBytes, onDamaged }
+    const options = { ...world, store, counts, config, trafficBytes, onDamaged }
     this.#scrubber = new Scrubber(options, config.static.get('log.initial.task.delay.ms'))
-    config.addCheck((next) => scrubConfig(next.properties).problems[0])
-    config.onChange((now) => {
-      const { intervalMs } = settings
-      settings = scrubConfig(now.properties)
-      if (settings.intervalMs < intervalMs) this.#scrubber?.wake()
+    config.onChange((now, before) => {
+      if (now.get('log.scrub.interval.ms') < before.get('log.scrub.interval.ms'))
+        this.#scrubber?.wake()
     })
   }
 

@@ -49,7 +49,7 @@ test('a wrong setting is named', () => {
     'remote.log.metadata.manager.listener.name': 'OTHER',
   })) {
     const isNamed = ({ name, message }: Error): boolean =>
-      name === 'NodeStartError' && message.includes(key) && !message.includes('hush')
+      /^(NodeStart|Config)Error$/.test(name) && message.includes(key) && !message.includes('hush')
     assert.throws(
       () => buildSettings({ 'rsm.config.url': 's3://lake', [key]: value }),
       isNamed,

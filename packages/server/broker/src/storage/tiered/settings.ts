@@ -2,30 +2,49 @@ import type { BrokerConfig } from '@samsa/config'
 import { parseStoreUrl } from '@samsa/object-store'
 import type { S3Options } from '@samsa/object-store'
 import { ObjectStoreError } from '@samsa/ports'
-import { nearestName } from '@samsa/stdx'
+import { boolean, int, nonEmpty, readKeys, spellingHint, url } from '@samsa/settings'
+import type { Definition } from '@samsa/settings'
 import { NodeStartError } from '../../base/node-start-error.ts'
 
 const MiB = 1024 * 1024
 const LOCAL_TIERED_STORAGE = 'org.apache.kafka.server.log.remote.storage.LocalTieredStorage'
 const TOPIC_BASED =
   'org.apache.kafka.server.log.remote.metadata.storage.TopicBasedRemoteLogMetadataManager'
-const STORE_KEYS = [
-  'url',
-  'dir',
-  'cache.bytes',
-  'chunk.bytes',
-  'prefetch.bytes',
-  's3.endpoint',
-  's3.region',
-  's3.path.style',
-  's3.access.key.id',
-  's3.secret.access.key',
-  's3.timeout.ms',
-] as const
+const POSITIVE = { min: 1 }
 
-/**
- * The keys below `rsm.config.` and `rlmm.config.`; docs/operate/tiered-storage.md describes them.
- */
+/** The keys after `rsm.config.`. */
+export const storeKeys = {
+  url: nonEmpty('`file:/path` or `s3://bucket/prefix`. The bucket must exist.'),
+  dir: nonEmpty("In place of `url`: LocalTieredStorage's folder `DIR/kafka-tiered-storage`."),
+  's3.endpoint': url('http', "A compatible server, such as MinIO, in place of Amazon's."),
+  's3.region': nonEmpty('Of the bucket.', { initialText: '`AWS_REGION`, or `us-east-1`' }),
+  's3.access.key.id': nonEmpty(
+    "Without it Amazon's chain applies: environment, profile, web identity, instance role.",
+  ),
+  's3.secret.access.key': nonEmpty('It can be `${file:…}` or `${env:…}`.', { isSecret: true }),
+  's3.path.style': boolean(undefined, 'Puts the bucket into the path.', {
+    initialText: 'true with an endpoint',
+  }),
+  's3.timeout.ms': int(30_000, POSITIVE, 'How long a connection may be silent.'),
+  'chunk.bytes': int(MiB, { min: 128 }, 'The size of one read from the store.'),
+  'cache.bytes': int(128 * MiB, POSITIVE, 'For remote records, and as much again for indexes.'),
+  'prefetch.bytes': int(undefined, { min: 0 }, 'How far ahead of a consumer the broker reads.', {
+    initialText: '8 chunks',
+  }),
+}
+
+/** The keys after `rlmm.config.remote.log.metadata.`. */
+export const metadataKeys = {
+  'topic.num.partitions': int(50, POSITIVE, 'Of `__remote_log_metadata`. Never change it later.'),
+  'topic.replication.factor': int(undefined, POSITIVE, 'Of that topic.', {
+    initialText: '`offsets.topic.replication.factor`',
+  }),
+  'topic.min.isr': int(undefined, POSITIVE, 'Of that topic.', { initialText: '2, if possible' }),
+  'topic.retention.ms': int(-1, { min: -1 }, 'Of that topic.'),
+  'consume.wait.ms': int(120_000, { min: 0 }, 'For writing a record there and reading it back.'),
+  'initialization.retry.interval.ms': int(100, { min: 0 }, 'The pause after a failed attempt.'),
+}
+
 export interface TieredSettings {
   readonly url: string
   readonly s3: S3Options
@@ -47,65 +66,52 @@ export interface TieredSettings {
   readonly warnings: readonly string[]
 }
 
-/** Throws a NodeStartError that names the wrong key. */
+/** Throws a ConfigError or a NodeStartError that names the wrong key. */
 export function tieredSettings(config: BrokerConfig): TieredSettings {
   const storePrefix = config.get('remote.log.storage.manager.impl.prefix')
   const topicPrefix = `${config.get('remote.log.metadata.manager.impl.prefix')}remote.log.metadata.`
-  const text = (key: (typeof STORE_KEYS)[number]): string | undefined =>
-    config.properties.get(storePrefix + key)?.trim() || undefined
-  const integer = (key: string, initial: number, least: number): number => {
-    const given = config.properties.get(key)?.trim() ?? String(initial)
-    if (/^-?\d+$/.test(given) && Number(given) >= least) return Number(given)
-    throw new NodeStartError(
-      `Invalid value ${given} for configuration ${key}: it must be a whole number of at least ${least}`,
-    )
-  }
   checkClasses(config, storePrefix)
-  const pathStyle = text('s3.path.style')?.toLowerCase()
-  if (pathStyle !== undefined && pathStyle !== 'true' && pathStyle !== 'false')
-    throw new NodeStartError(
-      `Invalid value ${pathStyle} for configuration ${storePrefix}s3.path.style: it must be true or false`,
-    )
-  const [accessKeyId, secretAccessKey, endpoint] = [
-    text('s3.access.key.id'),
-    text('s3.secret.access.key'),
-    text('s3.endpoint'),
-  ]
+  const store = readKeys(storeKeys, config.properties, storePrefix)
+  const metadata = readKeys(metadataKeys, config.properties, topicPrefix)
+  const {
+    s3AccessKeyId: accessKeyId,
+    s3SecretAccessKey: secretAccessKey,
+    chunkBytes,
+    cacheBytes,
+  } = store
   if ((accessKeyId === undefined) !== (secretAccessKey === undefined))
     throw new NodeStartError(
       `${storePrefix}s3.access.key.id and ${storePrefix}s3.secret.access.key must be set together`,
     )
-  if (endpoint !== undefined && !(/^https?:\/\//.test(endpoint) && URL.canParse(endpoint)))
-    throw new NodeStartError(`${storePrefix}s3.endpoint must be an http:// or https:// URL`)
-  const chunkBytes = integer(`${storePrefix}chunk.bytes`, MiB, 128)
-  const replicas = integer(
-    `${topicPrefix}topic.replication.factor`,
-    config.get('offsets.topic.replication.factor'),
-    1,
-  )
+  if (cacheBytes < 8 * chunkBytes)
+    throw new NodeStartError(`${storePrefix}cache.bytes must hold 8 chunks: ${8 * chunkBytes}`)
+  const replicas = metadata.topicReplicationFactor ?? config.get('offsets.topic.replication.factor')
   return {
-    url: storeUrl(text('url'), text('dir'), storePrefix),
+    url: storeUrl(store.url, store.dir, storePrefix),
     s3: {
-      endpoint,
+      endpoint: store.s3Endpoint,
       accessKeyId,
       secretAccessKey,
-      region: text('s3.region'),
-      pathStyle: pathStyle === undefined ? undefined : pathStyle === 'true',
-      timeoutMs: integer(`${storePrefix}s3.timeout.ms`, 30_000, 1),
+      region: store.s3Region,
+      pathStyle: store.s3PathStyle,
+      timeoutMs: store.s3TimeoutMs,
     },
     chunkBytes,
-    cacheBytes: integer(`${storePrefix}cache.bytes`, 128 * MiB, 8 * chunkBytes),
-    prefetchBytes: integer(`${storePrefix}prefetch.bytes`, 8 * chunkBytes, 0),
+    cacheBytes,
+    prefetchBytes: store.prefetchBytes ?? 8 * chunkBytes,
     topic: {
-      partitions: integer(`${topicPrefix}topic.num.partitions`, 50, 1),
+      partitions: metadata.topicNumPartitions,
       replicas,
-      minIsr: integer(`${topicPrefix}topic.min.isr`, Math.min(2, replicas), 1),
-      retentionMs: integer(`${topicPrefix}topic.retention.ms`, -1, -1),
+      minIsr: metadata.topicMinIsr ?? Math.min(2, replicas),
+      retentionMs: metadata.topicRetentionMs,
     },
-    publishTimeoutMs: integer(`${topicPrefix}consume.wait.ms`, 120_000, 0),
-    retryIntervalMs: Math.max(1, integer(`${topicPrefix}initialization.retry.interval.ms`, 100, 0)),
+    publishTimeoutMs: metadata.consumeWaitMs,
+    retryIntervalMs: Math.max(1, metadata.initializationRetryIntervalMs),
     listenerName: metadataListener(config),
-    warnings: unknownKeys(config, storePrefix),
+    warnings: [
+      ...unknownKeys(config, storeKeys, storePrefix),
+      ...unknownKeys(config, metadataKeys, topicPrefix),
+    ],
   }
 }
 
@@ -125,16 +131,16 @@ function checkClasses(config: BrokerConfig, storePrefix: string): void {
     )
 }
 
-function storeUrl(url: string | undefined, dir: string | undefined, prefix: string): string {
+function storeUrl(given: string | undefined, dir: string | undefined, prefix: string): string {
   // LocalTieredStorage uses this subfolder.
-  if (url === undefined && dir !== undefined) return `file:${dir}/kafka-tiered-storage`
-  if (url === undefined || dir !== undefined)
+  if (given === undefined && dir !== undefined) return `file:${dir}/kafka-tiered-storage`
+  if (given === undefined || dir !== undefined)
     throw new NodeStartError(
       `Tiered storage needs one store: set ${prefix}url to file:/path or s3://bucket/prefix, or else ${prefix}dir`,
     )
   try {
-    parseStoreUrl(url)
-    return url
+    parseStoreUrl(given)
+    return given
   } catch (error) {
     throw error instanceof ObjectStoreError
       ? new NodeStartError(`${prefix}url is invalid: ${error.message}`)
@@ -155,12 +161,9 @@ function metadataListener(config: BrokerConfig): string {
   return listener.securityProtocol.startsWith('SASL') ? config.interBrokerListenerName : name
 }
 
-function unknownKeys({ properties }: BrokerConfig, prefix: string): string[] {
-  const known = STORE_KEYS.map((key) => prefix + key)
+function unknownKeys({ properties }: BrokerConfig, keys: Definition, prefix: string): string[] {
+  const known = Object.keys(keys).map((key) => prefix + key)
   return [...properties.keys()]
     .filter((name) => name.startsWith(prefix) && !known.includes(name))
-    .map((name) => {
-      const near = nearestName(name, known)
-      return `Unknown configuration ${name} is ignored${near === undefined ? '' : `; did you mean ${near}?`}`
-    })
+    .map((name) => `Unknown configuration ${name} is ignored${spellingHint(name, known)}`)
 }

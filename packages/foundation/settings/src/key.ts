@@ -1,13 +1,3 @@
-/** Why a key is accepted but has no effect. */
-export type NoEffect =
-  | 'the Kerberos library renews tickets'
-  | 'only brokers check tokens'
-  | 'Java classes cannot be loaded'
-  | 'Node.js sizes the socket buffers'
-  | 'two-phase commit is not supported yet'
-  | 'metrics are not sampled'
-  | 'an admin has no metrics'
-
 /**
  * Kafka's ConfigException: a configuration value is not valid. The message names the key and the
  * allowed values.
@@ -21,20 +11,29 @@ export class ConfigError extends Error {
   }
 }
 
-/** A configuration key: its documentation, its default, and how its value is parsed. */
-export interface Key<T, In> {
-  readonly type: string
-  readonly initial: T
+/** What only some keys state. */
+export interface KeyOptions {
   /** The default as the documentation shows it, if the value itself would not be clear. */
   readonly initialText?: string
+  /** Why the key is accepted but has no effect. */
+  readonly noEffect?: string
+  /** Errors and descriptions do not show its value. */
+  readonly isSecret?: boolean
+  /** It can be changed while a node runs. */
+  readonly isDynamic?: boolean
+  /** Kafka's own clients do not have this key. */
+  readonly isOwn?: boolean
+  /** The unit of a number, if the name of the key does not end with it. */
+  readonly unit?: 'bytes' | 'ms'
+}
+
+/** A configuration key: its documentation, its default, and how its value is parsed. */
+export interface Key<T, In = string> extends KeyOptions {
+  readonly type: string
+  readonly initial: T
+  /** Completes "expected ...". */
   readonly allowed: string
   readonly documentation: string
-  readonly noEffect: NoEffect | undefined
-  readonly isSecret: boolean
-  /** Whether Kafka's own clients do not have this key. */
-  readonly isOwn: boolean
-  /** The unit of a number, if the name of the key does not end with it. */
-  readonly unit: 'bytes' | 'ms' | undefined
   /**
    * Parses a value that was given as a string or as its own type. Returns undefined if the value is
    * not allowed.
@@ -42,18 +41,11 @@ export interface Key<T, In> {
   read(value: In | string): T | undefined
 }
 
-export interface KeyOptions {
-  readonly noEffect?: NoEffect
-  readonly isOwn?: true
-  readonly initialText?: string
-  readonly unit?: 'bytes' | 'ms'
-}
-
-type Keys = Readonly<Record<string, Key<unknown, never>>>
-export type Definition = Keys
+/** A table of keys by their names. */
+export type Definition = Readonly<Record<string, Key<unknown, never>>>
 
 /** `linger.ms` in camelCase: `lingerMs`. */
-export type Camel<S extends string> = S extends `${infer Head}.${infer Tail}`
+type Camel<S extends string> = S extends `${infer Head}.${infer Tail}`
   ? `${Head}${Capitalize<Camel<Tail>>}`
   : S
 
@@ -76,41 +68,36 @@ export type ValuesOf<D extends Definition> = {
   readonly [K in keyof D & string as Camel<K>]: D[K] extends Key<infer T, never> ? T : never
 }
 
-function key<T, In>(
+/** A key with its own parser. */
+export function custom<T, In = T>(
   type: string,
   initial: T,
   allowed: string,
   documentation: string,
   read: (value: In | string) => T | undefined,
-  options: KeyOptions & { readonly isSecret?: true } = {},
+  options?: KeyOptions,
 ): Key<T, In> {
-  return {
-    type,
-    initial,
-    allowed,
-    documentation,
-    read,
-    noEffect: options.noEffect,
-    isSecret: options.isSecret ?? false,
-    isOwn: options.isOwn ?? false,
-    unit: options.unit,
-    ...(options.initialText === undefined ? {} : { initialText: options.initialText }),
-  }
+  return { type, initial, allowed, documentation, read, ...options }
 }
 
-export function int(
-  initial: number,
-  bounds: { readonly min?: number; readonly max?: number },
+/** Both are inclusive. */
+interface Bounds {
+  readonly min?: number
+  readonly max?: number
+}
+
+function rangeText({ min, max = Infinity }: Bounds): string {
+  if (min === undefined) return ''
+  return max === Infinity ? `, ${min} or more` : ` from ${min} to ${max}`
+}
+
+export function int<D extends number | undefined>(
+  initial: D,
+  bounds: Bounds,
   documentation: string,
-  options: KeyOptions = {},
-): Key<number, number> {
+  options?: KeyOptions,
+): Key<number | NoInfer<D>, number> {
   const { min = -Infinity, max = Infinity } = bounds
-  const allowed =
-    min === -Infinity
-      ? 'an integer'
-      : max === Infinity
-        ? `an integer, ${min} or more`
-        : `an integer from ${min} to ${max}`
   const read = (value: number | string): number | undefined => {
     const parsed =
       typeof value === 'number'
@@ -120,7 +107,14 @@ export function int(
           : Number.NaN
     return Number.isSafeInteger(parsed) && parsed >= min && parsed <= max ? parsed : undefined
   }
-  return key('int', initial, allowed, documentation, read, options)
+  return custom<number | D, number>(
+    'int',
+    initial,
+    `an integer${rangeText(bounds)}`,
+    documentation,
+    read,
+    options,
+  )
 }
 
 /** An integer in a range, or one value outside of it. */
@@ -138,39 +132,55 @@ export function intOr(
   }
 }
 
-/** A number, whole or not. */
-export function number(
-  initial: number,
+/** A number, whole or not. It can be `Infinity` only if `max` says so. */
+export function number<D extends number | undefined>(
+  initial: D,
+  bounds: Bounds,
   documentation: string,
-  options: KeyOptions = {},
-): Key<number, number> {
+  options?: KeyOptions,
+): Key<number | NoInfer<D>, number> {
+  const { min = -Number.MAX_VALUE, max = Number.MAX_VALUE } = bounds
   const read = (value: number | string): number | undefined => {
     const parsed =
       typeof value === 'number' ? value : value.trim() === '' ? Number.NaN : Number(value)
-    return Number.isFinite(parsed) ? parsed : undefined
+    return parsed >= min && parsed <= max ? parsed : undefined
   }
-  return key('double', initial, 'a number', documentation, read, options)
+  return custom<number | D, number>(
+    'double',
+    initial,
+    `a number${rangeText(bounds)}`,
+    documentation,
+    read,
+    options,
+  )
 }
 
-export function boolean(
-  initial: boolean,
+export function boolean<D extends boolean | undefined>(
+  initial: D,
   documentation: string,
-  options: KeyOptions = {},
-): Key<boolean, boolean> {
+  options?: KeyOptions,
+): Key<boolean | NoInfer<D>, boolean> {
   const read = (value: boolean | string): boolean | undefined => {
     if (typeof value === 'boolean') return value
     const text = value.trim().toLowerCase()
     return text === 'true' ? true : text === 'false' ? false : undefined
   }
-  return key('boolean', initial, 'true or false', documentation, read, options)
+  return custom<boolean | D, boolean>(
+    'boolean',
+    initial,
+    'true or false',
+    documentation,
+    read,
+    options,
+  )
 }
 
 export function string<D extends string | undefined>(
   initial: D,
   documentation: string,
-  options: KeyOptions = {},
+  options?: KeyOptions,
 ): Key<string | D, string> {
-  return key<string | D, string>(
+  return custom<string | D, string>(
     'string',
     initial,
     'text',
@@ -182,9 +192,9 @@ export function string<D extends string | undefined>(
 
 export function nonEmpty(
   documentation: string,
-  options: KeyOptions = {},
+  options?: KeyOptions,
 ): Key<string | undefined, string> {
-  return key<string | undefined, string>(
+  return custom<string | undefined, string>(
     'string',
     undefined,
     'text that is not empty',
@@ -196,9 +206,9 @@ export function nonEmpty(
 
 export function secret(
   documentation: string,
-  options: KeyOptions = {},
+  options?: KeyOptions,
 ): Key<string | undefined, string> {
-  return key<string | undefined, string>(
+  return custom<string | undefined, string>(
     'password',
     undefined,
     'text',
@@ -209,17 +219,17 @@ export function secret(
 }
 
 /** One of several names. Upper and lower case are the same. */
-export function oneOf<const Names extends readonly string[]>(
-  initial: Names[number],
+export function oneOf<const Names extends readonly string[], D extends Names[number] | undefined>(
+  initial: D,
   names: Names,
   documentation: string,
-  options: KeyOptions = {},
-): Key<Names[number], Names[number]> {
+  options?: KeyOptions,
+): Key<Names[number] | NoInfer<D>, Names[number]> {
   const read = (value: string): Names[number] | undefined =>
     typeof value === 'string'
       ? names.find((name) => name.toLowerCase() === value.trim().toLowerCase())
       : undefined
-  return key<Names[number], Names[number]>(
+  return custom<Names[number] | D, Names[number]>(
     'string',
     initial,
     names.join(', '),
@@ -233,7 +243,7 @@ export function oneOf<const Names extends readonly string[]>(
 export function list(
   initial: readonly string[],
   documentation: string,
-  options: KeyOptions = {},
+  options?: KeyOptions,
 ): Key<readonly string[], readonly string[] | string> {
   const read = (value: readonly string[] | string): readonly string[] | undefined => {
     if (typeof value === 'string')
@@ -243,28 +253,12 @@ export function list(
         .filter((item) => item !== '')
     return Array.isArray(value) ? value : undefined
   }
-  return key('list', initial, 'a list, or text separated by commas', documentation, read, options)
-}
-
-/** A function or an object, or the name of a built-in one. */
-export function custom<T, In = T>(
-  type: string,
-  initial: T,
-  allowed: string,
-  documentation: string,
-  read: (value: In | string) => T | undefined,
-  options: KeyOptions = {},
-): Key<T, In> {
-  return key(type, initial, allowed, documentation, read, options)
-}
-
-/**
- * `string` of `org.apache.kafka.common.serialization.StringSerializer`: properties files contain
- * the names of Java classes.
- */
-export function serializationName(given: unknown): string {
-  const name = /^org\.apache\.kafka\.common\.serialization\.(\w+?)(?:Des|S)erializer$/
-    .exec(String(given))?.[1]
-    ?.toLowerCase()
-  return name === undefined ? String(given) : name.startsWith('byte') ? 'buffer' : name
+  return custom(
+    'list',
+    initial,
+    'a list, or text separated by commas',
+    documentation,
+    read,
+    options,
+  )
 }

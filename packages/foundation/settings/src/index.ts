@@ -1,0 +1,3 @@
+export * from './formats.ts'
+export * from './key.ts'
+export * from './reading.ts'

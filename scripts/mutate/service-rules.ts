@@ -288,15 +288,15 @@ export const serviceRules: Readonly<Record<string, readonly Rule[]>> = {
     },
     {
       line: 'gets a response after',
-      faults: [{ file: 'store/log-writer.ts', code: 'written.at(-1)?.offset ?? 0', broken: '-1' }],
+      faults: [{ file: 'store/log-writer.ts', code: 'return written', broken: 'return []' }],
     },
     {
       line: 'does not start',
       faults: [
         {
-          file: 'store/schemas-topic.ts',
-          code: "policy?.trim() !== 'compact'",
-          broken: "policy === 'delete'",
+          file: 'store/log-reader.ts',
+          code: 'topic, TOPIC_CONFIGS)',
+          broken: 'topic, {})',
         },
       ],
     },

@@ -123,7 +123,7 @@ async function guide({ log, shell, expect, write, saslAddress }: Scene): Promise
   await shell.rejects(authenticate('first-secret'), /Authentication failed/)
   await shell.rejects(
     authenticate('second-secret').replace('topics list', 'apply'),
-    /Not authorized to access the topic _samsa_resources/,
+    /Not authorized to access topics: \[_samsa_resources\]/,
   )
 }
 

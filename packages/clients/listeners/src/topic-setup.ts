@@ -1,6 +1,6 @@
 import { KafkaClientError } from '@samsa/client'
 import type { Admin, PartitionMetadata } from '@samsa/client'
-import * as toolkit from '@samsa/client/toolkit'
+import { createMissingTopic } from '@samsa/service-kit/topics'
 import { messageOf } from '@samsa/stdx'
 import type { ApplicationLogger } from './application-options.ts'
 import { declareConfigs } from './topic-configs.ts'
@@ -78,7 +78,7 @@ export class TopicSetup {
   /** `otherFactor` is the replication factor to try if the cluster does not accept its default. */
   async #create(topic: DeclaredTopic, otherFactor?: number): Promise<void> {
     try {
-      await toolkit.createMissingTopic(this.#admin, topic)
+      await createMissingTopic(this.#admin, topic)
     } catch (cause) {
       if (!(cause instanceof KafkaClientError)) throw cause
       const mayNeedFactor = ['UNSUPPORTED_VERSION', 'POLICY_VIOLATION'].includes(cause.errorName)

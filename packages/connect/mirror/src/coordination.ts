@@ -1,6 +1,5 @@
 // What the three connectors have in common.
 import type { Admin } from '@samsa/client'
-import * as toolkit from '@samsa/client/toolkit'
 import { ConnectError } from '@samsa/connect'
 import type {
   ConnectorContext,
@@ -9,8 +8,8 @@ import type {
   RunningConnector,
   SourceOffset,
 } from '@samsa/connect'
+import { ensureTopic } from '@samsa/service-kit/topics'
 import { Flow } from './flow.ts'
-import { partitionCounts } from './reading.ts'
 
 const RETRY_MS = 5000
 const MIN_INTERVAL_MS = 50
@@ -107,11 +106,10 @@ export async function createInternalTopic(
   name: string,
   replicationFactor: number,
 ): Promise<void> {
-  if ((await partitionCounts(admin, [name])).has(name)) return
-  const topic = { name, partitions: 1, replicationFactor, configs: { 'cleanup.policy': 'compact' } }
-  await toolkit.createMissingTopic(
-    admin,
-    topic,
+  await ensureTopic(
+    admin.cluster,
+    name,
+    () => ({ partitions: 1, replicationFactor, configs: { 'cleanup.policy': 'compact' } }),
     (cause) => new ConnectError(`Creating the topic ${name} failed: ${cause.message}`, { cause }),
   )
 }

@@ -141,8 +141,8 @@ export class Lease {
       now !== undefined &&
       before !== undefined &&
       Math.max(now.timeMs, now.previousTimeMs) <= before.timeMs + durationMs
-    const isValid =
-      now !== undefined && this.#topic.id === topicId && (ticket === undefined || hasLasted)
+    const isSameTopic = topicId === undefined || topicId === this.#topic.id
+    const isValid = now !== undefined && isSameTopic && (ticket === undefined || hasLasted)
     this.#claim = { ...this.#claim, ticket: isValid ? (ticket ?? now.offset) : undefined }
     this.#usableUntilMs = isValid ? startMs + durationMs * USABLE_SHARE : 0
     return isValid

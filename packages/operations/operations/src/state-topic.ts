@@ -1,8 +1,7 @@
-import { Admin, KafkaClientError, offsetsFor, PartitionReader, Producer } from '@samsa/client'
-import type { Cluster, FetchedRecords } from '@samsa/client'
-import * as toolkit from '@samsa/client/toolkit'
-import { sleep } from '@samsa/ports'
-import { Sequence, unlessThrown } from '@samsa/stdx'
+import { Producer } from '@samsa/client'
+import type { Cluster } from '@samsa/client'
+import { ensureTopic, requireTopicConfigs, TopicLog } from '@samsa/service-kit/topics'
+import { unlessThrown } from '@samsa/stdx'
 
 export interface StateEntry {
   /** Parsed JSON. */
@@ -14,13 +13,8 @@ export interface StateEntry {
   readonly previousTimeMs: number
 }
 
-const CONFIGS = {
-  'cleanup.policy': 'compact',
-  'message.timestamp.type': 'LogAppendTime',
-  'segment.bytes': `${4 * 1024 * 1024}`,
-}
+const REQUIRED_CONFIGS = { 'cleanup.policy': 'compact', 'message.timestamp.type': 'LogAppendTime' }
 const TIMEOUT_MS = 30_000
-const RETRY_MS = 100
 const text = new TextDecoder()
 
 /**
@@ -32,19 +26,32 @@ export class StateTopic {
   readonly name: string
   readonly #configs: Readonly<Record<string, string>>
   readonly #entries = new Map<string, StateEntry>()
-  readonly #reader: PartitionReader
-  #topicId: string | undefined
-  #nextOffset: number | undefined
+  readonly #log: TopicLog
   #latestTimeMs = 0
-  readonly #reads = new Sequence()
   #producer: Producer | undefined
 
   /** `configs` are added to those of a new topic. */
   constructor(cluster: Cluster, name: string, configs: Readonly<Record<string, string>> = {}) {
-    this.#configs = { ...CONFIGS, ...configs }
+    this.#configs = { ...REQUIRED_CONFIGS, 'segment.bytes': `${4 * 1024 * 1024}`, ...configs }
     this.cluster = cluster
     this.name = name
-    this.#reader = new PartitionReader(cluster, { maxWaitMs: RETRY_MS })
+    this.#log = new TopicLog(cluster, {
+      topic: name,
+      stalledMs: TIMEOUT_MS,
+      apply: ({ key, value: json, offset, timestamp: timeMs }) => {
+        const id = text.decode(key ?? undefined)
+        // A record of another program counts as a deletion.
+        const value: unknown = json && unlessThrown(() => JSON.parse(text.decode(json)))
+        if (value === undefined || value === null) this.#entries.delete(id)
+        else this.#entries.set(id, { value, offset, timeMs, previousTimeMs: this.#latestTimeMs })
+        this.#latestTimeMs = Math.max(this.#latestTimeMs, timeMs)
+      },
+      onLost: () => {
+        this.#entries.clear()
+        this.#latestTimeMs = 0
+        return 'restart'
+      },
+    })
   }
 
   /** The entries as of the last `read` or `write`. */
@@ -54,7 +61,7 @@ export class StateTopic {
 
   /** The topic id as of the last `read`. It changes if the topic is deleted and created again. */
   get id(): string | undefined {
-    return this.#topicId
+    return this.#log.topicId
   }
 
   /** The latest time of any record that was read, by the broker's clock. */
@@ -67,31 +74,18 @@ export class StateTopic {
    * has other settings.
    */
   async create(): Promise<void> {
-    const admin = new Admin(this.cluster)
-    const { name } = this
-    if (!(await this.#exists())) {
-      const replicationFactor = Math.min(3, (await admin.describeCluster()).nodes.length)
-      await toolkit.createMissingTopic(admin, {
-        name,
-        partitions: 1,
-        replicationFactor,
-        configs: this.#configs,
-      })
-      return await this.#untilKnown()
-    }
-    const [configs] = (await admin.describeConfigs([{ type: 'TOPIC', name }])).values()
-    // The check is skipped for a user without DescribeConfigs.
-    if (!Array.isArray(configs)) return
-    for (const key of ['cleanup.policy', 'message.timestamp.type'] as const) {
-      if (configs.find((config) => config.name === key)?.value !== CONFIGS[key])
-        throw new Error(`The topic ${name} must have ${key}=${CONFIGS[key]}`)
-    }
+    const { cluster, name } = this
+    await ensureTopic(cluster, name, () => ({
+      partitions: 1,
+      replicationFactor: Math.min(3, cluster.brokers.size),
+      configs: this.#configs,
+    }))
+    await requireTopicConfigs(cluster, name, REQUIRED_CONFIGS, { ifReadable: true })
   }
 
   /** Reads to the end. If the topic does not exist, the entries stay as they are. */
   async read(): Promise<void> {
-    if (await this.#exists())
-      await this.#reach((await offsetsFor(this.cluster, this.name, [0], 'latest')).get(0) ?? 0)
+    await this.#log.catchUp()
   }
 
   /**
@@ -110,82 +104,15 @@ export class StateTopic {
       ...timeouts,
     })
     const json = value === undefined ? null : JSON.stringify(value)
-    const { offset } = await this.#producer.send({
-      topic: this.name,
-      partition: 0,
-      key,
-      value: json,
-    })
-    await this.#reach(offset + 1)
+    const producer = this.#producer
+    await this.#log.write(async () => [
+      await producer.send({ topic: this.name, partition: 0, key, value: json }),
+    ])
   }
 
   /** Leaves the cluster open. */
   async close(): Promise<void> {
     await this.#producer?.close({ timeoutMs: 0 }).catch(() => undefined)
     this.#producer = undefined
-  }
-
-  async #exists(): Promise<boolean> {
-    const found = (await new Admin(this.cluster).describeTopics([this.name])).get(this.name)
-    if (KafkaClientError.is(found, 'UNKNOWN_TOPIC_OR_PARTITION')) return false
-    if (KafkaClientError.is(found, 'TOPIC_AUTHORIZATION_FAILED'))
-      throw new KafkaClientError(found.code, `Not authorized to access the topic ${this.name}`)
-    if (found instanceof Error) throw found
-    if (found?.topicId !== this.#topicId)
-      await this.#reads.run(() => this.#beginWith(found?.topicId))
-    return true
-  }
-
-  /** A topic that was deleted and created again has other records at the same offsets. */
-  #beginWith(topicId: string | undefined): void {
-    if (this.#topicId !== undefined && this.#topicId !== topicId) {
-      this.cluster.forget(this.name)
-      this.#entries.clear()
-      this.#nextOffset = undefined
-      this.#latestTimeMs = 0
-    }
-    this.#topicId = topicId
-  }
-
-  #reach(endOffset: number): Promise<void> {
-    return this.#reads.run(async () => {
-      const range = {
-        topic: this.name,
-        partition: 0,
-        offset: this.#nextOffset ?? ('earliest' as const),
-        endOffset,
-      }
-      for await (const fetched of this.#reader.read([range], TIMEOUT_MS)) this.#apply(fetched)
-    })
-  }
-
-  #apply(fetched: FetchedRecords): void {
-    this.#nextOffset = fetched.nextOffset
-    for (const { key, value, offset, timestamp: timeMs } of fetched.records()) {
-      const name = text.decode(key ?? undefined)
-      // A record of another program counts as a deletion.
-      const parsed: unknown = value && unlessThrown(() => JSON.parse(text.decode(value)))
-      if (parsed === undefined || parsed === null) this.#entries.delete(name)
-      else
-        this.#entries.set(name, {
-          value: parsed,
-          offset,
-          timeMs,
-          previousTimeMs: this.#latestTimeMs,
-        })
-      this.#latestTimeMs = Math.max(this.#latestTimeMs, timeMs)
-    }
-  }
-
-  /** A broker may not know a new topic yet. */
-  async #untilKnown(): Promise<void> {
-    const { clock } = this.cluster.world
-    for (
-      const endMs = clock.monotonicMs() + TIMEOUT_MS;
-      !(await this.#exists());
-      await sleep(clock, RETRY_MS)
-    )
-      if (clock.monotonicMs() > endMs)
-        throw new Error(`The topic ${this.name} could not be read within ${TIMEOUT_MS / 1000} s`)
   }
 }

@@ -1,7 +1,6 @@
 // The switch of a topic, and the topics that its delayed delivery needs.
 import { Admin, KafkaClientError, offsetsFor } from '@samsa/client'
 import type { Cluster, NewTopic, TopicMetadata } from '@samsa/client'
-import * as toolkit from '@samsa/client/toolkit'
 import {
   DELAY_STATE_TOPIC,
   DELAYED_DELIVERY_PREFIX,
@@ -9,6 +8,7 @@ import {
   queueOf,
   rejectedTopicOf,
 } from '@samsa/config'
+import { ensureTopic } from '@samsa/service-kit/topics'
 
 export const STATE_TOPIC = DELAY_STATE_TOPIC
 const ALL_BROKERS = { type: 'BROKER', name: '' } as const
@@ -158,13 +158,7 @@ async function createIfMissing(
   name: string,
   shape: () => Shape | Promise<Shape>,
 ): Promise<TopicMetadata> {
-  try {
-    return await cluster.topic(name)
-  } catch (error) {
-    if (!KafkaClientError.is(error, 'UNKNOWN_TOPIC_OR_PARTITION')) throw error
-  }
-  await toolkit.createMissingTopic(new Admin(cluster), { name, ...(await shape()) })
-  return await cluster.retrying(`the new topic ${name}`, () => cluster.topic(name))
+  return cluster.known(name) ?? (await ensureTopic(cluster, name, shape))
 }
 
 async function fetchReplicationFactor(cluster: Cluster, topic: string): Promise<number> {

@@ -27,6 +27,7 @@ import type {
 } from '@samsa/http'
 import { throttledLogger } from '@samsa/ports'
 import type { Clock, Connection, ConnectionHandler, Logger } from '@samsa/ports'
+import { inSlices } from '@samsa/service-kit/topics'
 import { errors } from './errors.ts'
 import { Forwarding } from './forwarding.ts'
 import { RegistryMetrics } from './metrics.ts'
@@ -44,8 +45,6 @@ import { Catalog } from './state/catalog.ts'
 import { Election } from './store/election.ts'
 import { LogReader } from './store/log-reader.ts'
 import { LogWriter } from './store/log-writer.ts'
-import { prepareTopic } from './store/schemas-topic.ts'
-import { inSlices } from './slices.ts'
 
 type Client = Partial<Asserted> & { readonly permissions: Permissions }
 
@@ -101,9 +100,10 @@ export class Registry implements AsyncDisposable {
     this.#server = new HttpServer(this.#clock, this.#createApp(), options.httpLimits)
 
     const loaded = Promise.withResolvers<void>()
-    const running = prepareTopic(cluster, options).then(() =>
-      Promise.all([this.#reader.run(loaded.resolve), loaded.promise.then(() => election.run())]),
-    )
+    const running = Promise.all([
+      this.#reader.run(loaded.resolve),
+      loaded.promise.then(() => election.run()),
+    ])
     this.ready = Promise.race([loaded.promise, running]).then(() => {
       if (this.#state === 'loading') this.#state = 'ready'
     })
@@ -124,7 +124,8 @@ export class Registry implements AsyncDisposable {
   async close(): Promise<void> {
     this.#state = 'closed'
     this.#server.close()
-    await Promise.all([this.#election.close(), this.#writer.close(), this.#reader.close()])
+    this.#reader.close()
+    await Promise.all([this.#election.close(), this.#writer.close()])
     await this.#cluster.close()
   }
 

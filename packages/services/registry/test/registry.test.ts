@@ -202,7 +202,7 @@ test('a topic that could lose schemas or their order is rejected', () =>
     for (const { name, partitions } of topics)
       await assert.rejects(
         startRegistry({ ...shared.optionsFor(client.world, client.host), topic: name }),
-        partitions ? /2 partitions/ : /retention would delete/,
+        partitions ? /2 partitions/ : /must have cleanup.policy=compact/,
       )
   }))
 

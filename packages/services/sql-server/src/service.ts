@@ -65,9 +65,11 @@ export function startSqlService(host: SqlHost): HttpService {
 
 function startComponents(environment: Environment): Context {
   const { settings, own, logger } = environment
-  const commands = new CommandLog(`${settings.prefix}commands`, own, logger)
+  const commands = new CommandLog(`${settings.prefix}commands`, own, logger, (): void =>
+    queries.update(),
+  )
   const queries = new PersistentQueries(environment, commands.state)
-  void commands.follow(() => queries.update())
+  void commands.follow()
   return {
     ...environment,
     commands,

@@ -43,6 +43,20 @@ describe('the SQL server', { concurrency: true }, () => {
     assert.match(await sql.failure('INSERT INTO ids VALUES (1, 1);'), /KEY_FORMAT='AVRO'/)
   })
 
+  test('the command topic must keep its records, and its loss stops all statements', async () => {
+    await using sql = await startServer(kafka, { 'service.id': 'lost' })
+    const topic = '_samsa-sql-lostcommands'
+    await kafka.createTopic(topic)
+    assert.match(await sql.failure(stream('lost')), /^503 .*must have retention.ms=-1/)
+    await kafka.deleteTopic(topic)
+    await sql.run(stream('lost'))
+    await kafka.deleteTopic(topic)
+    assert.match(await sql.failure('SHOW STREAMS;'), /^503 .*deleted. Restart/)
+    await kafka.createTopic(topic)
+    await kafka.produce(topic, [{ value: '{}' }, { value: '{}' }])
+    assert.match(await sql.failure('SHOW STREAMS;'), /^503 .*created again. Restart/)
+  })
+
   test('a request with a wrong statement changes nothing', async () => {
     const settings = { 'service.id': 'whole', 'schema.registry.url': kafka.registryUrl }
     await using sql = await startServer(kafka, settings)

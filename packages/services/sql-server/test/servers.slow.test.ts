@@ -34,6 +34,8 @@ before(async () => {
   kafka = running.use(await startKafka({ brokers: 3 }))
   one = running.use(await startServer(kafka, {}))
   other = running.use(await startServer(kafka, {}))
+  // Retention would delete the records of 1970 at its first check.
+  await kafka.createTopic('events', { partitions: 4, configs: { 'retention.ms': '-1' } })
   await one.run(
     `CREATE STREAM events (k INT) WITH (KAFKA_TOPIC='events', PARTITIONS=4, FORMAT='JSON');`,
   )

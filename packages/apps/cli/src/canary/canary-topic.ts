@@ -1,8 +1,8 @@
 // The canary's topic has a partition for each broker, which that broker leads.
 import { KafkaClientError } from '@samsa/client'
 import type { Admin } from '@samsa/client'
-import * as toolkit from '@samsa/client/toolkit'
 import { isRejection } from '@samsa/operations'
+import { createMissingTopic } from '@samsa/service-kit/topics'
 
 export interface CanaryBroker {
   readonly id: number
@@ -36,7 +36,7 @@ export async function arrangeTopic(
     const assignments = new Map(
       running.map((id, partition) => [partition, replicasFor(id, running)]),
     )
-    await toolkit.createMissingTopic(admin, { name: topic, assignments, configs: CONFIGS })
+    await createMissingTopic(admin, { name: topic, assignments, configs: CONFIGS })
     return { partitions: [], idle: [] }
   }
   if (described instanceof Error) throw described

@@ -311,17 +311,3 @@ async function whileThrottled<T>(
   }
   return outcomes
 }
-
-/**
- * Creates a topic that a service needs. It is no error if the topic exists, because another
- * instance may have been quicker. Throws the cluster's rejection, or what `explain` makes of it.
- */
-export async function createMissingTopic(
-  admin: { createTopics(topics: NewTopic[]): Promise<ReadonlyMap<string, unknown>> },
-  topic: NewTopic,
-  explain = (rejection: Error) => rejection,
-): Promise<void> {
-  const result = (await admin.createTopics([topic])).get(topic.name)
-  if (result instanceof Error && !KafkaClientError.is(result, 'TOPIC_ALREADY_EXISTS'))
-    throw explain(result)
-}

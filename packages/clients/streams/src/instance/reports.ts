@@ -1,6 +1,7 @@
 import { partitionKey } from '@samsa/client'
 import type { Kafka, Metric, Producer } from '@samsa/client'
 import * as toolkit from '@samsa/client/toolkit'
+import { createMissingTopic } from '@samsa/service-kit/topics'
 
 import { existingTopics } from '../group/topic-setup.ts'
 import type { Application } from '../runtime/application.ts'
@@ -107,7 +108,7 @@ export class Reporter {
         replicationFactor: this.#app.config.replicationFactor,
         configs: TOPIC_CONFIG,
       }
-      await toolkit.createMissingTopic(admin, topic)
+      await createMissingTopic(admin, topic)
     }
     signal.throwIfAborted()
     return this.#clients.producer(false)

@@ -1,10 +1,10 @@
+import type { NewTopic } from '@samsa/client'
 import { wholeMatch } from '@samsa/values'
 import { parseSettings, setting, withPrefix } from '../api/settings.ts'
 import type { Properties } from '../api/settings.ts'
 import { aliasesAt } from '../config/plugin-validation.ts'
 import { matching } from '../config/worker-config.ts'
 import { positiveOrDefault } from '../config/worker-settings.ts'
-import type { TopicSpec } from '../storage/topics.ts'
 
 const RULE_KEYS = ['include', 'exclude', 'partitions', 'replication.factor']
 
@@ -14,7 +14,7 @@ const RULE_KEYS = ['include', 'exclude', 'partitions', 'replication.factor']
  */
 export function parseTopicCreation(
   properties: Properties,
-): ((name: string) => TopicSpec) | undefined {
+): ((name: string) => NewTopic) | undefined {
   if (!Object.keys(properties).some((key) => key.startsWith('topic.creation.'))) return undefined
   const fallback = parseSpec(properties, 'default')
   const groups = aliasesAt(properties, 'topic.creation.groups')
@@ -41,8 +41,8 @@ export function parseTopicCreation(
 function parseSpec(
   properties: Properties,
   group: string,
-  fallback?: Omit<TopicSpec, 'name'>,
-): Omit<TopicSpec, 'name'> {
+  fallback?: Omit<NewTopic, 'name'>,
+): Omit<NewTopic, 'name'> {
   const prefix = `topic.creation.${group}.`
   const count = (key: string, initial: number | undefined): number => {
     const described = { ...setting.int({ valid: positiveOrDefault, doc: '' }), default: initial }

@@ -1,5 +1,5 @@
 import type { Kafka, Producer } from '@samsa/client'
-import type { Clock, Logger } from '@samsa/ports'
+import type { Logger } from '@samsa/ports'
 import { parseSettings, withPrefix } from '../api/settings.ts'
 import type { Properties } from '../api/settings.ts'
 import { matching } from '../config/worker-config.ts'
@@ -11,15 +11,15 @@ import { ConnectorOffsets, OffsetState } from './offset-state.ts'
 import { openLocalLog } from './state-log.ts'
 import type { Apply, Entry, StateLog } from './state-log.ts'
 import { StatusState } from './status-state.ts'
-import { recordsOf, TopicLog } from './topic-log.ts'
-import type { TopicLogOptions } from './topic-log.ts'
+import { recordsOf, TopicStateLog } from './topic-state-log.ts'
+import type { TopicStateOptions } from './topic-state-log.ts'
 
 type Subject = 'config' | 'offset' | 'status'
 
 interface Dependencies {
   readonly config: WorkerConfig
   readonly kafka: Kafka
-  readonly clock: Clock
+  readonly openKafka: (properties: Properties) => Kafka
   readonly log: Logger
 }
 
@@ -30,6 +30,8 @@ export class Stores {
   readonly #offsets = new OffsetState()
   readonly #dependencies: Dependencies
   readonly #logs = new Map<Subject, StateLog>()
+  /** Also those of connectors. */
+  readonly #topicLogs = new Set<StateLog>()
   /** The leader's transactional producer for the config topic. */
   #leaderProducer: Producer | undefined
 
@@ -91,7 +93,7 @@ export class Stores {
   async appendAsLeader(entries: readonly Entry[]): Promise<void> {
     const log = this.log('config')
     const producer = this.#leaderProducer
-    if (producer === undefined || !(log instanceof TopicLog)) return await log.append(entries)
+    if (producer === undefined || !(log instanceof TopicStateLog)) return await log.append(entries)
     await this.#orResign(
       producer.transaction(() => producer.sendBatch(log.topic, recordsOf(entries))),
     )
@@ -123,7 +125,7 @@ export class Stores {
     if (distributed === undefined || isShared) return new ConnectorOffsets(connector, shared)
     const state = new OffsetState()
     const options = this.#topicOptions('offset', distributed)
-    const log = await TopicLog.open(
+    const log = await TopicStateLog.open(
       { ...options, topic: { ...options.topic, name }, clientProperties },
       state.apply,
     )
@@ -131,7 +133,8 @@ export class Stores {
   }
 
   async close(): Promise<void> {
-    await Promise.all([this.resign(), ...Array.from(this.#logs.values(), (log) => log.close())])
+    const logs = new Set([...this.#logs.values(), ...this.#topicLogs])
+    await Promise.all([this.resign(), ...Array.from(logs, (log) => log.close())])
   }
 
   async #open(subject: Subject, apply: Apply): Promise<void> {
@@ -144,7 +147,7 @@ export class Stores {
       this.#logs.set(subject, await openLocalLog(apply, path))
       return
     }
-    const log = await TopicLog.open(this.#topicOptions(subject, distributed), apply)
+    const log = await TopicStateLog.open(this.#topicOptions(subject, distributed), apply)
     this.#logs.set(subject, log)
     if (subject === 'config' && log.partitionCount !== 1)
       throw new ConnectError(
@@ -152,7 +155,7 @@ export class Stores {
       )
   }
 
-  #topicOptions(subject: Subject, distributed: DistributedConfig): TopicLogOptions {
+  #topicOptions(subject: Subject, distributed: DistributedConfig): TopicStateOptions {
     const { properties, connection } = this.#dependencies.config
     const topic = {
       name: distributed[`${subject}.storage.topic`],
@@ -169,6 +172,7 @@ export class Stores {
     })
     return {
       ...this.#dependencies,
+      openLogs: this.#topicLogs,
       topic,
       clientProperties,
       mayCreate: distributed['internal.topics.automatic.creation.enable'],

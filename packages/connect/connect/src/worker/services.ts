@@ -1,9 +1,10 @@
 import { resolve as absolutePath } from 'node:path'
 import { Kafka } from '@samsa/client'
-import type { Admin } from '@samsa/client'
+import type { Admin, NewTopic } from '@samsa/client'
 import { createNodeWorld } from '@samsa/node-runtime'
 import { Conditions } from '@samsa/ports'
 import type { Logger, LoggerLevels, World } from '@samsa/ports'
+import { ensureTopic } from '@samsa/service-kit/topics'
 import { redactText } from '@samsa/stdx'
 import type { PluginContext } from '../api/connector.ts'
 import type { Properties } from '../api/settings.ts'
@@ -16,8 +17,7 @@ import type { Installed } from '../plugins/catalog.ts'
 import type { Connector } from '../plugins/plugin.ts'
 import type { ConnectorOffsets } from '../storage/offset-state.ts'
 import { Stores } from '../storage/stores.ts'
-import { createIfMissing } from '../storage/topics.ts'
-import type { TopicSpec } from '../storage/topics.ts'
+import { creationError } from '../storage/topic-state-log.ts'
 import { sleepUntilAbort, within } from '../task/waiting.ts'
 import { ConnectorAccess } from './connector-access.ts'
 import { inPluginScope } from './plugin-scope.ts'
@@ -62,11 +62,14 @@ export class Services {
       (name) => this.stores.configs.connectors.get(name)?.config,
     )
     this.logs = new WorkerLogs(logging, clock, this.secrets)
-    this.kafka = new Kafka({
-      ...(world && { world }),
-      logger: logging.logger('samsa.connect.client'),
-    })
-    this.stores = new Stores({ config, clock, kafka: this.kafka, log: this.log })
+    const openKafka = (properties: Properties): Kafka =>
+      new Kafka({
+        ...properties,
+        ...(world && { world }),
+        logger: logging.logger('samsa.connect.client'),
+      })
+    this.kafka = openKafka({})
+    this.stores = new Stores({ config, openKafka, kafka: this.kafka, log: this.log })
     this.sharedThreads = new SharedThreads(clock, config.values['task.shared.threads'])
     this.changes = new Conditions(clock)
   }
@@ -105,11 +108,13 @@ export class Services {
   }
 
   /** Creates a topic for a connector, unless it exists. */
-  async createTopic(properties: Properties, topic: TopicSpec): Promise<void> {
+  async createTopic(properties: Properties, topic: NewTopic): Promise<void> {
     await using admin = this.createAdmin(properties)
-    await createIfMissing(admin, topic, () =>
-      this.createAccess(properties).check('admin', 'Create', 'Topic', topic.name),
-    )
+    const layout = async (): Promise<NewTopic> => {
+      await this.createAccess(properties).check('admin', 'Create', 'Topic', topic.name)
+      return topic
+    }
+    await ensureTopic(admin.cluster, topic.name, layout, creationError(topic))
   }
 
   /** The offsets of a source connector. The caller disposes them. */

@@ -1,6 +1,6 @@
 import { Admin, Producer } from '@samsa/client'
 import type { Cluster } from '@samsa/client'
-import * as toolkit from '@samsa/client/toolkit'
+import { createMissingTopic } from '@samsa/service-kit/topics'
 import { TopicTail } from '../collect/topic-tail.ts'
 import type { TopicWatch } from '../collect/topic-watch.ts'
 import type { Silence } from '../reports.ts'
@@ -99,6 +99,6 @@ export class AlertStore {
       replicationFactor,
       configs: { 'cleanup.policy': 'compact' },
     }
-    await toolkit.createMissingTopic(new Admin(this.#cluster), topic)
+    await createMissingTopic(new Admin(this.#cluster), topic)
   }
 }

@@ -1,74 +1,70 @@
-import { Cluster, offsetsFor, PartitionReader } from '@samsa/client'
-import type { ClusterOptions } from '@samsa/client'
-import { Conditions } from '@samsa/ports'
+import { isRetriable, KafkaTimeoutError } from '@samsa/client'
+import type { Cluster, RecordMetadata } from '@samsa/client'
+import { endsWithin, retry } from '@samsa/ports'
 import type { Logger } from '@samsa/ports'
-import type { Record } from '@samsa/protocol'
+import type { BoundedRecord } from '@samsa/protocol'
+import { ensureTopic, requireTopicConfigs, StalledError, TopicLog } from '@samsa/service-kit/topics'
 import { messageOf } from '@samsa/stdx'
 import { errors } from '../errors.ts'
 import { TIMEOUT_MS } from '../options.ts'
+import type { RegistrySettings } from '../options.ts'
 import type { Catalog } from '../state/catalog.ts'
 import { decodeRecord, encodeKey } from '../state/records.ts'
-import { inSlices } from '../slices.ts'
 
-const FETCH_WAIT_MS = 2000
 /** A read gets a response from memory after this time, even if the cluster is away. */
 const CATCH_UP_MS = 1000
+const TOPIC_CONFIGS = { 'cleanup.policy': 'compact' }
+
+type Options = RegistrySettings & { readonly logger: Logger }
+
+const mayPass = (error: unknown): boolean =>
+  isRetriable(error) || error instanceof KafkaTimeoutError
 
 /** Applies the committed records of the topic to the catalog. */
 export class LogReader {
-  /** Fetches wait for records, so they have connections of their own. */
-  readonly #fetches: Cluster
   readonly #cluster: Cluster
-  readonly #topic: string
+  readonly #options: Options
   readonly #catalog: Catalog
-  readonly #logger: Logger
-  readonly #conditions: Conditions
+  readonly #log: TopicLog
   readonly #otherSpellings = new Map<string, Set<string>>()
-  #nextOffset = 0
-  /**
-   * The requests for the end offset: how many callers need, how many have begun and ended, and the
-   * last result.
-   */
-  readonly #probes = { wanted: 0, begun: 0, ended: 0, endOffset: 0 }
 
-  constructor(
-    cluster: Cluster,
-    catalog: Catalog,
-    options: { readonly cluster: ClusterOptions; readonly topic: string; readonly logger: Logger },
-  ) {
-    this.#fetches = new Cluster(options.cluster)
+  constructor(cluster: Cluster, catalog: Catalog, options: Options) {
     this.#cluster = cluster
-    this.#topic = options.topic
+    this.#options = options
     this.#catalog = catalog
-    this.#logger = options.logger
-    this.#conditions = new Conditions(cluster.world.clock)
+    this.#log = new TopicLog(cluster, {
+      topic: options.topic,
+      readCommitted: true,
+      stalledMs: TIMEOUT_MS,
+      apply: (record) => this.#apply(record),
+    })
   }
 
   /**
    * Reads until `close`, and calls `loaded` when it has the records that the topic had at the
-   * start. Rejects if the topic is lost.
+   * start. Rejects if the topic is lost, or could lose schemas or their order.
    */
   async run(loaded: () => void): Promise<void> {
-    const topic = this.#topic
-    const endOffset = await this.#endOffset()
-    const topicId = this.#cluster.lastKnown(topic)?.topicId
-    const reader = new PartitionReader(this.#fetches, {
-      readCommitted: true,
-      maxWaitMs: FETCH_WAIT_MS,
+    const cluster = this.#cluster
+    const { topic, replicationFactor } = this.#options
+    const { partitions } = await ensureTopic(cluster, topic, () => ({
+      partitions: 1,
+      replicationFactor: Math.min(replicationFactor, cluster.brokers.size),
+      configs: TOPIC_CONFIGS,
+    }))
+    await requireTopicConfigs(cluster, topic, TOPIC_CONFIGS)
+    if (partitions.length !== 1)
+      throw new Error(
+        `The topic ${topic} has ${partitions.length} partitions, but the registry needs exactly one`,
+      )
+    const following = this.#log.follow((error) => {
+      if (!mayPass(error)) throw error
     })
-    await reader.assign([{ topic, partition: 0, offset: 'earliest' }])
-    while (!this.#conditions.isClosed) {
-      this.#nextOffset = reader.position(topic, 0) ?? 0
-      this.#conditions.changed()
-      if (this.#nextOffset >= endOffset) loaded()
-      const fetched = await reader.poll()
-      if ((this.#fetches.lastKnown(topic)?.topicId ?? topicId) !== topicId)
-        throw new Error(`The topic ${topic} was deleted and created again`)
-      for (const partition of fetched)
-        await inSlices(this.#cluster.world.clock, partition.records(), (record) =>
-          this.#apply(record),
-        )
-    }
+    const loading = retry(cluster.world, { isRetriable: mayPass }, async () => {
+      if (!(await this.#log.catchUp()))
+        throw new KafkaTimeoutError(`The topic ${topic} is not known yet`)
+    })
+    await Promise.all([following, loading.then(loaded)])
   }
 
   /**
@@ -79,48 +75,23 @@ export class LogReader {
     return [key, ...(this.#otherSpellings.get(key) ?? [])]
   }
 
-  /** Resolves when the record at `offset` is applied. */
-  async reach(offset: number): Promise<void> {
-    if (await this.#conditions.until(() => this.#nextOffset > offset, TIMEOUT_MS)) return
-    throw errors.timeout(
-      `the registry has read ${this.#topic} up to offset ${this.#nextOffset}, and waits for ${offset}`,
-    )
+  /** Resolves when the records that `commit` writes are applied. */
+  async write(commit: () => Promise<RecordMetadata[]>): Promise<void> {
+    await this.#log.write(commit).catch((error: unknown) => {
+      throw error instanceof StalledError ? errors.timeout(error.message) : error
+    })
   }
 
-  /**
-   * Waits briefly for all writes that any node has acknowledged so far. Concurrent callers share a
-   * request.
-   */
+  /** Waits briefly for all writes that any node has acknowledged so far. */
   async catchUp(): Promise<void> {
-    const probes = this.#probes
-    const own = (probes.wanted = probes.begun + 1)
-    if (probes.begun === probes.ended) void this.#probe()
-    await this.#conditions.until(
-      () => probes.ended >= own && this.#nextOffset >= probes.endOffset,
-      CATCH_UP_MS,
-    )
+    await endsWithin(this.#cluster.world.clock, CATCH_UP_MS, this.#log.catchUp()).catch(() => {})
   }
 
-  async close(): Promise<void> {
-    this.#conditions.close()
-    await this.#fetches.close()
+  close(): void {
+    this.#log.close()
   }
 
-  async #probe(): Promise<void> {
-    const probes = this.#probes
-    while (probes.begun < probes.wanted) {
-      probes.begun++
-      probes.endOffset = await this.#endOffset().catch(() => probes.endOffset)
-      probes.ended++
-      this.#conditions.changed()
-    }
-  }
-
-  async #endOffset(): Promise<number> {
-    return (await offsetsFor(this.#cluster, this.#topic, [0], 'latest', 1)).get(0) ?? 0
-  }
-
-  #apply({ key, value, timestamp, offset }: Record): void {
+  #apply({ key, value, timestamp, offset }: BoundedRecord): void {
     try {
       const spelling = String(key)
       const record = decodeRecord({ key: spelling, value: value && String(value) }, timestamp)
@@ -130,8 +101,8 @@ export class LogReader {
       if (own !== spelling)
         this.#otherSpellings.set(own, new Set(this.#otherSpellings.get(own)).add(spelling))
     } catch (error) {
-      this.#logger.error('The registry skips an invalid record', {
-        topic: this.#topic,
+      this.#options.logger.error('The registry skips an invalid record', {
+        topic: this.#log.topic,
         offset,
         reason: messageOf(error),
       })

@@ -113,9 +113,11 @@ export class LogWriter {
     const outgoing = records.flatMap(({ key: own, value }) =>
       this.#reader.spellingsOf(own).map((key) => ({ topic, key, value })),
     )
-    const written = await producer.transaction(() => producer.sendAll(outgoing))
-    this.#committedAtMs = this.#cluster.world.clock.monotonicMs()
-    await this.#reader.reach(written.at(-1)?.offset ?? 0)
+    await this.#reader.write(async () => {
+      const written = await producer.transaction(() => producer.sendAll(outgoing))
+      this.#committedAtMs = this.#cluster.world.clock.monotonicMs()
+      return written
+    })
   }
 
   /**

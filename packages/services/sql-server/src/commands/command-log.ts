@@ -1,24 +1,26 @@
-import { KafkaClientError, offsetsFor, PartitionReader } from '@samsa/client'
+import { KafkaClientError } from '@samsa/client'
 import type { FetchedRecords } from '@samsa/client'
-import * as toolkit from '@samsa/client/toolkit'
 import { HttpError, rejectWith } from '@samsa/http'
-import { Conditions, throttledLogger } from '@samsa/ports'
+import { throttledLogger } from '@samsa/ports'
 import type { Logger } from '@samsa/ports'
 import { boundedRecords } from '@samsa/protocol'
+import type { BoundedRecord } from '@samsa/protocol'
+import { SetupError } from '@samsa/service-kit'
+import {
+  ensureTopic,
+  requireTopicConfigs,
+  StalledError,
+  TopicLog,
+  TopicLostError,
+} from '@samsa/service-kit/topics'
 import { messageOf } from '@samsa/stdx'
 import type { Clients } from '../access/clients.ts'
 import { awaitTopic } from '../topic-metadata.ts'
 import type { Announcement, Command } from './command.ts'
 import { SharedState } from './shared-state.ts'
 
-const RETRY_MS = 1000
 const CATCH_UP_MS = 15_000
-const TOPIC_CONFIG = {
-  'cleanup.policy': 'delete',
-  'retention.ms': '-1',
-  'retention.bytes': '-1',
-  'unclean.leader.election.enable': 'false',
-}
+const KEEP_ALL = { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'retention.bytes': '-1' }
 
 /** It is not known whether the command is in the topic. */
 export class UnknownOutcome extends HttpError {
@@ -37,51 +39,37 @@ export class CommandLog {
   skippedRecords = 0
   readonly #clients: Clients
   readonly #logger: Logger
-  readonly #progress: Conditions
-  #offset = 0
-  /** The topic is known to have the offsets before this one. */
-  #endOffset = 0
-  #topicId: string | undefined
+  readonly #log: TopicLog
+  #hasRecords = false
 
-  constructor(topic: string, clients: Clients, logger: Logger) {
-    const { clock } = clients.cluster.world
+  /** It calls `changed` whenever it has applied all records that there are. */
+  constructor(topic: string, clients: Clients, logger: Logger, changed: () => void) {
     this.topic = topic
     this.#clients = clients
-    this.#logger = throttledLogger(logger, clock)
-    this.#progress = new Conditions(clock)
+    this.#logger = throttledLogger(logger, clients.cluster.world.clock)
+    this.#log = new TopicLog(clients.cluster, {
+      topic,
+      stalledMs: CATCH_UP_MS,
+      decode: (fetched, fromOffset) => this.#decode(fetched, fromOffset),
+      apply: (record) => this.#apply(record),
+      onEnd: changed,
+      // Going on with an empty catalog would terminate every query and delete its state.
+      onLost: () => (this.#hasRecords ? 'stop' : 'restart'),
+    })
   }
 
-  /** Reads until `stop`. It calls `changed` whenever it has applied all records that there are. */
-  async follow(changed: () => void): Promise<void> {
-    const options = { checkCrcs: false, connection: 'commands', maxWaitMs: 2000 }
-    const reader = new PartitionReader(this.#clients.cluster, options)
-    while (!this.#progress.isClosed) {
-      try {
-        if ((await this.#readEnd()) === 0) {
-          // Some brokers may not know the new topic yet.
-          if (this.#endOffset > 0) await this.#progress.sleep(10)
-          else await this.#progress.until(() => this.#endOffset > 0, RETRY_MS)
-          continue
-        }
-        const offset = this.#offset === 0 ? 'earliest' : this.#offset
-        await reader.assign([{ topic: this.topic, partition: 0, offset }])
-        for (const fetched of await reader.poll()) {
-          this.#apply(fetched)
-          if (this.#offset >= fetched.highWatermark && !this.#progress.isClosed) changed()
-        }
-        this.#offset = reader.position(this.topic, 0) ?? this.#offset
-        this.#progress.changed()
-      } catch (error) {
-        if (this.#progress.isClosed) return
-        this.#logger.warn('Cannot read the command topic', { error: messageOf(error) })
-        await this.#progress.sleep(RETRY_MS)
-      }
-    }
+  /** Reads until `stop`. */
+  async follow(): Promise<void> {
+    const warn = (error: unknown): void =>
+      this.#logger.warn('Cannot read the command topic', { error: messageOf(error) })
+    await this.#log.follow(warn).catch(warn)
   }
 
   /** Resolves when the state has every change that any server has confirmed. */
   async catchUp(): Promise<void> {
-    await this.#reach(await this.#readEnd())
+    const hadRecords = this.#hasRecords
+    const exists = await this.#log.catchUp().catch(rethrow)
+    if (hadRecords && !exists) rethrow(new TopicLostError(this.topic, 'deleted'))
   }
 
   /**
@@ -105,72 +93,48 @@ export class CommandLog {
   }
 
   stop(): void {
-    this.#progress.close()
+    this.#log.close()
   }
 
   async #append(record: Command | Announcement): Promise<void> {
     const value = JSON.stringify(record)
-    const { offset } = await this.#clients.producer.send({ topic: this.topic, partition: 0, value })
-    await this.#reach(offset + 1)
-  }
-
-  async #reach(endOffset: number): Promise<void> {
-    this.#endOffset = Math.max(this.#endOffset, endOffset)
-    this.#progress.changed()
-    if (!(await this.#progress.until(() => this.#offset >= endOffset, CATCH_UP_MS)))
-      throw new HttpError(503, `The server has not read ${this.topic} to its end yet`, {
-        code: 50_301,
-      })
-  }
-
-  /** 0 while there is no topic. */
-  async #readEnd(): Promise<number> {
-    const { cluster } = this.#clients
-    const offsetBefore = this.#offset
-    const endOffset = await cluster.topic(this.topic).then(
-      async () => (await offsetsFor(cluster, this.topic, [0], 'latest')).get(0) ?? 0,
-      (error: unknown) => {
-        if (KafkaClientError.is(error, 'UNKNOWN_TOPIC_OR_PARTITION')) return 0
-        throw error
-      },
-    )
-    const topicId = cluster.lastKnown(this.topic)?.topicId
-    if (offsetBefore === 0) this.#topicId = topicId
-    // Going on with an empty catalog would terminate every query and delete its state.
-    if (endOffset < offsetBefore || (topicId ?? this.#topicId) !== (this.#topicId ??= topicId))
-      rejectWith(503, `The topic ${this.topic} was deleted or truncated. Restart the SQL servers`)
-    return endOffset
+    const { producer } = this.#clients
+    await this.#log
+      .write(async () => [await producer.send({ topic: this.topic, partition: 0, value })])
+      .catch(rethrow)
   }
 
   async #create(): Promise<void> {
-    if (this.#offset > 0) return
-    const { admin, cluster } = this.#clients
-    const { nodes } = await admin.describeCluster()
-    await toolkit.createMissingTopic(admin, {
-      name: this.topic,
+    if (this.#hasRecords) return
+    const { cluster } = this.#clients
+    await ensureTopic(cluster, this.topic, () => ({
       partitions: 1,
-      replicationFactor: Math.min(3, nodes.length),
-      configs: { ...TOPIC_CONFIG, 'min.insync.replicas': nodes.length < 3 ? '1' : '2' },
-    })
+      replicationFactor: Math.min(3, cluster.brokers.size),
+      configs: {
+        ...KEEP_ALL,
+        'unclean.leader.election.enable': 'false',
+        'min.insync.replicas': cluster.brokers.size < 3 ? '1' : '2',
+      },
+    }))
     await awaitTopic(cluster, this.topic, true)
+    await requireTopicConfigs(cluster, this.topic, KEEP_ALL, { ifReadable: true }).catch(rethrow)
   }
 
-  #apply(fetched: FetchedRecords): void {
+  *#decode(fetched: FetchedRecords, fromOffset: number): Generator<BoundedRecord> {
     for (const batch of fetched.batches()) {
       try {
         if (!batch.isCrcValid) throw new Error('Its checksum is wrong')
-        for (const { offset, value } of boundedRecords([batch], this.#offset))
-          this.#skipOnError(offset, () => this.state.apply(offset, value))
+        yield* boundedRecords([batch], fromOffset)
       } catch (error) {
         this.#skip(batch.baseOffset, error)
       }
     }
-    this.#offset = fetched.nextOffset
   }
 
-  #skipOnError(offset: number, apply: () => void): void {
+  #apply({ offset, value }: BoundedRecord): void {
+    this.#hasRecords = true
     try {
-      apply()
+      this.state.apply(offset, value)
     } catch (error) {
       this.#skip(offset, error)
     }
@@ -181,4 +145,10 @@ export class CommandLog {
     this.skippedRecords++
     this.#logger.error('A record of the command topic is skipped', { offset, reason })
   }
+}
+
+function rethrow(error: unknown): never {
+  if (error instanceof TopicLostError) rejectWith(503, `${error.message}. Restart the SQL servers`)
+  if (error instanceof SetupError) rejectWith(503, error.message)
+  throw error instanceof StalledError ? new HttpError(503, error.message, { code: 50_301 }) : error
 }

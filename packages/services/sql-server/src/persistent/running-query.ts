@@ -1,9 +1,9 @@
 import { hash } from 'node:crypto'
 import { KafkaClientError } from '@samsa/client'
-import * as toolkit from '@samsa/client/toolkit'
 import { HttpError } from '@samsa/http'
 import { TopicMasks } from '@samsa/masks'
 import { Conditions } from '@samsa/ports'
+import { createMissingTopic } from '@samsa/service-kit/topics'
 import { addressText, exponentialDelayMs, messageOf, sumOf } from '@samsa/stdx'
 import { buildTopology, planSources, tableStore } from '@samsa/streaming-sql'
 import type { PersistentQuery, QueryPlan, QueryRuntime } from '@samsa/streaming-sql'
@@ -250,7 +250,7 @@ export class RunningQuery {
     const streams = new KafkaStreams(buildTopology(plan, runtime), config)
     const replicationFactor = Number(config['replication.factor'] ?? -1)
     const name = deadLetterTopic(this.applicationId)
-    await toolkit.createMissingTopic(clients.admin, { name, partitions: 1, replicationFactor })
+    await createMissingTopic(clients.admin, { name, partitions: 1, replicationFactor })
     const store = tableStore(plan, runtime)
     const table = plan.sink ?? sources[0]
     const readCommitted = config['processing.guarantee'] === 'exactly_once_v2'

@@ -204,15 +204,19 @@ test('a write is pending until a slow peer takes it, and `end` sends it first', 
 })
 
 test('a peer that leaves unread writes closes even a paused connection', async (t) => {
-  const own = await (await listen(t)).open()
-  const releases: unknown[] = []
-  own.connection.pause()
-  own.connection.write([Buffer.alloc(24 * MIB)], (isDropped) => releases.push(isDropped))
-  own.client.write('held')
-  await sleep(100)
-  own.client.destroy()
-  await own.closed
-  assert.deepEqual(releases, [true])
+  const server = await listen(t)
+  // Before, while and after the thread gets the write.
+  for (const delayMs of [1, 2, 4, 6, 9, 12, 100]) {
+    const own = await server.open()
+    const releases: unknown[] = []
+    own.connection.pause()
+    own.connection.write([Buffer.alloc(24 * MIB)], (isDropped) => releases.push(isDropped))
+    own.client.write('held')
+    await sleep(delayMs)
+    own.client.destroy()
+    await own.closed
+    assert.deepEqual(releases, [true])
+  }
 })
 
 test('a thread resumes sessions of the loop, and gets new certificates', async (t) => {

@@ -121,11 +121,13 @@ export class ServedConnection implements ConnectionHandler {
 
   #write(part: OutgoingBytes, sent?: () => void): void {
     this.#writtenBytes += part.byteLength
+    const endBytes = this.#writtenBytes
     this.#connection.write([part], (isDropped) => {
       // The stream may still refer to bytes that were dropped.
       if (isDropped === true) this.#hasDropped = true
       else sent?.()
-      this.#reportProgress()
+      // Not by `pendingBytes`: the next writes may have failed and left it, and not have said so yet.
+      this.#reportProgress(endBytes)
     })
     this.#watchProgress()
   }
@@ -133,13 +135,12 @@ export class ServedConnection implements ConnectionHandler {
   #watchProgress(): void {
     this.#progressTimer ??= setTimeout(() => {
       this.#progressTimer = undefined
-      this.#reportProgress()
+      this.#reportProgress(this.#writtenBytes - this.#connection.pendingBytes)
       if (!this.#hasDropped && this.#reportedBytes < this.#writtenBytes) this.#watchProgress()
     }, PROGRESS_MS)
   }
 
-  #reportProgress(): void {
-    const sentBytes = this.#writtenBytes - this.#connection.pendingBytes
+  #reportProgress(sentBytes: number): void {
     if (this.#hasDropped || sentBytes <= this.#reportedBytes) return
     this.#reportedBytes = sentBytes
     const event = ['sent', this.#id, sentBytes] as const

@@ -61,8 +61,12 @@ function entryPoints(): string[] {
   return entries
 }
 
-/** The files of such a folder share processes: a group of packages, `scripts` or `tests`. */
+/**
+ * The files of such a folder share processes: a group of packages, `scripts` or `tests`. The slow
+ * files of `tests` mostly wait, so each runs beside the others, and its name lets it start first.
+ */
 function groupName(file: string): string {
+  if (/^tests\/.*\.slow\./.test(file)) return `0-${file.replaceAll('/', '-')}`
   return file.split('/', file.startsWith('packages/') ? 2 : 1).join('-')
 }
 

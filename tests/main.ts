@@ -1,6 +1,6 @@
 // The same scripts against Apache Kafka and Samsa: `node tests/main.ts [suite…] [--target
-// kafka|samsa|both] [--nodes 3] [--kafka 4.3.1] [--smoke | --light | --nightly] [--record]
-// [--excuse SUITE]… [--verbose] [--list]`.
+// kafka|samsa|both] [--nodes 3] [--kafka 4.3.1] [--smoke | --light | --nightly] [--recorded]
+// [--record] [--excuse SUITE]… [--verbose] [--list]`.
 import { parseArgs } from 'node:util'
 import { readBaseline, record, runTarget } from './harness/runner.ts'
 import type { SuiteResult } from './harness/runner.ts'
@@ -23,11 +23,13 @@ const { values, positionals } = parseArgs({
     nightly: { type: 'boolean', default: false },
     verbose: { type: 'boolean', default: false },
     light: { type: 'boolean', default: false },
+    recorded: { type: 'boolean', default: false },
     record: { type: 'boolean', default: false },
     list: { type: 'boolean', default: false },
   },
 })
-const usesRecording = values.light || values.record
+const isRecorded = values.light || values.recorded
+const usesRecording = isRecorded || values.record
 try {
   if (!['kafka', 'samsa', 'both'].includes(values.target))
     throw new Error('--target is kafka, samsa or both')
@@ -56,7 +58,7 @@ if (values.list) {
 const modes = {
   ...values,
   nodes: Number(values.nodes),
-  smoke: values.smoke || values.light || values.record,
+  smoke: values.smoke || usesRecording,
 }
 useNodes(modes.nodes)
 
@@ -82,7 +84,7 @@ const without = (
   })
 
 const chosen = modes.nodes > 1 ? without(named, 'with --nodes 3', whyNotOnThree) : named
-const only: Target | undefined = values.light
+const only: Target | undefined = isRecorded
   ? 'samsa'
   : values.record
     ? 'kafka'
@@ -105,5 +107,5 @@ if (values.record) record(results.get('kafka') ?? new Map())
 const compared = chosen.filter(({ name }) => whyNotOnKafka(name) === undefined)
 const kafka =
   results.get('kafka') ??
-  (values.light ? new Map<string, SuiteResult>() : readBaseline(compared, modes))
-process.exit(report(chosen, kafka, results.get('samsa'), values.light, values.excuse))
+  (isRecorded ? new Map<string, SuiteResult>() : readBaseline(compared, modes))
+process.exit(report(chosen, kafka, results.get('samsa'), isRecorded, values.excuse))

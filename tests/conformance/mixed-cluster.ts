@@ -68,11 +68,13 @@ function mixed(
     name,
     title: `${title}: each node is killed, partitions move off and onto Samsa`,
     ownNode: true,
-    async run({ target, log }) {
+    async run({ target, log, smoke }) {
       await using cluster = await Cluster.start(members(target), { settings, ...options })
       using load = await Load.start(cluster, log)
       await load.progress('the start')
-      for (const node of cluster.nodes) await killAndRestart(cluster, load, node)
+      for (const node of cluster.nodes.slice(smoke ? -2 : 0))
+        await killAndRestart(cluster, load, node)
+      if (smoke) return await load.verify()
       const brokers = cluster.brokers.map(({ id }) => id)
       for (const implementation of new Set(cluster.controllers.map((node) => node.target))) {
         await activate(cluster, load, implementation)

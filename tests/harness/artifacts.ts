@@ -37,6 +37,8 @@ const fetched = async (
 ): Promise<string> => {
   const dir = join(releaseCache(), folder)
   if (existsSync(dir) && readdirSync(dir).some((name) => jar.test(name))) return dir
+  await debianProgram('javac', 'default-jdk-headless')
+  await debianProgram('mvn', 'maven')
   const file = join(programsDir, 'java', pom)
   const args = [
     `-Dkafka.version=${version}`,
@@ -139,8 +141,6 @@ export const frameworkClassPath = (name: string): Promise<string> =>
 
 /** An older broker, its ZooKeeper, and our policy for new topics. */
 export const oldBrokerClassPath = async (version: string): Promise<string> => {
-  await debianProgram('javac', 'default-jdk-headless')
-  await debianProgram('mvn', 'maven')
   const jars = await fetched('old-broker/pom.xml', `old-broker-${version}-libs`, /^kafka_/, version)
   const source = join(programsDir, 'java/old-broker/HostedPolicy.java')
   if (olderThan(join(jars, 'HostedPolicy.class'), source))
@@ -227,6 +227,8 @@ export const pythonWith = async (
   const venv = join(cacheDir, `${name}-venv`)
   const list = join(venv, 'installed.txt')
   if (!existsSync(list) || readFileSync(list, 'utf8') !== packages.join()) {
+    const hasVenv = (await run('sh', ['-c', `${interpreter} -m ensurepip --version`])).code === 0
+    if (!hasVenv) await installFromDebian('python3-venv')
     await mustRun(interpreter, ['-m', 'venv', '--clear', venv], { timeoutMs: 600_000 })
     await mustRun(join(venv, 'bin/pip'), ['install', '-q', '--no-compile', ...packages], {
       timeoutMs: 600_000,

@@ -21,11 +21,13 @@ const TYPED_ROWS = [
 export const icebergExport = connectorSuite(
   'connect-iceberg',
   "The Iceberg sink on a folder, on MinIO and with Iceberg's REST catalog, with kills; PyIceberg, DuckDB and samsa sql read the tables",
-  async (pipeline) => {
+  async (pipeline, smoke) => {
+    const folder = { warehouse: join(pipeline.worker.dir, 'lake') }
+    if (smoke) return await types(pipeline, { folder })
     await using s3 = await S3Server.start()
     await using rest = await RestServer.start(s3)
     const lakes = {
-      folder: { warehouse: join(pipeline.worker.dir, 'lake') },
+      folder,
       s3: { warehouse: 's3://lake/plain', ...s3Properties(s3) },
       rest: rest.lake,
     }
@@ -76,7 +78,7 @@ async function types(pipeline: Pipeline, lakes: Readonly<Record<string, Lake>>):
     )
     const { rows, report } = await samsaSql(
       pipeline,
-      lakes['s3'] ?? {},
+      lakes['s3'] ?? lakes['folder'] ?? {},
       `select id from kafka.typed where ${filter}`,
     )
     log.equal(

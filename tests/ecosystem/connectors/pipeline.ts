@@ -84,13 +84,13 @@ export async function becomes(
 export function connectorSuite(
   name: string,
   title: string,
-  check: (pipeline: Pipeline) => Promise<void>,
+  check: (pipeline: Pipeline, smoke: boolean) => Promise<void>,
 ): Suite {
   return {
     name,
     title,
     ownNode: true,
-    async run({ log, nodes }) {
+    async run({ log, nodes, smoke }) {
       await using kafka = await startKafka({ brokers: nodes })
       const settings = {
         'key.converter': STRINGS,
@@ -98,7 +98,7 @@ export function connectorSuite(
         'offset.flush.interval.ms': '3000',
       }
       await using worker = await ConnectWorker.start('samsa', kafka.bootstrapServers, { settings })
-      await check({ kafka, worker, log }).catch((error: unknown) => {
+      await check({ kafka, worker, log }, smoke).catch((error: unknown) => {
         log.note(worker.output.slice(-3000))
         throw error
       })

@@ -30,7 +30,7 @@ export const linkSuite: Suite = {
   name: 'link',
   title: 'a secured Apache Kafka moves to Samsa with the same offsets, through kills on both sides',
   ownNode: true,
-  async run({ node, log }) {
+  async run({ node, log, smoke }) {
     await writeCertificates(node.dir)
     await using source = await startSecured('kafka', node.dir)
     await using target = await startSecured('samsa', node.dir)
@@ -41,7 +41,7 @@ export const linkSuite: Suite = {
     await move.create(schemas.registryUrl)
     const before = PROTOCOLS.map((protocol) => new Member(source.cluster, protocol))
     await load.progress('the creation of the link')
-    for (const { cluster } of [source, target])
+    for (const { cluster } of smoke ? [] : [source, target])
       for (const victim of [cluster.node(1), cluster.node(2)]) {
         await load.burst()
         await victim.kill()

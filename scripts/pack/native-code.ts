@@ -2,6 +2,7 @@
 // of a clone. An installed client has less, and each of its codecs must work all the same.
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
+import { once } from 'node:events'
 import { createRequire } from 'node:module'
 
 const [server = '', client = ''] = process.argv.slice(2)
@@ -20,6 +21,10 @@ for (const topic of ['gzip', 'snappy', 'lz4', 'zstd'] as const) {
   const [record] = await Array.fromAsync(consumer.records({ untilEnd: true }))
   assert.ok(record?.value === value, topic)
 }
+
+const warning = once(process, 'warning', { signal: AbortSignal.timeout(10_000) })
+kafka.producer({ compressionType: 'lz4', compressionLz4Level: 12 })
+assert.match(String(await warning), /lz4.level has no effect/)
 
 const loaded = Object.keys(requireIn(server).cache).filter((file) => file.endsWith('koffi.node'))
 assert.deepEqual(

@@ -3,6 +3,7 @@ import { channel } from 'node:diagnostics_channel'
 import { test } from 'node:test'
 import { startKafka } from '@samsa/testing'
 import type { TestKafka } from '@samsa/testing'
+import { until } from '@samsa/waits'
 import {
   AbortableTransactionError,
   Kafka,
@@ -330,6 +331,22 @@ test('a failed record fails the commit, and after an abort the producer can be u
     async (transaction) => await transaction.send({ topic: 't', value: 'second' }),
   )
   assert.deepEqual(await readValues(broker, 't', { isolation: 'read_committed' }), ['second'])
+})
+
+test('the error of a transaction that has timed out names the setting', async () => {
+  const config = { 'transaction.abort.timed.out.transaction.cleanup.interval.ms': 20 }
+  await using broker = await startKafka({ topics: ['t'], config })
+  await using kafka = new Kafka({ bootstrapServers: broker.bootstrapServers })
+  const producer = kafka.producer({ transactionalId: 'tx', transactionTimeoutMs: 300 })
+  const late = producer.transaction(async (transaction) => {
+    await transaction.send({ topic: 't', value: 'early' })
+    const admin = kafka.admin()
+    await until(
+      async () => (await admin.describeTransactions(['tx'])).one('tx').state === 'CompleteAbort',
+    )
+    await transaction.send({ topic: 't', value: 'late' })
+  })
+  await assert.rejects(late, /transaction\.timeout\.ms/)
 })
 
 test('a newer producer with the same transactional id fences the older one permanently', async () => {

@@ -1,8 +1,11 @@
+import { loadSystemCodec } from '@samsa/node-runtime'
 import type { BatchOptions } from '@samsa/protocol'
 import { ConfigError } from '@samsa/settings'
 import type { ValuesOf } from '@samsa/settings'
 import type { producerKeys } from '../configuration/producer-keys.ts'
 import type { PartitionPreference } from './batches/topic-queues.ts'
+
+const LZ4_FAST_LEVEL = 9
 
 export type ProducerValues = ValuesOf<typeof producerKeys>
 
@@ -76,6 +79,12 @@ export function readCompression(values: ProducerValues): BatchOptions {
     compressionLz4Level: lz4,
     compressionZstdLevel: zstd,
   } = values
+  const needsHighCompression = compression === 'lz4' && lz4 !== LZ4_FAST_LEVEL
+  if (needsHighCompression && loadSystemCodec('lz4Block') === undefined)
+    process.emitWarning(
+      'compression.lz4.level has no effect without liblz4 and the npm package koffi',
+      'SamsaConfigWarning',
+    )
   return compression === 'none' || compression === 'snappy'
     ? { compression }
     : { compression, compressionLevel: { gzip, lz4, zstd }[compression] }

@@ -16,6 +16,9 @@ import type { ProducerMeters } from './producer-meters.ts'
 import type { ProducerState } from './producer-state.ts'
 import { reasons, findRejectedRecords } from './rejected-records.ts'
 
+const ABORTED =
+  'The broker has aborted the transaction: it took longer than transaction.timeout.ms, or a newer producer has its transactional.id.'
+
 export interface SenderOptions {
   readonly acks: -1 | 0 | 1
   readonly maxInFlightPerNode: number
@@ -252,7 +255,7 @@ export class Sender {
     const identity = this.#state.identity()
     const batch = queue.mayFollow(identity) ? queue.take() : undefined
     if (batch === undefined) return undefined
-    if (this.#state.isIdempotent && identity !== undefined) queue.number(batch, identity)
+    if (this.#state.isIdempotent && identity !== undefined) queue.assignSequence(batch, identity)
     const isFirst = !batch.wasSent
     const records = batch.records(this.#state.isTransactional)
     if (isFirst) {
@@ -260,7 +263,7 @@ export class Sender {
       accelerate(batch.sizeBytes)
     }
     if (bytesBefore > 0 && bytesBefore + records.length > this.#options.maxRequestBytes) {
-      queue.giveBack(batch)
+      queue.undoTake(batch)
       return undefined
     }
     queue.sent(batch)
@@ -311,10 +314,8 @@ export class Sender {
     const isForgotten = errorCode === CODE.outOfOrder && queue.isOvertaken(batch)
     const isWritten = errorCode === 0 || errorCode === CODE.duplicate || isForgotten
     if (isWritten) {
-      queue.knownProducerId = batch.identity?.producerId
-      queue.writtenOffset = response.baseOffset
       // The offsets of these batches are not known.
-      for (const written of queue.takeWritten(batch)) {
+      for (const written of queue.acknowledge(batch, response.baseOffset)) {
         this.#options.meters.acknowledged += written.recordCount
         this.#settle(written, undefined, -1, -1)
       }
@@ -323,7 +324,8 @@ export class Sender {
       return
     }
     const error = errorByCode(errorCode)
-    const failure = new KafkaClientError(errorCode, response.errorMessage)
+    const isAborted = error.name === 'INVALID_PRODUCER_EPOCH' && this.#state.isTransactional
+    const failure = new KafkaClientError(errorCode, isAborted ? ABORTED : response.errorMessage)
     const needsMetadata =
       error.refreshMetadata &&
       !(errorCode === CODE.notLeader && (response.currentLeader?.leaderId ?? -1) >= 0)
@@ -334,8 +336,8 @@ export class Sender {
       if (queue.mustRenumber) return this.#return(batch)
       // An earlier batch of the partition has failed meanwhile and must be sent again before this
       // one.
-      if (queue.inFlight > 0 || queue.waitsBefore(batch)) return this.#putBack(batch)
-      if (queue.doubt(batch)) {
+      if (queue.inFlight > 0 || queue.waitsBefore(batch)) return this.#reenqueue(batch)
+      if (queue.holdInDoubt(batch)) {
         this.#busy.add(queue)
         return
       }
@@ -343,11 +345,11 @@ export class Sender {
       // again with a higher epoch.
       if (!this.#state.isTransactional) {
         queue.mustRenumber = true
-        return this.#putBack(batch)
+        return this.#reenqueue(batch)
       }
       if (batch.identity === undefined || !hasOutlivedRecords(batch, response))
         return this.#fail(batch, failure, true)
-      this.#putBack(batch)
+      this.#reenqueue(batch)
       return queue.renumber(batch.identity)
     }
     if (errorCode === CODE.tooLarge && batch.recordCount > 1) return this.#split(batch)
@@ -368,7 +370,7 @@ export class Sender {
     const parts = batch.split(Math.min(batchSizeBytes, Math.ceil(batch.sizeBytes / 2)), builders)
     this.#options.incomplete.split(batch, parts)
     this.#giveBuilder(batch)
-    for (const part of parts) batch.queue.putBack(part)
+    for (const part of parts) batch.queue.reenqueue(part)
     this.#busy.add(batch.queue)
   }
 
@@ -397,7 +399,7 @@ export class Sender {
    * Returns a batch to its queue that has not failed itself. It is sent again without a backoff.
    */
   #return(batch: ProducerBatch): void {
-    batch.queue.putBack(batch)
+    batch.queue.reenqueue(batch)
     this.#busy.add(batch.queue)
   }
 
@@ -415,18 +417,18 @@ export class Sender {
       batch.lastFailure = error
       if (resendAfterMs !== undefined && waitMs === undefined)
         this.#fail(batch, error, isOutcomeUnknown)
-      else this.#putBack(batch, waitMs)
+      else this.#reenqueue(batch, waitMs)
     }
   }
 
-  #putBack(batch: ProducerBatch, waitMs?: number): void {
+  #reenqueue(batch: ProducerBatch, waitMs?: number): void {
     const { clock, random } = this.#cluster.world
     this.#options.meters.retried(batch)
     batch.queue.notBeforeMs =
       clock.monotonicMs() +
       (waitMs ?? backoffMs(batch.failures, random, this.#cluster.retryBackoff))
     batch.failures++
-    batch.queue.putBack(batch)
+    batch.queue.reenqueue(batch)
     this.#busy.add(batch.queue)
   }
 

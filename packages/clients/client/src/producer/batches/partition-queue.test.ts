@@ -48,7 +48,7 @@ test('with any failures and retries, records are written once and in order', () 
           if (queue.waitsToSendAgain && queue.inFlight > 0) return
           const batch = queue.take()
           if (batch === undefined) return
-          queue.number(batch, IDENTITY)
+          queue.assignSequence(batch, IDENTITY)
           queue.sent(batch)
           flying.push(batch)
           const isNext = batch.baseSequence === log.length
@@ -58,7 +58,7 @@ test('with any failures and retries, records are written once and in order', () 
           for (const inFlight of flying.splice(0)) {
             queue.responded(inFlight)
             if (outcome !== 'written' || inFlight.baseSequence >= log.length)
-              queue.putBack(inFlight)
+              queue.reenqueue(inFlight)
           }
         }
         for (const [length, outcome] of turns) {
@@ -71,7 +71,7 @@ test('with any failures and retries, records are written once and in order', () 
           send('written')
           for (const inFlight of flying.splice(0)) {
             queue.responded(inFlight)
-            if (inFlight.baseSequence >= log.length) queue.putBack(inFlight)
+            if (inFlight.baseSequence >= log.length) queue.reenqueue(inFlight)
           }
         }
         assert.deepEqual(log, sent)
@@ -127,12 +127,12 @@ test('after a new epoch the waiting batches start at sequence 0', () => {
   const queue = createQueue(100)
   for (let added = 0; added < 3; added++) queue.add(null, Buffer.alloc(80), [], 1, 0, silent)
   const batches = [queue.take(), queue.take()].filter((batch) => batch !== undefined)
-  for (const batch of batches) queue.number(batch, IDENTITY)
+  for (const batch of batches) queue.assignSequence(batch, IDENTITY)
   for (const batch of batches) batch.records(false)
-  for (const batch of batches.toReversed()) queue.putBack(batch)
+  for (const batch of batches.toReversed()) queue.reenqueue(batch)
   queue.renumber({ producerId: 7, producerEpoch: 1 })
   const again = [queue.take(), queue.take(), queue.take()].filter((batch) => batch !== undefined)
-  for (const batch of again) queue.number(batch, { producerId: 7, producerEpoch: 1 })
+  for (const batch of again) queue.assignSequence(batch, { producerId: 7, producerEpoch: 1 })
   assert.deepEqual(
     again
       .map((batch) => new RecordBatch(batch.records(false)))
@@ -172,7 +172,7 @@ test('a batch is not sent again while another one of its partition is in flight'
   queue.add(null, Buffer.from('a'), [], 0, 0, silent, false)
   const batch = queue.take()
   assert.ok(batch !== undefined)
-  queue.putBack(batch)
+  queue.reenqueue(batch)
   queue.sent(batch)
   assert.equal(queue.readyAtMs(0), Infinity)
   queue.responded(batch)
@@ -181,7 +181,6 @@ test('a batch is not sent again while another one of its partition is in flight'
 
 test('at most four batches follow one that has no response yet, even if they have theirs', () => {
   const queue = createQueue(1)
-  queue.knownProducerId = IDENTITY.producerId
   const send = (): ProducerBatch => {
     queue.add(null, Buffer.from('v'), [], 0, 0, silent)
     const batch = queue.take()
@@ -189,6 +188,10 @@ test('at most four batches follow one that has no response yet, even if they hav
     queue.sent(batch)
     return batch
   }
+  const first = send()
+  queue.assignSequence(first, IDENTITY)
+  queue.responded(first)
+  queue.acknowledge(first, 0)
   const waiting = send()
   for (let count = 0; count < 4; count++) queue.responded(send())
   assert.equal(queue.mayFollow(IDENTITY), false)
@@ -202,15 +205,15 @@ test('a batch with an unknown outcome counts as written once a later one of its 
     queue.add(null, Buffer.from(value), [], 0, 0, silent)
     const batch = queue.take()
     assert.ok(batch !== undefined)
-    queue.number(batch, IDENTITY)
+    queue.assignSequence(batch, IDENTITY)
     return batch
   })
   assert.ok(first !== undefined && second !== undefined)
-  queue.takeWritten(second)
+  queue.acknowledge(second, 1)
   assert.equal(queue.isOvertaken(first), false)
   first.mayBeWritten = true
   assert.equal(queue.isOvertaken(first), true)
-  queue.putBack(first)
+  queue.reenqueue(first)
   queue.renumber({ ...IDENTITY, producerEpoch: 1 })
   assert.equal(queue.isOvertaken(first), false)
 })

@@ -44,8 +44,11 @@ export class PartitionQueue {
   readonly #options: QueueOptions
   #open: ProducerBatch | undefined
   readonly #closed: ProducerBatch[] = []
-  readonly #again: ProducerBatch[] = []
+  /** Batches that have failed, in the order in which they were opened. */
+  readonly #retries: ProducerBatch[] = []
   #batches = 0
+  /** The size of the last closed batch. */
+  #lastBytes = 256
   /** The compression ratio of the last batches. */
   #ratio = 1
   /** The batches in flight, oldest first, each with the number of sends before it. */
@@ -54,12 +57,15 @@ export class PartitionQueue {
   /** Of the newest batch that was acknowledged. */
   #writtenOrder = -1
   #writtenIdentity: ProducerIdentity | undefined
-  identity: ProducerIdentity | undefined
-  nextSequence = 0
+  /** Of the next sequence number. It lags behind the producer's until all batches are settled. */
+  #identity: ProducerIdentity | undefined
+  #nextSequence = 0
   /** The producer id with which the broker has accepted a batch. */
-  knownProducerId: number | undefined
+  #knownProducerId: number | undefined
   /** The base offset of the last acknowledged batch; -1 if it is not known. */
-  writtenOffset = -1
+  #writtenOffset = -1
+
+  // The sender sets these four.
   /** The end of the backoff after a failure. */
   notBeforeMs = 0
   /** Whether sequences must start again at 0, because a batch before these was lost. */
@@ -130,8 +136,6 @@ export class PartitionQueue {
     return builder.sizeInBytes - before
   }
 
-  #lastBytes = 256
-
   #estimate(bytes: number): number {
     return this.#options.isCompressed
       ? RECORD_BATCH_OVERHEAD + (bytes - RECORD_BATCH_OVERHEAD) * this.#ratio
@@ -152,6 +156,14 @@ export class PartitionQueue {
       ratio > this.#ratio ? Math.min(1, ratio) : Math.max(ratio, this.#ratio - 0.25 * this.#ratio)
   }
 
+  get identity(): ProducerIdentity | undefined {
+    return this.#identity
+  }
+
+  get writtenOffset(): number {
+    return this.#writtenOffset
+  }
+
   get inFlight(): number {
     return this.#flights.size
   }
@@ -169,7 +181,7 @@ export class PartitionQueue {
     return (
       this.#open === undefined &&
       this.#closed.length === 0 &&
-      this.#again.length === 0 &&
+      this.#retries.length === 0 &&
       this.inFlight === 0
     )
   }
@@ -177,7 +189,10 @@ export class PartitionQueue {
   /** The number of batches, including those in flight. */
   get size(): number {
     return (
-      this.#closed.length + this.#again.length + this.inFlight + (this.#open === undefined ? 0 : 1)
+      this.#closed.length +
+      this.#retries.length +
+      this.inFlight +
+      (this.#open === undefined ? 0 : 1)
     )
   }
 
@@ -189,7 +204,7 @@ export class PartitionQueue {
    * Whether a failed batch must be sent again. The batches after it must wait, to keep the order.
    */
   get waitsToSendAgain(): boolean {
-    return this.#again.length > 0
+    return this.#retries.length > 0
   }
 
   /** When the open batch was opened; undefined without one. */
@@ -199,7 +214,7 @@ export class PartitionQueue {
 
   /** When the next batch may be sent; Infinity if there is none. */
   readyAtMs(lingerMs: number): number {
-    if (this.#again.length > 0) return this.inFlight > 0 ? Infinity : this.notBeforeMs
+    if (this.#retries.length > 0) return this.inFlight > 0 ? Infinity : this.notBeforeMs
     if (this.#closed.length > 0) return this.notBeforeMs
     if (this.#open === undefined) return Infinity
     return Math.max(this.notBeforeMs, lingerMs === 0 ? 0 : this.#open.openedAtMs + lingerMs)
@@ -210,29 +225,29 @@ export class PartitionQueue {
    * is in flight, to keep the order.
    */
   take(): ProducerBatch | undefined {
-    const first = this.#again.findIndex((retry) => !retry.isDoubted)
-    const [again] = this.#again.splice(Math.max(0, first), 1)
+    const first = this.#retries.findIndex((retry) => !retry.isDoubted)
+    const [again] = this.#retries.splice(Math.max(0, first), 1)
     if (again !== undefined) return again
     if (this.#closed.length === 0) this.#close()
     return this.#closed.shift()
   }
 
   /** Returns a batch to the queue that `take` returned but that was not sent. */
-  giveBack(batch: ProducerBatch): void {
-    if (batch.wasSent) this.putBack(batch)
+  undoTake(batch: ProducerBatch): void {
+    if (batch.wasSent) this.reenqueue(batch)
     else this.#closed.unshift(batch)
   }
 
   /** Returns a batch to its place in the queue, to be sent again. */
-  putBack(batch: ProducerBatch): void {
-    const at = this.#again.findIndex((retry) => retry.order > batch.order)
-    if (at < 0) this.#again.push(batch)
-    else this.#again.splice(at, 0, batch)
+  reenqueue(batch: ProducerBatch): void {
+    const at = this.#retries.findIndex((retry) => retry.order > batch.order)
+    if (at < 0) this.#retries.push(batch)
+    else this.#retries.splice(at, 0, batch)
   }
 
   /** Whether an earlier batch has failed and must be sent again first. */
   waitsBefore(batch: ProducerBatch): boolean {
-    return this.#again.some((retry) => !retry.isDoubted && retry.order < batch.order)
+    return this.#retries.some((retry) => !retry.isDoubted && retry.order < batch.order)
   }
 
   /**
@@ -241,10 +256,10 @@ export class PartitionQueue {
    * this one is too. Returns true and keeps the batch while there is a later one to check;
    * otherwise there is a real gap.
    */
-  doubt(batch: ProducerBatch): boolean {
-    batch.isDoubted = this.#again.some((retry) => !retry.isDoubted && retry.order > batch.order)
-    if (batch.isDoubted) this.putBack(batch)
-    else for (const retry of this.#again) retry.isDoubted = false
+  holdInDoubt(batch: ProducerBatch): boolean {
+    batch.isDoubted = this.#retries.some((retry) => !retry.isDoubted && retry.order > batch.order)
+    if (batch.isDoubted) this.reenqueue(batch)
+    else for (const retry of this.#retries) retry.isDoubted = false
     return batch.isDoubted
   }
 
@@ -265,28 +280,30 @@ export class PartitionQueue {
    * A batch has been written. The batches before it whose outcome was in doubt are written too,
    * because the broker accepts no gaps. Removes and returns them.
    */
-  takeWritten(batch: ProducerBatch): ProducerBatch[] {
+  acknowledge(batch: ProducerBatch, baseOffset: number): ProducerBatch[] {
+    this.#knownProducerId = batch.identity?.producerId
+    this.#writtenOffset = baseOffset
     if (batch.order > this.#writtenOrder || batch.identity !== this.#writtenIdentity) {
       this.#writtenOrder = batch.order
       this.#writtenIdentity = batch.identity
     }
-    if (this.#again.length === 0) return []
-    const written = this.#again.filter((retry) => retry.isDoubted && retry.order < batch.order)
-    for (const retry of written) this.#again.splice(this.#again.indexOf(retry), 1)
+    if (this.#retries.length === 0) return []
+    const written = this.#retries.filter((retry) => retry.isDoubted && retry.order < batch.order)
+    for (const retry of written) this.#retries.splice(this.#retries.indexOf(retry), 1)
     return written
   }
 
   /** Assigns the sequence numbers of a batch when it is sent for the first time. */
-  number(batch: ProducerBatch, identity: ProducerIdentity): void {
+  assignSequence(batch: ProducerBatch, identity: ProducerIdentity): void {
     const isSettled = this.inFlight === 0 && !this.waitsToSendAgain && !batch.wasSent
-    if (isSettled && !isSame(this.identity, identity)) {
-      this.identity = identity
-      this.nextSequence = 0
+    if (isSettled && !isSame(this.#identity, identity)) {
+      this.#identity = identity
+      this.#nextSequence = 0
     }
     if (batch.identity !== undefined) return
-    batch.identity = this.identity ?? identity
-    batch.baseSequence = this.nextSequence
-    this.nextSequence = (this.nextSequence + batch.recordCount) % SEQUENCES
+    batch.identity = this.#identity ?? identity
+    batch.baseSequence = this.#nextSequence
+    this.#nextSequence = (this.#nextSequence + batch.recordCount) % SEQUENCES
   }
 
   /**
@@ -295,7 +312,7 @@ export class PartitionQueue {
    */
   reuseSequence(batch: ProducerBatch): void {
     if (this.#options.isTransactional && !batch.mayBeWritten)
-      this.nextSequence = Math.min(this.nextSequence, batch.baseSequence)
+      this.#nextSequence = Math.min(this.#nextSequence, batch.baseSequence)
   }
 
   /**
@@ -308,19 +325,21 @@ export class PartitionQueue {
   mayFollow(identity: ProducerIdentity | undefined): boolean {
     if (this.inFlight === 0 || identity === undefined) return true
     const oldest = this.#flights.values().next().value ?? 0
-    return this.knownProducerId === identity.producerId && this.#sends - oldest < REMEMBERED_BATCHES
+    return (
+      this.#knownProducerId === identity.producerId && this.#sends - oldest < REMEMBERED_BATCHES
+    )
   }
 
   /** Removes and returns all batches that are not in flight, so that they can be failed. */
   drain(): ProducerBatch[] {
     this.#close()
-    return [...this.#again.splice(0), ...this.#closed.splice(0)]
+    return [...this.#retries.splice(0), ...this.#closed.splice(0)]
   }
 
   /** Removes and returns the batches whose delivery timeout has passed, in order. */
   takeExpired(nowMs: number): ProducerBatch[] {
     const expired: ProducerBatch[] = []
-    for (const list of [this.#again, this.#closed]) {
+    for (const list of [this.#retries, this.#closed]) {
       while (list[0] !== undefined && list[0].deadlineMs <= nowMs)
         expired.push(...list.splice(0, 1))
     }
@@ -338,15 +357,15 @@ export class PartitionQueue {
    * flight.
    */
   renumber(identity: ProducerIdentity): void {
-    this.identity = identity
-    this.nextSequence = 0
+    this.#identity = identity
+    this.#nextSequence = 0
     this.mustRenumber = false
-    for (const list of [this.#again, this.#closed]) {
+    for (const list of [this.#retries, this.#closed]) {
       for (const batch of list) {
         batch.isDoubted = false
         if (batch.identity === undefined) continue
-        batch.renumber(identity, this.nextSequence, this.#options.isTransactional)
-        this.nextSequence = (this.nextSequence + batch.recordCount) % SEQUENCES
+        batch.renumber(identity, this.#nextSequence, this.#options.isTransactional)
+        this.#nextSequence = (this.#nextSequence + batch.recordCount) % SEQUENCES
       }
     }
   }

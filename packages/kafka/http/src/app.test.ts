@@ -6,6 +6,7 @@ import { Validator } from '@seriousme/openapi-schema-validator'
 import * as v from 'valibot'
 import { createApp } from './app.ts'
 import type { Middleware } from './app.ts'
+import { rejectWith } from './http-error.ts'
 import { jsonReply, withHeaders } from './reply.ts'
 import type { ServerReply } from './reply.ts'
 import { openApiDocument, plainRoute } from './route.ts'
@@ -66,12 +67,31 @@ test('each kind of request has its status', async () => {
     ['GET', '/things/a/', 200],
     ['GET', '/things', 404],
     ['GET', '//things/a', 404],
+    ['GET', '/things//', 404],
+    ['GET', '/constructor', 404],
+    ['GET', '/things%2Fa', 404],
     ['GET', '/things/a/../../openapi.json', 404],
     ['DELETE', '/things/a', 405],
     ['GET', '/things/%zz', 400],
     ['OPTIONS', '*', 400],
   ] as const)
     assert.equal((await send(method, url))[0], status, `${method} ${url}`)
+})
+
+test('middleware runs from the outside in, and one that throws keeps the request from its route', async () => {
+  const seen: number[] = []
+  const app = createApp<(typeof routes)[number], null>({
+    title: 'Things',
+    routes,
+    middleware: [
+      async (_request, next) => jsonReply(seen.push((await next()).status)),
+      () => rejectWith(403, 'No'),
+    ],
+    serve: () => jsonReply(seen.push(200)),
+  })
+  await app(Object.assign(new IncomingMessage(new Socket()), { method: 'GET' }), null, '/things/a')
+  assert.deepEqual(seen, [403])
+  assert.deepEqual(await send('POST', '/openapi.json'), [405, ['GET']])
 })
 
 test('the OpenAPI document is valid, and has every route', async () => {

@@ -1,11 +1,6 @@
-// Hono routes the requests and runs the middleware. Its Request and Response classes stay unused,
-// because the first use of either loads undici into the thread (ADR 0058). So this file is the only
-// one that sees Hono's context, whose helpers such as `json` would create them.
 import type { IncomingMessage } from 'node:http'
 import type { Connection } from '@samsa/ports'
-import type { Context } from 'hono'
-import { HonoBase } from 'hono/hono-base'
-import { TrieRouter } from 'hono/router/trie-router'
+import { addRoute, createRouter, findRoute } from 'rou3'
 import { allowedHostsPolicy, crossSiteError } from './cross-site.ts'
 import { asHttpError, HttpError, rejectWith } from './http-error.ts'
 import type { ApiInfo } from './openapi.ts'
@@ -32,7 +27,7 @@ export type Middleware<Client = Connection> = (
 ) => Outcome
 
 export interface AppOptions<Route extends RouteInfo, Client = Connection> extends ApiInfo {
-  /** The first one that matches gets the request. Those for GET also get HEAD. */
+  /** The most specific one that matches gets the request. Those for GET also get HEAD. */
   readonly routes: readonly Route[]
   /** The first is the outermost. */
   readonly middleware?: readonly Middleware<Client>[]
@@ -46,35 +41,27 @@ export interface AppOptions<Route extends RouteInfo, Client = Connection> extend
   readonly onError?: (error: unknown, request: HttpRequest<Client>) => ServerReply
 }
 
-interface Env<Client> {
-  Bindings: { request: HttpRequest<Client> }
-}
-
 const MAX_PLAIN_BODY_BYTES = 64 * 1024
 
 export function createApp<Route extends RouteInfo, Client = Connection>(
   options: AppOptions<Route, Client>,
 ): HttpApp<Client> {
-  const { routes, rewritePath, onError = defaultErrorReply } = options
-  const hono = createHono(options)
+  const { routes, middleware = [], onError = defaultErrorReply } = options
+  const steps = [...middleware, routing(options)]
+  const run = async (request: HttpRequest<Client>, step: number): Promise<ServerReply> => {
+    try {
+      return await steps[step]!(request, () => run(request, step + 1))
+    } catch (error) {
+      return onError(error, request)
+    }
+  }
   const openApi = async (): Promise<Reply> =>
     jsonReply((await import('./openapi.ts')).describeApi(options, routes))
-  return async (incoming, connection, url = incoming.url ?? '') => {
+  return (incoming, connection, url = incoming.url ?? '') => {
     const { method = '', headers } = incoming
     const { path, query } = splitUrl(url)
     const request = { method, url, path, query, headers, params: {}, incoming, connection, openApi }
-    const routed = path.startsWith('/') ? (rewritePath?.(path) ?? path) : '/'
-    // Hono reads only these two. Node leaves out the body of a response to HEAD.
-    const target = {
-      method: method === 'HEAD' ? 'GET' : method,
-      url: `http://samsa${routed.replaceAll('#', '%23')}`,
-    }
-    try {
-      return asReply(await hono.fetch(target as Request, { request }))
-    } catch (error) {
-      // Hono passes on what is not an Error.
-      return onError(error, request)
-    }
+    return run(request, 0)
   }
 }
 
@@ -111,43 +98,30 @@ export function rejectUnknownRoute(_request: unknown, methods: readonly string[]
   throw new HttpError(405, 'HTTP 405 Method Not Allowed')
 }
 
-function createHono<Route extends RouteInfo, Client>(
+/** The last step of a request. */
+function routing<Route extends RouteInfo, Client>(
   options: AppOptions<Route, Client>,
-): HonoBase<Env<Client>> {
-  const { routes, serve, notFound = rejectUnknownRoute, onError = defaultErrorReply } = options
-  const hono = new HonoBase<Env<Client>>({ router: new TrieRouter(), strict: false })
-  for (const middleware of options.middleware ?? []) {
-    hono.use(async (context, next) => {
-      const inner = (): Promise<ServerReply> => next().then(() => asReply(context.res))
-      respond(context, await middleware(context.env.request, inner))
-    })
+): Middleware<Client> {
+  const { routes, serve, rewritePath, notFound = rejectUnknownRoute } = options
+  const router = createRouter<Route>()
+  for (const route of routes) addRoute(router, route.method, route.path, route)
+  const methods = [...new Set(routes.map(({ method }) => method))]
+  return (request) => {
+    checkPath(request.path)
+    const path = rewritePath?.(request.path) ?? request.path
+    // Node leaves out the body of a response to HEAD.
+    const match = findRoute(router, request.method === 'HEAD' ? 'GET' : request.method, path)
+    if (match === undefined) {
+      const allowed = methods.filter((method) => findRoute(router, method, path) !== undefined)
+      return notFound(request, allowed)
+    }
+    const params: Record<string, string> = {}
+    for (const [name, value] of Object.entries(match.params ?? {}))
+      params[name] = decodeURIComponent(value)
+    return serve(match.data, { ...request, params })
   }
-  hono.use((context, next) => {
-    checkPath(context.env.request.path)
-    return next()
-  })
-  for (const route of routes) {
-    hono.on(route.method, route.path, async (context) => {
-      context.env.request = { ...context.env.request, params: context.req.param() }
-      return respond(context, await serve(route, context.env.request))
-    })
-  }
-  for (const [path, ofPath] of Map.groupBy(routes, (route) => route.path)) {
-    const methods = ofPath.map(({ method }) => method)
-    hono.all(path, async (context) =>
-      respond(context, await notFound(context.env.request, methods)),
-    )
-  }
-  // What `hono.notFound` returns would be copied into a real Response.
-  hono.all('*', async (context) => respond(context, await notFound(context.env.request, [])))
-  hono.onError((error, context) => {
-    context.res = undefined
-    return asResponse(onError(error, context.env.request))
-  })
-  return hono
 }
 
-/** Hono would take an invalid escape literally. */
 function checkPath(path: string): void {
   if (!path.startsWith('/')) rejectWith(400, 'The path is invalid')
   try {
@@ -159,19 +133,4 @@ function checkPath(path: string): void {
 
 function defaultErrorReply(error: unknown): Reply {
   return errorReply(asHttpError(error) ?? new HttpError(500, 'Internal Server Error'))
-}
-
-function respond(context: Context, reply: ServerReply): Response {
-  // Hono would merge it with an earlier response, into a real Response.
-  context.res = undefined
-  return (context.res = asResponse(reply))
-}
-
-/** Hono hands a response through without looking at it. */
-function asResponse(reply: ServerReply): Response {
-  return reply as unknown as Response
-}
-
-function asReply(response: Response): ServerReply {
-  return response as unknown as ServerReply
 }

@@ -9,7 +9,7 @@ import type { Problem } from './validation.ts'
 /** What the router and the OpenAPI document know of a route. */
 export interface RouteInfo {
   readonly method: string
-  /** In Hono's syntax, such as `/subjects/:subject`. */
+  /** In rou3's syntax, such as `/subjects/:subject`. */
   readonly path: string
   readonly summary: string
   readonly params?: v.ObjectEntries

@@ -137,7 +137,7 @@ export const serviceRules: Readonly<Record<string, readonly Rule[]>> = {
     {
       line: 'rejected in read-only mode',
       faults: [
-        { file: 'server/api-router.ts', code: '&& this.#settings.isReadOnly', broken: '&& false' },
+        { file: 'routes/operation-routes.ts', code: '&& settings.isReadOnly', broken: '&& false' },
       ],
     },
     {

@@ -11,13 +11,13 @@ import type { HttpApp, HttpRequest, ServerReply } from '@samsa/http'
 import { throttledLogger } from '@samsa/ports'
 import type { Connection, ConnectionHandler, Logger } from '@samsa/ports'
 import { serveFrontEnd } from '../front-end/serve.ts'
-import type { ApiRouter } from './api-router.ts'
 import { checkClusters, requiresAuthentication } from './cluster-checks.ts'
 import { toHttpStatus } from './failure.ts'
 import type { ConsoleOptions } from './options.ts'
 import { failureReply } from './replies.ts'
 import { readSettings } from './settings.ts'
 import type { Settings } from './settings.ts'
+import type { Site } from './site.ts'
 
 const API_PATH = /^\/(api\/|openapi\.json(\?|$))/
 
@@ -36,7 +36,7 @@ export class ConsoleServer {
   readonly #http: HttpServer
   readonly #page: HttpApp
   #loading: Promise<HttpApp> | undefined
-  #api: ApiRouter | undefined
+  #sites: readonly Site[] | undefined
 
   /** Throws a ConfigError if the settings are invalid, or would open a cluster by accident. */
   constructor(options: ConsoleOptions) {
@@ -76,19 +76,20 @@ export class ConsoleServer {
   async close(): Promise<void> {
     this.#http.close()
     await this.#loading
-    await this.#api?.close()
+    await Promise.all(this.#sites?.map((site) => site.close()) ?? [])
   }
 
   async #serve(request: IncomingMessage, connection: Connection): Promise<ServerReply> {
-    request.url = withoutBase(request.url ?? '', this.#settings.basePath)
-    const app = API_PATH.test(request.url) ? await (this.#loading ??= this.#loadApi()) : this.#page
-    return await app(request, connection)
+    const url = withoutBase(request.url ?? '', this.#settings.basePath)
+    const app = API_PATH.test(url) ? await (this.#loading ??= this.#loadApi()) : this.#page
+    return await app(request, connection, url)
   }
 
   async #loadApi(): Promise<HttpApp> {
-    const module = await import('./api-router.ts')
-    this.#api = new module.ApiRouter(this.#options, this.#settings)
-    return this.#api.createApp([this.#sameSiteOnly], this.#failed)
+    const { createApi } = await import('../routes/api-app.ts')
+    const api = createApi(this.#options, this.#settings, [this.#sameSiteOnly], this.#failed)
+    this.#sites = api.sites
+    return api.app
   }
 
   /** Links to the console work from everywhere, because a browser sends no Origin for them. */
@@ -97,11 +98,11 @@ export class ConsoleServer {
     next: () => Promise<ServerReply>,
   ): Promise<ServerReply> => {
     const { url } = this.#settings
+    const clusters = this.#sites?.map(({ cluster }) => cluster) ?? this.#options.clusters
     const error = crossSiteError(headers, {
       // A page that points its own name here has no cookie of a session.
       allowsHost: (name) =>
-        name === url?.hostname ||
-        requiresAuthentication(this.#api?.clusters ?? this.#options.clusters, this.#settings),
+        name === url?.hostname || requiresAuthentication(clusters, this.#settings),
       allowsPage: ({ origin }) => origin === url?.origin,
       remedy: "set the console's configuration url to its address",
     })

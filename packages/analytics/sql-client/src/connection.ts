@@ -1,9 +1,9 @@
-// The requests of ksqlDB's HTTP API, without the types of rows. `samsa sql` uses them as they are.
+// The requests of ksqlDB's HTTP API, without the types of rows. `samsa sql` and the console use
+// them as they are.
 import { PassThrough } from 'node:stream'
-import { createNodeWorld } from '@samsa/node-runtime'
-import type { TlsSettings, WebRequest } from '@samsa/ports'
-import { basicAuthorization, messageOf, present } from '@samsa/stdx'
-import { unlessThrown, urlAuthorization } from '@samsa/stdx'
+import { nodeWeb } from '@samsa/node-runtime'
+import type { TlsSettings, Web, WebRequest } from '@samsa/ports'
+import { basicAuthorization, messageOf, unlessThrown, urlAuthorization } from '@samsa/stdx'
 import { rawJson, reviveNumbers } from '@samsa/values'
 import { SqlServerError, SqlUnavailableError } from './errors.ts'
 import type { ErrorFields } from './errors.ts'
@@ -19,6 +19,11 @@ export interface SqlClientConfig {
   readonly bearerToken?: string | (() => string | Promise<string>) | undefined
   /** For `https:`: a keystore and a truststore, or `{ nodeOptions: { ca, cert, key } }`. */
   readonly tls?: TlsSettings | undefined
+  /**
+   * The URL of an HTTP proxy, which may contain `user:password@`, or false for none. By default
+   * `HTTP_PROXY` or `HTTPS_PROXY` applies, except for loopback and the hosts in `NO_PROXY`.
+   */
+  readonly proxy?: string | false | undefined
   /** For a statement or a batch of inserts; the default is 120000. Queries have no limit. */
   readonly timeoutMs?: number | undefined
 }
@@ -60,28 +65,29 @@ interface Entry extends ErrorFields {
 const MAX_RESPONSE_BYTES = 256 * 1024 * 1024
 const DELIMITED = 'application/vnd.ksqlapi.delimited.v1'
 
-/** Sends each request on a connection of its own, and never repeats one. */
+/** Sends each statement on a connection of its own, and never repeats one. */
 export class SqlConnection {
   /** Without credentials. */
   readonly url: string
   readonly #config: SqlClientConfig
   readonly #urlAuthorization: string | undefined
-  readonly #web = present(createNodeWorld().web, 'Node has the Web port')
+  readonly #web: Web
   /** Of the latest change. Any server behind the URL waits until it knows that one. */
   #sequenceNumber: number | undefined
 
-  constructor(config: SqlClientConfig) {
+  constructor(config: SqlClientConfig, web = nodeWeb) {
     const url = URL.parse(config.url)
     if (url === null || !/^https?:$/.test(url.protocol))
       throw new TypeError('The URL of a SQL server is like http://127.0.0.1:8088')
     this.url = url.origin + url.pathname.replace(/\/+$/, '')
     this.#urlAuthorization = url.username === '' ? undefined : urlAuthorization(url)
     this.#config = config
+    this.#web = web
   }
 
   /** A GET without `body`, and otherwise a POST. The response is not checked against `T`. */
   async request<T>(path: string, body?: unknown, signal?: AbortSignal): Promise<T> {
-    const text = await this.#send(path, { body: JSON.stringify(body), ...(signal && { signal }) })
+    const text = await this.#send(path, { body: JSON.stringify(body), signal })
     return JSON.parse(text)
   }
 
@@ -103,7 +109,8 @@ export class SqlConnection {
   async *query(sql: string, session: Session = {}): AsyncGenerator<QueryEvent> {
     const properties = { 'samsa.hints': 'true', 'samsa.tombstones': 'true', ...session.properties }
     const body = JSON.stringify({ sql, properties, sessionVariables: session.variables })
-    for await (const lines of this.#lines('/query-stream', body, session.signal, Infinity)) {
+    const { signal } = session
+    for await (const lines of this.#lines('/query-stream', { body, signal, timeoutMs: Infinity })) {
       const rows = []
       for (const line of lines) {
         const entry = /^(\[|\{"tombstone")/.test(line) ? parseCells(line) : JSON.parse(line)
@@ -122,7 +129,7 @@ export class SqlConnection {
   async *print(sql: string, session: Session = {}): AsyncGenerator<string[]> {
     const { properties, variables: sessionVariables, signal } = session
     const body = JSON.stringify({ sql, properties, sessionVariables })
-    for await (const lines of this.#lines('/query-stream', body, signal, Infinity)) {
+    for await (const lines of this.#lines('/query-stream', { body, signal, timeoutMs: Infinity })) {
       const error = lines.at(-1)?.startsWith('{"@type"') === true ? lines.pop() : undefined
       yield lines
       if (error !== undefined) throw new SqlServerError(JSON.parse(error))
@@ -133,7 +140,7 @@ export class SqlConnection {
   async insert(target: string, rows: readonly string[], signal?: AbortSignal) {
     const body = `${[JSON.stringify({ target }), ...rows].join('\n')}\n`
     let written = 0
-    for await (const lines of this.#lines('/inserts-stream', body, signal)) {
+    for await (const lines of this.#lines('/inserts-stream', { body, signal })) {
       for (const line of lines) {
         const ack: ErrorFields & { status?: string; seq?: number } = JSON.parse(line)
         if (ack.status !== 'ok') return { ...ack, index: ack.seq ?? written }
@@ -144,47 +151,50 @@ export class SqlConnection {
     throw new SqlUnavailableError(`${this.url} has confirmed ${written} of ${rows.length} rows`)
   }
 
-  /** The response is read as fast as its lines are taken. Leaving the loop ends the request. */
-  async *#lines(
+  /** The response is read as fast as its pieces are taken. Leaving the loop ends the request. */
+  async *stream(
     path: string,
-    body: string,
-    signal: AbortSignal | undefined,
-    timeoutMs?: number,
-  ): AsyncGenerator<string[]> {
+    { signal, ...request }: Partial<WebRequest>,
+  ): AsyncGenerator<string, void> {
     const left = new AbortController()
     const received = new PassThrough({ encoding: 'utf8' })
     const sent = this.#send(path, {
-      body,
-      headers: { accept: DELIMITED },
+      ...request,
       signal: signal ? AbortSignal.any([signal, left.signal]) : left.signal,
       onBody: (chunk) =>
         new Promise((resolve) => {
           if (received.write(chunk)) resolve()
           else received.once('drain', resolve)
         }),
-      ...(timeoutMs !== undefined && { timeoutMs }),
     })
     // What has arrived before a failure is delivered first.
     const end = (): void => void received.end()
     sent.then(end, end)
     try {
-      let rest = ''
       for await (const text of received) {
         signal?.throwIfAborted()
-        const lines = String(text).split('\n')
-        lines[0] = rest + lines[0]
-        rest = lines.pop() ?? ''
-        yield lines.filter(Boolean)
+        yield text
       }
       await sent
-      if (rest !== '') yield [rest]
     } finally {
       left.abort()
     }
   }
 
+  async *#lines(path: string, request: Partial<WebRequest>): AsyncGenerator<string[]> {
+    let rest = ''
+    for await (const text of this.stream(path, { ...request, headers: { accept: DELIMITED } })) {
+      const lines = text.split('\n')
+      lines[0] = rest + lines[0]
+      rest = lines.pop() ?? ''
+      yield lines.filter(Boolean)
+    }
+    if (rest !== '') yield [rest]
+  }
+
   async #send(path: string, request: Partial<WebRequest>): Promise<string> {
-    const { tls, timeoutMs = 120_000 } = this.#config
+    const { tls, proxy, timeoutMs = 120_000 } = this.#config
+    const defaults = { tls, proxy, timeoutMs, maxResponseBytes: MAX_RESPONSE_BYTES }
     const authorization = await this.#authorization()
     const headers = {
       'content-type': 'application/json',
@@ -194,7 +204,7 @@ export class SqlConnection {
     }
     const url = this.url + path
     const { status, body } = await this.#web
-      .request({ url, tls, timeoutMs, maxResponseBytes: MAX_RESPONSE_BYTES, ...request, headers })
+      .request({ url, ...defaults, ...request, headers })
       .catch((error: unknown) => {
         request.signal?.throwIfAborted()
         const message = `The request to the SQL server ${this.url} has failed: ${messageOf(error)}`

@@ -5,6 +5,7 @@ export interface ErrorFields {
   readonly line?: number | undefined
   readonly column?: number | undefined
   readonly suggestion?: string | undefined
+  readonly entities?: readonly unknown[] | null
 }
 
 /** The server has rejected a statement or a row, or has ended a query. */
@@ -16,12 +17,15 @@ export class SqlServerError extends Error {
   readonly position: { readonly line: number; readonly column: number } | undefined
   /** What to do about it. The message has it too. */
   readonly suggestion: string | undefined
+  /** How many statements of the request have run before the one that failed. */
+  readonly completedStatements: number
 
-  constructor({ message, error_code: code, line, column, suggestion }: ErrorFields) {
+  constructor({ message, error_code: code, line, column, suggestion, entities }: ErrorFields) {
     super(message)
     this.code = code
     this.position = line === undefined || column === undefined ? undefined : { line, column }
     this.suggestion = suggestion
+    this.completedStatements = entities?.length ?? 0
   }
 }
 

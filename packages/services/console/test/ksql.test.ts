@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { setTimeout } from 'node:timers/promises'
+import { rejectWith } from '@samsa/http'
 import type { Web } from '@samsa/ports'
 import { present } from '@samsa/stdx'
 import { startKafka } from '@samsa/testing'
@@ -208,6 +209,27 @@ describe('continuous SQL', () => {
     assert.deepEqual([query?.lag, query?.counts, query?.subtopologies.length], [null, {}, 1])
   })
 
+  test("a server's failure keeps the session, and quotes no unknown response", async () => {
+    let respond: Web['request']
+    await using user = await visit(
+      kafka,
+      {},
+      { ksqlUrl, web: { request: (sent) => respond(sent) } },
+    )
+    for (const [status, body, expected] of [
+      [401, '<html>', /403 .*status 401/],
+      [200, '4111 4111', /502 The response is not JSON/],
+      [400, '{"error_code":40001,"message":"No","entities":[{}]}', /400 No\n.*have run: 1/],
+    ] as const) {
+      respond = async () => ({ status, body })
+      await assert.rejects(user.call('ksqlSources'), expected)
+    }
+    respond = () => Promise.reject(new Error('down'))
+    await assert.rejects(user.call('ksqlSources'), /503 .*down/)
+    respond = async () => rejectWith(401, 'The login has expired')
+    await assert.rejects(user.call('ksqlSources'), /401 The login has expired/)
+  })
+
   test('no query or statement shows a masked field', async () => {
     const masked = ['a', '********', '{"NAME":"Ada","NUMBER":"********"}', '********', '********']
     for (const name of ['cards', '`LETTERS`'])
@@ -310,13 +332,13 @@ async function until(
   return assert.fail('the event has not come')
 }
 
-test('the objects of an array are the same wherever its bytes are cut', () => {
+test('the objects of an array are the same wherever its text is cut', () => {
   const objects = ['{"a":"}\\\\","b":{"c":"\\"{ä"}}', '{}', '{"d":[1,{"e":"😀"}]}']
-  const bytes = Buffer.from(`[${objects.join(',\n\n')}]`)
-  for (let size = 1; size <= bytes.length; size++) {
+  const text = `[${objects.join(',\n\n')}]`
+  for (let size = 1; size <= text.length; size++) {
     const [reader, found] = [new ArrayReader(), [] as string[]]
-    for (let at = 0; at < bytes.length; at += size)
-      found.push(...reader.read(bytes.subarray(at, at + size)))
+    for (let at = 0; at < text.length; at += size)
+      found.push(...reader.read(text.slice(at, at + size)))
     assert.deepEqual(found, objects)
   }
 })

@@ -4,7 +4,6 @@ const MAX_ELEMENT_LENGTH = 4 * 1024 * 1024
 
 /** Cuts the objects out of a JSON array that arrives in pieces and may never end. */
 export class ArrayReader {
-  readonly #decoder = new TextDecoder()
   /** The start of an object that has not ended. */
   #open = ''
   #depth = 0
@@ -16,8 +15,7 @@ export class ArrayReader {
   }
 
   /** Returns the text of each object that ends in this piece. */
-  read(bytes: Uint8Array): string[] {
-    const text = this.#decoder.decode(bytes, { stream: true })
+  read(text: string): string[] {
     const objects: string[] = []
     let start = 0
     for (let at = 0; at < text.length; at++) {

@@ -8,7 +8,15 @@ import { mayUseCluster, visibleTopics } from '../operations/lookups.ts'
 import type { Call } from '../operations/operation.ts'
 import { HIDDEN } from '../messages/masking.ts'
 import { actsAsPerson, checkChange, masksItself, requireUnlessChecked } from './access.ts'
-import { allSources, execute, parsed, samsaInfo, send, startProperties } from './rest.ts'
+import {
+  allSources,
+  connect,
+  execute,
+  expected,
+  passOn,
+  samsaInfo,
+  startProperties,
+} from './rest.ts'
 import { inPlace, parseScript } from './statements.ts'
 import type { Statement } from './statements.ts'
 
@@ -63,7 +71,8 @@ export async function complete(
     (await actsAsPerson(call)) ||
     ((await samsaInfo(call)) !== undefined && (await mayUseCluster(call, 'DESCRIBE')))
   if (!isOffered) return { from: offset, items: [] }
-  const { from, items } = parsed(COMPLETION, await send(call, '/complete', { sql: script, offset }))
+  const response = await connect(call).request('/complete', { sql: script, offset }).catch(passOn)
+  const { from, items } = expected(COMPLETION, response)
   return {
     from,
     items: items.map(({ label, kind, detail }) => ({

@@ -1,5 +1,6 @@
 // Pull and push queries. The server ends a query when its connection closes.
 import { rejectWith } from '@samsa/http'
+import { sleep } from '@samsa/ports'
 import { isPlainObject } from '@samsa/stdx'
 import { printJson } from '@samsa/values'
 import * as v from 'valibot'
@@ -9,7 +10,7 @@ import type { Call } from '../operations/operation.ts'
 import { actsAsPerson, loadMasks, masksItself, requireRead, sourcesIn } from './access.ts'
 import { ArrayReader } from './array-reader.ts'
 import { HINT, hintText, isAboutLoss } from './hints.ts'
-import { allSources, expected, samsaInfo, send, startProperties } from './rest.ts'
+import { allSources, connect, expected, passOn, samsaInfo, startProperties } from './rest.ts'
 import { rowMask } from './row-mask.ts'
 import type { RowMask } from './row-mask.ts'
 import { inPlace, parseScript } from './statements.ts'
@@ -79,47 +80,33 @@ async function checkQuery(call: Call, statement: Statement): Promise<Result> {
  * Reads only as fast as the caller does. A quiet query gives empty pieces, since a closed page is
  * only noticed when something is sent.
  */
-async function* streamBody(call: Call, body: object): AsyncGenerator<Uint8Array> {
+async function* streamBody(call: Call, body: object): AsyncGenerator<string> {
   const { clock, settings } = call.site
   const controller = new AbortController()
-  const state: {
-    piece?: { chunk: Uint8Array; taken: () => void } | undefined
-    hasEnded?: true
-    wake?: () => void
-  } = {}
-  const onBody = (chunk: Uint8Array): Promise<void> =>
-    new Promise((taken) => {
-      state.piece = { chunk, taken }
-      state.wake?.()
-    })
-  const request = send(call, '/query', body, {
-    onBody,
+  // ksqlDB's newer `/query-stream` leaves out tombstones.
+  const pieces = connect(call).stream('/query', {
+    body: JSON.stringify(body),
+    headers: { accept: 'application/vnd.ksql.v1+json' },
     signal: controller.signal,
     timeoutMs: settings.sessionMs,
   })
-  const end = (): void => {
-    state.hasEnded = true
-    state.wake?.()
-  }
-  request.then(end, end)
   try {
-    while (!state.hasEnded) {
-      if (state.piece === undefined) {
-        const { promise, resolve } = Promise.withResolvers<void>()
-        const timer = clock.after(PROGRESS_MS, (state.wake = resolve))
-        await promise
-        timer.cancel()
+    for (;;) {
+      const next = pieces.next().catch(passOn)
+      const arrival = new AbortController()
+      const wake = (): void => arrival.abort()
+      next.then(wake, wake)
+      for (;;) {
+        await sleep(clock, PROGRESS_MS, arrival.signal).catch(() => {})
+        if (arrival.signal.aborted) break
+        yield ''
       }
-      const { piece } = state
-      yield piece?.chunk ?? new Uint8Array()
-      if (piece === undefined) continue
-      state.piece = undefined
-      piece.taken()
+      const { done, value } = await next
+      if (done) return
+      yield value
     }
-    await request
   } finally {
     controller.abort()
-    state.piece?.taken()
   }
 }
 
@@ -143,7 +130,7 @@ class Result {
   }
 
   /** Returns the error with which the server has ended the query. */
-  read(chunk: Uint8Array): string | undefined {
+  read(chunk: string): string | undefined {
     for (const text of this.#reader.read(chunk)) {
       const { header, row, hint, errorMessage } = expected(
         v.pipe(v.string(), v.parseJson({ reviver: keepingDigits }), ELEMENT),

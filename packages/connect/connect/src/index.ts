@@ -27,9 +27,12 @@ export { zoneOffset } from './text/zone-offset.ts'
 export { predicates, transforms } from './transforms/index.ts'
 export type { RawConfig } from './config/worker-config.ts'
 export type { Plugin } from './plugins/plugin.ts'
-export type { Diagnostics } from './rest/diagnostics.ts'
-export type { ReplicationSlot } from './worker/replication-slots.ts'
-export type { ConnectorStatus, StateInfo } from './rest/views.ts'
+export type {
+  ConnectorStatus,
+  Diagnostics,
+  ReplicationSlot,
+  StateInfo,
+} from '@samsa/connect-client'
 export { loadWorkerTools, startWorker, testConnect } from './worker/entry-points.ts'
 export type { TestConnect } from './worker/test-kit.ts'
 export type { ConnectWorker, WorkerOptions } from './worker/worker-options.ts'

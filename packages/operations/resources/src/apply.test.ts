@@ -3,19 +3,13 @@ import { after, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Admin, Cluster, clusterOptionsOf } from '@samsa/client'
 import { testConnect } from '@samsa/connect'
+import { ConnectClient } from '@samsa/connect-client'
 import { createNodeWorld } from '@samsa/node-runtime'
 import { expandToAcls, Lease, StateTopic } from '@samsa/operations'
 import { parseSchema } from '@samsa/schema'
 import { SchemaRegistryClient } from '@samsa/serde'
 import { startKafka } from '@samsa/testing'
-import {
-  applyResources,
-  ConnectClient,
-  importResources,
-  MARKS_TOPIC,
-  planResources,
-  planText,
-} from './index.ts'
+import { applyResources, importResources, MARKS_TOPIC, planResources, planText } from './index.ts'
 import type { ApplyOptions, Resources } from './index.ts'
 
 const kafka = await startKafka({
@@ -169,7 +163,7 @@ test('a subject or a connector that others have put in the place of ours is not 
     /^~ change connector ours\n {4}pin: \[hidden\] -> \(not set\)/,
   )
 
-  await target.connect.send('DELETE', '/connectors/theirs')
+  await target.connect.delete('theirs')
   await connect.worker.putConnector('theirs', { ...config, topics: 'other' }, 'STOPPED')
   await registry.deleteSubject('theirs')
   await registry.register('theirs', { schema: '"string"' })
@@ -179,7 +173,7 @@ test('a subject or a connector that others have put in the place of ours is not 
     /delete connector ours\n< release connector theirs\n.*replaced.*\n- delete schema ours\n< release schema theirs/,
   )
   assert.deepEqual(
-    [await registry.subjects(), await target.connect.get('/connectors')],
+    [await registry.subjects(), await target.connect.names()],
     [['theirs'], ['theirs']],
   )
 })

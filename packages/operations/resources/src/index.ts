@@ -1,5 +1,4 @@
 export * from './apply.ts'
-export * from './connect-client.ts'
 export * from './import.ts'
 export { compareConnector, CREATOR_KEY, readConnectors } from './kinds/connectors.ts'
 export { MARKS_TOPIC } from './marks.ts'

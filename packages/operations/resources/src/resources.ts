@@ -1,8 +1,8 @@
 import type { Cluster, QuotaEntity, ScramMechanism } from '@samsa/client'
+import type { ConnectClient } from '@samsa/connect-client'
 import type { RoleAcl } from '@samsa/operations'
 import type { Schema } from '@samsa/schema'
 import type { CompatibilityLevel, SchemaRegistryClient } from '@samsa/serde'
-import type { ConnectClient } from './connect-client.ts'
 
 /** All that one owner wants to exist. What it wanted earlier and is missing here is removed. */
 export interface Resources {

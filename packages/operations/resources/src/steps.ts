@@ -1,8 +1,8 @@
 // The rules of ownership (ADR 0044). They are the same for all kinds.
 import { KafkaClientError } from '@samsa/client'
+import { ConnectRestError } from '@samsa/connect-client'
 import type { StateTopic } from '@samsa/operations'
 import { mapInGroups } from './concurrency.ts'
-import { ConnectRestError } from './connect-client.ts'
 import type { Comparison, Kind, Snapshot } from './kind.ts'
 import { markKey, parseMarks } from './marks.ts'
 import type { Mark } from './marks.ts'

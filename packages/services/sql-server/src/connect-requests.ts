@@ -1,5 +1,5 @@
+import { ConnectClient, ConnectRestError } from '@samsa/connect-client'
 import { HttpError, rejectWith } from '@samsa/http'
-import { messageOf, unlessThrown } from '@samsa/stdx'
 import { SqlError } from '@samsa/streaming-sql'
 import type { User } from './access/users.ts'
 import type { Environment } from './context.ts'
@@ -7,9 +7,8 @@ import type { Environment } from './context.ts'
 /** Calls Connect's REST API as `user`. Rejects with an HttpError or a SqlError. */
 export async function askConnect<T>(
   { context, user }: { readonly context: Environment; readonly user: Pick<User, 'clients'> },
-  method: 'GET' | 'POST' | 'DELETE',
-  path: string,
-  { body, timeoutMs = 60_000 }: { body?: object; timeoutMs?: number } = {},
+  call: (connect: ConnectClient) => Promise<T>,
+  timeoutMs = 60_000,
 ): Promise<T> {
   const { connectUrl } = context.settings
   if (connectUrl === undefined)
@@ -18,21 +17,13 @@ export async function askConnect<T>(
   const isChecked = context.host.authenticate !== undefined
   if (isChecked && isAnonymous && connectUrl.startsWith('https:'))
     rejectWith(403, 'Your certificate cannot be passed on. Send the request to Connect yourself')
-  const response = await user.clients.web
-    .request({
-      url: connectUrl.replace(/\/$/, '') + path,
-      method,
-      headers: { 'content-type': 'application/json', accept: 'application/json' },
-      body: body && JSON.stringify(body),
-      timeoutMs,
-      maxResponseBytes: 16 * 1024 * 1024,
-    })
-    .catch((cause: unknown) => {
-      throw new HttpError(503, `Kafka Connect does not respond: ${messageOf(cause)}`, { cause })
-    })
-  const json = unlessThrown(() => JSON.parse(response.body))
-  if (response.status < 300) return json
-  // With 401 a client would take its credentials for this server to be wrong.
-  const status = response.status === 401 ? 403 : response.status
-  throw new HttpError(status, `Kafka Connect: ${json?.message ?? `status ${response.status}`}`)
+  const world = { ...context.world, web: user.clients.web }
+  try {
+    return await call(new ConnectClient({ url: new URL(connectUrl), world, timeoutMs }))
+  } catch (error) {
+    if (!(error instanceof ConnectRestError)) throw error
+    // With 401 a client would take its credentials for this server to be wrong.
+    const status = error.status === 401 ? 403 : error.status || 503
+    throw new HttpError(status, `Kafka Connect: ${error.message}`)
+  }
 }

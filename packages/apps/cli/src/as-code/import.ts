@@ -51,7 +51,7 @@ export async function importCommand(
     )
     const connect = await ifThere(
       target.connect,
-      target.connect?.get('/connectors'),
+      target.connect?.names(),
       options.connect,
       'connectors',
     )

@@ -1,11 +1,15 @@
-import { sslConfigOf, worldWithTls } from '@samsa/client'
+import { loadTlsSettings } from '@samsa/auth'
+import { sslConfigOf } from '@samsa/client'
 import type { ConnectorStatus, Diagnostics } from '@samsa/connect'
+import { ConnectClient, unlessStatus } from '@samsa/connect-client'
 import { createNodeWorld } from '@samsa/node-runtime'
-import { ConnectClient, connectorPath } from '@samsa/resources'
 import { basicAuthorization, urlAuthorization } from '@samsa/stdx'
 import { CommandError } from '@samsa/terminal'
 import { clientProperties } from '../connection.ts'
 import { inheritedCredentials } from '../http-credentials.ts'
+
+/** The time between two looks at a state that is expected to change. */
+export const POLL_MS = 250
 
 export interface ConnectOptions {
   readonly url?: string | undefined
@@ -28,10 +32,8 @@ export class WorkerClient extends ConnectClient {
       : undefined
     super({
       url,
-      world:
-        url.protocol === 'https:'
-          ? worldWithTls(world, { ...sslConfigOf(file), ssl: true })
-          : world,
+      world,
+      tls: url.protocol === 'https:' ? loadTlsSettings(sslConfigOf(file), world.disk) : undefined,
       authorization: basic ?? bearer,
     })
   }
@@ -42,14 +44,12 @@ export class WorkerClient extends ConnectClient {
   }
 
   /** Undefined until a worker has started the connector. */
-  status(name: string): Promise<ConnectorStatus | undefined> {
-    return this.getUnless([404], connectorPath(name, '/status'))
+  findStatus(name: string): Promise<ConnectorStatus | undefined> {
+    return unlessStatus([404], this.status(name))
   }
 
   /** Empty if the worker is Apache's, or if the user may not read them. */
-  async diagnostics(name: string): Promise<Diagnostics[]> {
-    return (
-      (await this.getUnless<Diagnostics[]>([403, 404], connectorPath(name, '/diagnostics'))) ?? []
-    )
+  async findDiagnostics(name: string): Promise<Diagnostics[]> {
+    return (await unlessStatus([403, 404], this.diagnostics(name))) ?? []
   }
 }

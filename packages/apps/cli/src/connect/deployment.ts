@@ -1,8 +1,9 @@
+import { setTimeout } from 'node:timers/promises'
 import type { ConnectorStatus } from '@samsa/connect'
 import { compareConnector, CREATOR_KEY, planText, readConnectors } from '@samsa/resources'
 import { CommandError } from '@samsa/terminal'
 import type { Terminal } from '@samsa/terminal'
-import { WorkerClient } from './connect-client.ts'
+import { POLL_MS, WorkerClient } from './connect-client.ts'
 import type { ConnectOptions } from './connect-client.ts'
 import { readConnectorFiles } from './connector-files.ts'
 import { deleteConnector } from './operations.ts'
@@ -67,8 +68,8 @@ export async function awaitConnectors(
   const endMs = terminal.clock.monotonicMs() + options.wait * 1000
   let steady = 0
   while (steady < STEADY_CHECKS && terminal.clock.monotonicMs() < endMs) {
-    await client.pause()
-    steady = (await Promise.all(names.map((name) => client.status(name)))).every(hasSettled)
+    await setTimeout(POLL_MS)
+    steady = (await Promise.all(names.map((name) => client.findStatus(name)))).every(hasSettled)
       ? steady + 1
       : 0
   }

@@ -1,10 +1,11 @@
+import { setTimeout } from 'node:timers/promises'
 import type { Diagnostics, StateInfo } from '@samsa/connect'
+import { unlessStatus } from '@samsa/connect-client'
 import { textLine } from '@samsa/node-runtime'
-import { connectorPath, ConnectRestError } from '@samsa/resources'
 import { CommandError } from '@samsa/terminal'
 import type { Terminal } from '@samsa/terminal'
 import { printRows } from '../commands/output.ts'
-import { WorkerClient } from './connect-client.ts'
+import { POLL_MS, WorkerClient } from './connect-client.ts'
 import type { ConnectOptions } from './connect-client.ts'
 
 type Printing = ConnectOptions & { readonly output: string }
@@ -29,7 +30,7 @@ export async function status(
   options: Printing,
 ): Promise<number> {
   const client = await WorkerClient.open(options)
-  const all = await client.get<string[]>('/connectors')
+  const all = await client.names()
   const unknown = names.find((name) => !all.includes(name))
   if (unknown !== undefined) throw new CommandError(`There is no connector ${unknown}`)
   const rows = (
@@ -53,8 +54,8 @@ export async function status(
 
 async function readRows(client: WorkerClient, connector: string): Promise<Row[]> {
   const [found, workers] = await Promise.all([
-    client.status(connector),
-    client.diagnostics(connector),
+    client.findStatus(connector),
+    client.findDiagnostics(connector),
   ])
   const toRow = (task: number | null, info: StateInfo | undefined): Row => {
     const {
@@ -108,14 +109,11 @@ export async function logs(
   /** The last printed line of each worker. Sequence numbers start again when a worker does. */
   const printed = new Map<string, Diagnostics['logs'][number] | undefined>()
   for (;;) {
-    const workers = await client
-      .get<Diagnostics[]>(connectorPath(name, '/diagnostics'))
-      .catch((error: unknown) => {
-        if (!(error instanceof ConnectRestError) || error.status !== 404) throw error
-        throw new CommandError(
-          "Only Samsa's workers serve their logs. samsa connect status shows the failures of other workers",
-        )
-      })
+    const workers = await unlessStatus([404], client.diagnostics(name))
+    if (workers === undefined)
+      throw new CommandError(
+        "Only Samsa's workers serve their logs. samsa connect status shows the failures of other workers",
+      )
     const lines = workers.flatMap(({ worker_id: worker, logs: recent, error }) => {
       const last = printed.get(worker)
       if (error !== undefined && !printed.has(worker))
@@ -137,7 +135,7 @@ export async function logs(
         .map(textLine)
         .join(''),
     )
-    if (options.follow === true) await client.pause()
+    if (options.follow === true) await setTimeout(POLL_MS)
     else if (lines.length > 0) return
     else throw new CommandError(`No worker has log lines of a connector ${name}`)
   }
@@ -150,20 +148,16 @@ export async function plugins(
   options: Printing,
 ): Promise<void> {
   const client = await WorkerClient.open(options)
-  const path = name === undefined ? '?connectorsOnly=false' : `/${encodeURIComponent(name)}/config`
-  const found = await client.get<Record<string, string | null>[]>(`/connector-plugins${path}`)
-  const columns =
-    name === undefined ? ['type', 'version', 'class'] : ['name', 'type', 'default', 'documentation']
-  const cell = (row: (typeof found)[number], column: string): string | null =>
-    (column === 'default'
-      ? row['required']
-        ? '(required)'
-        : row['default_value']
-      : row[column]) ?? null
-  await printRows(
-    terminal,
-    options.output,
-    columns,
-    found.map((row) => columns.map((column) => cell(row, column))),
-  )
+  if (name === undefined) {
+    const found = await client.plugins({ connectorsOnly: false })
+    const rows = found.map((plugin) => [plugin.type, plugin.version ?? null, plugin.class])
+    return await printRows(terminal, options.output, ['type', 'version', 'class'], rows)
+  }
+  const rows = (await client.definitions(name)).map((key) => [
+    key.name,
+    key.type,
+    key.required ? '(required)' : key.default_value,
+    key.documentation,
+  ])
+  await printRows(terminal, options.output, ['name', 'type', 'default', 'documentation'], rows)
 }

@@ -1,4 +1,3 @@
-import type { ReplicationSlot } from '@samsa/connect'
 import { formatBytes } from '@samsa/stdx'
 import { CommandError } from '@samsa/terminal'
 import type { Terminal } from '@samsa/terminal'
@@ -6,14 +5,12 @@ import { printRows } from '../commands/output.ts'
 import { WorkerClient } from './connect-client.ts'
 import type { ConnectOptions } from './connect-client.ts'
 
-const PATH = '/replication-slots'
-
 /** `samsa connect slots`. */
 export async function listSlots(
   terminal: Terminal,
   options: ConnectOptions & { readonly output: string },
 ): Promise<void> {
-  const slots = await (await WorkerClient.open(options)).get<ReplicationSlot[]>(PATH)
+  const slots = await (await WorkerClient.open(options)).slots()
   if (options.output === 'json') return await terminal.out(`${JSON.stringify(slots)}\n`)
   if (slots.length === 0) return terminal.err('No connector has or has left a replication slot.\n')
   const rows = slots.map(({ id, state, connector, retainedBytes: bytes, measuredAtMs }) => [
@@ -34,13 +31,11 @@ export async function dropSlot(
 ): Promise<void> {
   const client = await WorkerClient.open(options)
   const { forget = false } = options
-  const ids = (await client.get<ReplicationSlot[]>(PATH))
+  const ids = (await client.slots())
     .filter(({ id, connector }) => [id.split('@')[0], connector].includes(name))
     .map(({ id }) => id)
   if (ids.length > 1) throw new CommandError(`Name one of these slots: ${ids.join(', ')}`)
   const [id = name] = ids
-  const password = process.env['SAMSA_SOURCE_PASSWORD']
-  const path = `${PATH}/${encodeURIComponent(id)}?forget=${forget}`
-  await client.send('DELETE', path, password ? JSON.stringify({ password }) : '')
+  await client.dropSlot(id, forget, process.env['SAMSA_SOURCE_PASSWORD'])
   await terminal.out(`${forget ? 'Forgot' : 'Dropped'} the replication slot ${id}.\n`)
 }

@@ -4,7 +4,6 @@
 import { loadWorkerTools } from '@samsa/connect'
 import type { Properties, SourceTables } from '@samsa/connect'
 import type { VerifyRequest } from '@samsa/connect-jdbc'
-import { connectorPath } from '@samsa/resources'
 import { REDACTED, unlessThrown } from '@samsa/stdx'
 import { CommandError } from '@samsa/terminal'
 import { WorkerClient } from './connect-client.ts'
@@ -51,7 +50,7 @@ function resolveConnection(
 async function readConfig(argument: string, options: ConnectOptions): Promise<Properties> {
   const config = /\.(json|properties)$/.test(argument)
     ? (await readConnectorFiles([argument]))[0]!.config
-    : await (await WorkerClient.open(options)).get<Properties>(connectorPath(argument, '/config'))
+    : (await (await WorkerClient.open(options)).info(argument)).config
   const entries = Object.entries(config).flatMap(([key, value]) =>
     value === null ? [] : [[key, value] as const],
   )

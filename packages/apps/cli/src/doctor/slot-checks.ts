@@ -1,5 +1,6 @@
 import type { Admin } from '@samsa/client'
 import type { ReplicationSlot } from '@samsa/connect'
+import { unlessStatus } from '@samsa/connect-client'
 import { note, warning } from '@samsa/health'
 import type { Finding } from '@samsa/health'
 import { formatBytes, messageOf } from '@samsa/stdx'
@@ -28,7 +29,7 @@ export async function slotFindings(worker: ConnectOptions): Promise<Finding[]> {
   try {
     const client = await WorkerClient.open(worker)
     // Apache's workers do not have this path.
-    const slots = await client.getUnless<ReplicationSlot[]>([404], '/replication-slots')
+    const slots = await unlessStatus([404], client.slots())
     return slots?.flatMap(describeSlot) ?? []
   } catch (error) {
     return [

@@ -1,4 +1,5 @@
-import { connectorPath } from '@samsa/resources'
+import { unlessStatus } from '@samsa/connect-client'
+import type { ConnectorInfo, StateInfo } from '@samsa/connect-client'
 import { present } from '@samsa/stdx'
 import { asStrings } from '../kafka/configuration.ts'
 import type { Config } from '../kafka/spec.ts'
@@ -21,17 +22,8 @@ interface Restarts {
   readonly lastRestartTimestamp: string
 }
 
-interface Part {
-  readonly id?: number
-  readonly state: string
-  readonly trace?: string
-}
-
-/** A connector as the workers have stored it. */
-interface Info {
-  readonly config: Record<string, string>
-  readonly tasks: readonly { readonly task: number }[]
-}
+/** The connector, or with `id` one of its tasks. */
+type Part = StateInfo & { readonly id?: number }
 
 type KafkaConnector = CustomResource<ConnectorSpec, { readonly autoRestart?: Restarts }>
 
@@ -54,7 +46,7 @@ export const connectors: Entity<KafkaConnector> = {
   async declareAnyway({ target }, { metadata: { name }, spec }) {
     if (spec.state === 'running') return undefined
     const client = present(target.connect, 'the cluster has workers')
-    const info = await client.getUnless<Info>([404], connectorPath(name))
+    const info = await unlessStatus([404], client.info(name))
     return info && { connectors: [{ name, config: info.config, state: STATES[spec.state] }] }
   },
 
@@ -62,10 +54,7 @@ export const connectors: Entity<KafkaConnector> = {
     // The states that the workers have now can be those of the old configuration.
     if (isChanged) return starting('The workers have just received a change.')
     const client = present(target.connect, 'the cluster has workers')
-    const reported = await client.getUnless<{ connector: Part; tasks: Part[] }>(
-      [404],
-      connectorPath(name, '/status'),
-    )
+    const reported = await unlessStatus([404], client.status(name))
     if (reported === undefined) return starting('The connector has no status yet.')
     const { connector, tasks } = reported
     const status = {
@@ -82,7 +71,7 @@ export const connectors: Entity<KafkaConnector> = {
     const hasPaused =
       nowMs - Date.parse(lastRestartTimestamp) >= Math.min(count * count + count, 60) * MINUTE_MS
     if (failed === undefined) {
-      const info = await client.get<Info>(connectorPath(name))
+      const info = await client.info(name)
       const pending = whyNotReady(STATES[spec.state], [connector, ...tasks], info)
       if (pending !== undefined) return { ...starting(pending), status }
       return {
@@ -105,7 +94,7 @@ export const connectors: Entity<KafkaConnector> = {
       !hasPaused
     )
       return outcome
-    await client.send('POST', connectorPath(name, '/restart?includeTasks=true&onlyFailed=true'))
+    await client.restart(name, 'failed')
     return {
       ...outcome,
       status: {
@@ -121,7 +110,11 @@ function starting(message: string): Outcome {
 }
 
 /** The status lists only the tasks that have reported, so it is compared with the stored ones. */
-function whyNotReady(wanted: string, parts: readonly Part[], { tasks }: Info): string | undefined {
+function whyNotReady(
+  wanted: string,
+  parts: readonly Part[],
+  { tasks }: ConnectorInfo,
+): string | undefined {
   const other = parts.find(({ state }) => state !== wanted)
   if (other !== undefined) return `${nameOf(other)} is ${other.state}.`
   if (wanted === 'RUNNING' && tasks.length === 0) return 'The connector has no tasks.'

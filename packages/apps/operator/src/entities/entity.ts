@@ -1,6 +1,8 @@
 // What KafkaTopic, KafkaUser and KafkaConnector have in common. Each is one owner for
 // `@samsa/resources`, which compares and writes.
-import { applyResources, ConnectClient } from '@samsa/resources'
+import { ConnectClient } from '@samsa/connect-client'
+import { networkWeb } from '@samsa/http'
+import { applyResources } from '@samsa/resources'
 import type { Plan, Resources, Target } from '@samsa/resources'
 import type { Context } from '../context.ts'
 import { connectTo } from '../kafka/connection.ts'
@@ -68,7 +70,9 @@ export function reconcileEntity<Resource extends CustomResource>(entity: Entity<
     const names = new Names(kafka, api.namespace)
     await using cluster = await connectTo(context, names)
     const url = new URL(`https://${names.host('connect')}:${PORTS.connect}`)
-    const target = { cluster, connect: new ConnectClient({ url, world: cluster.world }) }
+    // This network has the operator's certificate.
+    const world = { ...cluster.world, web: networkWeb(cluster.world) }
+    const target = { cluster, connect: new ConnectClient({ url, world }) }
     const owner = `${resource.kind} ${api.namespace}/${name}`
     if (isDeleted) {
       const isKept =

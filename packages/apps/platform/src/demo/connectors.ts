@@ -1,5 +1,7 @@
 import { execFile } from 'node:child_process'
 import { promisify } from 'node:util'
+import { ConnectClient } from '@samsa/connect-client'
+import { createNodeWorld } from '@samsa/node-runtime'
 import { isLoopback } from '@samsa/stdx'
 import { pick } from './shop.ts'
 import type { Demo } from './shop.ts'
@@ -20,34 +22,28 @@ const {
  * keeps no slot.
  */
 export async function runConnectors(demo: Demo, url: string): Promise<void> {
-  const request = async (method: string, path: string, body?: object): Promise<string> => {
-    const response = await fetch(url + path, {
-      method,
-      headers: { 'content-type': 'application/json' },
-      body: JSON.stringify(body),
-    })
-    if (!response.ok && response.status !== 404) throw new Error(await response.text())
-    return await response.text()
-  }
+  const connect = new ConnectClient({ url: new URL(url), world: createNodeWorld() })
   const add = async (name: string, config: object): Promise<void> => {
     const plainJson = {
       'value.converter': 'JsonConverter',
       'value.converter.schemas.enable': 'false',
     }
-    await request('PUT', `/connectors/${name}/config`, {
+    await connect.configure(name, {
       'key.converter': 'StringConverter',
       ...plainJson,
       ...config,
     })
     // A demo that was ended in the middle of its clean-up has left the connector stopped.
-    await request('PUT', `/connectors/${name}/resume`)
+    await connect.change(name, 'resume')
     demo.running.defer(async () => {
-      await request('PUT', `/connectors/${name}/stop`)
-      await request('DELETE', `/connectors/${name}/offsets`)
-      await request('DELETE', `/connectors/${name}`)
+      // The user may have deleted it.
+      if (!(await connect.names()).includes(name)) return
+      await connect.change(name, 'stop')
+      await connect.resetOffsets(name)
+      await connect.delete(name)
     })
   }
-  const plugins = await request('GET', '/connector-plugins')
+  const plugins = (await connect.plugins()).map((plugin) => plugin.class).join()
   if (plugins.includes('Datagen'))
     await add('shop-pageviews', {
       'connector.class': 'Datagen',

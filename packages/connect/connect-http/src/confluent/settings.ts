@@ -1,5 +1,5 @@
 // The keys of Confluent's HTTP sink 1.7, from its documentation and a published list of its keys.
-import { ConnectError, otherKeys, setting, tlsKeys, valid } from '@samsa/connect'
+import { otherKeys, setting, tlsKeys, valid } from '@samsa/connect'
 import type { ConfigOf, Properties } from '@samsa/connect'
 import { messageOf } from '@samsa/stdx'
 import { translatedPattern } from '@samsa/values'

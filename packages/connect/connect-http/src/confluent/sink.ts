@@ -1,5 +1,5 @@
 import { ConnectError, DataError, sinkConnector } from '@samsa/connect'
-import type { Properties, SinkOffset, SinkRecord, SinkTask, SinkTaskContext } from '@samsa/connect'
+import type { SinkOffset, SinkRecord, SinkTask, SinkTaskContext } from '@samsa/connect'
 import { OAuthSession } from '@samsa/ports/oauth'
 import { proxyUrl, basicAuthorization, partitionKey, partitionName } from '@samsa/stdx'
 import { BusyError, HttpClient, isBusy, retrying, statusText } from '../client.ts'

@@ -1,4 +1,5 @@
 // Samsa's additions to the REST API: metrics, warnings and logs.
+import type { Diagnostics } from '@samsa/connect-client'
 import { metricsReply } from '@samsa/http'
 import type { Reply } from '@samsa/http'
 import { messageOf } from '@samsa/stdx'
@@ -7,25 +8,10 @@ import type { WorkId } from '../group/work.ts'
 import { samplesOf } from '../task/calls.ts'
 import type { Sample } from '../task/calls.ts'
 import type { Supervised } from '../worker/supervised.ts'
-import type { ConnectorLogLine } from '../worker/worker-logs.ts'
 import { json } from './route.ts'
 import type { Call } from './route.ts'
 
 const PEER_MS = 5000
-
-/**
- * What one worker knows of a connector. `GET /connectors/NAME/diagnostics` returns one for each
- * worker that is involved.
- */
-export interface Diagnostics {
-  readonly worker_id: string
-  /** Why the worker has not responded. */
-  readonly error?: string
-  /** Those of the connector itself have the task -1. */
-  readonly warnings: readonly { readonly task: number; readonly message: string }[]
-  readonly metrics: readonly Sample[]
-  readonly logs: readonly ConnectorLogLine[]
-}
 
 /** What this worker knows of a Java connector. */
 interface OfJava extends Pick<Diagnostics, 'warnings' | 'metrics'> {

@@ -1,30 +1,12 @@
 // The JSON of the REST API.
+import type { ConnectorStatus, StateInfo } from '@samsa/connect-client'
 import { withoutOwner } from '../config/owner.ts'
 import type { RawConfig } from '../config/worker-config.ts'
 import { CONNECTOR, workId } from '../group/work.ts'
 import type { RestartRequest, StoredConnector } from '../storage/config-state.ts'
-import type { State, Status } from '../storage/status-state.ts'
+import type { Status } from '../storage/status-state.ts'
 import type { Services } from '../worker/services.ts'
 import { isRestarted } from '../worker/supervisor.ts'
-
-export interface StateInfo {
-  readonly state: State
-  readonly worker_id: string
-  /**
-   * Why it has failed; the last line says what happens next. In other states it has a line
-   * `Warning: …` for each warning.
-   */
-  readonly trace?: string
-  readonly version: string | null
-}
-
-/** The response of `GET /connectors/NAME/status`. */
-export interface ConnectorStatus {
-  readonly name: string
-  readonly connector: StateInfo
-  readonly tasks: readonly (StateInfo & { readonly id: number })[]
-  readonly type: string
-}
 
 export function connectorInfo(
   services: Services,

@@ -1,5 +1,6 @@
 // A replication slot outlives its connector, and makes its database keep a log. So the worker keeps
 // the address of an abandoned slot until the slot is gone. It keeps no secret of the connector.
+import type { ReplicationSlot } from '@samsa/connect-client'
 import { HttpError } from '@samsa/http'
 import { messageOf, unlessThrown } from '@samsa/stdx'
 import { parseSettings } from '../api/settings.ts'
@@ -11,26 +12,6 @@ import { configEntries } from '../storage/config-state.ts'
 import type { Entry } from '../storage/state-log.ts'
 import type { Services } from './services.ts'
 import type { WorkerContext } from './worker-context.ts'
-
-/** An item of `GET /replication-slots`. */
-export interface ReplicationSlot {
-  /** Such as `orders@db:5432`. */
-  readonly id: string
-  /**
-   * `active` has a reader. `idle` belongs to a connector that does not read it now. `abandoned` was
-   * that of a connector which is deleted or has another slot. `foreign` has neither a reader nor a
-   * connector. The server of an `unknown` one has not responded.
-   */
-  readonly state: 'active' | 'idle' | 'abandoned' | 'foreign' | 'unknown'
-  /** The connector that has it, or that had it. */
-  readonly connector: string | null
-  /** The size of the log that the database keeps for it. */
-  readonly retainedBytes: number | null
-  /** Why the server did not report on it now. */
-  readonly error?: string
-  /** The time of `retainedBytes`, if that is from the deletion of the connector. */
-  readonly measuredAtMs?: number
-}
 
 interface Slot {
   readonly id: string

@@ -1,3 +1,4 @@
+import type { ConnectorLogLine } from '@samsa/connect-client'
 import type { Clock, LogFields, Logger, LoggerLevels, LogLevel } from '@samsa/ports'
 import { compareText, mapValues, redactText } from '@samsa/stdx'
 import { CONNECTOR } from '../group/work.ts'
@@ -16,15 +17,6 @@ const METHODS = {
   FATAL: 'error',
   OFF: 'error',
 } as const
-
-export interface ConnectorLogLine {
-  /** Counts the lines of one worker. */
-  readonly sequence: number
-  readonly atMs: number
-  readonly level: LogLevel
-  readonly message: string
-  readonly fields: LogFields
-}
 
 /** Log4j's name of a level, in any case. */
 export function logLevelNamed(name: string): LogLevel | undefined {

@@ -1,10 +1,10 @@
+import type { ConnectorStatus } from '@samsa/connect-client'
 import type { LoggerLevels, World } from '@samsa/ports'
 import type { Properties } from '../api/settings.ts'
 import type { Ownership } from '../config/owner.ts'
 import type { RawConfig } from '../config/worker-config.ts'
 import type { Plugin } from '../plugins/plugin.ts'
 import type { RestOptions } from '../rest/rest-server.ts'
-import type { ConnectorStatus } from '../rest/views.ts'
 import type { TargetState } from '../storage/config-state.ts'
 
 export interface WorkerOptions extends RestOptions {

@@ -1,6 +1,6 @@
+import { ConnectRestError } from '@samsa/connect-client'
+import type { ConfigValidation, ConnectClient } from '@samsa/connect-client'
 import { compareText, listSecrets, nearestName, REDACTED, redactText } from '@samsa/stdx'
-import { connectorPath, ConnectRestError } from '../connect-client.ts'
-import type { ConnectClient } from '../connect-client.ts'
 import type { Comparison, Kind, Memo } from '../kind.ts'
 import { ResourceError } from '../resources.ts'
 import type { ConnectorResource } from '../resources.ts'
@@ -13,20 +13,13 @@ export interface StoredConnector {
   readonly status?: { readonly connector: { readonly state: string; readonly trace?: string } }
 }
 
-interface Validation {
-  readonly configs: readonly {
-    definition: { type: string; group: string | null; documentation: string | null } | null
-    value: { name: string; errors: readonly string[] } | null
-  }[]
-}
-
 /**
  * In the configuration of a connector that `samsa connect apply` has created. Only such connectors
  * are pruned.
  */
 export const CREATOR_KEY = 'samsa.created.by'
 
-const VERBS = { RUNNING: '/resume', PAUSED: '/pause', STOPPED: '/stop' }
+const VERBS = { RUNNING: 'resume', PAUSED: 'pause', STOPPED: 'stop' } as const
 
 export const connectors: Kind<{ readonly name: string }, ConnectorResource> = {
   name: 'connector',
@@ -68,7 +61,7 @@ export const connectors: Kind<{ readonly name: string }, ConnectorResource> = {
         if (config === undefined) return undefined
         const isReplaced =
           fingerprint !== undefined && !(await hasFingerprint(textOf(config), fingerprint))
-        return { isReplaced, delete: () => connect.send('DELETE', connectorPath(name)) }
+        return { isReplaced, delete: () => connect.delete(name) }
       },
     }
   },
@@ -86,12 +79,8 @@ function textOf(config: Config): string {
 }
 
 export async function readConnectors(client: ConnectClient): Promise<Map<string, StoredConnector>> {
-  const configs = await client.get<Record<string, StoredConnector>>('/connectors?expand=info')
-  // With both expansions in one request, a worker leaves out the connectors that have no status
-  // yet.
-  const states = await client.get<Record<string, Omit<StoredConnector, 'info'>>>(
-    '/connectors?expand=status',
-  )
+  const configs = await client.list('info')
+  const states = await client.list('status')
   return new Map(
     Object.entries(configs).map(([name, stored]) => [name, { ...stored, ...states[name] }]),
   )
@@ -121,9 +110,6 @@ export async function compareConnector(
   const before = stored?.info.config
   const keys = await changedKeys(client, name, before ?? {}, config)
   let shownConfig = before ?? config
-  const store = async (method: string, path: string, body: object): Promise<void> => {
-    shownConfig = JSON.parse(await client.send(method, path, JSON.stringify(body))).config
-  }
   const { errors, warnings, secrets } =
     keys.length === 0
       ? { errors: [], warnings: warningsIn(stored?.status?.connector.trace), secrets: [] }
@@ -155,9 +141,9 @@ export async function compareConnector(
     shownConfig: () => shownConfig,
     async write() {
       if (stored === undefined)
-        await store('POST', '/connectors', { name, config, initial_state: state ?? initialState })
-      else if (keys.length > 0) await store('PUT', connectorPath(name, '/config'), config)
-      if (changesState) await client.send('PUT', connectorPath(name, VERBS[state]))
+        shownConfig = (await client.create(name, config, state ?? initialState)).config
+      else if (keys.length > 0) shownConfig = (await client.configure(name, config)).config
+      if (changesState) await client.change(name, VERBS[state])
       return {}
     },
   }
@@ -174,12 +160,8 @@ async function changedKeys(
   const unseen = keys.filter((key) => before[key] === REDACTED && key in wanted)
   if (unseen.length === 0) return keys
   try {
-    const reply = await client.send(
-      'PUT',
-      connectorPath(name, '/config/compare'),
-      JSON.stringify(wanted, unseen),
-    )
-    const { changed }: { changed: string[] } = JSON.parse(reply)
+    const secrets = Object.entries(wanted).filter(([key]) => unseen.includes(key))
+    const { changed } = await client.compare(name, Object.fromEntries(secrets))
     return keys.filter((key) => !unseen.includes(key) || changed.includes(key))
   } catch (error) {
     if (!(error instanceof ConnectRestError)) throw error
@@ -200,11 +182,8 @@ export async function validateConnector(
   const className = config['connector.class']
   const failure = (message: string) => ({ errors: [message], warnings: [], secrets: [] })
   if (!className) return failure('connector.class: The key is missing')
-  const path = `/connector-plugins/${encodeURIComponent(className)}/config/validate`
   try {
-    const { configs }: Validation = JSON.parse(
-      await client.send('PUT', path, JSON.stringify(config)),
-    )
+    const { configs } = await client.validate(className, config)
     return {
       errors: [
         ...misspeltKeys(config, configs),
@@ -238,7 +217,7 @@ function warningsIn(text: string | null | undefined): string[] {
  * keys that they do not declare, so a key only counts as misspelt if it is very near to a declared
  * one that is not set. Aliases of transforms and predicates are often that near.
  */
-function misspeltKeys(config: Config, validated: Validation['configs']): string[] {
+function misspeltKeys(config: Config, validated: ConfigValidation['configs']): string[] {
   const known = validated.filter(({ definition }) => definition?.group !== 'Warnings')
   const declared = new Set(known.flatMap(({ value }) => value?.name ?? []))
   const unset = [...declared].filter((key) => !(key in config))

@@ -1,8 +1,8 @@
 // A Kafka cluster can have several Connect clusters. The console then calls a connector
 // `CLUSTER:NAME`.
+import type { ConnectClient } from '@samsa/connect-client'
 import { rejectWith } from '@samsa/http'
 import { sinkTopics } from '@samsa/masks'
-import type { WebRequest } from '@samsa/ports'
 import type { Call } from './operation.ts'
 
 export interface ConnectCluster {
@@ -12,7 +12,7 @@ export interface ConnectCluster {
   /** Whether the errors of a connector with this configuration could quote a masked record. */
   isMasked(config: Readonly<Record<string, string>> | undefined): boolean
   /** Calls its REST API as the user. */
-  request<T>(method: NonNullable<WebRequest['method']>, path: string, body?: unknown): Promise<T>
+  readonly client: ConnectClient
 }
 
 function connectClusters({ site, clients }: Call): ConnectCluster[] {
@@ -25,7 +25,7 @@ function connectClusters({ site, clients }: Call): ConnectCluster[] {
       site.settings.masks.some(
         ({ copies }) => sinkTopics(config)?.some((topic) => copies.test(topic)) ?? true,
       ),
-    request: (method, path, body) => clients.connect(url, method, path, body),
+    client: clients.connect(url),
   }))
 }
 
@@ -66,9 +66,7 @@ export function locate(call: Call, fullName: string): { connect: ConnectCluster;
 export async function find(call: Call, name: string): Promise<ReturnType<typeof locate>> {
   if (connectClusters(call).some(({ prefix }) => name.startsWith(prefix))) return locate(call, name)
   const [first, second] = await fromAllClusters(call, async (connect) =>
-    (await connect.request<string[]>('GET', '/connectors')).includes(name)
-      ? [connect.prefix + name]
-      : [],
+    (await connect.client.names()).includes(name) ? [connect.prefix + name] : [],
   )
   if (second !== undefined) rejectWith(400, `${name} can be ${first} or ${second}`)
   return locate(call, first ?? rejectWith(404, `There is no connector ${name}`))

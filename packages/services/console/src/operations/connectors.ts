@@ -1,3 +1,9 @@
+import type {
+  ConfigDefinition,
+  ConfigValidation,
+  ConnectorStatus,
+  StateInfo,
+} from '@samsa/connect-client'
 import { rejectWith } from '@samsa/http'
 import * as v from 'valibot'
 import { compareText, listSecrets, redactConfig, redactText, restoreSecrets } from '@samsa/stdx'
@@ -11,7 +17,6 @@ import type {
 } from '../api/api.ts'
 import { HIDDEN } from '../messages/masking.ts'
 import { ifAvailable } from '../server/failure.ts'
-import type { Definition, Diagnostics, State, Status, Validation } from './connect-bodies.ts'
 import { connectCluster, find, fromAllClusters, locate } from './connect-clusters.ts'
 import type { ConnectCluster } from './connect-clusters.ts'
 import { untilVisible } from './lookups.ts'
@@ -20,15 +25,6 @@ import type { Call, Operations } from './operation.ts'
 
 type Config = Record<string, string>
 
-const ACTIONS = {
-  pause: ['PUT', '/pause'],
-  resume: ['PUT', '/resume'],
-  stop: ['PUT', '/stop'],
-  restart: ['POST', '/restart?includeTasks=true'],
-  'restart-failed': ['POST', '/restart?includeTasks=true&onlyFailed=true'],
-  'reset-offsets': ['DELETE', '/offsets'],
-  delete: ['DELETE', ''],
-} as const
 const MASKED_TEXT = "Hidden, because it could quote a masked record. See the worker's log."
 const ofCluster = fields({ connect: optional(nonEmpty) })
 const ofConnector = fields({ name: nonEmpty })
@@ -59,7 +55,7 @@ export const connectOperations: Operations<keyof ConnectApi> = {
     summary: 'Lists the installed connector plugins',
     kind: 'read',
     input: ofCluster,
-    run: (call, { connect }) => connectCluster(call, connect).request('GET', '/connector-plugins'),
+    run: (call, { connect }) => connectCluster(call, connect).client.plugins(),
   },
   validateConnector: {
     summary: 'Validates the configuration of a connector',
@@ -79,7 +75,7 @@ export const connectOperations: Operations<keyof ConnectApi> = {
       const restored = await withStoredSecrets(connect, config)
       const { configs } = await quotingNoSecrets(
         restored,
-        connect.request<Validation>('PUT', `${pluginPath(config)}/validate`, restored),
+        connect.client.validate(requireClass(config), restored),
       )
       const secrets = listSecrets(
         restored,
@@ -106,14 +102,11 @@ export const connectOperations: Operations<keyof ConnectApi> = {
       const config = await withStoredSecrets(connect, { ...given, name })
       await quotingNoSecrets(
         config,
-        isNew
-          ? connect.request('POST', '/connectors', { name, config })
-          : connect.request('PUT', buildPath(name, '/config'), config),
+        isNew ? connect.client.create(name, config) : connect.client.configure(name, config),
       )
       await untilVisible(
         call,
-        async () =>
-          (await ifAvailable(connect.request('GET', buildPath(name, '/status')))) !== null,
+        async () => (await ifAvailable(connect.client.status(name))) !== null,
       )
     },
   },
@@ -137,23 +130,18 @@ export const connectOperations: Operations<keyof ConnectApi> = {
       const { connect, name } = locate(call, fullName)
       if (task !== undefined && action !== 'restart')
         rejectWith(400, 'A single task can only be restarted')
-      const [method, rest] = ACTIONS[action]
-      await connect.request(
-        method,
-        buildPath(name, task === undefined ? rest : `/tasks/${task}/restart`),
-      )
+      if (action === 'restart') await connect.client.restart(name, task ?? 'all')
+      else if (action === 'restart-failed') await connect.client.restart(name, 'failed')
+      else if (action === 'reset-offsets') await connect.client.resetOffsets(name)
+      else if (action === 'delete') await connect.client.delete(name)
+      else await connect.client.change(name, action)
     },
   },
 }
 
 export async function listConnectors(connect: ConnectCluster): Promise<ConnectorSummary[]> {
-  const list = (query: string) =>
-    connect.request<Record<string, { status?: Status; info?: { config: Config } }>>(
-      'GET',
-      `/connectors?${query}`,
-    )
-  const found =
-    (await ifAvailable(list('expand=status&expand=info'))) ?? (await list('expand=status'))
+  const { client } = connect
+  const found = (await ifAvailable(client.list('status', 'info'))) ?? (await client.list('status'))
   return Object.entries(found)
     .map(([name, { status, info }]) => toSummary(connect, name, status, info?.config))
     .sort((a, b) => compareText(a.name, b.name))
@@ -161,7 +149,7 @@ export async function listConnectors(connect: ConnectCluster): Promise<Connector
 
 export async function connectorsOfTopic(call: Call, topic: string): Promise<string[]> {
   return await fromAllClusters(call, async (connect) => {
-    const names = await connect.request<string[]>('GET', '/connectors')
+    const names = await connect.client.names()
     const topics = await Array.fromAsync(names, (name) => fetchTopics(connect, name))
     return names
       .filter((_name, index) => topics[index]?.includes(topic))
@@ -171,12 +159,11 @@ export async function connectorsOfTopic(call: Call, topic: string): Promise<stri
 
 async function readConnector(call: Call, input: { name: string }): Promise<Connector> {
   const { connect, name } = await find(call, input.name)
-  const get = <T>(rest: string): Promise<T> => connect.request('GET', buildPath(name, rest))
-  const config = await get<Config>('/config')
+  const { config } = await connect.client.info(name)
   const [status, topics, stored, definitions] = await Promise.all([
-    ifAvailable(get<Status>('/status')),
+    ifAvailable(connect.client.status(name)),
     fetchTopics(connect, name),
-    get<Pick<Connector, 'offsets'>>('/offsets').catch(() => undefined),
+    connect.client.offsets(name).catch(() => '{}'),
     ifAvailable(fetchDefinitions(connect, config)),
   ])
   const secretKeys = definitions
@@ -186,18 +173,16 @@ async function readConnector(call: Call, input: { name: string }): Promise<Conne
     ...toSummary(connect, name, status ?? undefined, config),
     config: redactConfig(config, secretKeys, HIDDEN),
     topics,
-    offsets: stored?.offsets ?? [],
+    offsets: JSON.parse(stored).offsets ?? [],
   }
 }
 
 async function readLogs(call: Call, input: { name: string }): Promise<Output<'connectorLogs'>> {
   const { connect, name } = await find(call, input.name)
-  const workers = await ifAvailable(
-    connect.request<Diagnostics[]>('GET', buildPath(name, '/diagnostics')),
-  )
+  const workers = await ifAvailable(connect.client.diagnostics(name))
   if (workers === null) return null
-  const config = await ifAvailable(connect.request<Config>('GET', buildPath(name, '/config')))
-  if (connect.isMasked(config ?? undefined)) return { warnings: [MASKED_TEXT], lines: [] }
+  const info = await ifAvailable(connect.client.info(name))
+  if (connect.isMasked(info?.config)) return { warnings: [MASKED_TEXT], lines: [] }
   const lines = workers.flatMap(({ logs }) => logs).sort((a, b) => a.atMs - b.atMs)
   const pairs = (values: object): string[] =>
     Object.entries(values).map(([key, value]) => `${key}=${JSON.stringify(value)}`)
@@ -216,26 +201,21 @@ async function readLogs(call: Call, input: { name: string }): Promise<Output<'co
 }
 
 async function fetchTopics(connect: ConnectCluster, name: string): Promise<string[]> {
-  return (
-    (
-      await ifAvailable(
-        connect.request<Record<string, { topics: string[] }>>('GET', buildPath(name, '/topics')),
-      )
-    )?.[name]?.topics ?? []
-  )
+  return (await ifAvailable(connect.client.topics(name))) ?? []
 }
 
-async function fetchDefinitions(connect: ConnectCluster, config: Config): Promise<Definition[]> {
-  return await connect.request('GET', pluginPath(config))
+async function fetchDefinitions(
+  connect: ConnectCluster,
+  config: Config,
+): Promise<ConfigDefinition[]> {
+  return await connect.client.definitions(requireClass(config))
 }
 
 async function withStoredSecrets(connect: ConnectCluster, config: Config): Promise<Config> {
   if (!Object.values(config).includes(HIDDEN)) return config
-  const stored = config['name']
-    ? await ifAvailable(connect.request<Config>('GET', buildPath(config['name'], '/config')))
-    : null
+  const stored = config['name'] ? await ifAvailable(connect.client.info(config['name'])) : null
   // A worker with authentication returns its own placeholder, and restores that itself.
-  return restoreSecrets(config, stored ?? {}, (message) => rejectWith(400, message), HIDDEN)
+  return restoreSecrets(config, stored?.config ?? {}, (message) => rejectWith(400, message), HIDDEN)
 }
 
 /** The rejection of a worker goes to the page and to the audit log. */
@@ -250,11 +230,11 @@ function quotingNoSecrets<T>(config: Config, response: Promise<T>): Promise<T> {
 function toSummary(
   connect: ConnectCluster,
   name: string,
-  status: Status | undefined,
+  status: ConnectorStatus | undefined,
   config: Config | undefined,
 ): ConnectorSummary {
   const secrets = listSecrets(config ?? {})
-  const toState = (work?: State): WorkState => ({
+  const toState = (work?: StateInfo): WorkState => ({
     state: work?.state ?? 'UNASSIGNED',
     workerId: work?.worker_id ?? '',
     trace: work?.trace
@@ -275,8 +255,8 @@ function toSummary(
 }
 
 function toField(
-  definition: Definition,
-  value?: Validation['configs'][number]['value'],
+  definition: ConfigDefinition,
+  value?: ConfigValidation['configs'][number]['value'],
   secrets: readonly string[] = [],
 ): ConnectorField {
   const { name, type, importance } = definition
@@ -295,10 +275,6 @@ function toField(
   }
 }
 
-function buildPath(name: string, rest: string): string {
-  return `/connectors/${encodeURIComponent(name)}${rest}${rest.includes('?') ? '&' : '?'}encoded=true`
-}
-
-function pluginPath(config: Config): string {
-  return `/connector-plugins/${encodeURIComponent(config['connector.class'] || rejectWith(400, 'The configuration needs connector.class'))}/config`
+function requireClass(config: Config): string {
+  return config['connector.class'] || rejectWith(400, 'The configuration needs connector.class')
 }

@@ -23,10 +23,7 @@ function readConnectors(call: Call): Promise<Config[]> {
   const { promise, resolve } = Promise.withResolvers<Config[]>()
   const timer = call.site.clock.after(PATIENCE_MS, () => resolve([]))
   fromAllClusters(call, async (connect) => {
-    const found = await connect.request<Record<string, { info?: { config: Config } }>>(
-      'GET',
-      '/connectors?expand=info',
-    )
+    const found = await connect.client.list('info')
     return Object.values(found).map(({ info }) => info?.config ?? {})
   }).then(resolve, () => resolve([]))
   return promise.finally(() => timer.cancel())

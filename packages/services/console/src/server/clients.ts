@@ -1,17 +1,15 @@
 import { Admin, Cluster, Producer } from '@samsa/client'
 import type { ClusterOptions } from '@samsa/client'
+import { ConnectClient } from '@samsa/connect-client'
 import { rejectWith } from '@samsa/http'
 import { RecordCounter } from '@samsa/operations'
 import { sleep } from '@samsa/ports'
-import type { Web, WebRequest } from '@samsa/ports'
+import type { Web } from '@samsa/ports'
 import type { SchemaRegistryClient } from '@samsa/serde'
-import { messageOf, urlAuthorization } from '@samsa/stdx'
-import { passedOn } from './failure.ts'
 import type { ConsoleCluster } from './options.ts'
 
 /** How long a person waits for an error. */
 const TIMEOUT_MS = 15_000
-const MAX_RESPONSE_BYTES = 64 * 1024 * 1024
 
 export type Services = ConsoleCluster & { readonly web: Web }
 
@@ -71,42 +69,9 @@ export class Clients {
     })
   }
 
-  /** Calls the REST API of Connect. */
-  async connect<T>(
-    url: string,
-    method: NonNullable<WebRequest['method']>,
-    path: string,
-    body?: unknown,
-  ): Promise<T> {
-    const { origin, pathname, username, password } = new URL(url)
-    const request = {
-      url: origin + pathname.replace(/\/$/, '') + path,
-      method,
-      headers: {
-        'content-type': 'application/json',
-        ...(username && { authorization: urlAuthorization({ username, password }) }),
-      },
-      body: JSON.stringify(body),
-      timeoutMs: 4 * TIMEOUT_MS,
-      maxResponseBytes: MAX_RESPONSE_BYTES,
-    }
-    for (let attempt = 0; ; attempt++) {
-      const reply = await this.web
-        .request(request)
-        .catch((error: unknown) =>
-          rejectWith(503, `Connect does not respond at ${origin}: ${messageOf(error)}`),
-        )
-      const result = /^\s*[[{]/.test(reply.body) ? JSON.parse(reply.body) : undefined
-      if (reply.status < 300) return result
-      const isRebalancing =
-        [409, 500].includes(reply.status) && /rebalance|momentarily/.test(reply.body)
-      if (!isRebalancing || attempt === 40)
-        rejectWith(
-          passedOn(reply.status),
-          result?.message ?? `Connect has responded with status ${reply.status}`,
-        )
-      await this.pause(250)
-    }
+  connect(url: string): ConnectClient {
+    const world = { ...this.cluster.world, web: this.web }
+    return new ConnectClient({ url: new URL(url), world, timeoutMs: 4 * TIMEOUT_MS })
   }
 
   pause(delayMs: number): Promise<void> {

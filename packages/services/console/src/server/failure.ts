@@ -17,6 +17,8 @@ export function toHttpStatus(error: unknown): number {
 /** The status for an error of the registry or of Connect. Their 401 does not end the session. */
 export function passedOn(status: number): number {
   if (status === 401) return 403
+  // There was no response.
+  if (status === 0) return 503
   return status >= 400 && status < 500 ? status : 502
 }
 

@@ -40,12 +40,8 @@ async function recentConnectors({ context, user }: Session): Promise<Config[]> {
 
 async function readConnectors(context: Environment, clients: Clients): Promise<Config[]> {
   try {
-    const found = await askConnect<Record<string, { info?: { config: Config } }>>(
-      { context, user: { clients } },
-      'GET',
-      '/connectors?expand=info',
-      { timeoutMs: PATIENCE_MS },
-    )
+    const asking = { context, user: { clients } }
+    const found = await askConnect(asking, (connect) => connect.list('info'), PATIENCE_MS)
     return Object.values(found).map(({ info }) => info?.config ?? {})
   } catch (error) {
     if (asHttpError(error)?.status !== 403)

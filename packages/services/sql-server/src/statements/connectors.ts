@@ -1,4 +1,5 @@
 // The statements about connectors are requests to Connect's REST API, as the user.
+import type { ConnectorStatus } from '@samsa/connect-client'
 import { HttpError } from '@samsa/http'
 import { redactConfig } from '@samsa/stdx'
 import { SqlError } from '@samsa/streaming-sql'
@@ -7,38 +8,22 @@ import { askConnect } from '../connect-requests.ts'
 import type { Session } from '../session.ts'
 import { describeAll } from './source-descriptions.ts'
 
-interface Info {
-  readonly name: string
-  readonly config: Readonly<Record<string, string>>
-  readonly type?: string
-}
-
-interface Status {
-  readonly connector: { readonly state: string }
-  readonly tasks: readonly { readonly state: string }[]
-}
-
 export async function createConnector(session: Session, given: StatementOf<'create-connector'>) {
   const { name, type, ifNotExists, properties, at } = given
   const config = Object.fromEntries(properties.map((entry) => [entry.name, entry.value.text]))
   const connectorClass = config['connector.class'] ?? ''
-  const plugins = await askConnect<{ class: string; type: string }[]>(
-    session,
-    'GET',
-    '/connector-plugins',
-  )
+  const plugins = await askConnect(session, (connect) => connect.plugins())
   const plugin = plugins.find((known) => known.class === connectorClass)
   if (plugin !== undefined && plugin.type !== type.toLowerCase())
     throw new SqlError(`${connectorClass} is a ${plugin.type} connector.`, {
       at,
       suggestion: `Write CREATE ${plugin.type.toUpperCase()} CONNECTOR.`,
     })
-  const info = await askConnect<Info>(session, 'POST', '/connectors', {
-    body: { name, config },
-  }).catch(async (error: unknown) => {
+  const creation = askConnect(session, (connect) => connect.create(name, config))
+  const info = await creation.catch(async (error: unknown) => {
     // A rebalance has the same status.
     if (!ifNotExists || !hasStatus(error, 409)) throw error
-    return void (await askConnect(session, 'GET', pathOf(name)))
+    return void (await askConnect(session, (connect) => connect.info(name)))
   })
   if (info === undefined) return warning(`The connector ${name} already exists.`)
   return {
@@ -52,7 +37,7 @@ export async function createConnector(session: Session, given: StatementOf<'crea
 export async function dropConnector(session: Session, statement: StatementOf<'drop-connector'>) {
   const { name, ifExists } = statement
   try {
-    await askConnect(session, 'DELETE', pathOf(name))
+    await askConnect(session, (connect) => connect.delete(name))
   } catch (error) {
     if (ifExists && hasStatus(error, 404)) return warning(`There is no connector ${name}.`)
     throw error
@@ -64,17 +49,12 @@ export async function describeConnector(
   session: Session,
   { name }: StatementOf<'describe-connector'>,
 ) {
-  const path = pathOf(name)
-  const { config } = await askConnect<Info>(session, 'GET', path)
-  const status = await askConnect<Status>(session, 'GET', `${path}/status`)
-  const tracked = await askConnect<Record<string, { topics: string[] }>>(
-    session,
-    'GET',
-    `${path}/topics`,
+  const { config } = await askConnect(session, (connect) => connect.info(name))
+  const status = await askConnect(session, (connect) => connect.status(name))
+  // A worker may have turned the tracking of topics off.
+  const topics = await askConnect(session, (connect) => connect.topics(name)).catch(
+    (): string[] => [],
   )
-    // A worker may have turned the tracking of topics off.
-    .catch(() => undefined)
-  const topics = tracked?.[name]?.topics ?? []
   const sources = session.visibleSources().filter(({ topic }) => topics.includes(topic))
   // A trace can quote a record.
   const hasMasks = session.context.settings.masks.length > 0
@@ -93,12 +73,7 @@ export async function describeConnector(
 }
 
 export async function listConnectors(session: Session, type?: 'source' | 'sink') {
-  const path = '/connectors?expand=status&expand=info'
-  const all = await askConnect<Record<string, { info?: Info; status?: Status }>>(
-    session,
-    'GET',
-    path,
-  )
+  const all = await askConnect(session, (connect) => connect.list('status', 'info'))
   const connectors = Object.entries(all)
     .filter(([, { info }]) => type === undefined || info?.type === type)
     .map(([name, { info, status }]) => ({
@@ -111,8 +86,7 @@ export async function listConnectors(session: Session, type?: 'source' | 'sink')
 }
 
 export async function listPlugins(session: Session) {
-  type Plugin = Record<'class' | 'type' | 'version', string>
-  const plugins = await askConnect<Plugin[]>(session, 'GET', '/connector-plugins')
+  const plugins = await askConnect(session, (connect) => connect.plugins())
   const connectorsPlugins = plugins.map(({ class: className, type, version }) => ({
     className,
     type,
@@ -121,7 +95,7 @@ export async function listPlugins(session: Session) {
   return { '@type': 'connector_plugins_list', connectorsPlugins }
 }
 
-function summarize({ connector: { state }, tasks }: Status): string {
+function summarize({ connector: { state }, tasks }: ConnectorStatus): string {
   if (state !== 'RUNNING') return state
   const running = tasks.filter((task) => task.state === 'RUNNING').length
   const word = running === 0 && tasks.length > 0 ? 'WARNING' : state
@@ -130,12 +104,6 @@ function summarize({ connector: { state }, tasks }: Status): string {
 
 function warning(message: string): object {
   return { '@type': 'warning_entity', message }
-}
-
-function pathOf(name: string): string {
-  // A URL would resolve these to another path.
-  if (name === '.' || name === '..') throw new SqlError(`A connector cannot be named ${name}.`)
-  return `/connectors/${encodeURIComponent(name)}`
 }
 
 function hasStatus(error: unknown, status: number): boolean {

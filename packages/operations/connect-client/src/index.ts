@@ -1,0 +1,2 @@
+export type * from './bodies.ts'
+export { ConnectClient, ConnectRestError, unlessStatus } from './connect-client.ts'

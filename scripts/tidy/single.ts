@@ -55,7 +55,42 @@ const SETTINGS: readonly Single[] = [
 ]
 
 /** Clients and servers of HTTP. */
-const HTTP: readonly Single[] = []
+const HTTP: readonly Single[] = [
+  {
+    sign: /(await|return|=>?) fetch\(|import \{.*\b(request|get|Agent)\b.*'node:https?'|\bhttps?(\(\))?\.(request|get|Agent)\b[()]|'undici'/,
+    example: 'const response = await fetch(url)',
+    use: 'world.web',
+    home: 'foundation/node-runtime/src/web/',
+    // The page runs in a browser, and the test kit gives its users a Response.
+    except: ['services/console/web/', 'connect/connect/src/worker/test-kit.ts'],
+  },
+  {
+    sign: /'client_credentials'|[`&]grant_type=client_credentials/,
+    example: "const form = { grant_type: 'client_credentials' }",
+    use: 'requestToken or OAuthSession',
+    home: 'foundation/ports/src/oauth.ts',
+  },
+  {
+    sign: /['`}]\/(connectors[/?]|connector-plugins)/,
+    example: "await get('/connectors?expand=info')",
+    use: 'ConnectClient',
+    home: 'operations/connect-client/',
+    // The worker serves these paths, and forwards their responses unchanged.
+    except: ['connect/connect/'],
+  },
+  {
+    sign: /['`}]\/(ksql|query-stream|inserts-stream)['`]/,
+    example: "await post('/ksql', body)",
+    use: 'SqlConnection',
+    home: 'analytics/sql-client/',
+  },
+  {
+    sign: /from '(rou3|hono|find-my-way|express|fastify)\b/,
+    example: "import { Hono } from 'hono'",
+    use: 'createApp',
+    home: 'kafka/http/src/app.ts',
+  },
+]
 
 /** Retries, state, signatures, object stores and caches. */
 const SERVICES: readonly Single[] = []

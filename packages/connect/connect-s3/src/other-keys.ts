@@ -36,7 +36,8 @@ export const otherS3Keys = {
     's3.credentials.provider.class=*.DefaultAWSCredentialsProviderChain|*.DefaultCredentialsProvider',
     's3.credentials.provider.*',
   ]),
-  ...unsupported('Use `store.url`.', ['s3.wan.mode=false', 's3.proxy.url']),
+  ...unsupported('Use `store.url`.', ['s3.wan.mode=false']),
+  ...unsupported('Set `HTTPS_PROXY` for the worker.', ['s3.proxy.url']),
   ...unsupported('Use a policy or a rule of the bucket.', [
     's3.acl.canned',
     's3.object.tagging=false',

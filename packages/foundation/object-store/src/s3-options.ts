@@ -1,3 +1,5 @@
+import { createLibraryAgents } from '@samsa/node-runtime/web'
+
 export interface S3Options {
   /**
    * The URL of a compatible server, such as `http://127.0.0.1:9000`. By default AWS_ENDPOINT_URL,
@@ -22,8 +24,8 @@ export interface S3Options {
 }
 
 /**
- * What all our clients of S3 pass to Amazon's SDK. It does not read the environment, because each
- * caller has its own rules for that.
+ * What all our clients of S3 pass to Amazon's SDK. Of the environment it reads only the proxies,
+ * because each caller has its own rules for the rest.
  */
 export function s3ClientOptions(
   options: S3Options & {
@@ -37,7 +39,11 @@ export function s3ClientOptions(
   return {
     region,
     forcePathStyle: pathStyle ?? endpoint !== undefined,
-    requestHandler: { connectionTimeout: Math.min(timeoutMs, 10_000), socketTimeout: timeoutMs },
+    requestHandler: {
+      connectionTimeout: Math.min(timeoutMs, 10_000),
+      socketTimeout: timeoutMs,
+      ...createLibraryAgents(endpoint),
+    },
     // Many compatible stores reject Amazon's newer checksums. The signature covers the body anyway.
     ...(endpoint === undefined
       ? {}

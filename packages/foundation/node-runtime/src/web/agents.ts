@@ -56,23 +56,23 @@ export function requestOverSocket(url: URL, attempt: Attempt): ClientRequest {
 }
 
 /**
- * Agents with the same choice of proxies, for a library that has an HTTP client of its own.
+ * Agents with the proxies of the environment, for a library that has an HTTP client of its own.
  * `httpAgent` is only for `endpoint`. Throws a TypeError if the proxy's URL is invalid.
  */
-export function createLibraryAgents(
-  endpoint: string | undefined,
-  setting?: WebRequest['proxy'],
-): { httpAgent: Agent; httpsAgent: SecureAgent } {
+export function createLibraryAgents(endpoint: string | undefined): {
+  httpAgent: Agent
+  httpsAgent: SecureAgent
+} {
   const options = { keepAlive: true, maxSockets: 50 }
   const url = URL.parse(endpoint ?? '')
-  const proxy = url && chooseProxy(url, setting)
+  const proxy = url && chooseProxy(url)
   // Only Node itself can rewrite a library's plain requests for a proxy.
   if (proxy && url.protocol === 'http:' && /^(2[23]|24\.[0-4])\./.test(process.versions.node))
     throw new TypeError(`A proxy for ${url.origin} needs Node 24.5. Or add the host to NO_PROXY`)
   const proxyEnv = proxy && { proxyEnv: { HTTP_PROXY: proxy.href } }
   return {
     httpAgent: new (http().Agent)({ ...options, ...proxyEnv }),
-    httpsAgent: createSecureAgent(options, setting),
+    httpsAgent: createSecureAgent(options),
   }
 }
 
@@ -95,7 +95,7 @@ function isSameKey(a: AgentKey, b: AgentKey): boolean {
   return context(a) === context(b) && isDeepStrictEqual(a, b)
 }
 
-function createSecureAgent(options: AgentOptions, setting: WebRequest['proxy']): SecureAgent {
+function createSecureAgent(options: AgentOptions, setting?: WebRequest['proxy']): SecureAgent {
   const agent = new (https().Agent)(options)
   const startTls = agent.createConnection.bind(agent)
   agent.createConnection = (target: RequestOptions & { tunnelSignal?: AbortSignal }, done) => {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
 import { getEventListeners, once } from 'node:events'
-import { createServer } from 'node:http'
+import { createServer, get } from 'node:http'
 import type { RequestListener } from 'node:http'
-import { createServer as createTlsServer } from 'node:https'
+import { createServer as createTlsServer, get as getWithTls } from 'node:https'
 import { connect } from 'node:net'
 import { test } from 'node:test'
 import type { TestContext } from 'node:test'
@@ -12,6 +12,7 @@ import { promisify } from 'node:util'
 import type { WebRequest } from '@samsa/ports'
 import { createCa, issueCertificate } from '../certificates.ts'
 import { nodeWeb } from '../world.ts'
+import { createLibraryAgents } from './agents.ts'
 
 const validity = { nowMs: Date.now(), days: 1 }
 const ca = await createCa({ subject: 'CN=ca', ...validity })
@@ -166,4 +167,16 @@ test('an abort closes a tunnel that is not open yet', { timeout: 20_000 }, async
   stop.abort(new Error('enough'))
   await assert.rejects(sent, /^Error: enough$/)
   await socket.toArray()
+})
+
+test("the variables apply to our requests, and to those of a library's client", async (context) => {
+  const { server, url } = await serve(context, (request, response) => response.end(request.url))
+  server.on('connect', (_request, socket) => socket.end('HTTP/1.1 403 No\r\n\r\n'))
+  context.mock.property(process, 'env', { HTTP_PROXY: url, HTTPS_PROXY: url })
+  assert.equal(await send('http://s3.invalid/a'), 'http://s3.invalid/a')
+  const { httpAgent, httpsAgent } = createLibraryAgents('http://s3.invalid')
+  const [response] = await once(get('http://s3.invalid/a', { agent: httpAgent }), 'response')
+  assert.equal(String(await response.toArray()), 'http://s3.invalid/a')
+  const secure = getWithTls('https://sts.invalid', { agent: httpsAgent })
+  await assert.rejects(once(secure, 'response'), /no tunnel to sts.invalid:443 \(403\)/)
 })

@@ -36,9 +36,10 @@ Those that are marked as of Streams are passed to [Streams](streams-config.md), 
 const REMARKS: Readonly<Record<string, string>> = {
   Numbers: `As in ksqlDB, rounding a DECIMAL adds no digit to its type. So 9.9 as a DECIMAL(2, 1) rounds to a
 value that its column cannot hold: cast it to a wider type first.`,
-  'Regular expressions': `Patterns have Java's syntax, without \`&&\`, nested classes, \`\\h\`, \`\\R\` and the flag \`x\`. They run in
-linear time. Those with lookaround, back references, possessive quantifiers or classes such as
-\`\\p{Digit}\` cannot: they cost about 0.2 ms more for each value, and fail after 250 ms.`,
+  'Regular expressions': `Patterns have [Java's syntax](regular-expressions.md), and run in linear time. Those with lookaround,
+back references, possessive quantifiers, nested classes or properties such as \`\\p{IsLetter}\`
+cannot: they cost about 0.2 ms more for each value, and fail after 250 ms. That also holds for \`$\` on
+a value that ends with a line break, and for the anchors of \`(?m)\` on one with \`\\r\`.`,
   'Dates and times': `Patterns are those of Java's DateTimeFormatter, such as \`'yyyy-MM-dd''T''HH:mm:ssXXX'\`, with English
 names and weeks that start on Sunday. The letters \`B\`, \`g\`, \`p\` and \`v\` are not supported. Fields that
 a pattern lacks are read as those of 1970-01-01 00:00, and two digits of a year as 2000 to 2099.

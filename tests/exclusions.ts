@@ -9,7 +9,7 @@ const NO_BROKER = {
   'it only installs and loads packages': 'kafkajs-installation',
   'it compares one of our libraries with a peer, and uses no broker': `
     avro-values avro-compatibility protoc connect-data streams-scenarios streams-recorded
-    connect-data-recorded cdc-conditions incident-resolver ksqldb-cases ksqldb-tutorials
+    connect-data-recorded cdc-conditions incident-resolver ksqldb-cases ksqldb-tutorials java-values
   `,
   'it runs the tasks of a connector against a database, without a broker':
     'jdbc-postgresql jdbc-mariadb jdbc-mysql',

@@ -55,6 +55,7 @@ import { groupFrames } from './conformance/groups/group-frames.ts'
 import { javaAdmin } from './conformance/java-tools/java-admin.ts'
 import { javaConfigs } from './conformance/java-tools/java-configs.ts'
 import { javaConsumerGroups } from './conformance/java-tools/java-consumer-groups.ts'
+import { javaValues } from './conformance/java-values.ts'
 import { javaGroups } from './conformance/java-tools/java-groups.ts'
 import { javaRecords } from './conformance/java-tools/java-records.ts'
 import { javaTopics } from './conformance/java-tools/java-topics.ts'
@@ -234,6 +235,7 @@ export const suites: readonly Suite[] = [
   validators,
   avroValues,
   connectData,
+  javaValues,
   connectRegistry,
   ...jdbcServers,
   jdbcDebezium,

@@ -133,6 +133,7 @@ const reference = [
     'sql-functions',
     'sql-formats',
     'kafka-differences',
+    'regular-expressions',
   ]),
   group('Settings', 'reference', [
     'broker-config',

@@ -25,6 +25,32 @@ const SCALARS: readonly Single[] = [
     use: 'Decimal or twosComplement of @samsa/values/decimal',
     home: 'foundation/values/src/decimal.ts',
   },
+  {
+    sign: /\b(146_?097|719_?4[67]\d|365\.2425)\b|'longOffset'/,
+    example: 'const DAYS_PER_400_YEARS = 146_097',
+    use: 'toDay, fromDay or timeZone of @samsa/values/time',
+    home: 'foundation/values/src/time/',
+  },
+  {
+    sign: /-\(?\\d\\d\)?(\(\?:)?\[?T.*\\d\\d/,
+    example: String.raw`const ISO = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d)$/`,
+    use: 'readIsoTimestamp of @samsa/values/time',
+    home: 'foundation/values/src/time/',
+    // These only check the form of a text for Date, and are loaded with the client.
+    except: ['kafka/config/src/extensions/due-time.ts', 'clients/serde/src/schema-walk.ts'],
+  },
+  {
+    sign: /\(\[a-zA-Z\]\)\\\d\*|January.{1,4}February/,
+    example: String.raw`pattern.replaceAll(/([a-zA-Z])\1*/g, field)`,
+    use: '@samsa/values/date-patterns',
+    home: 'foundation/values/src/date-patterns/',
+  },
+  {
+    sign: /new RegExp\(`\^\(\?:\$\{\w+\}\)\$`|\\\\Q|\bXDigit\b/,
+    example: 'return new RegExp(`^(?:${pattern})$`)',
+    use: 'wholeMatch of @samsa/values/regex',
+    home: 'foundation/values/src/regex/',
+  },
 ]
 
 /** Reading and writing JSON. */

@@ -9,11 +9,11 @@ import type { Serde } from '@samsa/streams'
 import { Decimal } from '@samsa/values/decimal'
 import type { Source } from '../../../packages/analytics/streaming-sql/src/catalog/source.ts'
 import type { RecordPart } from '../../../packages/analytics/streaming-sql/src/formats/format.ts'
+import { schemaSqlType } from '../../../packages/analytics/streaming-sql/src/formats/registry/column-types.ts'
 import { ownSchema } from '../../../packages/analytics/streaming-sql/src/formats/registry/own-schema.ts'
 import {
   payloadReader,
   payloadWriter,
-  schemaSqlType,
 } from '../../../packages/analytics/streaming-sql/src/formats/registry/payloads.ts'
 import { payloadColumns } from '../../../packages/analytics/streaming-sql/src/plan/source-columns.ts'
 import type { SqlType } from '../../../packages/analytics/streaming-sql/src/types/sql-type.ts'

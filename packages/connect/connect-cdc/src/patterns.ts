@@ -5,7 +5,7 @@ export type NameFilter = (name: string) => boolean
 /** A regular expression of Java for whole names, in any case. Throws a SyntaxError. */
 export function compilePattern(text: string): RegExp {
   const pattern = wholeMatch(text.trim())
-  return pattern.ignoreCase ? pattern : new RegExp(pattern, `${pattern.flags}i`)
+  return new RegExp(pattern, `${pattern.flags}i`)
 }
 
 /**
@@ -26,6 +26,6 @@ export function matcherOf(list: string): NameFilter {
 
 /** An empty `include` list accepts all names. */
 export function filterOf(include: string, exclude = ''): NameFilter {
-  const [included, excluded] = [matcherOf(include || '[^]*'), matcherOf(exclude)]
+  const [included, excluded] = [matcherOf(include || '(?s).*'), matcherOf(exclude)]
   return (name) => included(name) && !excluded(name)
 }

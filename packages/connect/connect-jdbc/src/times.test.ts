@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
-import { parseTimestamp, timestampText, timeText } from './times.ts'
+import { timeZone } from '@samsa/values/time'
+import { existingInstant, parseTimestamp, timestampText, timeText } from './times.ts'
 
 test('a timestamp survives its text, in any year', () => {
   const survives = (date: Date): void => {
@@ -30,4 +31,9 @@ test('offsets, short forms and durations', () => {
   )
   assert.throws(() => parseTimestamp('soon'), /"soon" is not a date/)
   assert.equal(timeText(-360_000_000_001), '-100:00:00.000001')
+})
+
+test('a time that the clocks show twice is the later one, as for JDBC', () => {
+  const ms = existingInstant(timeZone('America/New_York'), parseTimestamp('2024-11-03 01:30:00'))
+  assert.equal(timestampText(ms), '2024-11-03 06:30:00')
 })

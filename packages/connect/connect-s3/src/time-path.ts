@@ -3,7 +3,7 @@
 import { simpleDateFormat } from '@samsa/values/date-patterns'
 import { GREGORIAN, timeZone, toLocal } from '@samsa/values/time'
 
-const TOKENS = /'[^']*'|([a-zA-Z])\1*|'/g
+const TOKENS = /'[^']*'|M+|[a-zA-Z']/g
 
 export function pathFormatProblem(format: string): string | undefined {
   const other = format.match(TOKENS)?.find((token) => !/^('.|[YydHms]|MM?$)/s.test(token))
@@ -27,7 +27,7 @@ export function timePath(
 ): (timeMs: number) => string {
   const zone = timeZone(zoneId)
   const pattern = simpleDateFormat(
-    format.replace(TOKENS, (token, letter) => (letter === 'Y' ? token.toLowerCase() : token)),
+    format.replace(TOKENS, (token) => (token === 'Y' ? 'y' : token)),
     { calendar: GREGORIAN },
   )
   const pathAt = keepingLast((localMs) => pattern.format(localMs))

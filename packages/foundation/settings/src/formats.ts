@@ -26,10 +26,13 @@ export function topicName<D extends string | undefined>(initial: D, documentatio
   )(initial, documentation)
 }
 
-/** A regular expression of JavaScript. */
-export function regExp(documentation: string): Key<RegExp | undefined> {
+/** A regular expression of Java. `compile` is `wholeMatch` or `partialMatch` of `@samsa/values`. */
+export function regExp(
+  compile: (pattern: string) => RegExp,
+  documentation: string,
+): Key<RegExp | undefined> {
   return format('a regular expression', (text) =>
-    text === '' ? undefined : unlessThrown(() => new RegExp(text)),
+    text === '' ? undefined : unlessThrown(() => compile(text)),
   )(undefined, documentation)
 }
 

@@ -19,7 +19,7 @@ const KINDS: [Key<unknown, never>, Record<string, unknown>, string[]][] = [
   [list(['x'], ''), { 'a, b,': ['a', 'b'], '': [] }, []],
   [someOf(['a'], ['a', 'b'], ''), { 'b, a': ['b', 'a'], '': [] }, ['a,c']],
   [topicName('t', ''), { 'a.b': 'a.b' }, ['', '..', 'a b']],
-  [regExp(''), { 'a+': /a+/, '': undefined }, ['(']],
+  [regExp(RegExp, ''), { 'a+': /a+/, '': undefined }, ['(']],
   [url('smtp', ''), { 'smtps://a': 'smtps://a' }, ['http://a', 'smtp:25', 'smtp://a:b']],
   [urls(''), { 'http://a, https://b': ['http://a', 'https://b'], '': [] }, ['http://a,b:80']],
 ]

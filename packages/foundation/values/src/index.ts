@@ -1,11 +1,3 @@
-export {
-  expandReplacement,
-  javaGroups,
-  javaPattern,
-  javaReplacement,
-  translatedPattern,
-  wholeMatch,
-} from './java-regex.ts'
 export { isDay } from './time/day.ts'
 export * from './decode-limits.ts'
 export {

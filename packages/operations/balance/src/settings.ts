@@ -1,6 +1,7 @@
 import { ServiceSettings } from '@samsa/service-kit'
 import { ConfigError, int, number, regExp, someOf } from '@samsa/service-kit/settings'
 import type { ValuesOf } from '@samsa/service-kit/settings'
+import { wholeMatch } from '@samsa/values/regex'
 import { SOFT_GOALS } from './planner/goals.ts'
 import { PLANNER_DEFAULTS as DEFAULTS } from './planner/plan.ts'
 
@@ -25,7 +26,7 @@ export const balanceKeys = {
     'The usable part of each capacity.',
   ),
   'max.replicas': number(DEFAULTS.maxReplicas, LIMIT, 'Of one broker.'),
-  'excluded.topics': regExp('Only hard goals move the topics whose whole names match.'),
+  'excluded.topics': regExp(wholeMatch, 'Only hard goals move the topics whose whole names match.'),
   'network.capacity': number(1_250_000_000, SIZE, 'Of a broker, in each direction.'),
   'disk.capacity': number(Infinity, LIMIT, "Limits the size of a broker's logs plus free space."),
   'busy.traffic': number(undefined, LIMIT, 'No batch begins while clients exceed it.', {
@@ -63,15 +64,12 @@ export function balanceSettings(
   prefix = '',
 ): BalanceSettings {
   const settings = new ServiceSettings(Object.entries(properties), prefix)
-  const { excludedTopics, ...values } = settings.read(balanceKeys)
+  const values = settings.read(balanceKeys)
   settings.rejectUnread()
   if (values.intervalMs === 0 && values.busyTraffic !== undefined)
     throw new ConfigError(
       'busy.traffic',
       'busy.traffic has no effect with interval.ms=0, which measures no traffic',
     )
-  return {
-    ...values,
-    excludedTopics: excludedTopics && new RegExp(`^(?:${excludedTopics.source})$`),
-  }
+  return values
 }

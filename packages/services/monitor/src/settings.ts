@@ -11,6 +11,7 @@ import {
   url,
 } from '@samsa/service-kit/settings'
 import type { ValuesOf } from '@samsa/service-kit/settings'
+import { partialMatch } from '@samsa/values/regex'
 
 export const monitorKeys = {
   'cluster.name': string('local', "The name of the cluster in Burrow's API and in alerts."),
@@ -20,8 +21,8 @@ export const monitorKeys = {
     { min: 0 },
     'How long the lag of a group is kept. A longer history has longer steps.',
   ),
-  'group.allowlist': regExp('Only groups that match are watched.'),
-  'group.denylist': regExp('Groups that match are not watched.'),
+  'group.allowlist': regExp(partialMatch, 'Only groups that match are watched.'),
+  'group.denylist': regExp(partialMatch, 'Groups that match are not watched.'),
   'read.commits': boolean(
     true,
     'Whether commits are read from __consumer_offsets. Otherwise offsets are polled.',

@@ -43,3 +43,11 @@ test("the separator of headers has Java's syntax", () => {
     read('h1:v1,h2:v2\tvalue', { 'parse.headers': 'true' }),
   )
 })
+
+test('the groups of headers.separator are not headers', () => {
+  const headers = { 'parse.headers': 'true' }
+  assert.equal(
+    read('a:1; b:2\tv', { ...headers, 'headers.separator': '(;|,)\\h*+' }),
+    read('a:1,b:2\tv', headers),
+  )
+})

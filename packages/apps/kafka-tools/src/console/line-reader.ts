@@ -1,5 +1,6 @@
 import type { OutgoingHeader, ProducerRecord } from '@samsa/client'
-import { translatedPattern } from '@samsa/values'
+import { finder } from '@samsa/values/regex'
+import type { Finder } from '@samsa/values/regex'
 import { JavaError } from '../java/java-error.ts'
 import { javaSplit } from '../java/split.ts'
 
@@ -16,7 +17,7 @@ export class LineReader {
   readonly #keySeparator: string
   readonly #parseHeaders: boolean
   readonly #headersDelimiter: string
-  readonly #headersSeparator: RegExp
+  readonly #headersSeparator: Finder
   readonly #headersKeySeparator: string
   readonly #ignoreError: boolean
   readonly #nullMarker: string | undefined
@@ -30,7 +31,7 @@ export class LineReader {
     this.#parseHeaders = flag('parse.headers')
     this.#headersDelimiter = properties.get('headers.delimiter') ?? '\t'
     const separator = properties.get('headers.separator') ?? ','
-    this.#headersSeparator = translatedPattern(separator)
+    this.#headersSeparator = finder(separator)
     this.#headersKeySeparator = properties.get('headers.key.separator') ?? ':'
     this.#ignoreError = flag('ignore.error')
     this.#nullMarker = properties.get('null.marker')

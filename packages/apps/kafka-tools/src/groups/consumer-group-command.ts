@@ -46,7 +46,7 @@ export const consumerGroupCommand: Tool = async (io, args) => {
     `Command must include exactly one action: ${ACTIONS.map((name) => `--${name}`).join(', ')}`,
   )
   if (action === 'validate-regex') {
-    validateRegex(io, options.text('validate-regex'))
+    await validateRegex(io, options.text('validate-regex'))
     return 0
   }
   try {
@@ -71,32 +71,13 @@ export const consumerGroupCommand: Tool = async (io, args) => {
   return 0
 }
 
-/** The syntax is that of RE2: JavaScript's without look-around and back references. */
-function validateRegex(io: ToolIo, regex: string): void {
-  try {
-    const compiled = new RegExp(regex, 'u')
-    const beyond = /(?<!\\)\(\?(?:=|!|<=|<!)|\\[1-9]/.exec(compiled.source)
-    if (beyond !== null)
-      throw new Error(
-        beyond[0].startsWith('(')
-          ? 'invalid or unsupported Perl syntax'
-          : 'invalid escape sequence',
-      )
-    io.out(`The regular expression \`${regex}\` is valid.\n`)
-  } catch (error) {
-    const reason =
-      error instanceof Error
-        ? (RE2_REASONS.find(([pattern]) => pattern.test(error.message))?.[1] ?? error.message)
-        : String(error)
-    io.out(`The regular expression \`${regex}\` is invalid: ${reason}.\n`)
-  }
+/** Asks the engine that the broker uses (KIP-848). The other actions do not wait for it to load. */
+async function validateRegex(io: ToolIo, regex: string): Promise<void> {
+  const { syntaxProblem } = await import('@samsa/group/regex')
+  const problem = syntaxProblem(regex)
+  const verdict = problem === undefined ? 'valid' : `invalid: ${problem}`
+  io.out(`The regular expression \`${regex}\` is ${verdict}.\n`)
 }
-
-const RE2_REASONS: readonly (readonly [RegExp, string])[] = [
-  [/Unterminated group|Unmatched/, 'missing closing )'],
-  [/Unterminated character class|Missing/i, 'missing closing ]'],
-  [/Nothing to repeat/, 'missing argument to repetition operator'],
-]
 
 const SCOPES = ['group', 'all-groups']
 const SCENARIOS = [

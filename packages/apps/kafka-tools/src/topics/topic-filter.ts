@@ -1,5 +1,5 @@
 import { isInternalTopic } from '@samsa/stdx'
-import { wholeMatch } from '@samsa/values'
+import { wholeMatch } from '@samsa/values/regex'
 import { illegalArgument, JavaError, runtimeError } from '../java/java-error.ts'
 
 /**

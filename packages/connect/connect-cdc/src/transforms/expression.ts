@@ -4,7 +4,7 @@
 import { DataError, Decimal, displayText, wholeMatch } from '@samsa/connect'
 import type { ConnectRecord, Value } from '@samsa/connect'
 import { ownValue } from '@samsa/stdx'
-import { translatedPattern } from '@samsa/values'
+import { partialMatch } from '@samsa/values/regex'
 import {
   calculate,
   compare,
@@ -177,7 +177,7 @@ class Parser {
   /** The pattern is a constant, so that no record can supply a slow one. */
   #match(subject: Expression, isWhole: boolean): Expression {
     const source = this.#string(this.#expect(/^['"/]./, 'a constant pattern'))
-    const pattern = isWhole ? wholeMatch(source) : translatedPattern(source)
+    const pattern = isWhole ? wholeMatch(source) : partialMatch(source)
     return (record) => {
       const value = subject(record)
       return !isNil(value) && pattern.test(displayText(value))

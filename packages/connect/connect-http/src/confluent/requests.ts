@@ -10,7 +10,6 @@ import {
   toJsonText,
 } from '@samsa/connect'
 import type { Properties, SinkRecord, SinkTaskContext, Value } from '@samsa/connect'
-import { expandReplacement, javaGroups } from '@samsa/values'
 import { parseHeaders, parseReplacements } from './settings.ts'
 import type { Config } from './settings.ts'
 
@@ -136,18 +135,12 @@ export class RequestFormat {
     const bytes = value instanceof Uint8Array ? asBuffer(value) : undefined
     if (bytes && this.#replacements.length === 0) return bytes
     let text = bytes?.toString() ?? displayText(value, valueSchema)
-    for (const { pattern, replacement } of this.#replacements) {
-      const groups = javaGroups(pattern)
-      const variables = { key: keyText(record), topic: record.topic }
-      let [result, end] = ['', 0]
-      for (const match of text.matchAll(pattern)) {
-        const [numbered, named] = [groups.map((at) => match[at]), { ...match.groups, ...variables }]
-        result += text.slice(end, match.index)
-        result += expandReplacement(replacement, numbered, named, DataError)
-        end = match.index + match[0].length
-      }
-      text = result + text.slice(end)
+    const variable = (token: string): string => {
+      if (token === '${key}') return keyText(record)
+      if (token === '${topic}') return record.topic
+      throw new DataError(`${token} in regex.replacements is not a group of the regular expression`)
     }
+    for (const replace of this.#replacements) text = replace(text, variable)
     return Buffer.from(text)
   }
 }

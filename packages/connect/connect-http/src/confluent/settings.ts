@@ -2,7 +2,7 @@
 import { otherKeys, setting, tlsKeys, valid } from '@samsa/connect'
 import type { ConfigOf, Properties } from '@samsa/connect'
 import { messageOf } from '@samsa/stdx'
-import { translatedPattern } from '@samsa/values'
+import { replacer } from '@samsa/values/regex'
 import { retrySettings } from '../client.ts'
 
 const { read, harmless, unused, unsupported } = otherKeys
@@ -194,7 +194,7 @@ export function parseHeaders(list: string, separator: string): Properties {
 }
 
 /** Throws a SyntaxError. */
-export function parseReplacements(config: Config): { pattern: RegExp; replacement: string }[] {
+export function parseReplacements(config: Config): ReturnType<typeof replacer>[] {
   const separator = config['regex.separator']
   const patterns = split(config['regex.patterns'], separator)
   const replacements =
@@ -203,13 +203,7 @@ export function parseReplacements(config: Config): { pattern: RegExp; replacemen
     throw new SyntaxError('regex.replacements needs one entry for each pattern')
   if (patterns.length > 0 && config['request.body.format'] === 'json')
     throw new SyntaxError('Patterns only apply with request.body.format=string')
-  return patterns.map((source, index) => {
-    const pattern = translatedPattern(source)
-    return {
-      pattern: new RegExp(pattern, `${pattern.flags}g`),
-      replacement: replacements[index] ?? '',
-    }
-  })
+  return patterns.map((pattern, index) => replacer(pattern, replacements[index] ?? ''))
 }
 
 const neededKeys = {

@@ -1,6 +1,6 @@
 import { invalidValue } from '@samsa/config/value'
 import { messageOf } from '@samsa/stdx'
-import { wholeMatch } from '@samsa/values'
+import { wholeMatch } from '@samsa/values/regex'
 import type { PluginContext } from '../api/connector.ts'
 import { parseSettings, withPrefix } from '../api/settings.ts'
 import type { Properties, Settings } from '../api/settings.ts'

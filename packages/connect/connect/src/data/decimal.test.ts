@@ -3,6 +3,8 @@ import { test } from 'node:test'
 import fc from 'fast-check'
 import { Decimal } from '@samsa/values/decimal'
 import { smallFromBase64, smallToBase64 } from '../converters/json/base64-decimal.ts'
+import { displayText, toJsonText } from '../index.ts'
+import { DataError, javaClassOf, LossError } from './errors.ts'
 
 const nearPowers = fc
   .tuple(fc.bigInt(0n, 80n), fc.bigInt(-3n, 3n), fc.bigInt(-2n, 2n))
@@ -48,4 +50,20 @@ test('rounding goes half away from zero, and other text is no decimal', () => {
   for (const text of ['', '.', '-', '-.', '1.2.3', '1-', '1e', ' 1', '0x1'])
     assert.equal(Decimal.tryParse(text), undefined, text)
   assert.throws(() => Decimal.parse('1e200000').toBigInt(), /too long/)
+})
+
+test('an error of a decimal is a fault of the record, unlike other RangeErrors', () => {
+  assert.throws(
+    () => Decimal.parse('x'),
+    (error) =>
+      error instanceof DataError &&
+      javaClassOf(error).endsWith('.DataException') &&
+      !(error instanceof LossError),
+  )
+  assert.ok(!(new RangeError('x') instanceof DataError))
+})
+
+test("Connect's texts have Java's exponents", () => {
+  const small = Decimal.parse('0.00000001')
+  assert.deepEqual([displayText(small), toJsonText(null, small)], ['1E-8', '1E-8'])
 })

@@ -6,7 +6,7 @@ import type {
   TopicPartition,
 } from '@samsa/client'
 import { messageOf, partitionKey, partitionName, present } from '@samsa/stdx'
-import { wholeMatch } from '@samsa/values'
+import { wholeMatch } from '@samsa/values/regex'
 import type { SinkOffset } from '../api/sink.ts'
 import { aliasesAt } from '../config/plugin-validation.ts'
 import { samplesOf } from '../task/calls.ts'

@@ -1,5 +1,5 @@
 import type { NewTopic } from '@samsa/client'
-import { wholeMatch } from '@samsa/values'
+import { wholeMatch } from '@samsa/values/regex'
 import { parseSettings, setting, withPrefix } from '../api/settings.ts'
 import type { Properties } from '../api/settings.ts'
 import { aliasesAt } from '../config/plugin-validation.ts'

@@ -1,7 +1,7 @@
 import { invalidValue } from '@samsa/config/value'
 import type { Validator } from '@samsa/config/value'
 import { messageOf } from '@samsa/stdx'
-import { expandReplacement, javaGroups, translatedPattern } from '@samsa/values'
+import { replacer, unknownGroupMessage, wholeMatch } from '@samsa/values/regex'
 import { DataError } from '../data/errors.ts'
 
 /** A validator for settings that hold a regular expression in Java's syntax. */
@@ -16,40 +16,21 @@ export const validRegex: Validator = {
         'Invalid regex: Cannot invoke "String.isEmpty()" because "this.pattern" is null',
       )
     try {
-      translatedPattern(text)
+      wholeMatch(text)
     } catch (error) {
-      throw invalidValue(name, text, `Invalid regex: ${syntaxProblem(text, messageOf(error))}`)
+      throw invalidValue(name, text, `Invalid regex: ${messageOf(error)}`)
     }
   },
 }
 
-/** Java's words for the most common mistakes. */
-function syntaxProblem(pattern: string, message: string): string {
-  const near = (what: string, at: number): string =>
-    `${what} near index ${at}\n${pattern}${at < pattern.length ? `\n${' '.repeat(at)}^` : ''}`
-  if (/^[*+?]/.test(pattern)) return near(`Dangling meta character '${pattern[0]}'`, 0)
-  if (/^[^()]+\)/.test(pattern) && message.endsWith("Unmatched ')'"))
-    return near("Unmatched closing ')'", pattern.indexOf(')') - 1)
-  if (message.endsWith('Unterminated character class'))
-    return near('Unclosed character class', pattern.length - 1)
-  return message.endsWith('Unterminated group') ? near('Unclosed group', pattern.length) : message
-}
-
 /**
  * Java's `replaceFirst`. The result throws DataError if the replacement names a group that does not
- * exist.
+ * exist. Throws SyntaxError for what is invalid or not supported.
  */
 export function firstReplacer(pattern: string, replacement: string): (text: string) => string {
-  const regex = translatedPattern(pattern)
-  const groups = javaGroups(regex)
-  return (text) => {
-    const match = regex.exec(text)
-    if (match === null) return text
-    const numbered = groups.map((group) => match[group])
-    return (
-      text.slice(0, match.index) +
-      expandReplacement(replacement, numbered, match.groups, DataError) +
-      text.slice(match.index + match[0].length)
-    )
+  const replace = replacer(pattern, replacement, 1)
+  const reject = (token: string): never => {
+    throw new DataError(unknownGroupMessage(token, replacement))
   }
+  return (text) => replace(text, reject)
 }

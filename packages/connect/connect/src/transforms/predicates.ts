@@ -1,4 +1,4 @@
-import { wholeMatch } from '@samsa/values'
+import { wholeMatch } from '@samsa/values/regex'
 import { setting } from '../api/settings.ts'
 import { definePredicate } from '../api/transform.ts'
 import type { PredicatePlugin } from '../api/transform.ts'

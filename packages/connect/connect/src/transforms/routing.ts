@@ -1,4 +1,4 @@
-import { wholeMatch } from '@samsa/values'
+import { wholeMatch } from '@samsa/values/regex'
 import { setting } from '../api/settings.ts'
 import { defineTransform } from '../api/transform.ts'
 import { DataError } from '../data/errors.ts'

@@ -93,8 +93,12 @@ function resolveYear({ u: year, y: yearOfEra = 1970, G: era }: Numbers): number 
 function resolveDay(numbers: Numbers): number {
   const { M: month = 1, d: date, D: dayOfYear, Y: weekYear, w: week, e: weekday } = numbers
   const year = weekYear ?? resolveYear(numbers)
-  if (date === undefined && week !== undefined)
-    return sundayOf(toDay(year, 1, 1)) + (week - 1) * 7 + (weekday ?? 1) - 1
+  if (date === undefined && week !== undefined) {
+    const sunday = sundayOf(toDay(year, 1, 1)) + (week - 1) * 7
+    if (weekYear !== undefined && sunday >= sundayOf(toDay(year + 1, 1, 1)))
+      throw new RangeError('The year has no week 53.')
+    return sunday + (weekday ?? 1) - 1
+  }
   if (date === undefined && dayOfYear !== undefined) {
     if (toDay(year, 1, dayOfYear) < toDay(year + 1, 1, 1)) return toDay(year, 1, dayOfYear)
     throw new RangeError('Only a leap year has a day 366.')

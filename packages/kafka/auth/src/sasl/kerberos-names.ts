@@ -1,4 +1,5 @@
-import { javaPattern, javaReplacement } from '@samsa/values'
+import { messageOf, unlessThrown } from '@samsa/stdx'
+import { replacer, wholeMatch } from '@samsa/values/regex'
 import { SaslConfigError } from './jaas.ts'
 
 /**
@@ -41,20 +42,19 @@ function parseRule(text: string): Rule {
   const isBadReference = ([, index]: RegExpMatchArray): boolean =>
     index === '' || Number(index) > Number(count)
   if (count === undefined || format.matchAll(/\$(\d*)/g).some(isBadReference)) throw invalid
-  const compile = (source: string, withFlags = ''): RegExp => {
-    try {
-      const pattern = javaPattern(source)
-      return new RegExp(pattern, pattern.flags.replace('g', withFlags))
-    } catch {
-      throw invalid
-    }
+  let applies: RegExp
+  let replace: (text: string) => string
+  try {
+    applies = wholeMatch(condition)
+    replace = replacer(from, to, flags === 'g' ? Infinity : 1)
+  } catch (error) {
+    throw new SaslConfigError(KEY, `in ${text}: ${messageOf(error)}`)
   }
-  const applies = compile(`^(?:${condition})$`)
-  const replaced = compile(from, flags)
   return (parts) => {
     const base = format.replaceAll(/\$(\d+)/g, (_all, index: string) => parts[Number(index)] ?? '')
     if (parts.length - 1 !== Number(count) || !applies.test(base)) return undefined
-    const user = base.replace(replaced, javaReplacement(to))
+    // As in Kafka, a reference to a group that does not exist fails the authentication.
+    const user = unlessThrown(() => replace(base)) ?? ''
     if (letterCase === undefined) return user
     return letterCase === 'L' ? user.toLowerCase() : user.toUpperCase()
   }

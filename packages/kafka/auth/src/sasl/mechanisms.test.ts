@@ -139,6 +139,13 @@ test('the first Kerberos rule that applies names the user', () => {
   }
   for (const [principal, user] of Object.entries(expected))
     assert.equal(userOf(principal), user, principal)
-  for (const rule of ['default', 'RULE:[1:$2]', 'RULE:[1:$1]([)'])
+  for (const rule of ['default', 'RULE:[1:$2]'])
     assert.throws(() => kerberosUserNames([rule], 'HOME'), /expected DEFAULT or RULE/)
+  assert.throws(() => kerberosUserNames(['RULE:[1:$1]([)'], 'HOME'), /Unclosed character class/)
+})
+
+test("Kerberos rules have Java's syntax, and one with a missing group names no user", () => {
+  const userOf = (rule: string) => kerberosUserNames([rule, 'DEFAULT'], 'HOME')('a1b2@HOME')
+  assert.equal(userOf('RULE:[1:$1](\\p{Alnum}++)s/\\p{Digit}//'), 'ab2')
+  assert.equal(userOf('RULE:[1:$1](.*)s/.+/$3/'), undefined)
 })

@@ -11,6 +11,9 @@ const CASES: readonly (readonly [rules: string, subject: string, user: string | 
   ['RULE:CN=Ann/admin/', 'CN=Ann,OU=shop', undefined],
   [String.raw`RULE:(?i)cn\=(?<name>\w+)\/.*/\$\/` + '${name}/', 'CN=Ann/shop', '$/Ann'],
   ['RULE:CN=(.*)/$0 $12 $2/', 'CN=Ann', 'CN=Ann Ann2 $2'],
+  [String.raw`RULE:^(?i:cn)=\s*+([\p{Alpha}&&[^x]]+),\QO=a.b\E$/$1/`, 'CN=Ann,O=a.b', 'Ann'],
+  ['RULE:(?i)CN=kafka/admin/', 'CN=\u212aafka', undefined],
+  [String.raw`RULE:CN=(\p{Alpha}+)/$1/`, 'CN=Änn', undefined],
 ]
 
 test('the first rule that matches the whole subject gives the user', () => {
@@ -24,8 +27,8 @@ test('a rule that is incomplete, or would mean something else than in Java, is r
     'RULE:CN=(.*)/$1',
     'RULE:a/b/X',
     'RULE:(/b/',
-    String.raw`RULE:\Qa\E/b/`,
-    'RULE:[a-z&&b]/b/',
+    String.raw`RULE:\Ga/b/`,
+    'RULE:(?:CN=(a)|,)+/$1/',
   ]) {
     assert.throws(
       () => parsePrincipalMapping(rules),

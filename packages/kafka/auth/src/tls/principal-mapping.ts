@@ -1,5 +1,6 @@
 import { TlsSettingsError } from '@samsa/ports'
-import { javaPattern, javaReplacement } from '@samsa/values'
+import { messageOf } from '@samsa/stdx'
+import { replacer, wholeMatch } from '@samsa/values/regex'
 
 /** Returns the user name for the subject of a certificate; undefined if no rule applies. */
 export type PrincipalMapping = (subject: string) => string | undefined
@@ -37,22 +38,21 @@ function compileRule(
   replacement: string,
   letters: string | undefined,
 ): PrincipalMapping {
-  const anywhere = compiled(pattern)
-  const whole = new RegExp(`^(?:${anywhere.source})$`, anywhere.flags.replace('g', ''))
-  const template = javaReplacement(replacement)
+  const { whole, replace } = compile(pattern, replacement)
   return (subject) => {
     if (!whole.test(subject)) return undefined
-    const name = subject.replace(anywhere, template)
+    // As in Kafka, a reference to a group that does not exist stands for itself.
+    const name = replace(subject, (token) => token)
     if (letters === undefined) return name
     return letters === 'L' ? name.toLowerCase() : name.toUpperCase()
   }
 }
 
-function compiled(pattern: string): RegExp {
+function compile(pattern: string, replacement: string) {
   try {
-    return javaPattern(pattern)
+    return { whole: wholeMatch(pattern), replace: replacer(pattern, replacement) }
   } catch (error) {
-    throw invalid(pattern, String(error))
+    throw invalid(pattern, messageOf(error))
   }
 }
 

@@ -1,7 +1,7 @@
+import { wholeMatch } from '@samsa/values/regex'
 import { ConfigException } from '../value/index.ts'
 import { Rejection } from '@samsa/protocol'
 import { unlessThrown } from '@samsa/stdx'
-import { wholeMatch } from '@samsa/values'
 import { clientMetricsDefinition } from '../definitions.ts'
 import { nullValues } from './null-values.ts'
 

@@ -1,6 +1,6 @@
+import { wholeMatch } from '@samsa/values/regex'
 import { invalidValue } from '../value/index.ts'
 import { ownValue, unlessThrown } from '@samsa/stdx'
-import { wholeMatch } from '@samsa/values'
 import type { Properties } from '../config-entry.ts'
 import { parseProperties } from './properties-file.ts'
 

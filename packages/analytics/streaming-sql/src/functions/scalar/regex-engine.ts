@@ -2,19 +2,12 @@
 // linear time. Only what it lacks, such as lookahead, goes to V8, and there has a time limit.
 import { runWithin } from '@samsa/node-runtime'
 import { cached, messageOf, unlessThrown } from '@samsa/stdx'
-import { javaGroups, translatedPattern } from '@samsa/values'
+import { finder, toRe2 } from '@samsa/values/regex'
+import type { Finder, Match } from '@samsa/values/regex'
 import { RE2JS } from 're2js'
 
 import { spend, spendOn } from '../../time-limit.ts'
 import { checkItemCount } from './scalar.ts'
-
-export interface Match {
-  readonly start: number
-  readonly end: number
-  /** The whole match, and then its groups. */
-  readonly groups: readonly (string | undefined)[]
-  readonly named: Readonly<Record<string, string | undefined>>
-}
 
 export interface Regex {
   readonly groupCount: number
@@ -25,24 +18,33 @@ export interface Regex {
 const TIME_LIMIT_MS = 250
 /** RE2 writes `x{1000}` out. */
 const MAX_REPEATS = 1000
-/** RE2 would take Java's intersections and nested classes for lists of characters. */
-const CLASS_IN_CLASS = /(?<!\\)\[(?:\\.|[^\]\\[])*(?:&&|\[)/
 
 /** Compiles a regular expression in Java's syntax. Throws a SyntaxError. */
-export const regex = cached((pattern): Regex => {
-  const linear = spendOn(pattern.length * MAX_REPEATS, () =>
-    CLASS_IN_CLASS.test(pattern) ? undefined : unlessThrown(() => RE2JS.compile(pattern)),
-  )
-  if (linear !== undefined) return linearRegex(linear)
+export const regex = cached((pattern) =>
+  spendOn(pattern.length * MAX_REPEATS, () => compile(pattern)),
+)
+
+function compile(pattern: string): Regex {
+  const { source, groupCount, suits } = translate(pattern)
+  const backtracking = withTimeLimit(finder(pattern))
+  const compiled = unlessThrown(() => RE2JS.compile(source))
+  const linear = compiled && linearFinder(compiled)
+  return {
+    groupCount,
+    find: (text, limit) => (linear && suits(text) ? linear : backtracking)(text, limit),
+  }
+}
+
+function translate(pattern: string): ReturnType<typeof toRe2> {
   try {
-    return backtrackingRegex(translatedPattern(pattern))
+    return toRe2(pattern)
   } catch (error) {
-    const reason = messageOf(error).replace(/^.*: /s, '')
+    const [reason] = messageOf(error).split('\n')
     throw new SyntaxError(`'${pattern}' is not a valid regular expression: ${reason}.`)
   }
-})
+}
 
-function linearRegex(compiled: RE2JS): Regex {
+function linearFinder(compiled: RE2JS): Finder {
   const groupCount = compiled.groupCount()
   const names = Object.entries(compiled.namedGroups())
   const programSize = compiled.programSize()
@@ -65,31 +67,14 @@ function linearRegex(compiled: RE2JS): Regex {
     idle = engine
     return matches
   }
-  return {
-    groupCount,
-    find(text, limit = Infinity) {
-      return spendOn(text.length * programSize, () => search(text, limit))
-    },
-  }
+  return (text, limit = Infinity) => spendOn(text.length * programSize, () => search(text, limit))
 }
 
-function backtrackingRegex(translated: RegExp): Regex {
-  const numbers = javaGroups(translated)
-  const global = new RegExp(translated, `${translated.flags}g`)
-  const toMatch = (found: RegExpExecArray): Match => ({
-    start: found.index,
-    end: found.index + found[0].length,
-    groups: numbers.map((number) => found[number]),
-    named: found.groups ?? {},
-  })
-  return {
-    groupCount: numbers.length - 1,
-    find(text, limit = Infinity) {
-      const search = (): Match[] => text.matchAll(global).take(limit).map(toMatch).toArray()
-      spend(Infinity)
-      const finished = runWithin(TIME_LIMIT_MS, search)
-      if (finished !== undefined) return finished.result
-      throw new RangeError(`The regular expression took more than ${TIME_LIMIT_MS} ms.`)
-    },
+function withTimeLimit(find: Finder): Finder {
+  return (text, limit) => {
+    spend(Infinity)
+    const finished = runWithin(TIME_LIMIT_MS, () => find(text, limit))
+    if (finished !== undefined) return finished.result
+    throw new RangeError(`The regular expression took more than ${TIME_LIMIT_MS} ms.`)
   }
 }

@@ -1,5 +1,4 @@
-import { expandReplacement } from '@samsa/values'
-
+import { expandReplacement, splitAt } from '@samsa/values/regex'
 import type { ScalarFunction } from '../definition.ts'
 import { regex } from './regex-engine.ts'
 import { checked, checkLength, scalar } from './scalar.ts'
@@ -20,26 +19,19 @@ function extract(pattern: string, text: string, group?: number): string | null {
 }
 
 function replace(text: string, pattern: string, replacement: string): string {
-  let [result, from] = ['', 0]
-  for (const { start, end, groups, named } of regex(pattern).find(text)) {
-    result += text.slice(from, start) + expandReplacement(replacement, groups, named)
+  let result = ''
+  let from = 0
+  for (const match of regex(pattern).find(text)) {
+    result += text.slice(from, match.start) + expandReplacement(replacement, match)
     checkLength(result.length)
-    from = end
+    from = match.end
   }
   return result + text.slice(from)
 }
 
 function split(text: string, pattern: string): string[] {
   const compiled = regex(pattern)
-  const parts: string[] = []
-  let from = 0
-  for (const { start, end } of compiled.find(text)) {
-    const isEmptyAtEdge = start === end && (end === 0 || end === text.length)
-    if (isEmptyAtEdge) continue
-    parts.push(text.slice(from, start))
-    from = end
-  }
-  parts.push(text.slice(from))
+  const parts = splitAt(text, compiled.find(text))
   // Like Java's `split`, a pattern that matches nothing at all drops empty parts at the end.
   const dropsEmptyParts = text !== '' && compiled.find('', 1).length > 0
   return dropsEmptyParts ? parts.slice(0, parts.findLastIndex((part) => part !== '') + 1) : parts

@@ -60,7 +60,22 @@ const JSON_TEXT: readonly Single[] = []
 const TYPES: readonly Single[] = []
 
 /** How a record names its schema. */
-const FRAMINGS: readonly Single[] = []
+const FRAMINGS: readonly Single[] = [
+  {
+    sign: /=== SCHEMA_ID_HEADERS|['`]apicurio\.|\[0\] === 0 .*Int32BE\(1\)|Int32BE\(\w*[iI]d, 1\)/,
+    example: 'const id = bytes[0] === 0 ? bytes.readInt32BE(1) : 0',
+    use: 'readFraming or encodeSchemaId',
+    home: 'kafka/protocol/src/records/schema-id.ts',
+    // The client only drops the headers of records that have changed.
+    except: ['clients/client/src/schema-headers.ts'],
+  },
+  {
+    sign: /encodeSchemaId\((stored\.id|schemaId)\), indexes/,
+    example: 'const prefix = Buffer.concat([encodeSchemaId(stored.id), indexes])',
+    use: 'jsonWriter',
+    home: 'clients/serde/src/json-writer.ts',
+  },
+]
 
 /** Reading settings. */
 const SETTINGS: readonly Single[] = [

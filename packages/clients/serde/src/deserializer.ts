@@ -1,5 +1,5 @@
 import type { DeserializerContext } from '@samsa/client'
-import { readSchemaId, SCHEMA_ID_HEADERS, schemaIdBytes, startsWithSchemaId } from '@samsa/protocol'
+import { isFramingHeader, readFraming, schemaIdBytes, startsWithSchemaId } from '@samsa/protocol'
 import type { SchemaId } from '@samsa/protocol'
 import { compileDecoder, findOrigin, holdsAll, recordName } from '@samsa/schema'
 import type { Decoder, Schema } from '@samsa/schema'
@@ -107,14 +107,13 @@ export function schemaDeserializer<T = unknown>(
   const last = new LastDecoder()
 
   function decodeById(bytes: Buffer, context: DeserializerContext): unknown {
-    const { topic, isKey } = context
-    const header = headerOf(context)
-    const id = readSchemaId(header ?? bytes) ?? failWithoutId(header ?? bytes)
-    const decoder = caches(topic, isKey).get(id)
-    if (typeof id === 'number') last.set(context, id, decoder)
-    return header === undefined
-      ? decoder(bytes, schemaIdBytes(id))
-      : decoder(bytes, 0, header.subarray(schemaIdBytes(id)))
+    const { topic, isKey, headers } = context
+    const framing =
+      readFraming(bytes, isKey ? 'key' : 'value', headers, true) ?? failWithoutId(bytes)
+    if (framing.id === undefined) throw new UnknownSchemaError(undefined, framing.message)
+    const decoder = caches(topic, isKey).get(framing.id)
+    if (typeof framing.id === 'number') last.set(context, framing.id, decoder)
+    return decoder(bytes, framing.start, framing.indexes)
   }
 
   const deserialize = (bytes: Buffer | null, context: DeserializerContext): T | null => {
@@ -152,9 +151,8 @@ class LastDecoder {
   get(bytes: Buffer, context: DeserializerContext): Decoder | undefined {
     // The negations spare V8 a call: it does not know that both are booleans.
     if (context.topic !== this.#topic || !context.isKey !== !this.#isKey) return undefined
-    return headerOf(context) === undefined && startsWithSchemaId(bytes, this.#id)
-      ? this.#decoder
-      : undefined
+    if (context.headers.length > 0 && hasFramingHeader(context)) return undefined
+    return startsWithSchemaId(bytes, this.#id) ? this.#decoder : undefined
   }
 
   set({ topic, isKey }: DeserializerContext, id: number, decoder: Decoder): void {
@@ -170,21 +168,12 @@ export function schemaIdOf(
   bytes: Buffer | null,
   context: Omit<DeserializerContext, 'topic'>,
 ): SchemaId | undefined {
-  return bytes === null ? undefined : readSchemaId(headerOf(context) ?? bytes)
+  return readFraming(bytes, context.isKey ? 'key' : 'value', context.headers, true)?.id
 }
 
-function headerOf({ isKey, headers }: Omit<DeserializerContext, 'topic'>): Buffer | undefined {
-  return headers.length === 0
-    ? undefined
-    : lastHeader(headers, SCHEMA_ID_HEADERS[isKey ? 'key' : 'value'])
-}
-
-/**
- * Not part of `headerOf`, where V8 would allocate the closure's variables for records without
- * headers too.
- */
-function lastHeader(headers: DeserializerContext['headers'], name: string): Buffer | undefined {
-  return headers.findLast(({ key }) => key === name)?.value ?? undefined
+/** Inside its caller, V8 would allocate the closure's variables for records without headers too. */
+function hasFramingHeader({ isKey, headers }: DeserializerContext): boolean {
+  return headers.some(({ key }) => isFramingHeader(key, isKey ? 'key' : 'value'))
 }
 
 function failWithoutId(bytes: Buffer): never {

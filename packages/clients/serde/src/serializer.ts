@@ -1,5 +1,5 @@
 import type { SerializerContext } from '@samsa/client'
-import { SCHEMA_ID_HEADERS } from '@samsa/protocol'
+import { isFramingHeader, SCHEMA_ID_HEADERS } from '@samsa/protocol'
 import { compileKeyOrderCheck } from './key-order.ts'
 import { checkOptions } from './options.ts'
 import type { SerializerOptions } from './options.ts'
@@ -141,7 +141,6 @@ function withHeader(
  * prefer that to the prefix.
  */
 function removeSchemaId({ isKey, headers }: SerializerContext): void {
-  const key = SCHEMA_ID_HEADERS[isKey ? 'key' : 'value']
   for (let index = headers.length - 1; index >= 0; index--)
-    if (headers[index]?.key === key) headers.splice(index, 1)
+    if (isFramingHeader(headers[index]!.key, isKey ? 'key' : 'value')) headers.splice(index, 1)
 }

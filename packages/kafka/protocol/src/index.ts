@@ -234,6 +234,10 @@ export { readRecordHeaders, Record } from './records/record.ts'
 export type { RecordHeader } from './records/record.ts'
 export {
   encodeSchemaId,
+  FRAMING_HEADERS,
+  isFramingHeader,
+  readFraming,
+  readFramingAt,
   readSchemaId,
   SCHEMA_ID_HEADERS,
   schemaIdBytes,

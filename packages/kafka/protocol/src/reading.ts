@@ -2,4 +2,4 @@
 export { boundedRecordAt, oversizedBatch, RECORD_LIMITS } from './records/bounded-records.ts'
 export { RecordBatch } from './records/record-batch.ts'
 export { RecordCursor } from './records/record-cursor.ts'
-export { readSchemaId, SCHEMA_ID_HEADERS, schemaIdBytes } from './records/schema-id.ts'
+export { readFraming, readSchemaId, SCHEMA_ID_HEADERS, schemaIdBytes } from './records/schema-id.ts'

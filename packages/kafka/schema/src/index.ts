@@ -30,6 +30,7 @@ export { unionBranch } from './codec/avro-union.ts'
 export { formatDecimal, toUnscaled } from './codec/decimal.ts'
 export { jsonValidator } from './codec/json-validator.ts'
 export type { JsonValidator } from './codec/json-validator.ts'
+export { hasField } from './codec/protobuf-kept.ts'
 export { findMessage, indexedMessageName } from './codec/message-indexes.ts'
 export { InvalidValueError } from './codec/value-error.ts'
 export {

@@ -4,17 +4,22 @@ import { isPlainObject, mapValues } from '@samsa/stdx'
 import { unwrapOptional } from './avro/types.ts'
 import type { AvroType } from './avro/types.ts'
 import { createConversion } from './codec/avro-logical.ts'
+import { written } from './codec/byte-writer.ts'
+import type { Write } from './codec/byte-writer.ts'
 import { findMessage } from './codec/message-indexes.ts'
+import { protobufEncoder } from './codec/protobuf-encoder.ts'
+import { ANY, hasOwnForm, jsonForms } from './codec/protobuf-json.ts'
 import { fail } from './codec/value-error.ts'
-import type { ProtoField } from './protobuf/types.ts'
-import type { Schema } from './schema.ts'
+import { findPackedMessage } from './protobuf/link.ts'
+import type { ProtoField, ProtoMessage } from './protobuf/types.ts'
+import type { ProtobufSchema, Schema } from './schema.ts'
 
 /** Throws an InvalidValueError. */
 export function valueOfJson(schema: Schema, json: unknown, messageName?: string): unknown {
   if (schema.type === 'JSON') return json
   return schema.type === 'AVRO'
     ? avroValue(schema.root, json)
-    : protobufValue(findMessage(schema, messageName).message, json)
+    : protobufValue(schema, findMessage(schema, messageName).message, json)
 }
 
 function avroValue(type: AvroType, json: unknown): unknown {
@@ -75,19 +80,36 @@ function fits(type: AvroType, json: unknown): boolean {
   )
 }
 
-function protobufValue(type: ProtoField['type'], json: unknown): unknown {
+function protobufValue(schema: ProtobufSchema, type: ProtoField['type'], json: unknown): unknown {
   if (typeof type === 'string') return scalar(type, json)
   if (type.name === 'google.protobuf.Timestamp' && typeof json === 'string') return new Date(json)
-  if (type.kind === 'enum' || !isPlainObject(json)) return json
-  return mapValues(json, (given, name) => {
+  if (type.name === ANY && isPlainObject(json) && '@type' in json) return pack(schema, json)
+  const isAbsent = json === undefined || (json === null && type.name !== 'google.protobuf.Value')
+  const message = isAbsent ? json : (jsonForms.get(type.name)?.fromJson(json) ?? json)
+  if (type.kind === 'enum' || !isPlainObject(message)) return message
+  return mapValues(message, (given, name) => {
     const field = type.fields.find((candidate) => candidate.name === name)
     if (field === undefined) return given
-    const convert = (item: unknown): unknown => protobufValue(field.type, item)
-    if (Array.isArray(given)) return given.map(convert)
-    return field.cardinality === 'map' && isPlainObject(given)
-      ? mapValues(given, convert)
-      : convert(given)
+    const convert = (item: unknown): unknown => protobufValue(schema, field.type, item)
+    if (field.cardinality === 'repeated') return Array.isArray(given) ? given.map(convert) : given
+    if (field.cardinality === 'map') return isPlainObject(given) ? mapValues(given, convert) : given
+    return convert(given)
   })
+}
+
+const packers = new WeakMap<ProtoMessage, Write>()
+
+function pack(
+  schema: ProtobufSchema,
+  { '@type': url, ...fields }: Record<string, unknown>,
+): object {
+  const type =
+    findPackedMessage(schema, String(url)) ??
+    fail(`the schema has no message for the @type ${String(url)}; give type_url and value instead`)
+  const write = packers.get(type) ?? protobufEncoder(type, true, false)
+  packers.set(type, write)
+  const value = protobufValue(schema, type, hasOwnForm(type) ? fields['value'] : fields)
+  return { type_url: url, value: written(write, value) }
 }
 
 function scalar(kind: string, json: unknown): unknown {

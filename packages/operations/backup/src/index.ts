@@ -6,7 +6,12 @@ export type { RestoreOptions, RestoreReport } from './restore/restore.ts'
 export { snapshotBatches } from './snapshot/snapshot-batches.ts'
 export { formatSnapshot, parseSnapshot } from './snapshot/snapshot-file.ts'
 export type { Snapshot } from './snapshot/snapshot-file.ts'
-export { importSchemas, collectSchemaIds, fetchSchemas } from './snapshot/snapshot-schemas.ts'
+export {
+  importSchemas,
+  collectSchemaIds,
+  describeForeignFraming,
+  fetchSchemas,
+} from './snapshot/snapshot-schemas.ts'
 export { takeSnapshot } from './snapshot/take-snapshot.ts'
 export type { SnapshotBound } from './snapshot/take-snapshot.ts'
 export { commitOffsets } from './group-offsets.ts'

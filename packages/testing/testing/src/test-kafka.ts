@@ -53,8 +53,8 @@ export class TestKafka<Types extends TopicMap | undefined = undefined> implement
   /** Writes and reads text and bytes in any topic, whatever the topic map and the registry say. */
   readonly raw: Pick<TestKafka, 'produce' | 'records'> = {
     produce: (topic, records) => this.#topics.produce(topic, [records].flat(), plainFormat),
-    records: (topic, options = {}) =>
-      this.#topics.records(topic, options, plainFormat) as Promise<StoredRecord[]>,
+    records: (topic, options) =>
+      this.#topics.records(topic, options ?? {}, plainFormat) as Promise<StoredRecord[]>,
   }
   readonly #world: NodeWorld
   readonly #nodes: TestNodes

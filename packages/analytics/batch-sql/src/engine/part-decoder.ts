@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer'
-import { readSchemaId, SCHEMA_ID_HEADERS, schemaIdBytes } from '@samsa/protocol/reading'
+import { readFraming, readSchemaId, schemaIdBytes } from '@samsa/protocol/reading'
 import type { SchemaId } from '@samsa/protocol'
 import type { Decoder, Schema } from '@samsa/schema'
 import { InvalidValueError } from '@samsa/schema/values'
@@ -49,6 +49,7 @@ export class PartDecoder {
   readonly #writers = new Map<SchemaId, Writer | undefined>()
   #latest: { readonly schema: Schema | undefined } | undefined
   #unknownIds = 0
+  #hasWarnedOfFraming = false
 
   constructor(topic: string, part: 'key' | 'value', isLenient = false) {
     this.#needsRegistry = part === 'value' && !isLenient
@@ -80,13 +81,14 @@ export class PartDecoder {
     const bytes = record[this.#part]
     this.declaredType = undefined
     if (bytes === null) return null
-    const header = record.headers.length === 0 ? undefined : this.#idHeader(record)
-    // No schema has the id 0, but every small 64-bit number begins like it.
-    const id = readSchemaId(header ?? bytes) || undefined
-    const writer = id === undefined ? undefined : this.#resolveWriter(id)
-    if (id === undefined || writer === undefined) return this.#plain(bytes)
-    const start = schemaIdBytes(id)
-    const prefixed = header ?? bytes
+    const framing = readFraming(bytes, this.#part, record.headers)
+    if (framing === undefined) return this.#plain(bytes)
+    if (framing.id === undefined)
+      return framing.isPlainJson ? this.#plain(bytes) : this.#foreign(bytes, framing.message)
+    const { id, start, indexes } = framing
+    const writer = this.#resolveWriter(id)
+    if (writer === undefined) return this.#plain(bytes)
+    const prefixed = indexes ?? bytes
     const message =
       writer.schema.type === 'PROTOBUF' && prefixed[start] !== 0
         ? schemas().indexedMessageName(writer.schema, prefixed.subarray(start))
@@ -94,7 +96,7 @@ export class PartDecoder {
     const format = writer.formats.get(message) ?? this.#compile(writer, message)
     const decode = isAsWritten ? format.decodeAsWritten : format.decode
     this.declaredType = format.type
-    return header === undefined ? decode(bytes, start) : decode(bytes, 0, header.subarray(start))
+    return decode(bytes, start, indexes)
   }
 
   /** The size of the schema id before a value, if JSON is known to follow it; otherwise 0. */
@@ -105,8 +107,12 @@ export class PartDecoder {
     return isJson ? schemaIdBytes(id) : 0
   }
 
-  #idHeader({ headers }: PlainRecord): Buffer | undefined {
-    return headers.findLast(({ key }) => key === SCHEMA_ID_HEADERS[this.#part])?.value ?? undefined
+  #foreign(bytes: Buffer, message: string): Buffer {
+    if (this.#needsRegistry)
+      throw new QueryError(`${message}. --lenient reads such values as bytes.`)
+    if (!this.#hasWarnedOfFraming) warn(`Some ${this.#part}s are read as bytes. ${message}`)
+    this.#hasWarnedOfFraming = true
+    return bytes
   }
 
   #plain(bytes: Buffer): unknown {

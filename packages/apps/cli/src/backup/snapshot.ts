@@ -2,6 +2,7 @@ import {
   BackupError,
   formatSnapshot,
   collectSchemaIds,
+  describeForeignFraming,
   fetchSchemas,
   takeSnapshot,
 } from '@samsa/backup'
@@ -46,6 +47,8 @@ export async function snapshot(
   )
   const needsRegistry =
     flags.schemas && (flags.registry !== undefined || collectSchemaIds(taken).length > 0)
+  const foreign = flags.schemas ? describeForeignFraming(taken) : undefined
+  if (foreign !== undefined) terminal.err(`A record is saved without its schema. ${foreign}.\n`)
   const whole = needsRegistry ? await withSchemas(terminal, taken, flags) : taken
   if (flags.out === undefined) await terminal.out(formatSnapshot(whole))
   else writePrivateFile(flags.out, formatSnapshot(whole))

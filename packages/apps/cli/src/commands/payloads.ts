@@ -2,7 +2,7 @@
 import { offsetsFor, PartitionReader } from '@samsa/client'
 import type { Cluster, DeserializerContext } from '@samsa/client'
 import { endsWithin } from '@samsa/ports'
-import { RECORD_LIMITS, readSchemaId, SCHEMA_ID_HEADERS } from '@samsa/protocol'
+import { RECORD_LIMITS, readFraming } from '@samsa/protocol'
 import type { Record } from '@samsa/protocol'
 import type { SchemaDeserializer } from '@samsa/serde'
 import { messageOf } from '@samsa/stdx'
@@ -57,6 +57,7 @@ export class PayloadReader {
   #deserializer: Promise<SchemaDeserializer<unknown>> | undefined
   /** After one failure no further guess waits for the registry. */
   readonly #guessesSchemas = { key: true, value: true }
+  #hasReportedFraming = false
 
   constructor(terminal: Terminal, topic: string, options: PayloadOptions) {
     this.#terminal = terminal
@@ -82,7 +83,10 @@ export class PayloadReader {
     const isGuessedSchema = given === undefined && format === 'schema'
     if (isGuessedSchema && !this.#guessesSchemas[part]) return bytes
     if (bytes === null || format === 'bytes') return bytes
+    const framing = format === 'schema' ? readFraming(bytes, part, record.headers) : undefined
+    const isForeign = framing !== undefined && framing.id === undefined
     try {
+      if (isForeign) throw new Error(framing.message)
       if (format === 'hex') return Buffer.from(bytes.toString('hex'))
       if (format === 'schema')
         return Buffer.from(
@@ -106,6 +110,11 @@ export class PayloadReader {
         return bytes
       }
       if (given !== undefined) throw new CommandError(problem)
+      if (isForeign) {
+        if (!this.#hasReportedFraming) this.#terminal.err(`${problem}. It is printed as it is.\n`)
+        this.#hasReportedFraming = true
+        return bytes
+      }
       this.#guessesSchemas[part] = false
       this.#terminal.err(
         `${problem}. The ${part}s are printed as they are; --${part}-format chooses a format.\n`,
@@ -141,8 +150,9 @@ export function guessedFormat(record: Shown, part: Part): PayloadFormat {
   const bytes = record[part]
   if (bytes === null) return 'bytes'
   if (bytes.length === 8 && bytes.readUIntBE(0, 5) === 0) return 'int64'
-  const header = record.headers.findLast(({ key }) => key === SCHEMA_ID_HEADERS[part])?.value
-  return readSchemaId(header ?? bytes) ? 'schema' : 'bytes'
+  const framing = readFraming(bytes, part, record.headers)
+  const isPlain = framing === undefined || (framing.id === undefined && framing.isPlainJson)
+  return isPlain ? 'bytes' : 'schema'
 }
 
 /**

@@ -3,7 +3,7 @@
 import { inspect } from 'node:util'
 
 import { partitionForKey } from '@samsa/client'
-import { readSchemaId, SCHEMA_ID_HEADERS } from '@samsa/protocol'
+import { readFraming } from '@samsa/protocol'
 import type { RecordHeader } from '@samsa/protocol'
 import { unlessThrown } from '@samsa/stdx'
 
@@ -142,9 +142,9 @@ export class PartitioningCheck {
   }
 
   #compareSchemas(bytes: Buffer, raw: RawRecord, key: unknown): void {
-    const header = raw.headers.findLast(({ key: name }) => name === SCHEMA_ID_HEADERS.key)?.value
-    const found = readSchemaId(header ?? bytes)
-    if (found === undefined || found === this.#schemaId) return
+    const framing = readFraming(bytes, 'key', raw.headers)
+    if (framing?.id === undefined || framing.id === this.#schemaId) return
+    const found = framing.id
     this.#schemaId = found
     // Only numbers can be committed, and the beginning of a guid is as good as the whole.
     const id = typeof found === 'number' ? found : Number.parseInt(found.slice(0, 8), 16)
@@ -155,7 +155,7 @@ export class PartitioningCheck {
       this.#report(
         'schema',
         // An id in a header is not hashed, and another partitioner may not hash it either.
-        header === undefined && this.#isHashed(bytes),
+        framing.start > 0 && this.#isHashed(bytes),
         `${this.#describe(raw, key)} has schema ${found}, but other keys of ${other} have ` +
           `schema ${this.#keySchemas.get(KEY_SCHEMA + other)}. Equal keys then have different ` +
           'bytes, and are in different partitions. Let all producers write keys with one ' +

@@ -72,16 +72,18 @@ public abstract class HostConverter implements Converter {
     @Override
     public SchemaAndValue toConnectData(String topic, Headers headers, byte[] bytes) {
         if (bytes == null) return SchemaAndValue.NULL;
-        Header header = headers.lastHeader(idHeader);
-        boolean hasPrefix = header == null && bytes.length >= PREFIX_BYTES && bytes[0] == 0;
+        // The host decides what these headers mean.
+        List<Object[]> pairs = new ArrayList<>();
+        for (Header header : headers)
+            if (header.key().equals(idHeader) || header.key().startsWith("apicurio."))
+                pairs.add(new Object[] {header.key(), header.value()});
+        boolean hasPrefix = pairs.isEmpty() && bytes.length >= PREFIX_BYTES && bytes[0] == 0;
         Origin origin = hasPrefix ? new Origin(topic, ByteBuffer.wrap(bytes).getInt(1)) : null;
         Incoming known = origins.get(origin);
         Object value =
             known == null ? null : known.layout.tryRead(known.schema, bytes, PREFIX_BYTES);
         if (value != null) return new SchemaAndValue(known.schema, value);
 
-        List<Object[]> pairs = new ArrayList<>();
-        if (header != null) pairs.add(new Object[] {header.key(), header.value()});
         JsonNode read =
             Host.call("read", Map.of("id", id, "topic", topic, "bytes", bytes, "headers", pairs));
         known = describe(read.get("schema").asLong());

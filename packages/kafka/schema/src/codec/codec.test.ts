@@ -284,8 +284,7 @@ test('Protobuf merges messages, keeps the last member of a oneof, and skips what
     r: [],
     b: '',
   })
-  assert.deepEqual(decode(schema, '2001'), { r: [] })
-  assertRejected(() => decode(schema, '0a022001', { strict: true }), /^\$\.m\.b: the wire type 0/)
+  assertRejected(() => decode(schema, '0a022001'), /^\$\.m\.b: the wire type 0/)
   assertRejected(
     () => encode(schema, { a: 1, b: '' }),
     '$.b: a is set too, and the oneof o allows only one field',
@@ -520,4 +519,24 @@ test('a JSON number for an optional field is converted like one for a required f
   )
   assert.equal(optional('double', 2n ** 60n), 2 ** 60)
   assert.equal(optional({ type: 'long', logicalType: 'timestamp-millis' }, null), null)
+})
+
+test("Apicurio's name selects a message, and is not confused with indexes or fields", () => {
+  const long = 'L'.repeat(200)
+  const nested = (name: string) =>
+    `message ${name} { int32 ${name[0]?.toLowerCase()} = 1; message Twin {} }`
+  const schema = proto(`string s = 1; ${nested('Ab')} ${nested(long)}`)
+  const sized = (hex: string) => encode(proto('bytes b = 1;'), { b: Buffer.from(hex, 'hex') })
+  const named = (name: string) => sized(sized(Buffer.from(name).toString('hex'))).slice(2)
+  const read = (hex: string, strict = false) =>
+    compileDecoder(schema, { strict })(Buffer.from(hex, 'hex'), 0)
+  assert.deepEqual(read(named('M')), { s: '' })
+  assert.deepEqual(read(`${named('Ab')}0801`), { a: 1 })
+  assert.deepEqual(read(`${named(long)}0801`), { l: 1 })
+  assert.deepEqual(read(`${named('Twin')}06000200`), {})
+  assertRejected(() => read(named('Twin')), /Apicurio.* 2 messages/)
+  assertRejected(() => read(named('b')), /Apicurio.* 0 messages/)
+  assertRejected(() => read(named('M'), true), /Apicurio.*send-indexes/)
+  for (const s of ['abcdefghij', '\bno name!?'])
+    for (const indexes of ['', '00']) assert.deepEqual(read(indexes + encode(schema, { s })), { s })
 })

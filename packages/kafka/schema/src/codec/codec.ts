@@ -83,10 +83,12 @@ export interface DecoderOptions extends Omit<EncoderOptions, 'target'> {
    */
   readonly reader?: Schema | undefined
   /**
-   * Also rejects what other decoders tolerate: missing message indexes, malformed UTF-8, wrong wire
-   * types, unknown values of closed enums.
+   * Also rejects what other decoders tolerate: missing message indexes, malformed UTF-8, unknown
+   * values of closed enums.
    */
   readonly strict?: boolean | undefined
+  /** Protobuf: well-known types such as Any have their JSON form, which `valueOfJson` takes. */
+  readonly jsonForms?: boolean | undefined
   /**
    * Rejects a value with more fields and items, with a DecodeLimitError as the cause. By default
    * the limit grows with the payload.
@@ -218,7 +220,11 @@ export function compileDecoder(writer: Schema, options: DecoderOptions = {}): De
  * `DecodeLimitError.in` recognises.
  */
 export function compileDisplayDecoder(writer: Schema, options: DecoderOptions = {}): Decoder {
-  const decode = compileDecoder(writer, { ...options, maxElements: DISPLAY_LIMITS.elements })
+  const decode = compileDecoder(writer, {
+    ...options,
+    jsonForms: true,
+    maxElements: DISPLAY_LIMITS.elements,
+  })
   return (bytes, start, indexes) => {
     checkPayloadSize(bytes)
     const value = decode(bytes, start, indexes)
@@ -272,7 +278,8 @@ function messageDecoder(
   options: DecoderOptions,
 ): Decoder {
   const { logicalTypes = true, strict = false, maxElements } = options
-  const keeps = options.unknownFields === 'keep'
+  const jsonIn = options.jsonForms === true ? writer : undefined
+  const keeps = options.unknownFields === 'keep' && jsonIn === undefined
   const topLevel = protoMessages(writer)
   const reads = new Map<ProtoMessage, Read>()
   function getReader(message: ProtoMessage): Read {
@@ -281,7 +288,7 @@ function messageDecoder(
     if (wanted !== undefined && wanted.name !== message.name)
       fail(`the payload is a ${message.name}, not a ${wanted.name}`)
     const type = wanted ?? message
-    const bare = withSmallPayloads(type, logicalTypes, protobufDecoder(type, logicalTypes))
+    const bare = withSmallPayloads(type, logicalTypes, protobufDecoder(type, logicalTypes, jsonIn))
     const read = limited(resolvingMessage(bare, message, type, keeps), maxElements)
     reads.set(message, read)
     return read

@@ -1,5 +1,6 @@
 // Confluent's wire format names a Protobuf message by its positions in the file: a count, then one
 // index for each level, all as zigzag varints. The first message is the single byte 0.
+// Apicurio's serializers write the message's name there instead, or before the indexes.
 import { protoMessages } from '../protobuf/link.ts'
 import type { ProtoMessage } from '../protobuf/types.ts'
 import { InvalidSchemaError } from '../invalid-schema.ts'
@@ -57,6 +58,7 @@ export function indexedMessageName(schema: ProtobufSchema, bytes: Buffer): strin
 
 /** The field number 0 does not exist, so no message begins with a smaller byte. */
 const FIRST_TAG = 8
+const NAME_TAG = 0x0a
 
 /**
  * Reads the indexes. Returns undefined if the message follows without them, as
@@ -64,6 +66,40 @@ const FIRST_TAG = 8
  * that.
  */
 export function readIndexedMessage(
+  reader: ByteReader,
+  topLevel: readonly ProtoMessage[],
+): ProtoMessage | undefined {
+  const name = readApicurioName(reader)
+  if (name === undefined) return readOptionalIndexes(reader, topLevel)
+  const framing = `Apicurio's serializer has named the message ${name}`
+  if (reader.isStrict)
+    fail(
+      `${framing}, which Confluent's deserializers cannot read; set its send-indexes to true and its send-type-ref to false`,
+    )
+  const isNamed = (message: ProtoMessage): boolean => `.${message.name}`.endsWith(`.${name}`)
+  const found = readOptionalIndexes(reader, topLevel) ?? topLevel.find(isNamed)
+  if (found !== undefined && isNamed(found)) return found
+  const nested = withNested(topLevel, []).filter(({ message }) => isNamed(message))
+  if (nested.length === 1) return nested[0]?.message
+  return fail(`${framing}, but the schema has ${nested.length} messages of that name`)
+}
+
+/** The name is the only field, with the number 1, of a message that follows its size. */
+function readApicurioName(reader: ByteReader): string | undefined {
+  const { bytes, at, end } = reader
+  const tagAt = at + ((bytes[at] ?? 0) < 0x80 ? 1 : 2)
+  const hasTag = bytes[tagAt] === NAME_TAG && tagAt + 2 < end && bytes[tagAt - 1]! < 0x80
+  if (!hasTag || bytes[tagAt + 2]! >= 0x80) return undefined
+  const nameEnd = tagAt + reader.uint32()
+  reader.at++
+  const fits = reader.uint32() + reader.at === nameEnd && nameEnd <= end
+  const name = fits ? bytes.toString('latin1', reader.at, nameEnd) : ''
+  const isName = /^[A-Z_][\w.]*$/i.test(name)
+  reader.at = isName ? nameEnd : at
+  return isName ? name : undefined
+}
+
+function readOptionalIndexes(
   reader: ByteReader,
   topLevel: readonly ProtoMessage[],
 ): ProtoMessage | undefined {

@@ -2,10 +2,13 @@
 // protobuf-kept.ts collects them.
 import { isMessage } from '../protobuf/types.ts'
 import type { ProtoField, ProtoMessage } from '../protobuf/types.ts'
+import type { ProtobufSchema } from '../schema.ts'
 import { slotsOf } from './byte-reader.ts'
 import type { ByteReader, Read } from './byte-reader.ts'
 import { FAST_READ_VARIABLES, fastProtobufRead } from './fast-reads.ts'
 import { compileOnce, generate, literal, numbered, propertyKey, setOwn } from './generated-code.ts'
+import { withJsonForm } from './protobuf-json.ts'
+import { withDefaults } from './protobuf-kept.ts'
 import { mapEntry, scalarOf, tagOf, wellKnownConversions, WireType } from './protobuf-scalars.ts'
 import type { Scalar } from './protobuf-scalars.ts'
 import { EMPTY_SPAN, readSized, readSpan, skipField, spanAfter } from './protobuf-spans.ts'
@@ -37,17 +40,29 @@ const COUNTED_BYTES = 4096
 
 export interface ProtobufDecoder {
   readonly read: Read
+  /** No message has defaults or a JSON form. */
+  readonly isPlain: boolean
   /** For a field of the root, or of a message in it. */
   readonly fieldReader: (field: ProtoField) => FieldReader
 }
 
-export function protobufDecoder(root: ProtoMessage, logicalTypes: boolean): ProtobufDecoder {
+/** With `jsonIn`, well-known types have their JSON form, and an Any may hold its messages. */
+export function protobufDecoder(
+  root: ProtoMessage,
+  logicalTypes: boolean,
+  jsonIn?: ProtobufSchema,
+): ProtobufDecoder {
   const messages = new Map<ProtoMessage, Read>()
+  let isPlain = true
 
   function message(type: ProtoMessage): Read {
-    const read = compileOnce(messages, type, () =>
-      messageReader(type.fields, type.fields.map(field)),
-    )
+    const read = compileOnce(messages, type, () => {
+      const bare = messageReader(type.fields, type.fields.map(field))
+      const filled = withDefaults(type, bare)
+      const whole = jsonIn === undefined ? filled : withJsonForm(jsonIn, type, filled, message)
+      isPlain &&= whole === bare
+      return whole
+    })
     const conversion = logicalTypes ? wellKnownConversions.get(type.name) : undefined
     return conversion === undefined ? read : (reader) => conversion.fromRaw(read(reader))
   }
@@ -63,7 +78,7 @@ export function protobufDecoder(root: ProtoMessage, logicalTypes: boolean): Prot
     )
   }
 
-  return { read: message(root), fieldReader: field }
+  return { read: message(root), fieldReader: field, isPlain }
 }
 
 function messageReader(fields: readonly ProtoField[], readers: readonly FieldReader[]): Read {
@@ -170,13 +185,14 @@ function failMissing(): never {
   return fail('the required field is missing')
 }
 
-/** Protobuf treats a known field with another wire type as unknown. A strict reader rejects it. */
+/** Google's libraries skip a known field with another wire type too, so its value becomes zero. */
 function skipUnknown(reader: ByteReader, tag: number, fields: readonly ProtoField[]): void {
-  const known = reader.isStrict ? fields.find(({ number }) => number === tag >>> 3) : undefined
+  const known = fields.find(({ number }) => number === tag >>> 3)
   if (known !== undefined)
-    throw new InvalidValueError(`the wire type ${tag & 7} does not match the field's type`, [
-      known.name,
-    ])
+    throw new InvalidValueError(
+      `the wire type ${tag & 7} does not match the field's type; use the schema that the payload was written with`,
+      [known.name],
+    )
   reader.noteLoss()
   skipField(reader, tag)
 }

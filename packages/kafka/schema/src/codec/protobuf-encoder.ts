@@ -95,7 +95,11 @@ function messageWriter(type: ProtoMessage, writes: readonly Write[], dropsUnknow
         ${fastProtobufWrite(field, `write${index}(writer, member)`)}
       }`
   })
-  const writeKept = withKeptFields(type, (writer, value) => write(writer, value, true))
+  const writeKept = withKeptFields(
+    type,
+    (writer, value) => write(writer, value, true),
+    dropsUnknown,
+  )
   const write = generate(
     {
       KEPT,
@@ -110,7 +114,7 @@ function messageWriter(type: ProtoMessage, writes: readonly Write[], dropsUnknow
     },
     `(writer, value, isBare) => {
       if (value?.constructor !== Object) asObject(value)
-      if (${!dropsUnknown} && value[KEPT] !== undefined && isBare !== true) return writeKept(writer, value)
+      if (value[KEPT] !== undefined && isBare !== true) return writeKept(writer, value)
       let position = 0
       for (const key in value) {
         switch (position++) { ${expectedKeys(names)} }

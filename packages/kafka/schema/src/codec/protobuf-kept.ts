@@ -1,12 +1,16 @@
 // The fields of a payload that the reader's message does not show. They hang on the decoded object
-// under the symbol KEPT, and the encoder writes them again, as Google's libraries do.
+// under the symbol KEPT, and the encoder writes them again, as Google's libraries do. So do the
+// names of absent fields that show their default, which the encoder leaves out again.
+import { isBytes } from '@samsa/stdx'
 import { KEPT } from '@samsa/values'
 import { isMessage } from '../protobuf/types.ts'
 import type { ProtoField, ProtoMessage } from '../protobuf/types.ts'
 import { ByteReader } from './byte-reader.ts'
+import type { Read } from './byte-reader.ts'
 import { written } from './byte-writer.ts'
 import type { Write } from './byte-writer.ts'
-import { ownMember } from './generated-code.ts'
+import { ownMember, setOwn } from './generated-code.ts'
+import { declaredDefault } from './protobuf-defaults.ts'
 import { scalarOf, tagOf, WireType } from './protobuf-scalars.ts'
 import { listFields } from './protobuf-spans.ts'
 import type { WireField } from './protobuf-spans.ts'
@@ -25,6 +29,58 @@ interface ProtobufKept {
   /** In another message the numbers would mean other fields. */
   readonly message: string
   readonly fields: readonly KeptField[]
+  /** The fields that the payload lacked, with the defaults that the value shows for them. */
+  readonly absent?: readonly Default[] | undefined
+}
+
+type Default = readonly [name: string, value: unknown]
+
+function listDefaults({ fields }: ProtoMessage): Default[] {
+  return fields
+    .map((field): Default => [field.name, declaredDefault(field)])
+    .filter(([, value]) => value !== undefined)
+}
+
+function keptIn(value: unknown): ProtobufKept | undefined {
+  const kept = (value as { [KEPT]?: ProtobufKept } | null | undefined)?.[KEPT]
+  return kept?.format === 'PROTOBUF' ? kept : undefined
+}
+
+function shows(message: object, [name, value]: Default): boolean {
+  const member = ownMember(message, name)
+  return isBytes(member) && isBytes(value)
+    ? Buffer.compare(member, value) === 0
+    : Object.is(member, value)
+}
+
+/**
+ * Whether a field of a Protobuf message is set, like `hasField` in Google's libraries. False if it
+ * is absent, or if it was absent in the payload and still shows its declared default.
+ */
+export function hasField<Message extends object>(
+  message: Message,
+  name: keyof Message & string,
+): boolean {
+  if (ownMember(message, name) === undefined) return false
+  return !keptIn(message)?.absent?.some((field) => field[0] === name && shows(message, field))
+}
+
+/** Gives absent fields their declared defaults. */
+export function withDefaults(type: ProtoMessage, read: Read): Read {
+  const defaults = listDefaults(type)
+  if (defaults.length === 0) return read
+  return (reader) => {
+    const message = read(reader) as Record<string, unknown> & { [KEPT]?: ProtobufKept }
+    const absent = defaults.filter(([name]) => !Object.hasOwn(message, name))
+    for (const [name, value] of absent) {
+      // A long default in many empty messages must not escape the limits.
+      if (isBytes(value)) reader.countItems(0, value.length >> 3)
+      setOwn(message, name, isBytes(value) ? Buffer.from(value) : value)
+    }
+    if (absent.length > 0)
+      message[KEPT] = { format: 'PROTOBUF', message: type.name, fields: [], absent }
+    return message
+  }
 }
 
 /** Whether a zero that the writer has set would be omitted when the reader writes it. */
@@ -62,12 +118,11 @@ export function keepUnknownFields(
         replacedBy: field?.cardinality === 'repeated' ? [] : listRivals(number, writer, reader),
       })
     if (field === undefined || !isMessage(field.type)) continue
-    const shown = occurrences.filter((occurrence) => isReadable(occurrence, field))
     const nested = source !== undefined && isMessage(source.type) ? source.type : undefined
-    for (const [content, member] of pairMembers(field, shown, ownMember(value, field.name)))
+    for (const [content, member] of pairMembers(field, occurrences, ownMember(value, field.name)))
       keepUnknownFields(content, member, field.type, nested)
   }
-  const kept: ProtobufKept = { format: 'PROTOBUF', message: reader.name, fields }
+  const kept: ProtobufKept = { ...keptIn(value), format: 'PROTOBUF', message: reader.name, fields }
   if (fields.length > 0) Object.assign(value, { [KEPT]: kept })
 }
 
@@ -75,12 +130,17 @@ export function keepUnknownFields(
  * Adds the kept fields of a value to those that `write` has written. All are in the order of their
  * numbers, so an unchanged value gets its payload back.
  */
-export function withKeptFields(type: ProtoMessage, write: Write): Write {
+export function withKeptFields(type: ProtoMessage, write: Write, dropsUnknown: boolean): Write {
+  const defaults = listDefaults(type)
   return (writer, value) => {
-    const kept = (value as { [KEPT]?: ProtobufKept } | null | undefined)?.[KEPT]
-    if (kept?.format !== 'PROTOBUF' || kept.message !== type.name) return write(writer, value)
+    const kept = keptIn(value)
+    if (kept?.message !== type.name) return write(writer, value)
     const { length } = writer
-    write(writer, value)
+    const message = (kept.absent ? { ...(value as object) } : value) as Record<string, unknown>
+    for (const field of kept.absent ? defaults : [])
+      if (shows(message, field) && !hasField(message, field[0])) message[field[0]] = undefined
+    write(writer, message)
+    if (dropsUnknown || kept.fields.length === 0) return
     const own = listFields(Buffer.from(writer.since(length)))
     const isSet = (number: number): boolean => own.some((field) => field.number === number)
     const added = kept.fields.filter(({ replacedBy }) => !replacedBy.some(isSet))
@@ -104,16 +164,6 @@ function listRivals(number: number, ...versions: (ProtoMessage | undefined)[]): 
   return [number, ...members.map((field) => field.number)]
 }
 
-function isReadable({ wireType }: WireField, field: ProtoField): boolean {
-  const { type, mapKey, delimited, cardinality } = field
-  if (mapKey !== undefined) return wireType === WireType.LEN
-  if (isMessage(type)) return wireType === (delimited ? WireType.START_GROUP : WireType.LEN)
-  return (
-    wireType === scalarOf(type).wireType ||
-    (cardinality === 'repeated' && wireType === WireType.LEN)
-  )
-}
-
 function isZero({ wireType, content }: WireField): boolean {
   return wireType === WireType.LEN ? content.length === 0 : content.every((byte) => byte === 0)
 }
@@ -123,7 +173,7 @@ function hiddenBytes(
   field: ProtoField | undefined,
   source: ProtoField | undefined,
 ): Buffer[] {
-  if (field === undefined || !isReadable(occurrence, field)) return [occurrence.bytes]
+  if (field === undefined) return [occurrence.bytes]
   const { type, mapKey, cardinality } = field
   const losesZero = cardinality === 'implicit' && source?.cardinality === 'optional'
   if (losesZero && isZero(occurrence)) return [occurrence.bytes]

@@ -35,6 +35,7 @@ export function withSmallPayloads(
   logicalTypes: boolean,
   general: ProtobufDecoder,
 ): Read {
+  if (!general.isPlain) return general.read
   const messages = new Map<ProtoMessage, Get>()
 
   function message(type: ProtoMessage): Get {

@@ -1,4 +1,5 @@
 // Resolves the names and features (protobuf.dev/editions/features) of a syntax tree.
+import { unlessThrown } from '@samsa/stdx'
 import { invalid, withinStack } from '../invalid-schema.ts'
 import { firstDuplicate, qualify } from '../names.ts'
 import type { ProtobufSchema } from '../schema.ts'
@@ -25,6 +26,15 @@ export function protoMessages(schema: ProtobufSchema): readonly ProtoMessage[] {
   linker.checkFields()
   linked.set(schema, messages)
   return messages
+}
+
+const linkers = new WeakMap<ProtobufSchema, Linker>()
+
+/** The message that the type URL of an Any names, if the schema knows it. */
+export function findPackedMessage(schema: ProtobufSchema, url: string): ProtoMessage | undefined {
+  const linker = linkers.get(schema) ?? new Linker(schema)
+  linkers.set(schema, linker)
+  return linker.find(url.slice(url.lastIndexOf('/') + 1))
 }
 
 /** A file that only has one `import public` stands for the imported file. */
@@ -56,6 +66,13 @@ export class Linker {
     return file.messages.map((node) =>
       this.#message({ name: qualify(file.package, node.name), node, file }),
     )
+  }
+
+  /** The message with this full name in the schema, its references or the built-in files. */
+  find(name: string): ProtoMessage | undefined {
+    if (unlessThrown(() => this.#symbols.type(`.${name}`, '')) === undefined) return undefined
+    const type = this.#type(`.${name}`)
+    return typeof type === 'object' && type.kind === 'message' ? type : undefined
   }
 
   /** Checks the messages that were linked so far. */

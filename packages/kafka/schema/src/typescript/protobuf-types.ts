@@ -1,4 +1,5 @@
 // The TypeScript types of the values of the Protobuf codec.
+import { declaredDefault } from '../codec/protobuf-defaults.ts'
 import { wellKnownConversions } from '../codec/protobuf-scalars.ts'
 import type { ProtoEnum, ProtoField, ProtoMessage, ProtoScalar } from '../protobuf/types.ts'
 import { arrayOf, int64, printObject, stringLiteral, printUnion } from './declarations.ts'
@@ -36,11 +37,12 @@ function enumType({ values, closed }: ProtoEnum): string {
 }
 
 function messageType({ fields }: ProtoMessage, side: Side, declarations: Declarations): string {
-  const property = ({ name, type, cardinality, oneof }: ProtoField): Property => {
+  const property = (field: ProtoField): Property => {
+    const { name, type, cardinality, oneof } = field
+    const mayBeAbsent = cardinality === 'optional' && declaredDefault(field) === undefined
     const value = protobufType(type, side, declarations)
     const optional =
-      oneof === undefined &&
-      (side === 'input' ? cardinality !== 'required' : cardinality === 'optional')
+      oneof === undefined && (side === 'input' ? cardinality !== 'required' : mayBeAbsent)
     if (cardinality === 'map') return { name, optional, type: printObject([], value) }
     return { name, optional, type: cardinality === 'repeated' ? arrayOf(value, side) : value }
   }

@@ -1,30 +1,35 @@
-import { readSchemaId, SCHEMA_ID_HEADERS } from '@samsa/protocol'
+import { readFraming } from '@samsa/protocol'
 import type { SchemaId } from '@samsa/protocol'
 import { unlessMissing } from '@samsa/serde'
 import type { RegisteredSchema, SchemaRegistryClient, SubjectVersion } from '@samsa/serde'
 import { decodeBytes } from './snapshot-file.ts'
-import type { Snapshot, SnapshotBytes } from './snapshot-file.ts'
+import type { Snapshot } from './snapshot-file.ts'
 
 /** Keys or values with more different ids than this are binary data that only begins like an id. */
 const MAX_IDS = 1000
 
+function readFramings({ records }: Snapshot, part: 'key' | 'value') {
+  return records.flatMap((record) => {
+    const headers = (record.headers ?? []).map(([key, value]) => ({
+      key,
+      value: decodeBytes(value),
+    }))
+    return readFraming(decodeBytes(record[part]), part, headers) ?? []
+  })
+}
+
 /** The ids and guids in the records, in Confluent's wire format. */
-export function collectSchemaIds({ records }: Snapshot): SchemaId[] {
-  const readId = (bytes: SnapshotBytes): SchemaId | undefined =>
-    typeof bytes === 'string' || bytes === null
-      ? undefined
-      : readSchemaId(decodeBytes({ base64: bytes.base64.slice(0, 24) }) as Buffer)
+export function collectSchemaIds(snapshot: Snapshot): SchemaId[] {
   const ids = (['key', 'value'] as const).flatMap((part) => {
-    const found = new Set(
-      records.map((record) =>
-        readId(
-          record.headers?.findLast(([key]) => key === SCHEMA_ID_HEADERS[part])?.[1] ?? record[part],
-        ),
-      ),
-    )
+    const found = new Set(readFramings(snapshot, part).flatMap(({ id }) => id ?? []))
     return found.size > MAX_IDS ? [] : [...found]
   })
-  return [...new Set(ids)].filter((id) => id !== undefined && id !== 0) as SchemaId[]
+  return [...new Set(ids)]
+}
+
+/** Describes the first value whose schema is in another kind of registry. */
+export function describeForeignFraming(snapshot: Snapshot): string | undefined {
+  return readFramings(snapshot, 'value').find((framing) => framing.id === undefined)?.message
 }
 
 /**

@@ -1,7 +1,7 @@
 // Checks the records of a batch against the rules of their topic. Both the event loop and the
 // workers use it.
 import type { ValidationRule } from '@samsa/config'
-import { readSchemaId, SCHEMA_ID_HEADERS, schemaIdBytes } from '@samsa/protocol'
+import { readFramingAt } from '@samsa/protocol'
 import type { ProduceRecordError, RecordCursor, SchemaId } from '@samsa/protocol'
 
 /** What the registry has for an id. */
@@ -63,10 +63,6 @@ export type DeepCheck = (
 const MAX_ERRORS = 100
 const MAX_MISSING = 64
 const MAX_MESSAGE_LENGTH = 1000
-const HEADER_KEYS = {
-  key: Buffer.from(SCHEMA_ID_HEADERS.key),
-  value: Buffer.from(SCHEMA_ID_HEADERS.value),
-}
 
 export function needsDeepCheck({ level, strategy }: ValidationRule): boolean {
   return level === 'payload' || strategy !== 'topic'
@@ -85,12 +81,10 @@ export function checkBatch(
 
   function findProblem(rule: ValidationRule): string | undefined {
     const { part } = rule
-    const at = part === 'key' ? cursor.keyAt : cursor.valueAt
-    const length = part === 'key' ? cursor.keyLength : cursor.valueLength
-    if (length < 0) return undefined
-    const header = cursor.header(HEADER_KEYS[part])
-    const id = header === null ? readSchemaId(cursor.buffer, at, length) : readSchemaId(header)
-    if (id === undefined) return `The ${part} has no schema id`
+    if ((part === 'key' ? cursor.keyLength : cursor.valueLength) < 0) return undefined
+    const framing = readFramingAt(cursor, part)
+    if (framing?.id === undefined) return framing?.message ?? `The ${part} has no schema id`
+    const { id, start, indexes } = framing
     const schema = schemaOf(id)
     if (schema === undefined) return void missing.add(id)
     if (schema.subjects.size === 0)
@@ -100,13 +94,8 @@ export function checkBatch(
     const mustCheckPayload =
       checksPayload && (rule.strategy !== 'topic' || schema.subjects.has(subject))
     if (mustCheckPayload) {
-      const bytes = cursor.buffer.subarray(at, at + length)
-      const payload = {
-        bytes,
-        start: header === null ? schemaIdBytes(id) : 0,
-        indexes: header?.subarray(schemaIdBytes(id)),
-      }
-      const { problem, recordName } = deepCheck(schema, rule, payload)
+      const bytes = cursor[part]()!
+      const { problem, recordName } = deepCheck(schema, rule, { bytes, start, indexes })
       if (problem !== undefined) return `The ${part} does not match the schema ${id}: ${problem}`
       if (recordName !== undefined)
         subject = rule.strategy === 'record' ? recordName : `${topic}-${recordName}`

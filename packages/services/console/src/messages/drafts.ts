@@ -1,6 +1,6 @@
 import type { RecordHeader } from '@samsa/client'
 import { rejectWith } from '@samsa/http'
-import { SCHEMA_ID_HEADERS } from '@samsa/protocol'
+import { FRAMING_HEADERS } from '@samsa/protocol'
 import { messageOf } from '@samsa/stdx'
 import { parseJson } from '@samsa/values'
 import type { Draft, Header, LetterEdit } from '../api/api.ts'
@@ -56,7 +56,7 @@ export async function applyEdit(
   // The id in such a header is that of the old bytes.
   const staleIds: string[] = (['key', 'value'] as const)
     .filter((part) => part in edit)
-    .map((part) => SCHEMA_ID_HEADERS[part])
+    .flatMap((part) => FRAMING_HEADERS[part])
   return {
     key: await bytesOf('key'),
     value: await bytesOf('value'),

@@ -102,6 +102,8 @@ function mapProtobuf(type: ProtoField['type'], data: unknown, convert: Convert):
   if (type === 'float') return convert('float', data)
   if (typeof type === 'string') return PROTO_INT.test(type) ? convert('int', data) : data
   if (type.name === 'confluent.type.Decimal') return convert('decimal', data)
+  if (typeof data === 'number' && type.kind === 'message')
+    return mapProtobuf(type.fields[0]?.type ?? 'double', data, convert)
   if (type.kind === 'enum' || !isPlainObject(data)) return data
   const message = { ...data }
   for (const field of type.fields) {

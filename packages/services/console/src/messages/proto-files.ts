@@ -36,7 +36,7 @@ function buildCodec(schemas: readonly Schema[], message: string): TypedCodec {
   if (schema === undefined)
     throw new Error(`no file has the message ${message}. The name must include the package`)
   const { encode, indexes } = compileEncoder(schema, { message })
-  const decode = compileDecoder(schema, { maxElements: DISPLAY_LIMITS.elements })
+  const decode = compileDecoder(schema, { jsonForms: true, maxElements: DISPLAY_LIMITS.elements })
   return {
     fields: fieldsOfSchema(schema, message),
     decode: (bytes) => decode(bytes, 0, indexes),

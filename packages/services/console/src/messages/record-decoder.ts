@@ -3,7 +3,7 @@ import type { RecordHeader } from '@samsa/client'
 import { rejectWith } from '@samsa/http'
 import { maskHeaders } from '@samsa/masks'
 import type { MaskRule } from '@samsa/masks'
-import { readSchemaId, SCHEMA_ID_HEADERS, schemaIdBytes } from '@samsa/protocol'
+import { readFraming } from '@samsa/protocol'
 import type { SchemaId } from '@samsa/protocol'
 import { messageOf, present } from '@samsa/stdx'
 import { checkPayloadSize, checkPrintedSize, DecodeLimitError } from '@samsa/values'
@@ -92,7 +92,10 @@ export class RecordDecoder {
         const format = this.#detectFormat(raw, part, masks)
         if (isDetectedFormat(format) && !this.#readers.has(format))
           this.#readers.set(format, await readerLoaders[format]())
-        const id = format === 'auto' || format === 'schema' ? schemaIdOf(raw, part) : undefined
+        const id =
+          format === 'auto' || format === 'schema'
+            ? readFraming(raw[part], part, raw.headers)?.id
+            : undefined
         if (id !== undefined && !this.#schemas.has(id) && this.#unknownIds[part] < MAX_UNKNOWN_IDS)
           await this.#load(id, part)
       }
@@ -167,17 +170,19 @@ export class RecordDecoder {
         return this.#measured(format, read?.data, read?.fields)
       }
       if (format !== 'auto' && format !== 'schema') return decode(format, bytes, raw.key)
-      const id = schemaIdOf(raw, part)
-      if (id === undefined)
+      const framing = readFraming(bytes, part, raw.headers)
+      if (framing === undefined)
         return format === 'auto' ? guess(bytes) : rejectWith(400, 'There is no schema id')
+      if (framing.id === undefined)
+        return format === 'auto' && framing.isPlainJson
+          ? guess(bytes)
+          : guess(bytes).with({ error: framing.message })
+      const { id, start, indexes } = framing
       const schema =
         this.#schemas.get(id) ?? `Schema ${id} was not looked up, after the failures before it`
       if (typeof schema === 'string') return guess(bytes).with({ error: schema })
-      const header = idHeader(raw, part)
-      const data = header
-        ? schema.decoder(bytes, 0, header.subarray(schemaIdBytes(id)))
-        : schema.decoder(bytes, schemaIdBytes(id))
-      const details = schema.readDetails(header ?? bytes, schemaIdBytes(id))
+      const data = schema.decoder(bytes, start, indexes)
+      const details = schema.readDetails(indexes ?? bytes, start)
       return this.#measured('schema', data, schema.fieldsOf(details?.messageName)).with(details)
     } catch (error) {
       this.#groupCharacters += bytes.length
@@ -217,21 +222,6 @@ export function showHeader({ key, value }: RecordHeader): Header {
   if (value === null) return { key, value }
   const { format, text } = guess(value)
   return format === 'hex' ? { key, value: `0x${text}`, isBinary: true } : { key, value: text }
-}
-
-function idHeader({ headers }: Pick<RawRecord, 'headers'>, part: Part): Buffer | null | undefined {
-  return headers.length === 0
-    ? undefined
-    : headers.findLast(({ key }) => key === SCHEMA_ID_HEADERS[part])?.value
-}
-
-/** No schema has the id 0, but every small 64-bit number begins like it. */
-export function schemaIdOf(
-  raw: Pick<RawRecord, Part | 'headers'>,
-  part: Part,
-): SchemaId | undefined {
-  const bytes = raw[part]
-  return bytes === null ? undefined : readSchemaId(idHeader(raw, part) ?? bytes) || undefined
 }
 
 function toPayload(

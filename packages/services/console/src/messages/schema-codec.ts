@@ -44,6 +44,7 @@ export async function loadDecoder(
     decoder: compileDecoder(schema, {
       validate: false,
       bigints: true,
+      jsonForms: true,
       maxElements: DISPLAY_LIMITS.elements,
     }),
     fieldsOf(messageName) {

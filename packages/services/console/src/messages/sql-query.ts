@@ -2,7 +2,7 @@
 // connection returns, after the masks.
 import { rejectWith } from '@samsa/http'
 import { RESPONSE_TIMEOUT_MS } from '@samsa/operations'
-import { SCHEMA_ID_HEADERS } from '@samsa/protocol'
+import { FRAMING_HEADERS } from '@samsa/protocol'
 import { runQuery } from '@samsa/batch-sql'
 import type { QuerySources } from '@samsa/batch-sql'
 import { messageOf } from '@samsa/stdx'
@@ -20,7 +20,7 @@ const CONFINEMENT = { diskMiB: 1024, maxRows: 1000, maxCharacters: 500_000 }
 const TURN_MS = 10
 /** At the start of the message, where neither the query nor a record can put it. */
 const UNREADABLE_TOPIC = /^(?:Cannot read the|The) topic ([\w.-]+)(?::| does not exist)/
-const ID_HEADERS: readonly string[] = Object.values(SCHEMA_ID_HEADERS)
+const ID_HEADERS: readonly string[] = Object.values(FRAMING_HEADERS).flat()
 
 /** The running queries of each console. */
 const running = new WeakMap<Settings, Set<Call>>()

@@ -1,13 +1,13 @@
 // Export, import and replay. The records keep their bytes, unless they lack the target's schema.
 import type { Producer, ProducerRecord } from '@samsa/client'
 import { rejectWith } from '@samsa/http'
+import { readFraming } from '@samsa/protocol'
 import { counted, messageOf } from '@samsa/stdx'
 import { parseJson } from '@samsa/values'
 import type { ExportedRecord, Input, Output, Placement, Selection } from '../api/api.ts'
 import type { Call } from '../operations/operation.ts'
 import { ifAvailable, toHttpStatus } from '../server/failure.ts'
 import { requireCopyable, requireTarget } from './copies.ts'
-import { schemaIdOf } from './record-decoder.ts'
 import type { RawRecord } from './record-run.ts'
 import { isInternalTopic } from './redrive-targets.ts'
 import { allHits, PROGRESS_MS } from './search.ts'
@@ -113,7 +113,7 @@ class Writer {
   async #withSchema(copy: Copy, part: 'key' | 'value'): Promise<Buffer | null> {
     const bytes = copy[part]
     if (bytes === null || this.#placement.keepsBytes) return bytes
-    if (schemaIdOf(copy, part) !== undefined) return bytes
+    if (readFraming(bytes, part, copy.headers)?.id !== undefined) return bytes
     const subject = `${this.#topic}-${part}`
     try {
       if (!this.#encoders.has(subject)) {

@@ -1,4 +1,4 @@
-import { SCHEMA_ID_HEADERS } from '@samsa/protocol'
+import { FRAMING_HEADERS } from '@samsa/protocol'
 import * as v from 'valibot'
 import type { MessagesApi } from '../api/api.ts'
 import { analyze } from '../messages/analysis.ts'
@@ -149,7 +149,7 @@ export const messageOperations: Operations<keyof MessagesApi> = {
       // A copied schema id would hide the one before the payload.
       const staleHeaders: string[] = (['key', 'value'] as const)
         .filter((part) => input[part]?.format === 'schema')
-        .map((part) => SCHEMA_ID_HEADERS[part])
+        .flatMap((part) => FRAMING_HEADERS[part])
       const headers = (input.headers ?? [])
         .filter((header) => !staleHeaders.includes(header.key))
         .map(encodeHeader)

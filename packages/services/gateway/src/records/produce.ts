@@ -3,7 +3,7 @@ import type { OutgoingHeader, ProducerRecord } from '@samsa/client'
 import { dictionary, rejectWith } from '@samsa/http'
 import type { HttpError, Parsed } from '@samsa/http'
 import { sumOf } from '@samsa/stdx'
-import { SCHEMA_ID_HEADERS } from '@samsa/protocol'
+import { FRAMING_HEADERS } from '@samsa/protocol'
 import * as v from 'valibot'
 import type { Clients } from '../access/clients.ts'
 import type { Grant } from '../access/session.ts'
@@ -70,7 +70,7 @@ export async function produce(
   // A forwarded schema id does not describe the bytes that are encoded here.
   const staleHeaders = (['key', 'value'] as const)
     .filter((part) => encoders[part].format === 'schema' || encoders[part].format === 'json')
-    .map((part) => SCHEMA_ID_HEADERS[part])
+    .flatMap((part) => FRAMING_HEADERS[part])
   const records = request.records.map((given) => buildRecord(topic, given, encoders, staleHeaders))
   const named = Math.max(...records.map(({ partition = 0 }) => partition))
   if (

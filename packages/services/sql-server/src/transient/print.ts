@@ -3,7 +3,9 @@ import { isUtf8 } from 'node:buffer'
 import { rejectWith } from '@samsa/http'
 import { maskData } from '@samsa/masks'
 import type { TopicMasks } from '@samsa/masks'
-import type { BoundedRecord } from '@samsa/protocol'
+import { readFraming } from '@samsa/protocol'
+import type { BoundedRecord, SchemaId } from '@samsa/protocol'
+import { compileDisplayDecoder } from '@samsa/schema'
 import { schemaDeserializer } from '@samsa/serde'
 import type { SchemaDeserializer } from '@samsa/serde'
 import { unlessThrown } from '@samsa/stdx'
@@ -95,13 +97,15 @@ class Printer {
   readonly #schemas: SchemaDeserializer<unknown> | undefined
   readonly #formats = { key: '', value: '' }
   /** The format of each schema id that was seen. Undefined if the registry has not given it. */
-  readonly #formatOfId = new Map<number, string | undefined>()
+  readonly #formatOfId = new Map<SchemaId, string | undefined>()
 
   constructor(session: Session) {
     this.#masks = masksFor(session)
     this.#registry = session.user.clients.registry
     const options = { validate: false, bigints: true, unknownFields: 'drop' } as const
-    this.#schemas = this.#registry && schemaDeserializer(this.#registry, undefined, options)
+    this.#schemas =
+      this.#registry &&
+      schemaDeserializer(this.#registry, undefined, options, compileDisplayDecoder)
   }
 
   /** The line of a record, after those of the formats that have changed. */
@@ -125,10 +129,18 @@ class Printer {
 
   async #decode(topic: string, part: 'key' | 'value', record: BoundedRecord) {
     const bytes = record[part]
-    const id = bytes !== null && bytes.length > 5 && bytes[0] === 0 ? bytes.readInt32BE(1) : 0
-    if (id <= 0 || this.#schemas === undefined) return undefined
+    const framing = readFraming(bytes, part, record.headers)
+    if (bytes === null || framing === undefined) return undefined
+    if (framing.id === undefined)
+      return framing.isPlainJson
+        ? undefined
+        : { ...rawBytes(bytes), format: `unknown. ${framing.message}` }
+    if (this.#schemas === undefined) return undefined
+    const { id } = framing
     if (!this.#formatOfId.has(id) && this.#formatOfId.size < 1000) {
-      const schema = await this.#registry?.schemaById(id).catch(() => undefined)
+      const request =
+        typeof id === 'string' ? this.#registry?.schemaByGuid(id) : this.#registry?.schemaById(id)
+      const schema = await request?.catch(() => undefined)
       this.#formatOfId.set(id, schema && (FORMAT_OF_SCHEMA[schema.schemaType ?? ''] ?? 'AVRO'))
     }
     const format = this.#formatOfId.get(id)
@@ -156,6 +168,10 @@ function guessFormat(bytes: Buffer): Guess {
   const number = (format: string, data: number | bigint) => ({ format, text: String(data), data })
   if (bytes.length === 4) return number('KAFKA_INT', bytes.readInt32BE())
   if (bytes.length === 8) return number('KAFKA_BIGINT or KAFKA_DOUBLE', bytes.readBigInt64BE())
+  return rawBytes(bytes)
+}
+
+function rawBytes(bytes: Buffer): Guess {
   const escape = (byte: string): string =>
     `\\x${byte.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0')}`
   const escaped = bytes.toString('latin1').replaceAll(/[^ -~]/g, escape)

@@ -1,5 +1,5 @@
 // Confluent's wire format: a payload after the id of its schema.
-import { SCHEMA_ID_HEADERS } from '@samsa/protocol'
+import { encodeSchemaId, SCHEMA_ID_HEADERS } from '@samsa/protocol'
 import { parseSchema } from '@samsa/schema'
 import { dataTypeOf } from '@samsa/schema/types'
 import { fail } from '@samsa/schema/values'
@@ -62,7 +62,7 @@ async function loadTarget(
   const foreign = async (stored: SchemaInfo, id: number): Promise<PayloadTarget> => {
     rejectRules(stored, 'WRITE')
     const schema = await parseStored(registry, { subject, ...stored })
-    return { schema, message, isOwn: false, prefix: idPrefix(id) }
+    return { schema, message, isOwn: false, prefix: encodeSchemaId(id) }
   }
   if (schemaId !== undefined)
     return await foreign(await registry.schemaById(schemaId, subject), schemaId)
@@ -77,13 +77,7 @@ async function loadTarget(
   }
   const { id } = known ?? (await registry.register(subject, own))
   const schema = parseSchema({ type: own.schemaType, text: own.schema })
-  return { schema, isOwn: true, prefix: idPrefix(id) }
-}
-
-function idPrefix(id: number): Buffer {
-  const prefix = Buffer.alloc(5)
-  prefix.writeInt32BE(id, 1)
-  return prefix
+  return { schema, isOwn: true, prefix: encodeSchemaId(id) }
 }
 
 /** The indexes that name the first message of a schema. */

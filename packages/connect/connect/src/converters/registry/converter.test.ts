@@ -67,6 +67,19 @@ describe('the converters for a registry', () => {
     return read
   }
 
+  test("Protobuf's defaults and Apicurio's message name are read, and its headers rejected", async () => {
+    const schema = `syntax = "proto2"; message A { optional string a = 1; }
+      message B { optional int32 n = 1; optional int32 cents = 2 [default = 99]; }`
+    const registry = new SchemaRegistryClient({ url: kafka.registryUrl })
+    const { id } = await registry.register('named-value', { schemaType: 'PROTOBUF', schema })
+    const bytes = Buffer.from(`${id.toString(16).padStart(10, '0')}030a01420807`, 'hex')
+    const converter = await createConverter('Protobuf')
+    const read = await converter.read(bytes, 'named', { headers: [] })
+    assert.equal(toJsonText(read.schema, read.value), '{"n":7,"cents":99}')
+    const headers = [{ key: 'apicurio.value.globalId', value: Buffer.alloc(8) }]
+    assert.throws(() => converter.read(bytes.subarray(9), 'named', { headers }), /Apicurio/)
+  })
+
   const order = { schema: allTypes.schema, value: allTypes }
 
   test('structs of one name keep their own parameters', async () => {

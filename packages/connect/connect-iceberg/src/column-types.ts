@@ -1,17 +1,9 @@
 // The Iceberg types that records ask for. Their fields have the id 0 until they are part of a
 // table.
-import {
-  asMap,
-  DataError,
-  Decimal,
-  isList,
-  logicalNames,
-  perSchema,
-  Struct,
-  typeOf,
-} from '@samsa/connect'
+import { asMap, DataError, Decimal, isList, perSchema, Struct, typeOf } from '@samsa/connect'
 import type { Schema, SchemaType, Value } from '@samsa/connect'
 import type { Type } from '@samsa/iceberg'
+import { connectLogicalTypeOf, logicalTypeOf } from '@samsa/values/types'
 import { widened } from './evolution.ts'
 
 const MAX_PRECISION = 38
@@ -28,22 +20,6 @@ const PRIMITIVES: Readonly<Partial<Record<SchemaType, string>>> = {
   string: 'string',
   bytes: 'binary',
 }
-
-/** By the name of a schema: the type, and for a number the microseconds of its unit. */
-export const TIME_TYPES: ReadonlyMap<
-  string | undefined,
-  readonly [type: string, unitMicros?: bigint]
-> = new Map([
-  [logicalNames.date, ['date']],
-  [logicalNames.time, ['time']],
-  [logicalNames.timestamp, ['timestamptz']],
-  ['io.debezium.time.Date', ['date', 86_400_000_000n]],
-  ['io.debezium.time.Time', ['time', 1000n]],
-  ['io.debezium.time.MicroTime', ['time', 1n]],
-  ['io.debezium.time.Timestamp', ['timestamp', 1000n]],
-  ['io.debezium.time.MicroTimestamp', ['timestamp', 1n]],
-  ['io.debezium.time.ZonedTimestamp', ['timestamptz']],
-])
 
 const known = {
   exact: perSchema((schema: Schema) => ({ type: typeOfSchema(schema, 'exact') })),
@@ -87,6 +63,8 @@ export function wantedType(
 
 function typeOfSchema(schema: Schema, mapping: Mapping): Type | undefined {
   const inner = (child: Schema): Type | undefined => typeOfSchema(child, mapping)
+  const logical = logicalColumn(schema, mapping)
+  if (logical !== undefined) return logical
   if (schema.type === 'struct')
     return buildStruct(schema.fields.map((field) => [field.name, inner(field.schema)]))
   if (schema.type === 'array') return listOf(inner(schema.items))
@@ -97,18 +75,29 @@ function typeOfSchema(schema: Schema, mapping: Mapping): Type | undefined {
       value && { type: 'map', 'key-id': 0, key, 'value-id': 0, 'value-required': false, value }
     )
   }
-  if (mapping === 'apache') {
-    if (schema.name === 'uuid' && schema.type === 'string') return 'uuid'
-    if (schema.name?.startsWith('io.debezium.')) return PRIMITIVES[schema.type]
-    if (schema.name === logicalNames.decimal)
-      return decimalType(MAX_PRECISION, Number(schema.parameters?.['scale'] ?? 0))
+  return PRIMITIVES[schema.type]
+}
+
+function logicalColumn(schema: Schema, mapping: Mapping): string | undefined {
+  const isApache = mapping === 'apache'
+  if (isApache && schema.name === 'uuid' && schema.type === 'string') return 'uuid'
+  const logical = isApache ? connectLogicalTypeOf(schema) : logicalTypeOf(schema)
+  switch (logical?.kind) {
+    case 'decimal': {
+      const { precision = MAX_PRECISION, scale } = logical
+      // A column has one scale and 38 digits, so only text holds each value of a plain `numeric`.
+      return scale === undefined
+        ? 'string'
+        : decimalType(isApache ? MAX_PRECISION : precision, scale)
+    }
+    case 'timestamp':
+      return logical.isZoned === true ? 'timestamptz' : 'timestamp'
+    case 'date':
+    case 'time':
+      return logical.isZoned === true ? undefined : logical.kind
+    default:
+      return logical?.kind === 'uuid' ? 'string' : undefined
   }
-  if (schema.name !== logicalNames.decimal)
-    return TIME_TYPES.get(schema.name)?.[0] ?? PRIMITIVES[schema.type]
-  return decimalType(
-    Number(schema.parameters?.['connect.decimal.precision'] ?? MAX_PRECISION),
-    Number(schema.parameters?.['scale'] ?? 0),
-  )
 }
 
 function decimalType(precision: number, given: number): string {

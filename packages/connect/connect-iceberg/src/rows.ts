@@ -9,15 +9,16 @@ import {
   floatHolds,
   isList,
   Struct,
+  toPlain,
   typeOf,
   unsized,
 } from '@samsa/connect'
 import type { Schema, SinkRecord, Value } from '@samsa/connect'
 import { childrenOf, decimalOf, fixedBytesOf } from '@samsa/iceberg'
 import type { Field, Literal, StructType } from '@samsa/iceberg'
-import { sumOf } from '@samsa/stdx'
+import { sumOf, unlessThrown } from '@samsa/stdx'
 import { readIsoTimestamp, toEpochMicros } from '@samsa/values/time'
-import { TIME_TYPES } from './column-types.ts'
+import { textReader, timeTypeOf, UNIT_NANOS } from '@samsa/values/types'
 import { namesIn } from './changes.ts'
 import { coerce } from './coercion.ts'
 import { METADATA_COLUMNS } from './metadata-columns.ts'
@@ -30,6 +31,8 @@ import type { IcebergConfig } from './settings.ts'
 const CELL_BYTES = 48
 const DAY_MICROS = 86_400_000_000n
 const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i
+const TIME_WAY_OUT =
+  '. Iceberg has microseconds and no infinity: use the transform Cast and a column of its type'
 
 type Convert = (value: Value, schema: Schema | null) => unknown
 /** Returns undefined for a value that does not fit. */
@@ -95,8 +98,9 @@ export class RowMaker {
       if (cell === null && field.required)
         throw new DataError(`The column ${path} is required, and the record has no value for it`)
       if (cell !== undefined) return cell
+      const wayOut = schema !== null && timeTypeOf(schema) !== undefined ? TIME_WAY_OUT : ''
       throw new DataError(
-        `The value of ${path} (${schema?.name ?? typeOf(value) ?? 'a date or decimal'}) does not fit the column's type ${typeName}`,
+        `The value of ${path} (${schema?.name ?? typeOf(value) ?? 'a date or decimal'}) does not fit the column's type ${typeName}${wayOut}`,
       )
     }
   }
@@ -178,13 +182,25 @@ function toNumber(given: Value): number | undefined {
 function toMicros(value: Value, schema: Schema | null): bigint | undefined {
   if (value instanceof Date)
     return Number.isNaN(value.getTime()) ? undefined : toInteger(BigInt(epochMs(value)) * 1000n, 64)
+  const logical = schema === null ? undefined : timeTypeOf(schema)
   if (typeof value === 'string') {
-    const time = readIsoTimestamp(value)
+    const time = readIsoTimestamp(logical?.kind === 'time' ? `1970-01-01T${value}` : value)
     const isExact = time !== undefined && (time.nanos ?? 0) % 1000 === 0
     return isExact ? toInteger(toEpochMicros(time), 64) : undefined
   }
-  const [unit, count] = [TIME_TYPES.get(schema?.name)?.[1], toInteger(value, 64)]
-  return unit === undefined || count === undefined ? undefined : toInteger(count * unit, 64)
+  const count = toInteger(value, 64)
+  if (logical === undefined || count === undefined) return undefined
+  if (logical.unit === 'micros') return count
+  const nanos = count * UNIT_NANOS[logical.unit]
+  return nanos % 1000n === 0n ? toInteger(nanos / 1000n, 64) : undefined
+}
+
+/** Also for a decimal or a UUID that is stored as a struct or as bytes. */
+function toText(given: Value, schema: Schema | null): string | undefined {
+  const value = unsized(given)
+  if (typeof value !== 'object') return String(value)
+  if (schema === null || value instanceof Date) return undefined
+  return unlessThrown(() => textReader(schema)?.(toPlain(value)))
 }
 
 const CONVERTERS: Readonly<Record<string, ConvertPrimitive>> = {
@@ -204,10 +220,7 @@ const CONVERTERS: Readonly<Record<string, ConvertPrimitive>> = {
     return fitsFloat ? Math.fround(number) : undefined
   },
   double: toNumber,
-  string(given) {
-    const value = unsized(given)
-    return typeof value === 'object' ? undefined : String(value).toWellFormed()
-  },
+  string: (value, schema) => toText(value, schema)?.toWellFormed(),
   // A copy, because a view would keep the whole batch in memory.
   binary: (value) => (value instanceof Uint8Array ? new Uint8Array(value) : undefined),
   uuid: (value) =>
@@ -238,14 +251,8 @@ function primitiveConverter(type: string): ConvertPrimitive {
           ? new Uint8Array(value)
           : undefined)
     )
-  return (given) => {
-    const value = unsized(given)
-    const number =
-      value instanceof Decimal
-        ? value
-        : typeof value === 'object'
-          ? undefined
-          : Decimal.tryParse(String(value))
+  return (value, schema) => {
+    const number = value instanceof Decimal ? value : Decimal.tryParse(toText(value, schema) ?? '')
     return number?.tryFit(decimal)?.unscaled
   }
 }

@@ -46,6 +46,29 @@ export function logged(topic: string, lsn: number, id: number, after: Value): En
 
 /** What a sink must do on every database. */
 export const sinkChecks: Readonly<Record<string, Check>> = {
+  async 'a logical type of Avro gets its column, and fills an older one as it is stored'(rig) {
+    const micros = Schema.int64({ logical: { kind: 'timestamp', unit: 'micros' } })
+    const optionalMicros = { ...micros, optional: true }
+    const id = Schema.bytes({ optional: true, logical: { kind: 'uuid' } })
+    await rig.sql('CREATE TABLE $t (id int PRIMARY KEY, earlier bigint)')
+    const put = await rig.sink()
+    await put([
+      [
+        1,
+        row({
+          earlier: [micros, -1n],
+          added: [optionalMicros, -1n],
+          token: [id, Buffer.alloc(16, 0xab)],
+        }),
+      ],
+    ])
+    assert.deepEqual(await rig.rows(), [
+      '1|-1|1969-12-31 23:59:59.999999|abababab-abab-abab-abab-abababababab',
+    ])
+    const day = Schema.string({ optional: true, logical: { kind: 'date', unit: 'days' } })
+    await assert.rejects(put([[2, row({ born: [day, '2026-02-30'] })]]), /born is invalid/)
+  },
+
   async 'each type comes back unchanged through the source, also as a default'(rig) {
     const fields: Record<string, [Schema, Value]> = {
       small: [Schema.int16(), -300],

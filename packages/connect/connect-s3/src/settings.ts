@@ -115,6 +115,10 @@ export const settings = {
     default: 'snappy',
     doc: 'The compression of Parquet.',
   }),
+  'parquet.type.mapping': setting.choice(['exact', 'confluent'], {
+    default: 'exact',
+    doc: "With `confluent`, only Connect's own dates, times and decimals get such columns. Those of Debezium, Avro and JSON Schema stay numbers, strings and structs.",
+  }),
   'behavior.on.null.values': setting.choice(['fail', 'ignore', 'write'], {
     default: 'fail',
     doc: 'What a tombstone does. Only JSON can `write` it, as `null`.',

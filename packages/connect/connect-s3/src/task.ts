@@ -139,6 +139,7 @@ export class S3SinkTask implements SinkTask {
 function createFormat(className: string, config: S3Config): Format {
   const name = shortName(className)
   if (name === 'avro') return avroFormat(config['avro.codec'])
-  if (name === 'parquet') return parquetFormat(config['parquet.codec'])
+  if (name === 'parquet')
+    return parquetFormat(config['parquet.codec'], config['parquet.type.mapping'])
   return name === 'json' ? jsonFormat(config) : byteArrayFormat(config)
 }

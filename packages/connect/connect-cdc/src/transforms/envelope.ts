@@ -1,6 +1,6 @@
 import { fieldOf, Struct } from '@samsa/connect'
 import type { ConnectRecord, Field, Schema, StructSchema, Value } from '@samsa/connect'
-import { ownValue } from '@samsa/stdx'
+import { timeTypeOf, UNIT_NANOS } from '@samsa/values/types'
 
 /** The value of a change event. Heartbeats, schema changes and other records give undefined. */
 export function envelopeOf({ value }: ConnectRecord): Struct | undefined {
@@ -27,12 +27,8 @@ export function mapFields(
 export const indexFields = ({ fields }: StructSchema): Map<string, Schema> =>
   new Map(fields.map(({ name, schema }) => [name, schema]))
 
-const timestampUnits = {
-  'io.debezium.time.Timestamp': 1n,
-  'io.debezium.time.MicroTimestamp': 1000n,
-  'io.debezium.time.NanoTimestamp': 1_000_000n,
-}
-
 /** The units in a millisecond, for the schema of a timestamp that is a number. */
-export const unitsPerMs = ({ name }: Schema): bigint | undefined =>
-  ownValue(timestampUnits, name ?? '')
+export function unitsPerMs(schema: Schema): bigint | undefined {
+  const time = timeTypeOf(schema)
+  return time?.kind === 'timestamp' ? UNIT_NANOS.millis / UNIT_NANOS[time.unit] : undefined
+}

@@ -9,8 +9,8 @@ export async function applyChanges(
   operation: Write['operation'],
   changes: readonly Change[],
 ): Promise<Change[]> {
-  const { kind, row, unchanged } = changes[0]!
-  const rows = changes.map((change) => change.row)
+  const { kind, unchanged } = changes[0]!
+  const rows = changes.map(target.rowOf)
   rows.forEach(target.check)
   if (unchanged === undefined) {
     const write = { ...target, operation: kind === 'delete' ? kind : operation, rows }
@@ -22,7 +22,7 @@ export async function applyChanges(
     table,
     keys,
     values: values.filter((_column, index) => !unchanged.includes(keys.length + index)),
-    rows: [row.filter((_cell, index) => !unchanged.includes(index))],
+    rows: [rows[0]!.filter((_cell, index) => !unchanged.includes(index))],
   })
   if (missing.length === 0) return []
   if (operation === 'upsert') await database.write({ ...target, operation, rows })

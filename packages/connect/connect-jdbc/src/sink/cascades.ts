@@ -51,7 +51,7 @@ export class Cascades {
     const table = parseTableName(database, this.#options, first.table)
     const reaches = async (cascade: Cascade): Promise<boolean> => {
       if (target !== undefined) {
-        const rows = (run as readonly Change[]).map(({ row }) => row)
+        const rows = (run as readonly Change[]).map(target.rowOf)
         return await database.isReferenced({ ...target, operation: 'delete', rows }, cascade)
       }
       const anyRow = selectReferring(table, cascade, 'TRUE', database.quote)

@@ -7,25 +7,26 @@ import {
   epochMs,
   floatText,
   logicalNames,
-  scaleOf,
+  Struct,
   toJsonText,
+  toPlain,
 } from '@samsa/connect'
-import type { Schema, Struct, Value } from '@samsa/connect'
+import type { Schema, Value } from '@samsa/connect'
+import { InvalidValueError } from '@samsa/values/errors'
+import { infinitySign, logicalTypeOf, readNanos, textReader, UNIT_NANOS } from '@samsa/values/types'
+import type { LogicalType, TimeType } from '@samsa/values/types'
 import type { Cell, SqlType } from '../databases/database.ts'
 import { numberText, Shape } from '../databases/shape.ts'
-import {
-  dateText,
-  INFINITY,
-  MINUS_INFINITY,
-  nanosOf,
-  parseDayAndTime,
-  timestampText,
-  timeText,
-} from '../times.ts'
+import { dateText, timestampText, timeText } from '../times.ts'
 
 /** The column type for a schema, and the conversion of its values other than null. */
 export interface FieldType extends SqlType {
   readonly toCell?: (value: never) => Cell
+  /**
+   * Java's sinks do not see the logical types of Avro and JSON Schema, so their tables have columns
+   * for the stored values. This returns the conversion of such a cell, if the column needs it.
+   */
+  readonly forColumn?: (columnType: string) => ((cell: Cell) => Cell) | undefined
 }
 
 /** PostgreSQL's longest `bit`. Debezium gives a larger length for `varbit`. */
@@ -36,27 +37,17 @@ const MAX_DATE_MS = 8.64e15
 /** Types of PostgreSQL that share the schema of their fields with other types. */
 const OWN_TYPES =
   /^(hstore|jsonb|halfvec|box|lseg|path|polygon|inet|cidr|macaddr8?|citext|(int[48]|num|ts|tstz|date)(multi)?range)$/
-const HOUR_MICROS = 3_600_000_000n
+const HOUR_NANOS = 3_600_000_000_000n
+const DIGITS = { days: undefined, millis: 3, micros: 6, nanos: undefined }
 
 const msOf = (date: Date): number => Number(epochMs(date))
-const infinity = (sign: bigint | number): string => (sign > 0 ? 'infinity' : '-infinity')
-const isInfinite = (units: bigint): boolean => units >= INFINITY || units <= MINUS_INFINITY
+const infinity = (sign: number): string => (sign > 0 ? 'infinity' : '-infinity')
 
 /** Digits below a microsecond stay, so that a column that would drop them rejects the value. */
 function nanosText(nanos: number): string {
   const [text, rest] = [timeText(Math.trunc(nanos / 1000)), Math.abs(nanos % 1000)]
   if (rest === 0) return text
   return `${text.includes('.') ? text : `${text}.000000`}${String(rest).padStart(3, '0')}`
-}
-
-function timestampIn(unitsPerMs: bigint): (units: bigint | number) => string {
-  const [unitsPerDay, unitNanos] = [unitsPerMs * BigInt(DAY_MS), 1e6 / Number(unitsPerMs)]
-  return (given) => {
-    const units = BigInt(given)
-    if (isInfinite(units)) return infinity(units)
-    const rest = ((units % unitsPerDay) + unitsPerDay) % unitsPerDay
-    return dateText(Number((units - rest) / unitsPerDay), ` ${nanosText(Number(rest) * unitNanos)}`)
-  }
 }
 
 function fromDate(toText: (ms: number) => string): (date: Date) => string {
@@ -69,19 +60,56 @@ function fromDate(toText: (ms: number) => string): (date: Date) => string {
 
 const dayText = (ms: number): string => dateText(Math.floor(ms / DAY_MS))
 
-function utcText(iso: string): string {
-  if (iso.endsWith('infinity')) return iso
-  const [day, timeMs] = parseDayAndTime(iso)
-  const seconds = Math.floor(timeMs / 1000)
-  return dateText(day, ` ${nanosText(seconds * 1e9 + nanosOf(iso))}`)
+function durationText(nanos: bigint): string {
+  if (nanos < 0n) return `-${durationText(-nanos)}`
+  return (
+    String(nanos / HOUR_NANOS).padStart(2, '0') + nanosText(Number(nanos % HOUR_NANOS)).slice(2)
+  )
 }
 
-function durationText(given: bigint | number): string {
-  const micros = BigInt(given)
-  if (isInfinite(micros)) return infinity(micros)
-  if (micros < 0n) return `-${durationText(-micros)}`
-  const hours = String(micros / HOUR_MICROS).padStart(2, '0')
-  return hours + timeText(Number(micros % HOUR_MICROS)).slice(2)
+function timeCell(time: TimeType, value: Value): string {
+  const sign = infinitySign(time, value)
+  if (sign !== 0) return infinity(sign)
+  const nanos = readNanos(time, storedForm(value))
+  if (time.kind === 'time' || time.kind === 'duration') return durationText(nanos)
+  const rest = ((nanos % UNIT_NANOS.days) + UNIT_NANOS.days) % UNIT_NANOS.days
+  const day = Number((nanos - rest) / UNIT_NANOS.days)
+  return dateText(day, time.kind === 'date' ? '' : ` ${nanosText(Number(rest))}`)
+}
+
+const storedForm = (value: Value): unknown => (value instanceof Struct ? toPlain(value) : value)
+
+function convertLogical(field: string, schema: Schema, logical: LogicalType): FieldType {
+  const checked = (convert: (value: Value) => Cell) => (value: Value) => {
+    try {
+      return convert(value)
+    } catch (cause) {
+      if (!(cause instanceof InvalidValueError)) throw cause
+      throw new DataError(`The value of ${field} is invalid: ${cause.reason}`, { cause })
+    }
+  }
+  if ('unit' in logical) {
+    const { kind, unit, isZoned = false } = logical
+    const toCell = checked((value) => timeCell(logical, value))
+    if (isZoned) return kind === 'time' ? { kind: 'zonedTime' } : { kind: 'instant', toCell }
+    if (kind === 'timestamp') return { kind, scale: DIGITS[unit], toCell }
+    return { kind: kind === 'duration' ? 'interval' : kind, toCell }
+  }
+  const read = schema.name === logicalNames.decimal ? undefined : textReader(schema)
+  if (read === undefined)
+    return logical.kind === 'interval' && schema.type === 'bytes' ? { kind: 'bytes' } : logical
+  const toDecimal = (value: Value) => Decimal.parse(read(storedForm(value)))
+  return { ...logical, toCell: checked(logical.kind === 'decimal' ? toDecimal : read) }
+}
+
+/** Leaves the conversion until the column is known. */
+function deferred({ toCell, ...type }: FieldType, schema: Schema): FieldType {
+  if (toCell === undefined) return type
+  const convert = (cell: Cell): Cell =>
+    Array.isArray(cell) ? cell.map(convert) : cell === null ? null : toCell(cell as never)
+  const needsIt = (column: string): boolean =>
+    schema.type === 'bytes' ? !/bytea|blob|binary/i.test(column) : /^(date|time)/i.test(column)
+  return { ...type, forColumn: (column) => (needsIt(column) ? convert : undefined) }
 }
 
 const numberIn = (struct: Struct, name: string): string => numberText(Number(struct.get(name)))
@@ -101,47 +129,12 @@ function sparseText(struct: Struct): string {
   return `{${entries.join()}}/${numberIn(struct, 'dimensions')}`
 }
 
-const logicalTypes = new Map<string | undefined, FieldType>([
+/** Connect's times, whose values are Dates, and the types that only databases have. */
+const namedTypes = new Map<string | undefined, FieldType>([
   [logicalNames.date, { kind: 'date', toCell: fromDate(dayText) }],
   [logicalNames.time, { kind: 'time', toCell: (time: Date) => timeText(msOf(time) * 1000) }],
   [logicalNames.timestamp, { kind: 'timestamp', scale: 3, toCell: fromDate(timestampText) }],
-  [
-    'io.debezium.time.IsoDate',
-    {
-      kind: 'date',
-      toCell: (iso: string) => (iso.endsWith('infinity') ? iso : dateText(parseDayAndTime(iso)[0])),
-    },
-  ],
-  ['io.debezium.time.IsoTime', { kind: 'time', toCell: (iso: string) => iso.replace(/Z$/, '') }],
-  ['io.debezium.time.IsoTimestamp', { kind: 'timestamp', toCell: utcText }],
-  ['io.debezium.time.Interval', { kind: 'interval' }],
-  ['io.debezium.time.Date', { kind: 'date', toCell: dateText }],
-  ['io.debezium.time.Time', { kind: 'time', toCell: (ms: number) => timeText(ms * 1000) }],
-  [
-    'io.debezium.time.MicroTime',
-    { kind: 'time', toCell: (micros: bigint) => timeText(Number(micros)) },
-  ],
-  [
-    'io.debezium.time.NanoTime',
-    { kind: 'time', toCell: (nanos: bigint) => nanosText(Number(nanos)) },
-  ],
-  ['io.debezium.time.Timestamp', { kind: 'timestamp', scale: 3, toCell: timestampIn(1n) }],
-  ['io.debezium.time.MicroTimestamp', { kind: 'timestamp', scale: 6, toCell: timestampIn(1000n) }],
-  ['io.debezium.time.NanoTimestamp', { kind: 'timestamp', toCell: timestampIn(1_000_000n) }],
-  ['io.debezium.time.ZonedTimestamp', { kind: 'instant', toCell: utcText }],
-  ['io.debezium.time.ZonedTime', { kind: 'zonedTime' }],
-  ['io.debezium.time.MicroDuration', { kind: 'interval', toCell: durationText }],
-  ['io.debezium.data.Json', { kind: 'json' }],
-  ['io.debezium.data.Uuid', { kind: 'uuid' }],
   ['io.debezium.data.Xml', { kind: 'xml' }],
-  [
-    'io.debezium.data.VariableScaleDecimal',
-    {
-      kind: 'decimal',
-      toCell: (struct: Struct) =>
-        Decimal.fromBytes(struct.get('value') as Uint8Array, Number(struct.get('scale'))),
-    },
-  ],
   ['io.debezium.data.Ltree', { kind: 'string', preferred: 'ltree' }],
   ['io.debezium.data.Tsvector', { kind: 'string', preferred: 'tsvector' }],
   [
@@ -185,17 +178,15 @@ export function toFieldType(field: string, schema: Schema): FieldType {
 }
 
 function convertSchema(field: string, schema: Schema): FieldType {
-  const logical = logicalTypes.get(schema.name)
-  if (logical !== undefined) return logical
-  const parameter = (name: string): number | undefined =>
-    Number.parseInt(schema.parameters?.[name] ?? '') || undefined
-  if (schema.name === logicalNames.decimal)
-    return {
-      kind: 'decimal',
-      precision: parameter('connect.decimal.precision'),
-      scale: scaleOf(schema),
-    }
-  if (schema.name === 'io.debezium.data.Bits') return bits(parameter('length'))
+  const named = namedTypes.get(schema.name)
+  if (named !== undefined) return named
+  const logical = logicalTypeOf(schema)
+  if (logical !== undefined) {
+    const type = convertLogical(field, schema, logical)
+    return schema.logical === undefined || schema.type === 'struct' ? type : deferred(type, schema)
+  }
+  if (schema.name === 'io.debezium.data.Bits')
+    return bits(Number.parseInt(schema.parameters?.['length'] ?? '') || undefined)
   switch (schema.type) {
     case 'struct':
       throw new DataError(
@@ -212,6 +203,7 @@ function convertSchema(field: string, schema: Schema): FieldType {
       return {
         kind: 'array',
         items,
+        ...(items.forColumn && { forColumn: items.forColumn }),
         ...(/^io\.debezium\.data\.\w+Vector$/.test(schema.name ?? '') && { preferred: 'vector' }),
         toCell: (list: Value[]) => list.map((item) => cellOf(items, item)),
       }

@@ -11,6 +11,8 @@ import type { SinkField } from './layout.ts'
 import type { SinkOptions } from './settings.ts'
 
 export interface Target extends Pick<Write, 'table' | 'keys' | 'values'> {
+  /** The row of a change, as these columns take it. */
+  readonly rowOf: (change: Change) => Row
   /** Throws DataError for a row that the columns would change. */
   readonly check: (row: Row) => void
 }
@@ -63,10 +65,14 @@ export class Tables {
     this.#known.set(text, columns)
     const found = fields.map((field) => columnOf(field)!)
     const types = fields.map(({ type }) => type)
+    const converts = types.map(({ forColumn }, index) => forColumn?.(found[index]!.type))
     return {
       table,
       keys: found.slice(0, layout.keyCount),
       values: found.slice(layout.keyCount),
+      rowOf: converts.some(Boolean)
+        ? (change) => change.row.map((cell, index) => converts[index]?.(cell) ?? cell)
+        : (change) => change.row,
       check: this.#options.rounds ? () => {} : compileCheck(found, types),
     }
   }
@@ -164,7 +170,8 @@ async function buildDefinition(
   const found = preferred === undefined ? undefined : await database.findType(preferred)
   const brackets = type.items?.preferred === undefined ? '' : '[]'
   const typeName = found === undefined ? database.typeName(type, isKey) : found + brackets
-  const initial = cellOf(type, schema.defaultValue ?? null)
+  const cell = cellOf(type, schema.defaultValue ?? null)
+  const initial = type.forColumn?.(typeName)?.(cell) ?? cell
   const clause = initial === null ? '' : ` DEFAULT ${database.literal(initial, type)}`
   return `${database.quote(name)} ${typeName}${clause} ${isKey || !schema.optional ? 'NOT NULL' : 'NULL'}`
 }

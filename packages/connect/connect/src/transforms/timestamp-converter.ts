@@ -1,5 +1,6 @@
 import { ConfigException } from '@samsa/config/value'
 import { dayAndTime } from '@samsa/values/time'
+import { timeTypeOf } from '@samsa/values/types'
 import { setting } from '../api/settings.ts'
 import type { ConfigOf } from '../api/settings.ts'
 import { valid } from '../api/valid.ts'
@@ -42,13 +43,6 @@ const unitsPerSecond = {
   microseconds: 1_000_000n,
   nanoseconds: 1_000_000_000n,
 }
-const DEBEZIUM_UNITS = new Map<string | undefined, string>([
-  ['io.debezium.time.Timestamp', 'milliseconds'],
-  ['io.debezium.time.MicroTime', 'microseconds'],
-  ['io.debezium.time.MicroTimestamp', 'microseconds'],
-  ['io.debezium.time.NanoTime', 'nanoseconds'],
-  ['io.debezium.time.NanoTimestamp', 'nanoseconds'],
-])
 
 const settings = {
   field: setting.string({
@@ -94,9 +88,12 @@ export const timestampConverter = keyAndValue(
         throw new DataError(
           `Schema ${schema.name ?? schema.type.toUpperCase()} does not correspond to a known timestamp type format`,
         )
-      const unit = DEBEZIUM_UNITS.get(schema.name) ?? config['unix.precision']
+      const time = schema.type === 'int64' && !isTemporal(schema) ? timeTypeOf(schema) : undefined
+      const unit = time?.unit.replace(/s$/, 'seconds') ?? config['unix.precision']
       if (unit !== config['unix.precision'])
-        throw new LossError(`The type ${schema.name} has another unit: set unix.precision=${unit}`)
+        throw new LossError(
+          `The type ${schema.name ?? time?.kind} has another unit: set unix.precision=${unit}`,
+        )
       if (value !== null && !fits(schema, value)) throw misfit(schema, value)
       return convert(sized(schema.type, value))
     }

@@ -54,6 +54,12 @@ export function logicalTypeOf(dataType: DataType): LogicalType | undefined {
   return named !== undefined && type.startsWith(named[0]) ? named[1] : undefined
 }
 
+/** Only Connect's own four logical types, which are all that Java's sinks know. */
+export function connectLogicalTypeOf(type: DataType): LogicalType | undefined {
+  const isConnects = Object.values(logicalNames).some((name) => name === type.name)
+  return isConnects ? logicalTypeOf({ ...type, logical: undefined }) : undefined
+}
+
 /** The logical type, if it is a date, a time, a timestamp or a duration. */
 export function timeTypeOf(type: DataType): TimeType | undefined {
   const logical = logicalTypeOf(type)

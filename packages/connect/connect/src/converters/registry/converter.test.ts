@@ -194,6 +194,13 @@ describe('the converters for a registry', () => {
     })
   })
 
+  test('a logical type that Connect lacks reaches sinks, but no registered schema', async () => {
+    const read = await foreign('Avro', avro({ type: 'long', logicalType: 'timestamp-micros' }), 1n)
+    const logical = { kind: 'timestamp', unit: 'micros', isZoned: true } as const
+    assert.deepEqual(read, { schema: Schema.int64({ logical }), value: 1n })
+    assert.deepEqual((await roundTrip('Avro', read)).schema, Schema.int64())
+  })
+
   test('an Avro union becomes a struct that shows the branch', async () => {
     const fields = [
       {

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { Cluster } from '@samsa/client'
 import { createNodeWorld } from '@samsa/node-runtime'
-import { avro, protobuf, SchemaRegistryClient, schemaSerializer } from '@samsa/serde'
+import { avro, jsonSchema, protobuf, SchemaRegistryClient, schemaSerializer } from '@samsa/serde'
 import type { SchemaDefinition } from '@samsa/serde'
 import { startKafka } from '@samsa/testing'
 import type { TestKafka } from '@samsa/testing'
@@ -51,6 +51,42 @@ describe('queries', { concurrency: 2 }, () => {
       .producer({ valueSerializer: schemaSerializer(registry, schema) })
     await producer.send({ topic, value })
   }
+
+  test("Debezium's names count in each format, with the unit of each record's own schema", async () => {
+    const name = (unit: string) => `io.debezium.time.${unit}Timestamp`
+    const event = (unit: string) =>
+      avro({
+        type: 'record',
+        name: 'E',
+        fields: [{ name: 't', type: { type: 'long', 'connect.name': name(unit) } }],
+      })
+    await send('by_avro', event(''), { t: 1000n })
+    await send('by_avro', event('Micro'), { t: 1n })
+    await send('by_avro', event('Micro'), { t: 2n ** 63n - 1n })
+    const price = {
+      type: 'string',
+      'connect.type': 'bytes',
+      title: 'org.apache.kafka.connect.data.Decimal',
+      'connect.parameters': { scale: '2' },
+    }
+    await send('by_json', jsonSchema({ properties: { price } }), { price: '1234' })
+    const meta = (key: string, value: string) =>
+      `[(confluent.field_meta) = { params: [{ key: "${key}", value: "${value}" }] }]`
+    const message = `syntax = "proto3"; import "confluent/meta.proto"; import "google/protobuf/wrappers.proto";
+      message M { google.protobuf.Int64Value t = 1 ${meta('connect.name', name('Micro'))};
+        repeated int32 n = 2; repeated sint32 n__nulls = 3 ${meta('connect.nulls.of', 'n')}; }`
+    await send('by_proto', protobuf(message), { t: { value: 2n }, n: [0, 7], n__nulls: [0] })
+    const { rows } =
+      await query(`SELECT t::text FROM by_avro UNION ALL SELECT price::text FROM by_json
+      UNION ALL SELECT t::text || n::text FROM by_proto ORDER BY 1`)
+    assert.deepEqual(rows, [
+      '-26588.24',
+      '1970-01-01 00:00:00.000001',
+      '1970-01-01 00:00:00.000002[NULL, 7]',
+      '1970-01-01 00:00:01',
+      'infinity',
+    ])
+  })
 
   test('old records have the shape of the newest schema, and logical types keep every digit', async () => {
     const order = (...fields: object[]) => avro({ type: 'record', name: 'Order', fields })

@@ -1,6 +1,7 @@
 // The reverse of `printJson`: strings become bytes, Dates and numbers where the schema expects
 // them. The encoder checks the result.
 import { isPlainObject, mapValues } from '@samsa/stdx'
+import { valueMapper } from '@samsa/values/types'
 import { unwrapOptional } from './avro/types.ts'
 import type { AvroType } from './avro/types.ts'
 import { createConversion } from './codec/avro-logical.ts'
@@ -13,9 +14,19 @@ import { fail } from './codec/value-error.ts'
 import { findPackedMessage } from './protobuf/link.ts'
 import type { ProtoField, ProtoMessage } from './protobuf/types.ts'
 import type { ProtobufSchema, Schema } from './schema.ts'
+import { fromAvro } from './types/from-avro.ts'
+import { dataTypeOf } from './types/index.ts'
+import { fromLogicalText } from './types/logical-text.ts'
+
+/** By the schema, or by Protobuf's message. */
+const textParsers = new WeakMap<object, ReturnType<typeof valueMapper>>()
 
 /** Throws an InvalidValueError. */
-export function valueOfJson(schema: Schema, json: unknown, messageName?: string): unknown {
+export function valueOfJson(schema: Schema, given: unknown, messageName?: string): unknown {
+  const key = schema.type === 'PROTOBUF' ? findMessage(schema, messageName).message : schema
+  if (!textParsers.has(key))
+    textParsers.set(key, valueMapper(dataTypeOf(schema, messageName), fromLogicalText))
+  const json = textParsers.get(key)?.(given) ?? given
   if (schema.type === 'JSON') return json
   return schema.type === 'AVRO'
     ? avroValue(schema.root, json)
@@ -34,10 +45,13 @@ function avroValue(type: AvroType, json: unknown): unknown {
   }
   const logical = createConversion(type)?.valueType
   if (logical === 'string') return typeof json === 'number' ? String(json) : json
-  if (logical === 'bigint' && typeof json === 'string') return fineTime(type, json)
+  // In a union, a time that could also have been another branch is still text.
+  const parseTime =
+    logical === undefined || typeof json !== 'string' ? undefined : fromLogicalText(fromAvro(type))
+  if (parseTime !== undefined) return parseTime(json)
   if (logical !== undefined) {
     const isEpochMs = typeof json === 'number' && type.kind === 'long' && logical === 'Date'
-    return typeof json === 'string' || isEpochMs ? new Date(json) : json
+    return isEpochMs ? new Date(json) : json
   }
   if (type.kind === 'array' && Array.isArray(json))
     return json.map((item) => avroValue(type.items, item))
@@ -49,16 +63,6 @@ function avroValue(type: AvroType, json: unknown): unknown {
     type.fields.find((field) => field.name === name)?.type ??
     fail(`${type.name} has no field ${name}`)
   return mapValues(json, (item, name) => (name === '$type' ? item : avroValue(typeOf(name), item)))
-}
-
-/** A timestamp in micros or nanos keeps the digits below a millisecond, which a Date would drop. */
-function fineTime(type: Exclude<AvroType, { kind: 'union' }>, text: string): unknown {
-  const [date, name] = [new Date(text), type.properties.get('logicalType')]
-  const fine = /\.\d{3}(\d*[1-9])/.exec(text)?.[1]
-  if (fine === undefined || Number.isNaN(date.getTime())) return date
-  const digits = typeof name === 'string' && name.endsWith('nanos') ? 6 : 3
-  if (fine.length > digits) fail(`the time has more than ${digits + 3} digits after the second`)
-  return BigInt(date.getTime()) * 10n ** BigInt(digits) + BigInt(fine.padEnd(digits, '0'))
 }
 
 function fits(type: AvroType, json: unknown): boolean {

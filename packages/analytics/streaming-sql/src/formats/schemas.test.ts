@@ -179,3 +179,58 @@ test('an unavailable registry is not the fault of a record, but an unknown id is
   await assert.rejects(serde.prepareTopic!('t', false), { retriable: true })
   await assert.rejects(read('t', wrapped('AVRO'), ALL, bytes), { name: 'UnknownSchemaError' })
 })
+
+test('a column of a logical type has the unit of its field, and an inferred one is as in ksqlDB', async () => {
+  const named = (type: string, name: string) => ({ type, 'connect.name': `io.debezium.${name}` })
+  const numeric = {
+    ...named('record', 'data.VariableScaleDecimal'),
+    name: 'Numeric',
+    fields: [
+      { name: 'scale', type: 'int' },
+      { name: 'value', type: 'bytes' },
+    ],
+  }
+  const id = 'f81d4fae-7dec-11d0-a765-00a0c91e6bf6'
+  const rows: [unknown, unknown, inferred: string, declared: string, Row[number]][] = [
+    [{ type: 'long', logicalType: 'timestamp-micros' }, -2000n, 'BIGINT', 'TIMESTAMP', -2],
+    [{ type: 'long', logicalType: 'local-timestamp-nanos' }, 2_000_000n, 'BIGINT', 'TIMESTAMP', 2],
+    [{ type: 'long', logicalType: 'time-micros' }, 2000n, 'BIGINT', 'TIME', 2],
+    [{ type: 'fixed', name: 'Id', size: 16, logicalType: 'uuid' }, id, 'BYTES', 'STRING', id],
+    [named('long', 'time.MicroTimestamp'), 2000n, 'BIGINT', 'TIMESTAMP', 2],
+    [named('int', 'time.Date'), 2, 'INTEGER', 'DATE', 2],
+    [
+      named('string', 'time.ZonedTimestamp'),
+      '1970-01-01T00:00:00.002000000Z',
+      'STRING',
+      'TIMESTAMP',
+      2,
+    ],
+    [numeric, { scale: 1, value: Buffer.of(15) }, 'STRUCT', 'DECIMAL(4, 1)', Decimal.parse('1.5')],
+  ]
+  const format = wrapped('AVRO')
+  for (const [index, [type, stored, inferred, declared, value]] of rows.entries()) {
+    const topic = `logical${index}`
+    const schema = avro({ type: 'record', name: 'R', fields: [{ name: 'f', type }] } as never)
+    const bytes = await writeForeign(topic, schema, { f: stored })
+    const { columns } = await inferColumns(registry, topic, 'value', format)
+    assert.equal(columns[0]?.type.kind, inferred)
+    assert.deepEqual(await read(topic, format, parseColumns(`f ${declared}`), bytes), [value])
+    assert.deepEqual(await write(topic, format, parseColumns(`f ${declared}`), [value]), bytes)
+    const other = parseColumns(`f ${declared === 'TIME' ? 'DATE' : 'TIME'}`)
+    await assert.rejects(read(topic, format, other, bytes), /\$\.F: expected/)
+  }
+})
+
+test('a uint64 beyond BIGINT names the type that holds it', async () => {
+  const schema = protobuf('syntax = "proto3"; message M { uint64 id = 1; }')
+  const bytes = await writeForeign('unsigned', schema, { id: 2n ** 63n })
+  const format = wrapped('PROTOBUF')
+  await assert.rejects(
+    read('unsigned', format, parseColumns('id BIGINT'), bytes),
+    /ID.*DECIMAL\(20, 0\)/,
+  )
+  const columns = parseColumns('id DECIMAL(20, 0)')
+  const row = [Decimal.of(2n ** 63n)]
+  assert.deepEqual(await read('unsigned', format, columns, bytes), row)
+  assert.deepEqual(await write('unsigned', format, columns, row), bytes)
+})

@@ -76,7 +76,7 @@ function mapMapper({ keys, values, entry }: MapType, compile: Choose): Convert |
 }
 
 function structMapper(
-  { fields }: StructType,
+  { fields, isWrapper }: StructType,
   compile: Choose,
   restoresNulls: boolean,
 ): Convert | undefined {
@@ -88,7 +88,8 @@ function structMapper(
   })
   if (changed.length === 0) return undefined
   return (struct) => {
-    if (!isPlainObject(struct)) return struct
+    // Protobuf's JSON has a wrapper's value in its place.
+    if (!isPlainObject(struct)) return isWrapper === true ? changed[0]!.convert(struct) : struct
     const copy = { ...struct }
     for (const { name, read, convert } of changed)
       if (Object.hasOwn(copy, name)) copy[name] = convertAt(convert, read(struct), name)

@@ -8,6 +8,7 @@ import { fromShape } from './from-json-schema.ts'
 import { fromMessage } from './from-protobuf.ts'
 
 export { withNamedBranches } from './from-avro.ts'
+export { toLogicalText } from './logical-text.ts'
 export { entriesReader, groupFields, unwrap } from './members.ts'
 export { avroNames, avroScalars, avroSchemaText } from './to-avro.ts'
 export { jsonSchemaText } from './to-json-schema.ts'

@@ -95,7 +95,7 @@ export function typedData(content: Content): unknown {
 /** A masked field has another type, and stays as it is. */
 function forFilter(kind: FieldKind, value: unknown): unknown {
   if (kind === 'int') return Number.isInteger(value) ? BigInt(Number(value)) : value
-  if (typeof value !== 'string' || kind === 'float') return value
+  if (typeof value !== 'string') return value
   if (kind === 'decimal') return tryDecimal(value) ?? value
   return Number.isNaN(Date.parse(value)) ? value : new Date(value)
 }

@@ -206,7 +206,11 @@ export const serviceRules: Readonly<Record<string, readonly Rule[]>> = {
     {
       line: 'at most one succeeds',
       faults: [
-        { file: 'storage/local-storage.ts', code: 'bytes, link)', broken: 'bytes, rename)' },
+        {
+          file: 'storage/object-storage.ts',
+          code: 'store.create(key, bytes)',
+          broken: 'store.put(key, bytes).then(() => true)',
+        },
       ],
     },
     {
@@ -223,7 +227,7 @@ export const serviceRules: Readonly<Record<string, readonly Rule[]>> = {
     },
     {
       line: 'only used below',
-      faults: [{ file: 'storage/local-storage.ts', code: 'join(this.#root, sep)', broken: 'sep' }],
+      faults: [{ file: 'storage/storages.ts', code: 'join(root, sep)', broken: 'sep' }],
     },
     {
       line: 'gc.enabled',

@@ -1,6 +1,9 @@
+import assert from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
+import { createNodeWorld } from '@samsa/node-runtime'
+import { S3Store } from '@samsa/object-store/s3'
 import { programsDir, lakePython } from '../../harness/artifacts.ts'
 import { mustRun, sleep } from '../../harness/children.ts'
 import { S3Server } from '../../harness/servers/s3.ts'
@@ -21,6 +24,7 @@ export const s3 = connectorSuite(
   'The S3 sink with MinIO: formats that pyarrow and fastavro read, and exactly-once with kills',
   async (pipeline) => {
     await using server = await S3Server.start()
+    await secondWriter(server)
     await formats(pipeline, server)
     await byteArrays(pipeline, server)
     await kills(pipeline, server)
@@ -36,6 +40,23 @@ export const s3 = connectorSuite(
     )
   },
 )
+
+async function secondWriter({ url, connectorConfig: config }: S3Server): Promise<void> {
+  const options = {
+    endpoint: url,
+    accessKeyId: config['aws.access.key.id'],
+    secretAccessKey: config['aws.secret.access.key'],
+  }
+  const store = new S3Store(config['s3.bucket.name'], 'writers/', options, createNodeWorld().clock)
+  assert.equal(await store.create('a', Buffer.from('first')), true)
+  assert.equal(await store.create('a', Buffer.from('second')), false)
+  const first = await store.getTagged('a')
+  assert.ok(await store.putTagged('a', Buffer.from('third'), first?.etag))
+  assert.equal(await store.putTagged('a', Buffer.from('fourth'), first?.etag), undefined)
+  assert.equal(String(await store.get('a', { position: 1, length: 3 })), 'hir')
+  await store.delete('a')
+  store.close()
+}
 
 async function formats({ kafka, worker, log }: Pipeline, server: S3Server): Promise<void> {
   await kafka.createTopic('typed')

@@ -1,12 +1,6 @@
-import {
-  GetObjectCommand,
-  NoSuchKey,
-  PutObjectCommand,
-  S3Client,
-  S3ServiceException,
-} from '@aws-sdk/client-s3'
 import { ConnectError, RetriableError } from '@samsa/connect'
-import { isTransientS3Failure, s3ClientOptions } from '@samsa/object-store'
+import { S3Store } from '@samsa/object-store/s3'
+import type { Clock, ObjectStoreError } from '@samsa/ports'
 import type { S3Config } from './settings.ts'
 
 /**
@@ -23,65 +17,34 @@ export interface Bucket {
   close(): void
 }
 
-export function openBucket(config: S3Config): Bucket {
-  const name = config['s3.bucket.name']
-  const client = new S3Client(
-    s3ClientOptions({
-      endpoint: config['store.url'] ?? undefined,
-      region: config['s3.region'],
-      pathStyle: config['s3.path.style.access.enabled'],
-      accessKeyId: config['aws.access.key.id'] ?? undefined,
-      secretAccessKey: config['aws.secret.access.key'] ?? undefined,
-      timeoutMs: 60_000,
-    }),
-  )
-  const encryption = {
-    ServerSideEncryption: config['s3.ssea.name'] ?? undefined,
-    SSEKMSKeyId: config['s3.sse.kms.key.id'] ?? undefined,
+export function openBucket(config: S3Config, clock: Clock): Bucket {
+  const options = {
+    endpoint: config['store.url'] ?? undefined,
+    region: config['s3.region'],
+    pathStyle: config['s3.path.style.access.enabled'],
+    accessKeyId: config['aws.access.key.id'] ?? undefined,
+    secretAccessKey: config['aws.secret.access.key'] ?? undefined,
+    encryption: config['s3.ssea.name'] ?? undefined,
+    kmsKeyId: config['s3.sse.kms.key.id'] ?? undefined,
+    timeoutMs: 60_000,
+    acceptsAnyKey: true,
   }
+  const store = new S3Store(config['s3.bucket.name'], '', options, clock)
   return {
     async get(key) {
-      try {
-        const { Body, ETag = '' } = await client.send(
-          new GetObjectCommand({ Bucket: name, Key: key }),
-        )
-        return { text: (await Body?.transformToString()) ?? '', etag: ETag }
-      } catch (error) {
-        if (error instanceof NoSuchKey) return undefined
-        throw explained(`Cannot read s3://${name}/${key}`, error)
-      }
+      const found = await store.getTagged(key).catch(rethrow)
+      return found && { text: Buffer.from(found.bytes).toString(), etag: found.etag }
     },
     async put(key, body, replaces) {
-      const condition =
-        config['enable.conditional.writes'] &&
-        (replaces === null ? { IfNoneMatch: '*' } : { IfMatch: replaces })
-      try {
-        return (
-          (
-            await client.send(
-              new PutObjectCommand({
-                Bucket: name,
-                Key: key,
-                Body: body,
-                ...encryption,
-                ...condition,
-              }),
-            )
-          ).ETag ?? ''
-        )
-      } catch (error) {
-        throw explained(`Cannot write s3://${name}/${key}`, error)
-      }
+      const condition = config['enable.conditional.writes'] ? replaces : undefined
+      const etag = await store.putTagged(key, body, condition).catch(rethrow)
+      if (etag !== undefined) return etag
+      throw new ConnectError(`Cannot write ${store.url}/${key}: another task has changed it`)
     },
-    close: () => client.destroy(),
+    close: () => store.close(),
   }
 }
 
-function explained(action: string, cause: unknown): ConnectError {
-  const status = cause instanceof S3ServiceException ? cause.$metadata.httpStatusCode : undefined
-  if (status === 412) return new ConnectError(`${action}: another task has changed it`, { cause })
-  return new (isTransientS3Failure(cause, status) ? RetriableError : ConnectError)(
-    `${action}: ${String(cause)}`,
-    { cause },
-  )
+function rethrow({ isTransient, message, cause }: ObjectStoreError): never {
+  throw new (isTransient ? RetriableError : ConnectError)(message, { cause })
 }

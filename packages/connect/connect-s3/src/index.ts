@@ -17,6 +17,6 @@ export const s3Sink = sinkConnector({
       import('./task.ts'),
       import('./bucket.ts'),
     ])
-    return new S3SinkTask(config, context, openBucket(config))
+    return new S3SinkTask(config, context, openBucket(config, context.world.clock))
   },
 })

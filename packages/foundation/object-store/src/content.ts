@@ -1,6 +1,5 @@
 import { ObjectStoreError } from '@samsa/ports'
 import type { File, FileRange } from '@samsa/ports'
-import { messageOf } from '@samsa/stdx'
 
 /** Copying a piece to the page cache or a socket takes well under a millisecond. */
 const PIECE_BYTES = 512 * 1024
@@ -57,6 +56,14 @@ export function memoryFor(length: number, spare: Uint8Array | undefined): Uint8A
     : Buffer.allocUnsafeSlow(length)
 }
 
-export function storeError(action: string, url: string, cause: unknown): ObjectStoreError {
-  return new ObjectStoreError(`Cannot ${action} ${url}: ${messageOf(cause)}`, { cause })
+export function storeError(
+  action: string,
+  url: string,
+  cause: unknown,
+  isTransient: boolean,
+): ObjectStoreError {
+  // The name of an error of S3 is its code, such as NoSuchBucket.
+  const reason = String(cause).replace(/^(Disk)?Error: /, '')
+  const error = new ObjectStoreError(`Cannot ${action} ${url}: ${reason}`, { cause })
+  return Object.assign(error, { isTransient })
 }

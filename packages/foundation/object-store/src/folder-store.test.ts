@@ -5,6 +5,8 @@ import { tmpdir } from 'node:os'
 import { after, test } from 'node:test'
 
 import { createNodeWorld } from '@samsa/node-runtime'
+import { DiskError } from '@samsa/ports'
+import { FolderStore } from './folder-store.ts'
 
 import { openObjectStore, parseStoreUrl } from './open.ts'
 
@@ -71,4 +73,22 @@ test('a URL names a folder or a bucket', () => {
   assert.deepEqual(parseStoreUrl('s3://lake/a/b/'), { kind: 's3', bucket: 'lake', prefix: 'a/b/' })
   for (const url of ['cold', 'file:', 'file://host/x', 's3://', 's3://key:secret@lake'])
     assert.throws(() => parseStoreUrl(url), /^(?!.*secret).*is not the URL of a store/)
+})
+
+test('of several writers that create an object, one succeeds', async () => {
+  const store = new FolderStore(`${folder}/created`, world)
+  const created = await Promise.all([0, 1, 2].map((n) => store.create('a', Buffer.of(n))))
+  assert.equal(created.filter(Boolean).length, 1)
+  assert.deepEqual(await store.get('a'), Buffer.of(created.indexOf(true)))
+  assert.deepEqual(readdirSync(`${folder}/created`), ['a'])
+})
+
+test('a full disk may pass, and a rejection does not', async () => {
+  for (const code of ['ENOSPC', 'EPERM']) {
+    const link = (path: string): never => {
+      throw new DiskError(code, path, code)
+    }
+    const store = new FolderStore(folder, { ...world, disk: { ...world.disk, link } })
+    await assert.rejects(store.create('b', Buffer.of()), { isTransient: code === 'ENOSPC' })
+  }
 })

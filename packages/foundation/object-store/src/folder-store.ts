@@ -1,4 +1,4 @@
-import { DiskError, sleep } from '@samsa/ports'
+import { sleep } from '@samsa/ports'
 import type {
   ByteRange,
   Completion,
@@ -12,6 +12,7 @@ import { compareText } from '@samsa/stdx'
 import { checkKey, readPieces, readRange, storeError } from './content.ts'
 
 const PARTIAL = '.partial'
+const TRANSIENT = ['ENOSPC', 'EDQUOT', 'EIO', 'EMFILE', 'ENFILE', 'ESTALE']
 
 export type FolderWorld = Pick<World, 'disk' | 'clock' | 'random'>
 
@@ -30,20 +31,21 @@ export class FolderStore implements ObjectStore {
   }
 
   put(key: string, content: Uint8Array | FileRange): Promise<void> {
-    const { disk, random } = this.#world
-    return this.#attempt('write', key, async (path) => {
-      for (let folder = this.#root; disk.stat(folder) === undefined; folder = parentOf(folder))
-        this.#changedAbove.add(parentOf(folder))
-      disk.makeDirectory(parentOf(path))
-      const partial = `${path}.${random.below(2 ** 31)}${PARTIAL}`
+    return this.#publish(key, content, (partial, path) => this.#world.disk.rename(partial, path))
+  }
+
+  /** Like `put`, but returns false if the object exists. The file system must have hard links. */
+  create(key: string, content: Uint8Array): Promise<boolean> {
+    const { disk } = this.#world
+    return this.#publish(key, content, (partial, path) => {
+      if (disk.link === undefined) throw new Error('the disk has no hard links')
       try {
-        await this.#write(partial, content)
-        disk.rename(partial, path)
+        disk.link(partial, path)
+        return true
       } catch (error) {
-        if (disk.stat(partial) !== undefined) disk.remove(partial)
+        if (hasCode(error, ['EEXIST'])) return false
         throw error
       }
-      await this.#syncParentFolders(key)
     })
   }
 
@@ -85,7 +87,7 @@ export class FolderStore implements ObjectStore {
         }
       }
     } catch (error) {
-      throw storeError('list', `${this.url}/${prefix}`, error)
+      throw storeError('list', `${this.url}/${prefix}`, error, hasCode(error, TRANSIENT))
     }
     return found.sort((a, b) => compareText(a.key, b.key))
   }
@@ -97,6 +99,29 @@ export class FolderStore implements ObjectStore {
   }
 
   close(): void {}
+
+  #publish<Result>(
+    key: string,
+    content: Uint8Array | FileRange,
+    move: (partial: string, path: string) => Result,
+  ): Promise<Result> {
+    const { disk, random } = this.#world
+    return this.#attempt('write', key, async (path) => {
+      for (let folder = this.#root; disk.stat(folder) === undefined; folder = parentOf(folder))
+        this.#changedAbove.add(parentOf(folder))
+      disk.makeDirectory(parentOf(path))
+      const partial = `${path}.${random.below(2 ** 31)}${PARTIAL}`
+      let result: Result
+      try {
+        await this.#write(partial, content)
+        result = move(partial, path)
+      } finally {
+        if (disk.stat(partial) !== undefined) disk.remove(partial)
+      }
+      await this.#syncParentFolders(key)
+      return result
+    })
+  }
 
   async #write(path: string, content: Uint8Array | FileRange): Promise<void> {
     const file = this.#world.disk.open(path, { create: true })
@@ -136,7 +161,7 @@ export class FolderStore implements ObjectStore {
     try {
       return await call(`${this.#root}/${key}`)
     } catch (error) {
-      throw storeError(action, `${this.url}/${key}`, error)
+      throw storeError(action, `${this.url}/${key}`, error, hasCode(error, TRANSIENT))
     }
   }
 
@@ -160,9 +185,12 @@ function unlessMissing<Result>(call: () => Result): Result | undefined {
   try {
     return call()
   } catch (error) {
-    const isMissing =
-      error instanceof DiskError && (error.code === 'ENOENT' || error.code === 'ENOTDIR')
-    if (isMissing) return undefined
+    if (hasCode(error, ['ENOENT', 'ENOTDIR'])) return undefined
     throw error
   }
+}
+
+/** Not by the class: a plugin has its own copy of that, and gets the disk from its worker. */
+function hasCode(error: unknown, codes: readonly unknown[]): boolean {
+  return error instanceof Error && 'code' in error && codes.includes(error.code)
 }

@@ -1,4 +1,6 @@
+import { createWriteStream } from 'node:fs'
 import { Readable } from 'node:stream'
+import { pipeline } from 'node:stream/promises'
 
 import {
   DeleteObjectCommand,
@@ -9,10 +11,11 @@ import {
   S3Client,
   S3ServiceException,
 } from '@aws-sdk/client-s3'
+import type { PutObjectCommandInput } from '@aws-sdk/client-s3'
+import { createLibraryAgents } from '@samsa/node-runtime/web'
 import type { ByteRange, Clock, FileRange, ListedObject, ObjectStore, Timer } from '@samsa/ports'
 
 import { checkKey, memoryFor, readPieces, storeError } from './content.ts'
-import { s3ClientOptions } from './s3-options.ts'
 import type { S3Options } from './s3-options.ts'
 
 /**
@@ -20,6 +23,8 @@ import type { S3Options } from './s3-options.ts'
  * after a failure.
  */
 const SMALL_BYTES = 256 * 1024
+const TIMEOUT_MS = 30_000
+const PRECONDITION_FAILED = 412
 const RANGE_NOT_SATISFIABLE = 416
 
 export class S3Store implements ObjectStore {
@@ -27,61 +32,77 @@ export class S3Store implements ObjectStore {
   readonly #client: S3Client
   readonly #bucket: string
   readonly #prefix: string
-  readonly #timeoutMs: number
+  readonly #options: S3Options
   readonly #clock: Clock
+  #withoutRetries: S3Client | undefined
 
   constructor(bucket: string, prefix: string, options: S3Options, clock: Clock) {
-    const { env } = process
-    const {
-      endpoint = env['AWS_ENDPOINT_URL_S3'] ?? env['AWS_ENDPOINT_URL'],
-      region = env['AWS_REGION'] ?? 'us-east-1',
-      timeoutMs = 30_000,
-    } = options
     this.url = `s3://${bucket}/${prefix}`.slice(0, -1)
     this.#bucket = bucket
     this.#prefix = prefix
-    this.#timeoutMs = timeoutMs
+    this.#options = options
     this.#clock = clock
-    this.#client = new S3Client({
-      ...s3ClientOptions({ ...options, endpoint, region, timeoutMs }),
-      followRegionRedirects: true,
-      // Otherwise the SDK writes to the console, past the node's logging.
-      logger: { debug() {}, info() {}, warn() {}, error() {} },
-    })
+    this.#client = createClient(options)
   }
 
   put(key: string, content: Uint8Array | FileRange): Promise<void> {
     return this.#attempt('write', key, async (object) => {
       if (content.byteLength > SMALL_BYTES) return this.#stream(object, content)
       const Body = Buffer.concat(await Array.fromAsync(readPieces(content)))
-      await this.#client.send(new PutObjectCommand({ ...object, Body }))
+      await this.#client.send(this.#putCommand({ ...object, Body }))
     })
   }
 
-  get(key: string, range?: ByteRange, spare?: Uint8Array): Promise<Uint8Array | undefined> {
+  /**
+   * Writes in one signed request, which the SDK repeats after a failure, and returns the ETag. With
+   * `replaces` the object must have this ETag, or for null must not exist. If not, nothing is
+   * written, and the result is undefined.
+   */
+  putTagged(
+    key: string,
+    content: Uint8Array,
+    replaces?: string | null,
+  ): Promise<string | undefined> {
+    return this.#putIf(this.#client, key, content, replaces)
+  }
+
+  /** Like `put`, but returns false if the object exists. */
+  async create(key: string, content: Uint8Array): Promise<boolean> {
+    // A second attempt would find the object of the first, and take it for that of another writer.
+    this.#withoutRetries ??= createClient(this.#options, { maxAttempts: 1 })
+    return (await this.#putIf(this.#withoutRetries, key, content, null)) !== undefined
+  }
+
+  async get(key: string, range?: ByteRange, spare?: Uint8Array): Promise<Uint8Array | undefined> {
+    return (await this.getTagged(key, range, spare))?.bytes
+  }
+
+  getTagged(key: string, range?: ByteRange, spare?: Uint8Array): Promise<TaggedObject | undefined> {
     return this.#attempt('read', key, async (object) => {
       // HTTP has no empty range.
       const Range =
         range && `bytes=${range.position}-${range.position + Math.max(1, range.length) - 1}`
       try {
-        const { Body, ContentLength } = await this.#client.send(
-          new GetObjectCommand({ ...object, Range }),
-        )
-        if (!(Body instanceof Readable) || ContentLength === undefined)
-          throw new Error('the response has no length')
-        return (await this.#collect(Body, memoryFor(ContentLength, spare))).subarray(
-          0,
-          range?.length,
-        )
+        const response = await this.#client.send(new GetObjectCommand({ ...object, Range }))
+        const pieces = this.#pieces(response.Body)
+        const bytes =
+          response.ContentLength === undefined
+            ? Buffer.concat(await Array.fromAsync(pieces))
+            : await collect(pieces, memoryFor(response.ContentLength, spare))
+        return { bytes: bytes.subarray(0, range?.length), etag: response.ETag ?? '' }
       } catch (error) {
         if (error instanceof NoSuchKey) return undefined
-        if (
-          error instanceof S3ServiceException &&
-          error.$metadata.httpStatusCode === RANGE_NOT_SATISFIABLE
-        )
-          return new Uint8Array()
+        if (statusOf(error) === RANGE_NOT_SATISFIABLE) return { bytes: new Uint8Array(), etag: '' }
         throw error
       }
+    })
+  }
+
+  /** Copies an object, which must exist, to a file. */
+  download(key: string, path: string): Promise<void> {
+    return this.#attempt('read', key, async (object) => {
+      const { Body } = await this.#client.send(new GetObjectCommand(object))
+      await pipeline(this.#pieces(Body), createWriteStream(path))
     })
   }
 
@@ -95,7 +116,7 @@ export class S3Store implements ObjectStore {
         for (const { Key = '', Size = 0 } of page.Contents ?? [])
           found.push({ key: Key.slice(this.#prefix.length), sizeBytes: Size })
     } catch (error) {
-      throw storeError('list', `${this.url}/${prefix}`, error)
+      throw storeError('list', `${this.url}/${prefix}`, error, isTransient(error))
     }
     return found
   }
@@ -110,6 +131,24 @@ export class S3Store implements ObjectStore {
 
   close(): void {
     this.#client.destroy()
+    this.#withoutRetries?.destroy()
+  }
+
+  #putCommand(input: PutObjectCommandInput): PutObjectCommand {
+    const { encryption: ServerSideEncryption, kmsKeyId: SSEKMSKeyId } = this.#options
+    return new PutObjectCommand({ ...input, ServerSideEncryption, SSEKMSKeyId })
+  }
+
+  #putIf(client: S3Client, key: string, Body: Uint8Array, replaces: string | null | undefined) {
+    const condition = replaces === null ? { IfNoneMatch: '*' } : { IfMatch: replaces }
+    return this.#attempt('write', key, async (object) => {
+      try {
+        return (await client.send(this.#putCommand({ ...object, Body, ...condition }))).ETag ?? ''
+      } catch (error) {
+        if (replaces !== undefined && statusOf(error) === PRECONDITION_FAILED) return undefined
+        throw error
+      }
+    })
   }
 
   async #stream(object: ObjectName, content: Uint8Array | FileRange): Promise<void> {
@@ -120,7 +159,7 @@ export class S3Store implements ObjectStore {
     Body.on('error', (error) => failure.abort(error))
     try {
       await this.#client.send(
-        new PutObjectCommand({ ...object, Body, ContentLength: content.byteLength }),
+        this.#putCommand({ ...object, Body, ContentLength: content.byteLength }),
         { abortSignal: failure.signal },
       )
     } catch (error) {
@@ -133,26 +172,21 @@ export class S3Store implements ObjectStore {
   }
 
   /** The SDK's timeout ends with the headers of the response, so the body gets one of its own. */
-  async #collect(body: Readable, bytes: Uint8Array): Promise<Uint8Array> {
+  async *#pieces(body: unknown): AsyncGenerator<Uint8Array> {
+    if (!(body instanceof Readable)) throw new Error('the response has no body')
+    const { timeoutMs = TIMEOUT_MS } = this.#options
     const watch = (): Timer =>
-      this.#clock.after(this.#timeoutMs, () =>
-        body.destroy(new Error(`no data for ${this.#timeoutMs} ms`)),
-      )
-    let at = 0
+      this.#clock.after(timeoutMs, () => body.destroy(new Error(`no data for ${timeoutMs} ms`)))
     let silence = watch()
     try {
-      for await (const piece of body as AsyncIterable<Uint8Array>) {
-        bytes.set(piece, at)
-        at += piece.length
+      for await (const piece of body) {
         silence.cancel()
+        yield piece
         silence = watch()
       }
     } finally {
       silence.cancel()
     }
-    if (at < bytes.length)
-      throw new Error(`the response ended after ${at} of ${bytes.length} bytes`)
-    return bytes
   }
 
   async #attempt<Result>(
@@ -160,11 +194,11 @@ export class S3Store implements ObjectStore {
     key: string,
     call: (object: ObjectName) => Promise<Result>,
   ): Promise<Result> {
-    checkKey(key)
+    if (this.#options.acceptsAnyKey !== true) checkKey(key)
     try {
       return await call({ Bucket: this.#bucket, Key: this.#prefix + key })
     } catch (error) {
-      throw storeError(action, `${this.url}/${key}`, error)
+      throw storeError(action, `${this.url}/${key}`, error, isTransient(error))
     }
   }
 }
@@ -172,4 +206,55 @@ export class S3Store implements ObjectStore {
 interface ObjectName {
   readonly Bucket: string
   readonly Key: string
+}
+
+interface TaggedObject {
+  readonly bytes: Uint8Array
+  readonly etag: string
+}
+
+function createClient(options: S3Options, limits?: { maxAttempts: number }): S3Client {
+  const { env } = process
+  const { accessKeyId, secretAccessKey, sessionToken, timeoutMs = TIMEOUT_MS } = options
+  const endpoint = options.endpoint ?? env['AWS_ENDPOINT_URL_S3'] ?? env['AWS_ENDPOINT_URL']
+  return new S3Client({
+    ...limits,
+    region: options.region ?? env['AWS_REGION'] ?? 'us-east-1',
+    followRegionRedirects: true,
+    forcePathStyle: options.pathStyle ?? endpoint !== undefined,
+    requestHandler: {
+      connectionTimeout: Math.min(timeoutMs, 10_000),
+      socketTimeout: timeoutMs,
+      ...createLibraryAgents(endpoint),
+    },
+    // Otherwise the SDK writes to the console, past the node's logging.
+    logger: { debug() {}, info() {}, warn() {}, error() {} },
+    // Many compatible stores reject Amazon's newer checksums.
+    ...(endpoint !== undefined && { endpoint, requestChecksumCalculation: 'WHEN_REQUIRED' }),
+    ...(accessKeyId && secretAccessKey
+      ? { credentials: { accessKeyId, secretAccessKey, ...(sessionToken && { sessionToken }) } }
+      : {}),
+  })
+}
+
+async function collect(pieces: AsyncIterable<Uint8Array>, bytes: Uint8Array): Promise<Uint8Array> {
+  let at = 0
+  for await (const piece of pieces) {
+    bytes.set(piece, at)
+    at += piece.length
+  }
+  if (at < bytes.length) throw new Error(`the response ended after ${at} of ${bytes.length} bytes`)
+  return bytes
+}
+
+function statusOf(error: unknown): number | undefined {
+  return error instanceof S3ServiceException ? error.$metadata.httpStatusCode : undefined
+}
+
+function isTransient(error: unknown): boolean {
+  const status = statusOf(error)
+  const name = error instanceof Error ? error.name : ''
+  if (status === undefined) return name !== 'CredentialsProviderError'
+  // The source of temporary credentials renews them.
+  return status >= 500 || [408, 409, 429].includes(status) || name === 'ExpiredToken'
 }

@@ -23,6 +23,8 @@ export interface Disk {
   makeDirectory(path: string, mode?: number): void
   /** Atomic replacement, as POSIX rename. */
   rename(from: string, to: string): void
+  /** Gives a file a second name. EEXIST if that is taken. Only a real disk has it. */
+  link?(from: string, to: string): void
   /** Removes a file. ENOENT if there is none. */
   remove(path: string): void
   /** Removes a directory and all that is in it; nothing happens if it does not exist. */

@@ -40,4 +40,6 @@ export interface ListedObject {
 /** The message names the action, the object and the cause. */
 export class ObjectStoreError extends Error {
   override readonly name = 'ObjectStoreError'
+  /** Whether a later attempt may succeed, in contrast to a rejection. */
+  isTransient = false
 }

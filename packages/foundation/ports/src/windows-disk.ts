@@ -37,6 +37,7 @@ export function windowsDisk(disk: Disk, later: Context['later']): Disk {
       return names.filter((name) => !name.endsWith(UNLINKED))
     },
     rename: (from, to) => rename(context, withSlashes(from), withSlashes(to)),
+    ...(disk.link && { link: disk.link.bind(disk) }),
     remove(path) {
       const isOpen = openAt(context, path).some(({ location }) => location === withSlashes(path))
       if (isOpen) moveAside(context, path)

@@ -1,4 +1,4 @@
-import type { Clock, Random, Web } from '@samsa/ports'
+import type { Clock, Disk, Random, Web } from '@samsa/ports'
 import { IcebergError } from '../errors.ts'
 import type { NewTable, TableMetadata, Update } from '../metadata.ts'
 import type { Storage } from '../storage/storage.ts'
@@ -6,6 +6,7 @@ import type { Storage } from '../storage/storage.ts'
 export interface IcebergWorld {
   readonly clock: Clock
   readonly random: Random
+  readonly disk: Disk
   readonly web?: Web
   /** Runs before each use of a local file, and throws if that is not allowed. */
   readonly checkPath?: (path: string) => void

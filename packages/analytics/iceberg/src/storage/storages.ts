@@ -1,8 +1,13 @@
+import { basename, dirname, join, sep } from 'node:path'
+import { FolderStore } from '@samsa/object-store'
+import type { S3Options } from '@samsa/object-store'
+import type { S3Store } from '@samsa/object-store/s3'
 import type { IcebergWorld } from '../catalogs/catalog.ts'
 import { IcebergError } from '../errors.ts'
+import { isEnabled } from '../metadata.ts'
 import type { Properties } from '../metadata.ts'
 import { HdfsStorage } from './hdfs-storage.ts'
-import { LocalStorage } from './local-storage.ts'
+import { objectStorage, pathOf } from './object-storage.ts'
 import { isHdfs, isLocal } from './storage.ts'
 import type { ByteRange, Storage } from './storage.ts'
 
@@ -11,19 +16,15 @@ import type { ByteRange, Storage } from './storage.ts'
  * `localRoot`.
  */
 export class Storages implements Storage {
-  readonly #local: LocalStorage | undefined
-  readonly #random: IcebergWorld['random']
+  readonly #localRoot: string | undefined
+  readonly #world: IcebergWorld
+  readonly #buckets = new Map<string, S3Store>()
   #properties: Properties
-  #s3: Promise<Storage> | undefined
 
-  constructor(
-    properties: Properties,
-    localRoot: string | undefined,
-    { checkPath, random }: IcebergWorld,
-  ) {
-    this.#random = random
+  constructor(properties: Properties, localRoot: string | undefined, world: IcebergWorld) {
     this.#properties = properties
-    this.#local = localRoot === undefined ? undefined : new LocalStorage(localRoot, checkPath)
+    this.#localRoot = localRoot
+    this.#world = world
   }
 
   /** Takes the settings that a catalog sends with a table, such as new temporary credentials. */
@@ -58,24 +59,52 @@ export class Storages implements Storage {
   }
 
   close(): void {
-    this.#s3?.then((s3) => s3.close()).catch(() => {})
-    this.#s3 = undefined
+    for (const store of this.#buckets.values()) store.close()
+    this.#buckets.clear()
   }
 
-  async #at(location: string): Promise<Storage> {
-    if (/^s3[an]?:\/\//.test(location))
-      return await (this.#s3 ??= import('./s3-storage.ts').then(
-        ({ S3Storage }) => new S3Storage(this.#properties),
-      ))
-    if (isHdfs(location)) return new HdfsStorage(this.#properties, this.#random)
+  async #at(location: string): Promise<Omit<Storage, 'close'>> {
+    const [, bucket, key = ''] = /^s3[an]?:\/\/([^/]*)\/?(.*)/s.exec(location) ?? []
+    if (bucket !== undefined) return objectStorage(await this.#bucket(bucket), key)
+    if (isHdfs(location)) return new HdfsStorage(this.#properties, this.#world.random)
     if (!isLocal(location))
       throw new IcebergError(
         `Cannot use ${location}: only s3://, hdfs:// and local files are supported`,
       )
-    if (this.#local === undefined)
+    if (this.#localRoot === undefined)
       throw new IcebergError(
         `Cannot use ${location}: for local files, set warehouse to their folder`,
       )
-    return this.#local
+    const root = pathOf(this.#localRoot)
+    const path = pathOf(location)
+    if (!path.startsWith(join(root, sep)))
+      throw new IcebergError(`Cannot use ${location}: it is outside ${root}`)
+    this.#world.checkPath?.(path)
+    const folder = new FolderStore(dirname(path).replaceAll(sep, '/'), this.#world)
+    return objectStorage(folder, basename(path))
+  }
+
+  async #bucket(name: string): Promise<S3Store> {
+    const s3 = await import('@samsa/object-store/s3')
+    const store =
+      this.#buckets.get(name) ??
+      new s3.S3Store(name, '', s3Options(this.#properties), this.#world.clock)
+    this.#buckets.set(name, store)
+    return store
+  }
+}
+
+/** From the keys of Iceberg's S3FileIO. */
+function s3Options(properties: Properties): S3Options {
+  const pathStyle = properties['s3.path-style-access']
+  return {
+    endpoint: properties['s3.endpoint'],
+    region: properties['client.region'] ?? properties['s3.region'],
+    pathStyle: pathStyle === undefined ? undefined : isEnabled(pathStyle, false),
+    accessKeyId: properties['s3.access-key-id'],
+    secretAccessKey: properties['s3.secret-access-key'],
+    sessionToken: properties['s3.session-token'],
+    timeoutMs: 60_000,
+    acceptsAnyKey: true,
   }
 }

@@ -2,6 +2,7 @@ import {
   close,
   constants,
   existsSync,
+  linkSync,
   mkdirSync,
   openSync,
   readdirSync,
@@ -105,6 +106,10 @@ const systemDisk: Disk = {
 
   rename(from, to) {
     attempt(from, `cannot rename to ${to}:`, () => whenNotInUse(() => renameSync(from, to)))
+  },
+
+  link(from, to) {
+    attempt(from, `cannot link to ${to}:`, () => linkSync(from, to))
   },
 
   remove(path) {

@@ -1,0 +1,75 @@
+// Failures that a real server does not produce on request. The suite `connect-s3` uses MinIO.
+import assert from 'node:assert/strict'
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { IncomingHttpHeaders } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { after, test } from 'node:test'
+import { createNodeWorld } from '@samsa/node-runtime'
+import type { S3Options } from './s3-options.ts'
+import { S3Store } from './s3-store.ts'
+
+const requests: IncomingHttpHeaders[] = []
+/** A key is the status and the error code of its response. */
+const server = createServer((request, response) => {
+  const [, status, code] = /(\d+)-(\w+)/.exec(request.url ?? '') ?? []
+  requests.push(request.headers)
+  if (code === 'Silence') response.writeHead(200, { 'content-length': 2 }).write('a')
+  else
+    response
+      .writeHead(Number(status), { etag: 'new' })
+      .end(code === 'OK' ? '' : `<Error><Code>${code}</Code></Error>`)
+}).listen(0, '127.0.0.1')
+await once(server, 'listening')
+after(() => server.close().closeAllConnections())
+const bytes = Buffer.from('a')
+
+function open(options: S3Options = {}): S3Store {
+  const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+  const credentials = { accessKeyId: 'id', secretAccessKey: 'secret' }
+  requests.length = 0
+  return new S3Store(
+    'bucket',
+    '',
+    { endpoint, ...credentials, ...options },
+    createNodeWorld().clock,
+  )
+}
+
+test('create is sent once, and its error says whether to try again', async () => {
+  const store = open()
+  for (const key of ['500-InternalError', '409-Conflict', '429-Busy', '400-ExpiredToken'])
+    await assert.rejects(store.create(key, bytes), { isTransient: true })
+  await assert.rejects(store.create('403-AccessDenied', bytes), { isTransient: false })
+  assert.equal(await store.create('412-Failed', bytes), false)
+  assert.equal(await store.create('200-OK', bytes), true)
+  assert.deepEqual(
+    requests.map((headers) => headers['if-none-match']),
+    Array(7).fill('*'),
+  )
+})
+
+test('each write has its condition, the encryption and the session token', async () => {
+  const store = open({ encryption: 'aws:kms', kmsKeyId: 'key', sessionToken: 'token' })
+  assert.equal(await store.putTagged('200-OK', bytes, 'old'), 'new')
+  assert.equal(await store.putTagged('412-Failed', bytes, 'old'), undefined)
+  await assert.rejects(store.putTagged('412-Failed', bytes))
+  await store.put('200-OK', bytes)
+  assert.deepEqual(
+    requests.map((headers) => headers['if-match']),
+    ['old', 'old', undefined, undefined],
+  )
+  for (const headers of requests)
+    assert.partialDeepStrictEqual(headers, {
+      'x-amz-server-side-encryption': 'aws:kms',
+      'x-amz-server-side-encryption-aws-kms-key-id': 'key',
+      'x-amz-security-token': 'token',
+    })
+})
+
+test('only a missing key is a missing object', async () => {
+  assert.equal(await open({ acceptsAnyKey: true }).get('a//404-NoSuchKey'), undefined)
+  await assert.rejects(open().get('a//404-NoSuchKey'), /not a valid key/)
+  await assert.rejects(open().get('404-NoSuchBucket'), /: NoSuchBucket/)
+  await assert.rejects(open({ timeoutMs: 200 }).get('200-Silence'), { isTransient: true })
+})

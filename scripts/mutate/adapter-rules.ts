@@ -169,8 +169,8 @@ export const adapterRules: Readonly<Record<string, readonly Rule[]>> = {
       line: 'An internal request',
       faults: [
         {
-          file: 'rest/session-signer.ts',
-          code: 'timingSafeEqual(given, expected)',
+          file: 'rest/peers.ts',
+          code: "isSameSecret(Buffer.from(signature, 'base64'), sign(algorithm, key, body))",
           broken: 'true',
         },
         { file: 'rest/peers.ts', code: '!accepted.includes(algorithm)', broken: 'false' },

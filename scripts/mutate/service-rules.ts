@@ -90,8 +90,16 @@ export const serviceRules: Readonly<Record<string, readonly Rule[]>> = {
     {
       line: 'of the same service',
       faults: [
-        { file: 'persistent/peers.ts', code: '!isRecent || !isSigned()', broken: '!isRecent' },
-        { file: 'persistent/peers.ts', code: '<= VALID_MS', broken: '<= Infinity' },
+        {
+          file: 'persistent/peers.ts',
+          code: "check() !== 'valid'",
+          broken: "check() === 'expired'",
+        },
+        {
+          file: 'persistent/peers.ts',
+          code: "verdict === 'valid'",
+          broken: "verdict !== 'forged'",
+        },
         { file: 'http/endpoint.ts', code: "route.from === 'peer'", broken: 'false' },
       ],
     },

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { createHmac } from 'node:crypto'
 import { test } from 'node:test'
-import { ASSERTION_MS } from '@samsa/http'
+import { SIGNATURE_MS } from '@samsa/http/signatures'
 import { startKafka } from '@samsa/testing'
 import { testConnect } from '../src/index.ts'
 import { sessionSigner } from '../src/rest/session-signer.ts'
@@ -71,7 +71,7 @@ test('an assertion is valid with the session key, and briefly with the one befor
   assert.equal(await signer.verify('ann', ofRequest), false)
 
   Object.assign(configs, { sessionKey: createKey(2), previousSessionKey: createKey(1) })
-  nowMs += ASSERTION_MS - 1
+  nowMs += SIGNATURE_MS - 1
   assert.equal(await signer.verify('ann', proof), true)
   nowMs++
   assert.equal(await signer.verify('ann', proof), false)

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict'
 import { hash } from 'node:crypto'
 import { test } from 'node:test'
 import { createNodeWorld } from '@samsa/node-runtime'
-import { ASSERTION_MS, Assertions } from './assertions.ts'
+import { Assertions } from './assertions.ts'
+import { SIGNATURE_MS } from './signatures.ts'
 
 const PEER = 'https://peer:1'
 const CALLER = { user: 'ann', host: '192.0.2.1' }
@@ -28,7 +29,7 @@ test('an assertion is valid once, for a minute, for one request to one peer', as
     body: 'c',
   })
   const request = { method: 'PUT', url: '/a?b', headers }
-  const peer = node('key', ASSERTION_MS)
+  const peer = node('key', SIGNATURE_MS)
   await assert.rejects(
     peer.accept(PEER, request, { ...SECURE, tls: undefined }),
     /only accepted over https/,
@@ -37,7 +38,7 @@ test('an assertion is valid once, for a minute, for one request to one peer', as
   await assert.rejects(peer.accept('https://peer:2', request, SECURE), /another request or node/)
   for (const change of [{ method: 'DELETE' }, { url: '/a' }])
     await assert.rejects(peer.accept(PEER, { ...request, ...change }, SECURE), /another request/)
-  for (const nowMs of [ASSERTION_MS + 1, -ASSERTION_MS - 1])
+  for (const nowMs of [SIGNATURE_MS + 1, -SIGNATURE_MS - 1])
     await assert.rejects(node('key', nowMs).accept(PEER, request, SECURE), /expired/)
 
   const { caller, checkBody } = await peer.accept(PEER, request, SECURE)

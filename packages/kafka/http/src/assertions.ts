@@ -3,11 +3,9 @@ import type { IncomingMessage } from 'node:http'
 import type { Connection, World } from '@samsa/ports'
 import { AuthenticationLimiter } from '@samsa/wire'
 import type { HttpLimits } from '@samsa/wire'
+import { isRecent, SIGNATURE_MS } from './signatures.ts'
 
 const HEADER = 'x-samsa-assertion'
-
-/** How long an assertion is valid, and so how far the clocks of two nodes may differ. */
-export const ASSERTION_MS = 60_000
 
 /**
  * An authenticated client: the name of its principal, without `User:`, and the address that it has
@@ -133,13 +131,13 @@ export class Assertions<Client extends Identity = Identity> {
 
   #useOnce({ nonce, issuedAtMs }: Claims<Client>): void {
     const nowMs = this.#world.clock.nowMs()
-    if (Math.abs(nowMs - issuedAtMs) > ASSERTION_MS)
+    if (!isRecent(issuedAtMs, nowMs))
       throw new InvalidAssertion(
-        `has expired. The clocks of the nodes must agree within ${ASSERTION_MS} ms`,
+        `has expired. The clocks of the nodes must agree within ${SIGNATURE_MS} ms`,
       )
     if (this.#used.has(nonce)) throw new InvalidAssertion('has been used before')
     for (const [earlier, atMs] of this.#used) {
-      if (nowMs - atMs <= ASSERTION_MS) break
+      if (nowMs - atMs <= SIGNATURE_MS) break
       this.#used.delete(earlier)
     }
     this.#used.set(nonce, issuedAtMs)

@@ -1,6 +1,6 @@
 export { createApp, createPlainApp, rejectUnknownRoute, sameSiteOnly } from './app.ts'
 export type { HttpApp, Middleware } from './app.ts'
-export { ASSERTION_MS, Assertions, InvalidAssertion } from './assertions.ts'
+export { Assertions, InvalidAssertion } from './assertions.ts'
 export type { Asserted, Identity, Signer } from './assertions.ts'
 export { AuthenticationCache, clientKey } from './authentication-cache.ts'
 export type { Authenticate, Caller } from './authentication-cache.ts'

@@ -1,9 +1,9 @@
-import { hash, timingSafeEqual } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { unrestricted } from '@samsa/auth'
 import { clusterOptionsOf } from '@samsa/client'
 import { loadWorkerTools } from '@samsa/connect'
 import type { WorkerOptions } from '@samsa/connect'
+import { isSameSecret } from '@samsa/http/signatures'
 import { createNodeWorld } from '@samsa/node-runtime'
 import type { ConnectAccess } from '@samsa/platform/connect'
 import { readProperties } from '@samsa/platform/setup'
@@ -78,7 +78,6 @@ function passwordFile(
       'BasicAuthSecurityRestExtension needs a JAAS file in KAFKA_OPTS whose section KafkaConnect has a PropertyFileLoginModule with a file',
     )
   const passwords = readProperties(path)
-  const digest = (text: string): Buffer => hash('sha256', text, 'buffer')
   return {
     protectedPaths: [...protectedPaths, path],
     authenticate: ({ remoteHost: host }, authorization) =>
@@ -86,7 +85,7 @@ function passwordFile(
         const given = parseHttpCredential(authorization)
         if (given === undefined || 'token' in given) return undefined
         const expected = passwords.get(given.user) ?? ''
-        return timingSafeEqual(digest(given.password), digest(expected)) && expected !== ''
+        return isSameSecret(given.password, expected) && expected !== ''
           ? { user: given.user, access: () => unrestricted }
           : undefined
       }),

@@ -1,8 +1,7 @@
 // A service of a node sometimes asks another one for a user whose credential it does not have: the
 // author of a query, or a client with a certificate. It then sends a voucher (ADR 0072).
-import { createHmac } from 'node:crypto'
-import { isSameDigest } from '@samsa/auth'
 import type { Impersonation } from '@samsa/auth'
+import { sharedKey, SIGNATURE_MS } from '@samsa/http/signatures'
 import type { ServiceName } from '../setup/catalog.ts'
 
 type User = Pick<Impersonation, 'principal' | 'host'>
@@ -17,13 +16,11 @@ interface Audience {
   readonly service: ServiceName
 }
 
-const VALID_MS = 60_000
-
 /** Returns an Authorization header that is valid for a minute. */
 export function issueVoucher(audience: Audience, { principal, host }: User, nowMs: number): string {
-  const claims = JSON.stringify({ principal, host, expiresAtMs: nowMs + VALID_MS })
+  const claims = JSON.stringify({ principal, host, expiresAtMs: nowMs + SIGNATURE_MS })
   const encoded = Buffer.from(claims).toString('base64url')
-  return `Voucher ${encoded}.${sign(audience, encoded).toString('base64url')}`
+  return `Voucher ${encoded}.${sharedKey(audience.key, audience.service).sign(encoded)}`
 }
 
 /** Returns undefined for any other header, also for a voucher that is forged or has expired. */
@@ -34,11 +31,7 @@ export function readVoucher(
 ): (User & { readonly expiresAtMs: number }) | undefined {
   const [, encoded, proof = ''] = /^Voucher ([\w-]+)\.([\w-]+)$/.exec(authorization ?? '') ?? []
   if (encoded === undefined) return undefined
-  if (!isSameDigest(Buffer.from(proof, 'base64url'), sign(audience, encoded))) return undefined
+  if (!sharedKey(audience.key, audience.service).verify(encoded, proof)) return undefined
   const claims = JSON.parse(Buffer.from(encoded, 'base64url').toString())
   return nowMs < claims.expiresAtMs ? claims : undefined
-}
-
-function sign({ key, service }: Audience, encoded: string): Buffer {
-  return createHmac('sha256', key).update(`${service} ${encoded}`).digest()
 }

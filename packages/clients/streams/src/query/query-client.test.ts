@@ -39,5 +39,8 @@ test('another instance gets no token, but a signature that is of no use elsewher
   assert.ok(!isAuthorized(header, 'the-token', to, body, 60_001))
   assert.ok(!isAuthorized(header, 'the-token', to, '{}', 0))
   assert.ok(!isAuthorized(header, 'the-token', { ...to, port: 1 }, body, 0))
+  assert.ok(!isAuthorized(header, 'the-token', { ...to, host: 'other' }, body, 0))
+  assert.ok(isAuthorized('Bearer the-token', 'the-token', to, body, 0))
+  assert.ok(!isAuthorized('Bearer the', 'the-token', to, body, 0))
   assert.ok(!isAuthorized(header, 'another', to, body, 0))
 })

@@ -1,11 +1,8 @@
 // An instance learns the addresses of the others from its group. So it does not send them the
 // token, but a signature made with it.
-import { createHmac, hash, timingSafeEqual } from 'node:crypto'
+import { checkCall, isSameSecret, sharedKey, signCall } from '@samsa/http/signatures'
 
 import type { HostInfo } from '../assignment/user-data.ts'
-
-/** Also how far the clocks of two instances may differ. */
-const VALID_MS = 60_000
 
 /** The Authorization header for one query to one instance. */
 export function signQuery(
@@ -14,9 +11,7 @@ export function signQuery(
   body: string,
   nowMs: number,
 ): string {
-  return `Signature ${nowMs} ${createHmac('sha256', token)
-    .update(JSON.stringify([host, port, nowMs, body]))
-    .digest('base64url')}`
+  return `Signature ${signCall(sharedKey(token), { target: [host, port], body }, nowMs)}`
 }
 
 /**
@@ -26,17 +21,11 @@ export function signQuery(
 export function isAuthorized(
   authorization: string,
   token: string,
-  own: HostInfo,
+  { host, port }: HostInfo,
   body: string,
   nowMs: number,
 ): boolean {
-  const signedAtMs = Number(/^Signature (\S+) /.exec(authorization)?.[1])
-  const expected =
-    Math.abs(nowMs - signedAtMs) <= VALID_MS
-      ? signQuery(token, own, body, signedAtMs)
-      : `Bearer ${token}`
-  return timingSafeEqual(
-    hash('sha256', authorization, 'buffer'),
-    hash('sha256', expected, 'buffer'),
-  )
+  const signature = /^Signature (.+)/.exec(authorization)?.[1]
+  if (signature === undefined) return isSameSecret(authorization, `Bearer ${token}`)
+  return checkCall(sharedKey(token), { target: [host, port], body }, signature, nowMs) === 'valid'
 }

@@ -1,4 +1,4 @@
-import { hash, timingSafeEqual } from 'node:crypto'
+import { isSameSecret } from '@samsa/http/signatures'
 import type { ProxyIdentity } from '@samsa/java-bridge'
 import { redactText, setNewest } from '@samsa/stdx'
 import { storedOwner } from '../config/owner.ts'
@@ -170,6 +170,5 @@ export class JavaConnectors {
 }
 
 function isEqual(given: string, expected: string | undefined): boolean {
-  const digest = (text: string): Buffer => hash('sha256', text, 'buffer')
-  return expected !== undefined && timingSafeEqual(digest(given), digest(expected))
+  return expected !== undefined && isSameSecret(given, expected)
 }

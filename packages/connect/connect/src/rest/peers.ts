@@ -1,12 +1,13 @@
 import type { IncomingHttpHeaders } from 'node:http'
 import { Assertions, exchange, HttpError } from '@samsa/http'
 import type { HttpLimits, Identity, Reply } from '@samsa/http'
+import { isSameSecret } from '@samsa/http/signatures'
 import type { Network } from '@samsa/ports'
 import { messageOf } from '@samsa/stdx'
 import type { Properties } from '../api/settings.ts'
 import type { Services } from '../worker/services.ts'
 import { tlsNetwork } from './listeners.ts'
-import { isSignature, sessionSigner, sign } from './session-signer.ts'
+import { sessionSigner, sign } from './session-signer.ts'
 
 const SIGNATURE = 'x-connect-authorization'
 const ALGORITHM = 'x-connect-request-signature-algorithm'
@@ -116,7 +117,7 @@ export class Peers {
       )
     if (key === undefined)
       throw new HttpError(503, 'This worker has not read a session key from the config topic yet')
-    if (!isSignature(signature, sign(algorithm, key, body)))
+    if (!isSameSecret(Buffer.from(signature, 'base64'), sign(algorithm, key, body)))
       throw new HttpError(403, 'Internal request contained invalid signature.')
   }
 }

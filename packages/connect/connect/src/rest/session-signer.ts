@@ -1,7 +1,7 @@
-import { createHmac, timingSafeEqual } from 'node:crypto'
-import { ASSERTION_MS } from '@samsa/http'
+import { createHmac } from 'node:crypto'
 import type { Signer } from '@samsa/http'
 import { HttpError } from '@samsa/http'
+import { sharedKey, SIGNATURE_MS } from '@samsa/http/signatures'
 import type { Services } from '../worker/services.ts'
 
 const KEY_WAIT_MS = 10_000
@@ -11,14 +11,13 @@ const KEY_WAIT_MS = 10_000
  */
 export function sessionSigner({ stores, changes, world }: Services): Signer {
   // The prefix keeps these signatures apart from those of KIP-507, which cover JSON.
-  const signWith = (key: Buffer, claims: string): Buffer =>
-    sign('HmacSHA256', key, `assertion ${claims}`)
+  const keyOf = (secret: Buffer) => sharedKey(secret, 'assertion')
   const isValid = (claims: string, proof: string): boolean => {
     const { sessionKey, previousSessionKey } = stores.configs
-    const isJustRenewed = world.clock.nowMs() - (sessionKey?.createdAtMs ?? 0) < ASSERTION_MS
+    const isJustRenewed = world.clock.nowMs() - (sessionKey?.createdAtMs ?? 0) < SIGNATURE_MS
     const sessions = isJustRenewed ? [sessionKey, previousSessionKey] : [sessionKey]
     return sessions.some(
-      (session) => session !== undefined && isSignature(proof, signWith(session.key, claims)),
+      (session) => session !== undefined && keyOf(session.key).verify(claims, proof),
     )
   }
   return {
@@ -30,7 +29,7 @@ export function sessionSigner({ stores, changes, world }: Services): Signer {
           503,
           'The request cannot be forwarded without a session key. Set connect.protocol=sessioned on all workers',
         )
-      return signWith(key, claims).toString('base64url')
+      return keyOf(key).sign(claims)
     },
     async verify(claims, proof) {
       if (isValid(claims, proof)) return true
@@ -40,11 +39,7 @@ export function sessionSigner({ stores, changes, world }: Services): Signer {
   }
 }
 
+/** Apache's signature of a request between workers (KIP-507). */
 export function sign(algorithm: string, key: Buffer, text: string): Buffer {
   return createHmac(algorithm.replace('Hmac', ''), key).update(text).digest()
-}
-
-export function isSignature(base64: string, expected: Buffer): boolean {
-  const given = Buffer.from(base64, 'base64')
-  return given.length === expected.length && timingSafeEqual(given, expected)
 }

@@ -1,9 +1,9 @@
 // Requests between servers. Each server announces a public key in the command topic and signs with
 // it, so that no secret and no user's credential goes to an address that a group has reported.
-import { createPrivateKey, createPublicKey, sign, verify } from 'node:crypto'
-import type { KeyObject } from 'node:crypto'
 import { exchange, rejectWith } from '@samsa/http'
-import { addressText, unlessThrown } from '@samsa/stdx'
+import { checkCall, privateKey, publicKey, signCall } from '@samsa/http/signatures'
+import type { SigningKey } from '@samsa/http/signatures'
+import { addressText } from '@samsa/stdx'
 import type { CommandLog } from '../commands/command-log.ts'
 import type { Environment } from '../context.ts'
 import type { QueryStatus } from './running-query.ts'
@@ -17,18 +17,14 @@ export interface PeerCalls {
   statuses: { request: { applicationIds: string[] }; response: (QueryStatus | null)[] }
 }
 
-/** Also how far the clocks of two servers may differ. */
-const VALID_MS = 60_000
 const TIMEOUT_MS = 3000
-/** PKCS #8 for the 32 bytes of an Ed25519 key (RFC 8410). */
-const KEY_PREFIX = Buffer.from('302e020100300506032b657004220420', 'hex')
 
 export class Peers {
   /** This server's address, as `host:port`. */
   readonly own: string
   readonly #environment: Environment
   readonly #commands: CommandLog
-  #key: Promise<KeyObject> | undefined
+  #key: Promise<SigningKey> | undefined
 
   constructor(environment: Environment, commands: CommandLog) {
     this.own = addressText(environment.host.address)
@@ -43,8 +39,9 @@ export class Peers {
   ): Promise<PeerCalls[Name]['response']> {
     const { host, world, serverId } = this.#environment
     const key = await (this.#key ??= this.#announce())
-    const [path, body, nowMs] = [`/peer/${name}`, JSON.stringify(request), world.clock.nowMs()]
-    const signature = sign(null, signedBytes(address, path, nowMs, body), key).toString('base64url')
+    const path = `/peer/${name}`
+    const body = JSON.stringify(request)
+    const signature = signCall(key, { target: [address, path], body }, world.clock.nowMs())
     const [, hostName = '', port] = /^\[?(.*?)\]?:(\d+)$/.exec(address) ?? []
     const reply = await exchange(
       host.network,
@@ -54,7 +51,7 @@ export class Peers {
         method: 'POST',
         path,
         body,
-        headers: { [PEER_HEADER]: `${serverId} ${nowMs} ${signature}` },
+        headers: { [PEER_HEADER]: `${serverId} ${signature}` },
         timeoutMs: TIMEOUT_MS,
       },
     )
@@ -64,44 +61,29 @@ export class Peers {
 
   /** Rejects with an HttpError unless a server of this service has sent the request to this one. */
   async authenticate(header: string, path: string, body: string): Promise<void> {
-    const [serverId = '', time, signature = ''] = header.split(' ')
-    const isSigned = (): boolean => {
-      const der = Buffer.from(this.#commands.state.publicKeys.get(serverId) ?? '', 'base64')
-      const key = { key: der, format: 'der', type: 'spki' } as const
-      const bytes = signedBytes(this.own, path, Number(time), body)
-      return (
-        unlessThrown(() => verify(null, bytes, key, Buffer.from(signature, 'base64url'))) ?? false
-      )
+    const [serverId = '', ...signature] = header.split(' ')
+    const nowMs = this.#environment.world.clock.nowMs()
+    const check = () => {
+      const key = publicKey(this.#commands.state.publicKeys.get(serverId) ?? '')
+      return checkCall(key, { target: [this.own, path], body }, signature.join(' '), nowMs)
     }
-    const isRecent = Math.abs(this.#environment.world.clock.nowMs() - Number(time)) <= VALID_MS
-    if (isRecent && isSigned()) return
+    const verdict = check()
+    if (verdict === 'valid') return
     // The sender may have announced its key a moment ago.
-    if (isRecent) await this.#commands.catchUp()
-    if (!isRecent || !isSigned())
+    if (verdict === 'forged') await this.#commands.catchUp()
+    if (check() !== 'valid')
       rejectWith(403, 'Only the servers of this service may send this, if their clocks agree')
   }
 
-  async #announce(): Promise<KeyObject> {
+  async #announce(): Promise<SigningKey> {
     const { world, serverId } = this.#environment
-    const der = Buffer.concat([KEY_PREFIX, world.random.bytes(32)])
-    const key = createPrivateKey({ key: der, format: 'der', type: 'pkcs8' })
-    const publicKey = createPublicKey(key).export({ format: 'der', type: 'spki' })
+    const key = privateKey(world.random.bytes(32))
     try {
-      await this.#commands.announce({
-        version: 1,
-        serverId,
-        publicKey: publicKey.toString('base64'),
-      })
+      await this.#commands.announce({ version: 1, serverId, publicKey: key.announced })
       return key
     } catch (error) {
       this.#key = undefined
       throw error
     }
   }
-}
-
-function signedBytes(
-  ...parts: [address: string, path: string, atMs: number, body: string]
-): Buffer {
-  return Buffer.from(JSON.stringify(parts))
 }

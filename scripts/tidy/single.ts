@@ -54,7 +54,20 @@ const SCALARS: readonly Single[] = [
 ]
 
 /** Reading and writing JSON. */
-const JSON_TEXT: readonly Single[] = []
+const JSON_TEXT: readonly Single[] = [
+  {
+    sign: /\.rawJSON\(|\bcontext\??\.source\b|\bvalue(: unknown)?, \{ source\b/,
+    example: 'JSON.parse(text, (_key, value, { source }) => source ?? value)',
+    use: 'parseJson, reviveNumbers or rawJson of @samsa/values',
+    home: 'foundation/values/src/json/lossless-json.ts',
+  },
+  {
+    sign: /(=|case) 0x7d\b|\btrue\|false\|null\/|\bclass Json(Cursor|Lexer|Parser|Scanner|Tokenizer)\b/,
+    example: 'const CLOSE_BRACE = 0x7d',
+    use: 'JsonScanner, parseJsonNode or JsonOutput of @samsa/values/json',
+    home: 'foundation/values/src/json',
+  },
+]
 
 /** The types of schemas. */
 const TYPES: readonly Single[] = []

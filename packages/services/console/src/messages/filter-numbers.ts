@@ -1,7 +1,7 @@
 // CEL has no decimals, and no arithmetic on numbers of different types. A filter has both, since
 // nobody who reads `"total": 250` knows its type.
 import type { ASTNode, Environment } from '@marcbachmann/cel-js'
-import { parseJson } from '@samsa/values'
+import { parseJson, reviveNumbers } from '@samsa/values'
 import { Decimal } from '@samsa/values/decimal'
 import type { FieldKind } from './field-types.ts'
 import type { Content } from './formats.ts'
@@ -101,9 +101,8 @@ function forFilter(kind: FieldKind, value: unknown): unknown {
 }
 
 function parseExactly(text: string): unknown {
-  return JSON.parse(text, (_key, value: unknown, context?: { source?: string }) => {
-    const source = context?.source ?? ''
-    if (typeof value !== 'number' || source.length < 16) return value
+  return reviveNumbers(text, (source, value) => {
+    if (source.length < 16) return value
     if (/^-?\d+$/.test(source)) return parseJson(source)
     return isRounded(source) ? toDecimal(source) : value
   })

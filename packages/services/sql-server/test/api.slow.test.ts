@@ -205,6 +205,29 @@ test('joins find the rows that another partitioner has placed', async () => {
     await becomes(async () => (await sql.rows(`SELECT * FROM ${name};`)).length, 12)
 })
 
+test("joins and lookups find keys that have Connect's schema", async () => {
+  const ids = Array.from({ length: 12 }, (_, id) => id)
+  for (const name of ['owners', 'pets', 'visits']) {
+    const [kind, key] = name === 'visits' ? ['STREAM', 'KEY'] : ['TABLE', 'PRIMARY KEY']
+    await create(kind, name, `id INT ${key}, n INT`, ", KEY_FORMAT='JSON'")
+    const schema = { type: 'struct', name: `${name}.Key`, fields: [{ field: 'id', type: 'int32' }] }
+    await kafka.produce(
+      name,
+      ids.map((id) => ({ key: JSON.stringify({ schema, payload: { id } }), value: `{"n":${id}}` })),
+    )
+  }
+  await sql.run(
+    `CREATE TABLE kept AS SELECT o.id, p.n FROM owners o JOIN pets p ON o.id = p.id;
+     CREATE STREAM seen AS SELECT v.n, p.n FROM visits v JOIN pets p ON v.n = p.id;
+     CREATE SOURCE TABLE stored (id INT PRIMARY KEY, n INT) WITH (KAFKA_TOPIC='pets', FORMAT='JSON');`,
+    EARLIEST,
+  )
+  for (const name of ['kept', 'stored', 'seen'])
+    await becomes(async () => [name, (await sql.rows(`SELECT * FROM ${name};`)).length], [name, 12])
+  for (const id of ids)
+    assert.deepEqual(await sql.rows(`SELECT n FROM stored WHERE id = ${id};`), [[id]])
+})
+
 test('a join that is older than its records finds them, also after it was replaced', async () => {
   await create('TABLE', 'ports', 'id STRING PRIMARY KEY, city STRING')
   await create('TABLE', 'ships', 'id STRING PRIMARY KEY, port STRING')

@@ -264,6 +264,20 @@ describe('the SQL server', { concurrency: true }, () => {
     assert.deepEqual(await sql.rows('SELECT * FROM dotted;'), [['********']])
   })
 
+  test('a mask holds for the fields that no column names', async () => {
+    const masks = { 'mask.a.topics': 'wrapped', 'mask.a.fields': 'payload,value' }
+    await using sql = await startServer(kafka, { 'service.id': 'wrapped', ...masks })
+    await sql.run(stream('wrapped', 'n INT, m MAP<STRING, INT>', 'JSON'))
+    await kafka.produce('wrapped', [
+      { key: 'k', value: '{"schema":null,"payload":{"n":4711}}' },
+      { key: 'k', value: '{"n":1,"m":[{"key":"pin","value":4711}]}' },
+    ])
+    assert.deepEqual(await sql.rows('SELECT n, m FROM wrapped;'), [
+      [null, null],
+      [1, null],
+    ])
+  })
+
   test('queries end when their user loses a right, and need the rights of their author', async () => {
     const granted = new Set(['ada Read rights', 'ada Write OUT'])
     const decide = (user: string, operation: string, name: string): boolean =>

@@ -19,8 +19,14 @@ export interface PlanningContext {
   readonly properties: Readonly<Record<string, string>>
   /** Resolves to undefined if the topic does not exist. */
   readonly describeTopic: (name: string) => Promise<TopicDescription | undefined>
-  /** Finds the hash that has placed the keys of a topic. Without it, that is taken to be Java's. */
-  readonly findPlacement?: (topic: string) => Promise<Placement>
+  /**
+   * Finds the hash that has placed the keys of a topic. Without it, that is taken to be Java's. It is
+   * `unknown` if `isRespelled` holds for a key.
+   */
+  readonly findPlacement?: (
+    topic: string,
+    isRespelled: (key: Buffer) => boolean,
+  ) => Promise<Placement>
   /** Is awaited between long steps, so that a server can serve its other clients. */
   readonly pause?: () => Promise<void>
   readonly registry?: SchemaRegistryClient | undefined

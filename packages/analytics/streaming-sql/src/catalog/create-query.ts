@@ -1,5 +1,7 @@
 // CREATE ... AS SELECT and INSERT INTO ... SELECT.
+import { unlessThrown } from '@samsa/stdx'
 import type { Format, RecordPart } from '../formats/format.ts'
+import { rowSerde } from '../formats/row-serde.ts'
 import { inferColumns } from '../formats/schemas.ts'
 import { planQuery, sourceNames } from '../plan/plan-query.ts'
 import type { PlannedQuery } from '../plan/plan-query.ts'
@@ -42,13 +44,32 @@ export async function findPlacements(
   const found = new Map<string, Placement>()
   const usesKeys = listSteps(step).some(({ kind }) => kind === 'join' || kind === 'aggregate')
   if (findPlacement === undefined || !usesKeys) return found
-  for (const { topic, keys, window } of sources) {
+  const movesKeys = listSteps(step).some(({ kind }) => kind === 'repartition')
+  for (const source of sources) {
+    const { topic, keys, window } = source
     if (keys.length === 0 || window !== undefined) continue
-    const placement = await findPlacement(topic)
+    const placement = await findPlacement(topic, respellingCheck(source, movesKeys))
     const isSink = catalog.queries.values().some(({ plan }) => plan.sink?.topic === topic)
     found.set(topic, placement === 'assumed' && isSink ? 'default' : placement)
   }
   return found
+}
+
+/**
+ * Its function tells whether a key has other bytes than SQL gives it, and so another partition: it
+ * has Connect's schema, or a time in ISO 8601. Case and white space count only if the query places
+ * keys itself, since the producers of two topics mostly agree in them.
+ */
+function respellingCheck({ topic, keyFormat, keys }: Source, movesKeys: boolean) {
+  if (keyFormat.name !== 'JSON' && keyFormat.name !== 'DELIMITED') return () => false
+  const serde = rowSerde(keyFormat, keys, { part: 'key' })
+  const context = { topic, isKey: true, headers: [] }
+  const spell = (key: Buffer): string =>
+    movesKeys ? String(key) : String(key).toUpperCase().replace(/\s/g, '')
+  return (key: Buffer): boolean => {
+    const own = unlessThrown(() => serde.serialize(serde.deserialize(key, context), context))
+    return own !== undefined && spell(own) !== spell(key)
+  }
 }
 
 /** The state of a running query is placed by these, whatever its topics have got since. */

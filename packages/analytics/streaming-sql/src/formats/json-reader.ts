@@ -1,33 +1,47 @@
 // Reads JSON as values of a type, in one pass over its bytes.
 import { fail, InvalidValueError, within } from '@samsa/schema/values'
+import { parseJson } from '@samsa/values'
 import { CLOSE_BRACE, CLOSE_BRACKET, JsonScanner, MemberNames } from '@samsa/values/json'
 import type { JsonDialect } from '@samsa/values/json'
+import { decimalReader, logicalTypeOf } from '@samsa/values/types'
+import type { DataType } from '@samsa/values/types'
 import type { Field, SqlType } from '../types/sql-type.ts'
 import type { Long, Value } from '../types/value.ts'
-import { parseDouble, scalarParser, wholeNumberCheck } from './scalars.ts'
+import { itemsOf } from './registry/column-types.ts'
+import { columnReader } from './registry/column-values.ts'
+import { isTime, parseDouble, scalarParser, wholeNumberCheck } from './scalars.ts'
 
 type Read = (json: JsonScanner) => Value
+/** Reads `bytes[start, end)`, and throws an InvalidValueError. */
+export type ReadRange = (bytes: Buffer, start: number, end: number) => Value
 
-const DIALECT: JsonDialect = { toError: ({ message }) => new InvalidValueError(message) }
+/** The years 1980 and 2100 in microseconds. As milliseconds they are beyond the year 11,000. */
+const MIN_MICROS = 1000 * Date.UTC(1980)
+const MAX_MICROS = 1000 * Date.UTC(2100)
+/** That of PostgreSQL's `numeric`. A few bytes must not become a huge text. */
+const MAX_SCALE = 16_383
+const NUMBER_KINDS = ['INTEGER', 'BIGINT', 'DOUBLE', 'DECIMAL']
+
+export const DIALECT: JsonDialect = { toError: ({ message }) => new InvalidValueError(message) }
 
 export interface JsonReadOptions {
   /** Of a STRUCT: the fields that are needed. The others are checked, and may be left NULL. */
   readonly used?: ReadonlySet<string> | undefined
   /** A name that is no field is an error. */
   readonly rejectsUnknown?: boolean
+  /** A TIMESTAMP that seems to count microseconds is an error, unless a schema gives its unit. */
+  readonly rejectsMicros?: boolean
   /** Replaces the parser of a type for values that are strings. */
   readonly textParser?: (type: SqlType) => ((text: string) => Value) | undefined
 }
 
-/** Returns a function that reads `bytes[start, end)`, and throws an InvalidValueError. */
+/** `stored` is the writer's schema. It tells the units of times and the scales of decimals. */
 export function jsonReader(
   type: SqlType,
   options: JsonReadOptions = {},
-): (bytes: Buffer, start: number, end: number) => Value {
-  const read =
-    type.kind === 'STRUCT'
-      ? structReader(type.fields, options, (name) => options.used?.has(name) ?? true)
-      : reader(type, options, true)
+  stored?: DataType,
+): ReadRange {
+  const read = valueReader(type, options, stored)
   return (bytes, start, end) => {
     const json = new JsonScanner(bytes, DIALECT, start, end)
     const value = read(json)
@@ -36,7 +50,58 @@ export function jsonReader(
   }
 }
 
-function reader(type: SqlType, options: JsonReadOptions, isUsed: boolean): Read {
+/** As `jsonReader`, for the next value of a scanner. */
+export function valueReader(type: SqlType, options: JsonReadOptions, stored?: DataType): Read {
+  return type.kind === 'STRUCT'
+    ? structReader(type.fields, options, (name) => options.used?.has(name) ?? true, stored)
+    : reader(type, options, true, stored)
+}
+
+function reader(type: SqlType, options: JsonReadOptions, isUsed: boolean, stored?: DataType): Read {
+  const read = plainReader(type, options, isUsed, stored)
+  if (stored === undefined) return read
+  const logical = logicalTypeOf(stored)
+  // A `format` of JSON Schema says no more than the string itself.
+  const isNamedTime = logical !== undefined && 'unit' in logical && stored.logical === undefined
+  if (isNamedTime && isTime(type)) {
+    const convert = columnReader(stored, type)
+    return (json) => convert(readPlain(json))
+  }
+  const isNumber = NUMBER_KINDS.includes(type.kind)
+  if (logical?.kind === 'decimal' && (isNumber || type.kind === 'STRING'))
+    return storedDecimalReader(type, stored, read)
+  if (stored.type !== 'bytes' || !isNumber) return read
+  // Base64 can look like digits.
+  return (json) =>
+    json.kind() === 'STRING' ? fail('the schema has bytes here: declare BYTES') : read(json)
+}
+
+function storedDecimalReader(type: SqlType, stored: DataType, readNumber: Read): Read {
+  const toDecimal = decimalReader(stored)
+  const parse = scalarParser(type)
+  return (json) => {
+    const kind = json.kind()
+    if (kind !== 'STRING' && kind !== 'OBJECT') return readNumber(json)
+    const value = toDecimal(readPlain(json))
+    if (Math.abs(value.scale) > MAX_SCALE) fail('the decimal is too long')
+    return parse(value.toString())
+  }
+}
+
+/** Returns what `parseJson` would. */
+function readPlain(json: JsonScanner): unknown {
+  if (json.kind() === 'STRING') return json.string()
+  const short = json.shortNumber()
+  if (!Number.isNaN(short)) return short
+  return parseJson(json.compactText())
+}
+
+function plainReader(
+  type: SqlType,
+  options: JsonReadOptions,
+  isUsed: boolean,
+  stored?: DataType,
+): Read {
   switch (type.kind) {
     case 'STRING':
       return isUsed ? readString : skip
@@ -45,19 +110,32 @@ function reader(type: SqlType, options: JsonReadOptions, isUsed: boolean): Read 
     case 'DOUBLE':
       return readDouble
     case 'ARRAY':
-      return arrayReader(reader(type.item, options, isUsed))
+      return arrayReader(reader(type.item, options, isUsed, stored && itemsOf(stored)))
     case 'MAP':
-      return mapReader(textParser(type.key, options), reader(type.value, options, isUsed))
+      return mapReader(type, options, isUsed, stored)
     case 'STRUCT':
-      return structReader(type.fields, options, () => isUsed)
+      return structReader(type.fields, options, () => isUsed, stored)
     case 'BYTES':
+      return bytesReader(textParser(type, options))
     case 'DECIMAL':
       return scalarReader(type, options)
     case 'NULL':
       return (json) => readNull(json, 'null')
-    default:
-      return wholeNumberReader(wholeNumberCheck(type), scalarReader(type, options))
+    default: {
+      const read = wholeNumberReader(wholeNumberCheck(type), scalarReader(type, options))
+      const isChecked = type.kind === 'TIMESTAMP' && options.rejectsMicros === true
+      return isChecked ? (json) => rejectMicros(read(json)) : read
+    }
   }
+}
+
+function rejectMicros(ms: Value): Value {
+  const isMicros = typeof ms === 'number' && ms >= MIN_MICROS && ms < MAX_MICROS
+  return isMicros
+    ? fail(
+        'the TIMESTAMP seems to count microseconds: declare a BIGINT, and use FROM_UNIXTIME(n / 1000)',
+      )
+    : ms
 }
 
 function textParser(type: SqlType, options: JsonReadOptions): (text: string) => Value {
@@ -124,12 +202,27 @@ function wholeNumberReader(check: (value: Long) => Long, readOther: Read): Read 
 
 function scalarReader(type: SqlType, options: JsonReadOptions): Read {
   const parseString = textParser(type, options)
-  const parseNumber = type.kind === 'BYTES' ? undefined : scalarParser(type)
+  const parseNumber = scalarParser(type)
   return (json) => {
     const kind = json.kind()
     if (kind === 'STRING') return parseString(json.string())
-    if (parseNumber === undefined) return readNull(json, 'bytes in base64')
     return kind === 'NUMBER' ? parseNumber(json.numberText()) : readNull(json, 'a number')
+  }
+}
+
+/** Also takes the objects that `JSON.stringify` makes of a Buffer and of a Uint8Array. */
+function bytesReader(parseString: (text: string) => Value): Read {
+  const isByte = ([name, item]: [string, unknown], index: number): boolean =>
+    name === String(index) && typeof item === 'number' && item === (item & 0xff)
+  return (json) => {
+    if (json.kind() === 'STRING') return parseString(json.string())
+    if (json.kind() !== 'OBJECT') return readNull(json, 'bytes in base64')
+    const object = readPlain(json) as { type?: unknown; data?: unknown }
+    const items: object =
+      object.type === 'Buffer' && Array.isArray(object.data) ? object.data : object
+    return Object.entries(items).every(isByte)
+      ? Buffer.from(Object.values(items))
+      : fail('expected bytes in base64, not an object')
   }
 }
 
@@ -147,17 +240,53 @@ function arrayReader(readItem: Read): Read {
   }
 }
 
-function mapReader(parseKey: (text: string) => Value, readValue: Read): Read {
+type MapType = SqlType & { kind: 'MAP' }
+
+function mapReader(
+  type: MapType,
+  options: JsonReadOptions,
+  isUsed: boolean,
+  stored?: DataType,
+): Read {
+  const map = stored?.type === 'map' ? stored : undefined
+  const parseKey = textParser(type.key, options)
+  const readValue = reader(type.value, options, isUsed, map?.values)
+  const readEntries = arrayReader(
+    entryReader(reader(type.key, options, true, map?.keys), readValue),
+  )
+  const fieldReads = new Map(
+    fieldsOf(stored).map(({ name, schema }) => [name, reader(type.value, options, isUsed, schema)]),
+  )
   return (json) => {
+    if (json.kind() === 'ARRAY') return new Map(readEntries(json) as [Value, Value][])
     if (json.kind() !== 'OBJECT') return readNull(json, 'an object')
     const entries = new Map<Value, Value>()
     for (let more = json.open(CLOSE_BRACE); more; more = json.next(CLOSE_BRACE)) {
-      const key = parseKey(json.name())
-      entries.set(key, readValue(json))
+      const name = json.name()
+      entries.set(parseKey(name), (fieldReads.get(name) ?? readValue)(json))
     }
     return entries
   }
 }
+
+/** The serializers and Connect's JSON write `[key, value]`, and its JSON Schema has an object. */
+function entryReader(readKey: Read, readValue: Read): Read {
+  const reject = (): never => fail('expected an entry of a map, with a key and a value')
+  return (json) => {
+    const isPair = json.kind() === 'ARRAY'
+    if (!isPair && json.kind() !== 'OBJECT') reject()
+    const close = isPair ? CLOSE_BRACKET : CLOSE_BRACE
+    const entry: Value[] = [null, null]
+    let count = 0
+    for (let more = json.open(close); more; more = json.next(close), count++) {
+      const index = isPair ? count : ['key', 'value'].indexOf(json.name())
+      entry[index] = ([readKey, readValue][index] ?? reject)(json)
+    }
+    return count === 2 && entry[0] !== null ? entry : reject()
+  }
+}
+
+const fieldsOf = (stored: DataType | undefined) => (stored?.type === 'struct' ? stored.fields : [])
 
 interface Member {
   readonly name: string
@@ -165,6 +294,8 @@ interface Member {
   readonly exact: number
   /** The index of another field that has this name in upper case, or -1. */
   readonly folded: number
+  readonly readExact: Read | undefined
+  readonly readFolded: Read | undefined
 }
 
 /**
@@ -175,7 +306,9 @@ function structReader(
   fields: readonly Field[],
   options: JsonReadOptions,
   isUsed: (name: string) => boolean,
+  stored?: DataType,
 ): Read {
+  const schemas = new Map(fieldsOf(stored).map(({ name, schema }) => [name, schema]))
   const reads = fields.map(({ name, type }) => reader(type, options, isUsed(name)))
   const nulls: Value[] = fields.map(() => null)
   const indexes = new Map(fields.map(({ name }, index) => [name, index]))
@@ -189,20 +322,28 @@ function structReader(
     const upperCase = indexes.get(name.toUpperCase()) ?? -1
     if (options.rejectsUnknown === true && Math.max(exact, upperCase) < 0)
       fail(`${name} is none of ${[...indexes.keys()].join(', ')}`)
-    return { name, exact, folded: upperCase === exact ? -1 : upperCase }
+    const folded = upperCase === exact ? -1 : upperCase
+    const schema = schemas.get(name)
+    const [readExact, readFolded] = [exact, folded].map((index) => {
+      const field = fields[index]
+      return field && schema
+        ? reader(field.type, options, isUsed(field.name), schema)
+        : reads[index]
+    })
+    return { name, exact, folded, readExact, readFolded }
   }
 
   function readMember(json: JsonScanner, member: Member, row: Value[]): void {
-    const { exact, folded } = member
+    const { exact, folded, readExact, readFolded } = member
     const start = json.at
     try {
-      if (exact >= 0) {
-        row[exact] = reads[exact]!(json)
+      if (readExact !== undefined) {
+        row[exact] = readExact(json)
         exactIn[exact] = objects
       }
-      if (folded >= 0 && exactIn[folded] !== objects) {
+      if (readFolded !== undefined && exactIn[folded] !== objects) {
         json.at = start
-        row[folded] = reads[folded]!(json)
+        row[folded] = readFolded(json)
       } else if (exact < 0) json.skip()
     } catch (error) {
       throw within(error, member.name)

@@ -8,8 +8,7 @@ import { printIsoTime, printIsoTimestamp } from '../types/time-text.ts'
 import type { Value } from '../types/value.ts'
 import { jsonReader } from './json-reader.ts'
 import { jsonWriter } from './json-writer.ts'
-
-const isTime = ({ kind }: SqlType): boolean => ['DATE', 'TIME', 'TIMESTAMP'].includes(kind)
+import { isTime } from './scalars.ts'
 
 function timePrinter(type: SqlType): ((value: Value) => string) | undefined {
   if (type.kind !== 'TIME') return isTime(type) ? textPrinter(type) : undefined

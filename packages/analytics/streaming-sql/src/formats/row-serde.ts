@@ -7,6 +7,8 @@ import type { Row, Value } from '../types/value.ts'
 import { delimitedSerde } from './delimited.ts'
 import type { Format, RecordPart } from './format.ts'
 import { jsonReader } from './json-reader.ts'
+import type { ReadRange } from './json-reader.ts'
+import { jsonRecordReader } from './json-records.ts'
 import { jsonWriter } from './json-writer.ts'
 import { kafkaSerde } from './kafka.ts'
 import { bareProtobufSerde, registrySerde } from './registry/registry-serde.ts'
@@ -18,6 +20,8 @@ export interface RowSerdeOptions {
   readonly registry?: SchemaRegistryClient | undefined
   /** The columns that are read. The others must be valid too, but may be left NULL. */
   readonly used?: ReadonlySet<string> | undefined
+  /** Only the query itself has written the bytes. */
+  readonly isInternal?: boolean
 }
 
 const NO_COLUMNS: Serde<Row> = { serialize: () => Buffer.alloc(0), deserialize: () => [] }
@@ -36,7 +40,12 @@ export function rowSerde(
   if (format.name === 'KAFKA') return kafkaSerde(columns[0]!.type)
   const type = recordType(format, columns)
   const used = format.isUnwrapped ? undefined : options.used
-  if (format.name === 'JSON') return jsonSerde(format, type, used)
+  if (format.name === 'JSON') {
+    const unwrapped = format.isUnwrapped ? columns[0] : undefined
+    const read =
+      options.isInternal === true ? jsonReader(type) : jsonRecordReader(type, unwrapped, used)
+    return jsonSerde(format, type, read)
+  }
   const serde = schemaSerde(format, type, options.registry, used)
   return {
     ...(serde as Serde<Row>),
@@ -68,13 +77,10 @@ function schemaSerde(
   throw new SqlError(`The format ${format.name} needs a schema registry, and none is configured.`)
 }
 
-function jsonSerde(format: Format, type: SqlType, used?: ReadonlySet<string>): Serde<Row> {
-  const read = jsonReader(type, { used })
+function jsonSerde(format: Format, type: SqlType, read: ReadRange): Serde<Row> {
   const write = jsonWriter(type)
   const deserializeRange = (bytes: Buffer, start: number, end: number): Row =>
-    start < end && bytes[start] === 0
-      ? fail('the record starts with a schema id, so its format is JSON_SR, AVRO or PROTOBUF')
-      : toRow(format, read(bytes, start, end))
+    toRow(format, read(bytes, start, end))
   return {
     serialize: (row) => write(toValue(format, row)),
     serializeInto: (row, memory) => write(toValue(format, row), memory),

@@ -1,8 +1,10 @@
 // Numbers and bytes from text, for the formats that are text. A value that would change is an
 // error. Errors never show the value, since those who read them may not be allowed to see it.
 import { fail } from '@samsa/schema/values'
+import { unlessThrown } from '@samsa/stdx'
 import { Decimal } from '@samsa/values/decimal'
 import { DAY_MS } from '@samsa/values/time'
+import { readTime } from '@samsa/values/types'
 import { printType } from '../types/sql-type.ts'
 import type { SqlType } from '../types/sql-type.ts'
 import { DECIMAL_LIMIT, printDouble } from '../types/text.ts'
@@ -29,7 +31,9 @@ export function wholeNumberCheck(type: SqlType): (value: Long) => Long {
 }
 
 export function toExactLong(value: bigint): Long {
-  return BigInt.asIntN(64, value) === value ? toLong(value) : fail('the number exceeds 64 bits')
+  return BigInt.asIntN(64, value) === value
+    ? toLong(value)
+    : fail('the number exceeds 64 bits: declare a DECIMAL')
 }
 
 function parseLong(text: string): Long {
@@ -40,7 +44,12 @@ function parseLong(text: string): Long {
 }
 
 function parseDecimal(text: string): Decimal {
-  return Decimal.tryParse(text, DECIMAL_LIMIT) ?? fail('expected a number')
+  return (
+    Decimal.tryParse(text, DECIMAL_LIMIT) ??
+    fail(
+      'expected a number: declare a STRING, or for base64 from Connect set its decimal.format=NUMERIC',
+    )
+  )
 }
 
 /** Returns a function that gives a decimal the scale of the type. It never rounds. */
@@ -72,7 +81,20 @@ function parseBoolean(text: string): boolean {
   return word === 'true' || (word === 'false' ? false : fail('expected true or false'))
 }
 
-/** Returns the parser of a type that is no container. Dates and times are whole numbers. */
+export const isTime = ({ kind }: SqlType): boolean => ['DATE', 'TIME', 'TIMESTAMP'].includes(kind)
+
+/** Digits below a millisecond are cut off, and a time without an offset is in UTC. */
+function parseTime({ kind }: SqlType, text: string): Long {
+  if (DOUBLE_TEXT.test(text)) return parseLong(text)
+  const time = { kind: kind === 'TIME' ? 'time' : 'timestamp', unit: 'nanos' } as const
+  const ms =
+    unlessThrown(() => Number(readTime(time, text, 'millis'))) ??
+    fail(`expected a ${kind} in ISO 8601 or a number: declare a STRING, and use PARSE_${kind}`)
+  if (kind !== 'DATE') return ms
+  return ms % DAY_MS === 0 ? ms / DAY_MS : fail('the date has a time of day: declare a TIMESTAMP')
+}
+
+/** Returns the parser of a type that is no container. A time is a whole number or ISO 8601. */
 export function scalarParser(type: SqlType): (text: string) => Value {
   switch (type.kind) {
     case 'STRING':
@@ -89,6 +111,7 @@ export function scalarParser(type: SqlType): (text: string) => Value {
     }
     default: {
       const check = wholeNumberCheck(type)
+      if (isTime(type)) return (text) => check(parseTime(type, text))
       return (text) => check(parseLong(text))
     }
   }

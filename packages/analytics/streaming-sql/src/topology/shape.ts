@@ -125,7 +125,7 @@ function aggregateShape(step: AggregateStep, input: Shape, functions: Functions)
 export function keyRowSerde({ keyTypes, layout }: Shape): Serde<Row> {
   if (layout === undefined) return internalSerde(keyTypes)
   const columns = keyTypes.map((type, index) => ({ name: layout.names[index] ?? '', type }))
-  return rowSerde(layout.format, columns, { part: 'key' })
+  return rowSerde(layout.format, columns, { part: 'key', isInternal: true })
 }
 
 /** Returns a function that gives the partition of a key, unless Java's hash does that. */

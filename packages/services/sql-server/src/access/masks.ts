@@ -4,8 +4,10 @@ import type { RecordHeader } from '@samsa/client'
 import { rejectWith } from '@samsa/http'
 import { actionFor, HIDDEN, maskHeaders, originTopics, substitute } from '@samsa/masks'
 import type { MaskRule, TopicMasks } from '@samsa/masks'
+import { unlessThrown } from '@samsa/stdx'
 import type { Field, RecordPart, Row, Source, SqlType, Value } from '@samsa/streaming-sql'
 import type { Serde } from '@samsa/streams'
+import { isConnectEnvelope } from '@samsa/values/types'
 
 type Rules = readonly MaskRule[]
 
@@ -62,7 +64,7 @@ export class SourceMasks {
         if (rules.length === 0) return serde.deserialize(bytes, context)
         if (hasHeaderColumns(source)) throw new Error('Its headers are masked')
         try {
-          return maskRow(rules, source, part, serde.deserialize(bytes, context))
+          return maskRow(rules, source, part, serde.deserialize(bytes, context), bytes)
         } catch {
           throw new Error('The reason is hidden, because it could quote masked data')
         }
@@ -100,15 +102,22 @@ function hasHeaderColumns({ values }: Source): boolean {
 }
 
 /** A masked STRING shows a substitute, and a masked value of any other type is NULL. */
-function maskRow(rules: Rules, source: Source, part: RecordPart, row: Row): Row {
+function maskRow(rules: Rules, source: Source, part: RecordPart, row: Row, bytes: Buffer): Row {
   const [format, columns] =
     part === 'key' ? [source.keyFormat, source.keys] : [source.valueFormat, source.values]
   const hasNames = FORMATS_WITH_NAMES.has(format.name) && !format.isUnwrapped
   const isPlainKey = part === 'key' && columns.length === 1 && format.name !== 'PROTOBUF_NOSR'
   const isHidden = actionFor(rules, `$${part}`) !== undefined || !(hasNames || isPlainKey)
-  if (isHidden) return columns.map(({ type }) => (type.kind === 'STRING' ? HIDDEN : null))
+  if (isHidden || isMaskedPayload(rules, bytes))
+    return columns.map(({ type }) => (type.kind === 'STRING' ? HIDDEN : null))
   if (!hasNames && columns[0]?.type.kind === 'BYTES') return [null]
   return maskFields(rules, columns, row)
+}
+
+/** The columns of Connect's JSON are in its `payload` without naming it. */
+function isMaskedPayload(rules: Rules, bytes: Buffer): boolean {
+  if (actionFor(rules, 'payload') === undefined) return false
+  return isConnectEnvelope(unlessThrown((): unknown => JSON.parse(bytes.toString())))
 }
 
 function maskFields(rules: Rules, fields: readonly Field[], row: Row): Row {
@@ -134,6 +143,8 @@ function maskContent(rules: Rules, type: SqlType, value: Value): Value {
     case 'ARRAY':
       return (value as Row).map((item) => maskContent(rules, type.item, item))
     case 'MAP':
+      // It may have been read from a list of objects with these fields.
+      if ((actionFor(rules, 'key') ?? actionFor(rules, 'value')) !== undefined) return null
       return new Map(
         Array.from(value as ReadonlyMap<Value, Value>, ([key, item]) => [
           key,

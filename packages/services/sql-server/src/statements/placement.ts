@@ -14,6 +14,7 @@ const RECORDS_PER_PARTITION = 50
 export async function findPlacement(
   { context, user, rehearsal }: Session,
   topic: string,
+  isRespelled: (key: Buffer) => boolean,
 ): Promise<Placement> {
   // The answer does not change whether a statement is right.
   if (rehearsal !== undefined || !user.has(...toRead({ topic }))) return 'default'
@@ -34,6 +35,7 @@ export async function findPlacement(
       key ? [{ key, partition: cursor.partition }] : [],
     ),
   )
+  if (samples.some(({ key }) => isRespelled(key))) return 'unknown'
   const explains = (partitioner: KeyPartitioner): boolean =>
     samples.every(
       ({ key, partition }) => partitionForKey(key, cursors.length, partitioner) === partition,

@@ -35,7 +35,7 @@ export function planningContext(session: Session): PlanningContext {
     functions: context.functions,
     registry: rehearsal?.registry ?? user.clients.registry,
     describeTopic: (name) => describeTopic(session, name),
-    findPlacement: (topic) => findPlacement(session, topic),
+    findPlacement: (topic, isRespelled) => findPlacement(session, topic, isRespelled),
     pause: session.pause,
   }
 }

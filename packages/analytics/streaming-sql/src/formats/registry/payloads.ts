@@ -15,7 +15,7 @@ const RAW = { logicalTypes: false, maxElements: MAX_PROCESSED_ELEMENTS }
 export function payloadReader(writer: Schema, type: SqlType, used?: ReadonlySet<string>): Decoder {
   if (writer.type === 'PROTOBUF') return messageReader(writer, type)
   if (writer.type === 'JSON') {
-    const read = jsonReader(type, { used })
+    const read = jsonReader(type, { used }, dataTypeOf(writer))
     return (bytes, start) => read(bytes, start, bytes.length)
   }
   const decode = compileDecoder(withNamedBranches(writer), RAW)

@@ -27,6 +27,7 @@ interface Field {
 
 const KEY_ID_HEADER = Buffer.from(SCHEMA_ID_HEADERS.key)
 const VALUE_ID_HEADER = Buffer.from(SCHEMA_ID_HEADERS.value)
+const LETTER_N = 0x6e
 /** The decoders decide about deeper values. */
 const DIALECT: JsonDialect = { maxDepth: 32 }
 /** A value of this size cannot exceed a limit of the decoders. */
@@ -36,6 +37,7 @@ const NO_HEADERS: readonly unknown[] = []
 
 export class DirectReader {
   readonly #values: PartDecoder
+  readonly #json = JsonScanner.of('', DIALECT)
   readonly #names: MemberNames<Field | undefined>
   readonly #fields: readonly Field[]
   readonly #others: ReadColumn[] = []
@@ -80,7 +82,8 @@ export class DirectReader {
     }
     if (valueLength > MAX_VALUE_BYTES || hasHeader(cursor, VALUE_ID_HEADER)) return false
     const jsonAt = valueAt + this.#values.jsonPrefixBytes(buffer, valueAt, valueLength)
-    const json = new JsonScanner(buffer, DIALECT, jsonAt, valueAt + valueLength)
+    const json = this.#json
+    json.reset(buffer, jsonAt, valueAt + valueLength)
     try {
       return json.peek() === OPEN_BRACE && this.#readMembers(json, row)
     } catch (error) {
@@ -91,17 +94,19 @@ export class DirectReader {
 
   #readMembers(json: JsonScanner, row: number): boolean {
     const names = this.#names
-    for (const field of this.#fields) field.isSet = false
+    const fields = this.#fields
+    for (let index = 0; index < fields.length; index++) fields[index]!.isSet = false
     names.rewind()
     for (let more = json.open(CLOSE_BRACE); more; more = json.next(CLOSE_BRACE)) {
       const field = names.read(json)
       if (field?.isSet === true) return false
-      if (field === undefined || json.kind() === 'NULL') json.skip()
+      if (field === undefined || json.peek() === LETTER_N) json.skip()
       else if (field.read(row, json)) field.isSet = true
       else return false
     }
     json.finish()
-    for (const { cells, isSet } of this.#fields) if (!isSet) cells.set(row, null)
+    for (let index = 0; index < fields.length; index++)
+      if (!fields[index]!.isSet) fields[index]!.cells.set(row, null)
     return true
   }
 }

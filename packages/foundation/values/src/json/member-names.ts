@@ -36,13 +36,16 @@ export class MemberNames<T> {
   /** Consumes a name with its colon, and returns its meaning. */
   read(json: JsonScanner): T {
     const expected = this.#previous.next
-    json.peek()
-    if (expected === undefined || !json.accept(expected.label)) return this.#learn(json.name())
+    if (expected === undefined || !json.accept(expected.label)) return this.#readUnexpected(json)
     this.#previous = expected
     return expected.meaning
   }
 
-  #learn(name: string): T {
+  #readUnexpected(json: JsonScanner): T {
+    const { at } = json
+    json.peek()
+    if (json.at > at) return this.read(json)
+    const name = json.name()
     let known = this.#known.get(name)
     if (known === undefined) {
       const meaning = this.#lookUp(name)

@@ -111,6 +111,13 @@ test('strings are right at any distance, also after a step back', () => {
   assert.deepEqual(readJsonNode(json), strings)
 })
 
+test('after a reset, nothing is left of the text before', () => {
+  const json = JsonScanner.of('"old"')
+  json.string()
+  json.reset(Buffer.from('"new"'), 0, 5)
+  assert.equal(json.string(), 'new')
+})
+
 test('comments and leading zeros need their dialect', () => {
   const commented = '/**/[1, // a\n"//" /*/ * */]//'
   assert.equal(reprint(commented, { comments: true }), '[1,"//"]')

@@ -87,25 +87,33 @@ function viewOf(bytes: Buffer): DataView {
 export class JsonScanner {
   // `declare` keeps a field from starting as undefined, after which V8 would check its type at each
   // use.
-  declare readonly bytes: Buffer
-  declare private readonly view: DataView
+  declare bytes: Buffer
+  declare private view: DataView
   at = 0
   /** Of the last string that was consumed. */
   hasEscape = false
   #isAscii = true
   readonly #dialect: JsonDialect
-  readonly #start: number = 0
-  readonly #end: number = 0
+  #start = 0
+  #end = 0
   /** The bytes from `#windowAt` on, as Latin-1. */
   #window = ''
   #windowAt = 0
 
   constructor(bytes: Buffer, dialect: JsonDialect, start = 0, end = bytes.length) {
-    this.bytes = bytes
-    this.view = viewOf(bytes)
-    this.at = this.#start = start
-    this.#end = end
     this.#dialect = dialect
+    this.reset(bytes, start, end)
+  }
+
+  /** Begins another text. */
+  reset(bytes: Buffer, start: number, end: number): void {
+    if (bytes !== this.bytes) {
+      this.bytes = bytes
+      this.view = viewOf(bytes)
+    }
+    this.at = this.#start = start | 0
+    this.#end = end | 0
+    this.#window = ''
   }
 
   static of(text: string, dialect: JsonDialect = {}): JsonScanner {

@@ -137,7 +137,7 @@ export const serviceRules: Readonly<Record<string, readonly Rule[]>> = {
       faults: [
         {
           file: 'login/sessions.ts',
-          code: 'toolkit.clusterOptions(limited(login.world), values)',
+          code: 'buildClusterOptions(limited(login.world), config)',
           broken: 'this.#services.own',
         },
       ],

@@ -106,6 +106,14 @@ const SETTINGS: readonly Single[] = [
     // These are as lenient as Java's tools.
     except: ['apps/kafka-tools/'],
   },
+  {
+    sign: /'@samsa\/client\/toolkit'|\btoolkit\./,
+    example: "import * as toolkit from '@samsa/client/toolkit'",
+    use: '@samsa/service-kit/cluster',
+    home: 'clients/service-kit/',
+    // These extend the client.
+    except: ['clients/client/', 'clients/kafkajs/', 'clients/listeners/', 'clients/streams/'],
+  },
 ]
 
 /** Clients and servers of HTTP. */

@@ -1,7 +1,7 @@
 import type { ClusterOptions, KafkaConfig } from '@samsa/client'
-import * as toolkit from '@samsa/client/toolkit'
 import { sleep } from '@samsa/ports'
 import type { LoggerLevels, World } from '@samsa/ports'
+import { buildClusterOptions } from '@samsa/service-kit/cluster'
 import { simLogging } from '@samsa/sim'
 import type { SimNode } from '@samsa/sim'
 import { assert } from '@samsa/stdx'
@@ -44,7 +44,7 @@ export class Stage {
 
   options(world: World): ClusterOptions {
     const { world: _, ...config } = this.config(world)
-    return toolkit.clusterOptions(world, toolkit.readConfig(toolkit.clientKeys, config).values)
+    return buildClusterOptions(world, config)
   }
 
   logging(host: string): LoggerLevels {

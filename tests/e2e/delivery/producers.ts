@@ -3,10 +3,10 @@ import assert from 'node:assert/strict'
 import { PassThrough } from 'node:stream'
 import { setImmediate as turn } from 'node:timers/promises'
 import { Kafka } from '@samsa/client'
-import * as toolkit from '@samsa/client/toolkit'
 import { Kafka as SamsaKafkaJs } from '@samsa/kafkajs'
 import { KafkaApplication } from '@samsa/listeners'
 import { SamsaClientKafka } from '@samsa/nestjs'
+import { buildClusterOptions } from '@samsa/service-kit/cluster'
 import { Kafka as KafkaJs } from 'kafkajs'
 import { lastValueFrom } from 'rxjs'
 import { startGateway, world } from '../../../packages/services/gateway/test/running-gateway.ts'
@@ -98,8 +98,7 @@ export const producers: Record<ProducerName, Program> = {
     await work((value) => lastValueFrom(proxy.emit(topic, value)))
   },
   async gateway({ topic, work, ...connection }) {
-    const { values } = toolkit.readConfig(toolkit.clientKeys, clientConfig(connection))
-    const cluster = toolkit.clusterOptions(world, values)
+    const cluster = buildClusterOptions(world, clientConfig(connection))
     await using gateway = await startGateway(connection.bootstrapServers, { cluster })
     await work(async (value) =>
       assert.match(

@@ -1,6 +1,5 @@
-// The entry point `@samsa/client/toolkit`: internals of the client that Samsa's other packages
-// build on. They may change in any release, since each published package bundles its own copy.
-export type { NodeReport } from '@samsa/protocol'
+// The entry point `@samsa/client/toolkit`: internals of the client for the packages of its own
+// group. They may change in any release, since each published package bundles its own copy.
 export { replaceConfigs } from './admin/configs.ts'
 export { NodeAdmin } from './admin/node-admin.ts'
 export { partitionsOfTasks } from './admin/streams-groups.ts'
@@ -18,12 +17,10 @@ export { failureHeaders } from './consumer/run/failed-records.ts'
 export type { FailureDetails } from './consumer/run/failed-records.ts'
 export { findCause, isWorthRetry } from './consumer/run/retriable.ts'
 export { staysIdle } from './consumer/stays-idle.ts'
-export { Wakeup } from './consumer/wakeup.ts'
 export { allKeys as clientKeys } from './kafka.ts'
 export { Deadline, within } from './deadline.ts'
 export { isOutage } from './outage.ts'
 export { bindSchemaHeaders, withoutPrematureSchemaHeaders } from './schema-headers.ts'
-export { reasonOfFailure, RpcError } from '@samsa/wire'
 export { clusterOptions } from './cluster-settings.ts'
 export { BackupHeartbeats } from './group/backup-heartbeats.ts'
 export type { HeartbeatEncoder, PreparedHeartbeats } from './group/prepared-heartbeats.ts'

@@ -2,8 +2,8 @@
 // proxy on loopback, which connects to the cluster as their connector (ADR 0074).
 import { clusterOptionsOf, parseBootstrapServers } from '@samsa/client'
 import type { BrokerAddress } from '@samsa/client'
-import { BrokerConnection } from '@samsa/client/toolkit'
 import type { Listener, Logger, World } from '@samsa/ports'
+import { BrokerConnection } from '@samsa/service-kit/cluster'
 import { addressText } from '@samsa/stdx'
 import { ProxyConnection } from './proxy-connection.ts'
 import type { Upstream } from './proxy-connection.ts'

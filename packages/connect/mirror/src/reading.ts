@@ -1,10 +1,11 @@
 import { KafkaClientError, parsePartitionKey, partitionKey } from '@samsa/client'
 import type { Admin, Consumer, TopicPartition } from '@samsa/client'
-import * as toolkit from '@samsa/client/toolkit'
+import { recordsIn } from '@samsa/service-kit/cluster'
+import type { RecordRange } from '@samsa/service-kit/cluster'
 import { checkpointFormat } from './records.ts'
 import type { Checkpoint } from './records.ts'
 
-export type Span = toolkit.RecordRange
+export type Span = RecordRange
 
 export interface GroupOffset extends TopicPartition {
   readonly offset: number
@@ -76,7 +77,7 @@ export async function readCheckpoints(
   groups: readonly string[],
 ): Promise<Map<string, Map<string, Checkpoint>>> {
   const byGroup = new Map(groups.map((group) => [group, new Map<string, Checkpoint>()]))
-  for await (const record of toolkit.recordsIn(consumer, (await fetchSpans(admin, topic))[0])) {
+  for await (const record of recordsIn(consumer, (await fetchSpans(admin, topic))[0])) {
     const checkpoint = checkpointFormat.decode(record)
     if (checkpoint !== undefined)
       byGroup

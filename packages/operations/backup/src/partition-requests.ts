@@ -1,6 +1,5 @@
 import { KafkaClientError } from '@samsa/client'
 import type { BrokerConnection, Cluster, TopicPartition } from '@samsa/client'
-import * as toolkit from '@samsa/client/toolkit'
 import {
   BatchReader,
   readControlRecordType,
@@ -12,6 +11,7 @@ import {
   OffsetForLeaderEpochResponse,
   RecordBatch,
 } from '@samsa/protocol'
+import { AbortedTransactions } from '@samsa/service-kit/cluster'
 import { partitionName } from '@samsa/stdx'
 import { BackupError } from './backup-error.ts'
 
@@ -125,7 +125,7 @@ export async function fetchCommitted(
     checkCode(response.errorCode || (found?.errorCode ?? 0), place)
     return found
   })
-  const aborted = new toolkit.AbortedTransactions(reply?.abortedTransactions)
+  const aborted = new AbortedTransactions(reply?.abortedTransactions)
   const reader = new BatchReader(reply?.records ?? new Uint8Array(0))
   const batches: RecordBatch[] = []
   let nextOffset = offset

@@ -1,9 +1,9 @@
 // Which of the views of a survey describe the same cluster.
 import type { QuorumInfo } from '@samsa/client'
-import { reasonOfFailure } from '@samsa/client/toolkit'
 import { critical, warning } from '@samsa/health'
 import type { Finding } from '@samsa/health'
 import { addressText } from '@samsa/stdx'
+import { reasonOfFailure } from '@samsa/wire'
 import type { NodeView, Survey } from './node-views.ts'
 
 export interface Agreement {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { Kafka, KafkaClientError } from '@samsa/client'
-import { NodeAdmin } from '@samsa/client/toolkit'
+import { NodeAdmin } from '@samsa/service-kit/cluster'
 import { startKafka } from '@samsa/testing'
 import { readClusterState } from './cluster-state.ts'
 import { diagnose } from './diagnosis.ts'

@@ -9,10 +9,11 @@ import type {
   LogDirDescription,
   QuorumInfo,
 } from '@samsa/client'
-import { NodeAdmin, reasonOfFailure } from '@samsa/client/toolkit'
-import type { NodeReport } from '@samsa/client/toolkit'
 import { endsWithin } from '@samsa/ports'
+import type { NodeReport } from '@samsa/protocol'
+import { NodeAdmin } from '@samsa/service-kit/cluster'
 import { addressText, asError } from '@samsa/stdx'
+import { reasonOfFailure } from '@samsa/wire'
 
 /** A node that takes longer to respond counts as unreachable. */
 export const RESPONSE_TIMEOUT_MS = 4000

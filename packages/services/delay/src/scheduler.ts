@@ -1,7 +1,7 @@
 import { Cluster } from '@samsa/client'
 import type { ClusterOptions, TopicMetadata } from '@samsa/client'
-import * as toolkit from '@samsa/client/toolkit'
 import { queueOf } from '@samsa/config'
+import { Wakeup } from '@samsa/ports'
 import type { Logger } from '@samsa/ports'
 import { messageOf } from '@samsa/stdx'
 import { Assignment } from './assignment.ts'
@@ -47,7 +47,7 @@ export class DelayScheduler implements AsyncDisposable {
   readonly #options: SchedulerOptions
   readonly #cluster: Cluster
   readonly #states: StateLog
-  readonly #wakeup: toolkit.Wakeup
+  readonly #wakeup: Wakeup
   /** By topic. */
   readonly #queues = new Map<string, TopicMetadata>()
   readonly #deliveries = new Map<string, PartitionDelivery>()
@@ -68,7 +68,7 @@ export class DelayScheduler implements AsyncDisposable {
     this.#options = options
     this.#cluster = new Cluster(cluster)
     this.#states = new StateLog(this.#cluster)
-    this.#wakeup = new toolkit.Wakeup(cluster.world.clock)
+    this.#wakeup = new Wakeup(cluster.world.clock)
     void this.#run()
   }
 

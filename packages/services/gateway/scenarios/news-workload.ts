@@ -3,9 +3,9 @@
 import assert from 'node:assert/strict'
 import { Kafka } from '@samsa/client'
 import type { KafkaConfig } from '@samsa/client'
-import * as toolkit from '@samsa/client/toolkit'
 import { sleep } from '@samsa/ports'
 import type { Logger, World } from '@samsa/ports'
+import { buildClusterOptions } from '@samsa/service-kit/cluster'
 import { partitionName } from '@samsa/stdx'
 import { Gateway } from '../src/index.ts'
 import { PORT, readEvents, useSocket } from './web-clients.ts'
@@ -41,10 +41,7 @@ export function serveGateway(
   host: string,
   logger: Logger,
 ): void {
-  const cluster = toolkit.clusterOptions(
-    world,
-    toolkit.readConfig(toolkit.clientKeys, config).values,
-  )
+  const cluster = buildClusterOptions(world, config)
   const login = { world, bootstrapServers: config.bootstrapServers, mechanisms: ['PLAIN'] }
   const gateway = new Gateway({ cluster, login, logger, config: { heartbeatMs: 2000 } })
   world.network.listen(

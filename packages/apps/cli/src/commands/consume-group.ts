@@ -6,7 +6,7 @@ import {
   partitionKey,
 } from '@samsa/client'
 import type { Admin, Consumer, ConsumerRecord, TopicPartitionOffset } from '@samsa/client'
-import * as toolkit from '@samsa/client/toolkit'
+import { staysIdle } from '@samsa/service-kit/cluster'
 import { clientWarnings, codeAfter, CommandError, Progress } from '@samsa/terminal'
 import type { Terminal } from '@samsa/terminal'
 import { clientProperties } from '../connection.ts'
@@ -149,8 +149,7 @@ async function finished(
   ends: ReadonlyMap<string, number> | undefined,
 ): Promise<boolean> {
   if (ends === undefined) return false
-  if (consumer.assignment().length === 0)
-    return await toolkit.staysIdle(admin, consumer.groupMetadata())
+  if (consumer.assignment().length === 0) return await staysIdle(admin, consumer.groupMetadata())
   for (const place of consumer.assignment()) {
     if (
       (await consumer.position(place)) < (ends.get(partitionKey(place.topic, place.partition)) ?? 0)

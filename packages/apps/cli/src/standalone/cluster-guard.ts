@@ -14,9 +14,10 @@ import { throttledLogger } from '@samsa/ports'
 import type { Connection, Logger } from '@samsa/ports'
 import type { Authenticate } from '@samsa/registry'
 import type { ServiceSettings } from '@samsa/service-kit'
+import { PASSWORD_MECHANISMS } from '@samsa/service-kit/cluster'
 import { AuthenticationLimiter, parseHttpCredential } from '@samsa/wire'
 import { toAcl, authorizerState, readQueues } from '../access/cluster-rules.ts'
-import { guardKeys, PASSWORD_MECHANISMS } from './keys.ts'
+import { guardKeys } from './keys.ts'
 import { readLimits } from './service-file.ts'
 
 const ACL_MAX_AGE_MS = 1000

@@ -1,4 +1,5 @@
 // The keys that the commands read for a service outside the brokers.
+import { PASSWORD_MECHANISMS } from '@samsa/service-kit/cluster'
 import {
   boolean,
   format,
@@ -9,7 +10,6 @@ import {
   string,
 } from '@samsa/service-kit/settings'
 
-export const PASSWORD_MECHANISMS = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const
 const AS_BROKERS = 'It must be that of the brokers.'
 const NOT_REPORTED = "Repeat the brokers' value for Apache Kafka, which does not report it."
 const OF_CLUSTER = { initialText: 'that of a Samsa cluster' }

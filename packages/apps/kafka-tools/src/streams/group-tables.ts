@@ -1,5 +1,5 @@
 import type { StreamsGroupDescription, TopicPartition } from '@samsa/client'
-import * as toolkit from '@samsa/client/toolkit'
+import { partitionsOfTasks } from '@samsa/service-kit/cluster'
 import { partitionName } from '@samsa/stdx'
 import { widest } from '@samsa/terminal'
 import { javaFuture } from '../cluster/kafka-error.ts'
@@ -183,9 +183,7 @@ function activePartitions(group: StreamsGroupDescription): TopicPartition[] {
   if (unknown !== undefined)
     throw illegalArgument(`Subtopology ${unknown.subtopologyId} not found in group description!`)
   const found = new Map(
-    toolkit
-      .partitionsOfTasks(group, tasks)
-      .map((partition) => [partitionName(partition), partition]),
+    partitionsOfTasks(group, tasks).map((partition) => [partitionName(partition), partition]),
   )
   return [...found.values()]
 }

@@ -1,4 +1,4 @@
-import { sleep } from '@samsa/ports'
+import { sleep, Wakeup } from '@samsa/ports'
 import type { Cluster } from '../cluster.ts'
 import { Deadline } from '../deadline.ts'
 import type { Limits } from '../deadline.ts'
@@ -27,7 +27,6 @@ import { CurrentRun } from './running-records.ts'
 import { StallWatch } from './stall-watch.ts'
 import { SubscriptionState } from './positions/subscription-state.ts'
 import { TopicWatch } from './topic-watch.ts'
-import { Wakeup } from './wakeup.ts'
 
 export interface EngineOptions {
   readonly isAutoCommit: boolean

@@ -1,5 +1,5 @@
 import { endsWithin, unlessAborted } from '@samsa/ports'
-import type { Clock } from '@samsa/ports'
+import type { Clock, Wakeup } from '@samsa/ports'
 import { Deadline } from '../deadline.ts'
 import type { PartitionHost } from '../group/group-member.ts'
 import { partitionKey } from '../topic-partition.ts'
@@ -9,7 +9,6 @@ import type { Commits } from './positions/commits.ts'
 import type { Warn } from './consumer-warnings.ts'
 import type { CurrentRun } from './running-records.ts'
 import type { SubscriptionState } from './positions/subscription-state.ts'
-import type { Wakeup } from './wakeup.ts'
 
 /**
  * Assigns and revokes the partitions of a consumer: commits, calls the rebalance listener and

@@ -1,11 +1,10 @@
 import { errors } from '@samsa/protocol'
-import type { Timer } from '@samsa/ports'
+import type { Timer, Wakeup } from '@samsa/ports'
 import type { Cluster } from '../cluster.ts'
 import type { GroupMembership } from '../group/group-membership.ts'
 import { KafkaClientError } from '../kafka-client-error.ts'
 import { matches } from './ownership.ts'
 import type { SubscriptionState } from './positions/subscription-state.ts'
-import type { Wakeup } from './wakeup.ts'
 
 export interface TopicWatchSettings {
   readonly maxAgeMs: number

@@ -1,6 +1,6 @@
+import { Wakeup } from '@samsa/ports'
 import type { Clock } from '@samsa/ports'
 import { comparePartitions } from '@samsa/stdx'
-import { Wakeup } from '../consumer/wakeup.ts'
 import type { GroupLimits } from './group-limits.ts'
 import type { ShareValues } from './share-config.ts'
 import { placeOf } from './share-record.ts'

@@ -1,4 +1,4 @@
-import { backoffMs } from '@samsa/ports'
+import { backoffMs, Wakeup } from '@samsa/ports'
 import {
   errorCodes,
   ShareGroupHeartbeatRequest,
@@ -6,7 +6,6 @@ import {
 } from '@samsa/protocol'
 import { asError } from '@samsa/stdx'
 import type { Cluster } from '../cluster.ts'
-import { Wakeup } from '../consumer/wakeup.ts'
 import { GroupCoordinator } from '../group/group-coordinator.ts'
 import { KafkaClientError } from '../kafka-client-error.ts'
 

@@ -1,4 +1,4 @@
-import { backoffMs } from '@samsa/ports'
+import { backoffMs, Wakeup } from '@samsa/ports'
 import {
   errorCodes,
   ShareAcknowledgeRequest,
@@ -9,7 +9,6 @@ import {
 import { asError } from '@samsa/stdx'
 import type { BrokerConnection } from '../broker-connection.ts'
 import type { Cluster } from '../cluster.ts'
-import { Wakeup } from '../consumer/wakeup.ts'
 import { KafkaClientError } from '../kafka-client-error.ts'
 import { Acknowledgements, requestTopics, TYPES } from './acknowledgements.ts'
 import type { SharePartition } from './acknowledgements.ts'

@@ -1,7 +1,7 @@
 import { isRetriable, KafkaClientError } from '@samsa/client'
-import { RpcError } from '@samsa/client/toolkit'
 import type { BackgroundStep } from '@samsa/client/toolkit'
 import { errorCodes } from '@samsa/protocol'
+import { RpcError } from '@samsa/wire'
 import { retriesExceeded, translateAttempt } from '../errors/translation.ts'
 import { lookupRetry, outageRetry, retriesOf } from '../retry.ts'
 import type { RetryOptions } from '../retry.ts'

@@ -4,8 +4,8 @@ import {
   SslAuthenticationError,
   UnreachableError,
 } from '@samsa/client'
-import { RpcError } from '@samsa/client/toolkit'
 import { exponentialDelayMs } from '@samsa/stdx'
+import { RpcError } from '@samsa/wire'
 import {
   KafkaJSConnectionError,
   KafkaJSError,

@@ -1,7 +1,7 @@
 import { KafkaClientError } from '@samsa/client'
 import type { Cluster, GroupCoordinator } from '@samsa/client'
 import * as toolkit from '@samsa/client/toolkit'
-import { backoffMs } from '@samsa/ports'
+import { backoffMs, Wakeup } from '@samsa/ports'
 import * as protocol from '@samsa/protocol'
 import { asError } from '@samsa/stdx'
 
@@ -67,7 +67,7 @@ export class StreamsHeartbeats {
   readonly #clients: ThreadClients
   readonly #coordinator: GroupCoordinator
   readonly #offsetSums: () => Map<TaskId, number>
-  readonly #wakeup: toolkit.Wakeup
+  readonly #wakeup: Wakeup
   readonly #maxPollIntervalMs: number
   #polledAtMs = 0
   #intervalMs = IMPATIENT_MS
@@ -92,7 +92,7 @@ export class StreamsHeartbeats {
     this.#clients = clients
     this.#coordinator = coordinator
     this.#offsetSums = offsetSums
-    this.#wakeup = new toolkit.Wakeup(app.world.clock)
+    this.#wakeup = new Wakeup(app.world.clock)
     this.#maxPollIntervalMs = Number(
       clients.mainSetting('maxPollIntervalMs') ?? MAX_POLL_INTERVAL_MS,
     )

@@ -1,7 +1,7 @@
 import { Kafka } from '@samsa/client'
-import * as toolkit from '@samsa/client/toolkit'
 import { ConnectError, withPrefix } from '@samsa/connect'
 import type { PluginContext } from '@samsa/connect'
+import { recordsIn } from '@samsa/service-kit/cluster'
 import type { Position } from '../capture/database.ts'
 import { Definitions } from './ddl/definitions.ts'
 import { hasReached, placeOf, parsePosition } from './position.ts'
@@ -58,7 +58,7 @@ export class SchemaHistory {
     })
     const partition = { topic: this.topic, partition: 0 }
     const [end = 0] = (await consumer.endOffsets([partition])).values()
-    const records = toolkit.recordsIn(
+    const records = recordsIn(
       consumer,
       { ...partition, start: 0, end },
       { patienceMs: Infinity, signal: this.#context.signal },

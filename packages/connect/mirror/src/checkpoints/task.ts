@@ -1,8 +1,8 @@
 import { KafkaClientError, partitionKey } from '@samsa/client'
 import type { Consumer } from '@samsa/client'
-import * as toolkit from '@samsa/client/toolkit'
 import { Schema } from '@samsa/connect'
 import type { ConfigOf, SourceRecord, SourceTask, SourceTaskContext } from '@samsa/connect'
+import { recordsIn } from '@samsa/service-kit/cluster'
 import { parseFlow, intervalMsOf, repeat } from '../coordination.ts'
 import type { Flow } from '../flow.ts'
 import { groupOffsets, readCheckpoints, fetchSpans } from '../reading.ts'
@@ -106,7 +106,7 @@ export class MirrorCheckpointTask implements SourceTask {
     if (span === undefined) return
     const start =
       this.#nextSyncOffset > span.end ? span.start : Math.max(span.start, this.#nextSyncOffset)
-    for await (const record of toolkit.recordsIn(this.#syncConsumer, { ...span, start })) {
+    for await (const record of recordsIn(this.#syncConsumer, { ...span, start })) {
       this.#nextSyncOffset = record.offset + 1
       const sync = offsetSyncFormat.decode(record)
       if (sync === undefined) continue

@@ -1,5 +1,5 @@
 import type { Consumer, ConsumerRecord } from '@samsa/client'
-import * as toolkit from '@samsa/client/toolkit'
+import { recordsIn } from '@samsa/service-kit/cluster'
 import type { Span } from '../reading.ts'
 
 /** One value for the cluster that a group leaves, and one for the cluster that it moves to. */
@@ -29,12 +29,12 @@ export async function align(
   // not in step.
   if (position.from < spans.from.start || position.to < spans.to.start)
     return position.from < limit ? { from: position.from + 1, to: position.to + 1 } : position
-  const ours = toolkit.recordsIn(consumers.from, {
+  const ours = recordsIn(consumers.from, {
     ...spans.from,
     start: position.from,
     end: Math.min(limit, spans.from.end),
   })
-  const theirs = toolkit.recordsIn(consumers.to, { ...spans.to, start: position.to })
+  const theirs = recordsIn(consumers.to, { ...spans.to, start: position.to })
   for (let compared = 0; compared < MAX_COMPARED; compared++) {
     const { value: our } = await ours.next()
     if (our === undefined) return { from: limit, to: position.to }

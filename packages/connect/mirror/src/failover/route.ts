@@ -1,5 +1,5 @@
 import { partitionKey } from '@samsa/client'
-import * as toolkit from '@samsa/client/toolkit'
+import { recordsIn } from '@samsa/service-kit/cluster'
 import type { Flow, Side } from '../flow.ts'
 import { fetchSpans } from '../reading.ts'
 import type { GroupOffset, Span } from '../reading.ts'
@@ -138,7 +138,7 @@ export class Route {
     const { side, topic } = this.#flow.offsetSyncs
     const isForward = this.#sides.from === 'source'
     await using consumer = this.#consumer(side)
-    for await (const record of toolkit.recordsIn(
+    for await (const record of recordsIn(
       consumer,
       (await fetchSpans(this.#flow.admin(side), topic))[0],
     )) {

@@ -1,7 +1,7 @@
 import type { SaslOptions } from '@samsa/client'
-import * as toolkit from '@samsa/client/toolkit'
 import { rejectWith } from '@samsa/http'
 import type { Timer, World } from '@samsa/ports'
+import { buildClusterOptions, PASSWORD_MECHANISMS } from '@samsa/service-kit/cluster'
 import { basicAuthorization, present } from '@samsa/stdx'
 import type { SessionInfo } from '../api/api.ts'
 import { Clients } from '../server/clients.ts'
@@ -11,7 +11,6 @@ import { directoryUser } from './ldap.ts'
 import { Session } from './session.ts'
 import type { Credential } from './session.ts'
 
-const PASSWORD_MECHANISMS = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const
 const WRONG_PASSWORD = 'The user or the password is wrong'
 const MAX_OPEN_LOGINS = 64
 /** One stranger must not keep all others from logging in. */
@@ -151,12 +150,9 @@ export class Sessions {
       return [new Clients({ ...services.own, world: limited(services.own.world) }, services)]
     }
     const clients = (sasl: SaslOptions, authorization: () => Promise<string>): Clients => {
-      const { values } = toolkit.readConfig(toolkit.clientKeys, {
-        bootstrapServers: login.bootstrapServers,
-        sasl,
-      })
+      const config = { bootstrapServers: login.bootstrapServers, sasl }
       return new Clients(
-        toolkit.clusterOptions(limited(login.world), values),
+        buildClusterOptions(limited(login.world), config),
         this.#services,
         authorization,
       )

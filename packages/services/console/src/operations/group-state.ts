@@ -2,11 +2,11 @@
 // only adds figures to that.
 import { KafkaClientError, parsePartitionKey } from '@samsa/client'
 import type { AclOperation, GroupListing, Outcomes, StreamsGroupDescription } from '@samsa/client'
-import * as toolkit from '@samsa/client/toolkit'
 import { rejectWith } from '@samsa/http'
 import type { GroupLag, PartitionLag } from '@samsa/monitor'
 import { hasOpenTransaction, logRanges, RESPONSE_TIMEOUT_MS, unreadRange } from '@samsa/operations'
 import type { OffsetRange } from '@samsa/operations'
+import { partitionsOfTasks } from '@samsa/service-kit/cluster'
 import { comparePartitions, compareText, partitionName } from '@samsa/stdx'
 import type { Group, GroupPartition, Lag, Member } from '../api/api.ts'
 import { resultOf, toHttpStatus } from '../server/failure.ts'
@@ -140,7 +140,7 @@ function withPartitions(group: StreamsGroupDescription): Description {
     memberId,
     clientId,
     host: clientHost,
-    assignment: toolkit.partitionsOfTasks(group, assignment.activeTasks),
+    assignment: partitionsOfTasks(group, assignment.activeTasks),
   }))
   return { ...group, members }
 }

@@ -1,7 +1,7 @@
 import { Cluster, KafkaClientError, Producer } from '@samsa/client'
-import type { ClusterOptions, SaslOptions } from '@samsa/client'
-import * as toolkit from '@samsa/client/toolkit'
+import type { ClusterOptions } from '@samsa/client'
 import { rejectWith } from '@samsa/http'
+import { buildClusterOptions, saslChoices } from '@samsa/service-kit/cluster'
 import type { HttpCredential } from '@samsa/wire'
 import type { GatewayOptions } from '../options.ts'
 import type { Schemas } from '../records/schemas.ts'
@@ -9,7 +9,6 @@ import { SharedFetches } from '../streams/shared-fetches.ts'
 
 /** The client id of the gateway at the brokers, to which quotas can refer. */
 export const CLIENT_ID = 'samsa-gateway'
-const PASSWORD_MECHANISMS = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const
 const CLUSTER_SETTINGS = {
   clientId: CLIENT_ID,
   apiTimeoutMs: 10_000,
@@ -75,21 +74,10 @@ export async function logIn(
 ): Promise<Clients> {
   const { world, bootstrapServers, mechanisms } =
     options.login ?? rejectWith(401, 'The cluster does not authenticate users')
-  const choices: SaslOptions[] =
-    'token' in credential
-      ? [{ mechanism: 'OAUTHBEARER', token: () => credential.token }]
-      : PASSWORD_MECHANISMS.filter((mechanism) => mechanisms.includes(mechanism)).map(
-          (mechanism) => ({
-            mechanism,
-            username: credential.user,
-            password: credential.password,
-          }),
-        )
-  for (const sasl of choices) {
-    const { values } = toolkit.readConfig(toolkit.clientKeys, { bootstrapServers, sasl })
+  for (const sasl of saslChoices(credential, mechanisms)) {
     const clients = new Clients(
       options,
-      toolkit.clusterOptions(options.limitUser?.(world, user) ?? world, values),
+      buildClusterOptions(options.limitUser?.(world, user) ?? world, { bootstrapServers, sasl }),
       authorization,
     )
     try {

@@ -1,7 +1,7 @@
 // Server-sent events (HTML Living Standard, section 9.2).
 import type { Duplex } from 'node:stream'
-import * as toolkit from '@samsa/client/toolkit'
 import type { HttpError } from '@samsa/http'
+import { Wakeup } from '@samsa/ports'
 import type { Context } from '../context.ts'
 import { toHttpError } from '../errors.ts'
 import type { Encoding, StreamEvent } from './shared-writes.ts'
@@ -73,7 +73,7 @@ async function* parts(
   // With this id, a client that loses its connection before the first record misses none.
   yield `${RETRY}event: ready\nid: ${position}\ndata: ${JSON.stringify({ position })}\n\n`
   const writes = subscription.writes(ENCODING, stalled)
-  const wakeup = new toolkit.Wakeup(clock)
+  const wakeup = new Wakeup(clock)
   const ring = (): void => wakeup.ring()
   try {
     for (;;) {

@@ -1,5 +1,5 @@
 import type { Admin, StreamsGroupDescription, TopicPartition } from '@samsa/client'
-import * as toolkit from '@samsa/client/toolkit'
+import { partitionsOfTasks } from '@samsa/service-kit/cluster'
 
 interface Member {
   readonly clientId: string
@@ -29,6 +29,6 @@ function streamsMembers(group: StreamsGroupDescription): Member[] {
   return group.members.map(({ clientId, clientHost, assignment }) => ({
     clientId,
     host: clientHost,
-    assignment: toolkit.partitionsOfTasks(group, assignment.activeTasks),
+    assignment: partitionsOfTasks(group, assignment.activeTasks),
   }))
 }

@@ -2,9 +2,9 @@
 import { servicePrincipal } from '@samsa/auth'
 import type { Grant } from '@samsa/auth'
 import { KafkaClientError } from '@samsa/client'
-import type { ClusterOptions, SaslOptions } from '@samsa/client'
-import * as toolkit from '@samsa/client/toolkit'
+import type { ClusterOptions } from '@samsa/client'
 import { rejectWith } from '@samsa/http'
+import { buildClusterOptions, saslChoices } from '@samsa/service-kit/cluster'
 import { basicAuthorization } from '@samsa/stdx'
 import { parseHttpCredential } from '@samsa/wire'
 import type { HttpCredential } from '@samsa/wire'
@@ -12,8 +12,6 @@ import type { Author, SqlHost } from '../host.ts'
 import type { Settings } from '../settings.ts'
 import { connect } from './clients.ts'
 import type { Identity } from './clients.ts'
-
-const PASSWORD_MECHANISMS = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const
 
 /** For the command topic, and for looking up masks. */
 export function identityOfServer(host: SqlHost): Identity {
@@ -100,15 +98,8 @@ async function logIn(
   { world, bootstrapServers, mechanisms }: NonNullable<SqlHost['login']>,
   credential: HttpCredential,
 ): Promise<ClusterOptions> {
-  const choices: SaslOptions[] =
-    'token' in credential
-      ? [{ mechanism: 'OAUTHBEARER', token: () => credential.token }]
-      : PASSWORD_MECHANISMS.filter((mechanism) => mechanisms.includes(mechanism)).map(
-          (mechanism) => ({ mechanism, username: credential.user, password: credential.password }),
-        )
-  for (const sasl of choices) {
-    const { values } = toolkit.readConfig(toolkit.clientKeys, { bootstrapServers, sasl })
-    const connection = toolkit.clusterOptions(world, values)
+  for (const sasl of saslChoices(credential, mechanisms)) {
+    const connection = buildClusterOptions(world, { bootstrapServers, sasl })
     await using cluster = connect(connection)
     try {
       await cluster.refresh([])

@@ -1,4 +1,5 @@
 import { backoffMs } from '@samsa/ports'
+import type { Wakeup } from '@samsa/ports'
 import { FetchRequest, FetchResponse } from '@samsa/protocol'
 import type { BrokerConnection } from '../../broker-connection.ts'
 import { needsRelease } from '../../broker-releases.ts'
@@ -21,7 +22,6 @@ import type { PartitionState } from '../positions/partition-state.ts'
 import { MemoryBudget, ResponseMemory } from './memory-budget.ts'
 import type { SubscriptionState } from '../positions/subscription-state.ts'
 import type { ResetStrategy } from '../positions/offset-reset.ts'
-import type { Wakeup } from '../wakeup.ts'
 
 export interface FetchSettings extends ReadOptions, FetchSizes {
   readonly maxWaitMs: number

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '@samsa/ports'
+import type { Clock, Timer, Wakeup } from '@samsa/ports'
 import { messageOf } from '@samsa/stdx'
 import { Deadline } from '../../deadline.ts'
 import type { GroupOffsets } from '../../group/group-offsets.ts'
@@ -10,7 +10,6 @@ import type { TopicPartitionOffset } from '../offset-and-metadata.ts'
 import type { CurrentRun } from '../running-records.ts'
 import { CommitQueue } from './commit-queue.ts'
 import type { SubscriptionState } from './subscription-state.ts'
-import type { Wakeup } from '../wakeup.ts'
 
 export interface CommitSettings {
   readonly isAutomatic: boolean

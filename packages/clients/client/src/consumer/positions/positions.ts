@@ -1,4 +1,5 @@
 import { backoffMs } from '@samsa/ports'
+import type { Wakeup } from '@samsa/ports'
 import { OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse } from '@samsa/protocol'
 import type { Cluster } from '../../cluster.ts'
 import { KafkaClientError } from '../../kafka-client-error.ts'
@@ -11,7 +12,6 @@ import { EARLIEST_TIMESTAMP, LATEST_TIMESTAMP, lookUpOnce } from './offset-looku
 import type { PartitionStage, PartitionState } from './partition-state.ts'
 import type { ResetStrategy } from './offset-reset.ts'
 import type { SubscriptionState } from './subscription-state.ts'
-import type { Wakeup } from '../wakeup.ts'
 
 export interface PositionSettings {
   readonly resetStrategy: ResetStrategy

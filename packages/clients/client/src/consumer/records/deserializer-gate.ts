@@ -1,11 +1,10 @@
 import { sleep } from '@samsa/ports'
-import type { Clock } from '@samsa/ports'
+import type { Clock, Wakeup } from '@samsa/ports'
 import { RecordCursor } from '@samsa/protocol'
 import { readHeaders } from './consumer-record.ts'
 import type { Warn } from '../consumer-warnings.ts'
 import type { Deserializer } from './deserializer.ts'
 import type { PartitionState, Preparation } from '../positions/partition-state.ts'
-import type { Wakeup } from '../wakeup.ts'
 
 interface Deserializers {
   readonly keyDeserializer: Deserializer<unknown> | undefined

@@ -1,4 +1,4 @@
-import type { Clock } from '@samsa/ports'
+import type { Clock } from './clock.ts'
 
 /**
  * Lets callers wait until `ring` is called or the timeout has passed. If the signal is aborted,

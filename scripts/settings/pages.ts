@@ -80,7 +80,7 @@ export const PAGES = {
   node: {
     title: "Samsa's own keys of a node",
     introduction:
-      "They go into the same file as [Kafka's keys](broker-config.md). An invalid value stops the start, and an unknown key causes a warning with the nearest name. Only the keys marked as dynamic can be changed while the node runs, and DescribeConfigs shows only their values, unless they are secret. A key without a default counts as absent if it is empty, except for a listener.\n\n[The platform](../operate/platform.md) says which services run by default. [Authentication](../operate/authentication.md) has the plain keys that replace JAAS. The keys `link.*` are written by [`samsa link`](../operate/cluster-linking.md).",
+      "They go into the same file as [Kafka's keys](broker-config.md). An invalid value stops the start, and an unknown key causes a warning with the nearest name. Only the keys marked as dynamic can be changed while the node runs, and DescribeConfigs shows only their values, unless they are secret. Unlike Apache Kafka, a running node rejects a name that is nearly one of these. A key without a default counts as absent if it is empty, except for a listener.\n\n[The platform](../operate/platform.md) says which services run by default. [Authentication](../operate/authentication.md) has the plain keys that replace JAAS. The keys `link.*` are written by [`samsa link`](../operate/cluster-linking.md).",
     sections: {
       ...ownKeySections,
       'For one topic': affixed('', perTopicKeys, 'TOPIC'),

@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
+import { until } from '@samsa/waits'
 import { SetupError, startPlatform } from './index.ts'
 
 const HOST = fileURLToPath(new URL('../test/host-program.ts', import.meta.url))
@@ -42,4 +43,39 @@ test('a failed start states the reason and unlocks the directory', async () => {
   )
   await using second = await startPlatform({ dataDirectory, services: ['registry'] })
   assert.deepEqual(Object.keys(second.urls), ['registry', 'metrics'])
+})
+
+test('services get their keys, and report wrong ones before their first client', async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'samsa-platform-'))
+  let logged = ''
+  const start = (config: Record<string, string>) =>
+    startPlatform({
+      dataDirectory: folder.path,
+      services: ['registry'],
+      config,
+      log: (line) => void (logged += JSON.stringify(line)),
+    })
+  await using first = await start({
+    'registry.authentication.method': 'NONE',
+    'registry.legacy.responses.enable': 'true',
+    'registry.schema.compatibility.level': 'full',
+    'registry.mode.mutabilty': 'false',
+    'monitor.interval.ms': '1000',
+  })
+  await until(() => logged.includes('did you mean registry.mode.mutability?'))
+  assert.match(logged, /monitor.interval.ms has no effect without monitor.listener/)
+  assert.doesNotMatch(logged, /authentication.method/)
+  const config = await fetch(`${first.urls.registry}/config`)
+  assert.deepEqual(await config.json(), { compatibilityLevel: 'FULL' })
+  const registered = await fetch(`${first.urls.registry}/subjects/a/versions`, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify({ schema: '"int"' }),
+  })
+  assert.deepEqual(await registered.json(), { id: 1 })
+  await first.close()
+
+  await using second = await start({ 'registry.kafkastore.topic': 'other' })
+  assert.equal((await fetch(`${second.urls.registry}/config`)).status, 503)
+  await until(() => logged.includes('remove registry.kafkastore.topic'))
 })

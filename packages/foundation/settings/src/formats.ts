@@ -20,7 +20,10 @@ export function matching(pattern: RegExp, allowed: string): Format<string> {
   return format(allowed, (text) => (pattern.test(text) ? text : undefined))
 }
 
-export function topicName<D extends string | undefined>(initial: D, documentation: string) {
+export function topicName<D extends string | undefined>(
+  initial: D,
+  documentation: string,
+): Key<string | NoInfer<D>> {
   return format('the name of a topic', (text) =>
     invalidTopicName(text) === undefined ? text : undefined,
   )(initial, documentation)

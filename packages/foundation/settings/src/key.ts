@@ -179,7 +179,7 @@ export function string<D extends string | undefined>(
   initial: D,
   documentation: string,
   options?: KeyOptions,
-): Key<string | D, string> {
+): Key<string | D> {
   return custom<string | D, string>(
     'string',
     initial,
@@ -190,10 +190,7 @@ export function string<D extends string | undefined>(
   )
 }
 
-export function nonEmpty(
-  documentation: string,
-  options?: KeyOptions,
-): Key<string | undefined, string> {
+export function nonEmpty(documentation: string, options?: KeyOptions): Key<string | undefined> {
   return custom<string | undefined, string>(
     'string',
     undefined,
@@ -204,10 +201,7 @@ export function nonEmpty(
   )
 }
 
-export function secret(
-  documentation: string,
-  options?: KeyOptions,
-): Key<string | undefined, string> {
+export function secret(documentation: string, options?: KeyOptions): Key<string | undefined> {
   return custom<string | undefined, string>(
     'password',
     undefined,

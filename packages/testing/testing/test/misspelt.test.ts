@@ -43,6 +43,7 @@ test('misspelt settings, options and faults throw an error that suggests the rig
     message:
       'Unknown configuration auto.creat.topics.enable; did you mean auto.create.topics.enable?',
   })
+  await assert.rejects(startKafka({ config: { 'registry.mode.mutability': false } }), /no effect/)
   await assert.rejects(
     startKafka(untyped({ topic: ['a'] })),
     /startKafka has no option topic \(did you mean topics\?\)/,

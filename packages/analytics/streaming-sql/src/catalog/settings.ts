@@ -145,12 +145,12 @@ export function settingName(written: string, at?: Position): string {
 /** Returns the name and the value as they are kept. Throws a SqlError if either is not allowed. */
 export function checkSetting(written: string, value: string, at?: Position): [string, string] {
   const name = settingName(written, at)
-  const { read, allowed } = SETTINGS.get(name) as Setting
-  const usual = read(value)
+  const key = SETTINGS.get(name) as Setting
+  const usual = key.read(value)
   if (usual !== undefined) return [name, String(usual)]
   throw new SqlError(`The setting '${written}' cannot be '${value}'.`, {
     at,
-    suggestion: `Allowed: ${allowed}.`,
+    suggestion: `Allowed: ${key.allowed}.`,
   })
 }
 

@@ -36,7 +36,7 @@ function choice<T, Name extends string>(
   })
 }
 
-function matching(pattern: RegExp, allowed: string, documentation: string): Key<string, string> {
+function matching(pattern: RegExp, allowed: string, documentation: string): Key<string> {
   return custom<string>('string', '', allowed, documentation, (given) =>
     typeof given === 'string' && pattern.test(given) ? given : undefined,
   )
@@ -46,7 +46,7 @@ function matching(pattern: RegExp, allowed: string, documentation: string): Key<
  * A setting cannot give a stream its types. Ignoring it would read and write other bytes than the
  * Java application did.
  */
-function defaultSerde(option: string): Key<string, string> {
+function defaultSerde(option: string): Key<string> {
   return matching(
     /^org\.apache\.kafka\.common\.serialization\.Serdes\$StringSerde$/,
     `Java's StringSerde; pass any other serde as the option ${option}`,

@@ -23,6 +23,7 @@ export interface ValidationLevel {
 
 const POSITIVE = { min: 1 }
 const DYNAMIC = { isDynamic: true }
+const UNCHECKED = { ...DYNAMIC, initialText: '`none`' }
 
 export const principals = format<readonly string[]>('principals, separated by semicolons', (text) =>
   text.split(/\s*;\s*/).filter(Boolean),
@@ -49,11 +50,11 @@ const validation = format(
  */
 export const perTopicKeys = {
   'schema.validation.key.': validation(
-    undefined,
+    null,
     'What the broker [checks](../develop/schemas.md) in the keys of the topic.',
-    DYNAMIC,
+    UNCHECKED,
   ),
-  'schema.validation.value.': validation(undefined, 'The same for its values.', DYNAMIC),
+  'schema.validation.value.': validation(null, 'The same for its values.', UNCHECKED),
   'delayed.delivery.': boolean(
     false,
     'Delivers the records of `TOPIC.delayed` [when they are due](../develop/delayed-delivery.md). It can only be set while running, for all brokers.',

@@ -4,7 +4,7 @@ import { SINGLE_NODE } from '@samsa/sim'
 import { BrokerConfig } from '../broker/broker-config.ts'
 import { DynamicBrokerConfig } from '../broker/dynamic-broker-config.ts'
 import { describeBroker } from '../describe.ts'
-import { unknownKeys } from '../sources/loading.ts'
+import { loadBrokerConfig, unknownKeys } from '../sources/loading.ts'
 import { schemaValidationConfig } from './schema-validation-config.ts'
 
 const URL_KEY = 'schema.validation.registry.url'
@@ -31,6 +31,7 @@ test('a change that would have no effect is rejected, and a stored one spoils no
     ['delayed.delivry.a.b', 'true', /did you mean delayed.delivery.a.b/],
     ['schema.validation.orders', 'id', /use schema.validation.value.TOPIC/],
     ['schema.validation.value.a*', 'id', /Unknown configuration/],
+    ['schema.validation.value.a', '', /expected none, id or payload/],
     [URL_KEY, '${env:BAD}', /config provider/],
   ]
   for (const [name, value, reason] of changes) {
@@ -74,4 +75,11 @@ test('dynamic values take effect and can be read back, but not the secret ones',
   })
   const entries = describeBroker(config, false, {}).map(({ name, value }) => [name, value])
   assert.deepEqual(Object.fromEntries(entries), { ...shown, [URL_KEY]: null })
+})
+
+test("the variables of Kafka's image also set our keys", () => {
+  const environment = { KAFKA_AUDIT_LOG_TOPIC: 'audit', KAFKA_CONNECT_URL: 'of another program' }
+  const { config, properties } = loadBrokerConfig({ defaults: map(SINGLE_NODE), environment })
+  assert.equal(config?.get('audit.log.topic'), 'audit')
+  assert.equal(properties.has('connect.url'), false)
 })

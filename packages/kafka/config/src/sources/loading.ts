@@ -120,7 +120,8 @@ function isBrokerKey(name: string): boolean {
   const candidates = base === undefined ? [name] : [base, base.slice(base.indexOf('.') + 1)]
   return (
     candidates.some((key) => brokerDefinition.keys.has(key) || OWN_SASL_KEY.test(key)) ||
-    Object.hasOwn(authorizerKeys, name)
+    Object.hasOwn(authorizerKeys, name) ||
+    findOwnKey(name) !== undefined
   )
 }
 
@@ -166,8 +167,7 @@ export function unknownKeys(properties: Properties): readonly UnknownKey[] {
 
 function isRecognized(name: string, properties: Properties): boolean {
   if (isBrokerKey(name) || isForPlugin(name, properties)) return true
-  const isOfService = SERVICE_KEY.test(name) && ownKeyHint(name) === ''
-  return isOfService || findOwnKey(name) !== undefined
+  return SERVICE_KEY.test(name) && ownKeyHint(name) === ''
 }
 
 function hint(name: string): string {

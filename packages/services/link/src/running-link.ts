@@ -5,7 +5,7 @@ import { messageOf } from '@samsa/stdx'
 import { copyAcls } from './acls.ts'
 import { readStatus } from './definitions.ts'
 import { OffsetCopier, readGroups } from './group-offsets.ts'
-import { checkPromoted, Promotion } from './promotion.ts'
+import { checkPromoted, Obstacle, Promotion } from './promotion.ts'
 import { activeMirrors, isOver } from './round.ts'
 import type { Round } from './round.ts'
 import type { SchemaCopier } from './schemas.ts'
@@ -60,7 +60,9 @@ export class RunningLink {
   /** Does not reject. */
   async round(given: Omit<Basis, 'link' | 'source' | 'target'>): Promise<LinkReport> {
     const { clock } = this.#world
-    const [link, atMs, findings] = [this.#link, clock.nowMs(), new Findings()]
+    const link = this.#link
+    const atMs = clock.nowMs()
+    const findings = new Findings()
     let source: Admin | undefined
     let obstacle: string | undefined
     await findings.attempt('The source cannot be reached', async () => {
@@ -73,7 +75,12 @@ export class RunningLink {
       if (text !== this.#full.stored || clock.monotonicMs() >= this.#full.dueMs)
         await this.#copyTheRest(basis)
       await findings.attempt('The promotion is delayed', async () => {
-        obstacle = await this.#promote(basis, findings)
+        try {
+          await this.#promote(basis, findings)
+        } catch (error) {
+          if (!(error instanceof Obstacle)) throw error
+          obstacle = error.message
+        }
       })
     }
     const all = source === undefined ? [findings] : [findings, this.#full.findings]
@@ -107,15 +114,16 @@ export class RunningLink {
     return this.#source
   }
 
-  async #promote(basis: Basis, { note, fail, failures }: Findings): Promise<string | undefined> {
-    const copyAll = async (): Promise<string | undefined> => {
+  async #promote(basis: Basis, { note, fail, failures }: Findings): Promise<void> {
+    const copyAll = async (): Promise<void> => {
       const last = new Findings()
       await this.#copyOffsets(basis, last, true)
       await this.#copyTheRest(basis)
-      return [...failures, ...last.failures, ...this.#full.findings.failures][0]
+      const [failure] = [...failures, ...last.failures, ...this.#full.findings.failures]
+      if (failure !== undefined) throw new Obstacle(`this problem to end: ${failure}`)
     }
     const nowMs = this.#world.clock.monotonicMs()
-    return await this.#promotion.attempt({ ...basis, note, fail }, nowMs, copyAll)
+    await this.#promotion.attempt({ ...basis, note, fail }, nowMs, copyAll)
   }
 
   async #copyOffsets(basis: Basis, findings: Findings, isLast: boolean): Promise<void> {

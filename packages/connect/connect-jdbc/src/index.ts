@@ -35,7 +35,7 @@ export const jdbcSource = sourceConnector({
   validate: sourceProblems,
   exactlyOnce: ({ mode }) => mode.endsWith('incrementing'),
   start: async (config, context) =>
-    (await import('./source/tables.ts')).watchTables(config, context),
+    (await import('./source/table-watch.ts')).watchTables(config, context),
   task: async (config, context) => (await import('./source/task.ts')).startSource(config, context),
   tables: async (properties) =>
     (await import('./source/source-tables.ts')).describeTables(properties),

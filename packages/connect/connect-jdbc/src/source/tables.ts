@@ -1,83 +1,59 @@
-import { isDeepStrictEqual } from 'node:util'
 import { ConnectError, wholeMatch } from '@samsa/connect'
-import type { ConnectorContext, RunningConnector } from '@samsa/connect'
 import { parseAddress } from '../databases/address.ts'
-import { hasFault } from '../databases/database.ts'
 import type { TableName } from '../databases/database.ts'
-import { Session } from '../databases/session.ts'
-import { parseColumnMapping, parseSessionOptions, TASK_TABLES } from './settings.ts'
+import { parseColumnMapping, parseSessionOptions } from './settings.ts'
 import type { SourceConfig } from './settings.ts'
 
-/** Divides the tables among the tasks, and again when tables are created or dropped. */
-export async function watchTables(
-  config: SourceConfig,
-  context: ConnectorContext,
-): Promise<RunningConnector> {
-  if (config.query !== '') return { taskConfigs: () => [{}] }
-  let tables = await listTables(config, context)
-
-  async function watch(): Promise<void> {
-    for (;;) {
-      await context.sleep(config['table.poll.interval.ms'])
-      if (context.signal.aborted) return
-      const before = tables
-      try {
-        tables = await listTables(config, context)
-      } catch (error) {
-        if (!hasFault(error, 'transient')) throw error
-        context.log.warn('Cannot look for new tables', { reason: error.message })
-      }
-      if (!isDeepStrictEqual(before, tables)) context.requestTaskReconfiguration()
-    }
-  }
-  watch().catch(context.raiseError)
-
-  return {
-    taskConfigs(maxTasks) {
-      // Without tables, one task runs to show a warning.
-      const groups =
-        tables.length === 0
-          ? [[]]
-          : Map.groupBy(tables, (_table, index) => index % maxTasks).values()
-      return Array.from(groups, (group) => ({ [TASK_TABLES]: JSON.stringify(group) }))
-    },
-  }
-}
-
-async function listTables(config: SourceConfig, context: ConnectorContext): Promise<TableName[]> {
-  await using session = new Session({ ...parseSessionOptions(config), retries: 0 }, context)
-  return selectTables(config, await session.run((database) => database.tables()))
-}
+type TableFilter = (table: TableName) => boolean
 
 /** Those that the configuration names. Throws a ConnectError if two would share a topic. */
 export function selectTables(
   config: SourceConfig,
   all: readonly { name: TableName; isView: boolean }[],
 ): TableName[] {
-  const { 'table.whitelist': included, 'table.blacklist': excluded } = config
-  const catalogs = config['connection.url'].startsWith('jdbc:postgresql:')
-    ? null
-    : config['catalog.pattern']
-  const schemas = like(config['schema.pattern'] || catalogs || '%')
-  const wanted = config['table.include.list'].map(wholeMatch)
-  const unwanted = config['table.exclude.list'].map(wholeMatch)
   const tables = all
     .filter(({ isView }) => config['table.types'].includes(isView ? 'VIEW' : 'TABLE'))
     .map(({ name }) => name)
-    .filter(
-      (name) =>
-        schemas.test(name.at(-2) ?? '') &&
-        (included.length === 0 || isListed(name, included)) &&
-        !isListed(name, excluded),
-    )
-    .filter((name) => wanted.length === 0 || wanted.some(matcherFor(config, name)))
-    .filter((name) => !unwanted.some(matcherFor(config, name)))
+    .filter(schemaFilter(config))
+    .filter(nameFilter(config))
+    .filter(patternFilter(config))
   for (const same of Map.groupBy(tables, (name) => name.at(-1)).values())
     if (same.length > 1)
       throw new ConnectError(
         `The tables ${same.map((name) => name.join('.')).join(' and ')} would share a topic: choose one with table.whitelist or schema.pattern`,
       )
   return tables.sort()
+}
+
+/** What JDBC calls a catalog is a schema in MySQL, and the connection's database in PostgreSQL. */
+function schemaFilter(config: SourceConfig): TableFilter {
+  const isPostgres = config['connection.url'].startsWith('jdbc:postgresql:')
+  const catalogs = isPostgres ? null : config['catalog.pattern']
+  const schemas = compileLike(config['schema.pattern'] || catalogs || '%')
+  return (table) => schemas.test(table.at(-2) ?? '')
+}
+
+function nameFilter(config: SourceConfig): TableFilter {
+  const { 'table.whitelist': included, 'table.blacklist': excluded } = config
+  return (table) => {
+    const names = [table.at(-1), table.join('.')]
+    return isSelected(included, excluded, (entry) => names.includes(entry.replace(/["`]/g, '')))
+  }
+}
+
+function patternFilter(config: SourceConfig): TableFilter {
+  const included = config['table.include.list'].map(wholeMatch)
+  const excluded = config['table.exclude.list'].map(wholeMatch)
+  return (table) => isSelected(included, excluded, matcherFor(config, table))
+}
+
+/** An empty list includes everything. */
+function isSelected<T>(
+  included: readonly T[],
+  excluded: readonly T[],
+  matches: (entry: T) => boolean,
+): boolean {
+  return (included.length === 0 || included.some(matches)) && !excluded.some(matches)
 }
 
 /** Confluent's names start with PostgreSQL's database or not, depending on the JDBC driver. */
@@ -117,17 +93,11 @@ export function withMappedColumns(config: SourceConfig, table: TableName): Sourc
   }
 }
 
-function isListed(name: TableName, entries: readonly string[]): boolean {
-  return entries.some((entry) => [name.at(-1), name.join('.')].includes(entry.replace(/["`]/g, '')))
-}
-
-function like(pattern: string): RegExp {
-  const source = pattern.replace(/\\?[^]/gu, (part) =>
-    part === '%'
-      ? '.*'
-      : part === '_'
-        ? '.'
-        : `\\u{${Array.from(part).at(-1)?.codePointAt(0)?.toString(16)}}`,
-  )
+/** A pattern of SQL's LIKE, in which a backslash makes the next character literal. */
+function compileLike(pattern: string): RegExp {
+  const source = pattern.replace(/\\?(.)/gsu, (part, character: string) => {
+    if (part === '%') return '.*'
+    return part === '_' ? '.' : `\\u{${character.codePointAt(0)?.toString(16)}}`
+  })
   return new RegExp(`^${source}$`, 'su')
 }

@@ -155,7 +155,56 @@ const HTTP: readonly Single[] = [
 ]
 
 /** Retries, state, signatures, object stores and caches. */
-const SERVICES: readonly Single[] = []
+const SERVICES: readonly Single[] = [
+  {
+    sign: /for \(let (attempts?|failures|retries|tries) = \d; ;/,
+    example: 'for (let attempt = 0; ; attempt++) {',
+    use: 'retry',
+    home: 'foundation/ports/src/retry.ts',
+    except: [
+      // These change something and begin again at once.
+      'analytics/batch-sql/src/engine/prepared-query.ts',
+      'apps/kafka-tools/src/streams/reset-work.ts',
+      // These go on after a result, not after an error.
+      'clients/streams/src/group/topic-setup.ts',
+      'connect/connect-cdc/src/postgres/slot.ts',
+      'connect/connect-iceberg/src/table-writer.ts',
+      'connect/connect/src/java/java-group.ts',
+    ],
+  },
+  {
+    sign: /class \w*(TopicLog|TopicFollower)\b|configNames: \['cleanup\.policy'\]/,
+    example: "admin.describeConfigs([topic], { configNames: ['cleanup.policy'] })",
+    use: 'TopicLog, ensureTopic and requireTopicConfigs',
+    home: 'clients/service-kit/src/topics',
+  },
+  {
+    sign: /\b(createHmac|timingSafeEqual)\(|\b(sign|verify)\(null,/,
+    example: "createHmac('sha256', key)",
+    use: 'signCall, sharedKey and isSameSecret',
+    home: 'kafka/http/src/signatures.ts',
+    // SCRAM and KIP-507 choose their own algorithms.
+    except: ['kafka/wire/src/sasl/digests.ts', 'connect/connect/src/rest/session-signer.ts'],
+  },
+  {
+    sign: /'@aws-sdk\/client-s3'/,
+    example: "import { S3Client } from '@aws-sdk/client-s3'",
+    use: 'S3Store',
+    home: 'foundation/object-store',
+  },
+  {
+    sign: /\.delete\(.*\.keys\(\)\.next\(\)|\.size (>=?|===) [A-Z].*\.(clear|delete)\(/,
+    example: 'if (cache.size >= MAX_ENTRIES) cache.clear()',
+    use: 'lru-cache, or setNewest in what a client or a broker loads',
+    home: 'foundation/stdx/src/collections.ts',
+    // On these hot paths a miss costs less than keeping an order.
+    except: [
+      'foundation/values/src/validated/stored-values.ts',
+      'server/broker/src/security/authorization/client-decisions.ts',
+      'server/metadata/src/image/partition-registration.ts',
+    ],
+  },
+]
 
 /** What tests share. */
 const TESTS: readonly Single[] = [

@@ -1,6 +1,7 @@
 import type { Clock } from '@samsa/ports'
 import type { SchemaId } from '@samsa/protocol'
 import type { Decoder } from '@samsa/schema'
+import { setNewest } from '@samsa/stdx'
 import { RegistryError, RegistryUnavailableError } from './registry-errors.ts'
 
 /** A record has no schema id, or its schema does not exist or cannot be used. */
@@ -82,9 +83,8 @@ export class DecoderCache {
     } catch (cause) {
       const isRejected = cause instanceof RegistryError && !isMissing(id, cause)
       if (cause instanceof RegistryUnavailableError || isRejected) throw cause
-      const [oldest = id] = this.#unknown.keys()
-      if (this.#unknown.size >= MAX_UNKNOWN) this.#unknown.delete(oldest)
-      this.#unknown.set(id, { cause, untilMs: this.#clock.monotonicMs() + UNKNOWN_TTL_MS })
+      const untilMs = this.#clock.monotonicMs() + UNKNOWN_TTL_MS
+      setNewest(this.#unknown, id, { cause, untilMs }, MAX_UNKNOWN)
     }
   }
 }

@@ -1,3 +1,4 @@
+import { setNewest } from '@samsa/stdx'
 import type { Clock, Timer } from './clock.ts'
 import { NetworkError } from './network.ts'
 import type { ConnectionHandler } from './network.ts'
@@ -119,10 +120,7 @@ export class NameCache {
       deniedSinceMs: undefined,
       lookup: undefined,
     }
-    // The map is in the order of use, so its first name has been unused for longest.
-    this.#names.delete(host)
-    this.#names.set(host, name)
-    if (this.#names.size > MAX_NAMES) this.#names.delete(this.#names.keys().next().value ?? '')
+    setNewest(this.#names, host, name, MAX_NAMES)
     return name
   }
 

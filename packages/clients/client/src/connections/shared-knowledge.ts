@@ -1,5 +1,5 @@
 import type { Clock } from '@samsa/ports'
-import { addressText } from '@samsa/stdx'
+import { addressText, setNewest } from '@samsa/stdx'
 import type { BrokerAddress } from '../bootstrap.ts'
 
 /** How long an address is tried last after a failure. */
@@ -31,8 +31,8 @@ export class SharedKnowledge {
   static of(clock: Clock, key: string): SharedKnowledge {
     const clusters = processes.get(clock) ?? new Map<string, SharedKnowledge>()
     const knowledge = clusters.get(key) ?? new SharedKnowledge(clock)
-    processes.set(clock, clusters.set(key, knowledge))
-    if (clusters.size > MAX_CLUSTERS) clusters.delete(clusters.keys().next().value ?? '')
+    processes.set(clock, clusters)
+    setNewest(clusters, key, knowledge, MAX_CLUSTERS)
     return knowledge
   }
 

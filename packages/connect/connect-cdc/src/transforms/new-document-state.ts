@@ -11,6 +11,7 @@ import {
 } from '@samsa/connect'
 import type { ConfigOf, StepContext, StructSchema, Transform, Value } from '@samsa/connect'
 import { messageOf } from '@samsa/stdx'
+import { LRUCache } from 'lru-cache'
 import { adjusted } from '../events/table-format.ts'
 import { isDocument } from '../mongodb/bson.ts'
 import type { Bson, Document } from '../mongodb/bson.ts'
@@ -80,7 +81,7 @@ function rename(entries: Iterable<[string, Bson]>, config: Config): Document {
 
 /** Converters cache their work by schema, so documents of one shape share theirs. */
 function structBuilder(config: Config) {
-  const known = new Map<string, { own: StructSchema; all: StructSchema }>()
+  const known = new LRUCache<string, { own: StructSchema; all: StructSchema }>({ max: MAX_SCHEMAS })
   return (given: Document, name: string | undefined, added: Additions = [], envelope?: Struct) => {
     const document = rename(given, config)
     const shape = shapeOf(document, name ?? 'key')
@@ -91,7 +92,6 @@ function structBuilder(config: Config) {
       const fields = inferred.type === 'struct' ? [...indexFields(inferred)] : []
       const more = added.map((field) => [field.name, field.schema] as const)
       schemas = { own: Schema.struct(fields), all: Schema.struct([...fields, ...more], { name }) }
-      if (known.size >= MAX_SCHEMAS) known.clear()
       known.set(id, schemas)
     }
     const more = envelope ? added.map(({ read }) => read(envelope)) : []

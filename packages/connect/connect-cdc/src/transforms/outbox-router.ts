@@ -14,6 +14,7 @@ import {
   wholeMatch,
 } from '@samsa/connect'
 import type { ConfigOf, ConnectRecord, StepContext, Value } from '@samsa/connect'
+import { LRUCache } from 'lru-cache'
 import { blockOf, envelopeOf, unitsPerMs } from './envelope.ts'
 import { expandPayload } from './json-payload.ts'
 
@@ -124,7 +125,7 @@ export class OutboxRouter {
   readonly #config: Config
   readonly #log: StepContext['log']
   readonly #topicOf: (route: string) => string
-  readonly #schemas = new Map<string, Schema>()
+  readonly #schemas = new LRUCache<string, Schema>({ max: MAX_SCHEMAS })
 
   constructor(config: Config, { log }: StepContext, readRow: RowReader) {
     const { 'route.topic.regex': regex, 'route.topic.replacement': replacement } = config
@@ -236,7 +237,6 @@ export class OutboxRouter {
 
   /** Converters cache their work by the identity of a schema. */
   readonly #intern = (schema: Schema): Schema => {
-    if (this.#schemas.size === MAX_SCHEMAS) this.#schemas.clear()
     const text = schemaToJson(schema)
     if (!this.#schemas.has(text)) this.#schemas.set(text, schema)
     return this.#schemas.get(text) ?? schema

@@ -1,5 +1,6 @@
 import { DataError, fieldOf, perSchema, placeholderTest, Struct } from '@samsa/connect'
 import type { Schema, SinkRecord, SinkTaskContext, StructSchema, Value } from '@samsa/connect'
+import { LRUCache } from 'lru-cache'
 import type { Cell, Row } from '../databases/database.ts'
 import { cellOf } from './field-types.ts'
 import { buildLayout } from './layout.ts'
@@ -61,7 +62,7 @@ export class ChangeReader {
   readonly #options: SinkOptions
   readonly #skip: SinkTaskContext['skip']
   readonly #isPlaceholder: (value: Value) => boolean
-  readonly #topics = new Map<string, Topic>()
+  readonly #topics = new LRUCache<string, Topic>({ max: MAX_TOPICS })
 
   constructor(options: SinkOptions, skip: SinkTaskContext['skip']) {
     this.#skip = skip
@@ -118,7 +119,6 @@ export class ChangeReader {
     let topic = this.#topics.get(name)
     if (topic === undefined) {
       const table = this.#options.tableOf(name)
-      if (this.#topics.size >= MAX_TOPICS) this.#topics.clear()
       this.#topics.set(
         name,
         (topic = { table, isRouted: table.includes('${source.'), layouts: [] }),

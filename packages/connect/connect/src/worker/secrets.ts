@@ -5,6 +5,7 @@ import {
   redactConfig,
   redactText,
   restoreSecrets,
+  setNewest,
   unlessThrown,
 } from '@samsa/stdx'
 import { CONVERTERS } from '../config/plugin-validation.ts'
@@ -101,10 +102,8 @@ export class Secrets {
     const raw = this.#stored(connector)
     if (raw === undefined) return
     const earlier = this.#known.get(connector)?.secrets.slice(0, EARLIER_SECRETS) ?? []
-    this.#known.delete(connector)
-    this.#known.set(connector, { raw, secrets: [...new Set([...this.list(raw), ...earlier])] })
-    if (this.#known.size > KEPT_CONNECTORS)
-      this.#known.delete(this.#known.keys().next().value ?? '')
+    const secrets = [...new Set([...this.list(raw), ...earlier])]
+    setNewest(this.#known, connector, { raw, secrets }, KEPT_CONNECTORS)
   }
 
   /** The keys of type PASSWORD, in any version of the plugins that the configuration names. */

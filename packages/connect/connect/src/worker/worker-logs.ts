@@ -1,6 +1,6 @@
 import type { ConnectorLogLine } from '@samsa/connect-client'
 import type { Clock, LogFields, Logger, LoggerLevels, LogLevel } from '@samsa/ports'
-import { compareText, mapValues, redactText } from '@samsa/stdx'
+import { compareText, mapValues, redactText, setNewest } from '@samsa/stdx'
 import { CONNECTOR } from '../group/work.ts'
 import { LOG_LEVELS, loggerOver } from '../task/task-logger.ts'
 import type { WriteLine } from '../task/task-logger.ts'
@@ -106,9 +106,6 @@ export class WorkerLogs {
   #keep(connector: string, line: ConnectorLogLine): void {
     const lines = this.#recent.get(connector) ?? []
     if (lines.push(line) > KEPT_LINES) lines.shift()
-    this.#recent.delete(connector)
-    this.#recent.set(connector, lines)
-    if (this.#recent.size > KEPT_CONNECTORS)
-      this.#recent.delete(this.#recent.keys().next().value ?? '')
+    setNewest(this.#recent, connector, lines, KEPT_CONNECTORS)
   }
 }

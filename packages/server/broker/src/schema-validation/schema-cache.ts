@@ -1,5 +1,6 @@
 import type { Clock } from '@samsa/ports'
 import type { SchemaId } from '@samsa/protocol'
+import { setNewest } from '@samsa/stdx'
 import type { RegistrySchema } from './batch-check.ts'
 
 type Fetch = (id: SchemaId, previous: RegistrySchema | undefined) => Promise<RegistrySchema>
@@ -52,11 +53,9 @@ export class SchemaCache {
 
   async #request(id: SchemaId): Promise<RegistrySchema> {
     const schema = await this.#fetch(id, this.#entries.get(id)?.schema)
-    this.#entries.delete(id)
-    if (schema.subjects.size > 0)
-      this.#entries.set(id, { schema, refreshAtMs: this.#clock.monotonicMs() + REFRESH_MS })
-    const [oldest = id] = this.#entries.keys()
-    if (this.#entries.size > MAX_SCHEMAS) this.#entries.delete(oldest)
+    const refreshAtMs = this.#clock.monotonicMs() + REFRESH_MS
+    if (schema.subjects.size === 0) this.#entries.delete(id)
+    else setNewest(this.#entries, id, { schema, refreshAtMs }, MAX_SCHEMAS)
     return schema
   }
 }

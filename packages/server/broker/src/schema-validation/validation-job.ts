@@ -10,7 +10,7 @@ import {
   recordNameOfPayload,
 } from '@samsa/schema'
 import type { Decoder, Schema } from '@samsa/schema'
-import { present } from '@samsa/stdx'
+import { present, setNewest } from '@samsa/stdx'
 import { MAX_PROCESSED_ELEMENTS } from '@samsa/values'
 import { checkBatch } from './batch-check.ts'
 import type { BatchRules, DeepCheck, RegistrySchema, SchemaText, Verdict } from './batch-check.ts'
@@ -76,8 +76,7 @@ function deepCheck(): DeepCheck {
 
 function compileSchemas(texts: string): Compiled {
   const entry = compiled.get(texts) ?? { schema: parse(JSON.parse(texts)) }
-  if (compiled.size >= MAX_COMPILED) compiled.clear()
-  compiled.set(texts, entry)
+  if (!compiled.has(texts)) setNewest(compiled, texts, entry, MAX_COMPILED)
   return entry
 }
 

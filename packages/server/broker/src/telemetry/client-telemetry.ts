@@ -6,7 +6,7 @@ import type { MetricRegistry } from '@samsa/metrics'
 import type { World } from '@samsa/ports'
 import { CompressionError, compressionTypeOf, crc32c, decompress, ZERO_UUID } from '@samsa/protocol'
 import type { PushTelemetryRequest } from '@samsa/protocol'
-import { asBuffer, unlessThrown } from '@samsa/stdx'
+import { asBuffer, setNewest, unlessThrown } from '@samsa/stdx'
 import type { Session } from '@samsa/wire'
 import { code } from '../base/error-codes.ts'
 import { PushedMetrics } from './pushed-metrics.ts'
@@ -130,14 +130,11 @@ export class ClientTelemetry {
     this.#readSubscriptions()
     const nowMs = this.#world.clock.monotonicMs()
     const known = this.#clients.get(id)
-    this.#clients.delete(id)
     const isCurrent =
       known !== undefined && known.version === this.#version && nowMs < known.expiresMs
     const client = isCurrent ? known : this.#subscribed(id, clientId, session)
     client.expiresMs = nowMs + Math.max(LEAST_EXPIRY_MS, 3 * client.pushIntervalMs)
-    this.#clients.set(id, client)
-    const [oldest] = this.#clients.keys()
-    if (this.#clients.size > MAX_CLIENTS && oldest !== undefined) this.#clients.delete(oldest)
+    setNewest(this.#clients, id, client, MAX_CLIENTS)
     return client
   }
 

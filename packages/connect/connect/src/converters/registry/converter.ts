@@ -10,6 +10,7 @@ import {
 import type { SchemaSerializer, SerializerOptions } from '@samsa/serde'
 import { proxyUrl } from '@samsa/stdx'
 import { checkJsonSize, MAX_PROCESSED_ELEMENTS } from '@samsa/values'
+import { LRUCache } from 'lru-cache'
 import type { Converter, StepContext } from '../../api/converter.ts'
 import { withPrefix } from '../../api/settings.ts'
 import type { ConfigOf } from '../../api/settings.ts'
@@ -98,7 +99,7 @@ export async function registryConverter(
     format.reader,
   )
   // By text, so that a connector that builds its schema for each record causes no request for each.
-  const serializers = new Map<string, SchemaSerializer<unknown>>()
+  const serializers = new LRUCache<string, SchemaSerializer<unknown>>({ max: MAX_SERIALIZERS })
   const writerOf = perSchema((schema) => {
     const { text, toPlain } = format.mapping(
       schema === mixedSchema ? null : schema,
@@ -107,7 +108,6 @@ export async function registryConverter(
     const serialize =
       serializers.get(text) ??
       schemaSerializer(registry, { type: format.type, schema: text }, options)
-    if (serializers.size >= MAX_SERIALIZERS) serializers.clear()
     serializers.set(text, serialize)
     return { toPlain, serialize }
   })

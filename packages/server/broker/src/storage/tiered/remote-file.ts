@@ -3,6 +3,7 @@ import type { ByteRange } from '@samsa/ports'
 import { batchHeader, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
 import { objectKey, positionBefore } from '@samsa/log/tier'
 import type { ObjectKind, PartitionId, RemoteSegment } from '@samsa/log/tier'
+import { setNewest } from '@samsa/stdx'
 import type { Load, Loading } from './object-cache.ts'
 import type { BatchPlace, Tier } from './tier.ts'
 
@@ -59,8 +60,7 @@ export class RemoteFile {
     while (batch !== undefined && batchHeader.lastOffset(batch.header, 0) < offset)
       batch = yield* this.batchAt(batch.position + batch.sizeBytes)
     // The copy does not keep a whole slab of Node's buffer pool.
-    seeks.set(key, batch && { ...batch, header: Uint8Array.from(batch.header) })
-    if (seeks.size > MAX_SEEKS) seeks.delete(seeks.keys().next().value ?? key)
+    setNewest(seeks, key, batch && { ...batch, header: Uint8Array.from(batch.header) }, MAX_SEEKS)
     return batch
   }
 

@@ -70,7 +70,31 @@ const JSON_TEXT: readonly Single[] = [
 ]
 
 /** The types of schemas. */
-const TYPES: readonly Single[] = []
+const TYPES: readonly Single[] = [
+  {
+    sign: /connect\.data\.(Decimal|Date|Time)|debezium\.(time\.(Micro|Nano|Date|Time)|data\.Variable)|connect\.decimal\.precision/,
+    example: "if (schema.name === 'io.debezium.time.MicroTimestamp')",
+    use: 'logicalTypeOf or logicalNames',
+    home: 'foundation/values/src/types/',
+  },
+  {
+    sign: /'logicalType'|'google\.type\.(Date|TimeOfDay)'|'confluent\.type\.Decimal'/,
+    example: "const name = type.properties.get('logicalType')",
+    use: 'dataTypeOf of @samsa/schema/types',
+    home: 'kafka/schema/',
+    // They make up values from what the model leaves out, such as symbols and Datagen's hints.
+    except: [
+      'connect/connect-datagen/src/generator.ts',
+      'services/console/src/messages/examples.ts',
+    ],
+  },
+  {
+    sign: /'connect\.(type|name|parameters)'|confluent\.field_meta/,
+    example: "return { type: 'integer', 'connect.type': 'int32' }",
+    use: 'avroSchemaText, jsonSchemaText, protobufSchemaText or dataTypeOf',
+    home: 'kafka/schema/',
+  },
+]
 
 /** How a record names its schema. */
 const FRAMINGS: readonly Single[] = [

@@ -32,7 +32,7 @@ export { jsonValidator } from './codec/json-validator.ts'
 export type { JsonValidator } from './codec/json-validator.ts'
 export { hasField } from './codec/protobuf-kept.ts'
 export { findMessage, indexedMessageName } from './codec/message-indexes.ts'
-export { InvalidValueError } from './codec/value-error.ts'
+export { InvalidValueError } from '@samsa/values/errors'
 export {
   fieldNames,
   formatSchema,

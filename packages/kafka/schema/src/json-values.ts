@@ -1,6 +1,7 @@
 // The reverse of `printJson`: strings become bytes, Dates and numbers where the schema expects
 // them. The encoder checks the result.
 import { isPlainObject, mapValues } from '@samsa/stdx'
+import { fail } from '@samsa/values/errors'
 import { valueMapper } from '@samsa/values/types'
 import { unwrapOptional } from './avro/types.ts'
 import type { AvroType } from './avro/types.ts'
@@ -10,12 +11,11 @@ import type { Write } from './codec/byte-writer.ts'
 import { findMessage } from './codec/message-indexes.ts'
 import { protobufEncoder } from './codec/protobuf-encoder.ts'
 import { ANY, hasOwnForm, jsonForms } from './codec/protobuf-json.ts'
-import { fail } from './codec/value-error.ts'
 import { findPackedMessage } from './protobuf/link.ts'
 import type { ProtoField, ProtoMessage } from './protobuf/types.ts'
 import type { ProtobufSchema, Schema } from './schema.ts'
 import { fromAvro } from './types/from-avro.ts'
-import { dataTypeOf } from './types/index.ts'
+import { dataTypeOrAny } from './types/index.ts'
 import { fromLogicalText } from './types/logical-text.ts'
 
 /** By the schema, or by Protobuf's message. */
@@ -25,7 +25,7 @@ const textParsers = new WeakMap<object, ReturnType<typeof valueMapper>>()
 export function valueOfJson(schema: Schema, given: unknown, messageName?: string): unknown {
   const key = schema.type === 'PROTOBUF' ? findMessage(schema, messageName).message : schema
   if (!textParsers.has(key))
-    textParsers.set(key, valueMapper(dataTypeOf(schema, messageName), fromLogicalText))
+    textParsers.set(key, valueMapper(dataTypeOrAny(schema, messageName), fromLogicalText))
   const json = textParsers.get(key)?.(given) ?? given
   if (schema.type === 'JSON') return json
   return schema.type === 'AVRO'

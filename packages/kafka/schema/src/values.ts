@@ -2,4 +2,3 @@
 export { SPARE_BYTES, written } from './codec/byte-writer.ts'
 export type { ByteWriter } from './codec/byte-writer.ts'
 export { formatDecimal, toUnscaled } from './codec/decimal.ts'
-export { fail, InvalidValueError, within } from './codec/value-error.ts'

@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer'
-import { InvalidValueError } from '@samsa/schema/values'
+import { InvalidValueError } from '@samsa/values/errors'
 import { fieldReader } from '@samsa/values/types'
 import type { QueryOptions, Range } from '../calls.ts'
 import { freeName, isStruct, merged } from '../values/column-type.ts'

@@ -1,6 +1,6 @@
-import { InvalidValueError } from '@samsa/schema/values'
 import { counted, isPlainObject } from '@samsa/stdx'
 import { DecodeLimitError, printJson } from '@samsa/values'
+import { InvalidValueError } from '@samsa/values/errors'
 import type { Condition, QueryOptions, Range } from '../calls.ts'
 import { QueryError } from '../query-error.ts'
 import { cellConverter } from '../values/cells.ts'

@@ -5,6 +5,7 @@ import fc from 'fast-check'
 import { cellConverter } from './cells.ts'
 import { freeName, merged } from './column-type.ts'
 import { inferredType } from './json.ts'
+import { cellValueMapper, toColumnType } from './schema-types.ts'
 
 test('the merged type of JSON values holds each of them', () => {
   const keys = fc.constantFrom('a', 'b', 'constructor', '__proto__')
@@ -51,4 +52,11 @@ test('a day that does not exist is no time', () => {
 
 test('a column of JSON keeps NaN', () => {
   assert.equal(cellConverter('json')({ ratio: NaN }), '{"ratio":"NaN"}')
+})
+
+test('a decimal with a negative scale is read from its bytes', () => {
+  const logical = { kind: 'decimal', precision: 2, scale: -3 } as const
+  const type = { type: 'bytes', optional: false, logical } as const
+  const value = cellValueMapper(type, false)?.(Buffer.of(49))
+  assert.equal(cellConverter(toColumnType(type))(value), 49_000n)
 })

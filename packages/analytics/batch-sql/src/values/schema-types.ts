@@ -102,10 +102,16 @@ export function cellValueMapper(
       const convert = choose(type.fields[0]!.schema) ?? ((value) => value)
       return (wrapper) => convert((wrapper as { value?: unknown }).value ?? wrapper)
     }
-    if (type.logical !== undefined) return undefined
+    if (type.logical !== undefined && !isInvalidDecimal(type)) return undefined
     const read = textReader(type)
     if (isJson) return read ?? (type.type === 'bytes' ? readBytes : undefined)
     return read && ((value) => (typeof value === 'string' ? value : read(value)))
   }
   return valueMapper(root, choose, { restoresNulls: true })
+}
+
+/** Avro's codec leaves its bytes as they are. Connect writes such schemas for negative scales. */
+function isInvalidDecimal({ type, logical }: DataType): boolean {
+  if (type !== 'bytes' || logical?.kind !== 'decimal' || logical.scale === undefined) return false
+  return logical.scale < 0 || logical.scale > (logical.precision ?? -1)
 }

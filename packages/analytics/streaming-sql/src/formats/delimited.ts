@@ -1,7 +1,7 @@
 // One line of CSV (RFC 4180) for each record. An empty field is NULL.
-import { fail, within } from '@samsa/schema/values'
 import { Serdes } from '@samsa/streams'
 import type { Serde } from '@samsa/streams'
+import { fail, within } from '@samsa/values/errors'
 import type { Field } from '../types/sql-type.ts'
 import type { Row } from '../types/value.ts'
 import { scalarParser, scalarPrinter } from './scalars.ts'

@@ -1,9 +1,10 @@
 // Rows in stores and repartition topics. Each value is a tag and what the tag announces. State
 // outlives upgrades, so tags can be added but never changed.
-import { fail, SPARE_BYTES } from '@samsa/schema/values'
+import { SPARE_BYTES } from '@samsa/schema/values'
 import type { ByteWriter } from '@samsa/schema/values'
 import type { Serde } from '@samsa/streams'
 import { Decimal } from '@samsa/values/decimal'
+import { fail } from '@samsa/values/errors'
 import type { SqlType } from '../types/sql-type.ts'
 import type { Row, Value } from '../types/value.ts'
 import { directSerde } from './direct-serde.ts'

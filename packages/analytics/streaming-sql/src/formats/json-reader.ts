@@ -1,6 +1,6 @@
 // Reads JSON as values of a type, in one pass over its bytes.
-import { fail, InvalidValueError, within } from '@samsa/schema/values'
 import { parseJson } from '@samsa/values'
+import { fail, InvalidValueError, within } from '@samsa/values/errors'
 import { CLOSE_BRACE, CLOSE_BRACKET, JsonScanner, MemberNames } from '@samsa/values/json'
 import type { JsonDialect } from '@samsa/values/json'
 import { decimalReader, logicalTypeOf } from '@samsa/values/types'

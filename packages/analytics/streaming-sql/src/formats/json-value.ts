@@ -1,7 +1,7 @@
 // Values in the HTTP API: JSON with all digits, dates and times in ISO 8601, and bytes in base64.
-import { fail } from '@samsa/schema/values'
 import { unlessThrown } from '@samsa/stdx'
 import { stringifyExactJson } from '@samsa/values'
+import { fail } from '@samsa/values/errors'
 import type { SqlType } from '../types/sql-type.ts'
 import { textParser, textPrinter } from '../types/text.ts'
 import { printIsoTime, printIsoTimestamp } from '../types/time-text.ts'

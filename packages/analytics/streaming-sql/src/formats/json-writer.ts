@@ -1,5 +1,5 @@
 // Writes values of a type as JSON, straight into bytes.
-import { fail } from '@samsa/schema/values'
+import { fail } from '@samsa/values/errors'
 import { jsonLabel, JsonOutput } from '@samsa/values/json'
 import type { Field, SqlType } from '../types/sql-type.ts'
 import { printDouble } from '../types/text.ts'

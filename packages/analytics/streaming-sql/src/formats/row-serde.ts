@@ -1,6 +1,6 @@
-import { fail } from '@samsa/schema/values'
 import type { SchemaRegistryClient } from '@samsa/serde'
 import type { Serde } from '@samsa/streams'
+import { fail } from '@samsa/values/errors'
 import { SqlError } from '../sql-error.ts'
 import type { Field, SqlType } from '../types/sql-type.ts'
 import type { Row, Value } from '../types/value.ts'

@@ -1,10 +1,10 @@
 // Numbers and bytes from text, for the formats that are text. A value that would change is an
 // error. Errors never show the value, since those who read them may not be allowed to see it.
-import { fail } from '@samsa/schema/values'
 import { unlessThrown } from '@samsa/stdx'
 import { Decimal } from '@samsa/values/decimal'
+import { fail } from '@samsa/values/errors'
 import { DAY_MS } from '@samsa/values/time'
-import { readTime } from '@samsa/values/types'
+import { readBytes, readTime } from '@samsa/values/types'
 import { printType } from '../types/sql-type.ts'
 import type { SqlType } from '../types/sql-type.ts'
 import { DECIMAL_LIMIT, printDouble } from '../types/text.ts'
@@ -13,7 +13,6 @@ import type { Long, Value } from '../types/value.ts'
 
 const MAX_INTEGER = 2 ** 31 - 1
 const DOUBLE_TEXT = /^[-+]?(?:(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][-+]?\d+)?|NaN|Infinity)$/
-const BASE64 = /^[A-Za-z\d+/]*={0,2}$/
 
 /** The least and the greatest number of each type that is a whole number, except for BIGINT. */
 const RANGES: Partial<Record<SqlType['kind'], readonly [number, number]>> = {
@@ -71,11 +70,6 @@ export function parseDouble(text: string): number {
   return isTooLarge ? fail('the number does not fit DOUBLE') : value
 }
 
-function parseBase64(text: string): Buffer {
-  const isValid = BASE64.test(text) && text.length % 4 !== 1
-  return isValid ? Buffer.from(text, 'base64') : fail('expected bytes in base64')
-}
-
 function parseBoolean(text: string): boolean {
   const word = text.toLowerCase()
   return word === 'true' || (word === 'false' ? false : fail('expected true or false'))
@@ -104,7 +98,7 @@ export function scalarParser(type: SqlType): (text: string) => Value {
     case 'DOUBLE':
       return parseDouble
     case 'BYTES':
-      return parseBase64
+      return readBytes
     case 'DECIMAL': {
       const check = decimalCheck(type)
       return (text) => check(parseDecimal(text))

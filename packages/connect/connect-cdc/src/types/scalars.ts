@@ -1,6 +1,7 @@
 // Mappings of numbers, text and bytes. The schema names are Debezium's.
 import { Decimal, Schema, Struct } from '@samsa/connect'
 import type { SchemaOptions } from '@samsa/connect'
+import { PRECISION } from '@samsa/values/types'
 import type { CaptureConfig } from '../settings.ts'
 import type { ColumnType } from '../table.ts'
 
@@ -98,7 +99,7 @@ export function decimalType(
   }
   if (scale === undefined)
     return { ...columnType(variableDecimal, parseVariableDecimal), loss: decimalLoss }
-  const parameters = precision === undefined ? {} : { 'connect.decimal.precision': `${precision}` }
+  const parameters = precision === undefined ? {} : { [PRECISION]: `${precision}` }
   const parse = (text: string): Decimal | null => Decimal.tryParse(text)?.withScale(scale) ?? null
   return { ...columnType(Schema.decimal(scale, { parameters }), parse), loss: decimalLoss }
 }

@@ -1,11 +1,11 @@
 // Object container files (Avro specification 1.12), which some producers write as the value of a
 // record.
+import { fail } from '@samsa/values/errors'
 import { parseSchema } from '../formats.ts'
 import type { Schema } from '../schema.ts'
 import { avroItemDecoder } from './avro-decoder.ts'
 import { ByteReader } from './byte-reader.ts'
 import type { Read } from './byte-reader.ts'
-import { fail } from './value-error.ts'
 
 const SYNC_BYTES = 16
 /** Every container can bring a new schema, which has to be compiled. */

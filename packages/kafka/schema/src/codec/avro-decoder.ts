@@ -1,6 +1,7 @@
 // Reads data of a writer's schema as values of a reader's schema (Avro 1.12, "Schema Resolution").
 // `from` is the writer's type, `to` the reader's.
 import { KEPT } from '@samsa/values'
+import { fail, within } from '@samsa/values/errors'
 import { branchName, matchesName, unwrapOptional } from '../avro/types.ts'
 import type { AvroEnum, AvroField, AvroRecord, AvroType, AvroUnion } from '../avro/types.ts'
 import { defaultBytes } from './avro-default.ts'
@@ -18,7 +19,6 @@ import { ByteReader, slotsOf, toDataView } from './byte-reader.ts'
 import type { Read } from './byte-reader.ts'
 import { FAST_READ_VARIABLES, fastAvroRead } from './fast-reads.ts'
 import { compileOnce, generate, literal, numbered, propertyKey, setOwn } from './generated-code.ts'
-import { fail, within } from './value-error.ts'
 
 const PREALLOCATED_ITEMS = 1024
 /**

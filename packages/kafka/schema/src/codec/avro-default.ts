@@ -1,10 +1,10 @@
+import { expected } from '@samsa/values/errors'
 import { JsonNumber } from '@samsa/values/json'
 import type { JsonNode } from '@samsa/values/json'
 import { isValidDefault } from '../avro/defaults.ts'
 import type { AvroField, AvroType } from '../avro/types.ts'
 import { written } from './byte-writer.ts'
 import type { ByteWriter } from './byte-writer.ts'
-import { expected } from './value-error.ts'
 
 /**
  * The binary form of a field's default, which encoders copy and decoders read. Undefined if the

@@ -1,6 +1,7 @@
 // Avro's binary encoding (Avro 1.12, "Binary Encoding"). A value has the program's `own` type, and
 // the payload the `target` type. If they differ, they are matched as in "Schema Resolution", but
 // whatever the target cannot hold is an error.
+import { fail, within } from '@samsa/values/errors'
 import { branchName, matchesName, unwrapOptional } from '../avro/types.ts'
 import type { AvroNamed, AvroRecord, AvroType, AvroUnion } from '../avro/types.ts'
 import { avroItemDecoder } from './avro-decoder.ts'
@@ -14,7 +15,6 @@ import { ByteReader } from './byte-reader.ts'
 import type { ByteWriter, Write } from './byte-writer.ts'
 import { compileOnce } from './generated-code.ts'
 import { asArray, asBytes, asObject } from './value-checks.ts'
-import { fail, within } from './value-error.ts'
 
 /** Connect gives this name to a struct that has none, so it stands for any record. */
 const UNNAMED = 'io.confluent.connect.avro.ConnectDefault'

@@ -2,13 +2,16 @@
 // treated as their underlying type.
 import { uuidText } from '@samsa/stdx'
 import { twosComplement } from '@samsa/values/decimal'
+import { expected, fail } from '@samsa/values/errors'
+import { UNIT_NANOS } from '@samsa/values/types'
+import type { DecimalType } from '@samsa/values/types'
+import { avroLogicalType } from '../avro/logical-types.ts'
 import type { AvroType } from '../avro/types.ts'
 import { plainJson } from '../json-text.ts'
 import { ByteReader } from './byte-reader.ts'
 import { written } from './byte-writer.ts'
 import { formatDecimal, parseDecimal, toUnscaled } from './decimal.ts'
 import { asObject, asUint32, epochMsOf, hiddenNanos, toDate } from './value-checks.ts'
-import { expected, fail } from './value-error.ts'
 
 /** Converts between the values of a program and those of the underlying type. */
 export interface Conversion {
@@ -83,36 +86,26 @@ const bigDecimal: Conversion = {
   },
 }
 
-/** By the underlying type and the logical type. */
-const conversions: ReadonlyMap<string, Conversion> = new Map([
-  ['int date', date],
-  ['long timestamp-millis', timestamp],
-  ['long local-timestamp-millis', timestamp],
-  ['long timestamp-micros', fineTimestamp(1000n)],
-  ['long local-timestamp-micros', fineTimestamp(1000n)],
-  ['long timestamp-nanos', fineTimestamp(1_000_000n)],
-  ['long local-timestamp-nanos', fineTimestamp(1_000_000n)],
-  ['string uuid', { valueType: 'string', toRaw: asUuid, fromRaw: (raw) => raw }],
-  ['fixed16 uuid', fixedUuid],
-  ['fixed12 duration', duration],
-  ['bytes big-decimal', bigDecimal],
-])
-
-export function createConversion(type: AvroType): Conversion | undefined {
-  const name = type.kind === 'union' ? undefined : type.properties.get('logicalType')
-  if (typeof name !== 'string') return undefined
-  return (
-    decimalConversion(type) ??
-    conversions.get(`${type.kind}${type.kind === 'fixed' ? type.size : ''} ${name}`)
-  )
+const textUuid: Conversion = { valueType: 'string', toRaw: asUuid, fromRaw: (raw) => raw }
+const instants = {
+  days: date,
+  millis: timestamp,
+  micros: fineTimestamp(1000n),
+  nanos: fineTimestamp(1_000_000n),
 }
 
-function decimalConversion(type: AvroType): Conversion | undefined {
-  const isBinary = type.kind === 'bytes' || type.kind === 'fixed'
-  if (!isBinary || type.properties.get('logicalType') !== 'decimal') return undefined
-  const [precision = 0, scale = 0] = ['precision', 'scale'].map((name) =>
-    Number(plainJson(type.properties.get(name) ?? null)),
-  )
+export function createConversion(type: AvroType): Conversion | undefined {
+  const logical = avroLogicalType(type)
+  if (logical === undefined || logical.kind === 'time') return undefined
+  if ('unit' in logical) return instants[logical.unit]
+  if (logical.kind === 'decimal') return decimalConversion(type, logical)
+  if (logical.kind === 'interval') return duration
+  return type.kind === 'fixed' ? fixedUuid : textUuid
+}
+
+function decimalConversion(type: AvroType, logical: DecimalType): Conversion | undefined {
+  const { precision = 0, scale } = logical
+  if (scale === undefined) return bigDecimal
   const hasPrecision = Number.isInteger(precision) && precision >= 1
   const hasScale = Number.isInteger(scale) && scale >= 0 && scale <= precision
   if (!hasPrecision || !hasScale) return undefined
@@ -126,24 +119,6 @@ function decimalConversion(type: AvroType): Conversion | undefined {
   }
 }
 
-const UNIT_NANOS: Readonly<Record<string, bigint>> = {
-  date: BigInt(DAY_MS) * 1_000_000n,
-  millis: 1_000_000n,
-  micros: 1000n,
-  nanos: 1n,
-}
-
-/** Undefined unless the type is a valid time. */
-function findTimeUnit(type: AvroType): { nanos: bigint; isTimeOfDay: boolean } | undefined {
-  const name =
-    type.kind === 'int' || type.kind === 'long' ? type.properties.get('logicalType') : undefined
-  const key = typeof name === 'string' ? `${type.kind} ${name}` : ''
-  const isTimeOfDay = key === 'int time-millis' || key === 'long time-micros'
-  const nanos = UNIT_NANOS[key.replace(/.*\W/, '')]
-  const isKnown = isTimeOfDay || conversions.has(key)
-  return nanos !== undefined && isKnown ? { nanos, isTimeOfDay } : undefined
-}
-
 /**
  * The nanoseconds of the units of two times, if they differ. Registries do not compare logical
  * types, so they accept a change from milliseconds to microseconds, and one from a time of day to a
@@ -153,10 +128,13 @@ export function findTimeUnits(
   from: AvroType,
   to: AvroType,
 ): { readonly from: bigint; readonly to: bigint } | 'unrelated' | undefined {
-  const [source, target] = [findTimeUnit(from), findTimeUnit(to)]
+  const source = avroLogicalType(from)
+  const target = avroLogicalType(to)
   if (source === undefined || target === undefined) return undefined
-  if (source.isTimeOfDay !== target.isTimeOfDay) return 'unrelated'
-  return source.nanos === target.nanos ? undefined : { from: source.nanos, to: target.nanos }
+  if (!('unit' in source && 'unit' in target)) return undefined
+  if ((source.kind === 'time') !== (target.kind === 'time')) return 'unrelated'
+  if (source.unit === target.unit) return undefined
+  return { from: UNIT_NANOS[source.unit], to: UNIT_NANOS[target.unit] }
 }
 
 /** Two types of one kind with the same signature have the same values and bytes. */

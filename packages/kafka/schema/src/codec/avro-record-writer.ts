@@ -1,6 +1,7 @@
 // Writes a record of the program's `own` type as the `target` type, which is usually the same.
 import { nearestName } from '@samsa/stdx'
 import { KEPT } from '@samsa/values'
+import { DROP_HINT, fail, InvalidValueError, within } from '@samsa/values/errors'
 import type { AvroField, AvroRecord, AvroType } from '../avro/types.ts'
 import { simpleName } from '../names.ts'
 import { defaultBytes } from './avro-default.ts'
@@ -12,7 +13,6 @@ import type { ByteWriter, Write } from './byte-writer.ts'
 import { FAST_WRITE_VARIABLES, fastAvroWrite } from './fast-writes.ts'
 import { expectedKeys, generate, numbered, ownMember, propertyOfValue } from './generated-code.ts'
 import { asObject } from './value-checks.ts'
-import { DROP_HINT, fail, InvalidValueError, within } from './value-error.ts'
 
 type Fields = Readonly<Record<string, unknown>>
 type WriteOriginal = (writer: ByteWriter, original: Original) => void

@@ -1,5 +1,6 @@
 // Reads Avro's scalars with their logical types, and notices where the value does not show all of
 // the payload. `from` is the writer's type, `to` the reader's.
+import { fail, InvalidValueError } from '@samsa/values/errors'
 import { branchName } from '../avro/types.ts'
 import type { AvroField, AvroType, AvroUnion } from '../avro/types.ts'
 import { defaultBytes } from './avro-default.ts'
@@ -14,7 +15,6 @@ import type { ByteReader, Read } from './byte-reader.ts'
 import { written } from './byte-writer.ts'
 import type { Write } from './byte-writer.ts'
 import { toDate } from './value-checks.ts'
-import { fail, InvalidValueError } from './value-error.ts'
 
 /** Adds the logical types to `read`. Also a raw value has the reader's unit or scale. */
 export function convertingReader(

@@ -1,5 +1,6 @@
 // Writes the Avro values that have no members. `own` is the type that the program has declared,
 // `target` the type of the payload. A value that the target cannot hold exactly is an error.
+import { expected, fail } from '@samsa/values/errors'
 import { branchName } from '../avro/types.ts'
 import type { AvroEnum, AvroFixed, AvroPrimitive, AvroType } from '../avro/types.ts'
 import { createConversion, findTimeUnits, logicalSignature } from './avro-logical.ts'
@@ -14,7 +15,6 @@ import {
   asString,
   isUtf8,
 } from './value-checks.ts'
-import { expected, fail } from './value-error.ts'
 
 export type AvroScalar = AvroPrimitive | AvroEnum | AvroFixed
 type Convert = (raw: unknown) => unknown

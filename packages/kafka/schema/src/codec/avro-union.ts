@@ -1,6 +1,7 @@
 // Chooses the branch of a union: for a value, which is not wrapped, and for a type of another
 // schema.
 import { isBytes } from '@samsa/stdx'
+import { expected, fail } from '@samsa/values/errors'
 import { branchName } from '../avro/types.ts'
 import type { AvroNamed, AvroRecord, AvroType, AvroUnion } from '../avro/types.ts'
 import { simpleName } from '../names.ts'
@@ -8,7 +9,6 @@ import { createConversion } from './avro-logical.ts'
 import type { Conversion } from './avro-logical.ts'
 import { ownMember } from './generated-code.ts'
 import { isObject } from './value-checks.ts'
-import { expected, fail } from './value-error.ts'
 
 /**
  * The property with the full name of a record, in a union that has several kinds of objects. No

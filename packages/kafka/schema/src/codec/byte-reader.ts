@@ -1,6 +1,6 @@
 import { sumOf } from '@samsa/stdx'
 import { DecodeLimitError } from '@samsa/values'
-import { DROP_HINT, fail, failOverLimit } from './value-error.ts'
+import { DROP_HINT, fail, failOverLimit } from '@samsa/values/errors'
 
 /** The limit for nested records and messages. */
 export const MAX_DEPTH = 500

@@ -1,5 +1,5 @@
+import { fail } from '@samsa/values/errors'
 import { MAX_DEPTH } from './byte-reader.ts'
-import { fail } from './value-error.ts'
 
 const SLAB_BYTES = 32 * 1024
 /** From this length on, a call into Node copies a string faster than a loop. */

@@ -6,6 +6,7 @@ import {
   DISPLAY_LIMITS,
   isRoundedByDouble,
 } from '@samsa/values'
+import { DROP_HINT, fail } from '@samsa/values/errors'
 import type { AvroType } from '../avro/types.ts'
 import { InvalidSchemaError } from '../invalid-schema.ts'
 import { protoMessages } from '../protobuf/link.ts'
@@ -33,7 +34,6 @@ import { protobufEncoder } from './protobuf-encoder.ts'
 import { keepUnknownFields, losesPresence } from './protobuf-kept.ts'
 import { withSmallPayloads } from './protobuf-small.ts'
 import { createVersionCheck } from './protobuf-versions.ts'
-import { DROP_HINT, fail } from './value-error.ts'
 
 export interface ValueOptions {
   /**

@@ -2,7 +2,7 @@
 // integer in two's complement, and a scale.
 import { DecodeLimitError } from '@samsa/values'
 import { Decimal, fromTwosComplement } from '@samsa/values/decimal'
-import { expected, failOverLimit } from './value-error.ts'
+import { expected, failOverLimit } from '@samsa/values/errors'
 
 /** The time to print an integer grows faster than its length. PostgreSQL's largest numeric fits. */
 const MAX_DECIMAL_BYTES = 64 * 1024

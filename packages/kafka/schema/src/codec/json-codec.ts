@@ -13,12 +13,12 @@ import {
   withJsonSource,
   withKeptOf,
 } from '@samsa/values'
+import { expected, fail, failOverLimit, within } from '@samsa/values/errors'
 import { isStackOverflow } from '../invalid-schema.ts'
 import { MAX_DEPTH } from './byte-reader.ts'
 import type { Read } from './byte-reader.ts'
 import type { Write } from './byte-writer.ts'
 import type { JsonValidator } from './json-validator.ts'
-import { expected, fail, failOverLimit, within } from './value-error.ts'
 
 export function jsonEncoder(validators: readonly JsonValidator[], bigints: boolean): Write {
   return (writer, value) => {

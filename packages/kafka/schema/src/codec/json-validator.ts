@@ -1,5 +1,6 @@
 // Validates values against a JSON Schema with Ajv.
 import { messageOf, unlessThrown } from '@samsa/stdx'
+import { InvalidValueError } from '@samsa/values/errors'
 import { textAt } from '@samsa/values/json'
 import type { JsonObject } from '@samsa/values/json'
 import { Ajv, MissingRefError } from 'ajv'
@@ -17,7 +18,6 @@ import { respellPattern, withUnicodeClasses } from '../json/patterns.ts'
 import { UniqueIds } from '../json/unique-ids.ts'
 import { allReferences } from '../schema.ts'
 import type { JsonDraft, JsonSchema, Schema } from '../schema.ts'
-import { InvalidValueError } from './value-error.ts'
 
 /** Returns the first violation. */
 export type JsonValidator = (value: unknown) => InvalidValueError | undefined

@@ -1,13 +1,13 @@
 // Confluent's wire format names a Protobuf message by its positions in the file: a count, then one
 // index for each level, all as zigzag varints. The first message is the single byte 0.
 // Apicurio's serializers write the message's name there instead, or before the indexes.
+import { fail, InvalidValueError } from '@samsa/values/errors'
 import { protoMessages } from '../protobuf/link.ts'
 import type { ProtoMessage } from '../protobuf/types.ts'
 import { InvalidSchemaError } from '../invalid-schema.ts'
 import type { ProtobufSchema } from '../schema.ts'
 import { ByteReader } from './byte-reader.ts'
 import { written } from './byte-writer.ts'
-import { fail, InvalidValueError } from './value-error.ts'
 
 export interface IndexedMessage {
   readonly message: ProtoMessage

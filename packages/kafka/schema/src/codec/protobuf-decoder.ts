@@ -1,5 +1,6 @@
 // Reads Protobuf messages as plain objects. Unknown fields and extensions are skipped here;
 // protobuf-kept.ts collects them.
+import { fail, InvalidValueError, within } from '@samsa/values/errors'
 import { isMessage } from '../protobuf/types.ts'
 import type { ProtoField, ProtoMessage } from '../protobuf/types.ts'
 import type { ProtobufSchema } from '../schema.ts'
@@ -13,7 +14,6 @@ import { mapEntry, scalarOf, tagOf, wellKnownConversions, WireType } from './pro
 import type { Scalar } from './protobuf-scalars.ts'
 import { EMPTY_SPAN, readSized, readSpan, skipField, spanAfter } from './protobuf-spans.ts'
 import type { Span } from './protobuf-spans.ts'
-import { fail, InvalidValueError, within } from './value-error.ts'
 
 /**
  * A field can occur any number of times. `add` folds each occurrence into a state, which starts as

@@ -2,6 +2,7 @@
 // Google's libraries do.
 import { isBytes, nearestName } from '@samsa/stdx'
 import { KEPT } from '@samsa/values'
+import { fail, InvalidValueError, within } from '@samsa/values/errors'
 import { isMessage } from '../protobuf/types.ts'
 import type { ProtoField, ProtoMessage, ProtoScalar } from '../protobuf/types.ts'
 import { putBigint } from './byte-writer.ts'
@@ -18,7 +19,6 @@ import {
 import { withKeptFields } from './protobuf-kept.ts'
 import { mapEntry, scalarOf, tagOf, wellKnownConversions, WireType } from './protobuf-scalars.ts'
 import { asArray, asObject } from './value-checks.ts'
-import { fail, InvalidValueError, within } from './value-error.ts'
 
 export function protobufEncoder(
   root: ProtoMessage,

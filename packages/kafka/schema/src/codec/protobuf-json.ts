@@ -1,13 +1,13 @@
 // Google's well-known types as people read and type them (protobuf.dev, "ProtoJSON Format").
 import { isPlainObject } from '@samsa/stdx'
 import { DecodeLimitError } from '@samsa/values'
+import { fail, InvalidValueError } from '@samsa/values/errors'
 import { findPackedMessage } from '../protobuf/link.ts'
 import type { ProtoMessage } from '../protobuf/types.ts'
 import type { ProtobufSchema } from '../schema.ts'
 import { ByteReader } from './byte-reader.ts'
 import type { Read } from './byte-reader.ts'
 import { wellKnownConversions } from './protobuf-scalars.ts'
-import { fail, InvalidValueError } from './value-error.ts'
 
 export const ANY = 'google.protobuf.Any'
 

@@ -1,5 +1,6 @@
 // The values of Protobuf that are not objects: scalars, enums, and two well-known messages.
 import { twosComplement } from '@samsa/values/decimal'
+import { expected, fail } from '@samsa/values/errors'
 import type { ProtoEnum, ProtoField, ProtoMessage, ProtoScalar } from '../protobuf/types.ts'
 import type { Conversion } from './avro-logical.ts'
 import type { Read } from './byte-reader.ts'
@@ -20,7 +21,6 @@ import {
   withNanos,
   epochMsOf,
 } from './value-checks.ts'
-import { expected, fail } from './value-error.ts'
 
 export const WireType = { VARINT: 0, I64: 1, LEN: 2, START_GROUP: 3, END_GROUP: 4, I32: 5 } as const
 const { VARINT, I64, LEN, I32 } = WireType

@@ -1,6 +1,7 @@
 // Reads a small payload whose fields come in the order of their numbers, as all libraries write
 // them. One pass needs no dispatch on tags, no limits on depth or items, and no paths for errors:
 // whatever is unusual or wrong is left to the general decoder, which reads the payload again.
+import { InvalidValueError } from '@samsa/values/errors'
 import { isMessage } from '../protobuf/types.ts'
 import type { ProtoField, ProtoMessage } from '../protobuf/types.ts'
 import { viewOfCopy, WINDOW_BYTES } from './byte-reader.ts'
@@ -10,7 +11,6 @@ import { compileOnce, generate, numbered, setOwn } from './generated-code.ts'
 import { construction } from './protobuf-decoder.ts'
 import type { ProtobufDecoder } from './protobuf-decoder.ts'
 import { scalarOf, tagOf, wellKnownConversions, WireType } from './protobuf-scalars.ts'
-import { InvalidValueError } from './value-error.ts'
 
 /** `head` returns all of such a payload, and it cannot reach the limits of a ByteReader. */
 const MAX_BYTES = WINDOW_BYTES

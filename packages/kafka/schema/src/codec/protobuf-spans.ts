@@ -1,8 +1,8 @@
 // Finds the bytes of nested messages and skips unknown fields.
+import { fail } from '@samsa/values/errors'
 import { ByteReader, toDataView } from './byte-reader.ts'
 import type { Read } from './byte-reader.ts'
 import { WireType } from './protobuf-scalars.ts'
-import { fail } from './value-error.ts'
 
 /** The bytes of one occurrence of a message field. */
 export interface Span {

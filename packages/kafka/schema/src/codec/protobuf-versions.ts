@@ -1,5 +1,6 @@
 // Protobuf matches the fields of two versions of a message by their numbers, and its readers
 // truncate or skip what does not fit. This file finds the payloads to which that would happen.
+import { DROP_HINT, fail, within } from '@samsa/values/errors'
 import { isMessage } from '../protobuf/types.ts'
 import type { ProtoEnum, ProtoField, ProtoMessage } from '../protobuf/types.ts'
 import { ByteReader } from './byte-reader.ts'
@@ -7,7 +8,6 @@ import { mapEntry, scalarOf, WireType } from './protobuf-scalars.ts'
 import { listFields } from './protobuf-spans.ts'
 import type { WireField } from './protobuf-spans.ts'
 import { isUtf8 } from './value-checks.ts'
-import { DROP_HINT, fail, within } from './value-error.ts'
 
 /** Throws an InvalidValueError if the message in `bytes` would change. */
 export type VersionCheck = (bytes: Buffer) => void

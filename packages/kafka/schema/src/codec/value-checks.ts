@@ -1,6 +1,6 @@
 // Each `as…` function returns its argument with the checked type, or throws an InvalidValueError.
 import { isBytes } from '@samsa/stdx'
-import { expected, fail } from './value-error.ts'
+import { expected, fail } from '@samsa/values/errors'
 
 const MAX_DATE_MS = 8.64e15
 

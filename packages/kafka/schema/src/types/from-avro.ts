@@ -1,4 +1,5 @@
-import type { DataField, DataType, LogicalType } from '@samsa/values/types'
+import type { DataField, DataType } from '@samsa/values/types'
+import { avroLogicalType } from '../avro/logical-types.ts'
 import type { AvroField, AvroRecord, AvroType, AvroUnion } from '../avro/types.ts'
 import { plainJson, printJson } from '../json-text.ts'
 import { simpleName } from '../names.ts'
@@ -19,21 +20,6 @@ const SCALARS = {
   string: 'string',
   enum: 'string',
 } as const
-
-/** Those of Avro 1.12, by the underlying type and the name. */
-const LOGICAL_TYPES = new Map<string, LogicalType>([
-  ['int date', { kind: 'date', unit: 'days' }],
-  ['int time-millis', { kind: 'time', unit: 'millis' }],
-  ['long time-micros', { kind: 'time', unit: 'micros' }],
-  ...(['millis', 'micros', 'nanos'] as const).flatMap((unit): [string, LogicalType][] => [
-    [`long timestamp-${unit}`, { kind: 'timestamp', unit, isZoned: true }],
-    [`long local-timestamp-${unit}`, { kind: 'timestamp', unit }],
-  ]),
-  ['string uuid', { kind: 'uuid' }],
-  ['fixed16 uuid', { kind: 'uuid' }],
-  ['fixed12 duration', { kind: 'interval' }],
-  ['bytes big-decimal', { kind: 'decimal' }],
-])
 
 const recordFields = new WeakMap<AvroRecord, DataField[]>()
 
@@ -64,25 +50,15 @@ export function fromAvro(type: AvroType): DataType {
   }
   const narrower = type.kind === 'int' ? attribute<string>(type, 'connect.type') : undefined
   const size = type.kind === 'fixed' ? type.size : undefined
-  const name = attribute<string>(type, 'logicalType')
   const scalar = narrower === 'int8' || narrower === 'int16' ? narrower : SCALARS[type.kind]
-  const logical =
-    name === 'decimal' && scalar === 'bytes'
-      ? decimalOf(type)
-      : LOGICAL_TYPES.get(`${type.kind}${size ?? ''} ${name}`)
   return scalar === 'null'
     ? { type: scalar, ...annotations }
-    : { type: scalar, ...annotations, size, logical }
+    : { type: scalar, ...annotations, size, logical: avroLogicalType(type) }
 }
 
 function attribute<T>({ properties }: Single, name: string): T | undefined {
   const node = properties.get(name) ?? null
   return node === null ? undefined : (plainJson(node) as T)
-}
-
-function decimalOf(type: Single): LogicalType {
-  const precision = Number(attribute(type, 'precision')) || undefined
-  return { kind: 'decimal', precision, scale: Number(attribute(type, 'scale') ?? 0) }
 }
 
 function fieldsOf(record: AvroRecord): DataField[] {

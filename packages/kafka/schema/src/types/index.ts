@@ -1,4 +1,5 @@
 // Maps each format to the model of `@samsa/values/types`, and back (ADR 0078).
+import { unlessThrown } from '@samsa/stdx'
 import type { DataType } from '@samsa/values/types'
 import { findMessage } from '../codec/message-indexes.ts'
 import { buildShape } from '../json/load.ts'
@@ -26,4 +27,10 @@ export function dataTypeOf(schema: Schema, message?: string): DataType {
   if (schema.type === 'AVRO') return fromAvro(schema.root)
   if (schema.type === 'JSON') return fromShape(buildShape(schema))
   return fromMessage(findMessage(schema, message).message)
+}
+
+/** For those who can do without: JSON is readable even if its schema has a malformed keyword. */
+export function dataTypeOrAny(schema: Schema, message?: string): DataType {
+  if (schema.type !== 'JSON') return dataTypeOf(schema, message)
+  return unlessThrown(() => dataTypeOf(schema)) ?? { type: 'any', optional: true }
 }

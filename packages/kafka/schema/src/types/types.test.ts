@@ -190,3 +190,9 @@ test("Avro's decimals are read from their bytes, and never rounded or cut to fit
   for (const text of ['0.15', '1000'])
     assert.throws(() => write(Decimal.parse(text)), /more digits/)
 })
+
+test('JSON can be written although its schema refers to nothing', () => {
+  const schema = parseSchema({ type: 'JSON', text: '{"$ref":"#/gone"}' }, { validate: false })
+  assert.throws(() => dataTypeOf(schema), /gone/)
+  assert.equal(valueOfJson(schema, 1), 1)
+})

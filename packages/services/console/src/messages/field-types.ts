@@ -1,6 +1,6 @@
 // A decoded value does not tell a decimal from a string, or an int from a double. Its schema does.
 import type { Schema } from '@samsa/schema'
-import { dataTypeOf, toLogicalText } from '@samsa/schema/types'
+import { dataTypeOrAny, toLogicalText } from '@samsa/schema/types'
 import { logicalTypeOf, valueMapper } from '@samsa/values/types'
 import type { DataType } from '@samsa/values/types'
 
@@ -17,7 +17,7 @@ export interface FieldMapper {
 
 /** Undefined for a JSON Schema whose values need no conversion. Its numbers have no types. */
 export function fieldsOfSchema(schema: Schema, messageName?: string): FieldMapper | undefined {
-  const root = dataTypeOf(schema, messageName)
+  const root = dataTypeOrAny(schema, messageName)
   const isJson = schema.type === 'JSON'
   const display = valueMapper(root, (type) =>
     type.type === 'float32' && !isJson ? shortestFloat : toLogicalText(type),

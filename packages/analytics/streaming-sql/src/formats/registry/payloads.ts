@@ -1,7 +1,7 @@
 // Reads and writes the payloads of a schema as values of an SQL type.
 import { compileDecoder, compileEncoder, jsonValidator, recordNameOfPayload } from '@samsa/schema'
 import type { Decoder, JsonSchema, ProtobufSchema, Schema } from '@samsa/schema'
-import { dataTypeOf, withNamedBranches } from '@samsa/schema/types'
+import { dataTypeOf, dataTypeOrAny, withNamedBranches } from '@samsa/schema/types'
 import { MAX_PROCESSED_ELEMENTS, printJson } from '@samsa/values'
 import type { SqlType } from '../../types/sql-type.ts'
 import type { Value } from '../../types/value.ts'
@@ -15,7 +15,7 @@ const RAW = { logicalTypes: false, maxElements: MAX_PROCESSED_ELEMENTS }
 export function payloadReader(writer: Schema, type: SqlType, used?: ReadonlySet<string>): Decoder {
   if (writer.type === 'PROTOBUF') return messageReader(writer, type)
   if (writer.type === 'JSON') {
-    const read = jsonReader(type, { used }, dataTypeOf(writer))
+    const read = jsonReader(type, { used }, dataTypeOrAny(writer))
     return (bytes, start) => read(bytes, start, bytes.length)
   }
   const decode = compileDecoder(withNamedBranches(writer), RAW)

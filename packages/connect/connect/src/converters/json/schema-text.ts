@@ -1,5 +1,4 @@
 // The `schema` member of JsonConverter's envelope.
-import { ownValue } from '@samsa/stdx'
 import {
   JsonNumber,
   parseJsonNode,
@@ -8,27 +7,16 @@ import {
   textAt,
 } from '@samsa/values/json'
 import type { JsonNode, JsonObject } from '@samsa/values/json'
+import { connectJsonScalars } from '@samsa/values/types'
 import { DataError } from '../../data/errors.ts'
 import { mixedSchema, Schema } from '../../data/schema.ts'
-import type { PrimitiveType, SchemaOptions } from '../../data/schema.ts'
+import type { SchemaOptions } from '../../data/schema.ts'
 import { fromJsonText, JACKSON } from './reader.ts'
 import type { ReadOptions } from './reader.ts'
 import { toJsonText } from './writer.ts'
 import type { JsonOptions } from './writer.ts'
 
 const MAX_DEPTH = 100
-
-const primitives: Readonly<Record<string, PrimitiveType>> = {
-  int8: 'int8',
-  int16: 'int16',
-  int32: 'int32',
-  int64: 'int64',
-  float: 'float32',
-  double: 'float64',
-  boolean: 'boolean',
-  string: 'string',
-  bytes: 'bytes',
-}
 
 /** A schema in JsonConverter's form. */
 export function schemaToJson(schema: Schema | null, options: JsonOptions = {}): string {
@@ -84,7 +72,7 @@ function parseShape(members: JsonObject, nested: (node: JsonNode) => Schema): Sc
   if (type === 'array') return Schema.array(part('items'), options)
   if (type === 'map') return Schema.map(part('keys'), part('values'), options)
   if (type !== 'struct')
-    return Schema[ownValue(primitives, type) ?? invalid(`Unknown schema type: ${type}`)](options)
+    return Schema[connectJsonScalars.get(type) ?? invalid(`Unknown schema type: ${type}`)](options)
   const nodes = members.get('fields')
   if (!Array.isArray(nodes)) invalid(`Struct schema's "fields" argument is not an array.`)
   const fields = nodes.map((field): [string, Schema] => [

@@ -198,13 +198,7 @@ test('a column of a logical type has the unit of its field, and an inferred one 
     [{ type: 'fixed', name: 'Id', size: 16, logicalType: 'uuid' }, id, 'BYTES', 'STRING', id],
     [named('long', 'time.MicroTimestamp'), 2000n, 'BIGINT', 'TIMESTAMP', 2],
     [named('int', 'time.Date'), 2, 'INTEGER', 'DATE', 2],
-    [
-      named('string', 'time.ZonedTimestamp'),
-      '1970-01-01T00:00:00.002000000Z',
-      'STRING',
-      'TIMESTAMP',
-      2,
-    ],
+    [named('string', 'time.ZonedTimestamp'), '1970-01-01T00:00:00.002Z', 'STRING', 'TIMESTAMP', 2],
     [numeric, { scale: 1, value: Buffer.of(15) }, 'STRUCT', 'DECIMAL(4, 1)', Decimal.parse('1.5')],
   ]
   const format = wrapped('AVRO')

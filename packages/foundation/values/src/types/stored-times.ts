@@ -73,7 +73,9 @@ export function readTime(time: TimeType, stored: unknown, unit: TimeUnit): numbe
 export function storeNanos({ type }: DataType, time: TimeType, nanos: bigint): unknown {
   const unit = UNIT_NANOS[time.unit]
   if (nanos % unit !== 0n) fail(`the ${time.kind} is finer than its field, which has ${time.unit}`)
-  if (type === 'string') return printNanos(time, nanos)
+  // Whole milliseconds are spelled as by a Date, so that equal keys have equal bytes.
+  const digits = nanos % UNIT_NANOS.millis === 0n ? 'millis' : time.unit
+  if (type === 'string') return printNanos({ ...time, unit: digits }, nanos)
   if (type !== 'struct') return type === 'int64' ? nanos / unit : Number(nanos / unit)
   return timeMessage(time, nanos / unit)
 }

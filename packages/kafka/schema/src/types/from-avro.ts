@@ -21,10 +21,11 @@ const SCALARS = {
   enum: 'string',
 } as const
 
-const recordFields = new WeakMap<AvroRecord, DataField[]>()
+/** The fields of the records that a walk has met. */
+type Seen = Map<AvroRecord, DataField[]>
 
-export function fromAvro(type: AvroType): DataType {
-  if (type.kind === 'union') return fromUnion(type)
+export function fromAvro(type: AvroType, seen: Seen = new Map()): DataType {
+  if (type.kind === 'union') return fromUnion(type, seen)
   const formatName = 'name' in type ? type.name : undefined
   const ownName = formatName?.startsWith(avroNames.unnamed) === true ? undefined : formatName
   const annotations = {
@@ -35,13 +36,14 @@ export function fromAvro(type: AvroType): DataType {
     doc: attribute<string>(type, 'connect.doc'),
     parameters: attribute<Record<string, string>>(type, 'connect.parameters'),
   }
-  if (type.kind === 'record') return { type: 'struct', ...annotations, fields: fieldsOf(type) }
+  if (type.kind === 'record')
+    return { type: 'struct', ...annotations, fields: fieldsOf(type, seen) }
   if (type.kind === 'map') {
     const keys = { type: 'string', optional: false } as const
-    return { type: 'map', ...annotations, keys, values: fromAvro(type.values) }
+    return { type: 'map', ...annotations, keys, values: fromAvro(type.values, seen) }
   }
   if (type.kind === 'array') {
-    const items = fromAvro(type.items)
+    const items = fromAvro(type.items, seen)
     const [key, value, other] = items.type === 'struct' && isEntry(type.items) ? items.fields : []
     const isMap = key?.name === 'key' && value?.name === 'value' && other === undefined
     return isMap && items.type === 'struct'
@@ -61,14 +63,14 @@ function attribute<T>({ properties }: Single, name: string): T | undefined {
   return node === null ? undefined : (plainJson(node) as T)
 }
 
-function fieldsOf(record: AvroRecord): DataField[] {
-  const known = recordFields.get(record)
+function fieldsOf(record: AvroRecord, seen: Seen): DataField[] {
+  const known = seen.get(record)
   if (known !== undefined) return known
   const fields: DataField[] = []
-  recordFields.set(record, fields)
+  seen.set(record, fields)
   for (const { name, type, default: given } of record.fields) {
     const defaultText = given === undefined ? undefined : printJson(given)
-    fields.push({ name, schema: { ...fromAvro(type), defaultText } })
+    fields.push({ name, schema: { ...fromAvro(type, seen), defaultText } })
   }
   return fields
 }
@@ -85,10 +87,10 @@ function isEntry(type: AvroType): boolean {
 const choicesOf = ({ branches }: AvroUnion): AvroType[] =>
   branches.filter(({ kind }) => kind !== 'null')
 
-function fromUnion(union: AvroUnion): DataType {
+function fromUnion(union: AvroUnion, seen: Seen): DataType {
   const fields = choicesOf(union).map((branch) => ({
     name: fieldName(branch, union),
-    schema: fromAvro(branch),
+    schema: fromAvro(branch, seen),
   }))
   const optional = fields.length < union.branches.length
   if (fields.length > 1) return { type: 'union', name: avroNames.union, optional, fields }

@@ -34,9 +34,10 @@ const LOGICAL_TYPES = new Map<string, LogicalType>([
   ['google.type.TimeOfDay', { kind: 'time', unit: 'nanos' }],
 ])
 
-const messageFields = new WeakMap<ProtoMessage, DataField[]>()
+/** The fields of the messages that a walk has met. */
+type Seen = Map<ProtoMessage, DataField[]>
 
-export function fromMessage(message: ProtoMessage): StructType {
+export function fromMessage(message: ProtoMessage, seen: Seen = new Map()): StructType {
   const { name } = message
   return {
     type: 'struct',
@@ -45,15 +46,15 @@ export function fromMessage(message: ProtoMessage): StructType {
     formatName: name,
     logical: LOGICAL_TYPES.get(name),
     isWrapper: WRAPPER.test(name),
-    fields: fieldsOf(message),
+    fields: fieldsOf(message, seen),
   }
 }
 
-function fieldsOf(message: ProtoMessage): DataField[] {
-  const known = messageFields.get(message)
+function fieldsOf(message: ProtoMessage, seen: Seen): DataField[] {
+  const known = seen.get(message)
   if (known !== undefined) return known
   const fields: DataField[] = []
-  messageFields.set(message, fields)
+  seen.set(message, fields)
   const nullsFields = new Map(
     message.fields.map((field) => [fieldParameters(field).get(NULLS_OF), field.name]),
   )
@@ -61,7 +62,7 @@ function fieldsOf(message: ProtoMessage): DataField[] {
     const { name, oneof } = field
     const params = fieldParameters(field)
     if (params.has(NULLS_OF)) continue
-    const schema = fromField(field, params, nullsFields.has(name))
+    const schema = fromField(field, params, nullsFields.has(name), seen)
     fields.push({ name, schema, oneof, nullsField: nullsFields.get(name) })
   }
   return fields
@@ -71,10 +72,11 @@ function fromField(
   { type, cardinality, mapKey }: ProtoField,
   params: Params,
   hasNulls: boolean,
+  seen: Seen,
 ): DataType {
-  const single = fromType(type, params)
+  const single = fromType(type, params, seen)
   if (mapKey !== undefined)
-    return { type: 'map', optional: true, keys: fromType(mapKey, new Map()), values: single }
+    return { type: 'map', optional: true, keys: fromType(mapKey, new Map(), seen), values: single }
   if (cardinality !== 'repeated')
     return { ...single, optional: single.type === 'struct' || cardinality === 'optional' }
   const list = { type: 'array', optional: true, items: { ...single, optional: hasNulls } } as const
@@ -89,7 +91,7 @@ function asMap(entry: DataType): DataType | undefined {
   return { type: 'map', optional: true, keys, values: entry.fields[1]!.schema, entry }
 }
 
-function fromType(type: ProtoField['type'], params: Params): DataType {
+function fromType(type: ProtoField['type'], params: Params, seen: Seen): DataType {
   if (typeof type === 'string') {
     const narrower = SCALARS[type] === 'int32' ? params.get('connect.type') : undefined
     const scalar = narrower === 'int8' || narrower === 'int16' ? narrower : SCALARS[type]
@@ -100,10 +102,10 @@ function fromType(type: ProtoField['type'], params: Params): DataType {
       { type: 'string', optional: false, name: type.name, formatName: type.name },
       params,
     )
-  const struct = fromMessage(type)
+  const struct = fromMessage(type, seen)
   const wrapped = struct.isWrapper === true ? type.fields[0]?.type : undefined
   if (typeof wrapped === 'string')
-    return { ...struct, fields: [{ name: 'value', schema: fromType(wrapped, params) }] }
+    return { ...struct, fields: [{ name: 'value', schema: fromType(wrapped, params, seen) }] }
   if (struct.logical?.kind !== 'decimal') return annotate(struct, params)
   const number = (key: string) => (params.has(key) ? Number(params.get(key)) : undefined)
   const logical = { ...struct.logical, precision: number('precision'), scale: number('scale') }

@@ -108,6 +108,7 @@ const operate = [
     'authorization',
     'quotas',
     'http-limits',
+    'proxies',
     '../../SECURITY',
   ]),
   group('Monitor', 'operate', ['console', 'console-server', 'monitoring', 'lag']),

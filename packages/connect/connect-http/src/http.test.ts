@@ -97,6 +97,14 @@ test('HTTP connectors', async (context) => {
     },
   )
 
+  await context.test('http.proxy.host takes the requests to a proxy', async () => {
+    const proxy = { 'http.proxy.host': '127.0.0.1', 'http.proxy.port': '1', 'max.retries': '0' }
+    // It may see the failure already.
+    await connect.run('proxied', { ...sink, ...proxy, topics: 'numbers' }).catch(() => {})
+    assert.match(await connect.failure('proxied'), /the proxy 127.0.0.1:1 has failed/)
+    await connect.stop('proxied')
+  })
+
   await context.test('keys address resources, and rejected credentials fail the task', async () => {
     const lines: string[] = []
     handle = ({ line }) => [lines.push(line) < 3 ? 200 : 403]

@@ -324,6 +324,12 @@ describe('the converters for a registry', () => {
     }
   })
 
+  test('proxy.host and proxy.port take the requests to a proxy', async () => {
+    const proxy = { 'proxy.host': '127.0.0.1', 'proxy.port': '1', 'max.retries': '0' }
+    const converter = await createConverter('Avro', proxy)
+    await assert.rejects(async () => converter.write(Schema.int32(), 1, 't'), /proxy 127.0.0.1:1 /)
+  })
+
   test('a registry that cannot be reached is an outage', async () => {
     for (const url of ['http://127.0.0.1:1', `${kafka.registryUrl}/wrong`]) {
       const converter = await createConverter('Avro', {

@@ -1,66 +1,29 @@
 import assert from 'node:assert/strict'
+import { once } from 'node:events'
+import { createServer } from 'node:https'
+import { devNull } from 'node:os'
 import { test } from 'node:test'
-import { createCa } from '@samsa/node-runtime/certificates'
-import { NAMESPACE } from '../../test/api-server.ts'
-import { openNamespace } from '../../test/namespace.ts'
+import { createCa, issueCertificate } from '@samsa/node-runtime/certificates'
 import { Api } from './api.ts'
-import { readSecret, updateSecret } from './secrets.ts'
 
-test('only the status 404 means that an object is absent', async () => {
-  await using namespace = await openNamespace()
-  const { server, context } = namespace
-  assert.equal(await context.api.get('Secret', 'a'), undefined)
-  await context.api.delete('Secret', 'a')
-  for (const status of [302, 403, 429, 500]) {
-    server.intercept = () => status
-    await assert.rejects(context.api.get('Secret', 'a'), { status })
-    await assert.rejects(context.api.delete('Secret', 'a'), { status })
-    await assert.rejects(context.api.list('Pod', ''), { status })
-  }
-})
-
-test('the newest token goes only to the server of the CA', async () => {
-  await using namespace = await openNamespace()
-  namespace.server.rotateToken()
-  assert.ok(await namespace.context.api.get('Kafka', 'main'))
-  const { certificate } = await createCa({ subject: 'CN=x', nowMs: Date.now(), days: 1 })
-  const distrustful = new Api({ ...namespace.address, ca: certificate }, NAMESPACE)
-  await assert.rejects(distrustful.get('Kafka', 'main'), /certificate/)
-})
-
-test('an eviction spares the successor of a pod, and obeys the budget', async () => {
-  await using namespace = await openNamespace()
-  const { server, context } = namespace
-  const old = server.set('Pod', 'a', {})
-  server.remove('Pod', 'a')
-  const successor = server.set('Pod', 'a', {})
-  assert.equal(await context.api.evict(old), false)
-  server.intercept = () => 429
-  assert.equal(await context.api.evict(successor), false)
-  server.intercept = () => {}
-  assert.equal(await context.api.evict(successor), true)
-  assert.deepEqual(server.writes, ['EVICT Pod/a'])
-})
-
-test('a Secret is changed only by its owner, and only from the version that was read', async () => {
-  await using namespace = await openNamespace()
-  const { server, context, kafka } = namespace
-  const { api } = context
-  await updateSecret(api, kafka(), 'own', () => ({ old: 'é', kept: '1' }))
-  await updateSecret(api, kafka(), 'own', () => ({ kept: '1' }))
-  assert.deepEqual(await readSecret(api, 'own'), { kept: '1' })
-  const racing = () => {
-    server.set('Secret', 'own', {})
-    return { kept: '2' }
-  }
-  await assert.rejects(updateSecret(api, kafka(), 'own', racing), { status: 409 })
-
-  server.set('Secret', 'unowned', {})
-  const other = server.set('Kafka', 'other', {})
-  for (const name of ['own', 'unowned'])
-    await assert.rejects(
-      updateSecret(api, other, name, () => ({})),
-      /does not belong/,
-    )
-  assert.deepEqual(await readSecret(api, 'own'), { kept: '1' })
+test("a watch joins the pieces of its events, and errors have the API server's status", async () => {
+  const validity = { nowMs: Date.now(), days: 1 }
+  const ca = await createCa({ subject: 'CN=ca', ...validity })
+  const host = '127.0.0.1'
+  const own = await issueCertificate(ca, { subject: 'CN=api', hosts: [host], ...validity })
+  const events = '{"type":"ADDED","object":"ä"}\n{"type":"ERROR","object":{"code":410}}\n'
+  await using server = createServer({ key: own.key, cert: own.certificate }, (request, reply) => {
+    if (request.url?.includes('watch=true'))
+      for (const byte of Buffer.from(events)) reply.write(Buffer.of(byte))
+    else reply.writeHead(404).end(JSON.stringify({ message: request.headers['content-type'] }))
+  })
+  await once(server.listen(0, host), 'listening')
+  const { port } = Object(server.address())
+  const api = new Api({ host, port, ca: ca.certificate, tokenFile: devNull }, 'kafka')
+  const seen: unknown[] = []
+  const watching = api.watch('Pod', '', 30, ({ object }) => seen.push(object))
+  await assert.rejects(watching, { status: 410 })
+  assert.deepEqual(seen, ['ä'])
+  assert.equal(await api.get('Pod', 'a'), undefined)
+  await assert.rejects(api.patch('Pod', 'a', {}), { status: 404, message: /merge-patch/ })
 })

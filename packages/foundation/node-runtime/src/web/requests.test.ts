@@ -177,6 +177,7 @@ test("the variables apply to our requests, and to those of a library's client", 
   const { httpAgent, httpsAgent } = createLibraryAgents('http://s3.invalid')
   const [response] = await once(get('http://s3.invalid/a', { agent: httpAgent }), 'response')
   assert.equal(String(await response.toArray()), 'http://s3.invalid/a')
+  assert.equal(response.headers.connection, 'close')
   const secure = getWithTls('https://sts.invalid', { agent: httpsAgent })
   await assert.rejects(once(secure, 'response'), /no tunnel to sts.invalid:443 \(403\)/)
 })

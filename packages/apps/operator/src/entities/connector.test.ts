@@ -13,7 +13,7 @@ const connectorOf = (spec: object, status = {}) =>
     status,
   }) as Connector
 
-/** The reason of the outcome, and the requests that were sent. */
+/** The reason of the outcome, and what was restarted. */
 async function describe(
   connector: Connector,
   taskState: string | undefined,
@@ -21,12 +21,12 @@ async function describe(
 ): Promise<string> {
   const sent: string[] = []
   const connect = {
-    getUnless: async () => ({
+    status: async () => ({
       connector: { state },
       tasks: taskState === undefined ? [] : [{ id: 0, state: taskState }],
     }),
-    get: async () => ({ tasks: storedTasks.map((task) => ({ task })) }),
-    send: async (method: string) => sent.push(method),
+    info: async () => ({ tasks: storedTasks.map((task) => ({ task })) }),
+    restart: async (name: string, which: string) => sent.push(name, which),
   }
   const context = { target: { connect }, world: { clock: { nowMs: () => nowMs } } }
   const { reason } = await connectors.describe(
@@ -58,7 +58,10 @@ test('a failed connector is restarted only on request, with pauses and up to its
       { autoRestart: { count, lastRestartTimestamp: '1970-01-01' } },
     )
   assert.equal(await describe(afterRestarts(1), 'FAILED', { nowMs: 2 * MINUTE_MS - 1 }), 'Failed')
-  assert.equal(await describe(afterRestarts(1), 'FAILED', { nowMs: 2 * MINUTE_MS }), 'Failed POST')
+  assert.equal(
+    await describe(afterRestarts(1), 'FAILED', { nowMs: 2 * MINUTE_MS }),
+    'Failed c failed',
+  )
   assert.equal(await describe(afterRestarts(2), 'FAILED', { nowMs: 99 * MINUTE_MS }), 'Failed')
 })
 

@@ -17,7 +17,7 @@ const FREE_SLOTS = 1 << 23
 const SLOTS_PER_BYTE = 2
 /** Strings up to this size are cut from a window of text, if they are ASCII. */
 const SHORT_STRING_BYTES = 96
-export const WINDOW_BYTES = 512
+const WINDOW_BYTES = 512
 /** Payloads up to this size get a padded view. */
 const MAX_PADDED_BYTES = 16 * 1024
 const PADDING_BYTES = 8
@@ -30,7 +30,7 @@ const scratch = new DataView(new ArrayBuffer(8))
 
 const copy = new Uint8Array(MAX_PADDED_BYTES + PADDING_BYTES)
 /** What `paddedView` returns for a small payload. */
-export const viewOfCopy = new DataView(copy.buffer)
+const viewOfCopy = new DataView(copy.buffer)
 
 export function toDataView(bytes: Buffer): DataView {
   return new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
@@ -264,17 +264,6 @@ export class ByteReader {
   latin1(start: number, end: number): string {
     if (start < this.#windowAt || end > this.#windowEnd) this.#moveWindow(start, end)
     return this.#window.substring(start - this.#windowAt, end - this.#windowAt)
-  }
-
-  /** The first bytes as a string, from which generated code cuts strings itself. */
-  head(): string {
-    const bytes = this.bytes
-    this.#windowAt = 0
-    this.#windowEnd = Math.min(bytes.length, WINDOW_BYTES)
-    // The call is faster without arguments.
-    this.#window =
-      bytes.length <= WINDOW_BYTES ? bytes.latin1Slice() : bytes.latin1Slice(0, WINDOW_BYTES)
-    return this.#window
   }
 
   #moveWindow(start: number, end: number): void {

@@ -32,7 +32,6 @@ import {
 import { protobufDecoder } from './protobuf-decoder.ts'
 import { protobufEncoder } from './protobuf-encoder.ts'
 import { keepUnknownFields, losesPresence } from './protobuf-kept.ts'
-import { withSmallPayloads } from './protobuf-small.ts'
 import { createVersionCheck } from './protobuf-versions.ts'
 
 export interface ValueOptions {
@@ -288,7 +287,7 @@ function messageDecoder(
     if (wanted !== undefined && wanted.name !== message.name)
       fail(`the payload is a ${message.name}, not a ${wanted.name}`)
     const type = wanted ?? message
-    const bare = withSmallPayloads(type, logicalTypes, protobufDecoder(type, logicalTypes, jsonIn))
+    const bare = protobufDecoder(type, logicalTypes, jsonIn)
     const read = limited(resolvingMessage(bare, message, type, keeps), maxElements)
     reads.set(message, read)
     return read

@@ -11,7 +11,6 @@ import { literal } from './generated-code.ts'
 
 /** The byte is a whole zigzag varint that is not negative. */
 const IS_SMALL_ZIGZAG = '(byte & 0x81) === 0'
-const CUT = 'reader.latin1'
 const DOUBLE = `if (at + 8 <= end) ${found('view.getFloat64(at, true)', 8)}`
 
 /**
@@ -27,12 +26,9 @@ export function fastAvroRead(from: AvroType | undefined, to: AvroType, general: 
   return orElse(from && avroAttempt(from, to), general)
 }
 
-/**
- * As `fastAvroRead`, after the field's tag. `cut` is a function that returns the ASCII text between
- * two positions.
- */
-export function fastProtobufRead(field: ProtoField, general: string, cut = CUT): string {
-  return orElse(protobufAttempt(field, cut), general)
+/** As `fastAvroRead`, after the field's tag. */
+export function fastProtobufRead(field: ProtoField, general: string): string {
+  return orElse(protobufAttempt(field), general)
 }
 
 function orElse(attempt: string | undefined, general: string): string {
@@ -50,7 +46,7 @@ function avroAttempt(from: AvroType, to: AvroType): string | undefined {
   if (from.kind === 'boolean') return withByte(`if (byte < 2) ${found('byte === 1')}`)
   if (from.kind === 'int') return withByte(`if (${IS_SMALL_ZIGZAG}) ${found('byte >> 1')}`)
   if (from.kind === 'double') return DOUBLE
-  if (from.kind === 'string') return shortString(IS_SMALL_ZIGZAG, 'byte >> 1', CUT)
+  if (from.kind === 'string') return shortString(IS_SMALL_ZIGZAG, 'byte >> 1')
   if (from.kind === 'enum' && to.kind === 'enum' && from.name === to.name)
     return symbolAmong(comparedSymbols(from).filter(({ name }) => to.symbols.includes(name)))
   const [written, wanted] = [unwrapOptional(from), unwrapOptional(to)]
@@ -59,16 +55,13 @@ function avroAttempt(from: AvroType, to: AvroType): string | undefined {
     if (byte === ${written.index << 1}) { ${avroAttempt(written.branch, wanted.branch) ?? ''} }`)
 }
 
-function protobufAttempt(
-  { type, mapKey, cardinality }: ProtoField,
-  cut: string,
-): string | undefined {
+function protobufAttempt({ type, mapKey, cardinality }: ProtoField): string | undefined {
   if (isMessage(type) || mapKey !== undefined || cardinality === 'repeated') return undefined
   if (type === 'bool') return withByte(`if (byte < 2) ${found('byte === 1')}`)
   if (type === 'int32' || type === 'uint32') return withByte(`if (byte < 0x80) ${found('byte')}`)
   if (type === 'int64') return shortVarint64()
   if (type === 'double') return DOUBLE
-  if (type === 'string') return shortString('byte < 0x80', 'byte', cut)
+  if (type === 'string') return shortString('byte < 0x80', 'byte')
   return typeof type === 'string' ? undefined : symbolAmong(comparedSymbols(type))
 }
 
@@ -102,11 +95,11 @@ function shortVarint64(): string {
  * The last word of a string with less than four bytes begins before it. If that word is not ASCII,
  * the general path takes the string.
  */
-function shortString(isShort: string, length: string, cut: string): string {
+function shortString(isShort: string, length: string): string {
   return withByte(`const stop = at + (${length})
     if (${isShort} && stop <= end && stop >= 4) {
       let bits = view.getInt32(stop - 4, true)
       for (let next = at; next < stop - 4; next += 4) bits |= view.getInt32(next, true)
-      if ((bits & 0x80808080) === 0) { member = ${cut}(at, stop); at = stop; break fast }
+      if ((bits & 0x80808080) === 0) { member = reader.latin1(at, stop); at = stop; break fast }
     }`)
 }

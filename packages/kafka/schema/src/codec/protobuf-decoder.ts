@@ -38,30 +38,18 @@ const OPTIONALS_IN_LITERALS = 2
 /** Packed items are counted after this many bytes, which is cheaper than one by one. */
 const COUNTED_BYTES = 4096
 
-export interface ProtobufDecoder {
-  readonly read: Read
-  /** No message has defaults or a JSON form. */
-  readonly isPlain: boolean
-  /** For a field of the root, or of a message in it. */
-  readonly fieldReader: (field: ProtoField) => FieldReader
-}
-
-/** With `jsonIn`, well-known types have their JSON form, and an Any may hold its messages. */
 export function protobufDecoder(
   root: ProtoMessage,
   logicalTypes: boolean,
   jsonIn?: ProtobufSchema,
-): ProtobufDecoder {
+): Read {
   const messages = new Map<ProtoMessage, Read>()
-  let isPlain = true
 
   function message(type: ProtoMessage): Read {
     const read = compileOnce(messages, type, () => {
       const bare = messageReader(type.fields, type.fields.map(field))
       const filled = withDefaults(type, bare)
-      const whole = jsonIn === undefined ? filled : withJsonForm(jsonIn, type, filled, message)
-      isPlain &&= whole === bare
-      return whole
+      return jsonIn === undefined ? filled : withJsonForm(jsonIn, type, filled, message)
     })
     const conversion = logicalTypes ? wellKnownConversions.get(type.name) : undefined
     return conversion === undefined ? read : (reader) => conversion.fromRaw(read(reader))
@@ -78,7 +66,7 @@ export function protobufDecoder(
     )
   }
 
-  return { read: message(root), fieldReader: field, isPlain }
+  return message(root)
 }
 
 function messageReader(fields: readonly ProtoField[], readers: readonly FieldReader[]): Read {
@@ -164,7 +152,7 @@ function continuation(next: ProtoField | undefined, reader: FieldReader | undefi
  * Statements that build the variable `value`. A literal has no room for more properties, so the
  * first optional ones get literals of their own.
  */
-export function construction(always: readonly Property[], optional: readonly Property[]): string {
+function construction(always: readonly Property[], optional: readonly Property[]): string {
   const literals = (chosen: readonly Property[], [next, ...rest]: readonly Property[]): string =>
     next === undefined
       ? `{ ${chosen.map(({ name, value }) => `${propertyKey(name)}: ${value}`).join(', ')} }`

@@ -3,7 +3,7 @@
 import { RECORD_LIMITS, SCHEMA_ID_HEADERS } from '@samsa/protocol/reading'
 import type { RecordCursor } from '@samsa/protocol'
 import { MAX_JSON_DIGITS, MAX_PROCESSED_ELEMENTS, parseJson } from '@samsa/values'
-import { CLOSE_BRACE, JsonScanner, MemberNames, OPEN_BRACE } from '@samsa/values/json'
+import { JsonScanner, MemberNames, OPEN_BRACE } from '@samsa/values/json'
 import type { JsonDialect } from '@samsa/values/json'
 import { cellConverter } from '../values/cells.ts'
 import type { ColumnType } from '../values/column-type.ts'
@@ -21,12 +21,13 @@ type ReadJson = (row: number, json: JsonScanner) => boolean
 interface Field {
   readonly cells: Cells
   readonly read: ReadJson
-  /** Whether the current record has had it. */
-  isSet: boolean
+  /** The number of the last record that has set its cell. */
+  setBy: number
 }
 
 const KEY_ID_HEADER = Buffer.from(SCHEMA_ID_HEADERS.key)
 const VALUE_ID_HEADER = Buffer.from(SCHEMA_ID_HEADERS.value)
+const QUOTE = 0x22
 const LETTER_N = 0x6e
 /** The decoders decide about deeper values. */
 const DIALECT: JsonDialect = { maxDepth: 32 }
@@ -38,11 +39,12 @@ const NO_HEADERS: readonly unknown[] = []
 export class DirectReader {
   readonly #values: PartDecoder
   readonly #json = JsonScanner.of('', DIALECT)
-  readonly #names: MemberNames<Field | undefined>
+  readonly #names: MemberNames<Field | null>
   readonly #fields: readonly Field[]
   readonly #others: ReadColumn[] = []
   /** `_value` needs the whole value anyway. */
   readonly #isUseful: boolean
+  #records = 0
 
   /** `cells` has those of each column. */
   constructor(columns: readonly TopicColumn[], cells: readonly Cells[], values: PartDecoder) {
@@ -56,11 +58,11 @@ export class DirectReader {
         fields.set(column.field, {
           cells: target,
           read: jsonReader(column.type, target),
-          isSet: false,
+          setBy: 0,
         })
     }
     this.#fields = [...fields.values()]
-    this.#names = new MemberNames((name) => fields.get(name))
+    this.#names = new MemberNames((name) => fields.get(name) ?? null)
   }
 
   /** Sets a row from the batch's current record. After false, some of its cells may be set. */
@@ -94,19 +96,21 @@ export class DirectReader {
 
   #readMembers(json: JsonScanner, row: number): boolean {
     const names = this.#names
-    const fields = this.#fields
-    for (let index = 0; index < fields.length; index++) fields[index]!.isSet = false
-    names.rewind()
-    for (let more = json.open(CLOSE_BRACE); more; more = json.next(CLOSE_BRACE)) {
-      const field = names.read(json)
-      if (field?.isSet === true) return false
-      if (field === undefined || json.peek() === LETTER_N) json.skip()
-      else if (field.read(row, json)) field.isSet = true
-      else return false
+    const record = ++this.#records
+    let missing = this.#fields.length
+    for (let field = names.first(json); field !== undefined; field = names.next(json)) {
+      if (field?.setBy === record) return false
+      if (field === null || json.peek() === LETTER_N) {
+        json.skip()
+        continue
+      }
+      if (!field.read(row, json)) return false
+      field.setBy = record
+      missing--
     }
     json.finish()
-    for (let index = 0; index < fields.length; index++)
-      if (!fields[index]!.isSet) fields[index]!.cells.set(row, null)
+    if (missing > 0)
+      for (const { cells, setBy } of this.#fields) if (setBy !== record) cells.set(row, null)
     return true
   }
 }
@@ -135,9 +139,9 @@ function jsonReader(type: ColumnType, cells: Cells): ReadJson {
   }
   if (cells instanceof StringCells && isText(type))
     return (row, json) => {
-      if (json.kind() !== 'STRING') return parse(row, json)
       const { bytes, at: start } = json
-      json.skip()
+      if (bytes[start] !== QUOTE) return parse(row, json)
+      json.skipString()
       if (json.hasEscape)
         return setIfFits(cells, row, convert(JSON.parse(bytes.toString('utf8', start, json.at))))
       cells.setBytes(row, bytes, start + 1, json.at - 1)

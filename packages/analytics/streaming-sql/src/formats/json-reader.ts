@@ -354,9 +354,8 @@ function structReader(
     if (json.kind() !== 'OBJECT') return readNull(json, 'an object')
     const row = nulls.slice()
     objects++
-    names.rewind()
-    for (let more = json.open(CLOSE_BRACE); more; more = json.next(CLOSE_BRACE))
-      readMember(json, names.read(json), row)
+    for (let member = names.first(json); member !== undefined; member = names.next(json))
+      readMember(json, member, row)
     return row
   }
 }

@@ -6,13 +6,14 @@ export interface JsonLabel {
   /** In bytes. */
   readonly length: number
   /** Little-endian. The last word ends with the label, and can overlap the one before. */
-  readonly words: Int32Array
+  readonly words: readonly number[]
 }
 
 export function jsonLabel(json: string): JsonLabel {
   const length = Buffer.byteLength(json)
   const bytes = Buffer.from(`${json}\0\0\0`)
   const last = Math.max(length - 4, 0)
-  const words = new Int32Array(Math.ceil(length / 4))
-  return { length, words: words.map((_, index) => bytes.readInt32LE(Math.min(4 * index, last))) }
+  const words: number[] = []
+  for (let at = 0; at < length; at += 4) words.push(bytes.readInt32LE(Math.min(at, last)))
+  return { length, words }
 }

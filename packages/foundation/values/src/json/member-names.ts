@@ -1,5 +1,6 @@
 import { jsonLabel } from './label.ts'
 import type { JsonLabel } from './label.ts'
+import { CLOSE_BRACE } from './scanner.ts'
 import type { JsonScanner } from './scanner.ts'
 
 const MAX_KNOWN_NAMES = 1000
@@ -8,6 +9,9 @@ const MAX_KNOWN_LENGTH = 200
 interface Known<T> {
   /** The name with its quotes and its colon. */
   readonly label: JsonLabel
+  /** The same after a brace, and after a comma. */
+  readonly asFirst: JsonLabel
+  readonly asNext: JsonLabel
   readonly meaning: T
   /** The name that followed it the last time. */
   next: Known<T> | undefined
@@ -28,33 +32,46 @@ export class MemberNames<T> {
     this.#lookUp = lookUp
   }
 
-  /** The next name is the first of an object. */
-  rewind(): void {
+  /** Consumes the brace and the first name. Returns its meaning, or undefined for `{}`. */
+  first(json: JsonScanner): T | undefined {
+    const expected = this.#beginning.next
+    if (expected !== undefined && json.accept(expected.asFirst)) return this.#moveTo(expected)
     this.#previous = this.#beginning
+    return json.open(CLOSE_BRACE) ? this.#readName(json) : undefined
   }
 
-  /** Consumes a name with its colon, and returns its meaning. */
-  read(json: JsonScanner): T {
+  /** As `first`, after a value. At the end it consumes the brace. */
+  next(json: JsonScanner): T | undefined {
     const expected = this.#previous.next
-    if (expected === undefined || !json.accept(expected.label)) return this.#readUnexpected(json)
-    this.#previous = expected
-    return expected.meaning
+    if (expected !== undefined && json.accept(expected.asNext)) return this.#moveTo(expected)
+    return json.next(CLOSE_BRACE) ? this.#readName(json) : undefined
   }
 
-  #readUnexpected(json: JsonScanner): T {
-    const { at } = json
+  #moveTo(known: Known<T>): T {
+    this.#previous = known
+    return known.meaning
+  }
+
+  #readName(json: JsonScanner): T {
+    const expected = this.#previous.next
     json.peek()
-    if (json.at > at) return this.read(json)
+    if (expected !== undefined && json.accept(expected.label)) return this.#moveTo(expected)
     const name = json.name()
     let known = this.#known.get(name)
     if (known === undefined) {
       const meaning = this.#lookUp(name)
       if (this.#known.size >= MAX_KNOWN_NAMES || name.length > MAX_KNOWN_LENGTH) return meaning
-      known = { label: jsonLabel(`${JSON.stringify(name)}:`), meaning, next: undefined }
+      const after = (lead: string): JsonLabel => jsonLabel(`${lead}${JSON.stringify(name)}:`)
+      known = {
+        label: after(''),
+        asFirst: after('{'),
+        asNext: after(','),
+        meaning,
+        next: undefined,
+      }
       this.#known.set(name, known)
     }
     this.#previous.next = known
-    this.#previous = known
-    return known.meaning
+    return this.#moveTo(known)
   }
 }

@@ -163,9 +163,18 @@ test('names are looked up once, unless they are too long or too many', () => {
     return name
   })
   const all = ['', 'x'.repeat(201), ...Array.from({ length: 1001 }, (_, index) => `n${index}`)]
-  for (const order of [all, all, all.toReversed()]) {
-    names.rewind()
-    for (const name of order) assert.equal(names.read(JsonScanner.of(` "${name}":1`)), name)
-  }
-  assert.equal(lookups, 1000 + 3 * 3)
+  for (const order of [all, all, all.toReversed(), []])
+    for (const indent of [0, 1]) {
+      const json = JsonScanner.of(
+        JSON.stringify(Object.fromEntries(order.map((name) => [name, 1])), null, indent),
+      )
+      const found: string[] = []
+      for (let name = names.first(json); name !== undefined; name = names.next(json)) {
+        found.push(name)
+        json.skip()
+      }
+      json.finish()
+      assert.deepEqual(found, order)
+    }
+  assert.equal(lookups, 1000 + 6 * 3)
 })

@@ -234,14 +234,15 @@ export class JsonScanner {
 
   string(): string {
     const start = this.at
-    this.#skipString()
+    this.skipString()
     if (this.hasEscape) return JSON.parse(this.bytes.utf8Slice(start, this.at)) as string
     return this.#isAscii
       ? this.#ascii(start + 1, this.at - 1)
       : this.bytes.utf8Slice(start + 1, this.at - 1)
   }
 
-  #skipString(): void {
+  /** Checks and consumes a string. */
+  skipString(): void {
     const { view } = this
     const lastWord = this.#end - 4
     this.hasEscape = false
@@ -338,13 +339,19 @@ export class JsonScanner {
     const { maxDigits } = this.#dialect
     let at = this.#byteAt(this.at) === MINUS ? this.at + 1 : this.at
     at = this.#isLoneZero(at) ? at + 1 : this.#afterDigits(at, maxDigits)
+    this.at = this.#byteAt(at) === COMMA ? at : this.#afterFraction(at, maxDigits)
+  }
+
+  /** And after the exponent. Both may be missing. */
+  #afterFraction(start: number, maxDigits: number | undefined): number {
+    let at = start
     if (this.#byteAt(at) === POINT) at = this.#afterDigits(at + 1, maxDigits)
     if ((this.#byteAt(at) | LOWER_CASE) === LETTER_E) {
       const sign = this.#byteAt(at + 1)
       const first = sign === MINUS || sign === PLUS ? at + 2 : at + 1
       at = this.#afterDigits(first, this.#dialect.maxExponentDigits ?? maxDigits)
     }
-    this.at = at
+    return at
   }
 
   #afterDigits(start: number, limit: number | undefined): number {
@@ -360,7 +367,7 @@ export class JsonScanner {
   /** Checks and consumes any value. */
   skip(depth = 0): void {
     const byte = this.peek()
-    if (byte === QUOTE) this.#skipString()
+    if (byte === QUOTE) this.skipString()
     else if (startsNumber(byte)) this.#skipNumber()
     else if (byte === OPEN_BRACE) this.#skipMembers(CLOSE_BRACE, depth)
     else if (byte === OPEN_BRACKET) this.#skipMembers(CLOSE_BRACKET, depth)
@@ -372,7 +379,7 @@ export class JsonScanner {
     for (let more = this.open(close); more; more = this.next(close)) {
       if (close === CLOSE_BRACE) {
         if (this.peek() !== QUOTE) this.fail('a name')
-        this.#skipString()
+        this.skipString()
         this.#colon()
       }
       this.skip(depth + 1)

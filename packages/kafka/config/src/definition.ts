@@ -1,5 +1,5 @@
-import { ConfigException, missingRequired, parseValue } from './value/index.ts'
-import type { ConfigValue, ParsedValue } from './value/index.ts'
+import { ConfigException, missingRequired, parseValue, withoutDuplicates } from './value/index.ts'
+import type { ParsedValue } from './value/index.ts'
 import type { Properties } from './config-entry.ts'
 import type { Key, KeyDescription } from './key.ts'
 
@@ -39,12 +39,10 @@ export class Definition {
     const key = this.keys.get(name)
     if (key === undefined) throw new ConfigException(`Unknown configuration '${name}'`)
     if (raw === undefined && key.default === undefined) throw missingRequired(name)
-    let parsed =
+    const parsed =
       raw === undefined
         ? (this.#defaults.get(name) ?? { value: null, text: null })
-        : parseValue(name, key.type, raw)
-    if (key.valid?.dropsDuplicates === true && Array.isArray(parsed.value))
-      parsed = withoutDuplicates(parsed.value)
+        : withoutDuplicates(parseValue(name, key.type, raw), key.valid)
     key.valid?.check(name, parsed)
     return parsed
   }
@@ -69,9 +67,4 @@ export class Definition {
     }
     return { values, problems }
   }
-}
-
-function withoutDuplicates(values: readonly string[]): ParsedValue {
-  const distinct: ConfigValue = [...new Set(values)]
-  return { value: distinct, text: distinct.join(',') }
 }

@@ -45,25 +45,6 @@ export const required = undefined
 /** The default Long.MAX_VALUE. */
 export const unlimited = LONG_MAX
 
-function describe(
-  type: ConfigType,
-  initial: Default,
-  importance: Importance,
-  documentation: string,
-  options: KeyOptions,
-): KeyDescription {
-  return {
-    type,
-    default: initial,
-    importance,
-    documentation,
-    valid: options.valid,
-    update: options.update,
-    pending: options.pending,
-    internal: options.internal ?? false,
-  }
-}
-
 /**
  * The value can be null only if the default is null, because Kafka's parser never returns null for
  * a string.
@@ -75,16 +56,23 @@ function text(initial: Default): string | null {
   return typeof initial === 'object' ? initial.join(',') : String(initial)
 }
 
-type Define<T extends Default> = <D extends T | null | undefined>(
+type Define<T, Given> = <D extends Given | null | undefined>(
   initial: D,
   importance: Importance,
   documentation: string,
   options?: KeyOptions,
 ) => Key<Nullable<D, T>>
 
-function typed<T extends Default>(type: ConfigType): Define<T> {
+function typed<T extends Default, Given extends Default = T>(type: ConfigType): Define<T, Given> {
   return (initial, importance, documentation, options = {}) => ({
-    ...describe(type, initial, importance, documentation, options),
+    type,
+    default: initial,
+    importance,
+    documentation,
+    valid: options.valid,
+    update: options.update,
+    pending: options.pending,
+    internal: options.internal ?? false,
     defaultText: text(initial),
   })
 }
@@ -98,29 +86,9 @@ export const list = typed<readonly string[]>('LIST')
 export const password = typed<string>('PASSWORD')
 
 /** int64; `unlimited` as default is Long.MAX_VALUE. */
-export function long<D extends number | typeof unlimited | null>(
-  initial: D,
-  importance: Importance,
-  documentation: string,
-  options: KeyOptions = {},
-): Key<Nullable<D, number>> {
-  return {
-    ...describe('LONG', initial, importance, documentation, options),
-    defaultText: text(initial),
-  }
-}
+export const long = typed<number, number | typeof unlimited>('LONG')
 
 /** The default must have Java's text form: `'0.5'`, `'1.7976931348623157E308'`. */
-export function double(
-  initial: string,
-  importance: Importance,
-  documentation: string,
-  options: KeyOptions = {},
-): Key<number> {
-  return {
-    ...describe('DOUBLE', initial, importance, documentation, options),
-    defaultText: initial,
-  }
-}
+export const double = typed<number, string>('DOUBLE')
 
 export type ValueOf<K> = K extends Key<infer T> ? T : never

@@ -1,4 +1,9 @@
-import { ConfigException, missingRequired, parseValue } from '@samsa/config/value'
+import {
+  ConfigException,
+  missingRequired,
+  parseValue,
+  withoutDuplicates,
+} from '@samsa/config/value'
 import type { ConfigType, ParsedValue, Validator } from '@samsa/config/value'
 import { ownValue } from '@samsa/stdx'
 
@@ -134,10 +139,7 @@ export function parseSetting(
 ): ParsedValue {
   if (given !== undefined) {
     const synonym = described.synonyms && ownValue(described.synonyms, given.trim().toLowerCase())
-    const parsed = parseValue(name, described.type, synonym ?? given)
-    if (described.valid?.dropsDuplicates !== true || !Array.isArray(parsed.value)) return parsed
-    const value = [...new Set<string>(parsed.value)]
-    return { value, text: value.join(',') }
+    return withoutDuplicates(parseValue(name, described.type, synonym ?? given), described.valid)
   }
   const initial = described.default
   if (initial === undefined) throw missingRequired(name)

@@ -13,6 +13,13 @@ export interface Validator {
   readonly dropsDuplicates?: boolean
 }
 
+/** Removes the duplicates of a list if its validator asks for that. */
+export function withoutDuplicates(parsed: ParsedValue, valid: Validator | undefined): ParsedValue {
+  if (valid?.dropsDuplicates !== true || !Array.isArray(parsed.value)) return parsed
+  const value = [...new Set<string>(parsed.value)]
+  return { value, text: value.join(',') }
+}
+
 /** A bound in Java's text form: 1 is `1`, 0.5 is `0.5`. */
 function bound(value: number): string {
   return Number.isInteger(value) ? String(value) : javaDouble(value)

@@ -1,5 +1,4 @@
 import { isMaskKey, readMaskRules } from '@samsa/masks'
-import type { MaskRule } from '@samsa/masks'
 import type { ServiceSettings } from '@samsa/service-kit'
 import { ConfigError } from '@samsa/service-kit/settings'
 import type { Definition, ValuesOf } from '@samsa/service-kit/settings'
@@ -7,74 +6,15 @@ import { isLoopback } from '@samsa/stdx'
 import type { PluginRule } from '../messages/plugins.ts'
 import { consoleKeys, ldapKeys, oidcKeys, roleKeys, serdeKeys } from './keys.ts'
 
-/** keys.ts describes the keys. */
-export interface Settings {
-  readonly isReadOnly: boolean
-  /** `authentication.method=NONE` */
-  readonly isOpen: boolean
-  /** The address in the browser. */
-  readonly url: URL | undefined
-  /** The path of `url`: empty, or as in `/kafka`. */
-  readonly basePath: string
-  readonly sessionMs: number
-  readonly auditTopic: string
-  readonly auditsReads: boolean
-  readonly masks: readonly MaskRule[]
-  readonly plugins: readonly PluginRule[]
-  /** Whether schemas with rules are used, though those are not executed. */
-  readonly ignoresRules: boolean
-  readonly sql: {
-    readonly maxQueries: number
-    readonly timeoutMs: number
-    readonly memoryMiB: number
-  }
-  readonly oidc: OidcSettings | undefined
-  readonly ldap: LdapSettings | undefined
-  /**
-   * A person has the first role that matches. If there are roles, people without one are rejected.
-   */
-  readonly roles: readonly Role[]
-  /** The users of the first cluster who may use the configuration wizard. */
-  readonly setupAdmins: RegExp | undefined
-}
-
+/** keys.ts describes them. */
+export type Settings = ReturnType<typeof readSettings>
 /** For people whom the cluster does not know. */
-export interface Role {
-  readonly name: string
-  readonly ldapFilter: string | undefined
-  /** Groups of the OpenID provider, or teams of GitHub. */
-  readonly groups: RegExp | undefined
-  readonly isReadOnly: boolean
-}
-
-export interface LdapSettings {
-  readonly url: string
-  readonly caFile: string | undefined
-  /** The account that searches. Without it the search is anonymous. */
-  readonly bind: { readonly dn: string; readonly password: string } | undefined
-  readonly baseDn: string
-  readonly userAttribute: string
-  readonly userFilter: string
-}
-
-export interface OidcSettings {
-  readonly issuer: URL
-  /** For OAuth 2 without OpenID Connect, which has no discovery and no ID token. */
-  readonly endpoints: Readonly<Record<'authorization' | 'token' | 'user', URL>> | undefined
-  readonly redirectUrl: URL
-  readonly clientId: string
-  readonly clientSecret: string | undefined
-  readonly scope: string
-  readonly resource: string | undefined
-  readonly userClaim: string
-  readonly allowedUsers: RegExp | undefined
-  readonly groupsClaim: string
-  /** Lists the teams of a person, as GitHub's `/user/teams` does. */
-  readonly teamsUrl: URL | undefined
-}
+export type Role = ReturnType<typeof role>
+export type LdapSettings = ReturnType<typeof ldapSettings>
+export type OidcSettings = ReturnType<typeof oidcSettings>
 
 /** Throws a ConfigError, also for an unknown key: a misspelt mask must not show the data. */
-export function readSettings(given: ServiceSettings): Settings {
+export function readSettings(given: ServiceSettings) {
   const has = (prefix: string): boolean => given.unread.some((key) => key.startsWith(prefix))
   const hasOidc = has('oidc.')
   const hasLdap = has('ldap.')
@@ -92,6 +32,7 @@ export function readSettings(given: ServiceSettings): Settings {
     isReadOnly: values.readOnly,
     isOpen: values.authenticationMethod === 'NONE',
     url,
+    /** The path of `url`: empty, or as in `/kafka`. */
     basePath: basePathOf(url),
     sessionMs: values.sessionMaxMs,
     auditTopic: values.auditTopic,
@@ -108,7 +49,7 @@ export function readSettings(given: ServiceSettings): Settings {
     ldap: hasLdap ? ldapSettings(ldap) : undefined,
     roles: roles.map(role),
     setupAdmins: values.setupAdmins,
-  }
+  } as const
   if (settings.isOpen && settings.oidc)
     throw new ConfigError(
       'authentication.method',
@@ -136,7 +77,7 @@ function basePathOf(url: URL | undefined): string {
 
 type Named<D extends Definition> = ValuesOf<D> & { readonly name: string }
 
-function role({ name, ldapFilter, groups, readOnly }: Named<typeof roleKeys>): Role {
+function role({ name, ldapFilter, groups, readOnly }: Named<typeof roleKeys>) {
   if (!ldapFilter && !groups) missing(`role.${name}.ldap.filter or role.${name}.groups`)
   return { name, ldapFilter, groups, isReadOnly: readOnly }
 }
@@ -153,12 +94,13 @@ function pluginRule({ name, module, protoDir, ...values }: Named<typeof serdeKey
   return { topics, path: module ?? missing(`${prefix}.module`) }
 }
 
-function oidcSettings(values: ValuesOf<typeof oidcKeys>, url: URL | undefined): OidcSettings {
+function oidcSettings(values: ValuesOf<typeof oidcKeys>, url: URL | undefined) {
   const { authorizationUrl, tokenUrl, userUrl, teamsUrl, ...others } = values
   const isPlain = (authorizationUrl ?? tokenUrl ?? userUrl) !== undefined
   return {
     ...others,
     issuer: encrypted('oidc.issuer', values.issuer),
+    /** For OAuth 2 without OpenID Connect, which has no discovery and no ID token. */
     endpoints: isPlain
       ? {
           authorization: encrypted('oidc.authorization.url', authorizationUrl),
@@ -173,11 +115,7 @@ function oidcSettings(values: ValuesOf<typeof oidcKeys>, url: URL | undefined): 
   }
 }
 
-function ldapSettings({
-  bindDn,
-  bindPassword,
-  ...values
-}: ValuesOf<typeof ldapKeys>): LdapSettings {
+function ldapSettings({ bindDn, bindPassword, ...values }: ValuesOf<typeof ldapKeys>) {
   return {
     ...values,
     url: encrypted('ldap.url', values.url, 'ldaps').href,

@@ -1,6 +1,5 @@
 import type { BrokerConfig } from '@samsa/config'
 import { parseStoreUrl } from '@samsa/object-store'
-import type { S3Options } from '@samsa/object-store'
 import { ObjectStoreError } from '@samsa/ports'
 import { boolean, int, nonEmpty, readKeys, spellingHint, url } from '@samsa/settings'
 import type { Definition } from '@samsa/settings'
@@ -45,29 +44,10 @@ export const metadataKeys = {
   'initialization.retry.interval.ms': int(100, { min: 0 }, 'The pause after a failed attempt.'),
 }
 
-export interface TieredSettings {
-  readonly url: string
-  readonly s3: S3Options
-  readonly cacheBytes: number
-  readonly chunkBytes: number
-  readonly prefetchBytes: number
-  /** For a new `__remote_log_metadata`. */
-  readonly topic: {
-    readonly partitions: number
-    readonly replicas: number
-    readonly minIsr: number
-    readonly retentionMs: number
-  }
-  /** How long a record may take to be written to that topic and read back. */
-  readonly publishTimeoutMs: number
-  readonly retryIntervalMs: number
-  /** The listener over which the topic is reached. */
-  readonly listenerName: string
-  readonly warnings: readonly string[]
-}
+export type TieredSettings = Readonly<ReturnType<typeof tieredSettings>>
 
 /** Throws a ConfigError or a NodeStartError that names the wrong key. */
-export function tieredSettings(config: BrokerConfig): TieredSettings {
+export function tieredSettings(config: BrokerConfig) {
   const storePrefix = config.get('remote.log.storage.manager.impl.prefix')
   const topicPrefix = `${config.get('remote.log.metadata.manager.impl.prefix')}remote.log.metadata.`
   checkClasses(config, storePrefix)

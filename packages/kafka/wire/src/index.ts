@@ -16,7 +16,7 @@ export { SaslAuthenticationError, saslAuthentication } from './sasl/client-authe
 export type { BuiltInClient, SaslClient, SaslExchange } from './sasl/client-authentication.ts'
 export { saslClient, scramNonce, unknownMechanism } from './sasl/client-mechanisms.ts'
 export { digests } from './sasl/digests.ts'
-export { gssapiServers } from './sasl/gssapi.ts'
+export { gssapiServers, nodeGssapiClient } from './sasl/gssapi.ts'
 export { PreAuthMemory } from './sasl/pre-auth-memory.ts'
 export { AuthenticationQueue } from './sasl/authentication-queue.ts'
 export { PreAuthRotation } from './sasl/pre-auth-rotation.ts'

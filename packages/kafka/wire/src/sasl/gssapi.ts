@@ -20,15 +20,9 @@ export function gssapiClient(world: World, settings: SaslSettings): BuiltInClien
   const service = settings.required('sasl.kerberos.service.name', 'serviceName')
   const kerberos = kerberosOf(world)
   const identity = loadIdentity(settings)
-  const { principal = '' } = identity
-  const realm = kerberos.defaultRealm()
-  const user = kerberosUserNames(
-    settings.list(RULES_KEY),
-    realm,
-  )(principal.includes('@') ? principal : `${principal}@${realm}`)
   return {
     mechanism: 'GSSAPI',
-    username: () => user,
+    username: () => identity.principal,
     async authenticate({ host, send }) {
       const context = kerberos.initiate(identity, service, host)
       try {
@@ -42,6 +36,19 @@ export function gssapiClient(world: World, settings: SaslSettings): BuiltInClien
       }
     },
   }
+}
+
+/**
+ * The client of a node, which must know the user for which other nodes take it. Applications do not,
+ * and so their bundles lack the rules and Java's regular expressions.
+ */
+export function nodeGssapiClient(world: World, settings: SaslSettings): BuiltInClient {
+  const client = gssapiClient(world, settings)
+  const principal = client.username() ?? ''
+  const realm = kerberosOf(world).defaultRealm()
+  const userOf = kerberosUserNames(settings.list(RULES_KEY), realm)
+  const user = userOf(principal.includes('@') ? principal : `${principal}@${realm}`)
+  return { ...client, username: () => user }
 }
 
 async function initiate(context: KerberosContext, send: SaslExchange['send']): Promise<void> {

@@ -5,11 +5,12 @@ import type { MetadataImage } from '@samsa/metadata'
 import type { MetricRegistry } from '@samsa/metrics'
 import type { Logger, LoggerLevels, World } from '@samsa/ports'
 import {
-  PreAuthMemory,
   AuthenticationQueue,
+  nodeGssapiClient,
+  PreAuthMemory,
   PreAuthRotation,
-  saslClient,
   saslAuthentication,
+  saslClient,
 } from '@samsa/wire'
 import type { BuiltInClient, SaslListener } from '@samsa/wire'
 import type { AuditLog } from '../audit/audit-log.ts'
@@ -184,7 +185,8 @@ export class NodeSasl {
    */
   #client(listener: string, settings: SaslSettings): BuiltInClient {
     try {
-      return saslClient(this.#options.world, settings)
+      const create = settings.mechanism === 'GSSAPI' ? nodeGssapiClient : saslClient
+      return create(this.#options.world, settings)
     } catch (error) {
       if (!(error instanceof SaslConfigError) || settings.jaas === undefined) throw error
       this.#logger.warn('This node will not be able to log in to other nodes', {

@@ -20,9 +20,9 @@ interface Single {
 /** Decimals, dates and regular expressions. */
 const SCALARS: readonly Single[] = [
   {
-    sign: /\b(class|interface) (Big)?Decimal\b|asU?[iI]ntN\((8 \*|\S+ \* 8)/,
+    sign: /\b(class|interface) (Big)?Decimal\b|asU?[iI]ntN\((8 \*|\S+ \* 8)|padStart\(\S*scale \+ 1|>= 1e-3 &&/,
     example: 'const unscaled = BigInt.asIntN(8 * bytes.length, unsigned)',
-    use: 'Decimal or twosComplement of @samsa/values/decimal',
+    use: 'Decimal, javaDouble or twosComplement of @samsa/values/decimal',
     home: 'foundation/values/src/decimal.ts',
   },
   {

@@ -253,6 +253,17 @@ export function fromTwosComplement(bytes: Uint8Array): bigint {
   return BigInt.asIntN(8 * length, BigInt(`0x${asBuffer(bytes).toString('hex')}`))
 }
 
+/** Spells a number as Java's `Double.toString` does: `1.0`, `1.5E10`, `NaN`. */
+export function javaDouble(value: number): string {
+  if (!Number.isFinite(value)) return String(value)
+  if (Object.is(value, -0)) return '-0.0'
+  const size = Math.abs(value)
+  if (size === 0 || (size >= 1e-3 && size < 1e7))
+    return Number.isInteger(value) ? `${value}.0` : String(value)
+  const shortest = value.toExponential()
+  return (shortest.includes('.') ? shortest : value.toExponential(1)).replace(/e\+?/, 'E')
+}
+
 function byteLength(value: bigint): number {
   const near = Number(value)
   for (let length = 1, limit = 128; length <= MAX_INT_BYTES; length++, limit *= 256)

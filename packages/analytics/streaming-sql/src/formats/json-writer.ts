@@ -1,8 +1,8 @@
 // Writes values of a type as JSON, straight into bytes.
+import { javaDouble } from '@samsa/values/decimal'
 import { fail } from '@samsa/values/errors'
 import { jsonLabel, JsonOutput } from '@samsa/values/json'
 import type { Field, SqlType } from '../types/sql-type.ts'
-import { printDouble } from '../types/text.ts'
 import type { Long, Row, Value } from '../types/value.ts'
 import { scalarPrinter } from './scalars.ts'
 
@@ -78,7 +78,7 @@ function writeDouble(out: JsonOutput, value: number): void {
     out.integer((hundredths - fraction) / 100)
     out.ascii(fraction > 0 && fraction < 10 ? '.0' : '.')
     out.integer(fraction % 10 === 0 ? fraction / 10 : fraction)
-  } else if (Number.isFinite(value)) out.ascii(printDouble(value))
+  } else if (Number.isFinite(value)) out.ascii(javaDouble(value))
   else out.string(String(value))
 }
 

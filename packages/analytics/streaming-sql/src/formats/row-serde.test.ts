@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { Decimal } from '@samsa/values/decimal'
+import { Decimal, javaDouble } from '@samsa/values/decimal'
 import type { Field } from '../types/sql-type.ts'
-import { printDouble } from '../types/text.ts'
 import { readType } from '../types/type-pattern.ts'
 import type { Row } from '../types/value.ts'
 import { checkFormat, resolveFormat, withWrapping } from './features.ts'
@@ -67,7 +66,7 @@ test('a DOUBLE in JSON has the spelling of CAST', () => {
   const { serde } = define('JSON', 'key', 'K DOUBLE')
   const amounts = Array.from({ length: 2000 }, (_, index) => (index * 499_999) / 100)
   for (const value of [...amounts, 0.01, 0.1, 0.1 + 0.2, 1.005, 9_999_999.99, -0, -1.5, 5e-324])
-    assert.equal(serde.serialize([value], CONTEXT).toString(), printDouble(value))
+    assert.equal(serde.serialize([value], CONTEXT).toString(), javaDouble(value))
 })
 
 test('a record that does not fit its columns is rejected', () => {

@@ -1,13 +1,13 @@
 // Numbers and bytes from text, for the formats that are text. A value that would change is an
 // error. Errors never show the value, since those who read them may not be allowed to see it.
 import { unlessThrown } from '@samsa/stdx'
-import { Decimal } from '@samsa/values/decimal'
+import { Decimal, javaDouble } from '@samsa/values/decimal'
 import { fail } from '@samsa/values/errors'
 import { DAY_MS } from '@samsa/values/time'
 import { readBytes, readTime } from '@samsa/values/types'
 import { printType } from '../types/sql-type.ts'
 import type { SqlType } from '../types/sql-type.ts'
-import { DECIMAL_LIMIT, printDouble } from '../types/text.ts'
+import { DECIMAL_LIMIT } from '../types/text.ts'
 import { toLong } from '../types/value.ts'
 import type { Long, Value } from '../types/value.ts'
 
@@ -113,6 +113,6 @@ export function scalarParser(type: SqlType): (text: string) => Value {
 
 /** The reverse of `scalarParser`, for values that are not NULL. */
 export function scalarPrinter({ kind }: SqlType): (value: Value) => string {
-  if (kind === 'DOUBLE') return (value) => printDouble(value as number)
+  if (kind === 'DOUBLE') return (value) => javaDouble(value as number)
   return kind === 'BYTES' ? (value) => (value as Buffer).toString('base64') : String
 }

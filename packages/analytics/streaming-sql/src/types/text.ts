@@ -1,6 +1,6 @@
 // Values as strings, for CAST. The spellings are those of ksqlDB, and so mostly Java's.
 import { inJavaOrder, javaHashCode } from '@samsa/stdx'
-import { Decimal } from '@samsa/values/decimal'
+import { Decimal, javaDouble } from '@samsa/values/decimal'
 import type { SqlType } from './sql-type.ts'
 import {
   parseIsoDate,
@@ -19,22 +19,11 @@ const INTEGER = /^[+-]?\d{1,40}$/
 const DOUBLE = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i
 const BASE64 = /^[A-Za-z\d+/]*={0,2}$/
 
-/** Spells a number as Java's `Double.toString` does: `1.0`, `1.5E10`, `NaN`. */
-export function printDouble(value: number): string {
-  if (!Number.isFinite(value)) return String(value)
-  if (Object.is(value, -0)) return '-0.0'
-  const size = Math.abs(value)
-  if (size === 0 || (size >= 1e-3 && size < 1e7))
-    return Number.isInteger(value) ? `${value}.0` : String(value)
-  const shortest = value.toExponential()
-  return (shortest.includes('.') ? shortest : value.toExponential(1)).replace(/e\+?/, 'E')
-}
-
 /** Returns what CAST to STRING does with a value that is not NULL. Bytes become Base64. */
 export function textPrinter(type: SqlType): (value: Value) => string {
   switch (type.kind) {
     case 'DOUBLE':
-      return (value) => printDouble(value as number)
+      return (value) => javaDouble(value as number)
     case 'BYTES':
       return (value) => (value as Buffer).toString('base64')
     case 'DATE':

@@ -1,6 +1,6 @@
-import { javaDouble } from '@samsa/config/value'
 import { compareText, invalidTopicName, javaHashCode, ownValue } from '@samsa/stdx'
 import type { ConfigResourceType, ConfigSource, QuotaEntityType } from '@samsa/client'
+import { javaDouble } from '@samsa/values/decimal'
 import { hashOrder } from '../java/hash-order.ts'
 import { illegalArgument } from '../java/java-error.ts'
 import type { Access } from '../cluster/cluster-access.ts'

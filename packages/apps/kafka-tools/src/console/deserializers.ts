@@ -1,5 +1,5 @@
-import { javaDouble } from '@samsa/config/value'
 import { ownValue } from '@samsa/stdx'
+import { javaDouble } from '@samsa/values/decimal'
 import { illegalArgument, JavaError } from '../java/java-error.ts'
 
 const PACKAGE = 'org.apache.kafka.common.serialization.'

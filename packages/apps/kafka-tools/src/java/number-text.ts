@@ -1,4 +1,4 @@
-import { javaDouble } from '@samsa/config/value'
+import { javaDouble } from '@samsa/values/decimal'
 import { JavaError } from './java-error.ts'
 
 /** `Long.parseLong`, without its limits. */

@@ -1,5 +1,5 @@
 import type { Consumer, ConsumerRecord, Producer } from '@samsa/client'
-import { javaDouble } from '@samsa/config/value'
+import { javaDouble } from '@samsa/values/decimal'
 import { withAccess } from '../cluster/access.ts'
 import { openConsumer, openProducer } from '../cluster/clients.ts'
 import { javaFuture, runtimeException, asJavaError } from '../cluster/kafka-error.ts'

@@ -1,6 +1,6 @@
 import type { Metric } from '@samsa/client'
-import { javaDouble } from '@samsa/config/value'
 import { compareText } from '@samsa/stdx'
+import { javaDouble } from '@samsa/values/decimal'
 import { fixed } from '../java/number-text.ts'
 
 /**

@@ -1,6 +1,6 @@
-import { javaDouble } from '@samsa/config/value'
 import { metadataVersionName, ResourceType, scramKey } from '@samsa/metadata'
 import type { MetadataImage, QuotaEntity, ResourceConfigs, TopicImage } from '@samsa/metadata'
+import { javaDouble } from '@samsa/values/decimal'
 import { KAFKA_COMMIT, KAFKA_VERSION } from '../options/jopt.ts'
 import { directory, entries, leaf } from './metadata-node.ts'
 import type { MetadataNode } from './metadata-node.ts'

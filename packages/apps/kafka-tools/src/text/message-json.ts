@@ -1,6 +1,6 @@
-import { javaDouble } from '@samsa/config/value'
 import { ZERO_UUID, inVersions } from '@samsa/protocol'
 import type { FieldSchema, FieldSchemas, MessageSchema, StructSchema } from '@samsa/protocol'
+import { javaDouble } from '@samsa/values/decimal'
 
 type Structs = { readonly [name: string]: StructSchema } | undefined
 

@@ -1,4 +1,4 @@
-import { javaDouble } from '@samsa/config/value'
+import { javaDouble } from '@samsa/values/decimal'
 
 /** Spells a floating-point number as Java 17 does: `3.0`, `0.1`, `1.0E10`. */
 export function floatText(type: 'float32' | 'float64', given: number): string {

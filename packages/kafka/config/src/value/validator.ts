@@ -1,5 +1,6 @@
+import { javaDouble } from '@samsa/values/decimal'
 import { ConfigException, invalidValue } from './config-exception.ts'
-import { javaDouble, shown } from './value.ts'
+import { shown } from './value.ts'
 import type { ParsedValue } from './value.ts'
 
 /**

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
+import { javaDouble } from '@samsa/values/decimal'
 import { ConfigException } from './config-exception.ts'
-import { javaDouble, parseValue } from './value.ts'
+import { parseValue } from './value.ts'
 
 test('integers are exact as text and limited as numbers', () => {
   fc.assert(

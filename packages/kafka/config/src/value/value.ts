@@ -1,3 +1,4 @@
+import { javaDouble } from '@samsa/values/decimal'
 import { ConfigException, invalidValue } from './config-exception.ts'
 
 export type ConfigType =
@@ -107,20 +108,6 @@ export function parseJavaDouble(text: string): number | undefined {
   if (match === null) return undefined
   const magnitude = match[2] === 'NaN' ? Number.NaN : Number(match[2])
   return match[1] === '-' ? -magnitude : magnitude
-}
-
-/**
- * The text of a double as in Java's `Double.toString`: `1.0`, `0.05`, `1.0E-4`,
- * `1.7976931348623157E308`.
- */
-export function javaDouble(value: number): string {
-  if (!Number.isFinite(value)) return String(value)
-  if (value === 0) return Object.is(value, -0) ? '-0.0' : '0.0'
-  const magnitude = Math.abs(value)
-  if (magnitude >= 1e-3 && magnitude < 1e7)
-    return Number.isInteger(value) ? `${value}.0` : String(value)
-  const [mantissa = '', exponent = ''] = value.toExponential().split('e')
-  return `${mantissa.includes('.') ? mantissa : `${mantissa}.0`}E${exponent.replace('+', '')}`
 }
 
 /** Trims like Java's `String.trim`: all characters up to U+0020, and no other white space. */

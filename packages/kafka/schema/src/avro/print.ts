@@ -1,8 +1,8 @@
 // The canonical text equals that of Java's `Schema.toString`, because a schema's guid is a hash of
 // this text.
+import { javaDouble } from '@samsa/values/decimal'
 import { JsonNumber } from '@samsa/values/json'
 import type { JsonNode, JsonObject } from '@samsa/values/json'
-import { javaDouble } from '../json-number.ts'
 import { printJson, sortedJson, sortedObject } from '../json-text.ts'
 import { scopeOf, simpleName } from '../names.ts'
 import { allReferences } from '../schema.ts'
@@ -97,7 +97,9 @@ export function printAvro(
       : new Map([...head, ...propertiesOf(type)])
   }
 
-  return printJson(typeNode(root, ''), ({ value }) => javaDouble(value))
+  return printJson(typeNode(root, ''), ({ value }) =>
+    Number.isFinite(value) ? javaDouble(value) : `"${value}"`,
+  )
 }
 
 function members(object: Readonly<Record<string, JsonNode | undefined>>): [string, JsonNode][] {

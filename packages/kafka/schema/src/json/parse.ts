@@ -1,7 +1,7 @@
+import { Decimal } from '@samsa/values/decimal'
 import { textAt } from '@samsa/values/json'
 import type { JsonNode } from '@samsa/values/json'
 import { invalid } from '../invalid-schema.ts'
-import { javaDecimal } from '../json-number.ts'
 import { printJson } from '../json-text.ts'
 import type { JsonDraft, JsonSchema, ResolvedReference } from '../schema.ts'
 
@@ -28,7 +28,7 @@ export function buildJsonSchema(
   const draft = draftAt(textAt(document, '$schema') ?? '') ?? '7'
   return {
     type: 'JSON',
-    text: printJson(document, javaDecimal),
+    text: printJson(document, (number) => Decimal.parse(number.text).toJavaString()),
     name: textAt(document, 'title'),
     references,
     document,

@@ -1,6 +1,6 @@
 // The compatibility of limits, strings, numbers and enums.
-import type { JsonNode } from '@samsa/values/json'
-import { isMultipleOf } from '../json-number.ts'
+import { Decimal } from '@samsa/values/decimal'
+import type { JsonNode, JsonNumber } from '@samsa/values/json'
 import { printJson, sortedJson } from '../json-text.ts'
 import { problem } from './problem.ts'
 import type { Problem } from './problem.ts'
@@ -73,4 +73,10 @@ export function* enumProblems(
     `/${keyword}`,
     `does not allow ${missing.join(', ')}`,
   )
+}
+
+/** Decides in decimal arithmetic, where 0.3 is a multiple of 0.1. */
+function isMultipleOf(number: JsonNumber, step: JsonNumber): boolean {
+  const divisor = Decimal.parse(step.text)
+  return divisor.sign !== 0 && Decimal.parse(number.text).remainder(divisor).sign === 0
 }

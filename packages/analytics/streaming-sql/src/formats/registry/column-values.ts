@@ -3,7 +3,7 @@
 // would change is an InvalidValueError, except that times are cut to milliseconds, as in ksqlDB.
 import { entriesReader, groupFields, unwrap } from '@samsa/schema/types'
 import { rawJson } from '@samsa/values'
-import { Decimal } from '@samsa/values/decimal'
+import { Decimal, javaDouble } from '@samsa/values/decimal'
 import { fail, within } from '@samsa/values/errors'
 import {
   decimalReader,
@@ -17,7 +17,6 @@ import {
 import type { DataType, MapType, StructType, UnionType } from '@samsa/values/types'
 import { printType } from '../../types/sql-type.ts'
 import type { Field, SqlType } from '../../types/sql-type.ts'
-import { printDouble } from '../../types/text.ts'
 import { toLong } from '../../types/value.ts'
 import type { Long, Row, Value } from '../../types/value.ts'
 import { decimalCheck, scalarPrinter, wholeNumberCheck } from '../scalars.ts'
@@ -159,7 +158,7 @@ function presentWriter(from: SqlType, to: DataType, json?: JsonForm): Write | un
 function spellNumber({ type }: DataType, stored: unknown): unknown {
   if (stored instanceof Decimal) return rawJson(stored.toString())
   const isDouble = type.startsWith('float') && Number.isFinite(stored)
-  return isDouble ? rawJson(printDouble(stored as number)) : stored
+  return isDouble ? rawJson(javaDouble(stored as number)) : stored
 }
 
 function mapWriter(from: SqlType & { kind: 'MAP' }, to: MapType, json?: JsonForm): Write {

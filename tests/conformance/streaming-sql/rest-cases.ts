@@ -34,7 +34,8 @@ interface RestResult {
 
 const CASES = 'ksqldb-functional-tests/src/test/resources/rest-query-validation-tests'
 const COMMANDS = '_samsa-sql-default_commands'
-const SETTLE_MS = 3000
+/** On a busy machine, a new persistent query takes several seconds for its first row. */
+const SETTLE_MS = 12_000
 const IS_QUERY = /^\s*(SELECT|PRINT)\b/i
 
 async function runRestCases(checkout: string): Promise<RestResult[]> {

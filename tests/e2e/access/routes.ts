@@ -86,7 +86,12 @@ const WEB_SOCKET = {
 const gateway = [
   row('nothing', 'GET /'),
   ...gets('grant', '/topics/:topic/events', '/topics/:topic/partitions/:partition/events'),
-  row('grant', 'POST /topics/:topic/records', { value: 'hello' }),
+  row(
+    'grant',
+    'POST /topics/:topic/records',
+    { value: 'hello' },
+    { line: 'POST /topics/NAME/records?valueFormat=text' },
+  ),
   row('grant', 'POST /tickets', { read: ['NAME'] }),
   row('credentials', 'GET /ws', undefined, { headers: WEB_SOCKET, status: 101 }),
   row('monitor', 'GET /metrics'),
@@ -116,7 +121,8 @@ const sql = [
   row('grant', 'POST /apply', { sql: DECLARATION }),
   row('grant', 'POST /query', { ksql: SELECT }),
   row('grant', 'POST /query-stream', { sql: 'PRINT `NAME` FROM BEGINNING LIMIT 1;' }),
-  row('grant', 'POST /inserts-stream', { target: '`SOURCE_ID`' }),
+  // Whoever may write learns that the stream's format lacks the topic's schema.
+  row('grant', 'POST /inserts-stream', { target: '`SOURCE_ID`' }, { status: 400 }),
   row('credentials', 'GET /ws/query', undefined, { headers: WEB_SOCKET, status: 101 }),
   row('credentials', 'POST /close-query', { queryId: 'unknown' }, { status: 400 }),
   // Only other servers can sign these.
@@ -384,8 +390,11 @@ const webConsole = [
   ),
   ...apis('grant', record, 'message', 'redriveHeaders'),
   api('grant', 'exportRecords', topic, IN_STREAM),
-  api('grant', 'replay', { ...topic, to: 'NAME', toOffset: 0 }, IN_STREAM),
-  api('grant', 'importRecords', { ...topic, records: [{ keyBase64: null, valueBase64: '' }] }),
+  api('grant', 'replay', { ...topic, to: 'NAME', toOffset: 0, keepsBytes: true }, IN_STREAM),
+  api('grant', 'importRecords', {
+    ...topic,
+    records: [{ keyBase64: null, valueBase64: btoa('{}') }],
+  }),
   api('grant', 'produceCopy', { ...record, to: 'NAME' }),
   api('grant', 'abortTransaction', { ...partition, startOffset: 0 }, NOT_THERE),
   ...apis(

@@ -122,7 +122,7 @@ test('an Any is unpacked for display if its message is known and fits, within th
     assert.deepEqual(show(write(value)), value)
   }
   assert.throws(() => write({ '@type': 'x/shop.Other' }), /no message for the @type/)
-  const large = write({ ...paid, cents: new Array(300_000).fill(0) })
+  const large = write({ ...paid, cents: [...Buffer.alloc(300_000)] })
   assert.throws(
     () => show(large),
     (error) => DecodeLimitError.in(error) !== undefined,

@@ -116,7 +116,7 @@ export class Schemas {
       } catch (error) {
         return rejectWith(
           400,
-          `The record does not match the schema of ${subject}: ${messageOf(error)}`,
+          `The record does not match the schema of ${subject}: ${messageOf(error)}. The format text needs no schema`,
         )
       }
     }

@@ -1,8 +1,8 @@
 // Pull and push queries. The server ends a query when its connection closes.
 import { rejectWith } from '@samsa/http'
 import { sleep } from '@samsa/ports'
-import { isPlainObject } from '@samsa/stdx'
-import { printJson } from '@samsa/values'
+import { isPlainObject, unlessThrown } from '@samsa/stdx'
+import { printJson, reviveNumbers } from '@samsa/values'
 import * as v from 'valibot'
 import type { Input, KsqlRows } from '../api/api.ts'
 import { mayUseCluster } from '../operations/lookups.ts'
@@ -133,8 +133,8 @@ class Result {
   read(chunk: string): string | undefined {
     for (const text of this.#reader.read(chunk)) {
       const { header, row, hint, errorMessage } = expected(
-        v.pipe(v.string(), v.parseJson({ reviver: keepingDigits }), ELEMENT),
-        text,
+        ELEMENT,
+        unlessThrown(() => reviveNumbers(text, keepingDigits)),
       )
       if (header) this.#columns = parseColumns(header.schema)
       if (hint) this.#hints.set(hint.reason, hintText(hint, this.#mask !== undefined))
@@ -180,14 +180,8 @@ function parseColumns(schema: string): KsqlRows['columns'] {
 }
 
 /** A BIGINT or DECIMAL that a double would round becomes its text. */
-function keepingDigits(
-  _key: string,
-  value: unknown,
-  { source = '' }: { source?: string } = {},
-): unknown {
-  return typeof value === 'number' && source.length > EXACT_DIGITS && String(value) !== source
-    ? source
-    : value
+function keepingDigits(source: string, value: number): unknown {
+  return source.length > EXACT_DIGITS && String(value) !== source ? source : value
 }
 
 function cellOf(value: unknown): string | null {

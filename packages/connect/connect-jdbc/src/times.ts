@@ -2,7 +2,6 @@
 import { DataError, DAY_MS } from '@samsa/connect'
 import {
   clockText,
-  dayAndTime,
   fromDay,
   padded,
   readIsoTimestamp,
@@ -53,13 +52,6 @@ export function timestampText(ms: number, micros = 0): string {
  */
 export function parseTimestamp(text: string): number {
   return toEpochMs(readIsoTimestamp(text) ?? rejectDate(text))
-}
-
-/** Like `parseTimestamp`, but also beyond the year 275760, where milliseconds are not exact. */
-export function parseDayAndTime(text: string): [day: number, timeMs: number] {
-  const { day, nanos, offsetMs } = readIsoTimestamp(text) ?? rejectDate(text)
-  const [carry, timeMs] = dayAndTime(toEpochMs({ day: 0, nanos, offsetMs }))
-  return [day + carry, timeMs]
 }
 
 /** MariaDB and MySQL can also store days that no calendar has. */

@@ -29,7 +29,7 @@ export function wholeNumberCheck(type: SqlType): (value: Long) => Long {
     value >= least && value <= greatest ? value : fail(`the number does not fit ${type.kind}`)
 }
 
-export function toExactLong(value: bigint): Long {
+function toExactLong(value: bigint): Long {
   return BigInt.asIntN(64, value) === value
     ? toLong(value)
     : fail('the number exceeds 64 bits: declare a DECIMAL')

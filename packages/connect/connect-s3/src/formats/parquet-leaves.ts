@@ -37,7 +37,9 @@ const PRIMITIVES: Readonly<Partial<Record<SchemaType, Leaf>>> = {
   int64: {
     element: { type: 'INT64' },
     convert: (value) =>
-      typeof value === 'bigint' || Number.isInteger(value) ? BigInt(value as bigint) : undefined,
+      typeof value === 'bigint' || Number.isInteger(value)
+        ? BigInt(value as bigint | number)
+        : undefined,
   },
   float32: { element: { type: 'FLOAT' }, convert: only('number') },
   float64: { element: { type: 'DOUBLE' }, convert: only('number') },

@@ -42,7 +42,7 @@ export interface Annotations {
   readonly formatName?: string | undefined
 }
 
-export type IntegerName = 'int8' | 'int16' | 'int32' | 'int64' | 'uint32' | 'uint64'
+type IntegerName = 'int8' | 'int16' | 'int32' | 'int64' | 'uint32' | 'uint64'
 
 export interface ScalarType extends Annotations {
   readonly type: IntegerName | 'float32' | 'float64' | 'boolean' | 'string' | 'bytes'
@@ -53,13 +53,13 @@ export interface ScalarType extends Annotations {
 }
 
 /** `any` is JSON that its schema does not describe. */
-export interface OpenType extends Annotations {
+interface OpenType extends Annotations {
   readonly type: 'any' | 'null'
   /** It is at least known to be an object. */
   readonly isObject?: boolean
 }
 
-export interface ArrayType extends Annotations {
+interface ArrayType extends Annotations {
   readonly type: 'array'
   readonly items: DataType
 }

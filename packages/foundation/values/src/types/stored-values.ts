@@ -5,8 +5,6 @@ import { fail } from '../value-error.ts'
 import type { DataType, DecimalType } from './data-type.ts'
 import { logicalTypeOf } from './logical-names.ts'
 import { infinitySign, printNanos, readNanos } from './stored-times.ts'
-import { valueMapper } from './value-mapper.ts'
-import type { Convert } from './value-mapper.ts'
 
 /** The time to print an integer grows faster than its length. PostgreSQL's largest numeric fits. */
 const MAX_DECIMAL_BYTES = 64 * 1024
@@ -96,15 +94,4 @@ export function textReader(type: DataType): ((stored: unknown) => string) | unde
     if (sign !== 0) return sign > 0 ? 'infinity' : '-infinity'
     return printNanos(logical, readNanos(logical, stored))
   }
-}
-
-/**
- * Returns a function that copies a decoded value, such as the payload of Connect's JSON, with the
- * texts of `textReader` and with Buffers for bytes. It throws InvalidValueError with a path.
- */
-export function readableMapper(root: DataType): Convert {
-  const choose = (type: DataType): Convert | undefined =>
-    textReader(type) ??
-    (type.type === 'bytes' && type.logical === undefined ? readBytes : undefined)
-  return valueMapper(root, choose) ?? ((value) => value)
 }

@@ -5,17 +5,24 @@ import {
   connectJsonType,
   isConnectEnvelope,
   logicalNames,
-  readableMapper,
+  readBytes,
   readNanos,
   readTime,
   storeNanos,
+  textReader,
   UNIT_NANOS,
+  valueMapper,
 } from './index.ts'
 import type { DataField, DataType, TimeType } from './index.ts'
 
 const time = (type: string, name: string) => ({ type, name: `io.debezium.time.${name}` })
 const money = { type: 'bytes', name: logicalNames.decimal, parameters: { scale: '2' } }
 const numeric = { type: 'struct', name: 'io.debezium.data.VariableScaleDecimal', fields: [] }
+const readableMapper = (root: DataType) =>
+  valueMapper(
+    root,
+    (type) => textReader(type) ?? (type.type === 'bytes' ? readBytes : undefined),
+  ) ?? ((value: unknown) => value)
 const read = (schema: object, payload: unknown) => readableMapper(connectJsonType(schema))(payload)
 
 test("each of Connect's and Debezium's names has its unit", () => {

@@ -1,12 +1,11 @@
 import type { DataField, DataType } from '@samsa/values/types'
 import { avroLogicalType } from '../avro/logical-types.ts'
 import type { AvroField, AvroRecord, AvroType, AvroUnion } from '../avro/types.ts'
-import { plainJson, printJson } from '../json-text.ts'
+import { printJson } from '../json-text.ts'
 import { simpleName } from '../names.ts'
 import type { AvroSchema } from '../schema.ts'
+import { attribute } from './attributes.ts'
 import { avroNames } from './to-avro.ts'
-
-type Single = Exclude<AvroType, AvroUnion>
 
 const SCALARS = {
   null: 'null',
@@ -31,10 +30,10 @@ export function fromAvro(type: AvroType, seen: Seen = new Map()): DataType {
   const annotations = {
     optional: type.kind === 'null',
     formatName,
-    name: attribute<string>(type, 'connect.name') ?? ownName,
-    version: attribute<number>(type, 'connect.version'),
-    doc: attribute<string>(type, 'connect.doc'),
-    parameters: attribute<Record<string, string>>(type, 'connect.parameters'),
+    name: attribute(type, 'connect.name') ?? ownName,
+    version: attribute(type, 'connect.version'),
+    doc: attribute(type, 'connect.doc'),
+    parameters: attribute(type, 'connect.parameters'),
   }
   if (type.kind === 'record')
     return { type: 'struct', ...annotations, fields: fieldsOf(type, seen) }
@@ -50,17 +49,12 @@ export function fromAvro(type: AvroType, seen: Seen = new Map()): DataType {
       ? { type: 'map', ...annotations, keys: key.schema, values: value.schema, entry: items }
       : { type: 'array', ...annotations, items }
   }
-  const narrower = type.kind === 'int' ? attribute<string>(type, 'connect.type') : undefined
+  const narrower = type.kind === 'int' ? attribute(type, 'connect.type') : undefined
   const size = type.kind === 'fixed' ? type.size : undefined
   const scalar = narrower === 'int8' || narrower === 'int16' ? narrower : SCALARS[type.kind]
   return scalar === 'null'
     ? { type: scalar, ...annotations }
     : { type: scalar, ...annotations, size, logical: avroLogicalType(type) }
-}
-
-function attribute<T>({ properties }: Single, name: string): T | undefined {
-  const node = properties.get(name) ?? null
-  return node === null ? undefined : (plainJson(node) as T)
 }
 
 function fieldsOf(record: AvroRecord, seen: Seen): DataField[] {

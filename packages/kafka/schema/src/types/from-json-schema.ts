@@ -1,6 +1,7 @@
 import type { Annotations, DataField, DataType, LogicalType, ScalarType } from '@samsa/values/types'
 import { plainJson, printJson } from '../json-text.ts'
 import type { ArrayShape, ObjectShape, Shape } from '../json/shape.ts'
+import { attribute } from './attributes.ts'
 
 const UNION = 'io.confluent.connect.json.OneOf'
 const ANY: DataType = { type: 'any', optional: true }
@@ -42,11 +43,8 @@ class ShapeTypes {
       // An array that contains itself has items of any type.
       this.#types.set(shape, ANY)
       const type = shape.kind === 'ref' ? this.#convert(shape.target()) : this.#combine(shape)
-      const given = shape.node instanceof Map ? shape.node.get('default') : undefined
-      this.#types.set(
-        shape,
-        given === undefined ? type : { ...type, defaultText: printJson(given) },
-      )
+      const defaultText = defaultOf(shape)
+      this.#types.set(shape, defaultText === undefined ? type : { ...type, defaultText })
     }
     return this.#types.get(shape)!
   }
@@ -68,14 +66,8 @@ class ShapeTypes {
     if (decisive === undefined) return ANY
     const type =
       decisive === objects[0] ? this.#struct(shape, objects, choice) : this.#single(decisive)
-    const given = parts
-      .map(({ node }) => (node instanceof Map ? node.get('default') : undefined))
-      .find((node) => node !== undefined)
-    return {
-      ...type,
-      optional: optional || type.optional,
-      defaultText: given === undefined ? undefined : printJson(given),
-    }
+    const defaultText = parts.map(defaultOf).find((text) => text !== undefined)
+    return { ...type, optional: optional || type.optional, defaultText }
   }
 
   #single(shape: Shape): DataType {
@@ -104,7 +96,7 @@ class ShapeTypes {
             values: this.#convert(shape.additional),
           }
         }
-        if (keyword(shape, 'properties') === undefined)
+        if (attribute(shape, 'properties') === undefined)
           return { type: 'any', optional: true, isObject: true }
         return { type: 'struct', ...annotationsOf(shape), fields: [] }
       }
@@ -115,7 +107,7 @@ class ShapeTypes {
 
   #array(shape: ArrayShape): DataType {
     const items = this.#common([...shape.tuple, shape.items ?? []].flat())
-    const isMap = keyword(shape, 'connect.type') === 'map' && items.type === 'struct'
+    const isMap = attribute(shape, 'connect.type') === 'map' && items.type === 'struct'
     if (!isMap || shape.items?.kind !== 'object')
       return { type: 'array', ...annotationsOf(shape), items }
     const keys = this.#convert(shape.items.properties.get('key'))
@@ -166,7 +158,7 @@ const membersOf = (shape: Shape): readonly Shape[] =>
 const choicesOf = (shape: Shape): Shape[] => membersOf(shape).filter(({ kind }) => kind !== 'null')
 const hasProperties = (shape: Shape): shape is ObjectShape =>
   shape.kind === 'object' && shape.properties.size > 0
-const positionOf = (shape: Shape): number | undefined => keyword(shape, 'connect.index')
+const positionOf = (shape: Shape): number | undefined => attribute(shape, 'connect.index')
 
 /** All shapes that a value other than null must match. */
 function partsOf(shape: Shape, seen = new Set<Shape>()): Shape[] {
@@ -189,26 +181,26 @@ function propertiesOf(objects: readonly ObjectShape[]): Map<string, Shape[]> {
   return byName
 }
 
-function keyword<T>({ node }: Shape, name: string): T | undefined {
-  const member = node instanceof Map ? (node.get(name) ?? null) : null
-  return member === null ? undefined : (plainJson(member) as T)
+function defaultOf({ node }: Shape): string | undefined {
+  const given = node instanceof Map ? node.get('default') : undefined
+  return given === undefined ? undefined : printJson(given)
 }
 
 function annotationsOf(shape: Shape): Annotations {
   return {
     optional: false,
-    name: keyword(shape, 'title'),
-    doc: keyword(shape, 'description'),
-    version: keyword(shape, 'connect.version'),
-    parameters: keyword(shape, 'connect.parameters'),
+    name: attribute(shape, 'title'),
+    doc: attribute(shape, 'description'),
+    version: attribute(shape, 'connect.version'),
+    parameters: attribute(shape, 'connect.parameters'),
   }
 }
 
 function scalarOf(shape: Shape, kind: string): DataType {
   const allowed = SCALARS[kind] ?? []
-  const type = allowed.find((name) => name === keyword(shape, 'connect.type')) ?? allowed[0]
+  const type = allowed.find((name) => name === attribute(shape, 'connect.type')) ?? allowed[0]
   if (type === undefined) return ANY
-  const logical = type === 'string' ? FORMATS.get(keyword(shape, 'format')) : undefined
+  const logical = type === 'string' ? FORMATS.get(attribute(shape, 'format')) : undefined
   return { type, ...annotationsOf(shape), logical, isNumeric: kind === 'number' }
 }
 

@@ -9,7 +9,7 @@ const config = {
   alertWebhookUrl: 'https://ops:p%40ss@hooks.example/lag?room=1',
 }
 const takeTexts = ({ posted }: Shop): string[] =>
-  posted.splice(0).map(({ body = '' }) => JSON.parse(body).text)
+  posted.splice(0).map(({ body = '' }) => JSON.parse(String(body)).text)
 
 test('an alert is sent once and recovers once, despite a failing receiver and a restart', () =>
   Shop.run(async (shop) => {

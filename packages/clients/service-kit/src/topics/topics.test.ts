@@ -12,7 +12,7 @@ const client = kafka.client()
 const admin = client.admin()
 
 function open(t: TestContext, topic: string, options: Partial<TopicLogOptions> = {}) {
-  const { cluster } = client.admin()
+  const { cluster } = client.admin({ defaultApiTimeoutMs: 30_000 })
   const seen: string[] = []
   const log = new TopicLog(cluster, {
     topic,
@@ -24,7 +24,7 @@ function open(t: TestContext, topic: string, options: Partial<TopicLogOptions> =
     log.close()
     await cluster.close()
   })
-  return { log, seen }
+  return { log, seen, cluster }
 }
 
 async function send(topic: string, values: string, partition = 0) {
@@ -174,22 +174,25 @@ test('after an error the reader continues with the record that has failed', asyn
   assert.deepEqual(steps, ['a', 'b', 'Error: once', 'b', 'c', 'end'])
 })
 
-test('a catch-up does not rely on a request that was sent before it', async (t) => {
+test('a catch-up relies neither on an earlier request nor on earlier metadata', async (t) => {
   await kafka.createTopic('shared')
-  const { log, seen } = open(t, 'shared')
-  const done = new AbortController()
-  const other = async (): Promise<void> => {
-    while (!done.signal.aborted) await log.catchUp()
+  const { log, seen, cluster } = open(t, 'shared')
+  const retrying = cluster.retrying.bind(cluster)
+  let second: Promise<boolean> | undefined
+  // A record is written while the first response is on its way.
+  cluster.retrying = async (what, attempt) => {
+    const result = await retrying(what, attempt)
+    if (what.startsWith('offsets') && second === undefined) {
+      await send('shared', 'a')
+      second = log.catchUp()
+    }
+    return result
   }
-  const others = other()
-  await using producer = client.producer({ lingerMs: 0 })
-  for (let count = 1; count <= 50; count++) {
-    await producer.send({ topic: 'shared', value: 'a' })
-    await log.catchUp()
-    assert.equal(seen.length, count)
-  }
-  done.abort()
-  await others
+  await log.catchUp()
+  await second
+  assert.deepEqual(seen, ['a'])
+  await kafka.deleteTopic('shared')
+  assert.equal(await log.catchUp(), false)
 })
 
 test('a leader that is away holds up only its own partitions, until it returns', async (t) => {

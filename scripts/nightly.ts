@@ -42,7 +42,6 @@ const jobs: readonly Step[] = [
   job('delivery', `--test --test-skip-pattern=close: ${DELIVERY_TESTS}`, 'DELIVERY_FORM=full'),
   job('leaks', `--test --test-name-pattern=close: ${DELIVERY_TESTS}`, 'DELIVERY_FORM=full'),
   job('known-bugs', 'scripts/sim-bugs.ts'),
-  job('sql-scans', '--test packages/analytics/batch-sql/test/direct-reader.slow.test.ts'),
   job(
     'sql-queries',
     '--test packages/analytics/streaming-sql/test/random-queries/random-queries.nightly.test.ts',

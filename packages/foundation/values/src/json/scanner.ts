@@ -131,7 +131,7 @@ export class JsonScanner {
   }
 
   #byteAt(at: number): number {
-    return at < this.#end ? this.view.getUint8(at) : END
+    return at < this.#end ? this.bytes[at]! : END
   }
 
   #peekAfterSpace(): number {
@@ -243,21 +243,17 @@ export class JsonScanner {
 
   /** Checks and consumes a string. */
   skipString(): void {
-    const { view } = this
-    const lastWord = this.#end - 4
     this.hasEscape = false
     this.#isAscii = true
-    for (let at = this.at + 1; ; at = this.#afterCharacter(at)) {
-      for (; at <= lastWord; at += 4) {
-        const marks = specialBytes(view.getInt32(at, true))
-        if (marks === 0) continue
-        at += (31 - Math.clz32(marks & -marks)) >> 3
-        break
-      }
-      if (this.#byteAt(at) !== QUOTE) continue
-      this.at = at + 1
-      return
-    }
+    const at = afterPlainBytes(this.view, this.at + 1, this.#end)
+    this.at = this.#byteAt(at) === QUOTE ? at + 1 : this.#afterString(at)
+  }
+
+  #afterString(start: number): number {
+    let at = start
+    while (this.#byteAt(at) !== QUOTE)
+      at = afterPlainBytes(this.view, this.#afterCharacter(at), this.#end)
+    return at + 1
   }
 
   /** UTF-8 is checked by table 3-7 of the Unicode standard. */
@@ -298,7 +294,7 @@ export class JsonScanner {
    * exact, so it rounds as `Number` does. For anything else it stays, and returns NaN.
    */
   shortNumber(allowsFraction = true): number {
-    const { view } = this
+    const { bytes } = this
     const end = this.#end
     const isNegative = this.#byteAt(this.at) === MINUS
     const first = isNegative ? this.at + 1 : this.at
@@ -306,7 +302,7 @@ export class JsonScanner {
     let point = -1
     let at = first
     for (; at < end; at++) {
-      const byte = view.getUint8(at)
+      const byte = bytes[at]!
       if (isDigit(byte)) value = 10 * value + (byte - ZERO)
       else if (byte === POINT && point < 0) point = at
       else if ((byte | LOWER_CASE) === LETTER_E) return NaN
@@ -355,10 +351,10 @@ export class JsonScanner {
   }
 
   #afterDigits(start: number, limit: number | undefined): number {
-    const { view } = this
+    const { bytes } = this
     const end = this.#end
     let at = start
-    while (at < end && isDigit(view.getUint8(at))) at++
+    while (at < end && isDigit(bytes[at]!)) at++
     if (at === start) this.fail('a complete number')
     if (limit !== undefined && at - start > limit) this.fail(`at most ${limit} digits`)
     return at
@@ -430,6 +426,17 @@ const isDigit = (byte: number): boolean => (byte - ZERO) >>> 0 <= 9
 const isHexDigit = (byte: number): boolean =>
   isDigit(byte) || ((byte | LOWER_CASE) >= 0x61 && (byte | LOWER_CASE) <= 0x66)
 const isLineBreak = (byte: number): boolean => byte === 0x0a || byte === 0x0d
+
+/** The position of the next special byte, or `end`. */
+function afterPlainBytes(view: DataView, start: number, end: number): number {
+  let at = start
+  for (; at + 4 <= end; at += 4) {
+    const marks = specialBytes(view.getInt32(at, true))
+    if (marks !== 0) return at + ((31 - Math.clz32(marks & -marks)) >> 3)
+  }
+  while (at < end && (specialBytes(view.getUint8(at)) & 0x80) === 0) at++
+  return at
+}
 
 /**
  * Looks at four bytes at once. The lowest set bit is in the first byte that is a quote, a backslash,

@@ -1,5 +1,5 @@
 import { encodeSchemaId } from '@samsa/protocol'
-import { compileEncoder, valueOfJson } from '@samsa/schema'
+import { compileEncoder, compileKeyOrder, valueOfJson } from '@samsa/schema'
 import type { SchemaRegistryClient } from './registry-client.ts'
 import type { SchemaInfo } from './registry-entities.ts'
 import { rejectRules } from './rules.ts'
@@ -12,17 +12,25 @@ import { parseStored } from './stored-schemas.ts'
  */
 export async function jsonWriter(
   registry: SchemaRegistryClient,
-  stored: SchemaInfo & { readonly id: number },
+  stored: SchemaInfo & { readonly id: number; readonly subject?: string | undefined },
   options: {
     readonly message?: string | undefined
+    /** Keys get the order that serializers give them. By default the subject's name decides. */
+    readonly isKey?: boolean
     readonly ignoreRules?: boolean | undefined
     readonly rulesWayOut?: string
   } = {},
 ): Promise<(json: unknown) => Buffer> {
-  const { message, ignoreRules = false, rulesWayOut } = options
+  const {
+    message,
+    ignoreRules = false,
+    rulesWayOut,
+    isKey = stored.subject?.endsWith('-key'),
+  } = options
   if (!ignoreRules) rejectRules(stored, 'WRITE', rulesWayOut)
   const schema = await parseStored(registry, stored)
   const { encode, indexes } = compileEncoder(schema, { message, bigints: true })
   const prefix = Buffer.concat([encodeSchemaId(stored.id), indexes])
-  return (json) => encode(valueOfJson(schema, json, message), prefix)
+  const order = isKey === true ? compileKeyOrder(schema) : (value: unknown) => value
+  return (json) => encode(order(valueOfJson(schema, json, message)), prefix)
 }

@@ -8,6 +8,7 @@ export {
   MAX_JSON_DIGITS,
   parseExactJson,
   parseJson,
+  parseJsonDigits,
   printJson,
   rawJson,
   reviveNumbers,

@@ -11,7 +11,6 @@ export { AvroContainerReader } from './codec/avro-container.ts'
 export { compileKeyOrder } from './codec/canonical.ts'
 export {
   compileDecoder,
-  compileDisplayDecoder,
   compileEncoder,
   findOrigin,
   holdsAll,
@@ -68,4 +67,5 @@ export type {
   TopicModuleOptions,
   TypedSubject,
 } from './typescript/topic-module.ts'
+export { compileDisplayDecoder, displayMapper } from './display.ts'
 export { valueOfJson } from './json-values.ts'

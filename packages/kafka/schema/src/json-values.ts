@@ -1,8 +1,9 @@
 // The reverse of `printJson`: strings become bytes, Dates and numbers where the schema expects
 // them. The encoder checks the result.
-import { isPlainObject, mapValues } from '@samsa/stdx'
 import { fail } from '@samsa/values/errors'
-import { valueMapper } from '@samsa/values/types'
+import { isPlainObject } from '@samsa/stdx'
+import { logicalTypeOf, mapMembers, valueMapper } from '@samsa/values/types'
+import type { DataType } from '@samsa/values/types'
 import { unwrapOptional } from './avro/types.ts'
 import type { AvroType } from './avro/types.ts'
 import { createConversion } from './codec/avro-logical.ts'
@@ -15,6 +16,7 @@ import { findPackedMessage } from './protobuf/link.ts'
 import type { ProtoField, ProtoMessage } from './protobuf/types.ts'
 import type { ProtobufSchema, Schema } from './schema.ts'
 import { fromAvro } from './types/from-avro.ts'
+import { fromMessage } from './types/from-protobuf.ts'
 import { dataTypeOrAny } from './types/index.ts'
 import { fromLogicalText } from './types/logical-text.ts'
 
@@ -23,17 +25,24 @@ const textParsers = new WeakMap<object, ReturnType<typeof valueMapper>>()
 
 /** Throws an InvalidValueError. */
 export function valueOfJson(schema: Schema, given: unknown, messageName?: string): unknown {
+  const isRounded = typeof given === 'number' && /[1-9](\.?\d){15}/.test(String(given))
+  // Only an object or an array can keep the digits of a long number.
+  if (isRounded && logicalTypeOf(dataTypeOrAny(schema, messageName))?.kind === 'decimal')
+    fail('a decimal of more than 15 digits must be given as a string')
   const key = schema.type === 'PROTOBUF' ? findMessage(schema, messageName).message : schema
-  if (!textParsers.has(key))
-    textParsers.set(key, valueMapper(dataTypeOrAny(schema, messageName), fromLogicalText))
-  const json = textParsers.get(key)?.(given) ?? given
+  const json = parseTexts(key, () => dataTypeOrAny(schema, messageName), given)
   if (schema.type === 'JSON') return json
   return schema.type === 'AVRO'
     ? avroValue(schema.root, json)
     : protobufValue(schema, findMessage(schema, messageName).message, json)
 }
 
-function avroValue(type: AvroType, json: unknown): unknown {
+function parseTexts(key: object, type: () => DataType, json: unknown): unknown {
+  if (!textParsers.has(key)) textParsers.set(key, valueMapper(type(), fromLogicalText))
+  return textParsers.get(key)?.(json) ?? json
+}
+
+function avroValue(type: AvroType, json: unknown, digits?: string): unknown {
   if (type.kind === 'union') {
     const fitting = type.branches.filter((branch) => fits(branch, json))
     const branch =
@@ -41,10 +50,10 @@ function avroValue(type: AvroType, json: unknown): unknown {
       fitting.find(({ kind }) => kind === 'string') ??
       fitting[0] ??
       type.branches.find(({ kind }) => kind === 'record')
-    return branch === undefined ? json : avroValue(branch, json)
+    return branch === undefined ? json : avroValue(branch, json, digits)
   }
   const logical = createConversion(type)?.valueType
-  if (logical === 'string') return typeof json === 'number' ? String(json) : json
+  if (logical === 'string') return decimalText(json, digits)
   // In a union, a time that could also have been another branch is still text.
   const parseTime =
     logical === undefined || typeof json !== 'string' ? undefined : fromLogicalText(fromAvro(type))
@@ -54,15 +63,17 @@ function avroValue(type: AvroType, json: unknown): unknown {
     return isEpochMs ? new Date(json) : json
   }
   if (type.kind === 'array' && Array.isArray(json))
-    return json.map((item) => avroValue(type.items, item))
+    return mapMembers(json, (item, kept) => avroValue(type.items, item, kept))
   if (type.kind === 'map' && isPlainObject(json))
-    return mapValues(json, (item) => avroValue(type.values, item))
+    return mapMembers(json, (item, kept) => avroValue(type.values, item, kept))
   if (type.kind !== 'record' || !isPlainObject(json)) return scalar(type.kind, json)
   // The encoder would drop a misspelt field.
   const typeOf = (name: string): AvroType =>
     type.fields.find((field) => field.name === name)?.type ??
     fail(`${type.name} has no field ${name}`)
-  return mapValues(json, (item, name) => (name === '$type' ? item : avroValue(typeOf(name), item)))
+  return mapMembers(json, (item, kept, name) =>
+    name === '$type' ? item : avroValue(typeOf(name), item, kept),
+  )
 }
 
 function fits(type: AvroType, json: unknown): boolean {
@@ -84,20 +95,28 @@ function fits(type: AvroType, json: unknown): boolean {
   )
 }
 
-function protobufValue(schema: ProtobufSchema, type: ProtoField['type'], json: unknown): unknown {
+function protobufValue(
+  schema: ProtobufSchema,
+  type: ProtoField['type'],
+  json: unknown,
+  digits?: string,
+): unknown {
   if (typeof type === 'string') return scalar(type, json)
-  if (type.name === 'google.protobuf.Timestamp' && typeof json === 'string') return new Date(json)
+  if (type.name === 'confluent.type.Decimal') return decimalText(json, digits)
   if (type.name === ANY && isPlainObject(json) && '@type' in json) return pack(schema, json)
   const isAbsent = json === undefined || (json === null && type.name !== 'google.protobuf.Value')
   const message = isAbsent ? json : (jsonForms.get(type.name)?.fromJson(json) ?? json)
   if (type.kind === 'enum' || !isPlainObject(message)) return message
-  return mapValues(message, (given, name) => {
+  return mapMembers(message, (given, givenDigits, name) => {
     const field = type.fields.find((candidate) => candidate.name === name)
     if (field === undefined) return given
-    const convert = (item: unknown): unknown => protobufValue(schema, field.type, item)
-    if (field.cardinality === 'repeated') return Array.isArray(given) ? given.map(convert) : given
-    if (field.cardinality === 'map') return isPlainObject(given) ? mapValues(given, convert) : given
-    return convert(given)
+    const convert = (item: unknown, kept?: string): unknown =>
+      protobufValue(schema, field.type, item, kept)
+    if (field.cardinality === 'repeated')
+      return Array.isArray(given) ? mapMembers(given, convert) : given
+    if (field.cardinality === 'map')
+      return isPlainObject(given) ? mapMembers(given, convert) : given
+    return convert(given, givenDigits)
   })
 }
 
@@ -112,8 +131,17 @@ function pack(
     fail(`the schema has no message for the @type ${String(url)}; give type_url and value instead`)
   const write = packers.get(type) ?? protobufEncoder(type, true, false)
   packers.set(type, write)
-  const value = protobufValue(schema, type, hasOwnForm(type) ? fields['value'] : fields)
+  const json = parseTexts(
+    type,
+    () => fromMessage(type),
+    hasOwnForm(type) ? fields['value'] : fields,
+  )
+  const value = protobufValue(schema, type, json)
   return { type_url: url, value: written(write, value) }
+}
+
+function decimalText(json: unknown, digits: string | undefined): unknown {
+  return typeof json === 'number' || typeof json === 'bigint' ? (digits ?? String(json)) : json
 }
 
 function scalar(kind: string, json: unknown): unknown {

@@ -4,7 +4,7 @@ import { isUtf8 } from 'node:buffer'
 import { HttpError, plainObject, rejectWith, validate } from '@samsa/http'
 import type { Problem } from '@samsa/http'
 import { messageOf } from '@samsa/stdx'
-import { parseJson } from '@samsa/values'
+import { parseJsonDigits } from '@samsa/values'
 import * as v from 'valibot'
 
 export function invalidInput({ message }: Problem): HttpError {
@@ -23,7 +23,7 @@ export function decodeMessage(bytes: Buffer): string {
 
 export function parseMessage(text: string): unknown {
   try {
-    return parseJson(text)
+    return parseJsonDigits(text)
   } catch (error) {
     return rejectWith(400, `The message is not JSON: ${messageOf(error)}`)
   }

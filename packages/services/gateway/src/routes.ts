@@ -31,7 +31,7 @@ import {
   topicSchema,
   wholeNumber,
 } from './input.ts'
-import { writeFormatOptions } from './records/formats.ts'
+import { formatOptions } from './records/formats.ts'
 import { produce, recordFields } from './records/produce.ts'
 import { ENDED_ID, eventStream, failureEvent, STREAM_HEADERS } from './streams/event-stream.ts'
 import { buildStreamRequest, streamOptions } from './streams/stream-request.ts'
@@ -102,7 +102,7 @@ export const ROUTES: readonly GatewayRoute[] = [
     summary: 'Produces a record, or a list of records',
     authorize: (grant, { topic }) => grant.check('Write', parse(topicSchema, topic)),
     params: { topic: topicSchema },
-    query: { ...writeFormatOptions, ticket },
+    query: { ...formatOptions, ticket },
     body: oneOrMoreRecords,
     async handle({ context, grant, incoming }, { params, query, body }) {
       const isList = Array.isArray(body)

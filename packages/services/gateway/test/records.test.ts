@@ -133,7 +133,7 @@ describe('records', () => {
     )
     assert.match(
       (await stream.next()).text,
-      /"valueBase64":"\/wA=","valueError":"The bytes are not UTF-8"/,
+      /"valueBase64":"\/wA=","valueError":"The bytes are not UTF-8: .*base64/,
     )
     assert.deepEqual((await stream.next()).data.value, { id: 1 })
   })
@@ -204,6 +204,29 @@ describe('records', () => {
     assert.deepEqual(
       [framed?.key?.slice(5), framed?.value?.slice(5), raw?.value],
       ['\x02', '\x02a', 'raw'],
+    )
+    const read = async (query: string): Promise<unknown[]> => {
+      using stream = await web.events(`/topics/fares/events?from=earliest${query}`)
+      await stream.next()
+      const { key, value } = (await stream.next()).data
+      return [key, value, (await stream.next()).data.value]
+    }
+    assert.deepEqual(await read(''), [1, 'a', 'raw'])
+    assert.deepEqual(await read('&valueFormat=text'), [1, framed?.value, 'raw'])
+  })
+
+  test('equal keys get equal bytes, and values keep their order', async () => {
+    await kafka.createTopic('seats')
+    const registry = new SchemaRegistryClient({ url: kafka.registryUrl })
+    const schema = '{"properties":{"row":{},"place":{}}}'
+    for (const subject of ['seats-key', 'seats-value'])
+      await registry.register(subject, { schema, schemaType: 'JSON' })
+    const seat = { place: 2, row: 1 }
+    await web.send('/topics/seats/records', { key: seat, value: seat })
+    const [record] = await kafka.records('seats')
+    assert.deepEqual(
+      [record?.key?.slice(5), record?.value?.slice(5)],
+      ['{"row":1,"place":2}', '{"place":2,"row":1}'],
     )
   })
 

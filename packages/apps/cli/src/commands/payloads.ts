@@ -8,7 +8,7 @@ import type { SchemaDeserializer } from '@samsa/serde'
 import { messageOf } from '@samsa/stdx'
 import { CommandError } from '@samsa/terminal'
 import type { Terminal } from '@samsa/terminal'
-import { DecodeLimitError, parseJson, printJson } from '@samsa/values'
+import { DecodeLimitError, parseJsonDigits, printJson } from '@samsa/values'
 import { clientProperties } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
 import { DEFAULT_BOOTSTRAP } from '../options.ts'
@@ -262,7 +262,7 @@ async function schemaWriter(
     ignoreRules: options.ignoreRules,
     rulesWayOut: '--ignore-rules writes without them',
   })
-  return (text) => write(parseJson(text))
+  return (text) => write(parseJsonDigits(text))
 }
 
 /**

@@ -6,3 +6,4 @@ export { CLOSE_BRACE, CLOSE_BRACKET, JsonScanner, OPEN_BRACE } from './scanner.t
 export type { JsonDialect, JsonKind } from './scanner.ts'
 export { JsonNumber, parseJsonNode, printJsonNode, readJsonNode, textAt } from './tree.ts'
 export type { JsonNode, JsonObject } from './tree.ts'
+export { payloadReader } from './payload-reader.ts'

@@ -123,14 +123,17 @@ export function withSpellingOf<T>(original: unknown, made: T): T {
  * or array keeps their digits for {@link stringifyExactJson}. Throws a SyntaxError.
  */
 export function parseExactJson(text: string, bigints?: boolean): unknown {
-  const value: unknown = JSON.parse(text)
-  return withJsonSource(
-    hasInexactNumbers(text, bigints) ? parseKeeping(text, bigints) : value,
-    text,
-  )
+  return withJsonSource(parseNumbers(text, bigints), text)
 }
 
-function parseKeeping(text: string, bigints: boolean | undefined): unknown {
+/** Like {@link parseJson}, but long fractions keep their digits too. It is slower. */
+export function parseJsonDigits(text: string): unknown {
+  return parseNumbers(text, true)
+}
+
+function parseNumbers(text: string, bigints: boolean | undefined): unknown {
+  const plain: unknown = JSON.parse(text)
+  if (!hasInexactNumbers(text, bigints)) return plain
   return reviveNumbers(text, (source, value, key, holder: { [KEPT]?: JsonKept }) => {
     if (source.length < LONG_NUMBER_LENGTH) return value
     if (needsBigint(source, bigints)) return BigInt(source)
@@ -170,13 +173,16 @@ export function printJson(root: unknown, indent?: number): string {
     const original = this[key]
     if (original instanceof Uint8Array) return Buffer.from(original).toString('base64')
     if (typeof value === 'bigint') return rawJson(String(value))
-    return typeof value === 'number' && !Number.isFinite(value) ? String(value) : value
+    if (typeof value !== 'number') return value
+    const digits = findKeptDigits(this, key, value)
+    if (digits !== undefined) return rawJson(digits)
+    return Number.isFinite(value) ? value : String(value)
   }
   return JSON.stringify(root, show, indent)
 }
 
 /** The digits of a parsed number in an object or array, unless the program has replaced it. */
-function findKeptDigits(holder: object, key: string, value: number): string | undefined {
+export function findKeptDigits(holder: object, key: string, value: number): string | undefined {
   const kept = (holder as { [KEPT]?: JsonKept })[KEPT]
   const source = kept?.format === 'JSON' ? kept.numbers.get(key) : undefined
   return source !== undefined && Number(source) === value ? source : undefined

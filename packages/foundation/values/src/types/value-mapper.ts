@@ -1,10 +1,12 @@
 import { isPlainObject, mapValues } from '@samsa/stdx'
+import { findKeptDigits, withKeptOf } from '../json/lossless-json.ts'
 import { within } from '../value-error.ts'
 import { fieldReader, identityOf } from './data-type.ts'
 import type { DataType, MapType, StructType, UnionType } from './data-type.ts'
 import { logicalTypeOf } from './logical-names.ts'
 
-export type Convert = (value: unknown) => unknown
+/** `digits` are those of a JSON number that its double has rounded. */
+export type Convert = (value: unknown, digits?: string) => unknown
 /** Returns the conversion of a type's values other than null, or undefined to look inside them. */
 type Choose = (type: DataType) => Convert | undefined
 
@@ -27,7 +29,8 @@ export function valueMapper(
     const chosen = choose(type)
     if (chosen !== undefined) {
       isNeeded = true
-      return (value) => (value === null || value === undefined ? value : chosen(value))
+      return (value, digits) =>
+        value === null || value === undefined ? value : chosen(value, digits)
     }
     if (type.type === 'array') return listMapper(compile(type.items))
     if (type.type === 'map') return mapMapper(type, compile)
@@ -50,9 +53,30 @@ export function valueMapper(
   return isNeeded ? convert : undefined
 }
 
-function convertAt(convert: Convert, value: unknown, step: string | number): unknown {
+type ConvertMember = (value: unknown, digits: string | undefined, name: string) => unknown
+
+/** Copies an array or object with converted members. An InvalidValueError gets the member's path. */
+export function mapMembers(
+  holder: unknown[] | Record<string, unknown>,
+  convert: ConvertMember,
+): object {
+  const map = (value: unknown, step: string | number) => convertAt(convert, holder, value, step)
+  return withKeptOf(holder, Array.isArray(holder) ? holder.map(map) : mapValues(holder, map))
+}
+
+function convertAt(
+  convert: ConvertMember,
+  holder: object,
+  value: unknown,
+  step: string | number,
+): unknown {
+  const name = String(step)
   try {
-    return convert(value)
+    return convert(
+      value,
+      typeof value === 'number' ? findKeptDigits(holder, name, value) : undefined,
+      name,
+    )
   } catch (error) {
     throw within(error, step)
   }
@@ -60,8 +84,7 @@ function convertAt(convert: Convert, value: unknown, step: string | number): unk
 
 function listMapper(convert: Convert | undefined): Convert | undefined {
   if (convert === undefined) return undefined
-  return (list) =>
-    Array.isArray(list) ? list.map((item, index) => convertAt(convert, item, index)) : list
+  return (list) => (Array.isArray(list) ? mapMembers(list, convert) : list)
 }
 
 function mapMapper({ keys, values, entry }: MapType, compile: Choose): Convert | undefined {
@@ -72,7 +95,7 @@ function mapMapper({ keys, values, entry }: MapType, compile: Choose): Convert |
   const convertPairs = listMapper((pair) =>
     Array.isArray(pair) ? [convertKey(pair[0]), convert(pair[1])] : pair,
   )!
-  return (map) => (isPlainObject(map) ? mapValues(map, convert) : convertPairs(map))
+  return (map) => (isPlainObject(map) ? mapMembers(map, convert) : convertPairs(map))
 }
 
 function structMapper(
@@ -92,7 +115,7 @@ function structMapper(
     if (!isPlainObject(struct)) return isWrapper === true ? changed[0]!.convert(struct) : struct
     const copy = { ...struct }
     for (const { name, read, convert } of changed)
-      if (Object.hasOwn(copy, name)) copy[name] = convertAt(convert, read(struct), name)
+      if (Object.hasOwn(copy, name)) copy[name] = convertAt(convert, struct, read(struct), name)
     return copy
   }
 }
@@ -101,9 +124,11 @@ function structMapper(
 function unionMapper({ fields }: UnionType, compile: Choose): Convert | undefined {
   const branches = fields.map(({ schema }) => ({ schema, convert: compile(schema) }))
   if (branches.every(({ convert }) => convert === undefined)) return undefined
-  return (value) => {
+  return (value, digits) => {
     const [branch, rival] = branches.filter(({ schema }) => canHold(schema, value))
-    return rival === undefined && branch?.convert !== undefined ? branch.convert(value) : value
+    return rival === undefined && branch?.convert !== undefined
+      ? branch.convert(value, digits)
+      : value
   }
 }
 

@@ -1,12 +1,7 @@
 // Converts between values and the payloads of records, in all three formats.
 // docs/develop/schemas.md lists the value of each type.
-import {
-  checkPayloadSize,
-  checkPrintedSize,
-  DISPLAY_LIMITS,
-  isRoundedByDouble,
-} from '@samsa/values'
 import { DROP_HINT, fail } from '@samsa/values/errors'
+import { isRoundedByDouble } from '@samsa/values'
 import type { AvroType } from '../avro/types.ts'
 import { InvalidSchemaError } from '../invalid-schema.ts'
 import { protoMessages } from '../protobuf/link.ts'
@@ -212,24 +207,6 @@ export function compileDecoder(writer: Schema, options: DecoderOptions = {}): De
       options,
     )
   return () => fail(`the payload is ${writer.type}, but the reader's schema is ${reader.type}`)
-}
-
-/**
- * `compileDecoder` for values that are printed. Beyond `DISPLAY_LIMITS` it throws an error that
- * `DecodeLimitError.in` recognises.
- */
-export function compileDisplayDecoder(writer: Schema, options: DecoderOptions = {}): Decoder {
-  const decode = compileDecoder(writer, {
-    ...options,
-    jsonForms: true,
-    maxElements: DISPLAY_LIMITS.elements,
-  })
-  return (bytes, start, indexes) => {
-    checkPayloadSize(bytes)
-    const value = decode(bytes, start, indexes)
-    checkPrintedSize(value)
-    return value
-  }
 }
 
 function failWithoutHolder(): never {

@@ -3,6 +3,7 @@
 import { isBytes, nearestName } from '@samsa/stdx'
 import { KEPT } from '@samsa/values'
 import { fail, InvalidValueError, within } from '@samsa/values/errors'
+import { fieldParameters } from '../protobuf/field-parameters.ts'
 import { isMessage } from '../protobuf/types.ts'
 import type { ProtoField, ProtoMessage, ProtoScalar } from '../protobuf/types.ts'
 import { putBigint } from './byte-writer.ts'
@@ -16,6 +17,7 @@ import {
   numbered,
   propertyOfValue,
 } from './generated-code.ts'
+import { toUnscaled } from './decimal.ts'
 import { withKeptFields } from './protobuf-kept.ts'
 import { mapEntry, scalarOf, tagOf, wellKnownConversions, WireType } from './protobuf-scalars.ts'
 import { asArray, asObject } from './value-checks.ts'
@@ -42,9 +44,11 @@ export function protobufEncoder(
     if (mapKey !== undefined)
       return mapWriter(mapKey, sized(definition, message(mapEntry(definition, mapKey, 'required'))))
     if (isMessage(type)) {
+      const isDecimal = logicalTypes && type.name === 'confluent.type.Decimal'
+      const inner = isDecimal ? fittingDecimal(definition, message(type)) : message(type)
       if (cardinality === 'repeated' && !definition.delimited)
-        return repeatedMessage(definition, message(type))
-      const write = (definition.delimited ? group : sized)(definition, message(type))
+        return repeatedMessage(definition, inner)
+      const write = (definition.delimited ? group : sized)(definition, inner)
       return cardinality === 'repeated' ? repeated(write) : write
     }
     const { wireType, zero, write } = scalarOf(type)
@@ -69,6 +73,15 @@ export function protobufEncoder(
   }
 
   return message(root)
+}
+
+/** SQL and Connect give a column the precision and scale of `(confluent.field_meta)`. */
+function fittingDecimal(field: ProtoField, write: Write): Write {
+  const params = fieldParameters(field)
+  const scale = Number(params.get('scale'))
+  const precision = Number(params.get('precision')) || Infinity
+  if (!Number.isInteger(scale)) return write
+  return (writer, value) => write(writer, `${toUnscaled(value, precision, scale)}e${-scale}`)
 }
 
 function messageWriter(type: ProtoMessage, writes: readonly Write[], dropsUnknown: boolean): Write {

@@ -1,6 +1,7 @@
 // Logical values as people read and type them, for the codecs with `logicalTypes`.
 import { isPlainObject, unlessThrown } from '@samsa/stdx'
 import { Decimal } from '@samsa/values/decimal'
+import { fail } from '@samsa/values/errors'
 import {
   decimalWriter,
   infinitySign,
@@ -12,12 +13,10 @@ import {
   textReader,
   UNIT_NANOS,
 } from '@samsa/values/types'
-import type { DataType, LogicalType, TimeType } from '@samsa/values/types'
+import type { Convert, DataType, LogicalType, TimeType } from '@samsa/values/types'
 import { hiddenNanos, toDate, withNanos } from '../codec/value-checks.ts'
 
-type Convert = (value: unknown) => unknown
-
-/** These digits are also base64, and are taken for that. */
+/** These digits are also base64, so they are shown with a fraction. */
 const AMBIGUOUS = /^([\w+]{4})+$/
 
 /** Undefined if the codec's value is readable as it is. */
@@ -64,11 +63,11 @@ export function fromLogicalText(type: DataType): Convert | undefined {
   if ('unit' in logical)
     return (value) => (typeof value === 'string' ? parseTime(type, logical, value) : value)
   const write = decimalWriter(type)
-  return (value) => {
-    const isBase64 = type.type === 'bytes' && typeof value === 'string' && AMBIGUOUS.test(value)
-    const number =
-      isBase64 || typeof value === 'object' ? undefined : Decimal.tryParse(String(value))
+  return (value, digits) => {
+    const number = typeof value === 'object' ? undefined : Decimal.tryParse(digits ?? String(value))
     if (number === undefined) return value
+    if (type.type === 'bytes' && typeof value === 'string' && AMBIGUOUS.test(value))
+      fail('the decimal could also be base64: give it as a number, or with a fraction')
     const stored = write(number) as Buffer | { value: Buffer }
     return 'value' in stored
       ? { ...stored, value: stored.value.toString('base64') }

@@ -164,8 +164,8 @@ test('a value is only shown as text that restores it', () => {
   assert.deepEqual(roundTrip(times, value), value)
   const whole = json({ type: 'string', 'connect.type': 'bytes', title: logicalNames.decimal })
   assert.deepEqual(
-    [1234, '1234.0', '1234'].map((typed) => roundTrip(whole, typed)),
-    ['1234.0', '1234.0', '-2658824'],
+    [1234, '1234.0', 'BNI='].map((typed) => roundTrip(whole, typed)),
+    ['1234.0', '1234.0', '1234.0'],
   )
   const either = avro(['string', { type: 'long', logicalType: 'timestamp-micros' }])
   assert.equal(roundTrip(either, 'soon'), 'soon')

@@ -99,7 +99,7 @@ async function avroReader(): Promise<PartReader> {
     const fields = fieldsOfSchema(containers.schemaOf(bytes))
     return values.length === 1
       ? { data: values[0], fields }
-      : { data: values, fields: fields && fieldsOfList(fields) }
+      : { data: values, fields: fieldsOfList(fields) }
   }
 }
 

@@ -2,7 +2,7 @@ import type { RecordHeader } from '@samsa/client'
 import { rejectWith } from '@samsa/http'
 import { FRAMING_HEADERS } from '@samsa/protocol'
 import { messageOf } from '@samsa/stdx'
-import { parseJson } from '@samsa/values'
+import { parseJsonDigits } from '@samsa/values'
 import type { Draft, Header, LetterEdit } from '../api/api.ts'
 import type { Call } from '../operations/operation.ts'
 import { toHttpStatus } from '../server/failure.ts'
@@ -23,13 +23,13 @@ export async function encodeDraft(
   try {
     if (codec !== undefined)
       return Buffer.from(
-        codec.encode?.(parseJson(draft.text), topic) ??
+        codec.encode?.(parseJsonDigits(draft.text), topic) ??
           rejectWith(400, `the serde of ${topic} only decodes`),
       )
     if (draft.format !== 'schema') return encode(draft.format, draft.text)
     return await (
       await import('./schema-codec.ts')
-    ).encodeWithSchema(await clients.registry(), draft, site.settings.ignoresRules)
+    ).encodeWithSchema(await clients.registry(), draft, site.settings.ignoresRules, part === 'key')
   } catch (error) {
     return rejectWith(
       toHttpStatus(error) === 500 ? 400 : toHttpStatus(error),

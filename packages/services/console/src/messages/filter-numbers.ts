@@ -1,10 +1,7 @@
 // CEL has no decimals, and no arithmetic on numbers of different types. A filter has both, since
 // nobody who reads `"total": 250` knows its type.
 import type { ASTNode, Environment } from '@marcbachmann/cel-js'
-import { parseJson, reviveNumbers } from '@samsa/values'
 import { Decimal } from '@samsa/values/decimal'
-import type { FieldKind } from './field-types.ts'
-import type { Content } from './formats.ts'
 
 type Operators<Operand, Result> = Record<string, (left: Operand, right: Operand) => Result>
 
@@ -83,38 +80,13 @@ export function compareDecimalsIn(node: ASTNode): void {
       : handle(item, list, ...rest)
 }
 
-/** A key or value with the types of its schema. */
-export function typedData(content: Content): unknown {
-  const { data, fields, format } = content
-  if (fields !== undefined) return fields.map(data, forFilter)
-  if (format === 'int32' || format === 'uint32') return forFilter('int', data)
-  const mayBeRounded = format === 'json' && /[\d.]{17}/.test(content.text)
-  return mayBeRounded ? parseExactly(content.text) : data
-}
-
-/** A masked field has another type, and stays as it is. */
-function forFilter(kind: FieldKind, value: unknown): unknown {
-  if (kind === 'int') return Number.isInteger(value) ? BigInt(Number(value)) : value
-  if (typeof value !== 'string') return value
-  if (kind === 'decimal') return tryDecimal(value) ?? value
-  return Number.isNaN(Date.parse(value)) ? value : new Date(value)
-}
-
-function parseExactly(text: string): unknown {
-  return reviveNumbers(text, (source, value) => {
-    if (source.length < 16) return value
-    if (/^-?\d+$/.test(source)) return parseJson(source)
-    return isRounded(source) ? toDecimal(source) : value
-  })
-}
-
 function isRounded(number: string): boolean {
   const exact = tryDecimal(number)
   const rounded = tryDecimal(String(Number(number)))
   return exact !== undefined && rounded !== undefined && exact.compare(rounded) !== 0
 }
 
-function tryDecimal(text: string): Decimal | undefined {
+export function tryDecimal(text: string): Decimal | undefined {
   return Decimal.tryParse(text, LIMIT)
 }
 

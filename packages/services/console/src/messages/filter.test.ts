@@ -14,7 +14,7 @@ function roundTrip(type: 'AVRO' | 'PROTOBUF', text: string, json: string): Conte
   const { encode, indexes } = compileEncoder(schema)
   const data = compileDecoder(schema)(encode(valueOfJson(schema, parseJson(json)), indexes), 0)
   const fields = fieldsOfSchema(schema)
-  return new Content('schema', undefined, fields?.display(data)).withFields(fields)
+  return new Content('schema', undefined, fields.display(data)).withFields(fields)
 }
 
 /** Each condition must hold, and its negation must not. */
@@ -77,4 +77,27 @@ test('the numbers of JSON mix with integers, and keep their digits', () => {
     'value.id == 9007199254740993 && value.id != 9007199254740992',
     'value.exact > 0.1 && value.exact == 0.10000000000000000001',
   ])
+})
+
+test('a string compares with a time', () => {
+  assertAll(guess(Buffer.from('{"at":"2026-01-02T03:00:00+01:00","note":"soon"}')), [
+    'value.at == timestamp("2026-01-02T02:00:00Z") && value.note != timestamp(value.at)',
+    'value.at < timestamp("2026-01-02T02:00:01Z") && timestamp(value.at) > "2026-01-02"',
+    'value.at <= timestamp(value.at) && value.at >= timestamp(value.at)',
+    '!(value.at < timestamp(value.at) || value.at > timestamp(value.at))',
+  ])
+})
+
+test("the payload of Connect's JSON has the types of its own schema, unless it is masked", () => {
+  const envelope = (scale: string, payload: string): Content => {
+    const schema = {
+      type: 'bytes',
+      name: 'org.apache.kafka.connect.data.Decimal',
+      parameters: { scale },
+    }
+    return guess(Buffer.from(JSON.stringify({ schema, payload })))
+  }
+  assertAll(envelope('2', 'Yw=='), ['value.payload == 0.99'])
+  assertAll(envelope('1', 'Yw=='), ['value.payload == 9.9'])
+  assertAll(envelope('1', '****'), ['value.payload == "****"'])
 })

@@ -6,12 +6,8 @@ import type { ASTNode, ParseResult } from '@marcbachmann/cel-js'
 import { rejectWith } from '@samsa/http'
 import { messageOf } from '@samsa/stdx'
 import type { SearchEvent } from '../api/api.ts'
-import {
-  compareDecimalsIn,
-  registerNumbers,
-  typedData,
-  withExactLiterals,
-} from './filter-numbers.ts'
+import { compareDecimalsIn, registerNumbers, withExactLiterals } from './filter-numbers.ts'
+import { registerStrings, typedData } from './filter-values.ts'
 import type { DecodedRecord } from './record-decoder.ts'
 
 /** For a piece of a few hundred records. */
@@ -31,6 +27,7 @@ const environment = new Environment({
   .registerVariable('offset', 'int')
   .registerVariable('timestamp', 'int')
 registerNumbers(environment)
+registerStrings(environment)
 
 const context = createContext()
 const callWork = new Script('work()')

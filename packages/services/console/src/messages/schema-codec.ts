@@ -4,7 +4,7 @@ import { compileDecoder, indexedMessageName } from '@samsa/schema'
 import type { Decoder } from '@samsa/schema'
 import { jsonWriter, parseStored, rejectRules } from '@samsa/serde'
 import type { SchemaRegistryClient } from '@samsa/serde'
-import { DISPLAY_LIMITS, parseJson, printJson } from '@samsa/values'
+import { DISPLAY_LIMITS, parseJsonDigits, printJson } from '@samsa/values'
 import type { Draft, SchemaHelp } from '../api/api.ts'
 import { ifAvailable } from '../server/failure.ts'
 import { generateExample } from './examples.ts'
@@ -62,11 +62,12 @@ export async function encodeWithSchema(
   registry: SchemaRegistryClient,
   { text, schemaId, messageName }: Draft,
   ignoresRules: boolean,
+  isKey: boolean,
 ): Promise<Buffer> {
   if (schemaId === undefined) rejectWith(400, 'The format schema needs a schemaId')
   const stored = { ...(await registry.schemaById(schemaId)), id: schemaId }
-  const options = { message: messageName, ignoreRules: ignoresRules, rulesWayOut: WAY_OUT }
-  return (await jsonWriter(registry, stored, options))(parseJson(text))
+  const options = { message: messageName, isKey, ignoreRules: ignoresRules, rulesWayOut: WAY_OUT }
+  return (await jsonWriter(registry, stored, options))(parseJsonDigits(text))
 }
 
 /** Writes JSON with the latest version of a subject. Null if the user sees no such subject. */

@@ -3,7 +3,7 @@ import type { Producer, ProducerRecord } from '@samsa/client'
 import { rejectWith } from '@samsa/http'
 import { readFraming } from '@samsa/protocol'
 import { counted, messageOf } from '@samsa/stdx'
-import { parseJson } from '@samsa/values'
+import { parseJsonDigits } from '@samsa/values'
 import type { ExportedRecord, Input, Output, Placement, Selection } from '../api/api.ts'
 import type { Call } from '../operations/operation.ts'
 import { ifAvailable, toHttpStatus } from '../server/failure.ts'
@@ -98,8 +98,13 @@ class Writer {
   async write(copies: readonly Copy[]): Promise<void> {
     const records: ProducerRecord[] = []
     for (const copy of copies) {
-      const key = await this.#withSchema(copy, 'key')
-      records.push({ ...this.#toRecord(copy), key, value: await this.#withSchema(copy, 'value') })
+      const number = this.written + records.length + 1
+      const key = await this.#withSchema(copy, 'key', number)
+      records.push({
+        ...this.#toRecord(copy),
+        key,
+        value: await this.#withSchema(copy, 'value', number),
+      })
     }
     const outcomes = await Promise.allSettled(
       records.map(async (record) => await this.#producer.send(record)),
@@ -110,7 +115,7 @@ class Writer {
   }
 
   /** Consumers of a topic with a subject cannot read a key or value without a schema id. */
-  async #withSchema(copy: Copy, part: 'key' | 'value'): Promise<Buffer | null> {
+  async #withSchema(copy: Copy, part: 'key' | 'value', number: number): Promise<Buffer | null> {
     const bytes = copy[part]
     if (bytes === null || this.#placement.keepsBytes) return bytes
     if (readFraming(bytes, part, copy.headers)?.id !== undefined) return bytes
@@ -126,11 +131,11 @@ class Writer {
           registry && (await subjectWriter(registry, subject, ignoresRules)),
         )
       }
-      return this.#encoders.get(subject)?.(parseJson(UTF8.decode(bytes))) ?? bytes
+      return this.#encoders.get(subject)?.(parseJsonDigits(UTF8.decode(bytes))) ?? bytes
     } catch (error) {
       return this.#fail(
         400,
-        `A ${part} cannot be written with the schema of ${subject}: ${messageOf(error)}. "Keep the bytes" (keepsBytes) writes it as it is.`,
+        `The ${part} of record ${number} cannot be written with the schema of ${subject}: ${messageOf(error)}. "Keep the bytes" (keepsBytes) writes it as it is.`,
       )
     }
   }

@@ -2,21 +2,17 @@
 import { isUtf8 } from 'node:buffer'
 import { rejectWith } from '@samsa/http'
 import type { Parsed } from '@samsa/http'
+import { readFraming } from '@samsa/protocol'
 import type { BoundedRecord } from '@samsa/protocol'
 import { checkJsonSize, checkPayloadSize, printJson } from '@samsa/values'
-import * as v from 'valibot'
 import { choice } from '../input.ts'
 import type { Schemas } from './schemas.ts'
 
-const FORMATS = ['text', 'json', 'base64', 'schema'] as const
+/** `auto` is `schema` where there is one, and otherwise `text`. */
+const FORMATS = ['auto', 'text', 'json', 'base64', 'schema'] as const
 export const formatOptions = {
   keyFormat: choice('keyFormat', FORMATS),
   valueFormat: choice('valueFormat', FORMATS),
-}
-/** Without a format, a record is written with the topic's schema if it has one. */
-export const writeFormatOptions = {
-  keyFormat: v.nullish(formatOptions.keyFormat.wrapped),
-  valueFormat: v.nullish(formatOptions.valueFormat.wrapped),
 }
 
 export type Part = 'key' | 'value'
@@ -29,6 +25,18 @@ export function formatsIn({ keyFormat, valueFormat }: Parsed<typeof formatOption
 
 export function usesSchemas({ key, value }: Formats): boolean {
   return key === 'schema' || value === 'schema'
+}
+
+/** Replaces `auto` by `schema` for a key or value that names one. Otherwise it is read as text. */
+export function detectFormats(formats: Formats, record: BoundedRecord): Formats {
+  const detect = (part: Part): Format => {
+    if (formats[part] !== 'auto') return formats[part]
+    const framing = readFraming(record[part], part, record.headers)
+    return framing === undefined || (framing.id === undefined && framing.isPlainJson)
+      ? 'text'
+      : 'schema'
+  }
+  return { key: detect('key'), value: detect('value') }
 }
 
 /**
@@ -70,9 +78,10 @@ function printPart(
 function printBytes(bytes: Buffer, format: Format): string {
   if (format === 'base64') return `"${bytes.toString('base64')}"`
   checkPayloadSize(bytes)
-  if (!isUtf8(bytes)) throw new Error('The bytes are not UTF-8')
+  if (!isUtf8(bytes))
+    throw new Error('The bytes are not UTF-8: read them with the format base64 or schema')
   const text = bytes.toString()
-  if (format === 'text') return JSON.stringify(text)
+  if (format !== 'json') return JSON.stringify(text)
   // The text itself is sent, which keeps large numbers exact. In valid JSON a line break can only
   // be white space.
   checkJsonSize(text)
@@ -92,7 +101,11 @@ function printHeaders({ headers }: BoundedRecord): string {
   return `"headers":${JSON.stringify(Object.fromEntries(entries))}`
 }
 
-export function bytesIn(name: string, given: unknown, format: Exclude<Format, 'schema'>): Buffer {
+export function bytesIn(
+  name: string,
+  given: unknown,
+  format: Exclude<Format, 'auto' | 'schema'>,
+): Buffer {
   if (format === 'json') return Buffer.from(jsonText(name, given))
   if (typeof given !== 'string')
     rejectWith(

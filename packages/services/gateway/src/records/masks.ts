@@ -45,7 +45,7 @@ export function printMaskedRecord(
     const data = mask(part, bytes)
     if (format === 'json' || format === 'schema') return data
     const text = typeof data === 'string' ? data : printJson(data)
-    return format === 'text' ? text : Buffer.from(text).toString('base64')
+    return format === 'base64' ? Buffer.from(text).toString('base64') : text
   }
   const texts = record.headers.map(({ key, value }) => ({
     key,

@@ -12,7 +12,7 @@ import { toHttpError } from '../errors.ts'
 import { freshTopic } from '../fresh-topic.ts'
 import { wholeNumber } from '../input.ts'
 import { bytesIn } from './formats.ts'
-import type { Format, Part, writeFormatOptions } from './formats.ts'
+import type { Format, Part, formatOptions } from './formats.ts'
 
 const HEADER = 'The value of a header is a string, a number, null or { "base64": "…" }'
 const headerValue = v.union(
@@ -53,7 +53,7 @@ export async function produce(
   grant: Grant,
   request: {
     readonly topic: string
-    readonly formats: Parsed<typeof writeFormatOptions>
+    readonly formats: Parsed<typeof formatOptions>
     readonly records: readonly GivenRecord[]
   },
   socket: Duplex,
@@ -104,8 +104,9 @@ async function loadEncoder(
   clients: Clients,
   topic: string,
   part: Part,
-  chosen: Format | null | undefined,
+  wanted: Format,
 ): Promise<Encoder> {
+  const chosen = wanted === 'auto' ? undefined : wanted
   const format = chosen ?? (clients.hasRegistry ? 'schema' : 'text')
   if (format !== 'schema') return { format, encode: (given) => bytesIn(part, given, format) }
   const subject = `${topic}-${part}`

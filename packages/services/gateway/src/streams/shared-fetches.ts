@@ -5,7 +5,7 @@ import type { TopicMasks } from '@samsa/masks'
 import { sleep } from '@samsa/ports'
 import type { Clock } from '@samsa/ports'
 import { boundedRecordAt, oversizedBatch, RECORD_LIMITS } from '@samsa/protocol'
-import { printRecord, usesSchemas } from '../records/formats.ts'
+import { detectFormats, printRecord, usesSchemas } from '../records/formats.ts'
 import { printMaskedRecord } from '../records/masks.ts'
 import { measureSize } from '../records/produce.ts'
 import type { Schemas } from '../records/schemas.ts'
@@ -43,6 +43,7 @@ type Offsets = readonly (readonly [partition: number, offset: number])[]
 
 interface Source {
   readonly cluster: Cluster
+  readonly hasRegistry: boolean
   schemas(): Promise<Schemas>
 }
 
@@ -120,13 +121,13 @@ export class SharedFetches {
   }
 
   async *#slices(
-    { topic, formats }: StreamRequest,
+    { topic, formats: wanted }: StreamRequest,
     fetched: readonly FetchedRecords[],
     startOffsets: ReadonlyMap<number, number>,
     held: Page['held'],
     masks: TopicMasks | undefined,
   ): AsyncGenerator<Omit<Slice, 'next'>> {
-    const schemas = usesSchemas(formats) ? await this.#source.schemas() : undefined
+    let schemas: Schemas | undefined
     const takeTurns = turnsOn(this.#source.cluster.world.clock)
     let slice = { records: [] as PrintedRecord[], bytes: 0, characters: 0 }
     for (const result of fetched) {
@@ -135,7 +136,7 @@ export class SharedFetches {
         await takeTurns()
         const cursor = batch.cursorWithin(RECORD_LIMITS.batchBytes)
         if (cursor === undefined) {
-          const json = printRecord(topic, partition, oversizedBatch(batch), formats, schemas)
+          const json = printRecord(topic, partition, oversizedBatch(batch), wanted, schemas)
           slice.records.push({ partition, offset: batch.lastOffset, json })
           continue
         }
@@ -144,7 +145,11 @@ export class SharedFetches {
         while (cursor.next()) {
           const record = boundedRecordAt(batch, cursor)
           if (record.offset < (startOffsets.get(partition) ?? 0)) continue
-          if (schemas !== undefined) await takeTurns()
+          const formats = this.#source.hasRegistry ? detectFormats(wanted, record) : wanted
+          if (usesSchemas(formats)) {
+            schemas ??= await this.#source.schemas()
+            await takeTurns()
+          }
           if (formats.key === 'schema') await schemas?.prepare(topic, 'key', record)
           if (formats.value === 'schema') await schemas?.prepare(topic, 'value', record)
           const rules =

@@ -8,7 +8,7 @@ import type { Grant } from '../access/session.ts'
 import type { Context } from '../context.ts'
 import { toHttpError } from '../errors.ts'
 import { decodeMessage, fields, parse, parseMessage, topicSchema, wholeNumber } from '../input.ts'
-import { writeFormatOptions } from '../records/formats.ts'
+import { formatOptions } from '../records/formats.ts'
 import { produce, recordFields } from '../records/produce.ts'
 import type { Encoding } from './shared-writes.ts'
 import { buildStreamRequest, streamOptions } from './stream-request.ts'
@@ -32,7 +32,7 @@ const unsubscribeMessage = messageSchema('unsubscribe', {})
 const produceMessage = messageSchema('produce', {
   topic: topicSchema,
   ...recordFields,
-  ...writeFormatOptions,
+  ...formatOptions,
 })
 
 /**

@@ -88,6 +88,30 @@ describe('queries', { concurrency: 2 }, () => {
     ])
   })
 
+  test("Connect's JSON has the columns of its payload, and similar records keep theirs", async () => {
+    const envelope = (scale: string) => {
+      const price = {
+        field: 'price',
+        type: 'bytes',
+        name: 'org.apache.kafka.connect.data.Decimal',
+        parameters: { scale },
+      }
+      return { value: { schema: { type: 'struct', fields: [price] }, payload: { price: 'Yw==' } } }
+    }
+    await kafka.createTopics(['changes', 'untyped', 'similar'])
+    await kafka.produce('changes', [envelope('2'), envelope('1')])
+    await kafka.produce('untyped', '{"schema":null,"payload":{"price":0.10000000000000000001}}')
+    await kafka.produce('similar', [
+      '{"schema":"v1","payload":"a"}',
+      '{"schema":null,"payload":"b","id":1}',
+    ])
+    const { rows } = await query(`SELECT (SELECT sum(price) FROM changes),
+      (SELECT list(payload ORDER BY _offset) FROM "similar"), price, _value FROM untyped`)
+    assert.deepEqual(rows, [
+      '10.89|[a, b]|0.1|{"schema":null,"payload":{"price":0.10000000000000000001}}',
+    ])
+  })
+
   test('old records have the shape of the newest schema, and logical types keep every digit', async () => {
     const order = (...fields: object[]) => avro({ type: 'record', name: 'Order', fields })
     await send('orders', order({ name: 'number', type: 'int' }), { number: 1 })

@@ -39,7 +39,8 @@ const NO_HEADERS: readonly unknown[] = []
 export class DirectReader {
   readonly #values: PartDecoder
   readonly #json = JsonScanner.of('', DIALECT)
-  readonly #names: MemberNames<Field | null>
+  /** False for the member by which the record may be Connect's JSON with a schema. */
+  readonly #names: MemberNames<Field | null | false>
   readonly #fields: readonly Field[]
   readonly #others: ReadColumn[] = []
   /** `_value` needs the whole value anyway. */
@@ -62,7 +63,7 @@ export class DirectReader {
         })
     }
     this.#fields = [...fields.values()]
-    this.#names = new MemberNames((name) => fields.get(name) ?? null)
+    this.#names = new MemberNames((name) => name !== 'schema' && (fields.get(name) ?? null))
   }
 
   /** Sets a row from the batch's current record. After false, some of its cells may be set. */
@@ -99,7 +100,7 @@ export class DirectReader {
     const record = ++this.#records
     let missing = this.#fields.length
     for (let field = names.first(json); field !== undefined; field = names.next(json)) {
-      if (field?.setBy === record) return false
+      if (field === false || field?.setBy === record) return false
       if (field === null || json.peek() === LETTER_N) {
         json.skip()
         continue

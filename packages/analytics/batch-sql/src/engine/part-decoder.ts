@@ -3,8 +3,15 @@ import { readFraming, readSchemaId, schemaIdBytes } from '@samsa/protocol/readin
 import type { SchemaId } from '@samsa/protocol'
 import type { Decoder, Schema } from '@samsa/schema'
 import { messageOf } from '@samsa/stdx'
-import { checkJsonSize, DecodeLimitError, MAX_PROCESSED_ELEMENTS, parseJson } from '@samsa/values'
 import { InvalidValueError } from '@samsa/values/errors'
+import {
+  checkJsonSize,
+  DecodeLimitError,
+  MAX_PROCESSED_ELEMENTS,
+  parseJson,
+  parseJsonDigits,
+} from '@samsa/values'
+import { payloadReader } from '@samsa/values/json'
 import type { PlainRecord, SchemaText } from '../calls.ts'
 import { QueryError } from '../query-error.ts'
 import { isStruct } from '../values/column-type.ts'
@@ -37,8 +44,8 @@ interface Writer {
 }
 
 /**
- * Reads the keys or the values of one topic: by their schema ids, as JSON (only values), as text,
- * or else as bytes.
+ * Reads the keys or the values of one topic: by their schema ids, as Connect's JSON with a schema,
+ * as JSON (only values), as text, or else as bytes.
  */
 export class PartDecoder {
   /** The type that the schema of the last decoded part declares. */
@@ -47,6 +54,10 @@ export class PartDecoder {
   readonly #subject: string
   readonly #needsRegistry: boolean
   readonly #writers = new Map<SchemaId, Writer | undefined>()
+  readonly #readEnvelope = payloadReader((type) => ({
+    type: toColumnType(type),
+    map: cellValueMapper(type, true),
+  }))
   #latest: { readonly schema: Schema | undefined } | undefined
   #unknownIds = 0
   #hasWarnedOfFraming = false
@@ -82,7 +93,7 @@ export class PartDecoder {
     this.declaredType = undefined
     if (bytes === null) return null
     const framing = readFraming(bytes, this.#part, record.headers)
-    if (framing === undefined) return this.#plain(bytes)
+    if (framing === undefined) return this.#plain(bytes, isAsWritten)
     if (framing.id === undefined)
       return framing.isPlainJson ? this.#plain(bytes) : this.#foreign(bytes, framing.message)
     const { id, start, indexes } = framing
@@ -115,13 +126,23 @@ export class PartDecoder {
     return bytes
   }
 
-  #plain(bytes: Buffer): unknown {
+  #plain(bytes: Buffer, isAsWritten = false): unknown {
     const text = bytes.toString()
     if (text.includes('\uFFFD') && !isUtf8(bytes)) return bytes
-    if (this.#part === 'value' && /^\s*([[{"]|(-?\d[\d.eE+-]*|true|false|null)\s*$)/.test(text)) {
+    if (/^\s*([[{"]|(-?\d[\d.eE+-]*|true|false|null)\s*$)/.test(text)) {
       try {
         if (text.length > MAX_PROCESSED_ELEMENTS) checkJsonSize(text, MAX_PROCESSED_ELEMENTS)
-        return parseJson(text)
+        if (isAsWritten) return parseJsonDigits(text)
+        const envelope = this.#readEnvelope(bytes)
+        if (envelope !== undefined) {
+          const {
+            compiled: { type, map },
+            payload,
+          } = envelope
+          this.declaredType = type === 'unknown' ? undefined : type
+          return map?.(payload) ?? payload
+        }
+        if (this.#part === 'value') return parseJson(text)
       } catch (error) {
         if (error instanceof DecodeLimitError)
           throw Object.assign(new InvalidValueError(error.message), { cause: error })

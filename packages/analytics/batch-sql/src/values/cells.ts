@@ -16,8 +16,12 @@ const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i
 
 const asLong = (value: bigint): bigint | undefined =>
   BigInt.asIntN(64, value) === value ? value : undefined
+/** As Connect and streaming SQL write them in JSON. */
+const NOT_FINITE = new Set<unknown>(['NaN', 'Infinity', '-Infinity'])
 const asNumber: ToCell = (value) =>
-  typeof value === 'number' || typeof value === 'bigint' ? Number(value) : undefined
+  typeof value === 'number' || typeof value === 'bigint' || NOT_FINITE.has(value)
+    ? Number(value)
+    : undefined
 
 /** Undefined for what is no such time. */
 function toCount(time: TimeType, value: unknown, unit = time.unit): bigint | undefined {

@@ -1,6 +1,8 @@
 // The SQL types of schemas. A type that contains itself is JSON from its second level on.
+import { unlessThrown } from '@samsa/stdx'
+import { rawJson } from '@samsa/values'
 import { logicalTypeOf, readBytes, textReader, TypeWalk, valueMapper } from '@samsa/values/types'
-import type { DataType } from '@samsa/values/types'
+import type { Convert, DataType } from '@samsa/values/types'
 import { buildStruct, MAX_DEPTH, MAX_PRECISION, merged } from './column-type.ts'
 import type { ColumnType } from './column-type.ts'
 import { inferredType } from './json.ts'
@@ -97,15 +99,21 @@ export function cellValueMapper(
   root: DataType,
   isJson: boolean,
 ): ((value: unknown) => unknown) | undefined {
-  function choose(type: DataType): ((value: unknown) => unknown) | undefined {
+  function choose(type: DataType): Convert | undefined {
     if (type.type === 'struct' && type.isWrapper === true) {
       const convert = choose(type.fields[0]!.schema) ?? ((value) => value)
       return (wrapper) => convert((wrapper as { value?: unknown }).value ?? wrapper)
     }
     if (type.logical !== undefined && !isInvalidDecimal(type)) return undefined
     const read = textReader(type)
-    if (isJson) return read ?? (type.type === 'bytes' ? readBytes : undefined)
-    return read && ((value) => (typeof value === 'string' ? value : read(value)))
+    if (!isJson) return read && ((value) => (typeof value === 'string' ? value : read(value)))
+    const readJson = read ?? (type.type === 'bytes' ? readBytes : undefined)
+    // What does not fit its type, such as a masked field, is left to its column.
+    return (
+      readJson &&
+      ((value, digits) =>
+        unlessThrown(() => readJson(digits === undefined ? value : rawJson(digits))) ?? value)
+    )
   }
   return valueMapper(root, choose, { restoresNulls: true })
 }

@@ -289,7 +289,15 @@ function buildClauses({ operation, table, keys, values }: Write) {
 }
 
 function toArrays({ keys, values, rows }: Write): string[] {
-  return [...keys, ...values].map((column, index) => columnText(rows, column, index))
+  return [...keys, ...values].map((column, index) => {
+    const text = columnText(rows, column, index)
+    // The server's error would not name the column.
+    if (text.includes('\0'))
+      throw new DataError(
+        `PostgreSQL cannot store the character U+0000 in the column ${column.name}: remove it, or send the value as bytes`,
+      )
+    return text
+  })
 }
 
 function buildStatement(write: Write): string {

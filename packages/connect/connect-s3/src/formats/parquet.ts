@@ -25,7 +25,9 @@ export function parquetFormat(
   )
   return (schema) => {
     if (schema?.type !== 'struct')
-      throw new DataError('The Parquet format needs records with a struct schema')
+      throw new DataError(
+        'The Parquet format needs records with a struct schema: use schemas.enable=true, schema.content, or a converter with a registry',
+      )
     const elements = rootElements(schema)
     const columnData = schema.fields.map(({ name }): { name: string; data: unknown[] } => ({
       name,

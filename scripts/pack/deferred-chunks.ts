@@ -9,7 +9,8 @@ import type { OutputChunk, OutputOptions, RenderedChunk } from 'rolldown'
 /** The modules of each deferred chunk. All others are in the chunk `core`. */
 const DEFERRABLE = Object.entries({
   // Without Produce, Metadata, the two of SASL, ApiVersions, InitProducerId and GetTelemetry….
-  messages: /\/protocol\/src\/(messages\/(?!000|003|017|036|018|022|071)\d|apis\.ts|api-tables\/)/,
+  messages:
+    /\/protocol\/src\/(messages\/(?!000|003|017|036|018|022|071)\d|messages\/index|apis\.ts)/,
   security: /\/(auth\/src\/(sasl|tls)|wire\/src\/sasl|node-runtime\/src\/tls)\//,
   web: /\/(node-runtime\/src\/web\/|ports\/src\/oauth)/,
   transactions: /\/client\/src\/transaction\//,

@@ -230,6 +230,16 @@ const SERVICES: readonly Single[] = [
   },
 ]
 
+/** The tables of Kafka's protocol. */
+const PROTOCOL: readonly Single[] = [
+  {
+    sign: /^\s*(\w+Record): (protocol\.)?\1,?$|\brecordKind\('\w*Group/,
+    example: '  TopicRecord: protocol.TopicRecord,',
+    use: 'metadataSchemas or groupRecordTypes',
+    home: 'kafka/protocol/',
+  },
+]
+
 /** What tests share. */
 const TESTS: readonly Single[] = [
   {
@@ -241,7 +251,17 @@ const TESTS: readonly Single[] = [
   },
 ]
 
-export const SINGLES = [SCALARS, JSON_TEXT, TYPES, FRAMINGS, SETTINGS, HTTP, SERVICES, TESTS].flat()
+export const SINGLES = [
+  SCALARS,
+  JSON_TEXT,
+  TYPES,
+  FRAMINGS,
+  SETTINGS,
+  HTTP,
+  SERVICES,
+  PROTOCOL,
+  TESTS,
+].flat()
 
 const COMMENT = /^\s*(\/\/|\/\*|\*)/
 

@@ -55,7 +55,7 @@ async function prepare(client: PermissionClient, port: number): Promise<void> {
   await succeed('CreateAcls', 3, { creations })
   await succeed('CreateTopics', 7, { ...NEW_TOPIC, resources })
   await succeed('ListOffsets', 7, { resources })
-  for (const { name, topicId } of (await admin.request(apis[3], 12, { topics: null })).topics)
+  for (const { name, topicId } of (await admin.request(apis.Metadata, 12, { topics: null })).topics)
     client.topicIds.set(name ?? '', topicId)
   for (const keyType of [0, 1, 2])
     await succeed('FindCoordinator', 6, {
@@ -63,7 +63,7 @@ async function prepare(client: PermissionClient, port: number): Promise<void> {
       coordinatorKeys: [`yes:${client.topicIds.get('yes')}:0`],
     })
   await eventually('a share group has an assignment', async () => {
-    const { assignment } = await admin.request(apis[76], 1, {
+    const { assignment } = await admin.request(apis.ShareGroupHeartbeat, 1, {
       groupId: 'yes-share',
       memberId: 'm',
       subscribedTopicNames: ['yes'],
@@ -88,7 +88,7 @@ async function prepare(client: PermissionClient, port: number): Promise<void> {
       producerEpoch: -1,
     }
     await succeed('InitProducerId', 4, transaction)
-    const { producerId, producerEpoch } = await admin.request(apis[22], 4, transaction)
+    const { producerId, producerEpoch } = await admin.request(apis.InitProducerId, 4, transaction)
     await succeed('AddPartitionsToTxn', 4, {
       transactions: [
         {
@@ -165,7 +165,7 @@ async function deleteTopics(
   const topics = resources.map((name) => ({ name, numPartitions: 1, replicationFactor: 1 }))
   for (const [by, values] of Object.entries({ name: { topicId: ZERO_UUID }, id: { name: null } })) {
     const responses = await collectResponses(async (user) => {
-      const created = await admin.request(apis[19], 7, { topics })
+      const created = await admin.request(apis.CreateTopics, 7, { topics })
       for (const { name, topicId, errorCode } of created.topics)
         if (errorCode === 0) client.topicIds.set(name, topicId)
       return await client.ask(port, user, 'DeleteTopics', 6, { resources, ...values })

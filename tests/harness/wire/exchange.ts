@@ -24,10 +24,10 @@ export interface ApiDefinition {
 }
 
 const definitions = new Map<string, ApiDefinition>()
-for (const [key, api] of Object.entries(apis)) {
+for (const api of Object.values(apis)) {
   const [request, response]: [MessageSchema, MessageSchema] = [api.request, api.response]
   definitions.set(api.name, {
-    key: Number(key),
+    key: api.key,
     name: api.name,
     request,
     response,

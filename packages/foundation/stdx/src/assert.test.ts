@@ -1,6 +1,6 @@
 import nodeAssert from 'node:assert/strict'
 import { test } from 'node:test'
-import { AssertionFailure, assert, present, unreachable } from './assert.ts'
+import { AssertionFailure, assert, present } from './assert.ts'
 
 test('a true condition passes, and a false one throws its message', () => {
   assert(true, 'never seen')
@@ -20,11 +20,4 @@ test('a required value is returned, also if it is falsy', () => {
   nodeAssert.equal(present('', 'gone'), '')
   nodeAssert.throws(() => present(undefined, 'gone'), AssertionFailure)
   nodeAssert.throws(() => present(null, () => 'gone'), { message: 'gone' })
-})
-
-test('an unreachable branch reports its value', () => {
-  const impossible = (value: 'a' | 'b'): string =>
-    value === 'a' ? 'fine' : unreachable(value as never)
-  nodeAssert.equal(impossible('a'), 'fine')
-  nodeAssert.throws(() => impossible('b'), { message: 'unreachable: "b"' })
 })

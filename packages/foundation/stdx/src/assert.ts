@@ -20,8 +20,3 @@ export function present<T>(value: T | null | undefined, message: string | (() =>
     throw new AssertionFailure(typeof message === 'string' ? message : message())
   return value
 }
-
-/** For the branch that the types rule out. */
-export function unreachable(value: never): never {
-  throw new AssertionFailure(`unreachable: ${JSON.stringify(value)}`)
-}

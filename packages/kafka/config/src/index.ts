@@ -5,24 +5,14 @@ export {
 } from './broker/authorizer-config.ts'
 export { malformedOperations, validateBrokerOperations } from './alter.ts'
 export { BrokerConfig, BROKERS_FOLDER } from './broker/broker-config.ts'
-export type { ProcessRole } from './broker/broker-config.ts'
 export {
   parseMatchPatterns,
   validateClientMetricsConfigs,
 } from './resources/client-metrics-validation.ts'
 export { AlterOperation, ConfigResourceType, ConfigSource } from './config-entry.ts'
-export type {
-  ConfigEntry,
-  ConfigOperation,
-  ConfigSynonym,
-  DescribeOptions,
-  Properties,
-} from './config-entry.ts'
-export { ConfigException, ConfigProblems } from './value/index.ts'
+export type { ConfigEntry, ConfigOperation, DescribeOptions, Properties } from './config-entry.ts'
 export { resolveVariables } from './sources/config-providers.ts'
-export type { ConfigKey } from './definition.ts'
 export { brokerKeyType, definitionOf } from './definitions.ts'
-export type { BrokerKeyName, BrokerValue, TopicKeyName } from './definitions.ts'
 export {
   describeBroker,
   describeClientMetrics,
@@ -34,16 +24,13 @@ export { DynamicBrokerConfig } from './broker/dynamic-broker-config.ts'
 export { validateGroupConfigs } from './resources/group-validation.ts'
 export { jaasFileOf, listenerSaslText } from './broker/listener-sasl.ts'
 export { securityProtocolId } from './broker/listener.ts'
-export type { Endpoint, SecurityProtocol } from './broker/listener.ts'
+export type { Endpoint } from './broker/listener.ts'
 export { logConfig } from './resources/log-config.ts'
 export type { LogConfig } from './resources/log-config.ts'
-export type { QuorumVoter } from './broker/quorum.ts'
 export { validateTopicConfigs } from './resources/topic-validation.ts'
-export type { ConfigType } from './value/index.ts'
-export type { Effect } from './effect.ts'
 export { environmentProperties } from './sources/environment.ts'
 export { loadBrokerConfig, unknownKeys } from './sources/loading.ts'
-export type { ConfigSources, LoadedConfig, UnknownKey } from './sources/loading.ts'
+export type { ConfigSources, LoadedConfig } from './sources/loading.ts'
 export { parseProperties } from './sources/properties-file.ts'
 export type { ProviderAccess } from './sources/config-providers.ts'
 export { networkThreadsConfig } from './extensions/network-threads-config.ts'

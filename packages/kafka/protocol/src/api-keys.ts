@@ -1,7 +1,9 @@
 // Apart from apis.ts, so that a bundle that needs a key does not get all messages with it.
-import type { ApiKey, ApiName } from './apis.ts'
 
-/** The keys by name: `apiKeys.Produce` is 0. */
+/**
+ * The keys by name: `apiKeys.Produce` is 0. Keys 4 to 7 belonged to ZooKeeper's controller and stay
+ * reserved.
+ */
 export const apiKeys = {
   Produce: 0,
   Fetch: 1,
@@ -94,4 +96,6 @@ export const apiKeys = {
   DeleteShareGroupOffsets: 92,
   StreamsGroupTopologyDescriptionUpdate: 93,
   UnregisterController: 94,
-} as const satisfies Record<ApiName, ApiKey>
+} as const
+
+export type ApiName = keyof typeof apiKeys

@@ -1,26 +1,40 @@
-import { clientApis } from './api-tables/client.ts'
-import { clusterApis } from './api-tables/cluster.ts'
-import { groupApis } from './api-tables/group.ts'
+import { apiKeys } from './api-keys.ts'
+import type { ApiName } from './api-keys.ts'
+import * as messages from './messages/index.ts'
 import type { MessageSchema } from './schema/message.ts'
 
-export interface Api {
-  readonly key: number
-  readonly name: string
-  readonly request: MessageSchema
-  readonly response: MessageSchema
+/** The two messages of an API, as Kafka defines them or with Samsa's tagged fields. */
+export interface ApiMessages<Request = MessageSchema, Response = MessageSchema> {
+  readonly request: Request
+  readonly response: Response
 }
 
-/**
- * Every API that exists, by key. Keys 4 to 7 belonged to ZooKeeper's controller and stay reserved.
- */
-export const apis = {
-  ...clientApis,
-  ...clusterApis,
-  ...groupApis,
-} as const satisfies Record<number, Api>
+export interface Api extends ApiMessages {
+  readonly key: number
+  readonly name: string
+}
 
-export type ApiKey = keyof typeof apis
-export type ApiName = (typeof apis)[ApiKey]['name']
+export type Apis = {
+  readonly [Name in ApiName]: {
+    readonly key: (typeof apiKeys)[Name]
+    readonly name: Name
+    readonly request: (typeof messages)[`${Name}Request`]
+    readonly response: (typeof messages)[`${Name}Response`]
+  }
+}
+
+const schemas: Readonly<Record<string, MessageSchema>> = messages
+
+/**
+ * Every API by name, in the order of the keys. A bundle that uses it contains all messages, so the
+ * client names those that it sends.
+ */
+export const apis = Object.fromEntries(
+  Object.entries(apiKeys).map(([name, key]) => [
+    name,
+    { key, name, request: schemas[`${name}Request`], response: schemas[`${name}Response`] },
+  ]),
+) as Apis
 
 const byKey = new Map<number, Api>(Object.values(apis).map((api) => [api.key, api]))
 

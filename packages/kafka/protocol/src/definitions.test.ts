@@ -64,8 +64,8 @@ test('the table of APIs has every request that exists', () => {
     ([name, fact]) => name.endsWith('Request') && fact.validVersions !== 'none',
   )
   assert.equal(Object.keys(apis).length, requests.length)
-  for (const [key, api] of Object.entries(apis)) {
-    assert.equal(Number(key), api.key)
+  for (const [name, api] of Object.entries(apis)) {
+    assert.equal(name, api.name)
     assert.deepEqual([api.request.apiKey, api.request.name], [api.key, `${api.name}Request`])
     assert.deepEqual([api.response.apiKey, api.response.name], [api.key, `${api.name}Response`])
     assert.equal(api.request.validVersions, api.response.validVersions)

@@ -1,159 +1,36 @@
 import {
-  ConsumerGroupCurrentMemberAssignmentKey,
-  ConsumerGroupCurrentMemberAssignmentValue,
-  ConsumerGroupMemberMetadataKey,
-  ConsumerGroupMemberMetadataValue,
-  ConsumerGroupMetadataKey,
-  ConsumerGroupMetadataValue,
-  ConsumerGroupPartitionMetadataKey,
-  ConsumerGroupPartitionMetadataValue,
-  ConsumerGroupRegularExpressionKey,
-  ConsumerGroupRegularExpressionValue,
-  ConsumerGroupTargetAssignmentMemberKey,
-  ConsumerGroupTargetAssignmentMemberValue,
-  ConsumerGroupTargetAssignmentMetadataKey,
-  ConsumerGroupTargetAssignmentMetadataValue,
   decodeMessage,
-  GroupMetadataKey,
-  GroupMetadataValue,
+  groupRecordTypes,
   LegacyOffsetCommitKey,
   LegacyOffsetCommitValue,
   OffsetCommitKey,
-  OffsetCommitValue,
-  ShareGroupCurrentMemberAssignmentKey,
-  ShareGroupCurrentMemberAssignmentValue,
-  ShareGroupMemberMetadataKey,
-  ShareGroupMemberMetadataValue,
-  ShareGroupMetadataKey,
-  ShareGroupMetadataValue,
-  ShareGroupStatePartitionMetadataKey,
-  ShareGroupStatePartitionMetadataValue,
-  ShareGroupTargetAssignmentMemberKey,
-  ShareGroupTargetAssignmentMemberValue,
-  ShareGroupTargetAssignmentMetadataKey,
-  ShareGroupTargetAssignmentMetadataValue,
-  StreamsGroupCurrentMemberAssignmentKey,
-  StreamsGroupCurrentMemberAssignmentValue,
-  StreamsGroupMemberMetadataKey,
-  StreamsGroupMemberMetadataValue,
-  StreamsGroupMetadataKey,
-  StreamsGroupMetadataValue,
-  StreamsGroupTargetAssignmentMemberKey,
-  StreamsGroupTargetAssignmentMemberValue,
-  StreamsGroupTargetAssignmentMetadataKey,
-  StreamsGroupTargetAssignmentMetadataValue,
-  StreamsGroupTopologyKey,
-  StreamsGroupTopologyValue,
   ZERO_UUID,
 } from '@samsa/protocol'
 import { readVersion, recordKind } from '@samsa/coordinator'
-import type { EncodedRecord } from '@samsa/coordinator'
+import type { EncodedRecord, RecordKind } from '@samsa/coordinator'
 
 /** The only version with an expiry time (OffsetCommit versions 2 to 4 with a retention). */
 const EXPIRING_OFFSET_COMMIT_VALUE_VERSION = 1
 const NO_EXPIRY = -1
 
-const kinds = {
-  OffsetCommit: recordKind('OffsetCommit', OffsetCommitKey, OffsetCommitValue, 4),
-  GroupMetadata: recordKind('GroupMetadata', GroupMetadataKey, GroupMetadataValue, 3),
-  ConsumerGroupMetadata: recordKind(
-    'ConsumerGroupMetadata',
-    ConsumerGroupMetadataKey,
-    ConsumerGroupMetadataValue,
-  ),
-  ConsumerGroupPartitionMetadata: recordKind(
-    'ConsumerGroupPartitionMetadata',
-    ConsumerGroupPartitionMetadataKey,
-    ConsumerGroupPartitionMetadataValue,
-  ),
-  ConsumerGroupMemberMetadata: recordKind(
-    'ConsumerGroupMemberMetadata',
-    ConsumerGroupMemberMetadataKey,
-    ConsumerGroupMemberMetadataValue,
-  ),
-  ConsumerGroupTargetAssignmentMetadata: recordKind(
-    'ConsumerGroupTargetAssignmentMetadata',
-    ConsumerGroupTargetAssignmentMetadataKey,
-    ConsumerGroupTargetAssignmentMetadataValue,
-  ),
-  ConsumerGroupTargetAssignmentMember: recordKind(
-    'ConsumerGroupTargetAssignmentMember',
-    ConsumerGroupTargetAssignmentMemberKey,
-    ConsumerGroupTargetAssignmentMemberValue,
-  ),
-  ConsumerGroupCurrentMemberAssignment: recordKind(
-    'ConsumerGroupCurrentMemberAssignment',
-    ConsumerGroupCurrentMemberAssignmentKey,
-    ConsumerGroupCurrentMemberAssignmentValue,
-  ),
-  ConsumerGroupRegularExpression: recordKind(
-    'ConsumerGroupRegularExpression',
-    ConsumerGroupRegularExpressionKey,
-    ConsumerGroupRegularExpressionValue,
-  ),
-  ShareGroupCurrentMemberAssignment: recordKind(
-    'ShareGroupCurrentMemberAssignment',
-    ShareGroupCurrentMemberAssignmentKey,
-    ShareGroupCurrentMemberAssignmentValue,
-  ),
-  ShareGroupMemberMetadata: recordKind(
-    'ShareGroupMemberMetadata',
-    ShareGroupMemberMetadataKey,
-    ShareGroupMemberMetadataValue,
-  ),
-  ShareGroupMetadata: recordKind(
-    'ShareGroupMetadata',
-    ShareGroupMetadataKey,
-    ShareGroupMetadataValue,
-  ),
-  ShareGroupStatePartitionMetadata: recordKind(
-    'ShareGroupStatePartitionMetadata',
-    ShareGroupStatePartitionMetadataKey,
-    ShareGroupStatePartitionMetadataValue,
-  ),
-  ShareGroupTargetAssignmentMember: recordKind(
-    'ShareGroupTargetAssignmentMember',
-    ShareGroupTargetAssignmentMemberKey,
-    ShareGroupTargetAssignmentMemberValue,
-  ),
-  ShareGroupTargetAssignmentMetadata: recordKind(
-    'ShareGroupTargetAssignmentMetadata',
-    ShareGroupTargetAssignmentMetadataKey,
-    ShareGroupTargetAssignmentMetadataValue,
-  ),
-  StreamsGroupCurrentMemberAssignment: recordKind(
-    'StreamsGroupCurrentMemberAssignment',
-    StreamsGroupCurrentMemberAssignmentKey,
-    StreamsGroupCurrentMemberAssignmentValue,
-  ),
-  StreamsGroupMemberMetadata: recordKind(
-    'StreamsGroupMemberMetadata',
-    StreamsGroupMemberMetadataKey,
-    StreamsGroupMemberMetadataValue,
-  ),
-  StreamsGroupMetadata: recordKind(
-    'StreamsGroupMetadata',
-    StreamsGroupMetadataKey,
-    StreamsGroupMetadataValue,
-  ),
-  StreamsGroupTargetAssignmentMember: recordKind(
-    'StreamsGroupTargetAssignmentMember',
-    StreamsGroupTargetAssignmentMemberKey,
-    StreamsGroupTargetAssignmentMemberValue,
-  ),
-  StreamsGroupTargetAssignmentMetadata: recordKind(
-    'StreamsGroupTargetAssignmentMetadata',
-    StreamsGroupTargetAssignmentMetadataKey,
-    StreamsGroupTargetAssignmentMetadataValue,
-  ),
-  StreamsGroupTopology: recordKind(
-    'StreamsGroupTopology',
-    StreamsGroupTopologyKey,
-    StreamsGroupTopologyValue,
-  ),
-} as const
+/** The versions that Apache Kafka 4.4 writes, where they are not 0. */
+const WRITTEN_VERSIONS: Readonly<Record<string, number>> = { OffsetCommit: 4, GroupMetadata: 3 }
 
-type Kinds = typeof kinds
+/** A LegacyOffsetCommit is read as an OffsetCommit, and never written. */
+type RecordType = Exclude<
+  (typeof groupRecordTypes)[keyof typeof groupRecordTypes],
+  { name: 'LegacyOffsetCommit' }
+>
+
+type Kinds = {
+  [Type in RecordType as Type['name']]: RecordKind<Type['name'], Type['key'], Type['value']>
+}
+
+const kinds = Object.fromEntries(
+  Object.values(groupRecordTypes)
+    .filter(({ name }) => name !== 'LegacyOffsetCommit')
+    .map(({ name, key, value }) => [name, recordKind(name, key, value, WRITTEN_VERSIONS[name])]),
+) as Kinds
 
 /** A record of `__consumer_offsets` that this coordinator knows. `value` null is a tombstone. */
 export type GroupRecord = {

@@ -3,7 +3,6 @@ export type {
   CleaningLimits,
   CleaningOutcome,
   CleaningStats,
-  Compaction,
 } from './cleaning/compaction-api.ts'
 export { BEING_REPAIRED } from './integrity/integrity-api.ts'
 export type { ClosedSegment, Copy, Damage, ScanResult } from './integrity/integrity-api.ts'
@@ -14,41 +13,27 @@ export {
   parseLogConfig,
   totalRetention,
 } from './log-config.ts'
-export type { LogConfig, RetentionLimits, TopicConfigValue } from './log-config.ts'
-export type { CopyableSegment, LogStartState, LogTier, SegmentCopy } from './log-tier-api.ts'
+export type { LogConfig } from './log-config.ts'
+export type { CopyableSegment, SegmentCopy } from './log-tier-api.ts'
 export { decodeEpochs, encodeEpochs } from './partition/leader-epochs.ts'
-export type { EpochStart } from './partition/leader-epochs.ts'
 export { LongWork } from './partition/long-work.ts'
 export type { CheckedRecords } from './partition/records-check.ts'
 export { adviceOn, readMetaProperties } from './files/meta-properties.ts'
-export type { MetaProperties } from './files/meta-properties.ts'
 export type {
   AbortedTransaction,
-  ActiveProducer,
   AppendedBatch,
   AppendOptions,
-  AppendOrigin,
   AppendOutcome,
   Isolation,
-  LogStartOffsetReason,
   OffsetAtTime,
   OffsetPoint,
   PartitionLog,
   ReadOptions,
   ReadOutcome,
-  ReadSuccess,
   RecordsSlice,
   VerificationGuard,
-  VerifiedProducer,
 } from './partition-log-api.ts'
-export type {
-  CreateLogOptions,
-  LoadOptions,
-  LogDirectoryState,
-  LogDirectoryUsage,
-  LogStore,
-  LogStoreOptions,
-} from './log-store-api.ts'
+export type { LoadOptions, LogDirectoryState, LogStore, LogStoreOptions } from './log-store-api.ts'
 export { openLogStore } from './store/log-store.ts'
 export { openPartitionLog } from './partition/open-partition-log.ts'
 export type { OpenedPartitionLog, OpenPartitionLogOptions } from './partition/open-partition-log.ts'

@@ -4,40 +4,26 @@ export type {
   ConfigValidator,
   ControllerContext,
   ControllerOptions,
-  ControllerPolicies,
   ControllerResult,
-  EffectiveConfig,
 } from './controller/types.ts'
 export type {
   BrokerRegistration,
-  ClusterImage,
-  ConfigResource,
-  ConfigsImage,
   ControllerRegistration,
   DelegationToken,
-  EntityQuotas,
   FeaturesImage,
   ListenerEndpoint,
   MetadataImage,
   PartitionRegistration,
-  Provenance,
   QuotaEntity,
   ResourceConfigs,
   ScramCredential,
   StandardAcl,
   TopicImage,
-  TopicsImage,
   VersionRange,
 } from './image/metadata-image.ts'
-export type {
-  MetadataRecord,
-  MetadataRecordName,
-  MetadataRecordTypes,
-} from './records/metadata-record.ts'
+export type { MetadataRecord, MetadataRecordTypes } from './records/metadata-record.ts'
 export { MetadataDelta } from './image/metadata-delta.ts'
-export type { TopicChange } from './image/topics-delta.ts'
 export type { Manifest, MetadataPublisher } from './loader/publisher.ts'
-export { Controller } from './controller/controller.ts'
 export { featureOf, productionFeatures, supportedFeatures } from './features/feature.ts'
 export {
   LATEST_PRODUCTION_LEVEL,
@@ -55,11 +41,10 @@ export { placeReplicas } from './placement/striped-replica-placer.ts'
 export { randomUuid } from './records/random-uuid.ts'
 export { MetadataLoader } from './loader/metadata-loader.ts'
 export { QuorumController } from './loader/quorum-controller.ts'
-export type { ControllerOutcome, QuorumControllerOptions } from './loader/quorum-controller.ts'
+export type { ControllerOutcome } from './loader/quorum-controller.ts'
 export { QuorumObserver } from './loader/quorum-observer.ts'
 export { readBootstrapRecords } from './storage/bootstrap-file.ts'
 export { completeFormatting, formatDurably } from './storage/format-plan.ts'
-export type { FormatOptions, FormatWorld } from './storage/formatter.ts'
 export { runStorageTool } from './storage/storage-tool.ts'
 export type { StorageConfig, StorageToolWorld } from './storage/storage-tool.ts'
 export { configDenial } from './controller/config-access.ts'

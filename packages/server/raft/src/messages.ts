@@ -1,27 +1,4 @@
-import type {
-  AddRaftVoterRequest,
-  AddRaftVoterResponse,
-  ApiVersionsRequest,
-  ApiVersionsResponse,
-  BeginQuorumEpochRequest,
-  BeginQuorumEpochResponse,
-  DescribeQuorumRequest,
-  DescribeQuorumResponse,
-  EndQuorumEpochRequest,
-  EndQuorumEpochResponse,
-  FetchRequest,
-  FetchResponse,
-  FetchSnapshotRequest,
-  FetchSnapshotResponse,
-  Input,
-  Message,
-  RemoveRaftVoterRequest,
-  RemoveRaftVoterResponse,
-  UpdateRaftVoterRequest,
-  UpdateRaftVoterResponse,
-  VoteRequest,
-  VoteResponse,
-} from '@samsa/protocol'
+import type { Apis, Input, Message } from '@samsa/protocol'
 
 /**
  * The time on two clocks. Records get the time of the wall clock. Deadlines use the monotonic
@@ -43,46 +20,19 @@ export interface Peer {
 }
 
 /** The APIs that a replica serves: requests of other replicas and of tools. */
-interface Served {
-  readonly Vote: { readonly request: typeof VoteRequest; readonly response: typeof VoteResponse }
-  readonly BeginQuorumEpoch: {
-    readonly request: typeof BeginQuorumEpochRequest
-    readonly response: typeof BeginQuorumEpochResponse
-  }
-  readonly EndQuorumEpoch: {
-    readonly request: typeof EndQuorumEpochRequest
-    readonly response: typeof EndQuorumEpochResponse
-  }
-  readonly Fetch: { readonly request: typeof FetchRequest; readonly response: typeof FetchResponse }
-  readonly FetchSnapshot: {
-    readonly request: typeof FetchSnapshotRequest
-    readonly response: typeof FetchSnapshotResponse
-  }
-  readonly AddRaftVoter: {
-    readonly request: typeof AddRaftVoterRequest
-    readonly response: typeof AddRaftVoterResponse
-  }
-  readonly RemoveRaftVoter: {
-    readonly request: typeof RemoveRaftVoterRequest
-    readonly response: typeof RemoveRaftVoterResponse
-  }
-  readonly UpdateRaftVoter: {
-    readonly request: typeof UpdateRaftVoterRequest
-    readonly response: typeof UpdateRaftVoterResponse
-  }
-  readonly DescribeQuorum: {
-    readonly request: typeof DescribeQuorumRequest
-    readonly response: typeof DescribeQuorumResponse
-  }
-}
+type Served =
+  | 'Vote'
+  | 'BeginQuorumEpoch'
+  | 'EndQuorumEpoch'
+  | 'Fetch'
+  | 'FetchSnapshot'
+  | 'AddRaftVoter'
+  | 'RemoveRaftVoter'
+  | 'UpdateRaftVoter'
+  | 'DescribeQuorum'
 
 /** The APIs that a replica uses. */
-interface Used extends Omit<Served, 'DescribeQuorum'> {
-  readonly ApiVersions: {
-    readonly request: typeof ApiVersionsRequest
-    readonly response: typeof ApiVersionsResponse
-  }
-}
+type Used = Exclude<Served, 'DescribeQuorum'> | 'ApiVersions'
 
 /** How a request arrived. */
 export interface Arrival {
@@ -94,23 +44,23 @@ export interface Arrival {
 /** A request of another replica or of a tool. */
 export type QuorumRequest = Arrival &
   {
-    [Api in keyof Served]: { readonly api: Api; readonly body: Message<Served[Api]['request']> }
-  }[keyof Served]
+    [Api in Served]: { readonly api: Api; readonly body: Message<Apis[Api]['request']> }
+  }[Served]
 
 /** A response of this replica. */
 export type QuorumReply = {
-  [Api in keyof Served]: { readonly api: Api; readonly body: Input<Served[Api]['response']> }
-}[keyof Served]
+  [Api in Served]: { readonly api: Api; readonly body: Input<Apis[Api]['response']> }
+}[Served]
 
 /** A request to another replica. */
 export type OutgoingRequest = {
-  [Api in keyof Used]: { readonly api: Api; readonly body: Input<Used[Api]['request']> }
-}[keyof Used]
+  [Api in Used]: { readonly api: Api; readonly body: Input<Apis[Api]['request']> }
+}[Used]
 
 /** A response from another replica. */
 export type QuorumResponse = {
-  [Api in keyof Used]: { readonly api: Api; readonly body: Message<Used[Api]['response']> }
-}[keyof Used]
+  [Api in Used]: { readonly api: Api; readonly body: Message<Apis[Api]['response']> }
+}[Used]
 
 /** What the host has to do, in order. */
 export type RaftEffect =

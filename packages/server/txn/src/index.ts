@@ -1,4 +1,3 @@
-export type { AddPartitions, PartitionsOfTransaction } from './add-partitions.ts'
 export type {
   Effect,
   MarkerResult,
@@ -6,16 +5,14 @@ export type {
   OutsideRequest,
   ProducerIdRequest,
 } from './effect.ts'
-export type { EndResult } from './end-transaction.ts'
 export { initProducerIdProblem } from './init-producer-id.ts'
-export type { InitProducerId, InitProducerIdResult, ProducerSession } from './init-producer-id.ts'
+export type { InitProducerId } from './init-producer-id.ts'
 export { transactionFilter } from './listing.ts'
-export type { DescribedTransaction, ListedTransaction, TransactionFilter } from './listing.ts'
+export type { DescribedTransaction, ListedTransaction } from './listing.ts'
 export { decodeTransactionRecord, encodeTransactionRecord } from './record.ts'
 export type { TransactionRecord } from './record.ts'
 export { TransactionShard } from './shard.ts'
 export type { EndTxn } from './shard.ts'
-export { Transaction } from './transaction.ts'
 export type { TransactionMetadata } from './transaction.ts'
 export { defaultTransactionSettings } from './transaction-settings.ts'
 export type { TransactionSettings } from './transaction-settings.ts'

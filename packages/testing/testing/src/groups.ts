@@ -1,17 +1,4 @@
-import {
-  ConsumerGroupDescribeRequest,
-  ConsumerGroupDescribeResponse,
-  DescribeGroupsRequest,
-  DescribeGroupsResponse,
-  errorByCode,
-  errorCodes,
-  ListGroupsRequest,
-  ListGroupsResponse,
-  MetadataRequest,
-  MetadataResponse,
-  OffsetFetchRequest,
-  OffsetFetchResponse,
-} from '@samsa/protocol'
+import { apis, errorByCode, errorCodes } from '@samsa/protocol'
 import { comparePartitions } from '@samsa/stdx'
 import { checkOptions, nameHint } from './names.ts'
 import type { Rpc } from './rpc.ts'
@@ -61,14 +48,6 @@ const WAIT_MS = 10_000
 /** Longer than the election after the session of a broker has expired. */
 const COORDINATOR_MS = 20_000
 const OFFSETS_TOPIC = '__consumer_offsets'
-const LIST_GROUPS = { request: ListGroupsRequest, response: ListGroupsResponse }
-const DESCRIBE_GROUPS = { request: DescribeGroupsRequest, response: DescribeGroupsResponse }
-const DESCRIBE_CONSUMER_GROUPS = {
-  request: ConsumerGroupDescribeRequest,
-  response: ConsumerGroupDescribeResponse,
-}
-const OFFSET_FETCH = { request: OffsetFetchRequest, response: OffsetFetchResponse }
-const METADATA = { request: MetadataRequest, response: MetadataResponse }
 /** Error codes of a coordinator that is not available yet. */
 const NOT_YET: ReadonlySet<string> = new Set([
   'COORDINATOR_NOT_AVAILABLE',
@@ -102,7 +81,7 @@ export class Groups<Topic extends string = string> {
       const leaders = await this.#coordinators()
       const brokerIds = [...new Set(leaders)]
       const responses = await Promise.all(
-        brokerIds.map((brokerId) => this.#rpc.requestAll(LIST_GROUPS, {}, { brokerId })),
+        brokerIds.map((brokerId) => this.#rpc.requestAll(apis.ListGroups, {}, { brokerId })),
       )
       const loaded = responses.flat().filter(isOfCoordinator)
       const hasMoved = String(leaders) !== String(await this.#coordinators())
@@ -126,7 +105,7 @@ export class Groups<Topic extends string = string> {
   async describe(groupId: string, options: WaitOptions = {}): Promise<GroupDescription> {
     checkOptions('describe', options, ['timeoutMs'])
     const consumerGroup = await this.#atCoordinator(groupId, options, () =>
-      this.#rpc.requestAll(DESCRIBE_CONSUMER_GROUPS, { groupIds: [groupId] }),
+      this.#rpc.requestAll(apis.ConsumerGroupDescribe, { groupIds: [groupId] }),
     )
     if (consumerGroup?.errorCode === 0) {
       const members = consumerGroup.members.map(
@@ -137,7 +116,7 @@ export class Groups<Topic extends string = string> {
       return { groupId, type: 'consumer', state: consumerGroup.groupState, members }
     }
     const group = await this.#atCoordinator(groupId, options, () =>
-      this.#rpc.requestAll(DESCRIBE_GROUPS, { groups: [groupId] }),
+      this.#rpc.requestAll(apis.DescribeGroups, { groups: [groupId] }),
     )
     if (group === undefined || group.errorCode === errorCodes.GROUP_ID_NOT_FOUND)
       return { groupId, type: 'classic', state: 'Dead', members: [] }
@@ -150,7 +129,7 @@ export class Groups<Topic extends string = string> {
     checkOptions('offsets', options, ['timeoutMs'])
     const group = await this.#atCoordinator(groupId, options, () =>
       this.#rpc.requestAll(
-        OFFSET_FETCH,
+        apis.OffsetFetch,
         { groups: [{ groupId, topics: null }] },
         { version: OFFSET_FETCH_BY_NAME },
       ),
@@ -257,7 +236,7 @@ export class Groups<Topic extends string = string> {
    * created the topic.
    */
   async #coordinators(): Promise<number[]> {
-    const { topics } = await this.#rpc.request(METADATA, {
+    const { topics } = await this.#rpc.request(apis.Metadata, {
       topics: [{ name: OFFSETS_TOPIC }],
       allowAutoTopicCreation: false,
     })

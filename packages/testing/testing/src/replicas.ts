@@ -1,11 +1,4 @@
-import {
-  AlterPartitionReassignmentsRequest,
-  AlterPartitionReassignmentsResponse,
-  ElectLeadersRequest,
-  ElectLeadersResponse,
-  MetadataRequest,
-  MetadataResponse,
-} from '@samsa/protocol'
+import { apis } from '@samsa/protocol'
 import type { WaitOptions } from './groups.ts'
 import { checkOptions } from './names.ts'
 import type { Rpc } from './rpc.ts'
@@ -32,10 +25,7 @@ export class Replicas {
     checkOptions('inSync', options, ['timeoutMs'])
     let behind: string[] = []
     const look = async (): Promise<true | undefined> => {
-      const { topics } = await this.#rpc.request(
-        { request: MetadataRequest, response: MetadataResponse },
-        { topics: null },
-      )
+      const { topics } = await this.#rpc.request(apis.Metadata, { topics: null })
       behind = topics.flatMap(({ name, partitions }) =>
         partitions.flatMap(({ partitionIndex, replicaNodes, isrNodes }) =>
           this.#nodes.connected
@@ -59,30 +49,24 @@ export class Replicas {
     const next = replicas.findLast((id) => id !== leader && isr.includes(id))
     const problem = `The leader of ${topic}-${partition} cannot be moved`
     if (next === undefined) throw new Error(`${problem}: it has no other in-sync replica`)
-    const reordered = await this.#rpc.request(
-      {
-        request: AlterPartitionReassignmentsRequest,
-        response: AlterPartitionReassignmentsResponse,
-      },
-      {
-        topics: [
-          {
-            name: topic,
-            partitions: [
-              {
-                partitionIndex: partition,
-                replicas: [next, ...replicas.filter((id) => id !== next)],
-              },
-            ],
-          },
-        ],
-      },
-    )
+    const reordered = await this.#rpc.request(apis.AlterPartitionReassignments, {
+      topics: [
+        {
+          name: topic,
+          partitions: [
+            {
+              partitionIndex: partition,
+              replicas: [next, ...replicas.filter((id) => id !== next)],
+            },
+          ],
+        },
+      ],
+    })
     throwIfError(reordered.responses[0]?.partitions[0]?.errorCode ?? reordered.errorCode, problem)
-    await this.#rpc.request(
-      { request: ElectLeadersRequest, response: ElectLeadersResponse },
-      { electionType: PREFERRED, topicPartitions: [{ topic, partitions: [partition] }] },
-    )
+    await this.#rpc.request(apis.ElectLeaders, {
+      electionType: PREFERRED,
+      topicPartitions: [{ topic, partitions: [partition] }],
+    })
     await this.#rpc.poll(
       async () => (await this.#topics.partition(topic, partition)).leader === next || undefined,
       WAIT_MS,

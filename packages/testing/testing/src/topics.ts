@@ -1,20 +1,9 @@
 import type { Clock } from '@samsa/ports'
 import {
+  apis,
   batchSizeUpperBound,
   buildBatch,
-  CreateTopicsRequest,
-  CreateTopicsResponse,
-  DeleteTopicsRequest,
-  DeleteTopicsResponse,
   errorByCode,
-  FetchRequest,
-  FetchResponse,
-  ListOffsetsRequest,
-  ListOffsetsResponse,
-  MetadataRequest,
-  MetadataResponse,
-  ProduceRequest,
-  ProduceResponse,
   readBatches,
   ZERO_UUID,
 } from '@samsa/protocol'
@@ -54,10 +43,6 @@ interface TopicInfo {
   readonly replicas: ReadonlyMap<number, PartitionReplicas>
 }
 
-const METADATA = { request: MetadataRequest, response: MetadataResponse }
-const FETCH = { request: FetchRequest, response: FetchResponse }
-const PRODUCE = { request: ProduceRequest, response: ProduceResponse }
-const LIST_OFFSETS = { request: ListOffsetsRequest, response: ListOffsetsResponse }
 /** The errors of a broker that is not the leader yet, or no longer. */
 const LEADER_CHANGE: ReadonlySet<string> = new Set([
   'NOT_LEADER_OR_FOLLOWER',
@@ -103,21 +88,18 @@ export class Topics {
         'configs',
         'delays',
       ])
-    const response = await this.#rpc.request(
-      { request: CreateTopicsRequest, response: CreateTopicsResponse },
-      {
-        topics: wanted.map((topic: TopicOptions) => ({
-          name: topic.name,
-          numPartitions: topic.partitions ?? 1,
-          replicationFactor: topic.replicationFactor ?? -1,
-          configs: Object.entries(topic.configs ?? {}).map(([name, value]) => ({
-            name,
-            value: String(value),
-          })),
+    const response = await this.#rpc.request(apis.CreateTopics, {
+      topics: wanted.map((topic: TopicOptions) => ({
+        name: topic.name,
+        numPartitions: topic.partitions ?? 1,
+        replicationFactor: topic.replicationFactor ?? -1,
+        configs: Object.entries(topic.configs ?? {}).map(([name, value]) => ({
+          name,
+          value: String(value),
         })),
-        timeoutMs: 30_000,
-      },
-    )
+      })),
+      timeoutMs: 30_000,
+    })
     for (const { name, errorCode, errorMessage } of response.topics)
       throwIfError(errorCode, `topic ${name} was not created`, errorMessage)
     // The broker learns about new topics slightly later than the controller.
@@ -125,10 +107,10 @@ export class Topics {
   }
 
   async delete(name: string): Promise<void> {
-    const response = await this.#rpc.request(
-      { request: DeleteTopicsRequest, response: DeleteTopicsResponse },
-      { topics: [{ name, topicId: ZERO_UUID }], timeoutMs: 30_000 },
-    )
+    const response = await this.#rpc.request(apis.DeleteTopics, {
+      topics: [{ name, topicId: ZERO_UUID }],
+      timeoutMs: 30_000,
+    })
     for (const { errorCode, errorMessage } of response.responses) {
       if (errorByCode(errorCode).name === 'UNKNOWN_TOPIC_OR_PARTITION')
         throw new Error(await this.#missing(name))
@@ -148,7 +130,7 @@ export class Topics {
     const deadlineMs = this.#clock.monotonicMs() + timeoutMs
     let error = ''
     const look = async (): Promise<TopicInfo | undefined> => {
-      const response = await this.#rpc.request(METADATA, {
+      const response = await this.#rpc.request(apis.Metadata, {
         topics: [{ name }],
         allowAutoTopicCreation: create,
       })
@@ -202,7 +184,7 @@ export class Topics {
 
   /** `There is no topic odrers (did you mean orders?)` */
   async #missing(name: string): Promise<string> {
-    const { topics } = await this.#rpc.request(METADATA, {
+    const { topics } = await this.#rpc.request(apis.Metadata, {
       topics: null,
       allowAutoTopicCreation: false,
     })
@@ -240,7 +222,7 @@ export class Topics {
         topic,
         index,
         async (to) => {
-          const [response] = await this.#rpc.requestAll(PRODUCE, body, to)
+          const [response] = await this.#rpc.requestAll(apis.Produce, body, to)
           return response?.responses[0]?.partitionResponses[0]
         },
       )
@@ -311,7 +293,7 @@ export class Topics {
     const topics = [{ name: topic, partitions: [{ partitionIndex: partition, timestamp }] }]
     const { errorCode, offset } = await this.#atLeader(topic, partition, async (to) => {
       const [response] = await this.#rpc.requestAll(
-        LIST_OFFSETS,
+        apis.ListOffsets,
         { replicaId: -1, isolationLevel: committed ? 1 : 0, topics },
         to,
       )
@@ -347,7 +329,7 @@ export class Topics {
         ],
       }
       const result = await this.#atLeader(metadata.name, partition, async (to) => {
-        const [response] = await this.#rpc.requestAll(FETCH, body, to)
+        const [response] = await this.#rpc.requestAll(apis.Fetch, body, to)
         return response?.responses[0]?.partitions[0]
       })
       if (errorByCode(result.errorCode).name === 'OFFSET_OUT_OF_RANGE') {

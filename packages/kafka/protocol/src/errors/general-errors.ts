@@ -1,34 +1,25 @@
-import type { KafkaError } from './kafka-error.ts'
+import { defineErrors } from './kafka-error.ts'
 
 /** Errors of any request: the network, versions, quotas, unknown causes. */
-export const generalErrors = {
+export const generalErrors = defineErrors({
   UNKNOWN_SERVER_ERROR: {
     code: -1,
-    name: 'UNKNOWN_SERVER_ERROR',
     exception: 'UnknownServerException',
-    retriable: false,
-    refreshMetadata: false,
     message: 'The server experienced an unexpected error when processing the request.',
   },
   NONE: {
     code: 0,
-    name: 'NONE',
     exception: null,
-    retriable: false,
-    refreshMetadata: false,
     message: 'NONE',
   },
   REQUEST_TIMED_OUT: {
     code: 7,
-    name: 'REQUEST_TIMED_OUT',
     exception: 'TimeoutException',
     retriable: true,
-    refreshMetadata: false,
     message: 'The request timed out.',
   },
   NETWORK_EXCEPTION: {
     code: 13,
-    name: 'NETWORK_EXCEPTION',
     exception: 'NetworkException',
     retriable: true,
     refreshMetadata: true,
@@ -36,93 +27,61 @@ export const generalErrors = {
   },
   UNSUPPORTED_VERSION: {
     code: 35,
-    name: 'UNSUPPORTED_VERSION',
     exception: 'UnsupportedVersionException',
-    retriable: false,
-    refreshMetadata: false,
     message: 'The version of API is not supported.',
   },
   INVALID_CONFIG: {
     code: 40,
-    name: 'INVALID_CONFIG',
     exception: 'InvalidConfigurationException',
-    retriable: false,
-    refreshMetadata: false,
     message: 'Configuration is invalid.',
   },
   INVALID_REQUEST: {
     code: 42,
-    name: 'INVALID_REQUEST',
     exception: 'InvalidRequestException',
-    retriable: false,
-    refreshMetadata: false,
     message:
       'This most likely occurs because of a request being malformed by the client library or the message was sent to an incompatible broker. See the broker logs for more details.',
   },
   POLICY_VIOLATION: {
     code: 44,
-    name: 'POLICY_VIOLATION',
     exception: 'PolicyViolationException',
-    retriable: false,
-    refreshMetadata: false,
     message: 'Request parameters do not satisfy the configured policy.',
   },
   OPERATION_NOT_ATTEMPTED: {
     code: 55,
-    name: 'OPERATION_NOT_ATTEMPTED',
     exception: 'OperationNotAttemptedException',
-    retriable: false,
-    refreshMetadata: false,
     message:
       'The broker did not attempt to execute this operation. This may happen for batched RPCs where some operations in the batch failed, causing the broker to respond without trying the rest.',
   },
   THROTTLING_QUOTA_EXCEEDED: {
     code: 89,
-    name: 'THROTTLING_QUOTA_EXCEEDED',
     exception: 'ThrottlingQuotaExceededException',
     retriable: true,
-    refreshMetadata: false,
     message: 'The throttling quota has been exceeded.',
   },
   RESOURCE_NOT_FOUND: {
     code: 91,
-    name: 'RESOURCE_NOT_FOUND',
     exception: 'ResourceNotFoundException',
-    retriable: false,
-    refreshMetadata: false,
     message: 'A request illegally referred to a resource that does not exist.',
   },
   DUPLICATE_RESOURCE: {
     code: 92,
-    name: 'DUPLICATE_RESOURCE',
     exception: 'DuplicateResourceException',
-    retriable: false,
-    refreshMetadata: false,
     message: 'A request illegally referred to the same resource twice.',
   },
   UNKNOWN_SUBSCRIPTION_ID: {
     code: 117,
-    name: 'UNKNOWN_SUBSCRIPTION_ID',
     exception: 'UnknownSubscriptionIdException',
-    retriable: false,
-    refreshMetadata: false,
     message: 'Client sent a push telemetry request with an invalid or outdated subscription ID.',
   },
   TELEMETRY_TOO_LARGE: {
     code: 118,
-    name: 'TELEMETRY_TOO_LARGE',
     exception: 'TelemetryTooLargeException',
-    retriable: false,
-    refreshMetadata: false,
     message:
       'Client sent a push telemetry request larger than the maximum size the broker will accept.',
   },
   REBOOTSTRAP_REQUIRED: {
     code: 129,
-    name: 'REBOOTSTRAP_REQUIRED',
     exception: 'RebootstrapRequiredException',
-    retriable: false,
-    refreshMetadata: false,
     message: 'Client metadata is stale. The client should rebootstrap to obtain new metadata.',
   },
-} as const satisfies { readonly [name: string]: KafkaError }
+})

@@ -12,3 +12,23 @@ export interface KafkaError {
   readonly refreshMetadata: boolean
   readonly message: string
 }
+
+/** An error in its table. A flag that is absent is false. */
+interface ErrorRow extends Pick<KafkaError, 'code' | 'exception' | 'message'> {
+  readonly retriable?: true
+  readonly refreshMetadata?: true
+}
+
+type ErrorTable<Rows> = {
+  readonly [Name in keyof Rows]: KafkaError & Rows[Name] & { readonly name: Name }
+}
+
+export function defineErrors<const Rows extends Record<string, ErrorRow>>(
+  rows: Rows,
+): ErrorTable<Rows> {
+  const entries = Object.entries(rows).map(([name, row]) => {
+    const { code, exception, retriable = false, refreshMetadata = false, message } = row
+    return [name, { code, name, exception, retriable, refreshMetadata, message }]
+  })
+  return Object.fromEntries(entries) as ErrorTable<Rows>
+}

@@ -1,93 +1,65 @@
-import type { KafkaError } from './kafka-error.ts'
+import { defineErrors } from './kafka-error.ts'
 
 /** Errors of writing and reading records. */
-export const recordErrors = {
+export const recordErrors = defineErrors({
   OFFSET_OUT_OF_RANGE: {
     code: 1,
-    name: 'OFFSET_OUT_OF_RANGE',
     exception: 'OffsetOutOfRangeException',
-    retriable: false,
-    refreshMetadata: false,
     message: 'The requested offset is not within the range of offsets maintained by the server.',
   },
   CORRUPT_MESSAGE: {
     code: 2,
-    name: 'CORRUPT_MESSAGE',
     exception: 'CorruptRecordException',
     retriable: true,
-    refreshMetadata: false,
     message:
       'This message has failed its CRC checksum, exceeds the valid size, has a null key for a compacted topic, or is otherwise corrupt.',
   },
   INVALID_FETCH_SIZE: {
     code: 4,
-    name: 'INVALID_FETCH_SIZE',
     exception: 'InvalidFetchSizeException',
-    retriable: false,
-    refreshMetadata: false,
     message: 'The requested fetch size is invalid.',
   },
   MESSAGE_TOO_LARGE: {
     code: 10,
-    name: 'MESSAGE_TOO_LARGE',
     exception: 'RecordTooLargeException',
-    retriable: false,
-    refreshMetadata: false,
     message:
       'The request included a message larger than the max message size the server will accept.',
   },
   RECORD_LIST_TOO_LARGE: {
     code: 18,
-    name: 'RECORD_LIST_TOO_LARGE',
     exception: 'RecordBatchTooLargeException',
-    retriable: false,
-    refreshMetadata: false,
     message:
       'The request included message batch larger than the configured segment size on the server.',
   },
   NOT_ENOUGH_REPLICAS: {
     code: 19,
-    name: 'NOT_ENOUGH_REPLICAS',
     exception: 'NotEnoughReplicasException',
     retriable: true,
-    refreshMetadata: false,
     message: 'Messages are rejected since there are fewer in-sync replicas than required.',
   },
   NOT_ENOUGH_REPLICAS_AFTER_APPEND: {
     code: 20,
-    name: 'NOT_ENOUGH_REPLICAS_AFTER_APPEND',
     exception: 'NotEnoughReplicasAfterAppendException',
     retriable: true,
-    refreshMetadata: false,
     message: 'Messages are written to the log, but to fewer in-sync replicas than required.',
   },
   INVALID_REQUIRED_ACKS: {
     code: 21,
-    name: 'INVALID_REQUIRED_ACKS',
     exception: 'InvalidRequiredAcksException',
-    retriable: false,
-    refreshMetadata: false,
     message: 'Produce request specified an invalid value for required acks.',
   },
   INVALID_TIMESTAMP: {
     code: 32,
-    name: 'INVALID_TIMESTAMP',
     exception: 'InvalidTimestampException',
-    retriable: false,
-    refreshMetadata: false,
     message: 'The timestamp of the message is out of acceptable range.',
   },
   UNSUPPORTED_FOR_MESSAGE_FORMAT: {
     code: 43,
-    name: 'UNSUPPORTED_FOR_MESSAGE_FORMAT',
     exception: 'UnsupportedForMessageFormatException',
-    retriable: false,
-    refreshMetadata: false,
     message: 'The message format version on the broker does not support the request.',
   },
   KAFKA_STORAGE_ERROR: {
     code: 56,
-    name: 'KAFKA_STORAGE_ERROR',
     exception: 'KafkaStorageException',
     retriable: true,
     refreshMetadata: true,
@@ -95,67 +67,47 @@ export const recordErrors = {
   },
   LOG_DIR_NOT_FOUND: {
     code: 57,
-    name: 'LOG_DIR_NOT_FOUND',
     exception: 'LogDirNotFoundException',
-    retriable: false,
-    refreshMetadata: false,
     message: 'The user-specified log directory is not found in the broker config.',
   },
   FETCH_SESSION_ID_NOT_FOUND: {
     code: 70,
-    name: 'FETCH_SESSION_ID_NOT_FOUND',
     exception: 'FetchSessionIdNotFoundException',
     retriable: true,
-    refreshMetadata: false,
     message: 'The fetch session ID was not found.',
   },
   INVALID_FETCH_SESSION_EPOCH: {
     code: 71,
-    name: 'INVALID_FETCH_SESSION_EPOCH',
     exception: 'InvalidFetchSessionEpochException',
     retriable: true,
-    refreshMetadata: false,
     message: 'The fetch session epoch is invalid.',
   },
   UNSUPPORTED_COMPRESSION_TYPE: {
     code: 76,
-    name: 'UNSUPPORTED_COMPRESSION_TYPE',
     exception: 'UnsupportedCompressionTypeException',
-    retriable: false,
-    refreshMetadata: false,
     message: 'The requesting client does not support the compression type of given partition.',
   },
   OFFSET_NOT_AVAILABLE: {
     code: 78,
-    name: 'OFFSET_NOT_AVAILABLE',
     exception: 'OffsetNotAvailableException',
     retriable: true,
-    refreshMetadata: false,
     message:
       'The leader high watermark has not caught up from a recent leader election so the offsets cannot be guaranteed to be monotonically increasing.',
   },
   INVALID_RECORD: {
     code: 87,
-    name: 'INVALID_RECORD',
     exception: 'InvalidRecordException',
-    retriable: false,
-    refreshMetadata: false,
     message: 'This record has failed the validation on broker and hence will be rejected.',
   },
   FETCH_SESSION_TOPIC_ID_ERROR: {
     code: 106,
-    name: 'FETCH_SESSION_TOPIC_ID_ERROR',
     exception: 'FetchSessionTopicIdException',
     retriable: true,
-    refreshMetadata: false,
     message: 'The fetch session encountered inconsistent topic ID usage.',
   },
   OFFSET_MOVED_TO_TIERED_STORAGE: {
     code: 109,
-    name: 'OFFSET_MOVED_TO_TIERED_STORAGE',
     exception: 'OffsetMovedToTieredStorageException',
-    retriable: false,
-    refreshMetadata: false,
     message: 'The requested offset is moved to tiered storage.',
   },
-} as const satisfies { readonly [name: string]: KafkaError }
+})

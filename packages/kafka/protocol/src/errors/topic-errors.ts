@@ -1,10 +1,9 @@
-import type { KafkaError } from './kafka-error.ts'
+import { defineErrors } from './kafka-error.ts'
 
 /** Errors of topics, their partitions, leaders and replicas. */
-export const topicErrors = {
+export const topicErrors = defineErrors({
   UNKNOWN_TOPIC_OR_PARTITION: {
     code: 3,
-    name: 'UNKNOWN_TOPIC_OR_PARTITION',
     exception: 'UnknownTopicOrPartitionException',
     retriable: true,
     refreshMetadata: true,
@@ -12,7 +11,6 @@ export const topicErrors = {
   },
   LEADER_NOT_AVAILABLE: {
     code: 5,
-    name: 'LEADER_NOT_AVAILABLE',
     exception: 'LeaderNotAvailableException',
     retriable: true,
     refreshMetadata: true,
@@ -21,7 +19,6 @@ export const topicErrors = {
   },
   NOT_LEADER_OR_FOLLOWER: {
     code: 6,
-    name: 'NOT_LEADER_OR_FOLLOWER',
     exception: 'NotLeaderOrFollowerException',
     retriable: true,
     refreshMetadata: true,
@@ -30,7 +27,6 @@ export const topicErrors = {
   },
   REPLICA_NOT_AVAILABLE: {
     code: 9,
-    name: 'REPLICA_NOT_AVAILABLE',
     exception: 'ReplicaNotAvailableException',
     retriable: true,
     refreshMetadata: true,
@@ -39,63 +35,41 @@ export const topicErrors = {
   },
   INVALID_TOPIC_EXCEPTION: {
     code: 17,
-    name: 'INVALID_TOPIC_EXCEPTION',
     exception: 'InvalidTopicException',
-    retriable: false,
-    refreshMetadata: false,
     message: 'The request attempted to perform an operation on an invalid topic.',
   },
   TOPIC_ALREADY_EXISTS: {
     code: 36,
-    name: 'TOPIC_ALREADY_EXISTS',
     exception: 'TopicExistsException',
-    retriable: false,
-    refreshMetadata: false,
     message: 'Topic with this name already exists.',
   },
   INVALID_PARTITIONS: {
     code: 37,
-    name: 'INVALID_PARTITIONS',
     exception: 'InvalidPartitionsException',
-    retriable: false,
-    refreshMetadata: false,
     message: 'Number of partitions is below 1.',
   },
   INVALID_REPLICATION_FACTOR: {
     code: 38,
-    name: 'INVALID_REPLICATION_FACTOR',
     exception: 'InvalidReplicationFactorException',
-    retriable: false,
-    refreshMetadata: false,
     message: 'Replication factor is below 1 or larger than the number of available brokers.',
   },
   INVALID_REPLICA_ASSIGNMENT: {
     code: 39,
-    name: 'INVALID_REPLICA_ASSIGNMENT',
     exception: 'InvalidReplicaAssignmentException',
-    retriable: false,
-    refreshMetadata: false,
     message: 'Replica assignment is invalid.',
   },
   REASSIGNMENT_IN_PROGRESS: {
     code: 60,
-    name: 'REASSIGNMENT_IN_PROGRESS',
     exception: 'ReassignmentInProgressException',
-    retriable: false,
-    refreshMetadata: false,
     message: 'A partition reassignment is in progress.',
   },
   TOPIC_DELETION_DISABLED: {
     code: 73,
-    name: 'TOPIC_DELETION_DISABLED',
     exception: 'TopicDeletionDisabledException',
-    retriable: false,
-    refreshMetadata: false,
     message: 'Topic deletion is disabled.',
   },
   FENCED_LEADER_EPOCH: {
     code: 74,
-    name: 'FENCED_LEADER_EPOCH',
     exception: 'FencedLeaderEpochException',
     retriable: true,
     refreshMetadata: true,
@@ -103,15 +77,12 @@ export const topicErrors = {
   },
   UNKNOWN_LEADER_EPOCH: {
     code: 75,
-    name: 'UNKNOWN_LEADER_EPOCH',
     exception: 'UnknownLeaderEpochException',
     retriable: true,
-    refreshMetadata: false,
     message: 'The leader epoch in the request is newer than the epoch on the broker.',
   },
   PREFERRED_LEADER_NOT_AVAILABLE: {
     code: 80,
-    name: 'PREFERRED_LEADER_NOT_AVAILABLE',
     exception: 'PreferredLeaderNotAvailableException',
     retriable: true,
     refreshMetadata: true,
@@ -119,7 +90,6 @@ export const topicErrors = {
   },
   ELIGIBLE_LEADERS_NOT_AVAILABLE: {
     code: 83,
-    name: 'ELIGIBLE_LEADERS_NOT_AVAILABLE',
     exception: 'EligibleLeadersNotAvailableException',
     retriable: true,
     refreshMetadata: true,
@@ -127,7 +97,6 @@ export const topicErrors = {
   },
   ELECTION_NOT_NEEDED: {
     code: 84,
-    name: 'ELECTION_NOT_NEEDED',
     exception: 'ElectionNotNeededException',
     retriable: true,
     refreshMetadata: true,
@@ -135,15 +104,11 @@ export const topicErrors = {
   },
   NO_REASSIGNMENT_IN_PROGRESS: {
     code: 85,
-    name: 'NO_REASSIGNMENT_IN_PROGRESS',
     exception: 'NoReassignmentInProgressException',
-    retriable: false,
-    refreshMetadata: false,
     message: 'No partition reassignment is in progress.',
   },
   UNKNOWN_TOPIC_ID: {
     code: 100,
-    name: 'UNKNOWN_TOPIC_ID',
     exception: 'UnknownTopicIdException',
     retriable: true,
     refreshMetadata: true,
@@ -151,7 +116,6 @@ export const topicErrors = {
   },
   INCONSISTENT_TOPIC_ID: {
     code: 103,
-    name: 'INCONSISTENT_TOPIC_ID',
     exception: 'InconsistentTopicIdException',
     retriable: true,
     refreshMetadata: true,
@@ -159,19 +123,13 @@ export const topicErrors = {
   },
   INELIGIBLE_REPLICA: {
     code: 107,
-    name: 'INELIGIBLE_REPLICA',
     exception: 'IneligibleReplicaException',
-    retriable: false,
-    refreshMetadata: false,
     message: 'The new ISR contains at least one ineligible replica.',
   },
   NEW_LEADER_ELECTED: {
     code: 108,
-    name: 'NEW_LEADER_ELECTED',
     exception: 'NewLeaderElectedException',
-    retriable: false,
-    refreshMetadata: false,
     message:
       'The AlterPartition request successfully updated the partition state but the leader has changed.',
   },
-} as const satisfies { readonly [name: string]: KafkaError }
+})

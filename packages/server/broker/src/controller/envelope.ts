@@ -1,18 +1,17 @@
 import { parseAddress } from '@samsa/auth'
 import {
+  apis,
   decodeMessage,
   decodeResponseHeader,
   DefaultPrincipalData,
   encodeMessage,
   encodeRequestFrame,
-  EnvelopeRequest,
-  EnvelopeResponse,
   ProtocolError,
 } from '@samsa/protocol'
-import type { Input, Message, MessageSchema } from '@samsa/protocol'
+import type { EnvelopeRequest, Input, Message, MessageSchema } from '@samsa/protocol'
 import type { ControllerCaller } from './controller-caller.ts'
 
-export const envelopeApi = { request: EnvelopeRequest, response: EnvelopeResponse }
+export const envelopeApi = apis.Envelope
 
 /**
  * Kafka's principal with the groups of an OIDC token. Apache Kafka skips the tagged field, which is

@@ -1,7 +1,8 @@
-import { ProduceRequest, ProduceResponse } from '@samsa/protocol'
-import type { Input, Rejection } from '@samsa/protocol'
-import { apiHandler, LATER } from '../requests/api-handler.ts'
+import { apis } from '@samsa/protocol'
+import type { Input, ProduceRequest, ProduceResponse, Rejection } from '@samsa/protocol'
+import { LATER } from '../requests/api-handler.ts'
 import { eachOf } from '../security/authorization/needs.ts'
+import { brokerHandler } from './broker-context.ts'
 import type { BrokerContext } from './broker-context.ts'
 import type { Call } from '../requests/call.ts'
 import type { Verdicts } from '../replicas/partitions/transaction-verification.ts'
@@ -20,9 +21,7 @@ const NO_VERDICTS: Verdicts = new Map()
  * · 8 record errors and messages (KIP-467) 9 flexible · 10 current leader (KIP-951) · 11, 12
  * transactions (KIP-890) · 13 topic ids (KIP-516)
  */
-export const produce = apiHandler<BrokerContext, typeof ProduceRequest, typeof ProduceResponse>({
-  request: ProduceRequest,
-  response: ProduceResponse,
+export const produce = brokerHandler(apis.Produce, {
   needs: [eachOf('TransactionalId', 'Write'), eachOf('Topic', 'Write')],
   inPlace: true,
   handle(context, request, call) {

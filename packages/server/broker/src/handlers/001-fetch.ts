@@ -1,9 +1,10 @@
 import { CLUSTER_NAME } from '@samsa/auth'
 import type { FileRange } from '@samsa/ports'
-import { FetchRequest, FetchResponse } from '@samsa/protocol'
-import type { Input } from '@samsa/protocol'
-import { apiHandler, LATER } from '../requests/api-handler.ts'
+import { apis } from '@samsa/protocol'
+import type { FetchRequest, FetchResponse, Input } from '@samsa/protocol'
+import { LATER } from '../requests/api-handler.ts'
 import { eachOf } from '../security/authorization/needs.ts'
+import { brokerHandler } from './broker-context.ts'
 import type { BrokerContext } from './broker-context.ts'
 import type { Call } from '../requests/call.ts'
 import { code } from '../base/error-codes.ts'
@@ -29,9 +30,7 @@ import type { NodeAddress } from '../base/metadata-view.ts'
  * OFFSET_MOVED_TO_TIERED_STORAGE · 15 replica state · 16 current leader (KIP-951) · 17 directory id
  * · 18 high watermark (KIP-1166)
  */
-export const fetch = apiHandler<BrokerContext, typeof FetchRequest, typeof FetchResponse>({
-  request: FetchRequest,
-  response: FetchResponse,
+export const fetch = brokerHandler(apis.Fetch, {
   needs: [eachOf('Topic', 'Read'), eachOf('Cluster', 'ClusterAction')],
   inPlace: true,
   handle(context, request, call) {

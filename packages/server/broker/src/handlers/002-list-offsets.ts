@@ -1,8 +1,9 @@
 import type { OffsetAtTime, OffsetPoint, PartitionLog } from '@samsa/log'
-import { ListOffsetsRequest, ListOffsetsResponse, Rejection } from '@samsa/protocol'
-import type { Input } from '@samsa/protocol'
-import { apiHandler, LATER } from '../requests/api-handler.ts'
+import { apis, Rejection } from '@samsa/protocol'
+import type { Input, ListOffsetsRequest, ListOffsetsResponse } from '@samsa/protocol'
+import { LATER } from '../requests/api-handler.ts'
 import { eachOf } from '../security/authorization/needs.ts'
+import { brokerHandler } from './broker-context.ts'
 import type { BrokerContext } from './broker-context.ts'
 import type { Call } from '../requests/call.ts'
 import { code } from '../base/error-codes.ts'
@@ -44,13 +45,7 @@ const POINTS: ReadonlyMap<
  * 5 OFFSET_NOT_AVAILABLE · 6 flexible 7 max timestamp (KIP-734) · 8 earliest local (KIP-405) · 9
  * latest tiered · 10 timeout · 11 earliest pending upload (KIP-1023)
  */
-export const listOffsets = apiHandler<
-  BrokerContext,
-  typeof ListOffsetsRequest,
-  typeof ListOffsetsResponse
->({
-  request: ListOffsetsRequest,
-  response: ListOffsetsResponse,
+export const listOffsets = brokerHandler(apis.ListOffsets, {
   needs: [eachOf('Topic', 'Describe')],
   handle: (context, request, call) => new Lookups(context, request, call).run(),
 })

@@ -1,13 +1,14 @@
 import type { PartitionRegistration, TopicImage } from '@samsa/metadata'
-import { MetadataRequest, MetadataResponse, ZERO_UUID } from '@samsa/protocol'
-import type { Input } from '@samsa/protocol'
+import { apis, ZERO_UUID } from '@samsa/protocol'
+import type { Input, MetadataRequest, MetadataResponse } from '@samsa/protocol'
 import { invalidTopicName, isInternalTopic, pushAll } from '@samsa/stdx'
-import { apiHandler, LATER } from '../requests/api-handler.ts'
+import { LATER } from '../requests/api-handler.ts'
 import {
   authorizedOperations,
   clusterOperations,
 } from '../security/authorization/authorized-operations.ts'
 import { eachOf, found } from '../security/authorization/needs.ts'
+import { brokerHandler } from './broker-context.ts'
 import type { BrokerContext } from './broker-context.ts'
 import type { Call } from '../requests/call.ts'
 import { code } from '../base/error-codes.ts'
@@ -22,9 +23,7 @@ import { buildCaller } from '../controller/controller-caller.ts'
  * leader epoch · 8 authorized operations · 9 flexible · 10 topic ids · 11 no cluster operations 12
  * lookup by topic id · 13 error code at the top
  */
-export const metadata = apiHandler<BrokerContext, typeof MetadataRequest, typeof MetadataResponse>({
-  request: MetadataRequest,
-  response: MetadataResponse,
+export const metadata = brokerHandler(apis.Metadata, {
   needs: [
     eachOf('Topic', 'Describe'),
     eachOf('Topic', 'Create', 'Create'),

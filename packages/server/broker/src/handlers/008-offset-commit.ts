@@ -1,7 +1,6 @@
-import { OffsetCommitRequest, OffsetCommitResponse } from '@samsa/protocol'
-import { apiHandler } from '../requests/api-handler.ts'
+import { apis } from '@samsa/protocol'
 import { eachOf, one } from '../security/authorization/needs.ts'
-import type { BrokerContext } from './broker-context.ts'
+import { brokerHandler } from './broker-context.ts'
 import { gatherInTurns } from '../requests/respond-in-turns.ts'
 import { allPartitions, CommitResult } from './commit-result.ts'
 import type { CommitBody } from './commit-result.ts'
@@ -17,13 +16,7 @@ const TOPIC_ID_VERSION = 10
 /** Larger commits are split, because writing them takes milliseconds. */
 const PIECE_PARTITIONS = 1000
 
-export const offsetCommit = apiHandler<
-  BrokerContext,
-  typeof OffsetCommitRequest,
-  typeof OffsetCommitResponse
->({
-  request: OffsetCommitRequest,
-  response: OffsetCommitResponse,
+export const offsetCommit = brokerHandler(apis.OffsetCommit, {
   needs: [one('Group', 'Read', ({ groupId }) => groupId), eachOf('Topic', 'Read')],
   errorResponse: (request, { errorCode }) => allPartitions(request, errorCode),
   handle(context, request, call) {

@@ -1,8 +1,8 @@
 import type { FetchedGroup } from '@samsa/group'
-import { OffsetFetchRequest, OffsetFetchResponse, ZERO_UUID } from '@samsa/protocol'
-import type { Input } from '@samsa/protocol'
-import { apiHandler } from '../requests/api-handler.ts'
+import { apis, ZERO_UUID } from '@samsa/protocol'
+import type { Input, OffsetFetchRequest, OffsetFetchResponse } from '@samsa/protocol'
 import { eachOf, found } from '../security/authorization/needs.ts'
+import { brokerHandler } from './broker-context.ts'
 import type { BrokerContext } from './broker-context.ts'
 import type { Call } from '../requests/call.ts'
 import { code } from '../base/error-codes.ts'
@@ -19,13 +19,7 @@ const TOPIC_ID_VERSION = 10
 type AskedGroup = OffsetFetchRequest['groups'][number]
 type FetchedTopic = NonNullable<FetchedGroup['topics']>[number]
 
-export const offsetFetch = apiHandler<
-  BrokerContext,
-  typeof OffsetFetchRequest,
-  typeof OffsetFetchResponse
->({
-  request: OffsetFetchRequest,
-  response: OffsetFetchResponse,
+export const offsetFetch = brokerHandler(apis.OffsetFetch, {
   needs: [eachOf('Group', 'Describe'), eachOf('Topic', 'Describe'), found('Topic', 'Describe')],
   handle(context, request, call) {
     const ask = (group: AskedGroup, done: (fetched: FetchedGroup) => void): void =>

@@ -1,7 +1,12 @@
-import { errors, FindCoordinatorRequest, FindCoordinatorResponse } from '@samsa/protocol'
-import type { Input, KafkaError } from '@samsa/protocol'
-import { apiHandler } from '../requests/api-handler.ts'
+import { apis, errors } from '@samsa/protocol'
+import type {
+  FindCoordinatorRequest,
+  FindCoordinatorResponse,
+  Input,
+  KafkaError,
+} from '@samsa/protocol'
 import { cluster, eachOf } from '../security/authorization/needs.ts'
+import { brokerHandler } from './broker-context.ts'
 import type { BrokerContext } from './broker-context.ts'
 import type { Call } from '../requests/call.ts'
 import { OFFSETS_TOPIC } from '../coordinators/group/group-coordinator.ts'
@@ -25,13 +30,7 @@ const NO_NODE = { nodeId: -1, host: '', port: -1 }
  * 1 key type, throttle time, message · 2 throttled after responding · 3 flexible · 4 several keys
  * (KIP-699) · 5 transactions (KIP-890) · 6 share groups
  */
-export const findCoordinator = apiHandler<
-  BrokerContext,
-  typeof FindCoordinatorRequest,
-  typeof FindCoordinatorResponse
->({
-  request: FindCoordinatorRequest,
-  response: FindCoordinatorResponse,
+export const findCoordinator = brokerHandler(apis.FindCoordinator, {
   needs: [
     eachOf('Group', 'Describe'),
     eachOf('TransactionalId', 'Describe'),

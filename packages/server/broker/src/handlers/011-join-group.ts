@@ -1,9 +1,9 @@
-import { JoinGroupRequest, JoinGroupResponse } from '@samsa/protocol'
-import type { Input } from '@samsa/protocol'
+import { apis } from '@samsa/protocol'
+import type { Input, JoinGroupResponse } from '@samsa/protocol'
 import { javaUuid } from '@samsa/stdx'
-import { apiHandler, LATER } from '../requests/api-handler.ts'
+import { LATER } from '../requests/api-handler.ts'
 import { one } from '../security/authorization/needs.ts'
-import type { BrokerContext } from './broker-context.ts'
+import { brokerHandler } from './broker-context.ts'
 import { code } from '../base/error-codes.ts'
 import { MEMBER_SHED, shedsMember } from './load-shedding.ts'
 
@@ -14,13 +14,7 @@ const NULLABLE_PROTOCOL_VERSION = 7
  * (KIP-394) · 5 static members (KIP-345) 6 flexible · 7 protocol type, nullable protocol · 8 reason
  * (KIP-800) · 9 the leader may skip its assignment (KIP-814)
  */
-export const joinGroup = apiHandler<
-  BrokerContext,
-  typeof JoinGroupRequest,
-  typeof JoinGroupResponse
->({
-  request: JoinGroupRequest,
-  response: JoinGroupResponse,
+export const joinGroup = brokerHandler(apis.JoinGroup, {
   needs: [one('Group', 'Read', ({ groupId }) => groupId)],
   errorResponse: (_request, { errorCode }, apiVersion) => respond({ errorCode }, apiVersion),
   handle(context, request, call) {

@@ -1,17 +1,11 @@
-import { HeartbeatRequest, HeartbeatResponse } from '@samsa/protocol'
-import { apiHandler, LATER } from '../requests/api-handler.ts'
+import { apis } from '@samsa/protocol'
+import { LATER } from '../requests/api-handler.ts'
 import { one } from '../security/authorization/needs.ts'
-import type { BrokerContext } from './broker-context.ts'
+import { brokerHandler } from './broker-context.ts'
 import { code } from '../base/error-codes.ts'
 
 /** 1 throttle time · 2 throttled after responding · 3 static members · 4 flexible */
-export const heartbeat = apiHandler<
-  BrokerContext,
-  typeof HeartbeatRequest,
-  typeof HeartbeatResponse
->({
-  request: HeartbeatRequest,
-  response: HeartbeatResponse,
+export const heartbeat = brokerHandler(apis.Heartbeat, {
   needs: [one('Group', 'Read', ({ groupId }) => groupId)],
   handle(context, request, call) {
     if (request.groupId === '') return { errorCode: code.INVALID_GROUP_ID }

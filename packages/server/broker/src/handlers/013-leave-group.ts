@@ -1,8 +1,8 @@
-import { LeaveGroupRequest, LeaveGroupResponse } from '@samsa/protocol'
-import type { Input } from '@samsa/protocol'
-import { apiHandler, LATER } from '../requests/api-handler.ts'
+import { apis } from '@samsa/protocol'
+import type { Input, LeaveGroupResponse } from '@samsa/protocol'
+import { LATER } from '../requests/api-handler.ts'
 import { one } from '../security/authorization/needs.ts'
-import type { BrokerContext } from './broker-context.ts'
+import { brokerHandler } from './broker-context.ts'
 import { code } from '../base/error-codes.ts'
 
 const MEMBERS_VERSION = 3
@@ -11,13 +11,7 @@ const MEMBERS_VERSION = 3
  * 1 throttle time · 2 throttled after responding · 3 several members (KIP-345) · 4 flexible · 5
  * reason (KIP-800)
  */
-export const leaveGroup = apiHandler<
-  BrokerContext,
-  typeof LeaveGroupRequest,
-  typeof LeaveGroupResponse
->({
-  request: LeaveGroupRequest,
-  response: LeaveGroupResponse,
+export const leaveGroup = brokerHandler(apis.LeaveGroup, {
   needs: [one('Group', 'Read', ({ groupId }) => groupId)],
   handle(context, request, call) {
     const { groupId, memberId } = request

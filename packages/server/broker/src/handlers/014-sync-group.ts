@@ -1,7 +1,8 @@
-import { SyncGroupRequest, SyncGroupResponse } from '@samsa/protocol'
-import { apiHandler, LATER } from '../requests/api-handler.ts'
+import { apis } from '@samsa/protocol'
+import type { SyncGroupRequest } from '@samsa/protocol'
+import { LATER } from '../requests/api-handler.ts'
 import { one } from '../security/authorization/needs.ts'
-import type { BrokerContext } from './broker-context.ts'
+import { brokerHandler } from './broker-context.ts'
 import { code } from '../base/error-codes.ts'
 
 const PROTOCOL_VERSION = 5
@@ -10,13 +11,7 @@ const PROTOCOL_VERSION = 5
  * 1 throttle time · 2 throttled after responding · 3 static members · 4 flexible · 5 protocol type
  * and name, then mandatory (KIP-559)
  */
-export const syncGroup = apiHandler<
-  BrokerContext,
-  typeof SyncGroupRequest,
-  typeof SyncGroupResponse
->({
-  request: SyncGroupRequest,
-  response: SyncGroupResponse,
+export const syncGroup = brokerHandler(apis.SyncGroup, {
   needs: [
     one('Group', 'Read', (request, version) =>
       lacksProtocol(request, version) ? null : request.groupId,

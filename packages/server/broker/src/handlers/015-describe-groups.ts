@@ -1,9 +1,8 @@
 import type { DescribedGroup } from '@samsa/group'
-import { DescribeGroupsRequest, DescribeGroupsResponse } from '@samsa/protocol'
-import { apiHandler } from '../requests/api-handler.ts'
+import { apis } from '@samsa/protocol'
 import { authorizedOperations } from '../security/authorization/authorized-operations.ts'
 import { eachOf } from '../security/authorization/needs.ts'
-import type { BrokerContext } from './broker-context.ts'
+import { brokerHandler } from './broker-context.ts'
 import { gatherInTurns } from '../requests/respond-in-turns.ts'
 import { code } from '../base/error-codes.ts'
 
@@ -11,13 +10,7 @@ import { code } from '../base/error-codes.ts'
  * 1 throttle time · 2 throttled after responding · 3 authorized operations · 4 static members · 5
  * flexible · 6 missing groups are an error (KIP-1043)
  */
-export const describeGroups = apiHandler<
-  BrokerContext,
-  typeof DescribeGroupsRequest,
-  typeof DescribeGroupsResponse
->({
-  request: DescribeGroupsRequest,
-  response: DescribeGroupsResponse,
+export const describeGroups = brokerHandler(apis.DescribeGroups, {
   needs: [eachOf('Group', 'Describe')],
   handle(context, request, call) {
     const describe = (groupId: string, done: (described: DescribedGroup[]) => void): void => {

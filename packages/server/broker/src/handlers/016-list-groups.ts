@@ -1,21 +1,15 @@
 import { CLUSTER_NAME } from '@samsa/auth'
 import type { ListedGroup } from '@samsa/group'
-import { ListGroupsRequest, ListGroupsResponse } from '@samsa/protocol'
-import { apiHandler, LATER } from '../requests/api-handler.ts'
+import { apis } from '@samsa/protocol'
+import { LATER } from '../requests/api-handler.ts'
 import { found } from '../security/authorization/needs.ts'
-import type { BrokerContext } from './broker-context.ts'
+import { brokerHandler } from './broker-context.ts'
 
 /**
  * 1 throttle time · 2 throttled after responding · 3 flexible · 4 states (KIP-518) · 5 types
  * (KIP-848)
  */
-export const listGroups = apiHandler<
-  BrokerContext,
-  typeof ListGroupsRequest,
-  typeof ListGroupsResponse
->({
-  request: ListGroupsRequest,
-  response: ListGroupsResponse,
+export const listGroups = brokerHandler(apis.ListGroups, {
   needs: [found('Group', 'Describe', 'Describe')],
   handle(context, request, call) {
     const seesAll = call.access.has('Describe', 'Cluster', CLUSTER_NAME)

@@ -1,5 +1,5 @@
-import { apiKeys, ApiVersionsRequest, ApiVersionsResponse } from '@samsa/protocol'
-import type { Input } from '@samsa/protocol'
+import { apiKeys, apis } from '@samsa/protocol'
+import type { ApiVersionsRequest, ApiVersionsResponse, Input } from '@samsa/protocol'
 import type { FeaturesImage, VersionRange } from '@samsa/metadata'
 import type { ApiHandler, HandlerContext } from '../requests/api-handler.ts'
 import { apiHandler } from '../requests/api-handler.ts'
@@ -41,9 +41,7 @@ export function apiVersions<Context extends HandlerContext>(
   featuresOf: (context: Context) => FeatureInfo,
   identityOf?: (context: Context) => NodeIdentity,
 ): ApiHandler<Context> {
-  return apiHandler<Context, typeof ApiVersionsRequest, typeof ApiVersionsResponse>({
-    request: ApiVersionsRequest,
-    response: ApiVersionsResponse,
+  return apiHandler(apis.ApiVersions, {
     needs: [],
     handle(context, request, call) {
       if (call.apiVersion >= 5 && (request.clusterId === null) !== (request.nodeId === -1))

@@ -1,9 +1,10 @@
 import type { PartitionLog } from '@samsa/log'
-import { DeleteRecordsRequest, DeleteRecordsResponse, Rejection } from '@samsa/protocol'
+import { apis, Rejection } from '@samsa/protocol'
+import type { DeleteRecordsRequest, DeleteRecordsResponse } from '@samsa/protocol'
 import { isInternalTopic } from '@samsa/stdx'
 import { handleInTurns } from '../requests/respond-in-turns.ts'
-import { apiHandler } from '../requests/api-handler.ts'
 import { eachOf } from '../security/authorization/needs.ts'
+import { brokerHandler } from './broker-context.ts'
 import type { BrokerContext } from './broker-context.ts'
 import type { Call } from '../requests/call.ts'
 import { code } from '../base/error-codes.ts'
@@ -13,13 +14,7 @@ import type { LedReplicas } from '../replicas/replication/led-replicas.ts'
 const NO_LOW_WATERMARK = -1
 
 /** 1 throttled after responding · 2 flexible. Offset -1 means the high watermark. */
-export const deleteRecords = apiHandler<
-  BrokerContext,
-  typeof DeleteRecordsRequest,
-  typeof DeleteRecordsResponse
->({
-  request: DeleteRecordsRequest,
-  response: DeleteRecordsResponse,
+export const deleteRecords = brokerHandler(apis.DeleteRecords, {
   needs: [eachOf('Topic', 'Delete')],
   handle: (context, request, call) =>
     handleInTurns(context, call, new RecordsDeletion(context, request, call).steps()),

@@ -1,8 +1,8 @@
-import { InitProducerIdRequest, InitProducerIdResponse } from '@samsa/protocol'
-import type { Input } from '@samsa/protocol'
-import { apiHandler, LATER } from '../requests/api-handler.ts'
+import { apis } from '@samsa/protocol'
+import type { InitProducerIdResponse, Input } from '@samsa/protocol'
+import { LATER } from '../requests/api-handler.ts'
 import { cluster, one } from '../security/authorization/needs.ts'
-import type { BrokerContext } from './broker-context.ts'
+import { brokerHandler } from './broker-context.ts'
 import { code } from '../base/error-codes.ts'
 import { shedsTransactionalId } from './load-shedding.ts'
 
@@ -15,13 +15,7 @@ const FENCED_VERSION = 4
  * 1 throttled after responding · 2 flexible · 3 current producer id and epoch (KIP-360) · 4
  * PRODUCER_FENCED · 5 transactions (KIP-890) 6 two-phase commit (unstable).
  */
-export const initProducerId = apiHandler<
-  BrokerContext,
-  typeof InitProducerIdRequest,
-  typeof InitProducerIdResponse
->({
-  request: InitProducerIdRequest,
-  response: InitProducerIdResponse,
+export const initProducerId = brokerHandler(apis.InitProducerId, {
   needs: [
     one('TransactionalId', 'Write', ({ transactionalId }) => transactionalId),
     one('TransactionalId', 'TwoPhaseCommit', ({ transactionalId, enable2Pc }) =>

@@ -1,8 +1,12 @@
 import type { Access } from '@samsa/auth'
-import { OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse } from '@samsa/protocol'
-import type { Input } from '@samsa/protocol'
-import { apiHandler } from '../requests/api-handler.ts'
+import { apis } from '@samsa/protocol'
+import type {
+  Input,
+  OffsetForLeaderEpochRequest,
+  OffsetForLeaderEpochResponse,
+} from '@samsa/protocol'
 import { eachOf } from '../security/authorization/needs.ts'
+import { brokerHandler } from './broker-context.ts'
 import type { BrokerContext } from './broker-context.ts'
 import { code } from '../base/error-codes.ts'
 import { respondInTurns } from '../requests/respond-in-turns.ts'
@@ -11,13 +15,7 @@ const UNDEFINED_EPOCH = -1
 const UNDEFINED_OFFSET = -1
 
 /** 2 current leader epoch · 3 replica id · 4 flexible. */
-export const offsetForLeaderEpoch = apiHandler<
-  BrokerContext,
-  typeof OffsetForLeaderEpochRequest,
-  typeof OffsetForLeaderEpochResponse
->({
-  request: OffsetForLeaderEpochRequest,
-  response: OffsetForLeaderEpochResponse,
+export const offsetForLeaderEpoch = brokerHandler(apis.OffsetForLeaderEpoch, {
   needs: [eachOf('Topic', 'Describe', 'ClusterAction')],
   handle: (context, request, call) =>
     respondInTurns(context, call, endOffsets(context, request, call.access)),

@@ -1,8 +1,9 @@
-import { AddPartitionsToTxnRequest, AddPartitionsToTxnResponse } from '@samsa/protocol'
-import type { Input } from '@samsa/protocol'
+import { apis } from '@samsa/protocol'
+import type { AddPartitionsToTxnRequest, AddPartitionsToTxnResponse, Input } from '@samsa/protocol'
 import { isInternalTopic } from '@samsa/stdx'
-import { apiHandler, LATER } from '../requests/api-handler.ts'
+import { LATER } from '../requests/api-handler.ts'
 import { cluster, eachOf, one } from '../security/authorization/needs.ts'
+import { brokerHandler } from './broker-context.ts'
 import type { BrokerContext } from './broker-context.ts'
 import type { Call } from '../requests/call.ts'
 import type { AddPartitionsResult, PartitionsByTopic } from '../replicas/partitions/transactions.ts'
@@ -32,13 +33,7 @@ type TopicResults = NonNullable<TransactionResult['topicResults']>
  * 1 throttled after responding · 2 PRODUCER_FENCED · 3 flexible · 4 from brokers: batches,
  * `verifyOnly` · 5 TRANSACTION_ABORTABLE (KIP-890)
  */
-export const addPartitionsToTxn = apiHandler<
-  BrokerContext,
-  typeof AddPartitionsToTxnRequest,
-  typeof AddPartitionsToTxnResponse
->({
-  request: AddPartitionsToTxnRequest,
-  response: AddPartitionsToTxnResponse,
+export const addPartitionsToTxn = brokerHandler(apis.AddPartitionsToTxn, {
   needs: [
     cluster('ClusterAction', { when: (_request, version) => version >= 4 }),
     one('TransactionalId', 'Write', (request, version) =>

@@ -1,7 +1,7 @@
-import { AddOffsetsToTxnRequest, AddOffsetsToTxnResponse } from '@samsa/protocol'
-import { apiHandler, LATER } from '../requests/api-handler.ts'
+import { apis } from '@samsa/protocol'
+import { LATER } from '../requests/api-handler.ts'
 import { one } from '../security/authorization/needs.ts'
-import type { BrokerContext } from './broker-context.ts'
+import { brokerHandler } from './broker-context.ts'
 import { OFFSETS_TOPIC } from '../coordinators/group/group-coordinator.ts'
 import { code } from '../base/error-codes.ts'
 
@@ -12,13 +12,7 @@ const FENCED_VERSION = 2
  * 1 throttled after responding · 2 PRODUCER_FENCED · 3 flexible · 4 TRANSACTION_ABORTABLE
  * (KIP-890). Clients with transaction.version 2 do not send it.
  */
-export const addOffsetsToTxn = apiHandler<
-  BrokerContext,
-  typeof AddOffsetsToTxnRequest,
-  typeof AddOffsetsToTxnResponse
->({
-  request: AddOffsetsToTxnRequest,
-  response: AddOffsetsToTxnResponse,
+export const addOffsetsToTxn = brokerHandler(apis.AddOffsetsToTxn, {
   needs: [
     one('TransactionalId', 'Write', ({ transactionalId }) => transactionalId),
     one('Group', 'Read', ({ groupId }) => groupId),

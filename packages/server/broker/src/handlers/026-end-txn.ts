@@ -1,7 +1,7 @@
-import { EndTxnRequest, EndTxnResponse } from '@samsa/protocol'
-import { apiHandler, LATER } from '../requests/api-handler.ts'
+import { apis } from '@samsa/protocol'
+import { LATER } from '../requests/api-handler.ts'
 import { one } from '../security/authorization/needs.ts'
-import type { BrokerContext } from './broker-context.ts'
+import { brokerHandler } from './broker-context.ts'
 import { code } from '../base/error-codes.ts'
 
 /** The first version that supports PRODUCER_FENCED. */
@@ -13,9 +13,7 @@ const EPOCH_BUMP_VERSION = 5
  * 1 throttled after responding · 2 PRODUCER_FENCED · 3 flexible · 4 TRANSACTION_ABORTABLE · 5 the
  * producer's next id and epoch (KIP-890)
  */
-export const endTxn = apiHandler<BrokerContext, typeof EndTxnRequest, typeof EndTxnResponse>({
-  request: EndTxnRequest,
-  response: EndTxnResponse,
+export const endTxn = brokerHandler(apis.EndTxn, {
   needs: [one('TransactionalId', 'Write', ({ transactionalId }) => transactionalId)],
   handle(context, request, call) {
     const { transactionalId, producerId, producerEpoch, committed } = request

@@ -1,26 +1,15 @@
-import {
-  NO_PRODUCER_EPOCH,
-  NO_PRODUCER_ID,
-  WriteTxnMarkersRequest,
-  WriteTxnMarkersResponse,
-} from '@samsa/protocol'
-import type { Input } from '@samsa/protocol'
+import { apis, NO_PRODUCER_EPOCH, NO_PRODUCER_ID } from '@samsa/protocol'
+import type { Input, WriteTxnMarkersRequest, WriteTxnMarkersResponse } from '@samsa/protocol'
 import { pushAll } from '@samsa/stdx'
-import { apiHandler, LATER } from '../requests/api-handler.ts'
+import { LATER } from '../requests/api-handler.ts'
 import { cluster } from '../security/authorization/needs.ts'
-import type { BrokerContext } from './broker-context.ts'
+import { brokerHandler } from './broker-context.ts'
 import { code } from '../base/error-codes.ts'
 import type { EndMarkers, MarkerResult } from '../coordinators/transaction/marker-writer.ts'
 import { partitionsByTopic } from './partitions-by-topic.ts'
 
 /** 1 flexible · 2 transaction version (KIP-1228) */
-export const writeTxnMarkers = apiHandler<
-  BrokerContext,
-  typeof WriteTxnMarkersRequest,
-  typeof WriteTxnMarkersResponse
->({
-  request: WriteTxnMarkersRequest,
-  response: WriteTxnMarkersResponse,
+export const writeTxnMarkers = brokerHandler(apis.WriteTxnMarkers, {
   needs: [cluster('ClusterAction', { or: { operation: 'Alter', resource: 'Cluster' } })],
   errorResponse: (request, { errorCode }) => allPartitions(request, errorCode),
   handle(context, request, call) {

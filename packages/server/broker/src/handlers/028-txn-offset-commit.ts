@@ -1,8 +1,9 @@
 import type { VerificationGuard } from '@samsa/log'
-import { TxnOffsetCommitRequest, TxnOffsetCommitResponse } from '@samsa/protocol'
-import type { Input } from '@samsa/protocol'
-import { apiHandler, LATER } from '../requests/api-handler.ts'
+import { apis } from '@samsa/protocol'
+import type { Input, TxnOffsetCommitRequest, TxnOffsetCommitResponse } from '@samsa/protocol'
+import { LATER } from '../requests/api-handler.ts'
 import { eachOf, one } from '../security/authorization/needs.ts'
+import { brokerHandler } from './broker-context.ts'
 import type { BrokerContext } from './broker-context.ts'
 import type { Call } from '../requests/call.ts'
 import { OFFSETS_TOPIC } from '../coordinators/group/group-coordinator.ts'
@@ -22,13 +23,7 @@ const NO_SEQUENCE = -1
 
 type CommitBody = Input<typeof TxnOffsetCommitResponse>
 
-export const txnOffsetCommit = apiHandler<
-  BrokerContext,
-  typeof TxnOffsetCommitRequest,
-  typeof TxnOffsetCommitResponse
->({
-  request: TxnOffsetCommitRequest,
-  response: TxnOffsetCommitResponse,
+export const txnOffsetCommit = brokerHandler(apis.TxnOffsetCommit, {
   needs: [
     one('TransactionalId', 'Write', ({ transactionalId }) => transactionalId),
     one('Group', 'Read', ({ groupId }) => groupId),

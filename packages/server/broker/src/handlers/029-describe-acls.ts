@@ -1,8 +1,8 @@
 import { matchesFilter } from '@samsa/auth'
 import type { Acl } from '@samsa/auth'
 import type { MetadataImage } from '@samsa/metadata'
-import { DescribeAclsRequest, DescribeAclsResponse } from '@samsa/protocol'
-import type { Input } from '@samsa/protocol'
+import { apis } from '@samsa/protocol'
+import type { DescribeAclsRequest, DescribeAclsResponse, Input } from '@samsa/protocol'
 import { respondInTurns } from '../requests/respond-in-turns.ts'
 import { apiHandler } from '../requests/api-handler.ts'
 import type { ApiHandler, HandlerContext } from '../requests/api-handler.ts'
@@ -17,9 +17,7 @@ import { code } from '../base/error-codes.ts'
 export function describeAcls<Context extends HandlerContext>(
   imageOf: (context: Context) => MetadataImage,
 ): ApiHandler<Context> {
-  return apiHandler<Context, typeof DescribeAclsRequest, typeof DescribeAclsResponse>({
-    request: DescribeAclsRequest,
-    response: DescribeAclsResponse,
+  return apiHandler(apis.DescribeAcls, {
     needs: [cluster('Describe')],
     unreadable: unknownAclElement.described,
     handle(context, filter, call) {

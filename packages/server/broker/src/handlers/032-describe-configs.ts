@@ -13,13 +13,12 @@ import type { ConfigEntry, DescribeOptions, DynamicBrokerConfig, Properties } fr
 import { configDenial, configKey } from '@samsa/metadata'
 import type { MetadataImage } from '@samsa/metadata'
 import type { LoggerLevels } from '@samsa/ports'
-import { DescribeConfigsRequest, DescribeConfigsResponse, errors } from '@samsa/protocol'
-import type { Input } from '@samsa/protocol'
+import { apis, errors } from '@samsa/protocol'
+import type { DescribeConfigsRequest, DescribeConfigsResponse, Input } from '@samsa/protocol'
 import { invalidTopicName } from '@samsa/stdx'
-import { apiHandler } from '../requests/api-handler.ts'
 import type { Authorization } from '../security/authorization/authorization.ts'
 import { ofConfigs } from '../security/authorization/needs.ts'
-import type { BrokerContext } from './broker-context.ts'
+import { brokerHandler } from './broker-context.ts'
 import type { ClusterLinks } from '../links/cluster-links.ts'
 import { code } from '../base/error-codes.ts'
 import { respondInTurns } from '../requests/respond-in-turns.ts'
@@ -28,13 +27,7 @@ import { respondInTurns } from '../requests/respond-in-turns.ts'
  * 1 synonyms and sources (KIP-226) · 2 throttled after responding · 3 types and documentation
  * (KIP-569) · 4 flexible.
  */
-export const describeConfigs = apiHandler<
-  BrokerContext,
-  typeof DescribeConfigsRequest,
-  typeof DescribeConfigsResponse
->({
-  request: DescribeConfigsRequest,
-  response: DescribeConfigsResponse,
+export const describeConfigs = brokerHandler(apis.DescribeConfigs, {
   needs: ofConfigs('DescribeConfigs'),
   handle(context, request, call) {
     const source = { ...context, image: context.metadata.image }

@@ -1,20 +1,13 @@
 import { AlterOperation } from '@samsa/config'
-import { AlterConfigsRequest, AlterConfigsResponse } from '@samsa/protocol'
-import { apiHandler } from '../requests/api-handler.ts'
+import { apis } from '@samsa/protocol'
 import { ofConfigs } from '../security/authorization/needs.ts'
-import type { BrokerContext } from './broker-context.ts'
+import { brokerHandler } from './broker-context.ts'
 import { alterConfigsApi } from '../controller/apis/controller-decisions.ts'
 import { changeConfigs } from './config-changes.ts'
 import { buildCaller } from '../controller/controller-caller.ts'
 
 /** 1 throttled after responding · 2 flexible. Deprecated: it replaces all configs of a resource. */
-export const alterConfigs = apiHandler<
-  BrokerContext,
-  typeof AlterConfigsRequest,
-  typeof AlterConfigsResponse
->({
-  request: AlterConfigsRequest,
-  response: AlterConfigsResponse,
+export const alterConfigs = brokerHandler(apis.AlterConfigs, {
   needs: ofConfigs('AlterConfigs'),
   handle(context, request, call) {
     const changes = request.resources.map(({ resourceType, resourceName, configs }) => ({

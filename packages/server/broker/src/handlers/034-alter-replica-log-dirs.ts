@@ -1,6 +1,6 @@
-import { AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse } from '@samsa/protocol'
-import { apiHandler } from '../requests/api-handler.ts'
+import { apis } from '@samsa/protocol'
 import { cluster } from '../security/authorization/needs.ts'
+import { brokerHandler } from './broker-context.ts'
 import type { BrokerContext } from './broker-context.ts'
 import { code } from '../base/error-codes.ts'
 import { cordonedPaths } from '../replicas/partitions/cordoned-directories.ts'
@@ -10,13 +10,7 @@ const MAX_FOLDER_LENGTH = 255
 const FUTURE_SUFFIX_LENGTH = '.00000000000000000000000000000000-future'.length
 
 /** 1 throttled after responding · 2 flexible (KIP-113). */
-export const alterReplicaLogDirs = apiHandler<
-  BrokerContext,
-  typeof AlterReplicaLogDirsRequest,
-  typeof AlterReplicaLogDirsResponse
->({
-  request: AlterReplicaLogDirsRequest,
-  response: AlterReplicaLogDirsResponse,
+export const alterReplicaLogDirs = brokerHandler(apis.AlterReplicaLogDirs, {
   needs: [cluster('Alter')],
   errorResponse: ({ dirs }, { errorCode }) => ({
     results: dirs.flatMap(({ topics }) =>

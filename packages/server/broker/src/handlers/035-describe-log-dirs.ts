@@ -1,8 +1,8 @@
 import type { LogDirectoryState, PartitionLog } from '@samsa/log'
 import { DESCRIBE_LOG_DIRS_WITH_REPORT } from '@samsa/protocol'
 import type { DescribeLogDirsResponse, Input } from '@samsa/protocol'
-import { apiHandler } from '../requests/api-handler.ts'
 import { cluster } from '../security/authorization/needs.ts'
+import { brokerHandler } from './broker-context.ts'
 import type { BrokerContext } from './broker-context.ts'
 import { code } from '../base/error-codes.ts'
 import { shownCordonedPaths } from '../replicas/partitions/cordoned-directories.ts'
@@ -13,12 +13,7 @@ const MAX_DAMAGED_RANGES = 100
  * 1 throttled after responding · 2 flexible · 3 error code · 4 volume sizes (KIP-827) · 5 cordoned
  * directories (KIP-1066).
  */
-export const describeLogDirs = apiHandler<
-  BrokerContext,
-  typeof DESCRIBE_LOG_DIRS_WITH_REPORT.request,
-  typeof DESCRIBE_LOG_DIRS_WITH_REPORT.response
->({
-  ...DESCRIBE_LOG_DIRS_WITH_REPORT,
+export const describeLogDirs = brokerHandler(DESCRIBE_LOG_DIRS_WITH_REPORT, {
   needs: [cluster('Describe')],
   handle(context, request) {
     const asked =

@@ -1,11 +1,15 @@
 import { ANONYMOUS, delegationTokenHmac, parsePrincipal } from '@samsa/auth'
 import type { DelegationToken } from '@samsa/metadata'
-import { DescribeDelegationTokenRequest, DescribeDelegationTokenResponse } from '@samsa/protocol'
-import type { Input } from '@samsa/protocol'
+import { apis } from '@samsa/protocol'
+import type {
+  DescribeDelegationTokenRequest,
+  DescribeDelegationTokenResponse,
+  Input,
+} from '@samsa/protocol'
 import { digests } from '@samsa/wire'
 import { respondInTurns } from '../requests/respond-in-turns.ts'
-import { apiHandler } from '../requests/api-handler.ts'
 import { found } from '../security/authorization/needs.ts'
+import { brokerHandler } from './broker-context.ts'
 import type { BrokerContext } from './broker-context.ts'
 import type { Call } from '../requests/call.ts'
 import { mayUseTokenApis } from '../controller/apis/delegation-token-apis.ts'
@@ -18,13 +22,7 @@ type Response = typeof DescribeDelegationTokenResponse
  * 1 throttled after responding · 2 flexible · 3 requester (KIP-373). The response contains the
  * HMACs, which are the passwords.
  */
-export const describeDelegationToken = apiHandler<
-  BrokerContext,
-  typeof DescribeDelegationTokenRequest,
-  Response
->({
-  request: DescribeDelegationTokenRequest,
-  response: DescribeDelegationTokenResponse,
+export const describeDelegationToken = brokerHandler(apis.DescribeDelegationToken, {
   needs: [found('DelegationToken', 'Describe'), found('User', 'DescribeTokens')],
   handle: (context, request, call) =>
     respondInTurns(context, call, describe(context, request, call)),

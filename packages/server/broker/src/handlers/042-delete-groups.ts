@@ -1,9 +1,8 @@
-import { DeleteGroupsRequest, DeleteGroupsResponse } from '@samsa/protocol'
-import type { Input } from '@samsa/protocol'
+import { apis } from '@samsa/protocol'
+import type { DeleteGroupsResponse, Input } from '@samsa/protocol'
 import { gatherInTurns } from '../requests/respond-in-turns.ts'
-import { apiHandler } from '../requests/api-handler.ts'
 import { eachOf } from '../security/authorization/needs.ts'
-import type { BrokerContext } from './broker-context.ts'
+import { brokerHandler } from './broker-context.ts'
 import { code } from '../base/error-codes.ts'
 
 type Results = NonNullable<Input<typeof DeleteGroupsResponse>['results']>
@@ -12,13 +11,7 @@ type Results = NonNullable<Input<typeof DeleteGroupsResponse>['results']>
  * 1 throttled after responding · 2 flexible · 3 message for GROUP_DELETION_FAILED, which only
  * streams groups have (KIP-1331)
  */
-export const deleteGroups = apiHandler<
-  BrokerContext,
-  typeof DeleteGroupsRequest,
-  typeof DeleteGroupsResponse
->({
-  request: DeleteGroupsRequest,
-  response: DeleteGroupsResponse,
+export const deleteGroups = brokerHandler(apis.DeleteGroups, {
   needs: [eachOf('Group', 'Delete')],
   handle(context, request, call) {
     const { allowed = [], denied = [] } = Object.groupBy(new Set(request.groupsNames), (groupId) =>

@@ -1,10 +1,10 @@
 import { CLUSTER_NAME } from '@samsa/auth'
 import { ConfigResourceType } from '@samsa/config'
-import { IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse } from '@samsa/protocol'
-import { apiHandler, LATER } from '../requests/api-handler.ts'
+import { apis } from '@samsa/protocol'
+import { LATER } from '../requests/api-handler.ts'
 import { eachOf, ofConfigs } from '../security/authorization/needs.ts'
-import type { BrokerContext } from './broker-context.ts'
-import type { ControllerRoleContext } from './controller-context.ts'
+import { brokerHandler } from './broker-context.ts'
+import { controllerHandler } from './controller-context.ts'
 import { incrementalAlterConfigsApi } from '../controller/apis/controller-decisions.ts'
 import { alterConfigsError, notController } from '../controller/apis/error-responses.ts'
 import { code } from '../base/error-codes.ts'
@@ -13,13 +13,7 @@ import { changeConfigs, rejected } from './config-changes.ts'
 import { buildCaller } from '../controller/controller-caller.ts'
 
 /** 1 flexible (KIP-339). */
-export const incrementalAlterConfigs = apiHandler<
-  BrokerContext,
-  typeof IncrementalAlterConfigsRequest,
-  typeof IncrementalAlterConfigsResponse
->({
-  request: IncrementalAlterConfigsRequest,
-  response: IncrementalAlterConfigsResponse,
+export const incrementalAlterConfigs = brokerHandler(apis.IncrementalAlterConfigs, {
   needs: ofConfigs('AlterConfigs'),
   handle(context, request, call) {
     const changes = request.resources.map(({ resourceType, resourceName, configs }) => ({
@@ -52,13 +46,7 @@ export const incrementalAlterConfigs = apiHandler<
  * The handler for controller listeners. It sets the log levels of this node, and passes all other
  * changes to the controller.
  */
-export const controllerIncrementalAlterConfigs = apiHandler<
-  ControllerRoleContext,
-  typeof IncrementalAlterConfigsRequest,
-  typeof IncrementalAlterConfigsResponse
->({
-  request: IncrementalAlterConfigsRequest,
-  response: IncrementalAlterConfigsResponse,
+export const controllerIncrementalAlterConfigs = controllerHandler(apis.IncrementalAlterConfigs, {
   needs: [...ofConfigs('AlterConfigs'), eachOf('Cluster', 'ClusterAction')],
   handle(context, request, call) {
     const isLogger = (type: number): boolean => type === ConfigResourceType.BROKER_LOGGER

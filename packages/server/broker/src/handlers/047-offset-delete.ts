@@ -1,22 +1,16 @@
-import { OffsetDeleteRequest, OffsetDeleteResponse } from '@samsa/protocol'
-import type { Input } from '@samsa/protocol'
+import { apis } from '@samsa/protocol'
+import type { Input, OffsetDeleteRequest, OffsetDeleteResponse } from '@samsa/protocol'
 import { pushAll } from '@samsa/stdx'
-import { apiHandler, LATER } from '../requests/api-handler.ts'
+import { LATER } from '../requests/api-handler.ts'
 import { eachOf, one } from '../security/authorization/needs.ts'
-import type { BrokerContext } from './broker-context.ts'
+import { brokerHandler } from './broker-context.ts'
 import { code } from '../base/error-codes.ts'
 
 type DeleteBody = Input<typeof OffsetDeleteResponse>
 type Mutable<T> = { -readonly [K in keyof T]: T[K] }
 type DeletedTopic = NonNullable<DeleteBody['topics']>[number]
 
-export const offsetDelete = apiHandler<
-  BrokerContext,
-  typeof OffsetDeleteRequest,
-  typeof OffsetDeleteResponse
->({
-  request: OffsetDeleteRequest,
-  response: OffsetDeleteResponse,
+export const offsetDelete = brokerHandler(apis.OffsetDelete, {
   needs: [one('Group', 'Delete', ({ groupId }) => groupId), eachOf('Topic', 'Read')],
   handle(context, request, call) {
     const { groupId } = request

@@ -1,12 +1,8 @@
-import {
-  DescribeClientQuotasRequest,
-  DescribeClientQuotasResponse,
-  Rejection,
-} from '@samsa/protocol'
+import { apis, Rejection } from '@samsa/protocol'
+import type { DescribeClientQuotasRequest } from '@samsa/protocol'
 import type { QuotaEntity } from '@samsa/metadata'
-import { apiHandler } from '../requests/api-handler.ts'
 import { cluster } from '../security/authorization/needs.ts'
-import type { BrokerContext } from './broker-context.ts'
+import { brokerHandler } from './broker-context.ts'
 
 const EXACT = 0
 const DEFAULT = 1
@@ -14,13 +10,7 @@ const SPECIFIED = 2
 const TYPES: readonly string[] = ['ip', 'user', 'client-id']
 
 /** 1 flexible (KIP-546). */
-export const describeClientQuotas = apiHandler<
-  BrokerContext,
-  typeof DescribeClientQuotasRequest,
-  typeof DescribeClientQuotasResponse
->({
-  request: DescribeClientQuotasRequest,
-  response: DescribeClientQuotasResponse,
+export const describeClientQuotas = brokerHandler(apis.DescribeClientQuotas, {
   needs: [cluster('DescribeConfigs')],
   errorResponse: (_request, error) => ({ ...error, entries: null }),
   handle(context, request) {

@@ -1,23 +1,18 @@
-import {
+import { apis } from '@samsa/protocol'
+import type {
   DescribeUserScramCredentialsRequest,
   DescribeUserScramCredentialsResponse,
+  Input,
 } from '@samsa/protocol'
-import type { Input } from '@samsa/protocol'
 import type { ScramCredential } from '@samsa/metadata'
-import { apiHandler } from '../requests/api-handler.ts'
 import { cluster } from '../security/authorization/needs.ts'
+import { brokerHandler } from './broker-context.ts'
 import type { BrokerContext } from './broker-context.ts'
 import { code } from '../base/error-codes.ts'
 import { respondInTurns } from '../requests/respond-in-turns.ts'
 
 /** 0 first version (KIP-554). */
-export const describeUserScramCredentials = apiHandler<
-  BrokerContext,
-  typeof DescribeUserScramCredentialsRequest,
-  typeof DescribeUserScramCredentialsResponse
->({
-  request: DescribeUserScramCredentialsRequest,
-  response: DescribeUserScramCredentialsResponse,
+export const describeUserScramCredentials = brokerHandler(apis.DescribeUserScramCredentials, {
   needs: [cluster('Describe')],
   errorResponse: ({ users }, error) => ({ ...error, results: (users ?? []).map(() => error) }),
   handle: (context, request, call) => respondInTurns(context, call, describe(context, request)),

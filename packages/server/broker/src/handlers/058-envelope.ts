@@ -1,20 +1,20 @@
 import { addressText, parsePrincipal, unrestricted } from '@samsa/auth'
 import {
+  apis,
   decodeMessage,
   decodeRequestHeader,
   encodeResponseFrame,
-  EnvelopeRequest,
-  EnvelopeResponse,
   parseVersions,
   ProtocolError,
 } from '@samsa/protocol'
 import type { Input, MessageSchema } from '@samsa/protocol'
-import { apiHandler, LATER } from '../requests/api-handler.ts'
+import { LATER } from '../requests/api-handler.ts'
 import type { ApiHandler } from '../requests/api-handler.ts'
 import { cluster } from '../security/authorization/needs.ts'
 import type { ActiveController } from '../controller/active-controller.ts'
 import { serveForwarded } from '../controller/controller-channel.ts'
 import type { ControllerApi } from '../controller/controller-channel.ts'
+import { controllerHandler } from './controller-context.ts'
 import type { ControllerRoleContext } from './controller-context.ts'
 import { PrincipalData } from '../controller/envelope.ts'
 import { code } from '../base/error-codes.ts'
@@ -80,11 +80,9 @@ function encoded<Response extends MessageSchema>(
 }
 
 /** Envelope (58): a client's request that a broker forwards to the controller (KIP-590). */
-export function envelope(apis: readonly ForwardedApi[]): ApiHandler<ControllerRoleContext> {
-  const byKey = new Map(apis.map((api) => [api.apiKey, api]))
-  return apiHandler<ControllerRoleContext, typeof EnvelopeRequest, typeof EnvelopeResponse>({
-    request: EnvelopeRequest,
-    response: EnvelopeResponse,
+export function envelope(forwardable: readonly ForwardedApi[]): ApiHandler<ControllerRoleContext> {
+  const byKey = new Map(forwardable.map((api) => [api.apiKey, api]))
+  return controllerHandler(apis.Envelope, {
     needs: [cluster('ClusterAction')],
     handle(context, { requestData, requestPrincipal, clientHostAddress }, call) {
       const { principal, groups, isDelegated = false } = decodePrincipal(requestPrincipal) ?? {}

@@ -1,11 +1,10 @@
 import { CLUSTER_NAME } from '@samsa/auth'
 import { machinesOf } from '@samsa/metadata'
 import { DESCRIBE_CLUSTER_WITH_DETAILS } from '@samsa/protocol'
-import { apiHandler } from '../requests/api-handler.ts'
 import { respondInTurns } from '../requests/respond-in-turns.ts'
 import { readEventPage } from '../timeline/event-page.ts'
 import { clusterOperations } from '../security/authorization/authorized-operations.ts'
-import type { BrokerContext } from './broker-context.ts'
+import { brokerHandler } from './broker-context.ts'
 import { addressOn } from '../base/metadata-view.ts'
 import { BROKER_ENDPOINT, endpointTypeProblem } from './endpoint-type.ts'
 
@@ -13,12 +12,7 @@ import { BROKER_ENDPOINT, endpointTypeProblem } from './endpoint-type.ts'
  * 1 endpoint type (KIP-919) · 2 fenced brokers (KIP-1073). Tagged fields of Samsa's own ask for the
  * machines of the brokers, and for the events of the timeline.
  */
-export const describeCluster = apiHandler<
-  BrokerContext,
-  typeof DESCRIBE_CLUSTER_WITH_DETAILS.request,
-  typeof DESCRIBE_CLUSTER_WITH_DETAILS.response
->({
-  ...DESCRIBE_CLUSTER_WITH_DETAILS,
+export const describeCluster = brokerHandler(DESCRIBE_CLUSTER_WITH_DETAILS, {
   needs: [],
   handle(context, request, call) {
     const problem = endpointTypeProblem(request.endpointType, BROKER_ENDPOINT, call.apiVersion)

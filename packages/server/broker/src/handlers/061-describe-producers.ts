@@ -2,8 +2,8 @@ import type { Access } from '@samsa/auth'
 import { DESCRIBE_TOPIC_CLIENTS, errors } from '@samsa/protocol'
 import type { DescribeTopicClientsRequest, Input } from '@samsa/protocol'
 import { invalidTopicName } from '@samsa/stdx'
-import { apiHandler } from '../requests/api-handler.ts'
 import { eachOf } from '../security/authorization/needs.ts'
+import { brokerHandler } from './broker-context.ts'
 import type { BrokerContext } from './broker-context.ts'
 import { code } from '../base/error-codes.ts'
 import { respondInTurns } from '../requests/respond-in-turns.ts'
@@ -14,12 +14,7 @@ type Response = typeof DESCRIBE_TOPIC_CLIENTS.response
  * 0 first version (KIP-664). A tagged field of Samsa's own asks for the writers and readers of
  * topics.
  */
-export const describeProducers = apiHandler<
-  BrokerContext,
-  typeof DESCRIBE_TOPIC_CLIENTS.request,
-  Response
->({
-  ...DESCRIBE_TOPIC_CLIENTS,
+export const describeProducers = brokerHandler(DESCRIBE_TOPIC_CLIENTS, {
   needs: [eachOf('Topic', 'Read')],
   handle: (context, request, call) =>
     respondInTurns(context, call, describeAll(context, call.access, request)),

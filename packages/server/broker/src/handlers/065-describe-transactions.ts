@@ -1,20 +1,14 @@
 import type { Access } from '@samsa/auth'
-import { DescribeTransactionsRequest, DescribeTransactionsResponse } from '@samsa/protocol'
+import { apis } from '@samsa/protocol'
 import type { DescribedTransaction } from '@samsa/txn'
-import { apiHandler } from '../requests/api-handler.ts'
 import { eachOf, found } from '../security/authorization/needs.ts'
+import { brokerHandler } from './broker-context.ts'
 import type { BrokerContext } from './broker-context.ts'
 import { code } from '../base/error-codes.ts'
 import { gatherInTurns } from '../requests/respond-in-turns.ts'
 
 /** 0 first version (KIP-664). */
-export const describeTransactions = apiHandler<
-  BrokerContext,
-  typeof DescribeTransactionsRequest,
-  typeof DescribeTransactionsResponse
->({
-  request: DescribeTransactionsRequest,
-  response: DescribeTransactionsResponse,
+export const describeTransactions = brokerHandler(apis.DescribeTransactions, {
   needs: [eachOf('TransactionalId', 'Describe'), found('Topic', 'Describe')],
   handle(context, request, call) {
     const ask = (transactionalId: string, done: (described: DescribedTransaction) => void): void =>

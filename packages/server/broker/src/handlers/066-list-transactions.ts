@@ -1,19 +1,13 @@
-import { ListTransactionsRequest, ListTransactionsResponse } from '@samsa/protocol'
+import { apis } from '@samsa/protocol'
 import { transactionFilter } from '@samsa/txn'
 import type { ListedTransaction } from '@samsa/txn'
-import { apiHandler, LATER } from '../requests/api-handler.ts'
+import { LATER } from '../requests/api-handler.ts'
 import { found } from '../security/authorization/needs.ts'
-import type { BrokerContext } from './broker-context.ts'
+import { brokerHandler } from './broker-context.ts'
 import { code } from '../base/error-codes.ts'
 
 /** 1 duration (KIP-994) · 2 pattern of transactional ids (KIP-1152) */
-export const listTransactions = apiHandler<
-  BrokerContext,
-  typeof ListTransactionsRequest,
-  typeof ListTransactionsResponse
->({
-  request: ListTransactionsRequest,
-  response: ListTransactionsResponse,
+export const listTransactions = brokerHandler(apis.ListTransactions, {
   needs: [found('TransactionalId', 'Describe')],
   handle(context, request, call) {
     const read = transactionFilter(request)

@@ -1,22 +1,16 @@
 import { consumerHeartbeatProblem } from '@samsa/group'
 import { randomUuid } from '@samsa/metadata'
-import { ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse } from '@samsa/protocol'
-import { apiHandler, LATER } from '../requests/api-handler.ts'
+import { apis } from '@samsa/protocol'
+import { LATER } from '../requests/api-handler.ts'
 import { eachOf, one } from '../security/authorization/needs.ts'
-import type { BrokerContext } from './broker-context.ts'
+import { brokerHandler } from './broker-context.ts'
 import { consumerGroupSettings } from '../coordinators/group/group-settings.ts'
 import { code } from '../base/error-codes.ts'
 import { isConsumerProtocolEnabled } from './consumer-protocol.ts'
 import { MEMBER_SHED, shedsMember } from './load-shedding.ts'
 
 /** 0 KIP-848 · 1 regular expressions, member ids made by clients (KIP-1082) */
-export const consumerGroupHeartbeat = apiHandler<
-  BrokerContext,
-  typeof ConsumerGroupHeartbeatRequest,
-  typeof ConsumerGroupHeartbeatResponse
->({
-  request: ConsumerGroupHeartbeatRequest,
-  response: ConsumerGroupHeartbeatResponse,
+export const consumerGroupHeartbeat = brokerHandler(apis.ConsumerGroupHeartbeat, {
   needs: [one('Group', 'Read', ({ groupId }) => groupId), eachOf('Topic', 'Describe')],
   handle(context, request, call) {
     if (!isConsumerProtocolEnabled(context)) return { errorCode: code.UNSUPPORTED_VERSION }

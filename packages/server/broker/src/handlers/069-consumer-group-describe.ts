@@ -1,19 +1,12 @@
 import type { DescribedConsumerGroup } from '@samsa/group'
-import { ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse } from '@samsa/protocol'
-import { apiHandler } from '../requests/api-handler.ts'
+import { apis } from '@samsa/protocol'
 import { eachOf } from '../security/authorization/needs.ts'
-import type { BrokerContext } from './broker-context.ts'
+import { brokerHandler } from './broker-context.ts'
 import { describeEachGroup } from './group-descriptions.ts'
 import { isConsumerProtocolEnabled } from './consumer-protocol.ts'
 
 /** 0 KIP-848 · 1 the type of each member (KIP-1099) */
-export const consumerGroupDescribe = apiHandler<
-  BrokerContext,
-  typeof ConsumerGroupDescribeRequest,
-  typeof ConsumerGroupDescribeResponse
->({
-  request: ConsumerGroupDescribeRequest,
-  response: ConsumerGroupDescribeResponse,
+export const consumerGroupDescribe = brokerHandler(apis.ConsumerGroupDescribe, {
   needs: [eachOf('Group', 'Describe'), eachOf('Topic', 'Describe')],
   handle: (context, request, call) =>
     describeEachGroup<DescribedConsumerGroup>(context, request, call, {

@@ -1,12 +1,6 @@
-import {
-  GetTelemetrySubscriptionsRequest,
-  GetTelemetrySubscriptionsResponse,
-  PushTelemetryRequest,
-  PushTelemetryResponse,
-} from '@samsa/protocol'
+import { apis } from '@samsa/protocol'
 import { respondInTurns } from '../requests/respond-in-turns.ts'
-import { apiHandler } from '../requests/api-handler.ts'
-import type { BrokerContext } from './broker-context.ts'
+import { brokerHandler } from './broker-context.ts'
 
 const ZSTD = 4
 const LZ4 = 3
@@ -14,13 +8,7 @@ const GZIP = 1
 const SNAPPY = 2
 
 /** 0 KIP-714 */
-export const getTelemetrySubscriptions = apiHandler<
-  BrokerContext,
-  typeof GetTelemetrySubscriptionsRequest,
-  typeof GetTelemetrySubscriptionsResponse
->({
-  request: GetTelemetrySubscriptionsRequest,
-  response: GetTelemetrySubscriptionsResponse,
+export const getTelemetrySubscriptions = brokerHandler(apis.GetTelemetrySubscriptions, {
   needs: [],
   handle({ telemetry }, { clientInstanceId }, call) {
     const client = telemetry.subscription(clientInstanceId, call.clientId, call.session)
@@ -37,13 +25,7 @@ export const getTelemetrySubscriptions = apiHandler<
   },
 })
 
-export const pushTelemetry = apiHandler<
-  BrokerContext,
-  typeof PushTelemetryRequest,
-  typeof PushTelemetryResponse
->({
-  request: PushTelemetryRequest,
-  response: PushTelemetryResponse,
+export const pushTelemetry = brokerHandler(apis.PushTelemetry, {
   needs: [],
   handle(context, request, call) {
     const steps = function* (): Generator<void, { errorCode: number }> {

@@ -1,21 +1,14 @@
 import { ConfigResourceType } from '@samsa/config'
-import { ListConfigResourcesRequest, ListConfigResourcesResponse } from '@samsa/protocol'
-import { apiHandler } from '../requests/api-handler.ts'
+import { apis } from '@samsa/protocol'
 import { cluster } from '../security/authorization/needs.ts'
-import type { BrokerContext } from './broker-context.ts'
+import { brokerHandler } from './broker-context.ts'
 import { code } from '../base/error-codes.ts'
 import { addressOn } from '../base/metadata-view.ts'
 
 const { TOPIC, BROKER, BROKER_LOGGER, CLIENT_METRICS, GROUP } = ConfigResourceType
 
 /** 0 client metrics resources only (KIP-1000) · 1 every type (KIP-1142). */
-export const listConfigResources = apiHandler<
-  BrokerContext,
-  typeof ListConfigResourcesRequest,
-  typeof ListConfigResourcesResponse
->({
-  request: ListConfigResourcesRequest,
-  response: ListConfigResourcesResponse,
+export const listConfigResources = brokerHandler(apis.ListConfigResources, {
   needs: [cluster('DescribeConfigs')],
   handle(context, request, call) {
     const supported: readonly number[] =

@@ -1,14 +1,14 @@
-import {
+import { apis, ZERO_UUID } from '@samsa/protocol'
+import type {
   DescribeTopicPartitionsRequest,
   DescribeTopicPartitionsResponse,
-  ZERO_UUID,
+  Input,
 } from '@samsa/protocol'
-import type { Input } from '@samsa/protocol'
 import type { TopicImage } from '@samsa/metadata'
 import { invalidTopicName, isInternalTopic } from '@samsa/stdx'
-import { apiHandler } from '../requests/api-handler.ts'
 import { authorizedOperations } from '../security/authorization/authorized-operations.ts'
 import { eachOf, found } from '../security/authorization/needs.ts'
+import { brokerHandler } from './broker-context.ts'
 import type { BrokerContext } from './broker-context.ts'
 import type { Call } from '../requests/call.ts'
 import { code } from '../base/error-codes.ts'
@@ -19,13 +19,7 @@ import { describePlacement } from './partition-placement.ts'
  * 0 first version (KIP-966). Returns topics ordered by name, with a limited number of partitions
  * and a cursor for the rest.
  */
-export const describeTopicPartitions = apiHandler<
-  BrokerContext,
-  typeof DescribeTopicPartitionsRequest,
-  typeof DescribeTopicPartitionsResponse
->({
-  request: DescribeTopicPartitionsRequest,
-  response: DescribeTopicPartitionsResponse,
+export const describeTopicPartitions = brokerHandler(apis.DescribeTopicPartitions, {
   needs: [eachOf('Topic', 'Describe'), found('Topic', 'Describe')],
   handle: (context, request, call) =>
     respondInTurns(context, call, describeTopics(context, request, call)),

@@ -1,20 +1,14 @@
-import { ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse } from '@samsa/protocol'
+import { apis } from '@samsa/protocol'
 import { shareHeartbeatProblem } from '@samsa/group'
-import { apiHandler, LATER } from '../requests/api-handler.ts'
+import { LATER } from '../requests/api-handler.ts'
 import { eachOf, one } from '../security/authorization/needs.ts'
-import type { BrokerContext } from './broker-context.ts'
+import { brokerHandler } from './broker-context.ts'
 import { code } from '../base/error-codes.ts'
 import { isMemberId } from '../coordinators/share/share-requests.ts'
 import { MEMBER_SHED, shedsMember } from './load-shedding.ts'
 
 /** 1 KIP-932 */
-export const shareGroupHeartbeat = apiHandler<
-  BrokerContext,
-  typeof ShareGroupHeartbeatRequest,
-  typeof ShareGroupHeartbeatResponse
->({
-  request: ShareGroupHeartbeatRequest,
-  response: ShareGroupHeartbeatResponse,
+export const shareGroupHeartbeat = brokerHandler(apis.ShareGroupHeartbeat, {
   needs: [one('Group', 'Read', ({ groupId }) => groupId), eachOf('Topic', 'Describe')],
   handle(context, request, call) {
     if (!context.shares.isEnabled) return { errorCode: code.UNSUPPORTED_VERSION }

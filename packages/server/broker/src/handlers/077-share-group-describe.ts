@@ -1,18 +1,11 @@
-import { ShareGroupDescribeRequest, ShareGroupDescribeResponse } from '@samsa/protocol'
+import { apis } from '@samsa/protocol'
 import type { DescribedShareGroup } from '@samsa/group'
-import { apiHandler } from '../requests/api-handler.ts'
 import { eachOf } from '../security/authorization/needs.ts'
-import type { BrokerContext } from './broker-context.ts'
+import { brokerHandler } from './broker-context.ts'
 import { describeEachGroup } from './group-descriptions.ts'
 
 /** 1 KIP-932 */
-export const shareGroupDescribe = apiHandler<
-  BrokerContext,
-  typeof ShareGroupDescribeRequest,
-  typeof ShareGroupDescribeResponse
->({
-  request: ShareGroupDescribeRequest,
-  response: ShareGroupDescribeResponse,
+export const shareGroupDescribe = brokerHandler(apis.ShareGroupDescribe, {
   needs: [eachOf('Group', 'Describe'), eachOf('Topic', 'Describe')],
   handle: (context, request, call) =>
     describeEachGroup<DescribedShareGroup>(context, request, call, {

@@ -1,7 +1,9 @@
-import { ShareFetchRequest, ShareFetchResponse } from '@samsa/protocol'
+import { apis } from '@samsa/protocol'
+import type { ShareFetchRequest, ShareFetchResponse } from '@samsa/protocol'
 import { handleInTurns } from '../requests/respond-in-turns.ts'
-import { apiHandler, LATER } from '../requests/api-handler.ts'
+import { LATER } from '../requests/api-handler.ts'
 import { eachOf, one } from '../security/authorization/needs.ts'
+import { brokerHandler } from './broker-context.ts'
 import type { BrokerContext } from './broker-context.ts'
 import { code } from '../base/error-codes.ts'
 import type { Call } from '../requests/call.ts'
@@ -21,13 +23,7 @@ const NO_RECORDS = new Uint8Array(0)
 const MAX_REJECTION_DELAY_MS = 5000
 
 /** 1 KIP-932 · 2 acquire mode (KIP-1206), renewal of locks (KIP-1222) */
-export const shareFetch = apiHandler<
-  BrokerContext,
-  typeof ShareFetchRequest,
-  typeof ShareFetchResponse
->({
-  request: ShareFetchRequest,
-  response: ShareFetchResponse,
+export const shareFetch = brokerHandler(apis.ShareFetch, {
   needs: [one('Group', 'Read', ({ groupId }) => groupId), eachOf('Topic', 'Read')],
   inPlace: true,
   handle(context, request, call) {

@@ -1,20 +1,13 @@
-import { ShareAcknowledgeRequest, ShareAcknowledgeResponse } from '@samsa/protocol'
+import { apis } from '@samsa/protocol'
 import { handleInTurns } from '../requests/respond-in-turns.ts'
-import { apiHandler } from '../requests/api-handler.ts'
 import { eachOf, one } from '../security/authorization/needs.ts'
-import type { BrokerContext } from './broker-context.ts'
+import { brokerHandler } from './broker-context.ts'
 import { code } from '../base/error-codes.ts'
 import { acknowledge, isMemberId, shareResponse } from '../coordinators/share/share-requests.ts'
 import { FINAL_EPOCH } from '../coordinators/share/share-sessions.ts'
 
 /** 1 KIP-932 · 2 renewal of locks (KIP-1222) */
-export const shareAcknowledge = apiHandler<
-  BrokerContext,
-  typeof ShareAcknowledgeRequest,
-  typeof ShareAcknowledgeResponse
->({
-  request: ShareAcknowledgeRequest,
-  response: ShareAcknowledgeResponse,
+export const shareAcknowledge = brokerHandler(apis.ShareAcknowledge, {
   needs: [one('Group', 'Read', ({ groupId }) => groupId), eachOf('Topic', 'Read')],
   inPlace: true,
   handle(context, request, call) {

@@ -1,9 +1,9 @@
 import { errorByCode } from '@samsa/protocol'
 import type { StateOperation, StateRequest, StateResult } from '@samsa/share'
 import { gatherInTurns } from '../requests/respond-in-turns.ts'
-import { apiHandler } from '../requests/api-handler.ts'
 import type { ApiHandler } from '../requests/api-handler.ts'
 import { cluster } from '../security/authorization/needs.ts'
+import { brokerHandler } from './broker-context.ts'
 import type { BrokerContext } from './broker-context.ts'
 import { byTopicId, stateApis } from '../coordinators/share/state-apis.ts'
 import type { StateApi } from '../coordinators/share/state-apis.ts'
@@ -27,8 +27,7 @@ export const shareGroupStateHandlers = (
 ).map(createHandler)
 
 function createHandler(operation: StateOperation): ApiHandler<BrokerContext> {
-  return apiHandler<BrokerContext, StateApi['request'], StateApi['response']>({
-    ...stateApis[operation],
+  return brokerHandler<StateApi['request'], StateApi['response']>(stateApis[operation], {
     needs: [cluster('ClusterAction')],
     inPlace: true,
     errorResponse: (request: Request, { errorCode }) => ({

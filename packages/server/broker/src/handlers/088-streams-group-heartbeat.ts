@@ -1,9 +1,11 @@
 import { streamsHeartbeatProblem, withCreationFailure } from '@samsa/group'
 import type { StreamsHeartbeatResult } from '@samsa/group'
-import { StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse } from '@samsa/protocol'
+import { apis } from '@samsa/protocol'
+import type { StreamsGroupHeartbeatResponse } from '@samsa/protocol'
 import { invalidTopicName, isInternalTopic } from '@samsa/stdx'
-import { apiHandler, LATER } from '../requests/api-handler.ts'
+import { LATER } from '../requests/api-handler.ts'
 import { eachOf, one } from '../security/authorization/needs.ts'
+import { brokerHandler } from './broker-context.ts'
 import type { BrokerContext } from './broker-context.ts'
 import type { Call } from '../requests/call.ts'
 import { code } from '../base/error-codes.ts'
@@ -15,13 +17,7 @@ import { MEMBER_SHED, shedsMember } from './load-shedding.ts'
 const FAILURES_SHOWN = 3
 
 /** 0 KIP-1071 · 1 the request for a topology description (KIP-1331) */
-export const streamsGroupHeartbeat = apiHandler<
-  BrokerContext,
-  typeof StreamsGroupHeartbeatRequest,
-  typeof StreamsGroupHeartbeatResponse
->({
-  request: StreamsGroupHeartbeatRequest,
-  response: StreamsGroupHeartbeatResponse,
+export const streamsGroupHeartbeat = brokerHandler(apis.StreamsGroupHeartbeat, {
   needs: [
     one('Group', 'Read', ({ groupId }) => groupId),
     eachOf('Topic', 'Describe'),

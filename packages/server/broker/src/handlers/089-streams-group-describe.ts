@@ -1,19 +1,12 @@
 import type { DescribedStreamsGroup } from '@samsa/group'
-import { StreamsGroupDescribeRequest, StreamsGroupDescribeResponse } from '@samsa/protocol'
-import { apiHandler } from '../requests/api-handler.ts'
+import { apis } from '@samsa/protocol'
 import { eachOf } from '../security/authorization/needs.ts'
-import type { BrokerContext } from './broker-context.ts'
+import { brokerHandler } from './broker-context.ts'
 import { describeEachGroup } from './group-descriptions.ts'
 import { isStreamsProtocolEnabled, topicsOfTopology } from './streams-protocol.ts'
 
 /** 0 KIP-1071 · 1 topology description (KIP-1331), assignor (KIP-1357) */
-export const streamsGroupDescribe = apiHandler<
-  BrokerContext,
-  typeof StreamsGroupDescribeRequest,
-  typeof StreamsGroupDescribeResponse
->({
-  request: StreamsGroupDescribeRequest,
-  response: StreamsGroupDescribeResponse,
+export const streamsGroupDescribe = brokerHandler(apis.StreamsGroupDescribe, {
   needs: [eachOf('Group', 'Describe'), eachOf('Topic', 'Describe')],
   handle: (context, request, call) =>
     describeEachGroup<DescribedStreamsGroup>(context, request, call, {

@@ -6,8 +6,8 @@ import {
 } from '@samsa/protocol'
 import type { Input } from '@samsa/protocol'
 import { handleInTurns } from '../requests/respond-in-turns.ts'
-import { apiHandler } from '../requests/api-handler.ts'
 import { eachOf } from '../security/authorization/needs.ts'
+import { brokerHandler } from './broker-context.ts'
 import type { BrokerContext } from './broker-context.ts'
 import { code } from '../base/error-codes.ts'
 import type { Call } from '../requests/call.ts'
@@ -16,6 +16,7 @@ import { describeShareOffset } from '../coordinators/share/share-offsets.ts'
 import type { ShareOffset } from '../coordinators/share/share-offsets.ts'
 
 const RESPONSE = WITH_DROPPED_RECORDS.offsetsResponse
+const API = { request: DescribeShareGroupOffsetsRequest, response: RESPONSE }
 
 type Group = NonNullable<Input<typeof RESPONSE>['groups']>[number]
 type Topics = NonNullable<DescribeShareGroupOffsetsRequest['groups'][number]['topics']>
@@ -26,13 +27,7 @@ const DENIED = {
 }
 
 /** 0 KIP-932 · 1 lag (KIP-1226) */
-export const describeShareGroupOffsets = apiHandler<
-  BrokerContext,
-  typeof DescribeShareGroupOffsetsRequest,
-  typeof RESPONSE
->({
-  request: DescribeShareGroupOffsetsRequest,
-  response: RESPONSE,
+export const describeShareGroupOffsets = brokerHandler(API, {
   needs: [eachOf('Group', 'Describe'), eachOf('Topic', 'Describe')],
   handle: (context, request, call) =>
     handleInTurns(context, call, describeGroups(context, call, request)),

@@ -1,18 +1,12 @@
-import { AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse } from '@samsa/protocol'
-import { apiHandler, LATER } from '../requests/api-handler.ts'
+import { apis } from '@samsa/protocol'
+import { LATER } from '../requests/api-handler.ts'
 import { eachOf, one } from '../security/authorization/needs.ts'
-import type { BrokerContext } from './broker-context.ts'
+import { brokerHandler } from './broker-context.ts'
 import { code } from '../base/error-codes.ts'
 import { withMessage } from '../coordinators/share/share-requests.ts'
 
 /** 0 KIP-932 */
-export const alterShareGroupOffsets = apiHandler<
-  BrokerContext,
-  typeof AlterShareGroupOffsetsRequest,
-  typeof AlterShareGroupOffsetsResponse
->({
-  request: AlterShareGroupOffsetsRequest,
-  response: AlterShareGroupOffsetsResponse,
+export const alterShareGroupOffsets = brokerHandler(apis.AlterShareGroupOffsets, {
   needs: [one('Group', 'Read', ({ groupId }) => groupId), eachOf('Topic', 'Read')],
   errorResponse: (_request, { errorCode }) => withMessage(errorCode),
   handle(context, { groupId, topics }, call) {

@@ -1,18 +1,12 @@
-import { DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse } from '@samsa/protocol'
-import { apiHandler, LATER } from '../requests/api-handler.ts'
+import { apis } from '@samsa/protocol'
+import { LATER } from '../requests/api-handler.ts'
 import { eachOf, one } from '../security/authorization/needs.ts'
-import type { BrokerContext } from './broker-context.ts'
+import { brokerHandler } from './broker-context.ts'
 import { code } from '../base/error-codes.ts'
 import { withMessage } from '../coordinators/share/share-requests.ts'
 
 /** 0 KIP-932 */
-export const deleteShareGroupOffsets = apiHandler<
-  BrokerContext,
-  typeof DeleteShareGroupOffsetsRequest,
-  typeof DeleteShareGroupOffsetsResponse
->({
-  request: DeleteShareGroupOffsetsRequest,
-  response: DeleteShareGroupOffsetsResponse,
+export const deleteShareGroupOffsets = brokerHandler(apis.DeleteShareGroupOffsets, {
   needs: [one('Group', 'Delete', ({ groupId }) => groupId), eachOf('Topic', 'Read')],
   errorResponse: (_request, { errorCode }) => withMessage(errorCode),
   handle(context, { groupId, topics }, call) {

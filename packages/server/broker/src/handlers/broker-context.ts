@@ -30,6 +30,8 @@ import type { AppendTracing } from '../telemetry/append-tracing.ts'
 import type { HeapGuard } from '../base/heap-guard.ts'
 import type { IoThreads } from '../io-threads/io-threads.ts'
 import type { NodeHealth } from '../base/node-health.ts'
+import { apiHandler } from '../requests/api-handler.ts'
+import type { HandlerFactory } from '../requests/api-handler.ts'
 
 /** All that the handlers of broker listeners use. Lower layers declare their own dependencies. */
 export interface BrokerContext {
@@ -74,3 +76,6 @@ export interface BrokerContext {
   readonly authorization: Authorization | undefined
   readonly quotas: ClientQuotas
 }
+
+/** Creates a handler for the listeners of a broker. */
+export const brokerHandler: HandlerFactory<BrokerContext> = apiHandler

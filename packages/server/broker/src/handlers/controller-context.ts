@@ -6,6 +6,8 @@ import type { TurnContext } from '../base/in-turns.ts'
 import type { ClientQuotas } from '../security/quotas/client-quotas.ts'
 import type { ActiveController } from '../controller/active-controller.ts'
 import type { FastFailover } from '../controller/fast-failover.ts'
+import { apiHandler } from '../requests/api-handler.ts'
+import type { HandlerFactory } from '../requests/api-handler.ts'
 
 /** All that the handlers of controller listeners use. */
 export interface ControllerRoleContext extends TurnContext {
@@ -20,3 +22,6 @@ export interface ControllerRoleContext extends TurnContext {
   readonly authorization: Authorization | undefined
   readonly quotas: ClientQuotas
 }
+
+/** Creates a handler for the listeners of a controller. */
+export const controllerHandler: HandlerFactory<ControllerRoleContext> = apiHandler

@@ -1,22 +1,14 @@
 import { metadataVersionSupports } from '@samsa/metadata'
-import {
-  DescribeClusterRequest,
-  DescribeClusterResponse,
-  DescribeConfigsRequest,
-  DescribeConfigsResponse,
-  DescribeDelegationTokenRequest,
-  DescribeDelegationTokenResponse,
-  DescribeUserScramCredentialsRequest,
-  DescribeUserScramCredentialsResponse,
-} from '@samsa/protocol'
+import { apis } from '@samsa/protocol'
 import type { Message, MessageSchema } from '@samsa/protocol'
-import { apiHandler, LATER } from '../requests/api-handler.ts'
+import { LATER } from '../requests/api-handler.ts'
 import { clusterOperations } from '../security/authorization/authorized-operations.ts'
 import { cluster, ofConfigs } from '../security/authorization/needs.ts'
 import type { ApiHandler } from '../requests/api-handler.ts'
 import type { Call } from '../requests/call.ts'
 import type { ControllerApi } from '../controller/controller-channel.ts'
 import * as decisions from '../controller/apis/controller-decisions.ts'
+import { controllerHandler } from './controller-context.ts'
 import type { ControllerRoleContext } from './controller-context.ts'
 import {
   createDelegationTokenApi,
@@ -49,9 +41,7 @@ function direct<Request extends MessageSchema, Response extends MessageSchema>(
   api: ControllerApi<Request, Response>,
   arrived?: (context: ControllerRoleContext, body: Message<Request>, call: Call<Response>) => void,
 ): ApiHandler<ControllerRoleContext> {
-  return apiHandler<ControllerRoleContext, Request, Response>({
-    request: api.request,
-    response: api.response,
+  return controllerHandler(api, {
     needs: api.needs,
     errorResponse: api.errorResponse,
     unreadable: api.unreadable,
@@ -72,13 +62,7 @@ function direct<Request extends MessageSchema, Response extends MessageSchema>(
  * DescribeCluster on a controller listener, which returns the controllers instead of the brokers
  * (KIP-919).
  */
-const describeCluster = apiHandler<
-  ControllerRoleContext,
-  typeof DescribeClusterRequest,
-  typeof DescribeClusterResponse
->({
-  request: DescribeClusterRequest,
-  response: DescribeClusterResponse,
+const describeCluster = controllerHandler(apis.DescribeCluster, {
   needs: [cluster('Alter')],
   handle(context, request, call) {
     const { quorum, image } = context.controller
@@ -114,13 +98,7 @@ const describeCluster = apiHandler<
   },
 })
 
-const describeConfigs = apiHandler<
-  ControllerRoleContext,
-  typeof DescribeConfigsRequest,
-  typeof DescribeConfigsResponse
->({
-  request: DescribeConfigsRequest,
-  response: DescribeConfigsResponse,
+const describeConfigs = controllerHandler(apis.DescribeConfigs, {
   needs: ofConfigs('DescribeConfigs'),
   handle(context, request, call) {
     const source = { ...context, image: context.controller.image }
@@ -129,24 +107,12 @@ const describeConfigs = apiHandler<
 })
 
 /** Kafka's controllers advertise this API and the next one, but do not support them. */
-const describeDelegationToken = apiHandler<
-  ControllerRoleContext,
-  typeof DescribeDelegationTokenRequest,
-  typeof DescribeDelegationTokenResponse
->({
-  request: DescribeDelegationTokenRequest,
-  response: DescribeDelegationTokenResponse,
+const describeDelegationToken = controllerHandler(apis.DescribeDelegationToken, {
   needs: [],
   handle: () => ({ errorCode: code.UNKNOWN_SERVER_ERROR }),
 })
 
-const describeUserScramCredentials = apiHandler<
-  ControllerRoleContext,
-  typeof DescribeUserScramCredentialsRequest,
-  typeof DescribeUserScramCredentialsResponse
->({
-  request: DescribeUserScramCredentialsRequest,
-  response: DescribeUserScramCredentialsResponse,
+const describeUserScramCredentials = controllerHandler(apis.DescribeUserScramCredentials, {
   needs: [],
   handle(_context, { users }) {
     const error = { errorCode: code.UNKNOWN_SERVER_ERROR, errorMessage: null }

@@ -1,6 +1,7 @@
 import type { MessageSchema } from '@samsa/protocol'
-import { apiHandler, LATER } from '../requests/api-handler.ts'
+import { LATER } from '../requests/api-handler.ts'
 import type { ApiHandler } from '../requests/api-handler.ts'
+import { brokerHandler } from './broker-context.ts'
 import type { BrokerContext } from './broker-context.ts'
 import type { ControllerApi } from '../controller/controller-channel.ts'
 import {
@@ -34,9 +35,7 @@ import { buildCaller } from '../controller/controller-caller.ts'
 function forwarded<Request extends MessageSchema, Response extends MessageSchema>(
   api: ControllerApi<Request, Response>,
 ): ApiHandler<BrokerContext> {
-  return apiHandler<BrokerContext, Request, Response>({
-    request: api.request,
-    response: api.response,
+  return brokerHandler(api, {
     // The controller checks the permissions.
     needs: [],
     unreadable: api.unreadable,

@@ -1,61 +1,43 @@
 import type { QuorumReply, QuorumRequest } from '@samsa/raft'
-import {
-  BeginQuorumEpochRequest,
-  BeginQuorumEpochResponse,
-  EndQuorumEpochRequest,
-  EndQuorumEpochResponse,
-  FetchRequest,
-  FetchResponse,
-  FetchSnapshotRequest,
-  FetchSnapshotResponse,
-  UpdateRaftVoterRequest,
-  UpdateRaftVoterResponse,
-  VoteRequest,
-  VoteResponse,
-} from '@samsa/protocol'
-import type { Input, Message, MessageSchema } from '@samsa/protocol'
-import { apiHandler, LATER } from '../requests/api-handler.ts'
+import { apis } from '@samsa/protocol'
+import type { ApiMessages, Input, Message, MessageSchema } from '@samsa/protocol'
+import { LATER } from '../requests/api-handler.ts'
 import { cluster } from '../security/authorization/needs.ts'
 import type { ApiHandler, HandlerDefinition } from '../requests/api-handler.ts'
+import { controllerHandler } from './controller-context.ts'
 import type { ControllerRoleContext } from './controller-context.ts'
 import { rejectFetch, replicaIdOf } from './001-fetch.ts'
 
 /** The requests between the replicas of the metadata log (KIP-595, KIP-853). */
 export const quorumHandlers: readonly ApiHandler<ControllerRoleContext>[] = [
   asked(
-    FetchRequest,
-    FetchResponse,
+    apis.Fetch,
     (body, apiVersion) => ({ api: 'Fetch', apiVersion, body }),
     (reply) => (reply.api === 'Fetch' ? reply.body : undefined),
     (request, { errorCode }, apiVersion) => rejectFetch(request, apiVersion, errorCode),
   ),
   asked(
-    FetchSnapshotRequest,
-    FetchSnapshotResponse,
+    apis.FetchSnapshot,
     (body, apiVersion) => ({ api: 'FetchSnapshot', apiVersion, body }),
     (reply) => (reply.api === 'FetchSnapshot' ? reply.body : undefined),
   ),
   asked(
-    VoteRequest,
-    VoteResponse,
+    apis.Vote,
     (body, apiVersion) => ({ api: 'Vote', apiVersion, body }),
     (reply) => (reply.api === 'Vote' ? reply.body : undefined),
   ),
   asked(
-    BeginQuorumEpochRequest,
-    BeginQuorumEpochResponse,
+    apis.BeginQuorumEpoch,
     (body, apiVersion) => ({ api: 'BeginQuorumEpoch', apiVersion, body }),
     (reply) => (reply.api === 'BeginQuorumEpoch' ? reply.body : undefined),
   ),
   asked(
-    EndQuorumEpochRequest,
-    EndQuorumEpochResponse,
+    apis.EndQuorumEpoch,
     (body, apiVersion) => ({ api: 'EndQuorumEpoch', apiVersion, body }),
     (reply) => (reply.api === 'EndQuorumEpoch' ? reply.body : undefined),
   ),
   asked(
-    UpdateRaftVoterRequest,
-    UpdateRaftVoterResponse,
+    apis.UpdateRaftVoter,
     (body, apiVersion) => ({ api: 'UpdateRaftVoter', apiVersion, body }),
     (reply) => (reply.api === 'UpdateRaftVoter' ? reply.body : undefined),
   ),
@@ -66,15 +48,12 @@ export const quorumHandlers: readonly ApiHandler<ControllerRoleContext>[] = [
  * reply to this API.
  */
 function asked<Request extends MessageSchema, Response extends MessageSchema>(
-  request: Request,
-  response: Response,
+  api: ApiMessages<Request, Response>,
   question: (body: Message<Request>, apiVersion: number) => QuorumRequest,
   bodyOf: (reply: QuorumReply) => Input<Response> | undefined,
   errorResponse?: HandlerDefinition<ControllerRoleContext, Request, Response>['errorResponse'],
 ): ApiHandler<ControllerRoleContext> {
-  return apiHandler<ControllerRoleContext, Request, Response>({
-    request,
-    response,
+  return controllerHandler(api, {
     needs: [cluster('ClusterAction')],
     errorResponse,
     handle({ controller, fastFailover }, body, call) {

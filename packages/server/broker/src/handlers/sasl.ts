@@ -1,10 +1,5 @@
 import { parseImpersonation } from '@samsa/auth'
-import {
-  SaslAuthenticateRequest,
-  SaslAuthenticateResponse,
-  SaslHandshakeRequest,
-  SaslHandshakeResponse,
-} from '@samsa/protocol'
+import { apis } from '@samsa/protocol'
 import { apiHandler } from '../requests/api-handler.ts'
 import type { HandlerContext, ApiHandler } from '../requests/api-handler.ts'
 import { code } from '../base/error-codes.ts'
@@ -17,15 +12,11 @@ const MAX_IMPERSONATION_BYTES = 16 * 1024
  */
 export function saslHandlers<Context extends HandlerContext>(): readonly ApiHandler<Context>[] {
   return [
-    apiHandler<Context, typeof SaslHandshakeRequest, typeof SaslHandshakeResponse>({
-      request: SaslHandshakeRequest,
-      response: SaslHandshakeResponse,
+    apiHandler(apis.SaslHandshake, {
       needs: [],
       handle: () => ({ errorCode: code.ILLEGAL_SASL_STATE }),
     }),
-    apiHandler<Context, typeof SaslAuthenticateRequest, typeof SaslAuthenticateResponse>({
-      request: SaslAuthenticateRequest,
-      response: SaslAuthenticateResponse,
+    apiHandler(apis.SaslAuthenticate, {
       needs: [],
       handle: ({ authorization }, { authBytes }, { session }) => {
         const wanted =

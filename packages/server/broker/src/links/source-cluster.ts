@@ -1,6 +1,7 @@
 import type { StoredClient } from '@samsa/config'
 import type { Timer, World } from '@samsa/ports'
-import { MetadataRequest, MetadataResponse, ZERO_UUID } from '@samsa/protocol'
+import { apis, ZERO_UUID } from '@samsa/protocol'
+import type { MetadataResponse } from '@samsa/protocol'
 import type { FetcherSettings } from '@samsa/replication'
 import { addressText, javaHashCode, messageOf } from '@samsa/stdx'
 import { reasonOfFailure } from '@samsa/wire'
@@ -14,7 +15,6 @@ import { sourceLink } from './source-link.ts'
 
 type SourceTopic = MetadataResponse['topics'][number]
 
-const metadata = { request: MetadataRequest, response: MetadataResponse }
 const REFRESH_MS = 5000
 /** After an error. It doubles up to `REFRESH_MS` while errors go on. */
 const FIRST_RETRY_MS = 50
@@ -129,7 +129,7 @@ export class SourceCluster {
     this.#isAsking = true
     this.#client.metadata.disconnectOthers(address)
     const request = { topics, allowAutoTopicCreation: false }
-    this.#client.metadata.send(address, metadata, request, (response, error) => {
+    this.#client.metadata.send(address, apis.Metadata, request, (response, error) => {
       if (this.#isClosed) return
       if (response === undefined) {
         this.#attempt++

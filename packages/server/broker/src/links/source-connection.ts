@@ -1,11 +1,6 @@
 import type { Timer, World } from '@samsa/ports'
-import {
-  errorByCode,
-  FetchRequest,
-  FetchResponse,
-  ListOffsetsRequest,
-  ListOffsetsResponse,
-} from '@samsa/protocol'
+import { apis, errorByCode } from '@samsa/protocol'
+import type { FetchResponse, ListOffsetsResponse } from '@samsa/protocol'
 import { ReplicaFetcher } from '@samsa/replication'
 import type { FetcherRequest, FetcherSettings } from '@samsa/replication'
 import { reasonOfFailure } from '@samsa/wire'
@@ -30,8 +25,6 @@ export interface SourcePartition {
   readonly leaderEpoch: number
 }
 
-const fetch = { request: FetchRequest, response: FetchResponse }
-const listOffsets = { request: ListOffsetsRequest, response: ListOffsetsResponse }
 /** Later versions have topic ids in place of names. */
 const LAST_FETCH_BY_NAME = 12
 const CONSUMER = { replicaId: -1, isolationLevel: 0 }
@@ -110,12 +103,18 @@ export class SourceConnection {
     const { address, turnContext } = this.#options
     this.#isBusy = true
     if (api === 'ListOffsets') {
-      this.#connections.send(address, listOffsets, { ...CONSUMER, ...body }, (response, error) =>
-        response === undefined ? this.#failed(error) : this.#listed(response),
+      this.#connections.send(
+        address,
+        apis.ListOffsets,
+        { ...CONSUMER, ...body },
+        (response, error) =>
+          response === undefined ? this.#failed(error) : this.#listed(response),
       )
       return
     }
-    const versioned = this.#lacksTopicIds ? { ...fetch, atMost: LAST_FETCH_BY_NAME } : fetch
+    const versioned = this.#lacksTopicIds
+      ? { ...apis.Fetch, atMost: LAST_FETCH_BY_NAME }
+      : apis.Fetch
     this.#connections.send(address, versioned, { ...CONSUMER, ...body }, (response, error) => {
       if (response === undefined) return this.#failed(error)
       turnContext.turn.run(() => inTurns(turnContext, this.#take(response), () => this.#done()))

@@ -1,6 +1,6 @@
 import { unrestricted } from '@samsa/auth'
 import { decodeInSteps, decodeMessage, parseVersions, ProtocolError } from '@samsa/protocol'
-import type { Input, Message, MessageSchema } from '@samsa/protocol'
+import type { ApiMessages, Input, Message, MessageSchema } from '@samsa/protocol'
 import { assert } from '@samsa/stdx'
 import type { ServerConnection, ServerRequest } from '@samsa/wire'
 import type { Authorization } from '../security/authorization/authorization.ts'
@@ -29,8 +29,6 @@ export interface HandlerDefinition<
   Request extends MessageSchema,
   Response extends MessageSchema,
 > {
-  readonly request: Request
-  readonly response: Response
   /** The permissions that the API checks, in Kafka's order. */
   readonly needs: Needs<Request>
   /** The response if the whole request is denied. By default it has only a top-level error. */
@@ -78,6 +76,15 @@ export interface ApiHandler<Context> {
   ): Iterator<void, void> | undefined
 }
 
+/** `apiHandler` for one context. The types of the messages are inferred. */
+export type HandlerFactory<Context> = <
+  Request extends MessageSchema,
+  Response extends MessageSchema,
+>(
+  api: ApiMessages<Request, Response>,
+  definition: NoInfer<HandlerDefinition<Context, Request, Response>>,
+) => ApiHandler<Context>
+
 /** A smaller frame has too few elements to take long. */
 const LONG_FRAME_BYTES = 64 * 1024
 
@@ -86,18 +93,18 @@ export function apiHandler<
   Context extends HandlerContext,
   Request extends MessageSchema,
   Response extends MessageSchema,
->(definition: HandlerDefinition<Context, Request, Response>): ApiHandler<Context> {
-  const versions = parseVersions(definition.request.validVersions)
+>(
+  api: ApiMessages<Request, Response>,
+  definition: NoInfer<HandlerDefinition<Context, Request, Response>>,
+): ApiHandler<Context> {
+  const { request: schema, response } = api
+  const versions = parseVersions(schema.validVersions)
   // Kafka neither advertises nor accepts an unstable version unless the configuration enables them.
-  const unstable: MessageSchema = definition.request
+  const unstable: MessageSchema = schema
   const highestVersion =
     unstable.latestVersionUnstable === true ? versions.highest - 1 : versions.highest
   const inPlace = definition.inPlace === true
-  const {
-    needs,
-    response,
-    errorResponse = (_request, error) => wholeError(response, error),
-  } = definition
+  const { needs, errorResponse = (_request, error) => wholeError(response, error) } = definition
   const canDeny = definition.errorResponse !== undefined || 'errorCode' in response.fields
   assert(
     canDeny || needs.every(({ denial }) => denial !== 'request'),
@@ -105,8 +112,7 @@ export function apiHandler<
   )
   const handle = (context: Context, call: Call<Response>, message: Message<Request>): void => {
     const reason = definition.unreadable?.(message)
-    if (reason !== undefined)
-      throw new ProtocolError(definition.request.name, call.apiVersion, '', reason)
+    if (reason !== undefined) throw new ProtocolError(schema.name, call.apiVersion, '', reason)
     const denial =
       context.authorization && requestDenial(call.access, needs, message, call.apiVersion)
     const result =
@@ -116,8 +122,8 @@ export function apiHandler<
     if (result !== LATER) call.reply(result)
   }
   return {
-    apiKey: definition.request.apiKey ?? -1,
-    name: definition.request.name.replace(/Request$/, ''),
+    apiKey: schema.apiKey ?? -1,
+    name: schema.name.replace(/Request$/, ''),
     lowestVersion: versions.lowest,
     highestVersion,
     highestUnstableVersion: versions.highest,
@@ -134,10 +140,10 @@ export function apiHandler<
       const ownsFrame = request.ownsFrame === true
       const frame = inPlace || ownsFrame ? request.frame : Buffer.from(request.frame)
       if (frame.byteLength < LONG_FRAME_BYTES) {
-        handle(context, call, decodeMessage(definition.request, apiVersion, frame, bodyOffset))
+        handle(context, call, decodeMessage(schema, apiVersion, frame, bodyOffset))
         return undefined
       }
-      const steps = decodeInSteps(definition.request, apiVersion, frame, bodyOffset)
+      const steps = decodeInSteps(schema, apiVersion, frame, bodyOffset)
       const first = steps.next()
       if (first.done === true) {
         handle(context, call, first.value)
@@ -146,7 +152,7 @@ export function apiHandler<
       call.respondInTurns(context)
       const rest =
         inPlace && !ownsFrame
-          ? decodeInSteps(definition.request, apiVersion, Buffer.from(frame), bodyOffset)
+          ? decodeInSteps(schema, apiVersion, Buffer.from(frame), bodyOffset)
           : steps
       return (function* () {
         const message = yield* rest

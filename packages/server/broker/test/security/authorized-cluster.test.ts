@@ -9,7 +9,12 @@ import { authenticate, password, pause, saslNodes } from './sasl-nodes.ts'
 import { acl, createAcls } from '../sim-acls.ts'
 import { encodeBatch, createTopic, produce, simCluster, decodeValues } from '../sim-cluster.ts'
 
-const { 1: fetchApi, 30: createAclsApi, 52: voteApi, 55: describeQuorumApi } = apis
+const {
+  Fetch: fetchApi,
+  CreateAcls: createAclsApi,
+  Vote: voteApi,
+  DescribeQuorum: describeQuorumApi,
+} = apis
 const DENIED = code.CLUSTER_AUTHORIZATION_FAILED
 const authorizer = {
   'authorizer.class.name': STANDARD_AUTHORIZER,

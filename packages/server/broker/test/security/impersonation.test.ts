@@ -17,8 +17,11 @@ const CONFIG = {
 }
 
 async function impersonate(rpc: RpcClient, principal: string): Promise<number> {
-  return (await rpc.request(apis[36], 2, { authBytes: Buffer.from(JSON.stringify({ principal })) }))
-    .errorCode
+  return (
+    await rpc.request(apis.SaslAuthenticate, 2, {
+      authBytes: Buffer.from(JSON.stringify({ principal })),
+    })
+  ).errorCode
 }
 
 test('only a node impersonates, once, and re-authentication does not bring its permissions back', async () => {

@@ -1,50 +1,19 @@
-import * as protocol from '@samsa/protocol'
 import {
   decodeMessageAt,
   encodeMessage,
   hasVersion,
+  metadataRecordTypes,
+  metadataSchemas,
   unknownTaggedFields,
   unknownTags,
 } from '@samsa/protocol'
 import type { MessageSchema } from '@samsa/protocol'
 import { messageOf } from '@samsa/stdx'
-import type { MetadataRecord, MetadataRecordName } from './metadata-record.ts'
+import type { MetadataRecord } from './metadata-record.ts'
 
 const FRAME_VERSION = 1
 /** The cause of a record is a tagged field, which Apache Kafka skips (KIP-482). */
 const CAUSE_TAG = 10_000
-
-const schemas: Record<MetadataRecordName, MessageSchema> = {
-  RegisterBrokerRecord: protocol.RegisterBrokerRecord,
-  UnregisterBrokerRecord: protocol.UnregisterBrokerRecord,
-  TopicRecord: protocol.TopicRecord,
-  PartitionRecord: protocol.PartitionRecord,
-  ConfigRecord: protocol.ConfigRecord,
-  PartitionChangeRecord: protocol.PartitionChangeRecord,
-  FenceBrokerRecord: protocol.FenceBrokerRecord,
-  UnfenceBrokerRecord: protocol.UnfenceBrokerRecord,
-  RemoveTopicRecord: protocol.RemoveTopicRecord,
-  DelegationTokenRecord: protocol.DelegationTokenRecord,
-  UserScramCredentialRecord: protocol.UserScramCredentialRecord,
-  FeatureLevelRecord: protocol.FeatureLevelRecord,
-  ClientQuotaRecord: protocol.ClientQuotaRecord,
-  ProducerIdsRecord: protocol.ProducerIdsRecord,
-  BrokerRegistrationChangeRecord: protocol.BrokerRegistrationChangeRecord,
-  AccessControlEntryRecord: protocol.AccessControlEntryRecord,
-  RemoveAccessControlEntryRecord: protocol.RemoveAccessControlEntryRecord,
-  NoOpRecord: protocol.NoOpRecord,
-  ZkMigrationStateRecord: protocol.ZkMigrationStateRecord,
-  RemoveUserScramCredentialRecord: protocol.RemoveUserScramCredentialRecord,
-  BeginTransactionRecord: protocol.BeginTransactionRecord,
-  EndTransactionRecord: protocol.EndTransactionRecord,
-  AbortTransactionRecord: protocol.AbortTransactionRecord,
-  RemoveDelegationTokenRecord: protocol.RemoveDelegationTokenRecord,
-  RegisterControllerRecord: protocol.RegisterControllerRecord,
-  UnregisterControllerRecord: protocol.UnregisterControllerRecord,
-  ClearElrRecord: protocol.ClearElrRecord,
-}
-
-const byApiKey = new Map(Object.values(schemas).map((schema) => [schema.apiKey, schema]))
 
 /** The bytes of a metadata record are not valid. The message is Kafka's. */
 class MetadataParseError extends Error {
@@ -56,7 +25,7 @@ class MetadataParseError extends Error {
  * unsigned varints, then the message.
  */
 export function encodeMetadataRecord(record: MetadataRecord): Uint8Array {
-  const schema = schemas[record.type]
+  const schema: MessageSchema = metadataSchemas[record.type]
   const head = [FRAME_VERSION]
   pushVarint(head, schema.apiKey ?? 0)
   pushVarint(head, record.version)
@@ -86,7 +55,7 @@ export function decodeMetadataRecord(bytes: Uint8Array): MetadataRecord {
     )
   const apiKey = readVarint(bytes, reader, 'type')
   const version = readVarint(bytes, reader, 'version')
-  const schema = byApiKey.get(apiKey)
+  const schema = metadataRecordTypes[apiKey]
   if (schema === undefined) throw new MetadataParseError(`Unknown metadata id ${apiKey}`)
   if (!hasVersion(schema, version))
     throw new MetadataParseError(
@@ -120,7 +89,7 @@ function decodeBody(
 }
 
 /**
- * `schemas` guarantees that `type` is a MetadataRecordName and that `data` has the type of that
+ * The schema guarantees that `type` is a MetadataRecordName and that `data` has the type of that
  * record.
  */
 function asRecord(type: string, version: number, data: unknown): MetadataRecord

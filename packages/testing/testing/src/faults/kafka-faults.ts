@@ -1,6 +1,6 @@
 import { constants } from 'node:os'
 import type { Clock } from '@samsa/ports'
-import { errorCodes, InitProducerIdRequest, InitProducerIdResponse } from '@samsa/protocol'
+import { apis, errorCodes } from '@samsa/protocol'
 import type { Groups } from '../groups.ts'
 import type { Replicas } from '../replicas.ts'
 import type { TestNodes } from '../test-nodes.ts'
@@ -126,7 +126,7 @@ export class KafkaFaults<Topic extends string = string> extends RequestFaults<To
    * is fenced and its open transaction aborted.
    */
   async fenceProducer(transactionalId: string): Promise<void> {
-    const init = { request: InitProducerIdRequest, response: InitProducerIdResponse }
+    const init = apis.InitProducerId
     const errorCode = await this.#rpc.poll(
       async () => {
         const responses = await this.#rpc.requestAll(

@@ -1,47 +1,5 @@
-import {
-  CreateTopicsRequest,
-  CreateTopicsResponse,
-  DeleteTopicsRequest,
-  DeleteTopicsResponse,
-  CreatePartitionsRequest,
-  CreatePartitionsResponse,
-  IncrementalAlterConfigsRequest,
-  IncrementalAlterConfigsResponse,
-  AlterConfigsRequest,
-  AlterConfigsResponse,
-  UpdateFeaturesRequest,
-  UpdateFeaturesResponse,
-  AlterClientQuotasRequest,
-  AlterClientQuotasResponse,
-  AlterUserScramCredentialsRequest,
-  AlterUserScramCredentialsResponse,
-  BrokerRegistrationRequest,
-  BrokerRegistrationResponse,
-  EXTENDED_HEARTBEAT,
-  UnregisterBrokerRequest,
-  UnregisterBrokerResponse,
-  UnregisterControllerRequest,
-  UnregisterControllerResponse,
-  AlterPartitionRequest,
-  AlterPartitionResponse,
-  ElectLeadersRequest,
-  ElectLeadersResponse,
-  AlterPartitionReassignmentsRequest,
-  AlterPartitionReassignmentsResponse,
-  ListPartitionReassignmentsRequest,
-  ListPartitionReassignmentsResponse,
-  AllocateProducerIdsRequest,
-  AllocateProducerIdsResponse,
-  AssignReplicasToDirsRequest,
-  AssignReplicasToDirsResponse,
-  ControllerRegistrationRequest,
-  ControllerRegistrationResponse,
-  CreateAclsRequest,
-  CreateAclsResponse,
-  DeleteAclsRequest,
-  DeleteAclsResponse,
-} from '@samsa/protocol'
-import type { Input, Message, MessageSchema } from '@samsa/protocol'
+import { apis, EXTENDED_HEARTBEAT } from '@samsa/protocol'
+import type { ApiMessages, Input, Message, MessageSchema } from '@samsa/protocol'
 import type { ControllerContext, ControllerOperations, ControllerResult } from '@samsa/metadata'
 import { alteredCredentials, audited, createdAcls, deletedAcls } from './audited-changes.ts'
 import { cluster, eachOf, found, ofConfigs } from '../../security/authorization/needs.ts'
@@ -57,8 +15,7 @@ import { withHeapAdmission } from './heap-admission.ts'
 
 /** An API that the controller responds with one operation. */
 export function decision<Request extends MessageSchema, Response extends MessageSchema>(
-  request: Request,
-  response: Response,
+  { request, response }: ApiMessages<Request, Response>,
   needs: Needs<Request>,
   decide: (
     operations: ControllerOperations,
@@ -96,8 +53,7 @@ export const createTopicsApi = withinTime(
     withMutationQuota(
       6,
       decision(
-        CreateTopicsRequest,
-        CreateTopicsResponse,
+        apis.CreateTopics,
         [eachOf('Topic', 'Create', 'Create'), found('Topic', 'DescribeConfigs')],
         (c, context, body) => c.createTopics(context, body),
         errors.createTopicsError,
@@ -110,8 +66,7 @@ export const deleteTopicsApi = withinTime(
   withMutationQuota(
     5,
     decision(
-      DeleteTopicsRequest,
-      DeleteTopicsResponse,
+      apis.DeleteTopics,
       [eachOf('Topic', 'Describe', 'Delete'), eachOf('Topic', 'Delete', 'Delete')],
       (c, context, body) => c.deleteTopics(context, body),
       errors.deleteTopicsError,
@@ -124,8 +79,7 @@ export const createPartitionsApi = withinTime(
     withMutationQuota(
       3,
       decision(
-        CreatePartitionsRequest,
-        CreatePartitionsResponse,
+        apis.CreatePartitions,
         [eachOf('Topic', 'Alter')],
         (c, context, body) => c.createPartitions(context, body),
         errors.createPartitionsError,
@@ -135,28 +89,24 @@ export const createPartitionsApi = withinTime(
   ({ timeoutMs, topics }) => timeoutMs <= 0 && topics.length > 0,
 )
 export const incrementalAlterConfigsApi = decision(
-  IncrementalAlterConfigsRequest,
-  IncrementalAlterConfigsResponse,
+  apis.IncrementalAlterConfigs,
   ofConfigs('AlterConfigs'),
   (c, context, body) => c.incrementalAlterConfigs(context, body),
   errors.alterConfigsError,
 )
 export const alterConfigsApi = decision(
-  AlterConfigsRequest,
-  AlterConfigsResponse,
+  apis.AlterConfigs,
   ofConfigs('AlterConfigs'),
   (c, context, body) => c.alterConfigs(context, body),
   errors.alterConfigsError,
 )
 export const updateFeaturesApi = decision(
-  UpdateFeaturesRequest,
-  UpdateFeaturesResponse,
+  apis.UpdateFeatures,
   [cluster('Alter')],
   (c, context, body) => c.updateFeatures(context, body),
 )
 export const alterClientQuotasApi = decision(
-  AlterClientQuotasRequest,
-  AlterClientQuotasResponse,
+  apis.AlterClientQuotas,
   [cluster('AlterConfigs')],
   (c, context, body) => c.alterClientQuotas(context, body),
   errors.alterClientQuotasError,
@@ -164,22 +114,19 @@ export const alterClientQuotasApi = decision(
 export const alterUserScramCredentialsApi = audited(
   alteredCredentials,
   decision(
-    AlterUserScramCredentialsRequest,
-    AlterUserScramCredentialsResponse,
+    apis.AlterUserScramCredentials,
     [cluster('Alter')],
     (c, context, body) => c.alterUserScramCredentials(context, body),
     errors.alterUserScramCredentialsError,
   ),
 )
 export const brokerRegistrationApi = decision(
-  BrokerRegistrationRequest,
-  BrokerRegistrationResponse,
+  apis.BrokerRegistration,
   [cluster('ClusterAction')],
   (c, context, body) => c.registerBroker(context, body),
 )
 const heartbeatDecision = decision(
-  EXTENDED_HEARTBEAT.request,
-  EXTENDED_HEARTBEAT.response,
+  EXTENDED_HEARTBEAT,
   [cluster('ClusterAction')],
   (c, context, body) => c.brokerHeartbeat(context, body),
 )
@@ -194,27 +141,23 @@ export const brokerHeartbeatApi: typeof heartbeatDecision = {
   },
 }
 export const unregisterBrokerApi = decision(
-  UnregisterBrokerRequest,
-  UnregisterBrokerResponse,
+  apis.UnregisterBroker,
   [cluster('Alter')],
   (c, context, body) => c.unregisterBroker(context, body),
 )
 export const unregisterControllerApi = decision(
-  UnregisterControllerRequest,
-  UnregisterControllerResponse,
+  apis.UnregisterController,
   [cluster('Alter')],
   (c, context, body) => c.unregisterController(context, body),
 )
 export const alterPartitionApi = decision(
-  AlterPartitionRequest,
-  AlterPartitionResponse,
+  apis.AlterPartition,
   [cluster('ClusterAction')],
   (c, context, body) => c.alterPartition(context, body),
 )
 export const electLeadersApi = withinTime(
   decision(
-    ElectLeadersRequest,
-    ElectLeadersResponse,
+    apis.ElectLeaders,
     [cluster('Alter')],
     (c, context, body) => c.electLeaders(context, body),
     errors.electLeadersError,
@@ -223,8 +166,7 @@ export const electLeadersApi = withinTime(
 )
 export const alterPartitionReassignmentsApi = withinTime(
   decision(
-    AlterPartitionReassignmentsRequest,
-    AlterPartitionReassignmentsResponse,
+    apis.AlterPartitionReassignments,
     [cluster('Alter')],
     (c, context, body) => c.alterPartitionReassignments(context, body),
     errors.reassignmentsError,
@@ -232,34 +174,29 @@ export const alterPartitionReassignmentsApi = withinTime(
   ({ timeoutMs, topics }) => timeoutMs <= 0 && topics.length > 0,
 )
 export const listPartitionReassignmentsApi = decision(
-  ListPartitionReassignmentsRequest,
-  ListPartitionReassignmentsResponse,
+  apis.ListPartitionReassignments,
   [cluster('Describe')],
   (c, context, body) => c.listPartitionReassignments(context, body),
   errors.listReassignmentsError,
 )
 export const allocateProducerIdsApi = decision(
-  AllocateProducerIdsRequest,
-  AllocateProducerIdsResponse,
+  apis.AllocateProducerIds,
   [cluster('ClusterAction')],
   (c, context, body) => c.allocateProducerIds(context, body),
 )
 export const assignReplicasToDirsApi = decision(
-  AssignReplicasToDirsRequest,
-  AssignReplicasToDirsResponse,
+  apis.AssignReplicasToDirs,
   [cluster('ClusterAction')],
   (c, context, body) => c.assignReplicasToDirs(context, body),
 )
 export const controllerRegistrationApi = decision(
-  ControllerRegistrationRequest,
-  ControllerRegistrationResponse,
+  apis.ControllerRegistration,
   [cluster('ClusterAction')],
   (c, context, body) => c.registerController(context, body),
 )
 export const createAclsApi = audited(createdAcls, {
   ...decision(
-    CreateAclsRequest,
-    CreateAclsResponse,
+    apis.CreateAcls,
     [cluster('Alter')],
     (c, context, body) => c.createAcls(context, body),
     errors.createAclsError,
@@ -268,8 +205,7 @@ export const createAclsApi = audited(createdAcls, {
 })
 export const deleteAclsApi = audited(deletedAcls, {
   ...decision(
-    DeleteAclsRequest,
-    DeleteAclsResponse,
+    apis.DeleteAcls,
     [cluster('Alter')],
     (c, context, body) => c.deleteAcls(context, body),
     errors.deleteAclsError,

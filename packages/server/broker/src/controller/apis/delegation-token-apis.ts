@@ -1,14 +1,7 @@
 import { principalText } from '@samsa/auth'
 import { tokenOwner, tokenPrincipals } from '@samsa/metadata'
-import {
-  CreateDelegationTokenRequest,
-  CreateDelegationTokenResponse,
-  ExpireDelegationTokenRequest,
-  ExpireDelegationTokenResponse,
-  RenewDelegationTokenRequest,
-  RenewDelegationTokenResponse,
-} from '@samsa/protocol'
-import type { MessageSchema } from '@samsa/protocol'
+import { apis } from '@samsa/protocol'
+import type { CreateDelegationTokenRequest, MessageSchema } from '@samsa/protocol'
 import { eachOf } from '../../security/authorization/needs.ts'
 import { code } from '../../base/error-codes.ts'
 import type { ControllerApi } from '../controller-channel.ts'
@@ -27,11 +20,8 @@ export function mayUseTokenApis({ isAnonymous, isDelegated }: ControllerCaller):
 
 /** 1 throttled after responding · 2 flexible · 3 owner and requester (KIP-373). */
 export const createDelegationTokenApi = withRejection(
-  decision(
-    CreateDelegationTokenRequest,
-    CreateDelegationTokenResponse,
-    [eachOf('User', 'CreateTokens')],
-    (c, context, body) => c.createDelegationToken(context, body),
+  decision(apis.CreateDelegationToken, [eachOf('User', 'CreateTokens')], (c, context, body) =>
+    c.createDelegationToken(context, body),
   ),
   (caller, body) => {
     const errorCode = creationError(caller, body)
@@ -43,7 +33,7 @@ export const createDelegationTokenApi = withRejection(
 
 /** 1 throttled after responding · 2 flexible. */
 export const renewDelegationTokenApi = withRejection(
-  decision(RenewDelegationTokenRequest, RenewDelegationTokenResponse, [], (c, context, body) =>
+  decision(apis.RenewDelegationToken, [], (c, context, body) =>
     c.renewDelegationToken(context, body),
   ),
   changeRejection,
@@ -51,7 +41,7 @@ export const renewDelegationTokenApi = withRejection(
 
 /** 1 throttled after responding · 2 flexible. */
 export const expireDelegationTokenApi = withRejection(
-  decision(ExpireDelegationTokenRequest, ExpireDelegationTokenResponse, [], (c, context, body) =>
+  decision(apis.ExpireDelegationToken, [], (c, context, body) =>
     c.expireDelegationToken(context, body),
   ),
   changeRejection,

@@ -1,7 +1,7 @@
 import { configKey, ResourceType } from '@samsa/metadata'
 import type { TopicImage } from '@samsa/metadata'
 import type { Timer } from '@samsa/ports'
-import { errorByCode, ProduceRequest, ProduceResponse } from '@samsa/protocol'
+import { apis, errorByCode } from '@samsa/protocol'
 import type { DeadLetters } from '@samsa/share'
 import { exponentialDelayMs, invalidTopicName } from '@samsa/stdx'
 import { code } from '../../base/error-codes.ts'
@@ -13,7 +13,6 @@ import { parseBatches } from './read-batches.ts'
 import type { ShareDependencies } from './share-dependencies.ts'
 import type { ShareSettings } from './share-settings.ts'
 
-const PRODUCE = { request: ProduceRequest, response: ProduceResponse }
 const ENABLE = 'errors.deadletterqueue.group.enable'
 const TOPIC_CONFIGS = [
   { name: ENABLE, value: 'true' },
@@ -166,7 +165,7 @@ export class DeadLetterQueue {
     this.#count('TotalProduceRequestsPerSec', 1)
     this.#connections.send(
       address,
-      PRODUCE,
+      apis.Produce,
       { acks: -1, timeoutMs: TIMEOUT_MS, topicData },
       (response) => {
         const error = errorByCode(

@@ -1,5 +1,5 @@
 import type { TopicImage } from '@samsa/metadata'
-import { errorByCode, ListOffsetsRequest, ListOffsetsResponse } from '@samsa/protocol'
+import { apis, errorByCode } from '@samsa/protocol'
 import type { DroppedRecords } from '@samsa/protocol'
 import type { DynamicBrokerConfig } from '@samsa/config'
 import { code } from '../../base/error-codes.ts'
@@ -7,7 +7,6 @@ import type { MetadataView } from '../../base/metadata-view.ts'
 import type { HostedPartitions } from '../../replicas/partitions/hosted-partitions.ts'
 import type { ShareGroups } from './share-groups.ts'
 
-const LIST_OFFSETS = { request: ListOffsetsRequest, response: ListOffsetsResponse }
 const LATEST = -1
 
 interface ShareOffsetDependencies {
@@ -86,7 +85,7 @@ function findEndOffset(
     replicaId: -1,
     topics: [{ name, partitions: [{ partitionIndex, timestamp: LATEST }] }],
   }
-  dependencies.shares.offsetConnections.send(node, LIST_OFFSETS, request, (response) =>
+  dependencies.shares.offsetConnections.send(node, apis.ListOffsets, request, (response) =>
     done(response?.topics[0]?.partitions[0] ?? { errorCode: code.NETWORK_EXCEPTION }),
   )
 }

@@ -1,8 +1,5 @@
 import {
-  DeleteShareGroupStateRequest,
-  DeleteShareGroupStateResponse,
-  InitializeShareGroupStateRequest,
-  InitializeShareGroupStateResponse,
+  apis,
   ReadShareGroupStateRequest,
   ReadShareGroupStateSummaryRequest,
   WITH_DROPPED_RECORDS,
@@ -12,13 +9,10 @@ import type { StateOperation } from '@samsa/share'
 
 /** The APIs of share coordinators. They differ only in the fields of a partition. */
 export const stateApis = {
-  initialize: {
-    request: InitializeShareGroupStateRequest,
-    response: InitializeShareGroupStateResponse,
-  },
+  initialize: apis.InitializeShareGroupState,
   read: { request: ReadShareGroupStateRequest, response: WITH_DROPPED_RECORDS.readResponse },
   write: { request: WITH_DROPPED_RECORDS.writeRequest, response: WriteShareGroupStateResponse },
-  delete: { request: DeleteShareGroupStateRequest, response: DeleteShareGroupStateResponse },
+  delete: apis.DeleteShareGroupState,
   summarize: {
     request: ReadShareGroupStateSummaryRequest,
     response: WITH_DROPPED_RECORDS.summaryResponse,

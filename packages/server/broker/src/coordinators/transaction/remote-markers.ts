@@ -1,5 +1,5 @@
-import { WriteTxnMarkersRequest, WriteTxnMarkersResponse } from '@samsa/protocol'
-import type { Input } from '@samsa/protocol'
+import { apis } from '@samsa/protocol'
+import type { Input, WriteTxnMarkersRequest, WriteTxnMarkersResponse } from '@samsa/protocol'
 import { addressOn } from '../../base/metadata-view.ts'
 import { NodeConnections } from '../../network/node-connections.ts'
 import type { BetweenBrokers } from '../../network/node-connections.ts'
@@ -9,8 +9,6 @@ interface Waiting {
   readonly marker: EndMarkers
   readonly done: (results: readonly MarkerResult[]) => void
 }
-
-const api = { request: WriteTxnMarkersRequest, response: WriteTxnMarkersResponse }
 
 /**
  * Sends markers to the brokers that lead the partitions (Kafka's TransactionMarkerChannelManager):
@@ -61,7 +59,7 @@ export class RemoteMarkers {
     this.#busy.add(brokerId)
     this.#connections.send(
       address,
-      api,
+      apis.WriteTxnMarkers,
       { markers: sent.map(({ marker }) => buildMarkerBody(marker)) },
       (response) => {
         this.#busy.delete(brokerId)

@@ -1,4 +1,5 @@
-import { AddPartitionsToTxnRequest, AddPartitionsToTxnResponse } from '@samsa/protocol'
+import { apis } from '@samsa/protocol'
+import type { AddPartitionsToTxnResponse } from '@samsa/protocol'
 import type { ReplyTurn } from '@samsa/wire'
 import { code } from '../../base/error-codes.ts'
 import { NodeConnections } from '../../network/node-connections.ts'
@@ -23,7 +24,6 @@ interface Waiting {
   readonly done: (result: AddPartitionsResult) => void
 }
 
-const api = { request: AddPartitionsToTxnRequest, response: AddPartitionsToTxnResponse }
 const MAX_STRING_BYTES = 0x7fff
 
 /**
@@ -94,7 +94,7 @@ export class RemoteTransactions implements Transactions {
         partitions: [...partitions],
       })),
     }))
-    this.#connections.send(address, api, { transactions }, (response) =>
+    this.#connections.send(address, apis.AddPartitionsToTxn, { transactions }, (response) =>
       turn.run(() => {
         for (const { request, done } of sent.values()) done(toResult(request, response))
         this.#send(brokerId, later)

@@ -1,11 +1,6 @@
 import type { Logger, Timer, World } from '@samsa/ports'
-import {
-  errorByCode,
-  FetchRequest,
-  FetchResponse,
-  ListOffsetsRequest,
-  ListOffsetsResponse,
-} from '@samsa/protocol'
+import { apis, errorByCode } from '@samsa/protocol'
+import type { FetchResponse, ListOffsetsResponse } from '@samsa/protocol'
 import { ReplicaFetcher } from '@samsa/replication'
 import type {
   FetchResult,
@@ -37,8 +32,6 @@ export interface LeaderConnectionOptions {
   readonly witness: Pick<FailureWitness, 'heard' | 'lost'>
 }
 
-const fetch = { request: FetchRequest, response: FetchResponse }
-const listOffsets = { request: ListOffsetsRequest, response: ListOffsetsResponse }
 /** Fetch names its replica in `replicaState` from this version on. */
 const REPLICA_STATE_VERSION = 15
 /** How long a new partition waits for the response to a fetch that was sent without it. */
@@ -139,7 +132,7 @@ export class LeaderConnection {
     const { brokerId: replicaId, brokerEpoch, leaderId, witness } = this.#options
     if (api === 'ListOffsets') {
       const ask = { replicaId, isolationLevel: 0, ...body }
-      this.#connections.send(to, listOffsets, ask, (response) =>
+      this.#connections.send(to, apis.ListOffsets, ask, (response) =>
         response === undefined ? this.#failed() : this.#listed(response),
       )
       return
@@ -152,7 +145,7 @@ export class LeaderConnection {
       heldUntilMs: this.#options.turnContext.world.clock.monotonicMs() + (body.maxWaitMs ?? 0),
     }
     this.#sent = sent
-    this.#connections.send(to, fetch, ask, (response, error) => {
+    this.#connections.send(to, apis.Fetch, ask, (response, error) => {
       if (this.#sent !== sent) return
       this.#sent.abandon?.cancel()
       this.#sent = undefined

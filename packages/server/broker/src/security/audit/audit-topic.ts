@@ -1,6 +1,6 @@
 import type { BrokerConfig } from '@samsa/config'
 import type { MetadataImage } from '@samsa/metadata'
-import { buildBatch, errorByCode, ProduceRequest, ProduceResponse } from '@samsa/protocol'
+import { apis, buildBatch, errorByCode } from '@samsa/protocol'
 import type { CreateTopicsRequest, CreateTopicsResponse, Input } from '@samsa/protocol'
 import { addressOn } from '../../base/metadata-view.ts'
 import { NodeConnections } from '../../network/node-connections.ts'
@@ -19,7 +19,6 @@ export interface AuditTopicOptions {
   readonly image: () => MetadataImage
 }
 
-const PRODUCE = { request: ProduceRequest, response: ProduceResponse }
 const TIMEOUT_MS = 10_000
 
 /**
@@ -61,7 +60,7 @@ export class AuditTopic {
     const topicData = [{ name: topic.name, topicId: topic.id, partitionData: [{ index, records }] }]
     this.#connections.send(
       address,
-      PRODUCE,
+      apis.Produce,
       { acks: -1, timeoutMs: TIMEOUT_MS, topicData },
       (response, error) => {
         const errorCode = response?.responses[0]?.partitionResponses[0]?.errorCode ?? -1

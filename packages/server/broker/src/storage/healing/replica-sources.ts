@@ -1,5 +1,5 @@
 import type { Copy, PartitionLog } from '@samsa/log'
-import { errorByCode, FetchRequest, FetchResponse } from '@samsa/protocol'
+import { apis, errorByCode } from '@samsa/protocol'
 import { code } from '../../base/error-codes.ts'
 import { DEBUGGING_REPLICA } from '../../replicas/fetch/partition-read.ts'
 import { NodeConnections } from '../../network/node-connections.ts'
@@ -7,7 +7,6 @@ import type { BetweenBrokers } from '../../network/node-connections.ts'
 import { NO_COPY } from './repair-source.ts'
 import type { RepairSources } from './repair-source.ts'
 
-const FETCH = { request: FetchRequest, response: FetchResponse }
 /** The copy is checked and written on the event loop. */
 const FETCH_BYTES = 256 * 1024
 /** Repairs run one after another, so a silent broker must not hold them up for long. */
@@ -73,7 +72,7 @@ export class ReplicaSources {
       ],
     })
     return new Promise((resolve, reject) => {
-      this.#connections.send(address, FETCH, body, (response, error) => {
+      this.#connections.send(address, apis.Fetch, body, (response, error) => {
         const result = response?.responses[0]?.partitions[0]
         if (result === undefined)
           return reject(

@@ -1,5 +1,5 @@
-import { errorByCode, ListOffsetsRequest, ListOffsetsResponse } from '@samsa/protocol'
-import type { Input, Message, MessageSchema } from '@samsa/protocol'
+import { apis, errorByCode } from '@samsa/protocol'
+import type { Input, ListOffsetsResponse, Message, MessageSchema } from '@samsa/protocol'
 import type { RpcApi } from '@samsa/wire'
 import { addressOn } from '../../base/metadata-view.ts'
 import { NodeConnections } from '../../network/node-connections.ts'
@@ -67,11 +67,7 @@ export class BrokerCalls {
     const topics = [
       { name, partitions: partitions.map((partition) => ({ ...partition, timestamp })) },
     ]
-    const response = await this.send(
-      brokerId,
-      { request: ListOffsetsRequest, response: ListOffsetsResponse },
-      { replicaId, topics },
-    )
+    const response = await this.send(brokerId, apis.ListOffsets, { replicaId, topics })
     return response.topics[0]?.partitions ?? []
   }
 

@@ -1,6 +1,6 @@
 import { decodeEpochs } from '@samsa/log'
 import type { PartitionLog } from '@samsa/log'
-import { OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse } from '@samsa/protocol'
+import { apis } from '@samsa/protocol'
 import { lastEpochOf } from '@samsa/log/tier'
 import type { RemoteSegment } from '@samsa/log/tier'
 import type { Partition } from '../../replicas/partitions/partition.ts'
@@ -83,7 +83,7 @@ async function segmentBefore(
           partitions: [{ partition: partition.index, currentLeaderEpoch, leaderEpoch }],
         },
       ]
-      const api = { request: OffsetForLeaderEpochRequest, response: OffsetForLeaderEpochResponse }
+      const api = apis.OffsetForLeaderEpoch
       const response = await leaders.send(leader, api, { replicaId: config.static.nodeId, topics })
       const end = accepted(
         response.topics[0]?.partitions[0],

@@ -1,6 +1,7 @@
 import type { TopicImage } from '@samsa/metadata'
 import type { Logger } from '@samsa/ports'
-import { BatchReader, errorByCode, FetchRequest, FetchResponse, RecordBatch } from '@samsa/protocol'
+import { apis, BatchReader, errorByCode, RecordBatch } from '@samsa/protocol'
+import type { FetchResponse } from '@samsa/protocol'
 import { exponentialDelayMs } from '@samsa/stdx'
 import { decodeEvent, METADATA_TOPIC } from '@samsa/log/tier'
 import type { SegmentEvent } from '@samsa/log/tier'
@@ -137,7 +138,7 @@ export class MetadataReader {
     })
     const maxWaitMs = loadedBefore === cursors.length ? MAX_WAIT_MS : 0
     const topics = [{ topic: METADATA_TOPIC, topicId: this.topicId, partitions }]
-    const api = { request: FetchRequest, response: FetchResponse }
+    const api = apis.Fetch
     const response = await leader.calls.send(leader.leaderId, api, {
       maxWaitMs,
       minBytes: 1,

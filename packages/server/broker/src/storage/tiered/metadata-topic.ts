@@ -1,12 +1,11 @@
 import type { TopicImage } from '@samsa/metadata'
-import { buildBatch, ProduceRequest, ProduceResponse } from '@samsa/protocol'
+import { apis, buildBatch } from '@samsa/protocol'
 import { encodeEvent, METADATA_TOPIC, metadataPartitionOf, RemoteSegments } from '@samsa/log/tier'
 import type { PartitionId, SegmentEvent } from '@samsa/log/tier'
 import { accepted, BrokerCalls } from './broker-calls.ts'
 import { MetadataReader } from './metadata-reader.ts'
 import type { ReaderDependencies } from './metadata-reader.ts'
 
-const PRODUCE = { request: ProduceRequest, response: ProduceResponse }
 const PRODUCE_TIMEOUT_MS = 10_000
 const CREATION_CHECK_MS = 1000
 const CHECKS_PER_WARNING = 30
@@ -139,7 +138,7 @@ export class MetadataTopic {
         },
       ]
       try {
-        const response = await this.#calls.send(this.leaderFor(partition), PRODUCE, {
+        const response = await this.#calls.send(this.leaderFor(partition), apis.Produce, {
           acks: -1,
           timeoutMs: PRODUCE_TIMEOUT_MS,
           topicData,

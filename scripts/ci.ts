@@ -7,6 +7,7 @@ import { runSteps } from './steps.ts'
 const REAL_SERVERS = [
   'cdc-postgresql-short',
   'jdbc-postgresql',
+  'values',
   'copy-random-postgresql',
   'copy-random-mysql',
   'console-ldap',

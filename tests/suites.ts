@@ -51,6 +51,7 @@ import { consumerGroupFrames } from './conformance/groups/consumer-group-frames.
 import { coordinatorFrames } from './conformance/transactions/coordinator-frames.ts'
 import { coordinatorHandover } from './conformance/transactions/coordinator-handover.ts'
 import { gatewaySuites } from './e2e/gateway/index.ts'
+import { values } from './e2e/values/suite.ts'
 import { groupFrames } from './conformance/groups/group-frames.ts'
 import { javaAdmin } from './conformance/java-tools/java-admin.ts'
 import { javaConfigs } from './conformance/java-tools/java-configs.ts'
@@ -260,6 +261,7 @@ export const suites: readonly Suite[] = [
   arm64,
   ...exampleSuites,
   ...gatewaySuites,
+  values,
   apacheTests,
   ...cdcSuites,
   ...clusterGuideSuites,

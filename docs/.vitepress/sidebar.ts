@@ -133,6 +133,7 @@ const reference = [
     'sql-expressions',
     'sql-functions',
     'sql-formats',
+    'values',
     'kafka-differences',
     'regular-expressions',
   ]),

@@ -31,6 +31,7 @@ import type { IcebergConfig } from './settings.ts'
 const CELL_BYTES = 48
 const DAY_MICROS = 86_400_000_000n
 const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i
+const WAY_OUT = ': change the column, or convert the field with the transform Cast'
 const TIME_WAY_OUT =
   '. Iceberg has microseconds and no infinity: use the transform Cast and a column of its type'
 
@@ -98,7 +99,7 @@ export class RowMaker {
       if (cell === null && field.required)
         throw new DataError(`The column ${path} is required, and the record has no value for it`)
       if (cell !== undefined) return cell
-      const wayOut = schema !== null && timeTypeOf(schema) !== undefined ? TIME_WAY_OUT : ''
+      const wayOut = schema !== null && timeTypeOf(schema) !== undefined ? TIME_WAY_OUT : WAY_OUT
       throw new DataError(
         `The value of ${path} (${schema?.name ?? typeOf(value) ?? 'a date or decimal'}) does not fit the column's type ${typeName}${wayOut}`,
       )

@@ -106,8 +106,10 @@ function isNull({ format, origin }: Topic, value: unknown): boolean {
   )
 }
 
-function storedForms(topic: Topic, { field, text, writer }: Row): string[] {
-  const isInMs = field.kind === 'micros' && writer === 'sql' && topic.name !== 'avro_table'
+function storedForms(topic: Topic, { field, text }: Row): string[] {
+  // The timestamps of SQL and of Connect have milliseconds.
+  const isInMs =
+    field.kind === 'micros' && (topic.origin === 'sql' || topic.name === 'protobuf_table')
   const unit: Field = isInMs ? { ...field, kind: 'millis' } : field
   return [asStored(unit, text), googleType(field, text)].map(textOf)
 }

@@ -110,6 +110,7 @@ export function canonical({ kind }: Field, value: unknown): string {
   switch (kind) {
     case 'float':
       return String(Number(Math.fround(Number(text)).toPrecision(8)))
+    case 'int':
     case 'double':
       return /^(-?\d|NaN|-?Inf)/.test(text) ? String(Number(text)) : text
     case 'decimal':
@@ -148,8 +149,8 @@ export function textOf(value: unknown): string {
   if (value instanceof Uint8Array) return Buffer.from(value).toString('base64')
   if (value instanceof Map) return textOf(Object.fromEntries(value))
   if (Array.isArray(value)) return `[${value.map(textOf).join()}]`
-  const { toString = Object.prototype.toString } = Object(value)
-  if (!value || toString !== Object.prototype.toString) return String(value)
+  const isLiteral = typeof value === 'object' && (value?.constructor ?? Object) === Object
+  if (!value || !isLiteral) return String(value)
   return JSON.stringify(
     Object.fromEntries(
       Object.entries(value)

@@ -37,8 +37,9 @@ export const insert: Writer = {
   name: 'sql',
   // Its JSON has no schema beside the payload, and times as counts where others have ISO 8601.
   writes: ({ origin, hasRegistry }) => origin === 'sql' || (hasRegistry && origin !== 'capture'),
-  // A TIMESTAMP has milliseconds, and JSON Schema's number is a DOUBLE.
-  takes: ({ field, text }, { name }) => {
+  // A TIMESTAMP has milliseconds. JSON Schema's number is a DOUBLE, and what has no type a STRING.
+  takes: ({ field, text }, { name, validator }) => {
+    if (field.kind === 'map') return validator === undefined
     if (field.kind === 'micros')
       return !/\.\d{4}/.test(text) || /^(avro_table|jsonschema_(?!sql))/.test(name)
     return (

@@ -102,7 +102,7 @@ export class Topic {
   }
 
   /** The schema with the table's types, in a format of the registry. */
-  schema(part: Part): SchemaDefinition<unknown> {
+  schema(part: Part): SchemaDefinition {
     const fields = this.fields(part)
     if (this.format === 'avro') {
       const optional = fields.map((field) => ({

@@ -55,7 +55,7 @@ export function valueMapper(
 
 type ConvertMember = (value: unknown, digits: string | undefined, name: string) => unknown
 
-/** Copies an array or object with converted members. An InvalidValueError gets the member's path. */
+/** Copies an array or object with converted members. An InvalidValueError gets their path. */
 export function mapMembers(
   holder: unknown[] | Record<string, unknown>,
   convert: ConvertMember,

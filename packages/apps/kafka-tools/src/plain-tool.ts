@@ -2,7 +2,7 @@ import { ToolExit } from '@samsa/terminal'
 import type { JavaError } from './java/java-error.ts'
 import { stackTrace, TERSE } from './java/java-error.ts'
 import { asJavaError } from './cluster/kafka-error.ts'
-import { withAccess } from './cluster/access.ts'
+import { usualAccess, withAccess } from './cluster/access.ts'
 import type { Access } from './cluster/cluster-access.ts'
 import { logLine } from './java/log-line.ts'
 import type { JoptOptions } from './options/jopt.ts'
@@ -40,25 +40,18 @@ export function loggedTool(
 ): Tool {
   return plainTool(async (io, args) => {
     const options = checked(io, args)
-    await withAccess(
-      { servers: options.text('bootstrap-server'), commandConfig: options.value('command-config') },
-      async (access) => {
-        try {
-          await work(io, access, options)
-        } catch (error) {
-          if (
-            error instanceof ToolExit ||
-            error instanceof TypeError ||
-            error instanceof RangeError
-          )
-            throw error
-          const failure = asJavaError(error)
-          io.out(`Error while executing ${command} command : ${failure.message}\n`)
-          logLine(io, 'ERROR', logger, stackTrace(failure))
-          throw new ToolExit(1)
-        }
-      },
-    )
+    await withAccess(usualAccess(options), async (access) => {
+      try {
+        await work(io, access, options)
+      } catch (error) {
+        if (error instanceof ToolExit || error instanceof TypeError || error instanceof RangeError)
+          throw error
+        const failure = asJavaError(error)
+        io.out(`Error while executing ${command} command : ${failure.message}\n`)
+        logLine(io, 'ERROR', logger, stackTrace(failure))
+        throw new ToolExit(1)
+      }
+    })
   })
 }
 

@@ -6,13 +6,11 @@ export const apiVersionsOptions: readonly JoptSpec[] = [
   {
     names: ['command-config'],
     description: 'A property file containing configs to be passed to Admin Client.',
-    argument: 'required',
     placeholder: 'command config property file',
   },
   {
     names: ['bootstrap-server'],
     description: 'REQUIRED: The server to connect to.',
-    argument: 'required',
     placeholder: 'server(s) to use for bootstrapping',
   },
 ]

@@ -6,24 +6,20 @@ const connection: ParserSpec['arguments'] = [
   helpArgument,
   {
     flags: ['--bootstrap-server', '-b'],
-    dest: 'bootstrap_server',
     help: 'A list of host/port pairs to use for establishing the connection to the Kafka cluster.',
     group: 0,
   },
   {
     flags: ['--bootstrap-controller', '-C'],
-    dest: 'bootstrap_controller',
     help: 'A list of host/port pairs to use for establishing the connection to the KRaft controllers.',
     group: 0,
   },
   {
     flags: ['--config'],
-    dest: 'config',
     help: '(DEPRECATED) A property file containing configurations for the Admin client. This option will be removed in a future version. Use --command-config instead.',
   },
   {
     flags: ['--command-config', '-c'],
-    dest: 'command_config',
     help: 'Config properties file for the Admin client.',
   },
 ]
@@ -34,24 +30,20 @@ export const clusterToolParser: ParserSpec = {
   defaultHelp: true,
   arguments: [helpArgument],
   commands: {
-    dest: 'command',
     parsers: [
       {
-        prog: 'kafka-cluster',
         command: 'cluster-id',
         help: 'Get information about the ID of a cluster.',
         arguments: [...connection],
         groups: [{ mutex: true, required: true }],
       },
       {
-        prog: 'kafka-cluster',
         command: 'unregister',
         help: 'Unregister a broker.',
         arguments: [
           ...connection,
           {
             flags: ['--id', '-i'],
-            dest: 'id',
             help: 'The ID of the broker to unregister.',
             required: true,
             type: 'Integer',
@@ -60,14 +52,12 @@ export const clusterToolParser: ParserSpec = {
         groups: [{ mutex: true, required: true }],
       },
       {
-        prog: 'kafka-cluster',
         command: 'unregister-controller',
         help: 'Unregister a controller.',
         arguments: [
           ...connection,
           {
             flags: ['--id', '-i'],
-            dest: 'id',
             help: 'The ID of the controller to unregister.',
             required: true,
             type: 'Integer',
@@ -76,23 +66,19 @@ export const clusterToolParser: ParserSpec = {
         groups: [{ mutex: true, required: true }],
       },
       {
-        prog: 'kafka-cluster',
         command: 'list-endpoints',
         help: 'List endpoints',
         arguments: [
           ...connection,
           {
             flags: ['--include-fenced-brokers'],
-            dest: 'include_fenced_brokers',
             help: 'Whether to include fenced brokers when listing broker endpoints',
             action: 'storeTrue',
-            defaultText: 'false',
           },
         ],
         groups: [{ mutex: true, required: true }],
       },
       {
-        prog: 'kafka-cluster',
         command: 'api-versions',
         help: 'Get information about the api versions of the brokers or controllers.',
         arguments: [...connection],

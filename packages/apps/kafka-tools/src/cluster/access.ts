@@ -1,3 +1,4 @@
+import type { JoptOptions } from '../options/jopt.ts'
 import type { Access } from './cluster-access.ts'
 
 export interface AccessOptions {
@@ -9,6 +10,14 @@ export interface AccessOptions {
   readonly commandConfig?: string | undefined
   /** Properties that the file can override. */
   readonly properties?: ReadonlyMap<string, string>
+}
+
+/** For the tools that have `--bootstrap-server` and `--command-config`. */
+export function usualAccess(options: JoptOptions): AccessOptions {
+  return {
+    servers: options.text('bootstrap-server'),
+    commandConfig: options.value('command-config'),
+  }
 }
 
 /**

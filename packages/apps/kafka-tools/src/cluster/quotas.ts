@@ -58,3 +58,10 @@ function entityHash(entity: ReadonlyMap<string, string | null>): number {
     sum = (sum + (javaHashCode(key) ^ (value === null ? 0 : javaHashCode(value)))) | 0
   return (31 + sum) | 0
 }
+
+/** By the value of `--entity-type`. */
+export const QUOTA_TYPES: Readonly<Record<string, QuotaEntityType>> = {
+  users: 'user',
+  clients: 'client-id',
+  ips: 'ip',
+}

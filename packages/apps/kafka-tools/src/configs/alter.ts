@@ -1,17 +1,12 @@
 import { ownValue } from '@samsa/stdx'
-import type {
-  AlterConfigOp,
-  ConfigResourceType,
-  QuotaEntityType,
-  ScramMechanism,
-} from '@samsa/client'
+import type { AlterConfigOp, ConfigResourceType, ScramMechanism } from '@samsa/client'
 import { illegalArgument } from '../java/java-error.ts'
 import { javaSplit } from '../java/split.ts'
 import type { JoptOptions } from '../options/jopt.ts'
 import type { Access } from '../cluster/cluster-access.ts'
 import { alterConfigs, describeConfigs } from '../cluster/configs.ts'
 import { awaited, javaFuture, kafkaError, KafkaError } from '../cluster/kafka-error.ts'
-import { alterQuotas, describeQuotas } from '../cluster/quotas.ts'
+import { alterQuotas, describeQuotas, QUOTA_TYPES } from '../cluster/quotas.ts'
 import { readPropertyFile } from '../text/property-file.ts'
 import type { ToolIo } from '../tool-io.ts'
 import { isInt } from './checks.ts'
@@ -24,11 +19,6 @@ const USER_QUOTAS = [
   'controller_mutation_rate',
 ]
 const IP_QUOTAS = ['connection_creation_rate']
-const QUOTA_TYPES: Readonly<Record<string, QuotaEntityType>> = {
-  users: 'user',
-  clients: 'client-id',
-  ips: 'ip',
-}
 const DEFAULT_SCRAM_ITERATIONS = 4096
 const RESOURCES: Readonly<Record<string, ConfigResourceType>> = {
   topics: 'TOPIC',

@@ -12,28 +12,24 @@ export const clientMetricsOptions: readonly JoptSpec[] = [
   {
     names: ['name'],
     description: 'Name of client metrics configuration resource.',
-    argument: 'required',
     placeholder: 'name',
   },
   { names: ['generate-name'], description: 'Generate a UUID to use as the name.' },
   {
     names: ['interval'],
     description: 'The metrics push interval in milliseconds.\nLeave empty to reset the interval.',
-    argument: 'required',
     placeholder: 'push interval',
   },
   {
     names: ['match'],
     description:
       "Matching selector 'k1=v1,k2=v2'. The following is a list of valid selector names: \n\tclient_id\n\tclient_instance_id\n\tclient_software_name\n\tclient_software_version\n\tclient_source_address\n\tclient_source_port",
-    argument: 'required',
     placeholder: 'k1=v1,k2=v2',
     separator: ',',
   },
   {
     names: ['metrics'],
     description: "Telemetry metric name prefixes 'm1,m2'.",
-    argument: 'required',
     placeholder: 'm1,m2',
     separator: ',',
   },

@@ -1,5 +1,5 @@
 import { compareText, invalidTopicName, javaHashCode, ownValue } from '@samsa/stdx'
-import type { ConfigResourceType, ConfigSource, QuotaEntityType } from '@samsa/client'
+import type { ConfigResourceType, ConfigSource } from '@samsa/client'
 import { javaDouble } from '@samsa/values/decimal'
 import { hashOrder } from '../java/hash-order.ts'
 import { illegalArgument } from '../java/java-error.ts'
@@ -14,7 +14,7 @@ import {
   kafkaError,
   KafkaError,
 } from '../cluster/kafka-error.ts'
-import { describeQuotas } from '../cluster/quotas.ts'
+import { describeQuotas, QUOTA_TYPES } from '../cluster/quotas.ts'
 import { listTopics, liveBrokers } from '../cluster/topics.ts'
 import type { ToolIo } from '../tool-io.ts'
 import { isInt } from './checks.ts'
@@ -35,11 +35,6 @@ const KINDS: Readonly<Record<string, Kind>> = {
   'broker-loggers': { resource: 'BROKER_LOGGER', source: () => undefined },
   'client-metrics': { resource: 'CLIENT_METRICS', source: () => 'DYNAMIC_CLIENT_METRICS_CONFIG' },
   groups: { resource: 'GROUP', source: () => 'DYNAMIC_GROUP_CONFIG' },
-}
-const QUOTA_TYPES: Readonly<Record<string, QuotaEntityType>> = {
-  users: 'user',
-  clients: 'client-id',
-  ips: 'ip',
 }
 const QUOTA_NAMES = [
   ['user', 'user-principal'],

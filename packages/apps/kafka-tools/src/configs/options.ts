@@ -7,14 +7,12 @@ export const configOptions: readonly JoptSpec[] = [
   {
     names: ['bootstrap-controller'],
     description: 'The Kafka controllers to connect to.',
-    argument: 'required',
     placeholder: 'controller to connect to',
   },
   {
     names: ['command-config'],
     description:
       'Property file containing configs to be passed to Admin Client. This is used only with --bootstrap-server option for describing and altering broker configs.',
-    argument: 'required',
     placeholder: 'command config property file',
   },
   { names: ['alter'], description: 'Alter the configuration for the entity.' },

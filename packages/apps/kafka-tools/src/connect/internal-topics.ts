@@ -13,7 +13,6 @@ type Worker = ReadonlyMap<string, string>
 const NAME = 'connect-internal-topics'
 const workerConfig: ArgumentSpec = {
   flags: ['--worker-config'],
-  dest: 'worker_config',
   help: 'Path to a Connect worker configuration file. This file must define the internal topic names and connection information for the Kafka cluster.',
 }
 const parser: ParserSpec = {
@@ -25,7 +24,7 @@ const parser: ParserSpec = {
     title: 'subcommands',
     description:
       'Create internal topics required for Kafka Connect operation using the provided worker configuration.',
-    parsers: [{ prog: NAME, command: 'create', arguments: [helpArgument, workerConfig] }],
+    parsers: [{ command: 'create', arguments: [helpArgument, workerConfig] }],
   },
 }
 

@@ -21,26 +21,22 @@ const places: readonly ArgumentSpec[] = [
   helpArgument,
   {
     flags: ['--plugin-location'],
-    dest: 'plugin_location',
     action: 'append',
     help: 'A package or a file with plugins',
   },
   {
     flags: ['--plugin-path'],
-    dest: 'plugin_path',
     action: 'append',
     help: 'Folders with such locations, separated by commas',
   },
   {
     flags: ['--worker-config'],
-    dest: 'worker_config',
     action: 'append',
     help: 'A file with the plugin.path of a worker',
   },
 ]
 const withoutEffect = ['--dry-run', '--keep-not-found'].map((flag): ArgumentSpec => ({
   flags: [flag],
-  dest: flag,
   action: 'storeTrue',
   help: 'No effect',
 }))
@@ -50,9 +46,8 @@ const parser: ParserSpec = {
   arguments: [helpArgument],
   commands: {
     parsers: [
-      { prog: NAME, command: 'list', help: 'Load the plugins and list them', arguments: places },
+      { command: 'list', help: 'Load the plugins and list them', arguments: places },
       {
-        prog: NAME,
         command: 'sync-manifests',
         help: 'Changes nothing: the exports of a package are its manifest',
         arguments: [...places, ...withoutEffect],

@@ -1,8 +1,8 @@
 import type { Consumer, ConsumerRecord, OperationOptions } from '@samsa/client'
 import { ToolExit } from '@samsa/terminal'
-import { asJavaError, kafkaError } from '../cluster/kafka-error.ts'
+import { kafkaError } from '../cluster/kafka-error.ts'
 import { openConsumer } from '../cluster/clients.ts'
-import { logLine } from '../java/log-line.ts'
+import { logError } from '../java/log-line.ts'
 import { JavaError, stackTrace } from '../java/java-error.ts'
 import { topicPattern } from '../topics/topic-filter.ts'
 import type { Tool, ToolIo } from '../tool-io.ts'
@@ -43,12 +43,7 @@ export const consoleConsumer: Tool = async (io, args) => {
     }
     return 0
   } catch (error) {
-    logLine(
-      io,
-      'ERROR',
-      LOGGER,
-      `Unknown error when running consumer:  ${stackTrace(asJavaError(error))}`,
-    )
+    logError(io, LOGGER, 'Unknown error when running consumer', error)
     return 1
   }
 }
@@ -91,12 +86,7 @@ function print(io: ToolIo, record: ConsumerRecord, setup: ConsumerSetup): void {
     if (text !== undefined) io.out(text)
   } catch (error) {
     if (!setup.options.has('skip-message-on-error')) throw error
-    logLine(
-      io,
-      'ERROR',
-      LOGGER,
-      `Error processing message, skipping this message:  ${stackTrace(asJavaError(error))}`,
-    )
+    logError(io, LOGGER, 'Error processing message, skipping this message', error)
   }
 }
 
@@ -121,13 +111,7 @@ export async function nextRecords<Item>(
     }
   } catch (error) {
     if (io.interrupted.aborted) return undefined
-    const failure = asJavaError(error)
-    logLine(
-      io,
-      'ERROR',
-      logger,
-      `Error processing message, terminating consumer process:  ${stackTrace(failure)}`,
-    )
+    logError(io, logger, 'Error processing message, terminating consumer process', error)
   }
   return undefined
 }

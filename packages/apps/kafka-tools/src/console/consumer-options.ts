@@ -6,20 +6,17 @@ export const consoleConsumerOptions: readonly JoptSpec[] = [
   {
     names: ['topic'],
     description: 'The topic to consume from.',
-    argument: 'required',
     placeholder: 'topic',
   },
   {
     names: ['include'],
     description: 'Regular expression specifying list of topics to include for consumption.',
-    argument: 'required',
     placeholder: 'Java regex (String)',
   },
   {
     names: ['partition'],
     description:
       "The partition to consume from. Consumption starts from the end of the partition unless '--offset' is specified.",
-    argument: 'required',
     type: 'Integer',
     placeholder: 'partition',
   },
@@ -27,7 +24,6 @@ export const consoleConsumerOptions: readonly JoptSpec[] = [
     names: ['offset'],
     description:
       "The offset to consume from (a non-negative number), or 'earliest' which means from beginning, or 'latest' which means from end",
-    argument: 'required',
     placeholder: 'consume offset',
     defaults: ['latest'],
   },
@@ -35,33 +31,28 @@ export const consoleConsumerOptions: readonly JoptSpec[] = [
     names: ['consumer-property'],
     description:
       '(DEPRECATED) Consumer config properties in the form key=value. This option will be removed in a future version. Use --command-property instead.',
-    argument: 'required',
     placeholder: 'consumer_prop',
   },
   {
     names: ['command-property'],
     description: 'Consumer config properties in the form key=value.',
-    argument: 'required',
     placeholder: 'consumer_prop',
   },
   {
     names: ['consumer.config'],
     description:
       '(DEPRECATED) Consumer config properties file. Note that [command-property] takes precedence over this config. This option will be removed in a future version. Use --command-config instead.',
-    argument: 'required',
     placeholder: 'config file',
   },
   {
     names: ['command-config'],
     description:
       'Consumer config properties file. Note that [command-property] takes precedence over this config.',
-    argument: 'required',
     placeholder: 'config file',
   },
   {
     names: ['formatter'],
     description: 'The name of a class to use for formatting kafka messages for display.',
-    argument: 'required',
     placeholder: 'class',
     defaults: ['org.apache.kafka.tools.consumer.DefaultMessageFormatter'],
   },
@@ -69,21 +60,18 @@ export const consoleConsumerOptions: readonly JoptSpec[] = [
     names: ['property'],
     description:
       "(DEPRECATED) The properties to initialize the message formatter. Default properties include: \n print.timestamp=true|false\n print.key=true|false\n print.offset=true|false\n print.epoch=true|false\n print.partition=true|false\n print.headers=true|false\n print.value=true|false\n key.separator=<key.separator>\n line.separator=<line.separator>\n headers.separator=<headers.separator>\n null.literal=<null.literal>\n key.deserializer=<key.deserializer>\n value.deserializer=<value.deserializer>\n header.deserializer=<header.deserializer>\n\nUsers can also pass in customized properties for their formatter; more specifically, users can pass in properties keyed with 'key.deserializer.', 'value.deserializer.' and 'headers.deserializer.' prefixes to configure their deserializers. \nThis option will be removed in a future version. Use --formatter-property instead.",
-    argument: 'required',
     placeholder: 'prop',
   },
   {
     names: ['formatter-property'],
     description:
       "The properties to initialize the message formatter. Default properties include: \n print.timestamp=true|false\n print.key=true|false\n print.offset=true|false\n print.epoch=true|false\n print.partition=true|false\n print.headers=true|false\n print.value=true|false\n key.separator=<key.separator>\n line.separator=<line.separator>\n headers.separator=<headers.separator>\n null.literal=<null.literal>\n key.deserializer=<key.deserializer>\n value.deserializer=<value.deserializer>\n header.deserializer=<header.deserializer>\n\nUsers can also pass in customized properties for their formatter; more specifically, users can pass in properties keyed with 'key.deserializer.', 'value.deserializer.' and 'headers.deserializer.' prefixes to configure their deserializers.",
-    argument: 'required',
     placeholder: 'prop',
   },
   {
     names: ['formatter-config'],
     description:
       'Config properties file to initialize the message formatter. Note that [formatter-property] takes precedence over this config.',
-    argument: 'required',
     placeholder: 'config file',
   },
   {
@@ -95,7 +83,6 @@ export const consoleConsumerOptions: readonly JoptSpec[] = [
     names: ['max-messages'],
     description:
       'The maximum number of messages to consume before exiting. If not set, consumption is continual.',
-    argument: 'required',
     type: 'Integer',
     placeholder: 'num_messages',
   },
@@ -103,7 +90,6 @@ export const consoleConsumerOptions: readonly JoptSpec[] = [
     names: ['timeout-ms'],
     description:
       'If specified, exit if no message is available for consumption for the specified interval.',
-    argument: 'required',
     type: 'Long',
     placeholder: 'timeout_ms',
   },
@@ -115,13 +101,11 @@ export const consoleConsumerOptions: readonly JoptSpec[] = [
   {
     names: ['key-deserializer'],
     description: 'The name of the class to use for deserializing keys.',
-    argument: 'required',
     placeholder: 'deserializer for keys',
   },
   {
     names: ['value-deserializer'],
     description: 'The name of the class to use for deserializing values.',
-    argument: 'required',
     placeholder: 'deserializer for values',
   },
   {
@@ -139,7 +123,6 @@ export const consoleConsumerOptions: readonly JoptSpec[] = [
   {
     names: ['group'],
     description: 'The consumer group id of the consumer.',
-    argument: 'required',
     placeholder: 'consumer group id',
   },
 ]

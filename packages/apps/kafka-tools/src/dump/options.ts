@@ -20,13 +20,11 @@ export const dumpLogOptions: readonly JoptSpec[] = [
   {
     names: ['files'],
     description: 'REQUIRED: The comma separated list of data and index log files to be dumped.',
-    argument: 'required',
     placeholder: 'file1, file2, ...',
   },
   {
     names: ['max-message-size'],
     description: 'Size of largest message.',
-    argument: 'required',
     type: 'Integer',
     placeholder: 'size',
     defaults: ['5242880'],
@@ -35,7 +33,6 @@ export const dumpLogOptions: readonly JoptSpec[] = [
     names: ['max-bytes'],
     description:
       'Limit the amount of total batches read in bytes avoiding reading the whole .log file(s).',
-    argument: 'required',
     type: 'Integer',
     placeholder: 'size',
     defaults: ['2147483647'],

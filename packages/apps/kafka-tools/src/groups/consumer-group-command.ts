@@ -1,6 +1,3 @@
-import { ToolExit } from '@samsa/terminal'
-import { withAccess } from '../cluster/access.ts'
-import { JavaError, stackTrace } from '../java/java-error.ts'
 import { JoptChecks, parseJopt } from '../options/jopt.ts'
 import type { JoptOptions } from '../options/jopt.ts'
 import type { Tool, ToolIo } from '../tool-io.ts'
@@ -11,13 +8,12 @@ import {
   checkDeleteOffsets,
   checkDescribe,
   checkResetMode,
-  isUsageError,
   needsOneOf,
   onlyAction,
 } from './group-checks.ts'
 import { listConsumerGroups } from './listing.ts'
-import { printError } from './group-tool.ts'
-import { resetOffsets } from './reset.ts'
+import { printFailure, runVerb } from './group-tool.ts'
+import { resetOffsets, SCENARIOS } from './reset.ts'
 
 const ACTIONS = [
   'list',
@@ -50,23 +46,9 @@ export const consumerGroupCommand: Tool = async (io, args) => {
     return 0
   }
   try {
-    await withAccess(
-      { servers: options.text('bootstrap-server'), commandConfig: options.value('command-config') },
-      async (access) => {
-        await verbs[action]({
-          io,
-          admin: access.admin,
-          options,
-          checks,
-          timeoutMs: options.int('timeout') ?? 30_000,
-        })
-      },
-    )
+    await runVerb(checks, verbs[action])
   } catch (error) {
-    if (error instanceof ToolExit || !(error instanceof JavaError)) throw error
-    if (isUsageError(error)) checks.usage(error.message)
-    printError(io, `Executing consumer group command failed due to ${error.message}`)
-    io.err(stackTrace(error))
+    printFailure(checks, 'consumer', error)
   }
   return 0
 }
@@ -80,16 +62,6 @@ async function validateRegex(io: ToolIo, regex: string): Promise<void> {
 }
 
 const SCOPES = ['group', 'all-groups']
-const SCENARIOS = [
-  'to-offset',
-  'shift-by',
-  'to-datetime',
-  'by-duration',
-  'to-earliest',
-  'to-latest',
-  'to-current',
-  'from-file',
-]
 
 function check(io: ToolIo, options: JoptOptions, checks: JoptChecks): void {
   checks.helpOrVersion(

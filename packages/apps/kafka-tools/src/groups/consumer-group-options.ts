@@ -3,7 +3,7 @@ import {
   groupTimeout,
   helpAndVersion,
   requiredServer,
-  resetScenarios,
+  allResetOptions,
 } from '../options/usual-options.ts'
 
 export const consumerGroupOptions: readonly JoptSpec[] = [
@@ -14,14 +14,12 @@ export const consumerGroupOptions: readonly JoptSpec[] = [
   {
     names: ['group'],
     description: 'The consumer group id.',
-    argument: 'required',
     placeholder: 'group id',
   },
   {
     names: ['topic'],
     description:
       'The topic whose offset information should be deleted or reset. In `reset-offsets` case, partitions can be specified using this format: `topic:0,1,2`, where 0,1,2 are the partitions to be included. Reset-offsets also supports multiple topics.',
-    argument: 'required',
     placeholder: 'topic',
   },
   { names: ['all-topics'], description: 'Apply to all topics.' },
@@ -43,7 +41,6 @@ export const consumerGroupOptions: readonly JoptSpec[] = [
   {
     names: ['command-config'],
     description: 'Property file containing configs to be passed to Admin Client and Consumer.',
-    argument: 'required',
     placeholder: 'command config property file',
   },
   {
@@ -61,16 +58,7 @@ export const consumerGroupOptions: readonly JoptSpec[] = [
     description:
       'Output offset reset information without executing the operation. Supported operation: reset-offsets.',
   },
-  {
-    names: ['execute'],
-    description: 'Execute the offset reset operation. Supported operation: reset-offsets.',
-  },
-  {
-    names: ['export'],
-    description:
-      'Generate offset reset information in CSV format for export to a file. Supported operation: reset-offsets.',
-  },
-  ...resetScenarios,
+  ...allResetOptions,
   {
     names: ['members'],
     availableIf: ['describe'],
@@ -106,7 +94,6 @@ export const consumerGroupOptions: readonly JoptSpec[] = [
   {
     names: ['validate-regex'],
     description: 'Validate the syntax of the regular expression according to the RE2 format.',
-    argument: 'required',
     placeholder: 'regex',
   },
 ]

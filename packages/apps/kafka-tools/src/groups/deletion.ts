@@ -1,20 +1,17 @@
 import type { Outcomes, TopicPartition } from '@samsa/client'
 import { javaHashCode, partitionKey, partitionName } from '@samsa/stdx'
-import { widest } from '@samsa/terminal'
 import { asJavaError, java, KafkaError } from '../cluster/kafka-error.ts'
 import { hashOrder } from '../java/hash-order.ts'
 import type { JavaError } from '../java/java-error.ts'
-import type { ToolIo } from '../tool-io.ts'
+import { column, columnTable, fitted } from '../text/table.ts'
 import { printError } from './group-tool.ts'
 import type { GroupTool } from './group-tool.ts'
-import { consumerGroupIds } from './listing.ts'
+import { chosenConsumerGroups } from './listing.ts'
 import { partitionsOfArgument } from './offset-lookup.ts'
 
 export async function deleteGroups(tool: GroupTool): Promise<void> {
-  const { io, options, admin, timeoutMs } = tool
-  const groupIds = options.has('all-groups')
-    ? await consumerGroupIds(tool)
-    : options.values('group')
+  const { io, admin, timeoutMs } = tool
+  const groupIds = await chosenConsumerGroups(tool)
   const outcomes = await java(admin.deleteConsumerGroups([...new Set(groupIds)], { timeoutMs }))
   const ordered = hashOrder(outcomes, ([group]) => javaHashCode(group))
   const failed = ordered.filter(([, outcome]) => outcome instanceof Error)
@@ -33,7 +30,7 @@ export async function deleteGroups(tool: GroupTool): Promise<void> {
 }
 
 /** Errors about the whole group; the table contains the others. */
-const OF_THE_GROUP = [
+export const OF_THE_GROUP = [
   'InvalidGroupIdException',
   'GroupIdNotFoundException',
   'GroupAuthorizationException',
@@ -105,7 +102,14 @@ export function printDeletedOffsets(
   else if (OF_A_PARTITION.includes(name))
     printError(io, 'Encountered some partition-level error, see the follow-up details.')
   else printError(io, `Encountered some unknown error: ${failure.message}`)
-  printTable(io, results, errorText)
+  const sortKey = (partition: TopicPartition): string => `${partition.topic}${partition.partition}`
+  const rows = results.toSorted((a, b) => (sortKey(a) < sortKey(b) ? -1 : 1))
+  const table = columnTable(rows, [
+    fitted('TOPIC', 15, (row) => row.topic),
+    column('PARTITION', 10, (row) => (row.partition >= 0 ? row.partition : undefined)),
+    column('STATUS', 15, (row) => (row.error ? `Error: ${errorText(row.error)}` : 'Successful')),
+  ])
+  io.out(`\n${table}`)
 }
 
 /** The partitions of `--topic`. For a topic without partition numbers, all of its partitions. */
@@ -130,25 +134,4 @@ async function wantedPartitions(
         partitions.set(partitionKey(topic, partition), { topic, partition })
   }
   return [...partitions.values()]
-}
-
-function printTable(
-  io: ToolIo,
-  results: DeletedOffsets['results'],
-  errorText: (error: JavaError) => string,
-): void {
-  const width = widest(results, ({ topic }) => topic, 15)
-  const line = (topic: string, partition: string, status: string): string =>
-    `\n${topic.padEnd(width)} ${partition.padEnd(10)} ${status.padEnd(15)}`
-  const name = (partition: TopicPartition): string => `${partition.topic}${partition.partition}`
-  const rows = results
-    .toSorted((a, b) => (name(a) < name(b) ? -1 : 1))
-    .map(({ topic, partition, error }) =>
-      line(
-        topic,
-        partition >= 0 ? String(partition) : '-',
-        error === undefined ? 'Successful' : `Error: ${errorText(error)}`,
-      ),
-    )
-  io.out(`${line('TOPIC', 'PARTITION', 'STATUS')}${rows.join('')}\n`)
 }

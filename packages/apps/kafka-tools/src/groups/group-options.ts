@@ -6,7 +6,6 @@ export const groupOptions: readonly JoptSpec[] = [
   {
     names: ['bootstrap-server'],
     description: 'REQUIRED: The Kafka server to connect to.',
-    argument: 'required',
     placeholder: 'server to connect to',
     required: true,
   },
@@ -16,13 +15,11 @@ export const groupOptions: readonly JoptSpec[] = [
     names: ['group-type'],
     description:
       "Filter the groups based on group type. Valid types are: 'classic', 'consumer', 'share' and 'streams'.",
-    argument: 'required',
     placeholder: 'type',
   },
   {
     names: ['protocol'],
     description: 'Filter the groups based on protocol type.',
-    argument: 'required',
     placeholder: 'protocol',
   },
   {

@@ -1,6 +1,9 @@
 import type { Admin, ConsumerGroupDescription } from '@samsa/client'
+import { usualAccess, withAccess } from '../cluster/access.ts'
+import { JavaError, stackTrace } from '../java/java-error.ts'
 import type { JoptChecks, JoptOptions } from '../options/jopt.ts'
 import type { ToolIo } from '../tool-io.ts'
+import { isUsageError } from './group-checks.ts'
 
 /** The arguments of each command. */
 export interface GroupTool {
@@ -38,4 +41,23 @@ export function isWorthPrinting(
     default:
   }
   return rowCount > 0
+}
+
+/** Runs a command with a connection to the cluster that the options name. */
+export async function runVerb(
+  checks: JoptChecks,
+  verb: (tool: GroupTool) => Promise<void>,
+): Promise<void> {
+  const { io, options } = checks
+  await withAccess(usualAccess(options), ({ admin }) =>
+    verb({ io, admin, options, checks, timeoutMs: options.int('timeout') ?? 30_000 }),
+  )
+}
+
+/** Prints why a command has failed, with the usage if the command line is the cause. */
+export function printFailure(checks: JoptChecks, type: string, error: unknown): void {
+  if (!(error instanceof JavaError)) throw error
+  if (isUsageError(error)) checks.usage(error.message)
+  printError(checks.io, `Executing ${type} group command failed due to ${error.message}`)
+  checks.io.err(stackTrace(error))
 }

@@ -1,10 +1,12 @@
 import type { GroupListing, GroupState, GroupType } from '@samsa/client'
 import { javaHashCode } from '@samsa/stdx'
 import { widest } from '@samsa/terminal'
-import { asJavaError, java, runtimeException } from '../cluster/kafka-error.ts'
+import { asJavaError, java } from '../cluster/kafka-error.ts'
 import { hashOrder } from '../java/hash-order.ts'
-import { executionException, illegalArgument } from '../java/java-error.ts'
+import { illegalArgument } from '../java/java-error.ts'
+import { column, columnTable } from '../text/table.ts'
 import type { GroupTool } from './group-tool.ts'
+import { wrapped } from './offset-lookup.ts'
 
 /** The states of a consumer group, in the order of Kafka's error for an invalid state. */
 const STATES: readonly GroupState[] = [
@@ -25,32 +27,28 @@ export async function listConsumerGroups(tool: GroupTool): Promise<void> {
     for (const groupId of await consumerGroupIds(tool)) io.out(`${groupId}\n`)
     return
   }
-  const types = parse(
-    options.value('type'),
-    TYPES,
-    (text) => `Invalid types list '${text}'. Valid types are: ${TYPES.join(', ')}`,
-  )
-  const states = parse(
-    options.value('state'),
-    STATES,
-    (text) => `Invalid state list '${text}'. Valid states are: ${STATES.join(', ')}`,
-  )
+  const types = parseNames(options.text('type'), TYPES, 'types')
+  const states = parseNames(options.text('state'), STATES, 'states')
   const groups = await consumerGroups(tool, { types, states })
   const width = widest(groups, ({ groupId }) => groupId, 15) + 10
-  const line = (group: string, type: string, state: string): string =>
-    `${group.padEnd(width)}${withType ? ` ${type.padEnd(20)}` : ''}${withState ? ` ${state.padEnd(20)}` : ''}\n`
-  io.out(line('GROUP', 'TYPE', 'STATE'))
-  for (const group of groups)
-    io.out(line(group.groupId, group.type ?? 'Unknown', group.state ?? 'Unknown'))
+  const table = columnTable(groups, [
+    column('GROUP', width, (group) => group.groupId),
+    withType && column('TYPE', 20, (group) => group.type ?? 'Unknown'),
+    withState && column('STATE', 20, (group) => group.state ?? 'Unknown'),
+  ])
+  io.out(table)
 }
 
 /** Lists all consumer groups, including classic ones and those that only commit offsets. */
-export async function consumerGroupIds(tool: GroupTool): Promise<string[]> {
-  try {
-    return (await consumerGroups(tool, {})).map((group) => group.groupId)
-  } catch (error) {
-    throw runtimeException(executionException(asJavaError(error)))
-  }
+async function consumerGroupIds(tool: GroupTool): Promise<string[]> {
+  return (await wrapped(consumerGroups(tool, {}))).map((group) => group.groupId)
+}
+
+/** The groups of `--group`, or with `--all-groups` all consumer groups. */
+export async function chosenConsumerGroups(tool: GroupTool): Promise<readonly string[]> {
+  return tool.options.has('all-groups')
+    ? await consumerGroupIds(tool)
+    : tool.options.values('group')
 }
 
 async function consumerGroups(
@@ -71,15 +69,18 @@ async function consumerGroups(
   return hashOrder(listed.groups, (group) => javaHashCode(group.groupId))
 }
 
-function parse<T extends string>(
-  text: string | undefined,
+/** The value of `--type` or `--state`. */
+export function parseNames<T extends string>(
+  text: string,
   valid: readonly T[],
-  complaint: (text: string) => string,
+  kind: 'types' | 'states',
 ): readonly T[] {
-  if (text === undefined || text === '') return []
+  if (text === '') return []
+  const list = kind === 'types' ? 'types list' : 'state list'
   return text.split(',').map((part) => {
     const found = valid.find((name) => name.toLowerCase() === part.trim().toLowerCase())
-    if (found === undefined) throw illegalArgument(complaint(text))
+    if (found === undefined)
+      throw illegalArgument(`Invalid ${list} '${text}'. Valid ${kind} are: ${valid.join(', ')}`)
     return found
   })
 }

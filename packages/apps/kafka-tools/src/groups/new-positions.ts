@@ -1,13 +1,13 @@
-import type { TopicPartition } from '@samsa/client'
+import type { OffsetSpec, TopicPartition } from '@samsa/client'
 import { partitionKey, partitionName } from '@samsa/stdx'
 import { widest } from '@samsa/terminal'
-import { asJavaError, java, kafkaError, runtimeException } from '../cluster/kafka-error.ts'
+import { asJavaError, kafkaError, runtimeException } from '../cluster/kafka-error.ts'
 import { dateTimeMs } from '../java/date-time.ts'
 import { inMapOrder } from '../java/hash-order.ts'
-import { executionException } from '../java/java-error.ts'
 import { logLine } from '../java/log-line.ts'
+import { column, columnTable, fitted } from '../text/table.ts'
 import type { ToolIo } from '../tool-io.ts'
-import { describedTopics, lookUpOffsets, withoutLeader } from './offset-lookup.ts'
+import { describedTopics, lookUpOffsets, withoutLeader, wrapped } from './offset-lookup.ts'
 import type { OffsetQuestion } from './offset-lookup.ts'
 
 /** A partition and its new offset. */
@@ -34,14 +34,8 @@ export async function requireUsable(
   tool: Repositioning,
   partitions: readonly TopicPartition[],
 ): Promise<void> {
-  const topics = await java(
-    describedTopics(
-      tool,
-      partitions.map((partition) => partition.topic),
-    ),
-  ).catch((error: unknown) => {
-    throw runtimeException(executionException(asJavaError(error)))
-  })
+  const names = partitions.map((partition) => partition.topic)
+  const topics = await wrapped(describedTopics(tool, names))
   const existing = new Set(
     topics.flatMap((topic) =>
       topic.partitions.map((partition) => partitionKey(topic.name, partition.partition)),
@@ -87,6 +81,18 @@ export async function withinLog(
   })
 }
 
+export async function positionsAt(
+  tool: OffsetQuestion,
+  partitions: readonly TopicPartition[],
+  offset: OffsetSpec,
+): Promise<NewPosition[]> {
+  const found = await lookUpOffsets(tool, partitions, offset)
+  return partitions.map((partition) => ({
+    ...partition,
+    offset: found.get(partitionName(partition)) ?? -1,
+  }))
+}
+
 /** The end of the log if no record is that late. */
 export async function atTime(
   tool: Repositioning,
@@ -112,19 +118,12 @@ export type Results = readonly (readonly [group: string, positions: readonly New
 
 export function printPositions(io: ToolIo, results: Results): void {
   const groupWidth = widest(results, ([group]) => group, 15)
-  const topicWidth = widest(
-    results.flatMap(([, positions]) => positions),
-    ({ topic }) => topic,
-    15,
-  )
-  const line = (group: string, topic: string, partition: string, offset: string): string =>
-    `\n${group.padEnd(groupWidth)} ${topic.padEnd(topicWidth)} ${partition.padEnd(10)} ${offset}`
-  const rows = results.flatMap(([group, positions]) =>
-    positions.map((position) =>
-      line(group, position.topic, String(position.partition), String(position.offset)),
-    ),
-  )
-  io.out(
-    `${results.length > 0 ? line('GROUP', 'TOPIC', 'PARTITION', 'NEW-OFFSET') : ''}${rows.join('')}\n`,
-  )
+  const rows = results.flatMap(([group, positions]) => positions.map((at) => ({ ...at, group })))
+  const table = columnTable(rows, [
+    column('GROUP', groupWidth, (row) => row.group),
+    fitted('TOPIC', 15, (row) => row.topic),
+    column('PARTITION', 10, (row) => row.partition),
+    column('NEW-OFFSET', 0, (row) => row.offset),
+  ])
+  io.out(`\n${results.length > 0 ? table : ''}`)
 }

@@ -46,6 +46,12 @@ export async function committedOffsets(
   )
 }
 
+/** Undefined if the partition has no committed offset, or an error. */
+export function committedAt(offsets: Pick<GroupOffsets, 'get'>, partition: TopicPartition) {
+  const outcome = offsets.get(partitionName(partition))
+  return outcome === null || outcome instanceof Error ? undefined : outcome
+}
+
 export async function describedTopics(
   { admin, timeoutMs }: OffsetQuestion,
   topics: Iterable<string>,

@@ -1,4 +1,4 @@
-import type { ConsumerGroupDescription, TopicPartition } from '@samsa/client'
+import type { Outcomes, TopicPartition } from '@samsa/client'
 import { javaHashCode, parsePartitionKey, partitionName } from '@samsa/stdx'
 import { asJavaError, java, runtimeException } from '../cluster/kafka-error.ts'
 import { durationMs } from '../java/date-time.ts'
@@ -7,12 +7,24 @@ import { executionException, illegalArgument, JavaError, runtimeError } from '..
 import { readTextFile } from '../text/property-file.ts'
 import { printError } from './group-tool.ts'
 import type { GroupTool } from './group-tool.ts'
-import { consumerGroupIds } from './listing.ts'
-import { committedOffsets, lookUpOffsets, partitionsOfTopics } from './offset-lookup.ts'
-import { atTime, parsedTime, printPositions, requireUsable, withinLog } from './new-positions.ts'
+import { chosenConsumerGroups } from './listing.ts'
+import {
+  committedAt,
+  committedOffsets,
+  lookUpOffsets,
+  partitionsOfTopics,
+} from './offset-lookup.ts'
+import {
+  atTime,
+  parsedTime,
+  positionsAt,
+  printPositions,
+  requireUsable,
+  withinLog,
+} from './new-positions.ts'
 import type { NewPosition, Results } from './new-positions.ts'
 
-const SCENARIOS = [
+export const SCENARIOS = [
   'to-offset',
   'shift-by',
   'to-datetime',
@@ -25,15 +37,32 @@ const SCENARIOS = [
 
 export async function resetOffsets(tool: GroupTool): Promise<void> {
   const { io, options, admin, timeoutMs } = tool
-  const groupIds = [
-    ...new Set(options.has('all-groups') ? await consumerGroupIds(tool) : options.values('group')),
-  ]
-  const outcomes =
-    groupIds.length === 0 ? [] : await java(admin.describeConsumerGroups(groupIds, { timeoutMs }))
+  const results = await resetInactive(tool, await chosenConsumerGroups(tool), {
+    describe: (ids) => admin.describeConsumerGroups(ids, { timeoutMs }),
+    reset: async (groupId) =>
+      await resetGroup(tool, groupId, await partitionsToReset(tool, groupId)),
+  })
+  if (options.has('export')) exportCsv(tool, results)
+  else printPositions(io, results)
+}
+
+interface ResetSteps {
+  describe(ids: string[]): Promise<Outcomes<{ readonly state: string }>>
+  reset(groupId: string, exists: boolean): Promise<readonly NewPosition[]>
+}
+
+/** Resets the groups without members, and prints an error for each other one. */
+export async function resetInactive(
+  { io }: GroupTool,
+  groupIds: readonly string[],
+  steps: ResetSteps,
+): Promise<Results> {
+  const outcomes = groupIds.length === 0 ? [] : await java(steps.describe([...new Set(groupIds)]))
   const results = new Map<string, readonly NewPosition[]>()
   for (const [groupId, outcome] of hashOrder(outcomes, ([id]) => javaHashCode(id))) {
     const state = describeState(outcome)
-    if (state === 'Empty' || state === 'Dead') results.set(groupId, await resetGroup(tool, groupId))
+    if (state === 'Empty' || state === 'Dead')
+      results.set(groupId, await steps.reset(groupId, !(outcome instanceof Error)))
     else {
       printError(
         io,
@@ -42,22 +71,24 @@ export async function resetOffsets(tool: GroupTool): Promise<void> {
       results.set(groupId, [])
     }
   }
-  const ordered = hashOrder(results, ([id]) => javaHashCode(id))
-  if (options.has('export')) exportCsv(tool, ordered)
-  else printPositions(tool.io, ordered)
+  return hashOrder(results, ([id]) => javaHashCode(id))
 }
 
 /** A group that does not exist can be reset too, which creates it. */
-function describeState(outcome: ConsumerGroupDescription | Error): string {
+function describeState(outcome: { readonly state: string } | Error): string {
   if (!(outcome instanceof Error)) return outcome.state
   const error = asJavaError(outcome)
   if (error.simpleName === 'GroupIdNotFoundException') return 'Dead'
   throw runtimeException(executionException(error))
 }
 
-async function resetGroup(tool: GroupTool, groupId: string): Promise<readonly NewPosition[]> {
+/** Returns the new offsets, and with `--execute` commits them. */
+export async function resetGroup(
+  tool: GroupTool,
+  groupId: string,
+  partitions: readonly TopicPartition[],
+): Promise<readonly NewPosition[]> {
   const { options, admin, timeoutMs } = tool
-  const partitions = await partitionsToReset(tool, groupId)
   const positions = inMapOrder(await newPositions(tool, groupId, partitions))
   if (options.has('execute') && !options.has('dry-run')) {
     const committed = await java(admin.alterConsumerGroupOffsets(groupId, positions, { timeoutMs }))
@@ -83,20 +114,13 @@ async function partitionsToReset(
 }
 
 /** The new offsets of these partitions according to the options. */
-export async function newPositions(
+async function newPositions(
   tool: GroupTool,
   groupId: string,
   partitions: readonly TopicPartition[],
 ): Promise<readonly NewPosition[]> {
   await requireUsable(tool, partitions)
   const { options, checks } = tool
-  const at = async (question: Parameters<typeof lookUpOffsets>[2]): Promise<NewPosition[]> => {
-    const offsets = await lookUpOffsets(tool, partitions, question)
-    return partitions.map((partition) => ({
-      ...partition,
-      offset: offsets.get(partitionName(partition)) ?? -1,
-    }))
-  }
   if (options.has('to-offset')) {
     const offset = options.int('to-offset') ?? 0
     return await withinLog(
@@ -104,8 +128,8 @@ export async function newPositions(
       partitions.map((partition) => ({ ...partition, offset })),
     )
   }
-  if (options.has('to-earliest')) return await at('earliest')
-  if (options.has('to-latest')) return await at('latest')
+  if (options.has('to-earliest')) return await positionsAt(tool, partitions, 'earliest')
+  if (options.has('to-latest')) return await positionsAt(tool, partitions, 'latest')
   if (options.has('shift-by')) return await shifted(tool, groupId, partitions)
   if (options.has('to-datetime'))
     return await atTime(tool, partitions, parsedTime(options.text('to-datetime')))
@@ -136,8 +160,8 @@ async function shifted(
   const committed = await committedOffsets(tool, groupId)
   const by = tool.options.int('shift-by') ?? 0
   const wanted = partitions.map((partition) => {
-    const offset = committed.get(partitionName(partition))
-    if (offset === undefined || offset === null || offset instanceof Error)
+    const offset = committedAt(committed, partition)
+    if (offset === undefined)
       throw illegalArgument(
         `Cannot shift offset for partition ${partitionName(partition)} since there is no current committed offset`,
       )
@@ -157,16 +181,10 @@ async function current(
     partitions.filter((partition) => !committed.has(partitionName(partition))),
     'latest',
   )
-  return partitions.map((partition) => {
-    const offset = committed.get(partitionName(partition))
-    return {
-      ...partition,
-      offset:
-        offset === undefined || offset === null || offset instanceof Error
-          ? (ends.get(partitionName(partition)) ?? 0)
-          : offset.offset,
-    }
-  })
+  return partitions.map((partition) => ({
+    ...partition,
+    offset: committedAt(committed, partition)?.offset ?? ends.get(partitionName(partition)) ?? 0,
+  }))
 }
 
 /** `topic,partition,offset` of one group, or `group,topic,partition,offset`. */

@@ -1,6 +1,3 @@
-import { ToolExit } from '@samsa/terminal'
-import { withAccess } from '../cluster/access.ts'
-import { JavaError, stackTrace } from '../java/java-error.ts'
 import { JoptChecks, parseJopt } from '../options/jopt.ts'
 import type { JoptOptions } from '../options/jopt.ts'
 import type { Tool } from '../tool-io.ts'
@@ -8,11 +5,10 @@ import {
   checkDeleteOffsets,
   checkDescribe,
   checkResetMode,
-  isUsageError,
   needsOneOf,
   onlyAction,
 } from './group-checks.ts'
-import { printError } from './group-tool.ts'
+import { printFailure, runVerb } from './group-tool.ts'
 import { shareGroupOptions } from './share-group-options.ts'
 
 const ACTIONS = ['list', 'describe', 'delete', 'reset-offsets', 'delete-offsets'] as const
@@ -37,24 +33,10 @@ export const shareGroupCommand: Tool = async (io, args) => {
       ACTIONS,
       `Command must include exactly one action: ${ACTIONS.map((name) => `--${name}`).join(', ')}.`,
     )
-    await withAccess(
-      { servers: options.text('bootstrap-server'), commandConfig: options.value('command-config') },
-      async ({ admin }) => {
-        const { shareGroupVerbs } = await import('./share-group-verbs.ts')
-        await shareGroupVerbs[action]({
-          io,
-          admin,
-          options,
-          checks,
-          timeoutMs: options.int('timeout') ?? 30_000,
-        })
-      },
-    )
+    const { shareGroupVerbs } = await import('./share-group-verbs.ts')
+    await runVerb(checks, shareGroupVerbs[action])
   } catch (error) {
-    if (error instanceof ToolExit || !(error instanceof JavaError)) throw error
-    if (isUsageError(error)) checks.usage(error.message)
-    printError(io, `Executing share group command failed due to ${error.message}`)
-    io.err(stackTrace(error))
+    printFailure(checks, 'share', error)
   }
   return 0
 }

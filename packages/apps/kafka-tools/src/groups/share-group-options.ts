@@ -4,7 +4,7 @@ import {
   groupTimeout,
   helpAndVersion,
   requiredServer,
-  usualScenarios,
+  usualResetOptions,
 } from '../options/usual-options.ts'
 
 export const shareGroupOptions: readonly JoptSpec[] = [
@@ -13,14 +13,12 @@ export const shareGroupOptions: readonly JoptSpec[] = [
   {
     names: ['group'],
     description: 'The share group id.',
-    argument: 'required',
     placeholder: 'group id',
   },
   {
     names: ['topic'],
     description:
       'The topic whose offset information should be deleted or reset. When resetting offsets, partitions can be specified using this format: `topic:0,1,2`, where 0,1,2 are the partitions to be included.',
-    argument: 'required',
     placeholder: 'topic',
   },
   {
@@ -48,16 +46,7 @@ export const shareGroupOptions: readonly JoptSpec[] = [
     description:
       'Output offset reset information without executing the operation. Supported operation: reset-offsets.',
   },
-  {
-    names: ['execute'],
-    description: 'Execute the offset reset operation. Supported operation: reset-offsets.',
-  },
-  {
-    names: ['export'],
-    description:
-      'Generate offset reset information in CSV format for export to a file. Supported operation: reset-offsets.',
-  },
-  ...usualScenarios,
+  ...usualResetOptions,
   {
     names: ['members'],
     availableIf: ['describe'],

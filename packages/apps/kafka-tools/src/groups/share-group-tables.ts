@@ -1,11 +1,9 @@
 import type { ShareGroupDescription } from '@samsa/client'
 import { comparePartitions, parsePartitionKey } from '@samsa/stdx'
-import { widest } from '@samsa/terminal'
+import { column, columnTable, fitted } from '../text/table.ts'
 import type { ToolIo } from '../tool-io.ts'
 import { printError } from './group-tool.ts'
 import { assignmentText, coordinatorText } from './member-table.ts'
-
-const MISSING = '-'
 
 interface OffsetInfo {
   readonly startOffset: number
@@ -37,58 +35,31 @@ export function printShareOffsets(
     io.out(`\nShare group '${groupId}' has no offset information.\n`)
     return
   }
-  const [groupWidth, topicWidth] = [
-    Math.max(15, groupId.length),
-    widest(rows, ({ topic }) => topic, 15),
-  ]
-  const line = (
-    id: string,
-    topic: string,
-    partition: string,
-    epoch: string,
-    start: string,
-    lag: string,
-  ): string =>
-    `\n${id.padEnd(groupWidth)} ${topic.padEnd(topicWidth)} ${partition.padEnd(10)} ${verbose ? `${epoch.padEnd(13)} ` : ''}${start.padEnd(13)} ${lag}`
-  const text = (value: number | undefined): string => String(value ?? MISSING)
-  const body = rows.map(({ topic, partition, info }) =>
-    line(
-      groupId,
-      topic,
-      String(partition),
-      text(info?.leaderEpoch),
-      text(info?.startOffset),
-      text(info?.lag),
-    ),
-  )
-  io.out(
-    `${line('GROUP', 'TOPIC', 'PARTITION', 'LEADER-EPOCH', 'START-OFFSET', 'LAG')}${body.join('')}\n`,
-  )
+  const table = columnTable(rows, [
+    fitted('GROUP', 15, () => groupId),
+    fitted('TOPIC', 15, (row) => row.topic),
+    column('PARTITION', 10, (row) => row.partition),
+    verbose && column('LEADER-EPOCH', 13, (row) => row.info?.leaderEpoch),
+    column('START-OFFSET', 13, (row) => row.info?.startOffset),
+    column('LAG', 0, (row) => row.info?.lag),
+  ])
+  io.out(`\n${table}`)
 }
 
 export function printShareState(io: ToolIo, group: ShareGroupDescription, verbose: boolean): void {
   isWorthPrinting(io, group, 1)
-  const coordinator = coordinatorText(group.coordinator)
-  const [groupWidth, coordinatorWidth] = [
-    Math.max(15, group.groupId.length),
-    Math.max(25, coordinator.length),
-  ]
-  const line = (
-    id: string,
-    where: string,
-    state: string,
-    epochs: readonly string[],
-    members: string,
-  ): string => {
-    const [groupEpoch = '', assignmentEpoch = ''] = epochs
-    const middle = verbose ? `${groupEpoch.padEnd(12)} ${assignmentEpoch.padEnd(17)} ` : ''
-    return `\n${id.padEnd(groupWidth)} ${where.padEnd(coordinatorWidth)} ${state.padEnd(15)} ${middle}${members}`
-  }
-  const epochs = [String(group.groupEpoch), String(group.targetAssignmentEpoch)]
-  io.out(
-    line('GROUP', 'COORDINATOR (ID)', 'STATE', ['GROUP-EPOCH', 'ASSIGNMENT-EPOCH'], '#MEMBERS') +
-      `${line(group.groupId, coordinator, group.state, epochs, String(group.members.length))}\n`,
+  const table = columnTable(
+    [group],
+    [
+      fitted('GROUP', 15, () => group.groupId),
+      fitted('COORDINATOR (ID)', 25, () => coordinatorText(group.coordinator)),
+      column('STATE', 15, () => group.state),
+      verbose && column('GROUP-EPOCH', 12, () => group.groupEpoch),
+      verbose && column('ASSIGNMENT-EPOCH', 17, () => group.targetAssignmentEpoch),
+      column('#MEMBERS', 0, () => group.members.length),
+    ],
   )
+  io.out(`\n${table}`)
 }
 
 export function printShareMembers(
@@ -98,23 +69,14 @@ export function printShareMembers(
 ): void {
   const members = group.members.toSorted((a, b) => (a.memberId < b.memberId ? -1 : 1))
   if (!isWorthPrinting(io, group, members.length)) return
-  const widths = [
-    Math.max(15, group.groupId.length),
-    widest(members, ({ memberId }) => memberId, 15),
-    widest(members, ({ host }) => host, 15),
-    widest(members, ({ clientId }) => clientId, 15),
-    12,
-  ]
-  const line = (cells: readonly string[], epoch: string, assignment: string): string =>
-    `\n${cells.map((cell, at) => cell.padEnd(widths[at] ?? 0)).join(' ')} ${verbose ? `${epoch.padEnd(13)} ` : ''}${assignment}`
-  const rows = members.map(({ memberId, host, clientId, assignment, memberEpoch }) =>
-    line(
-      [group.groupId, memberId, host, clientId, String(assignment.length)],
-      String(memberEpoch),
-      assignment.length === 0 ? '' : assignmentText(assignment),
-    ),
-  )
-  io.out(
-    `${line(['GROUP', 'CONSUMER-ID', 'HOST', 'CLIENT-ID', '#PARTITIONS'], 'MEMBER-EPOCH', 'ASSIGNMENT')}${rows.join('')}\n`,
-  )
+  const table = columnTable(members, [
+    fitted('GROUP', 15, () => group.groupId),
+    fitted('CONSUMER-ID', 15, (member) => member.memberId),
+    fitted('HOST', 15, (member) => member.host),
+    fitted('CLIENT-ID', 15, (member) => member.clientId),
+    column('#PARTITIONS', 12, (member) => member.assignment.length),
+    verbose && column('MEMBER-EPOCH', 13, (member) => member.memberEpoch),
+    column('ASSIGNMENT', 0, (member) => assignmentText(member.assignment) ?? ''),
+  ])
+  io.out(`\n${table}`)
 }

@@ -1,9 +1,10 @@
-import type { GroupState, ShareGroupDescription } from '@samsa/client'
+import type { GroupState } from '@samsa/client'
 import { javaHashCode, parsePartitionKey, partitionName } from '@samsa/stdx'
 import { ToolExit } from '@samsa/terminal'
 import { asJavaError, java, kafkaError } from '../cluster/kafka-error.ts'
 import { hashOrder, inMapOrder } from '../java/hash-order.ts'
 import type { JavaError } from '../java/java-error.ts'
+import { OF_THE_GROUP } from './deletion.ts'
 import { describeInOrder } from './describe.ts'
 import { printError } from './group-tool.ts'
 import type { GroupTool } from './group-tool.ts'
@@ -11,7 +12,7 @@ import { atTime, parsedTime, printPositions, requireUsable, withinLog } from './
 import type { NewPosition } from './new-positions.ts'
 import { lookUpOffsets, partitionsOfTopics, wrapped } from './offset-lookup.ts'
 import { exportCsv, readPlan } from './reset.ts'
-import { deletable, groupsOfType, listOfType } from './typed-listing.ts'
+import { chosenGroups, deletable, listOfType } from './typed-listing.ts'
 import { printShareMembers, printShareOffsets, printShareState } from './share-group-tables.ts'
 
 /** The commands of `kafka-share-groups`. */
@@ -31,31 +32,22 @@ async function list(tool: GroupTool): Promise<void> {
 
 async function describe(tool: GroupTool): Promise<void> {
   const { io, options, admin, timeoutMs } = tool
-  const ids = options.has('all-groups')
-    ? (await groupsOfType(tool, 'Share')).map(({ groupId }) => groupId)
-    : options.values('group')
-  const groups = await described(tool, ids)
+  const groups = await describeInOrder(await chosenGroups(tool, 'Share'), (ids) =>
+    admin.describeShareGroups(ids, { timeoutMs }),
+  )
   const verbose = options.has('verbose')
   if (options.has('members')) for (const group of groups) printShareMembers(io, group, verbose)
   else if (options.has('state')) for (const group of groups) printShareState(io, group, verbose)
   else {
     for (const { groupId } of groups) {
-      const offsets = await wrapped(
-        admin
-          .listShareGroupOffsets({ [groupId]: null }, { timeoutMs })
-          .then((outcomes) => outcomes.one(groupId).all()),
-      )
+      const offsets = await wrapped(startOffsets(tool, groupId).then((found) => found.all()))
       printShareOffsets(io, groupId, offsets, verbose)
     }
   }
 }
 
-/** By name. */
-function described(
-  { admin, timeoutMs }: GroupTool,
-  groupIds: readonly string[],
-): Promise<ShareGroupDescription[]> {
-  return describeInOrder(groupIds, (ids) => admin.describeShareGroups(ids, { timeoutMs }))
+async function startOffsets({ admin, timeoutMs }: GroupTool, groupId: string) {
+  return (await admin.listShareGroupOffsets({ [groupId]: null }, { timeoutMs })).one(groupId)
 }
 
 async function deleteGroups(tool: GroupTool): Promise<void> {
@@ -83,13 +75,7 @@ async function deleteGroups(tool: GroupTool): Promise<void> {
   if (deleted.length > 0) io.out(`\nThese share groups were deleted successfully: ${names}\n`)
 }
 
-/** Errors that are printed; the table contains those of topics. */
-const OF_THE_GROUP = [
-  'InvalidGroupIdException',
-  'GroupIdNotFoundException',
-  'GroupAuthorizationException',
-  'GroupNotEmptyException',
-]
+/** Errors that only the table shows. */
 const OF_A_TOPIC = ['TopicAuthorizationException', 'UnknownTopicOrPartitionException']
 
 async function deleteOffsets({ io, options, admin, timeoutMs }: GroupTool): Promise<void> {
@@ -145,7 +131,7 @@ async function resetOffsets(tool: GroupTool): Promise<void> {
 }
 
 async function newPositions(tool: GroupTool, groupId: string): Promise<readonly NewPosition[]> {
-  const { io, options, admin, timeoutMs } = tool
+  const { io, options } = tool
   if (options.has('from-file')) {
     const plan = readPlan(tool, options.text('from-file')).get(groupId)
     if (plan === undefined) printError(io, `No reset plan for group ${groupId} found.`)
@@ -154,17 +140,7 @@ async function newPositions(tool: GroupTool, groupId: string): Promise<readonly 
   }
   const partitions = options.has('topic')
     ? await java(partitionsOfTopics(tool, options.values('topic')))
-    : inMapOrder(
-        [
-          ...(
-            await java(
-              admin
-                .listShareGroupOffsets({ [groupId]: null }, { timeoutMs })
-                .then((outcomes) => outcomes.one(groupId)),
-            )
-          ).keys(),
-        ].map(parsePartitionKey),
-      )
+    : inMapOrder([...(await java(startOffsets(tool, groupId))).keys()].map(parsePartitionKey))
   await requireUsable(tool, partitions)
   if (options.has('to-datetime'))
     return await atTime(tool, partitions, parsedTime(options.text('to-datetime')))
@@ -179,11 +155,7 @@ async function newPositions(tool: GroupTool, groupId: string): Promise<readonly 
     await lookUpOffsets(tool, partitions, options.has('to-earliest') ? 'earliest' : 'latest'),
   )
   if (options.has('to-current')) {
-    const started = await java(
-      admin
-        .listShareGroupOffsets({ [groupId]: null }, { timeoutMs })
-        .then((outcomes) => outcomes.one(groupId).all()),
-    )
+    const started = await java(startOffsets(tool, groupId).then((found) => found.all()))
     for (const [key, position] of started)
       if (position !== null) offsets.set(key, position.startOffset)
   }

@@ -3,8 +3,9 @@ import { javaHashCode } from '@samsa/stdx'
 import { widest } from '@samsa/terminal'
 import { asJavaError, runtimeException } from '../cluster/kafka-error.ts'
 import { hashOrder } from '../java/hash-order.ts'
-import { executionException, illegalArgument, JavaError } from '../java/java-error.ts'
+import { executionException, JavaError } from '../java/java-error.ts'
 import type { GroupTool } from './group-tool.ts'
+import { parseNames } from './listing.ts'
 
 /** `--list` of the tools for one type of group: the ids, or with `--state` a table. */
 export async function listOfType(
@@ -17,8 +18,7 @@ export async function listOfType(
     for (const { groupId } of await groupsOfType(tool, type)) io.out(`${groupId}\n`)
     return
   }
-  const text = options.value('state') ?? ''
-  const groups = await groupsOfType(tool, type, text === '' ? [] : parseStates(text, valid))
+  const groups = await groupsOfType(tool, type, parseNames(options.text('state'), valid, 'states'))
   const width = widest(groups, ({ groupId }) => groupId, 15)
   io.out(`${'GROUP'.padEnd(width)} STATE\n`)
   for (const { groupId, state } of groups)
@@ -29,7 +29,7 @@ export async function listOfType(
  * The groups of a type, in the order of Java's map. Errors are wrapped as in Java's code, once more
  * if no states are requested.
  */
-export async function groupsOfType(
+async function groupsOfType(
   { admin, timeoutMs }: GroupTool,
   type: GroupType,
   states?: readonly GroupState[],
@@ -45,13 +45,11 @@ export async function groupsOfType(
   }
 }
 
-function parseStates(text: string, valid: readonly GroupState[]): GroupState[] {
-  return text.split(',').map((part) => {
-    const found = valid.find((state) => state.toLowerCase() === part.trim().toLowerCase())
-    if (found === undefined)
-      throw illegalArgument(`Invalid state list '${text}'. Valid states are: ${valid.join(', ')}`)
-    return found
-  })
+/** The groups of `--group`, or with `--all-groups` all of this type. */
+export async function chosenGroups(tool: GroupTool, type: GroupType): Promise<readonly string[]> {
+  return tool.options.has('all-groups')
+    ? (await groupsOfType(tool, type)).map(({ groupId }) => groupId)
+    : tool.options.values('group')
 }
 
 /**

@@ -1,5 +1,5 @@
 import { parsePartitionKey, partitionKey } from '@samsa/stdx'
-import { withAccess } from '../cluster/access.ts'
+import { usualAccess, withAccess } from '../cluster/access.ts'
 import { asJavaError, java } from '../cluster/kafka-error.ts'
 import { commandFailed, executionException, operationFailed } from '../java/java-error.ts'
 import { inMapOrder } from '../java/hash-order.ts'
@@ -17,26 +17,23 @@ export const deleteRecords = plainTool(async (io, args) => {
     'This tool helps to delete records of the given partitions down to the specified offset.',
   )
   checks.required('bootstrap-server', 'offset-json-file')
-  await withAccess(
-    { servers: options.text('bootstrap-server'), commandConfig: options.value('command-config') },
-    async (access) => {
-      const offsets = parseOffsets(readTextFile(options.text('offset-json-file')))
-      io.out('Executing records delete operation\n')
-      const records = inMapOrder([...offsets.keys()].map(parsePartitionKey)).map((place) => ({
-        ...place,
-        beforeOffset: offsets.get(partitionKey(place.topic, place.partition)) ?? -1,
-      }))
-      const outcomes = await java(access.admin.deleteRecords(records))
-      io.out('Records delete operation completed:\n')
-      for (const { topic, partition } of records) {
-        const key = partitionKey(topic, partition)
-        const outcome = outcomes.get(key)
-        if (outcome instanceof Error)
-          io.out(`partition: ${key}\terror: ${executionException(asJavaError(outcome)).message}\n`)
-        else io.out(`partition: ${key}\tlow_watermark: ${outcome?.lowWatermark ?? -1}\n`)
-      }
-    },
-  )
+  await withAccess(usualAccess(options), async (access) => {
+    const offsets = parseOffsets(readTextFile(options.text('offset-json-file')))
+    io.out('Executing records delete operation\n')
+    const records = inMapOrder([...offsets.keys()].map(parsePartitionKey)).map((place) => ({
+      ...place,
+      beforeOffset: offsets.get(partitionKey(place.topic, place.partition)) ?? -1,
+    }))
+    const outcomes = await java(access.admin.deleteRecords(records))
+    io.out('Records delete operation completed:\n')
+    for (const { topic, partition } of records) {
+      const key = partitionKey(topic, partition)
+      const outcome = outcomes.get(key)
+      if (outcome instanceof Error)
+        io.out(`partition: ${key}\terror: ${executionException(asJavaError(outcome)).message}\n`)
+      else io.out(`partition: ${key}\tlow_watermark: ${outcome?.lowWatermark ?? -1}\n`)
+    }
+  })
 })
 
 /** `{"partitions":[{"topic","partition","offset"}],"version":1}` */

@@ -6,28 +6,24 @@ export const getOffsetsOptions: readonly JoptSpec[] = [
   {
     names: ['bootstrap-server'],
     description: 'REQUIRED. The server(s) to connect to in the form HOST1:PORT1,HOST2:PORT2.',
-    argument: 'required',
     placeholder: 'HOST1:PORT1,...,HOST3:PORT3',
   },
   {
     names: ['topic-partitions'],
     description:
       "Comma separated list of topic-partition patterns to get the offsets for, with the format of '([^:,]*)(?::(?:([0-9]*)|(?:([0-9]*)-([0-9]*))))?'. The first group is an optional regex for the topic name, if omitted, it matches any topic name. The section after ':' describes a 'partition' pattern, which can be: a number, a range in the format of 'NUMBER-NUMBER' (lower inclusive, upper exclusive), an inclusive lower bound in the format of 'NUMBER-', an exclusive upper bound in the format of '-NUMBER' or may be omitted to accept all partitions.",
-    argument: 'required',
     placeholder: 'topic1:1,topic2:0-3,topic3,topic4:5-,topic5:-3',
   },
   {
     names: ['topic'],
     description:
       'The topic to get the offsets for. It also accepts a regular expression. If not present, all authorized topics are queried. Cannot be used if --topic-partitions is present.',
-    argument: 'required',
     placeholder: 'topic',
   },
   {
     names: ['partitions'],
     description:
       'Comma separated list of partition ids to get the offsets for. If not present, all partitions of the authorized topics are queried. Cannot be used if --topic-partitions is present.',
-    argument: 'required',
     placeholder: 'partition ids',
   },
   {

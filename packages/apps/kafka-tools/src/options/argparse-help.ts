@@ -1,4 +1,4 @@
-import { isPositional, takesValue } from './argparse-spec.ts'
+import { isPositional, takesValue, valueKey } from './argparse-spec.ts'
 import type { ArgumentSpec, ParserSpec } from './argparse-spec.ts'
 import { linePieces } from './line-break.ts'
 
@@ -66,7 +66,7 @@ export function argparseUsage(parser: ParserSpec, above: readonly ParserSpec[]):
     ...(parser.command === undefined ? [] : [parser.command]),
     ...listWords(parser),
   ]
-  const head = `usage: ${parser.prog}`
+  const head = `usage: ${(above[0] ?? parser).prog}`
   const isLong = head.length > 30
   const indent = ' '.repeat(isLong ? 6 : head.length)
   let text = isLong ? `${head}\n${indent}` : head
@@ -151,7 +151,7 @@ function bareSyntax(argument: ArgumentSpec): string {
 function formatMetavar(argument: ArgumentSpec): string {
   if (argument.metavar !== undefined) return argument.metavar
   if (argument.choices !== undefined) return `{${argument.choices.join(',')}}`
-  return isPositional(argument) ? argument.dest : argument.dest.toUpperCase()
+  return isPositional(argument) ? valueKey(argument) : valueKey(argument).toUpperCase()
 }
 
 function valueSyntax(argument: ArgumentSpec): string {
@@ -186,9 +186,10 @@ function argumentHelp(argument: ArgumentSpec, parser: ParserSpec): string {
   const title =
     argument.flags?.map((flag) => `${flag}${value === '' ? '' : ` ${value}`}`).join(', ') ??
     formatMetavar(argument)
+  const defaultText = argument.action === 'storeTrue' ? 'false' : argument.defaultText
   const shown =
-    parser.defaultHelp === true && argument.defaultText !== undefined
-      ? `${argument.help}${argument.help === '' ? '' : ' '}(default: ${argument.defaultText})`
+    parser.defaultHelp === true && defaultText !== undefined
+      ? `${argument.help}${argument.help === '' ? '' : ' '}(default: ${defaultText})`
       : argument.help
   return entry(title, shown)
 }

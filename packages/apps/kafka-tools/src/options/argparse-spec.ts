@@ -4,15 +4,15 @@ export interface ArgumentSpec {
   readonly flags?: readonly string[]
   /** Of a positional argument. */
   readonly name?: string
-  /** The key of the value. */
-  readonly dest: string
+  /** The key of the value, if it is not the default of `valueKey`. */
+  readonly dest?: string
   readonly help: string
   readonly required?: true
   readonly metavar?: string
   /** The number of values, by default one. */
   readonly count?: '?' | '*' | '+'
   readonly action?: 'storeTrue' | 'append' | 'help' | 'version'
-  /** The default value, which help also prints. */
+  /** The default value, which help also prints. That of `storeTrue` is false. */
   readonly defaultText?: string
   readonly type?: 'Short' | 'Integer' | 'Long' | 'Double' | 'Float'
   readonly choices?: readonly string[]
@@ -29,7 +29,8 @@ interface GroupSpec {
 }
 
 export interface ParserSpec {
-  readonly prog: string
+  /** The name of the tool. Only the outermost parser has it. */
+  readonly prog?: string
   readonly command?: string
   /** The description of this command in the outer parser's help. */
   readonly help?: string
@@ -42,7 +43,6 @@ export interface ParserSpec {
     readonly title?: string
     readonly description?: string
     readonly metavar?: string
-    readonly dest?: string
     readonly parsers: readonly ParserSpec[]
   }
 }
@@ -50,7 +50,6 @@ export interface ParserSpec {
 /** argparse4j adds it to every parser and every command. */
 export const helpArgument: ArgumentSpec = {
   flags: ['-h', '--help'],
-  dest: 'help',
   help: 'show this help message and exit',
   action: 'help',
 }
@@ -59,7 +58,13 @@ export const isPositional = (argument: ArgumentSpec): boolean => argument.flags 
 
 /** The name in messages. */
 export const textualName = (argument: ArgumentSpec): string =>
-  argument.flags?.join('/') ?? argument.name ?? argument.dest
+  argument.flags?.join('/') ?? argument.name ?? valueKey(argument)
 
 export const takesValue = (argument: ArgumentSpec): boolean =>
   argument.action === undefined || argument.action === 'append'
+
+/** As in argparse4j, `--release-version` has the key `release_version` by default. */
+export function valueKey({ dest, name, flags }: ArgumentSpec): string {
+  const long = flags?.find((flag) => flag.startsWith('--')) ?? ''
+  return dest ?? name ?? long.slice(2).replaceAll('-', '_')
+}

@@ -13,10 +13,8 @@ const spec: ParserSpec = {
   ],
   groups: [{ mutex: true, required: true }],
   commands: {
-    dest: 'command',
     parsers: [
       {
-        prog: 'tool',
         command: 'count',
         arguments: [
           { flags: ['--number'], dest: 'number', help: 'number', type: 'Integer', required: true },

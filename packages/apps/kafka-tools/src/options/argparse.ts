@@ -1,7 +1,7 @@
 import { ToolExit } from '@samsa/terminal'
 import { KAFKA_COMMIT, KAFKA_VERSION } from './jopt.ts'
 import { argparseHelp, argparseUsage, wrap } from './argparse-help.ts'
-import { isPositional, takesValue, textualName } from './argparse-spec.ts'
+import { isPositional, takesValue, textualName, valueKey } from './argparse-spec.ts'
 import type { ArgumentSpec, ParserSpec } from './argparse-spec.ts'
 import { similarWords } from './similar-words.ts'
 
@@ -66,8 +66,9 @@ export class ArgumentError extends Error {
   }
 
   print(io: ParserOutput): void {
+    const { prog } = this.#above[0] ?? this.#parser
     io.err(
-      `${argparseUsage(this.#parser, this.#above)}${wrap(`${this.#parser.prog}: error: ${this.message}\n`, 0, '')}${this.#hint}`,
+      `${argparseUsage(this.#parser, this.#above)}${wrap(`${prog}: error: ${this.message}\n`, 0, '')}${this.#hint}`,
     )
   }
 }
@@ -130,7 +131,7 @@ class Parse {
   #level(parser: ParserSpec, above: readonly ParserSpec[]): void {
     for (const argument of parser.arguments) {
       if (argument.defaultText !== undefined && takesValue(argument))
-        this.values.set(argument.dest, [argument.defaultText])
+        this.values.set(valueKey(argument), [argument.defaultText])
     }
     const used = new Set<ArgumentSpec>()
     const positionals = parser.arguments.filter(isPositional)
@@ -333,6 +334,7 @@ class Parse {
     argument: ArgumentSpec,
     values: readonly string[],
   ): void {
+    const key = valueKey(argument)
     switch (argument.action) {
       case 'help':
         this.#io.out(argparseHelp(parser, above))
@@ -341,17 +343,17 @@ class Parse {
         this.#io.out(`${KAFKA_VERSION} (Commit:${KAFKA_COMMIT})\n`)
         throw new ToolExit(0)
       case 'storeTrue':
-        this.flags.add(argument.dest)
+        this.flags.add(key)
         return
       case 'append':
-        this.values.set(argument.dest, [
-          ...(this.flags.has(argument.dest) ? (this.values.get(argument.dest) ?? []) : []),
+        this.values.set(key, [
+          ...(this.flags.has(key) ? (this.values.get(key) ?? []) : []),
           ...values,
         ])
-        this.flags.add(argument.dest)
+        this.flags.add(key)
         break
       default:
-        this.values.set(argument.dest, [...values])
+        this.values.set(key, [...values])
     }
     for (const value of values) this.#check(parser, above, argument, value)
   }

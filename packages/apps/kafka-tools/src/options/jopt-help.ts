@@ -1,5 +1,6 @@
 import { compareText } from '@samsa/stdx'
 import type { JoptSpec } from './jopt-option.ts'
+import { isFlag } from './jopt-option.ts'
 import { linePieces } from './line-break.ts'
 
 /** The overall width and the gap between the two columns that jopt-simple's own formatter uses. */
@@ -46,7 +47,7 @@ export function displayNames(spec: JoptSpec): readonly string[] {
 function optionText(spec: JoptSpec): string {
   const names = displayNames(spec).map((name) => (name.length > 1 ? `--${name}` : `-${name}`))
   const head = `${spec.required === true ? '* ' : ''}${names.join(', ')}`
-  if (spec.argument === undefined) return head
+  if (isFlag(spec)) return head
   const [open, close] = spec.argument === 'optional' ? '[]' : '<>'
   return `${head} ${open}${spec.type ?? 'String'}${spec.placeholder === undefined ? '' : `: ${spec.placeholder}`}${close}`
 }

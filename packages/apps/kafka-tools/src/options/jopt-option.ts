@@ -3,7 +3,7 @@ export interface JoptSpec {
   /** The names without dashes. An option can have several. */
   readonly names: readonly string[]
   readonly description: string
-  /** Absent for a flag. */
+  /** By default an option with a `type` or a `placeholder` requires a value; others are flags. */
   readonly argument?: 'required' | 'optional'
   /** The type of the value in help, by default String. */
   readonly type?: string
@@ -16,3 +16,6 @@ export interface JoptSpec {
   /** Splits a value into several. */
   readonly separator?: string
 }
+
+export const isFlag = (spec: JoptSpec): boolean =>
+  (spec.argument ?? spec.type ?? spec.placeholder) === undefined

@@ -3,6 +3,7 @@ import type { ToolIo } from '../tool-io.ts'
 import { JavaError } from '../java/java-error.ts'
 import { displayNames, joptHelp } from './jopt-help.ts'
 import type { JoptSpec } from './jopt-option.ts'
+import { isFlag } from './jopt-option.ts'
 
 /** The parsed command line, as in jopt-simple 5. */
 export class JoptOptions {
@@ -146,9 +147,9 @@ export function parseJopt(specs: readonly JoptSpec[], args: readonly string[]): 
   }
   const handle = (spec: JoptSpec, inline: string | undefined): void => {
     given.push(spec)
-    if (spec.argument === undefined) return
+    if (isFlag(spec)) return
     if (inline !== undefined) return add(spec, inline)
-    if (spec.argument === 'required') {
+    if (spec.argument !== 'optional') {
       const value = rest.shift()
       if (value === undefined)
         throw optionError(
@@ -187,13 +188,12 @@ export function parseJopt(specs: readonly JoptSpec[], args: readonly string[]): 
       const spec = find(char)
       if (spec === undefined)
         throw optionError('UnrecognizedOptionException', `${char} is not a recognized option`)
-      if (spec.argument !== undefined) break
+      if (!isFlag(spec)) break
     }
     for (let at = 0; at < body.length; at++) {
       const spec = find(body.charAt(at))
       if (spec === undefined) return
-      if (spec.argument !== undefined && body.length > at + 1)
-        return handle(spec, body.slice(at + 1))
+      if (!isFlag(spec) && body.length > at + 1) return handle(spec, body.slice(at + 1))
       handle(spec, undefined)
     }
   }

@@ -10,7 +10,6 @@ export const helpAndVersion: readonly JoptSpec[] = [
 export const adminConfig = (placeholder = 'command config property file'): JoptSpec => ({
   names: ['command-config'],
   description: 'Property file containing configs to be passed to Admin Client.',
-  argument: 'required',
   placeholder,
 })
 
@@ -19,7 +18,6 @@ export const requiredServer = (
 ): JoptSpec => ({
   names: ['bootstrap-server'],
   description,
-  argument: 'required',
   placeholder: 'server to connect to',
 })
 
@@ -27,31 +25,36 @@ export const requiredServer = (
 export const groupTimeout = (until = 'the group stabilizes.'): JoptSpec => ({
   names: ['timeout'],
   description: `The timeout that can be set for some use cases. For example, it can be used when describing the group to specify the maximum amount of time in milliseconds to wait before ${until}`,
-  argument: 'required',
   type: 'Long',
   placeholder: 'timeout (ms)',
   defaults: ['30000'],
 })
 
-/** The targets of `--reset-offsets` for all group types. */
-export const usualScenarios: readonly JoptSpec[] = [
+/** The options and targets of `--reset-offsets` for all group types. */
+export const usualResetOptions: readonly JoptSpec[] = [
+  {
+    names: ['execute'],
+    description: 'Execute the offset reset operation. Supported operation: reset-offsets.',
+  },
+  {
+    names: ['export'],
+    description:
+      'Generate offset reset information in CSV format for export to a file. Supported operation: reset-offsets.',
+  },
   {
     names: ['to-offset'],
     description: 'Reset offsets to a specific offset.',
-    argument: 'required',
     type: 'Long',
     placeholder: 'offset',
   },
   {
     names: ['from-file'],
     description: 'Reset offsets to values defined in CSV file.',
-    argument: 'required',
     placeholder: 'path to CSV file',
   },
   {
     names: ['to-datetime'],
     description: "Reset offsets to offset from datetime. Format: 'YYYY-MM-DDThh:mm:ss.sss'",
-    argument: 'required',
     placeholder: 'datetime',
   },
   { names: ['to-earliest'], description: 'Reset offsets to earliest offset.' },
@@ -60,19 +63,17 @@ export const usualScenarios: readonly JoptSpec[] = [
 ]
 
 /** The same, plus the targets that share groups do not support. */
-export const resetScenarios: readonly JoptSpec[] = [
-  ...usualScenarios,
+export const allResetOptions: readonly JoptSpec[] = [
+  ...usualResetOptions,
   {
     names: ['by-duration'],
     description: "Reset offsets by duration from current timestamp. Format: 'PnDTnHnMnS'",
-    argument: 'required',
     placeholder: 'duration',
   },
   {
     names: ['shift-by'],
     description:
       "Reset offsets shifting current offset by 'n', where 'n' can be positive or negative.",
-    argument: 'required',
     type: 'Long',
     placeholder: 'number-of-offsets',
   },

@@ -7,26 +7,22 @@ export const consumerPerformanceOptions: readonly JoptSpec[] = [
   {
     names: ['topic'],
     description: 'The topic to consume from.',
-    argument: 'required',
     placeholder: 'topic',
   },
   {
     names: ['include'],
     description: 'Regular expression specifying list of topics to include for consumption.',
-    argument: 'required',
     placeholder: 'Java regex (String)',
   },
   {
     names: ['group'],
     description: 'The group id to consume on.',
-    argument: 'required',
     placeholder: 'gid',
     defaults: ['perf-consumer-33576'],
   },
   {
     names: ['fetch-size'],
     description: 'The maximum amount of data to fetch from a single partition per request.',
-    argument: 'required',
     type: 'Integer',
     placeholder: 'size',
     defaults: ['1048576'],
@@ -35,7 +31,6 @@ export const consumerPerformanceOptions: readonly JoptSpec[] = [
     names: ['command-property'],
     description:
       'Kafka consumer related configuration properties like client.id. These configs take precedence over those passed via --command-config or --consumer.config.',
-    argument: 'required',
     placeholder: 'prop1=val1',
   },
   {
@@ -46,7 +41,6 @@ export const consumerPerformanceOptions: readonly JoptSpec[] = [
   {
     names: ['socket-buffer-size'],
     description: 'The size of the tcp RECV size.',
-    argument: 'required',
     type: 'Integer',
     placeholder: 'size',
     defaults: ['2097152'],
@@ -55,13 +49,11 @@ export const consumerPerformanceOptions: readonly JoptSpec[] = [
     names: ['consumer.config'],
     description:
       '(DEPRECATED) Consumer config properties file. This option will be removed in a future version. Use --command-config instead.',
-    argument: 'required',
     placeholder: 'config file',
   },
   {
     names: ['command-config'],
     description: 'Config properties file.',
-    argument: 'required',
     placeholder: 'config file',
   },
   { names: ['print-metrics'], description: 'Print out the metrics.' },
@@ -82,21 +74,18 @@ export const consumerPerformanceOptions: readonly JoptSpec[] = [
     names: ['messages'],
     description:
       '(DEPRECATED) The number of records to consume. This option will be removed in a future version. Use --num-records instead.',
-    argument: 'required',
     type: 'Long',
     placeholder: 'count',
   },
   {
     names: ['num-records'],
     description: 'REQUIRED: The number of records to consume.',
-    argument: 'required',
     type: 'Long',
     placeholder: 'count',
   },
   {
     names: ['reporting-interval'],
     description: 'Interval in milliseconds at which to print progress info.',
-    argument: 'required',
     type: 'Long',
     placeholder: 'interval_ms',
     defaults: ['5000'],
@@ -105,7 +94,6 @@ export const consumerPerformanceOptions: readonly JoptSpec[] = [
     names: ['date-format'],
     description:
       'The date format to use for formatting the time field. See java.text.SimpleDateFormat for options.',
-    argument: 'required',
     placeholder: 'date format',
     defaults: ['yyyy-MM-dd HH:mm:ss:SSS'],
   },

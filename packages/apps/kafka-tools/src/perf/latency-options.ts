@@ -6,32 +6,27 @@ export const latencyOptions: readonly JoptSpec[] = [
   {
     names: ['bootstrap-server'],
     description: 'REQUIRED: The Kafka broker list string in the form HOST1:PORT1,HOST2:PORT2.',
-    argument: 'required',
     placeholder: 'bootstrap-server',
   },
   {
     names: ['topic'],
     description: 'REQUIRED: The topic to use for the test.',
-    argument: 'required',
     placeholder: 'topic-name',
   },
   {
     names: ['num-records'],
     description: 'REQUIRED: The number of messages to send.',
-    argument: 'required',
     type: 'Integer',
     placeholder: 'count',
   },
   {
     names: ['producer-acks'],
     description: "REQUIRED: Producer acknowledgements. Must be '1' or 'all'.",
-    argument: 'required',
     placeholder: 'producer-acks',
   },
   {
     names: ['record-size'],
     description: 'REQUIRED: The size of each message payload in bytes.',
-    argument: 'required',
     type: 'Integer',
     placeholder: 'bytes',
   },

@@ -16,7 +16,6 @@ export const producerPerformanceParser: ParserSpec = {
     },
     {
       flags: ['--topic'],
-      dest: 'topic',
       help: 'Produce records to this topic.',
       required: true,
       metavar: 'TOPIC',
@@ -50,7 +49,6 @@ export const producerPerformanceParser: ParserSpec = {
       help: 'Payload is a monotonically increasing integer. Note that you must provide exactly one of --record-size, --payload-file or --payload-monotonic.',
       metavar: 'PAYLOAD-MONOTONIC',
       action: 'storeTrue',
-      defaultText: 'false',
       group: 0,
     },
     {
@@ -62,7 +60,6 @@ export const producerPerformanceParser: ParserSpec = {
     },
     {
       flags: ['--throughput'],
-      dest: 'throughput',
       help: 'Throttle maximum record throughput to *approximately* THROUGHPUT records/sec. Set this to -1 to disable throttling.',
       required: true,
       metavar: 'THROUGHPUT',
@@ -100,7 +97,6 @@ export const producerPerformanceParser: ParserSpec = {
       help: 'Print out metrics at the end of the test.',
       metavar: 'PRINT-METRICS',
       action: 'storeTrue',
-      defaultText: 'false',
     },
     {
       flags: ['--transactional-id'],

@@ -30,21 +30,18 @@ export const reassignOptions: readonly JoptSpec[] = [
     names: ['reassignment-json-file'],
     description:
       'The JSON file with the partition reassignment configurationThe format to use is - \n{"partitions":\n\t[{"topic": "foo",\n\t  "partition": 1,\n\t  "replicas": [1,2,3],\n\t  "log_dirs": ["dir1","dir2","dir3"] }],\n"version":1\n}\nNote that "log_dirs" is optional. When it is specified, its length must equal the length of the replicas list. The value in this list can be either "any" or the absolution path of the log directory on the broker. If absolute log directory path is specified, the replica will be moved to the specified log directory on the broker.',
-    argument: 'required',
     placeholder: 'manual assignment json file path',
   },
   {
     names: ['topics-to-move-json-file'],
     description:
       'Generate a reassignment configuration to move the partitions of the specified topics to the list of brokers specified by the --broker-list option. The format to use is - \n{"topics":\n\t[{"topic": "foo"},{"topic": "foo1"}],\n"version":1\n}',
-    argument: 'required',
     placeholder: 'topics to reassign json file path',
   },
   {
     names: ['broker-list'],
     description:
       'The list of brokers to which the partitions need to be reassigned in the form "0,1,2". This is required if --topics-to-move-json-file is used to generate reassignment configuration',
-    argument: 'required',
     placeholder: 'brokerlist',
   },
   {
@@ -59,7 +56,6 @@ export const reassignOptions: readonly JoptSpec[] = [
     names: ['throttle'],
     description:
       'The movement of partitions between brokers will be throttled to this value (bytes/sec). This option can be included with --execute when a reassignment is started, and it can be altered by resubmitting the current reassignment along with the --additional flag. The throttle rate should be at least 1 KB/s.',
-    argument: 'required',
     type: 'Long',
     placeholder: 'throttle',
     defaults: ['-1'],
@@ -68,7 +64,6 @@ export const reassignOptions: readonly JoptSpec[] = [
     names: ['replica-alter-log-dirs-throttle'],
     description:
       'The movement of replicas between log directories on the same broker will be throttled to this value (bytes/sec). This option can be included with --execute when a reassignment is started, and it can be altered by resubmitting the current reassignment along with the --additional flag. The throttle rate should be at least 1 KB/s.',
-    argument: 'required',
     type: 'Long',
     placeholder: 'replicaAlterLogDirsThrottle',
     defaults: ['-1'],
@@ -76,7 +71,6 @@ export const reassignOptions: readonly JoptSpec[] = [
   {
     names: ['timeout'],
     description: 'The maximum time in ms to wait for log directory replica assignment to begin.',
-    argument: 'required',
     type: 'Long',
     placeholder: 'timeout',
     defaults: ['10000'],

@@ -6,13 +6,11 @@ export const verificationOptions: readonly JoptSpec[] = [
   {
     names: ['broker-list'],
     description: 'REQUIRED: The list of hostname and port of the server to connect to.',
-    argument: 'required',
     placeholder: 'hostname:port,...,hostname:port',
   },
   {
     names: ['fetch-size'],
     description: 'The fetch size of each request.',
-    argument: 'required',
     type: 'Integer',
     placeholder: 'bytes',
     defaults: ['1048576'],
@@ -20,7 +18,6 @@ export const verificationOptions: readonly JoptSpec[] = [
   {
     names: ['max-wait-ms'],
     description: 'The max amount of time each fetch request waits.',
-    argument: 'required',
     type: 'Integer',
     placeholder: 'ms',
     defaults: ['1000'],
@@ -28,14 +25,12 @@ export const verificationOptions: readonly JoptSpec[] = [
   {
     names: ['topics-include'],
     description: 'List of topics to verify replica consistency.',
-    argument: 'required',
     placeholder: 'Java regex (String)',
     defaults: ['.*'],
   },
   {
     names: ['time'],
     description: 'Timestamp for getting the initial offsets.',
-    argument: 'required',
     type: 'Long',
     placeholder: 'timestamp/-1(latest)/-2(earliest)',
     defaults: ['-1'],
@@ -43,7 +38,6 @@ export const verificationOptions: readonly JoptSpec[] = [
   {
     names: ['report-interval-ms'],
     description: 'The reporting interval.',
-    argument: 'required',
     type: 'Long',
     placeholder: 'ms',
     defaults: ['30000'],

@@ -1,11 +1,9 @@
 import type { ShareRecord } from '@samsa/client'
 import { openShareConsumer } from '../cluster/clients.ts'
-import { asJavaError } from '../cluster/kafka-error.ts'
 import { nextRecords } from '../console/console-consumer.ts'
 import { buildFormatter, givenProperties } from '../console/consumer-setup.ts'
 import type { Formatter } from '../console/formatter.ts'
-import { stackTrace } from '../java/java-error.ts'
-import { logLine } from '../java/log-line.ts'
+import { logError } from '../java/log-line.ts'
 import { JoptChecks, parseOrShowUsage } from '../options/jopt.ts'
 import type { JoptOptions } from '../options/jopt.ts'
 import type { Tool, ToolIo } from '../tool-io.ts'
@@ -39,12 +37,7 @@ export const consoleShareConsumer: Tool = async (io, args) => {
     )
     return 0
   } catch (error) {
-    logLine(
-      io,
-      'ERROR',
-      LOGGER,
-      `Unknown error when running consumer:  ${stackTrace(asJavaError(error))}`,
-    )
+    logError(io, LOGGER, 'Unknown error when running consumer', error)
     return 1
   }
 }
@@ -98,12 +91,7 @@ function print(
     return true
   } catch (error) {
     if (!options.has('reject-message-on-error')) throw error
-    logLine(
-      io,
-      'ERROR',
-      LOGGER,
-      `Error processing message, rejecting this message:  ${stackTrace(asJavaError(error))}`,
-    )
+    logError(io, LOGGER, 'Error processing message, rejecting this message', error)
     return false
   }
 }

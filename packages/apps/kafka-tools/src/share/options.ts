@@ -1,5 +1,6 @@
 import { consoleConsumerOptions } from '../console/consumer-options.ts'
 import type { ParserSpec } from '../options/argparse-spec.ts'
+import { valueKey } from '../options/argparse-spec.ts'
 import type { JoptSpec } from '../options/jopt-option.ts'
 import { consumerPerformanceOptions } from '../perf/consumer-options.ts'
 import { verifiableConsumerParser } from '../verifiable/consumer-options.ts'
@@ -15,13 +16,11 @@ export const consoleShareOptions: readonly JoptSpec[] = [
   {
     names: ['consumer-config'],
     description: '(DEPRECATED) The old name of --command-config.',
-    argument: 'required',
     placeholder: 'config file',
   },
   {
     names: ['group'],
     description: 'The share group. By default console-share-consumer.',
-    argument: 'required',
     placeholder: 'share group id',
   },
   { names: ['reject'], description: 'Rejects each record after printing it.' },
@@ -40,14 +39,12 @@ export const sharePerformanceOptions: readonly JoptSpec[] = [
   {
     names: ['group'],
     description: 'The share group.',
-    argument: 'required',
     placeholder: 'gid',
     defaults: ['perf-share-consumer'],
   },
   {
     names: ['threads'],
     description: 'The number of share consumers.',
-    argument: 'required',
     type: 'Integer',
     placeholder: 'count',
     defaults: ['1'],
@@ -74,7 +71,7 @@ export const verifiableShareParser: ParserSpec = {
   description:
     'Reads a topic in a share group, and prints what it receives and acknowledges as lines of JSON.',
   arguments: [
-    ...verifiableConsumerParser.arguments.filter(({ dest }) => COMMON.has(dest)),
+    ...verifiableConsumerParser.arguments.filter((spec) => COMMON.has(valueKey(spec))),
     {
       flags: ['--acknowledgement-mode'],
       dest: 'mode',

@@ -1,5 +1,6 @@
 import { metadataVersionName, ResourceType, scramKey } from '@samsa/metadata'
 import type { MetadataImage, QuotaEntity, ResourceConfigs, TopicImage } from '@samsa/metadata'
+import { mapValues } from '@samsa/stdx'
 import { javaDouble } from '@samsa/values/decimal'
 import { KAFKA_COMMIT, KAFKA_VERSION } from '../options/jopt.ts'
 import { directory, entries, leaf } from './metadata-node.ts'
@@ -43,15 +44,7 @@ function imageNode(image: MetadataImage): MetadataNode {
     clientQuotas: () => quotasNode(image),
     producerIds: () => directory({ nextProducerId: () => leaf(image.nextProducerId) }),
     acls: () => directory({ byId: () => entries(image.acls, String, (acl) => leaf(aclText(acl))) }),
-    scram: () =>
-      directory(
-        Object.fromEntries(
-          Object.entries(SCRAM_MECHANISMS).map(([name, type]) => [
-            name,
-            () => scramNode(image, type),
-          ]),
-        ),
-      ),
+    scram: () => directory(mapValues(SCRAM_MECHANISMS, (type) => () => scramNode(image, type))),
     delegationToken: () =>
       entries(image.delegationTokens, String, (token) => leaf(tokenText(token))),
   })

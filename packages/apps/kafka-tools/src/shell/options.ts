@@ -9,7 +9,6 @@ export const metadataShellParser: ParserSpec = {
     helpArgument,
     {
       flags: ['--snapshot', '-s'],
-      dest: 'snapshot',
       help: 'The metadata snapshot file to read.',
       required: true,
     },
@@ -56,7 +55,6 @@ export const shellCommands: readonly ShellCommand[] = [
     arguments: [
       {
         name: 'numEntriesToShow',
-        dest: 'numEntriesToShow',
         count: '?',
         type: 'Integer',
         help: 'The number of entries to show.',
@@ -97,11 +95,9 @@ export function lineParser(isInteractive: boolean): ParserSpec {
     prog: '',
     arguments: [],
     commands: {
-      dest: 'command',
       parsers: shellCommands
         .filter((command) => isInteractive || command.shellOnly !== true)
         .map(({ name, description, arguments: taken }) => ({
-          prog: '',
           command: name,
           help: description,
           arguments: [helpArgument, ...taken],

@@ -1,8 +1,8 @@
 import { ToolExit } from '@samsa/terminal'
 import { withAccess } from '../cluster/access.ts'
 import { asJavaError } from '../cluster/kafka-error.ts'
-import { JavaError, stackTrace } from '../java/java-error.ts'
-import { JoptChecks, parseJopt, usageAndExit } from '../options/jopt.ts'
+import { stackTrace } from '../java/java-error.ts'
+import { JoptChecks, parseOrShowUsage } from '../options/jopt.ts'
 import type { JoptOptions } from '../options/jopt.ts'
 import type { Tool, ToolIo } from '../tool-io.ts'
 import { RESET_USAGE, resetOptions } from './reset-options.ts'
@@ -40,15 +40,10 @@ export const applicationReset: Tool = async (io, args) => {
 }
 
 function checked(io: ToolIo, args: readonly string[]): JoptOptions {
-  try {
-    const options = parseJopt(resetOptions, args)
-    const checks = new JoptChecks(io, resetOptions, options)
-    checks.helpOrVersion(RESET_USAGE)
-    checks.exclusive(SCENARIOS)
-    checks.invalid('config-file', ['command-config'])
-    return options
-  } catch (error) {
-    if (error instanceof JavaError) return usageAndExit(io, resetOptions, error.message)
-    throw error
-  }
+  const options = parseOrShowUsage(io, resetOptions, args)
+  const checks = new JoptChecks(io, resetOptions, options)
+  checks.helpOrVersion(RESET_USAGE)
+  checks.exclusive(SCENARIOS)
+  checks.invalid('config-file', ['command-config'])
+  return options
 }

@@ -1,16 +1,13 @@
 import { ToolExit } from '@samsa/terminal'
-import { withAccess } from '../cluster/access.ts'
 import { asJavaError } from '../cluster/kafka-error.ts'
 import {
   checkDescribe,
   checkResetMode,
-  isUsageError,
   needsOneOf,
   onlyAction,
   optionList,
 } from '../groups/group-checks.ts'
-import { printError } from '../groups/group-tool.ts'
-import { stackTrace } from '../java/java-error.ts'
+import { printFailure, runVerb } from '../groups/group-tool.ts'
 import { JoptChecks, parseJopt } from '../options/jopt.ts'
 import type { JoptOptions } from '../options/jopt.ts'
 import type { Tool } from '../tool-io.ts'
@@ -34,38 +31,21 @@ export const streamsGroupCommand: Tool = async (io, args) => {
   let checks: JoptChecks | undefined
   try {
     const options = parseJopt(streamsGroupOptions, args)
-    const found = new JoptChecks(io, streamsGroupOptions, options)
-    checks = found
-    check(options, found)
+    checks = new JoptChecks(io, streamsGroupOptions, options)
+    check(options, checks)
     const action = onlyAction(
-      found,
+      checks,
       ACTIONS,
       'Command must include exactly one action: --list, --describe, --delete, --reset-offsets, or --delete-offsets.',
     )
-    await withAccess(
-      { servers: options.text('bootstrap-server'), commandConfig: options.value('command-config') },
-      async ({ admin }) => {
-        const { streamsGroupVerbs } = await import('./group-verbs.ts')
-        await streamsGroupVerbs[action]({
-          io,
-          admin,
-          options,
-          checks: found,
-          timeoutMs: options.int('timeout') ?? 30_000,
-        })
-      },
-    )
+    const { streamsGroupVerbs } = await import('./group-verbs.ts')
+    await runVerb(checks, streamsGroupVerbs[action])
     return 0
   } catch (error) {
     if (error instanceof ToolExit) throw error
     const failure = asJavaError(error)
-    if (isUsageError(failure)) {
-      if (checks !== undefined) return checks.usage(failure.message)
-      io.err(`${failure.message}\n`)
-    } else {
-      printError(io, `Executing streams group command failed due to ${failure.message}`)
-      io.err(stackTrace(failure))
-    }
+    if (checks === undefined) io.err(`${failure.message}\n`)
+    else printFailure(checks, 'streams', failure)
     return 1
   }
 }

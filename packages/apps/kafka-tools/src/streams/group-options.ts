@@ -4,7 +4,7 @@ import {
   groupTimeout,
   helpAndVersion,
   requiredServer,
-  resetScenarios,
+  allResetOptions,
 } from '../options/usual-options.ts'
 
 export const streamsGroupOptions: readonly JoptSpec[] = [
@@ -13,14 +13,12 @@ export const streamsGroupOptions: readonly JoptSpec[] = [
   {
     names: ['group'],
     description: 'The streams group id.',
-    argument: 'required',
     placeholder: 'group id',
   },
   {
     names: ['input-topic'],
     description:
       'The input topic whose committed offset should be deleted or reset. In --reset-offsets case, partitions can be specified using this format: `topic:0,1,2`, where 0,1,2 are the partitions to be included. Multiple input topics can be specified. Supported operations: delete-offsets, reset-offsets.',
-    argument: 'required',
     placeholder: 'topic',
   },
   {
@@ -76,12 +74,11 @@ export const streamsGroupOptions: readonly JoptSpec[] = [
     description:
       'Reset offsets of streams group. The instances should be inactive.\nHas 2 execution options: --dry-run to plan which offsets to reset, and --execute to update the offsets.\nIf you use --execute, all internal topics linked to the group will also be deleted.\nAdditionally, the --export option can be used to generate the offsets in CSV format for export to a file.\nYou must choose one of the following reset specifications: --to-datetime, --by-duration, --to-earliest, --to-latest, --shift-by, --from-file, --to-current, --to-offset.\nTo define the scope, use --all-input-topics or --input-topic. The scope must be specified unless you use --from-file.\nFails if neither --dry-run nor --execute is specified.',
   },
-  ...resetScenarios,
+  ...allResetOptions,
   {
     names: ['delete-internal-topic'],
     description:
       'Delete specified internal topic of the streams group. Supported operation: reset-offsets.This option is applicable only when --execute is used.',
-    argument: 'required',
     type: 'String',
   },
   {
@@ -99,14 +96,5 @@ export const streamsGroupOptions: readonly JoptSpec[] = [
     names: ['dry-run'],
     description:
       'Only show results without executing changes on streams group. Supported operation: reset-offsets.',
-  },
-  {
-    names: ['execute'],
-    description: 'Execute the offset reset operation. Supported operation: reset-offsets.',
-  },
-  {
-    names: ['export'],
-    description:
-      'Generate offset reset information in CSV format for export to a file. Supported operation: reset-offsets.',
   },
 ]

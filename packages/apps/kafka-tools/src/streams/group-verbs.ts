@@ -12,13 +12,13 @@ import {
 import { deletedOffsets, printDeletedOffsets } from '../groups/deletion.ts'
 import { printError } from '../groups/group-tool.ts'
 import type { GroupTool } from '../groups/group-tool.ts'
-import type { NewPosition } from '../groups/new-positions.ts'
 import { requireUsable } from '../groups/new-positions.ts'
 import { committedOffsets, partitionsOfTopics } from '../groups/offset-lookup.ts'
-import { exportCsv, newPositions } from '../groups/reset.ts'
+import { exportCsv, resetGroup, resetInactive } from '../groups/reset.ts'
 import { hashOrder, inMapOrder } from '../java/hash-order.ts'
 import { executionException, illegalArgument, JavaError } from '../java/java-error.ts'
-import { deletable, groupsOfType, listOfType } from '../groups/typed-listing.ts'
+import { chosenGroups, deletable, listOfType } from '../groups/typed-listing.ts'
+import { column, columnTable } from '../text/table.ts'
 import { printStreamsMembers, printStreamsOffsets, printStreamsState } from './group-tables.ts'
 import { internalTopics } from './internal-topics.ts'
 import { topologyText } from './topology-text.ts'
@@ -45,12 +45,6 @@ async function list(tool: GroupTool): Promise<void> {
   await listOfType(tool, 'Streams', STATES)
 }
 
-async function groupIds(tool: GroupTool): Promise<readonly string[]> {
-  return tool.options.has('all-groups')
-    ? (await groupsOfType(tool, 'Streams')).map(({ groupId }) => groupId)
-    : tool.options.values('group')
-}
-
 async function described(
   { admin, options, timeoutMs }: GroupTool,
   groupId: string,
@@ -65,7 +59,7 @@ async function describe(tool: GroupTool): Promise<void> {
   const { io, options } = tool
   const verbose = options.has('verbose')
   let isComplete = true
-  for (const groupId of await groupIds(tool)) {
+  for (const groupId of await chosenGroups(tool, 'Streams')) {
     const group = await described(tool, groupId)
     if (options.has('topology')) isComplete = printTopology(tool, group) && isComplete
     else if (options.has('members')) printStreamsMembers(io, group, verbose)
@@ -158,55 +152,26 @@ async function deleteTopicsOfGroups(
 
 async function resetOffsets(tool: GroupTool): Promise<void> {
   const { io, options, admin, timeoutMs } = tool
-  const ids = [...new Set(await groupIds(tool))]
-  const outcomes =
-    ids.length === 0 ? [] : await java(admin.describeStreamsGroups(ids, { timeoutMs }))
-  const results = new Map<string, readonly NewPosition[]>()
-  for (const [groupId, outcome] of hashOrder(outcomes, ([id]) => javaHashCode(id))) {
-    if (outcome instanceof Error && !isClientError(outcome, 'GROUP_ID_NOT_FOUND'))
-      throw runtimeException(executionException(asJavaError(outcome)))
-    const state = outcome instanceof Error ? 'Dead' : outcome.state
-    if (state !== 'Empty' && state !== 'Dead') {
-      printError(
-        io,
-        `Assignments can only be reset if the group '${groupId}' is inactive, but the current state is ${state}.`,
-      )
-      results.set(groupId, [])
-      continue
-    }
-    results.set(groupId, await resetGroup(tool, groupId))
-    if (options.has('execute') && !(outcome instanceof Error))
-      await deleteInternalTopics(tool, groupId)
-  }
-  const ordered = hashOrder(results, ([id]) => javaHashCode(id))
+  const ordered = await resetInactive(tool, await chosenGroups(tool, 'Streams'), {
+    describe: (ids) => admin.describeStreamsGroups(ids, { timeoutMs }),
+    async reset(groupId, exists) {
+      const positions = await resetGroup(tool, groupId, await partitionsToReset(tool, groupId))
+      if (options.has('execute') && exists) await deleteInternalTopics(tool, groupId)
+      return positions
+    },
+  })
   if (options.has('export')) {
     exportCsv(tool, ordered)
     return
   }
-  const line = (group: string, topic: string, partition: string, offset: string): string =>
-    `\n${group.padEnd(30)} ${topic.padEnd(30)} ${partition.padEnd(10)} ${offset.padEnd(15)}`
-  const rows = ordered.flatMap(([group, positions]) =>
-    positions.map(({ topic, partition, offset }) =>
-      line(group, topic, String(partition), String(offset)),
-    ),
-  )
-  io.out(
-    `${ordered.length > 0 ? line('GROUP', 'TOPIC', 'PARTITION', 'NEW-OFFSET') : ''}${rows.join('')}\n`,
-  )
-}
-
-async function resetGroup(tool: GroupTool, groupId: string): Promise<readonly NewPosition[]> {
-  const { options, admin, timeoutMs } = tool
-  const positions = inMapOrder(
-    await newPositions(tool, groupId, await partitionsToReset(tool, groupId)),
-  )
-  if (options.has('execute'))
-    await java(
-      admin
-        .alterConsumerGroupOffsets(groupId, positions, { timeoutMs })
-        .then((outcomes) => outcomes.all()),
-    )
-  return positions
+  const rows = ordered.flatMap(([group, positions]) => positions.map((at) => ({ ...at, group })))
+  const table = columnTable(rows, [
+    column('GROUP', 30, (row) => row.group),
+    column('TOPIC', 30, (row) => row.topic),
+    column('PARTITION', 10, (row) => row.partition),
+    column('NEW-OFFSET', 15, (row) => row.offset),
+  ])
+  io.out(`\n${ordered.length > 0 ? table : ''}`)
 }
 
 async function partitionsToReset(

@@ -4,7 +4,6 @@ import { helpAndVersion, requiredServer } from '../options/usual-options.ts'
 const topics = (name: string, description: string): JoptSpec => ({
   names: [name],
   description,
-  argument: 'required',
   placeholder: 'list',
   separator: ',',
 })
@@ -14,7 +13,6 @@ export const resetOptions: readonly JoptSpec[] = [
   {
     names: ['application-id'],
     description: 'REQUIRED: The Kafka Streams application ID (application.id).',
-    argument: 'required',
     placeholder: 'id',
     required: true,
   },
@@ -36,19 +34,16 @@ export const resetOptions: readonly JoptSpec[] = [
   {
     names: ['to-offset'],
     description: 'Reset offsets to a specific offset.',
-    argument: 'required',
     type: 'Long',
   },
   {
     names: ['to-datetime'],
     description: "Reset offsets to offset from datetime. Format: 'YYYY-MM-DDThh:mm:ss.sss'",
-    argument: 'required',
     type: 'String',
   },
   {
     names: ['by-duration'],
     description: "Reset offsets to offset by duration from current timestamp. Format: 'PnDTnHnMnS'",
-    argument: 'required',
     type: 'String',
   },
   { names: ['to-earliest'], description: 'Reset offsets to earliest offset.' },
@@ -56,14 +51,12 @@ export const resetOptions: readonly JoptSpec[] = [
   {
     names: ['from-file'],
     description: 'Reset offsets to values defined in CSV file.',
-    argument: 'required',
     type: 'String',
   },
   {
     names: ['shift-by'],
     description:
       "Reset offsets shifting current offset by 'n', where 'n' can be positive or negative",
-    argument: 'required',
     type: 'Long',
     placeholder: 'number-of-offsets',
   },
@@ -71,13 +64,11 @@ export const resetOptions: readonly JoptSpec[] = [
     names: ['config-file'],
     description:
       '(DEPRECATED) Property file containing configs to be passed to admin clients and embedded consumer. This option will be removed in a future version. Use --command-config instead.',
-    argument: 'required',
     placeholder: 'file name',
   },
   {
     names: ['command-config'],
     description: 'Config properties file to be passed to admin clients and embedded consumer.',
-    argument: 'required',
     placeholder: 'file name',
   },
   {

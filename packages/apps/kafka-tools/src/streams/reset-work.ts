@@ -1,6 +1,8 @@
-import type { Admin, MemberDescription, OffsetSpec, TopicPartition } from '@samsa/client'
+import type { Admin, MemberDescription, TopicPartition } from '@samsa/client'
 import { javaHashCode, partitionName } from '@samsa/stdx'
 import { asJavaError, isClientError, javaFuture } from '../cluster/kafka-error.ts'
+import { positionsAt } from '../groups/new-positions.ts'
+import type { NewPosition } from '../groups/new-positions.ts'
 import { dateTimeMs, durationMs } from '../java/date-time.ts'
 import { hashOrder, inMapOrder } from '../java/hash-order.ts'
 import {
@@ -10,7 +12,7 @@ import {
   runtimeError,
   stackTrace,
 } from '../java/java-error.ts'
-import { committedOffsets, lookUpOffsets } from '../groups/offset-lookup.ts'
+import { committedAt, committedOffsets, lookUpOffsets } from '../groups/offset-lookup.ts'
 import type { OffsetQuestion } from '../groups/offset-lookup.ts'
 import { parseInteger } from '../java/number-text.ts'
 import { javaSplit } from '../java/split.ts'
@@ -28,10 +30,6 @@ interface Reset extends OffsetQuestion {
   readonly options: JoptOptions
   readonly applicationId: string
   readonly isDry: boolean
-}
-
-interface Position extends TopicPartition {
-  readonly offset: number
 }
 
 /**
@@ -136,7 +134,7 @@ async function resetOffsets(reset: Reset, topics: readonly string[]): Promise<nu
   const wanted = [...new Set([...input, ...intermediate])].filter((name) => topics.includes(name))
   if (wanted.length === 0) return code
   const partitions = await listPartitions(admin, wanted)
-  const positions: Position[] = []
+  const positions: NewPosition[] = []
   const ofInput = inMapOrder(partitions.filter(({ topic }) => input.includes(topic)))
   try {
     if (ofInput.length > 0) {
@@ -179,20 +177,20 @@ async function listPartitions(admin: Admin, topics: readonly string[]): Promise<
 async function intermediatePositions(
   reset: Reset,
   partitions: readonly TopicPartition[],
-): Promise<Position[]> {
+): Promise<NewPosition[]> {
   if (partitions.length === 0) return []
   const { io, applicationId } = reset
   const lines = partitions.map(({ topic }) => `Topic: ${topic}\n`)
   io.out(
     `Following intermediate topics offsets will be reset to end (for consumer group ${applicationId})\n${lines.join('')}`,
   )
-  return await at(reset, partitions, 'latest')
+  return await positionsAt(reset, partitions, 'latest')
 }
 
 async function inputPositions(
   reset: Reset,
   partitions: readonly TopicPartition[],
-): Promise<Position[]> {
+): Promise<NewPosition[]> {
   const { io, options } = reset
   if (options.has('to-offset')) {
     const offset = options.int('to-offset') ?? 0
@@ -201,7 +199,7 @@ async function inputPositions(
       partitions.map((partition) => ({ ...partition, offset })),
     )
   }
-  if (options.has('to-latest')) return await at(reset, partitions, 'latest')
+  if (options.has('to-latest')) return await positionsAt(reset, partitions, 'latest')
   if (options.has('shift-by')) return await shifted(reset, partitions, options.int('shift-by') ?? 0)
   if (options.has('to-datetime'))
     return await atTime(reset, partitions, dateTimeMs(options.text('to-datetime')))
@@ -213,19 +211,7 @@ async function inputPositions(
     )
   if (options.has('from-file'))
     return await withinLog(reset, planned(partitions, readTextFile(options.text('from-file'))))
-  return await at(reset, partitions, 'earliest')
-}
-
-async function at(
-  reset: Reset,
-  partitions: readonly TopicPartition[],
-  offset: OffsetSpec,
-): Promise<Position[]> {
-  const found = await lookUpOffsets(reset, partitions, offset)
-  return partitions.map((partition) => ({
-    ...partition,
-    offset: found.get(partitionName(partition)) ?? -1,
-  }))
+  return await positionsAt(reset, partitions, 'earliest')
 }
 
 /** From the committed offset, or from the end without one. */
@@ -233,22 +219,16 @@ async function shifted(
   reset: Reset,
   partitions: readonly TopicPartition[],
   by: number,
-): Promise<Position[]> {
+): Promise<NewPosition[]> {
   const committed = await committedOffsets(reset, reset.applicationId).catch((error: unknown) => {
     if (/GroupIdNotFoundException/.test(String(error))) return new Map<string, never>()
     throw error
   })
-  const ends = await at(reset, partitions, 'latest')
-  const wanted = ends.map((end) => {
-    const before = committed.get(partitionName(end))
-    return {
-      ...end,
-      offset:
-        (before === undefined || before === null || before instanceof Error
-          ? end.offset
-          : before.offset) + by,
-    }
-  })
+  const ends = await positionsAt(reset, partitions, 'latest')
+  const wanted = ends.map((end) => ({
+    ...end,
+    offset: (committedAt(committed, end) ?? end).offset + by,
+  }))
   return await withinLog(reset, wanted)
 }
 
@@ -256,8 +236,8 @@ async function atTime(
   reset: Reset,
   partitions: readonly TopicPartition[],
   timeMs: number,
-): Promise<Position[]> {
-  const found = await at(reset, partitions, { atOrAfterMs: timeMs })
+): Promise<NewPosition[]> {
+  const found = await positionsAt(reset, partitions, { atOrAfterMs: timeMs })
   const late = found.filter(({ offset }) => offset < 0)
   for (const { topic, partition } of late) {
     reset.io.out(
@@ -265,13 +245,16 @@ async function atTime(
     )
   }
   const ends = new Map(
-    (await at(reset, late, 'latest')).map((position) => [partitionName(position), position]),
+    (await positionsAt(reset, late, 'latest')).map((position) => [
+      partitionName(position),
+      position,
+    ]),
   )
   return found.map((position) => ends.get(partitionName(position)) ?? position)
 }
 
 /** An offset outside of the log becomes the log's nearest end. */
-async function withinLog(reset: Reset, wanted: readonly Position[]): Promise<Position[]> {
+async function withinLog(reset: Reset, wanted: readonly NewPosition[]): Promise<NewPosition[]> {
   const [ends, starts] = [
     await lookUpOffsets(reset, wanted, 'latest'),
     await lookUpOffsets(reset, wanted, 'earliest'),
@@ -281,7 +264,7 @@ async function withinLog(reset: Reset, wanted: readonly Position[]): Promise<Pos
       starts.get(partitionName(position)),
       ends.get(partitionName(position)),
     ]
-    const instead = (how: string, offset: number): Position => {
+    const instead = (how: string, offset: number): NewPosition => {
       reset.io.out(
         `New offset (${position.offset}) is ${how} offset. Value will be set to ${offset}\n`,
       )
@@ -293,7 +276,7 @@ async function withinLog(reset: Reset, wanted: readonly Position[]): Promise<Pos
 }
 
 /** `TOPIC,PARTITION,OFFSET`, a line each. */
-function planned(partitions: readonly TopicPartition[], csv: string): Position[] {
+function planned(partitions: readonly TopicPartition[], csv: string): NewPosition[] {
   const unreadable = (message: string): JavaError =>
     new JavaError('java.text.ParseException', message)
   if (csv === '') throw unreadable('Error parsing reset plan CSV file. It is empty,')

@@ -18,33 +18,28 @@ export const topicOptions: readonly JoptSpec[] = [
     names: ['topic'],
     description:
       'The topic to create, alter, describe or delete. It also accepts a regular expression, except for --create option.',
-    argument: 'required',
     placeholder: 'topic',
   },
   {
     names: ['topic-id'],
     description: 'The topic-id to describe.',
-    argument: 'required',
     placeholder: 'topic-id',
   },
   {
     names: ['config'],
     description:
       'A topic configuration override for the topic being created. The following is a list of valid configurations: \n\tcleanup.policy\n\tcompression.gzip.level\n\tcompression.lz4.level\n\tcompression.type\n\tcompression.zstd.level\n\tdelete.retention.ms\n\terrors.deadletterqueue.group.enable\n\tfile.delete.delay.ms\n\tflush.messages\n\tflush.ms\n\tfollower.replication.throttled.replicas\n\tindex.interval.bytes\n\tleader.replication.throttled.replicas\n\tlocal.retention.bytes\n\tlocal.retention.ms\n\tmax.compaction.lag.ms\n\tmax.decompressed.message.bytes\n\tmax.message.bytes\n\tmessage.timestamp.after.max.ms\n\tmessage.timestamp.before.max.ms\n\tmessage.timestamp.type\n\tmin.cleanable.dirty.ratio\n\tmin.compaction.lag.ms\n\tmin.insync.replicas\n\tpreallocate\n\tremote.copy.lag.bytes\n\tremote.copy.lag.ms\n\tremote.log.copy.disable\n\tremote.log.delete.on.disable\n\tremote.storage.enable\n\tretention.bytes\n\tretention.ms\n\tsegment.bytes\n\tsegment.index.bytes\n\tsegment.jitter.ms\n\tsegment.ms\n\tunclean.leader.election.enable\nSee the Kafka documentation for full details on the topic configs. It is supported only in combination with --create. (To alter topic configurations, the kafka-configs tool can be used.)',
-    argument: 'required',
     placeholder: 'name=value',
   },
   {
     names: ['delete-config'],
     description: 'This option is no longer supported and has been deprecated since 4.0',
-    argument: 'required',
     placeholder: 'name',
   },
   {
     names: ['partitions'],
     description:
       'The number of partitions for the topic being created or altered. If not supplied with --create, the topic uses the cluster default. (WARNING: If partitions are increased for a topic that has a key, the partition logic or ordering of the messages will be affected).',
-    argument: 'required',
     type: 'Integer',
     placeholder: '# of partitions',
   },
@@ -52,7 +47,6 @@ export const topicOptions: readonly JoptSpec[] = [
     names: ['replication-factor'],
     description:
       'The replication factor for each partition in the topic being created. If not supplied, the topic uses the cluster default.',
-    argument: 'required',
     type: 'Integer',
     placeholder: 'replication factor',
   },
@@ -106,7 +100,6 @@ export const topicOptions: readonly JoptSpec[] = [
     names: ['partition-size-limit-per-response'],
     description:
       'The maximum partition size to be included in one DescribeTopicPartitions response.',
-    argument: 'required',
     type: 'Integer',
     placeholder: 'maximum number of partitions per response',
   },

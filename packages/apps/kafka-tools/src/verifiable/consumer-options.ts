@@ -18,7 +18,6 @@ export const verifiableConsumerParser: ParserSpec = {
     },
     {
       flags: ['--topic'],
-      dest: 'topic',
       help: 'Consumes messages from this topic.',
       required: true,
       metavar: 'TOPIC',
@@ -66,11 +65,9 @@ export const verifiableConsumerParser: ParserSpec = {
     },
     {
       flags: ['--verbose'],
-      dest: 'verbose',
       help: 'Enable to log individual consumed records',
       metavar: 'VERBOSE',
       action: 'storeTrue',
-      defaultText: 'false',
     },
     {
       flags: ['--enable-autocommit'],
@@ -78,7 +75,6 @@ export const verifiableConsumerParser: ParserSpec = {
       help: 'Enable offset auto-commit on consumer',
       metavar: 'ENABLE-AUTOCOMMIT',
       action: 'storeTrue',
-      defaultText: 'false',
     },
     {
       flags: ['--close-timeout'],

@@ -10,7 +10,6 @@ export const verifiableProducerParser: ParserSpec = {
     helpArgument,
     {
       flags: ['--topic'],
-      dest: 'topic',
       help: 'Produce messages to this topic.',
       required: true,
       metavar: 'TOPIC',
@@ -32,7 +31,6 @@ export const verifiableProducerParser: ParserSpec = {
     },
     {
       flags: ['--throughput'],
-      dest: 'throughput',
       help: 'If set >= 0, throttle maximum message throughput to *approximately* THROUGHPUT messages/sec.',
       metavar: 'THROUGHPUT',
       defaultText: '-1',
@@ -40,7 +38,6 @@ export const verifiableProducerParser: ParserSpec = {
     },
     {
       flags: ['--acks'],
-      dest: 'acks',
       help: 'Acks required on each produced message. See Kafka docs on acks for details.',
       metavar: 'ACKS',
       defaultText: '-1',

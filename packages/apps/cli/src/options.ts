@@ -28,6 +28,19 @@ export function bootstrap(command: Command): Command {
     )
 }
 
+/** Adds the options of `StandaloneOptions`. `file` describes that of `--config`. */
+export function serviceOptions(command: Command, file: string): Command {
+  return bootstrap(command)
+    .option('-p, --port <port>', 'the port; 0 selects a free one', integerFrom(0, 65_535))
+    .option('-c, --config <file>', file)
+    .option(
+      '--override <key=value...>',
+      'set a configuration key; this overrides the file',
+      collect,
+      [],
+    )
+}
+
 const PAYLOAD_FORMATS = ['bytes', 'schema', 'int32', 'int64', 'double', 'hex'] as const
 export type PayloadFormat = (typeof PAYLOAD_FORMATS)[number]
 

@@ -3,8 +3,11 @@ import type { Command } from 'commander'
 import { CommandError } from '@samsa/terminal'
 import type { Terminal } from '@samsa/terminal'
 import type { ConsumeOptions } from './consume.ts'
-import type { ConnectionOptions } from '../connection.ts'
 import { bootstrap, collect, integer, outputOption, payloadFormats } from '../options.ts'
+import type { GroupsOptions } from './groups.ts'
+import type { ProduceOptions } from './produce.ts'
+import type { TopicsOptions } from './topics.ts'
+import type { TransactionsOptions } from './transactions.ts'
 
 export const TOPIC_VERBS = ['list', 'create', 'describe', 'alter', 'delete'] as const
 export const GROUP_VERBS = ['list', 'describe', 'reset', 'delete'] as const
@@ -62,29 +65,12 @@ export function topics(root: Command, terminal: Terminal, exit: (code: number) =
 }
 
 interface TopicsFlags
-  extends ConnectionOptions, Readonly<Record<(typeof TOPIC_VERBS)[number], boolean>> {
+  extends TopicsOptions, Readonly<Record<(typeof TOPIC_VERBS)[number], boolean>> {
   readonly topic: string[]
-  readonly partitions?: number
-  readonly replicationFactor?: number
-  readonly config: string[]
-  readonly ifNotExists: boolean
-  readonly ifExists: boolean
-  readonly internal: boolean
-  readonly output: string
 }
 
-interface ProduceFlags extends ConnectionOptions {
+interface ProduceFlags extends ProduceOptions {
   readonly topic?: string
-  readonly file?: string
-  readonly partition?: number
-  readonly keySeparator?: string
-  readonly header: string[]
-  readonly acks: string
-  readonly compression: string
-  readonly batchSize: number
-  readonly linger: number
-  readonly quiet: boolean
-  readonly output: string
 }
 
 export function produce(root: Command, terminal: Terminal, exit: (code: number) => void): void {
@@ -180,14 +166,6 @@ export function consume(root: Command, terminal: Terminal, exit: (code: number) 
     })
 }
 
-interface GroupsFlags extends ConnectionOptions {
-  readonly topic: string[]
-  readonly to?: string
-  readonly execute: boolean
-  readonly members: boolean
-  readonly output: string
-}
-
 export function groups(root: Command, terminal: Terminal, exit: (code: number) => void): void {
   const command = root
     .command('groups')
@@ -216,16 +194,10 @@ export function groups(root: Command, terminal: Terminal, exit: (code: number) =
       'after',
       '\nExamples:\n  samsa groups describe billing\n  samsa groups reset billing --topic orders --to earliest --execute',
     )
-    .action(async (verb: string, names: string[], options: GroupsFlags) => {
+    .action(async (verb: string, names: string[], options: GroupsOptions) => {
       const { groups: run } = await import('./groups.ts')
       exit(await run(terminal, verb, names, options))
     })
-}
-
-interface TransactionsFlags extends ConnectionOptions {
-  readonly maxMinutes: number
-  readonly startOffset?: number
-  readonly output: string
 }
 
 export function transactions(
@@ -251,7 +223,7 @@ export function transactions(
     )
     .option('--start-offset <offset>', 'abort: the first offset of the transaction', integer)
     .addOption(outputOption())
-  bootstrap(command).action(async (verb: string, names: string[], options: TransactionsFlags) => {
+  bootstrap(command).action(async (verb: string, names: string[], options: TransactionsOptions) => {
     const { transactions: run } = await import('./transactions.ts')
     exit(await run(terminal, verb, names, options))
   })

@@ -1,7 +1,7 @@
-import { comparePartitions, counted, ownValue } from '@samsa/stdx'
-import { Admin, KafkaClientError, parsePartitionKey, partitionKey } from '@samsa/client'
+import { comparePartitions, counted } from '@samsa/stdx'
+import { KafkaClientError, parsePartitionKey, partitionKey } from '@samsa/client'
 import type {
-  Cluster,
+  Admin,
   ConsumerGroupDescription,
   NewOffset,
   OffsetSpec,
@@ -12,10 +12,11 @@ import { hasOpenTransaction, logRanges, RecordCounter, unreadRange } from '@sams
 import type { OffsetRange, RecordCount } from '@samsa/operations'
 import { CommandError } from '@samsa/terminal'
 import type { Terminal } from '@samsa/terminal'
-import { withCluster } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
 import { parseTimeMs } from '../options.ts'
 import { printRows, reporting } from './output.ts'
+import { verbCommand } from './verbs.ts'
+import type { VerbCall } from './verbs.ts'
 
 export interface GroupsOptions extends ConnectionOptions {
   /** For `reset`: `topic` or `topic:0,1`. Without any, all partitions with a committed offset. */
@@ -38,40 +39,11 @@ const NO_SHARE_GROUP = ['GROUP_ID_NOT_FOUND', 'UNSUPPORTED_VERSION'] as const
 
 type Row = (string | number | null)[]
 
-type Verb = (
-  terminal: Terminal,
-  admin: Admin,
-  names: readonly string[],
-  options: GroupsOptions,
-  cluster: Cluster,
-) => Promise<void>
+type Call = VerbCall<GroupsOptions>
 
-const groupVerbs: { readonly [verb: string]: Verb } = { list, describe, reset, delete: remove }
+export const groups = verbCommand({ list, describe, reset, delete: remove })
 
-/** Runs a command for the named groups. Returns the exit code. */
-export async function groups(
-  terminal: Terminal,
-  verb: string,
-  names: readonly string[],
-  options: GroupsOptions,
-): Promise<number> {
-  const run = ownValue(groupVerbs, verb)
-  if (run === undefined)
-    throw new CommandError(
-      `Unknown verb '${verb}': use one of ${Object.keys(groupVerbs).join(', ')}`,
-    )
-  return await withCluster(options, async (cluster) => {
-    await run(terminal, new Admin(cluster), names, options, cluster)
-    return 0
-  })
-}
-
-async function list(
-  terminal: Terminal,
-  admin: Admin,
-  _names: readonly string[],
-  options: GroupsOptions,
-): Promise<void> {
+async function list({ terminal, admin, options }: Call): Promise<void> {
   const { groups: found, errors } = await admin.listGroups()
   if (errors[0] !== undefined) throw errors[0]
   const rows = found
@@ -80,13 +52,7 @@ async function list(
   await printRows(terminal, options.output, ['group', 'type', 'protocol', 'state'], rows)
 }
 
-async function describe(
-  terminal: Terminal,
-  admin: Admin,
-  names: readonly string[],
-  options: GroupsOptions,
-  cluster: Cluster,
-): Promise<void> {
+async function describe({ terminal, cluster, admin, names, options }: Call): Promise<void> {
   const shared = await findShareGroups(admin, required(names))
   const described = (
     await admin.describeConsumerGroups(names.filter((name) => !shared.has(name)))
@@ -230,12 +196,7 @@ function remarkOn(log: OffsetRange, count: RecordCount | undefined): string | un
   return count?.isUpperBound ? 'is an upper bound: it includes offsets without a record' : undefined
 }
 
-async function reset(
-  terminal: Terminal,
-  admin: Admin,
-  names: readonly string[],
-  options: GroupsOptions,
-): Promise<void> {
+async function reset({ terminal, admin, names, options }: Call): Promise<void> {
   if (options.to === undefined)
     throw new CommandError('--to is missing: use earliest, latest, an offset, a time, +n or -n')
   const rows: Row[] = []
@@ -283,12 +244,7 @@ async function currentOffsets(
   return new Map([...committed].map(([key, offset]) => [key, offset?.offset]))
 }
 
-async function remove(
-  terminal: Terminal,
-  admin: Admin,
-  names: readonly string[],
-  options: GroupsOptions,
-): Promise<void> {
+async function remove({ terminal, admin, names, options }: Call): Promise<void> {
   const outcomes = await admin.deleteGroups(required(names))
   await reporting(terminal, options.output, async (report) => {
     for (const [group, outcome] of outcomes)

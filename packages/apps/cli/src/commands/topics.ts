@@ -1,13 +1,17 @@
-import { errorCodes } from '@samsa/protocol'
-import { ownValue } from '@samsa/stdx'
-import { Admin, KafkaClientError, configResourceKey } from '@samsa/client'
-import type { AlterConfigOp, ConfigEntry, ConfigResource, TopicDescription } from '@samsa/client'
+import { KafkaClientError, configResourceKey } from '@samsa/client'
+import type {
+  Admin,
+  AlterConfigOp,
+  ConfigEntry,
+  ConfigResource,
+  TopicDescription,
+} from '@samsa/client'
 import { CommandError, table } from '@samsa/terminal'
-import type { Terminal } from '@samsa/terminal'
-import { withCluster } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
 import { keyAndValue } from '../options.ts'
 import { reporting } from './output.ts'
+import { verbCommand } from './verbs.ts'
+import type { VerbCall } from './verbs.ts'
 
 export interface TopicsOptions extends ConnectionOptions {
   readonly partitions?: number
@@ -20,45 +24,11 @@ export interface TopicsOptions extends ConnectionOptions {
   readonly output: string
 }
 
-type Verb = (
-  terminal: Terminal,
-  admin: Admin,
-  names: readonly string[],
-  options: TopicsOptions,
-) => Promise<void>
+type Call = VerbCall<TopicsOptions>
 
-const topicVerbs: { readonly [verb: string]: Verb } = {
-  list,
-  create,
-  describe,
-  alter,
-  delete: remove,
-}
+export const topics = verbCommand({ list, create, describe, alter, delete: remove })
 
-/** Runs a command for the named topics. Returns the exit code. */
-export async function topics(
-  terminal: Terminal,
-  verb: string,
-  names: readonly string[],
-  options: TopicsOptions,
-): Promise<number> {
-  const run = ownValue(topicVerbs, verb)
-  if (run === undefined)
-    throw new CommandError(
-      `Unknown verb '${verb}': use one of ${Object.keys(topicVerbs).join(', ')}`,
-    )
-  return await withCluster(options, async (cluster) => {
-    await run(terminal, new Admin(cluster), names, options)
-    return 0
-  })
-}
-
-async function list(
-  terminal: Terminal,
-  admin: Admin,
-  _names: readonly string[],
-  options: TopicsOptions,
-): Promise<void> {
+async function list({ terminal, admin, options }: Call): Promise<void> {
   const found = (await admin.listTopics({ includeInternal: options.internal })).map(
     (topic) => topic.name,
   )
@@ -69,12 +39,7 @@ async function list(
   )
 }
 
-async function create(
-  terminal: Terminal,
-  admin: Admin,
-  names: readonly string[],
-  options: TopicsOptions,
-): Promise<void> {
+async function create({ terminal, admin, names, options }: Call): Promise<void> {
   await reporting(terminal, options.output, async (report) => {
     for (const name of required(names)) {
       try {
@@ -93,24 +58,14 @@ async function create(
         created.all()
         await report('created', 'topic', name)
       } catch (error) {
-        if (
-          options.ifNotExists &&
-          error instanceof KafkaClientError &&
-          error.code === errorCodes.TOPIC_ALREADY_EXISTS
-        )
-          continue
+        if (options.ifNotExists && KafkaClientError.is(error, 'TOPIC_ALREADY_EXISTS')) continue
         throw error
       }
     }
   })
 }
 
-async function describe(
-  terminal: Terminal,
-  admin: Admin,
-  names: readonly string[],
-  options: TopicsOptions,
-): Promise<void> {
+async function describe({ terminal, admin, names, options }: Call): Promise<void> {
   const wanted =
     names.length > 0
       ? names
@@ -147,12 +102,7 @@ async function describe(
   }
 }
 
-async function alter(
-  terminal: Terminal,
-  admin: Admin,
-  names: readonly string[],
-  options: TopicsOptions,
-): Promise<void> {
+async function alter({ terminal, admin, names, options }: Call): Promise<void> {
   if (options.partitions === undefined && options.config.length === 0)
     throw new CommandError('No change given: add --partitions or --config')
   await reporting(terminal, options.output, async (report) => {
@@ -165,24 +115,14 @@ async function alter(
   })
 }
 
-async function remove(
-  terminal: Terminal,
-  admin: Admin,
-  names: readonly string[],
-  options: TopicsOptions,
-): Promise<void> {
+async function remove({ terminal, admin, names, options }: Call): Promise<void> {
   await reporting(terminal, options.output, async (report) => {
     for (const name of required(names)) {
       try {
         ;(await admin.deleteTopics([name])).all()
         await report('deleted', 'topic', name)
       } catch (error) {
-        if (
-          options.ifExists &&
-          error instanceof KafkaClientError &&
-          error.code === errorCodes.UNKNOWN_TOPIC_OR_PARTITION
-        )
-          continue
+        if (options.ifExists && KafkaClientError.is(error, 'UNKNOWN_TOPIC_OR_PARTITION')) continue
         throw error
       }
     }

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { KafkaClientError } from '@samsa/client'
-import type { Admin } from '@samsa/client'
+import type { Admin, Cluster } from '@samsa/client'
 import { errorCodes } from '@samsa/protocol'
 import type { Terminal } from '@samsa/terminal'
-import { transactionVerbs } from './transactions.ts'
+import { hanging } from './transactions.ts'
 
 /** The output for an old open transaction whose coordinator responds with this error. */
 async function hangingAfter(code: number): Promise<string> {
@@ -20,9 +20,12 @@ async function hangingAfter(code: number): Promise<string> {
     clock: { nowMs: () => 3_600_000 },
     out: async (part: string) => void (text += part),
   }
-  await transactionVerbs['hanging']?.(terminal as Terminal, admin as Admin, ['orders-0'], {
-    maxMinutes: 15,
-    output: 'json',
+  await hanging({
+    terminal: terminal as Terminal,
+    cluster: {} as Cluster,
+    admin: admin as Admin,
+    names: ['orders-0'],
+    options: { maxMinutes: 15, output: 'json' },
   })
   return text
 }

@@ -1,11 +1,10 @@
-import { ownValue } from '@samsa/stdx'
-import { Admin, KafkaClientError, parsePartitionKey, partitionKey } from '@samsa/client'
-import type { ProducerState, TopicPartition } from '@samsa/client'
+import { KafkaClientError, parsePartitionKey, partitionKey } from '@samsa/client'
+import type { Admin, ProducerState, TopicPartition } from '@samsa/client'
 import { CommandError } from '@samsa/terminal'
-import type { Terminal } from '@samsa/terminal'
-import { withCluster } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
 import { printRows, reporting } from './output.ts'
+import { verbCommand } from './verbs.ts'
+import type { VerbCall } from './verbs.ts'
 
 export interface TransactionsOptions extends ConnectionOptions {
   /** For `hanging`: only transactions that are open for longer than this. */
@@ -15,45 +14,11 @@ export interface TransactionsOptions extends ConnectionOptions {
   readonly output: string
 }
 
-type Verb = (
-  terminal: Terminal,
-  admin: Admin,
-  names: readonly string[],
-  options: TransactionsOptions,
-) => Promise<void>
+type Call = VerbCall<TransactionsOptions>
 
-export const transactionVerbs: { readonly [verb: string]: Verb } = {
-  list,
-  describe,
-  producers,
-  hanging,
-  abort,
-}
+export const transactions = verbCommand({ list, describe, producers, hanging, abort })
 
-/** Runs a command. Returns the exit code. */
-export async function transactions(
-  terminal: Terminal,
-  verb: string,
-  names: readonly string[],
-  options: TransactionsOptions,
-): Promise<number> {
-  const run = ownValue(transactionVerbs, verb)
-  if (run === undefined)
-    throw new CommandError(
-      `Unknown verb '${verb}': use one of ${Object.keys(transactionVerbs).join(', ')}`,
-    )
-  return await withCluster(options, async (cluster) => {
-    await run(terminal, new Admin(cluster), names, options)
-    return 0
-  })
-}
-
-async function list(
-  terminal: Terminal,
-  admin: Admin,
-  _names: readonly string[],
-  options: TransactionsOptions,
-): Promise<void> {
+async function list({ terminal, admin, options }: Call): Promise<void> {
   const rows = (await admin.listTransactions()).map((transaction) => [
     transaction.transactionalId,
     transaction.coordinatorId,
@@ -68,12 +33,7 @@ async function list(
   )
 }
 
-async function describe(
-  terminal: Terminal,
-  admin: Admin,
-  names: readonly string[],
-  options: TransactionsOptions,
-): Promise<void> {
+async function describe({ terminal, admin, names, options }: Call): Promise<void> {
   if (names.length === 0) throw new CommandError('No transactional id given: add at least one')
   const described = (await admin.describeTransactions(names)).all()
   const rows = [...described].map(([id, transaction]) => [
@@ -101,12 +61,7 @@ async function describe(
   await printRows(terminal, options.output, headings, rows)
 }
 
-async function producers(
-  terminal: Terminal,
-  admin: Admin,
-  names: readonly string[],
-  options: TransactionsOptions,
-): Promise<void> {
+async function producers({ terminal, admin, names, options }: Call): Promise<void> {
   const found = (await admin.describeProducers(await resolvePartitions(admin, names))).all()
   const rows = [...found].flatMap(([key, states]) =>
     states.map((state) => [key, ...producerRow(state)]),
@@ -135,12 +90,7 @@ function producerRow(state: ProducerState): (string | number | null)[] {
 }
 
 /** Prints transactions that are open for too long and that no coordinator knows. */
-async function hanging(
-  terminal: Terminal,
-  admin: Admin,
-  names: readonly string[],
-  options: TransactionsOptions,
-): Promise<void> {
+export async function hanging({ terminal, admin, names, options }: Call): Promise<void> {
   const found = (await admin.describeProducers(await resolvePartitions(admin, names))).all()
   const oldestMs = terminal.clock.nowMs() - options.maxMinutes * 60_000
   const open = [...found].flatMap(([key, states]) =>
@@ -176,12 +126,7 @@ async function hanging(
  * Aborts the transaction that starts at `--start-offset` of a partition, in place of its
  * coordinator.
  */
-async function abort(
-  terminal: Terminal,
-  admin: Admin,
-  names: readonly string[],
-  options: TransactionsOptions,
-): Promise<void> {
+async function abort({ terminal, admin, names, options }: Call): Promise<void> {
   const [place, another] = names.map(parsePartition)
   const { startOffset } = options
   if (place === undefined || another !== undefined || startOffset === undefined)

@@ -1,22 +1,14 @@
 import type { Command } from 'commander'
 import type { Terminal } from '@samsa/terminal'
-import { bootstrap, collect, integerFrom } from '../options.ts'
+import { serviceOptions } from '../options.ts'
 import type { StandaloneOptions } from '../standalone/service-file.ts'
 
 export function webConsole(root: Command, terminal: Terminal): void {
-  bootstrap(root.command('console'))
+  serviceOptions(
+    root.command('console'),
+    'a properties file (docs/operate/console-server.md); if it does not exist, the page asks for a cluster',
+  )
     .description('run the web console for any Kafka cluster, by default on 127.0.0.1:8080')
-    .option('-p, --port <port>', 'the port; 0 selects a free one', integerFrom(0, 65_535))
-    .option(
-      '-c, --config <file>',
-      'a properties file (docs/operate/console-server.md); if it does not exist, the page asks for a cluster',
-    )
-    .option(
-      '--override <key=value...>',
-      'set a configuration key; this overrides the file',
-      collect,
-      [],
-    )
     .option('--setup <file>', 'ask for a cluster, try its addresses, and save it in this file')
     .addHelpText(
       'after',

@@ -3,10 +3,8 @@ import { createLogging, createNodeWorld } from '@samsa/node-runtime'
 import { unlessAborted } from '@samsa/ports'
 import { untilInterrupted } from '@samsa/terminal'
 import type { Terminal } from '@samsa/terminal'
-import { clientProperties } from '../connection.ts'
-import { bootstrapKeys } from '../standalone/keys.ts'
 import { serveStandalone } from '../standalone/serve-standalone.ts'
-import { readServiceFile } from '../standalone/service-file.ts'
+import { readServiceFile, serviceClient } from '../standalone/service-file.ts'
 import type { StandaloneOptions } from '../standalone/service-file.ts'
 import { standaloneEndpoint } from '../standalone/standalone-endpoint.ts'
 
@@ -18,14 +16,7 @@ export async function monitorCommand(
   const logging = createLogging({})
   const logger = logging.logger('samsa.monitor')
   const file = readServiceFile(options.config, options.override)
-  const client = new Map(
-    Object.entries(
-      await clientProperties({
-        bootstrapServer: file.read(bootstrapKeys).bootstrapServers,
-        ...options,
-      }),
-    ),
-  )
+  const client = await serviceClient(file, options)
   const opening = standaloneEndpoint('monitor', {
     world: createNodeWorld(),
     logger,

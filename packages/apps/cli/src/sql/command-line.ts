@@ -3,7 +3,14 @@ import type { Command } from 'commander'
 import type { Engine } from '@samsa/sql-client/engines'
 import type { Terminal } from '@samsa/terminal'
 import type { ConnectionOptions } from '../connection.ts'
-import { bootstrap, collect, integer, integerFrom, outputOption } from '../options.ts'
+import {
+  bootstrap,
+  collect,
+  integer,
+  integerFrom,
+  outputOption,
+  serviceOptions,
+} from '../options.ts'
 import type { StandaloneOptions } from '../standalone/service-file.ts'
 
 /** How a command finds the server of streaming SQL. */
@@ -186,17 +193,9 @@ function types(parent: Command, terminal: Terminal): void {
 }
 
 function start(parent: Command, terminal: Terminal): void {
-  bootstrap(parent.command('start'))
+  serviceOptions(parent.command('start'), 'a properties file')
     .description(
       'run a server for any Kafka cluster, by default on 127.0.0.1:8088; servers with one service.id share the queries',
-    )
-    .option('-p, --port <port>', 'the port; 0 selects a free one', integerFrom(0, 65_535))
-    .option('-c, --config <file>', 'a properties file')
-    .option(
-      '--override <key=value...>',
-      'set a configuration key; this overrides the file',
-      collect,
-      [],
     )
     .action(async (options: StandaloneOptions) => {
       const { limitYoungGeneration } = await import('@samsa/node-runtime')

@@ -6,8 +6,9 @@ import { ServiceSettings } from '@samsa/service-kit'
 import type { HttpLimits } from '@samsa/wire'
 import { buildHttpLimits, httpLimitKeys } from '@samsa/wire/http-limits'
 import type { ConnectionOptions } from '../connection.ts'
+import { clientProperties } from '../connection.ts'
 import { keyAndValue } from '../options.ts'
-import { listenerKeys } from './keys.ts'
+import { bootstrapKeys, listenerKeys } from './keys.ts'
 
 /** The command line of `samsa registry`, `console`, `monitor` and `gateway`. */
 export interface StandaloneOptions extends ConnectionOptions {
@@ -48,4 +49,10 @@ export function takeClientKeys(
 ): Map<string, string> {
   const keys = clientKeyNames('admin').filter((key) => pattern.test(key))
   return file.take(keys, prefix)
+}
+
+/** Kafka's keys for the connection to the cluster. The command line overrides the file. */
+export async function serviceClient(file: ServiceSettings, options: ConnectionOptions) {
+  const bootstrapServer = file.read(bootstrapKeys).bootstrapServers
+  return new Map(Object.entries(await clientProperties({ bootstrapServer, ...options })))
 }

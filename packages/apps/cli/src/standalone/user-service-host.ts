@@ -1,11 +1,9 @@
 import { createLogging, createNodeWorld } from '@samsa/node-runtime'
 import { unlessAborted } from '@samsa/ports'
-import { clientProperties } from '../connection.ts'
 import { createWeb } from '../console/web.ts'
 import { authenticationMethod } from './authentication-method.ts'
 import { passwordMechanism } from './cluster-guard.ts'
-import { bootstrapKeys } from './keys.ts'
-import { readServiceFile } from './service-file.ts'
+import { readServiceFile, serviceClient } from './service-file.ts'
 import type { StandaloneOptions } from './service-file.ts'
 import { standaloneEndpoint } from './standalone-endpoint.ts'
 
@@ -17,14 +15,7 @@ export async function userServiceHost(
 ) {
   const [world, logger] = [createNodeWorld(), createLogging({}).logger(`samsa.${name}`)]
   const file = readServiceFile(options.config, options.override)
-  const client = new Map(
-    Object.entries(
-      await clientProperties({
-        bootstrapServer: file.read(bootstrapKeys).bootstrapServers,
-        ...options,
-      }),
-    ),
-  )
+  const client = await serviceClient(file, options)
   const opening = standaloneEndpoint(name, { world, logger, file, client, port: options.port })
   const host = await unlessAborted(opening, interrupted)
   const { cluster, address } = host

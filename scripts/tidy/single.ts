@@ -228,6 +228,12 @@ const SERVICES: readonly Single[] = [
       'server/metadata/src/image/partition-registration.ts',
     ],
   },
+  {
+    sign: /'Sync', size: 16/,
+    example: "const SYNC = { type: 'fixed', name: 'Sync', size: 16 }",
+    use: 'avroContainerHeader and avroContainerBlock',
+    home: 'kafka/schema/src/codec/avro-container-writer.ts',
+  },
 ]
 
 /** The tables of Kafka's protocol. */

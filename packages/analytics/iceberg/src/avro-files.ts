@@ -2,6 +2,8 @@
 import { hash } from 'node:crypto'
 import { deflateRawSync, inflateRawSync, zstdDecompressSync } from 'node:zlib'
 import {
+  avroContainerBlock,
+  avroContainerHeader,
   AvroContainerReader,
   compileEncoder,
   InvalidSchemaError,
@@ -12,19 +14,6 @@ import type { Encoder } from '@samsa/schema'
 import { IcebergError } from './errors.ts'
 import type { Properties } from './metadata.ts'
 import type { Storage } from './storage/storage.ts'
-
-const MAGIC = Buffer.from('Obj\x01')
-const SYNC = { name: 'sync', type: { type: 'fixed', name: 'Sync', size: 16 } }
-const HEADER = {
-  type: 'record',
-  name: 'Header',
-  fields: [{ name: 'meta', type: { type: 'map', values: 'string' } }, SYNC],
-}
-const BLOCK = {
-  type: 'record',
-  name: 'Block',
-  fields: [{ name: 'count', type: 'int' }, { name: 'data', type: 'bytes' }, SYNC],
-}
 
 const encoders = new Map<string, Encoder>()
 
@@ -46,8 +35,8 @@ export function avroFile(schema: object, metadata: Properties, values: readonly 
   const sync = hash('sha256', data, 'buffer').subarray(0, 16)
   const meta = { ...metadata, 'avro.schema': JSON.stringify(schema), 'avro.codec': 'deflate' }
   return Buffer.concat([
-    createEncoder(HEADER)({ meta, sync }, MAGIC),
-    createEncoder(BLOCK)({ count: values.length, data, sync }),
+    avroContainerHeader(meta, sync),
+    avroContainerBlock(values.length, data, sync),
   ])
 }
 

@@ -8,6 +8,7 @@ export type {
   AvroUnion,
 } from './avro/types.ts'
 export { AvroContainerReader } from './codec/avro-container.ts'
+export { avroContainerBlock, avroContainerHeader } from './codec/avro-container-writer.ts'
 export { compileKeyOrder } from './codec/canonical.ts'
 export {
   compileDecoder,

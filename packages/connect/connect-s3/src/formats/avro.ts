@@ -2,29 +2,17 @@
 import { hash } from 'node:crypto'
 import { crc32, deflateRawSync, zstdCompressSync } from 'node:zlib'
 import { avroMapping, DataError, perSchema } from '@samsa/connect'
-import { compileEncoder, InvalidSchemaError, InvalidValueError, parseSchema } from '@samsa/schema'
+import {
+  avroContainerBlock,
+  avroContainerHeader,
+  compileEncoder,
+  InvalidSchemaError,
+  InvalidValueError,
+  parseSchema,
+} from '@samsa/schema'
 import { compressSync } from 'snappy'
 import { acceptsOnly, Blocks } from './format.ts'
 import type { Format } from './format.ts'
-
-const MAGIC = Buffer.from('Obj\x01')
-const SYNC = { name: 'sync', type: { type: 'fixed', name: 'Sync', size: 16 } }
-
-const recordEncoder = (name: string, ...fields: object[]) =>
-  compileEncoder(
-    parseSchema({ type: 'AVRO', text: JSON.stringify({ type: 'record', name, fields }) }),
-  )
-const header = recordEncoder(
-  'Header',
-  { name: 'meta', type: { type: 'map', values: 'string' } },
-  SYNC,
-)
-const block = recordEncoder(
-  'Block',
-  { name: 'count', type: 'int' },
-  { name: 'data', type: 'bytes' },
-  SYNC,
-)
 
 const codecs = {
   null: (bytes: Buffer) => bytes,
@@ -63,7 +51,7 @@ export function avroFormat(codec: keyof typeof codecs): Format {
     // The marker is usually random. Here a second upload must give the same bytes.
     const sync = hash('sha256', text, 'buffer').subarray(0, 16)
     const blocks = new Blocks((bytes, count) =>
-      block.encode({ count, data: codecs[codec](bytes), sync }),
+      avroContainerBlock(count, codecs[codec](bytes), sync),
     )
     return {
       extension: '.avro',
@@ -74,7 +62,7 @@ export function avroFormat(codec: keyof typeof codecs): Format {
       },
       finish: () =>
         Buffer.concat([
-          header.encode({ meta: { 'avro.schema': text, 'avro.codec': codec }, sync }, MAGIC),
+          avroContainerHeader({ 'avro.schema': text, 'avro.codec': codec }, sync),
           ...blocks.all(),
         ]),
     }

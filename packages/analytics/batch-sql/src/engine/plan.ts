@@ -2,6 +2,7 @@
 // next to the scans, with names resolved and constants folded, and the optimized plan can be read
 // as JSON. A filter that is not understood only means that more is read.
 import type { DuckDBConnection } from '@duckdb/node-api'
+import { unlessThrown } from '@samsa/stdx'
 import { parseJson } from '@samsa/values'
 import type { Comparison, Condition } from '../calls.ts'
 import { serialized } from './database.ts'
@@ -129,11 +130,7 @@ export async function explainQuery(connection: DuckDBConnection, sql: string): P
 
 /** Some operators cannot be serialized, and a NaN among the constants is not JSON. */
 function parseRoot(text: string): Operator | undefined {
-  try {
-    return (parseJson(text) as { plans?: Operator[] }).plans?.[0]
-  } catch {
-    return undefined
-  }
+  return unlessThrown(() => (parseJson(text) as { plans?: Operator[] }).plans?.[0])
 }
 
 const isScan = ({ type, name }: Operator): boolean =>

@@ -1,3 +1,4 @@
+import { mapValues } from '@samsa/stdx'
 import type { Manifest, Strings } from '../kubernetes/objects.ts'
 import { PORTS, roleLabel } from './names.ts'
 import type { Names } from './names.ts'
@@ -49,12 +50,7 @@ export function services(names: Names, spec: KafkaSpec, brokers: readonly Broker
         ports: ports([listener]),
       }
       const forHost = (host: string): Strings =>
-        Object.fromEntries(
-          Object.entries(annotations).map(([key, value]) => [
-            key,
-            value.replaceAll('{host}', host),
-          ]),
-        )
+        mapValues(annotations, (value) => value.replaceAll('{host}', host))
       return [
         service(
           `kafka-${name}-bootstrap`,

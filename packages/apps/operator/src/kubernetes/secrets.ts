@@ -1,3 +1,4 @@
+import { mapValues } from '@samsa/stdx'
 import type { Api } from './api.ts'
 import { isOwnedBy, ownedBy } from './objects.ts'
 import type { CustomResource, Strings, WithData } from './objects.ts'
@@ -37,10 +38,5 @@ export async function updateSecret<Values extends Strings>(
 }
 
 function converted(values: Strings | undefined, from: BufferEncoding, to: BufferEncoding): Strings {
-  return Object.fromEntries(
-    Object.entries(values ?? {}).map(([key, value]) => [
-      key,
-      Buffer.from(value, from).toString(to),
-    ]),
-  )
+  return mapValues(values ?? {}, (value) => Buffer.from(value, from).toString(to))
 }

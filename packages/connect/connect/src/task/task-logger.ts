@@ -1,5 +1,5 @@
 import type { LogFields, Logger, LogLevel } from '@samsa/ports'
-import { messageOf } from '@samsa/stdx'
+import { mapValues, messageOf } from '@samsa/stdx'
 import { printJson } from '@samsa/values'
 
 export const LOG_LEVELS = ['TRACE', 'DEBUG', 'INFO', 'WARN', 'ERROR', 'FATAL', 'OFF'] as const
@@ -18,7 +18,7 @@ export function loggerOver(name: string, enabled: Logger['enabled'], write: Writ
         write(
           level,
           message,
-          Object.fromEntries(Object.entries(fields).map(([key, value]) => [key, plain(value)])),
+          mapValues(fields, (value) => plain(value)),
         )
     }
   return {

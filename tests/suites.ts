@@ -10,7 +10,7 @@ import { compaction } from './conformance/storage/compaction.ts'
 import { compactionCoordinators } from './conformance/storage/compaction-coordinators.ts'
 import { compactionLarge } from './conformance/storage/compaction-large.ts'
 import { analyticsSuites } from './ecosystem/analytics/index.ts'
-import { sqlClientSuites } from './ecosystem/streaming-sql/clients.ts'
+import { sqlClients } from './ecosystem/streaming-sql/clients.ts'
 import { streamingSqlGuide } from './ecosystem/streaming-sql/guide.ts'
 import { apacheTests } from './conformance/apache-tests/index.ts'
 import { consolePageSuites } from './e2e/console-page/index.ts'
@@ -54,12 +54,10 @@ import { gatewaySuites } from './e2e/gateway/index.ts'
 import { values } from './e2e/values/suite.ts'
 import { groupFrames } from './conformance/groups/group-frames.ts'
 import { javaAdmin } from './conformance/java-tools/java-admin.ts'
-import { javaConfigs } from './conformance/java-tools/java-configs.ts'
 import { javaConsumerGroups } from './conformance/java-tools/java-consumer-groups.ts'
 import { javaValues } from './conformance/java-values.ts'
 import { javaGroups } from './conformance/java-tools/java-groups.ts'
 import { javaRecords } from './conformance/java-tools/java-records.ts'
-import { javaTopics } from './conformance/java-tools/java-topics.ts'
 import { connectData } from './conformance/connect-data/results.ts'
 import { connectRegistry } from './conformance/connect-data/registry.ts'
 import { jdbcDebezium } from './ecosystem/jdbc/debezium.ts'
@@ -134,8 +132,6 @@ import { toolSuites } from './conformance/tool-lines/index.ts'
 import { protocolSuites } from './conformance/protocol/protocol.ts'
 
 export const suites: readonly Suite[] = [
-  javaTopics,
-  javaConfigs,
   javaAdmin,
   javaRecords,
   javaGroups,
@@ -230,7 +226,7 @@ export const suites: readonly Suite[] = [
   ...nestSuites,
   ...connectorSuites,
   ...analyticsSuites,
-  ...sqlClientSuites,
+  sqlClients,
   streamingSqlGuide,
   serializers,
   validators,

@@ -14,7 +14,6 @@ export interface ToolOptions {
   sorted?: boolean
   /** Removes output that varies between runs. */
   clean?: (text: string) => string
-  controller?: boolean
   name?: string
 }
 
@@ -27,9 +26,7 @@ export const tool = async (
   const [name = '', ...rest] = words(line)
   const args = rest.some((word) => word.startsWith('--bootstrap') || word === '--no-bootstrap')
     ? rest.filter((word) => word !== '--no-bootstrap')
-    : options.controller
-      ? [...rest, '--bootstrap-controller', `127.0.0.1:${context.node.controllerPort}`]
-      : [...rest, '--bootstrap-server', context.node.bootstrap]
+    : [...rest, '--bootstrap-server', context.node.bootstrap]
   return context.log.step(options.name ?? line, async () => {
     const outcome = await context.tools.run(name, args, options.stdin, options.timeoutMs)
     // The broker learns of a change a moment after the controller has responded.

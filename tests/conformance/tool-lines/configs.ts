@@ -1,4 +1,9 @@
-export const configLines: readonly string[] = [
+import type { TwinStep } from '../../harness/twin-tools.ts'
+
+/** The brokers have different loggers, apart from the one that a line below sets. */
+const ownLogger = (text: string): string => text.match(/^Dynamic.*|.*interop.*/gm)?.join('\n') ?? ''
+
+export const configLines: readonly TwinStep[] = [
   'kafka-topics --create --topic configured --config retention.ms=1000',
   'kafka-configs --describe --entity-type topics --entity-name configured',
   'kafka-configs --describe --entity-type topics --entity-name configured --all',
@@ -100,6 +105,8 @@ export const configLines: readonly string[] = [
   'kafka-configs --alter --entity-type broker-loggers --entity-name 1 --add-config org.apache.kafka.interop=DEBUG',
   'kafka-configs --alter --entity-type broker-loggers --entity-name 1 --add-config root=LOUD',
   'kafka-configs --alter --entity-type broker-loggers --entity-name 1 --delete-config no.such.logger',
+  ['kafka-configs --describe --entity-type broker-loggers --entity-name 1', { clean: ownLogger }],
+  'kafka-configs --controller --describe --entity-type brokers --entity-name 1 --all',
   'kafka-configs --alter --entity-type topics --add-config retention.ms=1',
   'kafka-configs --describe --entity-type nothing',
   'kafka-configs --describe --entity-type brokers --entity-name 1 --all',

@@ -33,8 +33,8 @@ const suite = (name: string, lines: Lines, settings: Settings = {}): Suite => ({
 /** Every verb of Apache's tools beside ours, on the same kind of cluster. */
 export const toolSuites: readonly Suite[] = [
   suite('usage', usageLines),
-  suite('topics', topicLines),
-  suite('configs', configLines),
+  { ...suite('topics', topicLines), smoke: true },
+  { ...suite('configs', configLines), smoke: true },
   suite('groups', groupLines),
   suite('records', recordLines),
   suite('transactions', transactionLines),

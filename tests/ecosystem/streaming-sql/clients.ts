@@ -4,7 +4,7 @@ import { npmRequire, programsDir, pythonWith } from '../../harness/artifacts.ts'
 import { mustRun } from '../../harness/children.ts'
 import { eventually } from '../../harness/eventually.ts'
 import { SamsaProcess } from '../../harness/samsa-process.ts'
-import type { Suite, SuiteContext, Transcript } from '../../harness/suite.ts'
+import type { Suite, Transcript } from '../../harness/suite.ts'
 
 type Client = (url: string, log: Transcript) => Promise<void>
 
@@ -98,36 +98,25 @@ function pythonClient(name: string, version: string, program: string): Client {
   }
 }
 
-function withClients(clients: readonly Client[]): Suite['run'] {
-  return async ({ node, log }: SuiteContext) => {
+const CLIENTS = [
+  npmClient,
+  cubeDriver,
+  pythonClient('ksqldb', '1.0.1', 'sql_streams.py'),
+  pythonClient('ksqldb-client', '0.28.2a2', 'sql_models.py'),
+]
+
+export const sqlClients: Suite = {
+  name: 'sql-clients',
+  title: 'Four clients of ksqlDB from npm and PyPI (one in smoke), against samsa sql start',
+  smoke: true,
+  async run({ node, log, smoke }) {
     await using server = new SamsaProcess()
-    const id = `clients-${clients.length}_`
-    const args = ['-b', node.bootstrap, '--port', '0', '--override', `service.id=${id}`]
+    const args = ['-b', node.bootstrap, '--port', '0', '--override', 'service.id=clients_']
     await server.start(['sql', 'start', ...args], /is listening.*url.*\n/)
     const [url = ''] = /http:\/\/[\d.:]+/.exec(server.output) ?? []
-    for (const client of clients) await client(url, log)
-    // The other form of the suite uses the same topics.
+    for (const client of smoke ? [npmClient] : CLIENTS) await client(url, log)
     const cleanUp = 'DROP TABLE distances DELETE TOPIC; DROP STREAM rides DELETE TOPIC'
     log.equal(cleanUp, (await server.run('sql', '--url', url, cleanUp)).stderr, '')
     log.equal('the exit code and warnings', [await server.stop(), server.complaints], [0, []])
-  }
+  },
 }
-
-export const sqlClientSuites: Suite[] = [
-  {
-    name: 'sql-clients',
-    title: 'Four clients of ksqlDB from npm and PyPI, against samsa sql start',
-    run: withClients([
-      npmClient,
-      cubeDriver,
-      pythonClient('ksqldb', '1.0.1', 'sql_streams.py'),
-      pythonClient('ksqldb-client', '0.28.2a2', 'sql_models.py'),
-    ]),
-  },
-  {
-    name: 'sql-clients-short',
-    title: "npm's client of ksqlDB, which uses HTTP/2, against samsa sql start",
-    smoke: true,
-    run: withClients([npmClient]),
-  },
-]

@@ -228,3 +228,27 @@ test('a uint64 beyond BIGINT names the type that holds it', async () => {
   assert.deepEqual(await read('unsigned', format, columns, bytes), row)
   assert.deepEqual(await write('unsigned', format, columns, row), bytes)
 })
+
+test('a column finds a member of a oneof by its name, and a oneof whatever its number', async () => {
+  const schema = protobuf(
+    'syntax = "proto3"; message M { oneof ship { string post = 1; } oneof pay { string card = 2; bool cash = 3; } }',
+  )
+  const bytes = await writeForeign('oneofs', schema, { cash: false })
+  const format = wrapped('PROTOBUF')
+  const members = 'card STRING, cash BOOLEAN'
+  const rows: [string, Row][] = [
+    [members, [null, false]],
+    [`pay STRUCT<${members}>`, [[null, false]]],
+    [`pay_0 STRUCT<${members}>, post STRING`, [[null, false], null]],
+  ]
+  for (const [list, row] of rows) {
+    assert.deepEqual(await read('oneofs', format, parseColumns(list), bytes), row)
+    assert.deepEqual(await write('oneofs', format, parseColumns(list), row), bytes)
+  }
+  assert.deepEqual(await read('oneofs', format, parseColumns('pay_2 STRING'), bytes), [null])
+  await assert.rejects(write('oneofs', format, parseColumns(members), ['visa', true]), /oneof/)
+  await assert.rejects(
+    write('oneofs', format, parseColumns(`cash BOOLEAN, pay STRUCT<${members}>`), [true, []]),
+    /either the oneof pay or its member cash/,
+  )
+})

@@ -11,6 +11,7 @@ import { fromMessage } from './from-protobuf.ts'
 export { withNamedBranches } from './from-avro.ts'
 export { toLogicalText } from './logical-text.ts'
 export { entriesReader, groupFields, unwrap } from './members.ts'
+export type { Member } from './members.ts'
 export { avroNames, avroScalars, avroSchemaText } from './to-avro.ts'
 export { jsonSchemaText } from './to-json-schema.ts'
 export {

@@ -27,6 +27,7 @@ export function groupFields({ fields }: StructType | UnionType): Member[] {
     },
     pick: (plain) =>
       members.some(({ name }) => ownValue(plain, name) !== undefined) ? plain : null,
+    oneof,
     isOneof: true,
   }))
   return [...oneofs, ...others.map((field) => ({ ...field, pick: fieldReader(field) }))]

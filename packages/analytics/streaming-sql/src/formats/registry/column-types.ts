@@ -3,8 +3,15 @@
 // stores it. A column may be declared with the logical type instead.
 import type { Schema } from '@samsa/schema'
 import { dataTypeOf, groupFields, unwrap } from '@samsa/schema/types'
+import type { Member } from '@samsa/schema/types'
 import { fail } from '@samsa/values/errors'
-import { DEFAULT_PRECISION, logicalNames, logicalTypeOf, TypeWalk } from '@samsa/values/types'
+import {
+  DEFAULT_PRECISION,
+  fieldReader,
+  logicalNames,
+  logicalTypeOf,
+  TypeWalk,
+} from '@samsa/values/types'
 import type { DataType } from '@samsa/values/types'
 import {
   BIGINT,
@@ -122,6 +129,26 @@ export function findField<T extends { readonly name: string }>(
   )
 }
 
+/**
+ * The place of each column. A compatible version of a schema can move a field into a oneof, or
+ * change a oneof's number. So its members are also found by their own names, and the number
+ * is optional.
+ */
+export function findMembers(columns: readonly Field[], type: DataType): (Member | undefined)[] {
+  if (!('fields' in type)) return []
+  const members: Member[] = [
+    ...groupFields(type),
+    ...type.fields.map((field) => ({ ...field, pick: fieldReader(field) })),
+  ]
+  const stem = ({ name }: Field | Member) => name.replace(/_\d+$/, '').toUpperCase()
+  const findOneof = (column: Field) =>
+    members.find((member) => member.isOneof === true && stem(member) === stem(column))
+  return columns.map(
+    (column) =>
+      findField(column, members) ?? (column.type.kind === 'STRUCT' ? findOneof(column) : undefined),
+  )
+}
+
 /** Whether a schema's type has a place for each part of the values of `type`. */
 export function hasPlaceFor(place: DataType, type: SqlType, isJson: boolean): boolean {
   const loose = isJson ? looseJsonType(place) : undefined
@@ -129,8 +156,8 @@ export function hasPlaceFor(place: DataType, type: SqlType, isJson: boolean): bo
   const fits = (inner: DataType | undefined, part: SqlType): boolean =>
     inner !== undefined && hasPlaceFor(inner, part, isJson)
   if (type.kind === 'STRUCT') {
-    const members = 'fields' in place ? groupFields(place) : []
-    return type.fields.every((column) => fits(findField(column, members)?.schema, column.type))
+    const members = findMembers(type.fields, place)
+    return type.fields.every((column, index) => fits(members[index]?.schema, column.type))
   }
   if (type.kind === 'ARRAY') return fits(itemsOf(place), type.item)
   if (type.kind === 'MAP')

@@ -1,7 +1,7 @@
 // Converts between columns and the values that the codecs have without `logicalTypes`. The columns
 // need not have the schema's own SQL type: they can be fewer, wider, or in upper case. A value that
 // would change is an InvalidValueError, except that times are cut to milliseconds, as in ksqlDB.
-import { entriesReader, groupFields, unwrap } from '@samsa/schema/types'
+import { entriesReader, unwrap } from '@samsa/schema/types'
 import { rawJson } from '@samsa/values'
 import { Decimal, javaDouble } from '@samsa/values/decimal'
 import { fail, within } from '@samsa/values/errors'
@@ -20,7 +20,14 @@ import type { Field, SqlType } from '../../types/sql-type.ts'
 import { toLong } from '../../types/value.ts'
 import type { Long, Row, Value } from '../../types/value.ts'
 import { decimalCheck, scalarPrinter, wholeNumberCheck } from '../scalars.ts'
-import { findField, itemsOf, keysOf, looseJsonType, meaningOf, scalarType } from './column-types.ts'
+import {
+  findMembers,
+  itemsOf,
+  keysOf,
+  looseJsonType,
+  meaningOf,
+  scalarType,
+} from './column-types.ts'
 import { toDataType } from './own-schema.ts'
 
 type Plain = Record<string, unknown>
@@ -67,9 +74,9 @@ function presentReader(from: DataType, to: SqlType): Read | undefined {
 }
 
 function structReader(from: StructType | UnionType, columns: readonly Field[]): Read {
-  const members = groupFields(from)
-  const sources = columns.map((column) => {
-    const member = findField(column, members)
+  const members = findMembers(columns, from)
+  const sources = columns.map((column, index) => {
+    const member = members[index]
     return member && { pick: member.pick, read: columnReader(member.schema, column.type) }
   })
   return (plain: Plain) =>
@@ -182,12 +189,15 @@ function structWriter(
   to: StructType | UnionType,
   json?: JsonForm,
 ): Write {
-  const members = groupFields(to)
-  const places = columns.map((column) => findField(column, members))
+  const places = findMembers(columns, to)
   const lost = places.findIndex(
     (place, index) => place === undefined || places.indexOf(place) < index,
   )
   if (lost >= 0) return () => fail(`the schema has no field for ${columns[lost]!.name}`)
+  const oneofs = places.flatMap((place) => (place?.isOneof === true ? place.oneof : []))
+  const twice = places.find((place) => place?.isOneof !== true && oneofs.includes(place?.oneof))
+  if (twice !== undefined)
+    return () => fail(`declare either the oneof ${twice.oneof} or its member ${twice.name}`)
   const targets = places.map((place, index) => {
     const { name, schema, isOneof = false } = place!
     const absent = json === undefined && schema.optional ? null : json?.absent

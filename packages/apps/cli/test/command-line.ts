@@ -9,11 +9,15 @@ interface Ending {
 }
 
 /** Runs a command line of `samsa` in this process. Its words are separated by blanks. */
-export async function samsa(line: string, { input = '', isTty = false } = {}): Promise<Ending> {
+export async function samsa(
+  line: string,
+  { input = '', isTty = false, encoding = 'utf8' as BufferEncoding } = {},
+): Promise<Ending> {
   const ending = { code: 0, out: '', err: '' }
   const terminal = {
     stdin: Readable.from([Buffer.from(input)]),
-    out: async (text: Uint8Array | string) => void (ending.out += Buffer.from(text).toString()),
+    out: async (text: Uint8Array | string) =>
+      void (ending.out += Buffer.from(text).toString(encoding)),
     err: (text: string) => void (ending.err += text),
     interactive: false,
     isTty: { stdin: isTty, stdout: isTty },

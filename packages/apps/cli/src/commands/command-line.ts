@@ -87,6 +87,8 @@ export function produce(root: Command, terminal: Terminal, exit: (code: number) 
       '-k, --key-separator <text>',
       'the text between key and value; without it the whole line is the value',
     )
+    .option('--value-message <name>', 'the Protobuf message of values; by default the first')
+    .option('--key-message <name>', 'the same for keys')
     .option('-H, --header <name=value...>', 'a header for every record', collect, [])
     .option('--acks <acks>', 'all, 1 or 0; with all, the producer is idempotent', 'all')
     .option('-z, --compression <codec>', 'none, gzip, snappy, lz4 or zstd', 'none')

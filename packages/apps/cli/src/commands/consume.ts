@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer'
 import { PartitionReader, offsetsFor } from '@samsa/client'
 import type { FetchedRecords, OffsetPosition, PartitionPosition } from '@samsa/client'
 import { codeAfter, CommandError, Progress } from '@samsa/terminal'
@@ -34,22 +35,28 @@ const MAX_BATCH_BYTES = 256 * 1024 * 1024
 /** The records of one fetch can be far larger than the fetch. */
 const WRITE_BYTES = 4 * 1024 * 1024
 const NEWLINE = Buffer.from('\n')
+const TAB = Buffer.from('\t')
+const NULL = Buffer.from('null')
 const NO_VALUE = Buffer.alloc(0)
 
 const formats: { readonly [name: string]: (record: Shown, place: Place) => Line } = {
   value: (record) => record.value ?? NO_VALUE,
-  'key-value': (record) =>
-    `${record.key?.toString() ?? 'null'}\t${record.value?.toString() ?? 'null'}`,
+  'key-value': (record) => Buffer.concat([record.key ?? NULL, TAB, record.value ?? NULL]),
   json: (record, place) =>
     JSON.stringify({
       topic: place.topic,
       partition: place.partition,
       offset: record.offset,
       timestamp: record.timestamp,
-      key: record.key?.toString() ?? null,
-      value: record.value?.toString() ?? null,
-      headers: record.headers.map((header) => [header.key, header.value?.toString() ?? null]),
+      key: toJson(record.key),
+      value: toJson(record.value),
+      headers: record.headers.map((header) => [header.key, toJson(header.value)]),
     }),
+}
+
+function toJson(bytes: Buffer | null): string | { base64: string } | null {
+  if (bytes === null) return null
+  return isUtf8(bytes) ? bytes.toString() : { base64: bytes.toString('base64') }
 }
 
 /** Prints records, one a line. Reads all partitions at the same time. Returns the exit code. */

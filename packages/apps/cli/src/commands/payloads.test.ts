@@ -135,3 +135,32 @@ test('a topic without a subject gets bytes, unless the named registry cannot tel
   )
   assert.equal((await samsa(`consume bare ${ALL} ${at}`)).out, 'a\na\n')
 })
+
+test('bytes that are not UTF-8 are printed without loss', async () => {
+  const hex = '--key-format hex --value-format hex'
+  await samsa(`produce binary -k : ${hex} ${at}`, { input: '61ff:efbfbd\n61:fe\n' })
+  const { out } = await samsa(`consume binary ${ALL} --format json ${at}`)
+  assert.match(out, /"key":{"base64":"Yf8="},"value":"\uFFFD".*\n.*"a","value":{"base64":"\/g=="}/)
+  const pairs = await samsa(`consume binary ${ALL} --format key-value ${at}`, { encoding: 'hex' })
+  assert.equal(pairs.out, '61ff09efbfbd0a6109fe0a')
+})
+
+test('each message of a Protobuf schema can be written', async () => {
+  const registry = new SchemaRegistryClient({ url: kafka.registryUrl })
+  const schema = 'syntax = "proto3"; message A { int32 a = 1; } message B { int32 b = 1; }'
+  for (const subject of ['pair-key', 'pair-value'])
+    await registry.register(subject, { schemaType: 'PROTOBUF', schema })
+  await registry.register('single-value', { schema: '"int"' })
+  const produce = (flags: string, input = '{"b":1}\n') =>
+    samsa(`produce ${flags} ${withRegistry}`, { input })
+  await produce('pair -k = --value-message B', '{"a":1}={"b":2}\n')
+  await produce('pair -k = --key-message B', '{"b":3}={"a":4}\n')
+  const { out } = await samsa(`consume pair ${ALL} --format key-value ${withRegistry}`)
+  assert.equal(out, '{"a":1}\t{"b":2}\n{"b":3}\t{"a":4}\n')
+
+  await assert.rejects(produce('pair'), /\$\.b: .*--value-message chooses one of A, B/)
+  await assert.rejects(produce('pair --value-message C'), /no message C, only A, B/)
+  await assert.rejects(produce('pair --key-message B'), /needs --key-separator/)
+  for (const flags of ['single', 'unknown', 'pair --value-format hex'])
+    await assert.rejects(produce(`${flags} --value-message B`), /needs a Protobuf schema/)
+})

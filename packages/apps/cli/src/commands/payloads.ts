@@ -17,6 +17,8 @@ import type { PayloadFormat } from '../options.ts'
 export interface PayloadOptions extends ConnectionOptions {
   readonly keyFormat?: PayloadFormat
   readonly valueFormat?: PayloadFormat
+  readonly keyMessage?: string
+  readonly valueMessage?: string
   readonly registry?: string
   readonly ignoreRules?: boolean
 }
@@ -167,9 +169,18 @@ export async function payloadWriter(
 ): Promise<(text: Uint8Array) => Uint8Array> {
   const given = options[`${part}Format`]
   const format = given ?? ((await hasSchema(cluster, topic, part, options)) ? 'schema' : 'bytes')
-  if (format === 'bytes') return (bytes) => bytes
   const subject = `${topic}-${part}`
-  const encode = format === 'schema' ? await schemaWriter(subject, options) : plainWriter(format)
+  const { encode, messages = [] } =
+    format === 'schema'
+      ? await schemaWriter(subject, options[`${part}Message`], options)
+      : { encode: format === 'bytes' ? undefined : plainWriter(format) }
+  if (options[`${part}Message`] !== undefined && messages.length === 0)
+    throw new CommandError(
+      `--${part}-message needs a Protobuf schema in ${subject}, and the format schema`,
+    )
+  if (encode === undefined) return (bytes) => bytes
+  const choice =
+    messages.length > 1 ? `. --${part}-message chooses one of ${messages.join(', ')}` : ''
   const advice =
     given === undefined ? `. It must be JSON that fits ${subject}. ${wayOut(part)}` : ''
   return (bytes) => {
@@ -178,7 +189,7 @@ export async function payloadWriter(
       return encode(text.trim())
     } catch (error) {
       throw new CommandError(
-        `The ${part} '${text.slice(0, 80)}' cannot be written as ${format}: ${messageOf(error)}${advice}`,
+        `The ${part} '${text.slice(0, 80)}' cannot be written as ${format}: ${messageOf(error)}${choice}${advice}`,
       )
     }
   }
@@ -254,15 +265,21 @@ function plainWriter(format: 'hex' | keyof typeof NUMBERS): (text: string) => Bu
 
 async function schemaWriter(
   subject: string,
+  message: string | undefined,
   options: PayloadOptions,
-): Promise<(text: string) => Buffer> {
-  const { jsonWriter } = await import('@samsa/serde')
+): Promise<{ encode: (text: string) => Buffer; messages: string[] }> {
+  const { jsonWriter, parseStored } = await import('@samsa/serde')
+  const { protoMessages } = await import('@samsa/schema')
   const registry = await openRegistry(options)
-  const write = await jsonWriter(registry, await registry.version(subject), {
+  const stored = await registry.version(subject)
+  const write = await jsonWriter(registry, stored, {
+    message,
     ignoreRules: options.ignoreRules,
     rulesWayOut: '--ignore-rules writes without them',
   })
-  return (text) => write(parseJsonDigits(text))
+  const schema = await parseStored(registry, stored)
+  const messages = schema.type === 'PROTOBUF' ? protoMessages(schema).map(({ name }) => name) : []
+  return { encode: (text) => write(parseJsonDigits(text)), messages }
 }
 
 /**

@@ -42,6 +42,8 @@ export async function produce(
   const compression = parseCompression(options.compression)
   const acks = parseAcks(options.acks)
   const headers = options.header.map(parseHeader)
+  if (options.keyMessage !== undefined && options.keySeparator === undefined)
+    throw new CommandError('--key-message needs --key-separator')
   return await withCluster(options, async (cluster) => {
     const producer = new Producer(cluster, {
       acks,

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { createServer } from 'node:http'
-import type { IncomingHttpHeaders } from 'node:http'
+import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { after, test } from 'node:test'
 import { createNodeWorld } from '@samsa/node-runtime'
@@ -11,7 +11,7 @@ import { S3Store } from './s3-store.ts'
 
 const requests: IncomingHttpHeaders[] = []
 /** A key is the status and the error code of its response. */
-const server = createServer((request, response) => {
+function respond(request: IncomingMessage, response: ServerResponse): void {
   const [, status, code] = /(\d+)-(\w+)/.exec(request.url ?? '') ?? []
   requests.push(request.headers)
   if (code === 'Silence') response.writeHead(200, { 'content-length': 2 }).write('a')
@@ -19,6 +19,9 @@ const server = createServer((request, response) => {
     response
       .writeHead(Number(status), { etag: 'new' })
       .end(code === 'OK' ? '' : `<Error><Code>${code}</Code></Error>`)
+}
+const server = createServer((request, response) => {
+  request.resume().on('end', () => respond(request, response))
 }).listen(0, '127.0.0.1')
 await once(server, 'listening')
 after(() => server.close().closeAllConnections())
@@ -55,9 +58,12 @@ test('each write has its condition, the encryption and the session token', async
   assert.equal(await store.putTagged('412-Failed', bytes, 'old'), undefined)
   await assert.rejects(store.putTagged('412-Failed', bytes))
   await store.put('200-OK', bytes)
+  // Large content is streamed.
+  await store.put('200-OK', Buffer.alloc(1024 * 1024))
+  await store.create('200-OK', bytes)
   assert.deepEqual(
     requests.map((headers) => headers['if-match']),
-    ['old', 'old', undefined, undefined],
+    ['old', 'old', undefined, undefined, undefined, undefined],
   )
   for (const headers of requests)
     assert.partialDeepStrictEqual(headers, {

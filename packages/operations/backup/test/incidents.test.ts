@@ -264,6 +264,18 @@ test('a restore that is rejected for its second topic does not begin with the fi
   assert.ok(!topics.some(({ name }) => name === 'pair-a'))
 })
 
+test('a target whose records were deleted is not taken for an interrupted restore', async () => {
+  const it = await newCase('emptied')
+  await it.write('a', 'b')
+  await it.backUp()
+  await target.createTopic('emptied')
+  await target.produce('emptied', { value: 'foreign' })
+  const admin = target.client().admin()
+  ;(await admin.deleteRecords([{ topic: 'emptied', partition: 0, beforeOffset: 1 }])).all()
+  await assert.rejects(it.restore(), /emptied-0 has been written to/)
+  assert.equal(await valuesIn('emptied'), '')
+})
+
 test('a target that would replace the timestamps gets no record', async () => {
   const it = await newCase('restamped')
   await it.write('a')

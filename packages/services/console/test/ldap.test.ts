@@ -3,6 +3,7 @@ import { mkdtempDisposableSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
+import { testConnect } from '@samsa/connect'
 import { createCa, issueCertificate } from '@samsa/node-runtime/certificates'
 import { startKafka } from '@samsa/testing'
 import { directoryUser } from '../src/login/ldap.ts'
@@ -115,6 +116,30 @@ test('authentication by LDAP', async (t) => {
     await assert.rejects(page.call('deleteTopics', { topics: ['a'] }), /403 The role readers/)
     restore()
   })
+
+  await t.test(
+    'lets no read-only user validate a connector, which uses stored secrets',
+    async () => {
+      await using connect = await testConnect(kafka)
+      const connectUrls = new Map([['connect', connect.worker.url]])
+      const role = { roles: 'staff', 'role.staff.ldap.filter': '(uid=ada)' }
+      const config = {
+        'connector.class': 'FileStreamSink',
+        name: 'a',
+        topics: 'a',
+        'tasks.max': 'x',
+      }
+      const isValidated = async (limit: Record<string, string>): Promise<boolean> => {
+        await using page = await visit(kafka, { ...settings, ...role, ...limit }, { connectUrls })
+        await page.call('logIn', ADA)
+        const fields = await page.call('validateConnector', { config })
+        return fields.some(({ errors }) => errors.length > 0)
+      }
+      assert.equal(await isValidated({}), true)
+      assert.equal(await isValidated({ 'role.staff.read.only': 'true' }), false)
+      assert.equal(await isValidated({ 'read.only': 'true' }), false)
+    },
+  )
 
   await t.test('sends a password only to a directory that it trusts', async () => {
     const validity = { nowMs: Date.now(), days: 1 }

@@ -108,6 +108,21 @@ describe('access', () => {
     assert.match(await web.send(`/topics/news/events?ticket=${brief}`), /^401/)
   })
 
+  test('a ticket loses a permission when its user does', async () => {
+    // Here no broker knows the user, so only the gateway can reject.
+    await using shared = await start({ login: undefined })
+    const dave = { topics: ['news', 'other'] }
+    users.set('dave', dave)
+    const ticket = await shared.with(as('dave')).ticket({ read: dave.topics, write: ['news'] })
+    const read = (topic: string) =>
+      fetchStatus(`${shared.url}/topics/${topic}/events?ticket=${ticket}`, {})
+    assert.equal(await read('news'), 200)
+    dave.topics = ['other']
+    await until(async () => (await read('news')) === 403)
+    assert.match(await shared.send(`/topics/news/records?ticket=${ticket}`, { value: '' }), /^403/)
+    assert.equal(await read('other'), 200)
+  })
+
   test('streams end with their permission, their credentials and their token', async () => {
     const bob = { topics: ['news', 'other'] }
     users.set('bob', bob)

@@ -83,6 +83,27 @@ describe('records', () => {
     }
   })
 
+  test('each mask of a topic applies to keys, values and headers', async () => {
+    const masks = new Map([
+      ['mask.a.topics', 'people'],
+      ['mask.a.fields', 'pin'],
+      ['mask.b.topics', 'people'],
+      ['mask.b.fields', 'mail'],
+    ])
+    await using masked = await startGateway(kafka.bootstrapServers, { masks })
+    const headers = { id: '1', pin: 'secret', mail: 'secret' }
+    const json = JSON.stringify(headers)
+    await kafka.createTopic('people')
+    await kafka.produce('people', { key: json, value: json, headers })
+    using stream = await masked.events(
+      '/topics/people/events?from=earliest&keyFormat=json&valueFormat=json',
+    )
+    await stream.next()
+    const { data } = await stream.next()
+    for (const part of [data.key, data.value, data.headers])
+      assert.deepEqual(part, { id: '1', pin: '********', mail: '********' })
+  })
+
   test('deleted records are reported, and aborted ones are hidden unless they are asked for', async () => {
     await kafka.createTopic('gaps')
     await kafka.produce('gaps', ['a', 'b'])

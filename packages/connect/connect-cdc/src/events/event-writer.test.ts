@@ -69,6 +69,24 @@ test('columns are masked, hashed and truncated as by Debezium', () => {
   assert.throws(() => withRule('column.mask.with.two.chars'), /not a rule/)
 })
 
+test('a second rule for a column does not undo its mask', () => {
+  const mask = { 'column.mask.with.2.chars': '.*name' }
+  const others = [
+    { 'column.truncate.to.2.chars': '.*name' },
+    { 'column.truncate.to.2.chars': '.*other' },
+    { 'column.propagate.source.type': '.*' },
+  ]
+  for (const other of others)
+    for (const rules of [
+      { ...mask, ...other },
+      { ...other, ...mask },
+    ])
+      assert.match(
+        buildRecords(['1', 'Ann'], ['1', 'Bob'], rules).map(formatText).join(),
+        /before:\{id:1,name:\*\*\},after:\{id:1,name:\*\*\}/,
+      )
+})
+
 test("the patterns of names have Java's syntax", () => {
   for (const pattern of [
     '\\Qdb.people.name\\E',

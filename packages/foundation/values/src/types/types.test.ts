@@ -86,6 +86,19 @@ test('a time is the same in each stored form', () => {
   assert.throws(() => storeNanos(forms[0]!, { kind: 'time', unit: 'micros' }, 1n), /finer/)
 })
 
+test("the nanos of Google's Timestamp are never negative, and those of a Duration have its sign", () => {
+  const store = (kind: TimeType['kind'], nanos: bigint) =>
+    storeNanos({ type: 'struct', optional: false, fields: [] }, { kind, unit: 'nanos' }, nanos)
+  assert.deepEqual(store('timestamp', -1_000_000_001n), { seconds: -2n, nanos: 999_999_999 })
+  assert.deepEqual(store('duration', -1_000_000_001n), { seconds: -1n, nanos: -1 })
+  assert.deepEqual(store('time', 3_723_000_000_004n), {
+    hours: 1,
+    minutes: 2,
+    seconds: 3,
+    nanos: 4,
+  })
+})
+
 test('offsets apply, finer digits are cut towards the past, and wrong days are rejected', () => {
   const stamp: TimeType = { kind: 'timestamp', unit: 'micros', hasInfinity: true }
   assert.equal(readTime(stamp, -1, 'millis'), -1n)

@@ -100,6 +100,25 @@ test('each format maps to the model', () => {
     assert.equal(outline(dataTypeOf(schema)), wanted, schema.text)
 })
 
+test('each number keeps its width and its sign', () => {
+  const ofProtobuf = {
+    int32: ['int32', 'sint32', 'sfixed32'],
+    int64: ['int64', 'sint64', 'sfixed64'],
+    uint32: ['uint32', 'fixed32'],
+    uint64: ['uint64', 'fixed64'],
+    float32: ['float'],
+    float64: ['double'],
+  }
+  for (const [wanted, names] of Object.entries(ofProtobuf))
+    for (const name of names)
+      assert.equal(outline(dataTypeOf(proto(`${name} a = 1;`))), `{a:${wanted}}`, name)
+  const narrow = ['int8', 'int16'].map((name) => ({ type: 'int', 'connect.type': name }))
+  assert.deepEqual(
+    [...narrow, 'int', 'long', 'float', 'double'].map((type) => outline(dataTypeOf(avro(type)))),
+    ['int8', 'int16', 'int32', 'int64', 'float32', 'float64'],
+  )
+})
+
 test('a type that doubles at each level is mapped at once, but not written out', () => {
   let type: unknown = record('R0', 'int')
   for (let level = 1; level < 40; level++) type = record(`R${level}`, type, `R${level - 1}`)

@@ -121,6 +121,8 @@ function parseIso({ kind }: TimeType, text: string): bigint | undefined {
   if (kind === 'time' || kind === 'duration') return parseClock(text)
   const parts = readIsoTimestamp(text)
   if (parts === undefined) return undefined
+  // XML Schema and Java's ISO_DATE allow an offset, which says where it is that day.
+  if (kind === 'date' && parts.nanos === undefined) return BigInt(parts.day) * DAY
   const { day, nanos = 0, offsetMs = 0 } = parts
   return BigInt(day) * DAY + BigInt(nanos - offsetMs * 1e6)
 }

@@ -109,6 +109,11 @@ test('offsets apply, finer digits are cut towards the past, and wrong days are r
     assert.throws(() => readNanos(stamp, text), /ISO 8601/)
 })
 
+test('an offset does not move a date to another day', () => {
+  for (const offset of ['', 'Z', '+02:00', '-02:00'])
+    assert.equal(readNanos({ kind: 'date', unit: 'days' }, `1970-01-02${offset}`), UNIT_NANOS.days)
+})
+
 test('a type that contains itself is converted at each level', () => {
   const fields: DataField[] = [{ name: 'price', schema: connectJsonType(money) }]
   const node: DataType = { type: 'struct', optional: true, fields }

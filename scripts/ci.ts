@@ -2,6 +2,7 @@
 // that the runner's summary is the last thing printed.
 import { run } from './command.ts'
 import { runSteps } from './steps.ts'
+import type { Step } from './steps.ts'
 
 /** Each suite installs its server if that is missing, and fails if it cannot. */
 const REAL_SERVERS = [
@@ -16,9 +17,21 @@ const REAL_SERVERS = [
   'old-kafka-2.1',
 ]
 
+/** The short forms of these run with other people's software. */
+const PEERS = [
+  'java-records',
+  'transactions',
+  'librdkafka',
+  'mixed-quorum',
+  'link',
+  'connect-iceberg',
+  'incident-killed-broker',
+]
+
 const node = process.execPath
-const failed = await runSteps([
-  ['dependencies', 'npm', ['run', '--silent', 'deps:check']],
+
+/** These only compute, and have no deadlines. */
+const checks: Step[] = [
   ['format', 'npm', ['run', '--silent', 'format:check']],
   ['lint', 'npx', ['oxlint', '--quiet']],
   ['unused code', 'npx', ['knip']],
@@ -30,22 +43,39 @@ const failed = await runSteps([
   ['reference of Connect', node, ['scripts/connect-reference.ts', '--check']],
   ['reference of streaming SQL', node, ['scripts/sql-reference.ts', '--check']],
   [
-    'simulator',
-    node,
-    ['scripts/sim.ts', '--seed', '1', '--seeds', '30', '--seconds', '60', '--jobs', '2'],
-  ],
-  [
     'cluster simulator',
     node,
     ['scripts/sim.ts', 'cluster', '--seed', '31', '--seeds', '200', '--jobs', '2'],
   ],
-  ['mutants', node, ['scripts/mutate.ts', '--smoke']],
+]
+
+/** These wait for much of their time. */
+const suites: Step[] = [
   ['interop', node, ['tests/main.ts', '--light']],
   ['real servers', node, ['tests/main.ts', '--target', 'samsa', ...REAL_SERVERS]],
+  ['peers', node, ['tests/main.ts', '--recorded', ...PEERS]],
+]
+
+const withLowPriority = ([name, program, args]: Step): Step => [
+  name,
+  'nice',
+  ['-n', '19', program, ...args],
+]
+
+const failed = await runSteps([['dependencies', 'npm', ['run', '--silent', 'deps:check']]])
+const sideBySide = await Promise.all([runSteps(checks.map(withLowPriority)), runSteps(suites)])
+const last = await runSteps([
+  [
+    'simulator',
+    node,
+    ['scripts/sim.ts', '--seed', '1', '--seeds', '30', '--seconds', '60', '--jobs', '2'],
+  ],
+  ['mutants', node, ['scripts/mutate.ts', '--smoke']],
   ['system tests', node, ['scripts/test-system.ts']],
   ['packages', node, ['scripts/pack-check.ts', '--short']],
   ['benchmarks', node, ['scripts/bench-smoke.ts']],
 ])
+failed.push(...sideBySide.flat(), ...last)
 console.log('\n== tests')
 const tests = await run('npm', ['test', '--silent', '--', '--all'])
 // Thousands of lines of tests have followed the report of the steps.

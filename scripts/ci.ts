@@ -13,7 +13,6 @@ const REAL_SERVERS = [
   'copy-random-mysql',
   'console-ldap',
   'console-first-visit',
-  'sql-clients-short',
   'old-kafka-2.1',
 ]
 
@@ -25,6 +24,7 @@ const PEERS = [
   'mixed-quorum',
   'link',
   'connect-iceberg',
+  'sql-clients',
   'incident-killed-broker',
 ]
 

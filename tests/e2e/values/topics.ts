@@ -29,7 +29,7 @@ export function nameIn(part: Part, name: string): string {
 }
 
 /** What a row has in a field of this part. Undefined for null. */
-export function textIn(row: Row, part: Part, field: Field): string | undefined {
+function textIn(row: Row, part: Part, field: Field): string | undefined {
   if (field.name === nameIn(part, row.field.name)) return row.text
   return part === 'key' ? field.values[0] : undefined
 }

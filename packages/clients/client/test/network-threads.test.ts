@@ -46,7 +46,7 @@ test('a thread can be turned on, and its death loses and repeats no record', asy
     await using admin = broker.client().admin()
     return (await admin.incrementalAlterConfigs([{ type: 'BROKER', name: '', configs }])).all()
   }
-  await assert.rejects(setMode('on'), /must be under-load, always or never/)
+  await assert.rejects(setMode('on'), /expected under-load, always, never/)
   await setMode('always')
   // This also waits until the broker has applied the setting.
   await broker.createTopic('kept')

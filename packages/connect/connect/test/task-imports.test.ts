@@ -13,7 +13,7 @@ test('the thread of a task loads only small packages', () => {
       else
         assert.match(
           from,
-          /^node:|^@samsa\/(stdx|ports|config\/value|node-runtime)$/,
+          /^node:|^@samsa\/(stdx|values(\/[a-z-]+)?|schema\/types\/(to-avro|writing)|ports|config\/value|node-runtime)$/,
           `${file} imports ${from}`,
         )
     }

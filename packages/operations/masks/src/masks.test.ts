@@ -15,7 +15,7 @@ function buildRules(parts: Record<string, string>): MaskRule[] {
 test('a misspelt mask is an error', () => {
   assert.throws(() => buildRules({ feilds: 'a' }), /did you mean mask.pci.fields/)
   assert.throws(() => buildRules({ topics: ' ' }), /needs the configuration mask.pci.topics/)
-  assert.throws(() => buildRules({ action: 'hide' }), /Invalid value hide/)
+  assert.throws(() => buildRules({ action: 'hide' }), /Invalid value 'hide'/)
 })
 
 test('a list matches whole names, and only * is special', () => {

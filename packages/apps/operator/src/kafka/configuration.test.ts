@@ -50,7 +50,7 @@ test('the config cannot replace the keys of the operator', () => {
     assert.throws(() => withConfig({ [key]: 'x' }), /is set by the operator/)
   assert.throws(() => withConfig({ 'a\nsuper.users': 'x' }), /not the name of a key/)
   assert.equal(
-    withConfig({ 'audit.log.topic': 'a\nsuper.users=User:x' }).get('super.users'),
+    withConfig({ 'audit.log.file': 'a\nsuper.users=User:x' }).get('super.users'),
     undefined,
   )
 })

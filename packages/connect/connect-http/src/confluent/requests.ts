@@ -135,12 +135,12 @@ export class RequestFormat {
     const bytes = value instanceof Uint8Array ? asBuffer(value) : undefined
     if (bytes && this.#replacements.length === 0) return bytes
     let text = bytes?.toString() ?? displayText(value, valueSchema)
-    const variable = (token: string): string => {
+    const expand = (token: string): string => {
       if (token === '${key}') return keyText(record)
       if (token === '${topic}') return record.topic
       throw new DataError(`${token} in regex.replacements is not a group of the regular expression`)
     }
-    for (const replace of this.#replacements) text = replace(text, variable)
+    for (const replace of this.#replacements) text = replace(text, expand)
     return Buffer.from(text)
   }
 }

@@ -156,7 +156,7 @@ test('without tolerance a bad record fails the task, and the error names it', as
   const { sink } = await createSink(createSetup({}))
   await assert.rejects(
     async () => sink.convert(consumed('{"a"')),
-    /VALUE_CONVERTER for in-1 at offset 7: .*position 4: expected ':'/,
+    /VALUE_CONVERTER for in-1 at offset 7: .*byte 4: expected ':'/,
   )
   assert.equal(sink.reportError, undefined)
 })

@@ -10,7 +10,7 @@ import type { Session } from '@samsa/wire'
 import { ClientTelemetry } from './client-telemetry.ts'
 
 test('a stored pattern that only Java can read does not disturb the other subscriptions', () => {
-  const patterns = { unreadable: 'client_id=[a-z&&[^b]]+', readable: 'client_id=(?i)APP' }
+  const patterns = { unreadable: 'client_id=\\X+', readable: 'client_id=(?i)APP' }
   const configs = new Map(
     Object.entries(patterns).map(([name, match]) => [
       name,

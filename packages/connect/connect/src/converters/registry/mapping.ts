@@ -1,6 +1,6 @@
 // What the three formats share. A "plain" value is one that the codecs of @samsa/schema take and
 // give with `logicalTypes: false`.
-import { hasTextKeys } from '@samsa/schema/types'
+import { hasTextKeys } from '@samsa/schema/types/writing'
 import { rawJson } from '@samsa/values'
 import { Decimal } from '@samsa/values/decimal'
 import type { DataType } from '@samsa/values/types'

@@ -1,5 +1,5 @@
 // Connect's values for Avro, as Confluent's AvroConverter writes them.
-import { avroNames, avroScalars, avroSchemaText } from '@samsa/schema/types'
+import { avroNames, avroScalars, avroSchemaText } from '@samsa/schema/types/to-avro'
 import { classOf } from '../../data/checks.ts'
 import { DataError } from '../../data/errors.ts'
 import type { Schema, StructSchema } from '../../data/schema.ts'

@@ -83,10 +83,12 @@ export function publishedManifest(
 ): object {
   const { name, version, license, peerDependencies } = readManifest(publication.folder)
   const isClient = ['client', 'kafkajs'].includes(publication.folder)
+  // The client of SQL only makes HTTP requests.
+  const hasKoffi = !isClient && publication.folder !== 'sql-client'
   const used = Object.entries({ ...foreignDependencies(), ...PEERS })
     .filter(([dependency]) => code.includes(`"${dependency}"`) || code.includes(`("${dependency}/`))
     .filter(([dependency]) => !INLINED.has(dependency))
-    .filter(([dependency]) => !(isClient && isKoffiBuild(dependency)))
+    .filter(([dependency]) => hasKoffi || !isKoffiBuild(dependency))
     .map(([dependency, wanted]): [string, string] => [
       dependency,
       PEERS[dependency] ?? (isKoffiBuild(dependency) ? wanted : `^${wanted}`),

@@ -131,6 +131,32 @@ describe(
       }
     })
 
+    // Before the console is used, whose connections to the services stay open and would count.
+    test('connections beyond the budget are closed, and health checks and Kafka clients still work', async () => {
+      const sockets: Socket[] = []
+      const hold = async (
+        name: string,
+        localAddress: string,
+        count: number,
+        total: number,
+      ): Promise<void> => {
+        for (let n = 0; n < count; n++)
+          sockets.push(
+            connect({ host: '127.0.0.1', port: portOf(name), localAddress }).on('error', () => {}),
+          )
+        await until(() => sockets.filter(({ closed }) => !closed).length === total)
+      }
+      await hold('registry', '127.0.0.3', 41, 40)
+      await hold('gateway', '127.0.0.3', 21, 60)
+      await hold('console', '127.0.0.4', 21, 80)
+      await hold('metrics', '127.0.0.3', 16, 95)
+      assert.equal(await status('metrics', '/health', {}), 200)
+      await samsa('topics create news')
+      assert.match(output, /Rejecting HTTP connections/)
+      for (const socket of sockets) socket.destroy()
+      await until(() => status('registry', '/', { localAddress: '127.0.0.3' }).catch(() => false))
+    })
+
     test('guesses at the console count at the other ports, but end no session and lock out no other address', async () => {
       const logIn = (password: string): Promise<IncomingMessage> =>
         send('console', '/api/logIn', {}, { user: 'bob', password })
@@ -176,31 +202,6 @@ describe(
           statuses.filter((code) => code !== 401),
           [429],
         )
-    })
-
-    test('connections beyond the budget are closed, and health checks and Kafka clients still work', async () => {
-      const sockets: Socket[] = []
-      const hold = async (
-        name: string,
-        localAddress: string,
-        count: number,
-        total: number,
-      ): Promise<void> => {
-        for (let n = 0; n < count; n++)
-          sockets.push(
-            connect({ host: '127.0.0.1', port: portOf(name), localAddress }).on('error', () => {}),
-          )
-        await until(() => sockets.filter(({ closed }) => !closed).length === total)
-      }
-      await hold('registry', '127.0.0.3', 41, 40)
-      await hold('gateway', '127.0.0.3', 21, 60)
-      await hold('console', '127.0.0.4', 21, 80)
-      await hold('metrics', '127.0.0.3', 16, 95)
-      assert.equal(await status('metrics', '/health', {}), 200)
-      await samsa('topics create news')
-      assert.match(output, /Rejecting HTTP connections/)
-      for (const socket of sockets) socket.destroy()
-      await until(() => status('registry', '/', { localAddress: '127.0.0.3' }).catch(() => false))
     })
 
     test('a service that passes its memory limit is started again, while the broker continues', async () => {

@@ -135,7 +135,7 @@ test('the schema grows with the records, and what does not fit is rejected', asy
   ])
   assert.match(
     lake.rejected.join('\n'),
-    /^3 .*id .* long\n4 .*field ID from the column id\n5 .*HoistField.*\n8 .*decimal\(4, 2\)\n9 .*decimal\(4, 2\)$/,
+    /^3 .*id .* long: .*Cast\n4 .*field ID from the column id\n5 .*HoistField.*\n8 .*decimal\(4, 2\): .*\n9 .*decimal\(4, 2\): .*$/,
   )
 })
 
@@ -268,5 +268,5 @@ test('an integer is not rounded to fit a column of floats, and a day that does n
   await task.put([recordAt(0, Struct.of(schema, { n: 0.5, at: new Date(0) }), schema)])
   const strings = ['{"n":16777216,"at":"2024-02-29"}', '{"n":16777217}', '{"at":"2026-02-29"}']
   await task.put(strings.map((text, at) => recordAt(at + 1, fromJsonText(text))))
-  assert.match(lake.rejected.join('\n'), /^2 .*type float\n3 .*type timestamptz$/)
+  assert.match(lake.rejected.join('\n'), /^2 .*type float: .*\n3 .*type timestamptz: .*$/)
 })

@@ -272,20 +272,20 @@ test('a field in the middle of a new schema becomes the last column', async () =
   const register = async (...names: string[]) => {
     const fields = names.map((name) => ({ name, type: 'string', default: '' }))
     const schema = JSON.stringify({ type: 'record', name: 'Pet', fields })
-    const response = await fetch(`${kafka.registryUrl}/subjects/pets-value/versions`, {
+    const response = await fetch(`${kafka.registryUrl}/subjects/herd-value/versions`, {
       method: 'POST',
       headers: { 'content-type': 'application/json' },
       body: JSON.stringify({ schema }),
     })
     assert.ok(response.ok)
   }
-  const declare = `CREATE OR REPLACE STREAM pets
-    WITH (KAFKA_TOPIC='pets', PARTITIONS=1, VALUE_FORMAT='AVRO');`
+  const declare = `CREATE OR REPLACE STREAM herd
+    WITH (KAFKA_TOPIC='herd', PARTITIONS=1, VALUE_FORMAT='AVRO');`
   await register('name', 'town')
-  await sql.run(`${declare} INSERT INTO pets VALUES ('Rex', 'Ulm');`)
+  await sql.run(`${declare} INSERT INTO herd VALUES ('Rex', 'Ulm');`)
   await register('name', 'kind', 'town')
-  await sql.run(`${declare} INSERT INTO pets VALUES ('Tom', 'Rome', 'cat');`)
-  assert.deepEqual(await sql.rows('SELECT * FROM pets;'), [
+  await sql.run(`${declare} INSERT INTO herd VALUES ('Tom', 'Rome', 'cat');`)
+  assert.deepEqual(await sql.rows('SELECT * FROM herd;'), [
     ['Rex', 'Ulm', null],
     ['Tom', 'Rome', 'cat'],
   ])

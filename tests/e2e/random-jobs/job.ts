@@ -1,0 +1,87 @@
+// All that a seed decides before anything runs.
+import { Prng } from '@samsa/stdx'
+import { StreamsBuilder } from '@samsa/streams'
+import type { Topology } from '@samsa/streams'
+import {
+  randomInputs,
+  SOURCES,
+} from '../../../packages/analytics/streaming-sql/test/random-queries/inputs.ts'
+import type { Input } from '../../../packages/analytics/streaming-sql/test/random-queries/inputs.ts'
+import { Queries } from '../../../packages/analytics/streaming-sql/test/random-queries/queries.ts'
+import type { RandomQuery } from '../../../packages/analytics/streaming-sql/test/random-queries/queries.ts'
+import { Topologies } from './topologies.ts'
+
+const MODES = ['live', 'backlog', 'paused', 'killed'] as const
+const HOUR_MS = 3_600_000
+
+/** From this seed on, a job has several queries, and more input than one fetch returns. */
+export const FIRST_LARGE_SEED = 120_000
+
+export interface Query extends RandomQuery {
+  /** Of its topic, and of its table or store. */
+  readonly name: string
+}
+
+export interface Job {
+  readonly seed: number
+  /** The names of its topics and groups contain this. */
+  readonly id: string
+  readonly mode: (typeof MODES)[number]
+  readonly servers: number
+  readonly sources: readonly { name: string; topic: string; partitions: number }[]
+  readonly disorderMs: number
+  readonly inputs: readonly Input[]
+  /** Each value has a field of this size that no query reads. */
+  readonly paddingBytes: number
+  readonly queries: readonly Query[]
+  /** It has all the queries. Undefined if they are SQL. */
+  readonly topology: Topology | undefined
+}
+
+/** Eight seeds in a row have each mode in SQL and in the DSL, and 24 with each number of servers. */
+export function planJob(seed: number, nowMs: number): Job {
+  const random = new Prng(seed)
+  const id = `J${seed}`
+  const isSql = seed % 8 < 4
+  const isLarge = seed >= FIRST_LARGE_SEED
+  const disorderMs = random.pick([0, 0, 0, 3000, 15_000])
+  const common = random.between(1, 8)
+  // The DSL only joins topics that have the same number of partitions.
+  const differ = isSql && random.chance(0.5)
+  const sources = SOURCES.map((name) => ({
+    name,
+    topic: `${id}_${name}`,
+    partitions: differ ? random.between(1, 8) : common,
+  }))
+  const inputs = randomInputs(random.fork(), {
+    startMs: nowMs - (nowMs % HOUR_MS) - 2 * HOUR_MS,
+    keys: random.pick([6, isLarge ? 30 : 12]),
+    count: isLarge ? 1500 : 200,
+    disorderMs,
+  })
+  const builder = new StreamsBuilder()
+  const topologies = isSql ? undefined : new Topologies(random, builder, id, disorderMs)
+  const queries = Array.from({ length: isLarge ? 3 : 1 }, (_, index): Query => {
+    const name = `${id}_Q${index}`
+    const options = { name, disorderMs, hasWatermarks: true }
+    return { name, ...(topologies?.add(name) ?? new Queries(random, options).make()) }
+  })
+  return {
+    seed,
+    id,
+    mode: MODES[seed % MODES.length]!,
+    servers: 1 + (seed % 3),
+    sources,
+    disorderMs,
+    inputs,
+    paddingBytes: isLarge ? 4000 : 0,
+    queries,
+    topology: topologies && builder.build(),
+  }
+}
+
+export function describeJob({ seed, topology, mode, servers, sources, disorderMs }: Job): string {
+  const counts = sources.map(({ name, partitions }) => `${name}=${partitions}`).join(' ')
+  const language = topology ? 'DSL' : 'SQL'
+  return `seed ${seed}: ${language}, ${mode}, ${servers} servers, partitions ${counts}, disorder ${disorderMs} ms`
+}

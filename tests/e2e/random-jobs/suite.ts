@@ -1,0 +1,111 @@
+import { join } from 'node:path'
+import { Kafka } from '@samsa/client'
+import { createNodeWorld } from '@samsa/node-runtime'
+import { messageOf } from '@samsa/stdx'
+import { InstanceProcess } from '../../conformance/streams/instance-process.ts'
+import { BrokerNode, freePort } from '../../harness/nodes.ts'
+import type { Suite } from '../../harness/suite.ts'
+import { FIRST_LARGE_SEED, planJob } from './job.ts'
+import type { Job } from './job.ts'
+import { expectedRows, Play } from './play.ts'
+import type { Server } from './stage.ts'
+
+/** A job waits for much of its time. */
+const JOBS_AT_ONCE = 3
+const SHORT_SEEDS = [120_003, 120_007, 120_001, 120_006]
+
+export const randomJobs: Suite = {
+  name: 'random-jobs',
+  title: "random SQL and topologies give DuckDB's result: live, on a backlog, paused and killed",
+  smoke: true,
+  ownNode: true,
+  async run({ node, log, smoke, nightly }) {
+    await node.format()
+    await node.start()
+    const seeds = chooseSeeds(smoke, nightly)
+    const waiting = seeds.values()
+    let rows = 0
+    const work = async (): Promise<void> => {
+      for (const seed of waiting) {
+        try {
+          const job = planJob(seed, Date.now())
+          const expected = await expectedRows(job)
+          await runJob(node, job, expected)
+          rows += expected.flat().length
+        } catch (error) {
+          log.check(`JOB_SEEDS=${seed}`, false, messageOf(error))
+        }
+      }
+    }
+    await Promise.all(Array.from({ length: JOBS_AT_ONCE }, work))
+    log.check('the results have rows', rows > 0)
+    log.note(`${seeds.length} seeds from ${Math.min(...seeds)}, ${rows} equal rows`)
+  },
+}
+
+/** Each night has its own. */
+function chooseSeeds(smoke: boolean, nightly: boolean): number[] {
+  const range = (first: number, length: number) => Array.from({ length }, (_, at) => first + at)
+  const [first, last] = process.env['JOB_SEEDS']?.split('-').map(Number) ?? []
+  if (first !== undefined) return range(first, (last ?? first) - first + 1)
+  if (nightly) return range(120 * Math.floor(Date.now() / 86_400_000), 120)
+  return smoke ? SHORT_SEEDS : range(FIRST_LARGE_SEED, 24)
+}
+
+async function runJob(node: BrokerNode, job: Job, expected: readonly string[][]): Promise<void> {
+  await using resources = new AsyncDisposableStack()
+  const kafka = resources.use(new Kafka({ bootstrapServers: node.bootstrap }))
+  const servers = await Array.fromAsync({ length: job.servers }, async () =>
+    resources.use(new ServerProcess(node, job, await freePort())),
+  )
+  try {
+    const stage = { world: createNodeWorld(), kafka, servers, patienceMs: 120_000 }
+    await new Play(job, stage).run(expected)
+  } catch (cause) {
+    const logs = servers.map((server) => server.output.slice(-1500))
+    throw new Error([messageOf(cause), ...logs].join('\n\n'), { cause })
+  }
+  await Promise.all(servers.map((server) => server.kill()))
+  const admin = kafka.admin()
+  const topics = (await admin.listTopics()).map(({ name }) => name)
+  await admin.deleteTopics(topics.filter((name) => new RegExp(`${job.id}\\D`).test(name)))
+}
+
+class ServerProcess implements Server, AsyncDisposable {
+  readonly host = '127.0.0.1'
+  readonly port: number
+  readonly #node: BrokerNode
+  readonly #job: Job
+  #process: InstanceProcess | undefined
+
+  constructor(node: BrokerNode, job: Job, port: number) {
+    this.#node = node
+    this.#job = job
+    this.port = port
+  }
+
+  get output(): string {
+    return this.#process?.output ?? ''
+  }
+
+  start(disk: number): void {
+    const { id, seed, topology } = this.#job
+    const { bootstrap, dir } = this.#node
+    const port = String(this.port)
+    const stateDir = join(dir, `${id}-${port}-${disk}`)
+    const settings = ['--override', `state.dir=${stateDir}`, '--override', `service.id=${id}`]
+    const script = join(import.meta.dirname, 'topology-process.ts')
+    const [program = '', ...args] = topology
+      ? [process.execPath, script, String(seed), bootstrap, port, stateDir]
+      : BrokerNode.samsa(['sql', 'start', '-b', bootstrap, '--port', port, ...settings])
+    this.#process = new InstanceProcess(program, args)
+  }
+
+  async kill(): Promise<void> {
+    await this.#process?.stop('SIGKILL')
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.kill()
+  }
+}

@@ -1,0 +1,286 @@
+// Random topologies of the DSL, each with a query of the same meaning for DuckDB. There, every
+// stream and table has the columns K, I, N and TS.
+import type { Prng } from '@samsa/stdx'
+import { Serdes } from '@samsa/streams'
+import type { KStream, KTable, StreamsBuilder, Windowed } from '@samsa/streams'
+import type { RandomQuery } from '../../../packages/analytics/streaming-sql/test/random-queries/queries.ts'
+import {
+  joinWindows,
+  randomGraceMs,
+  randomWindow,
+} from '../../../packages/analytics/streaming-sql/test/random-queries/windows.ts'
+import type { Window } from '../../../packages/analytics/streaming-sql/test/random-queries/windows.ts'
+
+export interface Item {
+  /** Joins and groups use it as a key. */
+  readonly I: number | null
+  readonly N: number
+}
+
+interface SourceValue {
+  readonly I: number | null
+  readonly D: number | null
+}
+
+interface Relation<Flow> {
+  readonly flow: Flow
+  /** An outline, for the report of a failure. */
+  readonly ours: string
+  readonly duckdb: string
+}
+
+type Stream = Relation<KStream<number | null, Item>>
+type Table = Relation<KTable<number, Item>>
+
+const key = Serdes.json<number>()
+const value = Serdes.json<Item>()
+const SERDES = { key, value }
+const STREAM_SERDES = { key: Serdes.nullable(key), value }
+const JOINS = { join: 'JOIN', leftJoin: 'LEFT JOIN', outerJoin: 'FULL JOIN' } as const
+
+const toItem = ({ I, D }: SourceValue): Item => ({ I, N: 4 * (D ?? 0) })
+const ITEM = 'K, I, CAST(4 * COALESCE(D, 0) AS BIGINT) AS N, TS'
+
+const passes = (_key: unknown, { N }: Item): boolean => N % 4 !== 1
+const PASSES = 'N % 4 <> 1'
+
+const joiner = (left: Item | null, right: Item | null): Item => ({
+  I: right?.I ?? left?.I ?? null,
+  N: 3 * (left?.N ?? 11) + (right?.N ?? 13),
+})
+const JOINED = `COALESCE(L.K, R.K) AS K, COALESCE(R.I, L.I) AS I,
+  3 * COALESCE(L.N, 11) + COALESCE(R.N, 13) AS N, GREATEST(L.TS, R.TS) AS TS`
+
+const initial = (): Item => ({ I: 0, N: 0 })
+const merge = (_key: unknown, one: Item, other: Item): Item => ({
+  I: (one.I ?? 0) + (other.I ?? 0),
+  N: one.N + other.N,
+})
+const add = (_key: unknown, { N }: Item, total: Item) => merge(null, total, { I: 1, N })
+const subtract = (_key: unknown, { N }: Item, total: Item) => merge(null, total, { I: -1, N: -N })
+const TOTALS = 'COUNT(*) AS I, SUM(N) AS N, 0 AS TS'
+
+export class Topologies {
+  readonly #random: Prng
+  readonly #builder: StreamsBuilder
+  readonly #id: string
+  readonly #disorderMs: number
+  readonly #tables = new Map<string, Table>()
+
+  constructor(random: Prng, builder: StreamsBuilder, id: string, disorderMs: number) {
+    this.#random = random
+    this.#builder = builder
+    this.#id = id
+    this.#disorderMs = disorderMs
+  }
+
+  /** Adds steps that write the topic `name`. A table also has a store of that name. */
+  add(name: string): RandomQuery {
+    const random = this.#random
+    const depth = random.between(1, 3)
+    if (random.chance(0.5)) return this.#windows(name, this.#stream(depth - 1))
+    const plain = { isAggregate: false, window: undefined }
+    if (random.chance(0.5)) {
+      const { flow, ...texts } = this.#stream(depth)
+      flow.to(name, STREAM_SERDES)
+      return { kind: 'STREAM', ...plain, ...texts }
+    }
+    const { flow, ours, duckdb } = this.#table(depth, false)
+    const stored = flow.mapValues((item) => item, { store: name, ...SERDES })
+    stored.toStream().to(name, SERDES)
+    return { kind: 'TABLE', ...plain, ours, duckdb: `SELECT K, I, N, 0 AS TS FROM (${duckdb})` }
+  }
+
+  #stream(depth: number): Stream {
+    const random = this.#random
+    const stream = depth === 0 ? this.#sourceStream() : this.#derivedStream(depth - 1)
+    if (random.chance(0.5)) return stream
+    return {
+      flow: stream.flow.map((old, { I, N }) => [I, { I: old, N }]),
+      ours: `${stream.ours}.map()`,
+      duckdb: `SELECT I AS K, K AS I, N, TS FROM (${stream.duckdb})`,
+    }
+  }
+
+  #sourceStream(): Stream {
+    const name = this.#random.pick(['S1', 'S2'])
+    const serdes = { ...STREAM_SERDES, value: Serdes.json<SourceValue | null>() }
+    const records = this.#builder.stream(`${this.#id}_${name}`, serdes)
+    const flow = records.flatMapValues((given) => (given === null ? [] : [toItem(given)]))
+    return { flow, ours: name, duckdb: `SELECT ${ITEM} FROM ${name}` }
+  }
+
+  #derivedStream(depth: number): Stream {
+    const random = this.#random
+    const input = this.#stream(depth)
+    const { flow, ours, duckdb } = input
+    if (random.chance(0.35)) return this.#streamJoin(input, this.#stream(random.below(depth + 1)))
+    if (random.chance(0.55)) return this.#lookUp(input, depth)
+    if (random.chance(0.5))
+      return {
+        flow: flow.filter(passes).repartition(STREAM_SERDES),
+        ours: `${ours}.filter().repartition()`,
+        duckdb: `FROM (${duckdb}) WHERE ${PASSES}`,
+      }
+    const other = this.#stream(depth)
+    return {
+      flow: flow.merge(other.flow),
+      ours: `${ours}.merge(${other.ours})`,
+      duckdb: `(${duckdb}) UNION ALL (${other.duckdb})`,
+    }
+  }
+
+  #streamJoin(left: Stream, right: Stream): Stream {
+    const random = this.#random
+    const type = random.pick(['join', 'leftJoin', 'outerJoin'] as const)
+    const window = {
+      beforeMs: 1000 * random.below(10),
+      afterMs: 1000 * random.below(10),
+      graceMs: randomGraceMs(random, this.#disorderMs),
+    }
+    const options = { ...window, ...STREAM_SERDES, otherValue: value }
+    return {
+      flow: left.flow[type as 'outerJoin'](right.flow, joiner, options),
+      ours: `${left.ours}.${type}(${right.ours}, ${JSON.stringify(window)})`,
+      duckdb: `SELECT ${JOINED} FROM (${left.duckdb}) L ${JOINS[type]} (${right.duckdb}) R
+        ON L.K = R.K AND R.TS - L.TS BETWEEN -${window.beforeMs} AND ${window.afterMs}`,
+    }
+  }
+
+  /** In T3, each record finds the row of its own time. */
+  #lookUp(left: Stream, depth: number): Stream {
+    const random = this.#random
+    const type = random.pick(['join', 'leftJoin'] as const)
+    const isTemporal = random.chance(0.5)
+    const right = isTemporal ? this.#sourceTable('T3') : this.#table(depth, true)
+    const rows = isTemporal ? `SELECT ${ITEM}, UNTIL FROM T3_VERSIONS` : right.duckdb
+    return {
+      flow: left.flow[type as 'leftJoin'](right.flow, joiner, STREAM_SERDES),
+      ours: `${left.ours}.${type}(${right.ours})`,
+      duckdb: `SELECT ${JOINED} FROM (${left.duckdb}) L ${JOINS[type]} (${rows}) R
+        ON L.K = R.K ${isTemporal ? 'AND L.TS >= R.TS AND L.TS < R.UNTIL' : ''}`,
+    }
+  }
+
+  /** A table `isEarly` if it is complete before the streams begin. */
+  #table(depth: number, isEarly: boolean): Table {
+    const random = this.#random
+    if (depth === 0) return this.#sourceTable(`T${random.between(1, isEarly ? 2 : 3)}`)
+    if (!isEarly && random.chance(0.3)) return this.#totals(depth - 1)
+    const input = this.#table(depth - 1, isEarly)
+    const { flow, ours, duckdb } = input
+    if (random.chance(0.6)) return this.#tableJoin(input, this.#table(random.below(depth), isEarly))
+    if (random.chance(0.3))
+      return {
+        flow: flow.filter(passes),
+        ours: `${ours}.filter()`,
+        duckdb: `FROM (${duckdb}) WHERE ${PASSES}`,
+      }
+    return {
+      flow: flow
+        .groupBy((_key, item) => [item.I ?? 0, item], SERDES)
+        .aggregate(initial, add, subtract, SERDES)
+        .filter((_key, { I }) => I !== 0),
+      ours: `${ours}.groupBy().aggregate()`,
+      duckdb: `SELECT COALESCE(G.I, 0) AS K, ${TOTALS} FROM (${duckdb}) G GROUP BY 1`,
+    }
+  }
+
+  /** Records that are out of order need the history of T3. */
+  #sourceTable(name: string): Table {
+    const known = this.#tables.get(name)
+    if (known !== undefined) return known
+    const isVersioned = name === 'T3' && this.#disorderMs > 0
+    const rows = this.#builder.table(`${this.#id}_${name}`, {
+      key,
+      value: Serdes.json<SourceValue>(),
+      ...(isVersioned && { store: name, historyRetentionMs: 86_400_000 }),
+    })
+    const table = {
+      flow: rows.mapValues(toItem),
+      ours: name,
+      duckdb: `SELECT ${ITEM} FROM ${name}`,
+    }
+    this.#tables.set(name, table)
+    return table
+  }
+
+  #totals(depth: number): Table {
+    const one = this.#stream(depth)
+    const other = this.#random.chance(0.3) ? this.#stream(0) : undefined
+    const grouped = one.flow.groupByKey(STREAM_SERDES)
+    const both = other && grouped.cogroup(add).cogroup(other.flow.groupByKey(STREAM_SERDES), add)
+    const records = other ? `(${one.duckdb}) UNION ALL (${other.duckdb})` : one.duckdb
+    return {
+      flow: both?.aggregate(initial, SERDES) ?? grouped.aggregate(initial, add, SERDES),
+      ours: `${one.ours}${other ? `.cogroup(${other.ours})` : ''}.aggregate()`,
+      duckdb: `SELECT K, ${TOTALS} FROM (${records}) WHERE K IS NOT NULL GROUP BY K`,
+    }
+  }
+
+  #tableJoin(left: Table, right: Table): Table {
+    const random = this.#random
+    const type = random.pick(['join', 'leftJoin', 'outerJoin'] as const)
+    const isForeign = type !== 'outerJoin' && random.chance(0.6)
+    const serdes = { ...SERDES, thisValue: value, otherValue: value }
+    return {
+      flow: isForeign
+        ? left.flow[type as 'leftJoin'](right.flow, ({ I }) => I, joiner, serdes)
+        : left.flow[type as 'outerJoin'](right.flow, joiner),
+      ours: `${left.ours}.${type}(${right.ours}${isForeign ? ', foreignKey' : ''})`,
+      duckdb: `SELECT ${JOINED} FROM (${left.duckdb}) L ${JOINS[type]} (${right.duckdb}) R
+        ON L.${isForeign ? 'I' : 'K'} = R.K`,
+    }
+  }
+
+  #windows(name: string, input: Stream): RandomQuery {
+    const random = this.#random
+    const types = ['TUMBLING', 'HOPPING', 'SESSION', 'SLIDING'] as const
+    const window = randomWindow(random, types, this.#disorderMs)
+    const suppresses = window.emitsFinal && random.chance(0.5)
+    const table = aggregateWindows(
+      input,
+      name,
+      suppresses ? { ...window, emitsFinal: false } : window,
+    )
+    const results = suppresses ? table.suppress({ untilWindowCloses: true }) : table
+    const isSession = window.type === 'SESSION'
+    results
+      .toStream()
+      .mapValues((item, { start, end }) => item && { ...item, W: start, E: end })
+      .to(name, {
+        key: isSession ? Serdes.sessionWindowed(key) : Serdes.timeWindowed(key, window.sizeMs),
+        value: Serdes.json(),
+      })
+    const records = `(${input.duckdb}) G`
+    return {
+      kind: 'TABLE',
+      isAggregate: true,
+      window,
+      ours: `${input.ours}.windowedBy(${JSON.stringify(window)})${suppresses ? '.suppress()' : ''}`,
+      duckdb: `SELECT K, ${TOTALS}, WINDOWSTART AS W, WINDOWEND AS E
+        FROM ${records} ${joinWindows(window, { records, key: 'K', time: 'G.TS' })}
+        WHERE K IS NOT NULL GROUP BY K, W, E`,
+    }
+  }
+}
+
+function aggregateWindows(
+  { flow }: Stream,
+  store: string,
+  { type, sizeMs, advanceMs, graceMs, retentionMs, emitsFinal }: Window,
+): KTable<Windowed<number>, Item, never> {
+  const grouped = flow.groupByKey(STREAM_SERDES)
+  const strategy = emitsFinal ? 'on-window-close' : 'on-window-update'
+  const stored = { store, retentionMs, ...SERDES }
+  if (type === 'SESSION')
+    return grouped
+      .windowedBy({ inactivityGapMs: sizeMs, graceMs })
+      .emitStrategy(strategy)
+      .aggregate(initial, add, merge, stored)
+  const windowed =
+    type === 'SLIDING'
+      ? grouped.windowedBy({ timeDifferenceMs: sizeMs, graceMs })
+      : grouped.windowedBy({ sizeMs, advanceMs, graceMs })
+  return windowed.emitStrategy(strategy).aggregate(initial, add, stored)
+}

@@ -28,7 +28,8 @@ const TOPICS: Columns = {
 const QUERIES: Columns = {
   ID: 'id',
   TYPE: 'queryType',
-  STATE: 'state',
+  STATE: queryState,
+  LAG: 'lag',
   SINK: 'sinks',
   QUERY: (query) => cell(query['queryString']).toString().replaceAll(/\s+/g, ' '),
 }
@@ -103,7 +104,7 @@ export function resultSections(result: Json): Section[] {
 
 function describeSource(source: Json): Section[] {
   const queries = (title: string, field: string): Section[] =>
-    unlessEmpty({ title, ...table(source[field], { ID: 'id', STATE: 'state' }) })
+    unlessEmpty({ title, ...table(source[field], { ID: 'id', STATE: queryState }) })
   return [
     ...facts(`${cell(source['type'])} ${cell(source['name'])}`, {
       Topic: source['topic'],
@@ -120,6 +121,10 @@ function describeSource(source: Json): Section[] {
   ]
 }
 
+function queryState({ state, restore }: Json): unknown {
+  return state === 'RESTORING' ? `RESTORING ${cell(object(restore)['percent'])} %` : state
+}
+
 function describeQuery(query: Json): Section[] {
   const diagnostics = object(query['diagnostics'])
   const counts = Object.entries(COUNTS).map(([name, field]) => [name, diagnostics[field]])
@@ -129,7 +134,7 @@ function describeQuery(query: Json): Section[] {
       .join('\n')
   return [
     ...facts(`Query ${cell(query['id'])}`.trim(), {
-      State: query['state'],
+      State: queryState(query),
       Author: query['author'],
       Reads: query['sources'],
       Writes: query['sinks'],

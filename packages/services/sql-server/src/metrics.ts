@@ -1,6 +1,11 @@
 import { MetricRegistry } from '@samsa/metrics'
 import type { Labels } from '@samsa/metrics'
+import { endsWithin } from '@samsa/ports'
 import type { Context } from './context.ts'
+import { surveyQueries } from './persistent/inspection.ts'
+
+/** The other metrics must also arrive during an outage of the brokers. */
+const SURVEY_MS = 5000
 
 const QUERY_COUNTS = [
   ['processed', 'processed_records_total', 'Records of its sources that a query has processed'],
@@ -12,7 +17,10 @@ const QUERY_COUNTS = [
 ] as const
 
 /** The metrics of this server, in the text format of Prometheus. */
-export function printMetrics({ totals, openQueries, queries, commands }: Context): string {
+export async function printMetrics(context: Context): Promise<string> {
+  const { totals, openQueries, queries, commands, world } = context
+  const surveying = surveyQueries(context, [...commands.state.catalog.queries.values()])
+  const surveys = (await endsWithin(world.clock, SURVEY_MS, surveying)) ? await surveying : []
   const registry = new MetricRegistry()
   registry.collect((into) => {
     const add = (name: string, help: string, value: number, labels: Labels = {}): void =>
@@ -33,8 +41,16 @@ export function printMetrics({ totals, openQueries, queries, commands }: Context
       const open = [...openQueries.all.values()].filter((query) => query.kind === kind)
       add('open_queries', 'Requests that go on', open.length, { kind: kind.toLowerCase() })
     }
+    for (const { query, lag, restore } of surveys) {
+      if (lag === null) continue
+      const labels = { query: query.id }
+      const left = restore === null ? 0 : restore.total - restore.restored
+      add('query_lag', 'Offsets that a query has yet to commit, on all servers', lag, labels)
+      add('query_restoring', 'Whether a task waits for its state', Number(restore !== null), labels)
+      add('query_restore_lag', 'Offsets of changelogs that are yet to be restored', left, labels)
+    }
     for (const query of queries.running.values()) {
-      const { state, counts, lag } = query.status()
+      const { state, counts } = query.status()
       const labels = { query: query.id }
       add(
         'query_up',
@@ -43,12 +59,6 @@ export function printMetrics({ totals, openQueries, queries, commands }: Context
         labels,
       )
       add('query_restarts_total', 'Starts of a query after a failure', query.restarts, labels)
-      add(
-        'query_lag',
-        'Offsets that the tasks of a query on this server have yet to commit',
-        lag,
-        labels,
-      )
       for (const [count, name, help] of QUERY_COUNTS)
         add(`query_${name}`, help, counts[count], labels)
     }

@@ -47,6 +47,8 @@ export interface KsqlQuery {
   /** This and the following are null or empty with ksqlDB. */
   author: string | null
   lag: number | null
+  /** The share of its state that it has, from 0 to 1, while it restores that. */
+  restored: number | null
   partitions: { topic: string; lag: number | null }[]
   /** Numbers of records by what has become of them, such as `processed` and `late`. */
   counts: Record<string, number>

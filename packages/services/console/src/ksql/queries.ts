@@ -25,6 +25,7 @@ const DESCRIPTION = v.object({
   queryErrors: v.nullish(v.array(v.object({ errorMessage: v.string() })), []),
   author: v.nullish(v.string(), null),
   lag: figure,
+  restore: v.nullish(v.object({ percent: v.number() }), null),
   offsets: v.nullish(v.array(v.object({ topic: v.string(), lag: figure })), []),
   diagnostics: v.nullish(DIAGNOSTICS, {}),
 })
@@ -58,6 +59,7 @@ function toQuery(description: v.InferOutput<typeof DESCRIPTION>, hidesQuotes: bo
     author,
     group: description.consumerGroupId,
     lag,
+    restored: description.restore && description.restore.percent / 100,
     partitions: offsets,
     counts: Object.fromEntries(
       Object.entries(counts).flatMap(([name, count]) =>

@@ -13,8 +13,8 @@ export function Badge({ tone, children }: { tone?: Tone | undefined; children: R
 
 const STATE_TONES: readonly (readonly [RegExp, Tone])[] = [
   [/^(running|stable|up|done|leader|allow)$/i, 'good'],
-  [/^(failed|down|unreachable|isolated|dead|denied|deny|error)$/i, 'critical'],
-  [/rebalance|reconciling|assign|restarting|paused|ready|warn|^started$/i, 'warning'],
+  [/^(failed|down|unreachable|unresponsive|isolated|dead|denied|deny|error)$/i, 'critical'],
+  [/rebalance|reconciling|assign|restarting|restoring|paused|ready|warn|^started$/i, 'warning'],
 ]
 
 /** The state of a broker, group, connector or task. */

@@ -183,9 +183,9 @@ const SERVICE_ROUTES = [
   }),
   route('GET /metrics', {
     summary: 'Returns the metrics in the text format of Prometheus',
-    handle({ context, user }) {
+    async handle({ context, user }) {
       user.require(...onCluster('Describe'))
-      return metricsReply(printMetrics(context))
+      return metricsReply(await printMetrics(context))
     },
   }),
   route('GET /openapi.json', openApiDocument),

@@ -4,11 +4,11 @@ import { HttpError } from '@samsa/http'
 import { TopicMasks } from '@samsa/masks'
 import { Conditions } from '@samsa/ports'
 import { createMissingTopic } from '@samsa/service-kit/topics'
-import { addressText, exponentialDelayMs, messageOf, sumOf } from '@samsa/stdx'
+import { addressText, exponentialDelayMs, messageOf } from '@samsa/stdx'
 import { buildTopology, planSources, tableStore } from '@samsa/streaming-sql'
 import type { PersistentQuery, QueryPlan, QueryRuntime } from '@samsa/streaming-sql'
 import { KafkaStreams } from '@samsa/streams'
-import type { StreamsConfig } from '@samsa/streams'
+import type { StreamsConfig, TaskMetadata } from '@samsa/streams'
 import { Clients } from '../access/clients.ts'
 import { identityOfQuery } from '../access/identities.ts'
 import { SourceMasks } from '../access/masks.ts'
@@ -29,9 +29,9 @@ export interface QueryStatus {
   readonly state: 'RUNNING' | 'PAUSED' | 'ERROR'
   readonly errors: readonly { timestamp: number; errorMessage: string; type: string }[]
   readonly counts: Counts
-  readonly tasks: readonly object[]
-  /** That of these tasks, as of their last fetch. */
-  readonly lag: number
+  readonly tasks: readonly { readonly taskId: string }[]
+  /** Those of the tasks that do not run yet. A server of an older release does not send it. */
+  readonly restoring?: readonly Pick<TaskMetadata, 'taskId' | 'stores'>[]
 }
 
 const MAX_ERRORS = 5
@@ -133,11 +133,8 @@ export class RunningQuery {
   status(): QueryStatus {
     const tasks =
       this.#streams?.metadataForLocalThreads().flatMap((thread) => thread.activeTasks) ?? []
-    const inputs = tasks.flatMap(({ partitions }) => partitions)
     return {
-      lag: sumOf(inputs, (input) =>
-        Math.max(0, (input.endOffset ?? 0) - (input.committedOffset ?? 0)),
-      ),
+      restoring: tasks.filter(({ state }) => state === 'RESTORING'),
       state: this.#hasFailed ? 'ERROR' : this.#wanted.query.state,
       errors: this.#errors,
       counts: addCounts(this.#measure(), this.#diagnostics.counts),

@@ -32,20 +32,27 @@ const NOT_RUNNING = {
 }
 
 export async function listQueries(session: Session, isExtended: boolean): Promise<object> {
-  const inspections = await inspectQueries(session, session.visibleQueries(), isExtended)
+  const inspections = await inspectQueries(session, session.visibleQueries())
   const open = session.context.openQueries.of(session.user).filter(({ kind }) => kind === 'PUSH')
+  const warnings = inspections.flatMap(warnOfRestore)
   if (!isExtended) {
     const queries = [...inspections.map(summarizeQuery), ...open.map(summarizeOpenQuery)]
-    return { '@type': 'queries', queries }
+    return { '@type': 'queries', queries, warnings }
   }
   const queryDescriptions = [
     ...inspections.map((inspection) => describeQuery(session, inspection)),
     ...open.map(describeOpenQuery),
   ]
-  return { '@type': 'query_descriptions', queryDescriptions }
+  return { '@type': 'query_descriptions', queryDescriptions, warnings }
 }
 
-export function summarizeQuery({ query, state, states }: Inspection): object {
+/** ksqlDB's own command shows only the states that it knows, but it prints warnings. */
+function warnOfRestore({ query, state, restore }: Inspection): { message: string }[] {
+  if (state !== 'RESTORING') return []
+  return [{ message: `${query.id} is restoring its state, and has ${restore?.percent} % of it.` }]
+}
+
+export function summarizeQuery({ query, state, states, lag, restore }: Inspection): object {
   const { sink } = query.plan
   const counts = new Map<string, number>()
   for (const ofServer of Object.values(states)) addCount(counts, ofServer, 1)
@@ -57,6 +64,8 @@ export function summarizeQuery({ query, state, states }: Inspection): object {
     statusCount: Object.fromEntries(counts),
     queryType: 'PERSISTENT',
     state,
+    lag,
+    restore,
   }
 }
 
@@ -76,7 +85,7 @@ export async function explainQuery(session: Session, { id, at }: StatementOf<'ex
   const visible = session.visibleQueries().filter((candidate) => candidate === query)
   const [inspection] = await inspectQueries(session, visible)
   if (inspection === undefined) rejectWith(403, `You need Describe on all topics of ${id}`)
-  return entity(describeQuery(session, inspection))
+  return { ...entity(describeQuery(session, inspection)), warnings: warnOfRestore(inspection) }
 }
 
 export async function explainStatement(session: Session, statement: Statement): Promise<object> {
@@ -127,6 +136,7 @@ function describeQuery(session: Session, inspection: Inspection): object {
     author: application.author.principal,
     lag,
     offsets,
+    restore: inspection.restore,
     diagnostics,
   }
 }

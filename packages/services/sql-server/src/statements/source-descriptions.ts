@@ -39,7 +39,7 @@ export async function describeAll(
   const related = session
     .visibleQueries()
     .filter((query) => [query.sink, ...query.sources].some((name) => names.has(name)))
-  const inspections = await inspectQueries(session, related, isExtended)
+  const inspections = await inspectQueries(session, related)
   return await Array.fromAsync(sources, async (source) => {
     const topic = await describeTopic(session, source.topic)
     const readers = inspections.filter(({ query }) => query.sources.includes(source.name))

@@ -6,7 +6,7 @@ import { useApi } from '../../data/queries.ts'
 import { Code } from '../../components/code.tsx'
 import { Card, Details, Page } from '../../components/page.tsx'
 import { Loaded, Notice, State } from '../../components/status.tsx'
-import { count } from '../../text/figures.ts'
+import { count, percent } from '../../text/figures.ts'
 import { Diagrams, Processors } from '../streams/diagrams.tsx'
 import { QueryActions } from './query-actions.tsx'
 
@@ -62,6 +62,7 @@ function Progress({ query }: { query: KsqlQuery }) {
         isLarge
         details={{
           Lag: count(query.lag ?? group?.lag),
+          Restored: query.restored === null ? undefined : percent(query.restored),
           Read: known(counts['processed']),
           Written: known(counts['produced']),
           ...Object.fromEntries(leftOut),

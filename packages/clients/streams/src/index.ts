@@ -56,6 +56,8 @@ export type { StoreSource } from './topology/topology.ts'
 export type { SuppliedTable, TableSupplier } from './state/engine/supplied-table.ts'
 export type { ByteStore, Entry, KeyRange } from './state/engine/table.ts'
 export { CorruptStateError, InvalidStateStoreError } from './state/state-errors.ts'
+export { scratchStores } from './state/scratch-stores.ts'
+export type { ScratchStore } from './state/scratch-stores.ts'
 export * from './state/store.ts'
 export type * from './state/store-builder.ts'
 export type {

@@ -4,6 +4,7 @@ import type { Functions } from '@samsa/streaming-sql'
 import type { Clients } from './access/clients.ts'
 import type { CommandLog } from './commands/command-log.ts'
 import type { SqlHost } from './host.ts'
+import type { TableIndexes } from './lookups/table-indexes.ts'
 import type { Peers } from './persistent/peers.ts'
 import type { PersistentQueries } from './persistent/persistent-queries.ts'
 import type { Settings } from './settings.ts'
@@ -29,6 +30,7 @@ export interface Context extends Environment {
   readonly commands: CommandLog
   readonly queries: PersistentQueries
   readonly openQueries: OpenQueries
+  readonly indexes: TableIndexes
   readonly peers: Peers
   /** The changes of this server take turns, so that only those of others make one plan again. */
   readonly changes: Sequence
@@ -41,5 +43,5 @@ export interface Totals {
   failedRequests: number
   insertedRows: number
   /** Pull queries, by where their rows came from. One can count as both `store` and `peer`. */
-  readonly pulls: Record<'store' | 'peer' | 'topic', number>
+  readonly pulls: Record<'store' | 'peer' | 'index' | 'topic', number>
 }

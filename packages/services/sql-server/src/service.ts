@@ -11,6 +11,7 @@ import { CommandLog } from './commands/command-log.ts'
 import type { Context, Environment } from './context.ts'
 import type { SqlHost } from './host.ts'
 import { Endpoint } from './http/endpoint.ts'
+import { TableIndexes } from './lookups/table-indexes.ts'
 import { Peers } from './persistent/peers.ts'
 import { PersistentQueries } from './persistent/persistent-queries.ts'
 import { readSettings } from './settings.ts'
@@ -59,21 +60,25 @@ export function startSqlService(host: SqlHost): HttpService {
       server.close()
       context?.commands.stop()
       await context?.queries.close()
+      context?.indexes.close()
     },
   }
 }
 
 function startComponents(environment: Environment): Context {
   const { settings, own, logger } = environment
-  const commands = new CommandLog(`${settings.prefix}commands`, own, logger, (): void =>
-    queries.update(),
-  )
+  const commands = new CommandLog(`${settings.prefix}commands`, own, logger, (): void => {
+    queries.update()
+    indexes.update(commands.state.catalog)
+  })
+  const indexes = new TableIndexes(environment)
   const queries = new PersistentQueries(environment, commands.state)
   void commands.follow()
   return {
     ...environment,
     commands,
     queries,
+    indexes,
     openQueries: new OpenQueries(environment),
     peers: new Peers(environment, commands),
     changes: new Sequence(),
@@ -81,7 +86,7 @@ function startComponents(environment: Environment): Context {
       statements: 0,
       failedRequests: 0,
       insertedRows: 0,
-      pulls: { store: 0, peer: 0, topic: 0 },
+      pulls: { store: 0, peer: 0, index: 0, topic: 0 },
     },
   }
 }

@@ -58,6 +58,16 @@ export const serverKeys = {
     { min: 10 },
     'The CPU time for planning a statement, or for one step of a query with one record.',
   ),
+  'lookup.timeout.ms': int(
+    20_000,
+    { min: 1 },
+    'How long a lookup by key waits for a store or an index. Then it gets the status 503.',
+  ),
+  'max.lookup.indexes': int(
+    200,
+    { min: 1 },
+    'The tables that have an index for lookups. The one that was not used for longest is deleted.',
+  ),
   'access.check.ms': int(5000, { min: 50 }, 'How often the rights of a query are checked again.'),
   'restart.backoff.ms': int(1000, { min: 10 }, 'A failed query waits this long, and then twice.'),
   'restart.backoff.max.ms': int(60_000, { min: 10 }, 'The longest wait of a failed query.'),

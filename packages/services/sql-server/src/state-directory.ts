@@ -10,13 +10,19 @@ export function pushDirectory(stateDir: string): string {
   return `${stateDir}/push`
 }
 
-/** Locks the directory, and deletes what push queries have left in a crash. Throws a SetupError. */
+/** The directory with the indexes for lookups. */
+export function indexDirectory(stateDir: string): string {
+  return `${stateDir}/indexes`
+}
+
+/** Locks the directory, and deletes the temporary files of a crash. Throws a SetupError. */
 export function openStateDirectory({ disk, random }: World, path: string): StateDirectory {
   disk.makeDirectory(path, 0o700)
   const lock = disk.lock(`${path}/.lock`)
   if (lock === undefined)
     throw new SetupError(`Another SQL server uses ${path}: give each its own state.dir`)
-  if (disk.stat(pushDirectory(path)) !== undefined) disk.removeTree(pushDirectory(path))
+  for (const temporary of [pushDirectory(path), indexDirectory(path)])
+    if (disk.stat(temporary) !== undefined) disk.removeTree(temporary)
   const idPath = `${path}/server-id`
   const saved = disk.stat(idPath) && Buffer.from(disk.readFile(idPath)).toString()
   const isValid = saved !== undefined && /^[\da-f]{32}$/.test(saved)

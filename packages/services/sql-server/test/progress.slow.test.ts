@@ -72,7 +72,10 @@ describe('the progress of queries', { concurrency: true }, () => {
     }
     await using one = await startServer(kafka, settings)
     assert.equal((await show(one)).queries[0].state, 'RESTORING')
-    await using other = await startServer(kafka, settings)
+    const select = 'SELECT n FROM counts WHERE k = 1;'
+    const waiting = one.rows(select)
+    await using other = await startServer(kafka, { ...settings, 'lookup.timeout.ms': '50' })
+    assert.match(await other.failure(select, '/query'), /^503 COUNTS is not ready .* RESTORING/)
     for (const server of [one, other])
       await eventually(async () => {
         const result = await show(server)
@@ -85,6 +88,10 @@ describe('the progress of queries', { concurrency: true }, () => {
     assert.equal(await other.metric('query_restoring{query="CTAS_COUNTS_0"}'), 1)
     for (const server of [one, other])
       await becomes(async () => (await show(server)).queries[0].state, 'RUNNING')
+    assert.deepEqual(await waiting, [[8]])
+    for (const from of ['topic', 'index'])
+      assert.equal(await one.metric(`pull_reads_total{from="${from}"}`), 0)
+    assert.equal(await other.metric('open_queries{kind="pull"}'), 0)
     assert.equal(await other.metric('query_restore_lag{query="CTAS_COUNTS_0"}'), 0)
   })
 })

@@ -1,15 +1,17 @@
 // What a pull query's WHERE says about the keys and windows that it needs. WHERE still applies to
 // every row, so these bounds only have to allow too much, never too little.
+import { unlessThrown } from '@samsa/stdx'
 import { compileExpression } from '../expressions/compile.ts'
 import type { Functions } from '../functions/definition.ts'
 import type { ComparisonOperator, Expression } from '../syntax/expression.ts'
 import { identity } from '../types/compare.ts'
-import { converter } from '../types/convert.ts'
+import { converter, isNumeric } from '../types/convert.ts'
 import { BIGINT } from '../types/sql-type.ts'
 import type { Field, SqlType } from '../types/sql-type.ts'
 import type { Row, Value } from '../types/value.ts'
-import { listColumns } from './scope.ts'
+import { listColumns, reference } from './scope.ts'
 import { columnId } from './source-columns.ts'
+import { isSameExpression } from './stage.ts'
 
 /** With more keys, a scan is as good. */
 const MAX_KEYS = 10_000
@@ -22,14 +24,13 @@ const MIRRORED: Partial<Record<ComparisonOperator, ComparisonOperator>> = {
   '>=': '<=',
 }
 
-const isColumn = (node: Expression, name: string): boolean =>
-  node.kind === 'column' && node.name === columnId(undefined, name)
+const column = (name: string): Expression => reference(columnId(undefined, name))
 
-/** Returns a comparison of a column with something else, turned so that the column is first. */
-function comparisonWith(node: Expression, name: string) {
+/** Returns a comparison of `subject` with something else, turned so that `subject` is first. */
+function comparisonWith(node: Expression, subject: Expression) {
   if (node.kind !== 'comparison') return undefined
-  if (isColumn(node.left, name)) return { operator: node.operator, other: node.right }
-  return isColumn(node.right, name)
+  if (isSameExpression(node.left, subject)) return { operator: node.operator, other: node.right }
+  return isSameExpression(node.right, subject)
     ? { operator: MIRRORED[node.operator], other: node.left }
     : undefined
 }
@@ -41,17 +42,68 @@ function constantOf(node: Expression, type: SqlType, functions: Functions): Valu
   return constant === undefined ? undefined : converter(from, type, 'implicit')?.(constant)
 }
 
-function valuesOf(node: Expression, column: Field, functions: Functions): Value[] | undefined {
+/** Returns the values of a type that can be equal to an expression, if that is a constant. */
+function equalValues(node: Expression, type: SqlType, functions: Functions): Value[] | undefined {
+  if (listColumns(node).length > 0) return undefined
+  const { type: from, constant } = compileExpression(node, [], functions)
+  if (constant === undefined) return undefined
+  // Many large numbers are equal to one DOUBLE.
+  const isExact = isNumeric(from) && (from.kind !== 'DOUBLE' || type.kind === 'INTEGER')
+  const convert = converter(from, type, isExact && isNumeric(type) ? 'cast' : 'implicit')
+  if (convert === undefined) return undefined
+  const value = unlessThrown(() => convert(constant)) ?? null
+  return value === null ? [] : [value]
+}
+
+/** A column of the key, or a field of one. */
+interface KeyPart {
+  readonly subject: Expression
+  readonly type: SqlType
+}
+
+function valuesOf(node: Expression, part: KeyPart, functions: Functions): Value[] | undefined {
   if (node.kind === 'logic') {
-    const [left, right] = [node.left, node.right].map((side) => valuesOf(side, column, functions))
+    const [left, right] = [node.left, node.right].map((side) => valuesOf(side, part, functions))
     if (node.operator === 'AND') return left ?? right
     return left && right && [...left, ...right]
   }
-  const comparison = comparisonWith(node, column.name)
-  const listed = node.kind === 'in' && isColumn(node.operand, column.name) ? node.items : undefined
-  const items = comparison?.operator === '=' ? [comparison.other] : listed
-  const values = items?.map((item) => constantOf(item, column.type, functions))
-  return values?.every((value) => value !== undefined) ? values : undefined
+  const comparison = comparisonWith(node, part.subject)
+  const isListed = node.kind === 'in' && isSameExpression(node.operand, part.subject)
+  const items =
+    comparison?.operator === '=' ? [comparison.other] : isListed ? node.items : undefined
+  const values = items?.map((item) => equalValues(item, part.type, functions))
+  return values?.every((found) => found !== undefined) ? values.flat() : undefined
+}
+
+function distinctValues(condition: Expression, part: KeyPart, functions: Functions) {
+  const { subject: operand, type } = part
+  const values = valuesOf(condition, part, functions)
+  if (values === undefined) {
+    if (type.kind !== 'STRUCT') return undefined
+    const fields = type.fields.map((field): KeyPart => ({
+      subject: { kind: 'field', operand, name: field.name },
+      type: field.type,
+    }))
+    return combine(condition, fields, functions)
+  }
+  const identify = identity(type)
+  const distinct = [...new Map(values.map((value) => [identify(value), value])).values()]
+  // 0.0 and -0.0 are equal, and have different bytes.
+  return distinct.flatMap((value) => (type.kind === 'DOUBLE' && value === 0 ? [0, -0] : [value]))
+}
+
+function combine(
+  condition: Expression,
+  parts: readonly KeyPart[],
+  functions: Functions,
+): Row[] | undefined {
+  let rows: Row[] = [[]]
+  for (const part of parts) {
+    const values = distinctValues(condition, part, functions)
+    if (values === undefined || rows.length * values.length > MAX_KEYS) return undefined
+    rows = rows.flatMap((row) => values.map((value) => [...row, value]))
+  }
+  return parts.length === 0 ? undefined : rows
 }
 
 /** Returns the keys of all rows that can pass a condition, or undefined if any key can. */
@@ -60,19 +112,8 @@ export function findKeys(
   keys: readonly Field[],
   functions: Functions,
 ): Row[] | undefined {
-  let rows: Row[] = [[]]
-  for (const column of keys) {
-    // 0.0 and -0.0 are equal, and have different bytes.
-    const values =
-      column.type.kind === 'DOUBLE' ? undefined : valuesOf(condition, column, functions)
-    if (values === undefined || rows.length * values.length > MAX_KEYS) return undefined
-    const identify = identity(column.type)
-    const distinct = new Map(
-      values.flatMap((value) => (value === null ? [] : [[identify(value), value]])),
-    )
-    rows = rows.flatMap((row) => [...distinct.values()].map((value) => [...row, value]))
-  }
-  return keys.length === 0 ? undefined : rows
+  const parts = keys.map(({ name, type }) => ({ subject: column(name), type }))
+  return combine(condition, parts, functions)
 }
 
 /** Returns the lowest and the highest WINDOWSTART that can pass a condition. */
@@ -86,7 +127,7 @@ export function findWindowRange(
     const right = findWindowRange(condition.right, functions)
     return { from: Math.max(left.from, right.from), to: Math.min(left.to, right.to) }
   }
-  const { operator, other } = comparisonWith(condition, 'WINDOWSTART') ?? {}
+  const { operator, other } = comparisonWith(condition, column('WINDOWSTART')) ?? {}
   const bound = other && constantOf(other, BIGINT, functions)
   if (typeof bound !== 'number' || bound < 0) return all
   if (operator === '=') return { from: bound, to: bound }

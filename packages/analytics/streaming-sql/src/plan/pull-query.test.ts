@@ -4,10 +4,10 @@ import type { SourceRecord } from '../catalog/source.ts'
 import { LocalEngine } from '../testing/local-engine.ts'
 import { planPullQuery } from './pull-query.ts'
 
-async function pull(text: string) {
+async function pull(text: string, keyType = 'INT') {
   using engine = new LocalEngine()
   await engine.execute(`
-    CREATE TABLE stock (shop INT PRIMARY KEY, item STRING PRIMARY KEY, n INT)
+    CREATE TABLE stock (shop ${keyType} PRIMARY KEY, item STRING PRIMARY KEY, n INT)
       WITH (kafka_topic='stock', format='JSON', partitions=1, window_type='TUMBLING', window_size='1 SECOND');`)
   const statement = engine.parse({ text })
   assert.ok(statement.kind === 'query')
@@ -40,7 +40,7 @@ test('only the keys that WHERE can match are looked up', async () => {
     ],
     ["(shop = 1 OR n = 2) AND item = 'tea'", undefined],
     ["shop = n AND item = 'tea'", undefined],
-    ["shop = 1.0 AND item = 'tea'", undefined],
+    ["shop = 1.0 AND item = 'tea'", [[1, 'tea']]],
     ["NOT shop = 1 AND item = 'tea'", undefined],
     ['shop = 1', undefined],
   ]
@@ -50,6 +50,27 @@ test('only the keys that WHERE can match are looked up', async () => {
     "SELECT * FROM stock WHERE WINDOWSTART >= '1970-01-01T00:00:02Z' AND 9000 > WINDOWSTART;",
   )
   assert.deepEqual(windowRange, { from: 2000, to: 9000 })
+})
+
+test('a key is found by its fields, by a number of another type, and through a subquery', async () => {
+  const cases: [string, string, string[] | undefined][] = [
+    ['DOUBLE', 'stock WHERE shop IN (0, 1.5)', ['0', '0', '1.5']],
+    ['DECIMAL(4, 1)', 'stock WHERE shop IN (7, 1.50, 123456)', ['7.0', '1.5']],
+    ['BIGINT', 'stock WHERE shop = 1e18', undefined],
+    ['STRUCT<a INT, b INT>', 'stock WHERE shop->b IN (2, 3) AND shop->a = 1', ['1,2', '1,3']],
+    ['STRUCT<a INT, b INT>', 'stock WHERE shop->a = 1', undefined],
+    ['INT', '(SELECT shop AS s, item FROM stock WHERE n > 0) WHERE s = 4', ['4']],
+    ['INT', '(SELECT n AS shop, item FROM stock) WHERE shop = 4', undefined],
+    ['INT', '(SELECT shop + 1 AS shop, item FROM stock) WHERE shop = 4', undefined],
+  ]
+  for (const [type, from, expected] of cases) {
+    const { keys } = await pull(`SELECT * FROM ${from} AND item = 'tea';`, type)
+    assert.deepEqual(
+      keys?.map(([shop]) => String(shop)),
+      expected,
+      from,
+    )
+  }
 })
 
 test('ORDER BY sorts by aliases, positions and other columns, with NULL last', async () => {

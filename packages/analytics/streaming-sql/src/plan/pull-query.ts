@@ -19,6 +19,7 @@ import { findKeys, findWindowRange } from './key-bounds.ts'
 import { listSteps } from './plan.ts'
 import type { ReadStep, Step } from './plan.ts'
 import { prune } from './prune.ts'
+import { reference } from './scope.ts'
 import { extraColumns, payloadColumns } from './source-columns.ts'
 import { isSameExpression, Planner } from './stage.ts'
 import type { QueryContext } from './stage.ts'
@@ -69,8 +70,7 @@ function plan(query: Query, context: Omit<QueryContext, 'partitionsOf'>): PullQu
   const [read, ...steps] = listSteps(prune(planner, projected.step))
   assert(read?.kind === 'read', 'A plan begins with a read')
   const { source, extras } = read
-  const [first] = steps
-  const condition = first?.kind === 'filter' ? first.condition : undefined
+  const condition = conditionOnSource(steps)
   const keys = condition && findKeys(condition, source.keys, functions)
   if (source.kind === 'TABLE' && keys === undefined)
     requireScans(query, source, condition, context.properties)
@@ -93,6 +93,23 @@ function plan(query: Query, context: Omit<QueryContext, 'partitionsOf'>): PullQu
       for (const row of await sort(rows, compare, limit)) yield row.slice(0, selected.length)
     },
   }
+}
+
+/** The conditions of a query and of its subqueries together, in the columns of the source. */
+function conditionOnSource(steps: readonly Step[]): Expression | undefined {
+  return steps.reduceRight<Expression | undefined>((later, step) => {
+    if (step.kind === 'filter')
+      return later
+        ? { kind: 'logic', operator: 'AND', left: step.condition, right: later }
+        : step.condition
+    if (step.kind !== 'project') return later
+    const rename = (node: Expression): Expression => {
+      if (node.kind !== 'column') return mapChildren(node, rename)
+      const origin = step.columns.find(({ name }) => name === node.name)?.expression
+      return origin?.kind === 'column' ? origin : reference('#computed')
+    }
+    return later && rename(later)
+  }, undefined)
 }
 
 /** Scans can be switched off, so that a forgotten WHERE does not read a large table. */

@@ -44,6 +44,10 @@ export class SourceMasks {
     return this.#of(topic).length > 0
   }
 
+  ruleNames({ topic }: Source): string[] {
+    return this.#of(topic).map(({ name }) => name)
+  }
+
   /** Returns a serde that reads masked rows. */
   readonly wrapSerde = (source: Source, part: RecordPart, serde: Serde<Row>): Serde<Row> => {
     if (this.#all.length === 0) return serde

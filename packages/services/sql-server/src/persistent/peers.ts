@@ -55,7 +55,8 @@ export class Peers {
         timeoutMs: TIMEOUT_MS,
       },
     )
-    if (reply.status !== 200) rejectWith(503, `${address}: ${reply.body.slice(0, 300)}`)
+    if (reply.status !== 200)
+      rejectWith(Math.max(503, reply.status), `${address}: ${reply.body.slice(0, 300)}`)
     return JSON.parse(reply.body)
   }
 

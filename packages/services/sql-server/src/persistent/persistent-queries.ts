@@ -51,10 +51,10 @@ export class PersistentQueries {
     }
   }
 
-  /** The query whose stores have the rows of a table. */
+  /** The query whose stores have the rows of a table, or will soon. */
   keeperOf({ name }: Source): RunningQuery | undefined {
     const query = this.#find(this.#state.catalog.ownQuery(name)?.id ?? '')
-    return query?.table && query
+    return query?.servesLookups === true ? query : undefined
   }
 
   /** The addresses of the servers that take part in any query. */

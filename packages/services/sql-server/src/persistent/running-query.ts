@@ -35,6 +35,8 @@ export interface QueryStatus {
 }
 
 const MAX_ERRORS = 5
+/** A store responds after its next commit. */
+const MAX_COMMIT_WAIT_MS = 2000
 const CLOSE_MS = 8000
 /** After a run this long, the next failure counts as the first. */
 const STABLE_MS = 60_000
@@ -109,6 +111,11 @@ export class RunningQuery {
   /** Also undefined if no store has the rows of the table, or if they are of an older plan. */
   get table(): LocalTable | undefined {
     return this.#attempt?.plan === this.#wanted.query.plan ? this.#table : undefined
+  }
+
+  /** Whether `table` is there, or is worth waiting for. */
+  get servesLookups(): boolean {
+    return !this.#hasFailed && (this.#streams === undefined || this.#table !== undefined)
   }
 
   update(query: PersistentQuery, application: AuthoredApplication): void {
@@ -251,7 +258,8 @@ export class RunningQuery {
     const store = tableStore(plan, runtime)
     const table = plan.sink ?? sources[0]
     const readCommitted = config['processing.guarantee'] === 'exactly_once_v2'
-    this.#table = store && table && { streams, store, table, readCommitted }
+    const isTooSlow = readCommitted && Number(config['commit.interval.ms']) > MAX_COMMIT_WAIT_MS
+    if (!isTooSlow) this.#table = store && table && { streams, store, table, readCommitted }
     return streams
   }
 

@@ -46,6 +46,9 @@ interface Stored {
   readonly window?: SourceRecord['window']
 }
 
+/** The status if asking again would not help, as for a result that is too large. */
+export const UNREADABLE_STORE = 507
+
 const CONTEXT = { topic: '', isKey: false, headers: [] }
 
 /** Converts between rows and base64. */
@@ -86,7 +89,10 @@ async function select(
     (await streams.query(query, options)).partitions.map((outcome) =>
       outcome.isSuccess
         ? { partition: outcome.partition, entries: outcome.result.map(toEntry) }
-        : rejectWith(503, outcome.message),
+        : rejectWith(
+            outcome.reason === 'STORE_EXCEPTION' ? UNREADABLE_STORE : 503,
+            outcome.message,
+          ),
     )
   const bounds = { from: key ?? from, to: key, limit }
   const inWindow = ({ key: row, start, end }: Windowed<Row>) => ({

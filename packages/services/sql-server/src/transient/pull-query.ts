@@ -1,30 +1,24 @@
-// A pull query reads the stores of its table's query where it can, and otherwise the topic. Both
-// have the same committed rows.
+// A scan reads the stores of its table's query where it can, and otherwise the topic. Both have the
+// same committed rows. A query for certain keys of a table is a lookup.
 import { planPullQuery } from '@samsa/streaming-sql'
-import type { PullQuery, SourceRecord, StatementOf } from '@samsa/streaming-sql'
+import type { SourceRecord, StatementOf } from '@samsa/streaming-sql'
 import { connect } from '../access/clients.ts'
 import { SourceMasks } from '../access/masks.ts'
 import { toRead } from '../access/rights.ts'
 import { masksFor } from '../access/user-masks.ts'
 import { Diagnostics, findHints } from '../diagnostics.ts'
 import type { Hint } from '../diagnostics.ts'
+import { lookUp, readStores } from '../lookups/lookup.ts'
+import type { Reading, Records } from '../lookups/lookup.ts'
 import { inspectQueries } from '../persistent/inspection.ts'
 import { flag } from '../properties.ts'
 import type { Session } from '../session.ts'
 import { Turns } from '../turns.ts'
 import type { Entry, QueryResult } from './result.ts'
-import { StoreRows } from './store-rows.ts'
 import { TopicReader } from './topic-reader.ts'
 import { readTopic } from './topic-rows.ts'
 
 const ROWS_PER_BATCH = 256
-
-interface Reading {
-  readonly pull: PullQuery
-  readonly masks: SourceMasks
-  readonly diagnostics: Diagnostics
-  readonly signal: AbortSignal
-}
 
 export async function startPullQuery(
   session: Session,
@@ -40,22 +34,33 @@ export async function startPullQuery(
   const isKey = ({ name }: { name: string }, index: number): boolean =>
     pull.keyPositions[index] !== undefined || name === 'WINDOWSTART' || name === 'WINDOWEND'
   const reading = { pull, masks, diagnostics: new Diagnostics(), signal: query.signal }
+  // It waits before the response begins, so that no client takes its failure for an empty result.
+  const looking = isTable && pull.keys !== undefined ? lookUp(session, reading) : undefined
+  const found = await looking?.catch((error: unknown) => {
+    query.close()
+    throw error
+  })
   return {
     query,
     columns: pull.columns.map((column, index) => ({
       ...column,
       isKey: isTable && isKey(column, index),
     })),
-    batches: run(session, reading, select.limit),
+    batches: run(session, reading, readRecords(session, reading, found), select.limit),
   }
 }
 
-async function* run(session: Session, reading: Reading, limit?: number): AsyncGenerator<Entry[]> {
+async function* run(
+  session: Session,
+  reading: Reading,
+  records: Records,
+  limit?: number,
+): AsyncGenerator<Entry[]> {
   const { pull, diagnostics } = reading
   const { counts } = diagnostics
   const entries: Entry[] = []
   await session.pause()
-  for await (const row of pull.run(readRecords(session, reading), diagnostics.report)) {
+  for await (const row of pull.run(records, diagnostics.report)) {
     counts.produced++
     if (entries.push({ row }) >= ROWS_PER_BATCH) yield entries.splice(0)
   }
@@ -66,18 +71,21 @@ async function* run(session: Session, reading: Reading, limit?: number): AsyncGe
   yield entries
 }
 
-async function* readRecords(session: Session, reading: Reading): AsyncGenerator<SourceRecord> {
+async function* readRecords(
+  session: Session,
+  reading: Reading,
+  found: Records | undefined,
+): AsyncGenerator<SourceRecord> {
   const { context, user } = session
   const { pull, masks, diagnostics, signal } = reading
-  const { source, keys } = pull
+  const { source } = pull
   const { clock } = context.world
   const turns = new Turns(clock, signal)
   const isMasked = masks.isMasked(source)
-  const keeper = pull.needsPositions || isMasked ? undefined : context.queries.keeperOf(source)
-  const stores = keeper && new StoreRows(context, keeper, pull)
-  const pages = await stores?.begin()
-  if (stores !== undefined && pages !== undefined) {
-    for await (const record of stores.records(pages, turns)) {
+  const stored = found ?? (await readStores(context, reading).catch(() => undefined))
+  if (stored !== undefined) {
+    for await (const record of stored) {
+      if (turns.isOver) await turns.next()
       diagnostics.counts.processed++
       yield record
     }
@@ -88,7 +96,6 @@ async function* readRecords(session: Session, reading: Reading): AsyncGenerator<
   await using cluster = connect(identity.connection)
   yield* readTopic({
     source,
-    keys,
     isMasked,
     diagnostics,
     clock,

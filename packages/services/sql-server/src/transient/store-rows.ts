@@ -1,12 +1,12 @@
 // The rows of a table, from the stores of its query on whichever servers have them.
-import { rejectWith } from '@samsa/http'
+import { asHttpError, rejectWith } from '@samsa/http'
 import { endsWithin, retry } from '@samsa/ports'
 import type { RetryPolicy } from '@samsa/ports'
 import { addressText, messageOf } from '@samsa/stdx'
 import type { PullQuery, Row, SourceRecord } from '@samsa/streaming-sql'
 import type { Context } from '../context.ts'
 import type { RunningQuery } from '../persistent/running-query.ts'
-import { readPages, rowText } from '../persistent/store-pages.ts'
+import { readPages, rowText, UNREADABLE_STORE } from '../persistent/store-pages.ts'
 import type { LocalTable, Page, PageRequest } from '../persistent/store-pages.ts'
 import type { Turns } from '../turns.ts'
 
@@ -34,7 +34,7 @@ export class StoreRows {
 
   /**
    * Resolves to the first pages of all partitions that matter. Resolves to undefined if the stores
-   * cannot give all rows, as while tasks move.
+   * have too much for those, and rejects if they do not respond, as while tasks move.
    */
   async begin(): Promise<Page[] | undefined> {
     try {
@@ -52,8 +52,8 @@ export class StoreRows {
         this.#context.totals.pulls[host === this.#context.peers.own ? 'store' : 'peer']++
       return pages.flat()
     } catch (error) {
-      this.#context.logger.debug('A pull query reads the topic', { reason: messageOf(error) })
-      return undefined
+      if (asHttpError(error)?.status === UNREADABLE_STORE) return undefined
+      throw error
     }
   }
 
@@ -63,10 +63,8 @@ export class StoreRows {
     const [keyText, valueText] = [rowText(keys), rowText(values)]
     for (let page of first) {
       for (;;) {
-        for (const row of page.rows) {
-          if (turns.isOver) await turns.next()
+        for (const row of page.rows)
           yield { ...row, key: keyText.parse(row.key), value: valueText.parse(row.value) }
-        }
         if (page.next === undefined) break
         await turns.next()
         page = await this.#nextPage(page)
@@ -75,7 +73,7 @@ export class StoreRows {
   }
 
   #table(): LocalTable {
-    return this.#query.table ?? rejectWith(503, `The query ${this.#query.id} is not running here`)
+    return this.#query.table ?? rejectWith(503, 'Its query is starting')
   }
 
   /** The address of the server of each partition. */

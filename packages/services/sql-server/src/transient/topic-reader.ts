@@ -14,6 +14,8 @@ export class Cursor implements TopicPartition {
   readonly range: { readonly start: number; readonly end: number }
   /** The offset of the next fetch. */
   offset: number
+  /** Whether compaction has removed any of the offsets that it has passed. */
+  hasSkipped = false
   #records: Iterator<BoundedRecord, void> | undefined
   #isBehind = false
 
@@ -47,6 +49,7 @@ export class Cursor implements TopicPartition {
   receive(fetched: FetchedRecords | undefined): void {
     this.#records = fetched?.boundedRecords()
     this.#isBehind = fetched !== undefined && fetched.nextOffset < fetched.highWatermark
+    this.hasSkipped ||= fetched?.hasGaps === true
     this.offset = fetched?.nextOffset ?? this.offset
   }
 }

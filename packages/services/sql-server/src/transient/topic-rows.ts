@@ -15,21 +15,22 @@ const PATIENCE_MS = 30_000
 const ROW_OVERHEAD_BYTES = 400
 const INTERNAL_KEY = { topic: '', isKey: true, headers: [] }
 
-export interface Scan {
+interface Decoding {
   readonly source: Source
   readonly reader: TopicReader
   readonly runtime: Pick<QueryRuntime, 'registry' | 'wrapSerde'>
   readonly diagnostics: Diagnostics
   readonly clock: Clock
   readonly turns: Turns
+}
+
+export interface Scan extends Decoding {
   readonly maxBytes: number
   /** Masked keys may look equal, so their bytes tell them apart. */
   readonly isMasked: boolean
-  /** If it is set, only the rows of a table with these keys are needed. */
-  readonly keys: readonly Row[] | undefined
 }
 
-interface Decoded extends Omit<SourceRecord, 'value'> {
+export interface Decoded extends Omit<SourceRecord, 'value'> {
   readonly value: Row | null
   readonly raw: BoundedRecord
 }
@@ -88,19 +89,22 @@ function isIn({ suffix, bits }: KeyShare, hash: number): boolean {
   return (hash & (2 ** bits - 1)) === suffix
 }
 
-/** Its function returns equal strings for equal keys, and undefined for a key that is not needed. */
-function keyIdentifier({ source, keys, isMasked }: Scan) {
+/** Its function returns equal strings for equal keys, and undefined for no key. */
+function keyIdentifier({ source, isMasked }: Scan) {
   const serde = internalSerde(source.keys.map(({ type }) => type))
   const toText = (key: Row): string => serde.serialize(key, INTERNAL_KEY).toString('latin1')
-  const wanted = keys && new Set(keys.map(toText))
   return ({ key, window }: Pick<Decoded, 'key' | 'window'>, raw: BoundedRecord) => {
     const text = key === null ? undefined : toText(key)
-    if (text === undefined || wanted?.has(text) === false) return undefined
+    if (text === undefined) return undefined
     return isMasked ? raw.key?.toString('latin1') : `${window?.start}:${window?.end}:${text}`
   }
 }
 
-async function* decodeAll(scan: Scan, cursor: Cursor, counts: boolean): AsyncGenerator<Decoded> {
+export async function* decodeAll(
+  scan: Decoding,
+  cursor: Cursor,
+  counts: boolean,
+): AsyncGenerator<Decoded> {
   const { reader, diagnostics, turns, clock } = scan
   const decoder = new RecordDecoder(scan, cursor)
   for (let progressMs = clock.monotonicMs(); cursor.offset < cursor.range.end;) {
@@ -132,7 +136,7 @@ class RecordDecoder {
   readonly #partition: number
   readonly #reader: ReturnType<typeof sourceReader>
 
-  constructor({ source, runtime }: Scan, { partition }: Cursor) {
+  constructor({ source, runtime }: Decoding, { partition }: Cursor) {
     this.#source = source
     this.#partition = partition
     this.#reader = sourceReader(source, runtime)

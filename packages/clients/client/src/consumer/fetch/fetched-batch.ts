@@ -14,6 +14,8 @@ export class FetchedRecords {
   /** The offset of the next fetch. */
   readonly nextOffset: number
   readonly sizeBytes: number
+  /** Whether compaction has removed offsets before the batches, between them or in them. */
+  readonly hasGaps: boolean
   readonly #fromOffset: number
   readonly #batches: readonly RecordBatch[]
   readonly #checkCrcs: boolean
@@ -38,6 +40,9 @@ export class FetchedRecords {
     this.#checkCrcs = checkCrcs
     this.nextOffset = batches.at(-1)?.nextOffset ?? place.fromOffset
     this.sizeBytes = batches.reduce((sum, batch) => sum + batch.sizeInBytes, 0)
+    const firstOffset = Math.min(place.fromOffset, batches[0]?.baseOffset ?? Infinity)
+    const count = batches.reduce((sum, batch) => sum + batch.recordCount, 0)
+    this.hasGaps = count < this.nextOffset - firstOffset
   }
 
   /**

@@ -1,0 +1,35 @@
+import type { Disk } from '@samsa/ports'
+
+import { DiskTable } from './engine/disk-table.ts'
+import { Engine } from './engine/engine.ts'
+import { scan } from './engine/table.ts'
+import type { ByteStore, Entry } from './engine/table.ts'
+
+/** Ordered bytes in files, without a task, a changelog or a checkpoint. */
+export interface ScratchStore extends Pick<ByteStore, 'get' | 'put'> {
+  /** The entries from `from` up to, but without, `to`. The store may change while they are read. */
+  range(from: Buffer, to: Buffer): Iterable<Entry>
+  /** Deletes the files. The store must not be used afterwards. */
+  close(): void
+}
+
+/**
+ * Returns a function that opens an empty store in a directory, for data that can be made again.
+ * All its stores share about `memoryBytes`. It and they throw a DiskError.
+ */
+export function scratchStores(disk: Disk, memoryBytes: number): (path: string) => ScratchStore {
+  const half = memoryBytes / 2
+  const engine = new Engine(disk, { writeBufferBytes: half, indexCacheBytes: half })
+  return (path) => {
+    const table = new DiskTable(engine, path)
+    return {
+      get: (key) => table.get(key),
+      put: (key, value) => table.put(key, value),
+      range: (from, to) => scan(table, { from, to, reverse: false }),
+      close() {
+        table.close()
+        disk.removeTree(path)
+      },
+    }
+  }
+}

@@ -9,12 +9,19 @@ import { becomes, startServer } from './running-server.ts'
 import type { RunningServer } from './running-server.ts'
 
 const JOIN = 'SELECT a.k, b.n FROM a JOIN b ON a.k = b.k'
+const OVER_A = "CREATE STREAM o (n INT) WITH (KAFKA_TOPIC='a', VALUE_FORMAT='JSON');"
 
 describe('access to the SQL server', () => {
   let kafka: TestKafka
   let server: RunningServer
-  /** The one right that is not granted, as `USER OPERATION NAME`. */
+  /** The rights that are not granted, as `USER OPERATION NAME, OPERATION NAME`. */
   let withheld = ''
+  const isGranted = (user: string, right: string): boolean =>
+    !withheld.startsWith(`${user} `) ||
+    !withheld
+      .slice(user.length + 1)
+      .split(', ')
+      .includes(right)
 
   before(async () => {
     kafka = await startKafka({ topics: ['a', 'b'] })
@@ -23,11 +30,11 @@ describe('access to the SQL server', () => {
       { 'service.id': 'access_', 'access.check.ms': '50' },
       {
         allows: async ({ principal }, operation, _type, name) =>
-          `${principal} ${operation} ${name}` !== `User:${withheld}`,
+          isGranted(principal.slice('User:'.length), `${operation} ${name}`),
         async authenticate(_connection, authorization = '') {
           const [user = ''] = atob(authorization.slice('Basic '.length)).split(':')
           const has = (operation: string, _type: string, name: string): boolean =>
-            `${user} ${operation} ${name}` !== withheld
+            isGranted(user, `${operation} ${name}`)
           return { user, access: () => ({ has, allows: has }) }
         },
       },
@@ -95,6 +102,14 @@ describe('access to the SQL server', () => {
       ['Write c', '/ksql', 'INSERT INTO c SELECT * FROM a;'],
       ['Delete c', '/ksql', 'DROP STREAM c DELETE TOPIC;'],
       ['Alter c', '/ksql', 'ALTER STREAM c ADD COLUMN m INT;'],
+      ['Alter c', '/ksql', 'DROP STREAM c;'],
+      ['Write c', '/ksql', "INSERT INTO c VALUES ('k', 1);"],
+      ['Read a', '/query', 'PRINT a;'],
+      ['Describe a', '/ksql', 'DESCRIBE a;'],
+      ['Write O', '/ksql', 'CREATE STREAM o AS SELECT * FROM a;'],
+      ['Create O, Create kafka-cluster', '/ksql', 'CREATE STREAM o AS SELECT * FROM a;'],
+      ['Read a, Write a', '/ksql', OVER_A],
+      ['Describe a, Create a', '/ksql', OVER_A],
       ['Alter kafka-cluster', '/ksql', 'DROP TYPE t;'],
       ['AlterConfigs kafka-cluster', '/ksql', "ALTER SYSTEM 'auto.offset.reset' = 'earliest';"],
       ['Alter kafka-cluster', '/ksql/terminate', ''],
@@ -122,5 +137,36 @@ describe('access to the SQL server', () => {
     assert.equal((await push.next()).error_code, 40_301)
     withheld = 'bob Read b'
     assert.match(String(await firstError('bob')), /only shown to those who may read all sources/)
+  })
+
+  test("another's query needs Alter on its topic, and no list shows a hidden topic", async () => {
+    const bob = server.as('bob')
+    withheld = 'bob Alter JOINED'
+    for (const ksql of ['PAUSE CSAS_JOINED_0;', 'TERMINATE CSAS_JOINED_0;', 'TERMINATE ALL;'])
+      assert.match(await bob.failure(ksql), /^403 .*needs Alter/, ksql)
+    withheld = 'bob Describe JOINED'
+    const lists = 'SHOW TOPICS; SHOW STREAMS; SHOW QUERIES;'
+    assert.doesNotMatch(JSON.stringify(await bob.run(lists)), /JOINED/)
+  })
+
+  test('the end of the service deletes only the named topics of queries, with a right for each', async () => {
+    for (const [index, topic] of ['x.y', 'x-y', 'x.yz'].entries())
+      await server
+        .as('ada')
+        .run(`CREATE STREAM x${index} WITH (KAFKA_TOPIC='${topic}') AS SELECT * FROM a;`)
+    const terminate = async (): Promise<number> => {
+      const body = { deleteTopicList: ['a', 'JOI.*', 'x.y'] }
+      return (await server.as('bob').send('/ksql/terminate', body)).status
+    }
+    withheld = 'bob Delete x.y'
+    assert.equal(await terminate(), 403)
+    withheld = ''
+    assert.equal(await terminate(), 200)
+    const admin = kafka.client().admin()
+    const names = async () => (await admin.listTopics()).map(({ name }) => name).sort()
+    await becomes(
+      async () => (await names()).filter((name) => !name.startsWith('_')),
+      ['a', 'b', 'c', 'x-y', 'x.yz'],
+    )
   })
 })

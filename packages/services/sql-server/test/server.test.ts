@@ -264,6 +264,41 @@ describe('the SQL server', { concurrency: true }, () => {
     assert.deepEqual(await sql.rows('SELECT * FROM dotted;'), [['********']])
   })
 
+  test('each mask holds in lists, maps, keys and headers', async () => {
+    await using sql = await startServer(kafka, {
+      'service.id': 'deep',
+      'mask.a.topics': 'deep',
+      'mask.a.fields': 'pin',
+      'mask.b.topics': 'deep',
+      'mask.b.fields': 'mail',
+      'mask.b.action': 'remove',
+      'mask.c.topics': 'owners',
+      'mask.c.fields': '$key',
+    })
+    const secrets = { pin: '4711', mail: 'a@b' }
+    const value = JSON.stringify({ l: [secrets], m: secrets })
+    for (const topic of ['deep', 'owners']) await kafka.produce(topic, { key: 'ann', value })
+    const declare = (columns: string, topic = 'deep'): string =>
+      `CREATE STREAM s (${columns}) WITH (KAFKA_TOPIC='${topic}', VALUE_FORMAT='JSON');`
+    const cases: [string, unknown[]][] = [
+      [declare('l ARRAY<STRUCT<pin STRING, mail STRING>>'), [[{ PIN: '********', MAIL: null }]]],
+      [declare('k STRING KEY, m MAP<STRING, STRING>'), ['ann', { pin: '********', mail: null }]],
+      [declare('k BYTES KEY, l ARRAY<STRING>'), [null, ['********']]],
+      [declare('k STRING KEY, m MAP<STRING, STRING>', 'owners'), ['********', secrets]],
+      [declare('m MAP<STRING, STRING>').replace(');', ', WRAP_SINGLE_VALUE=false);'), [null]],
+    ]
+    for (const [statement, row] of cases) {
+      await sql.run(statement)
+      assert.deepEqual(await sql.rows('SELECT * FROM s;'), [row], statement)
+      await sql.run('DROP STREAM s;')
+    }
+    await sql.run(declare("n INT, h BYTES HEADER('pin')"))
+    assert.match(
+      await sql.failure('SELECT * FROM s;', '/query'),
+      /^403 .*headers cannot be columns/,
+    )
+  })
+
   test('a mask holds for the fields that no column names', async () => {
     const masks = { 'mask.a.topics': 'wrapped', 'mask.a.fields': 'payload,value' }
     await using sql = await startServer(kafka, { 'service.id': 'wrapped', ...masks })

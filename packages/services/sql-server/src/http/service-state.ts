@@ -93,7 +93,9 @@ export async function terminateService(session: Session, patterns: readonly stri
   const unsupported = patterns.find((pattern) => !/^[\w.-]*(\.\*[\w.-]*){0,2}$/.test(pattern))
   if (unsupported !== undefined)
     rejectWith(400, `${unsupported} is not a name of a topic with at most two .* in it`)
-  const matchers = patterns.map((pattern) => new RegExp(`^${pattern}$`))
+  const matchers = patterns.map(
+    (pattern) => new RegExp(`^${pattern.replaceAll(/\.(?!\*)/g, '\\.')}$`),
+  )
   let topics: string[] = []
   const [commandId, statementText] = ['cluster/TerminateCluster/terminate', 'TERMINATE CLUSTER;']
   const { message } = await commit(session, commandId, statementText, async (): Promise<Change> => {

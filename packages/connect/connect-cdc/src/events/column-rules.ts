@@ -3,6 +3,7 @@
 import { createHash } from 'node:crypto'
 import { ConfigException, DataError } from '@samsa/connect'
 import type { Properties, Schema, Value } from '@samsa/connect'
+import type { CaptureContext } from '../capture/database.ts'
 import { matcherOf } from '../patterns.ts'
 import type { NameFilter } from '../patterns.ts'
 import { describeRow, idOf } from '../table.ts'
@@ -163,15 +164,27 @@ const withSqlType: Rule = (field, { name, sqlType }) => {
  * rule.
  */
 export function columnRules(
-  properties: Properties,
+  context: CaptureContext,
 ): (tableId: string, column: Column, field: FieldFormat) => FieldFormat {
+  const { properties } = context
   const rules = Object.entries(properties)
     .filter(([key]) => /^column\.(mask|truncate)\./.test(key))
-    .map(([key, list]): [NameFilter, Rule] => [matcherOf(list), parseRule(key)])
+    .map(([key, list]): [NameFilter, Rule, isMask: boolean] => [
+      matcherOf(list),
+      parseRule(key),
+      key.startsWith('column.mask.'),
+    ])
   const byName = matcherOf(properties['column.propagate.source.type'] ?? '')
   const byType = matcherOf(properties['datatype.propagate.source.type'] ?? '')
   return (tableId, column, plain) => {
     const id = `${tableId}.${column.name}`
+    if (rules.some(([matches, , isMask]) => isMask && matches(id)))
+      context.warning(
+        `mask of ${id}`,
+        plain.schema.type === 'string'
+          ? undefined
+          : `The column ${id} is not masked, because it is not text. Set column.text.list=${id}, or exclude it.`,
+      )
     const field = rules.reduce(
       (before, [matches, rule]) => (matches(id) ? rule(before, column) : before),
       plain,

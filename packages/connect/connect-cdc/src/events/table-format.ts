@@ -74,7 +74,7 @@ export class TableFormats {
     this.#config = config
     this.#source = source
     this.#context = context
-    this.#applyRules = columnRules(context.properties)
+    this.#applyRules = columnRules(context)
   }
 
   of(table: Table): TableFormat {

@@ -1,8 +1,9 @@
 import { DAY_MS, Decimal, fromJsonText, isList, toJsonText, unsized } from '@samsa/connect'
 import type { Schema, Value } from '@samsa/connect'
+import { unlessThrown } from '@samsa/stdx'
+import { readBytes } from '@samsa/values/types'
 import { namesIn } from './changes.ts'
 
-const BASE64 = /^[A-Za-z\d+/]*={0,2}$/
 const NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?([eE][+-]?\d+)?$/
 
 /**
@@ -31,5 +32,5 @@ function fromText(type: string, text: string): Value | undefined {
   if (type === 'boolean') return /^(true|false)$/i.test(text) ? /^t/i.test(text) : undefined
   if (type === 'time') return `1970-01-01T${text}`
   const isBinary = type === 'binary' || type.startsWith('fixed')
-  return isBinary && BASE64.test(text) ? Buffer.from(text, 'base64') : undefined
+  return isBinary ? unlessThrown(() => readBytes(text)) : undefined
 }

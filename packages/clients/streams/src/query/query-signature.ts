@@ -1,5 +1,6 @@
 // An instance learns the addresses of the others from its group. So it does not send them the
-// token, but a signature made with it.
+// token, but a signature made with it. That covers neither method nor path, because one route alone
+// has data, and it only reads. A second such route needs its path in the target.
 import { checkCall, isSameSecret, sharedKey, signCall } from '@samsa/http/signatures'
 
 import type { HostInfo } from '../assignment/user-data.ts'

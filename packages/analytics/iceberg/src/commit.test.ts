@@ -237,3 +237,69 @@ test('what would be read or written wrongly is rejected', async () => {
     await assert.rejects(dataFiles(table), message)
   }
 })
+
+test("the limits of the main branch outlast a commit, and come before the table's", async () => {
+  using test = await agedLake()
+  const main = { ...test.table.metadata.refs!['main']!, 'min-snapshots-to-keep': 4 }
+  const table = present(
+    await test.add(withMetadata(test.table, { refs: { main } }), 'd'),
+    'no conflict',
+  )
+  await expireSnapshots(test.catalog, table)
+  assert.deepEqual(test.missingFiles(), [])
+})
+
+test('expiry keeps a file that was removed and added again, and the snapshot of an idle table', async () => {
+  using test = await agedLake()
+  const path = join(test.path, 'a')
+  const base = present(await test.add(test.table, path), 'no conflict')
+  const properties = {
+    'history.expire.min-snapshots-to-keep': '0',
+    'history.expire.max-snapshot-age-ms': '-60000',
+  }
+  const table = await expireSnapshots(test.catalog, withMetadata(base, { properties }))
+  assert.deepEqual(await namesIn(table), [path, join(test.path, 'c')])
+  assert.deepEqual(
+    test.missingFiles().filter((name) => name.length === 1),
+    ['b'],
+  )
+})
+
+test('a table that was rolled back to before a mark does not have it', async () => {
+  using test = await lake({})
+  const before = present(await test.add(test.first, 'a'), 'no conflict')
+  const { metadata } = present(await test.add(before, 'b', { mark: 'x' }), 'no conflict')
+  const rolledBack = { ...metadata, 'current-snapshot-id': before.metadata['current-snapshot-id']! }
+  assert.equal(findMark(rolledBack, 'mark'), undefined)
+})
+
+test('deletes apply to the files of their time, and a snapshot names what it does to rows', async () => {
+  using test = await lake({ 'commit.manifest.min-count-to-merge': '2' })
+  let table = present(await test.add(test.first, 'a'), 'no conflict')
+  const { file } = present((await dataFiles(table))[0], 'it was added')
+  // Files in upper case have deletes.
+  for (const names of ['bX', 'c', 'Y', 'd']) {
+    const files = Array.from(names, (name) => {
+      const content = name < 'a' ? Content.POSITION_DELETES : Content.DATA
+      return { file: { ...file, file_path: name, content }, spec }
+    })
+    table = present(await commitFiles(test.catalog, table, { files, marks: {} }), 'no conflict')
+  }
+  const print = (files: readonly LiveFile[]) => files.map((live) => live.file.file_path).join('')
+  assert.deepEqual(
+    (await dataFiles(table)).map((live) => print([live, ...live.deletes])),
+    ['aXY', 'bXY', 'cY', 'd'],
+  )
+  assert.deepEqual(
+    ancestry(table.metadata).map(({ summary }) => summary?.['operation']),
+    ['append', 'delete', 'append', 'overwrite', 'append'],
+  )
+})
+
+test('versions stay unless a property says otherwise, and a compressed one is not overlooked', async () => {
+  using test = await lake({ 'write.metadata.previous-versions-max': '1' })
+  await test.add(present(await test.add(test.first, 'a'), 'no conflict'), 'b')
+  assert.ok(test.metadataFiles().includes('v1.metadata.json'))
+  writeFileSync(join(test.path, 'lake/t/metadata/v4.gz.metadata.json'), '')
+  await assert.rejects(test.catalog.load('lake.t'), /compressed metadata/)
+})

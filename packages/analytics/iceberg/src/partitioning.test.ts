@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
-import { compareLiterals, lowerBound, upperBound } from './literals.ts'
+import { compareLiterals, decodeLiteral, lowerBound, upperBound } from './literals.ts'
 import { bindSpec, bucketHash, parsePartitionSpec } from './partitioning.ts'
 import type { Literal } from './types.ts'
 
@@ -64,4 +64,37 @@ test('short bounds enclose a string', () => {
       assert.ok(Array.from(String(upper ?? '')).length <= 16)
     }),
   )
+})
+
+test('a row is in the partition in which other engines look for it', () => {
+  const cases: [term: string, type: string, Literal, Literal][] = [
+    ['bucket(a, 1000)', 'date', 17_486, 226],
+    ['month(a)', 'date', 17_486, 574],
+    ['year(a)', 'date', 17_486, 47],
+    ['hour(a)', 'timestamp', -3_600_000_000n, -1],
+    ['truncate(a, 10)', 'long', 2n ** 63n - 1n, 2n ** 63n - 8n],
+    ['truncate(a, 50)', 'decimal(9,2)', -1065n, -1100n],
+    ['truncate(a, 1)', 'binary', Buffer.of(1, 2), Buffer.of(1)],
+  ]
+  for (const [term, type, value, partition] of cases)
+    assert.deepEqual(transformed(term, type, value), partition, term)
+})
+
+test('bounds have the bytes of the specification, and those of long binaries enclose them', () => {
+  const cases: [type: string, Literal, hex: string][] = [
+    ['boolean', true, '01'],
+    ['date', -2, 'feffffff'],
+    ['timestamp', -2n, 'feffffffffffffff'],
+    ['float', -1, '000080bf'],
+    ['double', -1, '000000000000f0bf'],
+    ['decimal(9,2)', 128n, '0080'],
+    ['fixed[17]', Buffer.alloc(17), '00'.repeat(17)],
+  ]
+  for (const [type, value, hex] of cases) {
+    assert.equal(upperBound(type, value)?.toString('hex'), hex, type)
+    assert.deepEqual(decodeLiteral(type, Buffer.from(hex, 'hex')), value, type)
+  }
+  assert.equal(decodeLiteral('long', lowerBound('int', -2)), -2n)
+  assert.deepEqual(upperBound('binary', Buffer.alloc(17, 255).fill(1, 0, 1)), Buffer.of(2))
+  assert.equal(upperBound('binary', Buffer.alloc(17, 255)), undefined)
 })

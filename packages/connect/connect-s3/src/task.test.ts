@@ -209,3 +209,59 @@ test('errors name what is wrong', async () => {
     'path.format',
   ])
 })
+
+test('partitions that are routed into one folder keep their own objects and offsets', async () => {
+  const store = new Store()
+  const task = store.task({ 'flush.size': '2' })
+  const places = [partition, { topic: 't', partition: 1 }, { topic: 'u', partition: 0 }]
+  task.open(places)
+  for (const [index, { topic: originalTopic, partition: originalPartition }] of places.entries())
+    await task.put(
+      [0, 1, 2 + index].map((offset) => ({
+        ...record(offset, index),
+        originalTopic,
+        originalPartition,
+      })),
+    )
+  assert.deepEqual(Object.values(store.data()), ['0\n0\n', '1\n1\n', '2\n2\n'])
+  assert.deepEqual(
+    [...store.objects.keys()].filter((key) => key.includes('_journal')),
+    ['t+0', 't+1', 'u+0'].map((name) => `topics/_journal/c/${name}`),
+  )
+  const safe = task.preCommit(places.map((place) => ({ ...place, offset: 9 })))
+  assert.equal(safe.map(({ offset }) => offset).join(), '2,3,4')
+})
+
+test('records that the worker delivers again are stored once', async () => {
+  const store = new Store()
+  const task = store.task({ 'flush.size': '3' })
+  for (const offsets of [[0], [0, 1], [0, 1, 2]])
+    await task.put(offsets.map((offset) => record(offset, offset)))
+  assert.deepEqual(Object.values(store.data()), ['0\n1\n2\n'])
+})
+
+test('a rejected value leaves no key behind', async () => {
+  const store = new Store()
+  const formats = { 'format.class': 'bytearray', 'keys.format.class': 'json' }
+  await store
+    .task({ ...formats, 'store.kafka.keys': 'true', 'flush.size': '2' }, () => {})
+    .put([record(0, Buffer.from('a')), record(1, { no: 'bytes' }), record(2, Buffer.from('c'))])
+  assert.deepEqual(Object.values(store.data()), ['a\nc\n', '"k0"\n"k2"\n'])
+})
+
+test('a record without a folder and a damaged journal are errors', async () => {
+  const byField = { 'partitioner.class': 'field', 'partition.field.name': 'a' }
+  const byTime = { 'partitioner.class': 'daily', 'timestamp.extractor': 'RecordField' }
+  const store = new Store()
+  const cases: [Properties, Value, RegExp][] = [
+    [byField, { a: [1] }, /must be text/],
+    [byField, { a: 'é'.repeat(500) }, /too long/],
+    [byTime, { timestamp: 'soon' }, /does not hold a time/],
+    [byTime, { timestamp: -(2n ** 60n) }, /does not hold a time/],
+    [byTime, {}, /does not hold a time/],
+  ]
+  for (const [properties, value, message] of cases)
+    await assert.rejects(store.task(properties).put([record(0, value)]), message)
+  store.objects.set('topics/_journal/c/t+0', '0 2 0\n2 4')
+  await assert.rejects(store.task({}).put([]), /journal .* is damaged/)
+})

@@ -3,11 +3,14 @@ import { test } from 'node:test'
 import { Kafka } from '@samsa/client'
 import { createLogging, createNodeWorld } from '@samsa/node-runtime'
 import { startKafka } from '@samsa/testing'
+import { until } from '@samsa/waits'
 import { KafkaProxy } from './kafka-proxy.ts'
 
 test('a client of the proxy uses only the proxy, and only the topics that it may', async () => {
   await using cluster = await startKafka({ topics: ['open', 'closed'] })
-  const log = createLogging({ sink() {} }).logger('test')
+  const logged: string[] = []
+  const sink = (entry: object): void => void logged.push(JSON.stringify(entry))
+  const log = createLogging({ sink, level: 'DEBUG' }).logger('test')
   const proxy = new KafkaProxy(createNodeWorld(), log, async (user, password) => {
     if (password !== 'right') throw new Error('The password is wrong')
     return {
@@ -41,6 +44,10 @@ test('a client of the proxy uses only the proxy, and only the topics that it may
 
   const denied = { errorName: 'TOPIC_AUTHORIZATION_FAILED' }
   await assert.rejects(producer.send({ topic: 'closed', value: 'a' }), denied)
+  // Without a response, the rejection is the end of the connection.
+  await kafka.producer({ acks: 0 }).send({ topic: 'closed', value: 'b' })
+  await until(() => logged.some((line) => line.includes('may not write')))
+
   assert.deepEqual(await cluster.records('closed'), [])
   await assert.rejects(read('closed'), denied)
   await assert.rejects(

@@ -46,3 +46,31 @@ test('a check that fails lets nothing pass', async () => {
   const request = { topics: [{ name: 'first' }] }
   await assert.rejects(rejectRequest(apiKeys.CreateTopics, request, failing), /unavailable/)
 })
+
+test('a fetch needs Read, and the Java worker gets no version without names and no other address', async () => {
+  const checked: string[] = []
+  const upstream = {
+    check: async (...right: string[]) => void checked.push(right.join(' ')),
+    portOf: async ({ port }: { port: number }) => port + 1,
+  }
+  await reviseResponse(apiKeys.Fetch, { responses: [{ topic: 'a', partitions: [] }] }, upstream)
+  assert.deepEqual(checked, ['Read a'])
+
+  const offer = (maxVersion: number, ...more: number[]) => ({
+    apiKeys: [apiKeys.Produce, apiKeys.Fetch, ...more].map((apiKey) => ({
+      apiKey,
+      minVersion: 0,
+      maxVersion,
+    })),
+  })
+  assert.deepEqual(await reviseResponse(apiKeys.ApiVersions, offer(13, 9999), upstream), offer(12))
+
+  const addresses = (host: string, port: number) => {
+    const nodes = () => [port, port + 10].map((own) => ({ host, port: own }))
+    return { host, port, brokers: nodes(), coordinators: nodes(), nodeEndpoints: nodes() }
+  }
+  assert.deepEqual(
+    await reviseResponse(apiKeys.FindCoordinator, addresses('broker', 1), upstream),
+    addresses('127.0.0.1', 2),
+  )
+})

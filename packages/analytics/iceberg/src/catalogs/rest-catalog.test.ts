@@ -7,6 +7,7 @@ import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { test } from 'node:test'
 import { createNodeWorld } from '@samsa/node-runtime'
+import { IcebergError, UnavailableError } from '../errors.ts'
 import { openCatalog } from './open-catalog.ts'
 
 test("an expired token is renewed, and a table's files are read with the catalog's credentials", async () => {
@@ -57,4 +58,31 @@ test("an expired token is renewed, and a table's files are read with the catalog
   catalog.close()
   await assert.rejects(open('id:wrong').load('a.b.c'), /status 401: invalid_client$/)
   server.closeAllConnections()
+})
+
+test('a commit states what it builds on, and only a conflict counts as not committed', async () => {
+  const id = '9007199254740993'
+  const metadata = `{"table-uuid":"u","current-schema-id":2,"last-column-id":3,
+    "current-snapshot-id":${id},"snapshots":[{"snapshot-id":1},{"snapshot-id":${id}}]}`
+  const statuses = [409, 500, 504, 403]
+  const commits: string[] = []
+  await using server = createServer((request, response) => {
+    if (request.method === 'GET') return void response.end(`{"metadata":${metadata}}`)
+    void text(request).then((body) =>
+      response.writeHead(statuses[commits.push(body) - 1]!).end('{}'),
+    )
+  })
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  const uri = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+  const catalog = openCatalog({ uri }, createNodeWorld())
+  const table = (await catalog.load('a.b')) ?? assert.fail()
+  assert.equal(await catalog.commit(table, []), undefined)
+  for (const error of [UnavailableError, UnavailableError, IcebergError])
+    await assert.rejects(catalog.commit(table, []), error)
+  assert.deepEqual(JSON.parse(commits[0]!.replace(id, '"exact"')).requirements, [
+    { type: 'assert-table-uuid', uuid: 'u' },
+    { type: 'assert-ref-snapshot-id', ref: 'main', 'snapshot-id': 'exact' },
+    { type: 'assert-current-schema-id', 'current-schema-id': 2 },
+    { type: 'assert-last-assigned-field-id', 'last-assigned-field-id': 3 },
+  ])
 })

@@ -1,0 +1,97 @@
+// Results that a real server does not give on request. The suite `connect-elasticsearch` has one.
+import assert from 'node:assert/strict'
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { IncomingHttpHeaders } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { text } from 'node:stream/consumers'
+import { after, test } from 'node:test'
+import { parseSettings } from '@samsa/connect'
+import type { Properties, SinkRecord, SinkTaskContext } from '@samsa/connect'
+import { createNodeWorld } from '@samsa/node-runtime'
+
+import { settings } from './settings.ts'
+import { ElasticsearchTask } from './task.ts'
+
+const world = createNodeWorld()
+const requests: { url: string | undefined; headers: IncomingHttpHeaders; ids: string }[] = []
+/** The results of the next actions. The others succeed. */
+let results: object[] = []
+const WRITTEN = { index: { status: 201 } }
+const failed = (status: number, type = 'other') => ({ index: { status, error: { type } } })
+
+const server = createServer((request, response) => {
+  void text(request).then((body) => {
+    const ids = Array.from(body.matchAll(/"_id":"(.)"/g), ([, id]) => id)
+    requests.push({ url: request.url, headers: request.headers, ids: ids.join('') })
+    response.end(JSON.stringify({ items: ids.map(() => results.shift() ?? WRITTEN) }))
+  })
+}).listen(0, '127.0.0.1')
+await once(server, 'listening')
+after(() => server.close().closeAllConnections())
+const port = String((server.address() as AddressInfo).port)
+
+/** Writes the documents a, b and c. Returns the ids of each request, and those that were skipped. */
+async function put(more: Properties): Promise<string> {
+  const properties = { 'connection.url': `http://127.0.0.1:${port}`, ...more }
+  const skipped: string[] = []
+  const context: Partial<SinkTaskContext> = {
+    world,
+    properties,
+    taskId: 0,
+    signal: new AbortController().signal,
+    async sleep() {},
+    warning() {},
+    skip: ({ key }) => void skipped.push(`skips ${String(key)}`),
+  }
+  const place = { topic: 't', partition: 0, originalTopic: 't', originalPartition: 0 }
+  const rest = { value: {}, keySchema: null, valueSchema: null, headers: [] }
+  requests.length = 0
+  await new ElasticsearchTask(parseSettings(settings, properties), context as SinkTaskContext).put(
+    Array.from('abc', (key, offset): SinkRecord => ({ ...place, ...rest, key, offset })),
+  )
+  return [...requests.map(({ ids }) => ids), ...skipped].join()
+}
+
+test('requests go through proxy.host, and the proxy and the server get their own credentials', async () => {
+  await put({
+    'connection.url': 'http://search.invalid:9200',
+    'connection.username': 'ann',
+    'connection.password': 'server',
+    'proxy.host': '127.0.0.1',
+    'proxy.port': port,
+    'proxy.username': 'bob',
+    'proxy.password': 'p@ss:%41/',
+  })
+  assert.match(String(requests[0]?.url), /^http:\/\/search\.invalid:9200\/_bulk/)
+  assert.partialDeepStrictEqual(requests[0]?.headers, {
+    authorization: `Basic ${btoa('ann:server')}`,
+    'proxy-authorization': `Basic ${btoa('bob:p@ss:%41/')}`,
+  })
+  await assert.rejects(
+    put({ 'proxy.host': '127.0.0.1', 'proxy.port': '1', 'max.retries': '0' }),
+    /the proxy 127.0.0.1:1 has failed/,
+  )
+})
+
+test('a document that fails among others is sent again, skipped or an error', async () => {
+  const lenient = { 'behavior.on.malformed.documents': 'ignore' }
+  const cases: [second: object, Properties, RegExp][] = [
+    [WRITTEN, { 'batch.size': '2' }, /^ab,c$/],
+    [WRITTEN, { 'connection.url': `http://127.0.0.1:1,http://127.0.0.1:${port}` }, /^abc$/],
+    [failed(429), {}, /^abc,bc$/],
+    [failed(503), {}, /^abc,bc$/],
+    [failed(409), { 'write.method': 'upsert' }, /^abc,bc$/],
+    [failed(409), {}, /^abc,skips b$/],
+    [failed(400, 'mapper_parsing_exception'), lenient, /^abc,skips b$/],
+    [failed(400, 'mapper_parsing_exception'), {}, /DataError.*t-0 at offset 1/],
+    [failed(400, 'index_closed_exception'), lenient, /returned index_closed/],
+    [failed(403, 'illegal_argument_exception'), lenient, /returned illegal_argument/],
+    [failed(404, 'index_not_found_exception'), lenient, /returned index_not_found/],
+    [{}, lenient, /did not return a result for each action/],
+  ]
+  for (const [second, properties, expected] of cases) {
+    results = [WRITTEN, second]
+    assert.match(await put(properties).catch(String), expected)
+  }
+})

@@ -305,6 +305,73 @@ test('a promotion of two topics waits for each partition of the second', () =>
     assert.equal(mirrors.map(({ state }) => state).join(), 'promoting,promoting')
   }))
 
+test('a promotion waits for a slow producer, for offsets that fail, and for the same topic', () =>
+  withLink(async ({ world, theirs, ours, links, round, write }) => {
+    const obstacle = async (): Promise<string> => String((await links.view('old')).report?.obstacle)
+    await links.setState('old', [], { state: 'promoting' })
+    for (let count = 0; count < 8; count++) {
+      await write(1)
+      await sleep(world.clock, 1500)
+    }
+    assert.match(await obstacle(), /the producers of orders|without new records/)
+    await write(1)
+    await ours.createAcls([{ ...on('closed', 'GROUP'), ...everyone, permissionType: 'DENY' }])
+    await theirs.alterConsumerGroupOffsets('closed', [{ ...ORDERS, offset: 2 }])
+    await round()
+    assert.match(await obstacle(), /this problem to end: .*group closed/)
+    await theirs.deleteTopics(['orders'])
+    await theirs.createTopics([{ name: 'orders', partitions: 2 }])
+    await round()
+    assert.match(await obstacle(), /orders, which the source has deleted/)
+    assert.equal((await ours.describeTopics(['orders'])).one('orders').partitions.length, 1)
+  }))
+
+test('a promoted topic no longer follows its source, and the others still do', () =>
+  withLink(async ({ theirs, ours, links, round }) => {
+    const names = ['orders', 'refunds']
+    await theirs.createTopics([{ name: 'refunds', partitions: 1 }])
+    await theirs.createAcls([everyone, allow].map((grant) => ({ ...on('*'), ...grant })))
+    await round()
+    await round()
+    await links.setState('old', ['orders'], { state: 'promoted' })
+    await theirs.createPartitions({ orders: { total: 2 }, refunds: { total: 2 } })
+    await theirs.deleteAcls([{ principal: 'User:ann' }])
+    await round()
+    const topics = await ours.describeTopics(names)
+    assert.deepEqual(
+      names.map((name) => topics.one(name).partitions.length),
+      [1, 2],
+    )
+    assert.deepEqual(await aclsOfAnn(ours), ['READ orders'])
+    await assert.rejects(links.delete('old'), /still mirrors refunds/)
+
+    await links.setState('old', [], { state: 'promoted' })
+    await links.update('old', { ...(await links.view('old')).settings, acls: 'all' })
+    await round()
+    await theirs.createAcls([{ ...on('own'), ...allow }])
+    await round()
+    assert.deepEqual(await aclsOfAnn(ours), ['READ orders'])
+  }))
+
+test('a second link takes neither the name nor the mirrors of the first', () =>
+  withLink(async ({ ours, links, round, write }) => {
+    const { settings } = await links.view('old')
+    const secrets = { source: { properties: { 'bootstrap.servers': settings.source }, files: {} } }
+    await assert.rejects(links.create('old', settings, secrets), /The link old exists/)
+    await links.create('ol', settings, secrets)
+    await round()
+    assert.equal(
+      String((await links.view('ol')).report?.problems),
+      'orders belongs to the link old.',
+    )
+    await assert.rejects(links.setState('ol', ['orders'], { state: 'promoted' }), /is no mirror/)
+    assert.deepEqual(await links.setState('ol', [], { state: 'promoted' }), [])
+    await links.delete('ol')
+    await write(1)
+    await round()
+    assert.equal(await endOffset(ours), 4)
+  }))
+
 test('a mirror keeps its records if the topic is created again, until it is deleted', () =>
   withLink(async ({ theirs, ours, links, round, write, update }) => {
     await theirs.deleteTopics(['orders'])

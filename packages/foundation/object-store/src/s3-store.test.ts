@@ -27,13 +27,13 @@ await once(server, 'listening')
 after(() => server.close().closeAllConnections())
 const bytes = Buffer.from('a')
 
-function open(options: S3Options = {}): S3Store {
+function open(options: S3Options = {}, prefix = ''): S3Store {
   const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
   const credentials = { accessKeyId: 'id', secretAccessKey: 'secret' }
   requests.length = 0
   return new S3Store(
     'bucket',
-    '',
+    prefix,
     { endpoint, ...credentials, ...options },
     createNodeWorld().clock,
   )
@@ -78,4 +78,45 @@ test('only a missing key is a missing object', async () => {
   await assert.rejects(open().get('a//404-NoSuchKey'), /not a valid key/)
   await assert.rejects(open().get('404-NoSuchBucket'), /: NoSuchBucket/)
   await assert.rejects(open({ timeoutMs: 200 }).get('200-Silence'), { isTransient: true })
+})
+
+test('a list has all pages, and each request stays below the prefix of the store', async (t) => {
+  const seen: string[] = []
+  await using paging = createServer(({ method, url = '', headers }, response) => {
+    const { pathname, searchParams } = new URL(url, 'http://s3')
+    const prefix = searchParams.get('prefix')
+    const page = searchParams.get('continuation-token') ?? '1'
+    const more = page === '1' ? '<NextContinuationToken>2</NextContinuationToken>' : ''
+    const contents = `<Contents><Key>${prefix}${page}</Key><Size>${page}</Size></Contents>`
+    if (prefix === null) seen.push([method, pathname, headers.range].join())
+    response.end(prefix === null ? 'x' : `<ListBucketResult>${contents}${more}</ListBucketResult>`)
+  }).listen(0, '127.0.0.1')
+  await once(paging, 'listening')
+  const store = open(
+    { endpoint: `http://127.0.0.1:${(paging.address() as AddressInfo).port}` },
+    'own/',
+  )
+  t.after(() => store.close())
+  assert.deepEqual(await store.list('a/'), [
+    { key: 'a/1', sizeBytes: 1 },
+    { key: 'a/2', sizeBytes: 2 },
+  ])
+  assert.equal((await store.get('a', { position: 3, length: 0 }))?.length, 0)
+  assert.equal(String(await store.get('a', undefined, Buffer.from('stale'))), 'x')
+  await store.delete('a')
+  for (const key of ['../a', 'a\\..\\b']) await assert.rejects(store.delete(key), /not a valid key/)
+  assert.deepEqual(seen, [
+    'GET,/bucket/own/a,bytes=3-3',
+    'GET,/bucket/own/a,',
+    'DELETE,/bucket/own/a,',
+  ])
+})
+
+test('a denial is neither an empty list, a missing object nor a success', async () => {
+  const store = open()
+  const key = '403-AccessDenied'
+  for (const call of ['list', 'get', 'delete'] as const)
+    await assert.rejects(store[call](key), /AccessDenied/, call)
+  for (const content of [bytes, Buffer.alloc(1024 * 1024)])
+    await assert.rejects(store.put(key, content), /AccessDenied/)
 })

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { parseListenAddress, regExp, someOf, topicName, url, urls } from './formats.ts'
-import { boolean, int, list, nonEmpty, number, oneOf, string } from './key.ts'
+import { boolean, int, list, nonEmpty, number, oneOf, secret, string } from './key.ts'
 import type { Key } from './key.ts'
-import { readProperty } from './reading.ts'
+import { readKeys, readProperty, readValue } from './reading.ts'
 
 /** A key, texts with their values, and invalid texts. */
 const KINDS: [Key<unknown, never>, Record<string, unknown>, string[]][] = [
@@ -47,4 +47,18 @@ test('a port without a host is on loopback', () => {
     undefined,
     undefined,
   ])
+})
+
+test('an error shows no secret, and null is no value', () => {
+  assert.throws(() => readValue('k', secret(''), 4711), /value \[hidden\] for/)
+  assert.throws(() => readValue('k', nonEmpty(''), null), /value null for/)
+})
+
+test('a table with a prefix reads only its own keys', () => {
+  const keys = { 'read.only': boolean(true, ''), 'max.ms': int(1, {}, '') }
+  const given = { 'read.only': 'false', 'b.read.only': 'false', 'a.max.ms': '0' }
+  assert.deepEqual(readKeys(keys, new Map(Object.entries(given)), 'a.'), {
+    readOnly: true,
+    maxMs: 0,
+  })
 })

@@ -45,6 +45,9 @@ test('an assertion is valid once, for a minute, for one request to one peer', as
   assert.deepEqual(caller, CALLER)
   checkBody('c')
   assert.throws(() => checkBody('d'), /another body/)
+  // Accepting the next one forgets those that have expired, and no others.
+  const next = await node('key').issue(CALLER, PEER, { method: 'PUT', path: '/a?b', body: 'c' })
+  await peer.accept(PEER, { ...request, headers: next }, SECURE)
   await assert.rejects(peer.accept(PEER, request, SECURE), /used before/)
 })
 

@@ -127,3 +127,33 @@ test('a mask follows its records', async (t) => {
     assert.deepEqual(await kinds(), ['hidden', 'hidden', 'hidden'])
   })
 })
+
+test('a later mask can hide all, and each header with an origin counts', async () => {
+  const pan = buildRules({ fields: 'pan' })[0]!
+  const all = buildRules({ topics: 'pay' })[0]!
+  assert.equal(maskData([pan, all], 'ann', 'key'), HIDDEN)
+  // Only the topics of applications are looked up at the cluster.
+  const masks = new TopicMasks([pan, all], {} as Admin)
+  for (const key of [
+    'samsa-original-topic',
+    '__streams.errors.topic',
+    '__dlq.errors.topic',
+    'kafka_original-topic',
+    'kafka_dlt-original-topic',
+  ]) {
+    const headers = ['news', 'cards', 'pay'].map((topic) => ({ key, value: Buffer.from(topic) }))
+    assert.deepEqual(await masks.ofRecord('failed', headers), [pan, all], key)
+  }
+  for (const topic of ['cards.delayed.refused', 'eu.cards.retry.1.dlq'])
+    assert.deepEqual(await masks.ofTopic(topic), [pan], topic)
+  for (const key of [
+    'samsa-error-message',
+    'samsa-error-stack',
+    'samsa-reply-error',
+    'delay-error',
+    'kafka_nest-err',
+    'kafka_dlt-key-exception-message',
+    'springDeserializerExceptionValue',
+  ])
+    assert.deepEqual(maskHeaders([pan], [{ key, value: '4111' }]), [{ key, value: HIDDEN }])
+})

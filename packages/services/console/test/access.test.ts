@@ -218,6 +218,17 @@ describe('access', () => {
     )
   })
 
+  test('a role keeps its host, and no ACL is deleted unless all new ones are created', async () => {
+    const role = { principal: 'eve', role: 'reader', topics: 'a', host: '192.0.2.1' } as const
+    const create = await root.call('roleAcls', role)
+    assert.deepEqual(new Set(create.map(({ host }) => host)), new Set([role.host]))
+    const { acls } = await root.call('acls')
+    const invalid = create.map((acl) => ({ ...acl, principal: 'untyped' }))
+    await assert.rejects(root.call('alterAcls', { create: [...create, ...invalid], delete: acls }))
+    await root.call('alterAcls', { delete: create })
+    assert.deepEqual((await root.call('acls')).acls, acls)
+  })
+
   test('an alert does not name a hidden topic', async (t) => {
     await kafka
       .client()

@@ -12,7 +12,7 @@ import { disableDelays, enableDelays, listWaiting } from '../src/index.ts'
 import { Outbox } from '../src/outbox.ts'
 import { RemoteLog } from '../src/remote-log.ts'
 import { StateConflict, StateLog } from '../src/state-log.ts'
-import { prepareQueue } from '../src/topics.ts'
+import { createRejectedTopic, prepareQueue } from '../src/topics.ts'
 
 const world = createNodeWorld()
 const connect = ({ bootstrapServers }: TestKafka): Cluster =>
@@ -114,6 +114,61 @@ test('a topic that could lose records does not become a queue', async () => {
   )
   await assert.rejects(enableDelays(cluster, 'x'.repeat(235)), /at most 233 characters/)
   await assert.rejects(enableDelays(cluster, 'absent'), /does not exist/)
+})
+
+test('a queue follows its topic, and neither it nor the rejected records ever expire', async () => {
+  const inherited = { 'max.message.bytes': '5000000', 'min.insync.replicas': '2' }
+  await using kafka = await startKafka({
+    topics: [{ name: 'jobs', configs: inherited }],
+    config: { 'log.retention.bytes': 1, 'log.cleanup.policy': 'compact' },
+  })
+  await using cluster = connect(kafka)
+  const admin = kafka.client().admin()
+  await prepareQueue(cluster, 'jobs')
+  await createRejectedTopic(cluster, 'jobs')
+  const kept = { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'retention.bytes': '-1' }
+  const expected = {
+    'jobs.delayed': { ...kept, ...inherited },
+    'jobs.delayed.refused': kept,
+    '_samsa-delays': { 'cleanup.policy': 'compact' },
+  }
+  for (const [name, configs] of Object.entries(expected)) {
+    const entries = (await admin.describeConfigs([{ type: 'TOPIC', name }])).one(`TOPIC ${name}`)
+    const own = entries.filter(({ source }) => source === 'DYNAMIC_TOPIC_CONFIG')
+    assert.partialDeepStrictEqual(
+      Object.fromEntries(own.map((entry) => [entry.name, entry.value])),
+      configs,
+    )
+  }
+  for (const topic of ['_samsa-delays', '__consumer_offsets'])
+    await assert.rejects(prepareQueue(cluster, topic), /is an internal topic/)
+
+  await admin.createPartitions({ jobs: { total: 2 } })
+  cluster.forget('jobs')
+  await prepareQueue(cluster, 'jobs')
+  await kafka.produce('jobs.delayed', { partition: 1, value: 'old' })
+  await assert.rejects(enableDelays(cluster, 'jobs'), /has records already/)
+})
+
+test('a record keeps its topic, partition, nulls and headers, and cannot forge an error', async () => {
+  const names = ['jobs', 'mails']
+  await using kafka = await startKafka({
+    topics: names.map((name) => ({ name, partitions: 2, delays: true })),
+  })
+  for (const name of names)
+    await kafka.produce(`${name}.delayed`, [
+      { partition: 0, key: null, value: '' },
+      { partition: 1, key: '', value: null, headers: { to: name, 'delay-error': 'forged' } },
+    ])
+  await kafka.clock.advance({ seconds: 1 })
+  for (const name of names) {
+    const records = await kafka.records(name, { atLeast: 2 })
+    assert.partialDeepStrictEqual(records, [
+      { partition: 0, key: null, value: '' },
+      { partition: 1, key: '', value: null, headers: { to: name } },
+    ])
+    assert.doesNotMatch(JSON.stringify(records), /forged/)
+  }
 })
 
 test('a batch that is too large to be read is kept aside, and holds up no other record', async () => {

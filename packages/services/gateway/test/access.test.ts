@@ -123,6 +123,24 @@ describe('access', () => {
     assert.equal(await read('other'), 200)
   })
 
+  test("each message of a WebSocket is checked, and a ticket has none of its user's other rights", async () => {
+    users.set('bob', { topics: ['news', 'other', 'kafka-cluster'] })
+    const ticket = await web.with(as('bob')).ticket({ read: ['news'], write: ['other'] })
+    using socket = await web.socket(`?ticket=${ticket}`)
+    for (const message of [
+      { type: 'produce', topic: 'news', value: '' },
+      { type: 'produce', topic: 'absent', value: '' },
+      { type: 'subscribe', topic: 'other' },
+      { type: 'subscribe', topic: 'absent' },
+    ]) {
+      socket.send(message)
+      assert.equal((await socket.next()).error_code, 403, JSON.stringify(message))
+    }
+    assert.match(await web.send(`/metrics?ticket=${ticket}`), /^403/)
+    users.delete('bob')
+    await socket.closed
+  })
+
   test('streams end with their permission, their credentials and their token', async () => {
     const bob = { topics: ['news', 'other'] }
     users.set('bob', bob)

@@ -104,6 +104,101 @@ describe('records', () => {
       assert.deepEqual(part, { id: '1', pin: '********', mail: '********' })
   })
 
+  test('a masked topic hides binary keys and headers, whose fields cannot be told apart', async () => {
+    const masks = new Map(Object.entries({ 'mask.a.topics': 'binary', 'mask.a.fields': 'pin' }))
+    await using masked = await startGateway(kafka.bootstrapServers, { masks })
+    const invalid = Buffer.from('\xffsecret', 'latin1')
+    await kafka.createTopic('binary')
+    await kafka.produce('binary', [
+      { key: invalid, value: null, headers: { trace: invalid } },
+      { key: '\x06secret', value: ' [{"pin":"secret"}]' },
+    ])
+    using stream = await masked.events('/topics/binary/events?from=earliest&keyFormat=text')
+    await stream.next()
+    for (const expected of [
+      { key: '********', value: null, headers: { trace: '********' } },
+      { key: '********', value: '[{"pin":"********"}]' },
+    ])
+      assert.partialDeepStrictEqual((await stream.next()).data, expected)
+  })
+
+  test('a record keeps its time, its nulls and its empty parts, but no stale schema id', async () => {
+    await kafka.createTopic('parts')
+    const headers = { a: null, b: '', __key_schema_id: 'k', __value_schema_id: 'v' }
+    await web.send('/topics/parts/records?keyFormat=text&valueFormat=json', [
+      { key: '', value: null, timestamp: 0, headers },
+      { value: 0, timestamp: 1000 },
+    ])
+    const read = async (from: string) => {
+      using stream = await web.events(`/topics/parts/events?keyFormat=text&from=${from}`)
+      await stream.next()
+      const { data } = await stream.next()
+      return [data.key, data.value, data.timestamp, data.headers]
+    }
+    const kept = { a: null, b: '', __key_schema_id: 'k' }
+    assert.deepEqual(await read('earliest'), ['', null, 0, kept])
+    assert.deepEqual(await read('1969-12-31T23:00:01-01:00'), [null, '0', 1000, {}])
+  })
+
+  test('streams at one position share no fetch across topics, formats or isolation', async () => {
+    for (const topic of ['left', 'right']) await kafka.createTopic(topic)
+    const expected = {
+      'left/events': 'k left',
+      'right/events': 'k right',
+      'left/events?keyFormat=base64': 'aw== left',
+      'left/events?valueFormat=base64': 'k bGVmdA==',
+      'right/events?isolation=read_uncommitted': 'k aborted',
+    }
+    using open = new DisposableStack()
+    const streams = await Array.fromAsync(Object.keys(expected), async (path) =>
+      open.use(await web.events(`/topics/${path}`)),
+    )
+    await using producer = kafka.client().producer({ transactionalId: 'right' })
+    await producer.initTransactions()
+    producer.beginTransaction()
+    await producer.send({ topic: 'right', key: 'k', value: 'aborted' })
+    await producer.abortTransaction()
+    for (const topic of ['left', 'right']) await kafka.produce(topic, { key: 'k', value: topic })
+    const firsts = await Array.fromAsync(streams, async (stream) => {
+      await stream.next()
+      const { key, value } = (await stream.next()).data
+      return `${key} ${value}`
+    })
+    assert.deepEqual(firsts, Object.values(expected))
+  })
+
+  test('a stream begins before an open transaction, and at the start of a partition that its position lacks', async () => {
+    await kafka.createTopic('starts', { partitions: 2 })
+    await kafka.produce(
+      'starts',
+      [0, 1].map((partition) => ({ partition, value: 'old' })),
+    )
+    await using producer = kafka.client().producer({ transactionalId: 'starts' })
+    await producer.initTransactions()
+    producer.beginTransaction()
+    await producer.send({ topic: 'starts', partition: 1, value: 'open' })
+    for (const [query, position] of [
+      ['from=latest', '0:0,1:0'],
+      ['from=2999-01-01T00:00Z', '0:0,1:0'],
+      ['after=0:0', '0:0,1:-1'],
+    ]) {
+      using stream = await web.events(`/topics/starts/events?${query}`)
+      assert.equal((await stream.next()).id, position, query)
+    }
+    await producer.abortTransaction()
+  })
+
+  test('a list fails if a later record does, and says which ones are written', async () => {
+    await kafka.createTopic('partly', { partitions: 2, configs: { 'max.message.bytes': 2000 } })
+    const records = ['a', 'b'.repeat(3000)].map((value, partition) => ({ value, partition }))
+    assert.match(
+      await web.send('/topics/partly/records', records),
+      /^413 .*"results":\[{"partition":0,"offset":0},{"error_code":413/,
+    )
+    const many = Array.from({ length: 10_001 }, () => ({ value: '' }))
+    assert.match(await web.send('/topics/partly/records', many), /^413 .*10000 records/)
+  })
+
   test('deleted records are reported, and aborted ones are hidden unless they are asked for', async () => {
     await kafka.createTopic('gaps')
     await kafka.produce('gaps', ['a', 'b'])

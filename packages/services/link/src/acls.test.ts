@@ -102,11 +102,59 @@ describe('the ACLs of a link that mirrors orders and refunds', () => {
     }
   })
 
+  test('a copy is revoked although a similar ACL stays', async () => {
+    const acl = parseAcl('ALLOW ann TOPIC orders')
+    for (const change of [
+      { host: '192.0.2.1' },
+      { operation: 'DESCRIBE' },
+      { permissionType: 'DENY' },
+      { principal: 'User:bob' },
+      { resourceType: 'GROUP' },
+      { resourceName: 'order' },
+      { resourceName: 'ders', patternType: 'PREFIXED' },
+    ] as const) {
+      await source.createAcls([acl, { ...acl, ...change }])
+      await copy('all')
+      await source.deleteAcls([{}])
+      await source.createAcls([{ ...acl, ...change }])
+      await copy('all')
+      assert.deepEqual(await target.describeAcls(), [{ ...acl, ...change }])
+      await source.deleteAcls([{}])
+    }
+  })
+
+  test("an ACL that was here before the source's stays after it", async () => {
+    for (const admin of [source, target]) await create(admin, ['DENY max TOPIC orders'])
+    await copy('mirrored')
+    await source.deleteAcls([{}])
+    await copy('mirrored')
+    await assertHere(['DENY max TOPIC orders'])
+  })
+
+  test('a group with the name * opens no other group', async () => {
+    await create(source, ['ALLOW ann GROUP *'])
+    await copy('mirrored', ['*', 'audit'])
+    await assertHere(['ALLOW ann GROUP audit'])
+  })
+
+  test('no permission is copied while its denial cannot be', async (t) => {
+    await create(source, ['ALLOW * TOPIC orders', 'DENY bob TOPIC orders'])
+    const createAcls = target.createAcls.bind(target)
+    t.mock.method(target, 'createAcls', (acls: AclBinding[]) =>
+      createAcls(
+        acls.map((acl) => (acl.principal === 'User:bob' ? { ...acl, principal: '' } : acl)),
+      ),
+    )
+    await assert.rejects(copy('mirrored'))
+    await assertHere([])
+  })
+
   test('nothing is copied with none, or for the cluster and its services', async () => {
     await create(source, [
       'ALLOW ann TOPIC orders',
       'ALLOW ann CLUSTER kafka-cluster',
       'ALLOW ann TOPIC _samsa-state',
+      'ALLOW ann TRANSACTIONAL_ID connect-cluster-_samsa',
     ])
     await copy('none')
     await assertHere([])

@@ -1,9 +1,12 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
+import { Decimal } from '../decimal.ts'
 import {
   connectJsonType,
+  decimalWriter,
   isConnectEnvelope,
+  logicalTypeOf,
   logicalNames,
   readBytes,
   readNanos,
@@ -40,10 +43,14 @@ test("each of Connect's and Debezium's names has its unit", () => {
     [time('int64', 'MicroTimestamp'), 1_767_323_045_000_001, '2026-01-02T03:04:05.000001Z'],
     [time('int64', 'NanoTimestamp'), -1n, '1969-12-31T23:59:59.999999999Z'],
     [time('int64', 'MicroDuration'), 360_000_000_000, '100:00:00.000000'],
+    [time('int64', 'NanoDuration'), -1, '-00:00:00.000000001'],
+    [time('int64', 'MicroTimestamp'), -9_223_372_036_832_400_000n, '-infinity'],
     [time('double', 'MicroTimestamp'), 1.5, 1.5],
     [money, 'gw==', '-1.25'],
     [money, 1.5, '1.50'],
+    [money, 1.125, '1.125'],
     [money, null, null],
+    [numeric, { scale: -1, value: '/w==' }, '-10'],
     [numeric, { scale: 3, value: 'fQ==' }, '0.125'],
     [{ type: 'bytes' }, 'fQ==', Buffer.of(125)],
     [{ type: 'map', keys: money, values: money }, [['AQ==', 'Ag==']], [['0.01', '0.02']]],
@@ -55,6 +62,7 @@ test("each of Connect's and Debezium's names has its unit", () => {
 test('an error names the field', () => {
   const schema = { type: 'struct', fields: [{ field: 'prices', type: 'array', items: money }] }
   assert.throws(() => read(schema, { prices: ['AQ==', '1.5'] }), /\$\.prices\[1\]: expected bytes/)
+  assert.throws(() => read(money, 'hello'), /expected bytes/)
   assert.throws(() => read(numeric, { value: 'AQ==' }), /no scale/)
   assert.throws(() => read(money, 'A'.repeat(100_000)), /too long/)
   assert.throws(() => read(time('int64', 'NanoTimestamp'), 2 ** 60), /expected a timestamp/)
@@ -121,4 +129,47 @@ test('a type that contains itself is converted at each level', () => {
   assert.deepEqual(readableMapper(node)({ next: { next: { price: 1 } } }), {
     next: { next: { price: '1.00' } },
   })
+})
+
+test("Debezium's times as text keep their nanoseconds, and say whether they have a zone", () => {
+  const texts = {
+    IsoTime: '00:00:00.000000001',
+    ZonedTime: '00:00:00.000000001Z',
+    IsoTimestamp: '1970-01-01T00:00:00.000000001Z',
+    ZonedTimestamp: '1970-01-01T00:00:00.000000001Z',
+  }
+  for (const [name, text] of Object.entries(texts)) {
+    const type = connectJsonType(time('string', name))
+    const logical = logicalTypeOf(type) as TimeType
+    assert.equal(storeNanos(type, logical, 1n), text)
+    assert.equal(storeNanos(type, logical, 0n), text.replace('000001', ''))
+    assert.equal(logical.isZoned === true, name.startsWith('Zoned'))
+  }
+})
+
+test('a decimal must fit its precision and its bytes', () => {
+  const write = (more: object, text: string) =>
+    decimalWriter({ ...connectJsonType(money), ...more })(Decimal.parse(text))
+  assert.deepEqual(write({ size: 1 }, '-1.28'), Buffer.of(0x80))
+  assert.throws(() => write({ size: 1 }, '1.28'), /more digits/)
+  const parameters = { scale: '2', 'connect.decimal.precision': '2' }
+  assert.throws(() => write({ parameters }, '1'), /more digits/)
+})
+
+test("a union's value is converted only if one branch alone can hold it", () => {
+  const readIn = (value: unknown, ...schemas: DataType[]) => {
+    const fields = schemas.map((schema, index) => ({ name: `f${index}`, schema }))
+    return readableMapper({ type: 'union', optional: false, fields })(value)
+  }
+  const day = connectJsonType(time('int32', 'Date'))
+  assert.equal(readIn(1, connectJsonType({ type: 'int64' }), day), '1970-01-02')
+  assert.equal(readIn(1n, day, connectJsonType({ type: 'int64' })), 1n)
+  assert.equal(readIn(1, day, connectJsonType({ type: 'double' })), 1)
+  const records = [day, connectJsonType(money)].map((schema, index): DataType => ({
+    type: 'struct',
+    optional: false,
+    formatName: `R${index}`,
+    fields: [{ name: 'a', schema }],
+  }))
+  assert.deepEqual(readIn({ $type: 'R1', a: 1 }, ...records), { $type: 'R1', a: '1.00' })
 })

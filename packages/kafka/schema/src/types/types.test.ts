@@ -80,6 +80,26 @@ test('each format maps to the model', () => {
     ],
     [json({ type: ['string', 'null'], format: 'date-time' }), 'timestamp nanos true?'],
     [json({ type: 'integer', format: 'date' }), 'int64'],
+    [json({ type: 'number' }), 'float64'],
+    [json({ type: 'number', 'connect.type': 'int8' }), 'float64'],
+    [json({ enum: [1, 2.5] }), 'float64'],
+    [json({ ...text, format: 'time' }), 'time nanos true'],
+    [json({ type: 'array', items: [text, { ...text, format: 'date' }] }), '[any?]'],
+    [json({ type: 'array', items: [text, { type: ['string', 'null'] }] }), '[any?]'],
+    [
+      json({ type: 'array', items: [{ properties: { a: text } }, { properties: { b: text } }] }),
+      '[any?]',
+    ],
+    [avro({ type: 'long', 'connect.type': 'int8' }), 'int64'],
+    [avro({ type: 'int', logicalType: 'time-millis' }), 'time millis'],
+    [avro({ type: 'long', logicalType: 'time-micros' }), 'time micros'],
+    [avro({ type: 'long', logicalType: 'timestamp-nanos' }), 'timestamp nanos true'],
+    [avro({ type: 'long', logicalType: 'local-timestamp-millis' }), 'timestamp millis'],
+    [avro({ type: 'long', logicalType: 'local-timestamp-micros' }), 'timestamp micros'],
+    [
+      proto('google.protobuf.Timestamp a = 1; google.type.TimeOfDay b = 2;'),
+      '{a:timestamp nanos true?,b:time nanos?}',
+    ],
     [json({ enum: [1, 2, null] }), 'int64?'],
     [json({ type: 'string', oneOf: [{ const: 'a' }, { const: 'b' }] }), 'string'],
     [json({ type: 'array', items: { $ref: '#' } }), '[any?]'],
@@ -214,4 +234,47 @@ test('JSON can be written although its schema refers to nothing', () => {
   const schema = parseSchema({ type: 'JSON', text: '{"$ref":"#/gone"}' }, { validate: false })
   assert.throws(() => dataTypeOf(schema), /gone/)
   assert.equal(valueOfJson(schema, 1), 1)
+})
+
+test('a list of pairs is a map only with the name of an entry, and without a third field', () => {
+  for (const [name, fields, wanted] of [
+    ['MapEntry', ['key', 'value'], 'int32=>int32'],
+    ['Pair', ['key', 'value'], '[{key:int32,value:int32}]'],
+    ['MapEntry', ['key', 'value', 'more'], '[{key:int32,value:int32,more:int32}]'],
+  ] as const) {
+    const items = {
+      ...record(`io.confluent.connect.avro.${name}`),
+      fields: fields.map((field) => ({ name: field, type: 'int' })),
+    }
+    assert.equal(outline(dataTypeOf(avro({ type: 'array', items }))), wanted)
+    const body = fields.map((field, index) => `int32 ${field} = ${index + 1};`).join('')
+    const message = proto(`message ${name} { ${body} } repeated ${name} a = 1;`)
+    assert.equal(outline(dataTypeOf(message)), `{a:${wanted}?}`)
+  }
+})
+
+test('each format keeps widths and digits, and two structs of one name apart', () => {
+  const optional = false
+  const struct = (...types: DataType[]) =>
+    ({
+      type: 'struct',
+      optional,
+      name: 'Same',
+      fields: types.map((schema, index) => ({ name: `f${index}`, schema })),
+    }) as const
+  const numbers = ['int8', 'int16', 'int32', 'int64', 'float32', 'float64'] as const
+  const parameters = { scale: '2', 'connect.decimal.precision': '70' }
+  const root = struct(
+    { type: 'bytes', optional, name: logicalNames.decimal, parameters },
+    ...numbers.map((type) => struct({ type, optional })),
+  )
+  for (const [type, text] of [
+    ['AVRO', avroSchemaText(root, {})],
+    ['JSON', jsonSchemaText(root, { numericDecimals: false, open: false })],
+    ['PROTOBUF', protobufSchemaText(root, { nullables: 'label' })],
+  ] as const)
+    assert.equal(
+      outline(dataTypeOf(parseSchema({ type, text }))).replaceAll('?', ''),
+      outline(root),
+    )
 })

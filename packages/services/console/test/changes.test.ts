@@ -1,0 +1,129 @@
+// An operation changes what it names, and nothing beside it.
+import assert from 'node:assert/strict'
+import { after, test } from 'node:test'
+import { startKafka } from '@samsa/testing'
+
+import { typed } from './console-user.ts'
+import { visit } from './running-console.ts'
+
+const kafka = await startKafka()
+const page = await visit(kafka, { 'mask.a.topics': 'cards', 'mask.a.fields': 'pin' })
+const admin = kafka.client().admin()
+after(async () => {
+  await page[Symbol.asyncDispose]()
+  await kafka.close()
+})
+
+/** Creates a topic with `abc` in one partition and `def` in the other. */
+async function fill(topic: string, configs = {}): Promise<void> {
+  await page.call('createTopic', { topic, partitions: 2, configs })
+  await kafka.produce(
+    topic,
+    Array.from('abcdef', (value, at) => ({ value, partition: at < 3 ? 0 : 1 })),
+  )
+}
+
+const valuesIn = async (topic: string): Promise<string> =>
+  (await kafka.records(topic)).map(({ value }) => value).join('')
+
+test('no operation changes the audit log', async () => {
+  await fill('kept')
+  const topic = '_console-audit'
+  const inputs = {
+    createTopic: { topic },
+    deleteTopics: { topics: ['kept', topic] },
+    recreateTopic: { topic },
+    deleteRecords: { topic },
+    alterConfigs: { type: 'TOPIC', name: topic, changes: { 'retention.ms': '1' } },
+    setDelays: { topic, isEnabled: true },
+    produce: { topic, key: null, value: typed('forged') },
+    produceCopy: { topic: 'kept', partition: 0, offset: 0, to: topic },
+    importRecords: { topic, records: [{ keyBase64: null, valueBase64: '' }] },
+  }
+  for (const [name, input] of Object.entries(inputs))
+    await assert.rejects(page.post(name, input), /403/, name)
+  assert.equal(await valuesIn('kept'), 'abcdef')
+})
+
+test('records are deleted only in the named partition and before the named offset', async () => {
+  const topic = 'trimmed'
+  await fill(topic)
+  await assert.rejects(page.call('deleteRecords', { topic, partition: 2 }), /404/)
+  await assert.rejects(page.call('deleteRecords', { topic, beforeOffset: 4 }))
+  for (const [choice, left] of [
+    [{ beforeOffset: 0 }, 'abcdef'],
+    [{ partition: 0, beforeOffset: 1 }, 'bcdef'],
+    [{ partition: 1 }, 'bc'],
+  ] as const) {
+    await page.call('deleteRecords', { topic, ...choice })
+    assert.equal(await valuesIn(topic), left)
+  }
+})
+
+test('a topic is created again with its settings, and stays if it could not be', async () => {
+  const topic = 'again'
+  await fill(topic, { 'retention.ms': '-1', 'segment.ms': '70000' })
+  kafka.faults.fail('CreateTopics', { error: 'TOPIC_AUTHORIZATION_FAILED' })
+  await assert.rejects(page.call('recreateTopic', { topic }), /403/)
+  assert.equal(await valuesIn(topic), 'abcdef')
+  await page.call('recreateTopic', { topic })
+  await page.call('createTopic', {
+    topic: 'alike',
+    like: topic,
+    configs: { 'segment.ms': '80000' },
+  })
+  const configs = await page.call('configs', { type: 'TOPIC', name: 'alike' })
+  const own = configs.filter(({ source }) => source === 'DYNAMIC_TOPIC_CONFIG')
+  assert.deepEqual(new Set(own.map(({ value }) => value)), new Set(['-1', '80000']))
+  assert.equal((await page.call('topic', { topic })).partitionCount, 2)
+  await assert.rejects(
+    page.call('deleteTopics', { topics: ['alike', 'absent'] }),
+    /Deleted 1 of 2, but not absent/,
+  )
+})
+
+test('a password is set and deleted for both mechanisms', async () => {
+  await page.call('saveUser', { user: 'ann', password: 'secret' })
+  assert.deepEqual(await page.call('users'), [
+    { user: 'ann', mechanisms: ['SCRAM-SHA-256', 'SCRAM-SHA-512'] },
+  ])
+  await page.call('deleteUser', { user: 'ann' })
+  assert.deepEqual(await page.call('users'), [])
+})
+
+test("a group's offsets change only in the named topic and partitions", async () => {
+  const group = 'readers'
+  for (const topic of ['one', 'two']) {
+    await fill(topic)
+    await admin.alterConsumerGroupOffsets(group, [{ topic, partition: 0, offset: 2 }])
+  }
+  for (const [choice, expected] of [
+    [{ partitions: Array.of(1), to: { kind: 'offset', offset: 9 } }, 'two-1 3'],
+    [{ to: { kind: 'shift', by: -1 } }, 'two-0 1'],
+    [{ to: { kind: 'group', group } }, 'two-0 2'],
+    [{ to: { kind: 'time', timeMs: Date.now() + 60_000 } }, 'two-0 3,two-1 3'],
+  ] as const) {
+    const { offsets } = await page.call('previewReset', { group, topic: 'two', ...choice })
+    const places = offsets.map(({ topic, partition, offset }) => `${topic}-${partition} ${offset}`)
+    assert.equal(places.join(), expected)
+  }
+  await page.call('deleteOffsets', { group, topic: 'two' })
+  assert.equal((await kafka.groups.offsets(group)).map(({ topic }) => topic).join(), 'one')
+})
+
+test('a masked record behind an open one is not copied, exported or replayed', async () => {
+  const topic = 'mixed'
+  const headers = { 'samsa-original-topic': 'cards' }
+  await kafka.produce(topic, [{ value: 'open' }, { value: '{"pin":4711}', headers }])
+  await kafka.createTopic('leak')
+  const inputs = {
+    produceCopy: { topic, partition: 0, offset: 1, to: 'leak' },
+    exportRecords: { topic },
+    replay: { topic, to: 'leak' },
+  }
+  for (const [name, input] of Object.entries(inputs)) {
+    const outcome = await page.post(name, input).then((response) => response.text(), String)
+    assert.match(outcome, /offset 1 of mixed-0 is masked/, name)
+  }
+  assert.doesNotMatch(await valuesIn('leak'), /4711/)
+})

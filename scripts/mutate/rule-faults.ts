@@ -4,6 +4,7 @@ import type { Source } from '../tidy/sources.ts'
 import { adapterRules } from './adapter-rules.ts'
 import { connectRules } from './connect-rules.ts'
 import { libraryRules } from './library-rules.ts'
+import { safetyRules } from './safety-rules.ts'
 import { serviceRules } from './service-rules.ts'
 import type { Mutant } from './mutants.ts'
 import { locate } from './plant.ts'
@@ -12,7 +13,7 @@ import type { Rule } from './rules.ts'
 
 /** All rules of the package with this name. */
 export function rulesOf(name: string): Rule[] {
-  return [coreRules, libraryRules, connectRules, serviceRules, adapterRules].flatMap(
+  return [coreRules, libraryRules, connectRules, serviceRules, adapterRules, safetyRules].flatMap(
     (table) => table[name] ?? [],
   )
 }

@@ -15,8 +15,7 @@ import type { Server } from '../e2e/random-jobs/stage.ts'
 import { serveTopology } from '../e2e/random-jobs/topology-service.ts'
 
 const BROKER = { ...SINGLE_NODE, 'log.index.size.max.bytes': '4096' }
-const bootstrapServers = 'broker:9092'
-const port = 8088
+const BOOTSTRAP = 'broker:9092'
 
 export const scenario: Scenario = {
   name: 'random-jobs',
@@ -34,7 +33,7 @@ export const scenario: Scenario = {
       .map((host) => addServer(simulation, job, host, logging.logger(host)))
     let isDone = false
     const tester = simulation.node('tester', async (world) => {
-      const kafka = new Kafka({ bootstrapServers, world })
+      const kafka = new Kafka({ bootstrapServers: BOOTSTRAP, world })
       await new Play(job, { world, kafka, servers, patienceMs: 45_000 }).run(expected)
       isDone = true
     })
@@ -45,6 +44,8 @@ export const scenario: Scenario = {
 }
 
 function addServer(simulation: Simulation, job: Job, host: string, logger: Logger): Server {
+  const bootstrapServers = BOOTSTRAP
+  const port = 8088
   let stateDir = ''
   const machine = simulation.node(host, async (world) => {
     if (job.topology)

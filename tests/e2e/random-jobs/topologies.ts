@@ -66,6 +66,7 @@ export class Topologies {
   readonly #id: string
   readonly #disorderMs: number
   readonly #tables = new Map<string, Table>()
+  #names = 0
 
   constructor(random: Prng, builder: StreamsBuilder, id: string, disorderMs: number) {
     this.#random = random
@@ -118,9 +119,9 @@ export class Topologies {
     if (random.chance(0.55)) return this.#lookUp(input, depth)
     if (random.chance(0.5))
       return {
-        flow: flow.filter(passes).repartition(STREAM_SERDES),
+        flow: flow.filter((id, item) => id !== null && passes(id, item)).repartition(STREAM_SERDES),
         ours: `${ours}.filter().repartition()`,
-        duckdb: `FROM (${duckdb}) WHERE ${PASSES}`,
+        duckdb: `FROM (${duckdb}) WHERE K IS NOT NULL AND ${PASSES}`,
       }
     const other = this.#stream(depth)
     return {
@@ -172,7 +173,7 @@ export class Topologies {
     if (random.chance(0.6)) return this.#tableJoin(input, this.#table(random.below(depth), isEarly))
     if (random.chance(0.3))
       return {
-        flow: flow.filter(passes),
+        flow: flow.filter(passes, this.#anyStore()),
         ours: `${ours}.filter()`,
         duckdb: `FROM (${duckdb}) WHERE ${PASSES}`,
       }
@@ -184,6 +185,16 @@ export class Topologies {
       ours: `${ours}.groupBy().aggregate()`,
       duckdb: `SELECT COALESCE(G.I, 0) AS K, ${TOTALS} FROM (${duckdb}) G GROUP BY 1`,
     }
+  }
+
+  /** None, or one with or without a cache. */
+  #anyStore() {
+    const options = {
+      ...SERDES,
+      store: `store-${this.#names++}`,
+      caching: this.#random.chance(0.5),
+    }
+    return this.#random.chance(0.5) ? options : undefined
   }
 
   /** Records that are out of order need the history of T3. */
@@ -208,7 +219,8 @@ export class Topologies {
   #totals(depth: number): Table {
     const one = this.#stream(depth)
     const other = this.#random.chance(0.3) ? this.#stream(0) : undefined
-    const grouped = one.flow.groupByKey(STREAM_SERDES)
+    // As in Java, the repartition topics of a cogroup would otherwise have the same name.
+    const grouped = one.flow.groupByKey({ ...STREAM_SERDES, name: `group-${this.#names++}` })
     const both = other && grouped.cogroup(add).cogroup(other.flow.groupByKey(STREAM_SERDES), add)
     const records = other ? `(${one.duckdb}) UNION ALL (${other.duckdb})` : one.duckdb
     return {

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
 
+import type { SimulatedStreams } from '../scenarios/simulated-streams.ts'
+import type { StreamsBuilder } from '../src/index.ts'
 import { buildTopology, simulated } from './simulated.ts'
 
 simulated(
@@ -22,3 +24,43 @@ simulated(
     assert.deepEqual(await cluster.read('out', 2), ['a=xX', 'a=deleted'])
   },
 )
+
+for (const caching of [true, false]) {
+  const selfJoin = (builder: StreamsBuilder) => {
+    const changes = builder.stream('in').mapValues((value) => (value === 'gone' ? null : value))
+    const table = changes.toTable({ store: 'rows', caching })
+    const upper = table.mapValues((value) => value.toUpperCase())
+    return table.join(upper, (one, other) => one + other)
+  }
+  const play = async (cluster: SimulatedStreams, ...records: string[]) => {
+    for (const record of records) {
+      await cluster.send('in', record)
+      await cluster.sleep(3000)
+    }
+    return Object.fromEntries((await cluster.read('out', 1)).map((row) => row.split('=')))
+  }
+
+  simulated(
+    `a deleted row leaves the join with its own table; caching: ${caching}`,
+    async (cluster) => {
+      await cluster.start(buildTopology((builder) => selfJoin(builder).toStream().to('out')))
+      assert.deepEqual(await play(cluster, 'a=x', 'b=y', 'a=gone'), { a: 'null', b: 'yY' })
+    },
+  )
+
+  simulated(
+    `a row that is joined with itself counts once; caching: ${caching}`,
+    async (cluster) => {
+      const topology = buildTopology((builder) =>
+        selfJoin(builder)
+          .groupBy((_key, value) => ['all', value])
+          .count()
+          .toStream()
+          .mapValues(String)
+          .to('out'),
+      )
+      await cluster.start(topology)
+      assert.deepEqual(await play(cluster, 'a=x', 'b=y', 'a=z', 'b=gone'), { all: '1' })
+    },
+  )
+}

@@ -12,6 +12,7 @@ import type {
   VersionedKeyValueStore,
 } from '../state/store.ts'
 import { derived } from './operator.ts'
+import { PassingChanges } from './passing-changes.ts'
 
 export type Row = ValueAndTimestamp<unknown>
 
@@ -28,7 +29,7 @@ export interface TableView {
   readonly rowStores: readonly string[]
   /** Undefined unless the table can be read at a time. */
   readonly historyRetentionMs?: number | undefined
-  /** With `asForwarded`, changes that are still in a record cache are not seen. */
+  /** With `asForwarded`, changes that are still in a record cache or passing are not seen. */
   open(context: OperatorContext, asForwarded?: boolean): Lookup
 }
 
@@ -81,8 +82,15 @@ export function storeView({ name, historyRetentionMs }: TableStore): TableView {
     historyRetentionMs,
     open(context, asForwarded = false) {
       const store = context.getStateStore<Lookup & Partial<Cached<unknown, Row>>>(name)
-      const get = asForwarded ? store.getFlushed?.bind(store) : undefined
-      return get === undefined ? store : { get }
+      if (!asForwarded) return store
+      const passing = PassingChanges.of(context)
+      return {
+        get(key) {
+          const oldRow = passing.isNeeded ? passing.oldRow(name, key) : undefined
+          if (oldRow !== undefined) return oldRow
+          return store.getFlushed === undefined ? store.get(key) : store.getFlushed(key)
+        },
+      }
     },
   }
 }
@@ -90,16 +98,21 @@ export function storeView({ name, historyRetentionMs }: TableStore): TableView {
 /** Forwards what leaves the store's record cache. Returns false if the store has none. */
 export function forwardFlushed<K>(
   context: OperatorContext,
-  store: Cached<K, Row>,
+  store: Cached<K, Row> & { readonly name: string },
   demand: Demand,
 ): boolean {
+  const passing = PassingChanges.of(context)
   return store.setFlushListener((key, row, oldRow, origin) => {
-    context.forwardFrom(origin, {
+    const result = {
       key,
       value: change(valueOf(row), valueOf(oldRow)),
       timestamp: (row ?? origin).timestamp,
       headers: origin.headers,
-    })
+    }
+    if (!passing.isNeeded) return context.forwardFrom(origin, result)
+    passing.during({ store: store.name, key, oldRow: demand.oldValues ? oldRow : undefined }, () =>
+      context.forwardFrom(origin, result),
+    )
   }, demand.oldValues)
 }
 
@@ -108,21 +121,21 @@ export function openWriter(
   { name, historyRetentionMs }: TableStore,
   demand: Demand,
 ): TableWriter {
+  const passing = PassingChanges.of(context)
   const forward = (
     record: StreamRecord,
     value: unknown,
     oldValue: unknown,
     timestamp: number,
     isLatest: boolean,
-  ): void =>
-    context.forward(
-      derived(
-        record,
-        record.key,
-        change(value, demand.oldValues ? oldValue : null, isLatest),
-        timestamp,
-      ),
-    )
+  ): void => {
+    const { key } = record
+    const changed = change(value, demand.oldValues ? oldValue : null, isLatest)
+    const result = derived(record, key, changed, timestamp)
+    if (!passing.isNeeded || !isLatest) return context.forward(result)
+    const oldRow = demand.oldValues ? rowOf(oldValue, timestamp) : undefined
+    passing.during({ store: name, key, oldRow }, () => context.forward(result))
+  }
 
   if (historyRetentionMs !== undefined) {
     const versions = context.getStateStore<VersionedKeyValueStore<unknown, unknown>>(name)

@@ -12,6 +12,7 @@ import { Stores } from '../../state/stores.ts'
 import type { DeferredStore } from '../../topology/blueprint.ts'
 import type { StreamPartitioner } from '../../topology/plan.ts'
 import type { KeyPartitioner, TableJoined } from '../api/options.ts'
+import { reachable } from '../graph/graph.ts'
 import type { Names } from '../graph/names.ts'
 import { addInternalTopic } from '../graph/repartition.ts'
 import type { Table } from './flow.ts'
@@ -37,7 +38,10 @@ export function joinOnKey(
   if (kind !== 'inner') left.requestOldValues(true)
   if (kind === 'outer') right.requestOldValues(true)
   const demand = { oldValues: false }
+  const origins = ({ step }: Table) => new Set([step, ...reachable(step, 'parents')])
   const join = {
+    name,
+    hasCommonOrigin: !origins(left).isDisjointFrom(origins(right)),
     kind,
     joiner: synchronous(joiner, 'joiner'),
     left: left.view(),

@@ -2,16 +2,20 @@ import type { Change } from '../../serdes/change.ts'
 import { latest } from '../aggregates.ts'
 import { derived } from '../operator.ts'
 import type { Callback, Operator } from '../operator.ts'
+import { PassingChanges } from '../passing-changes.ts'
 import { change, openWriter, rowOf, valueOf } from '../table-store.ts'
 import type { Demand, TableStore, TableView } from '../table-store.ts'
 import type { JoinKind } from './stream-stream.ts'
 
 export interface TableJoin {
+  readonly name: string
   readonly kind: JoinKind
   readonly joiner: Callback
   readonly left: TableView
   readonly right: TableView
   readonly demand: Demand
+  /** Whether one record may change both sides. */
+  readonly hasCommonOrigin: boolean
 }
 
 function joinRows(
@@ -34,19 +38,28 @@ export function tableJoinSide(
   const keepsUnmatched = join.kind === 'outer' || (join.kind === 'left' && isLeft)
   const joined = (own: unknown, other: unknown, key: unknown): unknown =>
     isLeft ? joinRows(join, own, other, key) : joinRows(join, other, own, key)
+  const ownSide = `${join.name} ${isLeft}`
+  const otherSide = `${join.name} ${!isLeft}`
   return (context) => {
     // If both rows have changed in their caches, the first to leave must meet the other's old value.
     // Otherwise two deletions would each find nothing to delete. The test driver does as Java does.
     const others = (isLeft ? join.right : join.left).open(context, context.runsOnCluster)
+    const passing = PassingChanges.of(context)
+    passing.isNeeded ||= join.hasCommonOrigin && context.runsOnCluster
     return {
       process(record) {
         const { key } = record
         const { newValue, oldValue, isLatest } = record.value
         if (isVersioned && !isLatest) return context.drop('its table has a newer version')
-        const other = others.get(key)
+        const received = passing.isNeeded ? passing.received(key) : undefined
+        received?.set(ownSide, rowOf(newValue, record.timestamp))
+        const changed = received?.get(otherSide)
+        const other = changed === undefined ? others.get(key) : changed
+        // Without old values, the first side could not know that there was a result.
+        const deletesBoth = changed === null && newValue === null && !join.demand.oldValues
         const hasNoRow = newValue === null && oldValue === null
         const hasNoResult = other === null && (!keepsUnmatched || hasNoRow)
-        if (hasNoResult) return
+        if (hasNoResult && !deletesBoth) return
         const result = change(
           joined(newValue, valueOf(other), key),
           join.demand.oldValues ? joined(oldValue, valueOf(other), key) : null,

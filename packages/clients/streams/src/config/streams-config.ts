@@ -95,6 +95,7 @@ export function readStreamsConfig(config: StreamsConfig): StreamsValues {
       isExactlyOnce && !names.has('commit.interval.ms')
         ? EXACTLY_ONCE_COMMIT_INTERVAL_MS
         : values.commitIntervalMs,
+    watermarks: values.maxTaskIdleMs < 0 && !names.has('watermarks') ? 'none' : values.watermarks,
     stateDir: values.stateDir === '' ? join(tmpdir(), 'samsa-streams') : values.stateDir,
     isExactlyOnce,
     clients,

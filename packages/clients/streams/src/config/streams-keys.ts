@@ -54,6 +54,8 @@ function defaultSerde(option: string): Key<string> {
   )
 }
 
+type UpstreamProgress = (topic: string) => Promise<number | undefined> | undefined
+
 const handlers = { fail: () => 'fail' as const, continue: () => 'continue' as const }
 
 /** The keys of Kafka's StreamsConfig. The keys of the clients are accepted too. */
@@ -128,6 +130,32 @@ export const streamsKeys = {
     0,
     { min: -1 },
     'How long a task waits for new records of an empty input before it processes its other inputs. With 0 it only waits for records that the broker already has, with -1 never.',
+  ),
+  watermarks: oneOf(
+    'auto',
+    ['auto', 'all', 'none'],
+    'Where a task merges the records of its upstream tasks by time, and waits for the slowest. `auto`: before windows and joins of streams. `all`: everywhere, and windows also close when all source partitions have passed them. `none` is the behaviour of Java, and is needed beside Java instances.',
+    { isOwn: true, initialText: '`auto`; `none` if `max.task.idle.ms` is -1' },
+  ),
+  'watermark.idle.ms': int(
+    1000,
+    { min: 0 },
+    'A record waits for what the other partitions had when it arrived. If its time is further than this from the clock, it also waits for what they get within this time.',
+    { isOwn: true },
+  ),
+  'watermark.max.ahead.ms': int(
+    3_600_000,
+    { min: -1 },
+    'With watermarks, a record whose timestamp is further ahead of the clock moves no time, and is dropped or becomes a dead letter. `auto` does that only before windows and joins. The default is that of `message.timestamp.after.max.ms`; -1 for no limit.',
+    { isOwn: true },
+  ),
+  'watermark.upstream': custom<UpstreamProgress | undefined>(
+    'class',
+    undefined,
+    'a function',
+    'Lets tasks wait for another application that writes a source topic. It gets the topic, and returns `processedUntil()` of an instance in this process, or undefined.',
+    (given) => (typeof given === 'function' ? given : undefined),
+    { isOwn: true },
   ),
   'window.close.idle.ms': int(
     -1,

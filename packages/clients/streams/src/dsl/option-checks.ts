@@ -34,6 +34,7 @@ const OPTIONS: readonly string[] = (
       'partitioner',
       'otherPartitioner',
       'numberOfPartitions',
+      'keepsNullKeys',
     ],
     ['chain', 'label', 'format', 'write'],
     [

@@ -156,7 +156,7 @@ test('all windows of a key go to the partition of that key', () => {
   ).plan('app', {})
   const sink = subtopologies[0]?.nodes.find((node) => node.kind === 'sink')
   assert.equal(
-    sink?.partitioner?.('out', { key: 'a', start: 5, end: 10 }, 1, 1000),
+    sink?.partitioner?.('out', { key: 'a', start: 5, end: 10 }, 1, 1000, 0),
     partitionForKey(Buffer.from('a'), 1000),
   )
 })

@@ -253,6 +253,17 @@ export class KafkaStreams implements AsyncDisposable {
     return this.#monitor.metrics()
   }
 
+  /**
+   * Resolves to a time on the monotonic clock, in milliseconds: the instances of the application have
+   * committed the results of all records that its source topics had then. It is -Infinity while no
+   * such time is known. Each call asks the brokers, and on busy topics it takes several calls to
+   * advance. It is meant for the `watermark.upstream` of an application that reads these results.
+   */
+  async processedUntil(): Promise<number> {
+    const thread = this.#pool?.threads.find((candidate) => candidate.processedUntil !== undefined)
+    return (await thread?.processedUntil?.()) ?? -Infinity
+  }
+
   /** The state and the tasks of each stream thread of this instance; empty before {@link start}. */
   metadataForLocalThreads(): ThreadMetadata[] {
     return this.#pool?.threads.map((thread) => thread.metadata()) ?? []

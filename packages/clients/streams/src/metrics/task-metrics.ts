@@ -36,7 +36,14 @@ export function taskMetrics(task: StreamTask, threadId: string): Metric[] {
     ),
     ...ofNode(node, latencyMs.values('record-e2e-latency'), { topic }),
   ]
+  const { wait } = input
+  const awaited = wait && { topic: wait.topic, partition: String(wait.partition) }
   return [
+    ...metricsOf(
+      'stream-task-metrics',
+      { ...tags, ...awaited },
+      { 'watermark-wait-ms': wait?.waitMs ?? 0 },
+    ),
     ...metricsOf('stream-task-metrics', tags, {
       'process-total': meters.latenessMs.count,
       'punctuate-total': meters.punctuations,

@@ -69,6 +69,8 @@ export function threadMetrics(
       'task-created-total': tasks.created,
       'task-closed-total': tasks.created - tasks.all.size,
       'blocked-time-ns-total': (meters.poll.sum + meters.commit.sum) * 1e6,
+      'watermark-memory-bytes': thread.watermarks.spool.memoryBytes,
+      'watermark-file-bytes': thread.watermarks.spool.fileBytes,
       'thread-start-time': meters.startedAtMs,
       'thread-state': STATES.indexOf(state),
     }),

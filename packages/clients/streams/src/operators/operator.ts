@@ -2,12 +2,18 @@ import { isThenable } from '@samsa/stdx'
 import { StreamsError } from '../errors.ts'
 import type { OperatorContext, Processor } from '../processor/processor.ts'
 import type { StreamRecord } from '../processor/record.ts'
+import type { Timing } from '../topology/plan.ts'
 
 /**
  * A processor of the DSL. The types of keys and values are checked where the DSL is called, and are
  * unknown here.
  */
 export type Operator<V = unknown> = (context: OperatorContext) => Processor<unknown, V>
+
+/** Tells the runtime how the results of an operator depend on time. */
+export function timed<V>(timing: Timing | false, operator: Operator<V>): Operator<V> {
+  return timing === false ? operator : Object.assign(operator, { timing })
+}
 
 /** A function of the application. */
 export type Callback<Result = unknown> = (

@@ -3,10 +3,11 @@ import type { RecordContext } from '../processor/processor.ts'
 import type { Windowed } from '../processor/record.ts'
 import type { Change } from '../serdes/change.ts'
 import type { SuppressionBuffer } from '../state/buffers/suppression-buffer.ts'
+import { timed } from './operator.ts'
 import type { Operator } from './operator.ts'
 import { change } from './table-store.ts'
 import type { TableView } from './table-store.ts'
-import { ObservedTime } from './time.ts'
+import { HAS_FINAL_RESULTS, ObservedTime } from './time.ts'
 
 export interface Suppression {
   readonly name: string
@@ -31,9 +32,10 @@ export function suppress({
   maxBytes,
   emitsEarly,
 }: Suppression): Operator<Change> {
-  return (context) => {
+  return timed('closing', (context) => {
     const buffer = context.getStateStore<SuppressionBuffer<unknown, unknown>>(store)
     const time = new ObservedTime(context, name)
+    if (isFinal) context.shared.set(HAS_FINAL_RESULTS, true)
     const emitted = context.sensor('suppression-emit')
     const isFull = (): boolean => buffer.numRecords > maxRecords || buffer.sizeBytes > maxBytes
     const mustEmit = (): boolean => buffer.minTimeMs + waitMs <= time.ms || (emitsEarly && isFull())
@@ -47,6 +49,11 @@ export function suppress({
         headers: origin.headers,
       })
     }
+    context.onWatermark((watermarkMs) => {
+      buffer.evictWhile(mustEmit, emit)
+      // The records in the buffer may be of any age.
+      return buffer.numRecords > 0 ? -1 : watermarkMs
+    })
     return {
       process({ key, value, timestamp }) {
         time.advance(timestamp)
@@ -64,7 +71,7 @@ export function suppress({
           )
       },
     }
-  }
+  })
 }
 
 /** While a key is held back, readers see the value that it had before. */

@@ -9,33 +9,50 @@ const IDLE_CHECK_INTERVAL_MS = 250
  * window stays closed after a restart.
  */
 export class ObservedTime {
+  readonly #context: OperatorContext
   readonly #metadata: Map<string, number>
   readonly #key: string
   ms: number
   #isAdvanced = false
 
   constructor(context: OperatorContext, operatorName: string) {
+    this.#context = context
     this.#metadata = context.processorMetadata
     // The metadata of an offset is limited to 4 KiB, so a generated name is reduced to its number.
     this.#key = `@${operatorName.replace(/^[A-Z-]+-(?=\d{10}$)0*/, '#')}`
     this.ms = this.#metadata.get(this.#key) ?? -1
+    context.onWatermark((watermarkMs) => {
+      this.advance(watermarkMs)
+      return watermarkMs
+    })
   }
 
+  /** Throws a FutureTimestampError. */
   advance(timestamp: number): number {
     this.#isAdvanced = true
-    if (timestamp > this.ms) this.#metadata.set(this.#key, (this.ms = timestamp))
-    return this.ms
+    if (timestamp <= this.ms) return this.ms
+    this.#context.checkTimestamp(timestamp)
+    this.ms = timestamp
+    this.#metadata.set(this.#key, timestamp)
+    return timestamp
   }
 
   /**
-   * With `window.close.idle.ms`, lets the time follow the wall clock while no record comes, and
-   * calls `emitClosed`. It stops `lifeMs` after the last record, when no window is open any more.
+   * Calls `emitClosed` when the time moves without a record: by a watermark, or with
+   * `window.close.idle.ms` by the wall clock. That stops `lifeMs` after the last record, when no
+   * window is open any more.
    */
   followWhileIdle(
     context: OperatorContext,
     lifeMs: number,
     emitClosed: (trigger: StreamRecord) => void,
   ): void {
+    const moveTo = (timeMs: number): void =>
+      emitClosed({ key: null, value: null, timestamp: this.advance(timeMs), headers: NO_HEADERS })
+    context.onWatermark((watermarkMs) => {
+      moveTo(watermarkMs)
+      return watermarkMs - lifeMs
+    })
     const idleMs = context.windowCloseIdleMs
     if (idleMs < 0) return
     let last = { atMs: context.currentSystemTimeMs(), timeMs: this.ms }
@@ -43,13 +60,32 @@ export class ObservedTime {
       if (this.#isAdvanced) last = { atMs: nowMs, timeMs: this.ms }
       const quietMs = nowMs - last.atMs
       const isIdle = last.timeMs >= 0 && quietMs >= idleMs && context.isCaughtUp()
-      if (isIdle) {
-        const timestamp = this.advance(last.timeMs + Math.min(quietMs, lifeMs + 1))
-        emitClosed({ key: null, value: null, timestamp, headers: NO_HEADERS })
-      }
+      if (isIdle) moveTo(last.timeMs + Math.min(quietMs, lifeMs + 1))
       this.#isAdvanced = false
     })
   }
+}
+
+/** The key in `shared` by which `suppress` says that a closed window must stay as it is. */
+export const HAS_FINAL_RESULTS = '@final-results'
+
+/**
+ * The time by which a record is late if its window can still be updated: that of its own source
+ * partition. Others may have gone ahead while that was idle.
+ */
+export function ownTimeMs(context: OperatorContext, { timestamp }: StreamRecord): number {
+  if (!context.followsWatermarks || context.shared.has(HAS_FINAL_RESULTS)) return Infinity
+  return Math.max(timestamp, context.recordContext().partitionTimeMs ?? timestamp)
+}
+
+/** Forwards a result that was held back. A later merge places it by its own time. */
+export function forwardHeld(context: OperatorContext, result: StreamRecord): void {
+  context.forwardFrom({ ...context.recordContext(), partitionTimeMs: result.timestamp }, result)
+}
+
+/** Whether a trigger comes from `followWhileIdle`. It may be the last, so it must not be skipped. */
+export function isIdleTrigger({ key }: StreamRecord): boolean {
+  return key === null
 }
 
 /** Java's internal settings for the least wall-clock time between two scans for closed windows. */

@@ -86,6 +86,8 @@ export interface RecordContext {
   readonly offset: number
   readonly timestamp: number
   readonly headers: Headers
+  /** The highest timestamp in the record's source partition up to it. Caches do not keep it. */
+  readonly partitionTimeMs?: number | undefined
 }
 
 /**
@@ -117,6 +119,15 @@ export interface OperatorContext<K = unknown, V = unknown> extends ProcessorCont
   readonly windowCloseIdleMs: number
   /** Whether the task has processed all that its partitions are known to have. */
   isCaughtUp(): boolean
+  /** Whether `watermarks` is `all`. Results may then differ from Java's even on one partition. */
+  readonly followsWatermarks: boolean
+  /**
+   * Calls `listener` when all source partitions have reached a time. It returns the time that the
+   * operator's results have reached.
+   */
+  onWatermark(listener: (watermarkMs: number) => number): void
+  /** Throws a FutureTimestampError for a timestamp that would close all windows. */
+  checkTimestamp(timestamp: number): void
   /** State that the operators of one task share. */
   readonly shared: Map<string, unknown>
 }

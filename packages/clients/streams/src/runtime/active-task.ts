@@ -8,6 +8,7 @@ import { prepareNode, prepareRepartitionSerdes } from '../task/prepare-serdes.ts
 import { StreamTask } from '../task/stream-task.ts'
 import type { TaskId } from '../task/task-id.ts'
 import type { Subtopology } from '../topology/plan.ts'
+import { TaskWatermarks } from '../watermarks/task-watermarks.ts'
 import { decodeOffsetMetadata, encodeOffsetMetadata } from './offset-metadata.ts'
 import { RecordCollector } from './record-collector.ts'
 import type { StartOffset } from './start-offsets.ts'
@@ -20,6 +21,7 @@ const MOST_RECORDS_PER_STEP = 512
 /** Connects a task to the consumer and the producer of its thread. */
 export class ActiveTask {
   readonly task: StreamTask
+  readonly watermarks: TaskWatermarks
   /** By input topic. */
   readonly committed = new Map<string, TopicPartitionOffset>()
   readonly #thread: ThreadContext
@@ -59,6 +61,7 @@ export class ActiveTask {
     this.#subtopology = subtopology
     this.#collector = output
     for (const start of starts) this.#continueAt(start)
+    this.watermarks = new TaskWatermarks(thread, this.task, subtopology, starts)
   }
 
   /** Loads the metadata of the topics that the task writes. */
@@ -88,6 +91,7 @@ export class ActiveTask {
 
   start(): void {
     for (const queue of this.task.input.queues) this.#thread.consumer.seek(queue, queue.nextOffset)
+    this.watermarks.start()
     this.task.initialize()
   }
 
@@ -136,11 +140,13 @@ export class ActiveTask {
       const { topic, partition, partitionTimeMs } = queue
       if (skipsMarkers && queue.size === 0)
         queue.nextOffset = this.#thread.consumer.currentPosition(queue) ?? queue.nextOffset
+      const offset = queue.processedOffset
       const metadata = encodeOffsetMetadata({
         partitionTimeMs,
         processors: this.task.scope.processorMetadata,
+        merge: this.watermarks.stateOf(queue, offset),
       })
-      return { topic, partition, offset: queue.nextOffset, metadata }
+      return { topic, partition, offset, metadata }
     })
   }
 

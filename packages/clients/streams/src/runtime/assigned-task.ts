@@ -122,6 +122,7 @@ export class AssignedTask {
   /** Stops restoring or running. A running task must have been closed and committed. */
   suspend(): void {
     this.#abort.abort()
+    this.running?.watermarks.stop()
     if (this.running !== undefined) this.state.detach()
     this.#outcome = undefined
     this.running = undefined
@@ -133,6 +134,7 @@ export class AssignedTask {
     const { running } = this
     this.#abort.abort()
     try {
+      running?.watermarks.stop()
       if (running === undefined) this.state.checkpoint(undefined, true)
       else running.task.close()
     } catch (error) {
@@ -172,6 +174,7 @@ export class AssignedTask {
       state: this.role === 'active' && running === undefined ? 'RESTORING' : 'RUNNING',
       partitions,
       stores,
+      waitsFor: running?.task.input.wait,
     }
   }
 

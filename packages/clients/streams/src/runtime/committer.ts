@@ -4,10 +4,14 @@ import { asError } from '@samsa/stdx'
 import { StreamsError } from '../errors.ts'
 import type { Summary } from '../metrics/meters.ts'
 import { OutputStalledError } from '../task/task-errors.ts'
+import type { ActiveTask } from './active-task.ts'
 import type { AssignedTask } from './assigned-task.ts'
 import type { ThreadContext } from './thread-context.ts'
 import { isRecoverable } from './thread-producer.ts'
 import type { ThreadTasks } from './thread-tasks.ts'
+
+/** Without transactions, the tasks for which others wait commit this often. */
+const PROGRESS_INTERVAL_MS = 100
 
 /**
  * Decides when a stream thread commits, and whether it returns to its last commit after an error or
@@ -20,6 +24,7 @@ export class Committer {
   readonly #tasks: ThreadTasks
   readonly #latencyMs: Summary
   #lastMs: number
+  #progressDueMs = 0
   /** The times of the first and the last error since a commit has succeeded. */
   #failing: { readonly sinceMs: number; lastMs: number } | undefined
 
@@ -32,6 +37,26 @@ export class Committer {
 
   /** The time until the next commit; 0 or less if it is due. */
   get dueInMs(): number {
+    const { isExactlyOnce } = this.#thread.app.config
+    const showsProgress = !isExactlyOnce && this.#awaited.length > 0
+    return Math.min(this.#allDueInMs, showsProgress ? this.#progressDueMs - this.#nowMs : Infinity)
+  }
+
+  /** Commits the tasks that are due. */
+  async commitDue(): Promise<void> {
+    const startedAtMs = this.#nowMs
+    if (this.#allDueInMs <= 0) await this.commit()
+    else await this.#tasks.commit([], this.#awaited).catch((error) => this.#failed(error, []))
+    // A commit waits for asynchronous calls, and must leave them most of the time.
+    const tookMs = this.#nowMs - startedAtMs
+    this.#progressDueMs = this.#nowMs + Math.max(PROGRESS_INTERVAL_MS, 8 * tookMs)
+  }
+
+  get #awaited(): ActiveTask[] {
+    return this.#tasks.running.filter(({ watermarks }) => watermarks.isAwaited)
+  }
+
+  get #allDueInMs(): number {
     if (this.#tasks.running.some(({ task }) => task.scope.isCommitRequested)) return 0
     return this.#lastMs + this.#thread.app.config.commitIntervalMs - this.#nowMs
   }
@@ -51,13 +76,17 @@ export class Committer {
       }
       this.hasWork = false
     } catch (error) {
-      // Without a transaction the same offsets can be committed after the rebalance or the outage.
-      const canWait =
-        error instanceof RebalanceInProgressError ||
-        (error instanceof OutputStalledError && !this.#thread.app.config.isExactlyOnce)
-      if (!canWait || leaving.length > 0) await this.recover(error, leaving)
+      await this.#failed(error, leaving)
     }
     this.#lastMs = this.#nowMs
+  }
+
+  async #failed(error: unknown, leaving: readonly AssignedTask[]): Promise<void> {
+    // Without a transaction the same offsets can be committed after the rebalance or the outage.
+    const canWait =
+      error instanceof RebalanceInProgressError ||
+      (error instanceof OutputStalledError && !this.#thread.app.config.isExactlyOnce)
+    if (!canWait || leaving.length > 0) await this.recover(error, leaving)
   }
 
   /** Stops active tasks after a commit. */

@@ -4,6 +4,7 @@ import type { HostPartitions } from '../assignment/user-data.ts'
 import type { LocalTask } from '../query/partition-query.ts'
 import type { QueryResponse, QueryRequest } from '../query/query-messages.ts'
 import type { TaskId } from '../task/task-id.ts'
+import type { InputWait } from '../task/task-input.ts'
 
 /**
  * The progress of one partition of a store: Kafka's StateRestoreListener and StandbyUpdateListener.
@@ -53,6 +54,8 @@ export interface TaskMetadata {
     readonly offset: number
     readonly endOffset: number
   }[]
+  /** The partition that holds the next record of the task back, if one does. */
+  readonly waitsFor?: InputWait | undefined
 }
 
 export interface ThreadMetadata {
@@ -88,4 +91,6 @@ export interface ThreadHandle {
   query(request: QueryRequest): QueryResponse[] | Promise<QueryResponse[]>
   /** Missing for a thread in a worker. */
   localTasks?(): LocalTask[]
+  /** Missing for a thread in a worker. */
+  processedUntil?(): Promise<number>
 }

@@ -4,14 +4,39 @@ import { DataReader, DataWriter } from '../assignment/data-stream.ts'
 interface OffsetMetadata {
   readonly partitionTimeMs: number
   readonly processors: ReadonlyMap<string, number>
+  /** It follows what Java reads. */
+  readonly merge?: MergeState | undefined
+}
+
+/** What a task with watermarks adds. */
+export interface MergeState {
+  /** That of the task's results, or -1. */
+  readonly watermarkMs: number
+  /** By writer: within how many offsets from the committed one its records have been processed. */
+  readonly processed: ReadonlyMap<number, number>
 }
 
 const NONE: OffsetMetadata = { partitionTimeMs: -1, processors: new Map() }
 
-export function encodeOffsetMetadata({ partitionTimeMs, processors }: OffsetMetadata): string {
+export function encodeOffsetMetadata({
+  partitionTimeMs,
+  processors,
+  merge,
+}: OffsetMetadata): string {
   const out = new DataWriter().int(1, 2).long(partitionTimeMs)
-  if (processors.size > 0) out.list(processors, ([name, value]) => out.text(4, name).long(value))
+  if (processors.size > 0 || merge !== undefined)
+    out.list(processors, ([name, value]) => out.text(4, name).long(value))
+  if (merge !== undefined)
+    out.long(merge.watermarkMs).list(merge.processed, ([id, count]) => out.int(4, id).int(4, count))
   return out.finish().toString('base64')
+}
+
+function readMergeState(input: DataReader): MergeState {
+  const watermarkMs = input.long()
+  return {
+    watermarkMs,
+    processed: new Map(input.list(() => [input.int(4), input.int(4)] as const)),
+  }
 }
 
 /** Tools commit offsets with any string. It counts as no metadata. */
@@ -25,6 +50,7 @@ export function decodeOffsetMetadata(text: string): OffsetMetadata {
       processors: new Map(
         input.isAtEnd ? [] : input.list(() => [input.text(4), input.long()] as const),
       ),
+      merge: input.isAtEnd ? undefined : readMergeState(input),
     }
   } catch {
     return NONE

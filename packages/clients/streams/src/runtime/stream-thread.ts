@@ -10,6 +10,7 @@ import { ThreadMeters, threadMetrics } from '../metrics/thread-metrics.ts'
 import { queryTasks } from '../query/partition-query.ts'
 import type { LocalTask } from '../query/partition-query.ts'
 import type { QueryResponse, QueryRequest } from '../query/query-messages.ts'
+import { ThreadWatermarks } from '../watermarks/thread-watermarks.ts'
 import { createThreadState } from './application.ts'
 import { ChangelogReader, isOutOfRange } from './changelog-reader.ts'
 import { Committer } from './committer.ts'
@@ -73,6 +74,7 @@ export class StreamThread implements ThreadHandle {
       producer: new ThreadProducer(clients, config.isExactlyOnce),
       reader: new ChangelogReader(clients.restoreConsumer()),
       stores: createThreadState(app, config.statestoreCacheMaxBytes),
+      watermarks: new ThreadWatermarks(app, clients, () => this.#wake()),
       keySchemas: new Map(),
       wake: () => this.#wake(),
     }
@@ -165,6 +167,10 @@ export class StreamThread implements ThreadHandle {
     }))
   }
 
+  async processedUntil(): Promise<number> {
+    return await this.#context.watermarks.processedUntil()
+  }
+
   metrics(): Metric[] {
     return threadMetrics(this.#context, this.tasks, this.#meters, this.state)
   }
@@ -204,7 +210,7 @@ export class StreamThread implements ThreadHandle {
       )
     if (this.#isProcessing) this.#process()
     await this.#context.producer.client.room()
-    if (!isRebalancing && this.#committer.dueInMs <= 0) await this.#committer.commit()
+    if (!isRebalancing && this.#committer.dueInMs <= 0) await this.#committer.commitDue()
   }
 
   get #isProcessing(): boolean {
@@ -261,7 +267,8 @@ export class StreamThread implements ThreadHandle {
       this.#membership.isRebalancing || config.commitIntervalMs === 0
         ? Infinity
         : this.#committer.dueInMs
-    return Math.max(1, Math.min(config.pollMs, punctuationMs, commitMs))
+    const surveyMs = this.#isProcessing ? this.#context.watermarks.dueInMs : Infinity
+    return Math.max(1, Math.min(config.pollMs, punctuationMs, commitMs, surveyMs))
   }
 
   async #resetPosition(
@@ -298,6 +305,7 @@ export class StreamThread implements ThreadHandle {
       punctuations() - before,
       startedAtMs - punctuatedAtMs,
     )
+    this.#context.watermarks.attend()
     if (total > 0) this.#hasWork = true
     if (total > 0 || punctuations() > before) this.#committer.hasWork = true
   }

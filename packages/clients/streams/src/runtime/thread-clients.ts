@@ -42,6 +42,8 @@ const FIXED = {
 } as const
 const TRANSACTION_TIMEOUT_MS = 10_000
 
+type IsolationLevel = 'read_committed' | 'read_uncommitted'
+
 export function isTransient(error: unknown): boolean {
   return error instanceof KafkaTimeoutError || isRetriable(error)
 }
@@ -106,6 +108,13 @@ export class ThreadClients {
 
   get prefetchMaxBytes(): number {
     return Number(this.mainSetting('prefetchMaxBytes') ?? PREFETCH_MAX_BYTES)
+  }
+
+  /** That of the main consumer. */
+  get isolationLevel(): IsolationLevel {
+    const readsCommitted =
+      this.#app.config.isExactlyOnce || this.mainSetting('isolationLevel') === 'read_committed'
+    return readsCommitted ? 'read_committed' : 'read_uncommitted'
   }
 
   get groupInstanceId(): string | undefined {
@@ -184,15 +193,16 @@ export class ThreadClients {
     )
   }
 
-  /** By `topic-partition`. `latest` is the high watermark, so it includes open transactions. */
+  /** By `topic-partition`. By default `latest` includes open transactions. */
   async offsets(
     partitions: readonly TopicPartition[],
     offset: OffsetSpec,
+    isolationLevel: IsolationLevel = 'read_uncommitted',
   ): Promise<Map<string, number>> {
     if (partitions.length === 0) return new Map()
     const found = await this.admin.listOffsets(
       partitions.map(({ topic, partition }) => ({ topic, partition, offset })),
-      { signal: this.signal },
+      { isolationLevel, signal: this.signal },
     )
     return new Map([...found.all()].map(([key, info]) => [key, info.offset]))
   }

@@ -2,6 +2,7 @@ import type { Consumer } from '@samsa/client'
 
 import type { StateDirectory } from '../state/state-directory.ts'
 import type { ThreadState } from '../state/thread-state.ts'
+import type { ThreadWatermarks } from '../watermarks/thread-watermarks.ts'
 import type { Application } from './application.ts'
 import type { ChangelogReader } from './changelog-reader.ts'
 import type { ThreadListener } from './events.ts'
@@ -17,6 +18,7 @@ export interface ThreadContext {
   readonly reader: ChangelogReader
   readonly directory: StateDirectory
   readonly stores: ThreadState
+  readonly watermarks: ThreadWatermarks
   readonly listener: ThreadListener
   readonly globalStore: (name: string) => unknown
   /** The schema ids of the keys of input topics, for the check of their partitioning. */

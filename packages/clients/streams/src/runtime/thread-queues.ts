@@ -44,7 +44,7 @@ export class ThreadQueues implements ReaderQueues {
         const isStarved = isIdle && (!hasEnoughCalls || input.lacksInput)
         this.#isStarved ||= isStarved
         for (const queue of input.queues) {
-          queue.mayOverdraw = isStarved && queue.size === 0
+          queue.mayOverdraw = isStarved && (queue.size === 0 || queue.isAwaited)
           queue.isThrottled = hasEnoughCalls && scope.inFlightBytes > shareBytes
           this.byKey.set(queue.key, queue)
         }

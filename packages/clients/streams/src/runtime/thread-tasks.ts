@@ -56,6 +56,7 @@ export class ThreadTasks {
 
   /** Opens, closes, promotes and demotes tasks. Those in `changedBy` must have been released. */
   apply(assignment: ThreadAssignment): void {
+    this.#thread.watermarks.forgetLayout()
     for (const task of this.all.values())
       if (!assignment.active.has(task.id) && !assignment.standby.has(task.id)) this.#close(task)
     for (const role of ['active', 'standby'] as const)
@@ -63,13 +64,13 @@ export class ThreadTasks {
   }
 
   /**
-   * Commits the work of all tasks, and suspends those that are `leaving`. Returns whether there was
-   * anything to commit.
+   * Commits the work of the `running` tasks, and suspends those that are `leaving`. Returns whether
+   * there was anything to commit. A transaction must have all tasks.
    */
-  async commit(leaving: readonly AssignedTask[] = []): Promise<boolean> {
+  async commit(leaving: readonly AssignedTask[], running = this.running): Promise<boolean> {
     const { producer, consumer } = this.#thread
-    const { running } = this
     await this.#drain(running)
+    for (const task of running) await task.watermarks.advance()
     await this.#acknowledged(running)
     for (const task of leaving) await task.running?.task.finish()
     if (leaving.length > 0) await this.#acknowledged(running)

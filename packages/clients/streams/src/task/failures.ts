@@ -1,6 +1,7 @@
 import { DiskError } from '@samsa/ports'
 import { asError, messageOf } from '@samsa/stdx'
 
+import { streamsKeys } from '../config/streams-keys.ts'
 import type { RecordContext } from '../processor/processor.ts'
 import type { StreamRecord } from '../processor/record.ts'
 import { CorruptStateError } from '../state/state-errors.ts'
@@ -11,7 +12,7 @@ import type {
   HandlerResponse,
   UnsentRecord,
 } from './exception-handlers.ts'
-import { TaskCorruptedError, TaskFailure } from './task-errors.ts'
+import { FutureTimestampError, TaskCorruptedError, TaskFailure } from './task-errors.ts'
 import type { RawInput, TaskScope } from './task-scope.ts'
 
 // Each function asks an exception handler and sends the dead letters. It returns if the record is
@@ -61,8 +62,13 @@ export function processingFailed(
     input: scope.record,
     raw: scope.rawInput(scope.record),
   } as const
+  const handler = scope.config.processingExceptionHandler
+  // Like a late record, it is no reason to stop, unless the application's own handler says so.
+  const isSkipped =
+    thrown instanceof FutureTimestampError &&
+    handler === streamsKeys['processing.exception.handler'].initial
   handle(scope, thrown, failure, (error, context) =>
-    scope.config.processingExceptionHandler(error, context, record),
+    isSkipped ? 'continue' : handler(error, context, record),
   )
 }
 
@@ -157,7 +163,7 @@ function sendDeadLetter(scope: TaskScope, letter: DeadLetterRecord, problem: str
         partition,
         key,
         value,
-        timestamp < 0 ? scope.nowMs : timestamp,
+        timestamp < 0 || scope.isFarAhead(timestamp) ? scope.nowMs : timestamp,
         headers,
       )
     } catch (cause) {

@@ -54,6 +54,7 @@ export class ProcessorStep implements Step, OperatorContext {
   readonly #children: readonly Step[]
   readonly #scope: TaskScope
   readonly #stores: StoreLookup
+  readonly #watermarkListeners: ((watermarkMs: number) => number)[] = []
   #processor: Processor | undefined
 
   constructor(
@@ -86,6 +87,27 @@ export class ProcessorStep implements Step, OperatorContext {
 
   isCaughtUp(): boolean {
     return this.#scope.isCaughtUp()
+  }
+
+  get followsWatermarks(): boolean {
+    return this.#scope.followsWatermarks
+  }
+
+  onWatermark(listener: (watermarkMs: number) => number): void {
+    this.#watermarkListeners.push(listener)
+  }
+
+  /** Takes its watermark from `timesMs`, and lowers those of its children to that of its results. */
+  advance(timesMs: Map<string, number>): void {
+    let timeMs = timesMs.get(this.name) ?? -1
+    for (const listener of this.#watermarkListeners)
+      if (timeMs >= 0) this.#punctuate(() => (timeMs = listener(timeMs)))
+    for (const { name } of this.#children)
+      timesMs.set(name, Math.min(timeMs, timesMs.get(name) ?? -1))
+  }
+
+  checkTimestamp(timestamp: number): void {
+    this.#scope.checkTimestamp(timestamp)
   }
 
   initialize(): void {
@@ -257,6 +279,7 @@ export class ProcessorStep implements Step, OperatorContext {
       offset: outer.offset,
       timestamp,
       headers,
+      partitionTimeMs: outer.partitionTimeMs,
     }
     try {
       this.#toChildren(record, childName)

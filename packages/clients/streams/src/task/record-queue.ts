@@ -8,8 +8,10 @@ import type { Headers, StreamRecord } from '../processor/record.ts'
 import { deserializeRange } from '../serdes/direct.ts'
 import { fromBytes } from '../serdes/serde.ts'
 import type { SourceNode, TimestampExtractor } from '../topology/plan.ts'
+import type { Lanes } from '../watermarks/lanes.ts'
+import { STAMP_HEADER } from '../watermarks/stamp.ts'
 import { deserializationFailed } from './failures.ts'
-import { FetchedRecord } from './fetched-record.ts'
+import { CursorRecord, FetchedRecord } from './fetched-record.ts'
 import type { Step } from './processor-step.ts'
 import { SerdeContexts } from './serde-contexts.ts'
 import type { RawInput, TaskScope } from './task-scope.ts'
@@ -36,13 +38,17 @@ export class RecordQueue implements ReaderQueue {
   mayOverdraw = false
   /** Whether the asynchronous calls of the task hold too much memory for it to get more records. */
   isThrottled = false
+  /** Whether the task cannot go on with the records that it has. */
+  isAwaited = false
+  /** They take the place of the batches if the records are merged by time. */
+  lanes: Lanes | undefined
   /** The highest timestamp that was processed, or -1. */
   partitionTimeMs = -1
   /** The next record, once `peek` has deserialized it. */
   head: StreamRecord | undefined
   /** The number of records, including the head. */
   size = 0
-  /** The offset after the last record that was processed or dropped; -1 before the first. */
+  /** The offset after the last record that was processed or dropped, unless it was in a lane. */
   nextOffset = -1
   /** Throws if the record's key is in the wrong partition. */
   partitioning: { check(raw: RawRecord, key: unknown): void } | undefined
@@ -97,6 +103,13 @@ export class RecordQueue implements ReaderQueue {
   }
 
   add(records: RecordSlice | RawRecord): void {
+    this.isAwaited = false
+    if (this.lanes !== undefined && 'count' in records) {
+      const cursor = records.cursor()
+      this.size += this.lanes.add(records, cursor, this.#scope.clock.monotonicMs())
+      if (cursor.error !== undefined) throw this.#corrupt(records, cursor.error)
+      return
+    }
     this.#waiting.push(records)
     this.size += 'count' in records ? records.count : 1
     if ('count' in records) this.#waitingBytes += records.end - records.start
@@ -108,7 +121,23 @@ export class RecordQueue implements ReaderQueue {
   }
 
   get isFull(): boolean {
-    return this.isThrottled || this.size > this.#scope.config.bufferedRecordsPerPartition
+    const hasEnough = !this.isAwaited && this.size > this.#scope.config.bufferedRecordsPerPartition
+    return this.isThrottled || hasEnough
+  }
+
+  get headOffset(): number {
+    return this.#raw?.offset ?? -1
+  }
+
+  /** All records before it have been processed or dropped. */
+  get processedOffset(): number {
+    return Math.max(this.nextOffset, this.lanes?.nextOffset ?? -1)
+  }
+
+  /** The partition time after a record with this timestamp. */
+  timeAfter(timestamp: number): number {
+    const advances = timestamp > this.partitionTimeMs && !this.#scope.isFarAhead(timestamp)
+    return advances ? timestamp : this.partitionTimeMs
   }
 
   /** Whether the next record waits for its schema. */
@@ -136,6 +165,8 @@ export class RecordQueue implements ReaderQueue {
       this.head = this.#decode(raw)
       if (this.head === undefined) this.#pass()
       else this.partitioning?.check(raw, this.head.key)
+      // Each record of the lanes has to be chosen.
+      if (this.lanes !== undefined) break
     }
     return this.head
   }
@@ -143,21 +174,24 @@ export class RecordQueue implements ReaderQueue {
   /** Removes the head, which is `record`, and returns its context. */
   take({ timestamp, headers }: StreamRecord): RecordContext {
     this.head = undefined
+    const partitionTimeMs = this.lanes?.chosen?.timeMs ?? this.timeAfter(timestamp)
+    this.partitionTimeMs = this.timeAfter(partitionTimeMs)
     this.#pass()
-    if (timestamp > this.partitionTimeMs) this.partitionTimeMs = timestamp
     this.traffic.latencyMs.add(this.#scope.nowMs - timestamp)
     return {
       topic: this.topic,
       partition: this.partition,
-      offset: this.nextOffset - 1,
+      offset: this.headOffset,
       timestamp,
       headers,
+      partitionTimeMs,
     }
   }
 
   #pass(): void {
     this.size--
-    this.nextOffset = (this.#raw?.offset ?? -1) + 1
+    if (this.lanes === undefined) this.nextOffset = this.headOffset + 1
+    else this.lanes.shift()
   }
 
   /** Lets go of the last batch if the queue is empty. No record of it may be in process. */
@@ -165,15 +199,19 @@ export class RecordQueue implements ReaderQueue {
     if (this.size === 0) this.#fetched = this.#raw = undefined
   }
 
+  #corrupt(slice: RecordSlice | undefined, error: string | undefined): StreamsError {
+    return new StreamsError(
+      `The batch at offset ${slice?.baseOffset} of ${this.key} is corrupt: ${error}`,
+    )
+  }
+
   #read(): RawRecord {
+    if (this.lanes !== undefined) return this.lanes.read()
     for (;;) {
       if (this.#fetched?.next() === true) return this.#fetched
       const error = this.#fetched?.cursor.error
       const next = error === undefined ? this.#waiting.shift() : undefined
-      if (next === undefined)
-        throw new StreamsError(
-          `The batch at offset ${this.#fetched?.slice.baseOffset} of ${this.topic}-${this.partition} is corrupt: ${error}`,
-        )
+      if (next === undefined) throw this.#corrupt(this.#fetched?.slice, error)
       if (!('count' in next)) return next
       this.#waitingBytes -= next.end - next.start
       this.#fetched = new FetchedRecord(next)
@@ -212,8 +250,8 @@ export class RecordQueue implements ReaderQueue {
     let key: unknown
     let value: unknown
     try {
-      if (raw === this.#fetched) {
-        const { buffer, keyAt, keyLength, valueAt, valueLength } = this.#fetched.cursor
+      if (raw instanceof CursorRecord) {
+        const { buffer, keyAt, keyLength, valueAt, valueLength } = raw.cursor
         this.traffic.bytes += Math.max(0, keyLength) + Math.max(0, valueLength)
         key =
           keyLength < 0
@@ -257,13 +295,14 @@ export class RecordQueue implements ReaderQueue {
         key,
         value,
         timestamp: extracted,
-        headers: headers.length === 0 ? headers : this.#withoutSerdeHeaders(headers),
+        headers: headers.length === 0 ? headers : this.#withoutOwnHeaders(headers),
       }
     this.#scope.drop(`The timestamp extractor has returned ${extracted}`, this.#createContext(raw))
     return undefined
   }
 
-  #withoutSerdeHeaders(headers: Headers): Headers {
+  #withoutOwnHeaders(all: Headers): Headers {
+    const headers = all.at(-1)?.key === STAMP_HEADER ? all.slice(0, -1) : all
     const [ofKey, ofValue] = [
       this.source.key.ownHeader?.(true),
       this.source.value.ownHeader?.(false),

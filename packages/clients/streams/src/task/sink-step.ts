@@ -7,6 +7,8 @@ import type { StreamRecord } from '../processor/record.ts'
 import { DirectSerializer } from '../serdes/direct.ts'
 import { toBytes, toTopicBytes } from '../serdes/serde.ts'
 import type { SinkNode } from '../topology/plan.ts'
+import { createStamper } from '../watermarks/stamp.ts'
+import type { Stamper } from '../watermarks/stamp.ts'
 import type { UnsentRecord } from './exception-handlers.ts'
 import { productionFailed } from './failures.ts'
 import type { Load } from './outage.ts'
@@ -19,6 +21,7 @@ interface Target {
   readonly topic: string
   readonly contexts: SerdeContexts
   readonly traffic: Traffic
+  readonly stamp: Stamper | undefined
   /** The records that wait for the topic's metadata or schemas; undefined once these are there. */
   waiting: [StreamRecord, RecordContext][] | undefined
 }
@@ -59,6 +62,7 @@ export class SinkStep implements Step {
     let target = this.#last
     if (target === undefined || target.topic !== name)
       this.#last = target = this.targets.get(name) ?? this.#open(name)
+    if (target.stamp !== undefined) this.#scope.checkTimestamp(record.timestamp)
     this.#admit(target, record)
   }
 
@@ -86,6 +90,7 @@ export class SinkStep implements Step {
       topic,
       contexts: new SerdeContexts(topic, this.#node.isInternal === true),
       traffic: new Traffic(),
+      stamp: scope.stampedTopics.has(topic) ? createStamper(scope.id) : undefined,
       waiting: undefined,
     }
     this.targets.set(topic, target)
@@ -119,6 +124,7 @@ export class SinkStep implements Step {
       record.key,
       record.value,
       this.#scope.output.partitionCount(target.topic),
+      this.#scope.partition,
     )
     if (typeof chosen !== 'object') this.#send(target, chosen, record)
     else if (chosen.length === 0)
@@ -127,7 +133,7 @@ export class SinkStep implements Step {
   }
 
   #send(
-    { topic, contexts, traffic }: Target,
+    { topic, contexts, traffic, stamp }: Target,
     partition: number | undefined,
     record: StreamRecord,
   ): void {
@@ -151,7 +157,11 @@ export class SinkStep implements Step {
         ? toTopicBytes(this.#node.value, record.value, { ...contexts.value(copy), headers: copy })
         : toBytes(this.#values, record.value, contexts.value(headers))
       origin = 'send'
-      scope.output.send(topic, partition, key, value, timestamp, headers)
+      const stamped = stamp?.(
+        headers,
+        scope.record.partitionTimeMs ?? Math.min(timestamp, scope.streamTimeMs),
+      )
+      scope.output.send(topic, partition, key, value, timestamp, stamped ?? headers)
     } catch (error) {
       const unsent = {
         ...record,

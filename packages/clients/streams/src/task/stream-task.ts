@@ -46,7 +46,7 @@ export class StreamTask {
   readonly id: TaskId
   readonly subtopology: number
   readonly scope: TaskScope
-  readonly input: TaskInput
+  input: TaskInput
   /** Parents before their children. */
   readonly processors: ProcessorStep[] = []
   readonly sinks: SinkStep[] = []
@@ -157,6 +157,19 @@ export class StreamTask {
     return this.#punctuate('wall-clock-time', this.scope.nowMs)
   }
 
+  /**
+   * Moves the time of each operator to a watermark, once the records before that have reached it.
+   * Resolves to the watermark of the results. The caches must be empty, and nothing in flight.
+   */
+  async advanceTo(watermarkMs: number): Promise<number> {
+    const timesMs = new Map(this.#steps.keys().map((name) => [name, watermarkMs]))
+    for (const step of this.processors) {
+      this.#withoutInput(() => step.advance(timesMs))
+      for (this.flush(); this.inFlight > 0; this.flush()) await this.settle()
+    }
+    return Math.max(-1, Math.min(watermarkMs, ...timesMs.values()))
+  }
+
   /** Empties the record caches. Their entries may start asynchronous steps. */
   flush(): void {
     this.#withoutInput(() => this.#state.flushCaches())
@@ -199,12 +212,16 @@ export class StreamTask {
 
   #processHead(queue: RecordQueue, record: StreamRecord): void {
     const { scope } = this
-    if (record.timestamp > scope.streamTimeMs) scope.streamTimeMs = record.timestamp
-    this.meters.latenessMs.add(scope.streamTimeMs - record.timestamp)
+    const { timestamp } = record
+    if (timestamp > scope.streamTimeMs && !scope.isFarAhead(timestamp))
+      scope.streamTimeMs = timestamp
+    this.meters.latenessMs.add(Math.max(0, scope.streamTimeMs - timestamp))
     this.#lastSource = queue.source
     scope.rawInput = queue.rawInput
     scope.current = queue.take(record)
     try {
+      if (scope.followsWatermarks && scope.output.isCluster === true)
+        scope.checkTimestamp(timestamp)
       for (const child of queue.children) child.receive(record)
     } catch (error) {
       processingFailed(scope, error, queue.source.name, record)

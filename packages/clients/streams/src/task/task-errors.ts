@@ -16,3 +16,8 @@ export class TaskCorruptedError extends TaskFailure {
 
 /** A result waits for a schema that cannot be loaded now, so its input cannot be committed. */
 export class OutputStalledError extends TaskCorruptedError {}
+
+/** A timestamp is further ahead of the clock than `watermark.max.ahead.ms` allows. */
+export class FutureTimestampError extends StreamsError {
+  override name = 'FutureTimestampError'
+}

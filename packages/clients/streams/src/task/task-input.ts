@@ -9,6 +9,12 @@ import type { TaskScope } from './task-scope.ts'
  */
 export type LagOf = (partition: TopicPartition) => number | undefined
 
+/** The partition for which the next record of a task waits. */
+export interface InputWait extends TopicPartition {
+  /** The time since that record has arrived. */
+  readonly waitMs: number
+}
+
 /**
  * Kafka's PartitionGroup: chooses the input with the oldest record, and waits for inputs that may
  * have an older one (KIP-695).
@@ -46,6 +52,11 @@ export class TaskInput {
     const lagOf = this.#lagOf
     if (lagOf === undefined || this.queues.every(({ size }) => size === 0)) return false
     return this.queues.some((queue) => queue.size === 0 && lagOf(queue) !== 0)
+  }
+
+  /** Only an input that follows watermarks reports it. */
+  get wait(): InputWait | undefined {
+    return undefined
   }
 
   /** The queue whose head is next; undefined if the task must wait. */

@@ -11,7 +11,7 @@ import type { Headers } from '../processor/record.ts'
 import type { StoreHost } from '../state/store-builder.ts'
 import type { Load, WaitOutOutage } from './outage.ts'
 import { Punctuations } from './punctuations.ts'
-import { OutputStalledError, TaskFailure } from './task-errors.ts'
+import { FutureTimestampError, OutputStalledError, TaskFailure } from './task-errors.ts'
 import { parseTaskId } from './task-id.ts'
 import type { TaskId } from './task-id.ts'
 import type { TaskOutput } from './task-output.ts'
@@ -77,6 +77,10 @@ export class TaskScope implements StoreHost {
   /** The wall clock, read once for many records. */
   nowMs: number
   streamTimeMs = -1
+  /** Whether `watermarks` is `all`, outside of the test driver. */
+  followsWatermarks = false
+  /** The repartition topics whose records are merged by time. */
+  stampedTopics: ReadonlySet<string> = new Set()
   isCommitRequested = false
   isClosed = false
   dropped = 0
@@ -94,6 +98,7 @@ export class TaskScope implements StoreHost {
   readonly #waitOutOutage: WaitOutOutage | undefined
   readonly #wake: (() => void) | undefined
   #settled: PromiseWithResolvers<void> | undefined
+  #maxAheadMs = Infinity
   #nextDropWarningMs = -Infinity
 
   constructor(options: ScopeOptions) {
@@ -115,6 +120,25 @@ export class TaskScope implements StoreHost {
   set record(context: RecordContext) {
     if (this.current === undefined) (continuations.getStore() ?? this.untracked).context = context
     else this.current = context
+  }
+
+  useWatermarks(stampedTopics: ReadonlySet<string>): void {
+    this.followsWatermarks = this.config.watermarks === 'all'
+    this.stampedTopics = stampedTopics
+    if (this.config.watermarkMaxAheadMs >= 0) this.#maxAheadMs = this.config.watermarkMaxAheadMs
+  }
+
+  /** Such a timestamp counts as wrong, and moves no time. */
+  isFarAhead(timestamp: number): boolean {
+    return timestamp - this.nowMs > this.#maxAheadMs
+  }
+
+  checkTimestamp(timestamp: number): void {
+    if (!this.isFarAhead(timestamp)) return
+    const { watermarkMaxAheadMs } = this.config
+    throw new FutureTimestampError(
+      `The timestamp ${timestamp} is more than watermark.max.ahead.ms (${watermarkMaxAheadMs}) ahead of the clock`,
+    )
   }
 
   /** Runs `work` with `context` as the current input. */

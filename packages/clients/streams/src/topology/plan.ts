@@ -14,13 +14,14 @@ export type TimestampExtractor<K = unknown, V = unknown> = (
 
 /**
  * Returns the partition of a record, several partitions, an empty list to drop it, or undefined for
- * the producer's choice.
+ * the producer's choice. `taskPartition` is the number of the partitions that the task reads.
  */
 export type StreamPartitioner<K = unknown, V = unknown> = (
   topic: string,
   key: K,
   value: V,
   partitionCount: number,
+  taskPartition: number,
 ) => number | readonly number[] | undefined
 
 export type TopicNameExtractor<K = unknown, V = unknown> = (
@@ -47,11 +48,14 @@ export interface SourceNode {
   readonly isInternal?: boolean
 }
 
+/** A `lookup` joins records with a table. A `closing` operator emits results when time passes. */
+export type Timing = 'lookup' | 'closing'
+
 export interface ProcessorNode {
   readonly kind: 'processor'
   readonly name: string
   readonly children: readonly string[]
-  readonly create: (context: OperatorContext) => Processor
+  readonly create: ((context: OperatorContext) => Processor) & { readonly timing?: Timing }
   readonly stores: readonly string[]
 }
 

@@ -31,6 +31,8 @@ export interface Grouped<K = unknown, V = unknown> extends Named, WithSerdes<K, 
 export interface Repartitioned<K = unknown, V = unknown> extends Produced<K, V> {
   /** By default the highest number of partitions of the topics upstream. */
   readonly numberOfPartitions?: number | undefined
+  /** Passes records without a key on, which are dropped by default. Java has no such option. */
+  readonly keepsNullKeys?: boolean | undefined
 }
 
 export interface Processed extends Named {

@@ -12,6 +12,7 @@ export interface Repartition extends SinkOptions {
   readonly isNamed: boolean
   /** Whether the application called `repartition`. */
   readonly isExplicit?: boolean
+  readonly keepsNullKeys?: boolean | undefined
   readonly numberOfPartitions?: number | undefined
 }
 
@@ -35,9 +36,9 @@ export function addRepartition(
     name: source,
     ...(repartition.isExplicit !== true && { impliedRepartition: { topic, key, value } }),
     write(blueprint, parents) {
-      const needsNullKeys = reachable(step, 'children').some(
-        (below) => below.acceptsNullKeys === true,
-      )
+      const needsNullKeys =
+        repartition.keepsNullKeys === true ||
+        reachable(step, 'children').some((below) => below.acceptsNullKeys === true)
       blueprint.addProcessor(filter, needsNullKeys ? passThrough : dropNullKeys, parents)
       writeInternalTopic(blueprint, [filter], { ...repartition, topic, sink, source })
     },

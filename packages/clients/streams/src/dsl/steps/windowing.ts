@@ -1,5 +1,6 @@
 import { aggregateStream } from '../../operators/aggregates.ts'
 import type { Aggregation } from '../../operators/aggregates.ts'
+import { timed } from '../../operators/operator.ts'
 import type { Operator } from '../../operators/operator.ts'
 import { checkFunction } from '../../operators/operator.ts'
 import { keepsHeaders, storeView } from '../../operators/table-store.ts'
@@ -90,8 +91,11 @@ export function parseWindowing(windows: Windows): Windowing {
         false,
       ),
       kind: 'sliding',
-      operator: (aggregation) => (context) =>
-        new SlidingAggregation(context, aggregation, sizeMs, graceMs),
+      operator: (aggregation) =>
+        timed(
+          aggregation.emitsOnClose && 'closing',
+          (context) => new SlidingAggregation(context, aggregation, sizeMs, graceMs),
+        ),
     }
   }
   const sizeMs = wholeNumber('sizeMs', windows.sizeMs, 1)
@@ -114,7 +118,11 @@ function laidOut(layout: WindowLayout, graceMs: number): Windowing {
   return {
     ...inWindowStore(layout, graceMs, layout.maxSizeMs + graceMs, true),
     kind: 'time',
-    operator: (aggregation) => aggregateTimeWindows(aggregation, layout, graceMs),
+    operator: (aggregation) =>
+      timed(
+        aggregation.emitsOnClose && 'closing',
+        aggregateTimeWindows(aggregation, layout, graceMs),
+      ),
   }
 }
 
@@ -180,7 +188,8 @@ function sessions(gapMs: number, graceMs: number): Windowing {
         },
       }
     },
-    operator: (aggregation) => aggregateSessions(aggregation, gapMs, graceMs),
+    operator: (aggregation) =>
+      timed(aggregation.emitsOnClose && 'closing', aggregateSessions(aggregation, gapMs, graceMs)),
     view: sessionView,
     keySerde: (inner = Serdes.string) => Serdes.sessionWindowed(inner),
   }

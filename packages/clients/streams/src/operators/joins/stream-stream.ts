@@ -1,10 +1,10 @@
 import type { OperatorContext } from '../../processor/processor.ts'
 import type { StreamRecord } from '../../processor/record.ts'
-import type { UnmatchedRecords } from '../../state/buffers/unmatched-records.ts'
+import type { Unmatched, UnmatchedRecords } from '../../state/buffers/unmatched-records.ts'
 import type { ValueTimestampHeaders, WindowStore } from '../../state/store.ts'
-import { derived } from '../operator.ts'
+import { derived, timed } from '../operator.ts'
 import type { Callback, Operator } from '../operator.ts'
-import { JOIN_EMIT_INTERVAL, ObservedTime, throttle } from '../time.ts'
+import { forwardHeld, isIdleTrigger, JOIN_EMIT_INTERVAL, ObservedTime, throttle } from '../time.ts'
 
 export type JoinKind = 'inner' | 'left' | 'outer'
 
@@ -34,6 +34,7 @@ export function joinWindow(name: string): Operator {
     const store = context.getStateStore<Store>(name)
     return {
       process(record) {
+        context.checkTimestamp(record.timestamp)
         context.forward(record)
         if (record.key !== null)
           store.put(record.key, record.value === null ? null : record, record.timestamp)
@@ -92,12 +93,14 @@ class Waiting {
    * decides which input releases a result.
    */
   emitClosed(context: OperatorContext, trigger: StreamRecord, isTriggerLeft: boolean): void {
+    if (context.followsWatermarks) return this.#emitDue(context, trigger)
     const isMarkOpen = this.#markMs < Infinity && this.#isOpen(this.#markMs, isTriggerLeft)
-    if (isMarkOpen || !this.#isDue()) return
-    const { joiner } = this.#join
+    const mustScan = isIdleTrigger(trigger) || (!isMarkOpen && this.#isDue())
+    if (!mustScan) return
     const openSides = new Set<boolean>()
     this.#markMs = Infinity
-    for (const { timestamp, isLeft, key, values } of this.records.all()) {
+    for (const unmatched of this.records.all()) {
+      const { timestamp, isLeft, values } = unmatched
       this.#markMs = timestamp
       if (openSides.size === 2) break
       if (this.#isOpen(timestamp, isLeft)) {
@@ -105,17 +108,37 @@ class Waiting {
         if (openSides.size === 2 && values.length > 1) break
         continue
       }
-      for (const value of values)
-        context.forward(
-          derived(
-            trigger,
-            key,
-            isLeft ? joiner(value, null, key) : joiner(null, value, key),
-            timestamp,
-          ),
-        )
-      this.records.remove(timestamp, isLeft, key)
+      this.#emit(context, trigger, unmatched)
     }
+  }
+
+  /** Emits each record as soon as its window has closed. Here the mark is the oldest that waits. */
+  #emitDue(context: OperatorContext, trigger: StreamRecord): void {
+    const isOpenOnAllSides = (timestamp: number): boolean =>
+      this.#isOpen(timestamp, true) &&
+      (this.#join.kind === 'left' || this.#isOpen(timestamp, false))
+    if (isOpenOnAllSides(this.#markMs)) return
+    this.#markMs = Infinity
+    for (const unmatched of this.records.all()) {
+      const { timestamp, isLeft } = unmatched
+      if (this.#isOpen(timestamp, isLeft)) this.#markMs = Math.min(this.#markMs, timestamp)
+      else this.#emit(context, trigger, unmatched)
+      if (isOpenOnAllSides(timestamp)) return
+    }
+  }
+
+  #emit(
+    context: OperatorContext,
+    trigger: StreamRecord,
+    unmatched: Unmatched<unknown, unknown>,
+  ): void {
+    const { timestamp, isLeft, key, values } = unmatched
+    const { joiner } = this.#join
+    for (const value of values) {
+      const result = isLeft ? joiner(value, null, key) : joiner(null, value, key)
+      forwardHeld(context, derived(trigger, key, result, timestamp))
+    }
+    this.records.remove(timestamp, isLeft, key)
   }
 
   #isOpen(timestamp: number, isLeft: boolean): boolean {
@@ -128,7 +151,9 @@ export function joinSide(join: StreamJoin, isLeft: boolean): Operator {
   const { kind, joiner } = join
   const [backMs, aheadMs] = isLeft ? [join.beforeMs, join.afterMs] : [join.afterMs, join.beforeMs]
   const keepsUnmatched = kind === 'outer' || (kind === 'left' && isLeft)
-  return (context) => {
+  return timed(join.waitsForPartner && 'closing', (context) => {
+    // Java gives up on a record that is behind, although its partner may still come in time.
+    const waitMs = aheadMs + (context.followsWatermarks ? join.graceMs : 0)
     const others = context.getStateStore<Store>(isLeft ? join.rightStore : join.leftStore)
     const waiting = join.waitsForPartner ? Waiting.of(context, join) : undefined
     if (isLeft)
@@ -162,12 +187,12 @@ export function joinSide(join: StreamJoin, isLeft: boolean): Operator {
           emit(record, other.value.value, Math.max(timestamp, other.key))
         }
         if (isMatched || !keepsUnmatched) return
-        if (waiting === undefined || Math.max(0, timestamp + aheadMs) < waiting.time.ms)
+        if (waiting === undefined || Math.max(0, timestamp + waitMs) < waiting.time.ms)
           emit(record, null, timestamp)
         else waiting.add(record, isLeft)
       },
     }
-  }
+  })
 }
 
 /**

@@ -1,7 +1,7 @@
 import type { RecordContext } from '../../processor/processor.ts'
 import type { StreamRecord } from '../../processor/record.ts'
 import type { JoinBuffer } from '../../state/buffers/join-buffer.ts'
-import { derived } from '../operator.ts'
+import { derived, timed } from '../operator.ts'
 import type { Callback, Operator } from '../operator.ts'
 import { valueOf } from '../table-store.ts'
 import type { TableView } from '../table-store.ts'
@@ -23,7 +23,7 @@ export function lookupJoin({
   selectKey,
   bufferStore,
 }: LookupJoin): Operator {
-  return (context) => {
+  return timed(selectKey === undefined && 'lookup', (context) => {
     const rows = table.open(context)
     const buffer =
       bufferStore === undefined
@@ -42,11 +42,14 @@ export function lookupJoin({
       )
       if (result !== undefined) context.forwardFrom(origin, result)
     }
+    // Only records move the time of the buffer, so later windows must not close without them.
+    if (buffer !== undefined) context.onWatermark(() => -1)
     return {
       process(record) {
         if (record.value === null) return context.drop('its value is null')
         const tableKey = selectKey === undefined ? record.key : selectKey(record.key, record.value)
         if (tableKey === null && !isLeft) return context.drop('its join key is null')
+        if (buffer !== undefined) context.checkTimestamp(record.timestamp)
         // A null key matches no row however long it waits, so it passes the buffer. Java fails on
         // it.
         if (
@@ -59,5 +62,5 @@ export function lookupJoin({
       },
       close: () => rows.close?.(),
     }
-  }
+  })
 }

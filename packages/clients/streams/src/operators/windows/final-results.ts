@@ -4,7 +4,7 @@ import type { Rows } from '../../state/store.ts'
 import { derived } from '../operator.ts'
 import { change } from '../table-store.ts'
 import type { Row } from '../table-store.ts'
-import { throttle, WINDOW_EMIT_INTERVAL } from '../time.ts'
+import { forwardHeld, isIdleTrigger, throttle, WINDOW_EMIT_INTERVAL } from '../time.ts'
 
 /** Windows by their position, which is their start, or the end of a session. */
 export interface ClosingWindows {
@@ -29,12 +29,12 @@ export function finalResults(
   let fromMs = Math.max(0, firstOpenAt(context.processorMetadata.get(windows.name) ?? -1))
   windows.retainFrom(fromMs)
   return (trigger, closeTimeMs) => {
-    if (!isDue()) return
+    if (!isIdleTrigger(trigger) && !isDue()) return
     const openMs = firstOpenAt(closeTimeMs)
     if (openMs <= fromMs) return
     for (const { key, value: row } of windows.fetchRetained(fromMs, openMs - 1)) {
       emitted.record()
-      context.forward(derived(trigger, key, change(row.value, null), row.timestamp))
+      forwardHeld(context, derived(trigger, key, change(row.value, null), row.timestamp))
     }
     context.processorMetadata.set(windows.name, closeTimeMs)
     fromMs = openMs

@@ -1,19 +1,20 @@
 import { dslSettings } from '../../config/dsl-keys.ts'
 import type { OperatorContext } from '../../processor/processor.ts'
 import { NO_HEADERS } from '../../processor/record.ts'
-import type { Headers, Windowed } from '../../processor/record.ts'
+import type { Headers, StreamRecord, Windowed } from '../../processor/record.ts'
+import type { Expiring } from '../../state/kinds/timed-rows.ts'
 import type { Cached } from '../../state/store-builder.ts'
 import type { SessionStore, ValueAndHeaders } from '../../state/store.ts'
 import type { Aggregation } from '../aggregates.ts'
 import type { Operator } from '../operator.ts'
 import { change, keepsHeaders, rowOf } from '../table-store.ts'
 import type { TableStore, TableView } from '../table-store.ts'
-import { ObservedTime } from '../time.ts'
+import { ObservedTime, ownTimeMs } from '../time.ts'
 import { finalResults } from './final-results.ts'
 import type { ClosingWindows } from './final-results.ts'
 
 type Session = Windowed<unknown>
-type Store = SessionStore<unknown, unknown> & Cached<Session, unknown> & ClosingWindows
+type Store = SessionStore<unknown, unknown> & Cached<Session, unknown> & ClosingWindows & Expiring
 
 /** A session store holds bare aggregates, unless it has the format with headers. */
 function openSessions(context: OperatorContext, table: TableStore) {
@@ -77,6 +78,10 @@ export function aggregateSessions(
       time.followWhileIdle(context, gapMs + graceMs, (trigger) =>
         emitClosed(trigger, time.ms - graceMs - gapMs),
       )
+    const reopens = (record: StreamRecord, end: number): boolean =>
+      !emitsOnClose &&
+      !store.hasExpired(record.timestamp - gapMs) &&
+      end >= ownTimeMs(context, record) - graceMs - gapMs
 
     return {
       process(record) {
@@ -91,7 +96,8 @@ export function aggregateSessions(
           session.start = Math.min(session.start, neighbour.key.start)
           session.end = Math.max(session.end, neighbour.key.end)
         }
-        if (session.end < closeTimeMs) context.dropLate('its session has closed')
+        if (session.end < closeTimeMs && !reopens(record, session.end))
+          context.dropLate('its session has closed')
         else {
           // The aggregator runs first, so that the old sessions are still there if it throws and
           // the record is skipped.

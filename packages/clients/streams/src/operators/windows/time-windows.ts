@@ -1,5 +1,6 @@
 import type { OperatorContext } from '../../processor/processor.ts'
 import type { StreamRecord, Windowed } from '../../processor/record.ts'
+import type { Expiring } from '../../state/kinds/timed-rows.ts'
 import type { Cached } from '../../state/store-builder.ts'
 import type { WindowStore } from '../../state/store.ts'
 import { latest } from '../aggregates.ts'
@@ -8,12 +9,12 @@ import { derived } from '../operator.ts'
 import type { Operator } from '../operator.ts'
 import { change, forwardFlushed, rowOf } from '../table-store.ts'
 import type { Row, TableView } from '../table-store.ts'
-import { ObservedTime } from '../time.ts'
+import { ObservedTime, ownTimeMs } from '../time.ts'
 import { finalResults } from './final-results.ts'
 import type { ClosingWindows } from './final-results.ts'
 import type { WindowLayout } from './window-layout.ts'
 
-type Store = WindowStore<unknown, Row> & Cached<Windowed<unknown>, Row> & ClosingWindows
+type Store = WindowStore<unknown, Row> & Cached<Windowed<unknown>, Row> & ClosingWindows & Expiring
 
 /** The store of an aggregation over windows that their starts identify. */
 export class WindowTable {
@@ -82,12 +83,17 @@ export function aggregateTimeWindows(
       time.followWhileIdle(context, layout.maxSizeMs + graceMs, (trigger) =>
         emitClosed(trigger, time.ms - graceMs),
       )
+    const reopens = (record: StreamRecord, start: number, end: number): boolean =>
+      !aggregation.emitsOnClose &&
+      !table.store.hasExpired(start) &&
+      end > ownTimeMs(context, record) - graceMs
     return {
       process(record) {
         if (record.key === null) return context.drop('its key is null')
         const closeTimeMs = time.advance(record.timestamp) - graceMs
         for (const { start, end } of layout.windowsFor(record.timestamp)) {
-          if (end > closeTimeMs) table.add(record, start, table.store.get(record.key, start))
+          if (end > closeTimeMs || reopens(record, start, end))
+            table.add(record, start, table.store.get(record.key, start))
           else context.dropLate('its window has closed')
         }
         emitClosed?.(record, closeTimeMs)

@@ -84,6 +84,10 @@ export class Sessions<K, V>
     return this.backwardFindSessionsInRange(fromKey, toKey, 0, Infinity)
   }
 
+  hasExpired(timeMs: number): boolean {
+    return this.#rows.hasExpired(timeMs)
+  }
+
   retainFrom(timeMs: number): void {
     this.#rows.retainFrom(timeMs)
   }

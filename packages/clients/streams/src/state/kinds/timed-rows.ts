@@ -28,6 +28,11 @@ export interface Retaining<K, V> {
   fetchRetained(fromMs: number, toMs: number): Rows<Windowed<K>, V>
 }
 
+export interface Expiring {
+  /** Whether the windows that start, or the sessions that end, at this time may be gone. */
+  hasExpired(timeMs: number): boolean
+}
+
 export interface TimedRowsOptions<K> {
   readonly key: Serde<K>
   readonly retentionMs: number
@@ -153,6 +158,10 @@ export class TimedRows<K, V> {
     key: this.#decodeWindow(key),
     value: this.values.decode(value),
   })
+
+  hasExpired(timeMs: number): boolean {
+    return timeMs <= this.#latestMs - this.#options.retentionMs
+  }
 
   retainFrom(timeMs: number): void {
     this.#retainedFromMs = timeMs

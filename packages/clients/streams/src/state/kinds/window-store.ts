@@ -81,6 +81,10 @@ export class Windows<K, V>
     return this.backwardFetchAll(0, Infinity)
   }
 
+  hasExpired(timeMs: number): boolean {
+    return this.#rows.hasExpired(timeMs)
+  }
+
   retainFrom(timeMs: number): void {
     this.#rows.retainFrom(timeMs)
   }

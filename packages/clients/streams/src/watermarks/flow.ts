@@ -1,0 +1,152 @@
+import { present } from '@samsa/stdx'
+
+import { sourcesOf } from '../task/source-topics.ts'
+import type { SourceNode, Subtopology, Timing, TopologyNode } from '../topology/plan.ts'
+import type { TopologyPlan } from '../topology/plan.ts'
+
+/**
+ * How a task that merges treats a source. It cannot wait for `feedback`, which comes from its own
+ * sub-topology, unless the sources that cause the feedback run `ahead` of the merge.
+ */
+export type SourceRole = 'merged' | 'feedback' | 'ahead'
+
+const TIMED_STORES = ['window', 'session', 'versioned', 'buffer']
+
+/** Which sources of a plan feed which repartition topics, and where their order matters. */
+export class Flow {
+  readonly #plan: TopologyPlan
+  readonly #mergesAll: boolean
+  readonly #homes = new Map<SourceNode, Subtopology>()
+  /** The nodes that the records of a source pass within its task. */
+  readonly #paths = new Map<SourceNode, TopologyNode[]>()
+  /** By repartition topic. */
+  readonly #readers = new Map<unknown, SourceNode>()
+
+  constructor(plan: TopologyPlan, mergesAll: boolean) {
+    this.#plan = plan
+    this.#mergesAll = mergesAll
+    for (const subtopology of plan.subtopologies)
+      for (const source of sourcesOf(subtopology)) {
+        this.#homes.set(source, subtopology)
+        this.#paths.set(source, pathFrom(source, subtopology))
+        if (source.isInternal === true && !(source.topics instanceof RegExp))
+          for (const topic of source.topics) this.#readers.set(topic, source)
+      }
+  }
+
+  /** Whether the tasks of a sub-topology merge their inputs by time. */
+  merges(subtopology: Subtopology): boolean {
+    const sources = sourcesOf(subtopology)
+    if (this.#mergesAll) return true
+    const readsRepartition = sources.some((source) => source.isInternal === true)
+    return (
+      (readsRepartition && dependsOnTime(subtopology)) ||
+      this.#downstream(subtopology.nodes).some(dependsOnTime)
+    )
+  }
+
+  /** Whether the watermark of a sub-topology closes windows, there or later. */
+  closesWindows(subtopology: Subtopology): boolean {
+    const affected = [subtopology, ...this.#downstream(subtopology.nodes)]
+    return this.#mergesAll && affected.some(({ nodes }) => nodes.some(has('closing')))
+  }
+
+  /** Whether a later task that merges depends on the commits of this sub-topology. */
+  isAwaited({ nodes }: Subtopology): boolean {
+    return this.#downstream(nodes).some((later) => this.merges(later))
+  }
+
+  get stampedTopics(): Set<string> {
+    return new Set(
+      this.#plan.repartitionTopics.keys().filter((topic) => {
+        const reader = this.#readers.get(topic)
+        return reader && this.merges(this.#homeOf(reader)) && this.roleOf(reader) === 'merged'
+      }),
+    )
+  }
+
+  /** The repartition topics that the records of a source reach directly. */
+  topicsFedBy(source: SourceNode): string[] {
+    return this.#pathOf(source).flatMap((node) =>
+      node.kind === 'sink' && node.isInternal === true ? [String(node.topic)] : [],
+    )
+  }
+
+  /** Whether the records of a source are joined with a table. */
+  looksUp(source: SourceNode): boolean {
+    return this.#pathOf(source).some(has('lookup'))
+  }
+
+  /** False for a table that is only looked up. Its last change may be long ago. */
+  movesTime(source: SourceNode): boolean {
+    const timed = timedStores(this.#homeOf(source))
+    const stores = this.#pathOf(source).flatMap(storesOf)
+    return stores.some((store) => timed.includes(store)) || this.topicsFedBy(source).length > 0
+  }
+
+  isOnCycle(source: SourceNode): boolean {
+    const later = this.#downstream(this.#homeOf(source).nodes)
+    return later.some(({ nodes }) => this.#readersOf(nodes).includes(source))
+  }
+
+  /**
+   * A stream that is joined with the result of a foreign-key join must wait for the responses. The
+   * left table may then run ahead, provided that nothing else depends on its time.
+   */
+  roleOf(source: SourceNode): SourceRole {
+    const home = this.#homeOf(source)
+    const causes = sourcesOf(home).filter((candidate) =>
+      this.#downstream(this.#pathOf(candidate)).includes(home),
+    )
+    const lookedUp = home.nodes.filter(has('lookup')).flatMap(storesOf)
+    const timed = new Set([...lookedUp, ...timedStores(home)])
+    const touched = causes.flatMap((cause) => this.#pathOf(cause)).flatMap(storesOf)
+    const canRunAhead = timed.size > 0 && !touched.some((store) => timed.has(store))
+    if (canRunAhead) return causes.includes(source) ? 'ahead' : 'merged'
+    return this.isOnCycle(source) ? 'feedback' : 'merged'
+  }
+
+  /** The sub-topologies that get records from these nodes, directly or through others. */
+  #downstream(nodes: readonly TopologyNode[]): Subtopology[] {
+    const found = new Set(this.#readersOf(nodes).map((reader) => this.#homeOf(reader)))
+    for (const subtopology of found)
+      for (const reader of this.#readersOf(subtopology.nodes)) found.add(this.#homeOf(reader))
+    return [...found]
+  }
+
+  #readersOf(nodes: readonly TopologyNode[]): SourceNode[] {
+    return nodes.flatMap((node) => (node.kind === 'sink' && this.#readers.get(node.topic)) || [])
+  }
+
+  #homeOf(source: SourceNode): Subtopology {
+    return present(this.#homes.get(source), source.name)
+  }
+
+  #pathOf(source: SourceNode): TopologyNode[] {
+    return present(this.#paths.get(source), source.name)
+  }
+}
+
+function pathFrom(source: SourceNode, { nodes }: Subtopology): TopologyNode[] {
+  const names = new Set([source.name])
+  for (const node of nodes)
+    if (names.has(node.name) && node.kind !== 'sink')
+      for (const child of node.children) names.add(child)
+  return nodes.filter(({ name }) => names.has(name))
+}
+
+function has(timing: Timing): (node: TopologyNode) => boolean {
+  return (node) => node.kind === 'processor' && node.create.timing === timing
+}
+
+function storesOf(node: TopologyNode): readonly string[] {
+  return node.kind === 'processor' ? node.stores : []
+}
+
+function timedStores({ stores }: Subtopology): string[] {
+  return stores.flatMap(({ builder }) => (TIMED_STORES.includes(builder.kind) ? builder.name : []))
+}
+
+function dependsOnTime(subtopology: Subtopology): boolean {
+  return timedStores(subtopology).length > 0 || subtopology.nodes.some(has('lookup'))
+}

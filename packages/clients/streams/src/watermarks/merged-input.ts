@@ -1,0 +1,273 @@
+import type { Consumer } from '@samsa/client'
+
+import type { RecordQueue } from '../task/record-queue.ts'
+import { TaskInput } from '../task/task-input.ts'
+import type { InputWait } from '../task/task-input.ts'
+import type { TaskScope } from '../task/task-scope.ts'
+import type { Flow } from './flow.ts'
+import type { Lane } from './lanes.ts'
+import { Marks } from './marks.ts'
+import { UNKNOWN_WRITER } from './stamp.ts'
+import { ENDED, NO_PROGRESS, slower } from './survey.ts'
+import type { Progress, SurveyResult, Writers } from './survey.ts'
+
+interface Input {
+  readonly queue: RecordQueue
+  /** Among equal times the lower rank goes first, so a record finds a row of its own time. */
+  readonly rank: number
+  readonly isFeedback: boolean
+  readonly movesTime: boolean
+  /** End offsets, with the monotonic time at which they were first seen. */
+  readonly arrivals: Marks<number>
+  /** Results of surveys, until the records before them have been received, and processed. */
+  readonly received: Marks<Writers>
+  readonly processed: Marks<Progress>
+  readonly feeds: Map<number, Feed>
+  writers: Writers | undefined
+  /** As of the last survey, which may be ahead of `writers`. */
+  writerIds: ReadonlySet<number> | undefined
+  /** The lane of the records without a stamp. */
+  readonly unstamped: Lane | undefined
+}
+
+/** Records whose order is kept: an input partition, or one of its lanes. */
+interface Feed {
+  readonly input: Input
+  readonly lane: Lane | undefined
+  progress: Progress
+  /** The highest time of its records so far, and until when it counts as active after that one. */
+  timeMs: number
+  activeUntilMs: number
+}
+
+/** The metadata of an offset is limited to 4 KiB, and may have an entry for each writer. */
+const MOST_WRITERS = 300
+
+type Positions = Pick<Consumer, 'currentPosition' | 'currentLag'>
+
+/**
+ * Chooses the record with the lowest partition time, once no feed can bring an earlier one
+ * (ADR 0081).
+ */
+export class MergedInput extends TaskInput {
+  readonly #scope: TaskScope
+  readonly #consumer: Positions
+  readonly #ahead: TaskInput
+  readonly #inputs: Input[] = []
+  /** By rank. */
+  readonly #feeds: Feed[] = []
+  #wait: { readonly feed: Feed; readonly sinceMs: number } | undefined
+  #monotonicMs = 0
+  /** A watermark counts once the empty partitions have stayed empty for `watermark.idle.ms`. */
+  #candidate = { watermarkMs: -1, dueMs: -Infinity }
+
+  constructor(scope: TaskScope, queues: readonly RecordQueue[], flow: Flow, consumer: Positions) {
+    super(scope, undefined)
+    this.#scope = scope
+    this.#consumer = consumer
+    this.#ahead = new TaskInput(scope, (queue) => consumer.currentLag(queue))
+    this.queues.push(...queues)
+    for (const queue of queues) {
+      if (flow.roleOf(queue.source) === 'ahead') this.#ahead.queues.push(queue)
+      else this.#addInput(queue, flow)
+    }
+  }
+
+  override get isReady(): boolean {
+    if (this.#ahead.isReady) return true
+    return this.#wait === undefined && this.#inputs.some(({ queue }) => queue.size > 0)
+  }
+
+  override get lacksInput(): boolean {
+    return this.#wait !== undefined || this.#ahead.lacksInput
+  }
+
+  override get wait(): InputWait | undefined {
+    if (this.#wait === undefined) return undefined
+    const { feed, sinceMs } = this.#wait
+    const { topic, partition } = feed.progress.slowest ?? feed.input.queue
+    return { topic, partition, waitMs: Math.round(this.#scope.clock.monotonicMs() - sinceMs) }
+  }
+
+  /** When a survey can confirm the next watermark, on the monotonic clock. */
+  get confirmableAtMs(): number {
+    return this.#candidate.dueMs
+  }
+
+  learn({ endOffsets, writers }: SurveyResult): void {
+    for (const input of this.#inputs) {
+      const { queue, arrivals, received, processed } = input
+      const endOffset = endOffsets.get(queue.key)
+      const known = writers.get(queue.topic)
+      if (endOffset === undefined || known === undefined) continue
+      if (endOffset > arrivals.lastOffset) arrivals.add(endOffset, this.#scope.clock.monotonicMs())
+      received.add(endOffset, known)
+      processed.add(endOffset, known.values().reduce(slower, ENDED))
+      processed.reach(queue.processedOffset)
+      if (known.size !== input.writerIds?.size) this.#expect(input, new Set(known.keys()))
+    }
+  }
+
+  override refresh(): void {
+    this.#ahead.refresh()
+    this.#monotonicMs = this.#scope.clock.monotonicMs()
+    for (const input of this.#inputs) {
+      const { queue, arrivals } = input
+      const position = this.#consumer.currentPosition(queue) ?? -1
+      const endOffset = position + (this.#consumer.currentLag(queue) ?? 0)
+      if (endOffset > arrivals.lastOffset) arrivals.add(endOffset, this.#monotonicMs)
+      const writers = input.received.reach(position)
+      const hasNewLane = (queue.lanes?.byWriter.size ?? 1) > input.feeds.size
+      if (writers === input.writers && !hasNewLane) continue
+      input.writers = writers
+      this.#updateFeeds(input)
+    }
+  }
+
+  override next(): RecordQueue | undefined {
+    const ahead = this.#ahead.next()
+    if (ahead !== undefined) return ahead
+    for (;;) {
+      this.#wait = undefined
+      const queue = this.#choose()
+      if (queue === undefined || queue.peek() !== undefined) return queue
+      if (queue.isWaiting) return undefined
+    }
+  }
+
+  /**
+   * The time of the slowest source partition whose records the task has processed; -1 if there is
+   * no new one.
+   */
+  takeWatermark(): number {
+    const { watermarkMs, completeAtMs } = this.#inputs
+      .map(({ queue, processed, movesTime }) => {
+        const progress = processed.reach(queue.processedOffset) ?? NO_PROGRESS
+        if (!movesTime) return { ...progress, watermarkMs: Infinity }
+        const hasOwnTime = queue.source.isInternal !== true && queue.partitionTimeMs >= 0
+        return hasOwnTime ? { ...progress, watermarkMs: queue.partitionTimeMs } : progress
+      })
+      .reduce(slower, ENDED)
+    if (watermarkMs === Infinity) return -1
+    const candidate = this.#candidate
+    if (completeAtMs < candidate.dueMs) return -1
+    if (watermarkMs !== candidate.watermarkMs) {
+      const { clock, config } = this.#scope
+      this.#candidate = { watermarkMs, dueMs: clock.monotonicMs() + config.watermarkIdleMs }
+    }
+    return Math.min(watermarkMs, candidate.watermarkMs)
+  }
+
+  #addInput(queue: RecordQueue, flow: Flow): void {
+    const input: Input = {
+      queue,
+      rank: Number(flow.looksUp(queue.source)),
+      isFeedback: flow.roleOf(queue.source) === 'feedback',
+      movesTime: flow.movesTime(queue.source),
+      arrivals: queue.lanes?.arrivals ?? new Marks(),
+      received: new Marks(),
+      processed: new Marks(),
+      feeds: new Map(),
+      writers: undefined,
+      writerIds: undefined,
+      unstamped: queue.lanes?.of(UNKNOWN_WRITER),
+    }
+    this.#inputs.push(input)
+    this.#updateFeeds(input)
+  }
+
+  #expect(input: Input, writerIds: ReadonlySet<number>): void {
+    const { lanes, key } = input.queue
+    input.writerIds = writerIds
+    for (const writer of writerIds) lanes?.of(writer)
+    this.#updateFeeds(input)
+    if (hasTooManyLanes(input))
+      this.#scope.logger?.warn(
+        `${key} is not merged by time, because more than ${MOST_WRITERS} tasks write to it. On a backlog its records can be late`,
+      )
+  }
+
+  #updateFeeds(input: Input): void {
+    const { queue, writers, feeds } = input
+    const { lanes } = queue
+    for (const writer of lanes?.byWriter.keys() ?? [UNKNOWN_WRITER]) {
+      if (feeds.has(writer)) continue
+      const lane = lanes?.of(writer)
+      const feed = { input, lane, progress: NO_PROGRESS, timeMs: -1, activeUntilMs: -Infinity }
+      feeds.set(writer, feed)
+      this.#feeds.push(feed)
+    }
+    this.#feeds.sort((one, other) => one.input.rank - other.input.rank)
+    for (const [writer, feed] of feeds) {
+      if (lanes === undefined) feed.progress = writers?.values().reduce(slower) ?? NO_PROGRESS
+      else if (input.writerIds?.has(writer) === false) feed.progress = ENDED
+      else feed.progress = writers?.get(writer) ?? NO_PROGRESS
+    }
+  }
+
+  #choose(): RecordQueue | undefined {
+    // A record that was chosen may have had to wait for its schema, or for asynchronous steps.
+    for (const { queue } of this.#inputs) if (queue.lanes?.chosen !== undefined) return queue
+    let first: Feed | undefined
+    let firstMs = Infinity
+    for (const feed of this.#feeds) {
+      const timeMs = headTimeMs(feed)
+      if (timeMs >= firstMs) continue
+      first = feed
+      firstMs = timeMs
+    }
+    if (first === undefined) return undefined
+    const { input, lane } = first
+    const { queue } = input
+    const sinceMs = lane?.arrivalMs ?? input.arrivals.after(queue.headOffset) ?? this.#monotonicMs
+    const dueMs = input.isFeedback ? -Infinity : this.#dueMs(firstMs, sinceMs)
+    // A record without a stamp may belong to any lane, so none may overtake another.
+    const keepsOffsetOrder = (input.unstamped?.size ?? 0) > 0 || hasTooManyLanes(input)
+    for (const feed of this.#feeds) {
+      if (keepsOffsetOrder && feed.input === input) continue
+      if (!this.#mayBringEarlier(feed, input.rank, firstMs, dueMs)) continue
+      feed.input.queue.isAwaited = true
+      this.#wait = { feed, sinceMs }
+      return undefined
+    }
+    if (firstMs > first.timeMs) {
+      first.timeMs = firstMs
+      first.activeUntilMs = dueMs
+    }
+    if (queue.lanes !== undefined && !keepsOffsetOrder) queue.lanes.chosen = lane
+    return queue
+  }
+
+  /**
+   * A record waits for what the source topics had at this time. One that is not of the present may
+   * be part of a load, which fills one partition after the other.
+   */
+  #dueMs(timeMs: number, arrivalMs: number): number {
+    const { nowMs, config } = this.#scope
+    const ageMs = nowMs - (this.#monotonicMs - arrivalMs) - timeMs
+    const idleMs = Math.abs(ageMs) > config.watermarkIdleMs ? config.watermarkIdleMs : 0
+    return arrivalMs + Math.max(idleMs, config.maxTaskIdleMs)
+  }
+
+  #mayBringEarlier(feed: Feed, rank: number, timeMs: number, dueMs: number): boolean {
+    const { input, lane, progress } = feed
+    const { queue } = input
+    if (lane === undefined ? queue.head !== undefined : lane.size > 0) return false
+    if (queue.isWaiting) return true
+    if (input.isFeedback) return this.#consumer.currentLag(queue) !== 0
+    const boundMs = lane === undefined ? queue.partitionTimeMs : progress.timeMs
+    const isPast = input.rank < rank ? boundMs > timeMs : boundMs >= timeMs
+    if (isPast || dueMs === -Infinity) return false
+    return progress.completeAtMs < Math.max(dueMs, feed.activeUntilMs)
+  }
+}
+
+function hasTooManyLanes({ feeds }: Input): boolean {
+  return feeds.size > MOST_WRITERS + 1
+}
+
+function headTimeMs({ input: { queue }, lane }: Feed): number {
+  if (lane !== undefined) return lane.timeMs
+  const head = queue.peek()
+  return head === undefined ? Infinity : queue.timeAfter(head.timestamp)
+}

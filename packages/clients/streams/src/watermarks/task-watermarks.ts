@@ -1,0 +1,86 @@
+import { decodeOffsetMetadata } from '../runtime/offset-metadata.ts'
+import type { MergeState } from '../runtime/offset-metadata.ts'
+import type { StartOffset } from '../runtime/start-offsets.ts'
+import type { ThreadContext } from '../runtime/thread-context.ts'
+import type { RecordQueue } from '../task/record-queue.ts'
+import type { StreamTask } from '../task/stream-task.ts'
+import type { Subtopology } from '../topology/plan.ts'
+import { Lanes } from './lanes.ts'
+import { MergedInput } from './merged-input.ts'
+
+/** Sets an active task up for watermarks, and supplies what it commits about them. */
+export class TaskWatermarks {
+  /** Whether other tasks wait for its commits. */
+  readonly isAwaited: boolean
+  readonly #thread: ThreadContext
+  readonly #task: StreamTask
+  readonly #isEnabled: boolean
+  readonly #closesWindows: boolean
+  readonly #merged: MergedInput | undefined
+  #inputWatermarkMs = -1
+  #outputWatermarkMs = -1
+
+  /** The task must have its queues. */
+  constructor(
+    thread: ThreadContext,
+    task: StreamTask,
+    subtopology: Subtopology,
+    starts: readonly StartOffset[],
+  ) {
+    const { flow, spool } = thread.watermarks
+    const { scope, input } = task
+    const { watermarks } = scope.config
+    const committed = starts.map(({ metadata = '' }) => decodeOffsetMetadata(metadata))
+    // Java does not know which records beyond an offset have been processed. An application that
+    // comes from there may still have such instances, or go back to them.
+    const mayBeOfJava =
+      watermarks === 'auto' &&
+      committed.some(({ partitionTimeMs, merge }) => partitionTimeMs >= 0 && merge === undefined)
+    if (mayBeOfJava && flow.merges(subtopology))
+      scope.logger?.warn(
+        `Task ${task.id} has run without watermarks, and continues so: on a backlog its records can be late. ` +
+          "Set watermarks to 'all' if the application has no Java instance, and otherwise to 'none'",
+      )
+    this.#thread = thread
+    this.#task = task
+    this.#isEnabled = watermarks !== 'none' && !mayBeOfJava
+    this.#closesWindows = flow.closesWindows(subtopology)
+    this.isAwaited = watermarks !== 'none' && flow.isAwaited(subtopology)
+    if (this.#isEnabled) scope.useWatermarks(flow.stampedTopics)
+    for (const [index, { topic, partition, offset }] of starts.entries()) {
+      const { processed, watermarkMs = -1 } = committed[index]?.merge ?? {}
+      this.#outputWatermarkMs = Math.max(this.#outputWatermarkMs, watermarkMs)
+      if (scope.stampedTopics.has(topic) || (processed?.size ?? 0) > 0)
+        task.queue(topic, partition).lanes = new Lanes(spool, offset, processed)
+    }
+    const hasChoice =
+      input.queues.length > 1 || input.queues.some(({ source }) => source.isInternal)
+    const merges = this.#isEnabled && flow.merges(subtopology)
+    if (merges && hasChoice)
+      task.input = this.#merged = new MergedInput(scope, input.queues, flow, thread.consumer)
+  }
+
+  start(): void {
+    if (this.#merged !== undefined) this.#thread.watermarks.add(this.#merged, this.#closesWindows)
+  }
+
+  stop(): void {
+    if (this.#merged !== undefined) this.#thread.watermarks.remove(this.#merged)
+    for (const { lanes } of this.#task.input.queues) lanes?.close()
+  }
+
+  /** Closes the windows that the watermark has passed. A commit must follow. */
+  async advance(): Promise<void> {
+    if (!this.#closesWindows) return
+    const watermarkMs = this.#merged?.takeWatermark() ?? this.#task.scope.streamTimeMs
+    if (watermarkMs <= this.#inputWatermarkMs) return
+    this.#inputWatermarkMs = watermarkMs
+    this.#outputWatermarkMs = await this.#task.advanceTo(watermarkMs)
+  }
+
+  stateOf({ lanes }: RecordQueue, offset: number): MergeState | undefined {
+    const processed = lanes?.processedBeyond(offset) ?? new Map()
+    const isNeeded = this.#isEnabled || processed.size > 0
+    return isNeeded ? { watermarkMs: this.#outputWatermarkMs, processed } : undefined
+  }
+}

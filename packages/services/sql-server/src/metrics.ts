@@ -50,7 +50,7 @@ export async function printMetrics(context: Context): Promise<string> {
       add('query_restore_lag', 'Offsets of changelogs that are yet to be restored', left, labels)
     }
     for (const query of queries.running.values()) {
-      const { state, counts } = query.status()
+      const { state, counts, waitsFor } = query.status()
       const labels = { query: query.id }
       add(
         'query_up',
@@ -59,6 +59,12 @@ export async function printMetrics(context: Context): Promise<string> {
         labels,
       )
       add('query_restarts_total', 'Starts of a query after a failure', query.restarts, labels)
+      add(
+        'query_wait_seconds',
+        'How long the next record of a query has waited for the partition in the labels',
+        (waitsFor?.waitMs ?? 0) / 1000,
+        { ...labels, topic: waitsFor?.topic ?? '', partition: String(waitsFor?.partition ?? '') },
+      )
       for (const [count, name, help] of QUERY_COUNTS)
         add(`query_${name}`, help, counts[count], labels)
     }

@@ -1,18 +1,20 @@
 import type { Logger } from '@samsa/ports'
-import { readSetting } from '@samsa/streaming-sql'
 import type { StreamsConfig } from '@samsa/streams'
 import type { Environment } from './context.ts'
 import type { Properties } from './properties.ts'
 
+const OF_TIME = /^(watermark|window\.close\.)/
+
 /** What the topologies of push queries and of persistent ones have in common. */
 export function commonStreamsConfig(
-  { logger }: Environment,
+  { logger, settings }: Environment,
   query: string,
   properties: Properties,
 ): StreamsConfig {
-  const idleMs = readSetting(properties, 'window.close.idle.ms')
+  const given = { ...settings.streams, ...properties }
   return {
-    ...(idleMs !== undefined && { 'window.close.idle.ms': idleMs }),
+    watermarks: given['max.task.idle.ms'] === '-1' ? 'none' : 'all',
+    ...Object.fromEntries(Object.entries(given).filter(([name]) => OF_TIME.test(name))),
     logger: queryLogger(logger, query),
     // By default Streams looks for closed windows once a second, and only when a record arrives.
     // The last results before a pause in the input would then be held back.

@@ -19,6 +19,7 @@ import type { Change, Edit, PersistentQuery } from './change.ts'
 import { readTimestamp } from './columns.ts'
 import { allProperties, setting } from './context.ts'
 import type { PlanningContext, TopicDescription } from './context.ts'
+import { withOutputOrder } from './output-order.ts'
 import { ASPECTS, cannotReplace, checkUpgrade, checkWritable } from './replacement.ts'
 import { describeSource } from './replacement.ts'
 import { finishFormat, formatPosition, planSchemas, PREFIXES } from './source-formats.ts'
@@ -172,7 +173,10 @@ export async function planCreateAs(
   const schemas = await planSchemas(source, true, clause, context)
   const edits: Edit[] = [
     { kind: 'put-source', source },
-    { kind: 'put-query', query },
+    {
+      kind: 'put-query',
+      query: await withOutputOrder(query, selection, topic.createTopic?.partitions, context),
+    },
   ]
   const done = old ? 'Replaced' : 'Created'
   const message = `${done} the ${describeSource(source)}. Its query is ${id}.`
@@ -279,7 +283,8 @@ export async function planInsertQuery(
   await describeExisting(sink, context)
   const id = readQueryId(clause, context)
   const query = makeQuery(id, statement, selection, sink, context)
-  return makeChange(`Started the query ${id}.`, [{ kind: 'put-query', query }], {
+  const ordered = await withOutputOrder(query, selection, undefined, context)
+  return makeChange(`Started the query ${id}.`, [{ kind: 'put-query', query: ordered }], {
     queryId: id,
     warnings: warnOfLoop(selection, sink),
   })

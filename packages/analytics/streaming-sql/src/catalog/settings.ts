@@ -64,6 +64,27 @@ const TABLE = {
   'producer.compression.type': ofStreams(
     oneOf(undefined, ['none', 'gzip', 'snappy', 'lz4', 'zstd'], 'How results are compressed.'),
   ),
+  watermarks: ofStreams(
+    oneOf(
+      'all',
+      ['all', 'none'],
+      'Whether a query merges its partitions by time, and waits for the slowest.',
+    ),
+  ),
+  'watermark.idle.ms': ofStreams(
+    int(
+      1000,
+      { min: 0 },
+      'How long a record that is not of the present waits for new records in other partitions.',
+    ),
+  ),
+  'watermark.max.ahead.ms': ofStreams(
+    int(
+      3_600_000,
+      { min: -1 },
+      'A record whose time is further ahead of the clock becomes a dead letter; -1 for no limit.',
+    ),
+  ),
   'window.close.idle.ms': ofStreams(
     int(
       undefined,

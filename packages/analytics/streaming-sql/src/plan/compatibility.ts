@@ -16,6 +16,8 @@ function shapeOf(step: Step): unknown {
       return shapeOf(step.input)
     case 'join':
       return { ...step, left: shapeOf(step.left), right: shapeOf(step.right) }
+    case 'repartition':
+      return { ...step, input: shapeOf(step.input), movesOnlyMisplaced: undefined }
     default:
       return { ...step, input: shapeOf(step.input) }
   }

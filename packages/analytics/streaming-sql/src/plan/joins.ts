@@ -7,7 +7,8 @@ import type { Join } from '../syntax/query.ts'
 import { isSameType, printType } from '../types/sql-type.ts'
 import type { SqlType } from '../types/sql-type.ts'
 import { GeneratedNames } from './generated-names.ts'
-import type { JoinStep, KeyLayout, Step } from './plan.ts'
+import { planSources } from './plan.ts'
+import type { JoinStep, KeyLayout } from './plan.ts'
 import { reference, Scope } from './scope.ts'
 import { isKeyedBy, isSameExpression } from './stage.ts'
 import type { KeyPart, Planner, Stage } from './stage.ts'
@@ -177,35 +178,28 @@ function repartition(stage: Stage, name: string, like?: Stage): Stage {
   }
 }
 
-/** For a side that stays. If its producers use another hash after all, their records are moved. */
+/** For a side whose layout stays. If that is a guess, its producers may use another hash after all. */
 function enforceLayout(stage: Stage, name: string): Stage {
-  const { step: input, partitions, layout } = stage
-  if (stage.isLayoutAssumed !== true || typeof layout !== 'object') return stage
-  const step: Step = {
-    kind: 'repartition',
-    input,
-    name,
-    partitions,
-    layout,
-    movesOnlyMisplaced: true,
-  }
-  return { ...stage, step, isLayoutAssumed: false }
+  const isAssumed = stage.isLayoutAssumed === true && typeof stage.layout === 'object'
+  return isAssumed ? repartition(stage, name, stage) : stage
 }
 
-/**
- * Brings equal keys of both sides into the same partition. The right side stays if it can: a table
- * that passes through a topic may arrive after the records that look it up.
- */
+/** Brings equal keys of both sides into the same partition. The right side stays if it can. */
 function copartition(left: Stage, right: Stage, name: string): [Stage, Stage] {
   const keptLeft = enforceLayout(left, `${name}-left`)
   const keptRight = enforceLayout(right, `${name}-right`)
   if (areCopartitioned(left, right)) {
-    // Two new topics most likely get the same kind of producer, and moving would cost their order.
+    // Two new topics most likely get the same kind of producer.
     const areBothNew = left.isLayoutAssumed === true && right.isLayoutAssumed === true
     return areBothNew || left.partitions === 1 ? [left, right] : [keptLeft, keptRight]
   }
+  // A task cannot wait for a repartition topic that it feeds itself.
+  const isCycle = planSources(left).some(({ topic }) =>
+    planSources(right).some((source) => source.topic === topic),
+  )
   // A topic with windows is partitioned by the key without its window, and an internal one is not.
-  const canStay = (stage: Stage): boolean => !isScattered(stage) && stage.window === undefined
+  const canStay = (stage: Stage): boolean =>
+    !isCycle && !isScattered(stage) && stage.window === undefined
   if (canStay(right)) return [repartition(left, `${name}-left`, right), keptRight]
   if (canStay(left)) return [keptLeft, repartition(right, `${name}-right`, left)]
   const moved = repartition(right, `${name}-right`)
@@ -217,7 +211,7 @@ function areCopartitioned(left: Stage, right: Stage): boolean {
   return left.partitions === 1 || printLayout(left.layout) === printLayout(right.layout)
 }
 
-function printLayout(layout: KeyLayout | string): string {
+export function printLayout(layout: KeyLayout | string): string {
   if (typeof layout === 'string') return layout
   const { name, isUnwrapped, delimiter = ',' } = layout.format
   const hasNames = !isUnwrapped && name === 'JSON'

@@ -16,7 +16,7 @@ import { prune } from './prune.ts'
 import type { Selected } from './selection.ts'
 import { isSystemColumn, isWindowBound } from './source-columns.ts'
 import { isSameExpression, Planner } from './stage.ts'
-import type { KeyPart, QueryContext } from './stage.ts'
+import type { KeyPart, QueryContext, Stage } from './stage.ts'
 
 export interface PlannedQuery {
   readonly kind: SourceKind
@@ -30,6 +30,7 @@ export interface PlannedQuery {
   readonly keyFormat: Format
   /** The default number of partitions for the result. */
   readonly partitions: number
+  readonly layout: Stage['layout']
   readonly window?: KeyWindow
   /** The RETENTION of the window. */
   readonly retentionMs?: number
@@ -92,6 +93,7 @@ function plan(query: Query, options: PlanOptions): PlannedQuery {
     }),
     keyFormat: stage.keyFormat,
     partitions: stage.partitions,
+    layout: stage.layout,
     ...(stage.window && { window: stage.window }),
     ...(retentionMs !== undefined && { retentionMs }),
     sources,

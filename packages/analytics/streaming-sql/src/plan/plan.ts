@@ -14,6 +14,15 @@ export interface QueryPlan {
   readonly step: Step
   /** Push queries and the queries of source tables have none. */
   readonly sink?: Source
+  readonly output?: OutputOrder
+}
+
+/** How each partition of a sink gets its records from one task. */
+export interface OutputOrder {
+  /** Those of the sink, when the query was created. */
+  readonly partitions: number
+  /** Whether the results change their partitions, and so pass through a repartition topic. */
+  readonly isMerged: boolean
 }
 
 /** A column that a step makes. Expressions in a plan refer to the columns of their step's input. */
@@ -88,7 +97,10 @@ export interface RepartitionStep {
   readonly partitions: number
   /** That of the other side of a join. Without it, keys have the internal format. */
   readonly layout?: KeyLayout
-  /** Records that are already in the partition of their key do not pass through the topic. */
+  /**
+   * Records that are already in the partition of their key do not pass through the topic. Only older
+   * plans have it, because a join cannot wait for the others.
+   */
   readonly movesOnlyMisplaced?: true
 }
 

@@ -1,6 +1,7 @@
 import type { KGroupedStream, KStream, Serde } from '@samsa/streams'
 import type { AggregateStep, AggregateWindow } from '../plan/plan.ts'
 import type { Row } from '../types/value.ts'
+import { delayMs } from './delays.ts'
 import { widenedTable } from './flow.ts'
 import type { Flow, Stream, Table } from './flow.ts'
 import { compileFold } from './fold.ts'
@@ -46,8 +47,17 @@ export function aggregate(
   const grouped = group(step, input.stream, { keyOf, hasKey, runtime }).groupByKey(grouping)
   if (window === undefined)
     return widenedTable(grouped.aggregate(fold.initial, fold.add, stored).mapValues(result, naming))
-  const states = aggregateWindows(grouped, window, fold, stored)
+  const states = aggregateWindows(grouped, extend(window, delayMs(step.input)), fold, stored)
   return widenedTable(states.mapValues(result, naming))
+}
+
+function extend(window: AggregateWindow, byMs: number): AggregateWindow {
+  const { graceMs, retentionMs } = window
+  return {
+    ...window,
+    graceMs: graceMs + byMs,
+    ...(retentionMs && { retentionMs: retentionMs + byMs }),
+  }
 }
 
 interface Grouping {

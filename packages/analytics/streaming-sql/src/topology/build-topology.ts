@@ -15,6 +15,7 @@ import { aggregate } from './aggregates.ts'
 import { changesOf, widened, widenedTable } from './flow.ts'
 import type { Flow, Stream } from './flow.ts'
 import { join } from './joins.ts'
+import { writeInOrder } from './ordered-output.ts'
 import { explosion, predicate, projection, rowFunction } from './row-functions.ts'
 import { NULL_KEY, NULL_VALUE } from './runtime.ts'
 import type { QueryRuntime } from './runtime.ts'
@@ -41,7 +42,7 @@ function build(plan: QueryPlan, runtime: QueryRuntime): Topology {
   const builder = new TopologyBuilder(plan, runtime)
   const flow = builder.add(plan.step)
   const { onRow } = runtime
-  if (plan.sink !== undefined) write(changesOf(flow, 'changes'), plan.sink, runtime)
+  if (plan.sink !== undefined) write(changesOf(flow, 'changes'), plan.sink, runtime, plan)
   else if (onRow !== undefined) {
     const process = ({ key, value, timestamp }: InputRecord): void => {
       const window = key && isWindowed(key) && { start: key.start, end: key.end }
@@ -112,12 +113,14 @@ class TopologyBuilder {
 
   /**
    * A join of tables looks a change up in the other table, and would see what that table's cache has
-   * not forwarded yet. If a row were deleted in both, neither would find a partner to delete.
+   * not forwarded yet. If a row were deleted in both, neither would find a partner to delete. And
+   * a table that moves to its join must take all versions of its rows along.
    */
   #isCached(step: Step): boolean {
-    const joinsTables = (later: Step): boolean =>
-      later.kind === 'join' && shapeOf(later, this.#runtime.functions).isTable
-    return !this.#steps.some((later) => joinsTables(later) && listSteps(later).includes(step))
+    const needsAll = (later: Step): boolean =>
+      ['join', 'repartition'].includes(later.kind) &&
+      shapeOf(later, this.#runtime.functions).isTable
+    return !this.#steps.some((later) => needsAll(later) && listSteps(later).includes(step))
   }
 
   /** Steps without state are numbered. Nothing that is kept has these names. */
@@ -232,7 +235,7 @@ function byPlace(
   )
 }
 
-function write(results: Stream, sink: Source, runtime: QueryRuntime): void {
+function write(results: Stream, sink: Source, runtime: QueryRuntime, plan: QueryPlan): void {
   const { registry } = runtime
   const { keys, values, keyFormat, valueFormat, timestamp } = sink
   const keyTime = timestamp && timeReader(timestamp, keys)
@@ -264,9 +267,10 @@ function write(results: Stream, sink: Source, runtime: QueryRuntime): void {
     }),
     { name: 'records' },
   )
-  records.to(sink.topic, {
+  const writing = {
     name: 'write',
     key: withWindow(rowSerde(keyFormat, keys, { part: 'key', registry }), sink.window),
     value: rowSerde(valueFormat, values, { part: 'value', registry }),
-  })
+  }
+  writeInOrder(records, sink.topic, writing, plan.output)
 }

@@ -1,6 +1,7 @@
 import { present } from '@samsa/stdx'
 import type { JoinStep } from '../plan/plan.ts'
 import type { Row } from '../types/value.ts'
+import { delayMs } from './delays.ts'
 import { widened, withRows } from './flow.ts'
 import type { Flow, RowStream, Stream, Table } from './flow.ts'
 import { rowFunction } from './row-functions.ts'
@@ -84,7 +85,9 @@ function joinStreams(leftInput: Stream, rightInput: Stream, joining: Joining): S
     otherValue,
     beforeMs,
     afterMs,
-    graceMs: graceMs ?? Math.max(0, DEFAULT_LIFE_MS - beforeMs - afterMs),
+    graceMs:
+      (graceMs ?? Math.max(0, DEFAULT_LIFE_MS - beforeMs - afterMs)) +
+      Math.max(delayMs(step.left), delayMs(step.right)),
     emitsUnmatchedAtOnce: graceMs === undefined,
   }
   const [left, right] = [withRows(leftInput), withRows(rightInput)]

@@ -12,11 +12,12 @@ import { deadLetterTopic } from './dead-letters.ts'
 import { readProgress } from './progress.ts'
 import type { Progress } from './progress.ts'
 import type { QueryStatus } from './running-query.ts'
+import { explainWait, longestWait } from './upstream.ts'
 
 /** ksqlDB's clients in Java reject any other. */
 type ServerState = QueryStatus['state'] | 'UNRESPONSIVE'
 
-export interface Inspection extends Progress, Pick<QueryStatus, 'errors' | 'tasks'> {
+export interface Inspection extends Progress, Pick<QueryStatus, 'errors' | 'tasks' | 'waitsFor'> {
   readonly query: PersistentQuery
   readonly application: AuthoredApplication
   readonly state: ServerState | 'RESTORING'
@@ -56,9 +57,10 @@ export async function surveyQueries(context: Context, queries: readonly Persiste
 
 /** The user must be allowed to see the queries. */
 export async function inspectQueries(
-  { context, user }: Session,
+  session: Session,
   queries: readonly PersistentQuery[],
 ): Promise<Inspection[]> {
+  const { context, user } = session
   return (await surveyQueries(context, queries)).map((survey) => {
     const { query, application, statuses, states, lag, offsets, restore } = survey
     // An error can quote a record.
@@ -76,8 +78,11 @@ export async function inspectQueries(
     const hints = findHints(counts, circumstances).filter(
       ({ reason }) => reason !== 'no-input' || !hasInput,
     )
+    const waitsFor = longestWait(statuses)
+    hints.push(...explainWait(waitsFor, session))
     return {
       query,
+      waitsFor,
       application,
       state: overallState(context, survey),
       states,

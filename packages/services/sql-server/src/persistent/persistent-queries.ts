@@ -4,12 +4,14 @@ import type { AuthoredApplication, SharedState } from '../commands/shared-state.
 import type { Environment } from '../context.ts'
 import { findUnfinished, removeApplication, removeStores } from './cleanup.ts'
 import { RunningQuery } from './running-query.ts'
+import { findWriters } from './upstream.ts'
+import type { QueryEnvironment } from './upstream.ts'
 
 /** Keeps the queries of this server equal to those of the catalog. */
 export class PersistentQueries {
   /** By application id. */
   readonly running = new Map<string, RunningQuery>()
-  readonly #environment: Environment
+  readonly #environment: QueryEnvironment
   readonly #state: SharedState
   /** By the id of the query. */
   readonly #stopping = new Map<string, Promise<void>>()
@@ -18,7 +20,7 @@ export class PersistentQueries {
   readonly #retired = new WeakSet<AuthoredApplication>()
 
   constructor(environment: Environment, state: SharedState) {
-    this.#environment = environment
+    this.#environment = { ...environment, writtenUntil: this.writtenUntil.bind(this) }
     this.#state = state
   }
 
@@ -55,6 +57,17 @@ export class PersistentQueries {
   keeperOf({ name }: Source): RunningQuery | undefined {
     const query = this.#find(this.#state.catalog.ownQuery(name)?.id ?? '')
     return query?.servesLookups === true ? query : undefined
+  }
+
+  /**
+   * A time on the monotonic clock: the queries that write a topic have written the results of all
+   * that their sources had then. Undefined if there is no query for which `reader` has to wait.
+   */
+  async writtenUntil(topic: string, reader?: string): Promise<number | undefined> {
+    const timesMs = findWriters(this.#state.catalog, topic, reader).map(
+      async ({ id }) => (await this.#find(id)?.streams?.processedUntil()) ?? -Infinity,
+    )
+    return timesMs.length === 0 ? undefined : Math.min(...(await Promise.all(timesMs)))
   }
 
   /** The addresses of the servers that take part in any query. */

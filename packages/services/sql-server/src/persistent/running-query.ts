@@ -14,7 +14,6 @@ import { identityOfQuery } from '../access/identities.ts'
 import { SourceMasks } from '../access/masks.ts'
 import { denied, findMissingRight, rightsOfPlan } from '../access/rights.ts'
 import type { AuthoredApplication } from '../commands/shared-state.ts'
-import type { Environment } from '../context.ts'
 import { addCounts, Diagnostics, noCounts, sumMetric } from '../diagnostics.ts'
 import type { Counts } from '../diagnostics.ts'
 import { toHttpError } from '../errors.ts'
@@ -23,12 +22,15 @@ import { streamsProperties } from '../properties.ts'
 import { commonStreamsConfig } from '../streams-config.ts'
 import { deadLetterConfig, deadLetterTopic } from './dead-letters.ts'
 import type { LocalTable } from './store-pages.ts'
+import { longestWait } from './upstream.ts'
+import type { QueryEnvironment, Wait } from './upstream.ts'
 
 /** A query on one server. It is JSON. */
 export interface QueryStatus {
   readonly state: 'RUNNING' | 'PAUSED' | 'ERROR'
   readonly errors: readonly { timestamp: number; errorMessage: string; type: string }[]
   readonly counts: Counts
+  readonly waitsFor?: Wait | undefined
   readonly tasks: readonly { readonly taskId: string }[]
   /** Those of the tasks that do not run yet. A server of an older release does not send it. */
   readonly restoring?: readonly Pick<TaskMetadata, 'taskId' | 'stores'>[]
@@ -80,7 +82,7 @@ export class RunningQuery {
   readonly id: string
   readonly applicationId: string
   restarts = 0
-  readonly #environment: Environment
+  readonly #environment: QueryEnvironment
   readonly #diagnostics = new Diagnostics()
   readonly #changes: Conditions
   readonly #errors: QueryStatus['errors'][number][] = []
@@ -94,7 +96,11 @@ export class RunningQuery {
   #earlier = noCounts()
   #hasFailed = false
 
-  constructor(environment: Environment, query: PersistentQuery, application: AuthoredApplication) {
+  constructor(
+    environment: QueryEnvironment,
+    query: PersistentQuery,
+    application: AuthoredApplication,
+  ) {
     this.id = query.id
     this.applicationId = application.applicationId
     this.#environment = environment
@@ -144,6 +150,7 @@ export class RunningQuery {
       restoring: tasks.filter(({ state }) => state === 'RESTORING'),
       state: this.#hasFailed ? 'ERROR' : this.#wanted.query.state,
       errors: this.#errors,
+      waitsFor: this.#wanted.query.state === 'PAUSED' ? undefined : longestWait(tasks),
       counts: addCounts(this.#measure(), this.#diagnostics.counts),
       tasks: tasks.map(({ taskId, partitions }) => ({
         taskId,
@@ -284,6 +291,7 @@ export class RunningQuery {
       'group.instance.id': hash('sha256', serverId + address).slice(0, 16),
       applicationId: this.applicationId,
       applicationServer: address,
+      watermarkUpstream: (topic: string) => this.#environment.writtenUntil(topic, this.id),
       stateDir: settings.stateDir,
       world,
       bootstrapServers,

@@ -133,6 +133,7 @@ function describeQuery(session: Session, inspection: Inspection): object {
     queryErrors: errors,
     tasksMetadata: tasks,
     consumerGroupId: application.applicationId,
+    waitsFor: inspection.waitsFor ?? null,
     author: application.author.principal,
     lag,
     offsets,

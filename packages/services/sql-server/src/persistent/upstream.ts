@@ -1,0 +1,53 @@
+// A query waits for the queries that write its sources. Every server has an instance of each of them,
+// which finds its own progress with its own rights.
+import { planSources } from '@samsa/streaming-sql'
+import type { Catalog, PersistentQuery } from '@samsa/streaming-sql'
+import type { Environment } from '../context.ts'
+import type { Hint } from '../diagnostics.ts'
+import type { Session } from '../session.ts'
+
+export interface QueryEnvironment extends Environment {
+  /** See `PersistentQueries.writtenUntil`. */
+  readonly writtenUntil: (topic: string, reader: string) => Promise<number | undefined>
+}
+
+/** The partition for which the next record of a query waits. */
+export interface Wait {
+  readonly topic: string
+  readonly partition: number
+  readonly waitMs: number
+}
+
+/** Shorter waits are part of normal work. */
+const NOTABLE_WAIT_MS = 3000
+
+/** The queries that write a topic, without those that depend on the results of `reader`. */
+export function findWriters(catalog: Catalog, topic: string, reader?: string): PersistentQuery[] {
+  const writersOf = (name: string): PersistentQuery[] =>
+    [...catalog.queries.values()].filter(({ plan }) => plan.sink?.topic === name)
+  return writersOf(topic).filter((writer) => {
+    const earlier = new Set([writer])
+    for (const { plan } of earlier)
+      for (const query of planSources(plan).flatMap((source) => writersOf(source.topic)))
+        earlier.add(query)
+    return !earlier.values().some(({ id }) => id === reader)
+  })
+}
+
+export function longestWait(holders: readonly { waitsFor?: Wait | undefined }[]): Wait | undefined {
+  const waits = holders.flatMap(({ waitsFor }) => waitsFor ?? [])
+  return waits.sort((one, other) => other.waitMs - one.waitMs)[0]
+}
+
+export function explainWait(wait: Wait | undefined, session: Session): Hint[] {
+  if (wait === undefined || wait.waitMs < NOTABLE_WAIT_MS) return []
+  const { topic, partition, waitMs } = wait
+  const writers = session
+    .visibleQueries()
+    .filter(({ plan }) => plan.sink?.topic === topic)
+    .map(({ id, state }) => ` ${id} writes it${state === 'PAUSED' ? ', and is paused' : ''}.`)
+  const message =
+    `Records have waited ${Math.round(waitMs / 1000)} s for partition ${partition} of the topic ${topic}, ` +
+    `which may still bring earlier ones.${writers.join('')}`
+  return [{ reason: 'waiting', message }]
+}

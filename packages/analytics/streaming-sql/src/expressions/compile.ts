@@ -40,7 +40,8 @@ export interface CompiledAggregate {
   readonly stateType: SqlType
   readonly initial: Value
   readonly add: (state: Value, row: Row) => Value
-  /** Only aggregates that work on tables have it. */
+  /** On tables, an aggregate needs this or `subtract`. */
+  readonly extreme?: 'least' | 'greatest'
   readonly subtract?: (state: Value, row: Row) => Value
   readonly merge: (left: Value, right: Value) => Value
   readonly result: (state: Value) => Value

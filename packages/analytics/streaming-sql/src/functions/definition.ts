@@ -58,8 +58,10 @@ export interface Aggregation {
   readonly stateType: SqlType
   readonly initial: Value
   readonly add: Implementation
-  /** Takes a row out again. Only aggregates that have it work on tables. */
+  /** Takes a row out again. On tables, an aggregate needs this or `extreme`. */
   readonly subtract?: Implementation
+  /** Its state is this one of its values. */
+  readonly extreme?: 'least' | 'greatest'
   /** Joins the states of two sessions. */
   readonly merge: Implementation
   readonly result: Implementation

@@ -195,7 +195,8 @@ export function planAggregation(
 function resultType(planner: Planner, stage: Stage, call: Call) {
   const { functions, properties } = planner.context
   const aggregate = compileAggregate(call, stage.columns, functions, { properties })
-  if (stage.kind === 'STREAM' || aggregate.subtract !== undefined) return aggregate.type
+  const canForget = aggregate.subtract !== undefined || aggregate.extreme !== undefined
+  if (stage.kind === 'STREAM' || canForget) return aggregate.type
   throw new SqlError(`${call.name} cannot aggregate a table, because it cannot forget a row.`, {
     at: call.at,
     suggestion: "Declare a stream on the table's topic, and aggregate that.",

@@ -154,7 +154,10 @@ test('a wrong query is rejected with its place and what to do', async () => {
       /COUNT cannot be used in WHERE/,
     ],
     ['TABLE o AS SELECT COUNT(*) FROM orders', /needs a GROUP BY/],
-    ['TABLE o AS SELECT owner, MAX(id) FROM shops GROUP BY owner', /cannot forget a row/],
+    [
+      'TABLE o AS SELECT owner, LATEST_BY_OFFSET(id) FROM shops GROUP BY owner',
+      /cannot forget a row/,
+    ],
     ['TABLE o AS SELECT shop, COUNT(*) FROM orders GROUP BY shop EMIT FINAL', /needs a WINDOW/],
     [
       'TABLE o AS SELECT shop, COUNT(*) FROM orders WINDOW TUMBLING (SIZE 2 HOURS, RETENTION 1 HOUR) GROUP BY shop',

@@ -1,7 +1,8 @@
-import type { KGroupedStream, KStream, Serde } from '@samsa/streams'
+import type { KGroupedStream, KStream, ProcessorContext, Serde } from '@samsa/streams'
 import type { AggregateStep, AggregateWindow } from '../plan/plan.ts'
 import type { Row } from '../types/value.ts'
 import { delayMs } from './delays.ts'
+import { valueCountsStore } from './extremes.ts'
 import { widenedTable } from './flow.ts'
 import type { Flow, Stream, Table } from './flow.ts'
 import { compileFold } from './fold.ts'
@@ -38,10 +39,15 @@ export function aggregate(
     return false
   }
   if (input.table !== undefined) {
+    const counts = fold.hasExtremes ? valueCountsStore(name) : undefined
+    const foldOfTask = (context: Pick<ProcessorContext, 'getStateStore'>): Fold =>
+      counts === undefined
+        ? fold
+        : limitGrowth(compileFold(step, runtime, context.getStateStore(counts)), step, runtime)
     const states = input.table
       .filter((_key, row) => hasKey(keyOf(row)), { name: `${name}-keyed` })
       .groupBy((_key, row) => [keyOf(row), row], grouping)
-      .aggregate(fold.initial, fold.add, fold.subtract, stored)
+      .aggregateWith(foldOfTask, { ...stored, stores: counts && [counts] })
     return widenedTable(states.mapValues(result, naming))
   }
   const grouped = group(step, input.stream, { keyOf, hasKey, runtime }).groupByKey(grouping)

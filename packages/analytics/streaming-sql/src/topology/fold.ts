@@ -5,6 +5,8 @@ import type { AggregateStep } from '../plan/plan.ts'
 import { withTimeLimit } from '../time-limit.ts'
 import type { SqlType } from '../types/sql-type.ts'
 import type { Row, Value } from '../types/value.ts'
+import { trackExtreme } from './extremes.ts'
+import type { Update, ValueCounts } from './extremes.ts'
 import { failure, reporting } from './row-functions.ts'
 import type { Evaluation } from './row-functions.ts'
 import { isWindowed, keyRow, shapeOf } from './shape.ts'
@@ -13,6 +15,8 @@ import type { Key } from './shape.ts'
 /** All aggregates of a step as one. Its state is a row with the state of each. */
 export interface Fold {
   readonly types: readonly SqlType[]
+  /** Whether it has MIN or MAX, which need `ValueCounts` to subtract. */
+  readonly hasExtremes: boolean
   readonly serde: Serde<Row>
   readonly initial: () => Row
   readonly add: (key: unknown, row: Row, state: Row) => Row
@@ -22,7 +26,7 @@ export interface Fold {
   readonly result: (state: Row, key: Key) => Row
 }
 
-export function compileFold(step: AggregateStep, runtime: Evaluation): Fold {
+export function compileFold(step: AggregateStep, runtime: Evaluation, counts?: ValueCounts): Fold {
   const { columns } = shapeOf(step.input, runtime.functions)
   const parts = step.calls.map(({ expression }) => ({
     call: expression,
@@ -31,17 +35,22 @@ export function compileFold(step: AggregateStep, runtime: Evaluation): Fold {
       properties: step.properties,
     }),
   }))
+  const updates = parts.map((part, index): { add: Update; subtract?: Update } =>
+    counts && part.extreme ? trackExtreme(part, index, counts) : part,
+  )
   /** An aggregate that fails for a row keeps its state. */
   const update =
     (operation: 'add' | 'subtract') =>
-    (_key: unknown, row: Row, state: Row): Row =>
+    (key: unknown, row: Row, state: Row): Row =>
       withTimeLimit(
         () =>
           parts.map((part, index) => {
             const before = state[index] ?? null
             try {
-              return part[operation]?.(before, row) ?? null
+              return updates[index]?.[operation]?.(before, row, key as Row) ?? null
             } catch (error) {
+              // That is a failure of the store, and not of the row.
+              if (updates[index] !== part) throw error
               runtime.report(failure(part.call, error))
               return before
             }
@@ -52,6 +61,7 @@ export function compileFold(step: AggregateStep, runtime: Evaluation): Fold {
   const types = parts.map(({ stateType }) => stateType)
   return {
     types,
+    hasExtremes: parts.some(({ extreme }) => extreme !== undefined),
     serde: internalSerde(types),
     initial: () => initial,
     add: update('add'),

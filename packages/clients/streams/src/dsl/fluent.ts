@@ -265,12 +265,19 @@ function cogroupedKStream(cogroup: Cogroup): Members<CogroupedKStream<unknown, u
 
 function kGroupedTable(grouped: GroupedFlow): Members<KGroupedTable<unknown, unknown>> {
   const table = (fold: NamedFold, options?: AnyMaterialized) =>
-    kTable(aggregateGroupedTable(grouped, fold, options))
+    kTable(aggregateGroupedTable(grouped, fold.operation, () => fold, options))
   return checkingOptions({
     count: (options?: Named) => table(counting, options),
     reduce: (adder: Callback, subtractor: Callback, options?: Named) =>
       table(reducing(adder, { subtractor }), options),
     aggregate: (initializer: Callback, adder: Callback, subtractor: Callback, options?: Named) =>
       table(aggregating(initializer, adder, { subtractor }), options),
+    aggregateWith(supplier: Callback, options?: Named) {
+      const foldOf = (context: unknown): NamedFold => {
+        const { initial, add, subtract } = supplier(context) as Required<NamedFold>
+        return aggregating(initial, add, { subtractor: subtract })
+      }
+      return kTable(aggregateGroupedTable(grouped, 'aggregate', foldOf, options))
+    },
   })
 }

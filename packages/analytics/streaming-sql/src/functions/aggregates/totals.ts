@@ -110,7 +110,8 @@ function extreme(type: SqlType, direction: 1 | -1): Aggregation {
   const add = (best: Value, value: Value) =>
     best === null || direction * compare(value, best) > 0 ? value : best
   const merge = (left: Value, right: Value) => (right === null ? left : add(left, right))
-  return { stateType: type, initial: null, add, merge, result: same }
+  const kept = direction < 0 ? 'least' : 'greatest'
+  return { stateType: type, initial: null, add, merge, result: same, extreme: kept }
 }
 
 function forNumbers(signature: (type: string) => string, create: (site: CallSite) => Aggregation) {
@@ -148,13 +149,13 @@ export const TOTALS: readonly AggregateFunction[] = [
   {
     kind: 'AGGREGATE',
     name: 'MIN',
-    description: 'The least value that is not NULL. Only for streams.',
+    description: 'The least value that is not NULL.',
     signatures: { '(value T) -> T': ({ types }) => extreme(types[0]!, -1) },
   },
   {
     kind: 'AGGREGATE',
     name: 'MAX',
-    description: 'The greatest value that is not NULL. Only for streams.',
+    description: 'The greatest value that is not NULL.',
     signatures: { '(value T) -> T': ({ types }) => extreme(types[0]!, 1) },
   },
 ]

@@ -1,3 +1,4 @@
+import type { ProcessorContext } from '../../processor/processor.ts'
 import type { Windowed } from '../../processor/record.ts'
 import type { Options, SerdeForInferred } from '../../topology/options.ts'
 import type { KTable } from './ktable.ts'
@@ -6,6 +7,7 @@ import type {
   EmitStrategy,
   Materialized,
   Needed,
+  Processed,
   SessionWindows,
   SlidingWindows,
   TimeWindows,
@@ -214,5 +216,17 @@ export interface KGroupedTable<K, V> {
     adder: Aggregator<K, V, A>,
     subtractor: Aggregator<K, V, A>,
     ...options: Aggregated<Materialized<K, A>, A>
+  ): KTable<K, A, never>
+  /**
+   * Like {@link aggregate}, for a group with more state than fits into one value. `supplier` is
+   * called once for each task, and its functions may use the `stores`. Java has no counterpart.
+   */
+  aggregateWith<A>(
+    supplier: (context: Pick<ProcessorContext, 'getStateStore'>) => {
+      readonly initial: () => A
+      readonly add: Aggregator<K, V, A>
+      readonly subtract: Aggregator<K, V, A>
+    },
+    ...options: Aggregated<Materialized<K, A> & Pick<Processed, 'stores'>, A>
   ): KTable<K, A, never>
 }

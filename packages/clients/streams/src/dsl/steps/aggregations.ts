@@ -3,8 +3,10 @@ import type { Fold } from '../../operators/aggregates.ts'
 import { synchronous } from '../../operators/operator.ts'
 import type { Callback } from '../../operators/operator.ts'
 import { passThrough } from '../../operators/stateless.ts'
+import type { OperatorContext } from '../../processor/processor.ts'
 import { changeSerde } from '../../serdes/change.ts'
 import { Serdes } from '../../serdes/serdes.ts'
+import type { Processed } from '../api/options.ts'
 import type { Step } from '../graph/graph.ts'
 import { addInternalTopic, addRepartition } from '../graph/repartition.ts'
 import type { Flow, GroupedFlow, Table } from './flow.ts'
@@ -137,11 +139,12 @@ export function aggregateGroupedStream(
 
 export function aggregateGroupedTable(
   grouped: GroupedFlow,
-  fold: NamedFold,
-  options: AnyMaterialized = {},
+  operation: NamedFold['operation'],
+  foldOf: (context: OperatorContext) => Fold,
+  { stores = [], ...options }: AnyMaterialized & Pick<Processed, 'stores'> = {},
 ): Table {
   const { graph } = grouped
-  const serdes = resultSerdes(grouped, fold.operation, options)
+  const serdes = resultSerdes(grouped, operation, options)
   const store = keyValueStore(graph.names.store('KTABLE-AGGREGATE', options.store), {
     ...options,
     ...serdes,
@@ -154,7 +157,7 @@ export function aggregateGroupedTable(
     value: changeSerde(grouped.value ?? Serdes.string),
   }
   const name = graph.names.numbered(
-    fold.operation === 'reduce' ? 'KTABLE-REDUCE' : 'KTABLE-AGGREGATE',
+    operation === 'reduce' ? 'KTABLE-REDUCE' : 'KTABLE-AGGREGATE',
     options.name,
   )
   const demand = { oldValues: false }
@@ -162,8 +165,8 @@ export function aggregateGroupedTable(
   const step = graph.addProcessor(
     [grouped.repartition],
     name,
-    aggregateTable(fold, store, demand),
-    [store],
+    (context) => aggregateTable(foldOf(context), store, demand)(context),
+    [store, ...stores],
   )
   return storedTable({ graph, step, ...serdes }, store, demand, options.store)
 }

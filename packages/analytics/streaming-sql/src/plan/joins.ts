@@ -7,6 +7,7 @@ import type { Join } from '../syntax/query.ts'
 import { isSameType, printType } from '../types/sql-type.ts'
 import type { SqlType } from '../types/sql-type.ts'
 import { GeneratedNames } from './generated-names.ts'
+import { combinedKey, coveredKey } from './key-fields.ts'
 import { planSources } from './plan.ts'
 import type { JoinStep, KeyLayout } from './plan.ts'
 import { reference, Scope } from './scope.ts'
@@ -21,8 +22,12 @@ export interface Input {
 
 interface Side {
   readonly stage: Stage
-  /** Its side of the equation after ON. */
+  /** Its side of each equation after ON. */
+  readonly parts: readonly Expression[]
+  /** All parts as one key. */
   readonly on: Expression
+  /** The columns of a table's key, if `on` has all of it and nothing else. */
+  readonly oldKeys: readonly string[] | undefined
 }
 
 export function planJoin(planner: Planner, first: Input, second: Input, join: Join): Input {
@@ -35,22 +40,29 @@ export function planJoin(planner: Planner, first: Input, second: Input, join: Jo
   const named = first.scope.columns.filter(({ source }) => source !== undefined)
   checkLimit('columns', named.length + second.scope.columns.length, join.at)
   const scope = new Scope([...named, ...second.scope.columns])
-  const [leftOn, rightOn] = splitCondition(planner, scope, second.scope, join.on)
-  const left = { stage: first.stage, on: leftOn }
-  const right = { stage: second.stage, on: rightOn }
-  const type = keyType(planner, left, right, join)
+  const equations = second.stage.kind === 'TABLE' ? listConditions(join.on) : [join.on]
+  const pairs = equations.map((on) => splitCondition(planner, scope, second.scope, on))
+  for (const [one, other] of pairs)
+    checkTypes(planner, makeSide(first.stage, [one]), makeSide(second.stage, [other]), join)
+  const left = makeSide(
+    first.stage,
+    pairs.map(([one]) => one),
+  )
+  const right = makeSide(
+    second.stage,
+    pairs.map(([, other]) => other),
+  )
+  const type = planner.keyTypeOf(left.on, left.stage)
   checkKinds(left, right, join)
   checkWindows(left, right, join)
 
   const name = planner.name('join')
   const columns = [...left.stage.columns, ...right.stage.columns]
   const common = { kind: 'join', name, type: join.type } as const
-  if (left.stage.kind === 'TABLE' && !isKeyedBy(left.stage, [left.on])) {
+  if (isByForeignKey(left, join)) {
     checkForeignKeyJoin(left, join)
-    const table = (isScattered(right.stage) ? repartition : enforceLayout)(
-      right.stage,
-      `${name}-right`,
-    )
+    const keyed = rekey(right, type)
+    const table = (isScattered(keyed) ? repartition : enforceLayout)(keyed, `${name}-right`)
     const step = { ...common, left: left.stage.step, right: table.step, foreignKey: left.on }
     // The key stays, and so does a ROWKEY that an earlier join has added for it.
     const kept = new Scope([...first.scope.columns, ...second.scope.columns])
@@ -71,6 +83,24 @@ export function planJoin(planner: Planner, first: Input, second: Input, join: Jo
   return withKeyColumn({ ...stage, step }, scope, type)
 }
 
+function listConditions(on: Expression): Expression[] {
+  return on.kind === 'logic' && on.operator === 'AND'
+    ? [on.left, on.right].flatMap(listConditions)
+    : [on]
+}
+
+function makeSide(stage: Stage, parts: readonly Expression[]): Side {
+  const oldKeys = stage.kind === 'TABLE' ? coveredKey(stage, parts) : undefined
+  return { stage, parts, on: combinedKey(parts), oldKeys }
+}
+
+/** The result then has the left table's key. */
+function isByForeignKey({ stage, on, oldKeys }: Side, { type }: Join): boolean {
+  if (stage.kind === 'STREAM' || isKeyedBy(stage, [on])) return false
+  const keepsRightRows = type === 'RIGHT' || type === 'FULL'
+  return !keepsRightRows || oldKeys === undefined
+}
+
 /** Returns the expressions of the left and of the right side. */
 function splitCondition(
   planner: Planner,
@@ -80,11 +110,14 @@ function splitCondition(
 ): [Expression, Expression] {
   planner.requireScalar(on, 'ON')
   if (on.kind !== 'comparison' || on.operator !== '=')
-    throw new SqlError('A join needs exactly one equation after ON.', {
-      at: on.at,
-      suggestion:
-        'Move other conditions to WHERE. To join on several columns, compare two STRUCTs.',
-    })
+    throw new SqlError(
+      'A join needs exactly one equation after ON, or one for each part of a primary key.',
+      {
+        at: on.at,
+        suggestion:
+          'Move other conditions to WHERE. To join on several columns, compare two STRUCTs.',
+      },
+    )
   const sides = [on.left, on.right].map((expression) => {
     const areRight = listNodes(expression).flatMap((node) =>
       node.kind === 'column' ? [rightScope.columns.includes(scope.find(node))] : [],
@@ -100,10 +133,10 @@ function splitCondition(
   return sides[0] ? [other, one] : [one, other]
 }
 
-function keyType(planner: Planner, left: Side, right: Side, { on }: Join): SqlType {
+function checkTypes(planner: Planner, left: Side, right: Side, { on }: Join): void {
   const leftType = planner.keyTypeOf(left.on, left.stage)
   const rightType = planner.keyTypeOf(right.on, right.stage)
-  if (isSameType(leftType, rightType)) return leftType
+  if (isSameType(leftType, rightType)) return
   const [one, other] = [left, right].map((side) => printExpression(side.on))
   throw new SqlError(
     `The sides of ON have different types: ${one} is ${printType(leftType)}, and ${other} is ${printType(rightType)}.`,
@@ -126,10 +159,10 @@ function checkKinds(left: Side, right: Side, { type, within, at }: Join): void {
   const keepsTableRows = type === 'RIGHT' || type === 'FULL'
   if (left.stage.kind === 'STREAM' && keepsTableRows)
     reject(`A stream has no ${type} JOIN with a table.`, 'Use JOIN or LEFT JOIN.')
-  if (!isKeyedBy(right.stage, [right.on]))
+  if (!isKeyedBy(right.stage, [right.on]) && right.oldKeys === undefined)
     reject(
-      `A table is joined by its whole primary key, and ${printExpression(right.on)} is not that.`,
-      'Join with a subquery that groups the table by this column.',
+      `A table is joined by its whole primary key, and ${right.parts.map((part) => printExpression(part)).join(', ')} is not that.`,
+      'Compare each part of its key and nothing else, put it first in a join of tables, or join with a subquery that groups it by this column.',
     )
 }
 
@@ -153,11 +186,11 @@ function checkForeignKeyJoin({ on }: Side, { type, at }: Join): void {
   )
 }
 
-function rekey({ stage, on }: Side, type: SqlType): Stage {
+function rekey({ stage, on, oldKeys }: Side, type: SqlType): Stage {
   if (isKeyedBy(stage, [on])) return stage
   return {
     ...stage,
-    step: { kind: 'rekey', input: stage.step, keys: [on] },
+    step: { kind: 'rekey', input: stage.step, keys: [on], ...(oldKeys && { oldKeys }) },
     key: [{ type, equals: [on], options: [on] }],
     layout: 'scattered',
   }

@@ -74,7 +74,10 @@ export interface ExplodeStep {
   readonly calls: readonly Computed<Call>[]
 }
 
-/** Gives the records of a stream another key. They stay in their partitions. */
+/**
+ * Gives records another key. They stay in their partitions. The new key of a table is as unique as
+ * the old one, and a repartition follows.
+ */
 export interface RekeyStep {
   readonly kind: 'rekey'
   readonly input: Step

@@ -102,7 +102,9 @@ class TopologyBuilder {
       }
       case 'rekey':
         return {
-          stream: widened(present(stream, ONLY_STREAMS).selectKey(this.#keyFunction(step), named)),
+          stream: widened(
+            changesOf(input, `${named.name}-changes`).selectKey(this.#keyFunction(step), named),
+          ),
         }
       case 'repartition':
         return this.#repartition(step, input)
@@ -207,7 +209,7 @@ class TopologyBuilder {
           { name: `${name}-merged` },
         )
       : move(changes)
-    if (input.table === undefined) return { stream }
+    if (!shape.isTable) return { stream }
     const stored = { name: `${name}-table`, store: name, caching: this.#isCached(step), ...serdes }
     return { table: widenedTable(stream.toTable(stored)) }
   }

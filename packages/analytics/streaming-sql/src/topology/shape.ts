@@ -74,7 +74,7 @@ function findShape(step: Step, functions: Functions): Shape {
       return { ...input, columns: [...input.columns, ...added] }
     }
     case 'rekey':
-      return { isTable: false, columns: input.columns, keyTypes: step.keys.map(typeOf) }
+      return { isTable: input.isTable, columns: input.columns, keyTypes: step.keys.map(typeOf) }
     case 'repartition':
       return { ...input, layout: step.layout }
     case 'aggregate':

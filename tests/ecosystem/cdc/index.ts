@@ -14,6 +14,7 @@ import { readers } from './readers.ts'
 import { recoverySuites } from './recovery.ts'
 import { shortCapture } from './short.ts'
 import { slots } from './slots.ts'
+import { sqlTables } from './sql-tables.ts'
 import { valueSuites } from './values.ts'
 
 export const cdcSuites: readonly Suite[] = [
@@ -34,6 +35,7 @@ export const cdcSuites: readonly Suite[] = [
   conditionsSuite,
   slots,
   readers,
+  sqlTables,
   pipeline,
   guide,
 ]

@@ -27,6 +27,10 @@ export interface PlanningContext {
     topic: string,
     isRespelled: (key: Buffer) => boolean,
   ) => Promise<Placement>
+  /** Finds a recent record of a topic that has a value, and if possible also a key. */
+  readonly sampleRecord?: (
+    topic: string,
+  ) => Promise<{ key: Buffer | null; value: Buffer | null } | undefined>
   /** Is awaited between long steps, so that a server can serve its other clients. */
   readonly pause?: () => Promise<void>
   readonly registry?: SchemaRegistryClient | undefined

@@ -208,7 +208,12 @@ async function makeSink(
   const needsKeyFormat = keyFormat.name === 'NONE' && keys.length > 0
   const planPart = async (part: RecordPart, columns: readonly Field[], inherited?: Format) => {
     const format = wrap(
-      readFormat(clause, part, context, inherited),
+      readFormat(
+        clause,
+        part,
+        context,
+        inherited?.name === 'DEBEZIUM' ? { name: 'JSON' } : inherited,
+      ),
       columns.length,
       part,
       clause,

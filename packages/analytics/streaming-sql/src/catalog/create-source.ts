@@ -1,4 +1,5 @@
 // CREATE STREAM and CREATE TABLE over a topic, and ALTER.
+import { planEventColumns } from '../change-events/event-columns.ts'
 import { checkFormat, usesRegistry } from '../formats/features.ts'
 import type { Format, RecordPart } from '../formats/format.ts'
 import { inferColumns } from '../formats/schemas.ts'
@@ -35,9 +36,14 @@ export async function planCreateSource(
   const headers = declared.values.filter((column) => column.headers !== undefined)
   const own = declared.values.filter((column) => column.headers === undefined)
   const creation = { sourceName: name, topic: place.topic, clause, context }
-  const topic = await planTopic(place, clause, {}, context)
-  const key = await planPart('key', declared.keys, creation)
-  const value = await planPart('value', own, creation)
+  // Compaction would reject a TRUNCATE, and remove the last event that has a large value.
+  const keepsEvents = readFormat(clause, 'value', context).name === 'DEBEZIUM'
+  const topic = keepsEvents
+    ? await planTopic({ ...place, kind: 'STREAM' }, clause, { retentionMs: -1 }, context)
+    : await planTopic(place, clause, {}, context)
+  const events = await planEventColumns(place, { ...declared, values: own }, clause, context)
+  const key = events?.key ?? (await planPart('key', declared.keys, creation))
+  const value = events?.value ?? (await planPart('value', own, creation))
   const old = context.catalog.sources.get(name)
   const values = own.length > 0 ? declared.values : inOrderOf(old, [...headers, ...value.columns])
   const columns = { keys: key.columns, values }

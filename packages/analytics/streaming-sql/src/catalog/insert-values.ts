@@ -1,3 +1,4 @@
+import { hasChangeEvents } from '../change-events/event-rows.ts'
 import { evaluateAs } from '../expressions/compile.ts'
 import type { Functions } from '../functions/definition.ts'
 import { SqlError } from '../sql-error.ts'
@@ -35,6 +36,10 @@ export function planInsert(
   const { at } = statement
   const source = context.catalog.source(statement.name, at)
   checkWritable(source, 'inserted into', at)
+  if (hasChangeEvents(source)) {
+    const suggestion = 'Change the row in its database.'
+    throw new SqlError('The format DEBEZIUM cannot be written.', { at, suggestion })
+  }
   if (source.window) {
     throw new SqlError(`The keys of the ${describeSource(source)} have windows.`, {
       at,

@@ -79,7 +79,10 @@ export function finishFormat(
   part: RecordPart,
   { sourceName, clause }: { sourceName: string; clause: WithClause },
 ): Format {
-  checkFormat(format, columns, part, formatPosition(clause, part))
+  const at = formatPosition(clause, part)
+  if (format.name === 'DEBEZIUM')
+    throw new SqlError('The format DEBEZIUM cannot be written.', { at, suggestion: 'Use JSON.' })
+  checkFormat(format, columns, part, at)
   if (format.schemaId !== undefined) return format
   const schemaFullName = format.schemaFullName ?? defaultSchemaName(sourceName, part, format)
   return schemaFullName === undefined ? format : { ...format, schemaFullName }

@@ -24,6 +24,7 @@ const FEATURES: Readonly<Record<FormatName, Features>> = {
   PROTOBUF_NOSR: { single: 'wrapped', properties: ['nullableRepresentation'] },
   DELIMITED: { single: 'unwrapped', properties: ['delimiter'] },
   KAFKA: { single: 'unwrapped', properties: [] },
+  DEBEZIUM: { single: 'wrapped', properties: [] },
   NONE: { single: 'none', properties: [] },
 }
 

@@ -6,6 +6,7 @@ export type FormatName =
   | 'PROTOBUF_NOSR'
   | 'DELIMITED'
   | 'KAFKA'
+  | 'DEBEZIUM'
   | 'NONE'
 
 /** How the columns of a key or of a value are written in a topic. Plans store it as JSON. */

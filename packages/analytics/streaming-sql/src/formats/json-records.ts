@@ -19,9 +19,9 @@ const PAYLOAD_LABEL = jsonLabel('"payload"')
 export function jsonRecordReader(
   type: SqlType,
   unwrapped: Field | undefined,
-  used: JsonReadOptions['used'],
+  given: JsonReadOptions,
 ): ReadRange {
-  const options = { used, rejectsMicros: true }
+  const options = { ...given, rejectsMicros: true }
   const readBare = valueReader(type, options)
 
   /** Its function returns the value of a payload, or else the reader of the whole record. */

@@ -1,6 +1,7 @@
 import type { SchemaRegistryClient } from '@samsa/serde'
 import type { Serde } from '@samsa/streams'
 import { fail } from '@samsa/values/errors'
+import { eventSerde } from '../change-events/event-serde.ts'
 import { SqlError } from '../sql-error.ts'
 import type { Field, SqlType } from '../types/sql-type.ts'
 import type { Row, Value } from '../types/value.ts'
@@ -35,6 +36,7 @@ export function rowSerde(
   columns: readonly Field[],
   options: RowSerdeOptions,
 ): Serde<Row> {
+  if (format.name === 'DEBEZIUM') return eventSerde(columns, options.part, options.registry)
   if (columns.length === 0) return NO_COLUMNS
   if (format.name === 'DELIMITED') return delimitedSerde(columns, format.delimiter)
   if (format.name === 'KAFKA') return kafkaSerde(columns[0]!.type)
@@ -43,7 +45,7 @@ export function rowSerde(
   if (format.name === 'JSON') {
     const unwrapped = format.isUnwrapped ? columns[0] : undefined
     const read =
-      options.isInternal === true ? jsonReader(type) : jsonRecordReader(type, unwrapped, used)
+      options.isInternal === true ? jsonReader(type) : jsonRecordReader(type, unwrapped, { used })
     return jsonSerde(format, type, read)
   }
   const serde = schemaSerde(format, type, options.registry, used)

@@ -88,7 +88,7 @@ function readType(schema: Schema, message: string | undefined, part: RecordPart)
   }
 }
 
-function columnType(type: SqlType, keepsCase: boolean): SqlType {
+export function columnType(type: SqlType, keepsCase: boolean): SqlType {
   if (type.kind === 'ARRAY') return { kind: 'ARRAY', item: columnType(type.item, keepsCase) }
   if (type.kind === 'MAP') return { ...type, value: columnType(type.value, keepsCase) }
   if (type.kind !== 'STRUCT') return type

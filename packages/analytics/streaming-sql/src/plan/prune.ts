@@ -1,3 +1,4 @@
+import { hasChangeEvents } from '../change-events/event-rows.ts'
 import type { Expression } from '../syntax/expression.ts'
 import type { Computed, ReadStep, Step } from './plan.ts'
 import { listColumns } from './scope.ts'
@@ -65,7 +66,7 @@ function visit(planner: Planner, step: Step, needs: Needs, isQueried: boolean): 
 /** A table keeps whole rows, so that CREATE OR REPLACE can select other columns from its store. */
 function read(planner: Planner, step: ReadStep, needs: Needs): ReadStep {
   const { source, qualifier } = step
-  const isStored = source.kind === 'TABLE' && needs.rows
+  const isStored = source.kind === 'TABLE' && (needs.rows || hasChangeEvents(source))
   const declared = new Set([...source.keys, ...source.values, ROWTIME].map(({ name }) => name))
   const isNeeded = (name: string): boolean =>
     needs.columns.has(columnId(qualifier, name)) || (isStored && declared.has(name))

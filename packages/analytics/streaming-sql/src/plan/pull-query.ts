@@ -1,6 +1,7 @@
 import { assert, present } from '@samsa/stdx'
 import { readSetting } from '../catalog/settings.ts'
 import type { Source, SourceRecord } from '../catalog/source.ts'
+import { hasChangeEvents, isPlaceholder, unavailableValue } from '../change-events/event-rows.ts'
 import { SqlError } from '../sql-error.ts'
 import { mapChildren } from '../syntax/expression.ts'
 import type { Expression } from '../syntax/expression.ts'
@@ -19,8 +20,8 @@ import { findKeys, findWindowRange } from './key-bounds.ts'
 import { listSteps } from './plan.ts'
 import type { ReadStep, Step } from './plan.ts'
 import { prune } from './prune.ts'
-import { reference } from './scope.ts'
-import { extraColumns, payloadColumns } from './source-columns.ts'
+import { listColumns, reference } from './scope.ts'
+import { columnId, extraColumns, payloadColumns } from './source-columns.ts'
 import { isSameExpression, Planner } from './stage.ts'
 import type { QueryContext } from './stage.ts'
 
@@ -74,6 +75,7 @@ function plan(query: Query, context: Omit<QueryContext, 'partitionsOf'>): PullQu
   const keys = condition && findKeys(condition, source.keys, functions)
   if (source.kind === 'TABLE' && keys === undefined)
     requireScans(query, source, condition, context.properties)
+  const used = listUsed(source, steps)
   const { limit = Infinity } = query
   return {
     source,
@@ -88,7 +90,7 @@ function plan(query: Query, context: Omit<QueryContext, 'partitionsOf'>): PullQu
     ...(condition && source.window && { windowRange: findWindowRange(condition, functions) }),
     needsPositions: extras.includes('ROWPARTITION') || extras.includes('ROWOFFSET'),
     async *run(records, report = () => {}) {
-      const rows = evaluate(read, steps, records, { functions, report })
+      const rows = evaluate({ ...read, used }, steps, records, { functions, report })
       if (compare === undefined) return yield* take(rows, limit)
       for (const row of await sort(rows, compare, limit)) yield row.slice(0, selected.length)
     },
@@ -110,6 +112,16 @@ function conditionOnSource(steps: readonly Step[]): Expression | undefined {
     }
     return later && rename(later)
   }, undefined)
+}
+
+/** The columns of the value that the steps name. A read step has all columns of a table. */
+function listUsed(source: Source, steps: readonly Step[]): string[] {
+  const expressionsOf = (step: Step): Expression[] => {
+    if (step.kind === 'filter') return [step.condition]
+    return step.kind === 'project' ? step.columns.map(({ expression }) => expression) : []
+  }
+  const ids = new Set(steps.flatMap(expressionsOf).flatMap(listColumns))
+  return source.values.map(({ name }) => name).filter((name) => ids.has(columnId(undefined, name)))
 }
 
 /** Scans can be switched off, so that a forgotten WHERE does not read a large table. */
@@ -231,7 +243,7 @@ function before(next: Receiver, step: Step, runtime: Evaluation): Receiver {
 }
 
 /** Returns a function that gives a record the columns of a read step. */
-function recordReader({ source, extras }: ReadStep): (record: SourceRecord) => Row {
+function recordReader({ source, extras, used }: ReadStep): (record: SourceRecord) => Row {
   const columns = [
     ...extraColumns(source).filter(({ name }) => extras.includes(name)),
     ...payloadColumns(source),
@@ -242,7 +254,16 @@ function recordReader({ source, extras }: ReadStep): (record: SourceRecord) => R
     if (inKey >= 0) return ({ key }) => key?.[inKey]
     return inValue >= 0 ? ({ value }) => value[inValue] : present(SYSTEM_COLUMNS[name], name)
   })
-  return (record) => parts.map((part) => part(record) ?? null)
+  const checked = columns.map(({ name }) =>
+    hasChangeEvents(source) && used.includes(name) ? name : undefined,
+  )
+  return (record) =>
+    parts.map((part, index) => {
+      const value = part(record) ?? null
+      const name = checked[index]
+      if (name !== undefined && isPlaceholder(value)) throw unavailableValue(source, name)
+      return value
+    })
 }
 
 const SYSTEM_COLUMNS: Record<string, (record: SourceRecord) => number | undefined> = {

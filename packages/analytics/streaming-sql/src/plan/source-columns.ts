@@ -41,13 +41,13 @@ export function extraColumns(source: Source): Field[] {
   ]
 }
 
-/** Returns undefined if the bytes of a key also depend on the id of its schema. */
+/** Returns undefined if the bytes of a key also depend on its schema. */
 export function sourceLayout(
   { keyFormat: format, keys }: Source,
   placement: Placement,
 ): KeyLayout | undefined {
   const partitioner = placement === 'unknown' || placement === 'assumed' ? 'default' : placement
-  return usesRegistry(format)
+  return usesRegistry(format) || format.name === 'DEBEZIUM'
     ? undefined
     : { format, names: keys.map(({ name }) => name), partitioner }
 }

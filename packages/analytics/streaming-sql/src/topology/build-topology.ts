@@ -2,6 +2,8 @@ import { StreamsBuilder } from '@samsa/streams'
 import type { Topology } from '@samsa/streams'
 import { asError, present } from '@samsa/stdx'
 import type { Source } from '../catalog/source.ts'
+import { eventProcessor, hasChangeEvents, TruncationError } from '../change-events/event-rows.ts'
+import { TRUNCATION } from '../change-events/event-serde.ts'
 import { rowSerde, writesNull } from '../formats/row-serde.ts'
 import { listSteps, PLAN_VERSION } from '../plan/plan.ts'
 import type { QueryPlan, ReadStep, RekeyStep, RepartitionStep, Step } from '../plan/plan.ts'
@@ -50,11 +52,16 @@ function build(plan: QueryPlan, runtime: QueryRuntime): Topology {
     }
     changesOf(flow, 'changes').process(() => ({ process }), { name: 'results' })
   }
-  return builder.streams.build()
+  const topology = builder.streams.build()
+  for (const [processor, store] of builder.laterStores)
+    topology.connectProcessorAndStateStores(processor, store)
+  return topology
 }
 
 class TopologyBuilder {
   readonly streams = new StreamsBuilder()
+  /** By processor: a store of a later step, which the DSL cannot give it. */
+  readonly laterStores = new Map<string, string>()
   readonly #runtime: QueryRuntime
   readonly #steps: readonly Step[]
   /** By topic. A topology reads a topic once, also if a join has it on both sides. */
@@ -144,6 +151,11 @@ class TopologyBuilder {
         return {
           process(record) {
             const { key, value } = record
+            if (value === TRUNCATION) {
+              const partitions = runtime.partitionCounts?.get(source.topic) ?? 1
+              if (partitions > 1) throw new TruncationError(source)
+              return context.forward({ ...record, value: null })
+            }
             if (isTable && key === null) return runtime.report(NULL_KEY)
             context.forward({ ...record, value: value && buildRow(record, value, place) })
           },
@@ -154,7 +166,14 @@ class TopologyBuilder {
     if (!isTable) return { stream }
     const serdes = internalSerdes(shapeOf(step, runtime.functions))
     const stored = { name: `${name}-table`, store, caching: this.#isCached(step), ...serdes }
-    return { table: widenedTable(stream.toTable(stored)) }
+    return { table: widenedTable(this.#applyEvents(step, stream).toTable(stored)) }
+  }
+
+  #applyEvents(step: ReadStep, records: Stream): Stream {
+    if (!hasChangeEvents(step.source) || step.store === undefined) return records
+    const name = `${this.#nameOf(step)}-events`
+    this.laterStores.set(name, step.store)
+    return records.process(eventProcessor(step, this.#runtime), { name, keepsPartitions: true })
   }
 
   #input(step: ReadStep): Stream {

@@ -38,6 +38,8 @@ export interface QueryRuntime {
   report(problem: Problem): void
   /** The most that a changelog takes for one group. Lists and maps stop growing before it. */
   readonly maxGroupBytes?: number | undefined
+  /** By topic, for the tables of change events. The default is 1. */
+  readonly partitionCounts?: ReadonlyMap<string, number> | undefined
   /** Gets the results of a plan without a sink. */
   readonly onRow?: ((row: ResultRow) => void) | undefined
   /** Changes how a source is read, for example to mask it. */

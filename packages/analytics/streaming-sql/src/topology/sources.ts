@@ -1,6 +1,7 @@
 import type { Headers, Serde, StreamRecord, TimestampExtractor } from '@samsa/streams'
 import { parseTimestamp } from '@samsa/values/date-patterns'
 import type { Source, TimestampColumn } from '../catalog/source.ts'
+import { TRUNCATION } from '../change-events/event-serde.ts'
 import type { RecordPart } from '../formats/format.ts'
 import { rowSerde } from '../formats/row-serde.ts'
 import type { ReadStep } from '../plan/plan.ts'
@@ -65,6 +66,7 @@ export function sourceReader(
   const keyTime = timestamp && timeReader(timestamp, source.keys)
   const valueTime = timestamp && timeReader(timestamp, payload)
   const timestampExtractor = (record: InputRecord): number => {
+    if (record.value === TRUNCATION) return record.timestamp
     if (keyTime && record.key !== null) return keyTime(keyRow(record.key))
     return valueTime && record.value !== null ? valueTime(record.value) : record.timestamp
   }
@@ -79,7 +81,7 @@ function checked(serde: Serde<Row>, check: ((row: Row) => unknown) | undefined):
   if (check === undefined) return serde
   const deserialize: Serde<Row>['deserialize'] = (bytes, context) => {
     const row = serde.deserialize(bytes, context)
-    if (row !== null) check(row)
+    if (row !== null && row !== TRUNCATION) check(row)
     return row
   }
   const wrapped = { ...serde, deserialize }

@@ -15,7 +15,7 @@ type Windows =
 type OptionName = KeysOf<
   | api.Consumed
   | api.Repartitioned
-  | api.Processed
+  | api.Rekeying
   | api.Printed
   | api.StreamJoined
   | api.TableJoined
@@ -35,6 +35,7 @@ const OPTIONS: readonly string[] = (
       'otherPartitioner',
       'numberOfPartitions',
       'keepsNullKeys',
+      'keepsPartitions',
     ],
     ['chain', 'label', 'format', 'write'],
     [

@@ -5,6 +5,7 @@ import { rejectWith } from '@samsa/http'
 import { actionFor, HIDDEN, maskHeaders, originTopics, substitute } from '@samsa/masks'
 import type { MaskRule, TopicMasks } from '@samsa/masks'
 import { unlessThrown } from '@samsa/stdx'
+import { TRUNCATION } from '@samsa/streaming-sql'
 import type { Field, RecordPart, Row, Source, SqlType, Value } from '@samsa/streaming-sql'
 import type { Serde } from '@samsa/streams'
 import { isConnectEnvelope } from '@samsa/values/types'
@@ -12,7 +13,13 @@ import { isConnectEnvelope } from '@samsa/values/types'
 type Rules = readonly MaskRule[]
 
 /** In other formats, a statement can give any name to a field. */
-const FORMATS_WITH_NAMES: ReadonlySet<string> = new Set(['JSON', 'JSON_SR', 'AVRO', 'PROTOBUF'])
+const FORMATS_WITH_NAMES: ReadonlySet<string> = new Set([
+  'JSON',
+  'JSON_SR',
+  'AVRO',
+  'PROTOBUF',
+  'DEBEZIUM',
+])
 /** Producers choose the origins. The records of further ones get all rules. */
 const MAX_ORIGINS = 900
 
@@ -107,12 +114,17 @@ function hasHeaderColumns({ values }: Source): boolean {
 
 /** A masked STRING shows a substitute, and a masked value of any other type is NULL. */
 function maskRow(rules: Rules, source: Source, part: RecordPart, row: Row, bytes: Buffer): Row {
+  // A change event need not have a row.
+  if (row === null || row === TRUNCATION) return row
   const [format, columns] =
     part === 'key' ? [source.keyFormat, source.keys] : [source.valueFormat, source.values]
   const hasNames = FORMATS_WITH_NAMES.has(format.name) && !format.isUnwrapped
   const isPlainKey = part === 'key' && columns.length === 1 && format.name !== 'PROTOBUF_NOSR'
   const isHidden = actionFor(rules, `$${part}`) !== undefined || !(hasNames || isPlainKey)
-  if (isHidden || isMaskedPayload(rules, bytes))
+  const isInAfter = part === 'value' && format.name === 'DEBEZIUM'
+  const hasMaskedParent =
+    isMaskedPayload(rules, bytes) || (isInAfter && actionFor(rules, 'after') !== undefined)
+  if (isHidden || hasMaskedParent)
     return columns.map(({ type }) => (type.kind === 'STRING' ? HIDDEN : null))
   if (!hasNames && columns[0]?.type.kind === 'BYTES') return [null]
   return maskFields(rules, columns, row)

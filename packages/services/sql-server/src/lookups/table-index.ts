@@ -4,7 +4,7 @@ import type { Cluster } from '@samsa/client'
 import { HttpError } from '@samsa/http'
 import { unlessAborted } from '@samsa/ports'
 import { sumOf } from '@samsa/stdx'
-import { internalSerde } from '@samsa/streaming-sql'
+import { internalSerde, TRUNCATION, TruncationError, withUnchanged } from '@samsa/streaming-sql'
 import type { PullQuery, Row, Source, SourceRecord } from '@samsa/streaming-sql'
 import type { ScratchStore, Serde } from '@samsa/streams'
 import { connect } from '../access/clients.ts'
@@ -45,6 +45,8 @@ export class TableIndex {
   readonly #positions: Position[] = []
   /** The partitions as the last lookup has seen them. */
   #partitions: readonly Cursor[] = []
+  /** The offset of the last TRUNCATE. */
+  #truncatedAt = 0
   #topicId: string | undefined
   /** It never rejects. */
   #reading: Promise<unknown> | undefined
@@ -96,8 +98,9 @@ export class TableIndex {
         const partition = place.readInt32BE(16)
         const offset = entry.value.readDoubleBE(8)
         if (offset < (this.#partitions[partition]?.range.start ?? 0)) continue
+        if (partition === 0 && offset < this.#truncatedAt) continue
         const window = { start: place.readDoubleBE(0), end: place.readDoubleBE(8) }
-        const value = this.#valueSerde.deserialize(entry.value.subarray(STAMP_BYTES), CONTEXT)
+        const value = this.#readValue(entry.value)
         const timestamp = entry.value.readDoubleBE(0)
         yield { key, value, timestamp, partition, offset, ...(this.source.window && { window }) }
       }
@@ -162,15 +165,28 @@ export class TableIndex {
   }
 
   #apply({ key, value, window, timestamp, partition = 0, raw }: Decoded, isMasked: boolean): void {
+    if (value === TRUNCATION) {
+      if (this.#partitions.length > 1) throw new TruncationError(this.source)
+      this.#truncatedAt = raw.offset
+      return
+    }
     if (key === null) return this.diagnostics.report({ kind: 'null-key' })
     const place = this.#keyOf(key, window?.start ?? 0, window?.end ?? 0, partition)
     // Masked keys may look equal, so their bytes tell them apart.
     const id = isMasked && raw.key ? Buffer.concat([place, raw.key]) : place
     if (value === null) return this.#store.put(id, null)
+    const row = withUnchanged(this.source, value, () => {
+      const earlier = this.#store.get(id)
+      return earlier === null ? undefined : this.#readValue(earlier)
+    })
     const stamp = Buffer.allocUnsafe(STAMP_BYTES)
     stamp.writeDoubleBE(timestamp, 0)
     stamp.writeDoubleBE(raw.offset, 8)
-    this.#store.put(id, Buffer.concat([stamp, this.#valueSerde.serialize(value, CONTEXT)]))
+    this.#store.put(id, Buffer.concat([stamp, this.#valueSerde.serialize(row, CONTEXT)]))
+  }
+
+  #readValue(stored: Buffer): Row {
+    return this.#valueSerde.deserialize(stored.subarray(STAMP_BYTES), CONTEXT)
   }
 
   /** The bytes of doubles that are not negative have the order of their values. */

@@ -1,5 +1,5 @@
 import { KafkaClientError } from '@samsa/client'
-import { TimeLimitError } from '@samsa/streaming-sql'
+import { TimeLimitError, TruncationError } from '@samsa/streaming-sql'
 import { deadLetterRecord } from '@samsa/streams'
 import type { ErrorHandlerContext, StreamsConfig } from '@samsa/streams'
 import type { Diagnostics } from '../diagnostics.ts'
@@ -30,7 +30,9 @@ export function deadLetterConfig(applicationId: string, diagnostics: Diagnostics
     errorsDeadLetterQueueTopicName: topic,
     deserializationExceptionHandler: skip,
     processingExceptionHandler: (error, context) =>
-      error instanceof TimeLimitError ? 'fail' : skip(error, context),
+      error instanceof TimeLimitError || error instanceof TruncationError
+        ? 'fail'
+        : skip(error, context),
     productionExceptionHandler: (error, context, { origin }) => {
       const isTooLarge = KafkaClientError.is(error, 'MESSAGE_TOO_LARGE')
       const isRecordAtFault = origin !== 'send' || (isTooLarge && context.processorNodeId)

@@ -5,7 +5,7 @@ import { TopicMasks } from '@samsa/masks'
 import { Conditions } from '@samsa/ports'
 import { createMissingTopic } from '@samsa/service-kit/topics'
 import { addressText, exponentialDelayMs, messageOf } from '@samsa/stdx'
-import { buildTopology, planSources, tableStore } from '@samsa/streaming-sql'
+import { buildTopology, hasChangeEvents, planSources, tableStore } from '@samsa/streaming-sql'
 import type { PersistentQuery, QueryPlan, QueryRuntime } from '@samsa/streaming-sql'
 import { KafkaStreams } from '@samsa/streams'
 import type { StreamsConfig, TaskMetadata } from '@samsa/streams'
@@ -250,6 +250,9 @@ export class RunningQuery {
     const { registry } = clients
     const config = this.#config(query, clients)
     const maxGroupBytes = findMaxGroupBytes(config)
+    const partitionCounts = new Map<string, number>()
+    for (const { topic } of sources.filter(hasChangeEvents))
+      partitionCounts.set(topic, (await clients.cluster.topic(topic)).partitions.length)
     const runtime: QueryRuntime = {
       functions,
       registry,
@@ -257,6 +260,7 @@ export class RunningQuery {
       maskHeaders,
       wrapSerde,
       maxGroupBytes,
+      partitionCounts,
     }
     const streams = new KafkaStreams(buildTopology(plan, runtime), config)
     const replicationFactor = Number(config['replication.factor'] ?? -1)

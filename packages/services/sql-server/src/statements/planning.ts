@@ -19,6 +19,7 @@ import type { Right } from '../access/rights.ts'
 import { masksFor } from '../access/user-masks.ts'
 import type { Session } from '../session.ts'
 import { findPlacement } from './placement.ts'
+import { sampleRecord } from './sample.ts'
 
 /** A query shares the server's memory with all others. */
 const LARGEST_SETTINGS = {
@@ -36,6 +37,7 @@ export function planningContext(session: Session): PlanningContext {
     registry: rehearsal?.registry ?? user.clients.registry,
     describeTopic: (name) => describeTopic(session, name),
     findPlacement: (topic, isRespelled) => findPlacement(session, topic, isRespelled),
+    sampleRecord: (topic) => sampleRecord(session, topic),
     pause: session.pause,
   }
 }

@@ -2,7 +2,7 @@
 // and no internal topics, so it starts at once and leaves nothing behind (ADR 0072).
 import { rejectWith } from '@samsa/http'
 import { formatBytes } from '@samsa/stdx'
-import { buildTopology, PLAN_VERSION, TimeLimitError } from '@samsa/streaming-sql'
+import { buildTopology, PLAN_VERSION, TimeLimitError, TruncationError } from '@samsa/streaming-sql'
 import type { PlannedQuery, QueryPlan, ResultRow, Row } from '@samsa/streaming-sql'
 import type { StatementOf } from '@samsa/streaming-sql'
 import { TopologyRunner } from '@samsa/streams'
@@ -127,8 +127,11 @@ class PushQuery {
     const { context, user, properties } = this.#session
     const { world, settings, functions } = context
     const diagnostics = this.#diagnostics
+    const counts = this.#cursors.entries().map(([topic, { length }]) => [topic, length] as const)
+    const partitionCounts = new Map(counts)
     const topology = buildTopology(this.#plan, {
       functions,
+      partitionCounts,
       registry: user.clients.registry,
       report: diagnostics.report,
       wrapSerde: this.#masks?.wrapSerde,
@@ -148,10 +151,11 @@ class PushQuery {
       stateDir: pushDirectory(settings.stateDir),
       deserializationExceptionHandler: skip,
       processingExceptionHandler: (error: Error, place: ErrorHandlerContext) =>
-        error instanceof TimeLimitError ? 'fail' : skip(error, place),
+        error instanceof TimeLimitError || error instanceof TruncationError
+          ? 'fail'
+          : skip(error, place),
     }
-    const counts = this.#cursors.entries().map(([topic, { length }]) => [topic, length] as const)
-    return new TopologyRunner(topology, config, new Map(counts))
+    return new TopologyRunner(topology, config, partitionCounts)
   }
 
   #feed(input: RunnerInput, cursor: Cursor): void {

@@ -4,6 +4,7 @@ import type { Clock } from '@samsa/ports'
 import type { BoundedRecord } from '@samsa/protocol'
 import { murmur2 } from '@samsa/stdx'
 import { internalSerde, readHeaders, sourceReader } from '@samsa/streaming-sql'
+import { TRUNCATION, TruncationError, withUnchanged } from '@samsa/streaming-sql'
 import type { QueryRuntime, Row, Source, SourceRecord } from '@samsa/streaming-sql'
 import type { Serde, Windowed } from '@samsa/streams'
 import type { Diagnostics } from '../diagnostics.ts'
@@ -37,8 +38,9 @@ export interface Decoded extends Omit<SourceRecord, 'value'> {
 
 export async function* readTopic(scan: Scan): AsyncGenerator<SourceRecord> {
   const { source, reader } = scan
-  for (const cursor of await reader.open(source.topic)) {
-    if (source.kind === 'TABLE') yield* latestRows(scan, cursor)
+  const cursors = await reader.open(source.topic)
+  for (const cursor of cursors) {
+    if (source.kind === 'TABLE') yield* latestRows(scan, cursor, cursors.length)
     else
       for await (const { value, ...record } of decodeAll(scan, cursor, true))
         if (value !== null) yield { ...record, value }
@@ -55,7 +57,11 @@ interface KeyShare {
  * Keeps the last record of each key. When they need too much memory, half of the keys are left to
  * another pass.
  */
-async function* latestRows(scan: Scan, first: Cursor): AsyncGenerator<SourceRecord> {
+async function* latestRows(
+  scan: Scan,
+  first: Cursor,
+  partitionCount: number,
+): AsyncGenerator<SourceRecord> {
   const identify = keyIdentifier(scan)
   const shares: KeyShare[] = [{ suffix: 0, bits: 0 }]
   for (let cursor: Cursor | undefined = first, share; (share = shares.pop()); cursor = undefined) {
@@ -64,14 +70,24 @@ async function* latestRows(scan: Scan, first: Cursor): AsyncGenerator<SourceReco
     const rows = new Map<string, { record: SourceRecord; hash: number; bytes: number }>()
     let totalBytes = 0
     for await (const { raw, value, ...record } of decodeAll(scan, cursor, cursor === first)) {
+      if (value === TRUNCATION) {
+        if (partitionCount > 1) throw new TruncationError(scan.source)
+        rows.clear()
+        totalBytes = 0
+        continue
+      }
       if (record.key === null && cursor === first) scan.diagnostics.report({ kind: 'null-key' })
       const id = identify(record, raw)
       const hash = id === undefined ? 0 : murmur2(Buffer.from(id, 'latin1'))
       if (id === undefined || !isIn(share, hash)) continue
-      const bytes = value === null ? 0 : ROW_OVERHEAD_BYTES + id.length + (raw.value?.length ?? 0)
-      totalBytes += bytes - (rows.get(id)?.bytes ?? 0)
-      if (value === null) rows.delete(id)
-      else rows.set(id, { record: { ...record, value }, hash, bytes })
+      const earlier = rows.get(id)
+      const whole = value && withUnchanged(scan.source, value, () => earlier?.record.value)
+      const ownBytes =
+        value === null ? 0 : ROW_OVERHEAD_BYTES + id.length + (raw.value?.length ?? 0)
+      const bytes = whole === value ? ownBytes : Math.max(ownBytes, earlier?.bytes ?? 0)
+      totalBytes += bytes - (earlier?.bytes ?? 0)
+      if (whole === null) rows.delete(id)
+      else rows.set(id, { record: { ...record, value: whole }, hash, bytes })
       if (totalBytes <= scan.maxBytes || rows.size === 1 || share.bits === 30) continue
       shares.push({ suffix: share.suffix + 2 ** share.bits, bits: share.bits + 1 })
       share = { suffix: share.suffix, bits: share.bits + 1 }
@@ -166,7 +182,7 @@ class RecordDecoder {
       definition.headers ? readHeaders(headers, definition.headers) : (payload?.[next++] ?? null)
     return {
       key: windowed ? windowed.key : (key as Row | null),
-      value: payload && values.map(column),
+      value: payload === null || payload === TRUNCATION ? payload : values.map(column),
       timestamp: this.#reader.timestampExtractor?.(input, -1) ?? raw.timestamp,
       ...(windowed && { window: { start: windowed.start, end: windowed.end } }),
       partition: this.#partition,

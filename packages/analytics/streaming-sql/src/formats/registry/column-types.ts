@@ -43,17 +43,42 @@ const SCALARS: Partial<Record<DataType['type'], SqlType>> = {
   any: STRING,
 }
 const TIMES = { date: DATE, time: TIME, timestamp: TIMESTAMP }
+/** For a `numeric` without a scale. PostgreSQL gives a quotient up to 20 digits after the point. */
+const ANY_DECIMAL: SqlType = { kind: 'DECIMAL', precision: DEFAULT_PRECISION, scale: 20 }
 const JSON_OBJECT: SqlType = { kind: 'MAP', key: STRING, value: STRING }
 
 /** The names are as they are written. `message` is for Protobuf. */
 export function schemaSqlType(schema: Schema, message: string | undefined): SqlType {
+  const options = { isJson: schema.type === 'JSON', isMessage: schema.type === 'PROTOBUF' }
+  return toSqlType(dataTypeOf(schema, message), options) ?? fail('SQL has no type for this schema')
+}
+
+interface Inference {
+  readonly isJson?: boolean
+  readonly isMessage?: boolean
+  /** Which times and decimals get the type that they mean, where ksqlDB takes what stores them. */
+  readonly meaning?: 'exact' | 'all'
+}
+
+function meantType(type: DataType, meaning: Inference['meaning']): SqlType | undefined {
+  const logical = meaning && logicalTypeOf(type)
+  if (logical === undefined) return undefined
+  if (logical.kind === 'decimal') return scalarType(type) ?? ANY_DECIMAL
+  if (!('unit' in logical) || logical.kind === 'duration') return undefined
+  if (logical.kind === 'time' && logical.isZoned === true) return undefined
+  const isExact = logical.kind === 'date' || logical.unit === 'millis'
+  return isExact || meaning === 'all' ? TIMES[logical.kind] : undefined
+}
+
+export function toSqlType(root: DataType, inference: Inference): SqlType | undefined {
+  const { isJson = false, isMessage = false, meaning } = inference
   const walk = new TypeWalk()
-  const isJson = schema.type === 'JSON'
 
   /** SQL has no recursive types. Their inner uses are left out, or a STRING that holds JSON. */
   function convert(type: DataType): SqlType | undefined {
     const visit = () =>
       (isJson ? looseJsonType(type) : undefined) ??
+      meantType(unwrap(type) ?? type, meaning) ??
       scalarType(unwrap(type) ?? type) ??
       convertNested(type)
     return walk.enter(type, visit) ?? (isJson ? STRING : undefined)
@@ -78,11 +103,7 @@ export function schemaSqlType(schema: Schema, message: string | undefined): SqlT
     return lacksBranch ? undefined : { kind: 'STRUCT', fields }
   }
 
-  const root = dataTypeOf(schema, message)
-  return (
-    (schema.type === 'PROTOBUF' ? convertNested(root) : convert(root)) ??
-    fail('SQL has no type for this schema')
-  )
+  return isMessage ? convertNested(root) : convert(root)
 }
 
 /** The type for JSON that can be of several types, or an object with any members. */

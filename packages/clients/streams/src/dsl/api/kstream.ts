@@ -13,6 +13,7 @@ import type {
   Printed,
   Processed,
   Produced,
+  Rekeying,
   Repartitioned,
   StreamJoined,
 } from './options.ts'
@@ -137,7 +138,7 @@ export interface KStream<in out K, in out V, out Lost extends Loss = Loss> {
    */
   process<KOut = K, VOut = V>(
     supplier: ProcessorSupplier<K, V, KOut, VOut>,
-    options?: Processed,
+    options?: Rekeying,
   ): KStream<KOut, VOut>
   /**
    * Like `process`, but causes no repartition. The processor must forward copies of its input,

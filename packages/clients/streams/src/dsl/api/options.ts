@@ -43,6 +43,14 @@ export interface Processed extends Named {
   readonly stores?: readonly (StoreBuilder | string)[] | undefined
 }
 
+export interface Rekeying extends Processed {
+  /**
+   * The processor only forwards keys that belong to its task's partition, such as those of its
+   * store. So the stream is not repartitioned because of it (compare KIP-759).
+   */
+  readonly keepsPartitions?: boolean | undefined
+}
+
 export interface Printed<K = unknown, V = unknown> extends Named {
   /** By default the name of the stream. */
   readonly label?: string

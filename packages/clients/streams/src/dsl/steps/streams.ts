@@ -18,6 +18,7 @@ import type {
   Named,
   Printed,
   Processed,
+  Rekeying,
   Produced,
   Repartitioned,
 } from '../api/options.ts'
@@ -101,13 +102,13 @@ export function print(stream: Stream, options: Printed = {}): void {
 export function process(
   stream: Stream,
   supplier: ProcessorSupplier,
-  options: Processed = {},
+  options: Rekeying = {},
 ): Stream {
   return followedBy(
     stream,
     stream.graph.names.givenOrNext('KSTREAM-PROCESSOR', options.name),
     supplier,
-    ['key', 'value'],
+    options.keepsPartitions === true ? ['value'] : ['key', 'value'],
     options,
   )
 }

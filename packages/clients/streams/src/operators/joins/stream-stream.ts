@@ -1,6 +1,7 @@
 import type { OperatorContext } from '../../processor/processor.ts'
 import type { StreamRecord } from '../../processor/record.ts'
 import type { Unmatched, UnmatchedRecords } from '../../state/buffers/unmatched-records.ts'
+import type { Expiring } from '../../state/kinds/timed-rows.ts'
 import type { ValueTimestampHeaders, WindowStore } from '../../state/store.ts'
 import { derived, timed } from '../operator.ts'
 import type { Callback, Operator } from '../operator.ts'
@@ -23,7 +24,7 @@ export interface StreamJoin {
   readonly unmatchedStore: string
 }
 
-type Store = WindowStore<unknown, ValueTimestampHeaders<unknown>>
+type Store = WindowStore<unknown, ValueTimestampHeaders<unknown>> & Expiring
 
 /**
  * Stores the records of one side after they have been joined, so that a record does not find
@@ -32,6 +33,7 @@ type Store = WindowStore<unknown, ValueTimestampHeaders<unknown>>
 export function joinWindow(name: string): Operator {
   return (context) => {
     const store = context.getStateStore<Store>(name)
+    if (context.runsOnCluster) store.showOldest()
     return {
       process(record) {
         context.checkTimestamp(record.timestamp)

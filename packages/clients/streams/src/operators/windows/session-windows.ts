@@ -41,6 +41,7 @@ export function aggregateSessions(
   const { fold, demand, emitsOnClose } = aggregation
   return (context) => {
     const { store, hasHeaders, wrap, unwrap } = openSessions(context, aggregation.store)
+    if (context.runsOnCluster) store.showOldest()
     const time = new ObservedTime(context, aggregation.name)
     const update = (
       session: Session,

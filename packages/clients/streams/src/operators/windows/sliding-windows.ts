@@ -24,6 +24,7 @@ export class SlidingAggregation implements Processor {
   constructor(context: OperatorContext, aggregation: Aggregation, sizeMs: number, graceMs: number) {
     this.#context = context
     this.#table = new WindowTable(context, aggregation, (start) => start + sizeMs)
+    if (context.runsOnCluster) this.#table.store.showOldest()
     this.#time = new ObservedTime(context, aggregation.name)
     this.#sizeMs = sizeMs
     this.#graceMs = graceMs

@@ -88,6 +88,10 @@ export class Sessions<K, V>
     return this.#rows.hasExpired(timeMs)
   }
 
+  showOldest(): void {
+    this.#rows.showOldest()
+  }
+
   retainFrom(timeMs: number): void {
     this.#rows.retainFrom(timeMs)
   }

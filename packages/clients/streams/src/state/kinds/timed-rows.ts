@@ -31,6 +31,11 @@ export interface Retaining<K, V> {
 export interface Expiring {
   /** Whether the windows that start, or the sessions that end, at this time may be gone. */
   hasExpired(timeMs: number): boolean
+  /**
+   * Also shows the rows that are exactly as old as the retention. Joins, sessions and sliding windows
+   * include both of their bounds, so a record that is just in time needs them. Java hides them.
+   */
+  showOldest(): void
 }
 
 export interface TimedRowsOptions<K> {
@@ -63,7 +68,7 @@ export class TimedRows<K, V> {
   readonly #bytes: ByteStore
   readonly #state: { streamTimeMs: number; firstSegment: number }
   /** Rows are hidden when they are this much older than the stream time. */
-  readonly #visibleMs: number
+  #visibleMs: number
   /** Like the stream time, but with the rows in the cache. */
   #latestMs: number
   #retainedFromMs: number
@@ -161,6 +166,10 @@ export class TimedRows<K, V> {
 
   hasExpired(timeMs: number): boolean {
     return timeMs <= this.#latestMs - this.#options.retentionMs
+  }
+
+  showOldest(): void {
+    this.#visibleMs = this.#options.retentionMs + 1
   }
 
   retainFrom(timeMs: number): void {
@@ -300,7 +309,7 @@ export class TimedRows<K, V> {
     if (timeMs > state.streamTimeMs) this.#advanceTo(timeMs)
     const oldestMs = state.streamTimeMs - this.#options.retentionMs
     const isLive = this.#options.inMemory
-      ? timeMs > oldestMs
+      ? timeMs > state.streamTimeMs - this.#visibleMs
       : layout.segmentOf(timeMs) >= layout.segmentOf(oldestMs)
     const isRetained =
       isLive || (timeMs >= this.#retainedFromMs && layout.segmentOf(timeMs) >= state.firstSegment)

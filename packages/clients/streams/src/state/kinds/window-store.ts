@@ -85,6 +85,10 @@ export class Windows<K, V>
     return this.#rows.hasExpired(timeMs)
   }
 
+  showOldest(): void {
+    this.#rows.showOldest()
+  }
+
   retainFrom(timeMs: number): void {
     this.#rows.retainFrom(timeMs)
   }

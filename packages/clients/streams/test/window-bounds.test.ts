@@ -1,0 +1,41 @@
+// Another key has moved the time to the last moment at which the second record of `a` is in time.
+import assert from 'node:assert/strict'
+
+import type { KStream, KTable, Windowed } from '../src/index.ts'
+import { buildTopology, simulated } from './simulated.ts'
+
+type Strings = KStream<string, string, never>
+
+const concat = (one: string, other: string) => one + other
+const results = (table: KTable<Windowed<string>, string, never>) =>
+  table.toStream(({ key }) => key).to('out')
+
+for (const inMemory of [false, true]) {
+  const stored = { inMemory, caching: false }
+  const steps = {
+    join: (input: Strings) =>
+      input.join(input, concat, { beforeMs: 0, afterMs: 1000, inMemory }).to('out'),
+    session: (input: Strings) =>
+      results(input.groupByKey().windowedBy({ inactivityGapMs: 1000 }).reduce(concat, stored)),
+    'sliding window': (input: Strings) =>
+      results(input.groupByKey().windowedBy({ timeDifferenceMs: 1000 }).reduce(concat, stored)),
+  }
+  for (const [name, step] of Object.entries(steps))
+    simulated(
+      `a ${name} finds the record on its bound; in memory: ${inMemory}`,
+      async (cluster) => {
+        await cluster.createTopics(1, 'timed')
+        const nowMs = cluster.world.clock.nowMs()
+        await cluster.producer.sendAll([
+          { topic: 'timed', key: 'a', value: 'x', timestampMs: nowMs - 1000 },
+          { topic: 'timed', key: 'b', value: '-', timestampMs: nowMs - 1 },
+          { topic: 'timed', key: 'b', value: '-', timestampMs: nowMs },
+          { topic: 'timed', key: 'a', value: 'y', timestampMs: nowMs },
+        ])
+        await cluster.start(buildTopology((builder) => step(builder.stream('timed'))))
+        await cluster.sleep(3000)
+        const written = await cluster.read('out', 1)
+        assert.ok(written.includes('a=xy'), written.join())
+      },
+    )
+}

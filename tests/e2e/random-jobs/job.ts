@@ -1,7 +1,7 @@
 // All that a seed decides before anything runs.
 import { Prng } from '@samsa/stdx'
 import { StreamsBuilder } from '@samsa/streams'
-import type { Topology } from '@samsa/streams'
+import type { StreamsConfig, Topology } from '@samsa/streams'
 import {
   randomInputs,
   SOURCES,
@@ -36,6 +36,8 @@ export interface Job {
   readonly queries: readonly Query[]
   /** It has all the queries. Undefined if they are SQL. */
   readonly topology: Topology | undefined
+  /** Where the topology's instances differ from the defaults. SQL servers never do. */
+  readonly config: StreamsConfig
 }
 
 /** Eight seeds in a row have each mode in SQL and in the DSL, and 24 with each number of servers. */
@@ -66,10 +68,20 @@ export function planJob(seed: number, nowMs: number): Job {
     const options = { name, disorderMs, hasWatermarks: true }
     return { name, ...(topologies?.add(name) ?? new Queries(random, options).make()) }
   })
+  const mode = MODES[seed % MODES.length]!
+  const isExactlyOnce = mode === 'killed' || random.chance(0.4)
+  const config: StreamsConfig = {
+    // By default only a record that reaches a window can close it, as in Java.
+    ...(topologies?.holdsResults && { watermarks: 'all' }),
+    // A test would wait 30 s for each cache, and 45 s for a killed instance.
+    ...(isExactlyOnce ? { processingGuarantee: 'exactly_once_v2' } : { commitIntervalMs: 1000 }),
+    ...(mode === 'killed' && { consumer: { sessionTimeoutMs: 6000, heartbeatIntervalMs: 1000 } }),
+  }
   return {
     seed,
     id,
-    mode: MODES[seed % MODES.length]!,
+    mode,
+    config,
     servers: 1 + (seed % 3),
     sources,
     disorderMs,

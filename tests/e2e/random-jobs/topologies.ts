@@ -61,6 +61,8 @@ const subtract = (_key: unknown, { N }: Item, total: Item) => merge(null, total,
 const TOTALS = 'COUNT(*) AS I, SUM(N) AS N, 0 AS TS'
 
 export class Topologies {
+  /** Whether a step holds results until their windows close. */
+  holdsResults = false
   readonly #random: Prng
   readonly #builder: StreamsBuilder
   readonly #id: string
@@ -139,6 +141,7 @@ export class Topologies {
       afterMs: 1000 * random.below(10),
       graceMs: randomGraceMs(random, this.#disorderMs),
     }
+    this.holdsResults ||= type !== 'join'
     const options = { ...window, ...STREAM_SERDES, otherValue: value }
     return {
       flow: left.flow[type as 'outerJoin'](right.flow, joiner, options),
@@ -249,6 +252,7 @@ export class Topologies {
     const random = this.#random
     const types = ['TUMBLING', 'HOPPING', 'SESSION', 'SLIDING'] as const
     const window = randomWindow(random, types, this.#disorderMs)
+    this.holdsResults ||= window.emitsFinal
     const suppresses = window.emitsFinal && random.chance(0.5)
     const table = aggregateWindows(
       input,

@@ -20,15 +20,10 @@ interface Machine {
 /** Rejects when the instance fails. */
 export async function serveTopology(job: Job, { host, port, ...machine }: Machine): Promise<void> {
   const { clock, network } = machine.world
-  const isExactlyOnce = job.mode === 'killed' || job.seed % 5 < 2
   const streams = new KafkaStreams(present(job.topology, 'the job has a topology'), {
     ...machine,
     applicationId: job.id,
-    // With the defaults, a test would wait 30 s for each cache and 45 s for a killed instance.
-    ...(isExactlyOnce ? { processingGuarantee: 'exactly_once_v2' } : { commitIntervalMs: 1000 }),
-    ...(job.mode === 'killed' && {
-      consumer: { sessionTimeoutMs: 6000, heartbeatIntervalMs: 1000 },
-    }),
+    ...job.config,
   })
   const route = (name: string, act: () => unknown) =>
     plainRoute(`GET /${name}`, {

@@ -10,7 +10,7 @@ export type {
   TestTopics,
 } from './driver/test-topics.ts'
 export { TopologyRunner } from './driver/topology-runner.ts'
-export type { RunnerInput } from './driver/topology-runner.ts'
+export type { RunnerInput } from './driver/runner-input.ts'
 export { TopologyTestDriver } from './driver/topology-test-driver.ts'
 export type * from './dsl/api/grouped.ts'
 export type * from './dsl/api/kstream.ts'

@@ -1,5 +1,5 @@
 import { partitionForKey } from '@samsa/client'
-import type { Metric, TopicPartition } from '@samsa/client'
+import type { Metric } from '@samsa/client'
 import { present } from '@samsa/stdx'
 
 import { layOut } from '../assignment/task-layout.ts'
@@ -11,24 +11,21 @@ import { createApplication, createThreadState } from '../runtime/application.ts'
 import type { Application } from '../runtime/application.ts'
 import { TaskState } from '../state/task-state.ts'
 import { prepareRepartitionSerdes } from '../task/prepare-serdes.ts'
-import type { RawRecord, RecordQueue } from '../task/record-queue.ts'
+import type { RecordQueue } from '../task/record-queue.ts'
 import { StreamTask } from '../task/stream-task.ts'
 import type { TaskOutput } from '../task/task-output.ts'
 import type { Topology } from '../topology/topology.ts'
-
-/** A partition of a source topic, which the caller of a `TopologyRunner` reads. */
-export interface RunnerInput extends TopicPartition {
-  /** The number of records that wait. */
-  readonly size: number
-  /** Whether the partition has further records. While it does and none waits, all tasks wait. */
-  hasMore: boolean
-  /** Appends a record. Its bytes must not change afterwards. */
-  add(record: RawRecord): void
-}
+import { QueueInput } from './runner-input.ts'
+import type { RunnerInput } from './runner-input.ts'
+import { RunnerWatermarks } from './runner-watermarks.ts'
 
 interface Queued {
   readonly task: StreamTask
   readonly queue: RecordQueue
+}
+
+interface External extends Queued {
+  readonly input: QueueInput
 }
 
 /**
@@ -44,8 +41,10 @@ export class TopologyRunner implements Disposable {
   readonly #app: Application
   readonly #directory: string
   readonly #tasks: { readonly task: StreamTask; readonly state: TaskState }[] = []
-  readonly #external: (Queued & { readonly input: RunnerInput })[] = []
+  readonly #external: External[] = []
   readonly #internal: Queued[] = []
+  readonly #watermarks: RunnerWatermarks
+  #isHeld = false
 
   /**
    * `partitionCounts` has each source topic, and determines the order of `inputs`. Throws a
@@ -64,6 +63,15 @@ export class TopologyRunner implements Disposable {
     const topics = [...partitionCounts.keys()]
     this.#external.sort((a, b) => topics.indexOf(a.queue.topic) - topics.indexOf(b.queue.topic))
     this.inputs = this.#external.map(({ input }) => input)
+    this.#watermarks = new RunnerWatermarks(
+      this.#app,
+      this.#tasks.map(({ task }) => task),
+    )
+  }
+
+  /** Whether the next record waits for a call of `noteEnd` on an input without records. */
+  get isHeld(): boolean {
+    return this.#isHeld
   }
 
   /** Loads the schemas of the stores, and creates the processors. */
@@ -101,6 +109,10 @@ export class TopologyRunner implements Disposable {
       // Files that a store has replaced are deleted at its next checkpoint.
       state.checkpoint()
     }
+    if (this.#isCaughtUp)
+      await this.#watermarks.advance(
+        Math.min(...this.#external.map(({ input }) => input.completeAtMs)),
+      )
     return wasWaiting || this.#internal.some(({ queue }) => queue.size > 0)
   }
 
@@ -142,16 +154,26 @@ export class TopologyRunner implements Disposable {
   }
 
   #oldest(): Queued | undefined {
-    let oldest: Queued | undefined
+    let oldest: External | undefined
     let oldestMs = Infinity
+    this.#isHeld = false
     for (const candidate of this.#external) {
-      const head = candidate.queue.peek()
-      if (head === undefined && (candidate.queue.size > 0 || candidate.input.hasMore))
-        return undefined
-      if (head === undefined || head.timestamp >= oldestMs) continue
+      const { queue, input } = candidate
+      const head = queue.peek()
+      if (head === undefined && (queue.size > 0 || input.hasMore)) return undefined
+      const timeMs = head === undefined ? Infinity : queue.timeAfter(head.timestamp)
+      if (timeMs >= oldestMs) continue
       oldest = candidate
-      oldestMs = head.timestamp
+      oldestMs = timeMs
     }
+    if (oldest === undefined || this.#app.config.watermarks === 'none') return oldest
+    const dueMs = oldest.input.dueMs(oldestMs)
+    for (const { queue, input } of this.#external) {
+      const mayBringEarlier = queue.size === 0 && queue.partitionTimeMs <= oldestMs
+      this.#isHeld = mayBringEarlier && input.completeAtMs < Math.max(dueMs, input.activeUntilMs)
+      if (this.#isHeld) return undefined
+    }
+    if (oldestMs > oldest.queue.partitionTimeMs) oldest.input.activeUntilMs = dueMs
     return oldest
   }
 
@@ -183,25 +205,14 @@ export class TopologyRunner implements Disposable {
       for (const { topic, partition } of ordered) {
         const queue = task.queue(topic, partition)
         const readers: RecordQueue[] | undefined = repartitioned.get(topic)
-        if (readers === undefined) this.#external.push({ task, queue, input: inputOf(queue) })
+        if (readers === undefined)
+          this.#external.push({ task, queue, input: new QueueInput(queue, task.scope) })
         else {
           readers[partition] = queue
           this.#internal.push({ task, queue })
         }
       }
     }
-  }
-}
-
-function inputOf(queue: RecordQueue): RunnerInput {
-  return {
-    topic: queue.topic,
-    partition: queue.partition,
-    hasMore: true,
-    get size() {
-      return queue.size
-    },
-    add: (record) => queue.add(record),
   }
 }
 
@@ -213,7 +224,7 @@ function routeTo(
   let offset = 0
   return {
     partitionCount: (topic) => partitionCounts.get(topic) ?? 1,
-    send(topic, partition, key, value, timestamp, headers) {
+    send(topic, partition, key, value, timestamp, headers, partitionTimeMs) {
       const readers = queues.get(topic)
       if (readers === undefined) return
       readers[partition ?? (key === null ? 0 : partitionForKey(key, readers.length))]?.add({
@@ -222,6 +233,7 @@ function routeTo(
         timestamp,
         headers,
         offset: offset++,
+        partitionTimeMs,
       })
     },
   }

@@ -21,6 +21,8 @@ import { TimestampExtractors } from './timestamp-extractors.ts'
 export interface RawRecord extends RawInput {
   readonly offset: number
   readonly timestamp: number
+  /** That of its source partition, if it has been repartitioned in memory. */
+  readonly partitionTimeMs?: number | undefined
 }
 
 /**
@@ -174,7 +176,8 @@ export class RecordQueue implements ReaderQueue {
   /** Removes the head, which is `record`, and returns its context. */
   take({ timestamp, headers }: StreamRecord): RecordContext {
     this.head = undefined
-    const partitionTimeMs = this.lanes?.chosen?.timeMs ?? this.timeAfter(timestamp)
+    const partitionTimeMs =
+      this.lanes?.chosen?.timeMs ?? this.#raw?.partitionTimeMs ?? this.timeAfter(timestamp)
     this.partitionTimeMs = this.timeAfter(partitionTimeMs)
     this.#pass()
     this.traffic.latencyMs.add(this.#scope.nowMs - timestamp)

@@ -157,11 +157,9 @@ export class SinkStep implements Step {
         ? toTopicBytes(this.#node.value, record.value, { ...contexts.value(copy), headers: copy })
         : toBytes(this.#values, record.value, contexts.value(headers))
       origin = 'send'
-      const stamped = stamp?.(
-        headers,
-        scope.record.partitionTimeMs ?? Math.min(timestamp, scope.streamTimeMs),
-      )
-      scope.output.send(topic, partition, key, value, timestamp, stamped ?? headers)
+      const timeMs = scope.record.partitionTimeMs ?? Math.min(timestamp, scope.streamTimeMs)
+      const sent = stamp?.(headers, timeMs) ?? headers
+      scope.output.send(topic, partition, key, value, timestamp, sent, timeMs)
     } catch (error) {
       const unsent = {
         ...record,

@@ -17,5 +17,6 @@ export interface TaskOutput {
     value: Buffer | null,
     timestamp: number,
     headers: Headers,
+    partitionTimeMs?: number,
   ): void
 }

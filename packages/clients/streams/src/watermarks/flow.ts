@@ -106,6 +106,15 @@ export class Flow {
     return this.isOnCycle(source) ? 'feedback' : 'merged'
   }
 
+  /** The repartition topics whose order matters to a sub-topology that cannot wait for them. */
+  unorderedTopics(subtopology: Subtopology): string[] {
+    const isAffected = (source: SourceNode): boolean =>
+      dependsOnTime(subtopology) && this.roleOf(source) === 'feedback'
+    return sourcesOf(subtopology)
+      .filter(isAffected)
+      .map(({ topics }) => String(topics))
+  }
+
   /** The sub-topologies that get records from these nodes, directly or through others. */
   #downstream(nodes: readonly TopologyNode[]): Subtopology[] {
     const found = new Set(this.#readersOf(nodes).map((reader) => this.#homeOf(reader)))

@@ -5,6 +5,8 @@ import { TaskInput } from '../task/task-input.ts'
 import type { InputWait } from '../task/task-input.ts'
 import type { TaskScope } from '../task/task-scope.ts'
 import type { Flow } from './flow.ts'
+import { ownPart, patienceMs, Watermark } from './idleness.ts'
+import type { WatermarkPart } from './idleness.ts'
 import type { Lane } from './lanes.ts'
 import { Marks } from './marks.ts'
 import { UNKNOWN_WRITER } from './stamp.ts'
@@ -21,7 +23,7 @@ interface Input {
   readonly arrivals: Marks<number>
   /** Results of surveys, until the records before them have been received, and processed. */
   readonly received: Marks<Writers>
-  readonly processed: Marks<Progress>
+  readonly processed: Marks<Writers>
   readonly feeds: Map<number, Feed>
   writers: Writers | undefined
   /** As of the last survey, which may be ahead of `writers`. */
@@ -53,19 +55,19 @@ export class MergedInput extends TaskInput {
   readonly #scope: TaskScope
   readonly #consumer: Positions
   readonly #ahead: TaskInput
+  readonly #watermark: Watermark
   readonly #inputs: Input[] = []
   /** By rank. */
   readonly #feeds: Feed[] = []
   #wait: { readonly feed: Feed; readonly sinceMs: number } | undefined
   #monotonicMs = 0
-  /** A watermark counts once the empty partitions have stayed empty for `watermark.idle.ms`. */
-  #candidate = { watermarkMs: -1, dueMs: -Infinity }
 
   constructor(scope: TaskScope, queues: readonly RecordQueue[], flow: Flow, consumer: Positions) {
     super(scope, undefined)
     this.#scope = scope
     this.#consumer = consumer
     this.#ahead = new TaskInput(scope, (queue) => consumer.currentLag(queue))
+    this.#watermark = new Watermark(scope.config.watermarkIdleMs)
     this.queues.push(...queues)
     for (const queue of queues) {
       if (flow.roleOf(queue.source) === 'ahead') this.#ahead.queues.push(queue)
@@ -91,7 +93,7 @@ export class MergedInput extends TaskInput {
 
   /** When a survey can confirm the next watermark, on the monotonic clock. */
   get confirmableAtMs(): number {
-    return this.#candidate.dueMs
+    return this.#watermark.confirmableAtMs
   }
 
   learn({ endOffsets, writers }: SurveyResult): void {
@@ -102,7 +104,7 @@ export class MergedInput extends TaskInput {
       if (endOffset === undefined || known === undefined) continue
       if (endOffset > arrivals.lastOffset) arrivals.add(endOffset, this.#scope.clock.monotonicMs())
       received.add(endOffset, known)
-      processed.add(endOffset, known.values().reduce(slower, ENDED))
+      processed.add(endOffset, known)
       processed.reach(queue.processedOffset)
       if (known.size !== input.writerIds?.size) this.#expect(input, new Set(known.keys()))
     }
@@ -135,27 +137,18 @@ export class MergedInput extends TaskInput {
     }
   }
 
-  /**
-   * The time of the slowest source partition whose records the task has processed; -1 if there is
-   * no new one.
-   */
+  /** The time up to which the task has processed the records of all source partitions, or -1. */
   takeWatermark(): number {
-    const { watermarkMs, completeAtMs } = this.#inputs
-      .map(({ queue, processed, movesTime }) => {
-        const progress = processed.reach(queue.processedOffset) ?? NO_PROGRESS
-        if (!movesTime) return { ...progress, watermarkMs: Infinity }
-        const hasOwnTime = queue.source.isInternal !== true && queue.partitionTimeMs >= 0
-        return hasOwnTime ? { ...progress, watermarkMs: queue.partitionTimeMs } : progress
-      })
-      .reduce(slower, ENDED)
-    if (watermarkMs === Infinity) return -1
-    const candidate = this.#candidate
-    if (completeAtMs < candidate.dueMs) return -1
-    if (watermarkMs !== candidate.watermarkMs) {
-      const { clock, config } = this.#scope
-      this.#candidate = { watermarkMs, dueMs: clock.monotonicMs() + config.watermarkIdleMs }
+    const parts = new Map<string, WatermarkPart>()
+    for (const { queue, processed, movesTime } of this.#inputs) {
+      const writers = processed.reach(queue.processedOffset)
+      if (writers === undefined) return -1
+      for (const [writer, progress] of writers) {
+        const own = ownPart(movesTime ? queue.partitionTimeMs : -1, progress.completeAtMs)
+        parts.set(`${writer} ${queue.key}`, movesTime && writer !== UNKNOWN_WRITER ? progress : own)
+      }
     }
-    return Math.min(watermarkMs, candidate.watermarkMs)
+    return this.#watermark.take(parts, this.#scope.clock.monotonicMs())
   }
 
   #addInput(queue: RecordQueue, flow: Flow): void {
@@ -238,15 +231,11 @@ export class MergedInput extends TaskInput {
     return queue
   }
 
-  /**
-   * A record waits for what the source topics had at this time. One that is not of the present may
-   * be part of a load, which fills one partition after the other.
-   */
+  /** A record waits for what the source topics had at this time. */
   #dueMs(timeMs: number, arrivalMs: number): number {
     const { nowMs, config } = this.#scope
     const ageMs = nowMs - (this.#monotonicMs - arrivalMs) - timeMs
-    const idleMs = Math.abs(ageMs) > config.watermarkIdleMs ? config.watermarkIdleMs : 0
-    return arrivalMs + Math.max(idleMs, config.maxTaskIdleMs)
+    return arrivalMs + patienceMs(ageMs, config)
   }
 
   #mayBringEarlier(feed: Feed, rank: number, timeMs: number, dueMs: number): boolean {

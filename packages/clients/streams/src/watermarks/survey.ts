@@ -22,6 +22,8 @@ export interface Progress {
   readonly completeAtMs: number
   /** The time of its slowest source partition; -1 if unknown, and Infinity if all are empty. */
   readonly watermarkMs: number
+  /** Whether that is just the time of a source partition, and the writer holds no results. */
+  readonly isSource: boolean
   /** The partition that keeps `completeAtMs` back. */
   readonly slowest?: TopicPartition | undefined
 }
@@ -48,14 +50,25 @@ interface Input extends TopicPartition {
   readonly marks: Marks<number>
 }
 
-export const NO_PROGRESS: Progress = { timeMs: -1, completeAtMs: -Infinity, watermarkMs: -1 }
-export const ENDED: Progress = { timeMs: Infinity, completeAtMs: Infinity, watermarkMs: Infinity }
+export const NO_PROGRESS: Progress = {
+  timeMs: -1,
+  completeAtMs: -Infinity,
+  watermarkMs: -1,
+  isSource: false,
+}
+export const ENDED: Progress = {
+  timeMs: Infinity,
+  completeAtMs: Infinity,
+  watermarkMs: Infinity,
+  isSource: true,
+}
 
 export function slower(one: Progress, other: Progress): Progress {
   return {
     timeMs: Math.min(one.timeMs, other.timeMs),
     completeAtMs: Math.min(one.completeAtMs, other.completeAtMs),
     watermarkMs: Math.min(one.watermarkMs, other.watermarkMs),
+    isSource: one.isSource && other.isSource,
     slowest: (other.completeAtMs < one.completeAtMs ? other : one).slowest,
   }
 }
@@ -190,7 +203,7 @@ function evaluate(
 }
 
 function readProgress(
-  { topic, partition, marks, isOnCycle }: Input,
+  { topic, partition, marks, isInternal, isOnCycle }: Input,
   upstream: Progress,
   { offset, metadata }: Pick<CommittedOffset, 'offset' | 'metadata'>,
   endOffset: number,
@@ -203,6 +216,7 @@ function readProgress(
     timeMs: isOnCycle ? -1 : partitionTimeMs,
     completeAtMs: marks.reach(offset) ?? -Infinity,
     watermarkMs: isUnused ? Infinity : (merge?.watermarkMs ?? -1),
+    isSource: !isInternal && merge?.watermarkMs === partitionTimeMs,
     slowest: (offset >= endOffset && upstream.slowest) || { topic, partition },
   }
 }

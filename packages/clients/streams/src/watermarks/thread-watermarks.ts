@@ -38,6 +38,12 @@ export class ThreadWatermarks {
     this.#signal = clients.signal
     this.#survey = new Survey(app, clients, this.flow)
     this.#wake = wake
+    const topics = plan.subtopologies.flatMap((part) => this.flow.unorderedTopics(part))
+    if (topics.length > 0 && config.watermarks !== 'none')
+      app.logger.warn(
+        'A window or a join cannot wait for a topic that its own sub-topology feeds, so its results depend on timing. Repartition its other inputs too',
+        { topics },
+      )
   }
 
   add(input: MergedInput, closesWindows: boolean): void {

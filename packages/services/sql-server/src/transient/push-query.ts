@@ -17,6 +17,7 @@ import type { Session } from '../session.ts'
 import { pushDirectory } from '../state-directory.ts'
 import { planPushQuery } from '../statements/planning.ts'
 import { commonStreamsConfig } from '../streams-config.ts'
+import { InputEnds } from './input-ends.ts'
 import type { OpenQuery } from './open-queries.ts'
 import { Turns } from '../turns.ts'
 import type { Entry, QueryResult } from './result.ts'
@@ -100,6 +101,7 @@ class PushQuery {
       const cursor = this.#cursors.get(input.topic)?.[input.partition]
       return cursor === undefined ? [] : [{ input, cursor }]
     })
+    const ends = new InputEnds(this.#session.context, this.#plan, this.#reader, feeds)
     const turns = new Turns(clock, this.#query.signal)
     let reviewAtMs = clock.monotonicMs() + REVIEW_MS
     while (counts.produced < limit) {
@@ -114,11 +116,14 @@ class PushQuery {
       const empty = feeds.filter(({ input }) => input.size === 0).map(({ cursor }) => cursor)
       const mustFetch = !isBusy && empty.every((cursor) => cursor.isDrained)
       if (clock.monotonicMs() >= reviewAtMs) {
-        this.#review(runner, mustFetch && !empty.some((cursor) => cursor.isBehind))
+        const isBehind = runner.isHeld || empty.some((cursor) => cursor.isBehind)
+        this.#review(runner, mustFetch && !isBehind)
         reviewAtMs = clock.monotonicMs() + REVIEW_MS
       }
       yield this.#results.splice(0)
-      if (mustFetch && counts.produced < limit) await this.#reader.fetch(empty)
+      if (!mustFetch || counts.produced >= limit) continue
+      if (runner.isHeld || ends.isDue) await ends.check(this.#query.signal)
+      else await this.#reader.fetch(empty)
     }
     yield [{ finalMessage: 'Limit Reached' }]
   }

@@ -4,6 +4,7 @@ import { unlessAborted } from '@samsa/ports'
 import type { BoundedRecord } from '@samsa/protocol'
 
 const FETCH_BYTES = 8 * 1024 * 1024
+const READ_UNCOMMITTED = 0
 const READ_COMMITTED = 1
 
 /** A place in a partition, with the records that have been fetched from there. */
@@ -16,6 +17,8 @@ export class Cursor implements TopicPartition {
   offset: number
   /** Whether compaction has removed any of the offsets that it has passed. */
   hasSkipped = false
+  /** The end of the partition when it was last looked up. */
+  knownEnd: number
   #records: Iterator<BoundedRecord, void> | undefined
   #isBehind = false
 
@@ -24,6 +27,7 @@ export class Cursor implements TopicPartition {
     this.partition = partition
     this.range = range
     this.offset = range.start
+    this.knownEnd = range.end
   }
 
   get isDrained(): boolean {
@@ -32,7 +36,7 @@ export class Cursor implements TopicPartition {
 
   /** Whether a fetch would not have to wait. */
   get isBehind(): boolean {
-    return this.#isBehind || this.offset < this.range.end
+    return this.#isBehind || this.offset < this.knownEnd
   }
 
   /** The next fetched record. Batches are decompressed one at a time. */
@@ -77,6 +81,21 @@ export class TopicReader {
       const range = { start: starts.get(partition) ?? 0, end: ends.get(partition) ?? 0 }
       return new Cursor(topic, partition, range)
     })
+  }
+
+  /** Updates `knownEnd` of cursors of one topic. */
+  async findEnds(
+    topic: string,
+    cursors: readonly Cursor[],
+    { withOpenTransactions }: { withOpenTransactions: boolean },
+  ): Promise<void> {
+    const partitions = cursors.map(({ partition }) => partition)
+    const level = withOpenTransactions ? READ_UNCOMMITTED : READ_COMMITTED
+    const ends = await unlessAborted(
+      offsetsFor(this.#cluster, topic, partitions, 'latest', level),
+      this.#signal,
+    )
+    for (const cursor of cursors) cursor.knownEnd = ends.get(cursor.partition) ?? cursor.knownEnd
   }
 
   /** Fetches for those cursors that are drained. It waits for new records if none is behind. */

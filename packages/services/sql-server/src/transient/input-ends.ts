@@ -1,0 +1,61 @@
+import { sleep, unlessAborted } from '@samsa/ports'
+import { listSteps } from '@samsa/streaming-sql'
+import type { QueryPlan } from '@samsa/streaming-sql'
+import type { RunnerInput } from '@samsa/streams'
+import type { Context } from '../context.ts'
+import { waitsForWindows } from '../diagnostics.ts'
+import type { Cursor, TopicReader } from './topic-reader.ts'
+
+interface Feed {
+  readonly input: RunnerInput
+  readonly cursor: Cursor
+}
+
+const SHORTEST_INTERVAL_MS = 40
+const CLOSING_INTERVAL_MS = 1000
+
+/**
+ * Tells a push query up to when its partitions are complete. That a fetch has brought nothing does
+ * not show it: the records of another broker may be newer, or an earlier query may be behind.
+ */
+export class InputEnds {
+  readonly #context: Context
+  readonly #reader: TopicReader
+  readonly #feeds: readonly Feed[]
+  readonly #closesWindows: boolean
+  #checkedAtMs = -Infinity
+
+  constructor(context: Context, plan: QueryPlan, reader: TopicReader, feeds: readonly Feed[]) {
+    const dependsOnTime = listSteps(plan.step).some(
+      (step) => step.kind === 'join' || (step.kind === 'aggregate' && step.window !== undefined),
+    )
+    this.#context = context
+    this.#reader = reader
+    this.#feeds = dependsOnTime && feeds.length > 1 ? feeds : []
+    this.#closesWindows = this.#feeds.length > 0 && waitsForWindows(plan)
+    for (const { input, cursor } of this.#feeds) input.noteEnd(cursor.range.end, -Infinity)
+  }
+
+  /** Whether open windows need a check although no record waits. */
+  get isDue(): boolean {
+    const sinceMs = this.#context.world.clock.monotonicMs() - this.#checkedAtMs
+    return this.#closesWindows && sinceMs >= CLOSING_INTERVAL_MS
+  }
+
+  async check(signal: AbortSignal): Promise<void> {
+    const { world, queries } = this.#context
+    const delayMs = this.#checkedAtMs + SHORTEST_INTERVAL_MS - world.clock.monotonicMs()
+    if (delayMs > 0) await sleep(world.clock, delayMs, signal)
+    const startedAtMs = world.clock.monotonicMs()
+    const checkTopic = async ([topic, feeds]: [string, Feed[]]): Promise<void> => {
+      const writtenMs = await unlessAborted(queries.writtenUntil(topic), signal)
+      const cursors = feeds.map(({ cursor }) => cursor)
+      // The offsets of a transaction can be visible before its records.
+      await this.#reader.findEnds(topic, cursors, { withOpenTransactions: writtenMs !== undefined })
+      for (const { input, cursor } of feeds)
+        input.noteEnd(cursor.knownEnd, Math.min(startedAtMs, writtenMs ?? Infinity))
+    }
+    await Promise.all([...Map.groupBy(this.#feeds, ({ cursor }) => cursor.topic)].map(checkTopic))
+    this.#checkedAtMs = world.clock.monotonicMs()
+  }
+}

@@ -9,6 +9,9 @@ import type { ActiveTask } from './active-task.ts'
 import { AssignedTask } from './assigned-task.ts'
 import type { ThreadContext } from './thread-context.ts'
 
+/** The SQL server fences its queries with it (ADR 0082). If it rejects, nothing is committed. */
+type CommitGuard = (member: ReturnType<Membership['groupMetadata']>) => Promise<void>
+
 /**
  * Kafka's TaskManager: the tasks of one stream thread. They share a producer, so they commit
  * together and fail together.
@@ -69,6 +72,7 @@ export class ThreadTasks {
    */
   async commit(leaving: readonly AssignedTask[], running = this.running): Promise<boolean> {
     const { producer, consumer } = this.#thread
+    const guard = this.#thread.app.config.given['__before.commit__'] as CommitGuard | undefined
     await this.#drain(running)
     for (const task of running) await task.watermarks.advance()
     await this.#acknowledged(running)
@@ -80,6 +84,7 @@ export class ThreadTasks {
     const isNeeded =
       producer.hasWritten ||
       batches.some(({ task, offsets }) => !offsets.every((offset) => task.isCommitted(offset)))
+    if (isNeeded && guard !== undefined) await guard(this.#membership.groupMetadata())
     if (isNeeded)
       await producer.commit(
         batches.flatMap(({ offsets }) => offsets),

@@ -42,8 +42,9 @@ const CAUSES: readonly Cause[] = [
     pattern: /GREATEST\(.*=> records/is,
   },
   {
-    reason: 'accepted: CREATE OR REPLACE can add or remove a filter before a join or an aggregate',
-    count: 3,
+    reason:
+      'accepted: CREATE OR REPLACE can change an aggregate, or a filter before that or a join',
+    count: 4,
     pattern: /WHERE.*OR REPLACE.*=> accepted|OR REPLACE.*WHERE.*=> accepted/is,
   },
   {

@@ -121,7 +121,8 @@ function describeSource(source: Json): Section[] {
   ]
 }
 
-function queryState({ state, restore }: Json): unknown {
+function queryState({ state, restore, rebuild }: Json): unknown {
+  if (state === 'REBUILDING') return `REBUILDING ${cell(object(rebuild)['percent'])} %`
   return state === 'RESTORING' ? `RESTORING ${cell(object(restore)['percent'])} %` : state
 }
 

@@ -46,10 +46,16 @@ export async function printMetrics(context: Context): Promise<string> {
       const labels = { query: query.id }
       const left = restore === null ? 0 : restore.total - restore.restored
       add('query_lag', 'Offsets that a query has yet to commit, on all servers', lag, labels)
+      add(
+        'query_rebuilding',
+        'Whether a new query has yet to take the place of an old one',
+        Number(query.rebuild !== undefined),
+        labels,
+      )
       add('query_restoring', 'Whether a task waits for its state', Number(restore !== null), labels)
       add('query_restore_lag', 'Offsets of changelogs that are yet to be restored', left, labels)
     }
-    for (const query of queries.running.values()) {
+    for (const query of queries.inForce()) {
       const { state, counts, waitsFor } = query.status()
       const labels = { query: query.id }
       add(

@@ -72,7 +72,7 @@ function startComponents(environment: Environment): Context {
     indexes.update(commands.state.catalog)
   })
   const indexes = new TableIndexes(environment)
-  const queries = new PersistentQueries(environment, commands.state)
+  const queries = new PersistentQueries(environment, commands)
   void commands.follow()
   return {
     ...environment,

@@ -3,12 +3,15 @@ import { SqlError } from '../sql-error.ts'
 import type { Position } from '../sql-error.ts'
 import { printName } from '../syntax/print.ts'
 import type { SqlType } from '../types/sql-type.ts'
-import type { Change, PersistentQuery } from './change.ts'
+import type { Change, PersistentQuery, Rebuild, RebuildStep } from './change.ts'
 import type { Source } from './source.ts'
 
 export type { PersistentQuery } from './change.ts'
 
-type Contents = Pick<Catalog, 'sources' | 'types' | 'queries' | 'properties' | 'queryCount'>
+type Contents = Pick<
+  Catalog,
+  'sources' | 'types' | 'queries' | 'properties' | 'queryCount' | 'formerTableTopics'
+>
 
 /** The streams, tables, types and queries that statements have defined. It never changes. */
 export class Catalog {
@@ -18,6 +21,7 @@ export class Catalog {
     queries: new Map(),
     properties: {},
     queryCount: 0,
+    formerTableTopics: new Set(),
   })
 
   readonly sources: ReadonlyMap<string, Source>
@@ -27,6 +31,8 @@ export class Catalog {
   readonly properties: Readonly<Record<string, string>>
   /** How many queries there have been. It numbers the next, which so never meets old state. */
   readonly queryCount: number
+  /** The topics of dropped tables, which may still have their rows. */
+  readonly formerTableTopics: ReadonlySet<string>
 
   private constructor(contents: Contents) {
     this.sources = contents.sources
@@ -34,6 +40,7 @@ export class Catalog {
     this.queries = contents.queries
     this.properties = contents.properties
     this.queryCount = contents.queryCount
+    this.formerTableTopics = contents.formerTableTopics
   }
 
   /** Returns a stream or a table. Throws a SqlError if there is none with this name. */
@@ -74,25 +81,38 @@ export class Catalog {
     const types = new Map(this.types)
     const queries = new Map(this.queries)
     const properties = { ...this.properties }
-    let { queryCount } = this
+    let { queryCount, formerTableTopics } = this
     for (const edit of edits) {
       switch (edit.kind) {
         case 'put-source':
           sources.set(edit.source.name, edit.source)
           break
-        case 'drop-source':
+        case 'drop-source': {
+          const source = sources.get(edit.name)
+          if (source?.kind === 'TABLE' && !source.isReadOnly)
+            formerTableTopics = new Set(formerTableTopics).add(source.topic)
           sources.delete(edit.name)
           break
+        }
         case 'put-type':
           types.set(edit.name, edit.type)
           break
         case 'drop-type':
           types.delete(edit.name)
           break
-        case 'put-query':
-          if (!queries.has(edit.query.id)) queryCount++
-          queries.set(edit.query.id, edit.query)
+        case 'put-query': {
+          const { query } = edit
+          const rebuild = queries.get(query.id)?.rebuild
+          if (!queries.has(query.id)) queryCount++
+          queries.set(query.id, rebuild ? { ...query, rebuild } : query)
           break
+        }
+        case 'rebuild': {
+          const query = queries.get(edit.id)
+          const rebuild = advance(this.queries.get(edit.id), edit.step)
+          if (query) queries.set(edit.id, { ...query, rebuild })
+          break
+        }
         case 'set-state': {
           const query = queries.get(edit.id)
           if (query) queries.set(edit.id, { ...query, state: edit.state })
@@ -105,7 +125,23 @@ export class Catalog {
           properties[edit.name] = edit.value
       }
     }
-    return new Catalog({ sources, types, queries, properties, queryCount })
+    return new Catalog({ sources, types, queries, properties, queryCount, formerTableTopics })
+  }
+}
+
+function advance(old: PersistentQuery | undefined, step: RebuildStep): Rebuild | undefined {
+  const previous = old?.rebuild?.previous
+  switch (step) {
+    case 'start':
+      // A query that is still being built has written nothing, and is given up.
+      return { phase: 'building', previous: old?.rebuild?.phase === 'building' ? previous : old }
+    case 'cancel':
+      return previous?.rebuild
+    case 'swap':
+      // The earlier query of a stream has yet to finish the records that it has begun.
+      return { phase: 'swapping', ...(old?.plan.sink?.kind === 'STREAM' && { previous }) }
+    case 'finish':
+      return undefined
   }
 }
 

@@ -17,7 +17,19 @@ export interface PersistentQuery {
   readonly sink: string
   /** The names of the streams and tables that it reads. */
   readonly sources: readonly string[]
+  /** While it has one, the query does not write its topic. */
+  readonly rebuild?: Rebuild | undefined
 }
+
+/** A query with new state is on its way to the place of an earlier one. */
+export interface Rebuild {
+  readonly phase: 'building' | 'swapping'
+  /** The earlier query, as long as that runs. */
+  readonly previous?: PersistentQuery | undefined
+}
+
+/** `start` and `cancel` follow a `put-query`. Whoever runs the query adds the others. */
+export type RebuildStep = 'start' | 'cancel' | 'swap' | 'finish'
 
 /** A `put` adds or replaces. */
 export type Edit = Readonly<
@@ -27,9 +39,14 @@ export type Edit = Readonly<
   | { kind: 'drop-type'; name: string }
   | { kind: 'put-query'; query: PersistentQuery }
   | { kind: 'set-state'; id: string; state: PersistentQuery['state'] }
+  | { kind: 'rebuild'; id: string; step: RebuildStep }
   | { kind: 'drop-query'; id: string }
   | { kind: 'set-property'; name: string; value: string }
 >
+
+export function startsRebuild(edit: Edit): boolean {
+  return edit.kind === 'rebuild' && edit.step === 'start'
+}
 
 export interface NewTopic {
   readonly name: string
@@ -57,6 +74,8 @@ export interface Change {
   readonly deleteTopic?: { readonly name: string; readonly subjects: readonly string[] }
   /** The query that the statement starts or replaces. */
   readonly queryId?: string
+  /** What becomes of the state and the results of an earlier query. It is part of `message`. */
+  readonly effect?: string | undefined
   readonly message: string
   readonly warnings: readonly string[]
 }

@@ -1,7 +1,7 @@
 import type { SchemaRegistryClient } from '@samsa/serde'
 import type { Functions } from '../functions/definition.ts'
 import type { Placement } from '../plan/plan.ts'
-import type { Catalog } from './catalog.ts'
+import type { Catalog, PersistentQuery } from './catalog.ts'
 import { readSetting } from './settings.ts'
 import type { SettingName } from './settings.ts'
 
@@ -31,6 +31,10 @@ export interface PlanningContext {
   readonly sampleRecord?: (
     topic: string,
   ) => Promise<{ key: Buffer | null; value: Buffer | null } | undefined>
+  /** By topic: how many partitions the sources had when the state of a running query was created. */
+  readonly findFirstPartitions?: (query: PersistentQuery) => Promise<ReadonlyMap<string, number>>
+  /** Says which input a rebuild with this query could not read again, as a sentence. */
+  readonly findLostInput?: (query: PersistentQuery) => Promise<string | undefined>
   /** Is awaited between long steps, so that a server can serve its other clients. */
   readonly pause?: () => Promise<void>
   readonly registry?: SchemaRegistryClient | undefined

@@ -5,9 +5,8 @@ import { rowSerde } from '../formats/row-serde.ts'
 import { inferColumns } from '../formats/schemas.ts'
 import { planQuery, sourceNames } from '../plan/plan-query.ts'
 import type { PlannedQuery } from '../plan/plan-query.ts'
-import { findIncompatibility } from '../plan/compatibility.ts'
 import { listSteps, PLAN_VERSION } from '../plan/plan.ts'
-import type { Placement, QueryPlan } from '../plan/plan.ts'
+import type { Placement, QueryPlan, Step } from '../plan/plan.ts'
 import { SqlError } from '../sql-error.ts'
 import type { Position } from '../sql-error.ts'
 import type { Query } from '../syntax/query.ts'
@@ -21,12 +20,13 @@ import { allProperties, setting } from './context.ts'
 import type { PlanningContext, TopicDescription } from './context.ts'
 import { withOutputOrder } from './output-order.ts'
 import { ASPECTS, cannotReplace, checkUpgrade, checkWritable } from './replacement.ts'
-import { describeSource } from './replacement.ts'
+import { describeSource, warnOfNarrowReaders } from './replacement.ts'
 import { finishFormat, formatPosition, planSchemas, PREFIXES } from './source-formats.ts'
 import { readFormat, requireRegistry, wrap } from './source-formats.ts'
 import type { Source } from './source.ts'
 import { planTopic, readTopicName } from './topics.ts'
 import type { TopicDefaults } from './topics.ts'
+import { cancelsRebuild, planTransition } from './transition.ts'
 import { WITH_PROPERTIES, WithClause } from './with-clause.ts'
 
 interface Selection extends PlannedQuery {
@@ -34,6 +34,9 @@ interface Selection extends PlannedQuery {
   readonly first: Source
   readonly firstTopic: TopicDescription
 }
+
+const usesKeys = (step: Step): boolean =>
+  listSteps(step).some(({ kind }) => kind === 'join' || kind === 'aggregate')
 
 /**
  * By topic. Only joins and aggregations depend on them, and a windowed topic is that of a query.
@@ -43,8 +46,7 @@ export async function findPlacements(
   { catalog, findPlacement }: PlanningContext,
 ) {
   const found = new Map<string, Placement>()
-  const usesKeys = listSteps(step).some(({ kind }) => kind === 'join' || kind === 'aggregate')
-  if (findPlacement === undefined || !usesKeys) return found
+  if (findPlacement === undefined || !usesKeys(step)) return found
   const movesKeys = listSteps(step).some(({ kind }) => kind === 'repartition')
   for (const source of sources) {
     const { topic, keys, window } = source
@@ -75,14 +77,14 @@ function respellingCheck({ topic, keyFormat, keys }: Source, movesKeys: boolean)
 
 /** The state of a running query is placed by these, whatever its topics have got since. */
 function placementsOf({ step }: QueryPlan): Map<string, Placement> {
-  const reads = listSteps(step).filter((read) => read.kind === 'read')
+  const reads = usesKeys(step) ? listSteps(step).filter((read) => read.kind === 'read') : []
   return new Map(reads.map(({ source, placement }) => [source.topic, placement]))
 }
 
 async function planSelection(
   query: Query,
   context: PlanningContext,
-  { target, replaced }: { target?: Source; replaced?: QueryPlan | undefined },
+  { target, replaced }: { target?: Source; replaced?: PersistentQuery | undefined },
 ): Promise<Selection> {
   const { catalog, functions } = context
   const topics = new Map<string, TopicDescription>()
@@ -91,17 +93,20 @@ async function planSelection(
     const source = catalog.sources.get(name)
     if (source) topics.set(source.topic, await describeExisting(source, context))
   }
+  const firstPartitions = replaced && (await context.findFirstPartitions?.(replaced))
   const options = {
     catalog,
     functions,
     properties: allProperties(context),
-    partitionsOf: (topic: string) => (topics.get(topic) as TopicDescription).partitions,
+    partitionsOf: (topic: string) =>
+      firstPartitions?.get(topic) ?? (topics.get(topic) as TopicDescription).partitions,
     isPersistent: true,
     ...(target && { target }),
   }
-  const placements = replaced
-    ? placementsOf(replaced)
-    : await findPlacements(planQuery(query, options), context)
+  const placements = new Map([
+    ...(await findPlacements(planQuery(query, options), context)),
+    ...(replaced ? placementsOf(replaced.plan) : []),
+  ])
   await context.pause?.()
   const planned = planQuery(query, {
     ...options,
@@ -122,14 +127,32 @@ async function describeExisting(
   })
 }
 
-function makeQuery(
+/** The records of a key keep their order only if all writers put them into one partition. */
+async function findSinkPartitioner(
+  { kind, keys, window, topic }: Source,
+  context: PlanningContext,
+) {
+  const hasPlainKeys = kind === 'STREAM' && keys.length > 0 && window === undefined
+  if (!hasPlainKeys || (await context.describeTopic(topic)) === undefined) return undefined
+  const found = await context.findPlacement?.(topic, () => false)
+  const isJavas = found === 'default' || found === 'assumed' || found === 'unknown'
+  return isJavas ? undefined : found
+}
+
+async function makeQuery(
   id: string,
   statement: StatementOf<'create-as' | 'insert-query'>,
   { step, sources }: Selection,
   sink: Source,
   context: PlanningContext,
-): PersistentQuery {
-  const plan: QueryPlan = { version: PLAN_VERSION, step, sink }
+): Promise<PersistentQuery> {
+  const sinkPartitioner = await findSinkPartitioner(sink, context)
+  const plan: QueryPlan = {
+    version: PLAN_VERSION,
+    step,
+    sink,
+    ...(sinkPartitioner && { sinkPartitioner }),
+  }
   return {
     id,
     origin: statement.kind,
@@ -156,32 +179,45 @@ export async function planCreateAs(
   const { catalog } = context
   const clause = new WithClause(statement, WITH_PROPERTIES['create-as'])
   const oldQuery = catalog.ownQuery(name)
-  const selection = await planSelection(statement.query, context, { replaced: oldQuery?.plan })
+  const selection = await planSelection(statement.query, context, { replaced: oldQuery })
   const source = await makeSink(statement, selection, clause, context)
   const old = catalog.sources.get(name)
   const prefix = source.kind === 'STREAM' ? 'CSAS' : 'CTAS'
   const id = oldQuery?.id ?? `${prefix}_${name.toUpperCase()}_${catalog.queryCount}`
-  const query = makeQuery(id, statement, selection, source, context)
+  const query = await makeQuery(id, statement, selection, source, context)
   if (old) {
-    checkUpgrade(old, source, at)
-    const reason = query.sources.includes(name)
-      ? 'Its query would read from itself.'
-      : oldQuery && findIncompatibility(oldQuery.plan, query.plan)
-    if (reason) throw cannotReplace(old, reason, at)
+    // The topic has no records yet with the columns of a table that is being rebuilt.
+    const written = cancelsRebuild(oldQuery, query) ? oldQuery?.rebuild?.previous?.plan.sink : old
+    checkUpgrade(written ?? old, source, at)
+    if (query.sources.includes(name))
+      throw cannotReplace(old, 'Its query would read from itself.', at)
   }
   const topic = await planTopic(source, clause, inheritTopic(selection, context), context)
   const schemas = await planSchemas(source, true, clause, context)
+  const isFirst = topic.createTopic !== undefined && oldQuery === undefined
+  const { step, effect, warning } = isFirst ? {} : await planTransition(query, source, context)
+  const continued = step === 'cancel' ? oldQuery?.rebuild?.previous : oldQuery
+  const circumstances = {
+    newPartitions: topic.createTopic?.partitions,
+    old: step === 'start' ? undefined : continued,
+  }
   const edits: Edit[] = [
     { kind: 'put-source', source },
-    {
-      kind: 'put-query',
-      query: await withOutputOrder(query, selection, topic.createTopic?.partitions, context),
-    },
+    { kind: 'put-query', query: await withOutputOrder(query, selection, circumstances, context) },
   ]
+  if (step !== undefined) edits.push({ kind: 'rebuild', id, step })
   const done = old ? 'Replaced' : 'Created'
-  const message = `${done} the ${describeSource(source)}. Its query is ${id}.`
-  const warnings = warnOfLoop(selection, source)
-  return makeChange(message, edits, { ...topic, schemas, queryId: id, warnings })
+  const message =
+    `${done} the ${describeSource(source)}. Its query is ${id}. ${effect ?? ''}`.trim()
+  const warnings = [...warnOfLoop(selection, source), ...warnOfNarrowReaders(source, catalog)]
+  if (warning !== undefined) warnings.push(warning)
+  return makeChange(message, edits, {
+    ...topic,
+    schemas,
+    queryId: id,
+    warnings,
+    ...(effect && { effect }),
+  })
 }
 
 async function makeSink(
@@ -287,8 +323,8 @@ export async function planInsertQuery(
   checkFits(selection, sink, at)
   await describeExisting(sink, context)
   const id = readQueryId(clause, context)
-  const query = makeQuery(id, statement, selection, sink, context)
-  const ordered = await withOutputOrder(query, selection, undefined, context)
+  const query = await makeQuery(id, statement, selection, sink, context)
+  const ordered = await withOutputOrder(query, selection, {}, context)
   return makeChange(`Started the query ${id}.`, [{ kind: 'put-query', query: ordered }], {
     queryId: id,
     warnings: warnOfLoop(selection, sink),

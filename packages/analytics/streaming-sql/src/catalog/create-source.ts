@@ -14,7 +14,7 @@ import type { Change, Edit, PersistentQuery } from './change.ts'
 import { checkColumns, readColumns, readTimestamp } from './columns.ts'
 import { allProperties } from './context.ts'
 import type { PlanningContext } from './context.ts'
-import { checkUpgrade, checkWritable, describeSource } from './replacement.ts'
+import { checkUpgrade, checkWritable, describeSource, warnOfNarrowReaders } from './replacement.ts'
 import { finishFormat, formatPosition, partOf, planSchemas, PREFIXES } from './source-formats.ts'
 import { readFormat, requireRegistry, wrap } from './source-formats.ts'
 import type { KeyWindow, Source } from './source.ts'
@@ -65,7 +65,13 @@ export async function planCreateSource(
   const edits: Edit[] = [{ kind: 'put-source', source }]
   if (query) edits.push({ kind: 'put-query', query })
   const message = `${old ? 'Replaced' : 'Created'} the ${describeSource(source)}.`
-  return makeChange(message, edits, { ...topic, schemas, ...(query && { queryId: query.id }) })
+  const warnings = warnOfNarrowReaders(source, context.catalog)
+  return makeChange(message, edits, {
+    ...topic,
+    schemas,
+    warnings,
+    ...(query && { queryId: query.id }),
+  })
 }
 
 /** A new version of a schema can have its new fields anywhere. Their columns come last. */

@@ -7,21 +7,27 @@ import { setting } from './context.ts'
 import type { PlanningContext } from './context.ts'
 import type { Source } from './source.ts'
 
+interface Circumstances {
+  /** Those of the sink, if the statement creates its topic. */
+  readonly newPartitions?: number | undefined
+  /** The query whose state is kept. */
+  readonly old?: PersistentQuery | undefined
+}
+
 /** Adds to a query how it keeps the partitions of its sink in the order of time. */
 export async function withOutputOrder(
   query: PersistentQuery,
   planned: PlannedQuery,
-  newPartitions: number | undefined,
+  { newPartitions, old }: Circumstances,
   context: PlanningContext,
 ): Promise<PersistentQuery> {
-  const old = context.catalog.queries.get(query.id)
   // The results of a running query may be on their way through its last repartition topic.
   const output = old ? old.plan.output : await plan(query.plan, planned, newPartitions, context)
   return output ? { ...query, plan: { ...query.plan, output } } : query
 }
 
 async function plan(
-  { sink }: QueryPlan,
+  { sink, sinkPartitioner }: QueryPlan,
   planned: PlannedQuery,
   newPartitions: number | undefined,
   context: PlanningContext,
@@ -33,7 +39,7 @@ async function plan(
     return undefined
   const partitions = newPartitions ?? (await context.describeTopic(sink.topic))?.partitions ?? 1
   const stays = partitions === planned.partitions && (await keepsPlaces(planned, sink, context))
-  return { partitions, isMerged: !stays }
+  return { partitions, isMerged: !stays || sinkPartitioner !== undefined }
 }
 
 /** Whether each key of the result belongs in the partition of the task that has it. */

@@ -6,7 +6,7 @@ import type { ChangeStatement, Statement, StatementOf } from '../syntax/statemen
 import { suggestName } from './catalog.ts'
 import type { Catalog } from './catalog.ts'
 import { makeChange, noChange } from './change.ts'
-import type { Change, Edit } from './change.ts'
+import type { Change, Edit, PersistentQuery } from './change.ts'
 import type { PlanningContext } from './context.ts'
 import { planCreateAs, planInsertQuery } from './create-query.ts'
 import { planAlterSource, planCreateSource } from './create-source.ts'
@@ -106,9 +106,9 @@ function planDropSource(statement: StatementOf<'drop-source'>, catalog: Catalog)
   }
   const source = findSource(statement, catalog)
   const own = catalog.ownQuery(name)
-  const users = [...catalog.queries.values()].filter(
-    (query) => query !== own && (query.sink === name || query.sources.includes(name)),
-  )
+  const uses = ({ sink, sources, rebuild }: PersistentQuery): boolean =>
+    [sink, ...sources, ...(rebuild?.previous?.sources ?? [])].includes(name)
+  const users = [...catalog.queries.values()].filter((query) => query !== own && uses(query))
   if (users.length > 0) {
     const steps = users.map(({ id, origin, sink }) =>
       origin === 'insert-query'

@@ -8,8 +8,10 @@ import type { ChangeStatement, SourceKind, Statement, StatementOf } from '../syn
 import { endOf, isToken, tokenize } from '../syntax/tokens.ts'
 import { isSameType } from '../types/sql-type.ts'
 import type { Catalog } from './catalog.ts'
+import { startsRebuild } from './change.ts'
 import type { PlanningContext, TopicDescription } from './context.ts'
 import { planChange } from './plan-change.ts'
+import { findNarrowColumns } from './replacement.ts'
 import { Session } from './session.ts'
 
 interface Subject {
@@ -24,6 +26,8 @@ export interface ScriptStep extends Partial<Subject> {
   readonly line: number
   /** What would happen, or the error with its position and suggestion. */
   readonly message: string
+  /** The part of it that says what becomes of the state and the results of an earlier query. */
+  readonly effect?: string
   readonly warnings: readonly string[]
 }
 
@@ -143,10 +147,19 @@ class Rehearsal {
     const subject = this.#note({ kind: sourceKind, name }, statement)
     const old = this.#catalog.sources.get(name)
     if (old === undefined) return { ...subject, ...(await this.#apply('create', statement, text)) }
-    const lacksQuery = statement.kind === 'create-as' && this.#catalog.ownQuery(name) === undefined
-    if (!lacksQuery && this.#isSame(old.sql, statement)) return unchanged(subject)
+    const needsQuery = statement.kind === 'create-as' && !this.#hasFittingQuery(name)
+    if (!needsQuery && this.#isSame(old.sql, statement)) return unchanged(subject)
     const replacing = { ...statement, orReplace: true, ifNotExists: false }
     return { ...subject, ...(await this.#apply('replace', replacing, withOrReplace(text))) }
+  }
+
+  /** Whether its query runs, and can read all values of its sources. */
+  #hasFittingQuery(name: string): boolean {
+    const query = this.#catalog.ownQuery(name)
+    if (query === undefined) return false
+    return this.#catalog.sources
+      .values()
+      .every((source) => findNarrowColumns(query, source).length === 0)
   }
 
   async #declareQuery(statement: StatementOf<'insert-query'>, text: string): Promise<Outcome> {
@@ -193,15 +206,18 @@ class Rehearsal {
     })
     this.#catalog = this.#catalog.apply(change)
     this.statements.push(text)
-    const { createTopic: topic, queryId, warnings } = change
+    const { createTopic: topic, queryId, effect, warnings } = change
     if (topic) this.#newTopics.set(topic.name, { replicas: 1, ...topic })
     const isNewQuery = queryId !== undefined && !this.#real.catalog.queries.has(queryId)
+    const rebuilds = change.edits.some(startsRebuild)
+    const verb = isNewQuery ? 'Starts' : rebuilds ? 'Rebuilds' : 'Restarts'
     const effects = [
       ...(topic ? [`Creates the topic '${topic.name}' (PARTITIONS=${topic.partitions}).`] : []),
       ...change.schemas.map(({ subject }) => `Registers a schema for ${subject}.`),
-      ...(queryId ? [`${isNewQuery ? 'Starts' : 'Restarts'} the query ${queryId}.`] : []),
+      ...(queryId ? [`${verb} the query ${queryId}.`] : []),
+      ...(effect ? [effect] : []),
     ]
-    return { action, message: effects.join(' '), warnings }
+    return { action, message: effects.join(' '), ...(effect && { effect }), warnings }
   }
 }
 

@@ -1,11 +1,14 @@
 // What may happen to a stream or table that exists. Its topic has records that were written for
-// the old definition, so the only change is more columns at the end.
+// the old definition, so it can only get more columns at the end, and wider types.
 import type { Format } from '../formats/format.ts'
+import { listSteps } from '../plan/plan.ts'
 import { SqlError } from '../sql-error.ts'
 import type { Position } from '../sql-error.ts'
 import { printName } from '../syntax/print.ts'
 import type { StatementOf } from '../syntax/statement.ts'
 import { printField } from '../types/sql-type.ts'
+import { hasWiderNumbers, isWidening } from '../types/widening.ts'
+import type { Catalog, PersistentQuery } from './catalog.ts'
 import { setting } from './context.ts'
 import type { PlanningContext } from './context.ts'
 import type { Source, ValueColumn } from './source.ts'
@@ -66,16 +69,46 @@ export const ASPECTS = {
 } satisfies Record<string, (source: Source) => string>
 
 export function checkUpgrade(old: Source, next: Source, at: Position | undefined): void {
-  const kept = { ...next, values: next.values.slice(0, old.values.length) }
+  // Only the type tells what their bytes mean.
+  const isRigid = old.valueFormat.name === 'KAFKA' || old.valueFormat.name === 'PROTOBUF_NOSR'
+  const values = next.values.slice(0, old.values.length).map((column, index) => {
+    const { type } = old.values[index] ?? column
+    return !isRigid && isWidening(type, column.type) ? { ...column, type } : column
+  })
+  const kept = { ...next, values }
   for (const [aspect, print] of Object.entries(ASPECTS)) {
     if (print(old) === print(kept)) continue
     throw cannotReplace(old, `Its ${aspect} would change from ${print(old)} to ${print(next)}.`, at)
   }
 }
 
+/** Returns the columns that a query reads with narrower numbers than the source now has. */
+export function findNarrowColumns({ plan }: PersistentQuery, source: Source): string[] {
+  const read = listSteps(plan.step).flatMap((step) =>
+    step.kind === 'read' && step.source.name === source.name
+      ? step.source.values.filter(({ name }) => step.used.includes(name))
+      : [],
+  )
+  return source.values
+    .filter(({ name, type }) =>
+      read.some((old) => old.name === name && hasWiderNumbers(old.type, type)),
+    )
+    .map(({ name }) => name)
+}
+
+/** A running query keeps the types that it was planned with. */
+export function warnOfNarrowReaders(source: Source, { queries }: Catalog): string[] {
+  return [...queries.values()].flatMap((query) => {
+    const columns = findNarrowColumns(query, source).map(printName).join(', ')
+    const warning = `${query.id} reads ${columns} with the earlier type, so records that exceed it become dead letters. Replace that query too.`
+    return columns === '' ? [] : [warning]
+  })
+}
+
 export function cannotReplace(old: Source, reason: string, at: Position | undefined): SqlError {
   return new SqlError(`The ${describeSource(old)} cannot be changed in this way. ${reason}`, {
     at,
-    suggestion: 'Columns can be added at the end. For other changes, drop it or use a new name.',
+    suggestion:
+      'Columns can be added at the end, structs can get fields, and numbers can get wider. For other changes, drop it or use a new name.',
   })
 }

@@ -123,6 +123,12 @@ const TABLE = {
     { min: 0 },
     'How long ASSERT SCHEMA waits without TIMEOUT.',
   ),
+  'samsa.replace': oneOf(
+    'auto',
+    ['auto', 'keep-state', 'rebuild', 'rebuild-from-remaining'],
+    'Whether CREATE OR REPLACE keeps the state of a query, as ksqlDB does, or rebuilds it. ' +
+      'The last value accepts that some of the input is gone.',
+  ),
   'samsa.hints': boolean(false, 'Whether a query says why its result is empty.'),
   'samsa.tombstones': boolean(false, 'Whether /query-stream reports deleted rows.'),
   'ksql.query.pull.table.scan.enabled': boolean(

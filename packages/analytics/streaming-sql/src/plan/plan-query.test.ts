@@ -175,23 +175,27 @@ test('a wrong query is rejected with its place and what to do', async () => {
     })
 })
 
-test('CREATE OR REPLACE accepts only what leaves the meaning of the state as it is', async () => {
+const KEEP = "SET 'samsa.replace' = 'keep-state';"
+
+test('state is only kept by a change that leaves its meaning as it is', async () => {
   const sums = 'TABLE o AS SELECT shop, SUM(cents) AS total FROM orders GROUP BY shop'
   const counts = 'TABLE o AS SELECT owner, COUNT(*) AS n FROM shops GROUP BY owner'
   const pairs =
     'STREAM o AS SELECT a.id, grams FROM orders a JOIN parcels b WITHIN 1 DAY ON a.id = b.id'
   const lookups = 'STREAM o AS SELECT a.id, cents FROM orders a JOIN owners b ON a.id = b.id'
   const replace = (old: string, from: string, to: string) =>
-    plan(`CREATE ${old}; CREATE OR REPLACE ${old.replace(from, to)};`)
+    plan(`${KEEP} CREATE ${old}; CREATE OR REPLACE ${old.replace(from, to)};`)
   await replace(sums, 'GROUP BY', 'WHERE id > 3 GROUP BY')
   await replace(sums, 'total', 'total, SUM(cents) / 100 AS euros')
   await replace(lookups, 'cents', 'cents, shop, name')
   await assert.rejects(replace(sums, 'SUM(cents)', 'MAX(cents)'), /the aggregates/)
   await assert.rejects(replace(counts, 'GROUP BY', 'WHERE id > 3 GROUP BY'), /WHERE before/)
-  await assert.rejects(replace(pairs, 'grams', 'grams, cents'), /a join/)
+  await replace(pairs, 'grams', 'grams, cents')
+  const byDefault = `CREATE ${pairs}; CREATE OR REPLACE ${pairs.replace('grams', 'grams, cents')};`
+  await assert.rejects(plan(byDefault), /a join.*as NULL/s)
 })
 
-test('CREATE OR REPLACE cannot change a window, a key, a join or its second source', async () => {
+test('state is not kept for another window, key, join or second source', async () => {
   const hops = `TABLE o AS SELECT shop AS k, COUNT(*) AS n FROM orders
     WINDOW HOPPING (SIZE 10 SECONDS, ADVANCE BY 5 SECONDS) GROUP BY shop EMIT CHANGES`
   const sessions = hops.replace(/HOPPING \(.*\)/, 'SESSION (10 SECONDS)')
@@ -211,7 +215,7 @@ test('CREATE OR REPLACE cannot change a window, a key, a join or its second sour
     [moves, '+ 1', '+ 2', /cannot change the key/],
   ]
   for (const [old, from, to, message] of cases) {
-    const script = `CREATE ${old}; CREATE OR REPLACE ${old.replaceAll(from, to)};`
+    const script = `${KEEP} CREATE ${old}; CREATE OR REPLACE ${old.replaceAll(from, to)};`
     await assert.rejects(plan(script), message)
   }
 })

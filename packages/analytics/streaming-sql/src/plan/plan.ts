@@ -14,6 +14,8 @@ export interface QueryPlan {
   readonly step: Step
   /** Push queries and the queries of source tables have none. */
   readonly sink?: Source
+  /** The hash by which other writers place the keys of the sink, if it is not Java's. */
+  readonly sinkPartitioner?: KeyPartitioner
   readonly output?: OutputOrder
 }
 

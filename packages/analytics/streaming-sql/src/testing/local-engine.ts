@@ -19,6 +19,7 @@ import { SqlError } from '../sql-error.ts'
 import { splitStatements } from '../syntax/split.ts'
 import type { Piece } from '../syntax/split.ts'
 import type { Statement } from '../syntax/statement.ts'
+import { Corrections } from '../topology/corrections.ts'
 import type { Problem, ResultRow } from '../topology/runtime.ts'
 import { isWindowed, keyRow } from '../topology/shape.ts'
 import { sourceReader } from '../topology/sources.ts'
@@ -183,6 +184,7 @@ export class LocalEngine implements Disposable {
     for (const { subject, schema } of schemas) await this.#registry?.register(subject, schema)
     if (createTopic !== undefined)
       this.createTopic(createTopic.name, createTopic.partitions, createTopic.replicas)
+    const earlier = this.catalog
     this.catalog = this.catalog.apply(change)
     for (const [id, { driver }] of this.#queries) {
       if (this.catalog.queries.has(id)) continue
@@ -190,27 +192,50 @@ export class LocalEngine implements Disposable {
       this.#queries.delete(id)
     }
     for (const query of this.catalog.queries.values())
-      if (this.#queries.get(query.id)?.plan !== query.plan) await this.#start(query)
+      if (this.#queries.get(query.id)?.plan !== query.plan)
+        await this.#start(query, earlier.sources.has(query.sink))
     if (deleteTopic !== undefined) await this.#deleteTopic(deleteTopic)
     await this.produce()
   }
 
-  async #start({ id, plan, properties }: PersistentQuery): Promise<void> {
+  async #start(
+    { id, plan, properties, rebuild }: PersistentQuery,
+    sinkExists: boolean,
+  ): Promise<void> {
     const report = (problem: Problem) => void this.problems.push(problem)
     const runtime = { functions: this.#functions, registry: this.#registry, properties, report }
     const query = new LocalQuery(plan, runtime, (letter) => this.deadLetters.push(letter))
     const replaced = this.#queries.get(id)
     this.#queries.set(id, query)
     await query.driver.settle()
-    if (replaced !== undefined) await query.takeOver(replaced)
-    else if ((properties['auto.offset.reset'] ?? this.#offsetReset) === 'latest')
-      query.startsAt = this.#log.length
+    if (replaced !== undefined && rebuild === undefined) return await query.takeOver(replaced)
+    const isLatest = (properties['auto.offset.reset'] ?? this.#offsetReset) === 'latest'
+    if (isLatest)
+      query.startsAt = rebuild && sinkExists ? (replaced?.startsAt ?? 0) : this.#log.length
+    if (rebuild === undefined) return
+    replaced?.driver.close()
+    if (plan.sink?.kind === 'TABLE') await this.#replaceRows(query, plan.sink.topic)
+    else query.startsAt = replaced?.position ?? 0
+    this.catalog = this.catalog.apply({
+      version: 1,
+      edits: [{ kind: 'rebuild', id, step: 'finish' }],
+    })
   }
 
-  async #catchUp(query: LocalQuery): Promise<void> {
+  /** Lets a query catch up aside, and then writes the rows in which its topic differs. */
+  async #replaceRows(query: LocalQuery, topic: string): Promise<void> {
+    const staged: LocalRecord[] = []
+    await this.#catchUp(query, staged)
+    const corrections = new Corrections()
+    for (const record of staged) corrections.want(record)
+    for (const record of this.records(topic)) corrections.find(record)
+    for (const record of corrections) this.#log.push({ ...record, topic, isCorrection: true })
+  }
+
+  async #catchUp(query: LocalQuery, results = this.#log): Promise<void> {
     while (query.position < this.#log.length) {
       const record = this.#log[query.position++]
-      if (record !== undefined) this.#log.push(...(await query.process(record)))
+      if (record !== undefined) results.push(...(await query.process(record)))
     }
   }
 

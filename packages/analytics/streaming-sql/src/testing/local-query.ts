@@ -13,6 +13,8 @@ export interface LocalRecord {
   readonly value: Buffer | null
   readonly timestamp: number
   readonly headers: readonly RecordHeader[]
+  /** The swap of a rebuilt table has written it. */
+  readonly isCorrection?: true
 }
 
 /** A record that could not be read, or whose result could not be written. */
@@ -57,7 +59,7 @@ export class LocalQuery {
   }
 
   /** Continues where the query that it replaces has stopped, with the contents of its stores. */
-  async takeOver({ driver: old, position }: LocalQuery): Promise<void> {
+  async takeOver({ driver: old, position, startsAt }: LocalQuery): Promise<void> {
     await Promise.all([old.settle(), this.driver.settle()])
     const own = this.driver.getAllStateStores()
     for (const [name, { kind }] of old.getAllStateStores()) {
@@ -75,6 +77,7 @@ export class LocalQuery {
       }
     }
     this.position = position
+    this.startsAt = startsAt
     old.close()
     // At a commit the stores pass on what was put into them, but those are not new results.
     this.driver.advanceWallClockTime(0)

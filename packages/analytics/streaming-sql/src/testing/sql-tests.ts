@@ -128,13 +128,8 @@ class TestRun {
         return assertSource(statement, source, engine.topics.get(source.topic))
       }
       case 'assert-values':
-      case 'assert-tombstone': {
-        const source = engine.catalog.source(statement.name)
-        const index = this.#asserted.get(source.name) ?? 0
-        this.#asserted.set(source.name, index + 1)
-        const rows = await engine.rows(source.name)
-        return assertRecord(statement, source, rows[index], engine.context.functions)
-      }
+      case 'assert-tombstone':
+        return await this.#assertNext(statement)
       case 'create-source':
         this.#provideTopic(statement)
         return await engine.run(statement)
@@ -143,6 +138,21 @@ class TestRun {
         return await engine.run(statement)
       default:
         return await engine.run(statement)
+    }
+  }
+
+  /** A test need not assert the records of a swap, which ksqlDB does not write. */
+  async #assertNext(statement: StatementOf<'assert-values' | 'assert-tombstone'>): Promise<void> {
+    const engine = this.#engine
+    const source = engine.catalog.source(statement.name)
+    const rows = await engine.rows(source.name)
+    for (let index = this.#asserted.get(source.name) ?? 0; ; index++) {
+      this.#asserted.set(source.name, index + 1)
+      try {
+        return assertRecord(statement, source, rows[index], engine.context.functions)
+      } catch (error) {
+        if (engine.records(source.topic)[index]?.isCorrection !== true) throw error
+      }
     }
   }
 

@@ -8,6 +8,7 @@ import type { Flow, Stream, Table } from './flow.ts'
 import { compileFold } from './fold.ts'
 import type { Fold } from './fold.ts'
 import { limitGrowth } from './group-size.ts'
+import { unmovedRead } from './grown-sources.ts'
 import { rowFunction } from './row-functions.ts'
 import { NULL_KEY, NULL_VALUE } from './runtime.ts'
 import type { Problem, QueryRuntime } from './runtime.ts'
@@ -81,6 +82,8 @@ function group(step: AggregateStep, input: Stream, { keyOf, hasKey, runtime }: G
   }
   const shape = shapeOf(step, runtime.functions)
   const { value } = internalSerdes(shapeOf(step.input, runtime.functions))
+  const [read] = unmovedRead(step.input)
+  const numberOfPartitions = read && runtime.grownSources?.get(read.source.topic)?.partitions
   const keyed = step.isInPlace
     ? input.filter((key, row) => hasValue(row) && hasKey(key && keyRow(key)), {
         name: `${name}-keyed`,
@@ -96,7 +99,7 @@ function group(step: AggregateStep, input: Stream, { keyOf, hasKey, runtime }: G
           }),
           { name: `${name}-keyed` },
         )
-        .repartition({ name, key: keyRowSerde(shape), value })
+        .repartition({ name, numberOfPartitions, key: keyRowSerde(shape), value })
   const complete = keyed as unknown as KStream<Row, Row>
   if (window?.emitsFinal !== true) return complete
   return complete.peek(() => runtime.report(OPEN_WINDOW), { name: `${name}-open` })

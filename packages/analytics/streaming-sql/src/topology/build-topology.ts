@@ -1,5 +1,6 @@
+import { partitionForKey } from '@samsa/client'
 import { StreamsBuilder } from '@samsa/streams'
-import type { Topology } from '@samsa/streams'
+import type { Serde, Topology } from '@samsa/streams'
 import { asError, present } from '@samsa/stdx'
 import type { Source } from '../catalog/source.ts'
 import { eventProcessor, hasChangeEvents, TruncationError } from '../change-events/event-rows.ts'
@@ -16,6 +17,7 @@ import type { Row } from '../types/value.ts'
 import { aggregate } from './aggregates.ts'
 import { changesOf, widened, widenedTable } from './flow.ts'
 import type { Flow, Stream } from './flow.ts'
+import { gather, notingHomes, readsInPlace } from './grown-sources.ts'
 import { join } from './joins.ts'
 import { writeInOrder } from './ordered-output.ts'
 import { explosion, predicate, projection, rowFunction } from './row-functions.ts'
@@ -64,11 +66,13 @@ class TopologyBuilder {
   readonly laterStores = new Map<string, string>()
   readonly #runtime: QueryRuntime
   readonly #steps: readonly Step[]
+  readonly #readsInPlace: readonly ReadStep[]
   /** By topic. A topology reads a topic once, also if a join has it on both sides. */
   readonly #inputs = new Map<string, Stream>()
 
   constructor({ step }: QueryPlan, runtime: QueryRuntime) {
     this.#steps = listSteps(step)
+    this.#readsInPlace = readsInPlace({ step })
     this.#runtime = runtime
   }
 
@@ -132,7 +136,7 @@ class TopologyBuilder {
     return !this.#steps.some((later) => needsAll(later) && listSteps(later).includes(step))
   }
 
-  /** Steps without state are numbered. Nothing that is kept has these names. */
+  /** Steps without state are numbered. Only those of reads, which stay, are in names of topics. */
   #nameOf(step: Step): string {
     return `${step.kind}-${this.#steps.filter(({ kind }) => kind === step.kind).indexOf(step) + 1}`
   }
@@ -144,8 +148,8 @@ class TopologyBuilder {
     const isTable = source.kind === 'TABLE'
     const buildRow = rowBuilder(step)
     const records = this.#input(step)
-    if (!isTable && extras.length === 0) return { stream: records }
-    const stream = records.processValues<Row | null>(
+    if (!isTable && extras.length === 0) return { stream: this.#placed(step, records) }
+    const rows = records.processValues<Row | null>(
       (context) => {
         const place = () => context.recordMetadata()
         return {
@@ -163,6 +167,7 @@ class TopologyBuilder {
       },
       { name: `${name}-columns` },
     )
+    const stream = this.#placed(step, rows)
     if (!isTable) return { stream }
     const serdes = internalSerdes(shapeOf(step, runtime.functions))
     const stored = { name: `${name}-table`, store, caching: this.#isCached(step), ...serdes }
@@ -176,16 +181,29 @@ class TopologyBuilder {
     return records.process(eventProcessor(step, this.#runtime), { name, keepsPartitions: true })
   }
 
+  /** Returns the rows that the query processes, each in the partition that has its state. */
+  #placed(step: ReadStep, all: Stream): Stream {
+    const { functions, grownSources, isDraining } = this.#runtime
+    const name = this.#nameOf(step)
+    const isSkipped = isDraining === true && step.source.kind === 'STREAM'
+    const rows = isSkipped ? all.filter(() => false, { name: `${name}-skipped` }) : all
+    const grown = this.#readsInPlace.includes(step) && grownSources?.get(step.source.topic)
+    return grown ? gather(rows, name, shapeOf(step, functions), grown) : rows
+  }
+
   #input(step: ReadStep): Stream {
     const { source, isFromBeginning } = step
     const used = this.#steps.flatMap((other) =>
       other.kind === 'read' && other.source.topic === source.topic ? other.used : [],
     )
+    const reader = sourceReader(source, this.#runtime, used)
+    const grown = this.#runtime.grownSources?.get(source.topic)
     const stream =
       this.#inputs.get(source.topic) ??
       this.streams.stream<Key | null, Row | null>(source.topic, {
         name: this.#nameOf(step),
-        ...sourceReader(source, this.#runtime, used),
+        ...reader,
+        ...(grown && { key: notingHomes(reader.key, source, grown) }),
         ...(isFromBeginning && { offsetReset: 'earliest' }),
       })
     this.#inputs.set(source.topic, stream)
@@ -257,7 +275,7 @@ function byPlace(
 }
 
 function write(results: Stream, sink: Source, runtime: QueryRuntime, plan: QueryPlan): void {
-  const { registry } = runtime
+  const { registry, stagingTopic } = runtime
   const { keys, values, keyFormat, valueFormat, timestamp } = sink
   const keyTime = timestamp && timeReader(timestamp, keys)
   const valueTime = timestamp && timeReader(timestamp, values)
@@ -288,10 +306,28 @@ function write(results: Stream, sink: Source, runtime: QueryRuntime, plan: Query
     }),
     { name: 'records' },
   )
+  const keySerde = rowSerde(keyFormat, keys, { part: 'key', registry })
+  const valueSerde = rowSerde(valueFormat, values, { part: 'value', registry })
+  const forSink = (serde: Serde<Row>): Serde<Row> =>
+    stagingTopic === undefined ? serde : withSubjectOf(sink.topic, serde)
+  const placeKey = (topic: string, key: Key | null, _row: unknown, count: number) => {
+    const bytes = key && keySerde.serialize(keyRow(key), { topic, isKey: true, headers: [] })
+    return bytes === null ? undefined : partitionForKey(bytes, count, plan.sinkPartitioner)
+  }
   const writing = {
     name: 'write',
-    key: withWindow(rowSerde(keyFormat, keys, { part: 'key', registry }), sink.window),
-    value: rowSerde(valueFormat, values, { part: 'value', registry }),
+    key: withWindow(forSink(keySerde), sink.window),
+    value: forSink(valueSerde),
+    partitioner: plan.sinkPartitioner && placeKey,
   }
-  writeInOrder(records, sink.topic, writing, plan.output)
+  writeInOrder(records, stagingTopic ?? sink.topic, writing, plan.output)
+}
+
+function withSubjectOf(topic: string, serde: Serde<Row>): Serde<Row> {
+  if (serde.prepareTopic === undefined) return serde
+  return {
+    ...serde,
+    prepareTopic: async (_topic, isKey) => await serde.prepareTopic?.(topic, isKey),
+    serialize: (row, context) => serde.serialize(row, { ...context, topic }),
+  }
 }

@@ -22,8 +22,9 @@ export function writeInOrder<K, V>(
 ): void {
   const all = records as KStream<unknown, unknown>
   const { name, key, value, partitioner } = writing as Writing<unknown, unknown>
+  // There are more tasks than partitions if a source has grown.
   const ownPartition: StreamPartitioner = (_topic, _key, _value, count, own) =>
-    count === order?.partitions ? own : undefined
+    count === order?.partitions && own !== undefined ? own % count : undefined
   if (order?.isMerged !== true) {
     const choose: StreamPartitioner = (_topic, recordKey, row, count, own) =>
       (recordKey === null ? ownPartition : partitioner)?.(topic, recordKey, row, count, own)

@@ -4,6 +4,7 @@ import type { Source } from '../catalog/source.ts'
 import type { RecordPart } from '../formats/format.ts'
 import type { Functions } from '../functions/definition.ts'
 import type { Row } from '../types/value.ts'
+import type { GrownSource } from './grown-sources.ts'
 
 /**
  * Why a record has no result, or less of one:
@@ -40,6 +41,12 @@ export interface QueryRuntime {
   readonly maxGroupBytes?: number | undefined
   /** By topic, for the tables of change events. The default is 1. */
   readonly partitionCounts?: ReadonlyMap<string, number> | undefined
+  /** By topic: the sources that have got more partitions since the state was created. */
+  readonly grownSources?: ReadonlyMap<string, GrownSource> | undefined
+  /** The results go to this topic, with the bytes that they would have in that of the sink. */
+  readonly stagingTopic?: string | undefined
+  /** The query skips the records of its streams, and only finishes those in its internal topics. */
+  readonly isDraining?: boolean | undefined
   /** Gets the results of a plan without a sink. */
   readonly onRow?: ((row: ResultRow) => void) | undefined
   /** Changes how a source is read, for example to mask it. */

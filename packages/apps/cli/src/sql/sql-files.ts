@@ -14,6 +14,7 @@ interface Step {
   readonly kind?: string
   readonly name?: string
   readonly message: string
+  readonly effect?: string
   readonly warnings: readonly string[]
 }
 
@@ -46,10 +47,11 @@ export async function planOrApply(
 }
 
 function planText({ steps, missing }: Plan, file: string): string {
-  const described = steps.map(({ action, line, kind, name, message, warnings }) => {
+  const described = steps.map(({ action, line, kind, name, message, effect, warnings }) => {
     const subject = name === undefined ? `${file}:${line}` : `${kind?.toLowerCase()} ${name}`
     const details = [
       ...(action === 'error' ? [message] : []),
+      ...(effect === undefined ? [] : [effect]),
       ...warnings.map((warning) => `Warning: ${warning}`),
     ]
     const heading = indented(`${SIGNS[action]} ${subject}`, '')

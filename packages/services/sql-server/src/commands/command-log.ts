@@ -37,6 +37,8 @@ export class CommandLog {
   readonly topic: string
   readonly state = new SharedState()
   skippedRecords = 0
+  /** False once the server is stopping, or the topic is lost. */
+  isFollowed = true
   readonly #clients: Clients
   readonly #logger: Logger
   readonly #log: TopicLog
@@ -63,6 +65,7 @@ export class CommandLog {
     const warn = (error: unknown): void =>
       this.#logger.warn('Cannot read the command topic', { error: messageOf(error) })
     await this.#log.follow(warn).catch(warn)
+    this.isFollowed = false
   }
 
   /** Resolves when the state has every change that any server has confirmed. */
@@ -93,6 +96,7 @@ export class CommandLog {
   }
 
   stop(): void {
+    this.isFollowed = false
     this.#log.close()
   }
 

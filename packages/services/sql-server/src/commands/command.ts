@@ -3,11 +3,23 @@ import type { Change } from '@samsa/streaming-sql'
 import * as v from 'valibot'
 import type { Author } from '../host.ts'
 
-/** How a persistent query runs. Its id in Kafka never changes, so its state outlives restarts. */
+/** Where a query has started to read one of its sources. */
+export interface Start {
+  readonly topic: string
+  readonly topicId: string
+  /** The state of the query is laid out for this many. */
+  readonly partitions: number
+  /** By partition. */
+  readonly offsets: readonly number[]
+}
+
+/** How a persistent query runs. Its state outlives restarts, since only a rebuild gets a new id. */
 export interface Application {
   readonly applicationId: string
   /** The number of offsets before its start. */
   readonly skipped: number
+  /** Older releases have not recorded them. */
+  readonly starts?: readonly Start[]
 }
 
 export interface Command {
@@ -24,7 +36,7 @@ export interface Command {
   readonly author: Author
   readonly sql: string
   readonly change: Pick<Change, 'version' | 'edits' | 'message' | 'queryId'>
-  /** If the command starts a query. */
+  /** If the command starts a query, or its rebuild. */
   readonly application?: Application | undefined
 }
 
@@ -67,7 +79,13 @@ const EDIT = v.variant('kind', [
   v.object({ kind: v.literal('put-type'), name: v.string(), type: v.looseObject({}) }),
   v.object({ kind: v.picklist(['drop-source', 'drop-type', 'set-property']), name: v.string() }),
   v.object({ kind: v.picklist(['set-state', 'drop-query']), id: v.string() }),
+  v.object({
+    kind: v.literal('rebuild'),
+    id: v.string(),
+    step: v.picklist(['start', 'cancel', 'swap', 'finish']),
+  }),
 ])
+const START = v.object({ topic: v.string(), partitions: v.number(), offsets: v.array(v.number()) })
 
 /** It checks what every request relies on. A fault deeper in a plan only fails its query. */
 export const COMMAND = v.object({
@@ -77,6 +95,10 @@ export const COMMAND = v.object({
   author: v.object({ principal: v.string() }),
   change: v.object({ edits: v.array(EDIT), message: v.string() }),
   application: v.optional(
-    v.object({ applicationId: v.pipe(v.string(), v.regex(/^[\w-]+$/)), skipped: v.number() }),
+    v.object({
+      applicationId: v.pipe(v.string(), v.regex(/^[\w-]+$/)),
+      skipped: v.number(),
+      starts: v.optional(v.array(START)),
+    }),
   ),
 })

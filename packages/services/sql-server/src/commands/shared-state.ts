@@ -1,7 +1,7 @@
 import { validate } from '@samsa/http'
 import { setNewest } from '@samsa/stdx'
-import { Catalog, planSources } from '@samsa/streaming-sql'
-import type { Edit } from '@samsa/streaming-sql'
+import { Catalog, planSources, startsRebuild } from '@samsa/streaming-sql'
+import type { Edit, PersistentQuery } from '@samsa/streaming-sql'
 import * as v from 'valibot'
 import type { Author } from '../host.ts'
 import { ANNOUNCEMENT, COMMAND, NUMBERED } from './command.ts'
@@ -9,6 +9,9 @@ import type { Application, Command } from './command.ts'
 
 export interface AuthoredApplication extends Application {
   readonly author: Author
+  readonly sinkTopic: string | undefined
+  /** It has taken, or will take, the place of others. */
+  readonly isRebuilt?: true
 }
 
 export interface CommandStatus {
@@ -26,7 +29,9 @@ export class SharedState {
   sequence = 0
   /** By the id of the query. */
   readonly applications = new Map<string, AuthoredApplication>()
-  /** Those of terminated queries, by their application ids. */
+  /** By the id of a query that is being rebuilt: the application of its `previous` one. */
+  readonly predecessors = new Map<string, AuthoredApplication>()
+  /** Those of terminated and rebuilt queries, by their application ids. */
   readonly retired = new Map<string, AuthoredApplication>()
   /** The principals that have created the streams and tables, and the types. */
   readonly creators = { sources: new Map<string, string>(), types: new Map<string, string>() }
@@ -38,6 +43,11 @@ export class SharedState {
 
   hasAccepted({ token, sequence }: Command): boolean {
     return this.#tokens.get(token) === sequence
+  }
+
+  /** The retired applications that have written a topic, the latest one last. */
+  formerWriters(topic: string): AuthoredApplication[] {
+    return [...this.retired.values().filter(({ sinkTopic }) => sinkTopic === topic)]
   }
 
   /** Throws for a record that it cannot use, which then has changed at most `sequence`. */
@@ -59,19 +69,23 @@ export class SharedState {
   #accept(command: Command): void {
     const { change, author, application, commandId, token, sequence } = command
     for (const edit of change.edits) {
+      if (startsRebuild(edit) && application === undefined)
+        throw new Error('A rebuild has no application')
       if (edit.kind !== 'put-query') continue
       planSources(edit.query.plan)
       if (application === undefined && !this.applications.has(edit.query.id))
         throw new Error(`The query ${edit.query.id} has no application`)
     }
-    this.catalog = this.catalog.apply(change)
-    for (const edit of change.edits) this.#note(edit, command)
+    const before = this.catalog
+    this.catalog = before.apply(change)
+    for (const edit of change.edits) this.#note(edit, command, before)
     const status = { principal: author.principal, message: change.message, queryId: change.queryId }
     setNewest(this.statuses, commandId, status, MAX_REMEMBERED)
     setNewest(this.#tokens, token, sequence, MAX_REMEMBERED)
   }
 
-  #note(edit: Edit, { author, application }: Command): void {
+  #note(edit: Edit, command: Command, before: Catalog): void {
+    const { author } = command
     const { sources, types } = this.creators
     switch (edit.kind) {
       case 'put-source':
@@ -83,18 +97,43 @@ export class SharedState {
         return void types.set(edit.name, author.principal)
       case 'drop-type':
         return void types.delete(edit.name)
-      case 'put-query': {
-        // A query that is replaced keeps its state, and runs as the one who has replaced it.
-        const kept = this.applications.get(edit.query.id) ?? application
-        return void (kept && this.applications.set(edit.query.id, { ...kept, author }))
-      }
-      case 'drop-query': {
-        const ended = this.applications.get(edit.id)
-        if (ended) setNewest(this.retired, ended.applicationId, ended, MAX_REMEMBERED)
-        return void this.applications.delete(edit.id)
-      }
+      case 'put-query':
+        return this.#putQuery(edit.query, command, before)
+      case 'rebuild':
+        if (this.catalog.queries.get(edit.id)?.rebuild?.previous === undefined)
+          this.#retire(this.predecessors, edit.id)
+        return
+      case 'drop-query':
+        this.#retire(this.applications, edit.id)
+        return this.#retire(this.predecessors, edit.id)
       default:
     }
+  }
+
+  /** A query that is replaced runs as the one who has replaced it. */
+  #putQuery(
+    { id, plan }: PersistentQuery,
+    { author, application, change }: Command,
+    before: Catalog,
+  ): void {
+    const step = change.edits.find((edit) => edit.kind === 'rebuild')?.step
+    const isGivenUp = step !== undefined && before.queries.get(id)?.rebuild?.phase === 'building'
+    if (isGivenUp) this.#retire(this.applications, id)
+    const old = this.applications.get(id)
+    const own = { author, sinkTopic: plan.sink?.topic }
+    if (step === 'start' && application !== undefined) {
+      if (old !== undefined) this.predecessors.set(id, old)
+      return void this.applications.set(id, { ...application, ...own, isRebuilt: true })
+    }
+    const kept = old ?? this.predecessors.get(id) ?? application
+    if (step === 'cancel') this.predecessors.delete(id)
+    if (kept !== undefined) this.applications.set(id, { ...kept, ...own })
+  }
+
+  #retire(applications: Map<string, AuthoredApplication>, id: string): void {
+    const ended = applications.get(id)
+    if (ended) setNewest(this.retired, ended.applicationId, ended, MAX_REMEMBERED)
+    applications.delete(id)
   }
 }
 

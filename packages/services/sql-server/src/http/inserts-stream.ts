@@ -1,5 +1,4 @@
 // POST /inserts-stream: a line with the target, and then a line of JSON for each row.
-import type { ProducerRecord } from '@samsa/client'
 import { rejectWith } from '@samsa/http'
 import type { HttpRequest, ServerReply } from '@samsa/http'
 import { unlessAborted } from '@samsa/ports'
@@ -11,6 +10,7 @@ import { onTopic } from '../access/rights.ts'
 import { describeError } from '../errors.ts'
 import type { Session } from '../session.ts'
 import { RowEncoder } from '../statements/inserts.ts'
+import type { EncodedRow } from '../statements/key-placer.ts'
 import { CLOSED } from '../transient/open-queries.ts'
 import type { OpenQuery } from '../transient/open-queries.ts'
 import { Turns } from '../turns.ts'
@@ -30,7 +30,7 @@ export async function insertRows(session: Session, request: HttpRequest): Promis
     await encoder.prepare()
     const toRecord = recordReader(source, encoder)
     const format = acceptedFormat(request.headers.accept) === 'list' ? 'list' : 'lines'
-    const chunks = frame(acknowledge(session, query, toRecord, rows, batches), format)
+    const chunks = frame(acknowledge(session, query, { toRecord, encoder }, rows, batches), format)
     return {
       status: 200,
       headers: ['Content-Type', MEDIA_TYPES[format]],
@@ -78,7 +78,7 @@ function unquoted(name: string): string | undefined {
   return /^([`"])(.*)\1$/s.exec(name)?.[2]
 }
 
-function recordReader(source: Source, encoder: RowEncoder): (line: string) => ProducerRecord {
+function recordReader(source: Source, encoder: RowEncoder): (line: string) => EncodedRow {
   const { keys, kind } = source
   const read = fromJsonValue({ kind: 'STRUCT', fields: [...keys, ...payloadColumns(source)] })
   return (line) => {
@@ -102,7 +102,7 @@ function recordReader(source: Source, encoder: RowEncoder): (line: string) => Pr
 async function* acknowledge(
   { context, user }: Session,
   { signal }: OpenQuery,
-  toRecord: (line: string) => ProducerRecord,
+  { toRecord, encoder }: { toRecord: (line: string) => EncodedRow; encoder: RowEncoder },
   first: string[],
   batches: AsyncIterator<string[], void>,
 ): AsyncGenerator<{ texts: string[] }> {
@@ -113,9 +113,9 @@ async function* acknowledge(
     hasFailed = true
     return JSON.stringify({ status: 'error', seq, ...describeError(error) })
   }
-  const send = async (line: string, seq: number): Promise<string> => {
+  const send = async (row: EncodedRow, seq: number): Promise<string> => {
     try {
-      await user.clients.producer.send(toRecord(line))
+      await user.clients.producer.send(row)
       context.totals.insertedRows++
       return `{"status":"ok","seq":${seq}}`
     } catch (error) {
@@ -124,12 +124,21 @@ async function* acknowledge(
   }
   try {
     for (let lines: string[] | void = first; lines !== undefined;) {
-      const sending = []
+      const rows: EncodedRow[] = []
+      let misfit: unknown
       for (const line of lines) {
         if (turns.isOver) await turns.next()
-        if (!hasFailed) sending.push(send(line, nextSeq++))
+        try {
+          rows.push(toRecord(line))
+        } catch (error) {
+          misfit = error
+          break
+        }
       }
-      yield { texts: await Promise.all(sending) }
+      const texts = await Promise.all(
+        (await encoder.place(rows)).map((row) => send(row, nextSeq++)),
+      )
+      yield { texts: misfit === undefined ? texts : [...texts, failure(nextSeq, misfit)] }
       if (hasFailed) return
       lines = (await unlessAborted(batches.next(), signal)).value
     }

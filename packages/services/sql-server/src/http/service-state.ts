@@ -57,7 +57,7 @@ export async function describeCluster({ context }: Session): Promise<object> {
     const hostAlive =
       address === peers.own ||
       (await peers.ask(address, 'statuses', { applicationIds: [] }).then(Boolean, () => false))
-    const perQuery = [...queries.running.values()].flatMap(({ id, streams }) =>
+    const perQuery = queries.inForce().flatMap(({ id, streams }) =>
       (streams?.metadataForAllStreamsClients() ?? [])
         .filter((instance) => addressText(instance) === address)
         .map(({ stores, active, standbyStores, standby }) => [

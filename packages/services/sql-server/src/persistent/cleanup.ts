@@ -6,6 +6,7 @@ import { Clients } from '../access/clients.ts'
 import { identityOfQuery } from '../access/identities.ts'
 import type { AuthoredApplication } from '../commands/shared-state.ts'
 import type { Environment } from '../context.ts'
+import { stagingTopic } from '../rebuild/roles.ts'
 import { deadLetterTopic } from './dead-letters.ts'
 
 const BACKOFF = { firstMs: 100, largestMs: 10_000 }
@@ -41,6 +42,18 @@ async function remove({ admin, cluster }: Clients, applicationId: string): Promi
     own.includes(letters) && (await offsetsFor(cluster, letters, [0], 'latest')).get(0) !== 0
   const unwanted = own.filter((name) => name !== letters || !hasLetters)
   if (unwanted.length > 0) (await admin.deleteTopics(unwanted)).all()
+}
+
+/** After a swap. Every server tries it, also at its start, since the one that swaps may crash. */
+export async function removeStagingTopic(
+  { host, settings }: Environment,
+  application: AuthoredApplication,
+): Promise<void> {
+  await using clients = new Clients(host, settings, identityOfQuery(host, settings, application))
+  const topic = stagingTopic(application.applicationId)
+  const outcome = (await clients.admin.deleteTopics([topic])).get(topic)
+  const isMissing = KafkaClientError.is(outcome, 'UNKNOWN_TOPIC_OR_PARTITION')
+  if (outcome instanceof Error && !isMissing) throw outcome
 }
 
 /** Resolves to those of the applications whose removal a crash has interrupted. */

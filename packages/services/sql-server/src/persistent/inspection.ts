@@ -1,5 +1,5 @@
 // The state, lag and diagnostics of persistent queries, from all servers together.
-import { addressText } from '@samsa/stdx'
+import { addressText, sumOf } from '@samsa/stdx'
 import { planSources } from '@samsa/streaming-sql'
 import type { PersistentQuery } from '@samsa/streaming-sql'
 import { toRead } from '../access/rights.ts'
@@ -7,6 +7,7 @@ import type { AuthoredApplication } from '../commands/shared-state.ts'
 import type { Context } from '../context.ts'
 import { addCounts, findHints, noCounts, waitsForWindows } from '../diagnostics.ts'
 import type { Counts, Hint } from '../diagnostics.ts'
+import { findStart } from '../rebuild/inputs.ts'
 import type { Session } from '../session.ts'
 import { deadLetterTopic } from './dead-letters.ts'
 import { readProgress } from './progress.ts'
@@ -20,7 +21,9 @@ type ServerState = QueryStatus['state'] | 'UNRESPONSIVE'
 export interface Inspection extends Progress, Pick<QueryStatus, 'errors' | 'tasks' | 'waitsFor'> {
   readonly query: PersistentQuery
   readonly application: AuthoredApplication
-  readonly state: ServerState | 'RESTORING'
+  readonly state: ServerState | 'RESTORING' | 'REBUILDING'
+  /** `percent` is the share of its inputs that the new query has processed. */
+  readonly rebuild: { readonly phase: string; readonly percent: number } | null
   /** By the address of each server. */
   readonly states: Readonly<Record<string, ServerState>>
   readonly diagnostics: Counts & { readonly deadLetterTopic: string; readonly hints: Hint[] }
@@ -50,7 +53,8 @@ export async function surveyQueries(context: Context, queries: readonly Persiste
       ]),
     )
     const { applicationId } = application
-    return { query, application, applicationId, plan: query.plan, statuses, states }
+    const { grownSources } = context.queries.running.get(applicationId) ?? {}
+    return { query, application, applicationId, grownSources, plan: query.plan, statuses, states }
   })
   return await readProgress(context, watched)
 }
@@ -88,7 +92,9 @@ export async function inspectQueries(
       states,
       errors,
       tasks: statuses.flatMap((status) => status.tasks),
-      lag,
+      // Its results are not in the topic before the swap.
+      lag: query.rebuild !== undefined && lag === 0 ? 1 : lag,
+      rebuild: query.rebuild ? { phase: query.rebuild.phase, percent: percentDone(survey) } : null,
       offsets,
       restore,
       diagnostics: {
@@ -98,6 +104,21 @@ export async function inspectQueries(
       },
     }
   })
+}
+
+function percentDone({
+  lag,
+  offsets,
+  application,
+}: Progress & Pick<Inspection, 'application'>): number {
+  if (lag === null) return 0
+  // Processed records are deleted from internal topics, so their start says nothing.
+  const total = sumOf(
+    offsets,
+    ({ topic, partition, endOffset }) =>
+      endOffset - (findStart(application, topic)?.offsets[partition] ?? 0),
+  )
+  return Math.max(0, Math.min(99, Math.floor(100 - (100 * lag) / Math.max(1, total))))
 }
 
 /** By address. A server that does not respond has none. */
@@ -123,6 +144,7 @@ function overallState(
 ): Inspection['state'] {
   if (Object.values(states).includes('ERROR')) return 'ERROR'
   if (query.state !== 'RUNNING') return query.state
+  if (query.rebuild !== undefined) return 'REBUILDING'
   const { streams } = queries.running.get(application.applicationId) ?? {}
   const hasLostTasks = streams
     ?.metadataForAllStreamsClients()

@@ -1,8 +1,12 @@
 import { addressText, messageOf } from '@samsa/stdx'
 import type { Edit, Source } from '@samsa/streaming-sql'
+import type { CommandLog } from '../commands/command-log.ts'
 import type { AuthoredApplication, SharedState } from '../commands/shared-state.ts'
 import type { Environment } from '../context.ts'
-import { findUnfinished, removeApplication, removeStores } from './cleanup.ts'
+import { Rebuilds } from '../rebuild/rebuilds.ts'
+import { listAssignments } from '../rebuild/roles.ts'
+import type { Assignment } from '../rebuild/roles.ts'
+import { findUnfinished, removeApplication, removeStagingTopic, removeStores } from './cleanup.ts'
 import { RunningQuery } from './running-query.ts'
 import { findWriters } from './upstream.ts'
 import type { QueryEnvironment } from './upstream.ts'
@@ -13,28 +17,29 @@ export class PersistentQueries {
   readonly running = new Map<string, RunningQuery>()
   readonly #environment: QueryEnvironment
   readonly #state: SharedState
-  /** By the id of the query. */
-  readonly #stopping = new Map<string, Promise<void>>()
+  readonly #commands: CommandLog
+  readonly #rebuilds: Rebuilds
+  readonly #stopping = new Set<RunningQuery>()
   readonly #cleaning = new Set<Promise<void>>()
   /** The terminated applications that this server has dealt with. */
   readonly #retired = new WeakSet<AuthoredApplication>()
+  /** The same for those whose rebuild is over. */
+  readonly #swapped = new WeakSet<AuthoredApplication>()
 
-  constructor(environment: Environment, state: SharedState) {
+  constructor(environment: Environment, commands: CommandLog) {
     this.#environment = { ...environment, writtenUntil: this.writtenUntil.bind(this) }
-    this.#state = state
+    this.#state = commands.state
+    this.#commands = commands
+    this.#rebuilds = new Rebuilds({ ...environment, commands, running: this.running })
   }
 
   /** Starts, changes and stops queries after the catalog has changed. */
   update(): void {
     if (this.#environment.stopping.aborted) return
-    const { catalog, applications, retired } = this.#state
-    for (const [id, application] of applications) {
-      const { applicationId } = application
-      const query = catalog.query(id)
-      if (this.running.has(applicationId))
-        this.running.get(applicationId)?.update(query, application)
-      else this.running.set(applicationId, new RunningQuery(this.#environment, query, application))
-    }
+    const { applications, retired } = this.#state
+    for (const id of applications.keys())
+      for (const assignment of listAssignments(this.#state, id)) this.#assign(assignment)
+    this.#rebuilds.update()
     const ended = [...retired.values()].filter((application) => !this.#retired.has(application))
     const [own, others] = [true, false].map((isOwn) =>
       ended.filter(({ applicationId }) => this.running.has(applicationId) === isOwn),
@@ -48,7 +53,8 @@ export class PersistentQueries {
   async settle(edits: readonly Edit[]): Promise<void> {
     this.update()
     for (const edit of edits) {
-      if (edit.kind === 'drop-query') await this.#stopping.get(edit.id)
+      if (edit.kind === 'drop-query')
+        for (const query of this.#stopping) if (query.id === edit.id) await query.stop()
       if (edit.kind === 'put-query') await this.#find(edit.query.id)?.settle()
     }
   }
@@ -64,9 +70,12 @@ export class PersistentQueries {
    * that their sources had then. Undefined if there is no query for which `reader` has to wait.
    */
   async writtenUntil(topic: string, reader?: string): Promise<number | undefined> {
-    const timesMs = findWriters(this.#state.catalog, topic, reader).map(
-      async ({ id }) => (await this.#find(id)?.streams?.processedUntil()) ?? -Infinity,
-    )
+    const timesMs = findWriters(this.#state.catalog, topic, reader).map(async ({ id }) => {
+      // What a rebuilt query has processed is not in the topic before its swap is over.
+      const isWriting = listAssignments(this.#state, id)[0]?.query.rebuild === undefined
+      const streams = isWriting ? this.#find(id)?.streams : undefined
+      return (await streams?.processedUntil()) ?? -Infinity
+    })
     return timesMs.length === 0 ? undefined : Math.min(...(await Promise.all(timesMs)))
   }
 
@@ -79,11 +88,33 @@ export class PersistentQueries {
   }
 
   async close(): Promise<void> {
-    await Promise.all([...this.running.values().map((query) => query.stop()), ...this.#cleaning])
+    const stops = this.running.values().map((query) => query.stop())
+    await Promise.all([this.#rebuilds.close(), ...stops, ...this.#cleaning])
+  }
+
+  /** For each query, the instance whose results count. During a rebuild it has another. */
+  inForce(): RunningQuery[] {
+    return [...this.#state.applications.keys()].flatMap((id) => this.#find(id) ?? [])
   }
 
   #find(id: string): RunningQuery | undefined {
-    return this.running.get(this.#state.applications.get(id)?.applicationId ?? '')
+    return this.running.get(listAssignments(this.#state, id)[0]?.application.applicationId ?? '')
+  }
+
+  #assign(assignment: Assignment): void {
+    const { application, query } = assignment
+    const { applicationId, isRebuilt } = application
+    const known = this.running.get(applicationId)
+    if (known !== undefined) known.update(assignment)
+    else
+      this.running.set(
+        applicationId,
+        new RunningQuery(this.#environment, this.#commands, assignment),
+      )
+    const isSwapped = isRebuilt && query.rebuild === undefined && query.plan.sink?.kind === 'TABLE'
+    if (!isSwapped || this.#swapped.has(application)) return
+    this.#swapped.add(application)
+    this.#clean(() => removeStagingTopic(this.#environment, application))
   }
 
   async #retire(application: AuthoredApplication): Promise<void> {
@@ -91,9 +122,9 @@ export class PersistentQueries {
     const query = this.running.get(applicationId)
     if (query === undefined) return
     this.running.delete(applicationId)
-    this.#stopping.set(query.id, query.stop())
-    await this.#stopping.get(query.id)
-    this.#stopping.delete(query.id)
+    this.#stopping.add(query)
+    await query.stop()
+    this.#stopping.delete(query)
     removeStores(this.#environment, applicationId)
     await removeApplication(this.#environment, application)
   }

@@ -4,7 +4,7 @@ import { KafkaClientError } from '@samsa/client'
 import type { Admin, TopicPartition } from '@samsa/client'
 import { partitionKey, sumOf, unlessThrown } from '@samsa/stdx'
 import { buildTopology, planSources } from '@samsa/streaming-sql'
-import type { QueryPlan } from '@samsa/streaming-sql'
+import type { QueryPlan, QueryRuntime } from '@samsa/streaming-sql'
 import type { TopologyDescription } from '@samsa/streams'
 import type { Environment } from '../context.ts'
 import type { QueryStatus } from './running-query.ts'
@@ -28,6 +28,8 @@ export interface Progress {
 interface Watched {
   readonly plan: QueryPlan
   readonly applicationId: string
+  /** They add topics to the topology. */
+  readonly grownSources: QueryRuntime['grownSources']
   /** From all servers that have responded. */
   readonly statuses: readonly QueryStatus[]
 }
@@ -42,7 +44,10 @@ interface QueryTopics {
 type Ranges = ReadonlyMap<string, readonly Range[] | undefined>
 
 const UNKNOWN: Progress = { lag: null, offsets: [], restore: null }
-const descriptions = new WeakMap<QueryPlan, TopologyDescription>()
+const descriptions = new WeakMap<
+  QueryPlan,
+  Pick<Watched, 'grownSources'> & { description: TopologyDescription }
+>()
 
 /** Adds its progress to each query, with the same few requests for all. Never rejects. */
 export async function readProgress<Query extends Watched>(
@@ -74,12 +79,13 @@ export async function readProgress<Query extends Watched>(
 /** Throws if the plan has no topology on this server. */
 function listTopics(
   { functions, own }: Environment,
-  { plan, applicationId }: Watched,
+  { plan, applicationId, grownSources }: Watched,
 ): QueryTopics {
-  const description =
-    descriptions.get(plan) ??
-    buildTopology(plan, { functions, registry: own.registry, report() {} }).describe()
-  descriptions.set(plan, description)
+  const known = descriptions.get(plan)
+  const runtime = { functions, registry: own.registry, grownSources, report() {} }
+  const isKnown = known !== undefined && known.grownSources === grownSources
+  const description = isKnown ? known.description : buildTopology(plan, runtime).describe()
+  descriptions.set(plan, { description, grownSources })
   const sources = planSources(plan).map(({ topic }) => topic)
   const internal = description.subtopologies
     .flatMap(({ nodes }) => nodes.flatMap((node) => (node.kind === 'source' ? node.topics : [])))

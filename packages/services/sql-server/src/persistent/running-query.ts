@@ -1,11 +1,10 @@
-import { hash } from 'node:crypto'
 import { KafkaClientError } from '@samsa/client'
 import { HttpError } from '@samsa/http'
 import { TopicMasks } from '@samsa/masks'
 import { Conditions } from '@samsa/ports'
 import { createMissingTopic } from '@samsa/service-kit/topics'
 import { addressText, exponentialDelayMs, messageOf } from '@samsa/stdx'
-import { buildTopology, hasChangeEvents, planSources, tableStore } from '@samsa/streaming-sql'
+import { buildTopology, planSources, tableStore } from '@samsa/streaming-sql'
 import type { PersistentQuery, QueryPlan, QueryRuntime } from '@samsa/streaming-sql'
 import { KafkaStreams } from '@samsa/streams'
 import type { StreamsConfig, TaskMetadata } from '@samsa/streams'
@@ -13,14 +12,21 @@ import { Clients } from '../access/clients.ts'
 import { identityOfQuery } from '../access/identities.ts'
 import { SourceMasks } from '../access/masks.ts'
 import { denied, findMissingRight, rightsOfPlan } from '../access/rights.ts'
-import type { AuthoredApplication } from '../commands/shared-state.ts'
+import type { CommandLog } from '../commands/command-log.ts'
 import { addCounts, Diagnostics, noCounts, sumMetric } from '../diagnostics.ts'
 import type { Counts } from '../diagnostics.ts'
 import { toHttpError } from '../errors.ts'
 import type { Author, SqlHost } from '../host.ts'
 import { streamsProperties } from '../properties.ts'
+import { commitGuard } from '../rebuild/commit-guard.ts'
+import { instanceId, removeFormerSelf } from '../rebuild/group-members.ts'
+import { createStagingTopic } from '../rebuild/publication.ts'
+import { stagingTopic } from '../rebuild/roles.ts'
+import type { Assignment } from '../rebuild/roles.ts'
+import { SourcePartitions } from '../rebuild/source-partitions.ts'
 import { commonStreamsConfig } from '../streams-config.ts'
 import { deadLetterConfig, deadLetterTopic } from './dead-letters.ts'
+import { withColumnsOf } from './store-pages.ts'
 import type { LocalTable } from './store-pages.ts'
 import { longestWait } from './upstream.ts'
 import type { QueryEnvironment, Wait } from './upstream.ts'
@@ -82,30 +88,33 @@ export class RunningQuery {
   readonly id: string
   readonly applicationId: string
   restarts = 0
+  /** As of the last start of an instance. */
+  grownSources: QueryRuntime['grownSources']
   readonly #environment: QueryEnvironment
+  readonly #commands: CommandLog
   readonly #diagnostics = new Diagnostics()
   readonly #changes: Conditions
   readonly #errors: QueryStatus['errors'][number][] = []
   readonly #ended: Promise<void>
-  #wanted: { readonly query: PersistentQuery; readonly application: AuthoredApplication }
+  #wanted: Assignment
   #streams: KafkaStreams | undefined
   #table: LocalTable | undefined
   /** Resolves when the present instance has closed. */
-  #attempt: { readonly plan: object; readonly ended: Promise<unknown> } | undefined
+  #attempt:
+    | { readonly plan: object; readonly role: string; readonly ended: Promise<unknown> }
+    | undefined
   /** What the metrics of earlier instances had counted. */
   #earlier = noCounts()
   #hasFailed = false
+  #hasRebuildFailed = false
 
-  constructor(
-    environment: QueryEnvironment,
-    query: PersistentQuery,
-    application: AuthoredApplication,
-  ) {
-    this.id = query.id
-    this.applicationId = application.applicationId
+  constructor(environment: QueryEnvironment, commands: CommandLog, assignment: Assignment) {
+    this.id = assignment.query.id
+    this.applicationId = assignment.application.applicationId
     this.#environment = environment
+    this.#commands = commands
     this.#changes = new Conditions(environment.world.clock)
-    this.#wanted = { query, application }
+    this.#wanted = assignment
     this.#ended = this.#run()
   }
 
@@ -116,7 +125,15 @@ export class RunningQuery {
 
   /** Also undefined if no store has the rows of the table, or if they are of an older plan. */
   get table(): LocalTable | undefined {
-    return this.#attempt?.plan === this.#wanted.query.plan ? this.#table : undefined
+    const { query, shownAs } = this.#wanted
+    const table = this.#attempt?.plan === query.plan ? this.#table : undefined
+    return table && shownAs ? withColumnsOf(shownAs, table) : table
+  }
+
+  /** It holds for one server at a time, except for moments. */
+  get hasFirstTask(): boolean {
+    const threads = this.#streams?.metadataForLocalThreads() ?? []
+    return threads.some(({ activeTasks }) => activeTasks.some(({ taskId }) => taskId === '0_0'))
   }
 
   /** Whether `table` is there, or is worth waiting for. */
@@ -124,12 +141,23 @@ export class RunningQuery {
     return !this.#hasFailed && (this.#streams === undefined || this.#table !== undefined)
   }
 
-  update(query: PersistentQuery, application: AuthoredApplication): void {
-    if (query === this.#wanted.query) return
-    this.#wanted = { query, application }
-    if (query.state === 'PAUSED') this.#streams?.pause()
+  update(assignment: Assignment): void {
+    if (assignment.query !== this.#wanted.query) this.#hasRebuildFailed = false
+    // An instance in an earlier role is about to close, and must not go on meanwhile.
+    const isHeld = assignment.isHeld || assignment.role !== this.#attempt?.role
+    this.#wanted = assignment
+    if (isHeld) this.#streams?.pause()
     else this.#streams?.resume()
     this.#changes.changed()
+  }
+
+  /** The query shows the error until its rebuild has reached another phase. */
+  failRebuild(error: unknown): void {
+    this.#hasRebuildFailed = true
+    this.#environment.logger.error('A rebuild has failed', {
+      query: this.id,
+      error: this.#note(error),
+    })
   }
 
   /** Resolves when no older plan runs any more. */
@@ -148,7 +176,7 @@ export class RunningQuery {
       this.#streams?.metadataForLocalThreads().flatMap((thread) => thread.activeTasks) ?? []
     return {
       restoring: tasks.filter(({ state }) => state === 'RESTORING'),
-      state: this.#hasFailed ? 'ERROR' : this.#wanted.query.state,
+      state: this.#hasFailed || this.#hasRebuildFailed ? 'ERROR' : this.#wanted.query.state,
       errors: this.#errors,
       waitsFor: this.#wanted.query.state === 'PAUSED' ? undefined : longestWait(tasks),
       counts: addCounts(this.#measure(), this.#diagnostics.counts),
@@ -170,31 +198,41 @@ export class RunningQuery {
     const sources = planSources(plan).map(({ topic }) => topic)
     const processed = sumMetric(metrics, 'records-consumed-total', sources)
     const produced = plan.sink
-      ? sumMetric(metrics, 'records-produced-total', [plan.sink.topic])
+      ? sumMetric(metrics, 'records-produced-total', [
+          plan.sink.topic,
+          stagingTopic(this.applicationId),
+        ])
       : processed
     const late = sumMetric(metrics, 'late-records-total')
     return addCounts(this.#earlier, { ...noCounts(), processed, produced, late })
+  }
+
+  /** Returns the message. */
+  #note(error: unknown): string {
+    const errorMessage = messageOf(error)
+    const type = toHttpError(error).status < 500 ? 'USER' : 'UNKNOWN'
+    this.#errors.push({ timestamp: this.#environment.world.clock.nowMs(), errorMessage, type })
+    if (this.#errors.length > MAX_ERRORS) this.#errors.shift()
+    return errorMessage
   }
 
   async #run(): Promise<void> {
     const { settings, world, logger } = this.#environment
     const backoff = { firstMs: settings.restartBackoffMs, largestMs: settings.restartBackoffMaxMs }
     for (let failures = 0; !this.#changes.isClosed;) {
-      const { query, application } = this.#wanted
-      const isOutdated = (): boolean => this.#wanted.query.plan !== query.plan
+      const { query, role } = this.#wanted
+      const isOutdated = (): boolean =>
+        this.#wanted.query.plan !== query.plan || this.#wanted.role !== role
       const startedAtMs = world.clock.monotonicMs()
-      const running = this.#runInstance(query, application, isOutdated)
-      this.#attempt = { plan: query.plan, ended: running.catch(() => {}) }
+      const running = this.#runInstance(this.#wanted, isOutdated)
+      this.#attempt = { plan: query.plan, role, ended: running.catch(() => {}) }
       try {
         await running
       } catch (error) {
         if (this.#changes.isClosed) return
         if (world.clock.monotonicMs() - startedAtMs > STABLE_MS) failures = 0
         const delayMs = exponentialDelayMs(failures++, backoff)
-        const errorMessage = messageOf(error)
-        const type = toHttpError(error).status < 500 ? 'USER' : 'UNKNOWN'
-        this.#errors.push({ timestamp: world.clock.nowMs(), errorMessage, type })
-        if (this.#errors.length > MAX_ERRORS) this.#errors.shift()
+        const errorMessage = this.#note(error)
         this.#hasFailed = true
         logger.error('A query has failed', { query: this.id, error: errorMessage, delayMs })
         await this.#changes.until(isOutdated, delayMs)
@@ -203,56 +241,73 @@ export class RunningQuery {
     }
   }
 
-  /** Resolves when the query is stopped or replaced, and rejects if it fails. */
-  async #runInstance(
-    query: PersistentQuery,
-    application: AuthoredApplication,
-    isOutdated: () => boolean,
-  ): Promise<void> {
-    const { host, settings } = this.#environment
+  /** Resolves when the query is stopped or replaced or a source has grown, and rejects if it fails. */
+  async #runInstance(assignment: Assignment, isOutdated: () => boolean): Promise<void> {
+    const { query, application } = assignment
+    const { host, settings, stopping } = this.#environment
     await using clients = new Clients(host, settings, identityOfQuery(host, settings, application))
     const check = (): Promise<Error | undefined> =>
       findObstacle(host, clients, application.author, query.plan)
     const obstacle = await check()
     if (obstacle !== undefined) throw obstacle
-    const streams = await this.#createInstance(query, clients)
-    if (this.#changes.isClosed) return
+    const partitions = await SourcePartitions.load(clients, query.plan, application, stopping)
+    this.grownSources = partitions.grown
+    const streams = await this.#createInstance(assignment, clients, partitions)
+    const isOver = (): boolean => isOutdated() || partitions.hasChanged || this.#changes.isClosed
+    if (isOver()) return void (this.#table = undefined)
     let failure: unknown
     const failed = (error: unknown): void => {
       failure ??= error
       this.#changes.changed()
     }
     this.#streams = streams
-    if (this.#wanted.query.state === 'PAUSED') streams.pause()
+    if (this.#wanted.isHeld) streams.pause()
     streams.start().then(() => (this.#hasFailed = false), failed)
     streams.stopped().catch(failed)
-    const mustEnd = (): boolean => failure !== undefined || isOutdated() || this.#changes.isClosed
+    const mustEnd = (): boolean => failure !== undefined || isOver()
     while (!(await this.#changes.until(mustEnd, settings.accessCheckMs))) {
       // While the cluster does not respond, no query is stopped by this.
       check().then(
         (found) => found && failed(found),
         () => {},
       )
+      partitions.check().then(
+        () => this.#changes.changed(),
+        () => {},
+      )
     }
     this.#earlier = this.#measure()
     this.#streams = this.#table = undefined
     await streams.close({ timeoutMs: CLOSE_MS, groupMembershipOperation: 'leave_group' })
-    if (failure !== undefined) throw failure
+    if (failure === undefined || isOver()) return
+    // Streams fails if it is the first to notice new partitions.
+    if (!(await partitions.check().catch(() => false))) throw failure
   }
 
-  async #createInstance(query: PersistentQuery, clients: Clients): Promise<KafkaStreams> {
+  async #createInstance(
+    assignment: Assignment,
+    clients: Clients,
+    partitions: SourcePartitions,
+  ): Promise<KafkaStreams> {
     const { settings, own, functions } = this.#environment
+    const { query, role } = assignment
     const { plan } = query
     const sources = planSources(plan)
     const lookUp = new TopicMasks(settings.masks, own.admin)
     const { wrapSerde, maskHeaders } = await SourceMasks.load(lookUp, sources)
     const { report } = this.#diagnostics
     const { registry } = clients
-    const config = this.#config(query, clients)
+    const id = instanceId(this.#environment, role, partitions)
+    if (partitions.grown.size > 0 || query.rebuild !== undefined)
+      await removeFormerSelf(this.#environment, clients.admin, this.applicationId, id).catch(
+        () => {},
+      )
+    const config: StreamsConfig = {
+      ...this.#config(query, clients),
+      'group.instance.id': id,
+      '__before.commit__': commitGuard(this.#commands, assignment, partitions),
+    }
     const maxGroupBytes = findMaxGroupBytes(config)
-    const partitionCounts = new Map<string, number>()
-    for (const { topic } of sources.filter(hasChangeEvents))
-      partitionCounts.set(topic, (await clients.cluster.topic(topic)).partitions.length)
     const runtime: QueryRuntime = {
       functions,
       registry,
@@ -260,12 +315,17 @@ export class RunningQuery {
       maskHeaders,
       wrapSerde,
       maxGroupBytes,
-      partitionCounts,
+      partitionCounts: partitions.counts,
+      grownSources: partitions.grown,
+      stagingTopic: role === 'staging' ? stagingTopic(this.applicationId) : undefined,
+      isDraining: role === 'draining',
     }
     const streams = new KafkaStreams(buildTopology(plan, runtime), config)
     const replicationFactor = Number(config['replication.factor'] ?? -1)
     const name = deadLetterTopic(this.applicationId)
     await createMissingTopic(clients.admin, { name, partitions: 1, replicationFactor })
+    if (role === 'staging' && plan.sink)
+      await createStagingTopic(clients.admin, this.applicationId, plan.sink.topic)
     const store = tableStore(plan, runtime)
     const table = plan.sink ?? sources[0]
     const readCommitted = config['processing.guarantee'] === 'exactly_once_v2'
@@ -275,7 +335,7 @@ export class RunningQuery {
   }
 
   #config({ properties }: PersistentQuery, { identity }: Clients): StreamsConfig {
-    const { settings, host, serverId } = this.#environment
+    const { settings, host } = this.#environment
     const { world, bootstrapServers, sasl, impersonation } = identity.connection
     const address = addressText(host.address)
     const given = { ...DEFAULTS, ...settings.streams, ...streamsProperties(properties) }
@@ -291,8 +351,6 @@ export class RunningQuery {
       ...deadLetterConfig(this.applicationId, this.#diagnostics),
       // The statement has committed the offsets of a query that starts at the end.
       'auto.offset.reset': 'earliest',
-      // A server that comes back after a crash takes its place without waiting for a timeout.
-      'group.instance.id': hash('sha256', serverId + address).slice(0, 16),
       applicationId: this.applicationId,
       applicationServer: address,
       watermarkUpstream: (topic: string) => this.#environment.writtenUntil(topic, this.id),

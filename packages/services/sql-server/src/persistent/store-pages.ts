@@ -1,7 +1,7 @@
 // Reads the rows of a table from this server's stores. Requests and pages are JSON, because they
 // also pass between servers.
 import { rejectWith } from '@samsa/http'
-import { internalSerde } from '@samsa/streaming-sql'
+import { internalSerde, rowWidener } from '@samsa/streaming-sql'
 import type { Field, Row, Source, SourceRecord, TableStore } from '@samsa/streaming-sql'
 import { QueryableStores } from '@samsa/streams'
 import type { KafkaStreams, Query, QueryOptions, Windowed } from '@samsa/streams'
@@ -50,6 +50,17 @@ interface Stored {
 export const UNREADABLE_STORE = 507
 
 const CONTEXT = { topic: '', isKey: false, headers: [] }
+
+/** Shows the rows of an earlier query with the columns that its table has now. */
+export function withColumnsOf(table: Source, local: LocalTable): LocalTable | undefined {
+  const widen = rowWidener(local.table.values, table.values)
+  if (widen === undefined) return undefined
+  const toRecord: TableStore['toRecord'] = (...entry) => {
+    const record = local.store.toRecord(...entry)
+    return record && { ...record, value: widen(record.value) }
+  }
+  return { ...local, table, store: { ...local.store, toRecord } }
+}
 
 /** Converts between rows and base64. */
 export function rowText(columns: readonly Field[]) {

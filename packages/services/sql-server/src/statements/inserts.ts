@@ -1,4 +1,3 @@
-import type { ProducerRecord } from '@samsa/client'
 import {
   payloadColumns,
   planInsert,
@@ -10,6 +9,8 @@ import type { PlannedInsert, RecordPart, Row, Source, StatementOf } from '@samsa
 import type { Serde } from '@samsa/streams'
 import { onTopic } from '../access/rights.ts'
 import type { Session } from '../session.ts'
+import { KeyPlacer } from './key-placer.ts'
+import type { EncodedRow } from './key-placer.ts'
 
 /** So that not every INSERT asks the registry whether its topic has got a subject. */
 const checkedUntilMs = new WeakMap<Source, number>()
@@ -43,13 +44,18 @@ export class RowEncoder {
   }
 
   /** Throws if the format cannot hold a value. */
-  encode({ key, value, timestamp }: Omit<PlannedInsert, 'source'>): ProducerRecord {
+  encode({ key, value, timestamp }: Omit<PlannedInsert, 'source'>): EncodedRow {
     return {
       topic: this.#source.topic,
       key: this.#serialize('key', key),
       value: this.#serialize('value', value),
       ...(timestamp !== undefined && { timestampMs: timestamp }),
     }
+  }
+
+  /** Resolves to the rows in the partitions where the topic's other writers put their keys. */
+  async place(rows: readonly EncodedRow[]): Promise<readonly EncodedRow[]> {
+    return await new KeyPlacer(this.#session, this.#source, this.#serdes.key).place(rows)
   }
 
   #serialize(part: RecordPart, row: Row | null): Buffer | null {
@@ -76,6 +82,7 @@ export async function insertValues(
   const planned = planAllowedInsert(session, statement)
   const encoder = new RowEncoder(session, planned.source)
   await encoder.prepare()
-  await session.user.clients.producer.send(encoder.encode(planned))
+  for (const row of await encoder.place([encoder.encode(planned)]))
+    await session.user.clients.producer.send(row)
   session.context.totals.insertedRows++
 }

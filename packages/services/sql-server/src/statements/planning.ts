@@ -10,6 +10,7 @@ import {
   rejectUnframedWrites,
   sourceNames,
   SqlError,
+  startsRebuild,
 } from '@samsa/streaming-sql'
 import type { Change, ChangeStatement, Edit, PersistentQuery, Source } from '@samsa/streaming-sql'
 import type { PlannedQuery, PlanningContext, Query, TopicDescription } from '@samsa/streaming-sql'
@@ -17,6 +18,8 @@ import { SourceMasks } from '../access/masks.ts'
 import { denied, findMissingRight, onCluster, onTopic, rightsOfPlan } from '../access/rights.ts'
 import type { Right } from '../access/rights.ts'
 import { masksFor } from '../access/user-masks.ts'
+import { findEarlier, findLostInput } from '../rebuild/inputs.ts'
+import { findFirstPartitions } from '../rebuild/source-partitions.ts'
 import type { Session } from '../session.ts'
 import { findPlacement } from './placement.ts'
 import { sampleRecord } from './sample.ts'
@@ -38,6 +41,14 @@ export function planningContext(session: Session): PlanningContext {
     describeTopic: (name) => describeTopic(session, name),
     findPlacement: (topic, isRespelled) => findPlacement(session, topic, isRespelled),
     sampleRecord: (topic) => sampleRecord(session, topic),
+    async findFirstPartitions({ id, plan }) {
+      const application = context.commands.state.applications.get(id)
+      return application
+        ? await findFirstPartitions(context.own.admin, plan, application)
+        : new Map()
+    },
+    findLostInput: (query) =>
+      findLostInput(context.own, query, findEarlier(context.commands.state, query)),
     pause: session.pause,
   }
 }
@@ -102,7 +113,11 @@ export async function planAllowedChange(
   const warnings = [...change.warnings]
   for (const edit of edits) {
     authorize(session, edit)
-    if (edit.kind === 'put-query') warnings.push(...(await admitQuery(session, edit.query)))
+    if (edit.kind !== 'put-query') continue
+    const { sink } = edit.query.plan
+    // The swap compares the topic with the new rows.
+    if (sink?.kind === 'TABLE' && edits.some(startsRebuild)) user.require(...onTopic('Read', sink))
+    warnings.push(...(await admitQuery(session, edit.query)))
   }
   return { ...change, warnings }
 }
@@ -132,6 +147,7 @@ function authorize({ user, catalog, context }: Session, edit: Edit): void {
     case 'put-query':
       for (const right of rightsOfPlan(edit.query.plan)) user.require(...right)
       return requireQueryControl(edit.query.id)
+    case 'rebuild':
     case 'set-state':
     case 'drop-query':
       return requireQueryControl(edit.id)

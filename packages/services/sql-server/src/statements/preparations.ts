@@ -1,20 +1,20 @@
 // What a change needs in Kafka and in the registry before its command is appended.
-import { KafkaClientError, offsetsFor } from '@samsa/client'
+import { KafkaClientError } from '@samsa/client'
 import type { Admin } from '@samsa/client'
 import { unlessMissing } from '@samsa/serde'
 import { messageOf } from '@samsa/stdx'
-import { planSources } from '@samsa/streaming-sql'
+import { startsRebuild } from '@samsa/streaming-sql'
 import type { Change, PersistentQuery } from '@samsa/streaming-sql'
 import { Clients } from '../access/clients.ts'
 import { identityOfQuery } from '../access/identities.ts'
 import type { Application } from '../commands/command.ts'
-import { startsAtEnd } from '../properties.ts'
+import { chooseStarts, findEarlier } from '../rebuild/inputs.ts'
+import type { Heritage } from '../rebuild/inputs.ts'
 import type { Session } from '../session.ts'
 import { awaitTopic } from '../topic-metadata.ts'
+import { planningContext } from './planning.ts'
 
 type NewTopic = NonNullable<Change['createTopic']>
-
-const READ_COMMITTED = 1
 
 /** Resolves to whether it has created the topic, or with `validateOnly` whether it could. */
 export async function createTopic(admin: Admin, topic: NewTopic, validateOnly = false) {
@@ -36,13 +36,21 @@ export class Preparations {
     this.#session = session
   }
 
-  /** Resolves to the application of a new query. `token` makes its id unique. */
+  /** Resolves to the application of a new or rebuilt query. `token` makes its id unique. */
   async make(change: Change, token: string): Promise<Application | undefined> {
     if (change.createTopic !== undefined) await this.#createTopic(change.createTopic)
     for (const schema of change.schemas) await this.#register(schema)
     const edit = change.edits.find(({ kind }) => kind === 'put-query')
-    const isNew = edit?.kind === 'put-query' && !this.#session.catalog.queries.has(edit.query.id)
-    return isNew ? await this.#pinStart(edit.query, token) : undefined
+    if (edit?.kind !== 'put-query') return undefined
+    const { query } = edit
+    const { catalog, context } = this.#session
+    const old = catalog.queries.get(query.id)
+    if (!change.edits.some(startsRebuild) || !catalog.sources.has(query.sink))
+      return old === undefined ? await this.#pinStart(query, token) : undefined
+    return await this.#pinStart(query, token, {
+      earlier: findEarlier(context.commands.state, query),
+      partitions: old && (await planningContext(this.#session).findFirstPartitions?.(old)),
+    })
   }
 
   /** Never rejects. */
@@ -86,7 +94,11 @@ export class Preparations {
    * A query that starts at the end of its input does so at the time of its statement. The end at
    * the time when its tasks start would lose records, again after each crash before a commit.
    */
-  async #pinStart(query: PersistentQuery, token: string): Promise<Application> {
+  async #pinStart(
+    query: PersistentQuery,
+    token: string,
+    heritage?: Heritage,
+  ): Promise<Application> {
     const { context, user } = this.#session
     const { host, settings, commands } = context
     const name = query.id.replaceAll(/\W/g, '_').slice(0, 80)
@@ -97,23 +109,8 @@ export class Preparations {
         settings,
         identityOfQuery(host, settings, { author: user.author, applicationId }),
       )
-    const offsets = []
-    let skipped = 0
-    for (const source of planSources(query.plan)) {
-      if (!startsAtEnd(query.properties, query.plan, source)) continue
-      const { topic } = source
-      const { cluster } = user.clients
-      cluster.forget(topic)
-      const partitions = [...(await cluster.topic(topic)).partitions.keys()]
-      const starts = await offsetsFor(cluster, topic, partitions, 'earliest')
-      const ends = await offsetsFor(cluster, topic, partitions, 'latest', READ_COMMITTED)
-      for (const [partition, offset] of ends) {
-        // Without an offset a query starts at the beginning, which is the same if nothing is there.
-        if (offset > (starts.get(partition) ?? 0)) offsets.push({ topic, partition, offset })
-        skipped += offset - (starts.get(partition) ?? 0)
-      }
-    }
-    if (offsets.length === 0) return { applicationId, skipped }
+    const { starts, offsets, skipped } = await chooseStarts(user.clients, query, heritage)
+    if (offsets.length === 0) return { applicationId, skipped, starts }
     this.#undoing.push(async () => {
       if (commands.state.applications.get(query.id)?.applicationId === applicationId) return
       await using clients = open()
@@ -121,6 +118,6 @@ export class Preparations {
     })
     await using clients = open()
     ;(await clients.admin.alterConsumerGroupOffsets(applicationId, offsets)).all()
-    return { applicationId, skipped }
+    return { applicationId, skipped, starts }
   }
 }

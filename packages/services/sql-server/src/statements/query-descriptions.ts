@@ -34,7 +34,7 @@ const NOT_RUNNING = {
 export async function listQueries(session: Session, isExtended: boolean): Promise<object> {
   const inspections = await inspectQueries(session, session.visibleQueries())
   const open = session.context.openQueries.of(session.user).filter(({ kind }) => kind === 'PUSH')
-  const warnings = inspections.flatMap(warnOfRestore)
+  const warnings = inspections.flatMap(warnOfState)
   if (!isExtended) {
     const queries = [...inspections.map(summarizeQuery), ...open.map(summarizeOpenQuery)]
     return { '@type': 'queries', queries, warnings }
@@ -47,12 +47,23 @@ export async function listQueries(session: Session, isExtended: boolean): Promis
 }
 
 /** ksqlDB's own command shows only the states that it knows, but it prints warnings. */
-function warnOfRestore({ query, state, restore }: Inspection): { message: string }[] {
+function warnOfState({ query, state, restore, rebuild }: Inspection): { message: string }[] {
+  if (rebuild !== null)
+    return [
+      { message: `${query.id} is being rebuilt, and has read ${rebuild.percent} % of its input.` },
+    ]
   if (state !== 'RESTORING') return []
   return [{ message: `${query.id} is restoring its state, and has ${restore?.percent} % of it.` }]
 }
 
-export function summarizeQuery({ query, state, states, lag, restore }: Inspection): object {
+export function summarizeQuery({
+  query,
+  state,
+  states,
+  lag,
+  restore,
+  rebuild,
+}: Inspection): object {
   const { sink } = query.plan
   const counts = new Map<string, number>()
   for (const ofServer of Object.values(states)) addCount(counts, ofServer, 1)
@@ -66,6 +77,7 @@ export function summarizeQuery({ query, state, states, lag, restore }: Inspectio
     state,
     lag,
     restore,
+    rebuild,
   }
 }
 
@@ -85,7 +97,7 @@ export async function explainQuery(session: Session, { id, at }: StatementOf<'ex
   const visible = session.visibleQueries().filter((candidate) => candidate === query)
   const [inspection] = await inspectQueries(session, visible)
   if (inspection === undefined) rejectWith(403, `You need Describe on all topics of ${id}`)
-  return { ...entity(describeQuery(session, inspection)), warnings: warnOfRestore(inspection) }
+  return { ...entity(describeQuery(session, inspection)), warnings: warnOfState(inspection) }
 }
 
 export async function explainStatement(session: Session, statement: Statement): Promise<object> {
@@ -138,6 +150,7 @@ function describeQuery(session: Session, inspection: Inspection): object {
     lag,
     offsets,
     restore: inspection.restore,
+    rebuild: inspection.rebuild,
     diagnostics,
   }
 }

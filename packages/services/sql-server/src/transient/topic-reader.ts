@@ -1,11 +1,13 @@
-import { offsetsFor, PartitionReader } from '@samsa/client'
+import { KafkaTimeoutError, offsetsFor, PartitionReader } from '@samsa/client'
 import type { Cluster, FetchedRecords, TopicPartition } from '@samsa/client'
 import { unlessAborted } from '@samsa/ports'
 import type { BoundedRecord } from '@samsa/protocol'
+import { Turns } from '../turns.ts'
 
 const FETCH_BYTES = 8 * 1024 * 1024
 const READ_UNCOMMITTED = 0
 const READ_COMMITTED = 1
+const PATIENCE_MS = 30_000
 
 /** A place in a partition, with the records that have been fetched from there. */
 export class Cursor implements TopicPartition {
@@ -96,6 +98,34 @@ export class TopicReader {
       this.#signal,
     )
     for (const cursor of cursors) cursor.knownEnd = ends.get(cursor.partition) ?? cursor.knownEnd
+  }
+
+  /** Calls `visit` for each record up to the ends of the cursors' ranges, or until `isDone`. */
+  async readToEnd(
+    cursors: readonly Cursor[],
+    visit: (record: BoundedRecord, cursor: Cursor) => Promise<void> | void,
+    isDone = (): boolean => false,
+  ): Promise<void> {
+    const { clock } = this.#cluster.world
+    const turns = new Turns(clock, this.#signal)
+    for (let progressMs = clock.monotonicMs(); !isDone();) {
+      const open = cursors.filter(({ offset, range }) => offset < range.end)
+      if (open[0] === undefined) return
+      if (clock.monotonicMs() - progressMs > PATIENCE_MS)
+        throw new KafkaTimeoutError(`Cannot read ${open[0].topic}-${open[0].partition} to its end`)
+      await this.fetch(open)
+      for (const cursor of open.filter(({ isDrained }) => !isDrained)) {
+        for (
+          let record = cursor.take();
+          record !== undefined && !isDone();
+          record = cursor.take()
+        ) {
+          if (turns.isOver) await turns.next()
+          if (record.offset < cursor.range.end) await visit(record, cursor)
+        }
+        progressMs = clock.monotonicMs()
+      }
+    }
   }
 
   /** Fetches for those cursors that are drained. It waits for new records if none is behind. */

@@ -97,3 +97,4 @@ export type {
 } from './runtime/events.ts'
 export * from './task/exception-handlers.ts'
 export { TimestampExtractors } from './task/timestamp-extractors.ts'
+export type { OutputProgress } from './watermarks/progress.ts'

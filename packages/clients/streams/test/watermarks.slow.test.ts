@@ -4,6 +4,7 @@ import type { SimulatedStreams } from '../scenarios/simulated-streams.ts'
 import { readTopic } from '../scenarios/topics.ts'
 import type { KafkaStreams, KStream, StreamsBuilder, StreamsConfig } from '../src/index.ts'
 import { decodeOffsetMetadata } from '../src/runtime/offset-metadata.ts'
+import { NO_PROGRESS } from '../src/watermarks/progress.ts'
 import { buildTopology, EXACTLY_ONCE, simulated } from './simulated.ts'
 
 type Input = [partition: number | undefined, timestampMs: number, value: string, key?: string]
@@ -63,7 +64,7 @@ function metric(streams: KafkaStreams, name: string): number {
 function gate(topic: string) {
   const state = { isOpen: false }
   const watermarkUpstream = (asked: string) =>
-    Promise.resolve(asked === topic && !state.isOpen ? -Infinity : undefined)
+    Promise.resolve(asked === topic && !state.isOpen ? NO_PROGRESS : undefined)
   return { state, config: { watermarkUpstream } }
 }
 
@@ -388,7 +389,7 @@ simulated('a join waits for the application that writes its table', async (clust
   )
   await using _ = await cluster.start(joining, {
     ...ALL,
-    watermarkUpstream: (topic: string) => (topic === 'names' ? copier.processedUntil() : undefined),
+    watermarkUpstream: (topic: string) => (topic === 'names' ? copier.outputProgress() : undefined),
   })
   await cluster.sleep(10_000)
   copier.resume()

@@ -115,6 +115,15 @@ describe('event time in queries', { concurrency: 2 }, () => {
     assert.ok((await sql.rows(push)).every(([startMs]) => startMs < Date.now()))
   })
 
+  test('a record that one query filters out closes the windows of the next', async () => {
+    await using sql = await startServer(kafka, { 'service.id': 'hidden' })
+    await sql.run("CREATE STREAM mixed (page STRING) WITH (FORMAT='JSON', PARTITIONS=1);")
+    await kafka.produce('MIXED', [...visits(7), { value: { page: 'tick' } }])
+    await create(sql, "CREATE STREAM pages AS SELECT * FROM mixed WHERE page <> 'tick';")
+    await create(sql, countInto('closed', 'pages').replace(';', ' EMIT FINAL;'))
+    await becomes(() => total('CLOSED'), 7)
+  })
+
   test('a later record of any key closes all windows, once the other partitions are quiet', async () => {
     await using sql = await startServer(kafka, {
       'service.id': 'final',

@@ -9,6 +9,7 @@ import type {
 } from '../task/exception-handlers.ts'
 import { TimestampExtractors } from '../task/timestamp-extractors.ts'
 import type { TimestampExtractor } from '../topology/plan.ts'
+import type { OutputProgress } from '../watermarks/progress.ts'
 import { dslKeys } from './dsl-keys.ts'
 
 /**
@@ -54,7 +55,7 @@ function defaultSerde(option: string): Key<string> {
   )
 }
 
-type UpstreamProgress = (topic: string) => Promise<number | undefined> | undefined
+type UpstreamProgress = (topic: string) => Promise<OutputProgress | undefined> | undefined
 
 const handlers = { fail: () => 'fail' as const, continue: () => 'continue' as const }
 
@@ -153,7 +154,7 @@ export const streamsKeys = {
     'class',
     undefined,
     'a function',
-    'Lets tasks wait for another application that writes a source topic. It gets the topic, and returns `processedUntil()` of an instance in this process, or undefined.',
+    'Lets tasks wait for another application that writes a source topic. It gets the topic, and returns `outputProgress()` of an instance in this process, or undefined.',
     (given) => (typeof given === 'function' ? given : undefined),
     { isOwn: true },
   ),

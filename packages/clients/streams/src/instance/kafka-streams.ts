@@ -28,6 +28,8 @@ import type {
   UncaughtExceptionResponse,
 } from '../runtime/events.ts'
 import type { Topology } from '../topology/topology.ts'
+import { NO_PROGRESS } from '../watermarks/progress.ts'
+import type { OutputProgress } from '../watermarks/progress.ts'
 import { Monitor } from './monitor.ts'
 import { storeLags, streamsMetadata } from './streams-metadata.ts'
 import type { StoreLag, StreamsMetadata } from './streams-metadata.ts'
@@ -254,14 +256,13 @@ export class KafkaStreams implements AsyncDisposable {
   }
 
   /**
-   * Resolves to a time on the monotonic clock, in milliseconds: the instances of the application have
-   * committed the results of all records that its source topics had then. It is -Infinity while no
-   * such time is known. Each call asks the brokers, and on busy topics it takes several calls to
-   * advance. It is meant for the `watermark.upstream` of an application that reads these results.
+   * Resolves to how far the committed results of all instances have come, for the
+   * `watermark.upstream` of an application that reads them. Each call asks the brokers, and on busy
+   * topics it takes several calls to advance. After an error it resolves to the last known progress.
    */
-  async processedUntil(): Promise<number> {
-    const thread = this.#pool?.threads.find((candidate) => candidate.processedUntil !== undefined)
-    return (await thread?.processedUntil?.()) ?? -Infinity
+  async outputProgress(): Promise<OutputProgress> {
+    const thread = this.#pool?.threads.find((candidate) => candidate.outputProgress !== undefined)
+    return (await thread?.outputProgress?.()) ?? NO_PROGRESS
   }
 
   /** The state and the tasks of each stream thread of this instance; empty before {@link start}. */

@@ -5,6 +5,7 @@ import type { LocalTask } from '../query/partition-query.ts'
 import type { QueryResponse, QueryRequest } from '../query/query-messages.ts'
 import type { TaskId } from '../task/task-id.ts'
 import type { InputWait } from '../task/task-input.ts'
+import type { OutputProgress } from '../watermarks/progress.ts'
 
 /**
  * The progress of one partition of a store: Kafka's StateRestoreListener and StandbyUpdateListener.
@@ -92,5 +93,5 @@ export interface ThreadHandle {
   /** Missing for a thread in a worker. */
   localTasks?(): LocalTask[]
   /** Missing for a thread in a worker. */
-  processedUntil?(): Promise<number>
+  outputProgress?(): Promise<OutputProgress>
 }

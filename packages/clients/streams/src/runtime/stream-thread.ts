@@ -10,6 +10,7 @@ import { ThreadMeters, threadMetrics } from '../metrics/thread-metrics.ts'
 import { queryTasks } from '../query/partition-query.ts'
 import type { LocalTask } from '../query/partition-query.ts'
 import type { QueryResponse, QueryRequest } from '../query/query-messages.ts'
+import type { OutputProgress } from '../watermarks/progress.ts'
 import { ThreadWatermarks } from '../watermarks/thread-watermarks.ts'
 import { createThreadState } from './application.ts'
 import { ChangelogReader, isOutOfRange } from './changelog-reader.ts'
@@ -167,8 +168,8 @@ export class StreamThread implements ThreadHandle {
     }))
   }
 
-  async processedUntil(): Promise<number> {
-    return await this.#context.watermarks.processedUntil()
+  async outputProgress(): Promise<OutputProgress> {
+    return await this.#context.watermarks.outputProgress()
   }
 
   metrics(): Metric[] {

@@ -72,6 +72,10 @@ export class Flow {
     )
   }
 
+  feedsOutput(source: SourceNode): boolean {
+    return this.#pathOf(source).some((node) => node.kind === 'sink' && node.isInternal !== true)
+  }
+
   /** Whether the records of a source are joined with a table. */
   looksUp(source: SourceNode): boolean {
     return this.#pathOf(source).some(has('lookup'))

@@ -1,7 +1,7 @@
 // When a partition without records stops holding others back. All times of arrival and completion
 // are on the monotonic clock.
 import type { StreamsValues } from '../config/streams-config.ts'
-import type { Progress } from './survey.ts'
+import type { OutputProgress } from './progress.ts'
 
 /** Closing a window cannot be undone and is rarely urgent, so it waits longer than a record does. */
 const QUIET_FACTOR = 10
@@ -15,7 +15,7 @@ export function patienceMs(ageAtArrivalMs: number, config: StreamsValues): numbe
   return Math.max(idleMs, config.maxTaskIdleMs)
 }
 
-export type WatermarkPart = Pick<Progress, 'watermarkMs' | 'completeAtMs' | 'isSource'>
+export type WatermarkPart = OutputProgress
 
 /**
  * The watermark of a task: the lowest of its inputs, without source partitions that have been quiet
@@ -66,4 +66,11 @@ export function ownPart(partitionTimeMs: number, completeAtMs: number): Watermar
     completeAtMs,
     isSource: true,
   }
+}
+
+/** The same if another application may write the topic. Its time also moves without results. */
+export function sourcePart(partitionTimeMs: number, writer: OutputProgress): WatermarkPart {
+  const { watermarkMs, completeAtMs, isSource } = writer
+  if (watermarkMs === Infinity) return ownPart(partitionTimeMs, completeAtMs)
+  return isSource ? { ...writer, watermarkMs: Math.max(watermarkMs, partitionTimeMs) } : writer
 }

@@ -5,13 +5,14 @@ import { TaskInput } from '../task/task-input.ts'
 import type { InputWait } from '../task/task-input.ts'
 import type { TaskScope } from '../task/task-scope.ts'
 import type { Flow } from './flow.ts'
-import { ownPart, patienceMs, Watermark } from './idleness.ts'
+import { ownPart, patienceMs, sourcePart, Watermark } from './idleness.ts'
 import type { WatermarkPart } from './idleness.ts'
 import type { Lane } from './lanes.ts'
 import { Marks } from './marks.ts'
+import { ENDED, NO_PROGRESS, slower } from './progress.ts'
+import type { Progress } from './progress.ts'
 import { UNKNOWN_WRITER } from './stamp.ts'
-import { ENDED, NO_PROGRESS, slower } from './survey.ts'
-import type { Progress, SurveyResult, Writers } from './survey.ts'
+import type { SurveyResult, Writers } from './survey.ts'
 
 interface Input {
   readonly queue: RecordQueue
@@ -144,8 +145,9 @@ export class MergedInput extends TaskInput {
       const writers = processed.reach(queue.processedOffset)
       if (writers === undefined) return -1
       for (const [writer, progress] of writers) {
-        const own = ownPart(movesTime ? queue.partitionTimeMs : -1, progress.completeAtMs)
-        parts.set(`${writer} ${queue.key}`, movesTime && writer !== UNKNOWN_WRITER ? progress : own)
+        const part =
+          writer === UNKNOWN_WRITER ? sourcePart(queue.partitionTimeMs, progress) : progress
+        parts.set(`${writer} ${queue.key}`, movesTime ? part : ownPart(-1, progress.completeAtMs))
       }
     }
     return this.#watermark.take(parts, this.#scope.clock.monotonicMs())

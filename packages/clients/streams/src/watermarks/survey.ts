@@ -11,22 +11,11 @@ import { decodeOffsetMetadata } from '../runtime/offset-metadata.ts'
 import type { ThreadClients } from '../runtime/thread-clients.ts'
 import { reads, sourcesOf } from '../task/source-topics.ts'
 import type { Flow } from './flow.ts'
+import { sourcePart } from './idleness.ts'
 import { Marks } from './marks.ts'
+import { ENDED, NO_PROGRESS, slower } from './progress.ts'
+import type { OutputProgress, Progress } from './progress.ts'
 import { UNKNOWN_WRITER, writerId } from './stamp.ts'
-
-/** What is known about the records that a writer has yet to write. */
-export interface Progress {
-  /** None has a lower partition time. */
-  readonly timeMs: number
-  /** None stems from a record that a source topic had at this time, on the monotonic clock. */
-  readonly completeAtMs: number
-  /** The time of its slowest source partition; -1 if unknown, and Infinity if all are empty. */
-  readonly watermarkMs: number
-  /** Whether that is just the time of a source partition, and the writer holds no results. */
-  readonly isSource: boolean
-  /** The partition that keeps `completeAtMs` back. */
-  readonly slowest?: TopicPartition | undefined
-}
 
 /** By the id of the writer. */
 export type Writers = ReadonlyMap<number, Progress>
@@ -36,8 +25,8 @@ export interface SurveyResult {
   readonly endOffsets: ReadonlyMap<string, number>
   /** By topic. Their progress holds for a reader that has got to the end offset. */
   readonly writers: ReadonlyMap<string, Writers>
-  /** That of the slowest task. */
-  readonly completeAtMs: number
+  /** That of the application's results. */
+  readonly output: OutputProgress
 }
 
 interface Input extends TopicPartition {
@@ -46,31 +35,10 @@ interface Input extends TopicPartition {
   readonly feeds: readonly string[]
   readonly isInternal: boolean
   readonly isOnCycle: boolean
-  /** The `completeAtMs` of a reader that has committed an offset. */
-  readonly marks: Marks<number>
-}
-
-export const NO_PROGRESS: Progress = {
-  timeMs: -1,
-  completeAtMs: -Infinity,
-  watermarkMs: -1,
-  isSource: false,
-}
-export const ENDED: Progress = {
-  timeMs: Infinity,
-  completeAtMs: Infinity,
-  watermarkMs: Infinity,
-  isSource: true,
-}
-
-export function slower(one: Progress, other: Progress): Progress {
-  return {
-    timeMs: Math.min(one.timeMs, other.timeMs),
-    completeAtMs: Math.min(one.completeAtMs, other.completeAtMs),
-    watermarkMs: Math.min(one.watermarkMs, other.watermarkMs),
-    isSource: one.isSource && other.isSource,
-    slowest: (other.completeAtMs < one.completeAtMs ? other : one).slowest,
-  }
+  readonly feedsOutput: boolean
+  readonly commitsWatermark: boolean
+  /** What the writers had promised for the records after an offset. */
+  readonly marks: Marks<Progress>
 }
 
 export class Survey {
@@ -110,8 +78,9 @@ export class Survey {
     const writers = new Map<string, Writers>()
     for (const { topic, isInternal } of inputs) {
       if (isInternal) continue
-      const completeAtMs = Math.min(atMs, upstream.get(topic) ?? atMs)
-      writers.set(topic, new Map([[UNKNOWN_WRITER, { ...ENDED, timeMs: -1, completeAtMs }]]))
+      const written = upstream.get(topic) ?? ENDED
+      const completeAtMs = Math.min(atMs, written.completeAtMs)
+      writers.set(topic, new Map([[UNKNOWN_WRITER, { ...written, timeMs: -1, completeAtMs }]]))
     }
     return evaluate(inputs, committed, new Map(ends.flat()), writers)
   }
@@ -120,6 +89,9 @@ export class Survey {
     const { plan } = this.#app
     const { tasks } = layOut(plan, partitionCounts(await sourceTopics(this.#clients.admin, plan)))
     const sources = plan.subtopologies.flatMap(sourcesOf)
+    const closing = plan.subtopologies
+      .filter((part) => this.#flow.closesWindows(part))
+      .flatMap(sourcesOf)
     const marks = new Map(this.#inputs.map((input) => [input.key, input.marks]))
     return tasks.flatMap(({ id, inputs }) =>
       inputs.map((input) => {
@@ -135,6 +107,8 @@ export class Survey {
           feeds: this.#flow.topicsFedBy(source),
           isInternal: source.isInternal === true,
           isOnCycle: this.#flow.isOnCycle(source),
+          feedsOutput: this.#flow.feedsOutput(source),
+          commitsWatermark: closing.includes(source),
           marks: marks.get(key) ?? new Marks(),
         }
       }),
@@ -150,15 +124,15 @@ export class Survey {
     return committed
   }
 
-  async #askUpstream(): Promise<Map<string, number>> {
+  async #askUpstream(): Promise<Map<string, OutputProgress>> {
     const topics = new Set(this.#inputs.flatMap((input) => (input.isInternal ? [] : input.topic)))
-    const timesMs = new Map<string, number>()
+    const found = new Map<string, OutputProgress>()
     const ask = async (topic: string): Promise<void> => {
-      const timeMs = await this.#app.config.watermarkUpstream?.(topic)
-      if (timeMs !== undefined) timesMs.set(topic, timeMs)
+      const progress = await this.#app.config.watermarkUpstream?.(topic)
+      if (progress !== undefined) found.set(topic, progress)
     }
     await Promise.all([...topics].map(ask))
-    return timesMs
+    return found
   }
 }
 
@@ -199,24 +173,36 @@ function evaluate(
     return found
   }
   const { completeAtMs } = inputs.map(ofReader).reduce(slower, ENDED)
-  return { endOffsets, writers, completeAtMs }
+  const last = inputs.filter((input) => input.feedsOutput)
+  const { watermarkMs, isSource } = last.map(ofReader).reduce(slower, ENDED)
+  return { endOffsets, writers, output: { completeAtMs, watermarkMs, isSource } }
 }
 
 function readProgress(
-  { topic, partition, marks, isInternal, isOnCycle }: Input,
+  input: Input,
   upstream: Progress,
   { offset, metadata }: Pick<CommittedOffset, 'offset' | 'metadata'>,
   endOffset: number,
 ): Progress {
+  const { topic, partition, marks, isInternal } = input
   const { partitionTimeMs, merge } = decodeOffsetMetadata(metadata)
-  const isUnused = offset >= endOffset && partitionTimeMs < 0 && upstream.watermarkMs === Infinity
-  marks.add(endOffset, upstream.completeAtMs)
+  marks.add(endOffset, upstream)
+  const reached = marks.reach(offset) ?? NO_PROGRESS
+  const received = isInternal ? reached : sourcePart(partitionTimeMs, reached)
+  const isUnused = partitionTimeMs < 0 && received.watermarkMs === Infinity
+  const committedMs = merge?.watermarkMs ?? -1
+  const passed =
+    input.commitsWatermark && !isUnused
+      ? {
+          watermarkMs: committedMs,
+          isSource: !isInternal && received.isSource && committedMs === received.watermarkMs,
+        }
+      : received
   return {
+    ...passed,
     // Feedback is older than the records that were processed while it was on its way.
-    timeMs: isOnCycle ? -1 : partitionTimeMs,
-    completeAtMs: marks.reach(offset) ?? -Infinity,
-    watermarkMs: isUnused ? Infinity : (merge?.watermarkMs ?? -1),
-    isSource: !isInternal && merge?.watermarkMs === partitionTimeMs,
+    timeMs: input.isOnCycle ? -1 : partitionTimeMs,
+    completeAtMs: reached.completeAtMs,
     slowest: (offset >= endOffset && upstream.slowest) || { topic, partition },
   }
 }

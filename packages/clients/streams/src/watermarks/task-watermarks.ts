@@ -56,7 +56,9 @@ export class TaskWatermarks {
     const hasChoice =
       input.queues.length > 1 || input.queues.some(({ source }) => source.isInternal)
     const merges = this.#isEnabled && flow.merges(subtopology)
-    if (merges && hasChoice)
+    const followsUpstream = this.#closesWindows && scope.config.watermarkUpstream !== undefined
+    const needsSurveys = hasChoice || followsUpstream
+    if (merges && needsSurveys)
       task.input = this.#merged = new MergedInput(scope, input.queues, flow, thread.consumer)
   }
 

@@ -6,6 +6,8 @@ import { isTransient } from '../runtime/thread-clients.ts'
 import type { ThreadClients } from '../runtime/thread-clients.ts'
 import { Flow } from './flow.ts'
 import type { MergedInput } from './merged-input.ts'
+import { NO_PROGRESS } from './progress.ts'
+import type { OutputProgress } from './progress.ts'
 import { Spool } from './spool.ts'
 import { Survey } from './survey.ts'
 
@@ -27,7 +29,7 @@ export class ThreadWatermarks {
   #surveying: Promise<void> | undefined
   #surveyedAtMs = -Infinity
   #warnedAtMs = -Infinity
-  #completeAtMs = -Infinity
+  #output: OutputProgress = NO_PROGRESS
 
   constructor(app: Application, clients: ThreadClients, wake: () => void) {
     const { plan, config, world } = app
@@ -77,10 +79,10 @@ export class ThreadWatermarks {
     return this.#surveyedAtMs + Math.max(SHORTEST_INTERVAL_MS, intervalMs) - this.#nowMs
   }
 
-  /** See `KafkaStreams.processedUntil`. */
-  async processedUntil(): Promise<number> {
+  /** See `KafkaStreams.outputProgress`. */
+  async outputProgress(): Promise<OutputProgress> {
     await this.#takeSurvey()
-    return this.#completeAtMs
+    return this.#output
   }
 
   get #nowMs(): number {
@@ -102,7 +104,7 @@ export class ThreadWatermarks {
       if (delayMs > 0) await sleep(world.clock, delayMs, this.#signal)
       this.#surveyedAtMs = this.#nowMs
       const result = await this.#survey.take()
-      this.#completeAtMs = result.completeAtMs
+      this.#output = result.output
       for (const input of this.#inputs.keys()) input.learn(result)
     } catch (error) {
       this.forgetLayout()

@@ -1,5 +1,6 @@
 import { addressText, messageOf } from '@samsa/stdx'
 import type { Edit, Source } from '@samsa/streaming-sql'
+import type { OutputProgress } from '@samsa/streams'
 import type { CommandLog } from '../commands/command-log.ts'
 import type { AuthoredApplication, SharedState } from '../commands/shared-state.ts'
 import type { Environment } from '../context.ts'
@@ -8,7 +9,7 @@ import { listAssignments } from '../rebuild/roles.ts'
 import type { Assignment } from '../rebuild/roles.ts'
 import { findUnfinished, removeApplication, removeStagingTopic, removeStores } from './cleanup.ts'
 import { RunningQuery } from './running-query.ts'
-import { findWriters } from './upstream.ts'
+import { combineProgress, findWriters } from './upstream.ts'
 import type { QueryEnvironment } from './upstream.ts'
 
 /** Keeps the queries of this server equal to those of the catalog. */
@@ -27,7 +28,7 @@ export class PersistentQueries {
   readonly #swapped = new WeakSet<AuthoredApplication>()
 
   constructor(environment: Environment, commands: CommandLog) {
-    this.#environment = { ...environment, writtenUntil: this.writtenUntil.bind(this) }
+    this.#environment = { ...environment, progressOf: this.progressOf.bind(this) }
     this.#state = commands.state
     this.#commands = commands
     this.#rebuilds = new Rebuilds({ ...environment, commands, running: this.running })
@@ -65,18 +66,16 @@ export class PersistentQueries {
     return query?.servesLookups === true ? query : undefined
   }
 
-  /**
-   * A time on the monotonic clock: the queries that write a topic have written the results of all
-   * that their sources had then. Undefined if there is no query for which `reader` has to wait.
-   */
-  async writtenUntil(topic: string, reader?: string): Promise<number | undefined> {
-    const timesMs = findWriters(this.#state.catalog, topic, reader).map(async ({ id }) => {
+  /** How far the queries that write a source have come. Undefined if `reader` need wait for none. */
+  async progressOf(source: Source, reader?: string): Promise<OutputProgress | undefined> {
+    const writers = findWriters(this.#state.catalog, source.topic, reader)
+    const asking = writers.map(async ({ id }) => {
       // What a rebuilt query has processed is not in the topic before its swap is over.
       const isWriting = listAssignments(this.#state, id)[0]?.query.rebuild === undefined
       const streams = isWriting ? this.#find(id)?.streams : undefined
-      return (await streams?.processedUntil()) ?? -Infinity
+      return await streams?.outputProgress()
     })
-    return timesMs.length === 0 ? undefined : Math.min(...(await Promise.all(timesMs)))
+    return combineProgress(source, writers, await Promise.all(asking))
   }
 
   /** The addresses of the servers that take part in any query. */

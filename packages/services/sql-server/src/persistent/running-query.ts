@@ -192,6 +192,11 @@ export class RunningQuery {
     }
   }
 
+  async #progressOf(topic: string) {
+    const source = planSources(this.#wanted.query.plan).find((read) => read.topic === topic)
+    return source && (await this.#environment.progressOf(source, this.id))
+  }
+
   #measure(): Counts {
     const { plan } = this.#wanted.query
     const metrics = this.#streams?.metrics() ?? []
@@ -353,7 +358,7 @@ export class RunningQuery {
       'auto.offset.reset': 'earliest',
       applicationId: this.applicationId,
       applicationServer: address,
-      watermarkUpstream: (topic: string) => this.#environment.writtenUntil(topic, this.id),
+      watermarkUpstream: (topic: string) => this.#progressOf(topic),
       stateDir: settings.stateDir,
       world,
       bootstrapServers,

@@ -1,14 +1,15 @@
 // A query waits for the queries that write its sources. Every server has an instance of each of them,
 // which finds its own progress with its own rights.
 import { planSources } from '@samsa/streaming-sql'
-import type { Catalog, PersistentQuery } from '@samsa/streaming-sql'
+import type { Catalog, PersistentQuery, Source } from '@samsa/streaming-sql'
+import type { OutputProgress } from '@samsa/streams'
 import type { Environment } from '../context.ts'
 import type { Hint } from '../diagnostics.ts'
 import type { Session } from '../session.ts'
 
 export interface QueryEnvironment extends Environment {
-  /** See `PersistentQueries.writtenUntil`. */
-  readonly writtenUntil: (topic: string, reader: string) => Promise<number | undefined>
+  /** See `PersistentQueries.progressOf`. */
+  readonly progressOf: (source: Source, reader: string) => Promise<OutputProgress | undefined>
 }
 
 /** The partition for which the next record of a query waits. */
@@ -32,6 +33,21 @@ export function findWriters(catalog: Catalog, topic: string, reader?: string): P
         earlier.add(query)
     return !earlier.values().some(({ id }) => id === reader)
   })
+}
+
+/** A writer that has failed has no progress. */
+export function combineProgress(
+  source: Source,
+  [writer, ...others]: readonly PersistentQuery[],
+  progress: readonly (OutputProgress | undefined)[],
+): OutputProgress | undefined {
+  if (writer === undefined) return undefined
+  const completeAtMs = Math.min(...progress.map((found) => found?.completeAtMs ?? -Infinity))
+  // The writer's watermark says nothing about other producers, or about the time in a column.
+  const isSole = others.length === 0 && writer.origin === 'create-as'
+  const keepsTime = source.timestamp === undefined && writer.plan.sink?.timestamp === undefined
+  if (!isSole || !keepsTime) return { completeAtMs, watermarkMs: Infinity, isSource: true }
+  return progress[0] ?? { completeAtMs, watermarkMs: -1, isSource: false }
 }
 
 export function longestWait(holders: readonly { waitsFor?: Wait | undefined }[]): Wait | undefined {

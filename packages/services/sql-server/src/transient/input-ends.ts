@@ -1,6 +1,6 @@
 import { sleep, unlessAborted } from '@samsa/ports'
-import { listSteps } from '@samsa/streaming-sql'
-import type { QueryPlan } from '@samsa/streaming-sql'
+import { listSteps, planSources } from '@samsa/streaming-sql'
+import type { QueryPlan, Source } from '@samsa/streaming-sql'
 import type { RunnerInput } from '@samsa/streams'
 import type { Context } from '../context.ts'
 import { waitsForWindows } from '../diagnostics.ts'
@@ -21,6 +21,7 @@ const CLOSING_INTERVAL_MS = 1000
 export class InputEnds {
   readonly #context: Context
   readonly #reader: TopicReader
+  readonly #sources: readonly Source[]
   readonly #feeds: readonly Feed[]
   readonly #closesWindows: boolean
   #checkedAtMs = -Infinity
@@ -30,6 +31,7 @@ export class InputEnds {
       (step) => step.kind === 'join' || (step.kind === 'aggregate' && step.window !== undefined),
     )
     this.#context = context
+    this.#sources = planSources(plan)
     this.#reader = reader
     this.#feeds = dependsOnTime && feeds.length > 1 ? feeds : []
     this.#closesWindows = this.#feeds.length > 0 && waitsForWindows(plan)
@@ -47,15 +49,17 @@ export class InputEnds {
     const delayMs = this.#checkedAtMs + SHORTEST_INTERVAL_MS - world.clock.monotonicMs()
     if (delayMs > 0) await sleep(world.clock, delayMs, signal)
     const startedAtMs = world.clock.monotonicMs()
-    const checkTopic = async ([topic, feeds]: [string, Feed[]]): Promise<void> => {
-      const writtenMs = await unlessAborted(queries.writtenUntil(topic), signal)
+    const checkTopic = async (source: Source): Promise<void> => {
+      const { topic } = source
+      const feeds = this.#feeds.filter(({ cursor }) => cursor.topic === topic)
+      const written = await unlessAborted(queries.progressOf(source), signal)
       const cursors = feeds.map(({ cursor }) => cursor)
       // The offsets of a transaction can be visible before its records.
-      await this.#reader.findEnds(topic, cursors, { withOpenTransactions: writtenMs !== undefined })
+      await this.#reader.findEnds(topic, cursors, { withOpenTransactions: written !== undefined })
       for (const { input, cursor } of feeds)
-        input.noteEnd(cursor.knownEnd, Math.min(startedAtMs, writtenMs ?? Infinity))
+        input.noteEnd(cursor.knownEnd, Math.min(startedAtMs, written?.completeAtMs ?? Infinity))
     }
-    await Promise.all([...Map.groupBy(this.#feeds, ({ cursor }) => cursor.topic)].map(checkTopic))
+    await Promise.all(this.#sources.map(checkTopic))
     this.#checkedAtMs = world.clock.monotonicMs()
   }
 }

@@ -1,0 +1,41 @@
+import type { TopicPartition } from '@samsa/client'
+
+/** What is known about the records that a task, or a whole application, has yet to write. */
+export interface OutputProgress {
+  /** None stems from a record that a source topic had at this time, on the monotonic clock. */
+  readonly completeAtMs: number
+  /** The time of its slowest source partition; -1 if unknown, and Infinity if all are empty. */
+  readonly watermarkMs: number
+  /** Whether that is just the time of source partitions, and no window holds results back. */
+  readonly isSource: boolean
+}
+
+export interface Progress extends OutputProgress {
+  /** None has a lower partition time. */
+  readonly timeMs: number
+  /** The partition that keeps `completeAtMs` back. */
+  readonly slowest?: TopicPartition | undefined
+}
+
+export const NO_PROGRESS: Progress = {
+  timeMs: -1,
+  completeAtMs: -Infinity,
+  watermarkMs: -1,
+  isSource: false,
+}
+export const ENDED: Progress = {
+  timeMs: Infinity,
+  completeAtMs: Infinity,
+  watermarkMs: Infinity,
+  isSource: true,
+}
+
+export function slower(one: Progress, other: Progress): Progress {
+  return {
+    timeMs: Math.min(one.timeMs, other.timeMs),
+    completeAtMs: Math.min(one.completeAtMs, other.completeAtMs),
+    watermarkMs: Math.min(one.watermarkMs, other.watermarkMs),
+    isSource: one.isSource && other.isSource,
+    slowest: (other.completeAtMs < one.completeAtMs ? other : one).slowest,
+  }
+}

@@ -4,6 +4,7 @@ import { fieldReader } from '@samsa/values/types'
 import type { QueryOptions, Range } from '../calls.ts'
 import { freeName, isStruct, merged } from '../values/column-type.ts'
 import type { ColumnType } from '../values/column-type.ts'
+import { hasType } from '../values/json.ts'
 import { PartDecoder } from './part-decoder.ts'
 import { readBatches, recordsOf } from './record-cursor.ts'
 import type { TopicRecord } from './record-cursor.ts'
@@ -102,7 +103,7 @@ export class TopicColumns {
   #learn(record: TopicRecord): void {
     this.sampled++
     this.#keyType = merged(this.#keyType, typeIn(this.#keys, record))
-    this.#addValueType(typeIn(this.values, record))
+    this.#addValueType(typeIn(this.values, record, this.#objectType))
   }
 
   #addValueType(type: ColumnType): void {
@@ -122,9 +123,11 @@ export class TopicColumns {
 }
 
 /** A record that cannot be decoded is reported if the query reads it. */
-function typeIn(decoder: PartDecoder, record: TopicRecord): ColumnType {
+function typeIn(decoder: PartDecoder, record: TopicRecord, known?: ColumnType): ColumnType {
   try {
-    return decoder.typeOf(decoder.decode(record))
+    const value = decoder.decode(record)
+    const isNothingNew = decoder.declaredType === undefined && hasType(value, known)
+    return isNothingNew ? 'unknown' : decoder.typeOf(value)
   } catch (error) {
     if (error instanceof InvalidValueError) return decoder.declaredType ?? 'unknown'
     throw error

@@ -1,5 +1,6 @@
+import { isPlainObject } from '@samsa/stdx'
 import { readIsoTimestamp, toEpochMicros } from '@samsa/values/time'
-import { MAX_DEPTH, merged, buildStruct } from './column-type.ts'
+import { isStruct, MAX_DEPTH, merged, buildStruct } from './column-type.ts'
 import type { ColumnType } from './column-type.ts'
 
 /** The microseconds of a time with a zone (RFC 3339). */
@@ -8,6 +9,14 @@ export function microsOfText(text: string): bigint | undefined {
   if (time?.nanos === undefined || time.offsetMs === undefined) return undefined
   const micros = toEpochMicros(time)
   return BigInt.asIntN(64, micros) === micros ? micros : undefined
+}
+
+/** Whether all fields of a parsed value have exactly these types. Unlike inferring, it builds nothing. */
+export function hasType(value: unknown, type: ColumnType | undefined): boolean {
+  if (typeof value !== 'object') return inferredType(value) === type
+  if (type === undefined || !isStruct(type) || !isPlainObject(value)) return false
+  for (const name in value) if (!hasType(value[name], type.fields.get(name))) return false
+  return true
 }
 
 /** The type of a value without a schema. */

@@ -16,7 +16,7 @@ const NOT_FINITE = /^ratio (NaN|-Infinity)$/
 const MICROSECONDS = /^placed .*\.\d{6}Z$/
 const IN_MILLISECONDS = /^(1969-12-31T23:59:59\.999|9999-12-31T23:59:59)Z$/
 const LONG_DECIMAL = /^wide -1234/
-const AS_DOUBLE = /^-(12345678901234567000|1\.2345678901234567E19)$/
+const AS_DOUBLE = /^-12345678901234567000$/
 
 export const EXCEPTIONS: readonly Exception[] = [
   {
@@ -130,17 +130,32 @@ export const EXCEPTIONS: readonly Exception[] = [
     error: /double.*Cast/,
   },
 
-  // The limits: here a reader's type has fewer digits, and there is no error.
   {
-    why: 'A TIMESTAMP of streaming SQL has milliseconds',
+    why: 'A TIMESTAMP has milliseconds, and a key is never rounded',
     readers: ['sql'],
     values: MICROSECONDS,
-    becomes: IN_MILLISECONDS,
+    error: /declare a STRING/,
   },
   {
-    why: "So does the Date or the column for Protobuf's Timestamp",
+    why: "The same for the column of Protobuf's Timestamp",
     topics: /^protobuf_table/,
-    readers: [...PROGRAMS, 'inferred'],
+    readers: ['inferred'],
+    values: MICROSECONDS,
+    error: /declare a STRING/,
+  },
+  {
+    why: "And for the DOUBLE of JSON Schema's number",
+    topics: /^jsonschema_table/,
+    readers: ['inferred'],
+    values: LONG_DECIMAL,
+    error: /declare a DECIMAL/,
+  },
+
+  // Here a reader's type shows fewer digits. A program writes them again, and DuckDB's query warns.
+  {
+    why: "The Date for Protobuf's Timestamp has milliseconds",
+    topics: /^protobuf_table/,
+    readers: PROGRAMS,
     values: MICROSECONDS,
     becomes: IN_MILLISECONDS,
   },
@@ -173,9 +188,9 @@ export const EXCEPTIONS: readonly Exception[] = [
     becomes: /^-12345678901234567(000|890\.123456789012345678)$/,
   },
   {
-    why: 'So does SQL, unless a schema or a statement declares a decimal',
+    why: 'And with a schema, unless that declares a decimal',
     topics: /^jsonschema_table/,
-    readers: ['duckdb', 'inferred'],
+    readers: ['duckdb'],
     values: LONG_DECIMAL,
     becomes: AS_DOUBLE,
   },

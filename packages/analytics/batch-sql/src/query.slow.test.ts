@@ -52,6 +52,23 @@ describe('queries', { concurrency: 2 }, () => {
     await producer.send({ topic, value })
   }
 
+  test('each field with a number that a DOUBLE rounds is named once', async () => {
+    const values = [
+      '{"id":9223372036854775807,"ratio":0.10000000000000001,"price":1234567890123456.78}',
+      '{"price":1234567890123456.79,"item":{"note":"a","rates":[0.12345678901234567891]}}',
+    ]
+    await kafka.produce(
+      'long_numbers',
+      values.map((value) => ({ value })),
+    )
+    const all = await Array.fromAsync(events('select id, ratio, price, item from long_numbers'))
+    const warnings = all.filter((event) => event.kind === 'warning')
+    assert.deepEqual(warnings.map(({ message }) => /"(.*)".*_value/.exec(message)?.[1]).sort(), [
+      'price',
+      'rates',
+    ])
+  })
+
   test("Debezium's names count in each format, with the unit of each record's own schema", async () => {
     const name = (unit: string) => `io.debezium.time.${unit}Timestamp`
     const event = (unit: string) =>

@@ -1,6 +1,8 @@
 export { isDay } from './time/day.ts'
 export * from './decode-limits.ts'
 export {
+  exceedsDouble,
+  findLongNumbers,
   hasInexactNumbers,
   isRoundedByDouble,
   isInvalidDate,

@@ -17,6 +17,8 @@ export interface Counts {
   unmatched: number
   expressionErrors: number
   lastError?: string | undefined
+  /** A message for each column of the input whose values lose digits. */
+  roundings?: readonly string[]
 }
 
 export interface Hint {
@@ -25,6 +27,7 @@ export interface Hint {
 }
 
 const MAX_ERROR_LENGTH = 1000
+const MAX_ROUNDINGS = 20
 const COUNT_OF_PROBLEM = {
   'null-key': 'nullKeys',
   'null-value': 'nullValues',
@@ -40,9 +43,14 @@ export function noCounts(): Counts {
 
 export function addCounts(one: Counts, other: Counts): Counts {
   const sums = noCounts()
-  for (const name of Object.keys(sums) as Exclude<keyof Counts, 'lastError'>[])
+  for (const name of Object.keys(sums) as Exclude<keyof Counts, 'lastError' | 'roundings'>[])
     sums[name] = one[name] + other[name]
-  return { ...sums, lastError: other.lastError ?? one.lastError }
+  const roundings = mergeRoundings(one.roundings, other.roundings)
+  return { ...sums, lastError: other.lastError ?? one.lastError, roundings }
+}
+
+function mergeRoundings(some: readonly string[] = [], others: readonly string[] = []): string[] {
+  return [...new Set([...some, ...others])].slice(0, MAX_ROUNDINGS)
 }
 
 /** Counts for one query. */
@@ -52,6 +60,10 @@ export class Diagnostics {
   readonly report = ({ kind, error }: Problem): void => {
     // The plan tells whether windows hold results back, also for a join.
     if (kind === 'open-window') return
+    if (kind === 'rounded') {
+      this.counts.roundings = mergeRoundings(this.counts.roundings, [messageOf(error)])
+      return
+    }
     this.counts[COUNT_OF_PROBLEM[kind]]++
     if (error !== undefined) this.counts.lastError = error.message.slice(0, MAX_ERROR_LENGTH)
   }
@@ -90,7 +102,16 @@ export interface Circumstances {
 
 /** Returns the hints about lost records, and if nothing was produced, about all other causes. */
 export function findHints(counts: Counts, circumstances: Circumstances): Hint[] {
-  const { processed, produced, unreadable, nullKeys, late, filtered, unmatched } = counts
+  const {
+    processed,
+    produced,
+    unreadable,
+    nullKeys,
+    late,
+    filtered,
+    unmatched,
+    roundings = [],
+  } = counts
   const { skipped = 0 } = circumstances
   const records = (count: number): string => counted(count, 'record')
   const cause = counts.lastError === undefined ? '' : ` The last error: ${counts.lastError}`
@@ -114,6 +135,7 @@ export function findHints(counts: Counts, circumstances: Circumstances): Hint[] 
       counts.expressionErrors > 0,
       `An expression has failed ${counted(counts.expressionErrors, 'time')}, and was NULL.${cause}`,
     ],
+    ['rounded', roundings.length > 0, `Values lose digits. ${roundings.join('. ')}.`],
     [
       'offset',
       isEmpty && skipped > 0,

@@ -126,6 +126,23 @@ test('a stream of inserts acknowledges each row as it comes, up to the first wro
   )
 })
 
+test('a value that loses digits is reported, and such a key or INSERT is rejected', async () => {
+  const columns = 'k TIMESTAMP KEY, t TIMESTAMP, s STRUCT<d DOUBLE, e DOUBLE>'
+  await create('STREAM', 'fine', columns, ", KEY_FORMAT='JSON'")
+  const fine = '2026-01-02T03:04:05.678009Z'
+  const value = `{"t":"${fine}","s":{"d":9007199254740993,"e":0.10000000000000001}}`
+  const keys = ['0', '"2026-01-02T03:04:05.678000Z"', `"${fine}"`]
+  await kafka.produce(
+    'fine',
+    keys.map((key) => ({ key, value })),
+  )
+  const [first, second, unreadable, rounded] = await sql.rows('SELECT t FROM fine;', HINTS)
+  assert.deepEqual([first, second].flat(), ['2026-01-02T03:04:05.678', '2026-01-02T03:04:05.678'])
+  assert.match(unreadable.hint.message, /1 record.*declare a STRING/)
+  assert.match(rounded.hint.message, /^[^$]*\$\.t: [^$]*STRING[^$]*\$\.s\.d: [^$]*DECIMAL[^$]*$/)
+  await assert.rejects(sql.run(`INSERT INTO fine (t) VALUES ('${fine}');`), /for T.*millisecond/)
+})
+
 test('an empty result says why', async () => {
   await create('STREAM', 'hints', 'k STRING KEY, t BIGINT, g STRING', ", TIMESTAMP='t'")
   const rows = ['{"t":100000,"g":"a"}', 'oops', '{"t":100000}', '{"t":5,"g":"a"}']

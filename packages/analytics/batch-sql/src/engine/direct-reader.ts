@@ -2,7 +2,7 @@
 // It never rejects a value or widens a column. It declines the record, which is then decoded whole.
 import { RECORD_LIMITS, SCHEMA_ID_HEADERS } from '@samsa/protocol/reading'
 import type { RecordCursor } from '@samsa/protocol'
-import { MAX_JSON_DIGITS, MAX_PROCESSED_ELEMENTS, parseJson } from '@samsa/values'
+import { exceedsDouble, MAX_JSON_DIGITS, MAX_PROCESSED_ELEMENTS, parseJson } from '@samsa/values'
 import { JsonScanner, MemberNames, OPEN_BRACE } from '@samsa/values/json'
 import type { JsonDialect } from '@samsa/values/json'
 import { cellConverter } from '../values/cells.ts'
@@ -58,7 +58,7 @@ export class DirectReader {
       else
         fields.set(column.field, {
           cells: target,
-          read: jsonReader(column.type, target),
+          read: jsonReader(column, target, values),
           setBy: 0,
         })
     }
@@ -131,12 +131,16 @@ function setIfFits(cells: Cells, row: number, cell: unknown): boolean {
 }
 
 /** The usual values of a type are copied. For the others, only this field is parsed. */
-function jsonReader(type: ColumnType, cells: Cells): ReadJson {
+function jsonReader({ type, field }: TopicColumn, cells: Cells, values: PartDecoder): ReadJson {
   const convert = cellConverter(type)
   function parse(row: number, json: JsonScanner): boolean {
     const start = json.at
     json.skip()
-    return setIfFits(cells, row, convert(parseJson(json.bytes.toString('utf8', start, json.at))))
+    const text = json.bytes.toString('utf8', start, json.at)
+    const value = parseJson(text)
+    if (typeof value === 'object' || (type === 'double' && exceedsDouble(text)))
+      values.warnOfRounding(text, field)
+    return setIfFits(cells, row, convert(value))
   }
   if (cells instanceof StringCells && isText(type))
     return (row, json) => {

@@ -7,6 +7,7 @@ import { InvalidValueError } from '@samsa/values/errors'
 import {
   checkJsonSize,
   DecodeLimitError,
+  findLongNumbers,
   MAX_PROCESSED_ELEMENTS,
   parseJson,
   parseJsonDigits,
@@ -23,6 +24,7 @@ import { host, warn } from './host.ts'
 
 /** Binary numbers look like schema ids, so a topic can seem to have millions of schemas. */
 const MAX_UNKNOWN_IDS = 20
+const MAX_ROUNDING_WARNINGS = 20
 /** Text has no control characters except white space. */
 // oxlint-disable-next-line no-control-regex
 const CONTROL = /[\0-\x08\x0e-\x1f]/
@@ -58,6 +60,7 @@ export class PartDecoder {
     type: toColumnType(type),
     map: cellValueMapper(type, true),
   }))
+  readonly #roundedFields = new Set<string>()
   #latest: { readonly schema: Schema | undefined } | undefined
   #unknownIds = 0
   #hasWarnedOfFraming = false
@@ -107,7 +110,24 @@ export class PartDecoder {
     const format = writer.formats.get(message) ?? this.#compile(writer, message)
     const decode = isAsWritten ? format.decodeAsWritten : format.decode
     this.declaredType = format.type
-    return decode(bytes, start, indexes)
+    const value = decode(bytes, start, indexes)
+    if (writer.schema.type === 'JSON' && !isAsWritten)
+      this.warnOfRounding(bytes.toString('utf8', start), '', format.type)
+    return value
+  }
+
+  /** Names each field once whose numbers a DOUBLE rounds. `json` is the part, or its `field`. */
+  warnOfRounding(json: string, field = '', type?: ColumnType): void {
+    const warned = this.#roundedFields
+    for (const found of findLongNumbers(json)) {
+      const name = found || field
+      if (warned.has(name) || warned.size >= MAX_ROUNDING_WARNINGS) continue
+      warned.add(name)
+      if (type === undefined || !hasDecimal(type, name))
+        warn(
+          `The field "${name}" of ${this.#subject} has numbers that a DOUBLE rounds. Write them as strings${this.#part === 'value' ? ', or read them from _value' : ''}.`,
+        )
+    }
   }
 
   /** The size of the schema id before a value, if JSON is known to follow it; otherwise 0. */
@@ -142,7 +162,11 @@ export class PartDecoder {
           this.declaredType = type === 'unknown' ? undefined : type
           return map?.(payload) ?? payload
         }
-        if (this.#part === 'value') return parseJson(text)
+        if (this.#part === 'value') {
+          const value = parseJson(text)
+          this.warnOfRounding(text)
+          return value
+        }
       } catch (error) {
         if (error instanceof DecodeLimitError)
           throw Object.assign(new InvalidValueError(error.message), { cause: error })
@@ -220,6 +244,15 @@ export class PartDecoder {
     formats.set(given, format)
     return format
   }
+}
+
+/** Whether a field of that name, at any depth, keeps its digits. */
+function hasDecimal(type: ColumnType, wanted: string, name = ''): boolean {
+  if (typeof type === 'string') return type === 'string' && name === wanted
+  if (type.kind === 'decimal') return name === wanted
+  if (type.kind === 'list') return hasDecimal(type.items, wanted, name)
+  if (type.kind === 'map') return hasDecimal(type.values, wanted, wanted)
+  return type.fields.entries().some(([field, inner]) => hasDecimal(inner, wanted, field))
 }
 
 function parsed({ type, text, references }: SchemaText): Schema {

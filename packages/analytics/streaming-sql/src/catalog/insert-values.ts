@@ -1,5 +1,7 @@
 import { hasChangeEvents } from '../change-events/event-rows.ts'
 import { evaluateAs } from '../expressions/compile.ts'
+import { FINE_TIME } from '../formats/rounding.ts'
+import { isFineTime, isTime } from '../formats/scalars.ts'
 import type { Functions } from '../functions/definition.ts'
 import { SqlError } from '../sql-error.ts'
 import type { Expression } from '../syntax/expression.ts'
@@ -56,8 +58,8 @@ export function planInsert(
   }
   const row = (columns: readonly Field[]): Row => columns.map(({ name }) => given.get(name) ?? null)
   const timestamp = given.get('ROWTIME') ?? null
-  const isTime = typeof timestamp === 'number' && timestamp >= 0
-  if (timestamp !== null && !isTime) {
+  const hasRowTime = typeof timestamp === 'number' && timestamp >= 0
+  if (timestamp !== null && !hasRowTime) {
     const suggestion = 'It counts the milliseconds since 1970.'
     throw new SqlError(`ROWTIME cannot be ${String(timestamp)}.`, { at, suggestion })
   }
@@ -65,7 +67,7 @@ export function planInsert(
     source,
     key: source.keys.length === 0 ? null : row(source.keys),
     value: row(partOf(source, 'value')[1]),
-    ...(isTime && { timestamp }),
+    ...(hasRowTime && { timestamp }),
   }
 }
 
@@ -102,6 +104,9 @@ export function evaluateValues(
 }
 
 function evaluate(expression: Expression, { name, type }: Field, functions: Functions): Value {
+  const text = expression.kind === 'literal' ? expression.text : ''
+  if (isTime(type) && isFineTime(text))
+    throw new SqlError(`In the value for ${printName(name)}, ${FINE_TIME}.`, { at: expression.at })
   try {
     return evaluateAs(expression, type, functions)
   } catch (cause) {

@@ -9,7 +9,7 @@ import type { Field, SqlType } from '../types/sql-type.ts'
 import type { Long, Value } from '../types/value.ts'
 import { itemsOf } from './registry/column-types.ts'
 import { columnReader } from './registry/column-values.ts'
-import { isTime, parseDouble, scalarParser, wholeNumberCheck } from './scalars.ts'
+import { isTime, scalarParser, wholeNumberCheck } from './scalars.ts'
 
 type Read = (json: JsonScanner) => Value
 /** Reads `bytes[start, end)`, and throws an InvalidValueError. */
@@ -108,7 +108,7 @@ function plainReader(
     case 'BOOLEAN':
       return readBoolean
     case 'DOUBLE':
-      return readDouble
+      return doubleReader(scalarReader(type, options))
     case 'ARRAY':
       return arrayReader(reader(type.item, options, isUsed, stored && itemsOf(stored)))
     case 'MAP':
@@ -180,12 +180,11 @@ function readBoolean(json: JsonScanner): Value {
   return json.kind() === 'BOOLEAN' ? json.literal() : readNull(json, 'a boolean')
 }
 
-function readDouble(json: JsonScanner): Value {
-  const kind = json.kind()
-  if (kind !== 'NUMBER')
-    return kind === 'STRING' ? parseDouble(json.string()) : readNull(json, 'a number')
-  const value = json.shortNumber()
-  return Number.isNaN(value) ? parseDouble(json.numberText()) : value
+function doubleReader(readOther: Read): Read {
+  return (json) => {
+    const value = json.kind() === 'NUMBER' ? json.shortNumber() : NaN
+    return Number.isNaN(value) ? readOther(json) : value
+  }
 }
 
 function wholeNumberReader(check: (value: Long) => Long, readOther: Read): Read {
@@ -312,7 +311,9 @@ function structReader(
   const reads = fields.map(({ name, type }) => reader(type, options, isUsed(name)))
   const nulls: Value[] = fields.map(() => null)
   const indexes = new Map(fields.map(({ name }, index) => [name, index]))
-  const names = new MemberNames(createMember)
+  /** `names` keeps only some members, and these have readers of their own. */
+  const withSchema = new Map<string, Member>()
+  const names = new MemberNames((name) => withSchema.get(name) ?? createMember(name))
   /** By field: the number of the last object that had its exact name. */
   const exactIn = new Float64Array(fields.length)
   let objects = 0
@@ -330,7 +331,9 @@ function structReader(
         ? reader(field.type, options, isUsed(field.name), schema)
         : reads[index]
     })
-    return { name, exact, folded, readExact, readFolded }
+    const member = { name, exact, folded, readExact, readFolded }
+    if (schema !== undefined) withSchema.set(name, member)
+    return member
   }
 
   function readMember(json: JsonScanner, member: Member, row: Value[]): void {

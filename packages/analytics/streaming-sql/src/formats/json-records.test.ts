@@ -5,6 +5,7 @@ import { stringifyExactJson, toJsonForm } from '@samsa/values'
 import { readType } from '../types/type-pattern.ts'
 import { printJsonValue } from './json-value.ts'
 import { payloadReader } from './registry/payloads.ts'
+import { withRounding } from './rounding.ts'
 import { rowSerde } from './row-serde.ts'
 
 const CONNECT = 'org.apache.kafka.connect.data'
@@ -31,9 +32,10 @@ function reader(columns: string, isUnwrapped = false, isInternal = false) {
   const type = readType(`STRUCT<${columns}>`)
   assert.ok(type.kind === 'STRUCT')
   const serde = rowSerde({ name: 'JSON', isUnwrapped }, type.fields, { part: 'key', isInternal })
+  const deserialize = withRounding(serde.deserialize, () => {})
   return (record: unknown): string => {
     const bytes = Buffer.from(stringifyExactJson(record) ?? '')
-    return printJsonValue(type)(serde.deserialize(bytes, { topic: 't', isKey: true, headers: [] }))
+    return printJsonValue(type)(deserialize(bytes, { topic: 't', isKey: true, headers: [] }))
   }
 }
 

@@ -8,7 +8,8 @@ import { printIsoTime, printIsoTimestamp } from '../types/time-text.ts'
 import type { Value } from '../types/value.ts'
 import { jsonReader } from './json-reader.ts'
 import { jsonWriter } from './json-writer.ts'
-import { isTime } from './scalars.ts'
+import { FINE_TIME } from './rounding.ts'
+import { isFineTime, isTime } from './scalars.ts'
 
 function timePrinter(type: SqlType): ((value: Value) => string) | undefined {
   if (type.kind !== 'TIME') return isTime(type) ? textPrinter(type) : undefined
@@ -21,10 +22,11 @@ function timePrinter(type: SqlType): ((value: Value) => string) | undefined {
 
 function timeParser(type: SqlType): ((text: string) => Value) | undefined {
   const parse = isTime(type) ? textParser(type) : undefined
-  return (
-    parse &&
-    ((text) => unlessThrown(() => parse(text)) ?? fail(`expected a ${type.kind} in ISO 8601`))
-  )
+  if (parse === undefined) return undefined
+  return (text) => {
+    const time = unlessThrown(() => parse(text)) ?? fail(`expected a ${type.kind} in ISO 8601`)
+    return isFineTime(text) ? fail(FINE_TIME) : time
+  }
 }
 
 /** Returns a function that prints a value of the type as JSON. */

@@ -9,6 +9,7 @@ import type { Value } from '../types/value.ts'
 import { jsonReader } from './json-reader.ts'
 import type { JsonReadOptions } from './json-reader.ts'
 import { fromJsonValue, printJsonValue } from './json-value.ts'
+import { withRounding } from './rounding.ts'
 
 /** The text is in the middle of other bytes, as a record is in its batch. */
 function reader(type: string, options?: JsonReadOptions) {
@@ -93,7 +94,7 @@ test('a field that is not used is skipped, but must be valid', () => {
 })
 
 test('it accepts the same texts as JSON.parse', () => {
-  const read = reader('STRUCT<A DOUBLE, B STRING>')
+  const read = withRounding(reader('STRUCT<A DOUBLE, B STRING>'), () => {})
   const texts = fc
     .tuple(fc.double({ noNaN: true }), fc.string({ unit: 'binary' }), fc.jsonValue())
     .map(([a, b, c]) => JSON.stringify({ a, b, c }))

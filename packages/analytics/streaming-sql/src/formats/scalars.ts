@@ -1,6 +1,7 @@
 // Numbers and bytes from text, for the formats that are text. A value that would change is an
 // error. Errors never show the value, since those who read them may not be allowed to see it.
 import { unlessThrown } from '@samsa/stdx'
+import { exceedsDouble } from '@samsa/values'
 import { Decimal, javaDouble } from '@samsa/values/decimal'
 import { fail } from '@samsa/values/errors'
 import { DAY_MS } from '@samsa/values/time'
@@ -10,6 +11,7 @@ import type { SqlType } from '../types/sql-type.ts'
 import { DECIMAL_LIMIT } from '../types/text.ts'
 import { toLong } from '../types/value.ts'
 import type { Long, Value } from '../types/value.ts'
+import { FINE_TIME, LONG_NUMBER, Rounding } from './rounding.ts'
 
 const MAX_INTEGER = 2 ** 31 - 1
 const DOUBLE_TEXT = /^[-+]?(?:(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][-+]?\d+)?|NaN|Infinity)$/
@@ -63,11 +65,13 @@ export function decimalCheck(type: SqlType & { kind: 'DECIMAL' }): (value: Decim
     )
 }
 
-export function parseDouble(text: string): number {
+function parseDouble(text: string, rounding: Rounding): number {
   const trimmed = text.trim()
   const value = DOUBLE_TEXT.test(trimmed) ? Number(trimmed) : fail('expected a number')
   const isTooLarge = Math.abs(value) === Infinity && !trimmed.endsWith('Infinity')
-  return isTooLarge ? fail('the number does not fit DOUBLE') : value
+  if (isTooLarge) fail('the number does not fit DOUBLE')
+  if (!rounding.isAllowed && exceedsDouble(trimmed)) rounding.check(LONG_NUMBER)
+  return value
 }
 
 function parseBoolean(text: string): boolean {
@@ -77,26 +81,31 @@ function parseBoolean(text: string): boolean {
 
 export const isTime = ({ kind }: SqlType): boolean => ['DATE', 'TIME', 'TIMESTAMP'].includes(kind)
 
-/** Digits below a millisecond are cut off, and a time without an offset is in UTC. */
-function parseTime({ kind }: SqlType, text: string): Long {
+/** Whether a time in ISO 8601 has digits below a millisecond. */
+export const isFineTime = (text: string): boolean => /\.\d{3}0*[1-9]/.test(text)
+
+/** A time without an offset is in UTC. */
+function parseTime({ kind }: SqlType, text: string, rounding: Rounding): Long {
   if (DOUBLE_TEXT.test(text)) return parseLong(text)
   const time = { kind: kind === 'TIME' ? 'time' : 'timestamp', unit: 'nanos' } as const
   const ms =
     unlessThrown(() => Number(readTime(time, text, 'millis'))) ??
     fail(`expected a ${kind} in ISO 8601 or a number: declare a STRING, and use PARSE_${kind}`)
+  if (isFineTime(text)) rounding.check(FINE_TIME)
   if (kind !== 'DATE') return ms
   return ms % DAY_MS === 0 ? ms / DAY_MS : fail('the date has a time of day: declare a TIMESTAMP')
 }
 
 /** Returns the parser of a type that is no container. A time is a whole number or ISO 8601. */
 export function scalarParser(type: SqlType): (text: string) => Value {
+  const rounding = new Rounding()
   switch (type.kind) {
     case 'STRING':
       return (text) => text
     case 'BOOLEAN':
       return parseBoolean
     case 'DOUBLE':
-      return parseDouble
+      return (text) => parseDouble(text, rounding)
     case 'BYTES':
       return readBytes
     case 'DECIMAL': {
@@ -105,7 +114,7 @@ export function scalarParser(type: SqlType): (text: string) => Value {
     }
     default: {
       const check = wholeNumberCheck(type)
-      if (isTime(type)) return (text) => check(parseTime(type, text))
+      if (isTime(type)) return (text) => check(parseTime(type, text, rounding))
       return (text) => check(parseLong(text))
     }
   }

@@ -17,9 +17,17 @@ import type { GrownSource } from './grown-sources.ts'
  * | `filtered` | does not pass WHERE or HAVING |
  * | `unmatched` | has no row in the table that its stream is joined with |
  * | `open-window` | is in a window whose result EMIT FINAL has yet to give |
+ * | `rounded` | is the first with more digits in a column than its type has |
  */
 export interface Problem {
-  readonly kind: 'null-key' | 'null-value' | 'expression' | 'filtered' | 'unmatched' | 'open-window'
+  readonly kind:
+    | 'null-key'
+    | 'null-value'
+    | 'expression'
+    | 'filtered'
+    | 'unmatched'
+    | 'open-window'
+    | 'rounded'
   readonly error?: Error
 }
 

@@ -3,6 +3,7 @@ import { parseTimestamp } from '@samsa/values/date-patterns'
 import type { Source, TimestampColumn } from '../catalog/source.ts'
 import { TRUNCATION } from '../change-events/event-serde.ts'
 import type { RecordPart } from '../formats/format.ts'
+import { withRounding } from '../formats/rounding.ts'
 import { rowSerde } from '../formats/row-serde.ts'
 import type { ReadStep } from '../plan/plan.ts'
 import { extraColumns, payloadColumns } from '../plan/source-columns.ts'
@@ -49,7 +50,7 @@ export function timeReader(
  */
 export function sourceReader(
   source: Source,
-  runtime: Pick<QueryRuntime, 'registry' | 'wrapSerde'>,
+  runtime: Pick<QueryRuntime, 'registry' | 'wrapSerde'> & Partial<Pick<QueryRuntime, 'report'>>,
   used?: readonly string[],
 ): SourceReader {
   const { timestamp } = source
@@ -59,9 +60,10 @@ export function sourceReader(
   const wrap = (part: RecordPart, serde: Serde<Row>): Serde<Row> =>
     runtime.wrapSerde?.(source, part, serde) ?? serde
   const key = wrap('key', rowSerde(source.keyFormat, source.keys, { part: 'key', registry }))
+  const exact = rowSerde(source.valueFormat, payload, { part: 'value', registry, used: needed })
   const value = wrap(
     'value',
-    rowSerde(source.valueFormat, payload, { part: 'value', registry, used: needed }),
+    rounding(exact, (error) => runtime.report?.({ kind: 'rounded', error })),
   )
   const keyTime = timestamp && timeReader(timestamp, source.keys)
   const valueTime = timestamp && timeReader(timestamp, payload)
@@ -74,6 +76,15 @@ export function sourceReader(
     key: withWindow(checked(key, keyTime), source.window),
     value: checked(value, valueTime),
     ...(timestamp && { timestampExtractor }),
+  }
+}
+
+function rounding(serde: Serde<Row>, report: (error: Error) => void): Serde<Row> {
+  const { deserialize, deserializeRange } = serde
+  return {
+    ...serde,
+    deserialize: withRounding(deserialize, report),
+    ...(deserializeRange && { deserializeRange: withRounding(deserializeRange, report) }),
   }
 }
 

@@ -53,7 +53,7 @@ const MAX_PLAIN_DEPTH = 200
 const sources = hiddenField<string>('samsa.json.source.1')
 
 function significantDigits(number: string): string {
-  const digits = number.replace(/[eE].*/, '').replace(/[-.]/g, '')
+  const digits = number.replace(/[eE].*/, '').replace(/[-+.]/g, '')
   let end = digits.length
   while (digits[end - 1] === '0') end--
   return digits.slice(0, end).replace(/^0+/, '')
@@ -62,6 +62,32 @@ function significantDigits(number: string): string {
 /** Whether the double that is nearest to a JSON number prints other digits. */
 export function isRoundedByDouble(source: string): boolean {
   return significantDigits(String(Number(source))) !== significantDigits(source)
+}
+
+/** Like `isRoundedByDouble`, but false for a double in full, such as C's 0.10000000000000001. */
+export function exceedsDouble(source: string): boolean {
+  if (source.length < LONG_NUMBER_LENGTH) return false
+  const double = Number(source)
+  if (String(double) === source || !isRoundedByDouble(source)) return false
+  const digits = significantDigits(source)
+  return significantDigits(double.toPrecision(Math.min(digits.length, 100))) !== digits
+}
+
+/** The names before the numbers that fit neither a double nor 64 bits. The JSON must be valid. */
+export function findLongNumbers(text: string): string[] {
+  const names: string[] = []
+  if (!hasLongNumber(text)) return names
+  let name = '""'
+  for (const { 0: token, index } of text.matchAll(NUMBER_OR_STRING)) {
+    if (token.startsWith('"')) {
+      if (/^\s*:/.test(text.slice(index + token.length))) name = token
+    } else if (!isInt64(token) && exceedsDouble(token)) names.push(JSON.parse(name) as string)
+  }
+  return names
+}
+
+function isInt64(source: string): boolean {
+  return /^-?\d{1,19}$/.test(source) && BigInt.asIntN(64, BigInt(source)) === BigInt(source)
 }
 
 function needsBigint(source: string, bigints: boolean | undefined): boolean {

@@ -152,10 +152,10 @@ class RecordDecoder {
   readonly #partition: number
   readonly #reader: ReturnType<typeof sourceReader>
 
-  constructor({ source, runtime }: Decoding, { partition }: Cursor) {
+  constructor({ source, runtime, diagnostics }: Decoding, { partition }: Cursor) {
     this.#source = source
     this.#partition = partition
-    this.#reader = sourceReader(source, runtime)
+    this.#reader = sourceReader(source, { ...runtime, report: diagnostics.report })
   }
 
   prepare({ key, value, headers }: BoundedRecord): Promise<unknown> | undefined {

@@ -1,6 +1,6 @@
 // Converts between columns and the values that the codecs have without `logicalTypes`. The columns
 // need not have the schema's own SQL type: they can be fewer, wider, or in upper case. A value that
-// would change is an InvalidValueError, except that times are cut to milliseconds, as in ksqlDB.
+// would change is an InvalidValueError.
 import { entriesReader, unwrap } from '@samsa/schema/types'
 import { rawJson } from '@samsa/values'
 import { Decimal, javaDouble } from '@samsa/values/decimal'
@@ -8,17 +8,19 @@ import { fail, within } from '@samsa/values/errors'
 import {
   decimalReader,
   decimalWriter,
+  readNanos,
   readTime,
   storeNanos,
   textReader,
   timeTypeOf,
   UNIT_NANOS,
 } from '@samsa/values/types'
-import type { DataType, MapType, StructType, UnionType } from '@samsa/values/types'
+import type { DataType, MapType, StructType, TimeType, UnionType } from '@samsa/values/types'
 import { printType } from '../../types/sql-type.ts'
 import type { Field, SqlType } from '../../types/sql-type.ts'
 import { toLong } from '../../types/value.ts'
 import type { Long, Row, Value } from '../../types/value.ts'
+import { FINE_TIME, Rounding } from '../rounding.ts'
 import { decimalCheck, scalarPrinter, wholeNumberCheck } from '../scalars.ts'
 import {
   findMembers,
@@ -93,14 +95,12 @@ function scalarReader(from: DataType, to: SqlType): Read | undefined {
   const meaning = meaningOf(from)
   const time = timeTypeOf(from)
   if (time !== undefined && TIME_KINDS.includes(to.kind)) {
-    const check = wholeNumberCheck(to)
-    const unit = unitOf(to)
     const fits = meaning === to.kind || (meaning === 'DATE' && to.kind === 'TIMESTAMP')
-    return fits ? (plain) => check(Number(readTime(time, plain, unit))) : undefined
+    return fits ? timeReader(time, to) : undefined
   }
   if (meaning === 'DECIMAL' && to.kind === 'DECIMAL')
     return chain(decimalReader(from), decimalCheck(to))
-  const isText = to.kind === 'STRING' && time === undefined
+  const isText = to.kind === 'STRING' && (time === undefined || from.type === 'struct')
   // An open enum of Protobuf can be a number.
   if (isText && (from.type === 'string' || from.type === 'uint64')) return String
   const readText = isText ? textReader(from) : undefined
@@ -109,6 +109,19 @@ function scalarReader(from: DataType, to: SqlType): Read | undefined {
   if (own.kind !== to.kind) return chain(scalarReader(from, own), widen(own, to))
   if (from.type === 'bytes') return (bytes: Uint8Array) => Buffer.from(bytes)
   return from.type === 'uint64' ? fromUnsigned : from.type === 'int64' ? toLong : same
+}
+
+function timeReader(time: TimeType, to: SqlType): Read {
+  const check = wholeNumberCheck(to)
+  const unit = unitOf(to)
+  const isFiner = UNIT_NANOS[time.unit] < UNIT_NANOS.millis
+  const rounding = new Rounding()
+  return (plain) => {
+    const count = check(Number(readTime(time, plain, unit)))
+    if (isFiner && !rounding.isAllowed && readNanos(time, plain) % UNIT_NANOS.millis !== 0n)
+      rounding.check(FINE_TIME)
+    return count
+  }
 }
 
 function fromUnsigned(plain: bigint): Long {

@@ -210,3 +210,14 @@ test('an id is found after its column was widened', async () => {
     [2n ** 40n, 2],
   ])
 })
+
+test('each column of an id counts, and an id that could match another row is rejected', async () => {
+  const ids = (names: string) => ({ 'iceberg.tables.default-id-columns': names })
+  const rows = ['{"a":"x","b":"y,z"}', '{"a":"x,y","b":"z"}', '{"a":"x","b":"z"};', '{"a":"x"}']
+  const lines = [...rows.map((row) => `{"a":"x"} ${row}`), `${rows[0]} null`, '"x" null']
+  using lake = new Lake()
+  await assert.rejects(play(lake, ids('a,c'), lines), /id column c is not one of a, b/)
+  await assert.rejects(play(lake, ids('a'), ['1 {"a":0.5}']), /floating-point/)
+  assert.deepEqual(await play(lake, ids('a,b'), lines), ['x z', 'x,y z'])
+  assert.match(lake.rejected.join(), /^3 .*b is required.*5 .*has no id/)
+})

@@ -270,3 +270,44 @@ test('an integer is not rounded to fit a column of floats, and a day that does n
   await task.put(strings.map((text, at) => recordAt(at + 1, fromJsonText(text))))
   assert.match(lake.rejected.join('\n'), /^2 .*type float: .*\n3 .*type timestamptz: .*$/)
 })
+
+test('a table is created and changed only if that is allowed, and no field hides behind metadata', async () => {
+  using lake = new Lake()
+  const put = (setting: string, ...records: SinkRecord[]) =>
+    lake
+      .task({
+        more: {
+          'iceberg.tables.metadata-columns': '_offset',
+          [`iceberg.tables.${setting}`]: 'false',
+        },
+      })
+      .put(records)
+  await assert.rejects(put('auto-create-enabled', recordAt(0)), /kafka.orders does not exist/)
+  await put('schema-case-insensitive', recordAt(0), recordAt(1, { id: 1, _OFFSET: 1 }))
+  await put('evolve-schema-enabled', recordAt(2, { id: 2, more: 1 }))
+  assert.equal((await lake.table()).columns.length, 2)
+  assert.match(lake.rejected.join(), /^1 .*_OFFSET has the name of/)
+})
+
+test('a new column does not get the id, and so the values, of a dropped one', async () => {
+  using lake = new Lake()
+  const more = { 'iceberg.tables.metadata-columns': '' }
+  const write = async (record: SinkRecord): Promise<void> => {
+    const task = lake.task({ more })
+    await task.put([record])
+    await task.close([PLACE])
+  }
+  await write(recordAt(0, { id: 0, old: 'a' }))
+  const table = present(await lake.catalog.load('kafka.orders'), 'the table exists')
+  const fields = table.metadata.schemas[0]!.fields.slice(0, 1)
+  await lake.catalog.commit(table, [
+    {
+      action: 'add-schema',
+      schema: { type: 'struct', 'schema-id': 5, fields },
+      'last-column-id': 2,
+    },
+    { action: 'set-current-schema', 'schema-id': -1 },
+  ])
+  await write(recordAt(1, { id: 1, added: 'b' }))
+  assert.equal((await lake.rows()).join(' '), '0, 1,b')
+})

@@ -1,13 +1,18 @@
 // An operation changes what it names, and nothing beside it.
 import assert from 'node:assert/strict'
 import { after, test } from 'node:test'
+import { setting, sinkConnector, testConnect } from '@samsa/connect'
 import { startKafka } from '@samsa/testing'
 
 import { typed } from './console-user.ts'
 import { visit } from './running-console.ts'
 
-const kafka = await startKafka()
-const page = await visit(kafka, { 'mask.a.topics': 'cards', 'mask.a.fields': 'pin' })
+const kafka = await startKafka({ registry: true })
+const page = await visit(
+  kafka,
+  { 'mask.a.topics': 'cards', 'mask.a.fields': 'pin' },
+  { registryUrl: kafka.registryUrl },
+)
 const admin = kafka.client().admin()
 after(async () => {
   await page[Symbol.asyncDispose]()
@@ -126,4 +131,51 @@ test('a masked record behind an open one is not copied, exported or replayed', a
     assert.match(outcome, /offset 1 of mixed-0 is masked/, name)
   }
   assert.doesNotMatch(await valuesIn('leak'), /4711/)
+})
+
+test('a deletion of schemas is for the named version, and permanent only on request', async () => {
+  const subject = 'prices'
+  await page.call('setCompatibility', { subject, compatibility: 'NONE' })
+  for (const schema of ['"int"', '"string"', '"null"'])
+    await page.call('registerSchema', { subject, schema, schemaType: 'AVRO' })
+  await assert.rejects(page.call('deleteSchema', { subject, version: 0 }))
+  await page.call('deleteSchema', { subject, version: 1 })
+  await page.call('deleteSchema', { subject, version: 2, permanent: true })
+  await page.call('setSchemaMode', { subject, mode: 'READONLY' })
+  const { versions } = await page.call('subject', { subject })
+  assert.deepEqual(
+    versions.map(({ version, isDeleted }) => (isDeleted ? -version : version)),
+    [-1, 3],
+  )
+  assert.partialDeepStrictEqual(await page.call('subjects'), {
+    compatibility: 'BACKWARD',
+    mode: 'READWRITE',
+  })
+})
+
+test('a connector is changed only in its own cluster, and keeps the secret that is not shown', async () => {
+  const settings = { word: setting.password({ doc: '' }) }
+  const plugins = [sinkConnector({ className: 'Sink', settings, task: () => ({ put() {} }) })]
+  await using first = await testConnect(kafka, { plugins })
+  await using second = await testConnect(kafka, { plugins })
+  const connectUrls = new Map(Object.entries({ a: first.worker.url, ab: second.worker.url }))
+  await using own = await visit(kafka, {}, { connectUrls })
+  const config = { 'connector.class': 'Sink', topics: 'idle', word: 'hunter2' }
+  const name = 'ab:c'
+  for (const named of ['a:c', name])
+    await own.call('saveConnector', { name: named, config, isNew: true })
+  await assert.rejects(own.call('saveConnector', { name, config, isNew: true }), /409/)
+
+  const shown = await own.call('connector', { name })
+  await own.call('saveConnector', { name, config: shown.config, isNew: false })
+  assert.equal(second.worker.config('c')?.['word'], 'hunter2')
+  assert.doesNotMatch(JSON.stringify([shown, await own.call('audit')]), /hunter2/)
+
+  for (const unclear of [{ name: 'c' }, { name: 'a:..' }, { name, task: 0 }])
+    await assert.rejects(own.call('operateConnector', { ...unclear, action: 'delete' }), /400/)
+  await own.call('operateConnector', { name, action: 'delete' })
+  assert.deepEqual(
+    [first, second].map(({ worker }) => worker.config('c')?.['name']),
+    ['c', undefined],
+  )
 })

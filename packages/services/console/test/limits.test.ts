@@ -93,6 +93,11 @@ describe('limits of decoding', () => {
       { value: 'c' },
     ])
       await producer.send({ topic, ...record })
+    for (const offset of [1, 2])
+      await assert.rejects(
+        page.call('produceCopy', { topic, partition: 0, offset, to: topic }),
+        /400 At offset/,
+      )
     for (const search of [
       { order: 'oldest' },
       { order: 'newest' },

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
+import { crc32 } from 'node:zlib'
 import { parseSettings, toJsonText } from '@samsa/connect'
 import type { Properties } from '@samsa/connect'
 import { required, testContext } from '../../test/context.ts'
@@ -8,6 +9,7 @@ import type { LogEvent, RowChange } from '../capture/database.ts'
 import { TableFormats } from '../events/table-format.ts'
 import { BinlogReader } from './binlog-reader.ts'
 import { Definitions } from './ddl/definitions.ts'
+import { EventType } from './format/codes.ts'
 import { packetSplitter } from './format/packets.ts'
 import { binlogSettings } from './settings.ts'
 import type { BinlogConfig } from './settings.ts'
@@ -105,6 +107,13 @@ for (const server of ['mariadb', 'mysql']) {
       read(without('CREATE TABLE times')),
       /The columns of test.times are unknown/,
     )
+    await assert.rejects(
+      read(events.filter((event) => event[4] !== EventType.tableMap)),
+      /has no table map/,
+    )
+    const incident = Buffer.from(events.at(-1)!).fill(EventType.incident, 4, 5)
+    incident.writeUInt32LE(crc32(incident.subarray(0, -4)), incident.length - 4)
+    await assert.rejects(read([...events, incident]), /the binlog lacks changes/)
     events.at(-1)?.write('x', 30)
     await assert.rejects(read(events), /checksum/)
   })

@@ -48,6 +48,8 @@ test('a session with a server of binlogs', async (t) => {
       server.results.set(VARIABLES, variables(changes))
       await assert.rejects(connect(), /The server needs log_bin=1/)
     }
+    server.results.set(VARIABLES, variables()).set('value_options', [['', 'PARTIAL_JSON']])
+    await assert.rejects(connect(), /needs an empty binlog_row_value_options/)
   })
 
   await t.test('goes without TLS only if that is allowed', async () => {

@@ -357,3 +357,12 @@ test('the delays come before and after the first snapshot', async () => {
   task.stop()
   assert.deepEqual([...new Set(steps)], [7001, 'rows', 7002])
 })
+
+test('a surrogate key with repeated values is reported, since its chunks would skip rows', async () => {
+  const capture = new Capture(1, true, SIGNALS)
+  await capture.settle()
+  for (const key of capture.database.versions.keys()) capture.database.versions.set(key, 99)
+  capture.database.signal('execute-snapshot', ALL.replace('{', '{"surrogate-key": "version",'))
+  await capture.settle()
+  assert.match(capture.warnings.join(), /The key \(version\) has null or repeated values/)
+})

@@ -5,6 +5,8 @@ import { createNodeWorld } from '@samsa/node-runtime'
 
 import { OWNER_KEY, storedOwner, withOwner } from '../config/owner.ts'
 import { WorkerConfig } from '../config/worker-config.ts'
+import { javaWorkerConfig, jvmProperties } from '../java/java-config.ts'
+import type { PluginCatalog } from '../plugins/catalog.ts'
 import { ConnectorAccess } from './connector-access.ts'
 
 const WORKER = {
@@ -110,4 +112,35 @@ test('a connector has its own group and transactional ids, and no topic of a wor
     ]))
       await assert.rejects(access.check('producer', 'Write', 'Topic', topic), /internal topic/)
   }
+})
+
+test("the Java worker has its own principal and topics, and its process none of the worker's secrets", () => {
+  const node = { impersonation: 'secret' }
+  const config = javaWorkerConfig(
+    configure({ ...node, 'consumer.sasl.password': 'secret', 'admin.ssl.keystore.key': 'secret' }),
+  )
+  assert.match(String(config.connection['impersonation']), /connect-java/)
+  const plugins = { find() {} } as unknown as PluginCatalog
+  const given = { dir: '.', url: new URL('http://worker'), proxy: 'proxy:1', password: 'token' }
+  const properties = jvmProperties({ config, plugins }, given)
+  assert.doesNotMatch(JSON.stringify(properties), /secret|own:9092/)
+  assert.deepEqual(
+    Object.keys(properties).filter((key) => properties[key]?.includes('token')),
+    ['sasl.jaas.config'],
+  )
+  assert.partialDeepStrictEqual(properties, {
+    listeners: 'http://127.0.0.1:0',
+    'rest.extension.classes': 'samsa.TokenCheck',
+    'offset.storage.topic': 'g_java-offsets',
+  })
+  for (const key of [
+    'admin.listeners',
+    'config.providers',
+    'offset.storage.topic',
+    'admin.sasl.mechanism',
+  ])
+    assert.throws(
+      () => javaWorkerConfig(configure({ ...node, [`java.worker.${key}`]: 'x' })),
+      /Samsa sets it/,
+    )
 })

@@ -1,0 +1,61 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+
+import { compareInventories } from './inventory.ts'
+import type { Leaf, LeafDetails } from './inventory.ts'
+
+const LEAF: Leaf = {
+  name: 't',
+  table: 't',
+  entries: '1',
+  attachments: '',
+  file: 1,
+  width: 3,
+  columns: { 1: ['id', 0], 2: ['a', 0] },
+  version: 1,
+  labels: { 1: 'x', 2: 'y' },
+}
+const first = { ...LEAF, name: 's', table: 's' }
+const before = { publication: '1', lastOid: 5, leaves: { 1: first, 2: LEAF } }
+
+function compare(changed: Record<number, Partial<Leaf>>, more: Partial<LeafDetails> = {}): string {
+  const all = Object.entries({ 1: first, ...changed })
+  const leaves = Object.fromEntries(all.map(([oid, leaf]) => [oid, { ...LEAF, ...leaf }]))
+  const details = Object.fromEntries(
+    all.map(([oid]) => [oid, { filled: [], mayHaveMoved: false, ...more }]),
+  )
+  const changes = compareInventories(before, { inventory: { ...before, leaves }, details })
+  return changes.map(({ kind, id }) => `${kind} ${id}`).join()
+}
+
+test('each change of a second table that alters rows without events is found', () => {
+  const column = (at: number, name: string, generator = 0): Partial<Leaf> => ({
+    columns: { ...LEAF.columns, [at]: [name, generator] },
+  })
+  const outcomes: Record<string, Partial<Leaf>[]> = {
+    '': [{ file: 2 }, { version: 2 }, column(4, 'empty'), { labels: { 1: 'x', 3: 'z' } }],
+    'altered t': [
+      { file: 2, version: 2 },
+      column(4, 'filled'),
+      column(3, 'excluded before'),
+      column(2, 'renamed'),
+      column(2, 'a', 7),
+      { labels: { 1: 'x', 2: 'z' } },
+    ],
+    'altered t,removed t': [{ entries: '2' }, { attachments: '2' }],
+    'joined u': [{ name: 'u', table: 'u' }],
+  }
+  for (const [expected, changes] of Object.entries(outcomes))
+    for (const change of changes)
+      assert.equal(compare({ 2: change }, { filled: ['filled'] }), expected, JSON.stringify(change))
+})
+
+test('only a new table that was published from its start needs no snapshot', () => {
+  const added = { name: 'u', table: 'u' }
+  assert.equal(compare({ 6: added }), '')
+  assert.equal(compare({ 5: added }), 'joined u')
+  assert.equal(compare({ 6: added }, { mayHaveMoved: true }), 'created u')
+  for (const change of [{ entries: '2' }, { name: 'partition' }])
+    assert.equal(compare({ 6: { ...added, ...change } }), 'created u')
+  assert.equal(compare({ 6: {} }), 'removed t')
+})

@@ -38,7 +38,7 @@ const REMARKS: Readonly<Record<string, string>> = {
 value that its column cannot hold: cast it to a wider type first.`,
   'Regular expressions': `Patterns have [Java's syntax](regular-expressions.md), and run in linear time. Those with lookaround,
 back references, possessive quantifiers, nested classes or properties such as \`\\p{IsLetter}\`
-cannot: they cost about 0.2 ms more for each value, and fail after 250 ms. That also holds for \`$\` on
+cannot: they cost about 0.2 ms more for each value, and fail their query after \`max.step.cpu.ms\`. That also holds for \`$\` on
 a value that ends with a line break, and for the anchors of \`(?m)\` on one with \`\\r\`.`,
   'Dates and times': `Patterns are those of Java's DateTimeFormatter, such as \`'yyyy-MM-dd''T''HH:mm:ssXXX'\`, with English
 names and weeks that start on Sunday. The letters \`B\`, \`g\`, \`p\` and \`v\` are not supported. Fields that

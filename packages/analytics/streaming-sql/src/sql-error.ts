@@ -27,3 +27,15 @@ export class SqlError extends Error {
     this.suggestion = suggestion
   }
 }
+
+/**
+ * A query has passed a limit of size or CPU time, which ends it. A NULL or a dead letter would hide
+ * that, and let the next row cost as much again.
+ */
+export class LimitError extends SqlError {
+  /** Returns `error` or the first of its causes that is a LimitError. */
+  static find(error: unknown): LimitError | undefined {
+    if (error instanceof LimitError) return error
+    return error instanceof Error ? LimitError.find(error.cause) : undefined
+  }
+}

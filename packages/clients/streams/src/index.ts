@@ -96,5 +96,6 @@ export type {
   UncaughtExceptionResponse,
 } from './runtime/events.ts'
 export * from './task/exception-handlers.ts'
+export type { Supervisor } from './task/supervisor.ts'
 export { TimestampExtractors } from './task/timestamp-extractors.ts'
 export type { OutputProgress } from './watermarks/progress.ts'

@@ -3,7 +3,7 @@ import { KafkaClientError, KafkaTimeoutError, UnreachableError } from '@samsa/cl
 import { asHttpError, HttpError } from '@samsa/http'
 import { InvalidValueError, RegistryError, RegistryUnavailableError } from '@samsa/serde'
 import { messageOf } from '@samsa/stdx'
-import { SqlError } from '@samsa/streaming-sql'
+import { LimitError, SqlError } from '@samsa/streaming-sql'
 
 const BAD_STATEMENT = 40_001
 export const WRONG_ENDPOINT = 40_002
@@ -27,7 +27,15 @@ export function toHttpError(error: unknown): HttpError {
   if (known !== undefined) return known
   const status = findStatus(error)
   const code = { 400: BAD_STATEMENT, 403: DENIED_BY_KAFKA }[status as number] ?? status
-  return new HttpError(status, messageOf(error), { code, cause: error })
+  return new HttpError(status, explainFailure(error), { code, cause: error })
+}
+
+/** Streams would add the advice to skip the record, which does not apply to a limit. */
+export function explainFailure(error: unknown): string {
+  const limit = LimitError.find(error)
+  if (limit === undefined || limit === error) return messageOf(error)
+  const place = /at offset \d+ of [\w.-]+/.exec(messageOf(error))?.[0]
+  return place === undefined ? limit.message : `${limit.message} The record is ${place}.`
 }
 
 /** The JSON of an error. Line, column and suggestion are Samsa's own fields. */

@@ -3,7 +3,7 @@ import { HttpError } from '@samsa/http'
 import { sleep } from '@samsa/ports'
 import type { HttpService } from '@samsa/service-kit'
 import { Sequence } from '@samsa/stdx'
-import { setTimeLimit } from '@samsa/streaming-sql'
+import { setRowLimit, setTimeLimit } from '@samsa/streaming-sql'
 import { Clients } from './access/clients.ts'
 import { identityOfServer } from './access/identities.ts'
 import { Users } from './access/users.ts'
@@ -28,6 +28,7 @@ export function startSqlService(host: SqlHost): HttpService {
   const { world } = cluster
   const settings = readSettings(host)
   setTimeLimit(settings.maxStepCpuMs)
+  setRowLimit(settings.maxRowBytes)
   const directory = openStateDirectory(world, settings.stateDir)
   const { serverId } = directory
   const own = new Clients(host, settings, identityOfServer(host))

@@ -47,6 +47,16 @@ export const serverKeys = {
     'The same for one user, or without authentication for one address.',
   ),
   'max.request.bytes': int(2 * MIB, { min: 1024 }, 'The largest body, or line of inserts.'),
+  'memory.max.bytes': int(
+    128 * MIB,
+    { min: 8 * MIB },
+    'What [all queries share](../operate/sql-server.md#memory) for records, caches and the buffers of stores.',
+  ),
+  'max.row.bytes': int(
+    16 * MIB,
+    { min: 1024 },
+    'A query fails if it makes a row or a value that takes more memory.',
+  ),
   'max.push.state.bytes': int(1024 * MIB, { min: 0 }, 'A push query with more state fails.'),
   'max.scan.bytes': int(
     32 * MIB,

@@ -273,18 +273,6 @@ test('a join that is older than its records finds them, also after it was replac
   await has('landed', 24)
 })
 
-test('a list that outgrows a record stops neither its query nor the other aggregates', async () => {
-  await create('STREAM', 'notes', 'k STRING KEY, text STRING')
-  const [created] = await sql.run(`CREATE TABLE books AS SELECT k, COUNT(*) AS notes,
-    ARRAY_LENGTH(COLLECT_LIST(text)) AS kept, LATEST_BY_OFFSET(SUBSTRING(text, 1, 1)) AS last
-    FROM notes GROUP BY k;`)
-  for (const letter of 'xyz')
-    await kafka.produce('notes', { key: 'a', value: `{"text":"${letter.repeat(400_000)}"}` })
-  await becomes(() => sql.rows('SELECT * FROM books;'), [['a', 3, 2, 'z']])
-  const { diagnostics } = await sql.explain(created.commandStatus.queryId)
-  assert.match(diagnostics.lastError, /COLLECT_LIST.*more than 943718 bytes/)
-})
-
 test('a field in the middle of a new schema becomes the last column', async () => {
   const register = async (...names: string[]) => {
     const fields = names.map((name) => ({ name, type: 'string', default: '' }))

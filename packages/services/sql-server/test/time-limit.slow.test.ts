@@ -38,6 +38,7 @@ test('a statement whose constants take too long is rejected', async () => {
 test('a push or pull query ends without a row at a record that takes too long', async () => {
   const queries = [
     `SELECT ${repeated(distinct('n'))} FROM s EMIT CHANGES`,
+    "SELECT REGEXP_EXTRACT('^(?=a)(a|aa)*$', LPAD('!', 200, t)) FROM s EMIT CHANGES",
     `SELECT MAX(ARRAY_LENGTH(ARRAY[${repeated(distinct('n'))}])) FROM s EMIT CHANGES`,
     `SELECT * FROM (${EXPLODED}) AS pairs WHERE b < 0`,
     "SELECT REGEXP_EXTRACT_ALL('a*[0-9]|a', LPAD(t, n, t)) FROM s",

@@ -2,6 +2,7 @@ import type { CallSite, Implementation, Specialized, SqlFunction } from '../func
 import { bindPattern, chooseSignature, fillPattern, targetType } from '../functions/resolve.ts'
 import type { ArgumentType, Bindings } from '../functions/resolve.ts'
 import type { Parameter } from '../functions/signature.ts'
+import { checkRowSize } from '../row-size.ts'
 import { SqlError } from '../sql-error.ts'
 import type { Call, Expression } from '../syntax/expression.ts'
 import { printType, STRING } from '../types/sql-type.ts'
@@ -10,7 +11,7 @@ import type { Row, Value } from '../types/value.ts'
 import { atPlanning, constant, convertTo, fold, guard, Variable } from './compiled.ts'
 import type { Compiled, Node, Scope } from './compiled.ts'
 import { suggestName } from './containers.ts'
-import { canBeLarge, watched, WorkLimit } from './work-limit.ts'
+import { canBeLarge, sizeOf, watched, WorkLimit } from './work-limit.ts'
 
 /** An argument after conversion. That for a lambda evaluates to a function. */
 export interface Argument extends Compiled {
@@ -162,9 +163,12 @@ export function caller<Result>(
 /** Returns undefined if an argument is NULL that must not be. */
 export function readArguments(operands: readonly Argument[], row: Row): Value[] | undefined {
   const values: Value[] = []
+  let size = 0
   for (const operand of operands) {
     const value = operand.evaluate(row)
     if (isRefused(operand, value)) return undefined
+    size += sizeOf(value)
+    checkRowSize(size)
     values.push(value)
   }
   return values

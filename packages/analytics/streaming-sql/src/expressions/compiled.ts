@@ -1,9 +1,10 @@
 // What an expression compiles to, and the steps that all kinds of expression share.
 import { messageOf } from '@samsa/stdx'
 import type { Functions } from '../functions/definition.ts'
-import { SqlError } from '../sql-error.ts'
+import { sizeInMemory } from '../row-size.ts'
+import { LimitError, SqlError } from '../sql-error.ts'
 import type { Expression, Located } from '../syntax/expression.ts'
-import { TimeLimitError } from '../time-limit.ts'
+import { keepConstant } from '../time-limit.ts'
 import { converter, unchanged } from '../types/convert.ts'
 import type { ConversionMode } from '../types/convert.ts'
 import { printType } from '../types/sql-type.ts'
@@ -50,9 +51,11 @@ export function constant(type: SqlType, value: Value): Compiled {
 export function fold(type: SqlType, operands: readonly Compiled[], evaluate: Evaluate): Compiled {
   if (operands.some((operand) => operand.constant === undefined)) return { type, evaluate }
   try {
-    return constant(type, evaluate([]))
+    const value = evaluate([])
+    keepConstant(sizeInMemory(value))
+    return constant(type, value)
   } catch (error) {
-    if (error instanceof TimeLimitError) throw error
+    if (error instanceof LimitError) throw error
     return { type, evaluate }
   }
 }

@@ -1,5 +1,6 @@
 // Making arrays, maps and structs, and reading from them.
 import { nearestName } from '@samsa/stdx'
+import { limitedRow } from '../row-size.ts'
 import { SqlError } from '../sql-error.ts'
 import { mapBuilder, mapReader } from '../types/compare.ts'
 import { BIGINT, printType } from '../types/sql-type.ts'
@@ -9,8 +10,7 @@ import type { Compiled, Node, Scope } from './compiled.ts'
 import { compileList } from './lists.ts'
 
 function evaluateAll(items: readonly Compiled[], scope: Scope): (row: Row) => Row {
-  const readers = items.map((item) => guard(item, scope).evaluate)
-  return (row) => readers.map((read) => read(row))
+  return limitedRow(items.map((item) => guard(item, scope).evaluate))
 }
 
 export function compileArray(node: Node<'array'>, scope: Scope): Compiled {

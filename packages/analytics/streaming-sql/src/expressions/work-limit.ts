@@ -1,4 +1,5 @@
 import type { Implementation } from '../functions/definition.ts'
+import { checkRowSize } from '../row-size.ts'
 import { spend, spendOn, WATCHED_WORK } from '../time-limit.ts'
 import type { Value } from '../types/value.ts'
 import type { Compiled } from './compiled.ts'
@@ -16,11 +17,11 @@ const LARGE_KINDS: ReadonlySet<string> = new Set([
   'STRUCT',
 ])
 
-export function canBeLarge({ type }: Compiled): boolean {
+export function canBeLarge({ type }: Pick<Compiled, 'type'>): boolean {
   return LARGE_KINDS.has(type.kind)
 }
 
-/** Counts the size of an operand towards the time limit. */
+/** Counts the size of an operand towards the time limit, and checks it against that of rows. */
 export function metered(operand: Compiled): Compiled {
   if (!canBeLarge(operand)) return operand
   const { evaluate } = operand
@@ -28,7 +29,9 @@ export function metered(operand: Compiled): Compiled {
     ...operand,
     evaluate(row) {
       const value = evaluate(row)
-      spend(OPERATION_WORK + sizeOf(value))
+      const size = sizeOf(value)
+      checkRowSize(size)
+      spend(OPERATION_WORK + size)
       return value
     },
   }
@@ -68,7 +71,8 @@ export class WorkLimit {
   }
 }
 
-function sizeOf(value: Value): number {
+/** In characters or items. */
+export function sizeOf(value: Value): number {
   if (value instanceof Map) return value.size
   return (value as { length?: number } | null)?.length ?? 0
 }

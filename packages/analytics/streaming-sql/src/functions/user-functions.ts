@@ -2,6 +2,8 @@
 // types below, those of the implementation.
 import { messageOf } from '@samsa/stdx'
 
+import { callUserFunction } from '../query-supervisor.ts'
+import { checkRowSize, sizeInMemory } from '../row-size.ts'
 import type { SqlType } from '../types/sql-type.ts'
 import { instantiate, readType } from '../types/type-pattern.ts'
 import type { Direction, ReadName, ReadType, Skip, Trim } from '../types/typescript-types.ts'
@@ -110,7 +112,7 @@ function adapt<Result>(
   read: (result: unknown) => Result,
 ) {
   const writers = types.map(toTypeScript)
-  return (...values: Value[]): Result => {
+  const call = (values: Value[]): Result => {
     const converted = values.map((value, at) => writers[at]!(value))
     let result: unknown
     try {
@@ -122,6 +124,7 @@ function adapt<Result>(
     if (result instanceof Promise) result.catch(() => {})
     return read(result)
   }
+  return (...values: Value[]): Result => callUserFunction(name, () => call(values))
 }
 
 /**
@@ -148,9 +151,14 @@ export function defineTableFunction<const Signature extends string>(
     if (!(Symbol.iterator in Object(result)) || typeof result === 'string')
       throw new TypeError(`${described.name} has to return an array or another iterable.`)
     const rows: Value[] = []
-    for (const item of result as Iterable<unknown>)
-      if (rows.push(readResult(item)) > MAX_ROWS)
+    let bytes = 0
+    for (const item of result as Iterable<unknown>) {
+      const value = readResult(item)
+      if (rows.push(value) > MAX_ROWS)
         throw new RangeError(`${described.name} made more than ${MAX_ROWS} rows.`)
+      bytes += sizeInMemory(value)
+      checkRowSize(bytes)
+    }
     return rows
   }
   const bind = ({ types }: CallSite) => ({

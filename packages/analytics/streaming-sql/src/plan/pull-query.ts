@@ -2,6 +2,8 @@ import { assert, present } from '@samsa/stdx'
 import { readSetting } from '../catalog/settings.ts'
 import type { Source, SourceRecord } from '../catalog/source.ts'
 import { hasChangeEvents, isPlaceholder, unavailableValue } from '../change-events/event-rows.ts'
+import { QuerySupervisor } from '../query-supervisor.ts'
+import { sizeInMemory } from '../row-size.ts'
 import { SqlError } from '../sql-error.ts'
 import { mapChildren } from '../syntax/expression.ts'
 import type { Expression } from '../syntax/expression.ts'
@@ -27,6 +29,11 @@ import type { QueryContext } from './stage.ts'
 
 /** ORDER BY keeps its rows in memory. */
 const MAX_SORTED_ROWS = 500_000
+/** So many records share the watchdog of a user's function. */
+const WATCHED_RECORDS = 64
+
+/** Notes that rows of this size are kept, or let go if it is negative. It may throw. */
+type Hold = (bytes: number) => void
 
 /** A query of what a table or a stream has now. */
 export interface PullQuery {
@@ -44,6 +51,7 @@ export interface PullQuery {
   run(
     records: AsyncIterable<SourceRecord> | Iterable<SourceRecord>,
     report?: (problem: Problem) => void,
+    hold?: Hold,
   ): AsyncIterable<Row>
 }
 
@@ -89,10 +97,10 @@ function plan(query: Query, context: Omit<QueryContext, 'partitionsOf'>): PullQu
     ...(keys && { keys }),
     ...(condition && source.window && { windowRange: findWindowRange(condition, functions) }),
     needsPositions: extras.includes('ROWPARTITION') || extras.includes('ROWOFFSET'),
-    async *run(records, report = () => {}) {
-      const rows = evaluate({ ...read, used }, steps, records, { functions, report })
+    async *run(records, report = () => {}, hold = () => {}) {
+      const rows = evaluate({ ...read, used }, steps, records, { functions, report }, hold)
       if (compare === undefined) return yield* take(rows, limit)
-      for (const row of await sort(rows, compare, limit)) yield row.slice(0, selected.length)
+      for (const row of await sort(rows, compare, limit, hold)) yield row.slice(0, selected.length)
     },
   }
 }
@@ -211,18 +219,38 @@ async function* evaluate(
   steps: readonly Step[],
   records: AsyncIterable<SourceRecord> | Iterable<SourceRecord>,
   runtime: Evaluation,
+  hold: Hold,
 ): AsyncIterable<Row> {
   const toRow = recordReader(read)
   const results: Row[] = []
-  const keep: Receiver = (row) => void results.push(row)
+  let heldBytes = 0
+  const keep: Receiver = (row) => {
+    const bytes = sizeInMemory(row)
+    heldBytes += bytes
+    hold(bytes)
+    results.push(row)
+  }
   const receive = withTimeLimit(
     (all) => all.reduceRight((next, step) => before(next, step, runtime), keep),
     steps,
   )
-  for await (const record of records) {
-    withTimeLimit(receive, toRow(record))
-    yield* results.splice(0)
+  const supervisor = new QuerySupervisor()
+  const waiting: Row[] = []
+  const receiveSome = (): void => {
+    while (waiting.length > 0 && supervisor.admits()) withTimeLimit(receive, waiting.shift() ?? [])
   }
+  function* drain(): Generator<Row> {
+    while (waiting.length > 0) {
+      supervisor.run(receiveSome)
+      yield* results.splice(0)
+      hold(-heldBytes)
+      heldBytes = 0
+    }
+  }
+  for await (const record of records)
+    if (waiting.push(toRow(record)) >= (supervisor.hasUserFunctions ? WATCHED_RECORDS : 1))
+      yield* drain()
+  yield* drain()
 }
 
 type Receiver = (row: Row) => void
@@ -288,12 +316,17 @@ async function sort(
   rows: AsyncIterable<Row>,
   compare: (left: Row, right: Row) => number,
   limit: number,
+  hold: Hold,
 ) {
-  let kept: Row[] = []
-  const trim = (): Row[] => kept.toSorted(compare).slice(0, limit)
+  const kept: Row[] = []
+  const trim = (): Row[] => {
+    for (const dropped of kept.sort(compare).splice(limit)) hold(-sizeInMemory(dropped))
+    return kept
+  }
   for await (const row of rows) {
+    hold(sizeInMemory(row))
     kept.push(row)
-    if (kept.length > Math.max(1000, 2 * limit)) kept = trim()
+    if (kept.length > Math.max(64, 2 * limit)) trim()
     if (kept.length > MAX_SORTED_ROWS)
       throw new SqlError(`ORDER BY would have to keep more than ${MAX_SORTED_ROWS} rows.`, {
         suggestion: 'Add a LIMIT or a WHERE.',

@@ -1,5 +1,6 @@
 import type { KGroupedStream, KStream, ProcessorContext, Serde } from '@samsa/streams'
 import type { AggregateStep, AggregateWindow } from '../plan/plan.ts'
+import { countCopy } from '../query-supervisor.ts'
 import type { Row } from '../types/value.ts'
 import { delayMs } from './delays.ts'
 import { valueCountsStore } from './extremes.ts'
@@ -120,8 +121,12 @@ function aggregateWindows(
       .windowedBy({ inactivityGapMs: sizeMs, graceMs })
       .emitStrategy(strategy)
       .aggregate(fold.initial, fold.add, fold.merge, stored)
+  const addToOneOfMany: Fold['add'] = (key, row, state) => {
+    countCopy('windows')
+    return fold.add(key, row, state)
+  }
   return grouped
     .windowedBy({ sizeMs, advanceMs, graceMs })
     .emitStrategy(strategy)
-    .aggregate(fold.initial, fold.add, stored)
+    .aggregate(fold.initial, type === 'HOPPING' ? addToOneOfMany : fold.add, stored)
 }

@@ -1,13 +1,19 @@
-// A state that is too large for its changelog would fail the query again after every restart, and
-// so stop all other groups, too.
+// The state of a group is one row of a store, and one record of its changelog.
+import { present } from '@samsa/stdx'
 import { Decimal } from '@samsa/values/decimal'
+import { canBeLarge } from '../expressions/work-limit.ts'
 import type { AggregateStep } from '../plan/plan.ts'
+import { checkRowSize, sizeInMemory } from '../row-size.ts'
+import { LimitError } from '../sql-error.ts'
+import { printExpression } from '../syntax/print.ts'
+import { costlyWork } from '../time-limit.ts'
 import type { Row, Value } from '../types/value.ts'
 import type { Fold } from './fold.ts'
-import { failure } from './row-functions.ts'
 import type { QueryRuntime } from './runtime.ts'
 
 const MAX_DECIMAL_BYTES = 4096
+/** Each record reads and writes the whole state of its group. */
+const COSTLY_BYTES = 20_000
 const CONTEXT = { topic: '', isKey: false, headers: [] }
 
 /** At least the bytes of a value in a store. It is much cheaper than writing the value. */
@@ -22,32 +28,31 @@ function upperBound(value: Value): number {
   return bytes
 }
 
-/** In the returned fold, the largest lists and maps of a full group fail, and keep their state. */
+/** The returned fold throws a LimitError, which names the largest aggregate, for a full group. */
 export function limitGrowth(fold: Fold, { calls }: AggregateStep, runtime: QueryRuntime): Fold {
-  const { maxGroupBytes } = runtime
-  const growing = calls.flatMap(({ expression: call }, index) => {
-    const kind = fold.types[index]?.kind
-    return kind === 'ARRAY' || kind === 'MAP' ? [{ call, index }] : []
-  })
-  if (maxGroupBytes === undefined || growing.length === 0) return fold
+  const { maxGroupBytes = Infinity } = runtime
+  if (!fold.types.some((type) => canBeLarge({ type }))) return fold
   const bytesOf = (row: Row): number => fold.serde.serialize(row, CONTEXT)?.length ?? 0
-  const fits = (state: Row): boolean =>
-    upperBound(state) <= maxGroupBytes || bytesOf(state) <= maxGroupBytes
-  const limited = (before: Row, after: Row): Row => {
-    if (fits(after)) return after
-    const problem = `Its group would have more than ${maxGroupBytes} bytes, so a row is left out`
-    const state = [...after]
-    const sized = growing.map((part) => ({ ...part, bytes: bytesOf([after[part.index] ?? null]) }))
-    for (const { call, index } of sized.toSorted((one, other) => other.bytes - one.bytes)) {
-      runtime.report(failure(call, new RangeError(problem)))
-      state[index] = before[index] ?? null
-      if (fits(state)) break
+  const checked = (state: Row): Row => {
+    const mostBytes = upperBound(state)
+    if (mostBytes > COSTLY_BYTES) {
+      costlyWork.count++
+      checkRowSize(sizeInMemory(state))
     }
-    return state
+    if (mostBytes <= maxGroupBytes || bytesOf(state) <= maxGroupBytes) return state
+    const sizes = calls.map((_call, index) => upperBound(state[index] ?? null))
+    const largest = present(calls[sizes.indexOf(Math.max(...sizes))], 'A group has an aggregate')
+    throw new LimitError(
+      `${printExpression(largest.expression)} makes a group larger than ${maxGroupBytes} bytes.`,
+      {
+        suggestion:
+          "Use a window, a filter or a setting such as 'ksql.functions.collect_list.limit'. A server has the settings streams.max.request.size and streams.topic.max.message.bytes.",
+      },
+    )
   }
   return {
     ...fold,
-    add: (key, row, state) => limited(state, fold.add(key, row, state)),
-    merge: (key, earlier, later) => limited(earlier, fold.merge(key, earlier, later)),
+    add: (key, row, state) => checked(fold.add(key, row, state)),
+    merge: (key, earlier, later) => checked(fold.merge(key, earlier, later)),
   }
 }

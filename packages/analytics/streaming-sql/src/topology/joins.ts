@@ -1,5 +1,6 @@
 import { present } from '@samsa/stdx'
 import type { JoinStep } from '../plan/plan.ts'
+import { countCopy } from '../query-supervisor.ts'
 import type { Row } from '../types/value.ts'
 import { delayMs } from './delays.ts'
 import { widened, withRows } from './flow.ts'
@@ -72,7 +73,11 @@ function lookUp(
 }
 
 function joinStreams(leftInput: Stream, rightInput: Stream, joining: Joining): Stream {
-  const { step, runtime, joiner } = joining
+  const { step, runtime } = joining
+  const joiner: Joiner = (leftRow, rightRow, joinKey) => {
+    if (leftRow !== null && rightRow !== null) countCopy('partners in joins')
+    return joining.joiner(leftRow, rightRow, joinKey)
+  }
   const { name, type } = step
   const { beforeMs, afterMs, graceMs } = present(step.within, 'A join of streams has a window')
   const { key, value } = internalSerdes(joining.leftShape)

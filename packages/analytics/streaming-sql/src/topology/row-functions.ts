@@ -7,9 +7,11 @@ import {
 } from '../expressions/compile.ts'
 import type { CompileOptions } from '../expressions/compile.ts'
 import type { ExplodeStep, FilterStep, ProjectStep } from '../plan/plan.ts'
+import { limitedRow } from '../row-size.ts'
+import { LimitError } from '../sql-error.ts'
 import type { Expression } from '../syntax/expression.ts'
 import { printExpression } from '../syntax/print.ts'
-import { spend, TimeLimitError, withTimeLimit } from '../time-limit.ts'
+import { spend, withTimeLimit } from '../time-limit.ts'
 import type { Field } from '../types/sql-type.ts'
 import type { Row, Value } from '../types/value.ts'
 import type { Problem, QueryRuntime } from './runtime.ts'
@@ -23,7 +25,7 @@ const FILTERED: Problem = { kind: 'filtered' }
 
 /** Throws a cause that must end the whole query. */
 export function failure(expression: Expression, cause: unknown): Problem {
-  if (cause instanceof TimeLimitError) throw cause
+  if (cause instanceof LimitError) throw cause
   const error = new Error(`${printExpression(expression)} has failed: ${messageOf(cause)}`, {
     cause,
   })
@@ -68,7 +70,7 @@ export function rowFunction(
     )
     return guarded<Value>(expression, evaluate, null, runtime)
   })
-  const evaluateAll = (row: Row): Row => parts.map((evaluate) => evaluate(row))
+  const evaluateAll = limitedRow(parts)
   return (row) => withTimeLimit(evaluateAll, row)
 }
 

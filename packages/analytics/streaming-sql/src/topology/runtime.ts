@@ -45,7 +45,7 @@ export interface QueryRuntime {
   readonly registry?: SchemaRegistryClient | undefined
   /** It is called for single records, so it must be cheap. */
   report(problem: Problem): void
-  /** The most that a changelog takes for one group. Lists and maps stop growing before it. */
+  /** The most that a changelog takes for one group. A larger one fails the query. */
   readonly maxGroupBytes?: number | undefined
   /** By topic, for the tables of change events. The default is 1. */
   readonly partitionCounts?: ReadonlyMap<string, number> | undefined

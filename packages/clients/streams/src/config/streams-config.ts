@@ -7,6 +7,8 @@ import * as toolkit from '@samsa/client/toolkit'
 import { camelName } from '@samsa/settings'
 import type { InputOf, ValuesOf } from '@samsa/settings'
 
+import { UNSUPERVISED } from '../task/supervisor.ts'
+import type { Supervisor } from '../task/supervisor.ts'
 import { streamsKeys } from './streams-keys.ts'
 
 /** The settings of one client or of the internal topics: an object, or keys with Kafka's prefix. */
@@ -39,12 +41,19 @@ interface Sections {
   readonly clientRack?: string
 }
 
+/** For a program that runs many topologies on one event loop, such as a SQL server. */
+interface Hosting {
+  /** Limits the work for one record. */
+  readonly supervisor?: Supervisor
+}
+
 /**
  * The configuration of an application. Keys are in camelCase or have Kafka's names;
  * docs/reference/streams-config.md lists them.
  */
 export type StreamsConfig = InputOf<typeof streamsKeys> &
   KafkaConfig &
+  Hosting &
   Sections & { readonly [name: `${string}.${string}`]: unknown }
 
 export interface StreamsValues
@@ -52,6 +61,7 @@ export interface StreamsValues
     ValuesOf<typeof streamsKeys>,
     Readonly<Record<Exclude<Section, 'topic' | 'clientTags'>, Settings>> {
   readonly isExactlyOnce: boolean
+  readonly supervisor: Supervisor
   /** The settings of clients that have no prefix, in camelCase. */
   readonly clients: Settings
   readonly topic: Readonly<Record<string, string>>
@@ -67,7 +77,7 @@ const FORMER_NAMES: ReadonlyMap<string, string> = new Map([
   ['defaultProductionExceptionHandler', 'productionExceptionHandler'],
 ])
 /** Read by operators or by KafkaStreams itself. */
-const READ_ELSEWHERE = /^(?:__|world$|logger$)/
+const READ_ELSEWHERE = /^(?:__|world$|logger$|supervisor$)/
 const EXACTLY_ONCE_COMMIT_INTERVAL_MS = 100
 
 /** Throws a ConfigError that names the key and the allowed values. */
@@ -98,6 +108,7 @@ export function readStreamsConfig(config: StreamsConfig): StreamsValues {
     watermarks: values.maxTaskIdleMs < 0 && !names.has('watermarks') ? 'none' : values.watermarks,
     stateDir: values.stateDir === '' ? join(tmpdir(), 'samsa-streams') : values.stateDir,
     isExactlyOnce,
+    supervisor: config.supervisor ?? UNSUPERVISED,
     clients,
     consumer: ofClient('consumer'),
     mainConsumer: ofClient('mainConsumer'),

@@ -13,6 +13,8 @@ import { TaskState } from '../state/task-state.ts'
 import { prepareRepartitionSerdes } from '../task/prepare-serdes.ts'
 import type { RecordQueue } from '../task/record-queue.ts'
 import { StreamTask } from '../task/stream-task.ts'
+import { writtenBytes } from '../task/supervisor.ts'
+import type { Supervisor } from '../task/supervisor.ts'
 import type { TaskOutput } from '../task/task-output.ts'
 import type { Topology } from '../topology/topology.ts'
 import { QueueInput } from './runner-input.ts'
@@ -182,7 +184,7 @@ export class TopologyRunner implements Disposable {
     const { tasks, partitions } = layOut(plan, partitionCounts)
     const thread = createThreadState(this.#app, config.statestoreCacheMaxBytes)
     const repartitioned = new Map(plan.repartitionTopics.keys().map((topic) => [topic, []]))
-    const output = routeTo(repartitioned, partitions)
+    const output = routeTo(repartitioned, partitions, config.supervisor)
     const topics = [...partitionCounts.keys()]
     for (const { id, subtopology: subtopologyId, inputs } of tasks) {
       const subtopology = present(
@@ -216,10 +218,14 @@ export class TopologyRunner implements Disposable {
   }
 }
 
+/** The objects of a record in a queue. */
+const QUEUED_RECORD_BYTES = 300
+
 /** Passes the records of repartition topics to their queues, which are listed by partition. */
 function routeTo(
   queues: ReadonlyMap<string, readonly RecordQueue[]>,
   partitionCounts: ReadonlyMap<string, number>,
+  supervisor: Supervisor,
 ): TaskOutput {
   let offset = 0
   return {
@@ -227,6 +233,7 @@ function routeTo(
     send(topic, partition, key, value, timestamp, headers, partitionTimeMs) {
       const readers = queues.get(topic)
       if (readers === undefined) return
+      supervisor.writes(QUEUED_RECORD_BYTES + writtenBytes(key, value, headers))
       readers[partition ?? (key === null ? 0 : partitionForKey(key, readers.length))]?.add({
         key: key && Buffer.from(key),
         value: value && Buffer.from(value),

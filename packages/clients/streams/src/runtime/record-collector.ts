@@ -5,6 +5,7 @@ import { messageOf, present } from '@samsa/stdx'
 import type { Headers } from '../processor/record.ts'
 import { productionFailed } from '../task/failures.ts'
 import type { StreamTask } from '../task/stream-task.ts'
+import { writtenBytes } from '../task/supervisor.ts'
 import { TaskCorruptedError, TaskFailure } from '../task/task-errors.ts'
 import type { TaskOutput } from '../task/task-output.ts'
 import { withoutInput } from '../task/task-scope.ts'
@@ -50,6 +51,7 @@ export class RecordCollector implements TaskOutput {
     timestamp: number,
     headers: Headers,
   ): void {
+    this.task?.scope.supervisor.writes(writtenBytes(key, value, headers))
     try {
       this.#producer.begin()
       this.#writer(topic).write(partition, key, value, timestamp, headers)

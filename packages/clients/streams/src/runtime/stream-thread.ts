@@ -1,5 +1,5 @@
 import type { Metric, TopicPartition } from '@samsa/client'
-import { asError, messageOf, partitionName, present } from '@samsa/stdx'
+import { asError, messageOf, partitionName, present, sumOf } from '@samsa/stdx'
 
 import type { HostPartitions } from '../assignment/user-data.ts'
 import { StreamsError } from '../errors.ts'
@@ -12,6 +12,7 @@ import type { LocalTask } from '../query/partition-query.ts'
 import type { QueryResponse, QueryRequest } from '../query/query-messages.ts'
 import type { OutputProgress } from '../watermarks/progress.ts'
 import { ThreadWatermarks } from '../watermarks/thread-watermarks.ts'
+import type { ActiveTask } from './active-task.ts'
 import { createThreadState } from './application.ts'
 import { ChangelogReader, isOutOfRange } from './changelog-reader.ts'
 import { Committer } from './committer.ts'
@@ -54,6 +55,7 @@ export class StreamThread implements ThreadHandle {
   /** An error of the membership or of its callbacks. The loop throws it. */
   #failure: Error | undefined
   #hasWork = false
+  #turns = 0
   #waiting: AbortController | undefined
 
   /** Throws a ConfigError if the settings of a client are invalid. */
@@ -293,13 +295,7 @@ export class StreamThread implements ThreadHandle {
     const [before, punctuatedAtMs] = [punctuations(), clock.monotonicMs()]
     for (const { task } of running) task.punctuateWallClock()
     const startedAtMs = clock.monotonicMs()
-    let total = 0
-    let count: number
-    do {
-      count = 0
-      for (const task of running) count += task.step()
-      total += count
-    } while (count > 0 && clock.monotonicMs() - startedAtMs < TURN_MS)
+    const total = this.#processTurn(running, startedAtMs + TURN_MS)
     this.#meters.worked(
       total,
       clock.monotonicMs() - startedAtMs,
@@ -309,6 +305,22 @@ export class StreamThread implements ThreadHandle {
     this.#context.watermarks.attend()
     if (total > 0) this.#hasWork = true
     if (total > 0 || punctuations() > before) this.#committer.hasWork = true
+  }
+
+  /** Returns the number of records. */
+  #processTurn(running: readonly ActiveTask[], endMs: number): number {
+    const { config, world } = this.#context.app
+    // The first task changes, because the supervisor may end a turn before the last has had a step.
+    const first = this.#turns++ % Math.max(1, running.length)
+    const tasks = [...running.slice(first), ...running.slice(0, first)]
+    const work = (): number => {
+      for (let total = 0; ;) {
+        const count = sumOf(tasks, (task) => task.step())
+        total += count
+        if (count === 0 || world.clock.monotonicMs() >= endMs) return total
+      }
+    }
+    return config.supervisor.run(work)
   }
 
   #owner(): TaskOwner {

@@ -2,6 +2,7 @@ import type { Clock } from '@samsa/ports'
 
 import type { RecordContext } from '../processor/processor.ts'
 import type { Headers } from '../processor/record.ts'
+import type { Supervisor } from '../task/supervisor.ts'
 import type { Serde } from '../serdes/serde.ts'
 import type { CacheBudget } from './cache/cache-budget.ts'
 import type { Storage } from './engine/storage.ts'
@@ -46,6 +47,7 @@ export interface StoreBuilder<S = unknown> {
 export interface StoreHost {
   /** The current input. A cache replaces it while it flushes an entry. */
   record: RecordContext
+  readonly supervisor?: Supervisor
   /** Sends a record to the task's partition of a changelog. Copies the bytes before it returns. */
   logChange(
     topic: string,

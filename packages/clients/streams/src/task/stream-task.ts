@@ -144,6 +144,7 @@ export class StreamTask {
       const queue = count < limit ? input.next() : undefined
       if (queue?.head === undefined) return count
       if (scope.inFlight > 0 && !this.#admits(queue.source)) return count
+      if (!scope.supervisor.admits()) return count
       this.#processHead(queue, queue.head)
     }
   }

@@ -14,6 +14,7 @@ import { Punctuations } from './punctuations.ts'
 import { FutureTimestampError, OutputStalledError, TaskFailure } from './task-errors.ts'
 import { parseTaskId } from './task-id.ts'
 import type { TaskId } from './task-id.ts'
+import type { Supervisor } from './supervisor.ts'
 import type { TaskOutput } from './task-output.ts'
 
 export interface ScopeOptions {
@@ -54,6 +55,7 @@ export class TaskScope implements StoreHost {
   readonly id: TaskId
   readonly partition: number
   readonly config: StreamsValues
+  readonly supervisor: Supervisor
   readonly clock: Pick<Clock, 'nowMs' | 'monotonicMs'>
   readonly output: TaskOutput
   readonly logger: Logger | undefined
@@ -105,6 +107,7 @@ export class TaskScope implements StoreHost {
     this.id = options.id
     this.partition = parseTaskId(options.id).partition
     this.config = options.config
+    this.supervisor = options.config.supervisor
     this.clock = options.clock
     this.output = options.output
     this.logger = options.logger

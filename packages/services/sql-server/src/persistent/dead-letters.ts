@@ -1,5 +1,5 @@
 import { KafkaClientError } from '@samsa/client'
-import { TimeLimitError, TruncationError } from '@samsa/streaming-sql'
+import { LimitError, TruncationError } from '@samsa/streaming-sql'
 import { deadLetterRecord } from '@samsa/streams'
 import type { ErrorHandlerContext, StreamsConfig } from '@samsa/streams'
 import type { Diagnostics } from '../diagnostics.ts'
@@ -16,6 +16,7 @@ export function deadLetterTopic(applicationId: string): string {
 export function deadLetterConfig(applicationId: string, diagnostics: Diagnostics): StreamsConfig {
   const topic = deadLetterTopic(applicationId)
   const skip = (error: Error, context: ErrorHandlerContext) => {
+    if (LimitError.find(error)) return { result: 'fail', deadLetters: [] } as const
     diagnostics.skip(error, context)
     const short = { name: error.name, message: error.message.slice(0, MAX_MESSAGE_LENGTH) }
     const { sourceRawKey, sourceRawValue, headers } = context
@@ -30,9 +31,7 @@ export function deadLetterConfig(applicationId: string, diagnostics: Diagnostics
     errorsDeadLetterQueueTopicName: topic,
     deserializationExceptionHandler: skip,
     processingExceptionHandler: (error, context) =>
-      error instanceof TimeLimitError || error instanceof TruncationError
-        ? 'fail'
-        : skip(error, context),
+      error instanceof TruncationError ? 'fail' : skip(error, context),
     productionExceptionHandler: (error, context, { origin }) => {
       const isTooLarge = KafkaClientError.is(error, 'MESSAGE_TOO_LARGE')
       const isRecordAtFault = origin !== 'send' || (isTooLarge && context.processorNodeId)

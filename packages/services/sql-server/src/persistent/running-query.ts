@@ -3,8 +3,14 @@ import { HttpError } from '@samsa/http'
 import { TopicMasks } from '@samsa/masks'
 import { Conditions } from '@samsa/ports'
 import { createMissingTopic } from '@samsa/service-kit/topics'
-import { addressText, exponentialDelayMs, messageOf } from '@samsa/stdx'
-import { buildTopology, planSources, tableStore } from '@samsa/streaming-sql'
+import { addressText, exponentialDelayMs } from '@samsa/stdx'
+import {
+  buildTopology,
+  LimitError,
+  planSources,
+  QuerySupervisor,
+  tableStore,
+} from '@samsa/streaming-sql'
 import type { PersistentQuery, QueryPlan, QueryRuntime } from '@samsa/streaming-sql'
 import { KafkaStreams } from '@samsa/streams'
 import type { StreamsConfig, TaskMetadata } from '@samsa/streams'
@@ -15,7 +21,7 @@ import { denied, findMissingRight, rightsOfPlan } from '../access/rights.ts'
 import type { CommandLog } from '../commands/command-log.ts'
 import { addCounts, Diagnostics, noCounts, sumMetric } from '../diagnostics.ts'
 import type { Counts } from '../diagnostics.ts'
-import { toHttpError } from '../errors.ts'
+import { explainFailure, toHttpError } from '../errors.ts'
 import type { Author, SqlHost } from '../host.ts'
 import { streamsProperties } from '../properties.ts'
 import { commitGuard } from '../rebuild/commit-guard.ts'
@@ -214,7 +220,7 @@ export class RunningQuery {
 
   /** Returns the message. */
   #note(error: unknown): string {
-    const errorMessage = messageOf(error)
+    const errorMessage = explainFailure(error)
     const type = toHttpError(error).status < 500 ? 'USER' : 'UNKNOWN'
     this.#errors.push({ timestamp: this.#environment.world.clock.nowMs(), errorMessage, type })
     if (this.#errors.length > MAX_ERRORS) this.#errors.shift()
@@ -236,7 +242,10 @@ export class RunningQuery {
       } catch (error) {
         if (this.#changes.isClosed) return
         if (world.clock.monotonicMs() - startedAtMs > STABLE_MS) failures = 0
-        const delayMs = exponentialDelayMs(failures++, backoff)
+        // Each attempt at the same record would hold up the other queries again.
+        const delayMs = LimitError.find(error)
+          ? backoff.largestMs
+          : exponentialDelayMs(failures++, backoff)
         const errorMessage = this.#note(error)
         this.#hasFailed = true
         logger.error('A query has failed', { query: this.id, error: errorMessage, delayMs })
@@ -359,6 +368,7 @@ export class RunningQuery {
       applicationId: this.applicationId,
       applicationServer: address,
       watermarkUpstream: (topic: string) => this.#progressOf(topic),
+      supervisor: new QuerySupervisor(settings.memoryMaxBytes),
       stateDir: settings.stateDir,
       world,
       bootstrapServers,

@@ -1,6 +1,7 @@
 import { asHttpError, HttpError, rejectWith } from '@samsa/http'
 import type { Timer } from '@samsa/ports'
 import { messageOf } from '@samsa/stdx'
+import { LimitError } from '@samsa/streaming-sql'
 import type { Right } from '../access/rights.ts'
 import type { User } from '../access/users.ts'
 import type { Environment } from '../context.ts'
@@ -25,11 +26,19 @@ export interface OpenQuery extends QueryRequest {
   readonly signal: AbortSignal
   /** Aborts `signal`, and frees the query's place. */
   close(reason?: Error): void
+  /**
+   * Notes that the query keeps rows of this size, or has let them go if it is negative. Throws if
+   * the query has ended, as it does if memory is short and it has the most.
+   */
+  readonly hold: (bytes: number) => void
 }
 
 /** Limits the open queries of this server, and ends those whose user has lost a right. */
 export class OpenQueries {
   readonly all = new Map<string, OpenQuery>()
+  /** The size of the rows that wait to be sorted or sent. */
+  heldBytes = 0
+  readonly #heldBytesById = new Map<string, number>()
   readonly #environment: Environment
 
   constructor(environment: Environment) {
@@ -53,6 +62,8 @@ export class OpenQueries {
     const close = (reason: Error = CLOSED): void => {
       timer.cancel()
       this.all.delete(id)
+      this.heldBytes -= this.#heldBytesById.get(id) ?? 0
+      this.#heldBytesById.delete(id)
       controller.abort(reason)
     }
     const watch = (failures: number): void => {
@@ -70,7 +81,11 @@ export class OpenQueries {
       })
     }
     watch(0)
-    const query = { ...request, id, signal: controller.signal, close }
+    const hold = (bytes: number): void => {
+      if (this.all.has(id)) this.#hold(id, bytes)
+      controller.signal.throwIfAborted()
+    }
+    const query = { ...request, id, signal: controller.signal, close, hold }
     this.all.set(id, query)
     return query
   }
@@ -86,6 +101,20 @@ export class OpenQueries {
 
   closeAll(reason: Error): void {
     for (const query of this.all.values()) query.close(reason)
+  }
+
+  /** These rows cannot be fetched again, and a wait for memory would be one for a slow client. */
+  #hold(id: string, bytes: number): void {
+    const { memoryMaxBytes } = this.#environment.settings
+    this.#heldBytesById.set(id, (this.#heldBytesById.get(id) ?? 0) + bytes)
+    this.heldBytes += bytes
+    if (this.heldBytes <= memoryMaxBytes) return
+    const [largest] = this.#heldBytesById
+      .entries()
+      .reduce((most, held) => (held[1] > most[1] ? held : most))
+    const problem = `More than ${memoryMaxBytes} bytes of rows wait to be sorted or sent, and this query has the most.`
+    const suggestion = 'Select fewer or smaller rows. A server has the setting memory.max.bytes.'
+    this.all.get(largest)?.close(new LimitError(problem, { suggestion }))
   }
 }
 

@@ -1,6 +1,6 @@
 // A scan reads the stores of its table's query where it can, and otherwise the topic. Both have the
 // same committed rows. A query for certain keys of a table is a lookup.
-import { planPullQuery } from '@samsa/streaming-sql'
+import { planPullQuery, sizeInMemory } from '@samsa/streaming-sql'
 import type { SourceRecord, StatementOf } from '@samsa/streaming-sql'
 import { connect } from '../access/clients.ts'
 import { SourceMasks } from '../access/masks.ts'
@@ -14,11 +14,11 @@ import { inspectQueries } from '../persistent/inspection.ts'
 import { flag } from '../properties.ts'
 import type { Session } from '../session.ts'
 import { Turns } from '../turns.ts'
+import type { OpenQuery } from './open-queries.ts'
+import { BATCH_BYTES } from './result.ts'
 import type { Entry, QueryResult } from './result.ts'
 import { TopicReader } from './topic-reader.ts'
 import { readTopic } from './topic-rows.ts'
-
-const ROWS_PER_BATCH = 256
 
 export async function startPullQuery(
   session: Session,
@@ -46,7 +46,7 @@ export async function startPullQuery(
       ...column,
       isKey: isTable && isKey(column, index),
     })),
-    batches: run(session, reading, readRecords(session, reading, found), select.limit),
+    batches: run(session, reading, readRecords(session, reading, found), query, select.limit),
   }
 }
 
@@ -54,15 +54,21 @@ async function* run(
   session: Session,
   reading: Reading,
   records: Records,
+  { hold }: OpenQuery,
   limit?: number,
 ): AsyncGenerator<Entry[]> {
   const { pull, diagnostics } = reading
   const { counts } = diagnostics
   const entries: Entry[] = []
+  let batchBytes = 0
   await session.pause()
-  for await (const row of pull.run(records, diagnostics.report)) {
+  for await (const row of pull.run(records, diagnostics.report, hold)) {
     counts.produced++
-    if (entries.push({ row }) >= ROWS_PER_BATCH) yield entries.splice(0)
+    entries.push({ row })
+    batchBytes += sizeInMemory(row)
+    if (batchBytes < BATCH_BYTES) continue
+    batchBytes = 0
+    yield entries.splice(0)
   }
   if (flag(session.properties, 'samsa.hints'))
     entries.push(...(await explain(session, reading)).map((hint) => ({ hint })))

@@ -2,7 +2,14 @@
 // and no internal topics, so it starts at once and leaves nothing behind (ADR 0072).
 import { rejectWith } from '@samsa/http'
 import { formatBytes } from '@samsa/stdx'
-import { buildTopology, PLAN_VERSION, TimeLimitError, TruncationError } from '@samsa/streaming-sql'
+import {
+  buildTopology,
+  LimitError,
+  PLAN_VERSION,
+  QuerySupervisor,
+  sizeInMemory,
+  TruncationError,
+} from '@samsa/streaming-sql'
 import type { PlannedQuery, QueryPlan, ResultRow, Row } from '@samsa/streaming-sql'
 import type { StatementOf } from '@samsa/streaming-sql'
 import { TopologyRunner } from '@samsa/streams'
@@ -20,6 +27,7 @@ import { commonStreamsConfig } from '../streams-config.ts'
 import { InputEnds } from './input-ends.ts'
 import type { OpenQuery } from './open-queries.ts'
 import { Turns } from '../turns.ts'
+import { BATCH_BYTES } from './result.ts'
 import type { Entry, QueryResult } from './result.ts'
 import { TopicReader } from './topic-reader.ts'
 import type { Cursor } from './topic-reader.ts'
@@ -57,17 +65,20 @@ class PushQuery {
   readonly #planned: PlannedQuery
   readonly #plan: QueryPlan
   readonly #reader: TopicReader
+  readonly #supervisor: QuerySupervisor
   readonly #diagnostics = new Diagnostics()
   readonly #cursors = new Map<string, Cursor[]>()
   readonly #results: Entry[] = []
   readonly #sentHints = new Set<string>()
   #masks: SourceMasks | undefined
   #skipped = 0
+  #resultBytes = 0
 
   constructor(session: Session, query: OpenQuery, planned: PlannedQuery) {
     this.#session = session
     this.#query = query
     this.#planned = planned
+    this.#supervisor = new QuerySupervisor(session.context.settings.memoryMaxBytes)
     this.#plan = { version: PLAN_VERSION, step: planned.step }
     // A fetch that waits would hold up the user's other requests on a shared connection.
     const cluster = connect(session.user.clients.identity.connection)
@@ -107,12 +118,8 @@ class PushQuery {
     while (counts.produced < limit) {
       await turns.next()
       for (const { input, cursor } of feeds) this.#feed(input, cursor)
-      let isBusy = true
-      while (isBusy && counts.produced < limit) {
-        isBusy = runner.step()
-        if (turns.isOver) break
-      }
-      isBusy = (await runner.settle()) || isBusy
+      const hasMore = this.#supervisor.run(() => this.#process(runner, turns, limit))
+      const isBusy = (await runner.settle()) || hasMore
       const empty = feeds.filter(({ input }) => input.size === 0).map(({ cursor }) => cursor)
       const mustFetch = !isBusy && empty.every((cursor) => cursor.isDrained)
       if (clock.monotonicMs() >= reviewAtMs) {
@@ -121,11 +128,23 @@ class PushQuery {
         reviewAtMs = clock.monotonicMs() + REVIEW_MS
       }
       yield this.#results.splice(0)
+      this.#query.hold(-this.#resultBytes)
+      this.#resultBytes = 0
       if (!mustFetch || counts.produced >= limit) continue
       if (runner.isHeld || ends.isDue) await ends.check(this.#query.signal)
       else await this.#reader.fetch(empty)
     }
     yield [{ finalMessage: 'Limit Reached' }]
+  }
+
+  /** Returns whether records may be left. */
+  #process(runner: TopologyRunner, turns: Turns, limit: number): boolean {
+    while (runner.step()) {
+      const hasEnough =
+        this.#diagnostics.counts.produced >= limit || this.#resultBytes >= BATCH_BYTES
+      if (hasEnough || turns.isOver) return true
+    }
+    return false
   }
 
   #createRunner(limit: number): TopologyRunner {
@@ -152,13 +171,12 @@ class PushQuery {
       ...commonStreamsConfig(context, this.#query.id, properties),
       ...STORE_SETTINGS,
       world,
+      supervisor: this.#supervisor,
       applicationId: this.#query.id,
       stateDir: pushDirectory(settings.stateDir),
       deserializationExceptionHandler: skip,
       processingExceptionHandler: (error: Error, place: ErrorHandlerContext) =>
-        error instanceof TimeLimitError || error instanceof TruncationError
-          ? 'fail'
-          : skip(error, place),
+        LimitError.find(error) || error instanceof TruncationError ? 'fail' : skip(error, place),
     }
     return new TopologyRunner(topology, config, partitionCounts)
   }
@@ -182,6 +200,9 @@ class PushQuery {
           return (name === 'WINDOWSTART' ? window?.start : window?.end) ?? null
         return key?.[keyPositions[index] ?? -1] ?? null
       })
+    const bytes = sizeInMemory(value ?? key)
+    this.#resultBytes += bytes
+    this.#query.hold(bytes)
     this.#results.push(value === null ? { row: keyOnly(), isTombstone: true } : { row: value })
     this.#diagnostics.counts.produced++
   }

@@ -15,3 +15,6 @@ export interface QueryResult {
   /** The query only works while the next batch is awaited. A batch may be empty. */
   readonly batches: AsyncIterable<readonly Entry[]>
 }
+
+/** A batch of rows is sent when it has this size in memory. */
+export const BATCH_BYTES = 64 * 1024

@@ -1,21 +1,19 @@
 // Queries share their thread with other users, so no regular expression may run for long. RE2 takes
 // linear time. Only what it lacks, such as lookahead, goes to V8, and there has a time limit.
-import { runWithin } from '@samsa/node-runtime'
 import { cached, messageOf, unlessThrown } from '@samsa/stdx'
 import { finder, toRe2 } from '@samsa/values/regex'
 import type { Finder, Match } from '@samsa/values/regex'
 import { RE2JS } from 're2js'
 
-import { spend, spendOn } from '../../time-limit.ts'
+import { spend, spendOn, withTimeLimit } from '../../time-limit.ts'
 import { checkItemCount } from './scalar.ts'
 
 export interface Regex {
   readonly groupCount: number
-  /** Returns the first matches, or all. Throws a RangeError if that takes too long. */
+  /** Returns the first matches, or all. Throws a LimitError if that takes too long. */
   find(text: string, limit?: number): Match[]
 }
 
-const TIME_LIMIT_MS = 250
 /** RE2 writes `x{1000}` out. */
 const MAX_REPEATS = 1000
 
@@ -26,7 +24,7 @@ export const regex = cached((pattern) =>
 
 function compile(pattern: string): Regex {
   const { source, groupCount, suits } = translate(pattern)
-  const backtracking = withTimeLimit(finder(pattern))
+  const backtracking = stoppable(finder(pattern))
   const compiled = unlessThrown(() => RE2JS.compile(source))
   const linear = compiled && linearFinder(compiled)
   return {
@@ -70,11 +68,10 @@ function linearFinder(compiled: RE2JS): Finder {
   return (text, limit = Infinity) => spendOn(text.length * programSize, () => search(text, limit))
 }
 
-function withTimeLimit(find: Finder): Finder {
-  return (text, limit) => {
-    spend(Infinity)
-    const finished = runWithin(TIME_LIMIT_MS, () => find(text, limit))
-    if (finished !== undefined) return finished.result
-    throw new RangeError(`The regular expression took more than ${TIME_LIMIT_MS} ms.`)
-  }
+function stoppable(find: Finder): Finder {
+  return (text, limit) =>
+    withTimeLimit(
+      (search) => spendOn(Infinity, search),
+      () => find(text, limit),
+    )
 }

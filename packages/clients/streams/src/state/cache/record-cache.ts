@@ -1,4 +1,5 @@
 import type { RecordContext } from '../../processor/processor.ts'
+import { UNSUPERVISED } from '../../task/supervisor.ts'
 import { ByteMap, NONE } from '../engine/byte-map.ts'
 import { compareKeys, copySlice, withRoom } from '../engine/bytes.ts'
 import { IdList } from '../engine/id-list.ts'
@@ -94,8 +95,14 @@ export class RecordCache implements ByteStore {
 
   /** Writes the dirty entries in the order of their last update. */
   flush(): void {
-    for (let left = this.#dirty.size; left > 0 && this.#dirty.size > 0; left--)
-      this.#writeBack(this.#dirty.first, false)
+    let left = this.#dirty.size
+    if (left === 0) return
+    const { supervisor = UNSUPERVISED } = this.#context.host
+    const hasMore = (): boolean => left > 0 && this.#dirty.size > 0
+    while (hasMore())
+      supervisor.run(() => {
+        for (; hasMore() && supervisor.admits(); left--) this.#writeBack(this.#dirty.first, false)
+      })
   }
 
   flushKey(key: Buffer): void {

@@ -28,6 +28,8 @@ export type {
 export { SubscriptionPattern } from './consumer/rebalance-listener.ts'
 export type { RebalanceListener } from './consumer/rebalance-listener.ts'
 export type { ClientProcessMessage, ClientReceiveMessage } from './consumer/receive-tracing.ts'
+export { SharedPrefetch } from './consumer/fetch/shared-prefetch.ts'
+export type { PrefetchShare } from './consumer/fetch/shared-prefetch.ts'
 export type { ReaderQueue, ReaderQueues } from './consumer/fetch/reader-queues.ts'
 export type { RecordSlice } from './consumer/fetch/record-slice.ts'
 export type { BatchStream } from './consumer/records/batch-stream.ts'

@@ -95,6 +95,7 @@ export type {
   ThreadMetadata,
   UncaughtExceptionResponse,
 } from './runtime/events.ts'
+export { SharedMemory } from './runtime/shared-memory.ts'
 export * from './task/exception-handlers.ts'
 export type { Supervisor } from './task/supervisor.ts'
 export { TimestampExtractors } from './task/timestamp-extractors.ts'

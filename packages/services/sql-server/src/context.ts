@@ -1,6 +1,7 @@
 import type { Logger, World } from '@samsa/ports'
 import type { Sequence } from '@samsa/stdx'
 import type { Functions } from '@samsa/streaming-sql'
+import type { SharedMemory } from '@samsa/streams'
 import type { Clients } from './access/clients.ts'
 import type { CommandLog } from './commands/command-log.ts'
 import type { SqlHost } from './host.ts'
@@ -17,6 +18,7 @@ export interface Environment {
   readonly logger: Logger
   readonly settings: Settings
   readonly functions: Functions
+  readonly memory: SharedMemory
   /** With the server's own identity, for the command topic and for looking up masks. */
   readonly own: Clients
   /** It stays the same across restarts, as long as the state directory does. */

@@ -18,7 +18,7 @@ const QUERY_COUNTS = [
 
 /** The metrics of this server, in the text format of Prometheus. */
 export async function printMetrics(context: Context): Promise<string> {
-  const { totals, openQueries, queries, commands, world } = context
+  const { totals, openQueries, queries, commands, world, memory } = context
   const surveying = surveyQueries(context, [...commands.state.catalog.queries.values()])
   const surveys = (await endsWithin(world.clock, SURVEY_MS, surveying)) ? await surveying : []
   const registry = new MetricRegistry()
@@ -55,6 +55,14 @@ export async function printMetrics(context: Context): Promise<string> {
       add('query_restoring', 'Whether a task waits for its state', Number(restore !== null), labels)
       add('query_restore_lag', 'Offsets of changelogs that are yet to be restored', left, labels)
     }
+    const uses = { ...memory.storeBytes(), rows: openQueries.heldBytes }
+    for (const [use, bytes] of Object.entries(uses))
+      add('memory_bytes', 'The memory of stores, and of rows that wait', bytes, { use })
+    add(
+      'waiting_readers',
+      'Queries and restores that wait for memory to read a backlog',
+      memory.prefetch.waiting,
+    )
     for (const query of queries.inForce()) {
       const { state, counts, waitsFor } = query.status()
       const labels = { query: query.id }

@@ -4,6 +4,7 @@ import { sleep } from '@samsa/ports'
 import type { HttpService } from '@samsa/service-kit'
 import { Sequence } from '@samsa/stdx'
 import { setRowLimit, setTimeLimit } from '@samsa/streaming-sql'
+import { SharedMemory } from '@samsa/streams'
 import { Clients } from './access/clients.ts'
 import { identityOfServer } from './access/identities.ts'
 import { Users } from './access/users.ts'
@@ -29,6 +30,7 @@ export function startSqlService(host: SqlHost): HttpService {
   const settings = readSettings(host)
   setTimeLimit(settings.maxStepCpuMs)
   setRowLimit(settings.maxRowBytes)
+  const memory = new SharedMemory(world.clock, settings.memoryMaxBytes)
   const directory = openStateDirectory(world, settings.stateDir)
   const { serverId } = directory
   const own = new Clients(host, settings, identityOfServer(host))
@@ -38,7 +40,7 @@ export function startSqlService(host: SqlHost): HttpService {
   setMaxListeners(0, stopping)
 
   const started = loadFunctions(settings.functionsModules, world).then((functions) =>
-    startComponents({ host, world, logger, settings, functions, own, serverId, stopping }),
+    startComponents({ host, world, logger, settings, functions, memory, own, serverId, stopping }),
   )
   const { server } = new Endpoint(host, users, started)
   return {

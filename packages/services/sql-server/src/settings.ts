@@ -50,7 +50,7 @@ export const serverKeys = {
   'memory.max.bytes': int(
     128 * MIB,
     { min: 8 * MIB },
-    'What [all queries share](../operate/sql-server.md#memory) for records, caches and the buffers of stores.',
+    'What [all queries share](../operate/sql-server.md#memory) for records, caches and the buffers of stores. In a node the default is an eighth of `service.memory.max.mb`.',
   ),
   'max.row.bytes': int(
     16 * MIB,

@@ -7,7 +7,7 @@ const OF_TIME = /^(watermark|window\.close\.)/
 
 /** What the topologies of push queries and of persistent ones have in common. */
 export function commonStreamsConfig(
-  { logger, settings }: Environment,
+  { logger, settings, memory }: Environment,
   query: string,
   properties: Properties,
 ): StreamsConfig {
@@ -15,6 +15,7 @@ export function commonStreamsConfig(
   return {
     watermarks: given['max.task.idle.ms'] === '-1' ? 'none' : 'all',
     ...Object.fromEntries(Object.entries(given).filter(([name]) => OF_TIME.test(name))),
+    sharedMemory: memory,
     logger: queryLogger(logger, query),
     // By default Streams looks for closed windows once a second, and only when a record arrives.
     // The last results before a pause in the input would then be held back.

@@ -18,6 +18,11 @@ export function start(context: ServiceContext): HostedService {
   const { broker, info, logger } = context
   const { cluster, ...host } = httpHost(context, 'sql')
   const limited = connectionLimit(info.httpLimits, logger)
+  // The thread also holds the queries' objects, what may overdraw the budget, and garbage.
+  host.settings.setDefault(
+    'memory.max.bytes',
+    String((info.ownValues.serviceMemoryMaxMb * 2 ** 20) / 8),
+  )
   return startSqlService({
     ...host,
     ...userConnections(limited(broker.world), info),

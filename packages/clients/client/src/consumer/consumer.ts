@@ -35,6 +35,7 @@ import type { PartitionState } from './positions/partition-state.ts'
 import type { RebalanceListener } from './rebalance-listener.ts'
 import { SubscriptionPattern, checkSubscription } from './rebalance-listener.ts'
 import { publishReceive } from './receive-tracing.ts'
+import type { SharedPrefetch } from './fetch/shared-prefetch.ts'
 import type { ReaderQueues } from './fetch/reader-queues.ts'
 import type { RecordSlice } from './fetch/record-slice.ts'
 import { RecordStream } from './records/record-stream.ts'
@@ -439,9 +440,13 @@ export class Consumer<K = Buffer | null, V = Buffer | null> implements AsyncDisp
     this.#engine.fetcher.buffer.recycle(held)
   }
 
-  /** For frameworks that queue what `poll` returns: counts that towards `prefetch.max.bytes`. */
-  setQueues(queues: ReaderQueues): void {
+  /**
+   * For frameworks that queue what `poll` returns: counts that towards `prefetch.max.bytes`. With
+   * `shared`, which is given once, the consumer takes turns with others at reading backlogs.
+   */
+  setQueues(queues: ReaderQueues | undefined, shared?: SharedPrefetch): void {
     this.#engine.fetcher.buffer.queues = queues
+    if (shared !== undefined) this.#engine.fetcher.share(shared)
   }
 
   /**

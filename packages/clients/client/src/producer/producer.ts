@@ -341,6 +341,11 @@ export class Producer<K = Data, V = Data> {
     return this.#room.isFree
   }
 
+  /** The size of the records in the buffer, which are not acknowledged yet. */
+  get bufferedBytes(): number {
+    return this.#room.usedBytes
+  }
+
   /**
    * Resolves when there is free memory in the buffer: at the latest when its records expire after
    * `delivery.timeout.ms`. `options` can end the wait earlier.

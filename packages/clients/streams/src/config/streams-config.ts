@@ -7,6 +7,7 @@ import * as toolkit from '@samsa/client/toolkit'
 import { camelName } from '@samsa/settings'
 import type { InputOf, ValuesOf } from '@samsa/settings'
 
+import type { SharedMemory } from '../runtime/shared-memory.ts'
 import { UNSUPERVISED } from '../task/supervisor.ts'
 import type { Supervisor } from '../task/supervisor.ts'
 import { streamsKeys } from './streams-keys.ts'
@@ -43,6 +44,8 @@ interface Sections {
 
 /** For a program that runs many topologies on one event loop, such as a SQL server. */
 interface Hosting {
+  /** The budget that they share. */
+  readonly sharedMemory?: SharedMemory
   /** Limits the work for one record. */
   readonly supervisor?: Supervisor
 }
@@ -61,6 +64,7 @@ export interface StreamsValues
     ValuesOf<typeof streamsKeys>,
     Readonly<Record<Exclude<Section, 'topic' | 'clientTags'>, Settings>> {
   readonly isExactlyOnce: boolean
+  readonly sharedMemory: SharedMemory | undefined
   readonly supervisor: Supervisor
   /** The settings of clients that have no prefix, in camelCase. */
   readonly clients: Settings
@@ -77,7 +81,7 @@ const FORMER_NAMES: ReadonlyMap<string, string> = new Map([
   ['defaultProductionExceptionHandler', 'productionExceptionHandler'],
 ])
 /** Read by operators or by KafkaStreams itself. */
-const READ_ELSEWHERE = /^(?:__|world$|logger$|supervisor$)/
+const READ_ELSEWHERE = /^(?:__|world$|logger$|sharedMemory$|supervisor$)/
 const EXACTLY_ONCE_COMMIT_INTERVAL_MS = 100
 
 /** Throws a ConfigError that names the key and the allowed values. */
@@ -89,6 +93,11 @@ export function readStreamsConfig(config: StreamsConfig): StreamsValues {
   const { values, given: names, warnings } = toolkit.readConfig(streamsKeys, own)
   if (values.applicationId === '')
     throw new ConfigError('application.id', 'The configuration application.id is required')
+  if (values.topologyModule && (config.sharedMemory ?? config.supervisor))
+    throw new ConfigError(
+      'topology.module',
+      'The workers of topology.module cannot have sharedMemory or a supervisor',
+    )
   const clientTags = asText(section(given, 'clientTags'))
   const untagged = values.rackAwareAssignmentTags.find((tag) => !Object.hasOwn(clientTags, tag))
   if (untagged !== undefined)
@@ -108,6 +117,7 @@ export function readStreamsConfig(config: StreamsConfig): StreamsValues {
     watermarks: values.maxTaskIdleMs < 0 && !names.has('watermarks') ? 'none' : values.watermarks,
     stateDir: values.stateDir === '' ? join(tmpdir(), 'samsa-streams') : values.stateDir,
     isExactlyOnce,
+    sharedMemory: config.sharedMemory,
     supervisor: config.supervisor ?? UNSUPERVISED,
     clients,
     consumer: ofClient('consumer'),

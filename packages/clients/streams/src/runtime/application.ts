@@ -98,6 +98,7 @@ export function createThreadState(
     cacheMaxBytes,
     writeBufferBytes,
     indexCacheBytes,
+    shared: config.sharedMemory,
     timesStores: config.metricsRecordingLevel !== 'INFO',
   })
 }

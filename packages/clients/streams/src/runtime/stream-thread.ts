@@ -23,6 +23,7 @@ import { ThreadClients } from './thread-clients.ts'
 import type { ThreadContext } from './thread-context.ts'
 import { ThreadProducer } from './thread-producer.ts'
 import { ThreadQueues } from './thread-queues.ts'
+import { ThreadShare } from './thread-share.ts'
 import { ThreadTasks } from './thread-tasks.ts'
 
 /**
@@ -47,9 +48,9 @@ export class StreamThread implements ThreadHandle {
   /** Responds to the queries that must not see uncommitted work. */
   readonly #awaitingCommit: (() => void)[] = []
   readonly #queues: ThreadQueues
+  readonly #share: ThreadShare | undefined
   #isPaused = false
-  /** A new size of the caches that has not been applied yet. */
-  #cacheMaxBytes: number | undefined
+  #cacheMaxBytes: number
   #isInitialized = false
   #stopping: LeaveOperation | undefined
   /** An error of the membership or of its callbacks. The loop throws it. */
@@ -85,7 +86,10 @@ export class StreamThread implements ThreadHandle {
     this.#meters = new ThreadMeters(world.clock)
     this.#committer = new Committer(this.#context, this.tasks, this.#meters.commit)
     this.#queues = new ThreadQueues(clients.prefetchMaxBytes)
-    this.#context.consumer.setQueues(this.#queues)
+    this.#cacheMaxBytes = config.statestoreCacheMaxBytes
+    this.#share = config.sharedMemory && new ThreadShare(config.sharedMemory, this.#context)
+    this.#context.consumer.setQueues(this.#queues, config.sharedMemory?.prefetch)
+    this.#context.reader.consumer.setQueues(undefined, config.sharedMemory?.prefetch)
   }
 
   get hosts(): readonly HostPartitions[] {
@@ -200,8 +204,8 @@ export class StreamThread implements ThreadHandle {
     if (this.#mayProcess) {
       // Both may write records: a smaller cache evicts entries, and new processors may fill their
       // stores.
-      if (this.#cacheMaxBytes !== undefined) this.#context.stores.cache.resize(this.#cacheMaxBytes)
-      this.#cacheMaxBytes = undefined
+      if (this.#share === undefined) this.#context.stores.cache.resize(this.#cacheMaxBytes)
+      else this.#share.fitCaches(this.#cacheMaxBytes, !this.#committer.hasWork)
       for (const task of this.tasks.all.values()) task.advance()
     }
     const { isRebalancing } = this.#membership
@@ -211,7 +215,8 @@ export class StreamThread implements ThreadHandle {
           ? 'RUNNING'
           : 'PARTITIONS_ASSIGNED',
       )
-    if (this.#isProcessing) this.#process()
+    if (this.#isProcessing && this.#share?.beginTurn() !== false) this.#process()
+    await this.#share?.drainOutput()
     await this.#context.producer.client.room()
     if (!isRebalancing && this.#committer.dueInMs <= 0) await this.#committer.commitDue()
   }
@@ -303,6 +308,7 @@ export class StreamThread implements ThreadHandle {
       startedAtMs - punctuatedAtMs,
     )
     this.#context.watermarks.attend()
+    if (total > 0) this.#share?.worked(clock.monotonicMs() - startedAtMs)
     if (total > 0) this.#hasWork = true
     if (total > 0 || punctuations() > before) this.#committer.hasWork = true
   }
@@ -317,7 +323,8 @@ export class StreamThread implements ThreadHandle {
       for (let total = 0; ;) {
         const count = sumOf(tasks, (task) => task.step())
         total += count
-        if (count === 0 || world.clock.monotonicMs() >= endMs) return total
+        const isOver = world.clock.monotonicMs() >= endMs || this.#share?.isOutputFull === true
+        if (count === 0 || isOver) return total
       }
     }
     return config.supervisor.run(work)
@@ -368,6 +375,7 @@ export class StreamThread implements ThreadHandle {
   async #release(): Promise<void> {
     this.#enter('PENDING_SHUTDOWN')
     await this.#quietly(() => this.tasks.closeAll())
+    this.#share?.close()
     this.#respondIfCommitted()
     await this.#quietly(async () => await this.#context.producer.close())
   }

@@ -1,5 +1,6 @@
 import type { Disk } from '@samsa/ports'
 
+import type { SharedMemory } from '../runtime/shared-memory.ts'
 import { DiskTable } from './engine/disk-table.ts'
 import { Engine } from './engine/engine.ts'
 import { scan } from './engine/table.ts'
@@ -15,11 +16,10 @@ export interface ScratchStore extends Pick<ByteStore, 'get' | 'put'> {
 
 /**
  * Returns a function that opens an empty store in a directory, for data that can be made again.
- * All its stores share about `memoryBytes`. It and they throw a DiskError.
+ * Its stores take their memory from `shared`. It and they throw a DiskError.
  */
-export function scratchStores(disk: Disk, memoryBytes: number): (path: string) => ScratchStore {
-  const half = memoryBytes / 2
-  const engine = new Engine(disk, { writeBufferBytes: half, indexCacheBytes: half })
+export function scratchStores(disk: Disk, shared: SharedMemory): (path: string) => ScratchStore {
+  const engine = new Engine(disk, { shared })
   return (path) => {
     const table = new DiskTable(engine, path)
     return {

@@ -7,6 +7,11 @@ export const PAGE_BYTES = 8192
 /** Bytes in memory, or the positions of their pages in the file. */
 export type Spooled = Buffer | { readonly length: number; readonly pages: readonly number[] }
 
+/** The memory of the spools of many threads. */
+export interface SpoolMemory {
+  freeBytes: number
+}
+
 /**
  * Keeps the waiting records of one thread: in memory up to a limit, and the others in a file. The
  * file has no name and is never flushed, because after a crash the records are fetched again.
@@ -16,11 +21,18 @@ export class Spool {
   readonly #disk: Disk
   readonly #path: string
   readonly #maxMemoryBytes: number
+  readonly #shared: SpoolMemory
   readonly #freePages: number[] = []
   #file: File | undefined
   #pageCount = 0
 
-  constructor(disk: Disk, path: string, maxMemoryBytes: number) {
+  constructor(
+    disk: Disk,
+    path: string,
+    maxMemoryBytes: number,
+    shared: SpoolMemory = { freeBytes: Infinity },
+  ) {
+    this.#shared = shared
     this.#disk = disk
     this.#path = path
     this.#maxMemoryBytes = maxMemoryBytes
@@ -31,8 +43,8 @@ export class Spool {
   }
 
   put(bytes: Buffer): Spooled {
-    if (this.memoryBytes + bytes.length <= this.#maxMemoryBytes) {
-      this.memoryBytes += bytes.length
+    if (bytes.length <= Math.min(this.#maxMemoryBytes - this.memoryBytes, this.#shared.freeBytes)) {
+      this.#count(bytes.length)
       return bytes
     }
     this.#file ??= this.#open()
@@ -53,7 +65,7 @@ export class Spool {
 
   discard(spooled: Spooled): void {
     if ('pages' in spooled) this.#freePages.push(...spooled.pages)
-    else this.memoryBytes -= spooled.length
+    else this.#count(-spooled.length)
     if (this.#freePages.length === this.#pageCount) this.close()
   }
 
@@ -61,6 +73,11 @@ export class Spool {
     this.#file?.close()
     this.#file = undefined
     this.#pageCount = this.#freePages.length = 0
+  }
+
+  #count(bytes: number): void {
+    this.memoryBytes += bytes
+    this.#shared.freeBytes -= bytes
   }
 
   #open(): File {

@@ -35,7 +35,12 @@ export class ThreadWatermarks {
     const { plan, config, world } = app
     const path = `${config.stateDir}/waiting-${clients.processId}`
     this.flow = new Flow(plan, config.watermarks === 'all')
-    this.spool = new Spool(world.disk, path, clients.prefetchMaxBytes / 8)
+    this.spool = new Spool(
+      world.disk,
+      path,
+      clients.prefetchMaxBytes / 8,
+      config.sharedMemory?.spools,
+    )
     this.#app = app
     this.#signal = clients.signal
     this.#survey = new Survey(app, clients, this.flow)

@@ -1,6 +1,6 @@
 // The rows of a table by key, on this server's disk, for a table that no query has in a store
 // (ADR 0084). It reads each record of the topic once, when a lookup needs it.
-import type { Cluster } from '@samsa/client'
+import type { Cluster, SharedPrefetch } from '@samsa/client'
 import { HttpError } from '@samsa/http'
 import { unlessAborted } from '@samsa/ports'
 import { sumOf } from '@samsa/stdx'
@@ -38,6 +38,7 @@ export class TableIndex {
   /** What has become of all records that it has read. */
   readonly diagnostics = new Diagnostics()
   readonly #store: ScratchStore
+  readonly #prefetch: SharedPrefetch
   readonly #keySerde: Serde<Row>
   readonly #valueSerde: Serde<Row>
   readonly #closing = new AbortController()
@@ -51,9 +52,10 @@ export class TableIndex {
   /** It never rejects. */
   #reading: Promise<unknown> | undefined
 
-  constructor(source: Source, store: ScratchStore) {
+  constructor(source: Source, store: ScratchStore, prefetch: SharedPrefetch) {
     this.source = source
     this.#store = store
+    this.#prefetch = prefetch
     this.#keySerde = internalSerde(source.keys.map(({ type }) => type))
     this.#valueSerde = internalSerde(source.values.map(({ type }) => type))
   }
@@ -142,7 +144,7 @@ export class TableIndex {
     const { signal } = this.#closing
     await using cluster = connect(identity.connection)
     const { clock } = cluster.world
-    const reader = new TopicReader(cluster, signal)
+    using reader = new TopicReader(cluster, signal, this.#prefetch)
     const runtime = { registry, wrapSerde: masks.wrapSerde }
     const reading = { source, diagnostics, clock, reader, runtime, turns: new Turns(clock, signal) }
     const isMasked = masks.isMasked(source)

@@ -5,8 +5,6 @@ import type { Environment } from '../context.ts'
 import { indexDirectory } from '../state-directory.ts'
 import { TableIndex } from './table-index.ts'
 
-const MEMORY_BYTES = 16 * 1024 * 1024
-
 /** The indexes of this server. */
 export class TableIndexes {
   readonly #environment: Environment
@@ -17,12 +15,12 @@ export class TableIndexes {
 
   constructor(environment: Environment) {
     this.#environment = environment
-    this.#openStore = scratchStores(environment.world.disk, MEMORY_BYTES)
+    this.#openStore = scratchStores(environment.world.disk, environment.memory)
   }
 
   /** The index is empty if this is the table's first lookup. */
   open(source: Source, masks: SourceMasks): TableIndex {
-    const { settings, stopping } = this.#environment
+    const { settings, stopping, memory } = this.#environment
     stopping.throwIfAborted()
     const id = JSON.stringify([source, masks.ruleNames(source)])
     this.#remove(({ isClosed }) => isClosed)
@@ -31,6 +29,7 @@ export class TableIndexes {
       new TableIndex(
         source,
         this.#openStore(`${indexDirectory(settings.stateDir)}/${this.#created++}`),
+        memory.prefetch,
       )
     this.#indexes.delete(id)
     this.#remove(() => this.#indexes.size >= settings.maxLookupIndexes)

@@ -40,6 +40,7 @@ export class OpenQueries {
   heldBytes = 0
   readonly #heldBytesById = new Map<string, number>()
   readonly #environment: Environment
+  #scans = 0
 
   constructor(environment: Environment) {
     this.#environment = environment
@@ -97,6 +98,16 @@ export class OpenQueries {
         query.user.author.principal === author.principal &&
         query.id === (id?.toLowerCase() ?? query.id),
     )
+  }
+
+  /** Scans of topics share half of the budget for their rows. With less, they take more passes. */
+  beginScan(): Disposable & { readonly maxBytes: () => number } {
+    const { maxScanBytes, memoryMaxBytes } = this.#environment.settings
+    this.#scans++
+    return {
+      maxBytes: () => Math.min(maxScanBytes, memoryMaxBytes / 2 / this.#scans),
+      [Symbol.dispose]: () => void this.#scans--,
+    }
   }
 
   closeAll(reason: Error): void {

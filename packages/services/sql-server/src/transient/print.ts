@@ -46,9 +46,10 @@ export async function startPrint(
   const query = context.openQueries.open({ kind: 'PRINT', user, sql, rights: [toRead({ topic })] })
   const cluster = connect(user.clients.identity.connection)
   query.signal.addEventListener('abort', () => void cluster.close())
+  const reader = new TopicReader(cluster, query.signal, context.memory.prefetch)
+  query.signal.addEventListener('abort', () => reader[Symbol.dispose]())
   try {
     await requireTopic(user.clients, statement)
-    const reader = new TopicReader(cluster, query.signal)
     const cursors = await reader.open(topic)
     if (!fromBeginning) for (const cursor of cursors) cursor.offset = cursor.range.end
     const turns = new Turns(context.world.clock, query.signal)

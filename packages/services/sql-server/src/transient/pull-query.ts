@@ -100,15 +100,17 @@ async function* readRecords(
   context.totals.pulls.topic++
   const { identity, registry } = user.clients
   await using cluster = connect(identity.connection)
+  using reader = new TopicReader(cluster, signal, context.memory.prefetch)
+  using scan = context.openQueries.beginScan()
   yield* readTopic({
     source,
     isMasked,
     diagnostics,
     clock,
     turns,
-    reader: new TopicReader(cluster, signal),
+    reader,
     runtime: { registry, wrapSerde: masks.wrapSerde },
-    maxBytes: context.settings.maxScanBytes,
+    maxBytes: scan.maxBytes,
   })
 }
 

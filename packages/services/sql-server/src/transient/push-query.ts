@@ -29,7 +29,7 @@ import type { OpenQuery } from './open-queries.ts'
 import { Turns } from '../turns.ts'
 import { BATCH_BYTES } from './result.ts'
 import type { Entry, QueryResult } from './result.ts'
-import { TopicReader } from './topic-reader.ts'
+import { copyRecord, recordBytes, TopicReader } from './topic-reader.ts'
 import type { Cursor } from './topic-reader.ts'
 
 const RECORDS_PER_QUEUE = 256
@@ -37,7 +37,6 @@ const REVIEW_MS = 1000
 const STORE_SETTINGS = {
   statestoreCacheMaxBytes: 0,
   statestoreWriteBufferBytes: 4 * 1024 * 1024,
-  statestoreIndexCacheBytes: 2 * 1024 * 1024,
 }
 
 /** Resolves when the start offsets are known, so the query gets every later record. */
@@ -83,7 +82,8 @@ class PushQuery {
     // A fetch that waits would hold up the user's other requests on a shared connection.
     const cluster = connect(session.user.clients.identity.connection)
     query.signal.addEventListener('abort', () => void cluster.close())
-    this.#reader = new TopicReader(cluster, query.signal)
+    this.#reader = new TopicReader(cluster, query.signal, session.context.memory.prefetch)
+    query.signal.addEventListener('abort', () => this.#reader[Symbol.dispose]())
   }
 
   async open(): Promise<void> {
@@ -117,7 +117,8 @@ class PushQuery {
     let reviewAtMs = clock.monotonicMs() + REVIEW_MS
     while (counts.produced < limit) {
       await turns.next()
-      for (const { input, cursor } of feeds) this.#feed(input, cursor)
+      const queueBytes = this.#reader.share.maxBytes / 4 / feeds.length
+      for (const { input, cursor } of feeds) this.#feed(input, cursor, queueBytes)
       const hasMore = this.#supervisor.run(() => this.#process(runner, turns, limit))
       const isBusy = (await runner.settle()) || hasMore
       const empty = feeds.filter(({ input }) => input.size === 0).map(({ cursor }) => cursor)
@@ -181,11 +182,13 @@ class PushQuery {
     return new TopologyRunner(topology, config, partitionCounts)
   }
 
-  #feed(input: RunnerInput, cursor: Cursor): void {
-    while (input.size < RECORDS_PER_QUEUE) {
+  #feed(input: RunnerInput, cursor: Cursor, maxBytes: number): void {
+    let freeBytes = input.size === 0 ? maxBytes : 0
+    while (freeBytes > 0 && input.size < RECORDS_PER_QUEUE) {
       const record = cursor.take()
       if (record === undefined) break
-      if (record.overLimit === undefined) input.add(record)
+      freeBytes -= recordBytes(record)
+      if (record.overLimit === undefined) input.add(copyRecord(record))
       else this.#diagnostics.skip(record.overLimit, cursor.placeOf(record))
     }
     input.hasMore = !cursor.isDrained || cursor.isBehind

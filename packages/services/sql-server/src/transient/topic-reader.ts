@@ -1,13 +1,27 @@
-import { KafkaTimeoutError, offsetsFor, PartitionReader } from '@samsa/client'
-import type { Cluster, FetchedRecords, TopicPartition } from '@samsa/client'
+import { KafkaTimeoutError, offsetsFor, PartitionReader, SharedPrefetch } from '@samsa/client'
+import type { Cluster, FetchedRecords, PrefetchShare, TopicPartition } from '@samsa/client'
 import { unlessAborted } from '@samsa/ports'
 import type { BoundedRecord } from '@samsa/protocol'
+import { sumOf } from '@samsa/stdx'
 import { Turns } from '../turns.ts'
 
 const FETCH_BYTES = 8 * 1024 * 1024
 const READ_UNCOMMITTED = 0
 const READ_COMMITTED = 1
 const PATIENCE_MS = 30_000
+
+/** What a record takes in memory, with its objects. */
+export function recordBytes({ key, value, headers }: BoundedRecord): number {
+  const headerBytes = sumOf(headers, (header) => 100 + (header.value?.length ?? 0))
+  return 300 + (key?.length ?? 0) + (value?.length ?? 0) + headerBytes
+}
+
+/** A fetched record keeps its whole response in memory, and a copy does not. */
+export function copyRecord(record: BoundedRecord): BoundedRecord {
+  const copy = (bytes: Buffer | null): Buffer | null => bytes && Buffer.from(bytes)
+  const headers = record.headers.map(({ key, value }) => ({ key, value: copy(value) }))
+  return { ...record, key: copy(record.key), value: copy(record.value), headers }
+}
 
 /** A place in a partition, with the records that have been fetched from there. */
 export class Cursor implements TopicPartition {
@@ -58,16 +72,59 @@ export class Cursor implements TopicPartition {
     this.hasSkipped ||= fetched?.hasGaps === true
     this.offset = fetched?.nextOffset ?? this.offset
   }
+
+  /** Keeps copies of the next records, at least of one. The others will be fetched again. */
+  shrink(maxBytes: number): void {
+    const kept: BoundedRecord[] = []
+    let failure: unknown
+    try {
+      let record = this.take()
+      for (let bytes = 0; record !== undefined && bytes < maxBytes; record = this.take()) {
+        kept.push(copyRecord(record))
+        bytes += recordBytes(record)
+      }
+      this.offset = record?.offset ?? this.offset
+      this.#isBehind ||= record !== undefined
+    } catch (error) {
+      failure = error
+    }
+    this.#records = replay(kept, failure)
+  }
+}
+
+function* replay(
+  records: readonly BoundedRecord[],
+  failure: unknown,
+): Generator<BoundedRecord, void> {
+  yield* records
+  if (failure !== undefined) throw failure
 }
 
 /** Reads committed records without a group. All methods reject when `signal` is aborted. */
-export class TopicReader {
+export class TopicReader implements Disposable {
+  readonly share: PrefetchShare
   readonly #cluster: Cluster
   readonly #signal: AbortSignal
+  /** The cursors whose records are still in their responses. */
+  readonly #filled = new Set<Cursor>()
+  #changed = Promise.withResolvers<void>()
 
-  constructor(cluster: Cluster, signal: AbortSignal) {
+  /** With `prefetch` it takes turns at reading backlogs, and must be disposed of. */
+  constructor(
+    cluster: Cluster,
+    signal: AbortSignal,
+    prefetch = new SharedPrefetch(cluster.world.clock, 4 * FETCH_BYTES),
+  ) {
     this.#cluster = cluster
     this.#signal = signal
+    this.share = prefetch.join(() => {
+      if (!this.share.hasTurn) this.#shrink()
+      this.#changed.resolve()
+    })
+  }
+
+  [Symbol.dispose](): void {
+    this.share.close()
   }
 
   /** A cursor at the start of each partition. */
@@ -131,21 +188,45 @@ export class TopicReader {
   /** Fetches for those cursors that are drained. It waits for new records if none is behind. */
   async fetch(cursors: readonly Cursor[]): Promise<void> {
     const drained = cursors.filter((cursor) => cursor.isDrained)
+    const isBehind = drained.some((cursor) => cursor.isBehind)
+    const { share } = this
+    if (share.hasTurn && !(isBehind && share.mayFetchBacklog)) {
+      this.#shrink()
+      share.release()
+    }
+    if (isBehind) await this.#awaitTurn()
+    const maxBytes = Math.ceil(Math.min(FETCH_BYTES, isBehind ? share.maxBytes : share.keptBytes))
     // A round ends with its slowest broker, so the wait also delays the records of the others.
     const idleWaitMs = this.#cluster.brokers.size > 1 ? 100 : 500
     const reader = new PartitionReader(this.#cluster, {
       readCommitted: true,
-      maxWaitMs: drained.some((cursor) => cursor.isBehind) ? 10 : idleWaitMs,
-      maxBytes: FETCH_BYTES,
-      maxPartitionBytes: Math.ceil(FETCH_BYTES / Math.max(8, cursors.length)),
+      maxWaitMs: isBehind ? 10 : idleWaitMs,
+      maxBytes,
+      maxPartitionBytes: Math.ceil(maxBytes / Math.max(8, cursors.length)),
     })
     await reader.assign(drained)
     const results = await unlessAborted(reader.poll(), this.#signal)
-    for (const cursor of drained)
-      cursor.receive(
-        results.find(
-          ({ topic, partition }) => topic === cursor.topic && partition === cursor.partition,
-        ),
-      )
+    for (const cursor of drained) {
+      const isOwn = ({ topic, partition }: TopicPartition): boolean =>
+        topic === cursor.topic && partition === cursor.partition
+      cursor.receive(results.find(isOwn))
+      this.#filled.add(cursor)
+    }
+    if (!share.hasTurn && sumOf(results, ({ sizeBytes }) => sizeBytes) > share.keptBytes)
+      this.#shrink()
+  }
+
+  async #awaitTurn(): Promise<void> {
+    for (this.share.request(); !this.share.hasTurn; this.share.request()) {
+      this.#changed = Promise.withResolvers()
+      await unlessAborted(this.#changed.promise, this.#signal)
+    }
+    this.share.use()
+  }
+
+  #shrink(): void {
+    for (const cursor of this.#filled)
+      if (!cursor.isDrained) cursor.shrink(this.share.keptBytes / this.#filled.size)
+    this.#filled.clear()
   }
 }

@@ -26,7 +26,7 @@ interface Decoding {
 }
 
 export interface Scan extends Decoding {
-  readonly maxBytes: number
+  readonly maxBytes: () => number
   /** Masked keys may look equal, so their bytes tell them apart. */
   readonly isMasked: boolean
 }
@@ -88,7 +88,7 @@ async function* latestRows(
       totalBytes += bytes - (earlier?.bytes ?? 0)
       if (whole === null) rows.delete(id)
       else rows.set(id, { record: { ...record, value: whole }, hash, bytes })
-      if (totalBytes <= scan.maxBytes || rows.size === 1 || share.bits === 30) continue
+      if (totalBytes <= scan.maxBytes() || rows.size === 1 || share.bits === 30) continue
       shares.push({ suffix: share.suffix + 2 ** share.bits, bits: share.bits + 1 })
       share = { suffix: share.suffix, bits: share.bits + 1 }
       for (const [other, row] of rows)

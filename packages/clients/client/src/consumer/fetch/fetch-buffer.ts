@@ -123,6 +123,14 @@ export class FetchBuffer {
     }
   }
 
+  /** Frees all records, to fetch them again later. */
+  giveBack(): void {
+    for (const partition of this.#turns) {
+      for (const { memory } of partition.buffered) this.#finished?.add(memory)
+      partition.giveBack()
+    }
+  }
+
   /** Recycles the responses that have no records here or in `held`. */
   recycle(held: Iterable<RecordSlice>): void {
     this.#finished ??= new Set()

@@ -111,7 +111,7 @@ export class FetchPlanner {
     this.#inFlight.delete(fetch.nodeId)
     if (served.size === 0) return
     for (const state of served) this.#batchBytes = state.batchBytes ?? 0
-    const first = fetch.states.find((state) => served.has(state) || this.#lag(state) > 0)
+    const first = fetch.states.find((state) => served.has(state) || this.lag(state) > 0)
     if (first !== undefined && !served.has(first)) this.#passedOver.set(fetch.nodeId, first)
   }
 
@@ -173,9 +173,9 @@ export class FetchPlanner {
     const maxBytes = Math.min(sizes.maxBytes, Math.max(sizes.minBytes, Math.ceil(bytes)))
     const fetch = {
       nodeId,
-      states: isAlone && this.#lag(passedOver) > 0 ? [passedOver] : states,
+      states: isAlone && this.lag(passedOver) > 0 ? [passedOver] : states,
       // The limits may keep a response below `fetch.min.bytes`, however large the backlog is.
-      minBytes: states.some((state) => this.#lag(state) > FEW_RECORDS) ? 1 : sizes.minBytes,
+      minBytes: states.some((state) => this.lag(state) > FEW_RECORDS) ? 1 : sizes.minBytes,
       maxBytes,
       reservedBytes: reserves ? maxBytes : 0,
     }
@@ -191,11 +191,11 @@ export class FetchPlanner {
 
   /** Any partition may have one before its first response. */
   #hasBacklog(state: PartitionState): boolean {
-    return state.highWatermark < 0 || this.#lag(state) > FEW_RECORDS
+    return state.highWatermark < 0 || this.lag(state) > FEW_RECORDS
   }
 
   /** The number of records that are known and not fetched. */
-  #lag({ lastStableOffset, highWatermark, fetchOffset }: PartitionState): number {
+  lag({ lastStableOffset, highWatermark, fetchOffset }: PartitionState): number {
     return (this.#sizes.readCommitted ? lastStableOffset : highWatermark) - fetchOffset
   }
 }

@@ -7,6 +7,7 @@ import { isTopicId } from '../../cluster.ts'
 import type { Cluster } from '../../cluster.ts'
 import { isRetriable } from '../../retry.ts'
 import { partitionKey } from '../../topic-partition.ts'
+import { BacklogTurns } from './backlog-turns.ts'
 import { FetchBuffer } from './fetch-buffer.ts'
 import type { TakenRecords } from './fetch-buffer.ts'
 import { FetchPlanner } from './fetch-planner.ts'
@@ -20,6 +21,7 @@ import type { ReadOptions } from './fetched-partition.ts'
 import type { FetchMeters } from './fetch-meters.ts'
 import type { PartitionState } from '../positions/partition-state.ts'
 import { MemoryBudget, ResponseMemory } from './memory-budget.ts'
+import type { SharedPrefetch } from './shared-prefetch.ts'
 import type { SubscriptionState } from '../positions/subscription-state.ts'
 import type { ResetStrategy } from '../positions/offset-reset.ts'
 
@@ -67,6 +69,7 @@ export class Fetcher {
   readonly #refreshing = new Set<string>()
   /** By topic, how often in a row the request for its metadata has failed. */
   readonly #refreshFailures = new Map<string, number>()
+  #turns: BacklogTurns | undefined
   #isClosed = false
   /** Whether the reader had nothing to do after its last `take`, and nothing has arrived since. */
   #isStarved = false
@@ -93,11 +96,23 @@ export class Fetcher {
     )
   }
 
+  share(prefetch: SharedPrefetch): void {
+    const share = prefetch.join(() => this.send())
+    this.#turns = new BacklogTurns(share, {
+      subscription: this.#subscription,
+      buffer: this.buffer,
+      planner: this.#planner,
+      budget: this.#budget,
+    })
+  }
+
   /** Sends fetch requests for the partitions that need records, as far as there is memory. */
   send(): void {
     if (this.#isClosed) return
+    this.#turns?.update()
     const nowMs = this.#cluster.world.clock.monotonicMs()
     const nodeFor = (state: PartitionState): number | undefined => {
+      if (this.#turns?.holdsBack(state) === true) return undefined
       const nodeId = state.isFetchable(nowMs) ? this.#nodeFor(state, nowMs) : undefined
       const node = nodeId === undefined ? undefined : this.#nodes.get(nodeId)
       const mustWait = node !== undefined && node.notBeforeMs > nowMs
@@ -113,6 +128,7 @@ export class Fetcher {
       }
       this.#nodes.set(nodeId, node)
       node.isBusy = true
+      this.#turns?.fetches(planned)
       void this.#fetch(node, planned)
     }
   }
@@ -123,6 +139,7 @@ export class Fetcher {
    */
   take(limit: number, maxParts: number, advance: boolean): TakenRecords[] {
     const taken = this.buffer.take(limit, maxParts, advance)
+    if (this.#turns !== undefined) this.#turns.hasNewRecords = false
     const isEmpty = taken.length === 0
     this.#isStarved = isEmpty && (this.buffer.queues?.isStarved() ?? true)
     if (isEmpty && this.#planner.isShortOfMemory) this.buffer.reclaim()
@@ -139,6 +156,7 @@ export class Fetcher {
   /** Closes the fetch sessions at the brokers. Errors are ignored. */
   async close(): Promise<void> {
     this.#isClosed = true
+    this.#turns?.close()
     const closing = [...this.#nodes].map(async ([nodeId, node]) => {
       const request = node.session.close()
       const connection = this.#cluster.openNode(nodeId)
@@ -284,7 +302,7 @@ export class Fetcher {
     const { maxWaitMs } = this.#settings
     const briefMs = Math.max(SHORTEST_WAIT_MS, Math.floor(nowMs - this.#receivedAtMs))
     if (briefMs >= maxWaitMs) return maxWaitMs
-    if (this.#planner.isShortOfMemory) return briefMs
+    if (this.#planner.isShortOfMemory || this.#turns?.isHeldBack === true) return briefMs
     for (const state of this.#subscription.assigned.values()) {
       const staysPaused = nowMs - (state.pausedSinceMs ?? nowMs) > maxWaitMs
       if (!staysPaused && this.#planner.hasEnough(state)) return briefMs
@@ -402,6 +420,7 @@ export class Fetcher {
         this.#subscription.moveToEnd(state)
         this.buffer.add(fetched)
         this.#isStarved = false
+        if (this.#turns !== undefined) this.#turns.hasNewRecords = true
         served.add(state)
       }
     }

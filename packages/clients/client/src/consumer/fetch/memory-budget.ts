@@ -6,28 +6,42 @@ const OVERHEAD_BYTES = 1024
  * (ADR 0075). Each stage has its own part, so that a full one cannot keep the next from draining it.
  */
 export class MemoryBudget {
-  readonly totalBytes: number
-  /** For fetch responses. */
-  readonly maxFetchedBytes: number
-  /** The part of that which backlogs may fill. The rest keeps the other partitions flowing. */
-  readonly maxBacklogBytes: number
-  /** Half of that, so that one response arrives while another is read. */
-  readonly maxResponseBytes: number
-  /** For decompressed batches of which only some records were taken. */
-  readonly maxDecompressedBytes: number
-  /** For the records of one poll or batch, or for all queues of a reader that has them. */
-  readonly maxTakenBytes: number
+  /** It changes if the consumer shares its memory with others. */
+  totalBytes: number
   fetchedBytes = 0
   decompressedBytes = 0
 
   constructor(totalBytes: number) {
-    const eighth = Math.ceil(totalBytes / 8)
     this.totalBytes = totalBytes
-    this.maxFetchedBytes = 5 * eighth
-    this.maxBacklogBytes = 4 * eighth
-    this.maxResponseBytes = 2 * eighth
-    this.maxDecompressedBytes = eighth
-    this.maxTakenBytes = 2 * eighth
+  }
+
+  /** For fetch responses. */
+  get maxFetchedBytes(): number {
+    return this.#eighths(5)
+  }
+
+  /** The part of that which backlogs may fill. The rest keeps the other partitions flowing. */
+  get maxBacklogBytes(): number {
+    return this.#eighths(4)
+  }
+
+  /** Half of that, so that one response arrives while another is read. */
+  get maxResponseBytes(): number {
+    return this.#eighths(2)
+  }
+
+  /** For decompressed batches of which only some records were taken. */
+  get maxDecompressedBytes(): number {
+    return this.#eighths(1)
+  }
+
+  /** For the records of one poll or batch, or for all queues of a reader that has them. */
+  get maxTakenBytes(): number {
+    return this.#eighths(2)
+  }
+
+  #eighths(count: number): number {
+    return count * Math.ceil(this.totalBytes / 8)
   }
 }
 

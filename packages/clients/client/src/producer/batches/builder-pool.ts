@@ -6,6 +6,10 @@ const SLACK_BYTES = 1024
 const MOST_IDLE = 64
 const MOST_IDLE_BYTES = 8 * 1024 * 1024
 
+/** All producers of a thread share these, or each would keep megabytes after its last burst. */
+const spares: BatchBuilder[] = []
+let spareBytes = 0
+
 /** Reuses batch builders, so that a busy producer does not allocate memory for each batch. */
 export class BuilderPool {
   readonly #options: BatchOptions
@@ -13,8 +17,6 @@ export class BuilderPool {
   readonly #nextOptions: (() => BatchOptions) | undefined
   readonly #largestBytes: number
   readonly #smallestBytes: number
-  readonly #idle: BatchBuilder[] = []
-  #idleBytes = 0
 
   /** Keeps builders of up to `largestBytes`; new ones have at least `smallestBytes`. */
   constructor(
@@ -32,18 +34,18 @@ export class BuilderPool {
   /** Returns a builder for about this many bytes. */
   take(expectedBytes: number): BatchBuilder {
     const options = this.#nextOptions?.() ?? this.#options
-    const idle = this.#idle.pop()
-    if (idle === undefined)
+    const idle = spares.pop()
+    spareBytes -= idle?.heldBytes ?? 0
+    if (idle === undefined || idle.heldBytes < this.#smallestBytes)
       return new BatchBuilder(options, Math.max(expectedBytes, this.#smallestBytes) + SLACK_BYTES)
-    this.#idleBytes -= idle.heldBytes
     idle.reset(options)
     return idle
   }
 
   give(builder: BatchBuilder): void {
-    if (this.#idle.length >= MOST_IDLE || builder.sizeInBytes > this.#largestBytes) return
-    if (this.#idleBytes + builder.heldBytes > MOST_IDLE_BYTES) return
-    this.#idleBytes += builder.heldBytes
-    this.#idle.push(builder)
+    if (spares.length >= MOST_IDLE || builder.sizeInBytes > this.#largestBytes) return
+    if (spareBytes + builder.heldBytes > MOST_IDLE_BYTES) return
+    spareBytes += builder.heldBytes
+    spares.push(builder)
   }
 }

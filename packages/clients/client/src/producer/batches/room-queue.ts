@@ -19,6 +19,10 @@ export class RoomQueue {
     return this.#usedBytes < this.totalBytes && this.#waiters.size === 0
   }
 
+  get usedBytes(): number {
+    return this.#usedBytes
+  }
+
   get availableBytes(): number {
     return Math.max(0, this.totalBytes - this.#usedBytes)
   }

@@ -24,10 +24,10 @@ export class RecordCache implements ByteStore {
   readonly #context: StoreContext
   readonly #budget: CacheBudget
   readonly #cachesReads: boolean
-  readonly #map = new ByteMap()
-  readonly #uses = new IdList()
-  readonly #dirty = new IdList()
-  readonly #origins = new Origins()
+  #map = new ByteMap()
+  #uses = new IdList()
+  #dirty = new IdList()
+  #origins = new Origins()
   #sizes = new Int32Array(16)
   #listener: FlushListener<Buffer, Buffer> | undefined = undefined
   #sendsOldValues = false
@@ -123,6 +123,17 @@ export class RecordCache implements ByteStore {
   /** Forgets all entries, also dirty ones. */
   clear(): void {
     while (this.#uses.size > 0) this.#remove(this.#uses.first)
+  }
+
+  free(): void {
+    this.flush()
+    if (this.#dirty.size > 0) return
+    for (let id = 0; id < this.#sizes.length; id++) this.#resize(id, 0)
+    this.#map = new ByteMap()
+    this.#uses = new IdList()
+    this.#dirty = new IdList()
+    this.#origins = new Origins()
+    this.#sizes = new Int32Array(16)
   }
 
   close(): void {

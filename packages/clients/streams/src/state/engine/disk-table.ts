@@ -26,6 +26,8 @@ const MERGED_BYTES_PER_BYTE = 4
 /** Reads advance merges too, so that a table that is no longer written ends up with few runs. */
 const MERGED_BYTES_PER_READ = 128
 const BLOCKS_PER_STEP = 64
+/** A buffer reports its size when it has grown by this much. */
+const REPORT_BYTES = 8192
 
 /**
  * A log-structured merge tree (O'Neil et al. 1996; docs/internals/adr/0020). Writes go to a buffer
@@ -44,6 +46,7 @@ export class DiskTable implements Table {
   #floor: Buffer
   #mergeDebtBytes = 0
   #isRead = false
+  #reportedBytes = 0
 
   /**
    * Filters ignore the last `suffixBytes` of keys, so they also serve scans of keys that differ
@@ -65,7 +68,7 @@ export class DiskTable implements Table {
       this.files.close()
       throw error
     }
-    engine.openTables++
+    engine.countTable(1)
   }
 
   get approximateSize(): number {
@@ -97,10 +100,11 @@ export class DiskTable implements Table {
   }
 
   put(key: Buffer, value: Buffer | null): void {
-    const maxBytes = (this.#buffer.arena.expectedBytes = this.#engine.bufferBytesPerTable)
     if (value === null && !this.#mayBeInRun(key)) this.#buffer.delete(key)
     else this.#buffer.set(key, value)
-    if (this.#buffer.sizeBytes >= maxBytes) this.#flush()
+    const { sizeBytes } = this.#buffer
+    if (sizeBytes >= this.#engine.bufferBytesPerTable) this.#flush()
+    else if (sizeBytes >= this.#reportedBytes + REPORT_BYTES) this.#report(sizeBytes)
     this.#advanceMerges(MERGED_BYTES_PER_BYTE * (key.length + (value === null ? 0 : value.length)))
   }
 
@@ -141,10 +145,28 @@ export class DiskTable implements Table {
   /** Changes after the last snapshot are lost. */
   close(): void {
     this.files.close()
-    this.#buffer = new ByteMap()
+    this.#freeBuffer()
     this.#runs = []
     this.#merges = []
-    this.#engine.openTables--
+    this.#engine.countTable(-1)
+  }
+
+  /** Bytes that a reader has borrowed stay valid, so any other table may cause this. */
+  spill(): void {
+    this.#writeRun()
+    this.#freeBuffer()
+  }
+
+  #report(sizeBytes: number): void {
+    this.#reportedBytes = sizeBytes
+    this.#buffer.arena.expectedBytes = this.#engine.assuredBytesPerTable
+    this.#engine.sharedBuffers?.grow(this, sizeBytes)
+  }
+
+  #freeBuffer(): void {
+    this.#buffer = new ByteMap()
+    this.#reportedBytes = 0
+    this.#engine.sharedBuffers?.remove(this)
   }
 
   #mayBeInRun(key: Buffer): boolean {
@@ -152,21 +174,24 @@ export class DiskTable implements Table {
     return this.#runs.some((run) => run.mayHave({ from: key, to: null, reverse: false }, hash))
   }
 
-  #flush(): void {
+  #writeRun(): void {
     const { arena } = this.#buffer
-    if (arena.size > 0) {
-      const writer = this.files.create()
-      try {
-        for (const id of sortedIds(arena))
-          writer.add(arena.bytes, arena.keyAt(id), arena.keyEnd(id), arena.valueEnd(id))
-        this.#runs = [...this.files.finish(writer), ...this.#runs]
-      } catch (error) {
-        this.files.abandon(writer)
-        throw error
-      }
+    if (arena.size === 0) return
+    const writer = this.files.create()
+    try {
+      for (const id of sortedIds(arena))
+        writer.add(arena.bytes, arena.keyAt(id), arena.keyEnd(id), arena.valueEnd(id))
+      this.#runs = [...this.files.finish(writer), ...this.#runs]
+    } catch (error) {
+      this.files.abandon(writer)
+      throw error
     }
+  }
+
+  #flush(): void {
+    this.#writeRun()
     // The memory is used again, unless it dates from a time when the table had a larger share.
-    if (arena.bytes.length > 2 * this.#engine.bufferBytesPerTable) this.#buffer = new ByteMap()
+    if (this.#buffer.arena.bytes.length > 2 * this.#engine.assuredBytesPerTable) this.#freeBuffer()
     else this.#buffer.clear()
     this.#startMerge()
     this.#isRead = false

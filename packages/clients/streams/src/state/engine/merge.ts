@@ -54,7 +54,7 @@ export class Merge {
     this.output = output
     this.#keepsTombstones = keepsTombstones
     this.#cursor = new MergedCursor(
-      inputs.map((run) => run.mergeCursor(floor)),
+      inputs.map((run) => run.mergeCursor(floor, output.transferBytes)),
       false,
     )
   }

@@ -47,7 +47,7 @@ export class RunFiles {
     const writer = new RunWriter(
       id,
       this.#engine.disk.open(this.#pathOf(id), { create: true }),
-      this.#engine.blockBytes,
+      this.#engine,
       this.#suffixBytes,
     )
     this.#open.add(writer)

@@ -10,6 +10,7 @@ import { writeInt32, writeInt64 } from '@samsa/protocol'
 import { BlockBuilder } from './block.ts'
 import { buildFilter } from './bloom-filter.ts'
 import { EMPTY, Scratch, copyBytes, copySlice, hashBytes, withRoom } from './bytes.ts'
+import type { Engine } from './engine.ts'
 
 /** What a checkpoint records of a run. */
 export interface RunInfo {
@@ -21,7 +22,6 @@ export interface RunInfo {
 }
 
 const PLACE_BYTES = 12
-const WRITE_BYTES = 256 * 1024
 /**
  * A large file is flushed in the background while it is written, so that the next checkpoint does
  * not wait for all of it.
@@ -31,6 +31,7 @@ const SYNC_BYTES = 64 * 1024 * 1024
 export class RunWriter {
   readonly id: number
   readonly file: File
+  readonly transferBytes: number
   /** The system reports a failed flush only once, so the checkpoint has to look here. */
   readonly background: { error?: DiskError } = {}
   readonly #blockBytes: number
@@ -39,7 +40,7 @@ export class RunWriter {
   readonly #index = new BlockBuilder()
   readonly #root = new BlockBuilder()
   readonly #scratch = new Scratch()
-  readonly #pending = Buffer.allocUnsafeSlow(WRITE_BYTES)
+  readonly #pending: Buffer
   #pendingBytes = 0
   #writtenBytes = 0
   #syncedBytes = 0
@@ -50,9 +51,11 @@ export class RunWriter {
   #tombstones = 0
 
   /** The filter ignores the last `suffixBytes` of each key. */
-  constructor(id: number, file: File, blockBytes: number, suffixBytes: number) {
+  constructor(id: number, file: File, { blockBytes, transferBytes }: Engine, suffixBytes: number) {
     this.id = id
     this.file = file
+    this.transferBytes = transferBytes
+    this.#pending = Buffer.allocUnsafeSlow(2 * transferBytes)
     this.#blockBytes = blockBytes
     this.#suffixBytes = suffixBytes
   }
@@ -102,7 +105,7 @@ export class RunWriter {
     writeInt64(entry, keyBytes, this.#writtenBytes + this.#pendingBytes)
     writeInt32(entry, keyBytes + 8, length)
     parent.add(entry, 0, keyBytes, entry.length)
-    if (this.#pendingBytes + length > WRITE_BYTES)
+    if (this.#pendingBytes + length > this.#pending.length)
       return this.#write(child.bytes.subarray(0, length))
     copyBytes(child.bytes, 0, length, this.#pending, this.#pendingBytes)
     this.#pendingBytes += length

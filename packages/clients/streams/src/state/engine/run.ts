@@ -11,8 +11,6 @@ import type { RunInfo } from './run-writer.ts'
 import { DELETED } from './table.ts'
 import type { Cursor, KeyRange } from './table.ts'
 
-const READ_AHEAD_BYTES = 128 * 1024
-
 /**
  * Reads a file that RunWriter has written. Throws a CorruptStateError for a block that is damaged.
  */
@@ -71,7 +69,7 @@ export class Run {
   }
 
   /** An ascending cursor with its own memory, which reads ahead. */
-  mergeCursor(from: Buffer): Cursor {
+  mergeCursor(from: Buffer, aheadBytes: number): Cursor {
     const [index, data] = [new Block(), new Block()]
     let ahead = EMPTY
     let [aheadAt, aheadEnd] = [0, 0]
@@ -82,7 +80,7 @@ export class Run {
         const length = lengthOf(parent, at)
         if (position + length > aheadEnd) {
           if (ahead.length < length)
-            ahead = Buffer.allocUnsafeSlow(length + Math.min(READ_AHEAD_BYTES, this.info.sizeBytes))
+            ahead = Buffer.allocUnsafeSlow(length + Math.min(aheadBytes, this.info.sizeBytes))
           aheadAt = position
           aheadEnd = position + this.file.read(ahead, 0, ahead.length, position)
         }

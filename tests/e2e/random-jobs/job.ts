@@ -9,7 +9,9 @@ import {
 import type { Input } from '../../../packages/analytics/streaming-sql/test/random-queries/inputs.ts'
 import { Queries } from '../../../packages/analytics/streaming-sql/test/random-queries/queries.ts'
 import type { RandomQuery } from '../../../packages/analytics/streaming-sql/test/random-queries/queries.ts'
+import { Flow } from '../../../packages/clients/streams/src/watermarks/flow.ts'
 import { Topologies } from './topologies.ts'
+import type { TopologyOptions } from './topologies.ts'
 
 const MODES = ['live', 'backlog', 'paused', 'killed'] as const
 const HOUR_MS = 3_600_000
@@ -61,18 +63,19 @@ export function planJob(seed: number, nowMs: number): Job {
     count: isLarge ? 1500 : 200,
     disorderMs,
   })
-  const builder = new StreamsBuilder()
-  const topologies = isSql ? undefined : new Topologies(random, builder, id, disorderMs)
-  const queries = Array.from({ length: isLarge ? 3 : 1 }, (_, index): Query => {
-    const name = `${id}_Q${index}`
-    const options = { name, disorderMs, hasWatermarks: true }
-    return { name, ...(topologies?.add(name) ?? new Queries(random, options).make()) }
-  })
+  const names = Array.from({ length: isLarge ? 3 : 1 }, (_, index) => `${id}_Q${index}`)
+  const dsl = isSql ? undefined : planTopology(random.uint32(), names, id, disorderMs)
+  const queries =
+    dsl?.queries ??
+    names.map((name) => ({
+      name,
+      ...new Queries(random, { name, disorderMs, hasWatermarks: true }).make(),
+    }))
   const mode = MODES[seed % MODES.length]!
   const isExactlyOnce = mode === 'killed' || random.chance(0.4)
   const config: StreamsConfig = {
     // By default only a record that reaches a window can close it, as in Java.
-    ...(topologies?.holdsResults && { watermarks: 'all' }),
+    ...(dsl?.holdsResults && { watermarks: 'all' }),
     // A test would wait 30 s for each cache, and 45 s for a killed instance.
     ...(isExactlyOnce ? { processingGuarantee: 'exactly_once_v2' } : { commitIntervalMs: 1000 }),
     ...(mode === 'killed' && { consumer: { sessionTimeoutMs: 6000, heartbeatIntervalMs: 1000 } }),
@@ -88,8 +91,29 @@ export function planJob(seed: number, nowMs: number): Job {
     inputs,
     paddingBytes: isLarge ? 4000 : 0,
     queries,
-    topology: topologies && builder.build(),
+    topology: dsl?.topology,
   }
+}
+
+function planTopology(seed: number, names: readonly string[], id: string, disorderMs: number) {
+  const build = (remedies: Pick<TopologyOptions, 'hasHistory' | 'isolatesInputs'>) => {
+    const builder = new StreamsBuilder()
+    const topologies = new Topologies(new Prng(seed), builder, { id, disorderMs, ...remedies })
+    const queries = names.map((name) => ({ name, ...topologies.add(name) }))
+    return { queries, topology: builder.build(), holdsResults: topologies.holdsResults }
+  }
+  const { topology, holdsResults } = build({ hasHistory: false, isolatesInputs: false })
+  return build({
+    hasHistory: disorderMs > 0 || holdsResults,
+    isolatesInputs: warnsOfCycle(topology),
+  })
+}
+
+/** Streams says that such a topology depends on timing, unless its inputs are repartitioned. */
+function warnsOfCycle(topology: Topology): boolean {
+  const plan = topology.plan('cycles', {})
+  const flow = new Flow(plan, { watermarks: 'auto', watermarkDelayedTopics: [] })
+  return plan.subtopologies.some((subtopology) => flow.unorderedTopics(subtopology).length > 0)
 }
 
 export function describeJob({ seed, topology, mode, servers, sources, disorderMs }: Job): string {

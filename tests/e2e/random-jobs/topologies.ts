@@ -17,6 +17,16 @@ export interface Item {
   readonly N: number
 }
 
+export interface TopologyOptions {
+  /** The names of the sources' topics begin with it. */
+  readonly id: string
+  readonly disorderMs: number
+  /** Whether T3 is versioned. */
+  readonly hasHistory: boolean
+  /** Gives each use of a source its own repartition topic, so that no join is on a cycle. */
+  readonly isolatesInputs: boolean
+}
+
 interface SourceValue {
   readonly I: number | null
   readonly D: number | null
@@ -65,16 +75,14 @@ export class Topologies {
   holdsResults = false
   readonly #random: Prng
   readonly #builder: StreamsBuilder
-  readonly #id: string
-  readonly #disorderMs: number
+  readonly #options: TopologyOptions
   readonly #tables = new Map<string, Table>()
   #names = 0
 
-  constructor(random: Prng, builder: StreamsBuilder, id: string, disorderMs: number) {
+  constructor(random: Prng, builder: StreamsBuilder, options: TopologyOptions) {
     this.#random = random
     this.#builder = builder
-    this.#id = id
-    this.#disorderMs = disorderMs
+    this.#options = options
   }
 
   /** Adds steps that write the topic `name`. A table also has a store of that name. */
@@ -105,11 +113,17 @@ export class Topologies {
     }
   }
 
+  #records(name: string) {
+    const serdes = { ...STREAM_SERDES, value: Serdes.json<SourceValue | null>() }
+    const records = this.#builder.stream(`${this.#options.id}_${name}`, serdes)
+    return this.#options.isolatesInputs ? records.repartition({ keepsNullKeys: true }) : records
+  }
+
   #sourceStream(): Stream {
     const name = this.#random.pick(['S1', 'S2'])
-    const serdes = { ...STREAM_SERDES, value: Serdes.json<SourceValue | null>() }
-    const records = this.#builder.stream(`${this.#id}_${name}`, serdes)
-    const flow = records.flatMapValues((given) => (given === null ? [] : [toItem(given)]))
+    const flow = this.#records(name).flatMapValues((given) =>
+      given === null ? [] : [toItem(given)],
+    )
     return { flow, ours: name, duckdb: `SELECT ${ITEM} FROM ${name}` }
   }
 
@@ -139,7 +153,7 @@ export class Topologies {
     const window = {
       beforeMs: 1000 * random.below(10),
       afterMs: 1000 * random.below(10),
-      graceMs: randomGraceMs(random, this.#disorderMs),
+      graceMs: randomGraceMs(random, this.#options.disorderMs),
     }
     this.holdsResults ||= type !== 'join'
     const options = { ...window, ...STREAM_SERDES, otherValue: value }
@@ -156,7 +170,7 @@ export class Topologies {
     const random = this.#random
     const type = random.pick(['join', 'leftJoin'] as const)
     const isTemporal = random.chance(0.5)
-    const right = isTemporal ? this.#sourceTable('T3') : this.#table(depth, true)
+    const right = isTemporal ? this.#sourceTable('T3') : this.#isolated(this.#table(depth, true))
     const rows = isTemporal ? `SELECT ${ITEM}, UNTIL FROM T3_VERSIONS` : right.duckdb
     return {
       flow: left.flow[type as 'leftJoin'](right.flow, joiner, STREAM_SERDES),
@@ -164,6 +178,11 @@ export class Topologies {
       duckdb: `SELECT ${JOINED} FROM (${left.duckdb}) L ${JOINS[type]} (${rows}) R
         ON L.K = R.K ${isTemporal ? 'AND L.TS >= R.TS AND L.TS < R.UNTIL' : ''}`,
     }
+  }
+
+  #isolated(table: Table): Table {
+    if (!this.#options.isolatesInputs || !table.ours.includes('foreignKey')) return table
+    return { ...table, flow: table.flow.toStream().repartition(SERDES).toTable(SERDES) }
   }
 
   /** A table `isEarly` if it is complete before the streams begin. */
@@ -200,16 +219,20 @@ export class Topologies {
     return this.#random.chance(0.5) ? options : undefined
   }
 
-  /** Records that are out of order need the history of T3. */
+  /** Records that are out of order, or that an outer join has held, need the history of T3. */
   #sourceTable(name: string): Table {
+    const { id, isolatesInputs, hasHistory } = this.#options
     const known = this.#tables.get(name)
-    if (known !== undefined) return known
-    const isVersioned = name === 'T3' && this.#disorderMs > 0
-    const rows = this.#builder.table(`${this.#id}_${name}`, {
+    if (known !== undefined && !isolatesInputs) return known
+    const history = { store: `history-${this.#names++}`, historyRetentionMs: 86_400_000 }
+    const stored = {
       key,
       value: Serdes.json<SourceValue>(),
-      ...(isVersioned && { store: name, historyRetentionMs: 86_400_000 }),
-    })
+      ...(name === 'T3' && hasHistory && history),
+    }
+    const rows = isolatesInputs
+      ? this.#records(name).toTable(stored)
+      : this.#builder.table(`${id}_${name}`, stored)
     const table = {
       flow: rows.mapValues(toItem),
       ours: name,
@@ -251,7 +274,7 @@ export class Topologies {
   #windows(name: string, input: Stream): RandomQuery {
     const random = this.#random
     const types = ['TUMBLING', 'HOPPING', 'SESSION', 'SLIDING'] as const
-    const window = randomWindow(random, types, this.#disorderMs)
+    const window = randomWindow(random, types, this.#options.disorderMs)
     this.holdsResults ||= window.emitsFinal
     const suppresses = window.emitsFinal && random.chance(0.5)
     const table = aggregateWindows(

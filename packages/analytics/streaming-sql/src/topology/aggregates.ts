@@ -2,7 +2,6 @@ import type { KGroupedStream, KStream, ProcessorContext, Serde } from '@samsa/st
 import type { AggregateStep, AggregateWindow } from '../plan/plan.ts'
 import { countCopy } from '../query-supervisor.ts'
 import type { Row } from '../types/value.ts'
-import { delayMs } from './delays.ts'
 import { valueCountsStore } from './extremes.ts'
 import { widenedTable } from './flow.ts'
 import type { Flow, Stream, Table } from './flow.ts'
@@ -55,17 +54,8 @@ export function aggregate(
   const grouped = group(step, input.stream, { keyOf, hasKey, runtime }).groupByKey(grouping)
   if (window === undefined)
     return widenedTable(grouped.aggregate(fold.initial, fold.add, stored).mapValues(result, naming))
-  const states = aggregateWindows(grouped, extend(window, delayMs(step.input)), fold, stored)
+  const states = aggregateWindows(grouped, window, fold, stored)
   return widenedTable(states.mapValues(result, naming))
-}
-
-function extend(window: AggregateWindow, byMs: number): AggregateWindow {
-  const { graceMs, retentionMs } = window
-  return {
-    ...window,
-    graceMs: graceMs + byMs,
-    ...(retentionMs && { retentionMs: retentionMs + byMs }),
-  }
 }
 
 interface Grouping {

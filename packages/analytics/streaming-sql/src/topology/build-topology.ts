@@ -18,7 +18,7 @@ import { aggregate } from './aggregates.ts'
 import { changesOf, widened, widenedTable } from './flow.ts'
 import type { Flow, Stream } from './flow.ts'
 import { gather, notingHomes, readsInPlace } from './grown-sources.ts'
-import { join } from './joins.ts'
+import { join, needsHistory } from './joins.ts'
 import { writeInOrder } from './ordered-output.ts'
 import { explosion, predicate, projection, rowFunction } from './row-functions.ts'
 import { NULL_KEY, NULL_VALUE } from './runtime.ts'
@@ -133,7 +133,10 @@ class TopologyBuilder {
     const needsAll = (later: Step): boolean =>
       ['join', 'repartition'].includes(later.kind) &&
       shapeOf(later, this.#runtime.functions).isTable
-    return !this.#steps.some((later) => needsAll(later) && listSteps(later).includes(step))
+    const hasHistory = (later: Step): boolean =>
+      later.kind === 'join' && needsHistory(later, this.#runtime)
+    const users = this.#steps.filter((later) => listSteps(later).includes(step))
+    return !users.some((later) => needsAll(later) || hasHistory(later))
   }
 
   /** Steps without state are numbered. Only those of reads, which stay, are in names of topics. */

@@ -1,8 +1,8 @@
 import { present } from '@samsa/stdx'
+import { isDelayed } from '../plan/delays.ts'
 import type { JoinStep } from '../plan/plan.ts'
 import { countCopy } from '../query-supervisor.ts'
 import type { Row } from '../types/value.ts'
-import { delayMs } from './delays.ts'
 import { widened, withRows } from './flow.ts'
 import type { Flow, RowStream, Stream, Table } from './flow.ts'
 import { rowFunction } from './row-functions.ts'
@@ -55,12 +55,19 @@ export function join(step: JoinStep, left: Flow, right: Flow, runtime: QueryRunt
   return { stream: joinStreams(left.stream, right.stream, joining) }
 }
 
+/** Whether the records of a stream may look a table up after it has gone beyond their time. */
+export function needsHistory({ left, within }: JoinStep, { delayedTopics }: QueryRuntime): boolean {
+  if (within !== undefined || delayedTopics === undefined) return false
+  return isDelayed(left, (topic) => delayedTopics.includes(topic))
+}
+
 function lookUp(
   stream: Stream,
   table: Table,
-  { step, runtime, leftShape, joiner }: Joining,
+  { step, runtime, leftShape, rightShape, joiner }: Joining,
 ): Stream {
-  const options = { name: step.name, ...internalSerdes(leftShape) }
+  const history = needsHistory(step, runtime) ? internalSerdes(rightShape).value : undefined
+  const options = { name: step.name, history, ...internalSerdes(leftShape) }
   if (step.type === 'LEFT') return widened(stream.leftJoin(table, joiner, options))
   // An inner join would drop a record without a row, and nobody could be told.
   const orNull = (row: Row, found: Row | null, key: Key | null): Row | null => {
@@ -90,9 +97,7 @@ function joinStreams(leftInput: Stream, rightInput: Stream, joining: Joining): S
     otherValue,
     beforeMs,
     afterMs,
-    graceMs:
-      (graceMs ?? Math.max(0, DEFAULT_LIFE_MS - beforeMs - afterMs)) +
-      Math.max(delayMs(step.left), delayMs(step.right)),
+    graceMs: graceMs ?? Math.max(0, DEFAULT_LIFE_MS - beforeMs - afterMs),
     emitsUnmatchedAtOnce: graceMs === undefined,
   }
   const [left, right] = [withRows(leftInput), withRows(rightInput)]

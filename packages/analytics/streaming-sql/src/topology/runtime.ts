@@ -51,6 +51,8 @@ export interface QueryRuntime {
   readonly partitionCounts?: ReadonlyMap<string, number> | undefined
   /** By topic: the sources that have got more partitions since the state was created. */
   readonly grownSources?: ReadonlyMap<string, GrownSource> | undefined
+  /** The sources that get the results of outer joins. Undefined without watermarks. */
+  readonly delayedTopics?: readonly string[] | undefined
   /** The results go to this topic, with the bytes that they would have in that of the sink. */
   readonly stagingTopic?: string | undefined
   /** The query skips the records of its streams, and only finishes those in its internal topics. */

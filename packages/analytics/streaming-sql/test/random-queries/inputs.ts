@@ -48,7 +48,7 @@ export function randomInputs(random: Prng, shape: InputShape): Input[] {
   const later = Array.from({ length: count }, () => {
     if (random.chance(0.2)) {
       nowMs += 1000
-      return input('T3', nowMs - 500)
+      return input('T3', nowMs + disorderMs - 500)
     }
     if (random.chance(0.4)) nowMs += 1000
     return input(random.pick(['S1', 'S2']), nowMs + 1000 * random.between(0, disorderMs / 1000))

@@ -150,6 +150,10 @@ export const streamsKeys = {
     'With watermarks, a record whose timestamp is further ahead of the clock moves no time, and is dropped or becomes a dead letter. `auto` does that only before windows and joins. The default is that of `message.timestamp.after.max.ms`; -1 for no limit.',
     { isOwn: true },
   ),
+  'watermark.delayed.topics': list(
+    [],
+    'The source topics that get the results of outer joins. With `watermarks=all`, their records close no windows: only the watermark from `watermark.upstream` does.',
+  ),
   'watermark.upstream': custom<UpstreamProgress | undefined>(
     'class',
     undefined,

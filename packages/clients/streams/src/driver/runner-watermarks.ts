@@ -20,9 +20,10 @@ export class RunnerWatermarks {
   readonly #tasks: readonly Closing[]
 
   constructor({ plan, config }: Application, tasks: readonly StreamTask[]) {
-    const flow = new Flow(plan, config.watermarks === 'all')
+    const flow = new Flow(plan, config)
     const closing = plan.subtopologies.filter((subtopology) => flow.closesWindows(subtopology))
-    if (config.watermarks !== 'none') for (const { scope } of tasks) scope.useWatermarks(new Set())
+    if (config.watermarks !== 'none')
+      for (const { scope } of tasks) scope.useWatermarks(new Set(), flow.delayedStores)
     this.#tasks = tasks
       .filter((task) => closing.some(({ id }) => id === task.subtopology))
       .map((task) => ({

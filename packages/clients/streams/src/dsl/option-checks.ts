@@ -17,6 +17,7 @@ type OptionName = KeysOf<
   | api.Repartitioned
   | api.Rekeying
   | api.Printed
+  | api.Joined
   | api.StreamJoined
   | api.TableJoined
   | api.Suppressed
@@ -35,6 +36,7 @@ const OPTIONS: readonly string[] = (
       'otherPartitioner',
       'numberOfPartitions',
       'keepsNullKeys',
+      'history',
       'keepsPartitions',
     ],
     ['chain', 'label', 'format', 'write'],

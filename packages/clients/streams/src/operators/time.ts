@@ -12,23 +12,35 @@ export class ObservedTime {
   readonly #context: OperatorContext
   readonly #metadata: Map<string, number>
   readonly #key: string
+  readonly #isDelayed: boolean
   ms: number
+  /** The highest timestamp of a record, which a delayed operator's time has yet to reach. */
+  #seenMs = -1
   #isAdvanced = false
 
   constructor(context: OperatorContext, operatorName: string) {
     this.#context = context
+    this.#isDelayed = context.isDelayed
     this.#metadata = context.processorMetadata
     // The metadata of an offset is limited to 4 KiB, so a generated name is reduced to its number.
     this.#key = `@${operatorName.replace(/^[A-Z-]+-(?=\d{10}$)0*/, '#')}`
     this.ms = this.#metadata.get(this.#key) ?? -1
     context.onWatermark((watermarkMs) => {
-      this.advance(watermarkMs)
+      this.#moveTo(watermarkMs)
       return watermarkMs
     })
   }
 
   /** Throws a FutureTimestampError. */
   advance(timestamp: number): number {
+    if (!this.#isDelayed) return this.#moveTo(timestamp)
+    this.#context.checkTimestamp(timestamp)
+    this.#isAdvanced = true
+    this.#seenMs = Math.max(this.#seenMs, timestamp)
+    return this.ms
+  }
+
+  #moveTo(timestamp: number): number {
     this.#isAdvanced = true
     if (timestamp <= this.ms) return this.ms
     this.#context.checkTimestamp(timestamp)
@@ -48,7 +60,7 @@ export class ObservedTime {
     emitClosed: (trigger: StreamRecord) => void,
   ): void {
     const moveTo = (timeMs: number): void =>
-      emitClosed({ key: null, value: null, timestamp: this.advance(timeMs), headers: NO_HEADERS })
+      emitClosed({ key: null, value: null, timestamp: this.#moveTo(timeMs), headers: NO_HEADERS })
     context.onWatermark((watermarkMs) => {
       moveTo(watermarkMs)
       return watermarkMs - lifeMs
@@ -60,7 +72,8 @@ export class ObservedTime {
       if (this.#isAdvanced) last = { atMs: nowMs, timeMs: this.ms }
       const quietMs = nowMs - last.atMs
       const isIdle = last.timeMs >= 0 && quietMs >= idleMs && context.isCaughtUp()
-      if (isIdle) moveTo(last.timeMs + Math.min(quietMs, lifeMs + 1))
+      const endMs = Math.max(last.timeMs, this.#seenMs) + lifeMs + 1
+      if (isIdle) moveTo(Math.min(last.timeMs + quietMs, endMs))
       this.#isAdvanced = false
     })
   }

@@ -121,6 +121,8 @@ export interface OperatorContext<K = unknown, V = unknown> extends ProcessorCont
   isCaughtUp(): boolean
   /** Whether `watermarks` is `all`. Results may then differ from Java's even on one partition. */
   readonly followsWatermarks: boolean
+  /** Whether only watermarks may move the operator's time, since earlier steps hold results back. */
+  readonly isDelayed: boolean
   /**
    * Calls `listener` when all source partitions have reached a time. It returns the time that the
    * operator's results have reached.

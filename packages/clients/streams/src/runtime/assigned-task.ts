@@ -219,6 +219,7 @@ export class AssignedTask {
       partition: this.partition,
       stores: this.#subtopology.stores,
       thread: stores,
+      delayedStores: this.#thread.watermarks.flow.delayedStores,
       directory: directory.taskPath(this.id),
       exactlyOnce: app.config.isExactlyOnce,
     })

@@ -63,6 +63,8 @@ export interface StoreHost {
 export interface StoreContext {
   readonly name: string
   readonly host: StoreHost
+  /** Whether the store can get rows of any age, so that only watermarks should let rows expire. */
+  readonly isDelayed: boolean
   readonly clock: Clock
   /** The topic that serdes are given: the store's own changelog, or the name that it would have. */
   readonly topic: string

@@ -29,6 +29,7 @@ export interface StorePartitionOptions {
   /** The task's directory. Without it all stores are in memory. */
   readonly directory?: string | undefined
   readonly exactlyOnce: boolean
+  readonly delayedStores?: ReadonlySet<string>
 }
 
 /** The host of a store whose task is not active. */
@@ -44,6 +45,7 @@ export function idleHost(): StoreHost {
 export class StorePartition implements StoreContext {
   readonly store: PlannedStore
   readonly name: string
+  readonly isDelayed: boolean
   readonly topic: string
   /** The topic from which the store is restored. It may be an input topic. */
   readonly changelogTopic: string
@@ -103,6 +105,7 @@ export class StorePartition implements StoreContext {
     const { engine, clock, cache } = options.thread
     this.store = store
     this.name = builder.name
+    this.isDelayed = options.delayedStores?.has(builder.name) === true
     this.topic = ownChangelogName(options.applicationId, builder.name)
     this.changelogTopic = store.changelogTopic ?? this.topic
     this.clock = clock

@@ -93,13 +93,27 @@ export class ProcessorStep implements Step, OperatorContext {
     return this.#scope.followsWatermarks
   }
 
+  get isDelayed(): boolean {
+    return this.#delayedStores.length > 0
+  }
+
+  get #delayedStores(): string[] {
+    return this.#node.stores.filter((store) => this.#scope.delayedStores.has(store))
+  }
+
   onWatermark(listener: (watermarkMs: number) => number): void {
     this.#watermarkListeners.push(listener)
   }
 
-  /** Takes its watermark from `timesMs`, and lowers those of its children to that of its results. */
-  advance(timesMs: Map<string, number>): void {
-    let timeMs = timesMs.get(this.name) ?? -1
+  /**
+   * Takes its watermark from `timesMs`, and lowers those of its children to that of its results.
+   * Through `storeTimesMs`, each side of a join also waits for the input of the other.
+   */
+  advance(timesMs: Map<string, number>, storeTimesMs: Map<string, number>): void {
+    const stores = this.#delayedStores
+    const sharedMs = stores.map((store) => storeTimesMs.get(store) ?? Infinity)
+    let timeMs = Math.min(timesMs.get(this.name) ?? -1, ...sharedMs)
+    for (const store of stores) storeTimesMs.set(store, timeMs)
     for (const listener of this.#watermarkListeners)
       if (timeMs >= 0) this.#punctuate(() => (timeMs = listener(timeMs)))
     for (const { name } of this.#children)

@@ -5,6 +5,7 @@ import { Summary } from '../metrics/meters.ts'
 import type { PunctuationType } from '../processor/processor.ts'
 import type { StreamRecord } from '../processor/record.ts'
 import { readOnlyStore } from '../state/read-only-store.ts'
+import type { Expiring } from '../state/kinds/timed-rows.ts'
 import type { StoreHost } from '../state/store-builder.ts'
 import type { SourceNode, Subtopology } from '../topology/plan.ts'
 import { processingFailed } from './failures.ts'
@@ -94,6 +95,7 @@ export class StreamTask {
   /** Creates the processors. The stores must have been restored. */
   initialize(): void {
     this.#state.attach(this.scope)
+    for (const store of this.scope.delayedStores) this.#expire(store, -1)
     this.#withoutInput(() => this.processors.forEach((step) => step.initialize()))
   }
 
@@ -164,10 +166,12 @@ export class StreamTask {
    */
   async advanceTo(watermarkMs: number): Promise<number> {
     const timesMs = new Map(this.#steps.keys().map((name) => [name, watermarkMs]))
+    const storeTimesMs = new Map<string, number>()
     for (const step of this.processors) {
-      this.#withoutInput(() => step.advance(timesMs))
+      this.#withoutInput(() => step.advance(timesMs, storeTimesMs))
       for (this.flush(); this.inFlight > 0; this.flush()) await this.settle()
     }
+    for (const [store, timeMs] of storeTimesMs) this.#expire(store, timeMs)
     return Math.max(-1, Math.min(watermarkMs, ...timesMs.values()))
   }
 
@@ -209,6 +213,11 @@ export class StreamTask {
     }
     this.scope.isClosed = true
     if (errors.length > 0) throw errors[0]
+  }
+
+  #expire(name: string, watermarkMs: number): void {
+    const store = this.#state.store(name) as Partial<Expiring> | undefined
+    store?.expireBy?.(watermarkMs)
   }
 
   #processHead(queue: RecordQueue, record: StreamRecord): void {

@@ -83,6 +83,8 @@ export class TaskScope implements StoreHost {
   followsWatermarks = false
   /** The repartition topics whose records are merged by time. */
   stampedTopics: ReadonlySet<string> = new Set()
+  /** See `Flow.delayedStores`. */
+  delayedStores: ReadonlySet<string> = new Set()
   isCommitRequested = false
   isClosed = false
   dropped = 0
@@ -125,7 +127,8 @@ export class TaskScope implements StoreHost {
     else this.current = context
   }
 
-  useWatermarks(stampedTopics: ReadonlySet<string>): void {
+  useWatermarks(stampedTopics: ReadonlySet<string>, delayedStores: ReadonlySet<string>): void {
+    this.delayedStores = delayedStores
     this.followsWatermarks = this.config.watermarks === 'all'
     this.stampedTopics = stampedTopics
     if (this.config.watermarkMaxAheadMs >= 0) this.#maxAheadMs = this.config.watermarkMaxAheadMs

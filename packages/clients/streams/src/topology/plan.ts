@@ -48,8 +48,11 @@ export interface SourceNode {
   readonly isInternal?: boolean
 }
 
-/** A `lookup` joins records with a table. A `closing` operator emits results when time passes. */
-export type Timing = 'lookup' | 'closing'
+/**
+ * A `lookup` joins records with a table, and a `history` keeps that table's replaced rows. A
+ * `closing` operator emits results when time passes.
+ */
+export type Timing = 'lookup' | 'history' | 'closing'
 
 export interface ProcessorNode {
   readonly kind: 'processor'

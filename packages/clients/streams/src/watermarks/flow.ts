@@ -1,6 +1,7 @@
 import { present } from '@samsa/stdx'
 
-import { sourcesOf } from '../task/source-topics.ts'
+import type { StreamsValues } from '../config/streams-config.ts'
+import { reads, sourcesOf } from '../task/source-topics.ts'
 import type { SourceNode, Subtopology, Timing, TopologyNode } from '../topology/plan.ts'
 import type { TopologyPlan } from '../topology/plan.ts'
 
@@ -14,6 +15,11 @@ const TIMED_STORES = ['window', 'session', 'versioned', 'buffer']
 
 /** Which sources of a plan feed which repartition topics, and where their order matters. */
 export class Flow {
+  /**
+   * The window stores and buffers that can get results which an outer join or a window has held back. These may
+   * be of any age, so only watermarks move the time of such a store and of its operators.
+   */
+  readonly delayedStores: ReadonlySet<string>
   readonly #plan: TopologyPlan
   readonly #mergesAll: boolean
   readonly #homes = new Map<SourceNode, Subtopology>()
@@ -22,9 +28,15 @@ export class Flow {
   /** By repartition topic. */
   readonly #readers = new Map<unknown, SourceNode>()
 
-  constructor(plan: TopologyPlan, mergesAll: boolean) {
+  constructor(
+    plan: TopologyPlan,
+    {
+      watermarks,
+      watermarkDelayedTopics,
+    }: Pick<StreamsValues, 'watermarks' | 'watermarkDelayedTopics'>,
+  ) {
     this.#plan = plan
-    this.#mergesAll = mergesAll
+    this.#mergesAll = watermarks === 'all'
     for (const subtopology of plan.subtopologies)
       for (const source of sourcesOf(subtopology)) {
         this.#homes.set(source, subtopology)
@@ -32,6 +44,7 @@ export class Flow {
         if (source.isInternal === true && !(source.topics instanceof RegExp))
           for (const topic of source.topics) this.#readers.set(topic, source)
       }
+    this.delayedStores = new Set(this.#mergesAll ? this.#findDelayed(watermarkDelayedTopics) : [])
   }
 
   /** Whether the tasks of a sub-topology merge their inputs by time. */
@@ -48,7 +61,9 @@ export class Flow {
   /** Whether the watermark of a sub-topology closes windows, there or later. */
   closesWindows(subtopology: Subtopology): boolean {
     const affected = [subtopology, ...this.#downstream(subtopology.nodes)]
-    return this.#mergesAll && affected.some(({ nodes }) => nodes.some(has('closing')))
+    const closes = (node: TopologyNode): boolean =>
+      has('closing')(node) || storesOf(node).some((store) => this.delayedStores.has(store))
+    return this.#mergesAll && affected.some(({ nodes }) => nodes.some(closes))
   }
 
   /** Whether a later task that merges depends on the commits of this sub-topology. */
@@ -84,7 +99,9 @@ export class Flow {
   /** False for a table that is only looked up. Its last change may be long ago. */
   movesTime(source: SourceNode): boolean {
     const timed = timedStores(this.#homeOf(source))
-    const stores = this.#pathOf(source).flatMap(storesOf)
+    const stores = this.#pathOf(source)
+      .filter((node) => !has('history')(node))
+      .flatMap(storesOf)
     return stores.some((store) => timed.includes(store)) || this.topicsFedBy(source).length > 0
   }
 
@@ -117,6 +134,40 @@ export class Flow {
     return sourcesOf(subtopology)
       .filter(isAffected)
       .map(({ topics }) => String(topics))
+  }
+
+  #findDelayed(topics: readonly string[]): string[] {
+    const { subtopologies } = this.#plan
+    const nodes = subtopologies.flatMap((subtopology) => subtopology.nodes)
+    const builders = subtopologies.flatMap(({ stores }) => stores.map(({ builder }) => builder))
+    const ofKinds = (node: TopologyNode, ...kinds: string[]): string[] =>
+      builders.flatMap(({ name, kind }) =>
+        kinds.includes(kind) && storesOf(node).includes(name) ? name : [],
+      )
+    const windowStores = (node: TopologyNode): string[] => ofKinds(node, 'window', 'session')
+    const holdsResults = (node: TopologyNode): boolean =>
+      node.kind === 'source' ? topics.some((topic) => reads(node, topic)) : has('closing')(node)
+    // No watermark passes a cycle, `suppress` or the buffer of a join with a table.
+    const buffers = nodes.filter(
+      (node) => ofKinds(node, 'buffer').length > 0 && windowStores(node).length === 0,
+    )
+    const cycles = subtopologies.filter((part) => this.unorderedTopics(part).length > 0)
+    const unreached = this.#after([...buffers, ...cycles.flatMap(sourcesOf)]).flatMap(storesOf)
+    return this.#after(nodes.filter(holdsResults))
+      .flatMap((node) => ofKinds(node, 'window', 'session', 'buffer'))
+      .filter((store) => !unreached.includes(store))
+  }
+
+  /** The nodes that get the results of these, also through repartition topics. */
+  #after(origins: readonly TopologyNode[]): TopologyNode[] {
+    const nodes = this.#plan.subtopologies.flatMap((subtopology) => subtopology.nodes)
+    const next = (node: TopologyNode): TopologyNode[] =>
+      node.kind === 'sink'
+        ? this.#readersOf([node])
+        : nodes.filter(({ name }) => node.children.includes(name))
+    const found = new Set(origins.flatMap(next))
+    for (const node of found) for (const later of next(node)) found.add(later)
+    return [...found]
   }
 
   /** The sub-topologies that get records from these nodes, directly or through others. */

@@ -46,7 +46,7 @@ export class TaskWatermarks {
     this.#isEnabled = watermarks !== 'none' && !mayBeOfJava
     this.#closesWindows = flow.closesWindows(subtopology)
     this.isAwaited = watermarks !== 'none' && flow.isAwaited(subtopology)
-    if (this.#isEnabled) scope.useWatermarks(flow.stampedTopics)
+    if (this.#isEnabled) scope.useWatermarks(flow.stampedTopics, flow.delayedStores)
     for (const [index, { topic, partition, offset }] of starts.entries()) {
       const { processed, watermarkMs = -1 } = committed[index]?.merge ?? {}
       this.#outputWatermarkMs = Math.max(this.#outputWatermarkMs, watermarkMs)

@@ -34,7 +34,7 @@ export class ThreadWatermarks {
   constructor(app: Application, clients: ThreadClients, wake: () => void) {
     const { plan, config, world } = app
     const path = `${config.stateDir}/waiting-${clients.processId}`
-    this.flow = new Flow(plan, config.watermarks === 'all')
+    this.flow = new Flow(plan, config)
     this.spool = new Spool(
       world.disk,
       path,

@@ -34,7 +34,7 @@ import { commonStreamsConfig } from '../streams-config.ts'
 import { deadLetterConfig, deadLetterTopic } from './dead-letters.ts'
 import { withColumnsOf } from './store-pages.ts'
 import type { LocalTable } from './store-pages.ts'
-import { longestWait } from './upstream.ts'
+import { findDelayedTopics, longestWait } from './upstream.ts'
 import type { QueryEnvironment, Wait } from './upstream.ts'
 
 /** A query on one server. It is JSON. */
@@ -316,9 +316,11 @@ export class RunningQuery {
       await removeFormerSelf(this.#environment, clients.admin, this.applicationId, id).catch(
         () => {},
       )
+    const delayedTopics = findDelayedTopics(this.#commands.state.catalog, query)
     const config: StreamsConfig = {
       ...this.#config(query, clients),
       'group.instance.id': id,
+      watermarkDelayedTopics: delayedTopics,
       '__before.commit__': commitGuard(this.#commands, assignment, partitions),
     }
     const maxGroupBytes = findMaxGroupBytes(config)
@@ -329,6 +331,7 @@ export class RunningQuery {
       maskHeaders,
       wrapSerde,
       maxGroupBytes,
+      delayedTopics,
       partitionCounts: partitions.counts,
       grownSources: partitions.grown,
       stagingTopic: role === 'staging' ? stagingTopic(this.applicationId) : undefined,

@@ -1,6 +1,6 @@
 // A query waits for the queries that write its sources. Every server has an instance of each of them,
 // which finds its own progress with its own rights.
-import { planSources } from '@samsa/streaming-sql'
+import { isDelayed, planSources } from '@samsa/streaming-sql'
 import type { Catalog, PersistentQuery, Source } from '@samsa/streaming-sql'
 import type { OutputProgress } from '@samsa/streams'
 import type { Environment } from '../context.ts'
@@ -48,6 +48,18 @@ export function combineProgress(
   const keepsTime = source.timestamp === undefined && writer.plan.sink?.timestamp === undefined
   if (!isSole || !keepsTime) return { completeAtMs, watermarkMs: Infinity, isSource: true }
   return progress[0] ?? { completeAtMs, watermarkMs: -1, isSource: false }
+}
+
+/** The sources of a query that get results which an earlier query has held back. */
+export function findDelayedTopics(catalog: Catalog, { id, plan }: PersistentQuery): string[] {
+  const isDelayedFor =
+    (reader: string) =>
+    (topic: string): boolean =>
+      findWriters(catalog, topic, reader).some((writer) =>
+        isDelayed(writer.plan.step, isDelayedFor(writer.id)),
+      )
+  const streams = planSources(plan).filter(({ kind }) => kind === 'STREAM')
+  return streams.map(({ topic }) => topic).filter(isDelayedFor(id))
 }
 
 export function longestWait(holders: readonly { waitsFor?: Wait | undefined }[]): Wait | undefined {

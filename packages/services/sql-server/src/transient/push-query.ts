@@ -155,6 +155,7 @@ class PushQuery {
     const counts = this.#cursors.entries().map(([topic, { length }]) => [topic, length] as const)
     const partitionCounts = new Map(counts)
     const topology = buildTopology(this.#plan, {
+      delayedTopics: [],
       functions,
       partitionCounts,
       registry: user.clients.registry,

@@ -177,6 +177,12 @@ export interface Joined<K = unknown, V = unknown> extends Named, WithSerdes<K, V
    * table must be versioned (KIP-923).
    */
   readonly graceMs?: number | undefined
+  /**
+   * The serde of the table's values. With it and `watermarks: 'all'`, the join keeps replaced rows
+   * until the watermark passes, so that a record which an outer join has held finds the row of its
+   * own time. The table must have no cache. Java has no such option.
+   */
+  readonly history?: Serde<unknown> | undefined
 }
 
 export type KeyPartitioner<K> = (

@@ -1,10 +1,11 @@
 import type { Optimization } from '../../config/dsl-keys.ts'
 import { joinSide, joinWindow, selfJoin } from '../../operators/joins/stream-stream.ts'
 import type { JoinKind, StreamJoin } from '../../operators/joins/stream-stream.ts'
-import { lookupJoin } from '../../operators/joins/stream-table.ts'
+import { keepReplacedRows, lookupJoin } from '../../operators/joins/stream-table.ts'
 import { synchronous } from '../../operators/operator.ts'
 import type { Callback } from '../../operators/operator.ts'
 import { passThrough } from '../../operators/stateless.ts'
+import type { Serde } from '../../serdes/serde.ts'
 import { Serdes } from '../../serdes/serdes.ts'
 import { joinBuffer } from '../../state/buffers/join-buffer.ts'
 import { unmatchedRecords } from '../../state/buffers/unmatched-records.ts'
@@ -209,8 +210,10 @@ export function joinTable(
       ? undefined
       : joinBuffer(`${name}-Buffer`, { key, value, graceMs, logging: true })
   if (buffer !== undefined && options.name === undefined) graph.names.unstable.add(buffer.name)
+  const historyStore = options.history && addHistory(table, `${name}-history`, key, options.history)
   const operator = lookupJoin({
     table: view,
+    historyStore: historyStore?.name,
     joiner: synchronous(joiner, 'joiner'),
     isLeft,
     bufferStore: buffer?.name,
@@ -219,13 +222,21 @@ export function joinTable(
     [input.step],
     name,
     operator,
-    buffer ? [buffer, ...view.stores] : view.stores,
+    [buffer, historyStore, ...view.stores].filter((store) => store !== undefined),
     {
       acceptsNullKeys: isLeft,
     },
   )
   graph.copartition([step, table.step])
   return { ...input, step, value: undefined }
+}
+
+function addHistory(table: Table, name: string, key: Serde<unknown>, row: Serde<unknown>) {
+  const value = Serdes.list(row)
+  const store = Stores.window(name, { key, value, windowSizeMs: 1, retentionMs: 1, caching: false })
+  table.requestOldValues(true)
+  table.graph.addProcessor([table.step], name, keepReplacedRows(name), [store])
+  return store
 }
 
 export function joinGlobalTable(

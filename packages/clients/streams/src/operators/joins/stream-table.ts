@@ -1,6 +1,8 @@
 import type { RecordContext } from '../../processor/processor.ts'
 import type { StreamRecord } from '../../processor/record.ts'
+import type { Change } from '../../serdes/change.ts'
 import type { JoinBuffer } from '../../state/buffers/join-buffer.ts'
+import type { WindowStore } from '../../state/store.ts'
 import { derived, timed } from '../operator.ts'
 import type { Callback, Operator } from '../operator.ts'
 import { valueOf } from '../table-store.ts'
@@ -14,6 +16,25 @@ export interface LookupJoin {
   readonly selectKey?: Callback
   /** The store that holds records back for the grace period (KIP-923). */
   readonly bufferStore?: string | undefined
+  readonly historyStore?: string | undefined
+}
+
+/** By the time of a change, a list with the row that it has replaced, or an empty one. */
+type History = WindowStore<unknown, unknown[]>
+
+export function keepReplacedRows(store: string): Operator<Change> {
+  return timed('history', (context) => {
+    const history = context.getStateStore<History>(store)
+    const { isDelayed } = context
+    return {
+      process({ key, value: { oldValue }, timestamp }) {
+        // The merge has placed the change by its partition time.
+        const timeMs = Math.max(timestamp, context.recordContext().partitionTimeMs ?? timestamp)
+        if (isDelayed && history.get(key, timeMs) === null)
+          history.put(key, oldValue === null ? [] : [oldValue], timeMs)
+      },
+    }
+  })
 }
 
 export function lookupJoin({
@@ -22,6 +43,7 @@ export function lookupJoin({
   isLeft,
   selectKey,
   bufferStore,
+  historyStore,
 }: LookupJoin): Operator {
   return timed(selectKey === undefined && 'lookup', (context) => {
     const rows = table.open(context)
@@ -29,8 +51,15 @@ export function lookupJoin({
       bufferStore === undefined
         ? undefined
         : context.getStateStore<JoinBuffer<unknown, unknown>>(bufferStore)
+    const history =
+      historyStore === undefined ? undefined : context.getStateStore<History>(historyStore)
+    const find = (key: unknown, timeMs: number): unknown => {
+      if (history !== undefined)
+        for (const next of history.fetch(key, timeMs + 1, Infinity)) return next.value[0] ?? null
+      return valueOf(rows.get(key, timeMs))
+    }
     const joined = (record: StreamRecord, tableKey: unknown): StreamRecord | undefined => {
-      const other = tableKey === null ? null : valueOf(rows.get(tableKey, record.timestamp))
+      const other = tableKey === null ? null : find(tableKey, record.timestamp)
       return isLeft || other !== null
         ? derived(record, record.key, joiner(record.value, other, record.key, tableKey))
         : undefined

@@ -92,6 +92,10 @@ export class Sessions<K, V>
     this.#rows.showOldest()
   }
 
+  expireBy(watermarkMs: number): void {
+    this.#rows.expireBy(watermarkMs)
+  }
+
   retainFrom(timeMs: number): void {
     this.#rows.retainFrom(timeMs)
   }

@@ -16,6 +16,8 @@ import type { ValueCodec } from './value-codec.ts'
  * many non-empty segments beyond its retention.
  */
 const RESTORED_SEGMENTS = 64
+/** A restore knows no watermark, so a store that expires by watermarks keeps this much more. */
+const RESTORED_DELAY_MS = 86_400_000
 
 /**
  * For operators that emit the final results of windows, which may close later than the retention
@@ -36,6 +38,8 @@ export interface Expiring {
    * include both of their bounds, so a record that is just in time needs them. Java hides them.
    */
   showOldest(): void
+  /** From the first call on, only these calls let rows expire, and later rows do not. */
+  expireBy(watermarkMs: number): void
 }
 
 export interface TimedRowsOptions<K> {
@@ -66,7 +70,9 @@ export class TimedRows<K, V> {
   readonly #byTime: Table | undefined
   readonly #cache: RecordCache | undefined
   readonly #bytes: ByteStore
-  readonly #state: { streamTimeMs: number; firstSegment: number }
+  readonly #state: { streamTimeMs: number; firstSegment: number; storedMs: number }
+  /** How far the stream time stays behind the latest row in the table, which has `storedMs`. */
+  #delayMs: number
   /** Rows are hidden when they are this much older than the stream time. */
   #visibleMs: number
   /** Like the stream time, but with the rows in the cache. */
@@ -87,8 +93,13 @@ export class TimedRows<K, V> {
     )
     this.#table = context.storage.table('rows', this.layout.suffixBytes)
     this.#byTime = timeOrdered ? context.storage.table('by-time') : undefined
-    this.#state = context.storage.variables('time', { streamTimeMs: -1, firstSegment: 0 })
-    this.#latestMs = this.#state.streamTimeMs
+    this.#state = context.storage.variables('time', {
+      streamTimeMs: -1,
+      firstSegment: 0,
+      storedMs: -1,
+    })
+    this.#delayMs = context.isDelayed ? RESTORED_DELAY_MS : 0
+    this.#latestMs = Math.max(this.#state.streamTimeMs, this.#state.storedMs)
     this.#retainedFromMs = timeOrdered ? 0 : Infinity
     this.#visibleMs =
       timeOrdered && !inMemory && windowSizeMs !== undefined ? retentionMs + 1 : retentionMs
@@ -166,6 +177,12 @@ export class TimedRows<K, V> {
 
   hasExpired(timeMs: number): boolean {
     return timeMs <= this.#latestMs - this.#options.retentionMs
+  }
+
+  expireBy(watermarkMs: number): void {
+    this.#delayMs = Infinity
+    const timeMs = Math.min(watermarkMs, this.#state.storedMs)
+    if (timeMs > this.#state.streamTimeMs) this.#advanceTo(timeMs)
   }
 
   showOldest(): void {
@@ -306,7 +323,8 @@ export class TimedRows<K, V> {
       value === null && this.#options.retainDuplicates === true && !this.#options.inMemory
     if (isIgnoredDeletion) return true
     const timeMs = layout.timeOf(row)
-    if (timeMs > state.streamTimeMs) this.#advanceTo(timeMs)
+    if (timeMs > state.storedMs) state.storedMs = timeMs
+    if (timeMs - this.#delayMs > state.streamTimeMs) this.#advanceTo(timeMs - this.#delayMs)
     const oldestMs = state.streamTimeMs - this.#options.retentionMs
     const isLive = this.#options.inMemory
       ? timeMs > state.streamTimeMs - this.#visibleMs

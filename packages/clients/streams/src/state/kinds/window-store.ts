@@ -89,6 +89,10 @@ export class Windows<K, V>
     this.#rows.showOldest()
   }
 
+  expireBy(watermarkMs: number): void {
+    this.#rows.expireBy(watermarkMs)
+  }
+
   retainFrom(timeMs: number): void {
     this.#rows.retainFrom(timeMs)
   }

@@ -49,6 +49,8 @@ export interface KsqlQuery {
   lag: number | null
   /** The share of its state that it has, from 0 to 1, while it restores that. */
   restored: number | null
+  /** The share of its input that it has read, from 0 to 1, while it is rebuilt. */
+  rebuilt: number | null
   partitions: { topic: string; lag: number | null }[]
   /** Numbers of records by what has become of them, such as `processed` and `late`. */
   counts: Record<string, number>

@@ -26,6 +26,7 @@ const DESCRIPTION = v.object({
   author: v.nullish(v.string(), null),
   lag: figure,
   restore: v.nullish(v.object({ percent: v.number() }), null),
+  rebuild: v.nullish(v.object({ percent: v.number() }), null),
   offsets: v.nullish(v.array(v.object({ topic: v.string(), lag: figure })), []),
   diagnostics: v.nullish(DIAGNOSTICS, {}),
 })
@@ -60,6 +61,7 @@ function toQuery(description: v.InferOutput<typeof DESCRIPTION>, hidesQuotes: bo
     group: description.consumerGroupId,
     lag,
     restored: description.restore && description.restore.percent / 100,
+    rebuilt: description.rebuild && description.rebuild.percent / 100,
     partitions: offsets,
     counts: Object.fromEntries(
       Object.entries(counts).flatMap(([name, count]) =>

@@ -63,6 +63,7 @@ function Progress({ query }: { query: KsqlQuery }) {
         details={{
           Lag: count(query.lag ?? group?.lag),
           Restored: query.restored === null ? undefined : percent(query.restored),
+          Rebuilt: query.rebuilt === null ? undefined : percent(query.rebuilt),
           Read: known(counts['processed']),
           Written: known(counts['produced']),
           ...Object.fromEntries(leftOut),

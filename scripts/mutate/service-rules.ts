@@ -36,6 +36,23 @@ export const serviceRules: Readonly<Record<string, readonly Rule[]>> = {
       ],
     },
     {
+      line: 'exactly the rows of its new query',
+      faults: [
+        { file: 'rebuild/publication.ts', code: '?? 0) >= end', broken: '?? 0) >= 0' },
+        { file: 'rebuild/rebuild-phase.ts', code: '() => false', broken: '() => true' },
+      ],
+    },
+    {
+      line: 'a rebuild has passed',
+      faults: [{ file: 'rebuild/commit-guard.ts', code: 'commands.isFollowed', broken: 'false' }],
+    },
+    {
+      line: 'no key from its state',
+      faults: [
+        { file: 'rebuild/commit-guard.ts', code: 'reliesOnPartitions &&', broken: 'false &&' },
+      ],
+    },
+    {
       line: 'only while its author',
       faults: [
         {

@@ -56,6 +56,20 @@ test('a query with schemas needs no rights beyond the topics of its author', asy
   assert.match(await send('ada', '/ksql', 'EXPLAIN CTAS_TOTALS_0;'), /"author":"User:ada","lag":0/)
 })
 
+test('its author can rebuild it with the same rights', async () => {
+  const ksql = `CREATE OR REPLACE TABLE totals WITH (KAFKA_TOPIC='team.totals') AS
+    SELECT shop, SUM(cents) AS cents FROM orders GROUP BY shop HAVING SUM(cents) >`
+  assert.match(await send('bob', '/ksql', `${ksql} 5;`), /^403/)
+  for (const [least, rows] of [
+    [5, /}\n$/],
+    [0, /}\n\["a",5\]\n$/],
+  ] as const) {
+    assert.match(await send('ada', '/ksql', `${ksql} ${least};`), /^200.*is rebuilt/)
+    await shows('ada', '/ksql', 'EXPLAIN CTAS_TOTALS_0;', /"lag":0.*"rebuild":null/)
+    await shows('ada', '/query-stream', 'SELECT * FROM totals WHERE ROWOFFSET >= 0;', rows)
+  }
+})
+
 test('others can neither read, copy, see nor stop it', async () => {
   const attempts = [
     ['/query', "SELECT * FROM totals WHERE shop = 'a';"],

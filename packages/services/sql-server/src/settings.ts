@@ -61,7 +61,7 @@ export const serverKeys = {
   'max.scan.bytes': int(
     32 * MIB,
     { min: 1024 },
-    'The memory of a pull query that reads a table from its topic. A larger one takes more passes.',
+    'The memory of a pull query that reads a table from its topic, and of the swap of a rebuilt table. A larger one takes more passes.',
   ),
   'max.step.cpu.ms': int(
     1000,

@@ -108,6 +108,12 @@ describe('access to the SQL server', () => {
       ['Describe a', '/ksql', 'DESCRIBE a;'],
       ['Write O', '/ksql', 'CREATE STREAM o AS SELECT * FROM a;'],
       ['Create O, Create kafka-cluster', '/ksql', 'CREATE STREAM o AS SELECT * FROM a;'],
+      // Its swap would read the rows of the table.
+      [
+        'Read b',
+        '/ksql',
+        `CREATE OR REPLACE TABLE b WITH (KAFKA_TOPIC='b') AS SELECT k, MAX(n) n FROM a GROUP BY k;`,
+      ],
       ['Read a, Write a', '/ksql', OVER_A],
       ['Describe a, Create a', '/ksql', OVER_A],
       ['Alter kafka-cluster', '/ksql', 'DROP TYPE t;'],

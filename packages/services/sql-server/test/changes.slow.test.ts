@@ -3,9 +3,15 @@ import assert from 'node:assert/strict'
 import { after, before, test } from 'node:test'
 import { partitionForKey } from '@samsa/client'
 import type { Admin, KeyPartitioner } from '@samsa/client'
+import { createLogging, createNodeWorld } from '@samsa/node-runtime'
 import { startKafka } from '@samsa/testing'
 import type { TestKafka } from '@samsa/testing'
 import { eventually } from '@samsa/waits'
+import { Clients } from '../src/access/clients.ts'
+import { CommandLog } from '../src/commands/command-log.ts'
+import { commitGuard } from '../src/rebuild/commit-guard.ts'
+import { listAssignments } from '../src/rebuild/roles.ts'
+import { SourcePartitions } from '../src/rebuild/source-partitions.ts'
 import { becomes, startServer } from './running-server.ts'
 import type { RunningServer } from './running-server.ts'
 import { EARLIEST } from './sql-requests.ts'
@@ -31,6 +37,11 @@ async function settles(id: string, server = sql): Promise<void> {
     const { state, lag, queryErrors } = await server.explain(id)
     assert.deepEqual([state, lag, queryErrors], ['RUNNING', 0, []])
   })
+}
+
+async function staysInSwap(id: string): Promise<void> {
+  await becomes(async () => (await sql.explain(id)).rebuild?.phase, 'swapping')
+  await assert.rejects(eventually(async () => assert.equal((await sql.explain(id)).lag, 0), 1500))
 }
 
 before(async () => {
@@ -141,12 +152,134 @@ test('a swap of windows waits for an open transaction in the topic', async () =>
   producer.beginTransaction()
   await producer.send({ topic: 'HOURLY', key: `late${'\0'.repeat(8)}`, value: '{"N":1}' })
   const id = await create(`DROP TABLE hourly; ${windows('WHERE n < 3')}`, EARLIEST)
-  await becomes(async () => (await sql.explain(id)).rebuild?.phase, 'swapping')
-  await assert.rejects(eventually(async () => assert.equal((await sql.explain(id)).lag, 0), 1500))
+  await staysInSwap(id)
   await producer.commitTransaction()
   await settles(id)
   const inTopic = await sql.rows('SELECT k FROM hourly WHERE ROWOFFSET >= 0 ORDER BY k;')
   assert.deepEqual(inTopic.flat(), KEYS.slice(0, 3))
+})
+
+test('a swap waits for the members of the old group, and removes rows from earlier partitions', async () => {
+  const copy = 'CREATE OR REPLACE TABLE moved AS SELECT * FROM parts;'
+  const write = (n: number, count: number) =>
+    kafka.produce(
+      'parts',
+      KEYS.map((key) => ({ key, value: `{"n":${n}}`, partition: hashed(key, count) })),
+    )
+  const first = await create(
+    `CREATE TABLE parts (k STRING PRIMARY KEY, n INT) ${on('parts')}; ${copy}`,
+  )
+  await write(1, 2)
+  await settles(first)
+  const { consumerGroupId: groupId } = await sql.explain(first)
+  await sql.run(`TERMINATE ${first};`)
+  ;(await admin.createPartitions({ parts: { total: 3 }, MOVED: { total: 3 } })).all()
+  await write(2, 3)
+  await using client = kafka.client()
+  const straggler = client.consumer({ groupId, groupProtocol: 'classic' })
+  straggler.subscribe(['parts'])
+  while (straggler.assignment().length === 0) await straggler.poll({ timeoutMs: 100 })
+  const id = await create(copy)
+  await staysInSwap(id)
+  await straggler.close()
+  await settles(id)
+  for (const filter of ['', 'WHERE ROWOFFSET >= 0'])
+    assert.deepEqual(
+      await sql.rows(`SELECT n FROM moved ${filter};`),
+      KEYS.map(() => [2]),
+    )
+  const rewritten = (await kafka.records('MOVED')).filter(({ value }) => value === '{"N":2}')
+  assert.equal(rewritten.length, 2 * KEYS.length, 'each row is repeated after all tombstones')
+})
+
+test('a server that has missed a swap cannot commit in a later generation', async () => {
+  const sums = (call: string): string =>
+    `CREATE OR REPLACE TABLE fenced AS SELECT k, ${call}(n) n FROM posts GROUP BY k;`
+  const id = await create(`CREATE STREAM posts (k INT KEY, n INT) ${on('posts')}; ${sums('SUM')}`)
+  const connection = { world: createNodeWorld(), bootstrapServers: kafka.bootstrapServers }
+  const identity = { connection, authorization: () => undefined }
+  await using clients = new Clients(
+    { cluster: connection },
+    { schemaRegistryUrl: undefined },
+    identity,
+  )
+  // Like that of a frozen server, it only reads when it is asked to.
+  const commands = new CommandLog(
+    '_samsa-sql-default_commands',
+    clients,
+    createLogging().logger('sql'),
+    () => {},
+  )
+  await sql.run(`PAUSE ${id}; ${sums('MAX')}`)
+  await commands.catchUp()
+  const guards = await Array.fromAsync(listAssignments(commands.state, id), async (assignment) => {
+    const { query, application } = assignment
+    const partitions = await SourcePartitions.load(
+      clients,
+      query.plan,
+      application,
+      AbortSignal.any([]),
+    )
+    return commitGuard(commands, assignment, partitions)
+  })
+  assert.equal(guards.length, 2)
+  for (const guard of guards) await guard({ memberId: 'a', generationId: 1 })
+  await sql.run(`RESUME ${id};`)
+  await settles(id)
+  for (const guard of guards)
+    await assert.rejects(guard({ memberId: 'a', generationId: 2 }), /replaced/)
+  ;(await admin.createPartitions({ posts: { total: 3 } })).all()
+  for (const guard of guards)
+    await assert.rejects(guard({ memberId: 'a', generationId: 1 }), /more partitions/)
+})
+
+test('a closed window stays closed when its source gets more partitions', async () => {
+  const startMs = Math.floor(Date.now() / 60_000 - 10) * 60_000
+  const write = (minute: number, count: number) =>
+    kafka.produce(
+      'beats',
+      KEYS.map((key) => ({
+        key,
+        value: '{}',
+        partition: hashed(key, count),
+        timestampMs: startMs + minute * 60_000,
+      })),
+    )
+  const results = async () => (await kafka.records('FINALS')).map(({ value }) => value)
+  const all = (count: number): string[] => KEYS.map(() => `{"N":${count}}`)
+  await sql.run(`CREATE STREAM beats (k STRING KEY, n INT) ${on('beats')};
+    CREATE TABLE finals AS SELECT k, COUNT(*) n FROM beats
+    WINDOW TUMBLING (SIZE 1 MINUTE, RETENTION 1 HOUR, GRACE PERIOD 0 SECONDS) GROUP BY k EMIT FINAL;`)
+  for (const minute of [0, 1]) await write(minute, 2)
+  await becomes(results, all(1))
+  ;(await admin.createPartitions({ beats: { total: 3 } })).all()
+  for (const minute of [0, 1, 1, 2]) await write(minute, 3)
+  await becomes(async () => (await results()).filter((value) => value === '{"N":3}'), all(3))
+  assert.equal((await results()).length, 2 * KEYS.length)
+})
+
+test('a stream gets a join while records arrive, and has each of them once', async () => {
+  const id = await create(`CREATE STREAM taps (n INT, card STRING) ${on('taps')};
+    CREATE TABLE cards (id STRING PRIMARY KEY, owner STRING) ${on('cards')};
+    INSERT INTO cards VALUES ('a', 'ada');
+    CREATE STREAM rides AS SELECT card, n FROM taps PARTITION BY card;`)
+  let count = 0
+  const tap = () => kafka.produce('taps', { value: `{"n":${count++},"card":"a"}` })
+  const tapUntil = (condition: string) =>
+    becomes(
+      () => tap().then(() => sql.rows(`SELECT card FROM rides WHERE ${condition} LIMIT 1;`)),
+      [['a']],
+    )
+  await tapUntil('n > 3')
+  await sql.run(
+    'CREATE OR REPLACE STREAM rides AS SELECT card, n, owner FROM taps JOIN cards ON card = id;',
+  )
+  await tapUntil("owner = 'ada'")
+  await settles(id)
+  assert.deepEqual(
+    await sql.rows('SELECT n FROM rides ORDER BY n;'),
+    Array.from({ length: count }, (_, n) => [n]),
+  )
 })
 
 test('state outlives new partitions without its input, also that of an older release', async () => {

@@ -81,7 +81,8 @@ export class Catalog {
     const types = new Map(this.types)
     const queries = new Map(this.queries)
     const properties = { ...this.properties }
-    let { queryCount, formerTableTopics } = this
+    const formerTableTopics = new Set(this.formerTableTopics)
+    let { queryCount } = this
     for (const edit of edits) {
       switch (edit.kind) {
         case 'put-source':
@@ -89,8 +90,9 @@ export class Catalog {
           break
         case 'drop-source': {
           const source = sources.get(edit.name)
-          if (source?.kind === 'TABLE' && !source.isReadOnly)
-            formerTableTopics = new Set(formerTableTopics).add(source.topic)
+          if (source && edit.deletesTopic) formerTableTopics.delete(source.topic)
+          else if (source?.kind === 'TABLE' && !source.isReadOnly)
+            formerTableTopics.add(source.topic)
           sources.delete(edit.name)
           break
         }

@@ -34,7 +34,7 @@ export type RebuildStep = 'start' | 'cancel' | 'swap' | 'finish'
 /** A `put` adds or replaces. */
 export type Edit = Readonly<
   | { kind: 'put-source'; source: Source }
-  | { kind: 'drop-source'; name: string }
+  | { kind: 'drop-source'; name: string; deletesTopic?: boolean }
   | { kind: 'put-type'; name: string; type: SqlType }
   | { kind: 'drop-type'; name: string }
   | { kind: 'put-query'; query: PersistentQuery }

@@ -121,7 +121,7 @@ function planDropSource(statement: StatementOf<'drop-source'>, catalog: Catalog)
     })
   }
   const edits: Edit[] = own ? [{ kind: 'drop-query', id: own.id }] : []
-  edits.push({ kind: 'drop-source', name })
+  edits.push({ kind: 'drop-source', name, deletesTopic: statement.deletesTopic })
   const dropped = `Dropped the ${describeSource(source)}`
   if (!statement.deletesTopic) return makeChange(`${dropped}.`, edits)
   const deleteTopic = planDeleteTopic(source, catalog)

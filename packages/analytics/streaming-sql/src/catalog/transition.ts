@@ -15,7 +15,7 @@ import type { PlanningContext } from './context.ts'
 import { describeSource } from './replacement.ts'
 import type { Source } from './source.ts'
 
-export interface Transition {
+interface Transition {
   /** Without it the query starts as usual, or continues with its state. */
   readonly step?: 'start' | 'cancel'
   /** What will happen, as sentences. */
@@ -73,7 +73,9 @@ async function replaceTable(
   if (obstacle === undefined) {
     const effect =
       'It is rebuilt from its input beside the old query, which runs until the new one has caught up.'
-    return { step: 'start', effect }
+    const kinds = new Set(planSources(next.plan).map(({ kind }) => kind))
+    const warning = 'Old records are joined with the rows that compaction has left of their time.'
+    return { step: 'start', effect, ...(kinds.size > 1 && { warning }) }
   }
   if (mayContinue && agreesWithTopic) return { ...KEPT, warning: `${ONLY_NEW_RECORDS} ${obstacle}` }
   const ways = [

@@ -47,7 +47,9 @@ const homes = new WeakMap<Key, number>()
 export function notingHomes(serde: Serde<Key>, source: Source, grown: GrownSource): Serde<Key> {
   const { partitions, partitioner } = grown
   if (partitioner === undefined) return serde
-  const { deserializeRange: _, ...rest } = serde
+  const rest = { ...serde }
+  // It would read past the wrapper.
+  delete rest.deserializeRange
   return {
     ...rest,
     deserialize(bytes, context) {
@@ -57,6 +59,17 @@ export function notingHomes(serde: Serde<Key>, source: Source, grown: GrownSourc
       return key
     },
   }
+}
+
+/** Returns the topic of each source by the name that its topic of `gather` has, if there is one. */
+export function gatheredTopics({ step }: QueryPlan, applicationId: string): Map<string, string> {
+  const reads = listSteps(step).filter((read) => read.kind === 'read')
+  return new Map(
+    reads.map(({ source }, index) => [
+      `${applicationId}-read-${index + 1}-gathered-repartition`,
+      source.topic,
+    ]),
+  )
 }
 
 /** Returns the records in their earlier partitions. */

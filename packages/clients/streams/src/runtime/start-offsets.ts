@@ -4,6 +4,7 @@ import { partitionName, present } from '@samsa/stdx'
 
 import { StreamsError } from '../errors.ts'
 import { reads, sourcesOf } from '../task/source-topics.ts'
+import { decodeOffsetMetadata, encodeOffsetMetadata } from './offset-metadata.ts'
 import type { ThreadContext } from './thread-context.ts'
 
 export interface StartOffset extends TopicPartition {
@@ -26,10 +27,28 @@ export async function startOffsets(
       topic,
       partition,
       offset: found?.offset ?? (await resetOffset(thread, { topic, partition })),
-      metadata: found?.metadata,
+      metadata: found?.metadata ?? (await inheritedMetadata(thread, { topic, partition })),
     }
   })
   return await Promise.all(starts)
+}
+
+/**
+ * The SQL server can put a repartition topic before stores that have state (ADR 0082). Their
+ * processors have noted which windows are closed with the offsets of their earlier input.
+ */
+async function inheritedMetadata(
+  { app, clients }: ThreadContext,
+  input: TopicPartition,
+): Promise<string | undefined> {
+  const earlier = app.config.given['__earlier.inputs__'] as ReadonlyMap<string, string> | undefined
+  const topic = earlier?.get(input.topic)
+  if (topic === undefined) return undefined
+  const [found] = (await clients.committed([{ ...input, topic }], false)).values()
+  const { processors } = decodeOffsetMetadata(found?.metadata ?? '')
+  return processors.size === 0
+    ? undefined
+    : encodeOffsetMetadata({ partitionTimeMs: -1, processors })
 }
 
 /**

@@ -40,7 +40,11 @@ export class Clients implements AsyncDisposable {
   readonly registry: SchemaRegistryClient | undefined
   #producer: Producer | undefined
 
-  constructor(host: SqlHost, { schemaRegistryUrl: url }: Settings, identity: Identity) {
+  constructor(
+    host: Pick<SqlHost, 'cluster' | 'web'>,
+    { schemaRegistryUrl: url }: Pick<Settings, 'schemaRegistryUrl'>,
+    identity: Identity,
+  ) {
     const { world } = host.cluster
     this.identity = identity
     this.cluster = connect(identity.connection)

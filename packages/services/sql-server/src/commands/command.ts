@@ -1,4 +1,5 @@
 // The records of the command topic, as JSON.
+import type { KeyPartitioner } from '@samsa/client'
 import type { Change } from '@samsa/streaming-sql'
 import * as v from 'valibot'
 import type { Author } from '../host.ts'
@@ -9,6 +10,8 @@ export interface Start {
   readonly topicId: string
   /** The state of the query is laid out for this many. */
   readonly partitions: number
+  /** Only if the topic had grown before, so that a key can be in several partitions: their hash. */
+  readonly partitioner?: KeyPartitioner | undefined
   /** By partition. */
   readonly offsets: readonly number[]
 }
@@ -20,6 +23,10 @@ export interface Application {
   readonly skipped: number
   /** Older releases have not recorded them. */
   readonly starts?: readonly Start[]
+}
+
+export function findStart(application: Application | undefined, topic: string): Start | undefined {
+  return application?.starts?.find((start) => start.topic === topic)
 }
 
 export interface Command {

@@ -3,11 +3,11 @@ import { addressText, sumOf } from '@samsa/stdx'
 import { planSources } from '@samsa/streaming-sql'
 import type { PersistentQuery } from '@samsa/streaming-sql'
 import { toRead } from '../access/rights.ts'
+import { findStart } from '../commands/command.ts'
 import type { AuthoredApplication } from '../commands/shared-state.ts'
 import type { Context } from '../context.ts'
 import { addCounts, findHints, noCounts, waitsForWindows } from '../diagnostics.ts'
 import type { Counts, Hint } from '../diagnostics.ts'
-import { findStart } from '../rebuild/inputs.ts'
 import type { Session } from '../session.ts'
 import { deadLetterTopic } from './dead-letters.ts'
 import { readProgress } from './progress.ts'
@@ -31,8 +31,23 @@ export interface Inspection extends Progress, Pick<QueryStatus, 'errors' | 'task
 
 const HIDDEN_ERROR = 'The error is only shown to those who may read all sources of the query.'
 
-export function localStatuses({ queries }: Context, applicationIds: readonly string[]) {
-  return applicationIds.map((id) => queries.running.get(id)?.status() ?? null)
+/** During a rebuild, a query also shows the errors of the one that it replaces. */
+export function localStatuses(
+  { queries, commands }: Context,
+  applicationIds: readonly string[],
+): (QueryStatus | null)[] {
+  const { applications, predecessors } = commands.state
+  const earlier = new Map(
+    predecessors
+      .entries()
+      .map(([id, { applicationId }]) => [applications.get(id)?.applicationId, applicationId]),
+  )
+  return applicationIds.map((id) => {
+    const own = queries.running.get(id)?.status()
+    const old = queries.running.get(earlier.get(id) ?? '')?.status()
+    if (own === undefined || old?.state !== 'ERROR') return own ?? old ?? null
+    return { ...own, errors: [...old.errors, ...own.errors] }
+  })
 }
 
 /** Resolves to what all servers and the brokers know of these queries. */

@@ -6,6 +6,7 @@ import { createMissingTopic } from '@samsa/service-kit/topics'
 import { addressText, exponentialDelayMs } from '@samsa/stdx'
 import {
   buildTopology,
+  gatheredTopics,
   LimitError,
   planSources,
   QuerySupervisor,
@@ -321,6 +322,7 @@ export class RunningQuery {
       ...this.#config(query, clients),
       'group.instance.id': id,
       watermarkDelayedTopics: delayedTopics,
+      '__earlier.inputs__': gatheredTopics(plan, this.applicationId),
       '__before.commit__': commitGuard(this.#commands, assignment, partitions),
     }
     const maxGroupBytes = findMaxGroupBytes(config)

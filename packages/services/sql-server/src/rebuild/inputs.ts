@@ -5,9 +5,12 @@ import { sumOf } from '@samsa/stdx'
 import { planSources } from '@samsa/streaming-sql'
 import type { PersistentQuery, QueryPlan, Source } from '@samsa/streaming-sql'
 import type { Clients } from '../access/clients.ts'
+import { findStart } from '../commands/command.ts'
 import type { Application, Start } from '../commands/command.ts'
 import type { SharedState } from '../commands/shared-state.ts'
 import { startsAtEnd } from '../properties.ts'
+import { TopicReader } from '../transient/topic-reader.ts'
+import { findEarlierGrowth } from './source-partitions.ts'
 
 const READ_COMMITTED = 1
 
@@ -58,6 +61,7 @@ export async function chooseStarts(
   clients: Clients,
   { plan, properties }: PersistentQuery,
   heritage: Heritage | undefined,
+  signal: AbortSignal,
 ) {
   const starts: Start[] = []
   const offsets: TopicPartitionOffset[] = []
@@ -77,13 +81,11 @@ export async function chooseStarts(
       return offset
     })
     const partitions = heritage?.partitions?.get(topic) ?? chosen.length
-    starts.push({ topic, topicId, partitions, offsets: chosen })
+    const reader = new TopicReader(clients.cluster, signal)
+    const partitioner = await findEarlierGrowth(reader, plan, topic)
+    starts.push({ topic, topicId, partitions, partitioner, offsets: chosen })
   }
   return { starts, offsets, skipped }
-}
-
-export function findStart(application: Application | undefined, topic: string): Start | undefined {
-  return application?.starts?.find((start) => start.topic === topic)
 }
 
 /**

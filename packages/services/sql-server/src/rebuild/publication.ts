@@ -1,18 +1,19 @@
 // Gives the topic of a table exactly the rows that its new query has staged.
-import { offsetsFor, Producer } from '@samsa/client'
+import { offsetsFor, partitionForKey, Producer } from '@samsa/client'
 import type { Admin, Cluster } from '@samsa/client'
 import { sleep } from '@samsa/ports'
 import type { BoundedRecord } from '@samsa/protocol'
 import { createMissingTopic } from '@samsa/service-kit/topics'
 import { murmur2 } from '@samsa/stdx'
-import { Corrections } from '@samsa/streaming-sql'
+import { Corrections, hashedPart } from '@samsa/streaming-sql'
+import type { Source } from '@samsa/streaming-sql'
 import { Cursor, TopicReader } from '../transient/topic-reader.ts'
 import { stagingTopic } from './roles.ts'
 
-export interface Publication {
+interface Publication {
   readonly cluster: Cluster
   readonly applicationId: string
-  readonly topic: string
+  readonly table: Source
   /** The memory for comparing. A larger partition takes several passes. */
   readonly maxBytes: number
   readonly signal: AbortSignal
@@ -52,7 +53,7 @@ export async function createStagingTopic(
  * server can start it again, which fences the earlier attempt.
  */
 export async function publish(publication: Publication): Promise<void> {
-  const { cluster, applicationId, topic, signal } = publication
+  const { cluster, applicationId, table, signal } = publication
   const producer = new Producer(cluster, {
     transactionalId: `${applicationId}-swap`,
     allowAutoCreateTopics: false,
@@ -62,11 +63,20 @@ export async function publish(publication: Publication): Promise<void> {
     await producer.initTransactions({ signal })
     const reader = new TopicReader(cluster, signal)
     const staged = await openSettled(publication, reader, stagingTopic(applicationId))
-    for (const present of await openSettled(publication, reader, topic)) {
+    let hasMovedKeys = false
+    for (const present of await openSettled(publication, reader, table.topic)) {
       const { partition } = present
-      for await (const corrections of compare(reader, staged[partition], present, publication))
+      const notice = (key: Buffer): void => {
+        hasMovedKeys ||= partitionForKey(hashedPart(key, table), staged.length) !== partition
+      }
+      const sides = { staged: staged[partition], present, notice }
+      for await (const corrections of compare(reader, sides, publication))
         await write(producer, partition, corrections, publication)
     }
+    // A reader of all partitions would take the tombstone in a key's earlier one for its end.
+    for (const rows of hasMovedKeys ? staged : [])
+      for await (const all of compare(reader, { staged: rows }, publication))
+        await write(producer, rows.partition, all, publication)
   } finally {
     await producer.close({ timeoutMs: 2000 })
   }
@@ -84,10 +94,17 @@ async function openSettled({ cluster, signal }: Publication, reader: TopicReader
   }
 }
 
+/** One partition of each topic. One that is missing has no rows. */
+interface Sides {
+  readonly staged: Cursor | undefined
+  readonly present?: Cursor
+  /** Gets each key of both. */
+  readonly notice?: (key: Buffer) => void
+}
+
 async function* compare(
   reader: TopicReader,
-  staged: Cursor | undefined,
-  present: Cursor,
+  { staged, present, notice }: Sides,
   { maxBytes }: Publication,
 ): AsyncGenerator<Corrections> {
   const shares: Share[] = [{ remainder: 0, divisor: 1 }]
@@ -97,14 +114,15 @@ async function* compare(
     const read = async (from: Cursor, take: (record: BoundedRecord) => void): Promise<void> => {
       const visit = (record: BoundedRecord): void => {
         if (record.overLimit !== undefined) throw new RangeError(record.overLimit)
+        if (record.key === null) return
+        notice?.(record.key)
         // The lowest bits are the same for many keys, since they have chosen the partition.
-        if (record.key !== null && (murmur2(record.key) >>> 10) % divisor === remainder)
-          take(record)
+        if ((murmur2(record.key) >>> 10) % divisor === remainder) take(record)
       }
       await reader.readToEnd([new Cursor(from.topic, from.partition, from.range)], visit, isFull)
     }
     if (staged !== undefined) await read(staged, (record) => corrections.want(record))
-    await read(present, (record) => corrections.find(record))
+    if (present !== undefined) await read(present, (record) => corrections.find(record))
     if (!isFull()) yield corrections
     else
       for (const half of [remainder, remainder + divisor])
@@ -116,7 +134,7 @@ async function write(
   producer: Producer,
   partition: number,
   corrections: Corrections,
-  { topic, signal, confirm }: Publication,
+  { table: { topic }, signal, confirm }: Publication,
 ): Promise<void> {
   const sending: Promise<unknown>[] = []
   const commit = async (): Promise<void> => {

@@ -2,7 +2,7 @@
 import { sleep } from '@samsa/ports'
 import { partitionName, present } from '@samsa/stdx'
 import { planSources, readSetting } from '@samsa/streaming-sql'
-import type { PersistentQuery } from '@samsa/streaming-sql'
+import type { PersistentQuery, Source } from '@samsa/streaming-sql'
 import { Clients } from '../access/clients.ts'
 import { identityOfQuery } from '../access/identities.ts'
 import type { CommandLog } from '../commands/command-log.ts'
@@ -42,12 +42,12 @@ export class RebuildPhase {
   /** Resolves when the command for the next phase has taken effect. */
   async complete(): Promise<void> {
     const { plan, rebuild } = this.#query
-    const { kind, topic } = present(plan.sink, 'a rebuilt query has a sink')
+    const sink = present(plan.sink, 'a rebuilt query has a sink')
     if (rebuild?.phase === 'building') {
-      await (kind === 'TABLE' ? this.#buildTable() : this.#takeOffsets())
+      await (sink.kind === 'TABLE' ? this.#buildTable() : this.#takeOffsets())
       return await this.#submit('swap')
     }
-    await (kind === 'TABLE' ? this.#swapRows(topic) : this.#drain())
+    await (sink.kind === 'TABLE' ? this.#swapRows(sink) : this.#drain())
     await this.#submit('finish')
   }
 
@@ -62,17 +62,17 @@ export class RebuildPhase {
       throw new Error(`The rebuilt table does not replace the old one. ${lost}`)
   }
 
-  async #swapRows(topic: string): Promise<void> {
+  async #swapRows(table: Source): Promise<void> {
     const { commands, settings } = this.#surroundings
     const { applicationId } = this.#application
     await this.#awaitMembers(this.#application, (id) => !hasRole(id, 'staging'))
-    for (const earlier of commands.state.formerWriters(topic))
+    for (const earlier of commands.state.formerWriters(table.topic))
       await this.#awaitMembers(earlier, () => false)
     await using clients = this.#connect(this.#application)
     await publish({
       cluster: clients.cluster,
       applicationId,
-      topic,
+      table,
       maxBytes: settings.maxScanBytes,
       signal: this.#signal,
       confirm: () => this.#confirm(),

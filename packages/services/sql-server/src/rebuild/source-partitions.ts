@@ -1,9 +1,10 @@
 // The partitions of a query's sources: when its state was created, and now.
-import type { Admin } from '@samsa/client'
+import type { Admin, KeyPartitioner } from '@samsa/client'
 import { sumOf } from '@samsa/stdx'
 import { hashedPart, planSources, readsInPlace } from '@samsa/streaming-sql'
 import type { GrownSource, QueryPlan } from '@samsa/streaming-sql'
 import type { Clients } from '../access/clients.ts'
+import { findStart } from '../commands/command.ts'
 import type { Application } from '../commands/command.ts'
 import { fittingHashes, sampleKeys } from '../key-samples.ts'
 import { deadLetterTopic } from '../persistent/dead-letters.ts'
@@ -44,6 +45,32 @@ export async function findFirstPartitions(
   return new Map([...current].map(([topic, count]) => [topic, earlier(count)]))
 }
 
+/** Resolves to the hash of a topic's keys if it has grown, and the plan relies on its partitions. */
+export async function findEarlierGrowth(
+  reader: TopicReader,
+  plan: QueryPlan,
+  topic: string,
+): Promise<KeyPartitioner | undefined> {
+  const hashes = await findHashes(reader, plan, topic)
+  return hashes?.hasGrown === true ? hashes.partitioner : undefined
+}
+
+async function findHashes(reader: TopicReader, plan: QueryPlan, topic: string, fewest = 1) {
+  const read = readsInPlace(plan).find(({ source }) => source.topic === topic)
+  if (read === undefined) return undefined
+  const first = await sampleKeys(reader, topic, 'first')
+  const { partitions, samples } = await sampleKeys(reader, topic, 'last')
+  const keys = [...first.samples, ...samples].map(({ key, partition }) => ({
+    key: hashedPart(key, read.source),
+    partition,
+  }))
+  const fitting = fittingHashes(keys, partitions, Math.min(fewest, partitions))
+  return {
+    partitioner: fitting.find((hash) => hash === read.placement) ?? fitting[0],
+    hasGrown: fittingHashes(keys, partitions).length === 0,
+  }
+}
+
 /** What one instance of a query is built for. */
 export class SourcePartitions {
   readonly counts: PartitionCounts
@@ -68,18 +95,10 @@ export class SourcePartitions {
     const counts = await countSourcePartitions(admin, plan)
     const loaded = new SourcePartitions(admin, plan, counts)
     for (const [topic, partitions] of await findFirstPartitions(admin, plan, application)) {
-      const count = counts.get(topic) ?? partitions
-      if (count === partitions) continue
-      loaded.grown.set(topic, { partitions, partitioner: undefined })
-      const read = readsInPlace(plan).find(({ source }) => source.topic === topic)
-      if (read === undefined) continue
-      const { samples } = await sampleKeys(new TopicReader(cluster, signal), topic)
-      const keys = samples.map((sample) => ({
-        ...sample,
-        key: hashedPart(sample.key, read.source),
-      }))
-      const fitting = fittingHashes(keys, count, Math.min(partitions, count))
-      const partitioner = fitting.find((hash) => hash === read.placement) ?? fitting[0]
+      const known = findStart(application, topic)?.partitioner
+      if (counts.get(topic) === partitions && known === undefined) continue
+      const reader = new TopicReader(cluster, signal)
+      const partitioner = known ?? (await findHashes(reader, plan, topic, partitions))?.partitioner
       loaded.grown.set(topic, { partitions, partitioner })
     }
     return loaded

@@ -109,7 +109,12 @@ export class Preparations {
         settings,
         identityOfQuery(host, settings, { author: user.author, applicationId }),
       )
-    const { starts, offsets, skipped } = await chooseStarts(user.clients, query, heritage)
+    const { starts, offsets, skipped } = await chooseStarts(
+      user.clients,
+      query,
+      heritage,
+      context.stopping,
+    )
     if (offsets.length === 0) return { applicationId, skipped, starts }
     this.#undoing.push(async () => {
       if (commands.state.applications.get(query.id)?.applicationId === applicationId) return

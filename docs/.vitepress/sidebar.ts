@@ -69,6 +69,7 @@ const develop = [
     'streams-state',
     'streams-running',
     'streaming-sql',
+    'sql-changes',
     'sql-client',
     'analytics',
   ]),

@@ -22,6 +22,10 @@ const SCRIPT = `
   CREATE TABLE windows AS
     SELECT shop, COUNT(*) n FROM orders WINDOW TUMBLING (SIZE 5 SECONDS) GROUP BY shop;`
 
+/** Each round gives it other rows, and so a rebuild. */
+const changing = (round: number): string => `CREATE OR REPLACE TABLE changing AS
+  SELECT shop, SUM(${round + 1}) n FROM orders GROUP BY shop HAVING shop % 2 = ${round % 2};`
+
 export const sqlKills: Suite = {
   name: 'sql-kills',
   title:
@@ -34,13 +38,15 @@ export const sqlKills: Suite = {
     await using one = await new SqlProcess(node, await freePort()).start()
     await using other = await new SqlProcess(node, await freePort()).start()
     const both = [one, other]
-    await one.sql.run(SCRIPT)
+    await one.sql.run(SCRIPT + changing(0))
     await using kafka = new Kafka({ bootstrapServers: node.bootstrap })
     const load = new Load(kafka, both, log)
     const rounds = nightly ? 40 : smoke ? 2 : 6
     await load.during(async () => {
       for (let round = 0; round < rounds; round++) {
         await load.makesProgress()
+        await other.sql.run(changing(round + 1))
+        await sleep(500 * (round % 10))
         const victims = [[one], both, [other]][round % 3] ?? []
         await Promise.all(victims.map((victim) => victim.end('SIGKILL')))
         // In these rounds the other server takes over, and the victim returns with an empty disk.
@@ -52,14 +58,19 @@ export const sqlKills: Suite = {
       }
     })
     for (const server of both) await load.catchesUp(server)
-    await checkResults(log, other.sql, load.sent)
+    await checkResults(log, other.sql, load.sent, rounds)
     await checkRouting(log, one.sql)
     for (const server of both) log.equal('exit code after SIGTERM', await server.end('SIGTERM'), 0)
     log.note(`${rounds} rounds, ${load.sent} records, ${load.pulls} pull queries in between`)
   },
 }
 
-async function checkResults(log: Transcript, sql: SqlRequests, count: number): Promise<void> {
+async function checkResults(
+  log: Transcript,
+  sql: SqlRequests,
+  count: number,
+  rounds: number,
+): Promise<void> {
   const ids = Array.from({ length: count }, (_, id) => id)
   const shops = Array.from({ length: SHOPS }, (_, shop) => ids.filter((id) => id % SHOPS === shop))
   const compare = async (name: string, read: () => Promise<unknown>, expected: unknown) => {
@@ -83,6 +94,13 @@ async function checkResults(log: Transcript, sql: SqlRequests, count: number): P
     'the totals',
     () => sql.rows('SELECT n, ids FROM totals ORDER BY shop;'),
     shops.map((own) => [own.length, own.reduce((sum, id) => sum + id, 0)]),
+  )
+  await compare(
+    'the topic of the rebuilt table',
+    () => sql.rows('SELECT shop, n FROM changing WHERE ROWOFFSET >= 0 ORDER BY shop;'),
+    shops.flatMap((own, shop) =>
+      shop % 2 === rounds % 2 ? [[shop, own.length * (rounds + 1)]] : [],
+    ),
   )
   await compare(
     'the windows',

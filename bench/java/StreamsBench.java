@@ -41,6 +41,9 @@ public class StreamsBench {
             case "count" -> counted(builder, "events").groupByKey().count().toStream().to(out);
             case "window" -> counted(builder, "events").groupByKey(Grouped.with(Serdes.String(), Serdes.String()))
                 .windowedBy(TimeWindows.ofSizeAndGrace(Duration.ofMinutes(1), Duration.ofSeconds(10))).count().toStream().to(out);
+            case "regroup" -> counted(builder, "events").selectKey((key, value) -> key.substring(1)).repartition()
+                .peek((key, value) -> advance(1)).groupByKey(Grouped.with(Serdes.String(), Serdes.String()))
+                .windowedBy(TimeWindows.ofSizeAndGrace(Duration.ofMinutes(1), Duration.ofMinutes(5))).count().toStream().to(out);
             case "table-join" -> counted(builder, "events").join(builder.<String, String>table("users"), (a, b) -> a + b).to(out);
             case "stream-join" -> counted(builder, "left")
                 .join(counted(builder, "right"), (a, b) -> a + b, JoinWindows.ofTimeDifferenceWithNoGrace(Duration.ofSeconds(10))).to(out);

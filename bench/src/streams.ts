@@ -27,6 +27,8 @@ const rows: Record<
   map: { counted: ['restore-s-changelog'] },
   count: { counted: ['events'] },
   window: { counted: ['events'] },
+  // Each record counts before and after its repartition. The grace period lets Java drop none.
+  regroup: { counted: ['events', 'events'] },
   'table-join': { counted: ['events'], others: ['users'] },
   'stream-join': { counted: ['left', 'right'] },
   restore: { counted: ['restore-s-changelog'], others: ['empty'] },

@@ -33,6 +33,16 @@ const topologies: Record<string, () => unknown> = {
       .count()
       .toStream()
       .to(out),
+  regroup: () =>
+    counted('events')
+      .selectKey((key) => key.slice(1))
+      .repartition()
+      .peek(() => advance(1))
+      .groupByKey()
+      .windowedBy({ sizeMs: 60_000, graceMs: 300_000 })
+      .count()
+      .toStream()
+      .to(out),
   'table-join': () =>
     counted('events')
       .join(builder.table('users'), (a, b) => a + b)

@@ -141,7 +141,7 @@ export const streamsKeys = {
   'watermark.idle.ms': int(
     1000,
     { min: 0 },
-    'A record waits for what the other partitions had when it arrived. If its time is further than this from the clock, it also waits for what they get within this time.',
+    'A record waits for what the other partitions had when it arrived. If its time is more than a second from the clock, it also waits for what they get within this time.',
     { isOwn: true },
   ),
   'watermark.max.ahead.ms': int(

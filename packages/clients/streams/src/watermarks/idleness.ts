@@ -3,6 +3,8 @@
 import type { StreamsValues } from '../config/streams-config.ts'
 import type { OutputProgress } from './progress.ts'
 
+/** A record is of the present if its time is this close to the clock. */
+const PRESENT_MS = 1000
 /** Closing a window cannot be undone and is rarely urgent, so it waits longer than a record does. */
 const QUIET_FACTOR = 10
 
@@ -11,7 +13,7 @@ const QUIET_FACTOR = 10
  * the present may be part of a load, which fills one partition after the other.
  */
 export function patienceMs(ageAtArrivalMs: number, config: StreamsValues): number {
-  const idleMs = Math.abs(ageAtArrivalMs) > config.watermarkIdleMs ? config.watermarkIdleMs : 0
+  const idleMs = Math.abs(ageAtArrivalMs) > PRESENT_MS ? config.watermarkIdleMs : 0
   return Math.max(idleMs, config.maxTaskIdleMs)
 }
 

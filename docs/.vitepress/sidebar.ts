@@ -67,6 +67,7 @@ const develop = [
   group('Process', 'develop', [
     'streams',
     'streams-state',
+    'event-time',
     'streams-running',
     'streaming-sql',
     'sql-changes',

@@ -167,6 +167,28 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
       ],
     },
     {
+      line: 'no record overtakes',
+      faults: [
+        {
+          file: 'watermarks/survey.ts',
+          code: 'marks.reach(offset)',
+          broken: 'marks.reach(endOffset)',
+        },
+        {
+          file: 'watermarks/merged-input.ts',
+          code: 'Math.max(dueMs, feed.activeUntilMs)',
+          broken: 'dueMs',
+        },
+      ],
+    },
+    {
+      line: 'before all waiting records',
+      faults: [
+        { file: 'watermarks/lanes.ts', code: 'this.first?.offset ?? ', broken: '' },
+        { file: 'watermarks/lanes.ts', code: 'offset < lane.nextOffset', broken: 'false' },
+      ],
+    },
+    {
       line: 'cannot change a key',
       faults: [
         {

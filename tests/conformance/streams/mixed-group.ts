@@ -50,7 +50,9 @@ async function share(node: BrokerNode, log: Transcript, protocol: string): Promi
     .toStream()
     .mapValues(String)
     .to(output)
-  await using ours = new KafkaStreams(builder.build(), await settings('ours'))
+  // With `all`, Java gets our stamps and the metadata of our offsets, and we wait for its commits.
+  const watermarks = protocol === 'classic' ? 'all' : 'auto'
+  await using ours = new KafkaStreams(builder.build(), { ...(await settings('ours')), watermarks })
   let java = new InstanceProcess('java', args)
   let rounds = 0
   const round = async (name: string, active: number, hosts: number): Promise<void> => {

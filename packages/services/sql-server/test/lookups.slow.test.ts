@@ -79,6 +79,18 @@ describe('a lookup in an index', { concurrency: true }, () => {
     assert.deepEqual([indexes(sql).length, await scans(sql)], [4, 0])
   })
 
+  test('has the windows that are too large for one response of a store', async () => {
+    await using sql = await startServer(kafka, { 'service.id': 'hops' })
+    await sql.run(`CREATE STREAM pages (k STRING KEY, body STRING) WITH (VALUE_FORMAT='JSON', PARTITIONS=1);
+      CREATE TABLE hops AS SELECT k, MAX(body) body FROM pages WINDOW HOPPING (SIZE 1 SECOND, ADVANCE BY 10 MILLISECONDS) GROUP BY k;`)
+    await kafka.produce('PAGES', { key: 'a', value: JSON.stringify({ body: 'x'.repeat(90_000) }) })
+    await becomes(
+      async () => (await sql.rows("SELECT WINDOWSTART FROM hops WHERE k = 'a';")).length,
+      100,
+    )
+    assert.deepEqual([indexes(sql), await scans(sql)], [['0'], 0])
+  })
+
   test('follows retention, a new topic of the same name, and compaction', async () => {
     await using sql = await startServer(kafka, { 'service.id': 'lost' })
     await using client = kafka.client()

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
+import { createNodeWorld } from '@samsa/node-runtime'
 import { resultSections } from '@samsa/sql-client/results'
 import { startKafka } from '@samsa/testing'
 import type { TestKafka } from '@samsa/testing'
@@ -53,6 +54,29 @@ describe('the progress of queries', { concurrency: true }, () => {
     await kafka.deleteTopic('OWNERS')
     await becomes(() => lags(one), [1, null])
     assert.equal(await one.metric(`query_lag{query="${id}"}`), NaN)
+  })
+
+  test('a server that does not respond is shown, and its keys are not reported as missing', async () => {
+    const { network } = createNodeWorld()
+    const cutOff = {
+      listen: network.listen.bind(network),
+      connect: () => Promise.reject(new Error('No route')),
+    }
+    await using one = await startServer(
+      kafka,
+      { 'service.id': 'cut', 'lookup.timeout.ms': '200' },
+      { network: cutOff },
+    )
+    await using other = await startServer(kafka, { 'service.id': 'cut' })
+    await one.run(
+      "CREATE SOURCE TABLE cut (k INT PRIMARY KEY, v INT) WITH (FORMAT='JSON', PARTITIONS=2);",
+    )
+    await becomes(async () => (await show(one)).queries[0].state, 'UNRESPONSIVE')
+    await becomes(async () => (await show(other)).queries[0].state, 'RUNNING')
+    assert.match(
+      await one.failure('SELECT * FROM cut WHERE k = 1;', '/query'),
+      /^503 CUT is not ready/,
+    )
   })
 
   test('a query is RESTORING until its stores are back, also on a server without tasks', async () => {

@@ -80,6 +80,7 @@ async function describeRestore(context: Context, { source }: PullQuery) {
   const [survey] = (await endsWithin(context.world.clock, SURVEY_MS, surveying))
     ? await surveying
     : []
+  if (Object.values(survey?.states ?? {}).includes('UNRESPONSIVE')) return undefined
   return (
     survey?.restore && `Its query is RESTORING, and has ${survey.restore.percent} % of its state`
   )

@@ -135,6 +135,16 @@ async function check(variant: Variant, database: Database): Promise<void> {
   await compare()
   const events = await kafka.records(`${name}.${name}.items`)
   assert.ok(events.some(({ value }) => String(value).includes('__debezium_unavailable_value')))
+  if (name !== 'bare') {
+    await ask('ALTER TABLE shops ADD floors smallint; UPDATE shops SET floors = id')
+    await until('the new column is there', async () => {
+      await sql.run(
+        `CREATE OR REPLACE TABLE shops WITH (KAFKA_TOPIC='${name}.${name}.shops', FORMAT='DEBEZIUM');`,
+      )
+      await sql.rows('SELECT floors FROM shops;')
+    })
+    await agree('SELECT * FROM shops', 'SELECT * FROM shops')
+  }
   await ask('TRUNCATE items')
   await change(40)
   if (partitions === 1) return await compare()

@@ -77,6 +77,43 @@ describe('the format DEBEZIUM', { concurrency: true }, () => {
     ])
   })
 
+  test('other servers go on with the large values and the extremes of the first', async () => {
+    const start = () => startServer(kafka, { 'service.id': 'moved' })
+    const ids = Array.from({ length: 20 }, (_, id) => id)
+    const select = 'SELECT * FROM ranges WHERE odd IN (0, 1) ORDER BY odd;'
+    {
+      await using first = await start()
+      await first.run(`${table('moved', undefined, ', PARTITIONS=3')}
+        CREATE TABLE ranges AS SELECT id % 2 odd, MIN(n), MAX(note) FROM moved GROUP BY id % 2;`)
+      await kafka.produce(
+        'moved',
+        ids.map((id) => event(id, 'c', { n: id, note: `${100 + id}` })),
+      )
+      await becomes(
+        () => first.rows(select),
+        [
+          [0, 0, '118'],
+          [1, 1, '119'],
+        ],
+      )
+    }
+    await using one = await start()
+    await using other = await start()
+    await kafka.produce('moved', [
+      event(0, 'd'),
+      event(19, 'd'),
+      event(18, 'u', { n: 3, note: OMITTED }),
+    ])
+    for (const server of [one, other])
+      await becomes(
+        () => server.rows(select),
+        [
+          [0, 2, '118'],
+          [1, 1, '117'],
+        ],
+      )
+  })
+
   test('a TRUNCATE in a topic with several partitions fails each query', async () => {
     await sql.run(table('wide', undefined, ', PARTITIONS=2'))
     const [{ commandStatus }] = await sql.run('CREATE TABLE wide_copy AS SELECT * FROM wide;')

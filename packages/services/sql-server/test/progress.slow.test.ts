@@ -58,9 +58,10 @@ describe('the progress of queries', { concurrency: true }, () => {
 
   test('a server that does not respond is shown, and its keys are not reported as missing', async () => {
     const { network } = createNodeWorld()
-    const cutOff = {
-      listen: network.listen.bind(network),
-      connect: () => Promise.reject(new Error('No route')),
+    const cutOff: typeof network = {
+      listen: (address, handlers) => network.listen(address, handlers),
+      tlsContext: (settings) => network.tlsContext(settings),
+      connect: (address, handler) => network.connect({ ...address, port: 1 }, handler),
     }
     await using one = await startServer(
       kafka,

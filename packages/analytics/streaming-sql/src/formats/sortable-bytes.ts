@@ -1,8 +1,8 @@
 // Bytes that have the order of their values, for the keys of a store. No value's bytes begin with
-// those of another. They are stored, so they must never change.
+// those of another. They are stored, so they must never change, also when a type is widened.
 import type { Decimal } from '@samsa/values/decimal'
 import type { SqlType } from '../types/sql-type.ts'
-import type { Long, Row, Value } from '../types/value.ts'
+import type { Row, Value } from '../types/value.ts'
 
 const END = 0
 const NULL = 1
@@ -20,8 +20,6 @@ function write(bytes: number[], type: SqlType, value: Value): void {
   bytes.push(value === null ? NULL : PRESENT)
   if (value === null) return
   switch (type.kind) {
-    case 'DOUBLE':
-      return writeDouble(bytes, value as number)
     case 'DECIMAL':
       return writeInteger(bytes, (value as Decimal).fit(type).unscaled)
     case 'STRING':
@@ -33,12 +31,16 @@ function write(bytes: number[], type: SqlType, value: Value): void {
     case 'ARRAY':
       for (const item of value as Row) write(bytes, type.item, item)
       break
-    case 'STRUCT':
-      for (const [at, field] of type.fields.entries())
+    case 'STRUCT': {
+      const length = 1 + (value as Row).findLastIndex((item) => item !== null)
+      for (const [at, field] of type.fields.slice(0, length).entries())
         write(bytes, field.type, (value as Row)[at] ?? null)
       break
+    }
     default:
-      return writeInteger(bytes, BigInt(value as Long | boolean))
+      // The nearest double, and what that lacks.
+      writeDouble(bytes, Number(value))
+      return writeInteger(bytes, typeof value === 'bigint' ? value - BigInt(Number(value)) : 0n)
   }
   bytes.push(END)
 }

@@ -16,6 +16,7 @@ test('sortable bytes have the order of their values', () => {
     [BOOLEAN, fc.boolean()],
     [INTEGER, fc.integer({ min: -300, max: 300 })],
     [BIGINT, fc.bigInt(-(2n ** 63n), 2n ** 63n - 1n).map(toLong)],
+    [BIGINT, fc.bigInt(2n ** 60n - 300n, 2n ** 60n + 300n)],
     [DOUBLE, fc.oneof(fc.double(), fc.constantFrom(0, -0, NaN, Infinity, -Infinity))],
     [{ kind: 'DECIMAL', precision: 99, scale: 2 }, fc.bigInt().map((n) => new Decimal(n, 2))],
     [STRING, fc.string({ unit, maxLength: 2 })],
@@ -27,12 +28,23 @@ test('sortable bytes have the order of their values', () => {
       { name: 'B', type: item },
     ]
     const type: SqlType = { kind: 'STRUCT', fields }
-    const rows = fc.tuple(fc.array(fc.option(values), { maxLength: 2 }), values)
+    const rows = fc.tuple(fc.array(fc.option(values), { maxLength: 2 }), fc.option(values))
     const hasSameOrder = (one: Value, other: Value): boolean =>
       sortableBytes(type, one).compare(sortableBytes(type, other)) ===
       Math.sign(comparator(type)(one, other))
     fc.assert(fc.property(rows, rows, hasSameOrder), { numRuns: 1000 })
   }
+})
+
+test('sortable bytes stay the same when a query keeps its state for a wider type', () => {
+  const struct = (...types: SqlType[]): SqlType => ({
+    kind: 'STRUCT',
+    fields: types.map((type, at) => ({ name: `F${at}`, type })),
+  })
+  assert.deepEqual(
+    sortableBytes(struct(INTEGER, INTEGER), [7, -7]),
+    sortableBytes(struct(BIGINT, DOUBLE, STRING), [7, -7, null]),
+  )
 })
 
 test('MIN and MAX of a table follow updates, moves, deletes and NULL', async () => {

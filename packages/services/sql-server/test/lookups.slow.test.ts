@@ -91,6 +91,28 @@ describe('a lookup in an index', { concurrency: true }, () => {
     assert.deepEqual([indexes(sql), await scans(sql)], [['0'], 0])
   })
 
+  test('takes the newest record of a key that is in several partitions', async () => {
+    await using sql = await startServer(kafka, { 'service.id': 'moves' })
+    await sql.run(table('moves', 2))
+    const at = (partition: number, timestampMs: number, key: string, n: number | null) => ({
+      ...row(key, n),
+      partition,
+      timestampMs,
+    })
+    await kafka.produce('moves', [
+      at(0, 1, 'a', 1),
+      at(1, 2, 'a', 2),
+      at(1, 1, 'b', 1),
+      at(0, 2, 'b', 2),
+      at(1, 1, 'c', 1),
+      at(0, 2, 'c', null),
+      at(0, 2, 'd', 1),
+      at(0, 1, 'd', 2),
+    ])
+    const rows = await sql.rows("SELECT * FROM moves WHERE k IN ('a', 'b', 'c', 'd');")
+    assert.equal(rows.join(' '), 'a,2 b,2 d,2')
+  })
+
   test('follows retention, a new topic of the same name, and compaction', async () => {
     await using sql = await startServer(kafka, { 'service.id': 'lost' })
     await using client = kafka.client()

@@ -19,11 +19,10 @@ import { Turns } from '../turns.ts'
 /** The index has been closed, and a new one has to take its place. */
 export const REPLACED = new HttpError(503, 'The index of the table was replaced. Try again')
 
+const LONG = { kind: 'BIGINT' } as const
 const CONTEXT = { topic: '', isKey: false, headers: [] }
-/** A stored key has the columns, the start and the end of the window, and the partition. */
-const PLACE_BYTES = 20
-/** A stored value has the timestamp and the offset, and then the columns. */
-const STAMP_BYTES = 16
+/** A stored key has the columns, and then the start and the end of the window. */
+const WINDOW_BYTES = 16
 /** Fewer expired records than this are not worth a new index. */
 const MIN_EXPIRED = 100_000
 
@@ -32,6 +31,15 @@ interface Position {
   readonly initial: Cursor['range']
   offset: number
 }
+
+/** The last record of a key. */
+type Stored = [
+  value: Row | null,
+  partition: number,
+  offset: number,
+  rowTimeMs: number,
+  writtenMs: number,
+]
 
 export class TableIndex {
   readonly source: Source
@@ -57,7 +65,13 @@ export class TableIndex {
     this.#store = store
     this.#prefetch = prefetch
     this.#keySerde = internalSerde(source.keys.map(({ type }) => type))
-    this.#valueSerde = internalSerde(source.values.map(({ type }) => type))
+    this.#valueSerde = internalSerde([
+      { kind: 'STRUCT', fields: source.values },
+      LONG,
+      LONG,
+      LONG,
+      LONG,
+    ])
   }
 
   get isClosed(): boolean {
@@ -94,16 +108,13 @@ export class TableIndex {
     const { from = 0, to = Number.MAX_SAFE_INTEGER } = windowRange ?? {}
     if (from > to) return
     for (const key of keys) {
-      const first = this.#keyOf(key, from, 0, 0)
-      for (const entry of this.#store.range(first, this.#keyOf(key, to + 1, 0, 0))) {
-        const place = entry.key.subarray(first.length - PLACE_BYTES)
-        const partition = place.readInt32BE(16)
-        const offset = entry.value.readDoubleBE(8)
-        if (offset < (this.#partitions[partition]?.range.start ?? 0)) continue
+      const first = this.#keyOf(key, from, 0)
+      for (const entry of this.#store.range(first, this.#keyOf(key, to + 1, 0))) {
+        const [value, partition, offset, timestamp] = this.#parse(entry.value)
+        if (value === null || offset < (this.#partitions[partition]?.range.start ?? 0)) continue
         if (partition === 0 && offset < this.#truncatedAt) continue
+        const place = entry.key.subarray(first.length - WINDOW_BYTES)
         const window = { start: place.readDoubleBE(0), end: place.readDoubleBE(8) }
-        const value = this.#readValue(entry.value)
-        const timestamp = entry.value.readDoubleBE(0)
         yield { key, value, timestamp, partition, offset, ...(this.source.window && { window }) }
       }
       this.#closing.signal.throwIfAborted()
@@ -173,30 +184,29 @@ export class TableIndex {
       return
     }
     if (key === null) return this.diagnostics.report({ kind: 'null-key' })
-    const place = this.#keyOf(key, window?.start ?? 0, window?.end ?? 0, partition)
+    const place = this.#keyOf(key, window?.start ?? 0, window?.end ?? 0)
     // Masked keys may look equal, so their bytes tell them apart.
     const id = isMasked && raw.key ? Buffer.concat([place, raw.key]) : place
-    if (value === null) return this.#store.put(id, null)
-    const row = withUnchanged(this.source, value, () => {
-      const earlier = this.#store.get(id)
-      return earlier === null ? undefined : this.#readValue(earlier)
-    })
-    const stamp = Buffer.allocUnsafe(STAMP_BYTES)
-    stamp.writeDoubleBE(timestamp, 0)
-    stamp.writeDoubleBE(raw.offset, 8)
-    this.#store.put(id, Buffer.concat([stamp, this.#valueSerde.serialize(row, CONTEXT)]))
+    // A key moves when its topic gets more partitions. Its newest record counts, also a tombstone.
+    const mayMove = this.#partitions.length > 1
+    if (value === null && !mayMove) return this.#store.put(id, null)
+    const earlier = this.#store.get(id)
+    const [earlierRow, earlierPartition, , , writtenMs = -1] = earlier ? this.#parse(earlier) : []
+    if (earlierPartition !== partition && writtenMs > raw.timestamp) return
+    const row = value && withUnchanged(this.source, value, () => earlierRow ?? undefined)
+    const stored: Stored = [row, partition, raw.offset, timestamp, raw.timestamp]
+    this.#store.put(id, this.#valueSerde.serialize(stored, CONTEXT))
   }
 
-  #readValue(stored: Buffer): Row {
-    return this.#valueSerde.deserialize(stored.subarray(STAMP_BYTES), CONTEXT)
+  #parse(stored: Buffer): Stored {
+    return this.#valueSerde.deserialize(stored, CONTEXT) as Stored
   }
 
   /** The bytes of doubles that are not negative have the order of their values. */
-  #keyOf(key: Row, startMs: number, endMs: number, partition: number): Buffer {
-    const place = Buffer.allocUnsafe(PLACE_BYTES)
+  #keyOf(key: Row, startMs: number, endMs: number): Buffer {
+    const place = Buffer.allocUnsafe(WINDOW_BYTES)
     place.writeDoubleBE(startMs, 0)
     place.writeDoubleBE(endMs, 8)
-    place.writeInt32BE(partition, 16)
     return Buffer.concat([this.#keySerde.serialize(key, CONTEXT), place])
   }
 }

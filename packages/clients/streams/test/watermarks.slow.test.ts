@@ -178,6 +178,31 @@ for (const watermarks of ['auto', 'none'] as const)
     assert.equal(metric(streams, 'late-records-total') + metric(streams, 'watermark-file-bytes'), 0)
   })
 
+simulated(
+  'large records keep their bytes and headers while they wait in the file',
+  async (cluster) => {
+    const values = range(12).map((n) => `${n} `.repeat(2000 * n + 1))
+    await cluster.producer.sendAll(
+      values.map((value) => ({
+        topic: 'in',
+        key: 'k',
+        value,
+        headers: [{ key: 'size', value: `${value.length}` }],
+      })),
+    )
+    const topology = buildTopology((builder) => builder.stream('in').repartition().to('out'))
+    const { state, config } = gate('in')
+    const mainConsumer = { prefetchMaxBytes: 131_072 }
+    await using streams = await cluster.start(topology, { ...ALL, ...config, mainConsumer })
+    await cluster.until('the file', () => metric(streams, 'watermark-file-bytes') > 200_000)
+    state.isOpen = true
+    await cluster.read('out', values.length)
+    const read = async (topic: string) =>
+      (await readTopic(cluster.kafka, topic)).map(({ value, headers }) => ({ value, headers }))
+    assert.deepEqual(await read('out'), await read('in'))
+  },
+)
+
 simulated('records without a stamp keep their place among the others', async (cluster) => {
   const topology = buildTopology((builder) =>
     builder.stream('in').repartition({ name: 'moved' }).to('out'),
@@ -395,3 +420,38 @@ simulated('a join waits for the application that writes its table', async (clust
   copier.resume()
   assert.deepEqual(await cluster.read('out', 1), ['k=Ada'])
 })
+
+simulated('the clock closes no window while an earlier task has a backlog', async (cluster) => {
+  const { state, config } = gate('in')
+  await write(cluster, 'in', [
+    [0, 1, 'page'],
+    [1, 1, 'page'],
+  ])
+  const topology = countWindows(undefined, { isFinal: true })
+  await using _ = await cluster.start(topology, { ...config, windowCloseIdleMs: 500 })
+  assert.equal(await counted(cluster), 0)
+  state.isOpen = true
+  assert.equal(await counted(cluster), 2)
+})
+
+simulated(
+  'a count without windows does not wait for a producer that stays behind',
+  async (cluster) => {
+    const topology = buildTopology((builder) =>
+      builder
+        .stream('in')
+        .groupBy((_key, value) => value)
+        .count()
+        .toStream()
+        .mapValues(String)
+        .to('out'),
+    )
+    await using _ = await cluster.start(topology, ALL)
+    await write(cluster, 'in', [[0, 100_000, 'page']])
+    for (const n of range(10)) {
+      await cluster.sleep(400)
+      await write(cluster, 'in', [[1, n, 'page']])
+    }
+    assert.equal(await counted(cluster, 800), 11)
+  },
+)

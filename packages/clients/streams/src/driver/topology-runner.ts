@@ -17,6 +17,7 @@ import { writtenBytes } from '../task/supervisor.ts'
 import type { Supervisor } from '../task/supervisor.ts'
 import type { TaskOutput } from '../task/task-output.ts'
 import type { Topology } from '../topology/topology.ts'
+import { isRecent } from '../watermarks/idleness.ts'
 import { QueueInput } from './runner-input.ts'
 import type { RunnerInput } from './runner-input.ts'
 import { RunnerWatermarks } from './runner-watermarks.ts'
@@ -112,9 +113,7 @@ export class TopologyRunner implements Disposable {
       state.checkpoint()
     }
     if (this.#isCaughtUp)
-      await this.#watermarks.advance(
-        Math.min(...this.#external.map(({ input }) => input.completeAtMs)),
-      )
+      await this.#watermarks.advance(this.#completeAtMs)
     return wasWaiting || this.#internal.some(({ queue }) => queue.size > 0)
   }
 
@@ -147,6 +146,10 @@ export class TopologyRunner implements Disposable {
 
   get #isWaiting(): boolean {
     return this.#tasks.some(({ task }) => task.inFlight > 0)
+  }
+
+  get #completeAtMs(): number {
+    return Math.min(...this.#external.map(({ input }) => input.completeAtMs))
   }
 
   get #isCaughtUp(): boolean {
@@ -201,7 +204,7 @@ export class TopologyRunner implements Disposable {
         exactlyOnce: false,
       })
       const task = new StreamTask({ id, subtopology, config, clock: world.clock, output, state })
-      task.scope.isCaughtUp = () => this.#isCaughtUp
+      task.scope.isCaughtUp = () => this.#isCaughtUp && isRecent(this.#completeAtMs, world.clock.monotonicMs())
       this.#tasks.push({ task, state })
       const ordered = inputs.toSorted((a, b) => topics.indexOf(a.topic) - topics.indexOf(b.topic))
       for (const { topic, partition } of ordered) {

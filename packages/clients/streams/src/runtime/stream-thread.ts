@@ -130,6 +130,7 @@ export class StreamThread implements ThreadHandle {
     readonly cacheMaxBytes: number
   }): void {
     this.#isPaused = isPaused
+    this.#context.watermarks.isPaused = isPaused
     this.#cacheMaxBytes = cacheMaxBytes
     this.#wake()
   }

@@ -66,6 +66,7 @@ export class StreamTask {
     this.input = new TaskInput(this.scope, options.lagOf)
     this.scope.isCaughtUp = () =>
       this.scope.inFlight === 0 &&
+      !this.input.hasUpstreamLag &&
       this.input.queues.every((queue) => queue.size === 0 && lagOf(queue) === 0)
     this.#state = state
     this.#sources = sourcesOf(subtopology)

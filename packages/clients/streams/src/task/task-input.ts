@@ -54,6 +54,11 @@ export class TaskInput {
     return this.queues.some((queue) => queue.size === 0 && lagOf(queue) !== 0)
   }
 
+  /** Whether earlier tasks are known to have a backlog. */
+  get hasUpstreamLag(): boolean {
+    return false
+  }
+
   /** Only an input that follows watermarks reports it. */
   get wait(): InputWait | undefined {
     return undefined

@@ -91,6 +91,12 @@ export class Flow {
     return this.#pathOf(source).some((node) => node.kind === 'sink' && node.isInternal !== true)
   }
 
+  /** False for an aggregate without windows, which gains little from a long wait. */
+  waitsForSlowProducers(source: SourceNode): boolean {
+    const home = this.#homeOf(source)
+    return home.stores.length === 0 || [home, ...this.#downstream(home.nodes)].some(dependsOnTime)
+  }
+
   /** Whether the records of a source are joined with a table. */
   looksUp(source: SourceNode): boolean {
     return this.#pathOf(source).some(has('lookup'))

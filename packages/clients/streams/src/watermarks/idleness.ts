@@ -7,6 +7,7 @@ import type { OutputProgress } from './progress.ts'
 const PRESENT_MS = 1000
 /** Closing a window cannot be undone and is rarely urgent, so it waits longer than a record does. */
 const QUIET_FACTOR = 10
+const RECENT_MS = 5000
 
 /**
  * How long after its arrival a record waits for new records of other partitions. One that was not of
@@ -15,6 +16,11 @@ const QUIET_FACTOR = 10
 export function patienceMs(ageAtArrivalMs: number, config: StreamsValues): number {
   const idleMs = Math.abs(ageAtArrivalMs) > PRESENT_MS ? config.watermarkIdleMs : 0
   return Math.max(idleMs, config.maxTaskIdleMs)
+}
+
+/** Whether an input has no backlog upstream, as far as surveys once a second can tell. */
+export function isRecent(completeAtMs: number, nowMs: number): boolean {
+  return nowMs - completeAtMs < RECENT_MS
 }
 
 export type WatermarkPart = OutputProgress

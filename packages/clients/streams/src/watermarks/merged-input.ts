@@ -5,7 +5,7 @@ import { TaskInput } from '../task/task-input.ts'
 import type { InputWait } from '../task/task-input.ts'
 import type { TaskScope } from '../task/task-scope.ts'
 import type { Flow } from './flow.ts'
-import { ownPart, patienceMs, sourcePart, Watermark } from './idleness.ts'
+import { isRecent, ownPart, patienceMs, sourcePart, Watermark } from './idleness.ts'
 import type { WatermarkPart } from './idleness.ts'
 import type { Lane } from './lanes.ts'
 import { Marks } from './marks.ts'
@@ -20,6 +20,7 @@ interface Input {
   readonly rank: number
   readonly isFeedback: boolean
   readonly movesTime: boolean
+  readonly waitsForSlowProducers: boolean
   /** End offsets, with the monotonic time at which they were first seen. */
   readonly arrivals: Marks<number>
   /** Results of surveys, until the records before them have been received, and processed. */
@@ -83,6 +84,11 @@ export class MergedInput extends TaskInput {
 
   override get lacksInput(): boolean {
     return this.#wait !== undefined || this.#ahead.lacksInput
+  }
+
+  override get hasUpstreamLag(): boolean {
+    const nowMs = this.#scope.clock.monotonicMs()
+    return !this.#feeds.every(({ progress }) => isRecent(progress.completeAtMs, nowMs))
   }
 
   override get wait(): InputWait | undefined {
@@ -159,6 +165,7 @@ export class MergedInput extends TaskInput {
       rank: Number(flow.looksUp(queue.source)),
       isFeedback: flow.roleOf(queue.source) === 'feedback',
       movesTime: flow.movesTime(queue.source),
+      waitsForSlowProducers: flow.waitsForSlowProducers(queue.source),
       arrivals: queue.lanes?.arrivals ?? new Marks(),
       received: new Marks(),
       processed: new Marks(),
@@ -225,7 +232,7 @@ export class MergedInput extends TaskInput {
       this.#wait = { feed, sinceMs }
       return undefined
     }
-    if (firstMs > first.timeMs) {
+    if (firstMs > first.timeMs && input.waitsForSlowProducers) {
       first.timeMs = firstMs
       first.activeUntilMs = dueMs
     }

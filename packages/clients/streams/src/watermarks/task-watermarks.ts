@@ -63,7 +63,8 @@ export class TaskWatermarks {
   }
 
   start(): void {
-    if (this.#merged !== undefined) this.#thread.watermarks.add(this.#merged, this.#closesWindows)
+    const closes = this.#closesWindows || this.#task.scope.config.windowCloseIdleMs >= 0
+    if (this.#merged !== undefined) this.#thread.watermarks.add(this.#merged, closes)
   }
 
   stop(): void {
@@ -73,7 +74,7 @@ export class TaskWatermarks {
 
   /** Closes the windows that the watermark has passed. A commit must follow. */
   async advance(): Promise<void> {
-    if (!this.#closesWindows) return
+    if (!this.#closesWindows || this.#thread.watermarks.isPaused) return
     const watermarkMs = this.#merged?.takeWatermark() ?? this.#task.scope.streamTimeMs
     if (watermarkMs <= this.#inputWatermarkMs) return
     this.#inputWatermarkMs = watermarkMs

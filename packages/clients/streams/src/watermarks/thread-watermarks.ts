@@ -20,6 +20,8 @@ const WARNING_INTERVAL_MS = 30_000
 export class ThreadWatermarks {
   readonly flow: Flow
   readonly spool: Spool
+  /** A paused thread still commits, but closes no windows. */
+  isPaused = false
   readonly #app: Application
   readonly #signal: AbortSignal
   readonly #survey: Survey

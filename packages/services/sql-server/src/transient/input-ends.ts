@@ -12,7 +12,7 @@ interface Feed {
 }
 
 const SHORTEST_INTERVAL_MS = 40
-const CLOSING_INTERVAL_MS = 1000
+const LONGEST_INTERVAL_MS = 1000
 
 /**
  * Tells a push query up to when its partitions are complete. That a fetch has brought nothing does
@@ -24,6 +24,8 @@ export class InputEnds {
   readonly #sources: readonly Source[]
   readonly #feeds: readonly Feed[]
   readonly #closesWindows: boolean
+  /** It grows while an earlier query is behind. */
+  #intervalMs = SHORTEST_INTERVAL_MS
   #checkedAtMs = -Infinity
 
   constructor(context: Context, plan: QueryPlan, reader: TopicReader, feeds: readonly Feed[]) {
@@ -41,25 +43,28 @@ export class InputEnds {
   /** Whether open windows need a check although no record waits. */
   get isDue(): boolean {
     const sinceMs = this.#context.world.clock.monotonicMs() - this.#checkedAtMs
-    return this.#closesWindows && sinceMs >= CLOSING_INTERVAL_MS
+    return this.#closesWindows && sinceMs >= LONGEST_INTERVAL_MS
   }
 
   async check(signal: AbortSignal): Promise<void> {
     const { world, queries } = this.#context
-    const delayMs = this.#checkedAtMs + SHORTEST_INTERVAL_MS - world.clock.monotonicMs()
+    const delayMs = this.#checkedAtMs + this.#intervalMs - world.clock.monotonicMs()
     if (delayMs > 0) await sleep(world.clock, delayMs, signal)
     const startedAtMs = world.clock.monotonicMs()
-    const checkTopic = async (source: Source): Promise<void> => {
+    const checkTopic = async (source: Source): Promise<number> => {
       const { topic } = source
       const feeds = this.#feeds.filter(({ cursor }) => cursor.topic === topic)
       const written = await unlessAborted(queries.progressOf(source), signal)
       const cursors = feeds.map(({ cursor }) => cursor)
       // The offsets of a transaction can be visible before its records.
       await this.#reader.findEnds(topic, cursors, { withOpenTransactions: written !== undefined })
-      for (const { input, cursor } of feeds)
-        input.noteEnd(cursor.knownEnd, Math.min(startedAtMs, written?.completeAtMs ?? Infinity))
+      const completeAtMs = Math.min(startedAtMs, written?.completeAtMs ?? Infinity)
+      for (const { input, cursor } of feeds) input.noteEnd(cursor.knownEnd, completeAtMs)
+      return startedAtMs - completeAtMs
     }
-    await Promise.all(this.#sources.map(checkTopic))
+    const lagMs = Math.max(...(await Promise.all(this.#sources.map(checkTopic))))
+    this.#intervalMs =
+      lagMs > LONGEST_INTERVAL_MS ? Math.min(1.5 * this.#intervalMs, LONGEST_INTERVAL_MS) : SHORTEST_INTERVAL_MS
     this.#checkedAtMs = world.clock.monotonicMs()
   }
 }

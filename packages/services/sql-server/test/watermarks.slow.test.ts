@@ -37,7 +37,7 @@ describe('event time in queries', { concurrency: 2 }, () => {
     `CREATE TABLE ${name} AS SELECT page, AS_VALUE(page) p, WINDOWSTART w, COUNT(*) n FROM ${from} ${MINUTES} GROUP BY page;`
 
   test('the results of one query are in time for the next', async () => {
-    const settings = { 'service.id': 'chains', 'schema.registry.url': String(kafka.registryUrl) }
+    const settings = { 'service.id': 'chains', 'schema.registry.url': kafka.registryUrl }
     await using sql = await startServer(kafka, settings)
     await sql.run(
       "CREATE STREAM visits (page STRING, time BIGINT) WITH (FORMAT='JSON', PARTITIONS=4);",
@@ -122,6 +122,8 @@ describe('event time in queries', { concurrency: 2 }, () => {
     await create(sql, "CREATE STREAM pages AS SELECT * FROM mixed WHERE page <> 'tick';")
     await create(sql, countInto('closed', 'pages').replace(';', ' EMIT FINAL;'))
     await becomes(() => total('CLOSED'), 7)
+    const push = `SELECT COUNT(*) FROM pages ${MINUTES} GROUP BY page EMIT FINAL LIMIT 7;`
+    assert.equal((await sql.rows(push)).length, 7)
   })
 
   test('a later record of any key closes all windows, once the other partitions are quiet', async () => {

@@ -4,6 +4,8 @@ import type { RawRecord, RecordQueue } from '../task/record-queue.ts'
 import type { TaskScope } from '../task/task-scope.ts'
 import { patienceMs } from '../watermarks/idleness.ts'
 import { Marks } from '../watermarks/marks.ts'
+import { ENDED } from '../watermarks/progress.ts'
+import type { OutputProgress } from '../watermarks/progress.ts'
 
 /** A partition of a source topic, which the caller of a `TopologyRunner` reads. */
 export interface RunnerInput extends TopicPartition {
@@ -14,18 +16,18 @@ export interface RunnerInput extends TopicPartition {
   /** Appends a record. Its bytes must not change afterwards. */
   add(record: RawRecord): void
   /**
-   * Says that all records up to a time, on the monotonic clock, lie before `endOffset`. `hasMore`
-   * must be true until they are added. After the first call, the records of other inputs wait for a
+   * Gives the progress of the topic's writers as of `endOffset`. `hasMore` must be true until the
+   * records before that are added. After the first call, the records of other inputs wait for a
    * call that covers their arrival.
    */
-  noteEnd(endOffset: number, completeAtMs: number): void
+  noteEnd(endOffset: number, progress: OutputProgress): void
 }
 
 export class QueueInput implements RunnerInput {
   readonly topic: string
   readonly partition: number
   hasMore = true
-  completeAtMs = Infinity
+  progress: OutputProgress = ENDED
   /** Until when it counts as active after its last record. */
   activeUntilMs = -Infinity
   readonly #queue: RecordQueue
@@ -56,8 +58,8 @@ export class QueueInput implements RunnerInput {
     this.#queue.add(record)
   }
 
-  noteEnd(endOffset: number, completeAtMs: number): void {
-    this.completeAtMs = completeAtMs
+  noteEnd(endOffset: number, progress: OutputProgress): void {
+    this.progress = progress
     if (endOffset > this.#arrivals.lastOffset)
       this.#arrivals.add(endOffset, this.#scope.clock.monotonicMs())
   }

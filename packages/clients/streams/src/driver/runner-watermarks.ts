@@ -2,8 +2,11 @@ import type { Application } from '../runtime/application.ts'
 import type { RecordQueue } from '../task/record-queue.ts'
 import type { StreamTask } from '../task/stream-task.ts'
 import { Flow } from '../watermarks/flow.ts'
-import { ownPart, Watermark } from '../watermarks/idleness.ts'
-import type { WatermarkPart } from '../watermarks/idleness.ts'
+import { ownPart, sourcePart, Watermark } from '../watermarks/idleness.ts'
+import type { OutputProgress } from '../watermarks/progress.ts'
+
+/** That of the writers of a source partition; undefined for a repartition topic. */
+type ProgressOf = (queue: RecordQueue) => OutputProgress | undefined
 
 interface Closing {
   readonly task: StreamTask
@@ -37,9 +40,9 @@ export class RunnerWatermarks {
   }
 
   /** All that the source topics had at `completeAtMs` must have passed all tasks. */
-  async advance(completeAtMs: number): Promise<void> {
+  async advance(completeAtMs: number, progressOf: ProgressOf): Promise<void> {
     // The results of one task have yet to reach the next, which must not see its new watermark.
-    const timesMs = this.#tasks.map((closing) => this.#take(closing, completeAtMs))
+    const timesMs = this.#tasks.map((closing) => this.#take(closing, completeAtMs, progressOf))
     for (const [index, closing] of this.#tasks.entries()) {
       const timeMs = timesMs[index] ?? -1
       if (timeMs <= closing.inputMs) continue
@@ -48,26 +51,34 @@ export class RunnerWatermarks {
     }
   }
 
-  #take({ task, queues, watermark }: Closing, completeAtMs: number): number {
-    if (task.input.queues.length === 1 && readsSources(queues)) return task.scope.streamTimeMs
-    const parts = new Map<string, WatermarkPart>()
-    for (const { key, topic, source, partitionTimeMs } of queues) {
-      if (source.isInternal !== true) parts.set(key, ownPart(partitionTimeMs, completeAtMs))
-      for (const writer of this.#tasks)
-        if (writer.feeds.includes(topic))
-          parts.set(writer.task.id, writerPart(writer, completeAtMs))
+  #take(
+    { task, queues, watermark }: Closing,
+    completeAtMs: number,
+    progressOf: ProgressOf,
+  ): number {
+    const partOf = (queue: RecordQueue): OutputProgress | undefined => {
+      const progress = progressOf(queue)
+      return progress && sourcePart(queue.partitionTimeMs, { ...progress, completeAtMs })
+    }
+    const parts = new Map<string, OutputProgress>()
+    for (const queue of queues) {
+      const part = partOf(queue)
+      if (part !== undefined) parts.set(queue.key, part)
+      for (const { task: writer, queues: inputs, feeds, outputMs } of this.#tasks)
+        if (feeds.includes(queue.topic))
+          parts.set(writer.id, writerPart(inputs.map(partOf), outputMs, completeAtMs))
     }
     return watermark.take(parts, task.scope.clock.monotonicMs())
   }
 }
 
-function readsSources(queues: readonly RecordQueue[]): boolean {
-  return queues.every(({ source }) => source.isInternal !== true)
-}
-
-function writerPart({ queues, outputMs }: Closing, completeAtMs: number): WatermarkPart {
-  const holdsNothing = queues.every(({ partitionTimeMs }) => partitionTimeMs === outputMs)
-  return holdsNothing && readsSources(queues)
-    ? ownPart(outputMs, completeAtMs)
-    : { watermarkMs: outputMs, completeAtMs, isSource: false }
+/** `inputs` are the parts of the writer's source partitions, and undefined for its other inputs. */
+function writerPart(
+  inputs: readonly (OutputProgress | undefined)[],
+  outputMs: number,
+  completeAtMs: number,
+): OutputProgress {
+  if (inputs.every((part) => part?.watermarkMs === Infinity)) return ownPart(-1, completeAtMs)
+  const isSource = inputs.every((part) => part?.isSource === true && part.watermarkMs === outputMs)
+  return { watermarkMs: outputMs, completeAtMs, isSource }
 }

@@ -18,6 +18,7 @@ import type { Supervisor } from '../task/supervisor.ts'
 import type { TaskOutput } from '../task/task-output.ts'
 import type { Topology } from '../topology/topology.ts'
 import { isRecent } from '../watermarks/idleness.ts'
+import type { OutputProgress } from '../watermarks/progress.ts'
 import { QueueInput } from './runner-input.ts'
 import type { RunnerInput } from './runner-input.ts'
 import { RunnerWatermarks } from './runner-watermarks.ts'
@@ -113,7 +114,7 @@ export class TopologyRunner implements Disposable {
       state.checkpoint()
     }
     if (this.#isCaughtUp)
-      await this.#watermarks.advance(this.#completeAtMs)
+      await this.#watermarks.advance(this.#completeAtMs, (queue) => this.#progressOf(queue))
     return wasWaiting || this.#internal.some(({ queue }) => queue.size > 0)
   }
 
@@ -148,8 +149,12 @@ export class TopologyRunner implements Disposable {
     return this.#tasks.some(({ task }) => task.inFlight > 0)
   }
 
+  #progressOf(queue: RecordQueue): OutputProgress | undefined {
+    return this.#external.find((candidate) => candidate.queue === queue)?.input.progress
+  }
+
   get #completeAtMs(): number {
-    return Math.min(...this.#external.map(({ input }) => input.completeAtMs))
+    return Math.min(...this.#external.map(({ input }) => input.progress.completeAtMs))
   }
 
   get #isCaughtUp(): boolean {
@@ -175,7 +180,8 @@ export class TopologyRunner implements Disposable {
     const dueMs = oldest.input.dueMs(oldestMs)
     for (const { queue, input } of this.#external) {
       const mayBringEarlier = queue.size === 0 && queue.partitionTimeMs <= oldestMs
-      this.#isHeld = mayBringEarlier && input.completeAtMs < Math.max(dueMs, input.activeUntilMs)
+      this.#isHeld =
+        mayBringEarlier && input.progress.completeAtMs < Math.max(dueMs, input.activeUntilMs)
       if (this.#isHeld) return undefined
     }
     if (oldestMs > oldest.queue.partitionTimeMs) oldest.input.activeUntilMs = dueMs
@@ -204,7 +210,8 @@ export class TopologyRunner implements Disposable {
         exactlyOnce: false,
       })
       const task = new StreamTask({ id, subtopology, config, clock: world.clock, output, state })
-      task.scope.isCaughtUp = () => this.#isCaughtUp && isRecent(this.#completeAtMs, world.clock.monotonicMs())
+      task.scope.isCaughtUp = () =>
+        this.#isCaughtUp && isRecent(this.#completeAtMs, world.clock.monotonicMs())
       this.#tasks.push({ task, state })
       const ordered = inputs.toSorted((a, b) => topics.indexOf(a.topic) - topics.indexOf(b.topic))
       for (const { topic, partition } of ordered) {

@@ -7,14 +7,19 @@ import { Watermark } from './idleness.ts'
 function watermarkOf({ isSource = true } = {}) {
   const watermark = new Watermark(100)
   return (nowMs: number, timesMs: number[], completeAtMs = nowMs) => {
-    const parts = timesMs.map((watermarkMs, index) => [String(index), { watermarkMs, completeAtMs, isSource }] as const)
+    const parts = timesMs.map(
+      (watermarkMs, index) => [String(index), { watermarkMs, completeAtMs, isSource }] as const,
+    )
     return watermark.take(new Map(parts), nowMs)
   }
 }
 
 test('a watermark waits for a partition that is filled a moment later', () => {
   const take = watermarkOf()
-  assert.deepEqual([take(0, [50, Infinity]), take(99, [50, Infinity]), take(100, [50, 7])], [-1, -1, 7])
+  assert.deepEqual(
+    [take(0, [50, Infinity]), take(99, [50, Infinity]), take(100, [50, 7])],
+    [-1, -1, 7],
+  )
 })
 
 test('a quiet source partition stops counting, but not one with lag or held results', () => {

@@ -23,8 +23,6 @@ export function isRecent(completeAtMs: number, nowMs: number): boolean {
   return nowMs - completeAtMs < RECENT_MS
 }
 
-export type WatermarkPart = OutputProgress
-
 /**
  * The watermark of a task: the lowest of its inputs, without source partitions that have been quiet
  * for long. If all are quiet, it is the highest.
@@ -41,7 +39,7 @@ export class Watermark {
   }
 
   /** Returns -1 while none is confirmed. A part must have the same key in each call. */
-  take(parts: ReadonlyMap<string, WatermarkPart>, nowMs: number): number {
+  take(parts: ReadonlyMap<string, OutputProgress>, nowMs: number): number {
     let lowestMs = Infinity
     let highestMs = -1
     for (const [key, part] of parts) {
@@ -57,7 +55,7 @@ export class Watermark {
     return confirmedMs
   }
 
-  #isQuiet(key: string, part: WatermarkPart, nowMs: number): boolean {
+  #isQuiet(key: string, part: OutputProgress, nowMs: number): boolean {
     const { watermarkMs, completeAtMs, isSource } = part
     const change = this.#changes.get(key)
     if (change?.watermarkMs === watermarkMs)
@@ -68,7 +66,7 @@ export class Watermark {
 }
 
 /** The part of a source partition that the task reads itself. */
-export function ownPart(partitionTimeMs: number, completeAtMs: number): WatermarkPart {
+export function ownPart(partitionTimeMs: number, completeAtMs: number): OutputProgress {
   return {
     watermarkMs: partitionTimeMs < 0 ? Infinity : partitionTimeMs,
     completeAtMs,
@@ -77,7 +75,7 @@ export function ownPart(partitionTimeMs: number, completeAtMs: number): Watermar
 }
 
 /** The same if another application may write the topic. Its time also moves without results. */
-export function sourcePart(partitionTimeMs: number, writer: OutputProgress): WatermarkPart {
+export function sourcePart(partitionTimeMs: number, writer: OutputProgress): OutputProgress {
   const { watermarkMs, completeAtMs, isSource } = writer
   if (watermarkMs === Infinity) return ownPart(partitionTimeMs, completeAtMs)
   return isSource ? { ...writer, watermarkMs: Math.max(watermarkMs, partitionTimeMs) } : writer

@@ -139,7 +139,8 @@ export class Lanes {
       if (lane?.writer !== writer) lane = this.of(writer)
       // After the log was truncated, these offsets are those of other records.
       if (offset < this.#endOffset)
-        for (const other of this.byWriter.values()) other.nextOffset = Math.min(other.nextOffset, offset)
+        for (const other of this.byWriter.values())
+          other.nextOffset = Math.min(other.nextOffset, offset)
       this.#endOffset = offset + 1
       if (offset < lane.nextOffset) continue
       lane.push(cursor, offset, timestampOf(slice, cursor), this.arrivals.after(offset) ?? nowMs)

@@ -6,11 +6,10 @@ import type { InputWait } from '../task/task-input.ts'
 import type { TaskScope } from '../task/task-scope.ts'
 import type { Flow } from './flow.ts'
 import { isRecent, ownPart, patienceMs, sourcePart, Watermark } from './idleness.ts'
-import type { WatermarkPart } from './idleness.ts'
 import type { Lane } from './lanes.ts'
 import { Marks } from './marks.ts'
 import { ENDED, NO_PROGRESS, slower } from './progress.ts'
-import type { Progress } from './progress.ts'
+import type { OutputProgress, Progress } from './progress.ts'
 import { UNKNOWN_WRITER } from './stamp.ts'
 import type { SurveyResult, Writers } from './survey.ts'
 
@@ -146,7 +145,7 @@ export class MergedInput extends TaskInput {
 
   /** The time up to which the task has processed the records of all source partitions, or -1. */
   takeWatermark(): number {
-    const parts = new Map<string, WatermarkPart>()
+    const parts = new Map<string, OutputProgress>()
     for (const { queue, processed, movesTime } of this.#inputs) {
       const writers = processed.reach(queue.processedOffset)
       if (writers === undefined) return -1

@@ -1,7 +1,7 @@
 // A query waits for the queries that write its sources. Every server has an instance of each of them,
 // which finds its own progress with its own rights.
 import { isDelayed, planSources } from '@samsa/streaming-sql'
-import type { Catalog, PersistentQuery, Source } from '@samsa/streaming-sql'
+import type { Catalog, PersistentQuery, QueryPlan, Source } from '@samsa/streaming-sql'
 import type { OutputProgress } from '@samsa/streams'
 import type { Environment } from '../context.ts'
 import type { Hint } from '../diagnostics.ts'
@@ -18,6 +18,9 @@ export interface Wait {
   readonly partition: number
   readonly waitMs: number
 }
+
+/** The time of a topic that producers write is just that of its records. */
+export const OF_PRODUCERS = { watermarkMs: Infinity, isSource: true }
 
 /** Shorter waits are part of normal work. */
 const NOTABLE_WAIT_MS = 3000
@@ -46,14 +49,17 @@ export function combineProgress(
   // The writer's watermark says nothing about other producers, or about the time in a column.
   const isSole = others.length === 0 && writer.origin === 'create-as'
   const keepsTime = source.timestamp === undefined && writer.plan.sink?.timestamp === undefined
-  if (!isSole || !keepsTime) return { completeAtMs, watermarkMs: Infinity, isSource: true }
+  if (!isSole || !keepsTime) return { ...OF_PRODUCERS, completeAtMs }
   return progress[0] ?? { completeAtMs, watermarkMs: -1, isSource: false }
 }
 
 /** The sources of a query that get results which an earlier query has held back. */
-export function findDelayedTopics(catalog: Catalog, { id, plan }: PersistentQuery): string[] {
+export function findDelayedTopics(
+  catalog: Catalog,
+  { id, plan }: { readonly id?: string; readonly plan: QueryPlan },
+): string[] {
   const isDelayedFor =
-    (reader: string) =>
+    (reader: string | undefined) =>
     (topic: string): boolean =>
       findWriters(catalog, topic, reader).some((writer) =>
         isDelayed(writer.plan.step, isDelayedFor(writer.id)),

@@ -4,6 +4,7 @@ import type { QueryPlan, Source } from '@samsa/streaming-sql'
 import type { RunnerInput } from '@samsa/streams'
 import type { Context } from '../context.ts'
 import { waitsForWindows } from '../diagnostics.ts'
+import { findDelayedTopics, OF_PRODUCERS } from '../persistent/upstream.ts'
 import type { Cursor, TopicReader } from './topic-reader.ts'
 
 interface Feed {
@@ -32,12 +33,14 @@ export class InputEnds {
     const dependsOnTime = listSteps(plan.step).some(
       (step) => step.kind === 'join' || (step.kind === 'aggregate' && step.window !== undefined),
     )
+    const hasDelayedSource = findDelayedTopics(context.commands.state.catalog, { plan }).length > 0
     this.#context = context
     this.#sources = planSources(plan)
     this.#reader = reader
-    this.#feeds = dependsOnTime && feeds.length > 1 ? feeds : []
-    this.#closesWindows = this.#feeds.length > 0 && waitsForWindows(plan)
-    for (const { input, cursor } of this.#feeds) input.noteEnd(cursor.range.end, -Infinity)
+    this.#feeds = dependsOnTime ? feeds : []
+    this.#closesWindows = dependsOnTime && (waitsForWindows(plan) || hasDelayedSource)
+    for (const { input, cursor } of this.#feeds)
+      input.noteEnd(cursor.range.end, { ...OF_PRODUCERS, completeAtMs: -Infinity })
   }
 
   /** Whether open windows need a check although no record waits. */
@@ -59,12 +62,15 @@ export class InputEnds {
       // The offsets of a transaction can be visible before its records.
       await this.#reader.findEnds(topic, cursors, { withOpenTransactions: written !== undefined })
       const completeAtMs = Math.min(startedAtMs, written?.completeAtMs ?? Infinity)
-      for (const { input, cursor } of feeds) input.noteEnd(cursor.knownEnd, completeAtMs)
+      for (const { input, cursor } of feeds)
+        input.noteEnd(cursor.knownEnd, { ...(written ?? OF_PRODUCERS), completeAtMs })
       return startedAtMs - completeAtMs
     }
     const lagMs = Math.max(...(await Promise.all(this.#sources.map(checkTopic))))
     this.#intervalMs =
-      lagMs > LONGEST_INTERVAL_MS ? Math.min(1.5 * this.#intervalMs, LONGEST_INTERVAL_MS) : SHORTEST_INTERVAL_MS
+      lagMs > LONGEST_INTERVAL_MS
+        ? Math.min(1.5 * this.#intervalMs, LONGEST_INTERVAL_MS)
+        : SHORTEST_INTERVAL_MS
     this.#checkedAtMs = world.clock.monotonicMs()
   }
 }

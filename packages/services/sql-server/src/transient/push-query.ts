@@ -19,6 +19,7 @@ import { SourceMasks } from '../access/masks.ts'
 import { toRead } from '../access/rights.ts'
 import { masksFor } from '../access/user-masks.ts'
 import { Diagnostics, findHints, sumMetric, waitsForWindows } from '../diagnostics.ts'
+import { findDelayedTopics } from '../persistent/upstream.ts'
 import { flag, startsAtEnd } from '../properties.ts'
 import type { Session } from '../session.ts'
 import { pushDirectory } from '../state-directory.ts'
@@ -154,8 +155,9 @@ class PushQuery {
     const diagnostics = this.#diagnostics
     const counts = this.#cursors.entries().map(([topic, { length }]) => [topic, length] as const)
     const partitionCounts = new Map(counts)
+    const delayedTopics = findDelayedTopics(context.commands.state.catalog, { plan: this.#plan })
     const topology = buildTopology(this.#plan, {
-      delayedTopics: [],
+      delayedTopics,
       functions,
       partitionCounts,
       registry: user.clients.registry,
@@ -172,6 +174,7 @@ class PushQuery {
     const config = {
       ...commonStreamsConfig(context, this.#query.id, properties),
       ...STORE_SETTINGS,
+      watermarkDelayedTopics: delayedTopics,
       world,
       supervisor: this.#supervisor,
       applicationId: this.#query.id,

@@ -54,7 +54,9 @@ export class LocalQuery {
       productionExceptionHandler: skip,
       statestoreCacheMaxBytes: 0,
     }
-    const topology = buildTopology(plan, runtime)
+    // The driver has one task, so there are no results to merge.
+    const { output: _, ...unmerged } = plan
+    const topology = buildTopology(unmerged, runtime)
     this.driver = new TopologyTestDriver(topology, config, 0, { joinsAsOnCluster: true })
   }
 

@@ -32,7 +32,7 @@ function reader(columns: string, isUnwrapped = false, isInternal = false) {
   const type = readType(`STRUCT<${columns}>`)
   assert.ok(type.kind === 'STRUCT')
   const serde = rowSerde({ name: 'JSON', isUnwrapped }, type.fields, { part: 'key', isInternal })
-  const deserialize = withRounding(serde.deserialize, () => {})
+  const deserialize = withRounding(serde.deserialize.bind(serde), () => {})
   return (record: unknown): string => {
     const bytes = Buffer.from(stringifyExactJson(record) ?? '')
     return printJsonValue(type)(deserialize(bytes, { topic: 't', isKey: true, headers: [] }))

@@ -80,10 +80,10 @@ export function sourceReader(
 }
 
 function rounding(serde: Serde<Row>, report: (error: Error) => void): Serde<Row> {
-  const { deserialize, deserializeRange } = serde
+  const deserializeRange = serde.deserializeRange?.bind(serde)
   return {
     ...serde,
-    deserialize: withRounding(deserialize, report),
+    deserialize: withRounding(serde.deserialize.bind(serde), report),
     ...(deserializeRange && { deserializeRange: withRounding(deserializeRange, report) }),
   }
 }

@@ -13,11 +13,15 @@ import { userConnections } from './user-connections.ts'
  * hyphen in the part after the dot.
  */
 const STORES_FOLDER = 'sql-0.query-stores-delete'
+/** The server gets more connections than other services: a persistent query has about ten. */
+const CONNECTION_FACTOR = 3
 
 export function start(context: ServiceContext): HostedService {
   const { broker, info, logger } = context
   const { cluster, ...host } = httpHost(context, 'sql')
-  const limited = connectionLimit(info.httpLimits, logger)
+  const { httpLimits } = info
+  const limits = { ...httpLimits, maxConnections: CONNECTION_FACTOR * httpLimits.maxConnections }
+  const limited = connectionLimit(limits, logger)
   // The thread also holds the queries' objects, what may overdraw the budget, and garbage.
   host.settings.setDefault(
     'memory.max.bytes',
@@ -30,7 +34,7 @@ export function start(context: ServiceContext): HostedService {
     stateDir: join(info.dataDirectory, STORES_FOLDER),
     lendsIdentity: info.hasServicePrincipals,
     allows: (...question) => broker.link.call('allows', ...question),
-    limitUser: userConnectionLimit(info.httpLimits, logger),
+    limitUser: userConnectionLimit(limits, logger),
     ownRegistryUrl: info.addresses.registry?.url,
     ownConnectUrl: info.addresses.connect?.url,
     vouchFor: (user, service) =>

@@ -59,6 +59,8 @@ const DEFAULTS = {
   'processing.guarantee': 'exactly_once_v2',
   'session.timeout.ms': 10_000,
   'heartbeat.interval.ms': 1000,
+  // Several connections of a query are only needed at its start.
+  'connections.max.idle.ms': 30_000,
   // A query holds a few responses for each partition. Larger ones make it no faster.
   'max.partition.fetch.bytes': 250_000,
   'producer.allow.auto.create.topics': false,

@@ -20,6 +20,8 @@ const PROGRESS_INTERVAL_MS = 100
 export class Committer {
   /** Whether records were processed or punctuators have run since the last commit. */
   hasWork = false
+  /** Replaces `commit.interval.ms` if it is longer. */
+  leastIntervalMs = 0
   readonly #thread: ThreadContext
   readonly #tasks: ThreadTasks
   readonly #latencyMs: Summary
@@ -58,7 +60,8 @@ export class Committer {
 
   get #allDueInMs(): number {
     if (this.#tasks.running.some(({ task }) => task.scope.isCommitRequested)) return 0
-    return this.#lastMs + this.#thread.app.config.commitIntervalMs - this.#nowMs
+    const intervalMs = Math.max(this.leastIntervalMs, this.#thread.app.config.commitIntervalMs)
+    return this.#lastMs + intervalMs - this.#nowMs
   }
 
   /**

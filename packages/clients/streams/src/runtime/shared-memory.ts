@@ -28,6 +28,8 @@ export class SharedMemory {
   readonly busy = new Set<CacheBudget>()
   /** Wakes the threads that wait until `excessOutputBytes` is less, in order. */
   readonly stalled = new Set<() => void>()
+  /** The number of stream threads. */
+  threads = 0
   /** The output of the threads that have passed their share. */
   excessOutputBytes = 0
 

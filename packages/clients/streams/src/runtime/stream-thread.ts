@@ -119,6 +119,7 @@ export class StreamThread implements ThreadHandle {
     }
     await this.#quietly(async () => await this.#membership.leave(this.#stopping ?? 'default'))
     await this.#quietly(async () => await clients.close())
+    this.#share?.close()
     this.#enter('DEAD')
   }
 
@@ -217,9 +218,16 @@ export class StreamThread implements ThreadHandle {
           : 'PARTITIONS_ASSIGNED',
       )
     if (this.#isProcessing && this.#share?.beginTurn() !== false) this.#process()
-    await this.#share?.drainOutput()
+    if (this.#share !== undefined) await this.#makeRoom(this.#share)
     await this.#context.producer.client.room()
     if (!isRebalancing && this.#committer.dueInMs <= 0) await this.#committer.commitDue()
+  }
+
+  async #makeRoom(share: ThreadShare): Promise<void> {
+    const inputs = this.tasks.running.flatMap(({ task }) => task.input.queues)
+    const isAwaited = this.#awaitingCommit.length > 0
+    this.#committer.leastIntervalMs = isAwaited ? 0 : share.leastCommitIntervalMs(inputs)
+    await share.drainOutput()
   }
 
   get #isProcessing(): boolean {
@@ -277,7 +285,10 @@ export class StreamThread implements ThreadHandle {
         ? Infinity
         : this.#committer.dueInMs
     const surveyMs = this.#isProcessing ? this.#context.watermarks.dueInMs : Infinity
-    return Math.max(1, Math.min(config.pollMs, punctuationMs, commitMs, surveyMs))
+    const isEmpty = this.#queues.byKey.values().every(({ size }) => size === 0)
+    const leastMs = isEmpty && this.state === 'RUNNING' ? (this.#share?.idleRoundMs ?? 0) : 0
+    const roundMs = Math.max(this.#isCommitted ? leastMs : 0, Math.min(config.pollMs, commitMs))
+    return Math.max(1, Math.min(roundMs, punctuationMs, surveyMs))
   }
 
   async #resetPosition(
@@ -376,7 +387,6 @@ export class StreamThread implements ThreadHandle {
   async #release(): Promise<void> {
     this.#enter('PENDING_SHUTDOWN')
     await this.#quietly(() => this.tasks.closeAll())
-    this.#share?.close()
     this.#respondIfCommitted()
     await this.#quietly(async () => await this.#context.producer.close())
   }

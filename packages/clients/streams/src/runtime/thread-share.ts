@@ -1,5 +1,6 @@
 import { endsWithin } from '@samsa/ports'
 
+import type { RecordQueue } from '../task/record-queue.ts'
 import type { SharedMemory } from './shared-memory.ts'
 import type { ThreadContext } from './thread-context.ts'
 
@@ -7,6 +8,12 @@ import type { ThreadContext } from './thread-context.ts'
 const IDLE_MS = 1000
 /** A thread whose broker does not respond holds up the others only for this time. */
 const STALL_MS = 1000
+/** All idle threads together begin a round this often. */
+const IDLE_ROUND_MS = 20
+const COMMIT_MS_PER_THREAD = 50
+/** Far below the timeout of a transaction. */
+const MOST_COMMIT_MS = 2000
+const FEW_RECORDS = 100
 const LEAST_OUTPUT_BYTES = 64 * 1024
 /** Only a slow record makes a turn this long. */
 const LONG_TURN_MS = 100
@@ -21,6 +28,26 @@ export class ThreadShare {
   constructor(memory: SharedMemory, thread: ThreadContext) {
     this.#memory = memory
     this.#thread = thread
+    memory.threads++
+  }
+
+  /** The least time between the rounds of a thread that has nothing to do. Records end the wait. */
+  get idleRoundMs(): number {
+    const { busy, threads } = this.#memory
+    return busy.has(this.#thread.stores.cache) ? 0 : Math.min(2 * IDLE_MS, threads * IDLE_ROUND_MS)
+  }
+
+  /**
+   * A thread with a backlog commits less often while many others work. It would else commit after
+   * each of its turns, which costs more than they do.
+   */
+  leastCommitIntervalMs(inputs: readonly RecordQueue[]): number {
+    const intervalMs = Math.min(MOST_COMMIT_MS, COMMIT_MS_PER_THREAD * (this.#memory.busy.size - 1))
+    const { app, consumer } = this.#thread
+    if (intervalMs <= app.config.commitIntervalMs) return 0
+    const isBehind = (input: RecordQueue): boolean =>
+      input.size + (consumer.currentLag(input) ?? 0) > FEW_RECORDS
+    return inputs.some(isBehind) ? intervalMs : 0
   }
 
   get isOutputFull(): boolean {
@@ -73,7 +100,9 @@ export class ThreadShare {
     await flushed
   }
 
+  /** Call it once. */
   close(): void {
+    this.#memory.threads--
     this.#memory.busy.delete(this.#thread.stores.cache)
   }
 

@@ -302,7 +302,8 @@ export class Fetcher {
     const { maxWaitMs } = this.#settings
     const briefMs = Math.max(SHORTEST_WAIT_MS, Math.floor(nowMs - this.#receivedAtMs))
     if (briefMs >= maxWaitMs) return maxWaitMs
-    if (this.#planner.isShortOfMemory || this.#turns?.isHeldBack === true) return briefMs
+    if (this.#turns?.isHeldBack === true) return Math.max(briefMs, Math.floor(maxWaitMs / 4))
+    if (this.#planner.isShortOfMemory) return briefMs
     for (const state of this.#subscription.assigned.values()) {
       const staysPaused = nowMs - (state.pausedSinceMs ?? nowMs) > maxWaitMs
       if (!staysPaused && this.#planner.hasEnough(state)) return briefMs

@@ -202,6 +202,22 @@ export const adapterRules: Readonly<Record<string, readonly Rule[]>> = {
   ],
   streams: [
     {
+      line: 'Threads with one',
+      faults: [
+        {
+          file: 'runtime/thread-share.ts',
+          code: 'Math.min(ownMaxBytes, this.#shareOf(maxCacheBytes))',
+          broken: 'ownMaxBytes',
+        },
+        {
+          file: 'runtime/thread-share.ts',
+          code: 'excessOutputBytes <= maxOutputBytes',
+          broken: 'true',
+        },
+        { file: 'state/engine/write-buffers.ts', code: 'oldest.spill()', broken: 'void oldest' },
+      ],
+    },
+    {
       line: 'restored only up to',
       faults: [
         {

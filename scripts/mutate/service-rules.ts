@@ -4,6 +4,32 @@ import type { Rule } from './rules.ts'
 export const serviceRules: Readonly<Record<string, readonly Rule[]>> = {
   'sql-server': [
     {
+      line: 'passes a limit of size',
+      faults: [
+        { file: 'persistent/dead-letters.ts', code: 'LimitError.find(error)', broken: 'false' },
+        {
+          file: 'transient/open-queries.ts',
+          code: 'this.heldBytes <= memoryMaxBytes',
+          broken: 'true',
+        },
+      ],
+    },
+    {
+      line: 'loses its turn',
+      faults: [
+        {
+          file: 'transient/topic-reader.ts',
+          code: 'if (!this.share.hasTurn) this.#shrink()',
+          broken: '',
+        },
+        {
+          file: 'transient/topic-reader.ts',
+          code: 'record?.offset ?? this.offset',
+          broken: 'this.offset',
+        },
+      ],
+    },
+    {
       line: 'at most one takes effect',
       faults: [
         {

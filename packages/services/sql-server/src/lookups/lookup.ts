@@ -10,6 +10,7 @@ import type { Diagnostics } from '../diagnostics.ts'
 import { surveyQueries } from '../persistent/inspection.ts'
 import type { Session } from '../session.ts'
 import { StoreRows } from '../transient/store-rows.ts'
+import type { OpenQuery } from '../transient/open-queries.ts'
 import { Turns } from '../turns.ts'
 import { REPLACED } from './table-index.ts'
 
@@ -21,18 +22,19 @@ export interface Reading {
   readonly pull: PullQuery
   readonly masks: SourceMasks
   readonly diagnostics: Diagnostics
+  readonly hold: OpenQuery['hold']
   readonly signal: AbortSignal
 }
 
 export type Records = AsyncIterable<SourceRecord> | Iterable<SourceRecord>
 
 /** Resolves to undefined if no stores have the rows, and rejects if they do not have them yet. */
-export async function readStores(context: Context, { pull, masks, signal }: Reading) {
+export async function readStores(context: Context, { pull, masks, signal, hold }: Reading) {
   if (pull.needsPositions || masks.isMasked(pull.source)) return undefined
   const keeper = context.queries.keeperOf(pull.source)
   const stores = keeper && new StoreRows(context, keeper, pull)
   const pages = await stores?.begin()
-  return pages && stores?.records(pages, new Turns(context.world.clock, signal))
+  return pages && stores?.records(pages, new Turns(context.world.clock, signal), hold)
 }
 
 /** Rejects with the status 503 if the rows are not there within `lookup.timeout.ms`. */

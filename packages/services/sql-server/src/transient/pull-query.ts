@@ -14,7 +14,6 @@ import { inspectQueries } from '../persistent/inspection.ts'
 import { flag } from '../properties.ts'
 import type { Session } from '../session.ts'
 import { Turns } from '../turns.ts'
-import type { OpenQuery } from './open-queries.ts'
 import { BATCH_BYTES } from './result.ts'
 import type { Entry, QueryResult } from './result.ts'
 import { TopicReader } from './topic-reader.ts'
@@ -33,7 +32,8 @@ export async function startPullQuery(
   const isTable = pull.source.kind === 'TABLE'
   const isKey = ({ name }: { name: string }, index: number): boolean =>
     pull.keyPositions[index] !== undefined || name === 'WINDOWSTART' || name === 'WINDOWEND'
-  const reading = { pull, masks, diagnostics: new Diagnostics(), signal: query.signal }
+  const { signal, hold } = query
+  const reading = { pull, masks, diagnostics: new Diagnostics(), signal, hold }
   // It waits before the response begins, so that no client takes its failure for an empty result.
   const looking = isTable && pull.keys !== undefined ? lookUp(session, reading) : undefined
   const found = await looking?.catch((error: unknown) => {
@@ -46,7 +46,7 @@ export async function startPullQuery(
       ...column,
       isKey: isTable && isKey(column, index),
     })),
-    batches: run(session, reading, readRecords(session, reading, found), query, select.limit),
+    batches: run(session, reading, readRecords(session, reading, found), select.limit),
   }
 }
 
@@ -54,10 +54,9 @@ async function* run(
   session: Session,
   reading: Reading,
   records: Records,
-  { hold }: OpenQuery,
   limit?: number,
 ): AsyncGenerator<Entry[]> {
-  const { pull, diagnostics } = reading
+  const { pull, diagnostics, hold } = reading
   const { counts } = diagnostics
   const entries: Entry[] = []
   let batchBytes = 0

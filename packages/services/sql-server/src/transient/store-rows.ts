@@ -2,7 +2,7 @@
 import { asHttpError, rejectWith } from '@samsa/http'
 import { endsWithin, retry } from '@samsa/ports'
 import type { RetryPolicy } from '@samsa/ports'
-import { addressText, messageOf } from '@samsa/stdx'
+import { addressText, messageOf, sumOf } from '@samsa/stdx'
 import type { PullQuery, Row, SourceRecord } from '@samsa/streaming-sql'
 import type { Context } from '../context.ts'
 import type { RunningQuery } from '../persistent/running-query.ts'
@@ -17,6 +17,10 @@ const ROWS_PER_PAGE = 2000
 const MAX_WINDOWS = 20_000
 const RESPONSE_MS = 3000
 const ATTEMPTS = 8
+
+function pageBytes({ rows }: Page): number {
+  return sumOf(rows, ({ key, value }) => key.length + value.length)
+}
 
 /** Reads one pull query's rows. */
 export class StoreRows {
@@ -57,18 +61,24 @@ export class StoreRows {
     }
   }
 
-  /** Rejects if a later page cannot be read. */
-  async *records(first: readonly Page[], turns: Turns): AsyncGenerator<SourceRecord> {
+  /** Takes the first pages out of `pages`. Rejects if a later page cannot be read. */
+  async *records(
+    pages: Page[],
+    turns: Turns,
+    hold: (bytes: number) => void,
+  ): AsyncGenerator<SourceRecord> {
     const { keys, values } = this.#pull.source
     const [keyText, valueText] = [rowText(keys), rowText(values)]
-    for (let page of first) {
-      for (;;) {
-        for (const row of page.rows)
-          yield { ...row, key: keyText.parse(row.key), value: valueText.parse(row.value) }
-        if (page.next === undefined) break
-        await turns.next()
-        page = await this.#nextPage(page)
-      }
+    hold(sumOf(pages, pageBytes))
+    for (let page = pages.shift(); page !== undefined; page = pages.shift()) {
+      for (const row of page.rows)
+        yield { ...row, key: keyText.parse(row.key), value: valueText.parse(row.value) }
+      hold(-pageBytes(page))
+      if (page.next === undefined) continue
+      await turns.next()
+      const next = await this.#nextPage(page)
+      hold(pageBytes(next))
+      pages.unshift(next)
     }
   }
 

@@ -285,9 +285,9 @@ export class StreamThread implements ThreadHandle {
         ? Infinity
         : this.#committer.dueInMs
     const surveyMs = this.#isProcessing ? this.#context.watermarks.dueInMs : Infinity
-    const isEmpty = this.#queues.byKey.values().every(({ size }) => size === 0)
-    const leastMs = isEmpty && this.state === 'RUNNING' ? (this.#share?.idleRoundMs ?? 0) : 0
-    const roundMs = Math.max(this.#isCommitted ? leastMs : 0, Math.min(config.pollMs, commitMs))
+    const mayDoze = this.state === 'RUNNING' && this.#isCommitted
+    const leastMs = mayDoze ? (this.#share?.idleRoundMs ?? 0) : 0
+    const roundMs = Math.max(leastMs, Math.min(config.pollMs, commitMs))
     return Math.max(1, Math.min(roundMs, punctuationMs, surveyMs))
   }
 

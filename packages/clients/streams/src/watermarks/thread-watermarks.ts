@@ -83,6 +83,9 @@ export class ThreadWatermarks {
         intervalMs = Math.min(intervalMs, confirmableAtMs - this.#surveyedAtMs)
     }
     if (intervalMs === Infinity) return Infinity
+    // While queries wait for their turns, most surveys would find no progress.
+    const crowdMs = SHORTEST_INTERVAL_MS * (this.#app.config.sharedMemory?.prefetch.waiting ?? 0)
+    intervalMs = Math.max(intervalMs, Math.min(crowdMs, 4 * LONGEST_INTERVAL_MS))
     return this.#surveyedAtMs + Math.max(SHORTEST_INTERVAL_MS, intervalMs) - this.#nowMs
   }
 

@@ -121,6 +121,7 @@ class PushQuery {
       const queueBytes = this.#reader.share.maxBytes / 4 / feeds.length
       for (const { input, cursor } of feeds) this.#feed(input, cursor, queueBytes)
       const hasMore = this.#supervisor.run(() => this.#process(runner, turns, limit))
+      if (hasMore) this.#reader.share.use()
       const isBusy = (await runner.settle()) || hasMore
       const empty = feeds.filter(({ input }) => input.size === 0).map(({ cursor }) => cursor)
       const mustFetch = !isBusy && empty.every((cursor) => cursor.isDrained)

@@ -46,7 +46,6 @@ export class BacklogTurns {
     if (behind.some((state) => buffer.relievesStarvation(state))) share.request()
     const mayKeepMuch = share.hasTurn || this.hasNewRecords
     if (hasMuch && !mayKeepMuch) buffer.giveBack()
-    if (hasMuch) share.use()
     this.isHeldBack = behind.length > 0 && !share.mayFetchBacklog
     budget.totalBytes = Math.min(this.#ownMaxBytes, share.maxBytes)
   }
@@ -57,6 +56,12 @@ export class BacklogTurns {
 
   fetches({ states }: PlannedFetch): void {
     if (states.some((state) => this.#dependencies.planner.lag(state) > 0)) this.#share.use()
+  }
+
+  took(hasRecords: boolean): void {
+    this.hasNewRecords = false
+    // New records of other partitions must not use up a turn before its first fetch.
+    if (hasRecords && this.#dependencies.budget.fetchedBytes > 0) this.#share.use()
   }
 
   close(): void {

@@ -139,7 +139,7 @@ export class Fetcher {
    */
   take(limit: number, maxParts: number, advance: boolean): TakenRecords[] {
     const taken = this.buffer.take(limit, maxParts, advance)
-    if (this.#turns !== undefined) this.#turns.hasNewRecords = false
+    this.#turns?.took(taken.length > 0)
     const isEmpty = taken.length === 0
     this.#isStarved = isEmpty && (this.buffer.queues?.isStarved() ?? true)
     if (isEmpty && this.#planner.isShortOfMemory) this.buffer.reclaim()

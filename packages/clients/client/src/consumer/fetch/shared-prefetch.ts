@@ -5,11 +5,16 @@ const KIB = 1024
 const TURN_BYTES = 4096 * KIB
 const LEAST_TURN_BYTES = 1024 * KIB
 const LEAST_KEPT_BYTES = 32 * KIB
-/** While others wait, a reader fetches for this long, and has as long again to read the rest. */
-const TURN_MS = 500
-/** A turn begins with its first fetch, or at the latest after this time. */
-const START_MS = 2000
-const CHECK_MS = 50
+/**
+ * Turns are measured in ticks, and only while others wait. On a crowded event loop ticks come late,
+ * so a turn is still worth its fetches and its commit.
+ */
+const TICK_MS = 50
+/** From its first fetch, a reader may fetch for this long. Then it reads what it has. */
+const FETCHING_TICKS = 10
+/** A reader loses its turn if it has not used it for this long. */
+const STALLED_TICKS = 20
+const MOST_TICKS = 60
 
 /** One reader's part of a {@link SharedPrefetch}. */
 export interface PrefetchShare {
@@ -22,7 +27,7 @@ export interface PrefetchShare {
   readonly keptBytes: number
   /** Takes a free turn, or joins the queue for one. */
   request(): void
-  /** Notes that it fetches a backlog. */
+  /** Notes that it fetches or takes records of a backlog. */
   use(): void
   /** Ends its turn, if it has one. */
   release(): void
@@ -33,8 +38,10 @@ export interface PrefetchShare {
 interface Reader {
   readonly changed: () => void
   /** The length of its turns so far. The reader with the least goes next. */
-  usedMs: number
-  beginsAtMs: number
+  usedTicks: number
+  /** The ticks of the first and the last use of its turn. */
+  firstTick: number
+  lastTick: number
 }
 
 /**
@@ -50,7 +57,8 @@ export class SharedPrefetch {
   readonly #holders = new Set<Reader>()
   readonly #waiters = new Set<Reader>()
   /** That of the last reader that got a turn. An idle reader cannot save up more than a turn. */
-  #usedMs = 0
+  #usedTicks = 0
+  #tick = 0
   #check: Timer | undefined
 
   constructor(clock: Clock, totalBytes: number) {
@@ -69,9 +77,9 @@ export class SharedPrefetch {
    * away. It must then free what exceeds `keptBytes`.
    */
   join(changed: () => void): PrefetchShare {
-    const reader = { changed, usedMs: 0, beginsAtMs: 0 }
+    const reader = { changed, usedTicks: 0, firstTick: 0, lastTick: 0 }
     const hasTurn = (): boolean => this.#holders.has(reader)
-    const isEnding = (): boolean => this.waiting > 0 && this.#heldMs(reader) >= TURN_MS
+    const isEnding = (): boolean => this.waiting > 0 && this.#heldTicks(reader) >= FETCHING_TICKS
     const keptBytes = (): number =>
       Math.max(LEAST_KEPT_BYTES, (this.#totalBytes - this.#bytesForTurns) / this.#readers.size)
     const turnBytes = (): number =>
@@ -92,7 +100,10 @@ export class SharedPrefetch {
         return keptBytes()
       },
       request: () => this.#request(reader),
-      use: () => void (reader.beginsAtMs = Math.min(reader.beginsAtMs, this.#clock.monotonicMs())),
+      use: () => {
+        reader.firstTick = Math.min(reader.firstTick, this.#tick)
+        reader.lastTick = this.#tick
+      },
       release: () => this.#release(reader),
       close: () => {
         this.#readers.delete(reader)
@@ -106,14 +117,14 @@ export class SharedPrefetch {
     return 0.75 * this.#totalBytes
   }
 
-  #heldMs({ beginsAtMs }: Reader): number {
-    return Math.max(0, this.#clock.monotonicMs() - beginsAtMs)
+  #heldTicks({ firstTick }: Reader): number {
+    return Math.max(0, this.#tick - firstTick)
   }
 
   #request(reader: Reader): void {
     const hasAsked = this.#holders.has(reader) || this.#waiters.has(reader)
     if (hasAsked || !this.#readers.has(reader)) return
-    reader.usedMs = Math.max(reader.usedMs, this.#usedMs - TURN_MS)
+    reader.usedTicks = Math.max(reader.usedTicks, this.#usedTicks - FETCHING_TICKS)
     if (this.#holders.size < this.#maxTurns) return this.#grant(reader)
     this.#waiters.add(reader)
     this.#checkLater()
@@ -122,25 +133,29 @@ export class SharedPrefetch {
   #grant(reader: Reader): void {
     this.#waiters.delete(reader)
     this.#holders.add(reader)
-    this.#usedMs = Math.max(this.#usedMs, reader.usedMs)
-    reader.beginsAtMs = this.#clock.monotonicMs() + START_MS
+    this.#usedTicks = Math.max(this.#usedTicks, reader.usedTicks)
+    reader.firstTick = Infinity
+    reader.lastTick = this.#tick
   }
 
   #release(reader: Reader): void {
     if (!this.#holders.delete(reader) || this.waiting === 0) return
-    reader.usedMs += CHECK_MS + Math.min(2 * TURN_MS, this.#heldMs(reader))
+    reader.usedTicks += 1 + this.#heldTicks(reader)
     const next = this.#waiters
       .values()
-      .reduce((least, waiter) => (waiter.usedMs < least.usedMs ? waiter : least))
+      .reduce((least, waiter) => (waiter.usedTicks < least.usedTicks ? waiter : least))
     this.#grant(next)
     this.#clock.after(0, next.changed)
   }
 
   #checkLater(): void {
-    this.#check ??= this.#clock.after(CHECK_MS, () => {
+    this.#check ??= this.#clock.after(TICK_MS, () => {
       this.#check = undefined
+      this.#tick++
       for (const holder of this.#holders) {
-        if (this.waiting === 0 || this.#heldMs(holder) < 2 * TURN_MS) continue
+        const isOver =
+          this.#tick - holder.lastTick >= STALLED_TICKS || this.#heldTicks(holder) >= MOST_TICKS
+        if (this.waiting === 0 || !isOver) continue
         this.#release(holder)
         holder.changed()
       }

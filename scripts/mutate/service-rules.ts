@@ -120,6 +120,10 @@ export const serviceRules: Readonly<Record<string, readonly Rule[]>> = {
       ],
     },
     {
+      line: 'never scans a topic',
+      heldBy: 'test/lookups.slow.test.ts and test/progress.slow.test.ts',
+    },
+    {
       line: 'only committed rows',
       heldBy: 'test/servers.slow.test.ts, for stores',
       faults: [

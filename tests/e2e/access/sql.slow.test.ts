@@ -56,6 +56,12 @@ test('a query with schemas needs no rights beyond the topics of its author', asy
   assert.match(await send('ada', '/ksql', 'EXPLAIN CTAS_TOTALS_0;'), /"author":"User:ada","lag":0/)
 })
 
+test('the index that one user has built is closed to another', async () => {
+  const lookup = "SELECT cents FROM totals WHERE shop = 'a' AND ROWOFFSET >= 0;"
+  await shows('ada', '/query-stream', lookup, /}\n\[5\]\n$/)
+  assert.match(await send('bob', '/query-stream', lookup), /^403/)
+})
+
 test('its author can rebuild it with the same rights', async () => {
   const ksql = `CREATE OR REPLACE TABLE totals WITH (KAFKA_TOPIC='team.totals') AS
     SELECT shop, SUM(cents) AS cents FROM orders GROUP BY shop HAVING SUM(cents) >`

@@ -80,6 +80,8 @@ function connectorConfig(
   return {
     ...Object.fromEntries(converters),
     ...(name === 'bare' && { 'time.precision.mode': 'connect' }),
+    // The registry takes a new property of an open JSON Schema to be incompatible.
+    ...(name === 'json_sr' && { 'value.converter.object.additional.properties': false }),
     'schema.include.list': name,
     'skipped.operations': 'none',
     'tombstones.on.delete': lacksTombstones !== true,

@@ -20,7 +20,7 @@ import { allProperties, setting } from './context.ts'
 import type { PlanningContext, TopicDescription } from './context.ts'
 import { withOutputOrder } from './output-order.ts'
 import { ASPECTS, cannotReplace, checkUpgrade, checkWritable } from './replacement.ts'
-import { describeSource, warnOfNarrowReaders } from './replacement.ts'
+import { describeSource, succeeding, warnOfNarrowReaders } from './replacement.ts'
 import { finishFormat, formatPosition, planSchemas, PREFIXES } from './source-formats.ts'
 import { readFormat, requireRegistry, wrap } from './source-formats.ts'
 import type { Source } from './source.ts'
@@ -180,8 +180,8 @@ export async function planCreateAs(
   const clause = new WithClause(statement, WITH_PROPERTIES['create-as'])
   const oldQuery = catalog.ownQuery(name)
   const selection = await planSelection(statement.query, context, { replaced: oldQuery })
-  const source = await makeSink(statement, selection, clause, context)
   const old = catalog.sources.get(name)
+  const source = succeeding(old, await makeSink(statement, selection, clause, context))
   const prefix = source.kind === 'STREAM' ? 'CSAS' : 'CTAS'
   const id = oldQuery?.id ?? `${prefix}_${name.toUpperCase()}_${catalog.queryCount}`
   const query = await makeQuery(id, statement, selection, source, context)

@@ -14,7 +14,13 @@ import type { Change, Edit, PersistentQuery } from './change.ts'
 import { checkColumns, readColumns, readTimestamp } from './columns.ts'
 import { allProperties } from './context.ts'
 import type { PlanningContext } from './context.ts'
-import { checkUpgrade, checkWritable, describeSource, warnOfNarrowReaders } from './replacement.ts'
+import {
+  checkUpgrade,
+  checkWritable,
+  describeSource,
+  succeeding,
+  warnOfNarrowReaders,
+} from './replacement.ts'
 import { finishFormat, formatPosition, partOf, planSchemas, PREFIXES } from './source-formats.ts'
 import { readFormat, requireRegistry, wrap } from './source-formats.ts'
 import type { KeyWindow, Source } from './source.ts'
@@ -48,7 +54,7 @@ export async function planCreateSource(
   const values = own.length > 0 ? declared.values : inOrderOf(old, [...headers, ...value.columns])
   const columns = { keys: key.columns, values }
   checkColumns(columns, at)
-  const source: Source = {
+  const source = succeeding(old, {
     name,
     ...place,
     ...columns,
@@ -57,7 +63,7 @@ export async function planCreateSource(
     ...readTimestamp(clause, columns),
     isReadOnly,
     sql: statement.text,
-  }
+  })
   checkHasColumns(source, at)
   if (old) checkRedefinition(old, source, context, at)
   const schemas = await planSchemas(source, false, clause, context)
@@ -204,7 +210,9 @@ export function planAlterSource(
   }
   const valueFormat = { ...format, isUnwrapped: format.isUnwrapped && columns.length === 1 }
   checkFormat(valueFormat, columns, 'value', at)
-  const source = { ...grown, valueFormat }
+  const source = succeeding(old, { ...grown, valueFormat })
   checkRedefinition(old, source, context, at)
-  return makeChange(`Altered the ${describeSource(source)}.`, [{ kind: 'put-source', source }])
+  return makeChange(`Altered the ${describeSource(source)}.`, [{ kind: 'put-source', source }], {
+    warnings: warnOfNarrowReaders(source, context.catalog),
+  })
 }

@@ -11,7 +11,7 @@ import type { Catalog } from './catalog.ts'
 import { startsRebuild } from './change.ts'
 import type { PlanningContext, TopicDescription } from './context.ts'
 import { planChange } from './plan-change.ts'
-import { findNarrowColumns } from './replacement.ts'
+import { findUnreadable } from './replacement.ts'
 import { Session } from './session.ts'
 
 interface Subject {
@@ -159,7 +159,7 @@ class Rehearsal {
     if (query === undefined) return false
     return this.#catalog.sources
       .values()
-      .every((source) => findNarrowColumns(query, source).length === 0)
+      .every((source) => findUnreadable(query, source) === undefined)
   }
 
   async #declareQuery(statement: StatementOf<'insert-query'>, text: string): Promise<Outcome> {

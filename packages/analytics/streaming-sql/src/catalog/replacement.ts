@@ -2,6 +2,7 @@
 // the old definition, so it can only get more columns at the end, and wider types.
 import type { Format } from '../formats/format.ts'
 import { listSteps } from '../plan/plan.ts'
+import { payloadColumns } from '../plan/source-columns.ts'
 import { SqlError } from '../sql-error.ts'
 import type { Position } from '../sql-error.ts'
 import { printName } from '../syntax/print.ts'
@@ -82,27 +83,36 @@ export function checkUpgrade(old: Source, next: Source, at: Position | undefined
   }
 }
 
-/** Returns the columns that a query reads with narrower numbers than the source now has. */
-export function findNarrowColumns({ plan }: PersistentQuery, source: Source): string[] {
-  const read = listSteps(plan.step).flatMap((step) =>
-    step.kind === 'read' && step.source.name === source.name
-      ? step.source.values.filter(({ name }) => step.used.includes(name))
-      : [],
-  )
-  return source.values
-    .filter(({ name, type }) =>
-      read.some((old) => old.name === name && hasWiderNumbers(old.type, type)),
-    )
-    .map(({ name }) => name)
+/** Returns `next`, able to read the records of `old`. Only DELIMITED counts their fields. */
+export function succeeding(old: Source | undefined, next: Source): Source {
+  if (old?.valueFormat.name !== 'DELIMITED') return next
+  const fewestFields = old.valueFormat.fewestFields ?? payloadColumns(old).length
+  return { ...next, valueFormat: { ...next.valueFormat, fewestFields } }
 }
 
-/** A running query keeps the types that it was planned with. */
+/** Says which records of a source a query cannot read, since it keeps the columns of its plan. */
+export function findUnreadable({ id, plan }: PersistentQuery, source: Source): string | undefined {
+  for (const read of listSteps(plan.step)) {
+    if (read.kind !== 'read' || read.source.name !== source.name) continue
+    const earlier = payloadColumns(read.source)
+    if (source.valueFormat.name === 'DELIMITED' && payloadColumns(source).length > earlier.length)
+      return `${id} expects the earlier number of fields, so records with more become dead letters.`
+    const used = earlier.filter(({ name }) => read.used.includes(name))
+    const wider = source.values
+      .filter(({ name, type }) =>
+        used.some((old) => old.name === name && hasWiderNumbers(old.type, type)),
+      )
+      .map(({ name }) => printName(name))
+    if (wider.length > 0)
+      return `${id} reads ${wider.join(', ')} with the earlier type, so records that exceed it become dead letters.`
+  }
+  return undefined
+}
+
 export function warnOfNarrowReaders(source: Source, { queries }: Catalog): string[] {
-  return [...queries.values()].flatMap((query) => {
-    const columns = findNarrowColumns(query, source).map(printName).join(', ')
-    const warning = `${query.id} reads ${columns} with the earlier type, so records that exceed it become dead letters. Replace that query too.`
-    return columns === '' ? [] : [warning]
-  })
+  return [...queries.values()]
+    .flatMap((query) => findUnreadable(query, source) ?? [])
+    .map((problem) => `${problem} Replace that query too.`)
 }
 
 export function cannotReplace(old: Source, reason: string, at: Position | undefined): SqlError {

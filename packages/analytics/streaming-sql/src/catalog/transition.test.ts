@@ -136,6 +136,24 @@ test('a wider number names the queries that cannot read it, and apply replaces t
   assert.equal((await changes(engine)).at(-1), `1: ${2 ** 40 + 1}`)
 })
 
+test('DELIMITED with a new column reads its earlier records, but none with fewer fields', async () => {
+  const lines = (more: string): string =>
+    `CREATE OR REPLACE STREAM lines (shop INT, cents INT ${more}) ${on('lines').replace('JSON', 'DELIMITED')};`
+  const sums = SUMS.replace('sales', 'lines')
+  using engine = await start(lines('') + sums)
+  for (const line of ['1,2', '1,3,4', '2'])
+    await engine.produce({
+      topic: 'lines',
+      key: null,
+      value: Buffer.from(line),
+      timestamp: 0,
+      headers: [],
+    })
+  assert.match(await plan(engine, lines(', tax INT')), /CTAS_O_0 expects the earlier number/)
+  await engine.execute((await planScript(lines(', tax INT') + sums, engine.context)).script)
+  assert.deepEqual(await changes(engine), ['1: 2', '1: 5'])
+})
+
 test('a stream gets a join, or a new column of its table, and repeats no record', async () => {
   const join = (columns: string): string =>
     `CREATE OR REPLACE STREAM o AS SELECT shop, cents, ${columns} FROM sales JOIN shops ON shop = id;`

@@ -6,7 +6,11 @@ import type { Field } from '../types/sql-type.ts'
 import type { Row } from '../types/value.ts'
 import { scalarParser, scalarPrinter } from './scalars.ts'
 
-export function delimitedSerde(columns: readonly Field[], delimiter = ','): Serde<Row> {
+export function delimitedSerde(
+  columns: readonly Field[],
+  delimiter = ',',
+  fewestFields = columns.length,
+): Serde<Row> {
   const parsers = columns.map(({ type }) => scalarParser(type))
   const printers = columns.map(({ type }) => scalarPrinter(type))
   return {
@@ -19,8 +23,9 @@ export function delimitedSerde(columns: readonly Field[], delimiter = ','): Serd
     },
     deserialize(bytes, context) {
       const fields = splitLine(Serdes.string.deserialize(bytes, context), delimiter)
-      if (fields.length !== columns.length)
+      if (fields.length < fewestFields || fields.length > columns.length)
         fail(`the record has ${fields.length} fields for ${columns.length} columns`)
+      while (fields.length < columns.length) fields.push('')
       return fields.map((text, index) => {
         try {
           return text === '' ? null : parsers[index]!(text)

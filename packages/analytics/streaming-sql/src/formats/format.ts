@@ -15,6 +15,8 @@ export interface Format {
   /** The only column is written by itself, not as the field of a record. */
   readonly isUnwrapped: boolean
   readonly delimiter?: string
+  /** For DELIMITED that has got more columns: how many its oldest records have. */
+  readonly fewestFields?: number
   readonly schemaId?: number
   readonly schemaFullName?: string
   readonly nullableRepresentation?: 'OPTIONAL' | 'WRAPPER'

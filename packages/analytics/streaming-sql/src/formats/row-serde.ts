@@ -38,7 +38,8 @@ export function rowSerde(
 ): Serde<Row> {
   if (format.name === 'DEBEZIUM') return eventSerde(columns, options.part, options.registry)
   if (columns.length === 0) return NO_COLUMNS
-  if (format.name === 'DELIMITED') return delimitedSerde(columns, format.delimiter)
+  if (format.name === 'DELIMITED')
+    return delimitedSerde(columns, format.delimiter, format.fewestFields)
   if (format.name === 'KAFKA') return kafkaSerde(columns[0]!.type)
   const type = recordType(format, columns)
   const used = format.isUnwrapped ? undefined : options.used

@@ -144,7 +144,9 @@ function meaningOf(step: Step, ignored: Ignored): unknown {
   if (step.kind === 'read') {
     const { source, used } = step
     const isRelevant = ({ name }: Field): boolean => ignored === 'filters' || used.includes(name)
-    return [source.name, source.values.filter(isRelevant)]
+    // Records with more fields were unreadable.
+    const fields = source.valueFormat.name === 'DELIMITED' && source.values.length
+    return [source.name, source.values.filter(isRelevant), fields]
   }
   if (step.kind === 'join')
     return { ...step, left: meaningOf(step.left, ignored), right: meaningOf(step.right, ignored) }

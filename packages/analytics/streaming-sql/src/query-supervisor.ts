@@ -1,12 +1,15 @@
 // `time-limit.ts` bounds one step for one row. This bounds all that a record causes, also through
 // joins and windows, and stops a function of a user that does not return (ADR 0083).
 import { runWithin, threadCpuMs } from '@samsa/node-runtime'
+import { inMicrotask } from '@samsa/stdx'
 import type { Supervisor } from '@samsa/streams'
 import { LimitError } from './sql-error.ts'
 import { costlyWork, endStep, spend, timeLimitMs } from './time-limit.ts'
 
 /** A run of costly records ends after this much CPU time. */
 const RUN_CPU_MS = 10
+/** A run also ends after this much output. */
+const RUN_BYTES = 1024 * 1024
 const COPIES_PER_CHECK = 16
 /** Nothing is known of a user's function, so a few calls are enough to read the CPU time. */
 const USER_WORK = 2000
@@ -27,10 +30,12 @@ export class QuerySupervisor implements Supervisor {
   #seenWork = 0
   #runEndMs = Infinity
   #recordEndMs = Infinity
+  /** Since the query has last let other work run. */
   #writtenBytes = 0
+  #runBytes = 0
   #copies = 0
 
-  /** The results of one record are all in memory at once, and may have `maxWrittenBytes`. */
+  /** What one record or one flush of the caches writes is in memory at once: `maxWrittenBytes`. */
   constructor(maxWrittenBytes = Infinity) {
     this.#maxWrittenBytes = maxWrittenBytes
   }
@@ -42,7 +47,7 @@ export class QuerySupervisor implements Supervisor {
     if (!this.#isNested) {
       this.#runEndMs = threadCpuMs() + RUN_CPU_MS
       this.#seenWork = costlyWork.count
-      this.admits()
+      this.#runBytes = this.#copies = 0
     }
     // oxlint-disable-next-line typescript/no-this-alias -- expressions do not know their query
     running = this
@@ -56,7 +61,8 @@ export class QuerySupervisor implements Supervisor {
 
   admits(): boolean {
     if (this.#isNested) return true
-    this.#writtenBytes = this.#copies = 0
+    if (this.#runBytes > RUN_BYTES) return false
+    this.#copies = 0
     if (this.#seenWork === costlyWork.count) return true
     // Only a record that may have been slow pays for reading the time.
     if (threadCpuMs() > this.#runEndMs) return false
@@ -65,12 +71,17 @@ export class QuerySupervisor implements Supervisor {
   }
 
   writes(bytes: number): void {
+    if (this.#writtenBytes === 0) inMicrotask(() => (this.#writtenBytes = 0))
+    this.#runBytes += bytes
     this.#writtenBytes += bytes
     if (this.#writtenBytes <= this.#maxWrittenBytes) return
-    throw new LimitError(`One record has more than ${this.#maxWrittenBytes} bytes of results.`, {
-      suggestion:
-        'Let it join, explode into or close fewer rows. A server has the setting memory.max.bytes.',
-    })
+    throw new LimitError(
+      `The query makes more than ${this.#maxWrittenBytes} bytes of results at once.`,
+      {
+        suggestion:
+          "Let a record join, explode into or close fewer rows, or lower 'statestore.cache.max.bytes'. A server has the setting memory.max.bytes.",
+      },
+    )
   }
 
   countCopy(what: string): void {

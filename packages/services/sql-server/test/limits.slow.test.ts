@@ -10,7 +10,7 @@ import type { RunningServer } from './running-server.ts'
 import { EARLIEST } from './sql-requests.ts'
 
 const FOR_EVER_MS = 1_000_000_000
-const TOO_MANY_RESULTS = /^One record has more than 8388608 bytes of results/
+const TOO_MANY_RESULTS = /^The query makes more than 8388608 bytes of results at once/
 const TOO_MANY_ROWS = /^More than 8388608 bytes of rows wait/
 
 const running = new AsyncDisposableStack()
@@ -159,6 +159,15 @@ test('a row to which too many foreign keys point fails its query', async () => {
   await eventually(async () => assert.ok((await sql.explain(id)).diagnostics.produced >= 100))
   await write(one, [{ t: 'x'.repeat(100_000) }])
   await assertFails(id, TOO_MANY_RESULTS)
+})
+
+test('a cache whose rows become too large results fails its query', async () => {
+  const s = await source(keyed(times(100, { n: 500_000 })))
+  const [created] = await sql.run(
+    `CREATE TABLE padded AS SELECT k, LPAD('', MAX(n), 'x') FROM ${s} GROUP BY k;`,
+    { ...EARLIEST, 'commit.interval.ms': '1000' },
+  )
+  await assertFails(created.commandStatus.queryId, TOO_MANY_RESULTS)
 })
 
 test('a record in too many windows fails its query', async () => {

@@ -197,6 +197,23 @@ test('a schema with rules is neither written nor read without them', async () =>
   assert.deepEqual(await read(clear, undefined, { ignoreRules: true }), { n: 1 })
 })
 
+test('a rule for fields or for the payload counts in its own mode, unless it is disabled', async () => {
+  const latest = { useLatestVersion: true }
+  for (const phase of ['domainRules', 'encodingRules']) {
+    const rules = [
+      { name: 'off', mode: 'WRITEREAD', disabled: true },
+      { name: 'out', mode: 'WRITE' },
+      { name: 'in', mode: 'READ' },
+      { name: 'both', mode: 'WRITEREAD' },
+    ].map((rule) => ({ ...rule, kind: 'TRANSFORM', type: 'ENCRYPT' }))
+    const ruleSet = { [phase]: rules }
+    await registry.register(`${phase}-value`, { schema: JSON.stringify(V1), ruleSet })
+    await assert.rejects(serialized(phase, undefined, latest), /execute: out, both\./, phase)
+    const clear = await serialized(phase, undefined, { ...latest, ignoreRules: true })
+    await assert.rejects(read(clear), /execute: in, both\./, phase)
+  }
+})
+
 test('a record is not carried across a migration rule in its direction', async () => {
   const [before, later] = [record('Moved'), record('Moved', { name: 'm', type: 'int', default: 0 })]
   const old = await serialized('moved', avro(before))

@@ -24,9 +24,10 @@ function setUp(expiresAtMs?: number) {
 
 test('a success is remembered for one password, address and certificate', async () => {
   const { state, admits } = setUp()
-  for (const from of [{}, {}, { remoteHost: 'away' }, { tls: { peerSubject: 'CN=bob' } }])
+  const certified = ['CN=bob', 'CN=eve'].map((peerSubject) => ({ tls: { peerSubject } }))
+  for (const from of [{}, {}, { remoteHost: 'away' }, ...certified])
     assert.ok(await admits('right', from))
-  assert.equal(state.checks, 3)
+  assert.equal(state.checks, 4)
   assert.ok(!(await admits('wrong')))
 })
 

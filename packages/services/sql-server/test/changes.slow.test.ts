@@ -245,7 +245,8 @@ test('a closed window stays closed when its source gets more partitions', async 
         timestampMs: startMs + minute * 60_000,
       })),
     )
-  const results = async () => (await kafka.records('FINALS')).map(({ value }) => value)
+  const results = async () =>
+    (await kafka.records('FINALS', { isolation: 'read_committed' })).map(({ value }) => value)
   const all = (count: number): string[] => KEYS.map(() => `{"N":${count}}`)
   await sql.run(`CREATE STREAM beats (k STRING KEY, n INT) ${on('beats')};
     CREATE TABLE finals AS SELECT k, COUNT(*) n FROM beats

@@ -171,6 +171,17 @@ function warnOfLoop({ sources }: Selection, { topic }: Source): string[] {
   return isLoop ? [`The query reads the topic '${topic}', which it also writes.`] : []
 }
 
+/** ksqlDB's results depend on this, so the default cannot change. */
+function warnOfEagerJoin({ plan }: PersistentQuery): string[] {
+  const isEager = listSteps(plan.step).some((step) => {
+    if (step.kind !== 'join' || step.within === undefined) return false
+    return step.type !== 'INNER' && step.within.graceMs === undefined
+  })
+  const warning =
+    'An outer join of streams without GRACE PERIOD gives a row with NULLs at once, even if the partner comes later. To wait for it, add a GRACE PERIOD after WITHIN.'
+  return isEager ? [warning] : []
+}
+
 export async function planCreateAs(
   statement: StatementOf<'create-as'>,
   context: PlanningContext,
@@ -209,7 +220,11 @@ export async function planCreateAs(
   const done = old ? 'Replaced' : 'Created'
   const message =
     `${done} the ${describeSource(source)}. Its query is ${id}. ${effect ?? ''}`.trim()
-  const warnings = [...warnOfLoop(selection, source), ...warnOfNarrowReaders(source, catalog)]
+  const warnings = [
+    ...warnOfLoop(selection, source),
+    ...warnOfEagerJoin(query),
+    ...warnOfNarrowReaders(source, catalog),
+  ]
   if (warning !== undefined) warnings.push(warning)
   return makeChange(message, edits, {
     ...topic,
@@ -327,7 +342,7 @@ export async function planInsertQuery(
   const ordered = await withOutputOrder(query, selection, {}, context)
   return makeChange(`Started the query ${id}.`, [{ kind: 'put-query', query: ordered }], {
     queryId: id,
-    warnings: warnOfLoop(selection, sink),
+    warnings: [...warnOfLoop(selection, sink), ...warnOfEagerJoin(query)],
   })
 }
 

@@ -228,3 +228,22 @@ test('nothing of a file with an error is applied', async () => {
   await actions(made, FILE)
   assert.match(await actions(made, FILE.replace('BIGINT', 'INT')), /^replace error/)
 })
+
+test('an outer join of streams warns unless it waits for partners', async () => {
+  const cases: [join: string, warns: boolean][] = [
+    ['LEFT JOIN orders b WITHIN 1 HOUR', true],
+    ['FULL JOIN orders b WITHIN 1 HOUR', true],
+    ['LEFT JOIN orders b WITHIN 1 HOUR GRACE PERIOD 0 SECONDS', false],
+    ['JOIN orders b WITHIN 1 HOUR', false],
+    ['LEFT JOIN counts b', false],
+  ]
+  for (const [join, warns] of cases) {
+    const made = await cluster(ORDERS + COUNTS)
+    for (const head of ['CREATE STREAM pairs AS', 'INSERT INTO pairs']) {
+      const { warnings } = await made.run(
+        `${head} SELECT * FROM orders a ${join} ON a.item = b.item`,
+      )
+      assert.equal(warnings.join().includes('GRACE PERIOD'), warns, `${head} ${join}`)
+    }
+  }
+})

@@ -394,3 +394,29 @@ test('INSERT is rejected if the row of its key may be anywhere', async () => {
     /^400.*partition of the key is not known/,
   )
 })
+
+test('a column before the others reaches lookups, and leaves its readers right', async () => {
+  await sql.run(`CREATE STREAM tips (waiter STRING KEY, cents INT) ${on('tips')};
+    INSERT INTO tips VALUES ('a', 50);`)
+  const table = (format: string, more = ''): string =>
+    `CREATE OR REPLACE TABLE tips_${format} WITH (VALUE_FORMAT='${format}') AS
+      SELECT waiter, ${more} SUM(cents) AS total FROM tips GROUP BY waiter;`
+  const formats = ['AVRO', 'JSON']
+  for (const format of formats) {
+    await settles(await create(table(format), EARLIEST))
+    await sql.run(`CREATE TABLE copy_${format} AS SELECT * FROM tips_${format};`)
+    await settles(await create(table(format, 'COUNT(*) AS n,')))
+  }
+  await sql.run("INSERT INTO tips VALUES ('a', 20);")
+  for (const format of formats) {
+    await becomes(
+      () => sql.rows(`SELECT * FROM tips_${format} WHERE waiter = 'a';`),
+      [['a', 2, 70]],
+    )
+    await becomes(() => sql.rows(`SELECT * FROM copy_${format};`), [['a', 70]])
+  }
+  await assert.rejects(
+    sql.run(table('PROTOBUF') + table('PROTOBUF', 'COUNT(*) AS n,')),
+    /at the end/,
+  )
+})

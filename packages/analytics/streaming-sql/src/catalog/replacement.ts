@@ -1,5 +1,5 @@
 // What may happen to a stream or table that exists. Its topic has records that were written for
-// the old definition, so it can only get more columns at the end, and wider types.
+// the old definition, so it can only get more columns, and wider types.
 import type { Format } from '../formats/format.ts'
 import { listSteps } from '../plan/plan.ts'
 import { payloadColumns } from '../plan/source-columns.ts'
@@ -69,10 +69,20 @@ export const ASPECTS = {
   'timestamp format': ({ timestamp }) => timestamp?.format ?? 'none',
 } satisfies Record<string, (source: Source) => string>
 
+/** The others find a column by its place. Protobuf numbers its fields by that. */
+const FORMATS_WITH_NAMES = new Set<Format['name']>(['JSON', 'JSON_SR', 'AVRO', 'DEBEZIUM'])
+
+/** Returns the columns of `next` that read what was written for `old`. */
+function findKeptColumns(old: Source, next: Source): ValueColumn[] {
+  if (!FORMATS_WITH_NAMES.has(old.valueFormat.name)) return next.values.slice(0, old.values.length)
+  const names = new Set(old.values.map(({ name }) => name))
+  return next.values.filter(({ name }) => names.has(name))
+}
+
 export function checkUpgrade(old: Source, next: Source, at: Position | undefined): void {
   // Only the type tells what their bytes mean.
   const isRigid = old.valueFormat.name === 'KAFKA' || old.valueFormat.name === 'PROTOBUF_NOSR'
-  const values = next.values.slice(0, old.values.length).map((column, index) => {
+  const values = findKeptColumns(old, next).map((column, index) => {
     const { type } = old.values[index] ?? column
     return !isRigid && isWidening(type, column.type) ? { ...column, type } : column
   })
@@ -116,9 +126,9 @@ export function warnOfNarrowReaders(source: Source, { queries }: Catalog): strin
 }
 
 export function cannotReplace(old: Source, reason: string, at: Position | undefined): SqlError {
+  const place = FORMATS_WITH_NAMES.has(old.valueFormat.name) ? 'anywhere' : 'at the end'
   return new SqlError(`The ${describeSource(old)} cannot be changed in this way. ${reason}`, {
     at,
-    suggestion:
-      'Columns can be added at the end, structs can get fields, and numbers can get wider. For other changes, drop it or use a new name.',
+    suggestion: `Columns can be added ${place}, structs can get fields, and numbers can get wider. For other changes, drop it or use a new name.`,
   })
 }

@@ -176,3 +176,37 @@ test('a join of streams keeps its state only if the stored values keep their mea
   await engine.execute(changed('id BIGINT, age INT') + sell(1, 2))
   assert.equal((await changes(engine)).filter((change) => change === '1: 5,').length, 2)
 })
+
+test('a new column can stand before others if the format has names', async () => {
+  const copy = (format: string, columns: string): string =>
+    `CREATE OR REPLACE STREAM o WITH (value_format='${format}') AS SELECT ${columns} FROM sales;`
+  using engine = await start(`${copy('JSON', 'cents')} CREATE STREAM reader AS SELECT * FROM o;
+      ${sell(1, 5)} ${copy('JSON', 'shop, cents')} ${sell(2, 6)}`)
+  assert.deepEqual(await changes(engine), ['null: ,5', 'null: 2,6'])
+  assert.deepEqual(
+    (await engine.rows('READER')).map(({ value }) => value),
+    [[5], [6]],
+  )
+  for (const columns of ['cents, shop', 'shop AS store, cents'])
+    assert.match(await plan(engine, copy('JSON', columns)), /^error.*anywhere/s)
+  for (const format of ['DELIMITED', 'PROTOBUF_NOSR']) {
+    using byPlace = await start(copy(format, 'cents'))
+    assert.match(await plan(byPlace, copy(format, 'shop, cents')), /^error.*at the end/s)
+  }
+})
+
+test('SELECT * of a join follows a new column of its left table', async () => {
+  const join = 'CREATE OR REPLACE TABLE o AS SELECT * FROM staff JOIN shops ON shop = shops.id;'
+  using engine = await start(`CREATE TABLE staff (id INT PRIMARY KEY, shop INT) ${on('staff')};
+    CREATE TABLE whole (id INT PRIMARY KEY, shop INT, age INT) ${on('staff')}; ${join}
+    INSERT INTO shops VALUES (1, 7); INSERT INTO whole VALUES (9, 1, 40);
+    ALTER TABLE staff ADD COLUMN age INT; ${join} INSERT INTO shops VALUES (1, 8);`)
+  assert.deepEqual(await changes(engine), ['9: 1,,1,7', '9: 1,40,1,7', '9: 1,40,1,8'])
+})
+
+test('state is not kept if a new column of a source moves the stored ones', async () => {
+  const sizes = 'CREATE OR REPLACE TABLE o AS SELECT size, COUNT(*) AS n FROM shops GROUP BY size;'
+  using engine = await start(`${sizes} INSERT INTO shops VALUES (1, 7);
+    ${SHOPS.replace('size', 'floors INT, size')} ${sizes} INSERT INTO shops VALUES (1, 2, 8);`)
+  assert.deepEqual(await changes(engine), ['7: 1', '7: 0', '8: 1'])
+})

@@ -199,6 +199,7 @@ const PEER_ROUTES = [
       applicationId: v.string(),
       partitions: v.array(v.number()),
       keys: v.optional(v.array(v.string())),
+      columns: v.optional(v.array(v.string())),
       after: v.optional(v.string()),
       fromMs: v.number(),
       toMs: v.number(),

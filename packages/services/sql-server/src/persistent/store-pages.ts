@@ -11,6 +11,8 @@ export interface PageRequest {
   readonly partitions: readonly number[]
   /** Without them, all keys are read. */
   readonly keys?: readonly string[] | undefined
+  /** The columns of the value that the pull query expects. An older server names none. */
+  readonly columns?: readonly string[] | undefined
   /** For a store without windows: the last key of the page before. */
   readonly after?: string | undefined
   /** The bounds of the starts of windows. */
@@ -50,6 +52,8 @@ interface Stored {
 export const UNREADABLE_STORE = 507
 
 const CONTEXT = { topic: '', isKey: false, headers: [] }
+/** NULL is the same in every type. */
+const MISSING_COLUMN: Field = { name: '', type: { kind: 'STRING' } }
 
 /** Shows the rows of an earlier query with the columns that its table has now. */
 export function withColumnsOf(table: Source, local: LocalTable): LocalTable | undefined {
@@ -71,9 +75,20 @@ export function rowText(columns: readonly Field[]) {
   }
 }
 
+/** Prints the columns `names` of a row. Its table may be replaced while a pull query runs. */
+export function valuePrinter(
+  columns: readonly Field[],
+  names: readonly string[] = columns.map(({ name }) => name),
+) {
+  const places = names.map((name) => columns.findIndex((column) => column.name === name))
+  const { print } = rowText(places.map((place) => columns[place] ?? MISSING_COLUMN))
+  return (row: Row): string => print(places.map((place) => row[place] ?? null))
+}
+
 /** Rejects unless this server has the active task of every partition. */
 export async function readPages(local: LocalTable, request: PageRequest): Promise<Page[]> {
-  const [keyText, valueText] = [rowText(local.table.keys), rowText(local.table.values)]
+  const keyText = rowText(local.table.keys)
+  const printValue = valuePrinter(local.table.values, request.columns)
   const keys = request.keys?.map(keyText.parse) ?? [undefined]
   const from = request.after === undefined ? undefined : keyText.parse(request.after)
   const results = await Promise.all(keys.map((key) => select(local, request, key, from)))
@@ -83,7 +98,7 @@ export async function readPages(local: LocalTable, request: PageRequest): Promis
       const text = keyText.print(key)
       // The bounds of a range are inclusive.
       const row = text !== request.after && local.store.toRecord(key, value, timestamp, window)
-      return row ? [{ ...row, key: text, value: valueText.print(row.value) }] : []
+      return row ? [{ ...row, key: text, value: printValue(row.value) }] : []
     })
     return { partition, rows, next: last && keyText.print(last.key) }
   })

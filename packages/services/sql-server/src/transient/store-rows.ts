@@ -122,6 +122,7 @@ export class StoreRows {
       ...selection,
       applicationId: this.#query.applicationId,
       keys: this.#keys?.map(rowText(source.keys).print),
+      columns: source.values.map(({ name }) => name),
       fromMs: Math.max(0, from),
       toMs: Math.max(0, Math.min(to, Number.MAX_SAFE_INTEGER)),
     }

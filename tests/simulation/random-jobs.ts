@@ -51,7 +51,7 @@ function addServer(simulation: Simulation, job: Job, host: string, logger: Logge
     if (job.topology)
       return await serveTopology(job, { world, bootstrapServers, stateDir, logger, host, port })
     await serve(startSqlService, {
-      settings: new ServiceSettings([]),
+      settings: new ServiceSettings(job.settings),
       cluster: { world, bootstrapServers },
       network: world.network,
       address: { scheme: 'http', host, port },

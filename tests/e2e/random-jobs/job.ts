@@ -38,8 +38,10 @@ export interface Job {
   readonly queries: readonly Query[]
   /** It has all the queries. Undefined if they are SQL. */
   readonly topology: Topology | undefined
-  /** Where the topology's instances differ from the defaults. SQL servers never do. */
+  /** Where the topology's instances differ from the defaults. */
   readonly config: StreamsConfig
+  /** The same for SQL servers. */
+  readonly settings: readonly (readonly [string, string])[]
 }
 
 /** Eight seeds in a row have each mode in SQL and in the DSL, and 24 with each number of servers. */
@@ -85,6 +87,8 @@ export function planJob(seed: number, nowMs: number): Job {
     id,
     mode,
     config,
+    // With so little, the queries of a server read one after the other.
+    settings: random.chance(0.2) ? [['memory.max.bytes', '8388608']] : [],
     servers: 1 + (seed % 3),
     sources,
     disorderMs,

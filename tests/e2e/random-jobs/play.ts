@@ -72,12 +72,19 @@ export class Play {
   }
 
   async #createTopics(): Promise<void> {
-    const { sources, queries, topology } = this.#job
+    const { id, sources, queries, topology } = this.#job
     const inputs = sources.map(({ topic, partitions }) => ({ name: topic, partitions }))
-    const outputs = queries.map(({ name }) => ({ name, partitions: this.#random.between(1, 8) }))
+    const global = `${id}_GLOBAL`
+    const others = [global, ...queries.map(({ name }) => name)].map((name) => ({
+      name,
+      partitions: this.#random.between(1, 8),
+    }))
     await using admin = this.#stage.kafka.admin()
-    const created = await admin.createTopics(topology ? [...inputs, ...outputs] : inputs)
+    const created = await admin.createTopics(topology ? [...inputs, ...others] : inputs)
     created.all()
+    // A global table follows no time: it is only complete if it is written before the start.
+    const copied = topology ? this.#unsent.filter(({ topic }) => topic === `${id}_T1`) : []
+    await this.#producer.sendAll(copied.map((record) => ({ ...record, topic: global })))
   }
 
   async #write(slices: number, maxPauseMs: number): Promise<void> {

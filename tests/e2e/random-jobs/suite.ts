@@ -5,7 +5,7 @@ import { messageOf } from '@samsa/stdx'
 import { InstanceProcess } from '../../conformance/streams/instance-process.ts'
 import { BrokerNode, freePort } from '../../harness/nodes.ts'
 import type { Suite } from '../../harness/suite.ts'
-import { FIRST_LARGE_SEED, planJob } from './job.ts'
+import { describeJob, FIRST_LARGE_SEED, planJob } from './job.ts'
 import type { Job } from './job.ts'
 import { expectedRows, Play } from './play.ts'
 import type { Server } from './stage.ts'
@@ -31,6 +31,7 @@ export const randomJobs: Suite = {
           const job = planJob(seed, Date.now())
           const expected = await expectedRows(job)
           await runJob(node, job, expected)
+          if (log.verbose) console.log(describeJob(job))
           rows += expected.flat().length
         } catch (error) {
           log.check(`JOB_SEEDS=${seed}`, false, messageOf(error))
@@ -93,7 +94,9 @@ class ServerProcess implements Server, AsyncDisposable {
     const { bootstrap, dir } = this.#node
     const port = String(this.port)
     const stateDir = join(dir, `${id}-${port}-${disk}`)
-    const settings = ['--override', `state.dir=${stateDir}`, '--override', `service.id=${id}`]
+    const settings = [['state.dir', stateDir], ['service.id', id], ...this.#job.settings].flatMap(
+      (setting) => ['--override', setting.join('=')],
+    )
     const script = join(import.meta.dirname, 'topology-process.ts')
     const [program = '', ...args] = topology
       ? [process.execPath, script, String(seed), bootstrap, port, stateDir]

@@ -2,7 +2,7 @@
 // stream and table has the columns K, I, N and TS.
 import type { Prng } from '@samsa/stdx'
 import { Serdes } from '@samsa/streams'
-import type { KStream, KTable, StreamsBuilder, Windowed } from '@samsa/streams'
+import type { GlobalKTable, KStream, KTable, StreamsBuilder, Windowed } from '@samsa/streams'
 import type { RandomQuery } from '../../../packages/analytics/streaming-sql/test/random-queries/queries.ts'
 import {
   joinWindows,
@@ -58,8 +58,9 @@ const joiner = (left: Item | null, right: Item | null): Item => ({
   I: right?.I ?? left?.I ?? null,
   N: 3 * (left?.N ?? 11) + (right?.N ?? 13),
 })
-const JOINED = `COALESCE(L.K, R.K) AS K, COALESCE(R.I, L.I) AS I,
+const JOINED_VALUES = `COALESCE(R.I, L.I) AS I,
   3 * COALESCE(L.N, 11) + COALESCE(R.N, 13) AS N, GREATEST(L.TS, R.TS) AS TS`
+const JOINED = `COALESCE(L.K, R.K) AS K, ${JOINED_VALUES}`
 
 const initial = (): Item => ({ I: 0, N: 0 })
 const merge = (_key: unknown, one: Item, other: Item): Item => ({
@@ -77,6 +78,7 @@ export class Topologies {
   readonly #builder: StreamsBuilder
   readonly #options: TopologyOptions
   readonly #tables = new Map<string, Table>()
+  #global: GlobalKTable<number, SourceValue> | undefined
   #names = 0
 
   constructor(random: Prng, builder: StreamsBuilder, options: TopologyOptions) {
@@ -133,6 +135,7 @@ export class Topologies {
     const { flow, ours, duckdb } = input
     if (random.chance(0.35)) return this.#streamJoin(input, this.#stream(random.below(depth + 1)))
     if (random.chance(0.55)) return this.#lookUp(input, depth)
+    if (random.chance(0.25)) return this.#globalJoin(input)
     if (random.chance(0.5))
       return {
         flow: flow.filter((id, item) => id !== null && passes(id, item)).repartition(STREAM_SERDES),
@@ -177,6 +180,23 @@ export class Topologies {
       ours: `${left.ours}.${type}(${right.ours})`,
       duckdb: `SELECT ${JOINED} FROM (${left.duckdb}) L ${JOINS[type]} (${rows}) R
         ON L.K = R.K ${isTemporal ? 'AND L.TS >= R.TS AND L.TS < R.UNTIL' : ''}`,
+    }
+  }
+
+  /** The topic is a copy of T1. */
+  #globalJoin(left: Stream): Stream {
+    const type = this.#random.pick(['join', 'leftJoin'] as const)
+    const serdes = { key, value: Serdes.json<SourceValue>() }
+    this.#global ??= this.#builder.globalTable(`${this.#options.id}_GLOBAL`, serdes)
+    return {
+      flow: left.flow[type as 'leftJoin'](
+        this.#global,
+        (_key, { I }) => I,
+        (item, row) => joiner(item, row && toItem(row)),
+      ),
+      ours: `${left.ours}.${type}(GLOBAL)`,
+      duckdb: `SELECT L.K, ${JOINED_VALUES} FROM (${left.duckdb}) L
+        ${JOINS[type]} (SELECT ${ITEM} FROM T1) R ON L.I = R.K`,
     }
   }
 

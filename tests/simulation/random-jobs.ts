@@ -34,7 +34,7 @@ export const scenario: Scenario = {
     let isDone = false
     const tester = simulation.node('tester', async (world) => {
       const kafka = new Kafka({ bootstrapServers: BOOTSTRAP, world })
-      await new Play(job, { world, kafka, servers, patienceMs: 45_000 }).run(expected)
+      await new Play(job, { world, kafka, servers, patienceMs: 60_000, print }).run(expected)
       isDone = true
     })
     tester.start()

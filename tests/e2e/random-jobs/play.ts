@@ -127,7 +127,7 @@ export class Play {
     await this.#eventually(async () => {
       const all = (await admin.listGroups()).groups.map(({ groupId }) => groupId)
       const own = all.filter((groupId) => groupId === id || groupId.includes(`${id}_`))
-      assert.equal(own.length, applications)
+      assert.equal(own.length, applications, 'Some queries have no group')
       for (const [groupId, { state, members }] of (await admin.describeConsumerGroups(own)).all())
         assert.ok(state === 'Stable' && members.length === servers, `${groupId} is ${state}`)
     })
@@ -147,7 +147,7 @@ export class Play {
   }
 
   async #eventually(check: () => Promise<unknown>): Promise<void> {
-    const { world, patienceMs } = this.#stage
+    const { world, patienceMs, print } = this.#stage
     const startMs = world.clock.monotonicMs()
     for (;;) {
       try {
@@ -156,7 +156,10 @@ export class Play {
       } catch (error) {
         const waitedMs = world.clock.monotonicMs() - startMs
         if (waitedMs > patienceMs) assert.fail(`${describeJob(this.#job)}\n${messageOf(error)}`)
-        await this.#sleep(300 + waitedMs / 4)
+        print?.(
+          `${this.#job.id} after ${waitedMs.toFixed(0)} ms: ${messageOf(error).split('\n')[0]}`,
+        )
+        await this.#sleep(Math.min(5000, 300 + waitedMs / 4))
       }
     }
   }

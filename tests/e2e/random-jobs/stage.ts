@@ -18,4 +18,6 @@ export interface Stage {
   readonly servers: readonly Server[]
   /** How long a server may take to start, or a result to become right. */
   readonly patienceMs: number
+  /** Gets what the job is waiting for. */
+  readonly print?: ((line: string) => void) | undefined
 }

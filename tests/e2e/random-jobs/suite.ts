@@ -8,7 +8,7 @@ import type { Suite } from '../../harness/suite.ts'
 import { describeJob, FIRST_LARGE_SEED, planJob } from './job.ts'
 import type { Job } from './job.ts'
 import { expectedRows, Play } from './play.ts'
-import type { Server } from './stage.ts'
+import type { Server, Stage } from './stage.ts'
 
 /** A job waits for much of its time. */
 const JOBS_AT_ONCE = 3
@@ -24,14 +24,15 @@ export const randomJobs: Suite = {
     await node.start()
     const seeds = chooseSeeds(smoke, nightly)
     const waiting = seeds.values()
+    const print = log.verbose ? console.log : undefined
     let rows = 0
     const work = async (): Promise<void> => {
       for (const seed of waiting) {
         try {
           const job = planJob(seed, Date.now())
           const expected = await expectedRows(job)
-          await runJob(node, job, expected)
-          if (log.verbose) console.log(describeJob(job))
+          await runJob(node, job, expected, print)
+          print?.(describeJob(job))
           rows += expected.flat().length
         } catch (error) {
           log.check(`JOB_SEEDS=${seed}`, false, messageOf(error))
@@ -53,14 +54,19 @@ function chooseSeeds(smoke: boolean, nightly: boolean): number[] {
   return smoke ? SHORT_SEEDS : range(FIRST_LARGE_SEED, 24)
 }
 
-async function runJob(node: BrokerNode, job: Job, expected: readonly string[][]): Promise<void> {
+async function runJob(
+  node: BrokerNode,
+  job: Job,
+  expected: readonly string[][],
+  print: Stage['print'],
+): Promise<void> {
   await using resources = new AsyncDisposableStack()
   const kafka = resources.use(new Kafka({ bootstrapServers: node.bootstrap }))
   const servers = await Array.fromAsync({ length: job.servers }, async () =>
     resources.use(new ServerProcess(node, job, await freePort())),
   )
   try {
-    const stage = { world: createNodeWorld(), kafka, servers, patienceMs: 120_000 }
+    const stage = { world: createNodeWorld(), kafka, servers, patienceMs: 120_000, print }
     await new Play(job, stage).run(expected)
   } catch (cause) {
     const logs = servers.map((server) => server.output.slice(-1500))

@@ -11,6 +11,7 @@ const REAL_SERVERS = [
   'values',
   'copy-random-postgresql',
   'copy-random-mysql',
+  'random-jobs-short',
   'console-ldap',
   'console-first-visit',
   'old-kafka-2.1',

@@ -96,7 +96,7 @@ import { registryGuide } from './conformance/registry/registry-guide.ts'
 import { registryRecorded } from './conformance/registry/registry-recorded.ts'
 import { ksqlRestCases } from './conformance/streaming-sql/rest-cases.ts'
 import { sqlKills } from './conformance/streaming-sql/sql-kills.ts'
-import { randomJobs } from './e2e/random-jobs/suite.ts'
+import { randomJobs, randomJobsShort } from './e2e/random-jobs/suite.ts'
 import { registryKills } from './conformance/registry/registry-kills.ts'
 import { selfHealingSuites } from './chaos/self-healing.ts'
 import { registryPython } from './conformance/registry/registry-python.ts'
@@ -242,6 +242,7 @@ export const suites: readonly Suite[] = [
   registryKills,
   sqlKills,
   randomJobs,
+  randomJobsShort,
   avroCompatibility,
   ksqlCases,
   ksqlRestCases,

@@ -1,7 +1,8 @@
 // Runs a job in its mode, and compares its topics and stores with DuckDB's rows.
 import assert from 'node:assert/strict'
+import type { Admin } from '@samsa/client'
 import { sleep } from '@samsa/ports'
-import { messageOf, Prng } from '@samsa/stdx'
+import { messageOf, Prng, sumOf } from '@samsa/stdx'
 import {
   askDuckDb,
   printRows,
@@ -54,8 +55,8 @@ export class Play {
     await this.#awaitServers()
     await this.#engine.deploy()
     for (let round = 0; round < INTERRUPTIONS && mode !== 'backlog'; round++) {
-      await this.#awaitWork()
-      await this.#write(random.between(4, 10), 300)
+      await this.#seeProgress()
+      await this.#write(random.between(1, 6), 300)
       if (mode === 'paused') await this.#pause()
       else if (mode === 'killed') await this.#kill()
       else await this.#sleep(random.below(3000))
@@ -87,12 +88,17 @@ export class Play {
     await this.#producer.sendAll(copied.map((record) => ({ ...record, topic: global })))
   }
 
-  async #write(slices: number, maxPauseMs: number): Promise<void> {
+  /** Resolves to the topics that have got records. */
+  async #write(slices: number, maxPauseMs: number): Promise<Set<string>> {
+    const topics = new Set<string>()
     const size = Math.ceil(this.#job.inputs.length / SLICES)
     for (let slice = 0; slice < slices && this.#unsent.length > 0; slice++) {
-      await this.#producer.sendAll(this.#unsent.splice(0, size))
+      const records = this.#unsent.splice(0, size)
+      for (const { topic } of records) topics.add(topic)
+      await this.#producer.sendAll(records)
       await this.#sleep(this.#random.below(maxPauseMs))
     }
+    return topics
   }
 
   async #pause(): Promise<void> {
@@ -120,16 +126,35 @@ export class Play {
   }
 
   /** Otherwise all input would be a backlog, and a kill would interrupt nothing. */
-  async #awaitWork(): Promise<void> {
+  async #seeProgress(): Promise<void> {
+    const { sources, queries } = this.#job
+    await using admin = this.#stage.kafka.admin()
+    const groups = Object.fromEntries((await this.#awaitGroups(admin)).map((id) => [id, null]))
+    const committed = async (): Promise<number> => {
+      const byGroup = (await admin.listConsumerGroupOffsets(groups)).all().values()
+      const offsets = [...byGroup].flatMap((group) => [...group.all().values()])
+      return sumOf(offsets, (found) => found?.offset ?? 0)
+    }
+    const before = await committed()
+    const written = await this.#write(this.#random.between(4, 10), 300)
+    const used = sources.filter(({ name }) => queries.some(({ ours }) => ours.includes(name)))
+    if (used.some(({ topic }) => written.has(topic)))
+      await this.#eventually(async () =>
+        assert.ok((await committed()) > before, 'Nothing is committed'),
+      )
+  }
+
+  /** Resolves to the ids of the job's groups, when each has all servers. */
+  async #awaitGroups(admin: Admin): Promise<string[]> {
     const { id, servers, topology, queries } = this.#job
     const applications = topology ? 1 : queries.flatMap(({ ours }) => ours.match(/;/g)).length
-    await using admin = this.#stage.kafka.admin()
-    await this.#eventually(async () => {
+    return await this.#eventually(async () => {
       const all = (await admin.listGroups()).groups.map(({ groupId }) => groupId)
       const own = all.filter((groupId) => groupId === id || groupId.includes(`${id}_`))
       assert.equal(own.length, applications, 'Some queries have no group')
       for (const [groupId, { state, members }] of (await admin.describeConsumerGroups(own)).all())
         assert.ok(state === 'Stable' && members.length === servers, `${groupId} is ${state}`)
+      return own
     })
   }
 
@@ -146,13 +171,12 @@ export class Play {
     assertRows('store', query, stored, without(expected, expired))
   }
 
-  async #eventually(check: () => Promise<unknown>): Promise<void> {
+  async #eventually<T>(check: () => Promise<T>): Promise<T> {
     const { world, patienceMs, print } = this.#stage
     const startMs = world.clock.monotonicMs()
     for (;;) {
       try {
-        await check()
-        return
+        return await check()
       } catch (error) {
         const waitedMs = world.clock.monotonicMs() - startMs
         if (waitedMs > patienceMs) assert.fail(`${describeJob(this.#job)}\n${messageOf(error)}`)

@@ -12,12 +12,12 @@ import type { Server, Stage } from './stage.ts'
 
 /** A job waits for much of its time. */
 const JOBS_AT_ONCE = 3
-const SHORT_SEEDS = [120_003, 120_007, 120_001, 120_006]
+/** Each has a window behind a join. Together they have all modes and numbers of servers. */
+const SHORT_SEEDS = [43, 66, 31, 97, 92]
 
 export const randomJobs: Suite = {
   name: 'random-jobs',
   title: "random SQL and topologies give DuckDB's result: live, on a backlog, paused and killed",
-  smoke: true,
   ownNode: true,
   async run({ node, log, smoke, nightly }) {
     await node.format()
@@ -43,6 +43,13 @@ export const randomJobs: Suite = {
     log.check('the results have rows', rows > 0)
     log.note(`${seeds.length} seeds from ${Math.min(...seeds)}, ${rows} equal rows`)
   },
+}
+
+export const randomJobsShort: Suite = {
+  ...randomJobs,
+  name: 'random-jobs-short',
+  smoke: true,
+  run: (context) => randomJobs.run({ ...context, smoke: true, nightly: false }),
 }
 
 /** Each night has its own. */

@@ -31,7 +31,7 @@ export class Catalog {
   readonly properties: Readonly<Record<string, string>>
   /** How many queries there have been. It numbers the next, which so never meets old state. */
   readonly queryCount: number
-  /** The topics of dropped tables, which may still have their rows. */
+  /** The ids of the topics of dropped tables. A new topic of the same name has other rows. */
   readonly formerTableTopics: ReadonlySet<string>
 
   private constructor(contents: Contents) {
@@ -88,14 +88,10 @@ export class Catalog {
         case 'put-source':
           sources.set(edit.source.name, edit.source)
           break
-        case 'drop-source': {
-          const source = sources.get(edit.name)
-          if (source && edit.deletesTopic) formerTableTopics.delete(source.topic)
-          else if (source?.kind === 'TABLE' && !source.isReadOnly)
-            formerTableTopics.add(source.topic)
+        case 'drop-source':
+          if (edit.topicId !== undefined) formerTableTopics.add(edit.topicId)
           sources.delete(edit.name)
           break
-        }
         case 'put-type':
           types.set(edit.name, edit.type)
           break

@@ -34,7 +34,8 @@ export type RebuildStep = 'start' | 'cancel' | 'swap' | 'finish'
 /** A `put` adds or replaces. */
 export type Edit = Readonly<
   | { kind: 'put-source'; source: Source }
-  | { kind: 'drop-source'; name: string; deletesTopic?: boolean }
+  /** `topicId` is there if the rows of a table stay behind in its topic. */
+  | { kind: 'drop-source'; name: string; topicId?: string }
   | { kind: 'put-type'; name: string; type: SqlType }
   | { kind: 'drop-type'; name: string }
   | { kind: 'put-query'; query: PersistentQuery }

@@ -31,6 +31,8 @@ export interface PlanningContext {
   readonly sampleRecord?: (
     topic: string,
   ) => Promise<{ key: Buffer | null; value: Buffer | null } | undefined>
+  /** Resolves to undefined if the topic does not exist. */
+  readonly findTopicId?: (topic: string) => Promise<string | undefined>
   /** By topic: how many partitions the sources had when the state of a running query was created. */
   readonly findFirstPartitions?: (query: PersistentQuery) => Promise<ReadonlyMap<string, number>>
   /** Says which input a rebuild with this query could not read again, as a sentence. */

@@ -64,7 +64,7 @@ function plan(statement: ChangeStatement, context: PlanningContext): Change | Pr
     case 'alter-source':
       return planAlterSource(statement, findSource(statement, catalog), context)
     case 'drop-source':
-      return planDropSource(statement, catalog)
+      return planDropSource(statement, context)
     case 'create-type':
       return planCreateType(statement, catalog)
     case 'drop-type':
@@ -99,7 +99,10 @@ function findSource(
   })
 }
 
-function planDropSource(statement: StatementOf<'drop-source'>, catalog: Catalog): Change {
+async function planDropSource(
+  statement: StatementOf<'drop-source'>,
+  { catalog, findTopicId }: PlanningContext,
+): Promise<Change> {
   const { name, sourceKind } = statement
   if (statement.ifExists && !catalog.sources.has(name)) {
     return noChange(`There is no ${describeSource({ kind: sourceKind, name })}.`)
@@ -121,7 +124,9 @@ function planDropSource(statement: StatementOf<'drop-source'>, catalog: Catalog)
     })
   }
   const edits: Edit[] = own ? [{ kind: 'drop-query', id: own.id }] : []
-  edits.push({ kind: 'drop-source', name, deletesTopic: statement.deletesTopic })
+  const leavesRows = source.kind === 'TABLE' && !source.isReadOnly && !statement.deletesTopic
+  const topicId = leavesRows ? await findTopicId?.(source.topic) : undefined
+  edits.push({ kind: 'drop-source', name, ...(topicId !== undefined && { topicId }) })
   const dropped = `Dropped the ${describeSource(source)}`
   if (!statement.deletesTopic) return makeChange(`${dropped}.`, edits)
   const deleteTopic = planDeleteTopic(source, catalog)

@@ -67,9 +67,8 @@ test('a table on the topic of a dropped one removes its rows, but not those of o
   assert.match(await plan(engine, second), /keeps its earlier rows. The query CTAS_O_1 also writes/)
   await engine.execute(second)
   assert.match(await plan(engine, WITH_COUNT), /^error.*CTAS_P_2 also writes/)
-  await engine.execute(
-    `CREATE TABLE f (k INT PRIMARY KEY, n INT) ${on('foreign')}; DROP TABLE f DELETE TOPIC;`,
-  )
+  await engine.execute(`CREATE TABLE f (k INT PRIMARY KEY, n INT) ${on('foreign')}; DROP TABLE f;`)
+  // Another topic with that name.
   engine.createTopic('foreign')
   assert.doesNotMatch(
     await plan(engine, SUMS.replace('o AS', "q WITH (kafka_topic='foreign') AS")),

@@ -93,7 +93,8 @@ async function takeOverTopic(
 ): Promise<Transition> {
   const { sources, formerTableTopics } = context.catalog
   const isReplaced = sources.has(sink.name)
-  if (!isReplaced && !formerTableTopics.has(sink.topic)) return {}
+  const topicId = await context.findTopicId?.(sink.topic)
+  if (!isReplaced && !formerTableTopics.has(topicId ?? '')) return {}
   const sharing = findOtherUse(next, sink, context)
   if (sharing !== undefined || setting(context, 'samsa.replace') === 'keep-state')
     return { warning: `The topic '${sink.topic}' keeps its earlier rows. ${sharing ?? ''}`.trim() }

@@ -55,6 +55,8 @@ export class LocalEngine implements Disposable {
   /** What the queries have reported, such as an expression that failed. */
   readonly problems: Problem[] = []
   readonly deadLetters: DeadLetter[] = []
+  readonly #topicIds = new Map<string, string>()
+  #topicCount = 0
   readonly #functions: Functions
   readonly #registry: SchemaRegistryClient | undefined
   readonly #session: Session
@@ -82,6 +84,7 @@ export class LocalEngine implements Disposable {
       functions: this.#functions,
       properties: this.#session.properties,
       describeTopic: (name) => Promise.resolve(this.topics.get(name)),
+      findTopicId: (name) => Promise.resolve(this.#topicIds.get(name)),
       registry: this.#registry,
     }
   }
@@ -89,6 +92,7 @@ export class LocalEngine implements Disposable {
   /** Statements see the number of partitions, though the records are in one. */
   createTopic(name: string, partitions = 1, replicas = 1): void {
     this.topics.set(name, { partitions, replicas })
+    this.#topicIds.set(name, String(this.#topicCount++))
   }
 
   /** Runs the statements of a script. Rejects with the SqlError of the first that is wrong. */
@@ -241,6 +245,7 @@ export class LocalEngine implements Disposable {
 
   async #deleteTopic({ name, subjects }: NonNullable<Change['deleteTopic']>): Promise<void> {
     this.topics.delete(name)
+    this.#topicIds.delete(name)
     for (const [index, record] of this.#log.entries())
       if (record?.topic === name) this.#log[index] = undefined
     for (const subject of subjects)

@@ -41,6 +41,7 @@ export function planningContext(session: Session): PlanningContext {
     describeTopic: (name) => describeTopic(session, name),
     findPlacement: (topic, isRespelled) => findPlacement(session, topic, isRespelled),
     sampleRecord: (topic) => sampleRecord(session, topic),
+    findTopicId: (topic) => findTopicId(session, topic),
     async findFirstPartitions({ id, plan }) {
       const application = context.commands.state.applications.get(id)
       return application
@@ -74,6 +75,15 @@ export async function describeTopic(
     replicas: topic.partitions[0]?.replicas.length ?? 1,
     retentionMs: retention ? Number(retention.value) : undefined,
   }
+}
+
+/** The creator of a table may drop it without any right on its topic, so the server asks. */
+async function findTopicId({ context }: Session, name: string): Promise<string | undefined> {
+  const topic = (await context.own.admin.describeTopics([name])).get(name)
+  const reasons = ['UNKNOWN_TOPIC_OR_PARTITION', 'TOPIC_AUTHORIZATION_FAILED'] as const
+  if (reasons.some((reason) => KafkaClientError.is(topic, reason))) return undefined
+  if (topic instanceof Error) throw topic
+  return topic?.topicId
 }
 
 export async function planPushQuery(session: Session, query: Query): Promise<PlannedQuery> {

@@ -455,3 +455,23 @@ simulated(
     assert.equal(await counted(cluster, 800), 11)
   },
 )
+
+simulated(
+  'an open window of old events outlives the retention check and a restore',
+  async (cluster) => {
+    {
+      await using _ = await cluster.start(countWindows(), ALL)
+      await write(cluster, 'in', [
+        [0, 10, 'page'],
+        [1, 90, 'page'],
+      ])
+      assert.equal(await counted(cluster), 2)
+    }
+    await cluster.sleep(40_000)
+    assert.deepEqual(await readTopic(cluster.kafka, 'in'), [])
+    await write(cluster, 'in', [[0, 20, 'page']])
+    await using _ = await cluster.start(countWindows(), { ...ALL, stateDir: '/empty' })
+    assert.equal(await counted(cluster, 15_000), 3)
+    assert.equal((await readTopic(cluster.kafka, 'out')).at(-1)?.timestamp, 90)
+  },
+)

@@ -2,6 +2,11 @@ import type { StoreBuilder } from './store-builder.ts'
 
 const DAY_MS = 86_400_000
 
+/** Whether the brokers delete the changelog of such a store by the timestamps of its records. */
+export function hasExpiringChangelog(kind: StoreBuilder['kind']): boolean {
+  return kind === 'window' || kind === 'session'
+}
+
 /**
  * The settings of a new changelog topic. `defaults` are the application's `topic.` keys. The
  * store's own settings win over everything.
@@ -11,7 +16,7 @@ export function changelogConfig(
   additionalRetentionMs = DAY_MS,
   defaults: Readonly<Record<string, string>> = {},
 ): Record<string, string> {
-  const expires = kind === 'window' || kind === 'session'
+  const expires = hasExpiringChangelog(kind)
   return {
     'message.timestamp.type': 'CreateTime',
     'cleanup.policy': expires ? 'compact,delete' : 'compact',

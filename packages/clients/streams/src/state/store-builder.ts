@@ -49,6 +49,8 @@ export interface StoreHost {
   record: RecordContext
   readonly supervisor?: Supervisor
   /** Sends a record to the task's partition of a changelog. Copies the bytes before it returns. */
+  /** The timestamp for a changelog that expires, so that the brokers keep the record. */
+  retainedTime?(timestamp: number): number
   logChange(
     topic: string,
     key: Buffer,

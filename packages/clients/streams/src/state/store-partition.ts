@@ -1,6 +1,7 @@
 import type { RecordSlice } from '@samsa/client'
 import { DiskError } from '@samsa/ports'
 import type { Clock } from '@samsa/ports'
+import { readInt64 } from '@samsa/protocol'
 
 import { StreamsError } from '../errors.ts'
 import { NO_HEADERS } from '../processor/record.ts'
@@ -9,19 +10,26 @@ import type { Serde } from '../serdes/serde.ts'
 import { ownChangelogName } from '../topology/plan.ts'
 import type { PlannedStore } from '../topology/plan.ts'
 import type { CacheBudget } from './cache/cache-budget.ts'
+import { hasExpiringChangelog } from './changelog-config.ts'
 import { CheckpointFile, storesPath } from './checkpoint-file.ts'
 import type { Checkpoint } from './checkpoint-file.ts'
 import { Scratch } from './engine/bytes.ts'
 import { Storage } from './engine/storage.ts'
 import { openSupplied } from './engine/supplied-table.ts'
 import { findUnreachableKey } from './key-check.ts'
-import { FieldReader } from './record-format.ts'
+import { FieldReader, int64 } from './record-format.ts'
 import { CorruptStateError, StaleStateError, UnreachableKeyError } from './state-errors.ts'
 import { StoreActivity } from './store-activity.ts'
 import type { OpenStore, StoreContext, StoreHost } from './store-builder.ts'
 import { StoreLatencies } from './store-latencies.ts'
 import { StoreSerde } from './store-serde.ts'
 import type { ThreadState } from './thread-state.ts'
+
+/**
+ * With the time of an old event, brokers would delete the changelog record of a window that is
+ * still open. Such a record gets the present time, and its last header has that of the event.
+ */
+const EVENT_TIME_HEADER = 'samsa.ts'
 
 export interface StorePartitionOptions {
   readonly applicationId: string
@@ -67,6 +75,7 @@ export class StorePartition implements StoreContext {
   readonly #options: StorePartitionOptions
   readonly #checkpointFile: CheckpointFile | undefined
   readonly #logs: boolean
+  readonly #expires: boolean
   readonly #serdes: StoreSerde<unknown>[] = []
   readonly #key = new Scratch()
   readonly #value = new Scratch()
@@ -113,6 +122,7 @@ export class StorePartition implements StoreContext {
     this.#options = options
     this.#logs =
       store.changelogTopic !== undefined && !store.isSourceChangelog && builder.logging !== false
+    this.#expires = hasExpiringChangelog(builder.kind)
     const { supplier } = builder
     const supplied =
       supplier &&
@@ -163,7 +173,13 @@ export class StorePartition implements StoreContext {
 
   log(key: Buffer, value: Buffer | null, timestamp: number, headers: Headers): void {
     this.#changing()
-    if (this.#logs) this.host.logChange(this.changelogTopic, key, value, timestamp, headers)
+    if (!this.#logs) return
+    const retained = this.#expires ? (this.host.retainedTime?.(timestamp) ?? timestamp) : timestamp
+    const all =
+      retained === timestamp
+        ? headers
+        : [...headers, { key: EVENT_TIME_HEADER, value: int64(timestamp) }]
+    this.host.logChange(this.changelogTopic, key, value, retained, all)
   }
 
   get needsSchemas(): boolean {
@@ -204,7 +220,10 @@ export class StorePartition implements StoreContext {
   restore(key: Buffer | null, value: Buffer | null, timestamp: number, headers: Headers): void {
     if (key === null) return
     this.activity.restored++
-    this.opened.restore(key, value, timestamp, headers)
+    const last = this.#expires ? headers.at(-1) : undefined
+    if (last?.key === EVENT_TIME_HEADER && last.value?.length === 8)
+      this.opened.restore(key, value, readInt64(last.value, 0), headers.slice(0, -1))
+    else this.opened.restore(key, value, timestamp, headers)
   }
 
   /**

@@ -158,6 +158,12 @@ export class TaskScope implements StoreHost {
     }
   }
 
+  /** Java takes the timestamp of a row from its changelog record, so only `all` changes that. */
+  retainedTime(timestamp: number): number {
+    const isOld = this.nowMs - timestamp > this.config.windowstoreChangelogAdditionalRetentionMs / 2
+    return this.followsWatermarks && isOld ? Math.floor(this.nowMs) : timestamp
+  }
+
   logChange(
     topic: string,
     key: Buffer,

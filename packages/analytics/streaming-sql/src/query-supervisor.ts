@@ -34,6 +34,7 @@ export class QuerySupervisor implements Supervisor {
   #writtenBytes = 0
   #runBytes = 0
   #copies = 0
+  readonly #paused = (): void => void (this.#writtenBytes = 0)
 
   /** What one record or one flush of the caches writes is in memory at once: `maxWrittenBytes`. */
   constructor(maxWrittenBytes = Infinity) {
@@ -71,7 +72,7 @@ export class QuerySupervisor implements Supervisor {
   }
 
   writes(bytes: number): void {
-    if (this.#writtenBytes === 0) inMicrotask(() => (this.#writtenBytes = 0))
+    if (this.#writtenBytes === 0) inMicrotask(this.#paused)
     this.#runBytes += bytes
     this.#writtenBytes += bytes
     if (this.#writtenBytes <= this.#maxWrittenBytes) return

@@ -19,6 +19,11 @@ export function setRowLimit(bytes: number): void {
 export function sizeInMemory(value: Value, most = maxRowBytes): number {
   if (typeof value === 'string') return OBJECT_BYTES + value.length
   if (value === null || typeof value !== 'object') return SCALAR_BYTES
+  return sizeOfObject(value, most)
+}
+
+/** It is apart so that V8 inlines the cases of most columns. */
+function sizeOfObject(value: Value & object, most: number): number {
   if (value instanceof Uint8Array) return OBJECT_BYTES + value.length
   let bytes = OBJECT_BYTES
   if (!(Symbol.iterator in value)) return bytes

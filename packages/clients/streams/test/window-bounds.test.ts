@@ -1,4 +1,3 @@
-// Another key has moved the time to the last moment at which the second record of `a` is in time.
 import assert from 'node:assert/strict'
 
 import type { KStream, KTable, Windowed } from '../src/index.ts'
@@ -10,6 +9,7 @@ const concat = (one: string, other: string) => one + other
 const results = (table: KTable<Windowed<string>, string, never>) =>
   table.toStream(({ key }) => key).to('out')
 
+// Another key has moved the time to the last moment at which the second record of `a` is in time.
 for (const inMemory of [false, true]) {
   const stored = { inMemory, caching: false }
   const steps = {
@@ -39,3 +39,14 @@ for (const inMemory of [false, true]) {
       },
     )
 }
+
+simulated('a session of one instant leaves a filter that it no longer passes', async (cluster) => {
+  const record = { topic: 'in', key: 'a', value: 'x', timestampMs: cluster.world.clock.nowMs() }
+  await cluster.producer.sendAll([record, record])
+  const topology = buildTopology((builder) => {
+    const sessions = builder.stream('in').groupByKey().windowedBy({ inactivityGapMs: 1000 })
+    results(sessions.reduce(concat, { caching: false }).filter((_key, value) => value === 'x'))
+  })
+  await cluster.start(topology)
+  assert.deepEqual(await cluster.read('out', 2), ['a=x', 'a=null'])
+})

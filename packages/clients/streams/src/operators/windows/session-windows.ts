@@ -108,7 +108,10 @@ export function aggregateSessions(
             if (forwardsAtOnce) context.forward(update(replaced.key, null, replaced.value))
           }
           store.put(session, stored)
-          if (forwardsAtOnce) context.forward(update(session, stored, null))
+          // A session of one instant was not removed. Java forgets its old value, so that a later
+          // filter keeps the row, and an aggregation counts it twice.
+          const old = session.start === session.end && context.runsOnCluster ? neighbours[0] : null
+          if (forwardsAtOnce) context.forward(update(session, stored, old?.value ?? null))
         }
         emitClosed?.(record, closeTimeMs)
       },

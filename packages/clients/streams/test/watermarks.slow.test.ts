@@ -475,3 +475,27 @@ simulated(
     assert.equal((await readTopic(cluster.kafka, 'out')).at(-1)?.timestamp, 90)
   },
 )
+
+simulated('a replay rejects a timestamp that was in the future at its writing', async (cluster) => {
+  const dayMs = 86_400_000
+  // In the second partition all events are a day later, so its Kafka timestamps mean something else.
+  const isAhead = (partition: number, n: number): boolean => partition === 1 || n === 5
+  for (const partition of [0, 1])
+    await write(
+      cluster,
+      'in',
+      range(20).map((n) => [
+        partition,
+        1000 + 50 * n,
+        'page',
+        isAhead(partition, n) ? 'ahead' : 'k',
+      ]),
+    )
+  const topology = countWindows((builder) =>
+    builder.stream('in', {
+      timestampExtractor: ({ key, timestamp }) => timestamp + (key === 'ahead' ? dayMs : 0),
+    }),
+  )
+  await using _ = await cluster.start(topology, ALL)
+  assert.equal(await counted(cluster), 39)
+})

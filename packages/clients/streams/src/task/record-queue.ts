@@ -136,9 +136,26 @@ export class RecordQueue implements ReaderQueue {
     return Math.max(this.nextOffset, this.lanes?.nextOffset ?? -1)
   }
 
+  /**
+   * The time at which the head was written, so that a replay rejects the same timestamps as a live
+   * run. Its Kafka timestamp is believed if the earlier events of the partition agree with that.
+   */
+  get writtenAtMs(): number {
+    const scope = this.#scope
+    const { partitionTimeMs } = this
+    if (!scope.followsWatermarks || partitionTimeMs < 0) return scope.nowMs
+    const claimedMs = this.#raw?.timestamp ?? -1
+    const isBelieved =
+      claimedMs > 0 && Math.abs(claimedMs - partitionTimeMs) <= scope.config.watermarkMaxAheadMs
+    return isBelieved && this.source.isInternal !== true
+      ? Math.min(claimedMs, scope.nowMs)
+      : scope.nowMs
+  }
+
   /** The partition time after a record with this timestamp. */
   timeAfter(timestamp: number): number {
-    const advances = timestamp > this.partitionTimeMs && !this.#scope.isFarAhead(timestamp)
+    const advances =
+      timestamp > this.partitionTimeMs && !this.#scope.isFarAhead(timestamp, this.writtenAtMs)
     return advances ? timestamp : this.partitionTimeMs
   }
 

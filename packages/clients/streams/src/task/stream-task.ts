@@ -224,7 +224,8 @@ export class StreamTask {
   #processHead(queue: RecordQueue, record: StreamRecord): void {
     const { scope } = this
     const { timestamp } = record
-    if (timestamp > scope.streamTimeMs && !scope.isFarAhead(timestamp))
+    const { writtenAtMs } = queue
+    if (timestamp > scope.streamTimeMs && !scope.isFarAhead(timestamp, writtenAtMs))
       scope.streamTimeMs = timestamp
     this.meters.latenessMs.add(Math.max(0, scope.streamTimeMs - timestamp))
     this.#lastSource = queue.source
@@ -232,7 +233,7 @@ export class StreamTask {
     scope.current = queue.take(record)
     try {
       if (scope.followsWatermarks && scope.output.isCluster === true)
-        scope.checkTimestamp(timestamp)
+        scope.checkTimestamp(timestamp, writtenAtMs)
       for (const child of queue.children) child.receive(record)
     } catch (error) {
       processingFailed(scope, error, queue.source.name, record)

@@ -135,15 +135,15 @@ export class TaskScope implements StoreHost {
   }
 
   /** Such a timestamp counts as wrong, and moves no time. */
-  isFarAhead(timestamp: number): boolean {
-    return timestamp - this.nowMs > this.#maxAheadMs
+  isFarAhead(timestamp: number, clockMs = this.nowMs): boolean {
+    return timestamp - clockMs > this.#maxAheadMs
   }
 
-  checkTimestamp(timestamp: number): void {
-    if (!this.isFarAhead(timestamp)) return
+  checkTimestamp(timestamp: number, clockMs = this.nowMs): void {
+    if (!this.isFarAhead(timestamp, clockMs)) return
     const { watermarkMaxAheadMs } = this.config
     throw new FutureTimestampError(
-      `The timestamp ${timestamp} is more than watermark.max.ahead.ms (${watermarkMaxAheadMs}) ahead of the clock`,
+      `The timestamp ${timestamp} is more than watermark.max.ahead.ms (${watermarkMaxAheadMs}) ahead of the clock, which was at ${clockMs}`,
     )
   }
 

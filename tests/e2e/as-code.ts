@@ -180,7 +180,7 @@ connectors:
     0,
     /create schema money[^]*create schema bills-value[^]*db.password: \[hidden\]/,
   )
-  await expect('samsa drift bills.yaml', 0, /matches/)
+  await expect('samsa drift bills.yaml', 0, /^bills: 1 warning\.$/m)
   await shell.run(
     `sed -i 's/cents = 1;/& string currency = 2;/' common/money.proto; sed -i 's/paused/running/' bills.yaml`,
   )
@@ -198,7 +198,7 @@ connectors:
     'the import has no secret and nothing of shop',
     !/sesame|shop-archive/.test(await shell.run('cat copy/all.yaml')),
   )
-  await expect('BILLS_DB_PASSWORD=sesame samsa drift copy/all.yaml', 0, /matches/)
+  await expect('BILLS_DB_PASSWORD=sesame samsa drift copy/all.yaml', 0, /^bills: 1 warning\.$/m)
   await expect(
     'echo owner: bills > bills.yaml; samsa apply bills.yaml --delete-data',
     0,

@@ -8,7 +8,7 @@ import { isSameType, printType } from '../types/sql-type.ts'
 import type { SqlType } from '../types/sql-type.ts'
 import { GeneratedNames } from './generated-names.ts'
 import { combinedKey, coveredKey } from './key-fields.ts'
-import { planSources } from './plan.ts'
+import { listSteps, planSources } from './plan.ts'
 import type { JoinStep, KeyLayout } from './plan.ts'
 import { reference, Scope } from './scope.ts'
 import { isKeyedBy, isSameExpression } from './stage.ts'
@@ -221,15 +221,16 @@ function enforceLayout(stage: Stage, name: string): Stage {
 function copartition(left: Stage, right: Stage, name: string): [Stage, Stage] {
   const keptLeft = enforceLayout(left, `${name}-left`)
   const keptRight = enforceLayout(right, `${name}-right`)
-  if (areCopartitioned(left, right)) {
-    // Two new topics most likely get the same kind of producer.
-    const areBothNew = left.isLayoutAssumed === true && right.isLayoutAssumed === true
-    return areBothNew || left.partitions === 1 ? [left, right] : [keptLeft, keptRight]
-  }
   // A task cannot wait for a repartition topic that it feeds itself.
   const isCycle = planSources(left).some(({ topic }) =>
     planSources(right).some((source) => source.topic === topic),
   )
+  const closesCycle = isCycle && left.kind === 'STREAM' && [left, right].some(hasMoved)
+  if (areCopartitioned(left, right) && !closesCycle) {
+    // Two new topics most likely get the same kind of producer.
+    const areBothNew = left.isLayoutAssumed === true && right.isLayoutAssumed === true
+    return areBothNew || left.partitions === 1 ? [left, right] : [keptLeft, keptRight]
+  }
   // A topic with windows is partitioned by the key without its window, and an internal one is not.
   const canStay = (stage: Stage): boolean =>
     !isCycle && !isScattered(stage) && stage.window === undefined
@@ -237,6 +238,12 @@ function copartition(left: Stage, right: Stage, name: string): [Stage, Stage] {
   if (canStay(left)) return [keptLeft, repartition(right, `${name}-right`, left)]
   const moved = repartition(right, `${name}-right`)
   return [repartition(left, `${name}-left`, moved), moved]
+}
+
+function hasMoved({ step }: Stage): boolean {
+  return listSteps(step).some((earlier) =>
+    earlier.kind === 'aggregate' ? !earlier.isInPlace : earlier.kind === 'repartition',
+  )
 }
 
 function areCopartitioned(left: Stage, right: Stage): boolean {

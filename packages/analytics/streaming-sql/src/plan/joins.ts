@@ -222,10 +222,12 @@ function copartition(left: Stage, right: Stage, name: string): [Stage, Stage] {
   const keptLeft = enforceLayout(left, `${name}-left`)
   const keptRight = enforceLayout(right, `${name}-right`)
   // A task cannot wait for a repartition topic that it feeds itself.
-  const isCycle = planSources(left).some(({ topic }) =>
+  const sharesSource = planSources(left).some(({ topic }) =>
     planSources(right).some((source) => source.topic === topic),
   )
-  const closesCycle = isCycle && left.kind === 'STREAM' && [left, right].some(hasMoved)
+  const rejoins = sharesSource && [left, right].some(hasMoved)
+  const closesCycle = left.kind === 'STREAM' && (rejoins || mayFeedItself(right))
+  const isCycle = sharesSource || closesCycle
   if (areCopartitioned(left, right) && !closesCycle) {
     // Two new topics most likely get the same kind of producer.
     const areBothNew = left.isLayoutAssumed === true && right.isLayoutAssumed === true
@@ -238,6 +240,13 @@ function copartition(left: Stage, right: Stage, name: string): [Stage, Stage] {
   if (canStay(left)) return [keptLeft, repartition(right, `${name}-right`, left)]
   const moved = repartition(right, `${name}-right`)
   return [repartition(left, `${name}-left`, moved), moved]
+}
+
+/** A join of tables may have a cycle, since its result does not depend on time. */
+function mayFeedItself(stage: Stage): boolean {
+  const joins = listSteps(stage.step).filter((step) => step.kind === 'join')
+  if (stage.kind !== 'TABLE' || joins.length === 0) return false
+  return hasMoved(stage) || joins.some(({ foreignKey }) => foreignKey !== undefined)
 }
 
 function hasMoved({ step }: Stage): boolean {

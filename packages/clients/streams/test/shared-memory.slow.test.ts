@@ -146,7 +146,7 @@ hosted(
     await cluster.until('all records', () => paused.every(({ keys }) => keys.length === RECORDS))
     const fetched =
       instances[0]?.metrics().filter(({ name }) => name === 'bytes-consumed-total') ?? []
-    assert.ok(Math.max(...fetched.map(({ value }) => Number(value))) > 1.1 * RECORDS * VALUE.length)
+    assert.ok(Math.max(...fetched.map(({ value }) => value)) > 1.1 * RECORDS * VALUE.length)
   },
 )
 

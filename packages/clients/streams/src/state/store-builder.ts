@@ -48,9 +48,9 @@ export interface StoreHost {
   /** The current input. A cache replaces it while it flushes an entry. */
   record: RecordContext
   readonly supervisor?: Supervisor
-  /** Sends a record to the task's partition of a changelog. Copies the bytes before it returns. */
   /** The timestamp for a changelog that expires, so that the brokers keep the record. */
   retainedTime?(timestamp: number): number
+  /** Sends a record to the task's partition of a changelog. Copies the bytes before it returns. */
   logChange(
     topic: string,
     key: Buffer,

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '@samsa/ports'
+import type { Clock } from '@samsa/ports'
 
 const KIB = 1024
 /** There is a turn for each of these in the memory for turns. */
@@ -59,7 +59,7 @@ export class SharedPrefetch {
   /** That of the last reader that got a turn. An idle reader cannot save up more than a turn. */
   #usedTicks = 0
   #tick = 0
-  #check: Timer | undefined
+  #isCheckPending = false
 
   constructor(clock: Clock, totalBytes: number) {
     this.#clock = clock
@@ -149,8 +149,10 @@ export class SharedPrefetch {
   }
 
   #checkLater(): void {
-    this.#check ??= this.#clock.after(TICK_MS, () => {
-      this.#check = undefined
+    if (this.#isCheckPending) return
+    this.#isCheckPending = true
+    this.#clock.after(TICK_MS, () => {
+      this.#isCheckPending = false
       this.#tick++
       for (const holder of this.#holders) {
         const isOver =

@@ -1,7 +1,7 @@
 import { printExpression } from '../syntax/print.ts'
 import type { Field } from '../types/sql-type.ts'
 import { keepsStoredValues } from '../types/widening.ts'
-import { listSteps, planSources } from './plan.ts'
+import { isTable, listSteps, planSources } from './plan.ts'
 import type { Computed, QueryPlan, ReadStep, Step } from './plan.ts'
 import { payloadColumns } from './source-columns.ts'
 
@@ -29,11 +29,6 @@ function tableFilters(step: Step): string[] {
   if (step.kind === 'filter')
     return isTable(step) ? [printExpression(step.condition), ...tableFilters(step.input)] : []
   return step.kind === 'project' ? tableFilters(step.input) : []
-}
-
-function isTable(step: Step): boolean {
-  if (step.kind === 'read') return step.source.kind === 'TABLE'
-  return step.kind === 'aggregate' || isTable(step.kind === 'join' ? step.left : step.input)
 }
 
 /** Everything that the contents of a step's stores and topics depend on, by what a user calls it. */

@@ -6,6 +6,7 @@ import { printExpression } from '../syntax/print.ts'
 import type { Join } from '../syntax/query.ts'
 import { isSameType, printType } from '../types/sql-type.ts'
 import type { SqlType } from '../types/sql-type.ts'
+import { movesRecords } from './cycles.ts'
 import { GeneratedNames } from './generated-names.ts'
 import { combinedKey, coveredKey } from './key-fields.ts'
 import { listSteps, planSources } from './plan.ts'
@@ -62,14 +63,17 @@ export function planJoin(planner: Planner, first: Input, second: Input, join: Jo
   if (isByForeignKey(left, join)) {
     checkForeignKeyJoin(left, join)
     const keyed = rekey(right, type)
-    const table = (isScattered(keyed) ? repartition : enforceLayout)(keyed, `${name}-right`)
-    const step = { ...common, left: left.stage.step, right: table.step, foreignKey: left.on }
+    const rows = planner.isolatesJoins ? repartition(left.stage, `${name}-left`) : left.stage
+    const mustMove = planner.isolatesJoins || isScattered(keyed)
+    const table = (mustMove ? repartition : enforceLayout)(keyed, `${name}-right`)
+    const step = { ...common, left: rows.step, right: table.step, foreignKey: left.on }
     // The key stays, and so does a ROWKEY that an earlier join has added for it.
     const kept = new Scope([...first.scope.columns, ...second.scope.columns])
-    return { stage: { ...left.stage, step, columns }, scope: kept }
+    return { stage: { ...rows, step, columns }, scope: kept }
   }
 
-  const [leftStage, rightStage] = copartition(rekey(left, type), rekey(right, type), name)
+  const align = planner.isolatesJoins ? repartitionBoth : copartition
+  const [leftStage, rightStage] = align(rekey(left, type), rekey(right, type), name)
   const key = joinKey(join, type, leftStage, rightStage)
   const step: JoinStep = {
     ...common,
@@ -238,6 +242,10 @@ function copartition(left: Stage, right: Stage, name: string): [Stage, Stage] {
     !isCycle && !isScattered(stage) && stage.window === undefined
   if (canStay(right)) return [repartition(left, `${name}-left`, right), keptRight]
   if (canStay(left)) return [keptLeft, repartition(right, `${name}-right`, left)]
+  return repartitionBoth(left, right, name)
+}
+
+function repartitionBoth(left: Stage, right: Stage, name: string): [Stage, Stage] {
   const moved = repartition(right, `${name}-right`)
   return [repartition(left, `${name}-left`, moved), moved]
 }
@@ -250,9 +258,7 @@ function mayFeedItself(stage: Stage): boolean {
 }
 
 function hasMoved({ step }: Stage): boolean {
-  return listSteps(step).some((earlier) =>
-    earlier.kind === 'aggregate' ? !earlier.isInPlace : earlier.kind === 'repartition',
-  )
+  return listSteps(step).some(movesRecords)
 }
 
 function areCopartitioned(left: Stage, right: Stage): boolean {

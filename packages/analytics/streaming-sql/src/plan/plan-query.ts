@@ -10,6 +10,7 @@ import { converter } from '../types/convert.ts'
 import type { Field } from '../types/sql-type.ts'
 import { planClauses, requireTypes, requireUniqueNames } from './clauses.ts'
 import type { Clauses } from './clauses.ts'
+import { hasHarmfulCycle } from './cycles.ts'
 import { listSteps, planSources } from './plan.ts'
 import type { Step } from './plan.ts'
 import { prune } from './prune.ts'
@@ -57,11 +58,12 @@ export function planQuery(query: Query, options: PlanOptions): PlannedQuery {
   return withTimeLimit((given) => plan(given, options), query)
 }
 
-function plan(query: Query, options: PlanOptions): PlannedQuery {
+function plan(query: Query, options: PlanOptions, isolatesJoins = false): PlannedQuery {
   checkEnd(query, options.isPersistent)
-  const planner = new Planner(options, options.isPersistent)
+  const planner = new Planner(options, options.isPersistent, { isolatesJoins })
   const clauses = planClauses(planner, query)
   const { stage, selected } = clauses
+  if (!isolatesJoins && hasHarmfulCycle(stage.step)) return plan(query, options, true)
   const keys = options.isPersistent ? requireKeys(query, clauses) : []
   const values = selected.filter((item) => !keys.includes(item))
   if (options.isPersistent) checkColumns(query, selected, values)

@@ -167,6 +167,11 @@ export function listSteps(step: Step): Step[] {
   return [...inputs.flatMap(listSteps), step]
 }
 
+export function isTable(step: Step): boolean {
+  if (step.kind === 'read') return step.source.kind === 'TABLE'
+  return step.kind === 'aggregate' || isTable(step.kind === 'join' ? step.left : step.input)
+}
+
 /** Returns the streams and tables that a plan reads, each once, from left to right. */
 export function planSources({ step }: Pick<QueryPlan, 'step'>): Source[] {
   const sources = listSteps(step).flatMap((read) => (read.kind === 'read' ? [read.source] : []))

@@ -58,11 +58,14 @@ export interface Stage {
 export class Planner {
   readonly context: QueryContext
   readonly isPersistent: boolean
+  /** Whether each join repartitions both sides, and so shares its tasks with no earlier step. */
+  readonly isolatesJoins: boolean
   readonly #counts = new Map<string, number>()
 
-  constructor(context: QueryContext, isPersistent: boolean) {
+  constructor(context: QueryContext, isPersistent: boolean, { isolatesJoins = false } = {}) {
     this.context = context
     this.isPersistent = isPersistent
+    this.isolatesJoins = isolatesJoins
   }
 
   /** Returns `kind-1`, then `kind-2`. So a change to other steps renames no store and no topic. */

@@ -1,7 +1,7 @@
 // MIN and MAX of a table. When the row with the extreme leaves, the next value has to be known. So a
 // second store counts the values of each group, in their order, with one entry for each.
 import { Serdes, Stores } from '@samsa/streams'
-import type { KeyValueStore } from '@samsa/streams'
+import type { KeyValueStore, StoreBuilder } from '@samsa/streams'
 import type { CompiledAggregate } from '../expressions/compile.ts'
 import { internalSerde } from '../formats/internal-serde.ts'
 import { sortableBytes } from '../formats/sortable-bytes.ts'
@@ -18,7 +18,7 @@ const AFTER_ALL_VALUES = Buffer.of(0xff)
 /** It writes the values of any types. */
 const serde = internalSerde([BIGINT, NULL])
 
-export function valueCountsStore(aggregate: string) {
+export function valueCountsStore(aggregate: string): StoreBuilder {
   return Stores.keyValue(`${aggregate}-values`, { key: Serdes.bytes, value: serde })
 }
 

@@ -104,7 +104,9 @@ async function compare(sql: string, options: Partial<QueryOptions> = {}): Promis
     outcome(sql, options),
     outcome(sql, options, (_topic, _partition, record) => Promise.resolve(record)),
   ])
-  assert.deepEqual(direct, decoded, `SEED=${seed} ${sql}`)
+  // A record that is decoded whole also causes this warning for fields that the query leaves out.
+  const isCompared = (line: string): boolean => !line.includes('that a DOUBLE rounds')
+  assert.deepEqual(direct.filter(isCompared), decoded.filter(isCompared), `SEED=${seed} ${sql}`)
   return direct
 }
 
@@ -112,6 +114,7 @@ test('values that fit their columns', async () => {
   await fill('fitting', fitting)
   const lines = await compare(`select ${COLUMNS} from fitting`)
   assert.equal(lines.filter((line) => line.startsWith('[')).length, ROWS)
+  assert.ok(lines.some((line) => /x.. of fitting-value .* DOUBLE rounds/.test(line)))
   await compare('select s, count(*) from fitting where _offset > 77 group by 1 order by 1')
 })
 

@@ -18,7 +18,7 @@ const AFTER_ALL_VALUES = Buffer.of(0xff)
 /** It writes the values of any types. */
 const serde = internalSerde([BIGINT, NULL])
 
-export function valueCountsStore(aggregate: string): StoreBuilder {
+export function valueCountsStore(aggregate: string): StoreBuilder<ValueCounts> {
   return Stores.keyValue(`${aggregate}-values`, { key: Serdes.bytes, value: serde })
 }
 

@@ -72,8 +72,10 @@ export function idleKeyWarnings(config: BrokerConfig, plan: readonly PlannedServ
   return [...SERVICE_NAMES, 'balance' as const].flatMap((name) => {
     const needed = name === 'balance' ? 'balance.enable' : `${name}.listener`
     if (config.properties.has(needed) || plan.some((service) => service.name === name)) return []
-    // Other services apply the console's masks too.
-    const keys = serviceKeys(config, name).filter((key) => !key.startsWith('console.mask.'))
+    // Other services apply the console's masks too, and `samsa secure` gives every node the owner.
+    const keys = serviceKeys(config, name).filter(
+      (key) => !key.startsWith('console.mask.') && key !== 'connect.connector.default.owner',
+    )
     return keys.map((key) => `The configuration ${key} has no effect without ${needed}`)
   })
 }

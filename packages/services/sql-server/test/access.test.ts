@@ -43,6 +43,7 @@ describe('access to the SQL server', () => {
       CREATE STREAM a (k STRING KEY, n INT) WITH (KAFKA_TOPIC='a', VALUE_FORMAT='JSON');
       CREATE TABLE b (k STRING PRIMARY KEY, n INT) WITH (KAFKA_TOPIC='b', VALUE_FORMAT='JSON');
       CREATE STREAM c (k STRING KEY, n INT) WITH (KAFKA_TOPIC='c', VALUE_FORMAT='JSON', PARTITIONS=1);
+      CREATE TABLE d (k STRING PRIMARY KEY, n INT) WITH (KAFKA_TOPIC='d', VALUE_FORMAT='JSON', PARTITIONS=2);
       CREATE TYPE t AS INT;`)
   })
   beforeEach(() => (withheld = ''))
@@ -104,6 +105,8 @@ describe('access to the SQL server', () => {
       ['Alter c', '/ksql', 'ALTER STREAM c ADD COLUMN m INT;'],
       ['Alter c', '/ksql', 'DROP STREAM c;'],
       ['Write c', '/ksql', "INSERT INTO c VALUES ('k', 1);"],
+      // Only its records tell the partition of a key.
+      ['Read d', '/ksql', "INSERT INTO d VALUES ('k', 1);"],
       ['Read a', '/query', 'PRINT a;'],
       ['Describe a', '/ksql', 'DESCRIBE a;'],
       ['Write O', '/ksql', 'CREATE STREAM o AS SELECT * FROM a;'],
@@ -172,7 +175,7 @@ describe('access to the SQL server', () => {
     const names = async () => (await admin.listTopics()).map(({ name }) => name).sort()
     await becomes(
       async () => (await names()).filter((name) => !name.startsWith('_')),
-      ['a', 'b', 'c', 'x-y', 'x.yz'],
+      ['a', 'b', 'c', 'd', 'x-y', 'x.yz'],
     )
   })
 })

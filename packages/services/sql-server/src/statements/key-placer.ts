@@ -5,10 +5,12 @@ import { unlessThrown } from '@samsa/stdx'
 import { SqlError } from '@samsa/streaming-sql'
 import type { Row, Source } from '@samsa/streaming-sql'
 import type { Serde } from '@samsa/streams'
+import { toRead } from '../access/rights.ts'
 import { fittingHashes } from '../key-samples.ts'
 import type { KeySample } from '../key-samples.ts'
 import type { Session } from '../session.ts'
-import { keyReader, trySampling } from './placement.ts'
+import { TopicReader } from '../transient/topic-reader.ts'
+import { trySampling } from './placement.ts'
 
 export type EncodedRow = ProducerRecord & { readonly key: Buffer | null }
 
@@ -69,6 +71,9 @@ export class KeyPlacer {
     const nowMs = context.world.clock.monotonicMs()
     const { length } = (await user.clients.cluster.topic(topic)).partitions
     if (length === 1) return undefined
+    // A guess would give a table two rows for a key. A stream gets what any producer would write.
+    if (this.#source.kind === 'TABLE') user.require(...toRead({ topic }))
+    else if (!user.has(...toRead({ topic }))) return undefined
     const known = customs.get(this.#source)
     if (known?.custom.partitions === length && nowMs < known.untilMs) return known.custom
     const sampled = await trySampling(this.#session, topic)
@@ -90,7 +95,8 @@ export class KeyPlacer {
     const { kind, topic } = this.#source
     const wanted = new Set(rows.map(({ key }) => key?.toString('latin1')))
     const places = new Map<string, KeySample & { timestamp: number }>()
-    const reader = keyReader(this.#session, topic)
+    const { context, user } = this.#session
+    const reader = new TopicReader(user.clients.cluster, context.stopping)
     const cursors = await reader.open(topic)
     const depth = Math.ceil(SEARCHED[kind] / cursors.length)
     for (const cursor of cursors) cursor.offset = Math.max(cursor.offset, cursor.range.end - depth)

@@ -5,17 +5,12 @@ import { fittingHashes, sampleKeys } from '../key-samples.ts'
 import type { Session } from '../session.ts'
 import { TopicReader } from '../transient/topic-reader.ts'
 
-/** For a user who may only write the topic, the server looks at it. The user sees none of it. */
-export function keyReader({ context, user }: Session, topic: string): TopicReader {
-  const { cluster } = user.has(...toRead({ topic })) ? user.clients : context.own
-  return new TopicReader(cluster, context.stopping)
-}
-
-/** Resolves to undefined if the topic does not exist, or if not even the server may read it. */
-export async function trySampling(session: Session, topic: string) {
-  return await sampleKeys(keyReader(session, topic), topic).catch((error: unknown) => {
-    const reasons = ['UNKNOWN_TOPIC_OR_PARTITION', 'TOPIC_AUTHORIZATION_FAILED'] as const
-    if (reasons.some((name) => KafkaClientError.is(error, name))) return undefined
+/** Resolves to undefined if the topic does not exist, or if the user may not read it. */
+export async function trySampling({ context, user }: Session, topic: string) {
+  if (!user.has(...toRead({ topic }))) return undefined
+  const reader = new TopicReader(user.clients.cluster, context.stopping)
+  return await sampleKeys(reader, topic).catch((error: unknown) => {
+    if (KafkaClientError.is(error, 'UNKNOWN_TOPIC_OR_PARTITION')) return undefined
     throw error
   })
 }

@@ -174,6 +174,7 @@ test('a join of streams keeps its state only if the stored values keep their mea
   )
   await engine.execute(changed('id BIGINT, age INT') + sell(1, 2))
   assert.equal((await changes(engine)).filter((change) => change === '1: 5,').length, 2)
+  await assert.rejects(engine.execute(`SET 'samsa.replace' = 'rebuild'; ${pairs}`), /joins streams/)
 })
 
 test('a new column can stand before others if the format has names', async () => {

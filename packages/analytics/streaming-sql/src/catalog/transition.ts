@@ -127,7 +127,10 @@ async function replaceStream(
     const ways = incompatibility ? [FROM_REMAINING] : [FROM_REMAINING, ONLY_NEW_RESULTS]
     throw cannotRebuild(sink, lost, ways.join(' '))
   }
-  if (incompatibility === undefined) return KEPT
+  if (incompatibility === undefined) {
+    if (mode === 'auto' || isLenient) return KEPT
+    throw cannotRebuild(sink, 'It joins streams.', "To keep its state, UNSET 'samsa.replace'.")
+  }
   const suggestion = findIncompatibility(old.plan, next.plan, true)
     ? `To start anew, first run TERMINATE ${printName(old.id)}; which does not stop its readers.`
     : "To take the new columns of earlier records as NULL, SET 'samsa.replace' = 'keep-state'."

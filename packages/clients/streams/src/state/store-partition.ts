@@ -7,6 +7,7 @@ import { StreamsError } from '../errors.ts'
 import { NO_HEADERS } from '../processor/record.ts'
 import type { Headers } from '../processor/record.ts'
 import type { Serde } from '../serdes/serde.ts'
+import { timestampOf } from '../task/fetched-record.ts'
 import { ownChangelogName } from '../topology/plan.ts'
 import type { PlannedStore } from '../topology/plan.ts'
 import type { CacheBudget } from './cache/cache-budget.ts'
@@ -244,9 +245,7 @@ export class StorePartition implements StoreContext {
         this.restore(
           keyLength < 0 ? null : this.#key.slice(buffer, keyAt, keyAt + keyLength),
           valueLength < 0 ? null : this.#value.slice(buffer, valueAt, valueAt + valueLength),
-          slice.logAppendTime >= 0
-            ? slice.logAppendTime
-            : slice.baseTimestamp + cursor.timestampDelta,
+          timestampOf(slice, cursor),
           headerCount === 0
             ? NO_HEADERS
             : new FieldReader(buffer.subarray(cursor.headersAt)).varintHeaders(headerCount),

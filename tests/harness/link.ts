@@ -1,11 +1,13 @@
 // A link to a node that can be cut: a TCP proxy for nodes that advertise its port.
-import { connect, createServer } from 'node:net'
-import type { Server, Socket } from 'node:net'
+import { connect, createServer, Socket } from 'node:net'
+import type { Server } from 'node:net'
 import { freePort } from './nodes.ts'
 
 interface Pair {
   readonly near: Socket
   readonly far: Socket
+  /** Neither bytes nor the end of one side reach the other. */
+  isLost: boolean
 }
 
 export class Link {
@@ -17,11 +19,12 @@ export class Link {
   #isCut = false
   #isHeld = false
   #losesResponses = false
+  #isBlackHole = false
 
   private constructor(host: string, port: number) {
     this.#host = host
     this.port = port
-    this.#server = createServer((near) => this.#accept(near))
+    this.#server = createServer({ allowHalfOpen: true }, (near) => this.#accept(near))
   }
 
   /** The proxy listens on `host` and connects from it. */
@@ -57,6 +60,25 @@ export class Link {
     }
   }
 
+  /** Ends every connection, and closes the port. */
+  refuse(): void {
+    this.#server.close()
+    for (const pair of this.#pairs) this.#end(pair)
+  }
+
+  /**
+   * Drops all traffic without an error, as a proxy before a dead machine does. The connections stay
+   * silent for ever; only those that are opened after `mend` work. The far side sees their end,
+   * unless `keepsFarSide` is true.
+   */
+  blackhole(keepsFarSide = false): void {
+    this.#isBlackHole = true
+    for (const pair of this.#pairs) {
+      pair.isLost = true
+      if (!keepsFarSide) pair.far.destroy()
+    }
+  }
+
   /** Requests arrive, their responses are lost. */
   loseResponses(): void {
     this.#losesResponses = true
@@ -65,6 +87,8 @@ export class Link {
   mend(): void {
     this.#isCut = false
     this.#isHeld = false
+    this.#isBlackHole = false
+    if (!this.#server.listening) this.#server.listen(this.port, this.#host)
     // A client that has lost a part of a response cannot use the rest.
     if (this.#losesResponses) for (const pair of this.#pairs) this.#end(pair)
     this.#losesResponses = false
@@ -75,8 +99,11 @@ export class Link {
   }
 
   close(): void {
-    this.cut()
-    this.#server.close()
+    this.refuse()
+  }
+
+  [Symbol.dispose](): void {
+    this.close()
   }
 
   #accept(near: Socket): void {
@@ -84,19 +111,25 @@ export class Link {
       near.destroy()
       return
     }
-    const far = connect({ ...this.#target, localAddress: this.#host, noDelay: true })
-    const pair = { near, far }
+    const isLost = this.#isBlackHole
+    const far = isLost
+      ? new Socket()
+      : connect({ ...this.#target, localAddress: this.#host, noDelay: true })
+    const pair = { near, far, isLost }
     this.#pairs.add(pair)
     near.setNoDelay(true)
-    near.on('data', (chunk) => void far.write(chunk))
-    far.on('data', (chunk) => {
-      if (!this.#losesResponses) near.write(chunk)
+    near.on('data', (chunk) => {
+      if (!pair.isLost) far.write(chunk)
     })
+    far.on('data', (chunk) => {
+      if (!this.#losesResponses && !pair.isLost) near.write(chunk)
+    })
+    const end = (): void => (pair.isLost ? undefined : this.#end(pair))
     for (const socket of [near, far]) {
-      socket.on('error', () => this.#end(pair))
-      socket.on('close', () => this.#end(pair))
+      socket.on('error', end).on('close', end)
       if (this.#isHeld) socket.pause()
     }
+    near.on('end', () => (pair.isLost ? undefined : near.end()))
   }
 
   #end(pair: Pair): void {

@@ -2,6 +2,7 @@
 // unchanged.
 import { setting, valid } from '@samsa/connect'
 import type { ConfigOf, Setting } from '@samsa/connect'
+import { parseHosts } from './capture/hosts.ts'
 import { patternsOf } from './patterns.ts'
 
 /** A validator for the strings that `parse` accepts. */
@@ -145,6 +146,11 @@ export const commonSettings = {
     valid: valid.atLeast(1),
     doc: 'The most rows or log messages in one poll.',
   }),
+  'server.silence.timeout.ms': setting.int({
+    default: 20_000,
+    valid: valid.atLeast(100),
+    doc: 'How long the server may give no sign of life before the task warns and reconnects. A slow query on a server that responds has no limit.',
+  }),
   'errors.max.retries': setting.int({
     default: -1,
     valid: valid.atLeast(-1),
@@ -162,7 +168,11 @@ export type CommonConfig = ConfigOf<typeof commonSettings>
 /** Those of all SQL databases. */
 export const captureSettings = {
   ...commonSettings,
-  'database.hostname': setting.string({ importance: 'HIGH', doc: 'The address of the server.' }),
+  'database.hostname': setting.string({
+    importance: 'HIGH',
+    valid: parsedBy('host[:port],…', (text) => parseHosts(text, 1)),
+    doc: 'The address of the server, or those of a primary and its replicas, such as `a,b:5433`.',
+  }),
   'database.user': setting.string({
     importance: 'HIGH',
     doc: 'A user who may read the tables and replicate.',

@@ -11,6 +11,7 @@ import type {
   Product,
   Selection,
   UnloggedChange,
+  Verdict,
   View,
 } from '../src/capture/database.ts'
 import { idOf } from '../src/table.ts'
@@ -47,10 +48,12 @@ export class MemoryDatabase implements Database {
   failureRate = 0
   /** The first transaction that the log still has. */
   logStart = 0
+  isReplica = false
   readonly transactions: LogEvent[][] = []
   readonly product: Product = {
     name: 'memory',
     sourceSchema,
+    hosts: [{ name: 'memory', port: 1 }],
     connect: () => this.#later(() => this),
     positionOf: ({ at = 0 }) => ({ at }),
     hasReached: (position, goal) => Number(position['at']) >= Number(goal['at']),
@@ -107,8 +110,12 @@ export class MemoryDatabase implements Database {
     }))
   isFailover = (): boolean => false
   execute = (): Promise<void> => this.#later(() => {})
-  gapAt = ({ at }: Position): Promise<string | undefined> =>
-    this.#later(() => (Number(at) < this.logStart ? 'the log is gone' : undefined))
+  verdictAt = (position: Position | undefined): Promise<Verdict> =>
+    this.#later(() =>
+      Number(position?.['at']) < this.logStart
+        ? { kind: 'gap', reason: 'the log is gone' }
+        : { kind: 'continues' },
+    )
 
   async *rows(
     { table, filter, after, upTo, descending, limit, skip }: Selection,

@@ -7,6 +7,7 @@ import type {
   Position,
   SchemaChange,
   Selection,
+  Verdict,
   View,
 } from '../capture/database.ts'
 import { signalStatements } from '../capture/sql.ts'
@@ -36,6 +37,7 @@ import { originAt, buildSource } from './source.ts'
 import type { Origin } from './source.ts'
 
 export class BinlogDatabase implements Database {
+  readonly isReplica = false
   readonly #config: BinlogConfig
   readonly #context: CaptureContext
   readonly #connect: () => Promise<Connection>
@@ -91,6 +93,11 @@ export class BinlogDatabase implements Database {
 
   async execute(sql: string): Promise<void> {
     await this.#connection.query(sql)
+  }
+
+  async verdictAt(position: Position | undefined): Promise<Verdict> {
+    const reason = position && (await this.gapAt(position))
+    return reason === undefined ? { kind: 'continues' } : { kind: 'gap', reason }
   }
 
   async gapAt(position: Position): Promise<string | undefined> {

@@ -1,5 +1,6 @@
 import type { PluginContext, SourceTask } from '@samsa/connect'
 import type { CaptureContext, Product } from '../capture/database.ts'
+import { atHost, hostsOf } from '../capture/hosts.ts'
 import { CaptureTask } from '../capture/task.ts'
 import { Connection } from './connection.ts'
 import { BinlogDatabase } from './database.ts'
@@ -12,7 +13,8 @@ export function startTask(config: BinlogConfig, context: CaptureContext): Source
   const product: Product = {
     name: config.flavor,
     sourceSchema: sourceSchemas[config.flavor],
-    connect: (signal) => BinlogDatabase.connect(config, context, signal),
+    hosts: hostsOf(config),
+    connect: (host, signal) => BinlogDatabase.connect(atHost(config, host), context, signal),
     positionOf: parsePosition,
     hasReached,
     skipsKeyEvents: false,

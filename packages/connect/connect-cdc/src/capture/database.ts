@@ -2,6 +2,7 @@
 import type { SourcePosition, SourceTaskContext, Struct, StructSchema } from '@samsa/connect'
 import type { SnapshotMarker } from '../events/source.ts'
 import type { Row, Table } from '../table.ts'
+import type { Host } from './hosts.ts'
 
 export type CaptureContext = Pick<
   SourceTaskContext,
@@ -136,10 +137,27 @@ export interface Inspection {
   readonly changes: readonly UnloggedChange[]
 }
 
+/** Whether a server can continue at a position. A reason is a clause without a full stop. */
+export type Verdict =
+  | { readonly kind: 'continues' }
+  /** The server may still catch up or be promoted. The task waits, and tries the other hosts. */
+  | { readonly kind: 'behind'; readonly reason: string }
+  /** The server no longer has all of its log after the position. */
+  | { readonly kind: 'gap'; readonly reason: string }
+  /** The position is after transactions that the history of this server lacks. */
+  | {
+      readonly kind: 'diverged'
+      readonly reason: string
+      /** Where the two histories part, if the log can be read from there. */
+      readonly fork?: Position | undefined
+    }
+
 /** A session with a server. As a TableReader it reads the current state. */
 export interface Database extends TableReader {
-  /** Returns why the log cannot continue at this position, or undefined if it can. */
-  gapAt(position: Position): Promise<string | undefined>
+  /** Whether the server follows another one. Of several hosts, the task prefers a primary. */
+  readonly isReplica: boolean
+  /** Without a position, the verdict is whether a capture may begin at this server. */
+  verdictAt(position: Position | undefined): Promise<Verdict>
   /**
    * Whether the position is from another server, whose transactions can have another order and
    * other ordinals.
@@ -178,8 +196,9 @@ export interface Product {
   readonly skipsKeyEvents: boolean
   /** Whether the configuration asks for a gap in the log at each start. */
   readonly discardsLog?: boolean
+  readonly hosts: readonly Host[]
   /** All connections of the session end when `signal` aborts. */
-  connect(signal: AbortSignal): Promise<Database>
+  connect(host: Host, signal: AbortSignal): Promise<Database>
   /** The position in an offset of Samsa or Debezium. Throws a ConnectError if it has none. */
   readonly positionOf: (offset: SourcePosition) => Position
   /** Whether all transactions before `goal` are also before `position`. */

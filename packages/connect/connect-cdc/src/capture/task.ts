@@ -5,7 +5,9 @@ import { EventWriter, sourcePartition } from '../events/event-writer.ts'
 import type { CaptureConfig } from '../settings.ts'
 import { idOf } from '../table.ts'
 import { covers, forgetStale } from './backfill.ts'
-import type { CaptureContext, Database, Position, Product, View } from './database.ts'
+import type { CaptureContext, Database, Position, Product, Verdict, View } from './database.ts'
+import { chooseServer } from './failover.ts'
+import type { Host } from './hosts.ts'
 import {
   hasPendingSnapshot,
   isInDebeziumSnapshot,
@@ -19,6 +21,7 @@ import { initialTables, readSnapshot, readsRows } from './snapshot.ts'
 import { Stream } from './stream.ts'
 
 type Batches<Result = void> = AsyncGenerator<readonly SourceRecord[], Result>
+type Break = Exclude<Verdict, { kind: 'continues' }>
 
 /**
  * Alternates between snapshots and the log. After a lost connection it continues after the last
@@ -29,6 +32,7 @@ export class CaptureTask implements SourceTask {
   readonly #config: CaptureConfig
   readonly #context: CaptureContext
   readonly #readsRows: boolean
+  #hosts: readonly Host[]
   #connections = new AbortController()
   #batches: Batches | undefined
   #stream: Stream | undefined
@@ -42,6 +46,7 @@ export class CaptureTask implements SourceTask {
 
   constructor(product: Product, config: CaptureConfig, context: CaptureContext) {
     this.#product = product
+    this.#hosts = product.hosts
     this.#config = config
     this.#context = context
     this.#readsRows = readsRows(config)
@@ -94,12 +99,8 @@ export class CaptureTask implements SourceTask {
 
   async *#run(): Batches {
     this.#connections = new AbortController()
-    const database = await this.#product.connect(this.#connections.signal)
-    const { offset, gap } = await this.#findOffset(database)
-    const session =
-      offset && gap === undefined
-        ? await this.#resume(database, offset)
-        : yield* this.#begin(database, gap)
+    const session = yield* this.#open()
+    const { database } = session
     const signals = this.#config['signal.enabled.channels'].includes('kafka')
       ? new SignalTopic(session, this.#connections.signal)
       : undefined
@@ -120,24 +121,94 @@ export class CaptureTask implements SourceTask {
     }
   }
 
-  async #findOffset(
-    database: Database,
-  ): Promise<{ offset?: SourcePosition; gap?: string | undefined }> {
-    const read = (): Promise<SourcePosition | undefined> =>
-      this.#context.offset(sourcePartition(this.#config))
-    const offset = this.#returned ?? (this.#stored = await read())
-    if (!offset) return {}
+  /** Connects, and decides where the capture continues. */
+  async *#open(): Batches<Session> {
+    const offset = this.#returned ?? (this.#stored = await this.#readOffset())
     const isFinished =
-      this.#config['snapshot.mode'] === 'initial_only' && !hasPendingSnapshot(offset)
-    if (isFinished) return { offset }
-    const gap = await database.gapAt(this.#product.positionOf(offset))
-    if (gap === undefined) return { offset }
+      this.#config['snapshot.mode'] === 'initial_only' && offset && !hasPendingSnapshot(offset)
+    const position = offset && !isFinished ? this.#product.positionOf(offset) : undefined
+    const { signal } = this.#connections
+    const { host, database, verdict } = await chooseServer(
+      this.#product,
+      this.#hosts,
+      position,
+      signal,
+    )
+    // If this host fails, the next attempt does not wait for it first.
+    this.#hosts = [...this.#hosts.filter((other) => other !== host), host]
+    if (!offset) return yield* this.#begin(database, false)
+    if (verdict.kind === 'continues') return await this.#resume(database, offset)
     // The previous owner of the task may have stored a newer offset and released the log before it.
-    const newest = await read()
-    const isKnown = newest && this.#stored && sameOffset(newest, this.#stored)
-    if (!newest || isKnown) return { offset, gap }
-    this.#returned = undefined
-    throw new RetriableError('another instance of the task has stored an offset')
+    const newest = await this.#readOffset()
+    if (newest && !(this.#stored && sameOffset(newest, this.#stored))) {
+      this.#returned = undefined
+      throw new RetriableError('another instance of the task has stored an offset')
+    }
+    if (offset['accept_gap'] === true) return yield* this.#acceptGap(database, offset, verdict)
+    this.#allowSnapshot(verdict)
+    return yield* this.#begin(database, true)
+  }
+
+  #readOffset(): Promise<SourcePosition | undefined> {
+    return this.#context.offset(sourcePartition(this.#config))
+  }
+
+  /** Throws unless the configuration asks for a new snapshot in place of the lost log. */
+  #allowSnapshot({ kind, reason }: Break): void {
+    const [config, context] = [this.#config, this.#context]
+    const name = context.properties['name']
+    const repair = `samsa connect verify ${name} SINK --repair`
+    const isExpected = this.#readsRows && this.#product.discardsLog
+    const mayRepeat = ['when_needed', 'always'].includes(config['snapshot.mode'])
+    const truncates = config['snapshot.truncate.after.gap']
+    if (kind === 'diverged') {
+      const problem = `The history of the database has diverged from what was captured: ${reason}.`
+      // A snapshot alone would leave the undone rows in the copies.
+      if (!isExpected && !(mayRepeat && truncates))
+        throw new ConnectError(
+          `${problem} Copies can have changes that the database has lost. Repair them with: ` +
+            `${repair}. Or set snapshot.mode=when_needed and snapshot.truncate.after.gap=true, ` +
+            'to empty them and fill them again.',
+        )
+      const rest = truncates ? '' : ' Rows that the database has lost get no delete event.'
+      return context.warning('gap', `${problem} A new snapshot follows.${rest}`)
+    }
+    const deletes = 'Rows that were deleted in the gap get no delete event.'
+    if (!isExpected && !mayRepeat)
+      throw new ConnectError(
+        `Changes are missing: ${reason}. Set snapshot.mode=when_needed for a new snapshot, or ` +
+          `start anew with: samsa connect offsets ${name} --reset. ${deletes} ` +
+          `Or continue, and correct a copy, with: ${repair}`,
+      )
+    context.warning(
+      'gap',
+      `Changes are missing: ${reason}. A new snapshot replaces them. ${deletes}`,
+    )
+  }
+
+  /**
+   * Continues at the fork, or else at the end of the log. The next offset lacks `accept_gap`, so a
+   * later gap fails the task again.
+   */
+  async *#acceptGap(database: Database, offset: SourcePosition, verdict: Break): Batches<Session> {
+    const fork = verdict.kind === 'diverged' ? verdict.fork : undefined
+    const session = this.#session(database, this.#product.positionOf(offset), offset)
+    const { progress, writer } = session
+    if (fork) progress.position = fork
+    else {
+      const { view, position, schema, inventory } = await database.initialize(true)
+      view.close()
+      Object.assign(progress, { position, inventory })
+      for (const { key, value } of schema) writer.schemaChange(key, value)
+    }
+    Object.assign(progress, { ordinal: 0, exclusive: false })
+    this.#context.log.warn('The capture continues after a gap, because its offset has accept_gap', {
+      reason: verdict.reason,
+      ...progress.position,
+    })
+    yield writer.take(toOffset(progress))
+    yield* this.#untilStored()
+    return session
   }
 
   #session(database: Database, position: Position, offset?: SourcePosition): Session {
@@ -173,21 +244,8 @@ export class CaptureTask implements SourceTask {
   }
 
   /** Starts without an offset, or after a gap in the log. */
-  async *#begin(database: Database, gap: string | undefined): Batches<Session> {
+  async *#begin(database: Database, isAfterGap: boolean): Batches<Session> {
     const context = this.#context
-    if (gap !== undefined) {
-      const isExpected = this.#readsRows && this.#product.discardsLog
-      if (!isExpected && !['when_needed', 'always'].includes(this.#config['snapshot.mode']))
-        throw new ConnectError(
-          `Changes are missing: ${gap}. Set snapshot.mode=when_needed for a new snapshot, or ` +
-            `start anew with: samsa connect offsets ${context.properties['name']} --reset. ` +
-            'Rows that were deleted in the gap get no delete event.',
-        )
-      context.warning(
-        'gap',
-        `Changes are missing: ${gap}. A new snapshot replaces them. Rows that were deleted in the gap get no delete event.`,
-      )
-    }
     await this.#delay('snapshot.delay.ms')
     const { view, position, schema, inventory } = await database.initialize(this.#readsRows)
     const session = this.#session(database, position)
@@ -196,9 +254,9 @@ export class CaptureTask implements SourceTask {
     const tables = await view.tables()
     if (tables.length === 0) context.log.warn('No table matches the include and exclude lists yet')
     progress.snapshot = this.#readsRows ? initialTables(tables, this.#config) : []
-    progress.exclusive = context.exactlyOnce && gap === undefined && progress.snapshot.length > 0
+    progress.exclusive = context.exactlyOnce && !isAfterGap && progress.snapshot.length > 0
     for (const { key, value } of schema) writer.schemaChange(key, value)
-    if (gap !== undefined && this.#config['snapshot.truncate.after.gap']) {
+    if (isAfterGap && this.#config['snapshot.truncate.after.gap']) {
       const ids = new Set(progress.snapshot.map(({ id }) => id))
       for (const table of tables)
         if (ids.has(idOf(table))) writer.truncate(table, view.source(table, 'true'))

@@ -7,6 +7,7 @@ import type {
   Inspection,
   Position,
   Selection,
+  Verdict,
   View,
 } from '../capture/database.ts'
 import { quotedTable, signalStatements } from '../capture/sql.ts'
@@ -36,6 +37,7 @@ export interface TaskMemory {
 }
 
 export class PostgresDatabase implements Database {
+  readonly isReplica = false
   readonly #config: TypeConfig
   readonly #context: CaptureContext
   readonly #memory: TaskMemory
@@ -97,7 +99,12 @@ export class PostgresDatabase implements Database {
     for (const sql of signalStatements(dialect, table, id, type, keep)) await this.execute(sql)
   }
 
-  async gapAt(position: Position): Promise<string | undefined> {
+  async verdictAt(position: Position | undefined): Promise<Verdict> {
+    const reason = position && (await this.#gapAt(position))
+    return reason === undefined ? { kind: 'continues' } : { kind: 'gap', reason }
+  }
+
+  async #gapAt(position: Position): Promise<string | undefined> {
     const publication = `the publication ${this.#config['publication.name']}`
     if (!(await readPublication(this.#connection, this.#config)))
       return `${publication} does not exist`

@@ -1,5 +1,6 @@
 import type { SourceTask } from '@samsa/connect'
 import type { CaptureContext, Product } from '../capture/database.ts'
+import { atHost, hostsOf } from '../capture/hosts.ts'
 import { CaptureTask } from '../capture/task.ts'
 import { Connection } from './connection.ts'
 import { PostgresDatabase } from './database.ts'
@@ -13,7 +14,9 @@ export function startTask(config: PostgresConfig, context: CaptureContext): Sour
   const product: Product = {
     name: 'postgresql',
     sourceSchema,
-    connect: (signal) => PostgresDatabase.connect(config, context, memory, signal),
+    hosts: hostsOf(config),
+    connect: (host, signal) =>
+      PostgresDatabase.connect(atHost(config, host), context, memory, signal),
     positionOf: parsePosition,
     hasReached: (position, goal) => lsnOf(position) >= lsnOf(goal),
     skipsKeyEvents: true,

@@ -1,7 +1,7 @@
 // Private servers of PostgreSQL, MariaDB and MySQL in temporary folders. Each writes the log that
 // change data capture reads.
 import type { ChildProcessWithoutNullStreams } from 'node:child_process'
-import { chownSync, globSync, mkdtempSync, rmSync } from 'node:fs'
+import { chownSync, globSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { createConnection } from 'mysql2/promise'
@@ -30,6 +30,20 @@ interface Product {
   /** Installs the server if it is missing. */
   commands(dir: string, port: number): Promise<Commands>
   query(port: number, sql: string, database: string): Promise<TextRow[]>
+  readonly replication?: Replication
+}
+
+/** How a server follows another one. */
+interface Replication {
+  /** Fills the folder of a replica that has not started, in place of `initialize`. */
+  copy(primary: Database, replica: Database, commands: Commands): Promise<void>
+  /** Makes a running replica receive the log of `primary`. */
+  follow(primary: Database, replica: Database): Promise<void>
+  /** Makes it receive no more. */
+  detach(replica: Database): Promise<void>
+  /** Waits until it has all that `primary` has now. */
+  catchUp(primary: Database, replica: Database): Promise<void>
+  promote(replica: Database): Promise<void>
 }
 
 const HOST = '127.0.0.1'
@@ -73,7 +87,66 @@ function postgresCommands(initdb: string, dir: string, port: number): Commands {
   }
 }
 
+const until = (server: Database, condition: string): Promise<void> =>
+  eventually(condition, async () =>
+    (await server.value(`SELECT ${condition}`)) === 't' ? undefined : 'it is false',
+  )
+
+async function alterSystem(server: Database, settings: Record<string, string>): Promise<void> {
+  for (const [key, value] of Object.entries(settings))
+    await server.query(`ALTER SYSTEM SET ${key} = '${value}'`)
+  await server.query('SELECT pg_reload_conf()')
+}
+
+/** A standby has the physical slot `standby_PORT`. From version 17 on it copies failover slots. */
+const postgresReplication: Replication = {
+  async copy(primary, { dir }, { initialize: [initdb] }) {
+    const args = ['-d', primary.conninfo, '-D', join(dir, 'data'), '-c', 'fast', '--no-sync']
+    await mustRun(join(dirname(initdb), 'pg_basebackup'), args, { ...account, cwd: dir })
+    writeFileSync(join(dir, 'data/standby.signal'), '')
+  },
+  async follow(primary, replica) {
+    const slot = `standby_${replica.port}`
+    await primary.query(`SELECT pg_create_physical_replication_slot('${slot}', true)
+      WHERE NOT EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = '${slot}')`)
+    const copiesSlots = Number(await replica.value('SHOW server_version_num')) >= 170_000
+    await alterSystem(replica, {
+      primary_conninfo: `${primary.conninfo} dbname=${primary.database}`,
+      primary_slot_name: slot,
+      hot_standby_feedback: 'on',
+      wal_receiver_status_interval: '1s',
+      wal_retrieve_retry_interval: '200ms',
+      ...(copiesSlots && { sync_replication_slots: 'on' }),
+    })
+    await until(replica, "EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming')")
+  },
+  async detach(replica) {
+    await alterSystem(replica, { primary_conninfo: '' })
+    await until(replica, 'NOT EXISTS (SELECT FROM pg_stat_wal_receiver)')
+  },
+  async catchUp(primary, replica) {
+    const lsn = await primary.value('SELECT pg_current_wal_flush_lsn()')
+    await until(replica, `pg_last_wal_replay_lsn() >= '${lsn}'`)
+    if (Number(await replica.value('SHOW server_version_num')) < 170_000) return
+    const slots = await primary.query('SELECT slot_name FROM pg_replication_slots WHERE failover')
+    for (const [name] of slots)
+      await eventually(`the standby has the slot ${name}`, async () => {
+        const sql = `SELECT synced AND NOT temporary FROM pg_replication_slots WHERE slot_name = '${name}'`
+        if ((await replica.value(sql)) === 't') return undefined
+        // The copy only lasts once the slot has passed the point at which the standby first saw it.
+        await primary.query('SELECT pg_log_standby_snapshot()')
+        // The worker that copies slots sleeps for up to 30 s, unless a signal wakes it.
+        await replica.query('SELECT pg_reload_conf()')
+        return 'it is missing or temporary'
+      })
+  },
+  async promote(replica) {
+    await replica.query('SELECT pg_promote()')
+  },
+}
+
 const postgresql: Product = {
+  replication: postgresReplication,
   user: 'postgres',
   database: 'postgres',
   async commands(dir, port) {
@@ -191,11 +264,15 @@ export class Database implements AsyncDisposable {
   readonly user: string
   readonly database: string
   readonly dir = mkdtempSync(join(tmpdir(), 'samsa-database-'))
+  readonly #product: keyof typeof products
+  #settings: Readonly<Record<string, string>> = {}
   #serve: Command | undefined
   #child: ChildProcessWithoutNullStreams | undefined
   #output = ''
 
-  private constructor(kind: DatabaseKind, port: number) {
+  private constructor(product: keyof typeof products, port: number) {
+    const kind = product === 'postgresql-18' ? 'postgresql' : product
+    this.#product = product
     this.kind = kind
     this.port = port
     this.user = products[kind].user
@@ -209,22 +286,69 @@ export class Database implements AsyncDisposable {
     product: keyof typeof products,
     settings: Readonly<Record<string, string>> = {},
   ): Promise<Database> {
-    const server = new Database(
-      product === 'postgresql-18' ? 'postgresql' : product,
-      await freePort(),
-    )
-    const { initialize, serve } = await products[product].commands(server.dir, server.port)
-    await mustRun(initialize[0], initialize.slice(1), {
-      ...account,
-      cwd: server.dir,
-      timeoutMs: INSTALL_MS,
+    const server = new Database(product, await freePort())
+    await server.#create(settings, async ({ initialize: [program, ...args] }) => {
+      await mustRun(program, args, { ...account, cwd: server.dir, timeoutMs: INSTALL_MS })
     })
-    server.#serve = [
-      ...serve,
+    return server
+  }
+
+  /** A new server that follows this one. It has the same settings, apart from `settings`. */
+  async startReplica(settings: Readonly<Record<string, string>> = {}): Promise<Database> {
+    const replica = new Database(this.#product, await freePort())
+    await replica.#create({ ...this.#settings, ...settings }, (commands) =>
+      this.#replication.copy(this, replica, commands),
+    )
+    await replica.follow(this)
+    return replica
+  }
+
+  /** Makes this replica receive the log of `primary`, also after `detach`. */
+  follow(primary: Database): Promise<void> {
+    return this.#replication.follow(primary, this)
+  }
+
+  /** This replica receives no more, so a promotion loses what its primary writes from now on. */
+  detach(): Promise<void> {
+    return this.#replication.detach(this)
+  }
+
+  /**
+   * Waits until this replica has all that `primary` has now, and its failover slots. A slot that is
+   * older than the replica is only copied while a capture reads it.
+   */
+  catchUp(primary: Database): Promise<void> {
+    return this.#replication.catchUp(primary, this)
+  }
+
+  /** Makes this replica a primary. */
+  promote(): Promise<void> {
+    return this.#replication.promote(this)
+  }
+
+  get #replication(): Replication {
+    const { replication } = products[this.#product]
+    if (!replication) throw new Error(`The harness has no replicas of ${this.kind}`)
+    return replication
+  }
+
+  async #create(
+    settings: Readonly<Record<string, string>>,
+    fill: (commands: Commands) => Promise<void>,
+  ): Promise<void> {
+    const commands = await products[this.#product].commands(this.dir, this.port)
+    await fill(commands)
+    this.#settings = settings
+    this.#serve = [
+      ...commands.serve,
       ...Object.entries(settings).map(([key, value]) => `--${key}=${value}`),
     ]
-    await server.start()
-    return server
+    await this.start()
+  }
+
+  /** An entry of `database.hostname`. */
+  get address(): string {
+    return `${this.host}:${this.port}`
   }
 
   get jdbcUrl(): string {

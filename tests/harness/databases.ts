@@ -24,12 +24,17 @@ interface Commands {
   readonly serve: Command
 }
 
+/** One connection. `query` runs statements and returns the rows of the last one. */
+export interface Session extends AsyncDisposable {
+  query(sql: string): Promise<TextRow[]>
+}
+
 interface Product {
   readonly user: string
   readonly database: string
   /** Installs the server if it is missing. */
   commands(dir: string, port: number): Promise<Commands>
-  query(port: number, sql: string, database: string): Promise<TextRow[]>
+  connect(port: number, database: string): Promise<Session>
   readonly replication?: Replication
 }
 
@@ -155,7 +160,7 @@ const postgresql: Product = {
     if (!find()) await installFromDebian('postgresql')
     return postgresCommands(find() ?? 'initdb', dir, port)
   },
-  async query(port, text, database) {
+  async connect(port, database) {
     const client = new pg.Client({
       host: HOST,
       port,
@@ -165,10 +170,10 @@ const postgresql: Product = {
     })
     client.on('error', () => {}) // The query fails with the same error.
     await client.connect()
-    try {
-      return [await client.query<TextRow>({ text, rowMode: 'array' })].flat().at(-1)?.rows ?? []
-    } finally {
-      await client.end()
+    return {
+      query: async (text) =>
+        [await client.query<TextRow>({ text, rowMode: 'array' })].flat().at(-1)?.rows ?? [],
+      [Symbol.asyncDispose]: () => client.end(),
     }
   },
 }
@@ -218,7 +223,7 @@ const mariadb: Product = {
       serve: binlogServer('/usr/sbin/mariadbd', dir, port),
     }
   },
-  async query(port, sql, database) {
+  async connect(port, database) {
     const connection = await createConnection({
       host: HOST,
       port,
@@ -226,19 +231,23 @@ const mariadb: Product = {
       multipleStatements: true,
       rowsAsArray: true,
     })
-    try {
-      await connection
-        .query(`USE ${database}`)
-        .catch(() => connection.query(`CREATE DATABASE ${database}; USE ${database}`))
-      // The first statement makes the driver return a list of results in every case.
-      const [results] = await connection.query({
-        sql: `DO 0; ${sql}`,
-        typeCast: (field) => field.string('utf8'),
-      })
-      const last: unknown = [results].flat().at(-1)
-      return Array.isArray(last) ? last : []
-    } finally {
-      await connection.end().catch(() => connection.destroy())
+    connection.on('error', () => {}) // The next query fails.
+    const close = (): Promise<void> => connection.end().catch(() => connection.destroy())
+    await connection
+      .query(`USE ${database}`)
+      .catch(() => connection.query(`CREATE DATABASE ${database}; USE ${database}`))
+      .catch((error: unknown) => close().then(() => Promise.reject(error)))
+    return {
+      async query(sql) {
+        // The first statement makes the driver return a list of results in every case.
+        const [results] = await connection.query({
+          sql: `DO 0; ${sql}`,
+          typeCast: (field) => field.string('utf8'),
+        })
+        const last: unknown = [results].flat().at(-1)
+        return Array.isArray(last) ? last : []
+      },
+      [Symbol.asyncDispose]: close,
     }
   },
 }
@@ -368,8 +377,14 @@ export class Database implements AsyncDisposable {
    * Runs statements on a new connection and returns the rows of the last one. PostgreSQL runs them
    * as one transaction.
    */
-  query(sql: string, database = this.database): Promise<TextRow[]> {
-    return products[this.kind].query(this.port, sql, database)
+  async query(sql: string, database = this.database): Promise<TextRow[]> {
+    await using session = await this.connect(database)
+    return await session.query(sql)
+  }
+
+  /** For transactions that stay open, and for many queries. */
+  connect(database = this.database): Promise<Session> {
+    return products[this.kind].connect(this.port, database)
   }
 
   /** The first value of the first row. */

@@ -2,6 +2,7 @@
 // and a TRUNCATE.
 import type { KeyValueStore, ProcessorContext, ValueAndTimestamp } from '@samsa/streams'
 import { present } from '@samsa/stdx'
+import { placeholderTest, UNAVAILABLE_VALUE } from '@samsa/values/types'
 import type { Source } from '../catalog/source.ts'
 import type { ReadStep } from '../plan/plan.ts'
 import { payloadColumns } from '../plan/source-columns.ts'
@@ -11,7 +12,8 @@ import type { Key } from '../topology/shape.ts'
 import type { InputRecord } from '../topology/sources.ts'
 import type { Row, Value } from '../types/value.ts'
 
-const PLACEHOLDER = Buffer.from('__debezium_unavailable_value')
+const PLACEHOLDER = Buffer.from(UNAVAILABLE_VALUE)
+const isStoredPlaceholder = placeholderTest()
 /** A STRING column can also read bytes and arrays from JSON. */
 const AS_TEXT = [
   PLACEHOLDER.toString(),
@@ -23,11 +25,7 @@ export const hasChangeEvents = (source: Source): boolean => source.valueFormat.n
 
 /** Whether it stands for a large (TOAST) value that an update of PostgreSQL has not changed. */
 export function isPlaceholder(value: Value): boolean {
-  if (typeof value === 'string') return AS_TEXT.includes(value)
-  if (value instanceof Uint8Array) return PLACEHOLDER.equals(value)
-  if (!Array.isArray(value)) return false
-  if (value.length === 1) return isPlaceholder(value[0])
-  return value.length === PLACEHOLDER.length && value.every((item, at) => item === PLACEHOLDER[at])
+  return typeof value === 'string' ? AS_TEXT.includes(value) : isStoredPlaceholder(value)
 }
 
 /** Replaces the placeholders of a row by its earlier values. Without an earlier row they stay. */

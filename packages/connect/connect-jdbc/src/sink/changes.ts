@@ -1,5 +1,6 @@
-import { DataError, fieldOf, perSchema, placeholderTest, Struct } from '@samsa/connect'
+import { DataError, fieldOf, perSchema, Struct } from '@samsa/connect'
 import type { Schema, SinkRecord, SinkTaskContext, StructSchema, Value } from '@samsa/connect'
+import { placeholderTest } from '@samsa/values/types'
 import { LRUCache } from 'lru-cache'
 import type { Cell, Row } from '../databases/database.ts'
 import { cellOf } from './field-types.ts'

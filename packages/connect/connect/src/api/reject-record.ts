@@ -1,10 +1,11 @@
+import { placeholderTest } from '@samsa/values/types'
 import { DataError } from '../data/errors.ts'
 import type { SinkRecord } from '../data/record.ts'
-import { asMap, isList, Struct } from '../data/value.ts'
+import { asMap, Struct } from '../data/value.ts'
 import type { Value } from '../data/value.ts'
 import type { SinkTaskContext } from './sink.ts'
 
-const isPlaceholder = placeholderTest('__debezium_unavailable_value')
+const isPlaceholder = placeholderTest()
 
 /**
  * Handles the error of one record in a sink. A DataError goes to the dead-letter queue or the error
@@ -39,24 +40,4 @@ export function rejectPlaceholders(row: Value): void {
     throw new DataError(
       `The field ${String(name)} has a placeholder instead of its value: set unavailable.value.reselect=always in the source`,
     )
-}
-
-/**
- * Returns a function that recognizes Debezium's `unavailable.value.placeholder` in the type of any
- * column: a string, bytes (in JSON without a schema as Base64), an array, a map, or the JSON of an
- * hstore.
- */
-export function placeholderTest(placeholder: string): (value: Value) => boolean {
-  const bytes = Buffer.from(placeholder)
-  const json = JSON.stringify({ [placeholder]: placeholder })
-  const strings: readonly Value[] = [placeholder, json, bytes.toString('base64')]
-  return function test(value): boolean {
-    if (typeof value !== 'object') return strings.includes(value)
-    if (value instanceof Uint8Array) return bytes.equals(value)
-    if (value instanceof Map) return value.has(placeholder)
-    if (!isList(value)) return false
-    if (value.length === 1) return test(value[0]!)
-    // An array of numbers has its bytes.
-    return value.length === bytes.length && value.every((item, at) => Number(item) === bytes[at])
-  }
 }

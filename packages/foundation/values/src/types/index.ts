@@ -1,6 +1,8 @@
 export { connectJsonScalars, connectJsonType, isConnectEnvelope } from './connect-json.ts'
 export * from './data-type.ts'
 export * from './logical-names.ts'
+export * from './placeholder.ts'
+export * from './schema-changes.ts'
 export * from './stored-times.ts'
 export * from './stored-values.ts'
 export type { Convert } from './value-mapper.ts'

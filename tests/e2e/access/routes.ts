@@ -212,7 +212,7 @@ const connect = [
   row('admin', `DELETE ${ONE}/offsets`),
   row('admin', 'POST /connectors', { name: 'spare', config: CONNECTOR, initial_state: 'STOPPED' }),
   row('admin', `DELETE ${ONE}`, undefined, { line: 'DELETE /connectors/spare' }),
-  ...gets('monitor', '/replication-slots'),
+  ...gets('monitor', '/replication-slots', '/failover'),
   row('admin', 'DELETE /replication-slots/:id', undefined, {
     line: 'DELETE /replication-slots/none',
     status: 404,

@@ -32,6 +32,8 @@ export type {
   ConnectorStatus,
   Diagnostics,
   ReplicationSlot,
+  FailoverOutlook,
+  FailoverRisk,
   StateInfo,
 } from '@samsa/connect-client'
 export { loadWorkerTools, startWorker, testConnect } from './worker/entry-points.ts'

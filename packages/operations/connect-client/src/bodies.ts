@@ -78,6 +78,29 @@ export interface ConnectorLogLine {
   readonly fields: LogFields
 }
 
+/** What would go wrong for a connector if its database failed over now. */
+export interface FailoverRisk {
+  /** A sentence. */
+  readonly problem: string
+  /** What to do, in sentences. */
+  readonly advice: string
+  /** True if it can be intended, or if the connector cannot tell whether it applies. */
+  readonly isMinor?: boolean
+}
+
+/** Whether a connector would survive a failover of its database. It would if it has no risks. */
+export interface FailoverOutlook {
+  /** Whether the database has a server to fail over to. */
+  readonly hasReplica: boolean
+  readonly risks: readonly FailoverRisk[]
+}
+
+/** An item of `GET /failover`. It has an error if the database was not examined. */
+export type FailoverReport = { readonly connector: string } & (
+  | FailoverOutlook
+  | { readonly error: string }
+)
+
 /** An item of `GET /replication-slots`. */
 export interface ReplicationSlot {
   /** Such as `orders@db:5432`. */

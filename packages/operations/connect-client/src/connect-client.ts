@@ -7,6 +7,7 @@ import type {
   ConnectorInfo,
   ConnectorStatus,
   Diagnostics,
+  FailoverReport,
   PluginInfo,
   ReplicationSlot,
 } from './bodies.ts'
@@ -146,6 +147,10 @@ export class ConnectClient {
 
   diagnostics(name: string): Promise<Diagnostics[]> {
     return this.#json('GET', connectorPath(name, '/diagnostics'))
+  }
+
+  failoverReports(): Promise<FailoverReport[]> {
+    return this.#json('GET', '/failover')
   }
 
   slots(): Promise<ReplicationSlot[]> {

@@ -16,7 +16,7 @@ import { withCluster } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
 import { hintFor } from '../hints.ts'
 import { exposedServices } from './exposed-services.ts'
-import { clusterSlotFindings } from './slot-checks.ts'
+import { clusterCaptureFindings } from './capture-checks.ts'
 import { longTransactions } from './transaction-checks.ts'
 
 /**
@@ -66,7 +66,7 @@ async function examine(cluster: Cluster, findsWorkers: boolean): Promise<Finding
     longTransactions(admin, state),
     findDroppedRecords(admin, cluster.world.clock.nowMs()).then((found) => [...found.values()]),
     exposedServices(admin),
-    ...(findsWorkers ? [clusterSlotFindings(admin)] : []),
+    ...(findsWorkers ? [clusterCaptureFindings(admin)] : []),
   ]
   const results = await Promise.all(checks.map((check) => check.catch(failedCheck)))
   return [...findings, ...results.flat()]

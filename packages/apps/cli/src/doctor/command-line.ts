@@ -39,7 +39,7 @@ export function doctor(root: Command, terminal: Terminal, exit: (code: number) =
     .addOption(
       new Option(
         '--connect-url <url>',
-        'a Connect worker to ask for abandoned replication slots; by default those of the cluster',
+        'a Connect worker to ask about replication slots and failover; by default those of the cluster',
       ).env('CONNECT_URL'),
     )
     .addOption(

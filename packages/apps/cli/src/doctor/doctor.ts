@@ -27,7 +27,7 @@ import { clusterFindings, HEALTH_UNKNOWN } from './cluster-checks.ts'
 import { dataFindings } from './data-checks.ts'
 import { partitionerFinding } from './partitioner-check.ts'
 import { processFindings } from './process-checks.ts'
-import { slotFindings } from './slot-checks.ts'
+import { captureFindings } from './capture-checks.ts'
 
 export interface DoctorOptions extends TargetOptions, ConnectionOptions {
   readonly override: readonly string[]
@@ -68,11 +68,11 @@ async function examinePlatform(given: DoctorOptions): Promise<Examined> {
   const client = await clientProperties(given).catch(() => undefined)
   const url = given.connectUrl ?? client?.['connect.url']
   const options = { ...given, connectUrl: url }
-  const slots = url === undefined ? [] : await slotFindings({ ...options, url })
+  const captures = url === undefined ? [] : await captureFindings({ ...options, url })
   const examined = await (options.bootstrapServer === undefined
     ? examineNodes(options)
     : examineCluster(options))
-  return { ...examined, all: [...examined.all, ...slots] }
+  return { ...examined, all: [...examined.all, ...captures] }
 }
 
 async function examineCluster(options: DoctorOptions): Promise<Examined> {

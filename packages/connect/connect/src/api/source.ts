@@ -1,3 +1,4 @@
+import type { FailoverOutlook } from '@samsa/connect-client'
 import type { SourcePosition, SourceRecord } from '../data/record.ts'
 import type {
   Awaitable,
@@ -129,6 +130,11 @@ export interface SourceConnector<S extends Settings = Settings> extends Connecto
   /** Whether tasks use `context.transaction`. */
   definesTransactions?(config: ConfigOf<S>): boolean
   readonly slots?: SlotAccess<S>
+  /**
+   * Examines whether the connector would continue after a failover of its database, for
+   * `samsa doctor`. It changes nothing, and rejects if no server responds.
+   */
+  failover?(this: void, config: ConfigOf<S>, context: PluginContext): Promise<FailoverOutlook>
   /** Runs before a user's change of offsets is stored (KIP-875). Throw to reject it. */
   alterOffsets?(
     config: ConfigOf<S>,

@@ -8,6 +8,7 @@ import { buildCommonSettings, validateConnector } from '../config/validation.ts'
 import type { RawConfig } from '../config/worker-config.ts'
 import { isKind } from '../plugins/plugin.ts'
 import { configEntries } from '../storage/config-state.ts'
+import { listFailoverReports } from '../worker/failover-reports.ts'
 import { dropSlot, listSlots } from '../worker/replication-slots.ts'
 import { logLevelNamed } from '../worker/worker-logs.ts'
 import { diagnostics, metrics } from './diagnostics.ts'
@@ -77,6 +78,11 @@ export const workerRoutes = [
     params: connector,
     query: { forward: flagParameter('Also asks the other workers', true) },
     handle: (call, { params, query }) => diagnostics(call, params.name, query.forward),
+  }),
+  route('GET /failover', {
+    summary: 'Reports whether each connector would survive a failover of its database',
+    need: 'DescribeConfigs',
+    handle: async ({ services }) => json(await listFailoverReports(services)),
   }),
   route('GET /replication-slots', {
     summary: 'Lists the replication slots of connectors, also of deleted ones, with their WAL',

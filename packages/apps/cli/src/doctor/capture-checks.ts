@@ -1,6 +1,7 @@
 import type { Admin } from '@samsa/client'
 import type { ReplicationSlot } from '@samsa/connect'
 import { unlessStatus } from '@samsa/connect-client'
+import type { FailoverReport } from '@samsa/connect-client'
 import { note, warning } from '@samsa/health'
 import type { Finding } from '@samsa/health'
 import { formatBytes, messageOf } from '@samsa/stdx'
@@ -11,7 +12,7 @@ import type { ConnectOptions } from '../connect/connect-client.ts'
  * Asks one worker of each Connect cluster, found by the usual client id. It gets no credentials,
  * because any member of a group can claim to be a worker.
  */
-export async function clusterSlotFindings(admin: Admin): Promise<Finding[]> {
+export async function clusterCaptureFindings(admin: Admin): Promise<Finding[]> {
   const { groups } = await admin.listGroups()
   const ids = groups
     .filter((group) => group.protocolType === 'connect')
@@ -21,24 +22,55 @@ export async function clusterSlotFindings(admin: Admin): Promise<Finding[]> {
     ({ members: [worker] }) =>
       /^connect-([\w.:[\]-]+:\d+)$/.exec(worker?.clientId ?? '')?.[1] ?? [],
   )
-  return (await Promise.all(urls.map((url) => slotFindings({ url })))).flat()
+  return (await Promise.all(urls.map((url) => captureFindings({ url })))).flat()
 }
 
-/** The replication slots that nothing reads, as a Connect worker knows them. */
-export async function slotFindings(worker: ConnectOptions): Promise<Finding[]> {
+/** The replication slots that nothing reads, and what a failover would do to each capture. */
+export async function captureFindings(worker: ConnectOptions): Promise<Finding[]> {
   try {
     const client = await WorkerClient.open(worker)
-    // Apache's workers do not have this path.
-    const slots = await unlessStatus([404], client.slots())
-    return slots?.flatMap(describeSlot) ?? []
+    // Apache's workers do not have these paths.
+    const [slots = [], reports = []] = await Promise.all([
+      unlessStatus([404], client.slots()),
+      unlessStatus([404], client.failoverReports()),
+    ])
+    return [...slots.flatMap(describeSlot), ...reports.flatMap(describeFailover)]
   } catch (error) {
     return [
       note(
-        `The replication slots of Connect were not examined: ${messageOf(error)}`,
+        `The replication slots and captures of Connect were not examined: ${messageOf(error)}`,
         'Give the address of a worker with --connect-url, and credentials with --command-config.',
       ),
     ]
   }
+}
+
+/** Without a replica, as in development, nothing is a problem. */
+function describeFailover(report: FailoverReport): Finding[] {
+  const connector = `The connector ${report.connector}`
+  if ('error' in report)
+    return [
+      note(
+        `${connector} was not examined for a failover: ${report.error}`,
+        `See samsa connect status ${report.connector}.`,
+      ),
+    ]
+  const { hasReplica, risks } = report
+  if (!hasReplica)
+    return [
+      note(
+        `${connector} captures a database that has no replica to fail over to.`,
+        ['Run samsa doctor again when it has one.', ...risks.map(({ advice }) => advice)].join(' '),
+      ),
+    ]
+  if (risks.length === 0)
+    return [note(`${connector} would survive a failover of its database.`, 'Nothing to do.')]
+  const survives = risks.every(({ isMinor }) => isMinor)
+  return risks.map(({ problem, advice, isMinor }) => {
+    if (!isMinor) return warning(`${connector} would not survive a failover. ${problem}`, advice)
+    const verdict = survives ? 'can survive a failover, with a risk' : 'has a further risk'
+    return note(`${connector} ${verdict}. ${problem}`, advice)
+  })
 }
 
 function describeWal({ retainedBytes, measuredAtMs }: ReplicationSlot): string {

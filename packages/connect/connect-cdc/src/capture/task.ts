@@ -1,12 +1,13 @@
-import { ConnectError, RetriableError } from '@samsa/connect'
+import { RetriableError } from '@samsa/connect'
 import type { SourceOffset, SourcePosition, SourceRecord, SourceTask } from '@samsa/connect'
-import { exponentialDelayMs } from '@samsa/stdx'
 import { EventWriter, sourcePartition } from '../events/event-writer.ts'
 import type { CaptureConfig } from '../settings.ts'
 import { idOf } from '../table.ts'
 import { covers, forgetStale } from './backfill.ts'
-import type { CaptureContext, Database, Position, Product, Verdict, View } from './database.ts'
+import type { CaptureContext, Database, Position, Product, View } from './database.ts'
 import { chooseServer } from './failover.ts'
+import { allowSnapshot } from './gaps.ts'
+import type { Break } from './gaps.ts'
 import type { Host } from './hosts.ts'
 import {
   hasPendingSnapshot,
@@ -15,13 +16,13 @@ import {
   parseProgress,
   sameOffset,
 } from './progress.ts'
+import { Retries } from './retries.ts'
 import type { Session } from './session.ts'
 import { SignalTopic } from './signal-topic.ts'
 import { initialTables, readSnapshot, readsRows } from './snapshot.ts'
 import { Stream } from './stream.ts'
 
 type Batches<Result = void> = AsyncGenerator<readonly SourceRecord[], Result>
-type Break = Exclude<Verdict, { kind: 'continues' }>
 
 /**
  * Alternates between snapshots and the log. After a lost connection it continues after the last
@@ -32,6 +33,7 @@ export class CaptureTask implements SourceTask {
   readonly #config: CaptureConfig
   readonly #context: CaptureContext
   readonly #readsRows: boolean
+  readonly #retries: Retries
   #hosts: readonly Host[]
   #connections = new AbortController()
   #batches: Batches | undefined
@@ -42,7 +44,6 @@ export class CaptureTask implements SourceTask {
    */
   #returned: SourcePosition | undefined
   #stored: SourcePosition | undefined
-  #failures = 0
 
   constructor(product: Product, config: CaptureConfig, context: CaptureContext) {
     this.#product = product
@@ -50,6 +51,7 @@ export class CaptureTask implements SourceTask {
     this.#config = config
     this.#context = context
     this.#readsRows = readsRows(config)
+    this.#retries = new Retries(config, context)
     context.signal.addEventListener('abort', () => this.stop())
     context.gauge('milliseconds-behind-source', () => this.#stream?.lagMs ?? 0)
   }
@@ -60,13 +62,14 @@ export class CaptureTask implements SourceTask {
       const { value, done } = await (this.#batches ??= this.#run()).next()
       const records = done ? [] : value
       if (done) await this.#context.sleep(1000)
-      if (this.#failures > 0) this.#context.warning('connection', undefined)
-      this.#failures = 0
+      this.#retries.succeeded()
       this.#returned = records.at(-1)?.sourceOffset ?? this.#returned
       return records
     } catch (error) {
       this.stop()
-      if (!this.#context.signal.aborted) await this.#backOff(error)
+      if (this.#context.signal.aborted) return []
+      if (!(error instanceof RetriableError)) throw error
+      await this.#retries.backOff(error)
       return []
     }
   }
@@ -80,21 +83,6 @@ export class CaptureTask implements SourceTask {
     this.#connections.abort()
     this.#batches = undefined
     this.#stream = undefined
-  }
-
-  async #backOff(error: unknown): Promise<void> {
-    if (!(error instanceof RetriableError)) throw error
-    if (this.#failures === this.#config['errors.max.retries'])
-      throw new ConnectError(
-        `The database is not available after ${this.#failures} retries: ${error.message}`,
-        { cause: error },
-      )
-    this.#context.warning(
-      'connection',
-      `The database is not available, and the task keeps trying: ${error.message}`,
-    )
-    const largestMs = this.#config['retriable.restart.connector.wait.ms']
-    await this.#context.sleep(exponentialDelayMs(this.#failures++, { firstMs: 100, largestMs }))
   }
 
   async *#run(): Batches {
@@ -145,45 +133,17 @@ export class CaptureTask implements SourceTask {
       throw new RetriableError('another instance of the task has stored an offset')
     }
     if (offset['accept_gap'] === true) return yield* this.#acceptGap(database, offset, verdict)
-    this.#allowSnapshot(verdict)
+    allowSnapshot(
+      this.#config,
+      this.#context,
+      verdict,
+      this.#readsRows && this.#product.discardsLog,
+    )
     return yield* this.#begin(database, true)
   }
 
   #readOffset(): Promise<SourcePosition | undefined> {
     return this.#context.offset(sourcePartition(this.#config))
-  }
-
-  /** Throws unless the configuration asks for a new snapshot in place of the lost log. */
-  #allowSnapshot({ kind, reason }: Break): void {
-    const [config, context] = [this.#config, this.#context]
-    const name = context.properties['name']
-    const repair = `samsa connect verify ${name} SINK --repair`
-    const isExpected = this.#readsRows && this.#product.discardsLog
-    const mayRepeat = ['when_needed', 'always'].includes(config['snapshot.mode'])
-    const truncates = config['snapshot.truncate.after.gap']
-    if (kind === 'diverged') {
-      const problem = `The history of the database has diverged from what was captured: ${reason}.`
-      // A snapshot alone would leave the undone rows in the copies.
-      if (!isExpected && !(mayRepeat && truncates))
-        throw new ConnectError(
-          `${problem} Copies can have changes that the database has lost. Repair them with: ` +
-            `${repair}. Or set snapshot.mode=when_needed and snapshot.truncate.after.gap=true, ` +
-            'to empty them and fill them again.',
-        )
-      const rest = truncates ? '' : ' Rows that the database has lost get no delete event.'
-      return context.warning('gap', `${problem} A new snapshot follows.${rest}`)
-    }
-    const deletes = 'Rows that were deleted in the gap get no delete event.'
-    if (!isExpected && !mayRepeat)
-      throw new ConnectError(
-        `Changes are missing: ${reason}. Set snapshot.mode=when_needed for a new snapshot, or ` +
-          `start anew with: samsa connect offsets ${name} --reset. ${deletes} ` +
-          `Or continue, and correct a copy, with: ${repair}`,
-      )
-    context.warning(
-      'gap',
-      `Changes are missing: ${reason}. A new snapshot replaces them. ${deletes}`,
-    )
   }
 
   /**

@@ -1,7 +1,7 @@
 // Private servers of PostgreSQL, MariaDB and MySQL in temporary folders. Each writes the log that
 // change data capture reads.
 import type { ChildProcessWithoutNullStreams } from 'node:child_process'
-import { chownSync, globSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { chownSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { createConnection } from 'mysql2/promise'
@@ -21,7 +21,7 @@ type Command = readonly [program: string, ...args: string[]]
 
 interface Commands {
   readonly initialize: Command
-  readonly serve: Command
+  serve: Command
 }
 
 /** One connection. `query` runs statements and returns the rows of the last one. */
@@ -35,7 +35,7 @@ interface Product {
   /** Installs the server if it is missing. */
   commands(dir: string, port: number): Promise<Commands>
   connect(port: number, database: string): Promise<Session>
-  readonly replication?: Replication
+  readonly replication: Replication
 }
 
 /** How a server follows another one. */
@@ -206,7 +206,49 @@ const binlogServer = (program: string, dir: string, port: number): Command => [
   ],
 ]
 
+/** A replica is read-only, and begins as a copy of the files of its frozen primary. */
+const binlogReplication: Replication = {
+  async copy(primary, { dir, port }, commands) {
+    const pid = Number(readFileSync((await primary.value('SELECT @@pid_file')) ?? '', 'utf8'))
+    process.kill(pid, 'SIGSTOP')
+    await mustRun('cp', ['-a', join(primary.dir, 'data'), dir]).finally(() =>
+      process.kill(pid, 'SIGCONT'),
+    )
+    rmSync(join(dir, 'data/auto.cnf'), { force: true })
+    commands.serve = [...commands.serve, `--server-id=${port}`]
+  },
+  async follow({ port }, replica) {
+    const change =
+      replica.kind === 'mysql'
+        ? `CHANGE REPLICATION SOURCE TO SOURCE_HOST = '${HOST}', SOURCE_PORT = ${port},
+            SOURCE_USER = 'root', SOURCE_AUTO_POSITION = 1, SOURCE_CONNECT_RETRY = 1`
+        : `SET GLOBAL gtid_slave_pos = @@gtid_binlog_pos;
+          CHANGE MASTER TO MASTER_HOST = '${HOST}', MASTER_PORT = ${port},
+            MASTER_USER = 'root', MASTER_USE_GTID = slave_pos, MASTER_CONNECT_RETRY = 1`
+    await replica.query(`STOP REPLICA; SET GLOBAL read_only = ON; ${change}; START REPLICA`)
+  },
+  async detach(replica) {
+    await replica.query('STOP REPLICA')
+  },
+  async catchUp(primary, replica) {
+    const [variable, wait] =
+      replica.kind === 'mysql'
+        ? ['gtid_executed', 'wait_for_executed_gtid_set']
+        : ['gtid_binlog_pos', 'master_gtid_wait']
+    const gtids = await primary.value(`SELECT @@global.${variable}`)
+    await eventually(`the replica has ${gtids}`, async () =>
+      (await replica.value(`SELECT ${wait}('${gtids}', 1)`)) === '0'
+        ? undefined
+        : JSON.stringify(await replica.query('SHOW REPLICA STATUS')),
+    )
+  },
+  async promote(replica) {
+    await replica.query('STOP REPLICA; RESET REPLICA ALL; SET GLOBAL read_only = OFF')
+  },
+}
+
 const mariadb: Product = {
+  replication: binlogReplication,
   user: 'root',
   database: 'test',
   async commands(dir, port) {
@@ -220,7 +262,7 @@ const mariadb: Product = {
         '--auth-root-authentication-method=normal',
         '--skip-test-db',
       ],
-      serve: binlogServer('/usr/sbin/mariadbd', dir, port),
+      serve: [...binlogServer('/usr/sbin/mariadbd', dir, port), '--log-slave-updates'],
     }
   },
   async connect(port, database) {
@@ -336,9 +378,7 @@ export class Database implements AsyncDisposable {
   }
 
   get #replication(): Replication {
-    const { replication } = products[this.#product]
-    if (!replication) throw new Error(`The harness has no replicas of ${this.kind}`)
-    return replication
+    return products[this.#product].replication
   }
 
   async #create(

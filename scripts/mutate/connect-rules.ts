@@ -34,8 +34,8 @@ export const connectRules: Readonly<Record<string, readonly Rule[]>> = {
       faults: [
         {
           file: 'capture/incremental-snapshot.ts',
-          code: 'isOpen = true',
-          broken: 'isOpen = false',
+          code: 'if (pass.rows) apply(pass.rows, change)',
+          broken: '',
         },
       ],
     },

@@ -100,12 +100,10 @@ export const otherCaptureKeys = {
     'No event is skipped. For values that a field cannot hold, use `column.text.list` or `event.converting.failure.handling.mode`.',
     ['event.processing.failure.handling.mode=fail'],
   ),
-  ...unsupported(
-    'Incremental snapshots need `signal.data.collection`, and write their watermarks there.',
-    ['read.only=false'],
-  ),
-  ...unsupported('Stop an incremental snapshot before you change the primary key of its table.', [
-    'incremental.snapshot.allow.schema.changes=false',
+  ...harmless('An incremental snapshot writes nothing to the database, and follows DDL.', [
+    'read.only',
+    'incremental.snapshot.allow.schema.changes',
+    'incremental.snapshot.watermarking.strategy',
   ]),
   ...unsupported('Follow the status, the log and the metrics of the connector instead.', [
     'notification.enabled.channels',

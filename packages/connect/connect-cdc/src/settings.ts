@@ -226,9 +226,9 @@ export const captureSettings = {
     doc: 'Keys other than the primary key, such as `public.orders:shop,number;public.users:mail`.',
   }),
   'snapshot.automatic.max.rows': setting.long({
-    default: 1_000_000,
+    default: null,
     valid: valid.atLeast(0),
-    doc: 'A table whose rows change or join the capture without events, as by a new column with a default, gets a snapshot if it has at most this many rows. Streaming pauses meanwhile. A larger table gets a warning until a signal starts its snapshot. With 0 there are only warnings.',
+    doc: 'A table whose rows change or join the capture without events, as by a new column with a default, gets a snapshot beside the stream. A table with more rows than this only gets a warning, until a signal starts its snapshot. By default there is no limit. With 0 there are only warnings.',
   }),
   'snapshot.select.statement.overrides': setting.list({
     default: [],
@@ -237,10 +237,6 @@ export const captureSettings = {
   'snapshot.truncate.after.gap': setting.boolean({
     default: false,
     doc: 'Whether a truncate event precedes the snapshot after a gap in the log, so that copies lose the rows that were deleted in the gap.',
-  }),
-  'incremental.snapshot.watermarking.strategy': setting.choice(['insert_insert', 'insert_delete'], {
-    default: 'insert_insert',
-    doc: 'Whether the watermarks of a chunk remain in the signal table or are deleted.',
   }),
   'skip.messages.without.change': setting.boolean({
     default: false,

@@ -1,5 +1,6 @@
 // A database with a log in memory. Other sessions write, and connections fail, between any two
 // calls.
+import { setImmediate } from 'node:timers/promises'
 import { RetriableError, Schema, Struct } from '@samsa/connect'
 import type { Prng } from '@samsa/stdx'
 import type {
@@ -10,6 +11,7 @@ import type {
   Position,
   Product,
   Selection,
+  SideSession,
   UnloggedChange,
   Verdict,
   View,
@@ -49,6 +51,8 @@ export class MemoryDatabase implements Database {
   /** The first transaction that the log still has. */
   logStart = 0
   isReplica = false
+  /** While it is set, the queries of side sessions wait for it. */
+  lock: Promise<void> | undefined
   readonly transactions: LogEvent[][] = []
   readonly product: Product = {
     name: 'memory',
@@ -98,8 +102,6 @@ export class MemoryDatabase implements Database {
     this.#commit([{ table: signals, before: undefined, after: [id, type, data] }])
   }
 
-  writeSignal = (_table: Table, id: string, type: string): Promise<void> =>
-    this.#later(() => this.signal(type, null, id))
   tables = (id?: string): Promise<Table[]> =>
     this.#later(() => (id ? [...tables, signals].filter((table) => idOf(table) === id) : tables))
   /** The inventory is the number of unlogged changes so far. */
@@ -151,6 +153,27 @@ export class MemoryDatabase implements Database {
     }))
   }
 
+  openSide(): Promise<SideSession> {
+    const end = (): Position => ({ at: this.transactions.length })
+    const unlocked = async (): Promise<void> => await this.lock
+    return this.#later(() => ({
+      tables: this.tables,
+      rows: (selection) => this.rows(selection),
+      inspect: (known) => unlocked().then(() => this.inspect(known)),
+      watermarks: {
+        awaitWriters: () => this.#later(() => {}),
+        low: async () => {
+          const { at } = await this.#later(end)
+          return ({ id }) => Number(id) <= Number(at)
+        },
+        lock: unlocked,
+        high: () => this.#later(end),
+        unlock: () => this.#later(() => {}),
+      },
+      close: () => {},
+    }))
+  }
+
   openLog({ at }: Position): Promise<ChangeLog> {
     const waiting: LogEvent[] = []
     let next = Number(at)
@@ -160,7 +183,9 @@ export class MemoryDatabase implements Database {
       return waiting.splice(0, this.#random.between(1, 15))
     }
     return this.#later(() => ({
-      read: () => this.#later(read),
+      // Work beside the stream gets its turn, as it does while a real log is idle.
+      read: () => setImmediate().then(() => this.#later(read)),
+      wake: () => {},
       confirm: (position) => void (this.logStart = Number(position['at'])),
       incrementalSource: () => sourceWith('incremental'),
       close: () => {},

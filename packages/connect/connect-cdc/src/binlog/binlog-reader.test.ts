@@ -43,7 +43,7 @@ function read(
       append: (_position, statements) =>
         Promise.resolve(void stored.push(...statements.map(({ ddl }) => ddl.slice(0, 5)))),
     },
-    inbox: { take: () => Promise.resolve(events) },
+    inbox: { take: () => Promise.resolve(events), wake: () => {} },
     close: () => {},
   }).read(0)
 }

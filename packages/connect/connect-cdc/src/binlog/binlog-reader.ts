@@ -37,7 +37,7 @@ export interface BinlogOptions {
   /** The tables at `position`. */
   readonly definitions: Definitions
   readonly history: Pick<SchemaHistory, 'append'>
-  readonly inbox: Pick<Inbox<Buffer>, 'take'>
+  readonly inbox: Pick<Inbox<Buffer>, 'take' | 'wake'>
   readonly close: () => void
 }
 
@@ -104,6 +104,10 @@ export class BinlogReader implements ChangeLog {
     for (const [position, statement] of this.#statements.splice(0))
       await history.append(position, [statement])
     return this.#events.splice(0)
+  }
+
+  wake(): void {
+    this.#options.inbox.wake()
   }
 
   incrementalSource(table: Table): Struct {

@@ -70,7 +70,7 @@ test('a session with a server of binlogs', async (t) => {
     const recordSteps = async (mode: string): Promise<string> => {
       const database = await connect({ 'snapshot.locking.mode': mode })
       server.queries.length = 0
-      assert.deepEqual((await database.openView(true)).position, START)
+      assert.deepEqual((await database.openView()).position, START)
       const steps = /READ LOCK|LOG STATUS|REPEATABLE READ|CONSISTENT SNAPSHOT|UNLOCK/
       return server.queries.flatMap((sql) => steps.exec(sql) ?? []).join(', ')
     }

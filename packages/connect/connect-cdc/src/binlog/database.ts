@@ -7,16 +7,16 @@ import type {
   Position,
   SchemaChange,
   Selection,
+  SideSession,
   Verdict,
   View,
 } from '../capture/database.ts'
-import { signalStatements } from '../capture/sql.ts'
 import { toInstant } from '../events/source.ts'
 import { idOf } from '../table.ts'
 import type { Row, Table } from '../table.ts'
 import { BinlogReader } from './binlog-reader.ts'
 import { Catalog } from './catalog.ts'
-import { Connection, dialect } from './connection.ts'
+import { Connection } from './connection.ts'
 import { Definitions } from './ddl/definitions.ts'
 import { SchemaHistory } from './history.ts'
 import type { Statement } from './history.ts'
@@ -35,6 +35,7 @@ import type { BinlogConfig } from './settings.ts'
 import { warnOfUnloggedChanges } from './unlogged.ts'
 import { originAt, buildSource } from './source.ts'
 import type { Origin } from './source.ts'
+import { BinlogWatermarks } from './watermarks.ts'
 
 export class BinlogDatabase implements Database {
   readonly isReplica = false
@@ -119,7 +120,7 @@ export class BinlogDatabase implements Database {
   }
 
   async initialize(): ReturnType<Database['initialize']> {
-    const view = await this.#openView(true, (catalog) => catalog.baseline())
+    const view = await this.#openView((catalog) => catalog.baseline())
     await this.#history.append(view.position, view.statements)
     return {
       view,
@@ -131,16 +132,31 @@ export class BinlogDatabase implements Database {
     }
   }
 
-  async inspect(known: string | undefined): Promise<Inspection> {
-    if (this.#hasReadDdl) await warnOfUnloggedChanges(this.#connection, this.#config, this.#context)
+  async inspect(known: string | undefined, connection = this.#connection): Promise<Inspection> {
+    const [config, hasReadDdl] = [this.#config, this.#hasReadDdl]
     this.#hasReadDdl = false
-    const inventory = encodeLists(this.#config)
+    if (hasReadDdl) await warnOfUnloggedChanges(connection, config, this.#context)
+    const inventory = encodeLists(config)
     if (known === undefined || known === inventory) return { inventory, changes: [] }
-    return { inventory, changes: compareLists(known, this.#config, await this.tables()) }
+    const tables = await new Catalog(connection, config).tables()
+    return { inventory, changes: compareLists(known, config, tables) }
   }
 
-  openView(mayLock: boolean): Promise<View> {
-    return this.#openView(mayLock)
+  openView(): Promise<View> {
+    return this.#openView()
+  }
+
+  async openSide(): Promise<SideSession> {
+    const connection = await this.#open()
+    await connection.query('SET lock_wait_timeout = 31536000')
+    const catalog = new Catalog(connection, this.#config, this.#definitions)
+    return {
+      tables: (id) => catalog.tables(id),
+      rows: (selection) => catalog.rows(selection),
+      inspect: (known) => this.inspect(known, connection),
+      watermarks: new BinlogWatermarks(connection, this.#server, this.#context),
+      close: connection.close,
+    }
   }
 
   async openLog(start: Position): Promise<ChangeLog> {
@@ -192,13 +208,12 @@ export class BinlogDatabase implements Database {
 
   /** The lock makes the position, the schemas and the rows belong together. */
   async #openView(
-    mayLock: boolean,
     describe?: (catalog: Catalog) => Promise<Statement[]>,
   ): Promise<View & { statements: Statement[]; origin: Origin }> {
     const config = this.#config
     const connection = await this.#open()
     const catalog = new Catalog(connection, config, this.#definitions)
-    const locking = mayLock ? config['snapshot.locking.mode'] : 'none'
+    const locking = config['snapshot.locking.mode']
     if (locking !== 'none') await connection.query('FLUSH TABLES WITH READ LOCK')
     const position = await beginTransaction(connection, this.#server, locking !== 'none')
     const tables = await catalog.tables()
@@ -215,9 +230,5 @@ export class BinlogDatabase implements Database {
       source: (table, marker) => buildSource(config, table, origin, marker),
       close: connection.close,
     }
-  }
-
-  async writeSignal(table: Table, id: string, type: string, keep: boolean): Promise<void> {
-    for (const sql of signalStatements(dialect, table, id, type, keep)) await this.execute(sql)
   }
 }

@@ -1,27 +1,35 @@
 // Rows can change or join a capture without events: by DDL, by a change of a publication, or by
 // other include lists. Their tables get another snapshot.
+import { RetriableError } from '@samsa/connect'
 import { filterOf } from '../patterns.ts'
-import type { Table } from '../table.ts'
-import type { UnloggedChange } from './database.ts'
+import type { SideSession, UnloggedChange } from './database.ts'
 import { reportOmission } from './omissions.ts'
 import { MAX_INVENTORY_LENGTH } from './progress.ts'
 import type { PendingTable, StaleTable } from './progress.ts'
 import type { Session } from './session.ts'
+import { Side } from './side.ts'
 import { readsRows, selectAll } from './snapshot.ts'
 
 const INSPECTION_INTERVAL_MS = 3000
-/** A large catalog gets at most this share of the time. */
+/** A large catalog gets this share of the time. A wait for a lock looks the same, hence the limit. */
 const INSPECTION_SHARE = 1 / 50
+const MAX_INSPECTION_INTERVAL_MS = 15_000
+/** How long a new stream waits to learn which tables are stale. */
+const FIRST_INSPECTION_MS = 2000
 const LIMIT = 'snapshot.automatic.max.rows'
 
+/** Works beside the stream, because a lock on any table can hold up a query of the catalog. */
 export class Backfill {
   readonly #session: Session
+  readonly #side: Side
   /** Their rows are counted only once. */
   readonly #tooLarge = new WeakSet<StaleTable>()
   #dueMs = 0
+  #failure: { readonly error: unknown } | undefined
 
   constructor(session: Session) {
     this.#session = session
+    this.#side = new Side(session.database)
   }
 
   /** Puts the table among the stale ones, or warns if no snapshot can help. */
@@ -37,13 +45,48 @@ export class Backfill {
     if (!isListed) progress.stale = [...progress.stale, { kind, id, filter, cause }]
   }
 
-  /** Every few seconds, looks for unlogged changes and schedules their snapshots. */
+  /** Every few seconds, starts to look for unlogged changes and to schedule their snapshots. */
   async advance(): Promise<void> {
-    const { context, database, progress } = this.#session
+    const { clock } = this.#session.context.world
+    const isFirst = this.#dueMs === 0
+    const running = clock.monotonicMs() < this.#dueMs ? undefined : this.#run()
+    if (running && isFirst)
+      await new Promise<void>((resolve) => {
+        const timer = clock.after(FIRST_INSPECTION_MS, resolve)
+        void running.then(resolve).then(() => timer.cancel())
+      })
+    if (this.#failure) throw this.#failure.error
+  }
+
+  close(): void {
+    this.#side.close()
+  }
+
+  async #run(): Promise<void> {
+    const { context, waits } = this.#session
     const { clock } = context.world
+    const waiter = 'The search for changes without events'
     const startMs = clock.monotonicMs()
-    if (startMs < this.#dueMs) return
-    const { inventory, changes } = await database.inspect(progress.inventory)
+    this.#dueMs = Infinity
+    try {
+      await waits.during({ subject: 'inspection', waiter, what: 'its query' }, () =>
+        this.#side.use((side) => this.#inspect(side)),
+      )
+      context.warning('inspection', undefined)
+    } catch (error) {
+      if (this.#side.isClosed) return
+      if (!(error instanceof RetriableError)) this.#failure = { error }
+      else context.warning('inspection', `${waiter} has failed, and keeps trying: ${error.message}`)
+    }
+    const endMs = clock.monotonicMs()
+    const pauseMs = Math.min((endMs - startMs) / INSPECTION_SHARE, MAX_INSPECTION_INTERVAL_MS)
+    this.#dueMs = endMs + Math.max(INSPECTION_INTERVAL_MS, pauseMs)
+  }
+
+  async #inspect(side: SideSession): Promise<void> {
+    const { context, progress } = this.#session
+    const { inventory, changes } = await side.inspect(progress.inventory)
+    if (this.#side.isClosed) return
     progress.inventory = inventory
     if (inventory !== undefined && inventory.length > MAX_INVENTORY_LENGTH)
       context.warning(
@@ -52,9 +95,8 @@ export class Backfill {
           'unnoticed while the task is stopped. Divide the tables among several connectors.',
       )
     for (const change of changes) this.note(change)
-    const endMs = clock.monotonicMs()
-    this.#dueMs = endMs + Math.max(INSPECTION_INTERVAL_MS, (endMs - startMs) / INSPECTION_SHARE)
-    for (const stale of progress.stale) if (!this.#tooLarge.has(stale)) await this.#schedule(stale)
+    for (const stale of progress.stale)
+      if (!this.#tooLarge.has(stale)) await this.#schedule(side, stale)
   }
 
   /** The rows of a new table are changes, so a mode without snapshots wants them too. */
@@ -62,7 +104,7 @@ export class Backfill {
     const { config, context } = this.#session
     if (kind === 'created') return true
     const isListed = filterOf(config['snapshot.include.collection.list'])(id)
-    const isWanted = readsRows(config) && isListed && config[LIMIT] > 0
+    const isWanted = readsRows(config) && isListed && config[LIMIT] !== 0
     // An outbox would send its messages again.
     const isOutbox = Object.entries(context.properties).some(
       ([key, value]) => key.startsWith('transforms.') && value.trim().endsWith('EventRouter'),
@@ -70,19 +112,13 @@ export class Backfill {
     return isWanted && !(isOutbox && kind === 'altered')
   }
 
-  async #schedule(stale: StaleTable): Promise<void> {
-    const { config, context, database, progress, writer } = this.#session
-    const { kind, id, filter, cause } = stale
-    const [table] = await database.tables(id)
-    const isData = table !== undefined && id !== config['signal.data.collection']
-    if (!isData || !(await this.#hasMoreRows(table, filter, 0)))
-      return forgetStale(this.#session, (other) => other === stale)
-    const hasKey = writer.formats.of(table).keyIndexes.length > 0
-    if (kind === 'altered' && !hasKey) {
-      forgetStale(this.#session, (other) => other === stale)
-      return this.#warn(stale, 'Without a key, a snapshot would duplicate them: renew its copies.')
-    }
-    if (kind !== 'created' && (await this.#hasMoreRows(table, filter, config[LIMIT]))) {
+  async #schedule(side: SideSession, stale: StaleTable): Promise<void> {
+    const { config, context, progress } = this.#session
+    const { id, filter, cause } = stale
+    const obstacle = await this.#findObstacle(side, stale)
+    // Meanwhile a signal may have dealt with the table.
+    if (this.#side.isClosed || !progress.stale.includes(stale)) return
+    if (obstacle === 'too large') {
       this.#tooLarge.add(stale)
       return this.#warn(
         stale,
@@ -90,14 +126,35 @@ export class Backfill {
           'The signal stop-snapshot accepts the difference.',
       )
     }
+    forgetStale(this.#session, (other) => other === stale)
+    if (obstacle === 'no key')
+      this.#warn(stale, 'Without a key, a snapshot would duplicate them: renew its copies.')
+    if (obstacle) return
     context.log.info('A table gets an automatic snapshot', { table: id, cause })
-    const isPending = progress.snapshot.some((pending) => covers(pending, stale))
-    if (!isPending) progress.snapshot = [...progress.snapshot, { id, filter, isAutomatic: true }]
+    // A pause ends with its snapshot.
+    if (progress.incremental.length === 0) progress.incrementalPaused = false
+    // A snapshot that is under way has read rows too early, so it starts again.
+    const isReplaced = (pending: PendingTable): boolean =>
+      pending.id === id && (filter === undefined || pending.filter === filter)
+    progress.incremental = [
+      ...progress.incremental.filter((pending) => !(pending.isAutomatic && isReplaced(pending))),
+      { id, filter, isAutomatic: true },
+    ]
   }
 
-  async #hasMoreRows(table: Table, filter: string | undefined, count: number): Promise<boolean> {
-    const selection = { table, columns: [], filter, limit: 1, skip: count }
-    return (await selectAll(this.#session.database, selection)).length > 0
+  async #findObstacle(
+    side: SideSession,
+    { kind, id, filter }: StaleTable,
+  ): Promise<'no rows' | 'no key' | 'too large' | undefined> {
+    const { config, writer } = this.#session
+    const [table] = await side.tables(id)
+    if (!table || id === config['signal.data.collection']) return 'no rows'
+    const hasMoreRows = async (skip: number): Promise<boolean> =>
+      (await selectAll(side, { table, columns: [], filter, limit: 1, skip })).length > 0
+    if (kind === 'altered' && writer.formats.of(table).keyIndexes.length === 0)
+      return (await hasMoreRows(0)) ? 'no key' : 'no rows'
+    const limit = kind === 'created' ? null : config[LIMIT]
+    return limit !== null && (await hasMoreRows(limit)) ? 'too large' : undefined
   }
 
   #warn({ id, cause }: UnloggedChange, advice: string): void {

@@ -3,6 +3,7 @@ import type { SourcePosition, SourceTaskContext, Struct, StructSchema } from '@s
 import type { SnapshotMarker } from '../events/source.ts'
 import type { Row, Table } from '../table.ts'
 import type { Host } from './hosts.ts'
+import type { Wait } from './waits.ts'
 
 export type CaptureContext = Pick<
   SourceTaskContext,
@@ -80,6 +81,8 @@ export type LogEvent =
 export interface ChangeLog {
   /** The next events of captured tables, or none after `waitMs`. */
   read(waitMs: number): Promise<readonly LogEvent[]>
+  /** Makes a `read` that is waiting return now. */
+  wake(): void
   /** Allows the database to remove its log before this position. */
   confirm?(position: Position): void
   /**
@@ -137,6 +140,37 @@ export interface Inspection {
   readonly changes: readonly UnloggedChange[]
 }
 
+/** The id of a `begin` event, and the position before it. */
+export interface LoggedTransaction {
+  readonly id: string
+  readonly position: Position
+}
+
+/** True for the transactions that all later queries are sure to see. */
+export type LowWatermark = (transaction: LoggedTransaction) => boolean
+
+/** Places the queries of a session in the log. A commit is in the log before queries see it. */
+export interface Watermarks {
+  /**
+   * Together with `low`, waits until queries see each change of the table that is in the log now.
+   * With `includesOpen` also those that the log may never have, since they are older than the
+   * table's place in it.
+   */
+  awaitWriters(table: Table, includesOpen: boolean, wait: Wait): Promise<void>
+  low(wait: Wait): Promise<LowWatermark>
+  /** Keeps DDL away from the table until `unlock`. It holds up no writer. */
+  lock(table: Table): Promise<void>
+  /** The end of the log. The stream reaches it even if nothing more is written. */
+  high(): Promise<Position>
+  unlock(): Promise<void>
+}
+
+/** A connection for work beside the stream, which may wait for locks without a limit. */
+export interface SideSession extends TableReader, Pick<Database, 'inspect'> {
+  readonly watermarks: Watermarks
+  close(): void
+}
+
 /** Whether a server can continue at a position. A reason is a clause without a full stop. */
 export type Verdict =
   | { readonly kind: 'continues' }
@@ -176,12 +210,10 @@ export interface Database extends TableReader {
   }>
   /** Finds the changes since an earlier inventory that the log does not show. */
   inspect(known: string | undefined): Promise<Inspection>
-  /** With `mayLock` false it holds up no writer, but may have changes after its position. */
-  openView(mayLock: boolean): Promise<View>
+  openView(): Promise<View>
+  openSide(): Promise<SideSession>
   openLog(position: Position): Promise<ChangeLog>
   execute(sql: string): Promise<void>
-  /** Inserts a row into the signal table. Unless `keep` is true, it then deletes it. */
-  writeSignal(table: Table, id: string, type: string, keep: boolean): Promise<void>
 }
 
 /** A kind of database with the configuration of one task. */

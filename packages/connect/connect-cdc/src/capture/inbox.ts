@@ -39,13 +39,13 @@ export class Inbox<T> {
     this.#sizes.push(bytes)
     this.#bytes += bytes
     if (this.#bytes > MAX_BYTES) this.#connection.pause()
-    this.#wakeReader()
+    this.wake()
   }
 
   /** Later items and errors are ignored. */
   end(error?: Error): void {
     this.#end ??= { error }
-    this.#wakeReader()
+    this.wake()
   }
 
   /**
@@ -53,7 +53,7 @@ export class Inbox<T> {
    */
   async take(waitMs: number, enoughBytes = Infinity): Promise<T[]> {
     if (this.#items.length === 0 && !this.#end) {
-      const timer = this.#clock.after(waitMs, () => this.#wakeReader())
+      const timer = this.#clock.after(waitMs, () => this.wake())
       await new Promise<void>((resolve) => (this.#wake = resolve))
       timer.cancel()
     }
@@ -78,7 +78,8 @@ export class Inbox<T> {
     }
   }
 
-  #wakeReader(): void {
+  /** Makes a `take` that is waiting return. */
+  wake(): void {
     this.#wake?.()
     this.#wake = undefined
   }

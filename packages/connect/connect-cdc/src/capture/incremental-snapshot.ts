@@ -1,154 +1,231 @@
 import { RetriableError } from '@samsa/connect'
-import { idOf, indexesOf } from '../table.ts'
+import { idOf } from '../table.ts'
 import type { Row, Table } from '../table.ts'
-import type { ChangeLog, RowChange } from './database.ts'
+import { ChunkReader } from './chunk-reader.ts'
+import { Chunk, Scan } from './chunk.ts'
+import type { Change, ChangeLog, LogEvent, LoggedTransaction } from './database.ts'
 import type { PendingTable } from './progress.ts'
 import type { Session } from './session.ts'
-import { selectAll } from './snapshot.ts'
 
-interface Chunk {
-  /** The start of the ids of its watermarks. */
-  readonly id: string
-  readonly pending: PendingTable
-  readonly table: Table
-  readonly key: readonly string[]
-  readonly rows: Map<string, Row>
-  /** The key of its last row, unless the table ends with this chunk. */
-  readonly last: Row | undefined
-  /** Whether the log has passed the first watermark. */
-  isOpen: boolean
+const RETRY_MS = 1000
+/** The most that is remembered of a table's changes. Beyond it, a chunk is read again. */
+const MAX_RECENT_BYTES = 16 << 20
+const CHANGE_BYTES = 300
+
+type TableChange = Extract<Change, { type: 'row' | 'truncate' }>
+
+interface Recent {
+  readonly change: TableChange
+  readonly transaction: LoggedTransaction
+  readonly bytes: number
 }
 
-/** Ignores zeros at the start of a number, which a query may print and the log does not. */
-function identityOf(table: Table, key: readonly string[], row: Row): string {
-  const cells = indexesOf(table, key).map((index) =>
-    table.columns[index]?.type?.compare ? row[index]?.replace(/^0+/, '') : row[index],
-  )
-  return JSON.stringify(cells)
+/** The work on one table. */
+interface Pass {
+  readonly pending: PendingTable
+  readonly reader: ChunkReader
+  /** Its changes that the next query may not see. Undefined if they are not all known. */
+  recent: Recent[] | undefined
+  recentBytes: number
+  isReading: boolean
+  rows: Chunk | Scan | undefined
+  /** Whether the first rows of a scan are written. */
+  isScanning: boolean
+  isGone: boolean
+  failure: { readonly error: unknown } | undefined
 }
 
 /**
  * Reads tables in chunks while the log is streamed (Andreakis and Papapanagiotou, "DBLog", 2020,
- * section 3.2). Each chunk is read between two watermarks in the signal table. A row that changes
- * between them is removed from the chunk, because its change event is at least as new. The other
- * rows are written when the log reaches the second watermark.
+ * section 3.2), with watermarks that need no write. The low one says which transactions a query
+ * sees. A row that any other transaction changes is removed from the chunk, because that event is
+ * at least as new. The other rows are written when the log reaches the high watermark.
  */
 export class IncrementalSnapshot {
   readonly #session: Session
-  #chunk: Chunk | undefined
+  readonly #log: ChangeLog
+  #pass: Pass | undefined
+  #dueMs = 0
 
-  constructor(session: Session) {
+  constructor(session: Session, log: ChangeLog) {
     this.#session = session
+    this.#log = log
+  }
+
+  /** Whether `scan` has rows to write. */
+  get isScanning(): boolean {
+    const rows = this.#pass?.rows
+    return rows instanceof Scan && this.#hasReached(rows)
   }
 
   /**
-   * Reads the next chunk, if one is due. A table that cannot be read is omitted with a warning, and
-   * streaming continues.
+   * Writes the chunk if the log has reached it, and starts to read the next. It never waits. Call
+   * it at each position of the log.
    */
-  async advance(): Promise<void> {
+  advance(): void {
     const { progress, context } = this.#session
-    const [pending] = progress.incremental
-    if (this.#chunk?.pending !== pending) this.#chunk = undefined
-    if (!pending || this.#chunk || progress.incrementalPaused) return
-    try {
-      this.#chunk = await this.#read(pending)
-      context.warning(`snapshot of ${pending.id}`, undefined)
-    } catch (error) {
-      if (error instanceof RetriableError) throw error
+    if (this.#pass) this.#settle(this.#pass)
+    const pending = progress.incremental[0]
+    if (!pending || progress.incrementalPaused) return
+    if (!this.#pass && context.world.clock.monotonicMs() < this.#dueMs) return
+    const pass = (this.#pass ??= this.#begin(pending))
+    if (!pass.rows && !pass.isReading) void this.#read(pass)
+  }
+
+  changed(change: TableChange, transaction: LoggedTransaction): void {
+    const pass = this.#pass
+    if (!pass || pass.isScanning || pass.pending.id !== idOf(change.table)) return
+    if (pass.rows?.window.low(transaction)) return
+    if (pass.rows) apply(pass.rows, change)
+    if (!pass.recent) return
+    const bytes = change.type === 'row' ? sizeOf(change.before) + sizeOf(change.after) : 0
+    pass.recent.push({ change, transaction, bytes: bytes + CHANGE_BYTES })
+    pass.recentBytes += bytes + CHANGE_BYTES
+    if (pass.recentBytes > MAX_RECENT_BYTES) pass.recent = undefined
+  }
+
+  /** Writes the next rows of a table without a key. */
+  async scan(): Promise<void> {
+    const { context } = this.#session
+    const pass = this.#pass
+    if (!(pass?.rows instanceof Scan)) return
+    const { pending } = pass
+    if (pending.after && !pass.isScanning)
       context.warning(
-        `snapshot of ${pending.id}`,
-        `The incremental snapshot of ${pending.id} was abandoned. ${String(error)}`,
+        `duplicates of ${pending.id}`,
+        `The snapshot of ${pending.id} was interrupted and starts again. Without a key, its copies have some rows twice: renew them.`,
       )
-      progress.incremental.shift()
-    }
+    pass.isScanning = true
+    Object.assign(pending, { order: '', after: [] })
+    const rows = await pass.rows.nextRows()
+    if (rows) this.#write(pass.rows.window.table, rows)
+    else this.#complete(pass)
   }
 
-  changed({ table, before, after }: RowChange): void {
-    const chunk = this.#openChunkOf(table)
-    if (!chunk) return
-    // The event of such an update lacks a large value, so the row stays in the chunk.
-    if (after?.includes(undefined) && chunk.rows.has(identityOf(table, chunk.key, after)))
-      this.#complete(chunk, table, after)
-    else
-      for (const row of [before, after])
-        if (row) chunk.rows.delete(identityOf(table, chunk.key, row))
-  }
-
-  truncated(table: Table): void {
-    this.#openChunkOf(table)?.rows.clear()
-  }
-
-  /** Ignores the watermarks of earlier runs and of other connectors. */
-  watermark(id: string, log: ChangeLog): void {
-    const { progress, writer, context } = this.#session
-    const chunk = this.#chunk
-    if (!chunk || chunk.pending !== progress.incremental[0]) return
-    if (id === `${chunk.id}-open`) chunk.isOpen = true
-    if (id !== `${chunk.id}-close`) return
-    const source = log.incrementalSource(chunk.table)
-    for (const row of chunk.rows.values()) writer.read(chunk.table, row, source)
-    this.#chunk = undefined
-    chunk.pending.after = chunk.last
-    if (chunk.last) return
-    progress.incremental.shift()
-    context.log.info('The incremental snapshot of a table is complete', { table: chunk.pending.id })
-  }
-
-  #openChunkOf(table: Table): Chunk | undefined {
-    return this.#chunk?.isOpen && this.#chunk.pending.id === idOf(table) ? this.#chunk : undefined
-  }
-
-  /** Applies an update to its row in the chunk. */
-  #complete(chunk: Chunk, table: Table, after: Row): void {
-    const identity = identityOf(table, chunk.key, after)
-    const changed = new Map(table.columns.map(({ name }, index) => [name, after[index]]))
-    const row = chunk.table.columns.map(({ name }, index) =>
-      changed.get(name) === undefined ? chunk.rows.get(identity)?.[index] : changed.get(name),
-    )
-    chunk.rows.set(identity, row)
-  }
-
-  async #read(pending: PendingTable): Promise<Chunk> {
-    const { config, context, database, writer } = this.#session
-    const [table] = await database.tables(pending.id)
-    const [signals] = await database.tables(config['signal.data.collection'])
-    if (!table || !signals)
-      throw new Error(`The ${table ? 'signal table' : 'table'} does not exist.`)
-    const key = pending.surrogateKey === undefined ? table.key : [pending.surrogateKey]
-    const orderBy = indexesOf(table, key)
-    if (orderBy.length === 0)
-      throw new Error(
-        'It needs a primary key, or a unique column as "surrogate-key" in the signal.',
-      )
-    const keyOf = (row: Row | undefined): Row | undefined =>
-      row && orderBy.map((index) => row[index])
-    const { keyIndexes, valueIndexes } = writer.formats.of(table)
-    const selection = {
-      table,
-      columns: [...keyIndexes, ...valueIndexes],
-      orderBy,
-      filter: pending.filter,
-    }
-    pending.upTo ??= keyOf(
-      (await selectAll(database, { ...selection, descending: true, limit: 1 }))[0],
-    )
-
-    const id = Buffer.from(context.world.random.bytes(16)).toString('hex')
-    const keep = config['incremental.snapshot.watermarking.strategy'] === 'insert_insert'
-    const limit = config['incremental.snapshot.chunk.size']
-    await database.writeSignal(signals, `${id}-open`, 'snapshot-window-open', keep)
-    const found = await selectAll(database, {
-      ...selection,
-      after: pending.after,
-      upTo: pending.upTo,
-      limit,
+  /** Whether one of the events must follow all rows of the scan, since it may replace one. */
+  conflictsWith(events: readonly LogEvent[]): boolean {
+    const { formats } = this.#session.writer
+    return events.some((event) => {
+      if (!('table' in event) || idOf(event.table) !== this.#pass?.pending.id) return false
+      const isInsert = event.type === 'row' && event.before === undefined
+      return !isInsert || formats.of(event.table).keyIndexes.length > 0
     })
-    await database.writeSignal(signals, `${id}-close`, 'snapshot-window-close', keep)
+  }
 
-    const rows = new Map(found.map((row) => [identityOf(table, key, row), row]))
-    const last = keyOf(found[limit - 1])
-    if (rows.size < found.length || last?.includes(null) || pending.upTo?.includes(null))
-      throw new Error(`The key (${key.join(', ')}) has null or repeated values.`)
-    return { id, pending, table, key, rows, last, isOpen: false }
+  close(): void {
+    this.#pass?.reader.close()
+    this.#pass = undefined
+  }
+
+  #begin(pending: PendingTable): Pass {
+    return {
+      pending,
+      reader: new ChunkReader(this.#session, pending),
+      recent: undefined,
+      recentBytes: 0,
+      isReading: false,
+      rows: undefined,
+      isScanning: false,
+      isGone: false,
+      failure: undefined,
+    }
+  }
+
+  /** Acts on what has happened to a pass in the background. */
+  #settle(pass: Pass): void {
+    const { progress } = this.#session
+    const { pending, rows, failure } = pass
+    if (pending !== progress.incremental[0]) return this.close()
+    if (failure) return this.#fail(pending, failure.error)
+    if (pass.isGone && pending.isAutomatic) return this.#complete(pass)
+    if (pass.isGone) return this.#fail(pending, new Error('The table does not exist.'))
+    const isDue = rows instanceof Chunk && progress.ordinal === 0 && this.#hasReached(rows)
+    if (!isDue) return
+    this.#write(rows.window.table, rows.rows)
+    pass.rows = undefined
+    const { order, upTo, last } = rows.bounds
+    if (last) Object.assign(pending, { order, upTo, after: last })
+    else this.#complete(pass)
+  }
+
+  async #read(pass: Pass): Promise<void> {
+    const isFirst = pass.recent === undefined
+    if (isFirst) Object.assign(pass, { recent: [], recentBytes: 0 })
+    pass.isReading = true
+    try {
+      await pass.reader.read(isFirst, (rows) => this.#receive(pass, rows))
+    } catch (error) {
+      pass.failure = { error }
+    }
+    pass.isReading = false
+    this.#log.wake()
+  }
+
+  #receive(pass: Pass, rows: Chunk | Scan | undefined): void {
+    pass.isGone = rows === undefined
+    if (!rows || !pass.recent) {
+      // The query of a scan is still running, so its connection is of no use.
+      if (rows instanceof Scan) pass.failure = { error: new RetriableError('too many changes') }
+      return
+    }
+    pass.recent = pass.recent.filter(({ transaction }) => !rows.window.low(transaction))
+    pass.recentBytes = pass.recent.reduce((sum, { bytes }) => sum + bytes, 0)
+    for (const { change } of pass.recent) apply(rows, change)
+    pass.rows = rows
+  }
+
+  #hasReached({ window }: Chunk | Scan): boolean {
+    return this.#session.product.hasReached(this.#session.progress.position, window.high)
+  }
+
+  #write(table: Table, rows: Iterable<Row>): void {
+    const { context, writer } = this.#session
+    const source = this.#log.incrementalSource(table)
+    for (const row of rows) writer.read(table, row, source)
+    context.warning(`snapshot of ${idOf(table)}`, undefined)
+  }
+
+  #complete({ pending }: Pass): void {
+    const { context } = this.#session
+    const { id } = pending
+    this.#remove(pending)
+    context.warning(`snapshot of ${id}`, undefined)
+    context.log.info('The incremental snapshot of a table is complete', { table: id })
+  }
+
+  /**
+   * The table of a signal is omitted with a warning, because each restart would fail again. Without
+   * an automatic snapshot copies stay wrong, so its error fails the task.
+   */
+  #fail(pending: PendingTable, error: unknown): void {
+    const { context } = this.#session
+    const { id, isAutomatic } = pending
+    const warn = (outcome: string): void =>
+      context.warning(
+        `snapshot of ${id}`,
+        `The incremental snapshot of ${id} ${outcome}. ${String(error)}`,
+      )
+    this.close()
+    if (error instanceof RetriableError) {
+      this.#dueMs = context.world.clock.monotonicMs() + RETRY_MS
+      return warn('was interrupted, and keeps trying')
+    }
+    if (isAutomatic) throw error
+    warn('was abandoned')
+    this.#remove(pending)
+  }
+
+  #remove(pending: PendingTable): void {
+    const { progress } = this.#session
+    this.close()
+    progress.incremental = progress.incremental.filter((other) => other !== pending)
   }
 }
+
+function apply(rows: Chunk | Scan, change: TableChange): void {
+  if (change.type === 'row') rows.changed(change)
+  else rows.truncated()
+}
+
+const sizeOf = (row: Row | null | undefined): number =>
+  row?.reduce((sum, text) => sum + (text?.length ?? 0), 0) ?? 0

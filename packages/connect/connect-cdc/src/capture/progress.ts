@@ -17,6 +17,8 @@ export interface PendingTable {
   after?: Row | undefined
   /** The key at which an incremental snapshot ends. */
   upTo?: Row | undefined
+  /** The columns and types of that key. */
+  order?: string | undefined
 }
 
 /** A table that needs another snapshot. */
@@ -79,12 +81,17 @@ export function toOffset({
 }
 
 export function parseProgress(position: Position, offset: SourcePosition = {}): Progress {
+  const snapshot: PendingTable[] = JSON.parse(String(offset['snapshot_tables'] ?? '[]'))
+  // Earlier versions took automatic snapshots while the stream paused.
+  const automatic = snapshot.flatMap(({ id, filter, isAutomatic }) =>
+    isAutomatic ? [{ id, filter, isAutomatic }] : [],
+  )
   return {
     position,
     ordinal: Number(offset['ordinal'] ?? 0),
-    snapshot: JSON.parse(String(offset['snapshot_tables'] ?? '[]')),
+    snapshot: snapshot.filter(({ isAutomatic }) => !isAutomatic),
     exclusive: offset['snapshot_exclusive'] === true,
-    incremental: JSON.parse(String(offset['incremental_tables'] ?? '[]')),
+    incremental: [...JSON.parse(String(offset['incremental_tables'] ?? '[]')), ...automatic],
     incrementalPaused: offset['incremental_paused'] === true,
     signalOffset:
       offset['signal_offset'] === undefined ? undefined : Number(offset['signal_offset']),

@@ -119,9 +119,8 @@ async function* readBatches(
     try {
       for await (const rows of view.rows(selection)) yield { pending, table, orderBy, rows }
     } catch (error) {
-      const hasSignalFilter = pending.filter !== undefined && !pending.isAutomatic
       const isInterrupted = error instanceof RetriableError || context.signal.aborted
-      if (!hasSignalFilter || isInterrupted) throw error
+      if (pending.filter === undefined || isInterrupted) throw error
       context.warning(`snapshot of ${id}`, `The snapshot of ${id} was abandoned. ${String(error)}`)
       return yield { abandoned: pending }
     }

@@ -1,6 +1,6 @@
 // The statements that are the same for all databases.
 import { columnsAt } from '../table.ts'
-import type { Column, Row, Table, TableName } from '../table.ts'
+import type { Column, Row, TableName } from '../table.ts'
 import type { Selection } from './database.ts'
 
 export interface Dialect {
@@ -70,20 +70,4 @@ export function probeStatement(dialect: Dialect, { table, columns, from }: Selec
     dialect.quote(name),
   )
   return `SELECT ${['1', ...names].join(', ')} FROM ${quotedTable(dialect, table)} LIMIT 0`
-}
-
-/** The first two columns of a signal table are its id and type, whatever their names. */
-export function signalStatements(
-  dialect: Dialect,
-  table: Table,
-  id: string,
-  type: string,
-  keep: boolean,
-): string[] {
-  const [idColumn, typeColumn] = table.columns.map(({ name }) => dialect.quote(name))
-  const [idValue, typeValue] = [id, type].map((text) => dialect.literal(text))
-  const insert = `INSERT INTO ${quotedTable(dialect, table)} (${idColumn}, ${typeColumn}) VALUES (${idValue}, ${typeValue})`
-  return keep
-    ? [insert]
-    : [insert, `DELETE FROM ${quotedTable(dialect, table)} WHERE ${idColumn} = ${idValue}`]
 }

@@ -1,7 +1,7 @@
 import type { SourceRecord } from '@samsa/connect'
 import { idOf } from '../table.ts'
 import { Backfill } from './backfill.ts'
-import type { CaptureContext, Change, ChangeLog, Position } from './database.ts'
+import type { CaptureContext, Change, ChangeLog, LoggedTransaction, Position } from './database.ts'
 import { IncrementalSnapshot } from './incremental-snapshot.ts'
 import { reportOmission } from './omissions.ts'
 import { toOffset } from './progress.ts'
@@ -29,15 +29,17 @@ export class Stream {
   readonly #incremental: IncrementalSnapshot
   readonly #reader: Reselection
   readonly #backfill: Backfill
+  #transaction: LoggedTransaction
   #heartbeatDueMs = 0
 
   constructor(session: Session, log: ChangeLog) {
     this.log = log
     this.#session = session
-    this.#incremental = new IncrementalSnapshot(session)
+    this.#incremental = new IncrementalSnapshot(session, log)
     this.#reader = new Reselection(session, log)
     this.#backfill = new Backfill(session)
     const { context, progress } = session
+    this.#transaction = { id: '', position: progress.position }
     if (!this.#warnsOfTruncates) progress.truncated = []
     for (const id of progress.truncated) warnOfTruncate(context, id)
   }
@@ -54,6 +56,8 @@ export class Stream {
   async *run(until?: Position, signals?: SignalTopic): AsyncGenerator<readonly SourceRecord[]> {
     const { config, product, progress, writer } = this.#session
     const { clock } = this.#session.context.world
+    const incremental = this.#incremental
+    const pollMs = Math.min(POLL_MS, config['heartbeat.interval.ms'] || POLL_MS)
     let returnedMs = -Infinity
     for (let isDone = false; !isDone;) {
       await this.#heartbeat()
@@ -65,11 +69,15 @@ export class Stream {
           // An idle log has no further position at which to end.
           if (progress.ordinal === 0) break
         }
-        await this.#incremental.advance()
+        incremental.advance()
       }
-      for (const event of await this.#reader.read(
-        Math.min(POLL_MS, config['heartbeat.interval.ms'] || POLL_MS),
-      )) {
+      const events = await this.#reader.read(incremental.isScanning || !writer.isEmpty ? 0 : pollMs)
+      while (incremental.isScanning) {
+        await incremental.scan()
+        if (!incremental.conflictsWith(events)) break
+        yield writer.take(toOffset(progress))
+      }
+      for (const event of events) {
         if ('ordinal' in event) {
           const signal = this.#write(event)
           if (signal) await signal
@@ -82,12 +90,15 @@ export class Stream {
         progress.position = event.position
         isDone = until ? product.hasReached(event.position, until) : progress.snapshot.length > 0
         if (isDone) break
+        if (!until) incremental.advance()
       }
       // Changes of other tables advance the offset too, but not each of them is worth a commit.
       if (writer.isEmpty && !isDone && clock.monotonicMs() < returnedMs + POLL_MS) continue
       yield writer.take(toOffset(progress))
       returnedMs = clock.monotonicMs()
     }
+    incremental.close()
+    this.#backfill.close()
     this.log.close()
   }
 
@@ -104,12 +115,10 @@ export class Stream {
     if (!isInsert || writer.formats.of(change.table).id !== config['signal.data.collection'])
       return undefined
     const [id, type, data] = change.after ?? []
-    if (!type?.startsWith('snapshot-window-'))
-      return config['signal.enabled.channels'].includes('source')
-        ? applySignal(this.#session, { id: id ?? '', type: type ?? '', text: data ?? '' })
-        : undefined
-    this.#incremental.watermark(id ?? '', this.log)
-    return undefined
+    // Debezium writes the watermarks of its snapshots into the table.
+    const isWatermark = type?.startsWith('snapshot-window-')
+    if (isWatermark || !config['signal.enabled.channels'].includes('source')) return undefined
+    return applySignal(this.#session, { id: id ?? '', type: type ?? '', text: data ?? '' })
   }
 
   #writeEvents(change: Change): void {
@@ -118,20 +127,23 @@ export class Stream {
       case 'row': {
         const part = progress.exclusive ? writtenPart(change, progress.snapshot) : change
         if (part) writer.change(part)
-        return this.#incremental.changed(change)
+        return this.#incremental.changed(change, this.#transaction)
       }
       case 'truncate':
+        // In a binlog it is outside of transactions.
+        if (change.ordinal === 0) this.#transaction = { id: '', position: progress.position }
         if (!config['skipped.operations'].includes('t'))
           writer.truncate(change.table, change.source)
         else if (this.#warnsOfTruncates) {
           progress.truncated = [...new Set([...progress.truncated, idOf(change.table)])]
           warnOfTruncate(context, idOf(change.table))
         }
-        return this.#incremental.truncated(change.table)
+        return this.#incremental.changed(change, this.#transaction)
       case 'unlogged':
         return this.#backfill.note(change)
       case 'begin':
         this.lagMs = context.world.clock.nowMs() - change.timeMs
+        this.#transaction = { id: change.id, position: progress.position }
         return writer.begin(change.id, change.timeMs)
       case 'schema':
         return writer.schemaChange(change.key, change.value)

@@ -221,10 +221,10 @@ test('a signal from a topic applies once, and only with the key of the connector
 test('a pause during the last chunk does not pause the next snapshot', async () => {
   const capture = new Capture(1, true, { ...SIGNALS, 'incremental.snapshot.chunk.size': '100' })
   const { database } = capture
-  const { writeSignal } = database
-  database.writeSignal = async (table, id, type) => {
-    if (type === 'snapshot-window-close') database.signal('pause-snapshot')
-    await writeSignal(table, id, type)
+  const { tables } = database
+  database.tables = (id) => {
+    if (id === 'db.a') database.signal('pause-snapshot')
+    return tables(id)
   }
   await capture.settle()
   for (const count of [15, 30]) {

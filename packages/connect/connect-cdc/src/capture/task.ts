@@ -21,6 +21,7 @@ import type { Session } from './session.ts'
 import { SignalTopic } from './signal-topic.ts'
 import { initialTables, readSnapshot, readsRows } from './snapshot.ts'
 import { Stream } from './stream.ts'
+import { Waits } from './waits.ts'
 
 type Batches<Result = void> = AsyncGenerator<readonly SourceRecord[], Result>
 
@@ -34,6 +35,7 @@ export class CaptureTask implements SourceTask {
   readonly #context: CaptureContext
   readonly #readsRows: boolean
   readonly #retries: Retries
+  readonly #waits: Waits
   #hosts: readonly Host[]
   #connections = new AbortController()
   #batches: Batches | undefined
@@ -52,6 +54,7 @@ export class CaptureTask implements SourceTask {
     this.#context = context
     this.#readsRows = readsRows(config)
     this.#retries = new Retries(config, context)
+    this.#waits = new Waits(context.world.clock)
     context.signal.addEventListener('abort', () => this.stop())
     context.gauge('milliseconds-behind-source', () => this.#stream?.lagMs ?? 0)
   }
@@ -100,10 +103,7 @@ export class CaptureTask implements SourceTask {
       yield* this.#untilStored()
     }
     for (;;) {
-      if (progress.snapshot.length > 0) {
-        const mayLock = !progress.snapshot.every(({ isAutomatic }) => isAutomatic)
-        yield* this.#snapshot(session, await database.openView(mayLock))
-      }
+      if (progress.snapshot.length > 0) yield* this.#snapshot(session, await database.openView())
       if (!streams) return
       yield* this.#streamLog(session, undefined, signals)
     }
@@ -181,6 +181,7 @@ export class CaptureTask implements SourceTask {
       product,
       database,
       progress,
+      waits: this.#waits,
       writer: new EventWriter(product, config, context, offset),
     }
   }

@@ -171,11 +171,6 @@ export const otherMongoKeys = {
     'event.converting.failure.handling.mode',
     'skip.messages.without.change',
   ]),
-  ...harmless('An incremental snapshot writes nothing to the database.', [
-    'incremental.snapshot.watermarking.strategy',
-    'incremental.snapshot.allow.schema.changes',
-    'read.only',
-  ]),
   ...unused('there is always one change stream, for a replica set or a sharded cluster.', [
     'mongodb.connection.mode',
   ]),

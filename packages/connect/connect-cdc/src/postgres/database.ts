@@ -7,10 +7,11 @@ import type {
   Inspection,
   Position,
   Selection,
+  SideSession,
   Verdict,
   View,
 } from '../capture/database.ts'
-import { quotedTable, signalStatements } from '../capture/sql.ts'
+import { quotedTable } from '../capture/sql.ts'
 import { toInstant } from '../events/source.ts'
 import type { Row, Table } from '../table.ts'
 import { idOf } from '../table.ts'
@@ -27,6 +28,7 @@ import { findGap, readIdleSlot, readSlot } from './slot.ts'
 import { buildSource } from './source.ts'
 import type { TypeConfig } from './types.ts'
 import { WalReader } from './wal-reader.ts'
+import { WalWatermarks } from './watermarks.ts'
 
 const MONEY_DIGITS = 'SELECT scale(0::money::numeric) AS digits'
 
@@ -95,10 +97,6 @@ export class PostgresDatabase implements Database {
     await this.#connection.query(sql)
   }
 
-  async writeSignal(table: Table, id: string, type: string, keep: boolean): Promise<void> {
-    for (const sql of signalStatements(dialect, table, id, type, keep)) await this.execute(sql)
-  }
-
   async verdictAt(position: Position | undefined): Promise<Verdict> {
     const reason = position && (await this.#gapAt(position))
     return reason === undefined ? { kind: 'continues' } : { kind: 'gap', reason }
@@ -153,6 +151,19 @@ export class PostgresDatabase implements Database {
     return this.#viewOfNewSlot(
       `samsa_${Buffer.from(this.#context.world.random.bytes(8)).toString('hex')} TEMPORARY`,
     )
+  }
+
+  async openSide(): Promise<SideSession> {
+    const [config, context, signal] = [this.#config, this.#context, this.#signal]
+    const connection = await Connection.open(config, signal)
+    const side = new PostgresDatabase(config, context, this.#memory, signal, connection)
+    return {
+      tables: (id) => side.tables(id),
+      rows: (selection) => side.rows(selection),
+      inspect: (known) => side.inspect(known),
+      watermarks: new WalWatermarks(connection, context),
+      close: connection.close,
+    }
   }
 
   async openLog(position: Position): Promise<ChangeLog> {

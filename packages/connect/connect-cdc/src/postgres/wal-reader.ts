@@ -114,6 +114,10 @@ export class WalReader implements ChangeLog {
     return this.#options.catalog.reselect(table, rows, columns, this.#xids)
   }
 
+  wake(): void {
+    this.#inbox.wake()
+  }
+
   confirm(position: Position): void {
     if (!this.#isVerified || lsnOf(position) <= this.#confirmedLsn) return
     this.#confirmedLsn = lsnOf(position)

@@ -13,4 +13,6 @@ export { bindSpec, parsePartitionTerms, parsePartitionSpec } from './partitionin
 export type { BoundField, PartitionSpec } from './partitioning.ts'
 export { dataFiles, listFiles, POSITION_DELETES } from './scan.ts'
 export type { LiveDataFile, LiveFile } from './scan.ts'
+export { pathOf } from './storage/object-storage.ts'
+export { isLocal } from './storage/storage.ts'
 export * from './types.ts'

@@ -17,6 +17,8 @@ export const icebergSink = sinkConnector({
   validate: async (_config, context) => (await import('./validation.ts')).findProblems(context),
   // A table skips the records that it has, so it is safe to read a topic again.
   alterOffsets() {},
+  tables: async (properties) =>
+    (await import('./verify/sink-tables.ts')).describeTables(properties),
   async task(_config, context) {
     const [{ IcebergSinkTask }, { createCatalog, findIdleKeys }] = await Promise.all([
       import('./task.ts'),

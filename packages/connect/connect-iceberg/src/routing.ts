@@ -6,7 +6,7 @@ import { valueAt } from './changes.ts'
 import type { IcebergConfig } from './settings.ts'
 
 /** Returns the names of the tables, or throws a DataError. */
-export type Router = (record: SinkRecord) => readonly string[]
+export type Router = (record: Pick<SinkRecord, 'topic' | 'value'>) => readonly string[]
 
 export function createRouter(config: IcebergConfig, properties: Properties): Router {
   const { 'iceberg.tables': tables, 'iceberg.tables.route-field': field } = config

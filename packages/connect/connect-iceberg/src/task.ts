@@ -20,7 +20,8 @@ import type { Context } from './table-writer.ts'
 /** A task commits early if it holds this many ids of upserts and deletes, each about 200 bytes. */
 const MAX_CHANGED_IDS = 500_000
 
-type TaskContext = Context & Pick<SinkTaskContext, 'log' | 'seek' | 'requestCommit' | 'timeout'>
+type TaskContext = Context &
+  Pick<SinkTaskContext, 'log' | 'seek' | 'requestCommit' | 'timeout' | 'gauge'>
 
 /**
  * The group's offsets never pass a record that a table lacks, so after a crash the task gets some
@@ -45,6 +46,10 @@ export class IcebergSinkTask implements SinkTask {
     this.#route = createRouter(this.#config, context.properties)
     this.#context = context
     this.#catalog = catalog
+    const intervalMs = this.#config['iceberg.control.commit.interval-ms']
+    context.gauge('milliseconds-uncommitted', () =>
+      Math.max(0, this.#nowMs() - (this.#commitAtMs - intervalMs)),
+    )
   }
 
   async put(records: readonly SinkRecord[]): Promise<void> {

@@ -59,6 +59,10 @@ function extendedMap<R extends ConnectRecord>(
   return { ...record, valueSchema: null, value: new Map([...entries, ...Object.entries(added)]) }
 }
 
+/** The value of `_cdc.target`. */
+export const targetOf = (pattern: string, db: string, table: string): string =>
+  (pattern || '{db}.{table}').replaceAll('{db}', () => db).replaceAll('{table}', () => table)
+
 /** Makes a row of a change event of Debezium, with its operation in `_cdc`. Tombstones pass. */
 export const debeziumTransform = defineTransform({
   ...names('DebeziumTransform'),
@@ -84,9 +88,7 @@ export const debeziumTransform = defineTransform({
       ts: valueAt(value, 'ts_ms'),
       offset: offsetOf(record),
       source: `${db}.${table}`,
-      target: (config['cdc.target.pattern'] || '{db}.{table}')
-        .replaceAll('{db}', () => db)
-        .replaceAll('{table}', () => table),
+      target: targetOf(config['cdc.target.pattern'], db, table),
     }
     if (!(row instanceof Struct))
       return extendedMap(record, row, { _cdc: asMap(key) ? { ...cdc, key } : cdc })

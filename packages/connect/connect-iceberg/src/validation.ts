@@ -15,7 +15,13 @@ import type { IcebergConfig } from './settings.ts'
 
 const TABLE_KEY = /^iceberg\.table\.(.+)\.(id-columns|partition-by|route-regex)$/
 
-export function createCatalog({ properties, world, checkPath }: PluginContext): Catalog {
+export function createCatalog({
+  properties,
+  world,
+  checkPath,
+}: Pick<PluginContext, 'properties' | 'checkPath'> & {
+  readonly world: Catalog['world']
+}): Catalog {
   const ofHadoop = Object.entries(S3A_PROPERTIES).map(([key, own]) => [
     own,
     properties[S3A_PREFIX + key],

@@ -67,6 +67,7 @@ export class Lake implements Disposable {
       {
         ...context,
         requestCommit: nothing,
+        gauge: nothing,
         sleep: () => Promise.resolve(),
         seek: (offsets) => offsets.forEach(({ offset }) => seek(offset)),
         reportError: ({ offset }, error) => this.rejected.push(`${offset} ${String(error)}`),

@@ -1,11 +1,8 @@
 import { sinkConnector, sourceConnector } from '@samsa/connect'
+import type { Side, SideAccess } from '@samsa/connect'
 import { otherSinkKeys, otherSourceKeys } from './other-keys.ts'
 import { parseSinkOptions, sinkProblems, sinkSettings } from './sink/settings.ts'
 import { sourceProblems, sourceSettings } from './source/settings.ts'
-import type { VerifyRequest, VerifyResult } from './verify/request.ts'
-
-export type * from './verify/request.ts'
-export type { ConnectionSettings } from './databases/address.ts'
 
 /**
  * Writes records, or Debezium's change events, to tables of PostgreSQL, MariaDB, MySQL or SQLite.
@@ -24,6 +21,8 @@ export const jdbcSink = sinkConnector({
       parseSinkOptions(config, context.properties),
       context,
     ),
+  tables: async (properties) =>
+    (await import('./verify/sink-tables.ts')).describeTables(properties),
 })
 
 /** Polls tables or a query for new and changed rows. */
@@ -44,9 +43,9 @@ export const jdbcSource = sourceConnector({
 })
 
 /**
- * Compares a copy with its source by ranges of keys, as `samsa connect verify` does. It only reads.
- * Rejects if a database cannot be read, or if the request names what does not exist.
+ * Opens a read-only session at a JDBC URL, for `samsa connect verify`. Rejects if the database
+ * cannot be reached.
  */
-export async function verifyCopy(request: VerifyRequest): Promise<VerifyResult> {
-  return await (await import('./verify/verify.ts')).compareDatabases(request)
+export async function openDatabaseSide(access: SideAccess): Promise<Side> {
+  return await (await import('./verify/catalog.ts')).Catalog.open(access)
 }

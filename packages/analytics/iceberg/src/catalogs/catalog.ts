@@ -10,6 +10,8 @@ export interface IcebergWorld {
   readonly web?: Web
   /** Runs before each use of a local file, and throws if that is not allowed. */
   readonly checkPath?: (path: string) => void
+  /** Runs before S3 is used with the credentials of this process, and throws to prevent that. */
+  readonly checkAmbientCredentials?: () => void
 }
 
 /** One version of a table. */

@@ -85,6 +85,8 @@ export class Storages implements Storage {
   }
 
   async #bucket(name: string): Promise<S3Store> {
+    const { 's3.access-key-id': id, 's3.secret-access-key': secret } = this.#properties
+    if (!id || !secret) this.#world.checkAmbientCredentials?.()
     const s3 = await import('@samsa/object-store/s3')
     const store =
       this.#buckets.get(name) ??

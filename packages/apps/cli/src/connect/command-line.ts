@@ -175,20 +175,28 @@ function addVerifyCommand(parent: Command, terminal: Terminal, exit: (code: numb
     'compare the tables of a source with their copy; the exit code is 0 if they are equal, 1 if they differ, and 2 if that is unknown',
   )
     .argument('<source>', 'the name or file of a source connector, or a JDBC URL')
-    .argument('<copy>', 'the name or file of a JDBC sink, or a JDBC URL')
+    .argument('<copy>', 'the name or file of a JDBC or Iceberg sink, or a JDBC URL')
+    .option(
+      '--repair',
+      'let the capture send the differing rows again, also after a gap or a failover',
+    )
     .option('--table <table[=copy]>', 'only this table; can be repeated', collect)
     .option('--key <table=columns>', 'the key of a table without a primary key', collect)
     .option('--ignore-column <[table.]column>', 'leave a column out; can be repeated', collect)
-    .option('--wait <seconds>', 'how long a row may lag before it counts as different', integer, 30)
+    .option(
+      '--wait <seconds>',
+      'how long a row may lag before it counts as different (default: 30, plus the commit interval of an Iceberg sink)',
+      integer,
+    )
     .option('--range-rows <count>', 'the rows in a range of keys', integerFrom(1, 5000), 1000)
     .option('--max-differences <count>', 'the most for one table', integerFrom(1, 1_000_000), 100)
     .addOption(outputOption())
     .action(async (source, copy, options) =>
-      exit(await (await import('./verify.ts')).verify(terminal, source, copy, options)),
+      exit(await (await import('./verify/command.ts')).verify(terminal, source, copy, options)),
     )
   for (const side of ['source', 'copy'])
     command
-      .option(`--${side}-url <url>`, `the JDBC URL of the ${side}, in place of the connector's`)
+      .option(`--${side}-url <url>`, `the URL of the ${side}, in place of the connector's`)
       .option(
         `--${side}-user <user>`,
         `the user of the ${side}; the password is read from SAMSA_${side.toUpperCase()}_PASSWORD`,

@@ -3,7 +3,7 @@ import { sslConfigOf } from '@samsa/client'
 import type { ConnectorStatus, Diagnostics } from '@samsa/connect'
 import { ConnectClient, unlessStatus } from '@samsa/connect-client'
 import { createNodeWorld } from '@samsa/node-runtime'
-import { basicAuthorization, urlAuthorization } from '@samsa/stdx'
+import { basicAuthorization, isLoopback, urlAuthorization } from '@samsa/stdx'
 import { CommandError } from '@samsa/terminal'
 import { clientProperties } from '../connection.ts'
 import { inheritedCredentials } from '../http-credentials.ts'
@@ -18,6 +18,9 @@ export interface ConnectOptions {
 
 /** A client of any Connect worker, with the certificates and the password of the client file. */
 export class WorkerClient extends ConnectClient {
+  /** Whether the worker is on this machine. */
+  readonly isLocal: boolean
+
   private constructor(given: string, file: ReadonlyMap<string, string>) {
     const url = URL.parse(given.includes('://') ? given : `http://${given}`)
     if (url === null) throw new CommandError(`${given} is not a URL`)
@@ -36,6 +39,7 @@ export class WorkerClient extends ConnectClient {
       tls: url.protocol === 'https:' ? loadTlsSettings(sslConfigOf(file), world.disk) : undefined,
       authorization: basic ?? bearer,
     })
+    this.isLocal = isLoopback(url.hostname)
   }
 
   static async open(options: ConnectOptions): Promise<WorkerClient> {

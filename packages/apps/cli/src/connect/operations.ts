@@ -64,20 +64,33 @@ export async function offsets(
   const wanted = options.set === undefined ? undefined : readFileSync(options.set, 'utf8')
   if (wanted === undefined && options.reset !== true)
     return await terminal.out(`${await client.offsets(name)}\n`)
-  const state = (await client.findStatus(name))?.connector.state
-  await client.change(name, 'stop')
-  try {
-    for (
-      let check = 0;
-      check < STOP_CHECKS && (await client.findStatus(name))?.tasks.length !== 0;
-      check++
-    )
-      await setTimeout(POLL_MS)
+  await whileStopped(client, name, terminal.interrupted, async () => {
     terminal.err(`The offsets before the change: ${await client.offsets(name)}\n`)
     const { message } = await (wanted === undefined
       ? client.resetOffsets(name)
       : client.alterOffsets(name, wanted))
     await terminal.out(`${message}\n`)
+  })
+}
+
+/** Stops a connector for `action`. It then gets its former state back, also after `signal`. */
+export async function whileStopped(
+  client: WorkerClient,
+  name: string,
+  signal: AbortSignal,
+  action: () => Promise<void>,
+): Promise<void> {
+  const state = (await client.findStatus(name))?.connector.state
+  signal.throwIfAborted()
+  try {
+    await client.change(name, 'stop')
+    for (
+      let check = 0;
+      check < STOP_CHECKS && (await client.findStatus(name))?.tasks.length !== 0;
+      check++
+    )
+      await setTimeout(POLL_MS, undefined, { signal })
+    await action()
   } finally {
     if (state !== 'STOPPED') await client.change(name, state === 'PAUSED' ? 'pause' : 'resume')
   }

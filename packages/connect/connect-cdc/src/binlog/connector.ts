@@ -1,5 +1,6 @@
 import { sourceConnector } from '@samsa/connect'
 import type { SourceConnector } from '@samsa/connect'
+import { parseRepair } from '../capture/repair.ts'
 import { otherBinlogKeys } from '../other-keys.ts'
 import { signalTopics } from '../settings.ts'
 import { validateCapture } from '../validation.ts'
@@ -35,6 +36,7 @@ function binlogConnector(flavor: Flavor, name: string): SourceConnector<typeof b
     exactlyOnce: (config) => flavor === 'mariadb' || config['snapshot.locking.mode'] !== 'none',
     alterOffsets(_config, offsets) {
       for (const { offset } of offsets) if (offset) parseGtids(parsePosition(offset))
+      for (const { offset } of offsets) if (offset) parseRepair(offset)
     },
   })
 }

@@ -6,6 +6,7 @@ import type { SideSession, UnloggedChange } from './database.ts'
 import { reportOmission } from './omissions.ts'
 import { MAX_INVENTORY_LENGTH } from './progress.ts'
 import type { PendingTable, StaleTable } from './progress.ts'
+import { isOutbox } from './repair.ts'
 import type { Session } from './session.ts'
 import { Side } from './side.ts'
 import { readsRows, selectAll } from './snapshot.ts'
@@ -106,10 +107,7 @@ export class Backfill {
     const isListed = filterOf(config['snapshot.include.collection.list'])(id)
     const isWanted = readsRows(config) && isListed && config[LIMIT] !== 0
     // An outbox would send its messages again.
-    const isOutbox = Object.entries(context.properties).some(
-      ([key, value]) => key.startsWith('transforms.') && value.trim().endsWith('EventRouter'),
-    )
-    return isWanted && !(isOutbox && kind === 'altered')
+    return isWanted && !(isOutbox(context.properties) && kind === 'altered')
   }
 
   async #schedule(side: SideSession, stale: StaleTable): Promise<void> {

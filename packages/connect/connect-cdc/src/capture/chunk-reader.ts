@@ -1,9 +1,12 @@
 // The queries of an incremental snapshot.
 import { columnsAt, indexesOf } from '../table.ts'
 import type { Row, Table } from '../table.ts'
+import { AbsentKeys } from './absent-keys.ts'
 import { Chunk, Scan } from './chunk.ts'
 import type { LowWatermark, Selection, SideSession } from './database.ts'
 import type { PendingTable } from './progress.ts'
+import { isRepair } from './repair.ts'
+import type { PendingRepair } from './repair.ts'
 import type { Session } from './session.ts'
 import { Side } from './side.ts'
 import { buildSelection, selectAll } from './snapshot.ts'
@@ -57,7 +60,9 @@ export class ChunkReader {
   async #select(side: SideSession, table: Table, low: LowWatermark): Promise<Chunk | Scan> {
     const { config, writer } = this.#session
     const pending = this.#pending
-    const key = pending.surrogateKey === undefined ? table.key : [pending.surrogateKey]
+    const repair = isRepair(pending) ? pending : undefined
+    const key =
+      repair?.columns ?? (pending.surrogateKey === undefined ? table.key : [pending.surrogateKey])
     const orderBy = indexesOf(table, key)
     const columns = columnsAt(table, orderBy)
     const { keyIndexes, valueIndexes } = writer.formats.of(table)
@@ -78,6 +83,13 @@ export class ChunkReader {
     // The old row of a change has the primary key, but may lack a surrogate key.
     const identity = hasRequiredKey(table) ? table.key : key
     const selection = { ...all, columns: [...all.columns, ...indexesOf(table, identity)], orderBy }
+    if (repair?.keys) {
+      const found = await selectAll(side, { ...selection, keys: repair.keys })
+      const absent = repair.deletes ? await this.#findAbsent(side, table, repair, found) : undefined
+      const window = { table, low, high: await side.watermarks.high() }
+      const whole = { order, upTo: undefined, last: undefined }
+      return Object.assign(new Chunk(config, window, whole, identity, found), { absent })
+    }
     const keyOf = (row: Row | undefined): Row | undefined =>
       row && orderBy.map((index) => row[index])
     const upTo =
@@ -93,6 +105,25 @@ export class ChunkReader {
     if (isRepeated || last?.includes(null) || upTo?.includes(null))
       throw new Error(`The key (${key.join(', ')}) has null or repeated values.`)
     return new Chunk(config, { table, low, high }, { order, upTo, last }, identity, found)
+  }
+
+  /** A key of another table with the same copy is not absent. */
+  async #findAbsent(
+    side: SideSession,
+    table: Table,
+    { id, tables, columns: names, keys = [] }: PendingRepair,
+    found: readonly Row[],
+  ): Promise<AbsentKeys> {
+    const absent = new AbsentKeys(this.#session.writer.formats, table, names, keys)
+    for (const row of found) absent.found(table, row)
+    for (const otherId of tables.filter((candidate) => candidate !== id)) {
+      const [other] = await side.tables(otherId)
+      if (!other) throw new Error(`${otherId} has the same copy, and is not captured.`)
+      const orderBy = indexesOf(other, names)
+      for (const row of await selectAll(side, { table: other, columns: [], orderBy, keys }))
+        absent.found(other, row)
+    }
+    return absent
   }
 }
 

@@ -1,7 +1,8 @@
 // Rows that a query has read while the log went on, and what later changes make of them.
 import type { CaptureConfig } from '../settings.ts'
-import { indexesOf } from '../table.ts'
+import { idOf, indexesOf } from '../table.ts'
 import type { Row, Table } from '../table.ts'
+import type { AbsentKeys } from './absent-keys.ts'
 import type { LowWatermark, Position, RowChange } from './database.ts'
 
 interface Window {
@@ -31,6 +32,8 @@ export interface Bounds {
 export class Chunk {
   readonly window: Window
   readonly bounds: Bounds
+  /** The keys that a repair deletes. */
+  absent: AbsentKeys | undefined
   readonly #key: readonly string[]
   readonly #rows: Map<string, Row>
   readonly #skipsUpdates: boolean
@@ -55,7 +58,10 @@ export class Chunk {
   }
 
   /** Removes the row, because the event of the change is at least as new. */
-  changed({ table, before, after }: RowChange): void {
+  changed(change: RowChange): void {
+    const { table, before, after } = change
+    this.absent?.changed(change)
+    if (idOf(table) !== idOf(this.window.table)) return
     const [from, to] = [before, after].map((row) => row && identityOf(table, this.#key, row))
     const isUpdate = before === null || from === to
     // An update without an event, or whose event lacks a large value, cannot replace the row.

@@ -115,6 +115,8 @@ export interface Selection {
   readonly descending?: boolean
   readonly after?: Row | undefined
   readonly upTo?: Row | undefined
+  /** The only values of those columns to read. */
+  readonly keys?: readonly Row[]
   readonly limit?: number
   /** The number of rows to skip. It needs `limit`. */
   readonly skip?: number

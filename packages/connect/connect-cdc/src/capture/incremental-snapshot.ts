@@ -5,6 +5,7 @@ import { ChunkReader } from './chunk-reader.ts'
 import { Chunk, Scan } from './chunk.ts'
 import type { Change, ChangeLog, LogEvent, LoggedTransaction } from './database.ts'
 import type { PendingTable } from './progress.ts'
+import { atTable, isRepair } from './repair.ts'
 import type { Session } from './session.ts'
 
 const RETRY_MS = 1000
@@ -65,8 +66,8 @@ export class IncrementalSnapshot {
   advance(): void {
     const { progress, context } = this.#session
     if (this.#pass) this.#settle(this.#pass)
-    const pending = progress.incremental[0]
-    if (!pending || progress.incrementalPaused) return
+    const pending = this.#next
+    if (!pending || (progress.incrementalPaused && !isRepair(pending))) return
     if (!this.#pass && context.world.clock.monotonicMs() < this.#dueMs) return
     const pass = (this.#pass ??= this.#begin(pending))
     if (!pass.rows && !pass.isReading) void this.#read(pass)
@@ -74,7 +75,7 @@ export class IncrementalSnapshot {
 
   changed(change: TableChange, transaction: LoggedTransaction): void {
     const pass = this.#pass
-    if (!pass || pass.isScanning || pass.pending.id !== idOf(change.table)) return
+    if (!pass || pass.isScanning || !concerns(pass.pending, change)) return
     if (pass.rows?.window.low(transaction)) return
     if (pass.rows) apply(pass.rows, change)
     if (!pass.recent) return
@@ -117,6 +118,11 @@ export class IncrementalSnapshot {
     this.#pass = undefined
   }
 
+  get #next(): PendingTable | undefined {
+    const { repair, incremental } = this.#session.progress
+    return repair.pending[0] ?? incremental[0]
+  }
+
   #begin(pending: PendingTable): Pass {
     return {
       pending,
@@ -135,13 +141,13 @@ export class IncrementalSnapshot {
   #settle(pass: Pass): void {
     const { progress } = this.#session
     const { pending, rows, failure } = pass
-    if (pending !== progress.incremental[0]) return this.close()
+    if (pending !== this.#next) return this.close()
     if (failure) return this.#fail(pending, failure.error)
     if (pass.isGone && pending.isAutomatic) return this.#complete(pass)
     if (pass.isGone) return this.#fail(pending, new Error('The table does not exist.'))
     const isDue = rows instanceof Chunk && progress.ordinal === 0 && this.#hasReached(rows)
     if (!isDue) return
-    this.#write(rows.window.table, rows.rows)
+    this.#write(rows.window.table, rows.rows, rows.absent?.rows)
     pass.rows = undefined
     const { order, upTo, last } = rows.bounds
     if (last) Object.assign(pending, { order, upTo, after: last })
@@ -178,9 +184,12 @@ export class IncrementalSnapshot {
     return this.#session.product.hasReached(this.#session.progress.position, window.high)
   }
 
-  #write(table: Table, rows: Iterable<Row>): void {
+  #write(table: Table, rows: Iterable<Row>, absent: Iterable<Row> = []): void {
     const { context, writer } = this.#session
     const source = this.#log.incrementalSource(table)
+    // A copy that ignores case can take an absent key for that of a row, so the row comes last.
+    for (const before of absent)
+      writer.change({ type: 'row', ordinal: 0, table, before, after: undefined, source })
     for (const row of rows) writer.read(table, row, source)
     context.warning(`snapshot of ${idOf(table)}`, undefined)
   }
@@ -200,11 +209,10 @@ export class IncrementalSnapshot {
   #fail(pending: PendingTable, error: unknown): void {
     const { context } = this.#session
     const { id, isAutomatic } = pending
+    const isFinal = isRepair(pending) && !(error instanceof RetriableError)
+    const [subject, what] = isFinal ? ['repair', 'repair'] : ['snapshot', 'incremental snapshot']
     const warn = (outcome: string): void =>
-      context.warning(
-        `snapshot of ${id}`,
-        `The incremental snapshot of ${id} ${outcome}. ${String(error)}`,
-      )
+      context.warning(`${subject} of ${id}`, `The ${what} of ${id} ${outcome}. ${String(error)}`)
     this.close()
     if (error instanceof RetriableError) {
       this.#dueMs = context.world.clock.monotonicMs() + RETRY_MS
@@ -216,10 +224,21 @@ export class IncrementalSnapshot {
   }
 
   #remove(pending: PendingTable): void {
-    const { progress } = this.#session
+    const { context, progress } = this.#session
     this.close()
     progress.incremental = progress.incremental.filter((other) => other !== pending)
+    if (!isRepair(pending)) return
+    const next = pending.tables[pending.tables.lastIndexOf(pending.id) + 1]
+    progress.repair.pending.splice(0, 1, ...(next === undefined ? [] : [atTable(pending, next)]))
+    // The command waits for this offset.
+    if (progress.repair.pending.length === 0) context.requestCommit()
   }
+}
+
+/** A row of another table with the same copy prevents the delete of a repair. */
+function concerns(pending: PendingTable, { type, table }: TableChange): boolean {
+  const isShared = type === 'row' && isRepair(pending) && pending.deletes === true
+  return isShared ? pending.tables.includes(idOf(table)) : pending.id === idOf(table)
 }
 
 function apply(rows: Chunk | Scan, change: TableChange): void {

@@ -12,6 +12,7 @@ export interface Omission {
     | 'inheritance'
     | 'operation'
     | 'statement'
+    | 'gap'
   /** The id of a table or of its column. Absent if the message lists several. */
   readonly table?: string
 }

@@ -13,6 +13,7 @@ test('all of the progress survives a restart', () => {
     exclusive: true,
     incremental: tables.toReversed(),
     incrementalPaused: true,
+    repair: { pending: [], verified: '["db.a"]' },
     signalOffset: 0,
     inventory: 'i',
     stale: [{ kind: 'altered', id: 'c', cause: '' }],

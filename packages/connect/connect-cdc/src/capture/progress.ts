@@ -3,6 +3,8 @@
 import type { SourcePosition } from '@samsa/connect'
 import type { Row } from '../table.ts'
 import type { Position, UnloggedChange } from './database.ts'
+import { parseRepair, repairFields } from './repair.ts'
+import type { Repair } from './repair.ts'
 
 /** A table that a snapshot has not finished. */
 export interface PendingTable {
@@ -47,6 +49,7 @@ export interface Progress {
   stale: StaleTable[]
   /** The tables with a truncate that had no event by default. */
   truncated: string[]
+  readonly repair: Repair
 }
 
 export function toOffset({
@@ -60,6 +63,7 @@ export function toOffset({
   inventory = '',
   stale,
   truncated,
+  repair,
 }: Progress): SourcePosition {
   const storesInventory = inventory !== '' && inventory.length <= MAX_INVENTORY_LENGTH
   return {
@@ -76,6 +80,7 @@ export function toOffset({
     }),
     ...(stale.length > 0 && { stale_tables: JSON.stringify(stale) }),
     ...(truncated.length > 0 && { truncated_tables: JSON.stringify(truncated) }),
+    ...repairFields(repair),
     ...(storesInventory && { inventory }),
   }
 }
@@ -98,6 +103,7 @@ export function parseProgress(position: Position, offset: SourcePosition = {}): 
     inventory: offset['inventory']?.toString(),
     stale: JSON.parse(String(offset['stale_tables'] ?? '[]')),
     truncated: JSON.parse(String(offset['truncated_tables'] ?? '[]')),
+    repair: parseRepair(offset),
   }
 }
 

@@ -1,9 +1,12 @@
 // What `samsa connect verify` needs to know of a connector.
 import { parseSettings } from '@samsa/connect'
 import type { Properties, QualifiedName, Settings, SourceTables } from '@samsa/connect'
+import { sourcePartition } from '../events/event-writer.ts'
 import { adjusted, topicName } from '../events/table-format.ts'
 import { filterOf, matcherOf } from '../patterns.ts'
 import { captureSettings } from '../settings.ts'
+import { hasPendingSnapshot, parseProgress } from './progress.ts'
+import { findObstacles } from './repair.ts'
 import { tableFilter } from './table-filter.ts'
 
 interface Server {
@@ -44,6 +47,15 @@ export function describeTables(properties: Properties, server: Server): SourceTa
     user: properties['database.user'],
     password: properties['database.password'],
     hasChangeEvents: true,
+    repair: {
+      partition: sourcePartition(config),
+      ...findObstacles(properties),
+      isInSnapshot(offset) {
+        const { incremental, incrementalPaused } = parseProgress({}, offset)
+        const isBackfilling = !incrementalPaused && incremental.some((table) => table.isAutomatic)
+        return hasPendingSnapshot(offset) || isBackfilling
+      },
+    },
     topicOf(table, isView) {
       const hasTopic = !isView && table.join('.') !== config['signal.data.collection']
       return hasTopic && isCaptured(split(table)) ? topicName(config, split(table)) : undefined

@@ -15,6 +15,14 @@ export interface Dialect {
 export const quotedTable = ({ quote }: Dialect, { namespace, name }: TableName): string =>
   `${quote(namespace)}.${quote(name)}`
 
+const literalsOf = (dialect: Dialect, key: readonly Column[], row: Row): string[] =>
+  key.map((column, index) => (column.type?.literal ?? dialect.literal)(row[index] ?? ''))
+
+function listCondition(dialect: Dialect, key: readonly Column[], rows: readonly Row[]): string {
+  const tuples = rows.map((row) => `(${literalsOf(dialect, key, row).join(', ')})`)
+  return `(${key.map(({ name }) => dialect.quote(name)).join(', ')}) IN (${tuples.join(', ')})`
+}
+
 function keyCondition(
   dialect: Dialect,
   key: readonly Column[],
@@ -22,9 +30,7 @@ function keyCondition(
   bound: Row,
 ): string {
   const names = key.map(({ name }) => dialect.quote(name))
-  const values = key.map((column, index) =>
-    (column.type?.literal ?? dialect.literal)(bound[index] ?? ''),
-  )
+  const values = literalsOf(dialect, key, bound)
   if (dialect.comparesRows) return `(${names.join(', ')}) ${operator} (${values.join(', ')})`
   return names.reduceRight((rest, name, index) => {
     const value = values[index]
@@ -49,6 +55,7 @@ export function selectStatement(
     filter,
     after && keyCondition(dialect, key, '>', after),
     upTo && keyCondition(dialect, key, '<=', upTo),
+    selection.keys && listCondition(dialect, key, selection.keys),
   ].filter(Boolean)
   const order = key.map(({ name }) => dialect.quote(name) + (descending ? ' DESC' : ''))
   const clauses = [

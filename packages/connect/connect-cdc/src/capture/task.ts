@@ -17,6 +17,7 @@ import {
   sameOffset,
 } from './progress.ts'
 import { Retries } from './retries.ts'
+import { warnUntilRepaired } from './repair.ts'
 import type { Session } from './session.ts'
 import { SignalTopic } from './signal-topic.ts'
 import { initialTables, readSnapshot, readsRows } from './snapshot.ts'
@@ -112,6 +113,7 @@ export class CaptureTask implements SourceTask {
   /** Connects, and decides where the capture continues. */
   async *#open(): Batches<Session> {
     const offset = this.#returned ?? (this.#stored = await this.#readOffset())
+    if (offset) warnUntilRepaired(this.#context, offset)
     const isFinished =
       this.#config['snapshot.mode'] === 'initial_only' && offset && !hasPendingSnapshot(offset)
     const position = offset && !isFinished ? this.#product.positionOf(offset) : undefined
@@ -200,6 +202,7 @@ export class CaptureTask implements SourceTask {
       (this.#config['snapshot.mode'] === 'always' && !this.#returned)
     if (isDue && this.#readsRows && session.progress.snapshot.length === 0)
       session.progress.snapshot = initialTables(await database.tables(), this.#config)
+    if (offset['accept_gap'] === true) this.#context.requestCommit()
     this.#context.log.info('The capture continues at its offset', session.progress.position)
     return session
   }

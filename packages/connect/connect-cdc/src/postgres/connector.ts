@@ -1,4 +1,5 @@
 import { sourceConnector } from '@samsa/connect'
+import { parseRepair } from '../capture/repair.ts'
 import { otherPostgresKeys } from '../other-keys.ts'
 import { signalTopics } from '../settings.ts'
 import { validateCapture } from '../validation.ts'
@@ -50,5 +51,6 @@ export const postgresConnector = sourceConnector({
   exactlyOnce: () => true,
   alterOffsets(_config, offsets) {
     for (const { offset } of offsets) if (offset) parsePosition(offset)
+    for (const { offset } of offsets) if (offset) parseRepair(offset)
   },
 })

@@ -1,31 +1,14 @@
 // A read-only connection, and what its database says about its tables.
-import { ConnectError } from '@samsa/connect'
+import type { RowReader, RowSelection, Side, SideColumn, SideTable } from '@samsa/connect'
 import { parseAddress } from '../databases/address.ts'
 import type { ConnectionSettings } from '../databases/address.ts'
 import type { Database, TableName } from '../databases/database.ts'
 import { openDatabase } from '../databases/session.ts'
 import { singleQuoted, tableText } from '../databases/sql.ts'
-
-export type Product = 'postgresql' | 'mysql' | 'sqlite'
-
-export interface TableColumn {
-  readonly name: string
-  /** In lower case, with its length. A domain has its base type. */
-  readonly type: string
-  readonly nullable: boolean
-  /** Its position in the primary key from 1, or 0. */
-  readonly keyPosition: number
-}
-
-export interface ListedTable {
-  readonly name: TableName
-  readonly isView: boolean
-  /** Whether its rows are those of its partitions. */
-  readonly isPartitioned?: boolean
-  /** The condition and the columns of a publication. */
-  readonly filter?: string | undefined
-  readonly columns?: readonly string[] | undefined
-}
+import { readingOf } from './families.ts'
+import { stringLiteral } from './literals.ts'
+import type { Product } from './literals.ts'
+import { TableReader } from './table-reader.ts'
 
 const SESSIONS: Readonly<Record<Product, string>> = {
   postgresql: 'SET default_transaction_read_only = on; SET IntervalStyle = postgres; SET jit = off',
@@ -35,12 +18,6 @@ const SESSIONS: Readonly<Record<Product, string>> = {
 
 const PARTITIONED = `SELECT nspname, relname FROM pg_class
   JOIN pg_namespace n ON n.oid = relnamespace WHERE relkind = 'p'`
-
-export function stringLiteral(product: Product, text: string): string {
-  if (product === 'mysql') return singleQuoted(text.replaceAll('\\', '\\\\'))
-  if (!text.includes('\0')) return singleQuoted(text)
-  return product === 'sqlite' ? `CAST(x'${Buffer.from(text).toString('hex')}' AS TEXT)` : 'NULL'
-}
 
 function columnsQuery(product: Product, table: TableName): string {
   const [name, schema] = table.toReversed().map((part) => stringLiteral(product, part))
@@ -62,33 +39,45 @@ function columnsQuery(product: Product, table: TableName): string {
       AND attnum > 0 AND NOT attisdropped ORDER BY attnum`
 }
 
-export class Catalog implements AsyncDisposable {
+export class Catalog implements Side {
   readonly product: Product
-  readonly database: Database
+  readonly hasStrictTypes: boolean
+  readonly database: string | undefined
+  readonly #connection: Database
 
-  private constructor(product: Product, database: Database) {
-    this.product = product
-    this.database = database
+  private constructor(address: ReturnType<typeof parseAddress>, connection: Database) {
+    this.product = address.product
+    this.hasStrictTypes = address.product !== 'sqlite'
+    this.database = address.product === 'postgresql' ? address.target.database : undefined
+    this.#connection = connection
   }
 
-  /** `role` names the database in errors. */
-  static async open(settings: ConnectionSettings, role: string): Promise<Catalog> {
-    try {
-      const address = parseAddress(settings)
-      const catalog = new Catalog(address.product, await openDatabase(address, true))
-      await catalog.database.query(SESSIONS[address.product])
-      return catalog
-    } catch (cause) {
-      const reason = cause instanceof Error ? cause.message : String(cause)
-      throw new ConnectError(`Cannot open the ${role}: ${reason}`, { cause })
-    }
+  static async open(settings: ConnectionSettings): Promise<Catalog> {
+    const address = parseAddress(settings)
+    const connection = await openDatabase(address, true)
+    await connection.query(SESSIONS[address.product])
+    return new Catalog(address, connection)
+  }
+
+  /** A table that the publication lacks is listed too, because its rows are missing. */
+  async tables(publication?: string): Promise<SideTable[]> {
+    const all = await this.#ownTables()
+    const published = publication ? await this.#publishedTables(publication) : []
+    const names = new Set(published.map(({ name }) => String(name)))
+    const isCovered = ({ name, isPartitioned }: SideTable): boolean =>
+      published.length > 0 && (isPartitioned === true || names.has(String(name)))
+    return [...published, ...all.filter((table) => !isCovered(table))]
+  }
+
+  select(selection: RowSelection): RowReader {
+    return new TableReader(this.product, this.#connection, selection)
   }
 
   /** Tables and views, without partitions. */
-  async tables(): Promise<ListedTable[]> {
-    const tables = await this.database.tables()
+  async #ownTables(): Promise<SideTable[]> {
+    const tables = await this.#connection.tables()
     if (this.product !== 'postgresql') return tables
-    const partitioned = (await this.database.query(PARTITIONED)).map(String)
+    const partitioned = (await this.#connection.query(PARTITIONED)).map(String)
     return tables.map((table) => ({
       ...table,
       isPartitioned: partitioned.includes(String(table.name)),
@@ -96,10 +85,10 @@ export class Catalog implements AsyncDisposable {
   }
 
   /** The tables under whose names a publication of PostgreSQL reports changes. */
-  async publishedTables(publication: string): Promise<ListedTable[]> {
-    const partitioned = (await this.database.query(PARTITIONED)).map(String)
+  async #publishedTables(publication: string): Promise<SideTable[]> {
+    const partitioned = (await this.#connection.query(PARTITIONED)).map(String)
     // Filters and column lists exist from version 15 on.
-    const rows = await this.database.query(`SELECT schemaname, tablename, to_jsonb(t)::text,
+    const rows = await this.#connection.query(`SELECT schemaname, tablename, to_jsonb(t)::text,
         EXISTS (SELECT FROM pg_publication_rel r JOIN pg_publication p ON p.oid = prpubid
           WHERE p.pubname = t.pubname AND to_jsonb(r) ->> 'prattrs' IS NOT NULL
             AND prrelid = format('%I.%I', schemaname, tablename)::regclass)
@@ -118,24 +107,29 @@ export class Catalog implements AsyncDisposable {
   }
 
   /** Empty if the table does not exist. */
-  async columns(table: TableName): Promise<TableColumn[]> {
-    const rows = await this.database.query(columnsQuery(this.product, table))
-    return rows.map(([name, type, nullable, keyPosition]) => ({
-      name: String(name),
-      type: String(type).toLowerCase(),
-      nullable: Number(nullable) === 1,
-      keyPosition: Number(keyPosition),
-    }))
+  async columns(table: TableName): Promise<SideColumn[]> {
+    const rows = await this.#connection.query(columnsQuery(this.product, table))
+    return rows.map(([name, declared, nullable, keyPosition]) => {
+      // PostgreSQL quotes the names that have capitals. A domain has its base type.
+      const type = this.product === 'postgresql' ? String(declared) : String(declared).toLowerCase()
+      return {
+        name: String(name),
+        type,
+        reading: readingOf(this.product, type),
+        nullable: Number(nullable) === 1,
+        keyPosition: Number(keyPosition),
+      }
+    })
   }
 
   /** Whether PostgreSQL's row-level security applies to the user. */
   async mayHideRows(table: TableName): Promise<boolean> {
     if (this.product !== 'postgresql') return false
     const sql = `SELECT row_security_active(${singleQuoted(tableText(table))})`
-    return (await this.database.query(sql))[0]?.[0] === 't'
+    return (await this.#connection.query(sql))[0]?.[0] === 't'
   }
 
   [Symbol.asyncDispose](): Promise<void> {
-    return this.database.close()
+    return this.#connection.close()
   }
 }

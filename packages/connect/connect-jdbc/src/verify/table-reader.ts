@@ -1,72 +1,48 @@
 // Reads one side of a comparison by ranges of keys, or by the keys of the other side. Each
 // database orders its own keys, so their collations need not agree.
-import { hash } from 'node:crypto'
+import type {
+  ComparedRow,
+  RowContent,
+  RowReader,
+  RowSelection,
+  SelectedField,
+  SideCell,
+  SideColumn,
+  SideTable,
+} from '@samsa/connect'
 import { hasFault } from '../databases/database.ts'
-import type { Cell, Row } from '../databases/database.ts'
+import type { Database } from '../databases/database.ts'
 import { hexOf, tableText } from '../databases/sql.ts'
-import { stringLiteral } from './catalog.ts'
-import type { Catalog, ListedTable, TableColumn } from './catalog.ts'
-import { canonical, familyOf, portable } from './values.ts'
-import type { Reading } from './values.ts'
+import { familyOf } from './families.ts'
+import { binlogText, keyLiteral } from './literals.ts'
+import type { Product } from './literals.ts'
 
 /** So many rows are in memory with their whole values. */
 const PAGE_ROWS = 200
-/** A longer value is kept as its hash. */
-const MAX_CELL_LENGTH = 64
-const PLAIN_NUMBER = /^-?\d+(\.\d+)?(e[+-]?\d+)?$/i
 
-export interface Field {
-  /** Undefined if the table lacks it. It is then read as NULL. */
-  readonly column: TableColumn | undefined
-  readonly reading: Reading
-}
+export class TableReader implements RowReader {
+  readonly #product: Product
+  readonly #database: Database
+  readonly #selection: RowSelection
+  readonly #tables: readonly SideTable[]
+  readonly #keys: readonly SideColumn[]
 
-export interface KeyField extends Field {
-  readonly column: TableColumn
-}
-
-export interface ComparedRow {
-  readonly reader: TableReader
-  /** As the database has returned it. Empty for the digest of all rows without a key. */
-  readonly key: Row
-  /** Equal on both sides for the same key. */
-  readonly id: string
-  readonly cells: readonly (string | null)[]
-}
-
-function shortened(cell: Cell | undefined, reading: Reading): string | null {
-  if (cell === null || cell === undefined) return null
-  const text = canonical(cell, reading)
-  return text.length > MAX_CELL_LENGTH ? hash('sha256', text, 'base64') : text
-}
-
-export class TableReader {
-  readonly #catalog: Catalog
-  /** Several tables are read as one, and none as an empty one. */
-  readonly #tables: readonly ListedTable[]
-  readonly #keys: readonly KeyField[]
-  readonly #values: readonly Field[]
-
-  constructor(
-    catalog: Catalog,
-    tables: readonly ListedTable[],
-    keys: readonly KeyField[],
-    values: readonly Field[],
-  ) {
-    this.#catalog = catalog
-    this.#tables = tables
-    this.#keys = keys
-    this.#values = values
+  constructor(product: Product, database: Database, selection: RowSelection) {
+    this.#product = product
+    this.#database = database
+    this.#selection = selection
+    this.#tables = selection.tables.filter(({ isMissing }) => !isMissing)
+    this.#keys = selection.keys.flatMap(({ column }) => column ?? [])
   }
 
-  /** All rows that have a key. Each range is one short query. */
-  async *ranges(size: number, content: 'rows' | 'keys'): AsyncGenerator<ComparedRow[]> {
+  /** Each range is one short query. */
+  async *ranges(size: number, content: RowContent): AsyncGenerator<ComparedRow[]> {
     if (this.#keys.length === 0) return
-    const order = this.#keys.map(({ column }) => this.#ordered(column))
+    const order = this.#keys.map((column) => this.#ordered(column))
     const hasKey = order.map((name) => `${name} IS NOT NULL`).join(' AND ')
     for (let condition = hasKey; ;) {
       const tail = `${condition} ORDER BY ${order.join(', ')} LIMIT ${size + 1}`
-      const rows = await this.#read(tail, content === 'rows' ? this.#values : [])
+      const rows = await this.#read(tail, content)
       if (rows.length <= size) return yield rows
       // The extra row shows a repeated key at the end of the range.
       if (rows[size]!.id !== rows[size - 1]!.id) rows.pop()
@@ -75,90 +51,83 @@ export class TableReader {
     }
   }
 
-  /** The rows that have the keys of these rows, of either side, by `id`. */
-  async find(
-    wanted: readonly ComparedRow[],
-    content: 'rows' | 'keys' = 'rows',
-  ): Promise<Map<string, ComparedRow[]>> {
-    const keyed = wanted.filter(({ key }) => key.length > 0)
-    const rows = await this.#lookUp(keyed, content === 'rows' ? this.#values : [])
-    if (keyed.length < wanted.length) rows.push((await this.digest()).row)
-    return Map.groupBy(rows, ({ id }) => id)
-  }
-
-  /**
-   * Sums up the rows that have no key, in a way that ignores their order. The result has a cell for
-   * each value, and a last one for whole rows.
-   */
-  async digest(progress?: (count: number) => void): Promise<{ row: ComparedRow; count: number }> {
-    const fields = [...this.#keys, ...this.#values]
-    const nullable = this.#keys.filter(({ column }) => column.nullable)
-    const conditions = nullable.map(({ column }) => `${this.#quoted(column)} IS NULL`)
-    const condition = this.#keys.length === 0 ? '1 = 1' : conditions.join(' OR ')
-    const sums = [...this.#values, undefined].map(() => 0n)
-    let count = 0
-    for await (const page of condition === '' ? [] : this.#pages(condition, fields)) {
-      for (const row of page) {
-        const cells = fields.map(({ reading }, index) => shortened(row[index], reading))
-        for (const [index, part] of [...cells.slice(this.#keys.length), cells].entries())
-          sums[index]! += hash('sha256', JSON.stringify(part), 'buffer').readBigUInt64BE()
-      }
-      count += page.length
-      progress?.(count)
-    }
-    return { row: { reader: this, key: [], id: '', cells: sums.map(String) }, count }
-  }
-
-  async #lookUp(wanted: readonly ComparedRow[], values: readonly Field[]): Promise<ComparedRow[]> {
-    if (wanted.length === 0) return []
+  find(wanted: readonly ComparedRow[], content: RowContent): Promise<ComparedRow[]> {
     const isSingle = this.#keys.length === 1
-    const tuple = (parts: readonly string[]): string => (isSingle ? parts[0]! : `(${parts.join()})`)
-    const list = wanted.map(({ reader, key }) =>
-      tuple(
-        this.#keys.map(({ column, reading }, index) => {
-          const cell = reader === this ? key[index]! : portable(key[index]!, reading)
-          return this.#matchable(column, this.#literal(column, cell))
-        }),
-      ),
-    )
-    const names = this.#keys.map(({ column }) => this.#matchable(column, this.#quoted(column)))
-    const prefix = this.#catalog.product === 'sqlite' && !isSingle ? 'VALUES ' : ''
+    const tuple = (parts: readonly string[]): string => {
+      const list = this.#keys.map((column, index) => this.#matchable(column, parts[index]!))
+      return isSingle ? list[0]! : `(${list.join()})`
+    }
+    const names = tuple(this.#keys.map((column) => this.#quoted(column)))
+    const prefix = this.#product === 'sqlite' && !isSingle ? 'VALUES ' : ''
+    return this.#withValidKeys(wanted, [], (rows) => {
+      const list = rows.map((row) => tuple(this.#literals(this.#selection.keyOf(row))))
+      return this.#read(`${names} IN (${prefix}${list.join()})`, content)
+    })
+  }
+
+  async *keyless(): AsyncGenerator<ComparedRow[]> {
+    const nullable = this.#keys.filter((column) => column.nullable)
+    const conditions = nullable.map((column) => `${this.#quoted(column)} IS NULL`)
+    const condition = this.#keys.length === 0 ? '1 = 1' : conditions.join(' OR ')
+    if (condition !== '') yield* this.#pages(condition, 'rows')
+  }
+
+  /** PostgreSQL's log has the text that the server prints for the type of the column. */
+  async keyTexts(rows: readonly ComparedRow[]): Promise<(string[] | undefined)[]> {
+    const whole = (texts: (string | undefined)[]): string[] | undefined =>
+      texts.every((text) => text !== undefined) ? texts : undefined
+    if (this.#product !== 'postgresql')
+      return rows.map((row) =>
+        whole(this.#selection.keyOf(row).map((cell, at) => binlogText(this.#keys[at]!.type, cell))),
+      )
+    return await this.#withValidKeys(rows, [undefined], async (some) => {
+      const tuples = some.map((row, place) => {
+        const literals = this.#literals(this.#selection.keyOf(row))
+        return `(${place}, ${this.#keys.map(({ type }, at) => `${literals[at]}::${type}`).join()})`
+      })
+      const found = await this.#database.query(`VALUES ${tuples.join()} ORDER BY 1`)
+      return found.map(([, ...cells]) =>
+        whole(
+          cells.map((cell) =>
+            cell instanceof Uint8Array ? `\\x${hexOf(cell)}` : cell?.toString(),
+          ),
+        ),
+      )
+    })
+  }
+
+  /** A key of the other side can be invalid here, such as a string for a UUID. */
+  async #withValidKeys<T>(
+    rows: readonly ComparedRow[],
+    ofInvalid: T[],
+    query: (rows: readonly ComparedRow[]) => Promise<T[]>,
+  ): Promise<T[]> {
+    if (rows.length === 0) return []
     try {
-      return await this.#read(`${tuple(names)} IN (${prefix}${list.join()})`, values)
+      return await query(rows)
     } catch (error) {
-      // A key of the other side can be invalid here, such as a string for a UUID.
       if (!hasFault(error, 'row')) throw error
-      await this.#catalog.database.query('ROLLBACK')
-      if (wanted.length === 1) {
-        if (wanted[0]!.reader === this) throw error
-        return []
+      await this.#database.query('ROLLBACK')
+      if (rows.length === 1) {
+        if (rows[0]!.selection === this.#selection) throw error
+        return ofInvalid
       }
-      const half = Math.ceil(wanted.length / 2)
-      const first = await this.#lookUp(wanted.slice(0, half), values)
-      return [...first, ...(await this.#lookUp(wanted.slice(half), values))]
+      const half = Math.ceil(rows.length / 2)
+      const first = await this.#withValidKeys(rows.slice(0, half), ofInvalid, query)
+      return [...first, ...(await this.#withValidKeys(rows.slice(half), ofInvalid, query))]
     }
   }
 
-  async #read(condition: string, values: readonly Field[]): Promise<ComparedRow[]> {
-    const width = this.#keys.length
-    const rows: ComparedRow[] = []
-    for await (const page of this.#pages(condition, [...this.#keys, ...values]))
-      for (const row of page)
-        rows.push({
-          reader: this,
-          key: row.slice(0, width),
-          id: JSON.stringify(this.#keys.map(({ reading }, at) => canonical(row[at]!, reading))),
-          cells: values.map(({ reading }, at) => shortened(row[width + at], reading)),
-        })
-    return rows
+  async #read(condition: string, content: RowContent): Promise<ComparedRow[]> {
+    return (await Array.fromAsync(this.#pages(condition, content))).flat()
   }
 
-  async *#pages(condition: string, fields: readonly Field[]): AsyncGenerator<readonly Row[]> {
+  async *#pages(condition: string, content: RowContent): AsyncGenerator<ComparedRow[]> {
     if (this.#tables.length === 0) return
-    const { database, product } = this.#catalog
-    const names = [...this.#keys, ...this.#values].flatMap(({ column }) =>
-      column ? this.#quoted(column) : [],
-    )
+    const [database, product, selection] = [this.#database, this.#product, this.#selection]
+    const all = [...selection.keys, ...selection.values]
+    const fields = content === 'rows' ? all : selection.keys
+    const names = all.flatMap(({ column }) => (column ? this.#quoted(column) : []))
     const selects = this.#tables.map(({ name, isPartitioned, filter }) => {
       // Tables that inherit from another one are copied under their own names.
       const only = product === 'postgresql' && isPartitioned === false ? 'ONLY ' : ''
@@ -168,17 +137,19 @@ export class TableReader {
     // With other names than the columns, ORDER BY cannot mean these expressions.
     const cells = fields.map((field, index) => `${this.#selected(field)} AS samsa_${index}`)
     const sql = `SELECT ${cells.join(', ')} FROM (${selects.join(' UNION ALL ')}) t WHERE ${condition}`
-    for await (const { rows } of database.pages(sql, PAGE_ROWS)) yield rows
+    for await (const { rows } of database.pages(sql, PAGE_ROWS))
+      // Only a sink's cells can be decimals and shapes.
+      yield rows.map((row) => selection.compared(row as readonly SideCell[]))
   }
 
-  #quoted({ name }: TableColumn): string {
-    return this.#catalog.database.quote(name)
+  #quoted({ name }: SideColumn): string {
+    return this.#database.quote(name)
   }
 
   /** An expression whose result has the whole value, in a form that `canonical` reads. */
-  #selected({ column, reading }: Field): string {
+  #selected({ column, reading }: SelectedField): string {
     if (column === undefined) return 'NULL'
-    const { product } = this.#catalog
+    const product = this.#product
     const name = this.#quoted(column)
     const family = familyOf(product, column.type)
     if (product === 'mysql') {
@@ -194,14 +165,14 @@ export class TableReader {
   }
 
   /** MySQL sorts enums and sets by their numbers, but compares them as strings. */
-  #ordered(column: TableColumn): string {
-    const isLabel = this.#catalog.product === 'mysql' && /^(enum|set)\(/.test(column.type)
+  #ordered(column: SideColumn): string {
+    const isLabel = this.#product === 'mysql' && /^(enum|set)\(/.test(column.type)
     return isLabel ? `CAST(${this.#quoted(column)} AS char)` : this.#quoted(column)
   }
 
-  #above(order: readonly string[], key: Row): string {
-    const limits = this.#keys.map(({ column }, index) => this.#literal(column, key[index]!))
-    if (this.#catalog.product !== 'mysql') return `(${order.join()}) > (${limits.join()})`
+  #above(order: readonly string[], key: readonly SideCell[]): string {
+    const limits = this.#literals(key)
+    if (this.#product !== 'mysql') return `(${order.join()}) > (${limits.join()})`
     // MySQL would not use its index for that.
     const ways = order.map((_name, last) =>
       order
@@ -213,8 +184,8 @@ export class TableReader {
   }
 
   /** SQLite stores times and decimals in many spellings. `id` then tells close values apart. */
-  #matchable({ type }: TableColumn, expression: string): string {
-    const { product, database } = this.#catalog
+  #matchable({ type }: SideColumn, expression: string): string {
+    const [product, database] = [this.#product, this.#database]
     if (product !== 'sqlite') return expression
     const family = familyOf(product, type)
     if (family === 'number' && type.includes('text')) return `CAST(${expression} AS REAL)`
@@ -222,24 +193,7 @@ export class TableReader {
     return `coalesce(${database.timestamp(expression)}, ${expression})`
   }
 
-  #literal({ type }: TableColumn, cell: Cell): string {
-    const { product } = this.#catalog
-    if (cell instanceof Uint8Array)
-      return product === 'postgresql' ? `'\\x${hexOf(cell)}'` : `x'${hexOf(cell)}'`
-    const text = String(cell)
-    const family = familyOf(product, type)
-    if (product === 'postgresql') {
-      const length = Number(/^bit\((\d+)/.exec(type)?.[1] ?? 0)
-      return stringLiteral(product, text.padStart(length, '0'))
-    }
-    if (product === 'sqlite')
-      return typeof cell !== 'string' && PLAIN_NUMBER.test(text)
-        ? text
-        : stringLiteral(product, text)
-    // MySQL compares a number with a string as floating point.
-    if (!/number|float32|bits/.test(family)) return stringLiteral(product, text)
-    if (family === 'bits') return /^[01]+$/.test(text) ? `${BigInt(`0b${text}`)}` : 'NULL'
-    if (!PLAIN_NUMBER.test(text)) return 'NULL'
-    return family === 'float32' ? Math.fround(Number(text)).toExponential() : text
+  #literals(key: readonly SideCell[]): string[] {
+    return this.#keys.map(({ type }, index) => keyLiteral(this.#product, type, key[index]!))
   }
 }

@@ -1,6 +1,7 @@
 import type { TopicPartition } from '@samsa/client'
 import type { LogFields } from '@samsa/ports'
 import type { SinkRecord } from '../data/record.ts'
+import type { SinkTables } from './comparison.ts'
 import type {
   Awaitable,
   ConnectorContext,
@@ -9,7 +10,7 @@ import type {
   RunningConnector,
   TaskContext,
 } from './connector.ts'
-import type { ConfigOf, Settings } from './settings.ts'
+import type { ConfigOf, Properties, Settings } from './settings.ts'
 
 /**
  * The offset of the next record of a partition. The topic is the one in Kafka, before any
@@ -100,6 +101,11 @@ export interface SinkConnector<S extends Settings = Settings> extends ConnectorD
    * `put` and `flush` before `context.signal` aborts.
    */
   task(config: ConfigOf<S>, context: SinkTaskContext): Awaitable<SinkTask>
+  /**
+   * Describes the tables that the connector writes. It runs in `samsa connect verify`, where
+   * variables are not replaced and secrets may be hidden.
+   */
+  tables?(properties: Properties): Awaitable<SinkTables>
   /**
    * Runs before a user's change of offsets is stored (KIP-875); null removes an offset. Throw to
    * reject it.

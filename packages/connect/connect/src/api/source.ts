@@ -123,7 +123,7 @@ export interface SourceConnector<S extends Settings = Settings> extends Connecto
    */
   exactlyOnce?(config: ConfigOf<S>): boolean
   /**
-   * Describes the tables of a SQL database that the connector reads. It runs in
+   * Describes the tables of a database that the connector reads. It runs in
    * `samsa connect verify`, where variables are not replaced and secrets may be hidden.
    */
   tables?(properties: Properties): Awaitable<SourceTables>

@@ -60,6 +60,8 @@ export class SinkDriver implements Driver, SinkDriverCalls {
   #waitMs = IDLE_MS
   #isPaused = false
   #isRetrying = false
+  /** The records that the task has been given, and has not accepted yet. */
+  #activeCount = 0
 
   constructor(context: DriverContext, readsCommitted: boolean) {
     const { services, connector, task, properties } = context
@@ -173,6 +175,7 @@ export class SinkDriver implements Driver, SinkDriverCalls {
       .map((partition) => this.#consumer.currentLag(partition) ?? 0)
     return samplesOf('sink-task-metrics', {
       'sink-record-lag-max': Math.max(0, ...lags),
+      'sink-record-active-count': this.#activeCount,
       ...this.#commits.totals('offset-commit'),
     })
   }
@@ -209,6 +212,7 @@ export class SinkDriver implements Driver, SinkDriverCalls {
       present(this.#assigned.get(partitionName(batch)), 'the partition is open').offered =
         batch.nextOffset
     }
+    this.#activeCount += records.count
     const startMs = this.#nowMs()
     const isAccepted = await this.#context.link.call('put', this.#packer.take())
     if (this.#batchSize !== undefined && this.#nowMs() - startMs > QUICK_PUT_MS)
@@ -221,6 +225,7 @@ export class SinkDriver implements Driver, SinkDriverCalls {
       this.#applyPauses()
     }
     if (mustRetry) return
+    this.#activeCount = 0
     for (const progress of this.#assigned.values()) {
       if (progress.offered === undefined) continue
       progress.delivered = progress.offered

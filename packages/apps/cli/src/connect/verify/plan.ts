@@ -1,37 +1,45 @@
 // Decides which tables and columns are compared with which.
 import { ConnectError } from '@samsa/connect'
-import { parseAddress } from '../databases/address.ts'
-import type { TableName } from '../databases/database.ts'
-import type { Catalog, ListedTable, TableColumn } from './catalog.ts'
+import type {
+  QualifiedName,
+  Reading,
+  SelectedField,
+  Side,
+  SideColumn,
+  SideTable,
+} from '@samsa/connect'
 import type { TableResult, VerifyRequest } from './request.ts'
 import { Routes } from './routes.ts'
-import { TableReader } from './table-reader.ts'
-import { readingOf } from './values.ts'
-import type { Reading } from './values.ts'
+import { SideRows } from './side-rows.ts'
 
 /** A table of the copy, and the tables of the source that fill it. */
 export interface TablePair {
-  readonly source: TableReader
-  readonly copy: TableReader
+  readonly source: SideRows
+  readonly copy: SideRows
   /** The names in the source. */
+  readonly tableIds: readonly string[]
   readonly keyNames: readonly string[]
   readonly valueNames: readonly string[]
+  /** Whether records or the copy have a column that is not compared. */
+  readonly isPartial: boolean
   readonly result: TableResult
 }
 
 interface Origin {
-  readonly table: ListedTable
+  readonly table: SideTable
   readonly topic: string
-  readonly copy: TableName
+  readonly copy: QualifiedName
 }
 
 interface ColumnPair {
-  readonly source: TableColumn
-  readonly copy: TableColumn | undefined
+  readonly source: SideColumn
+  readonly copy: SideColumn | undefined
+  readonly copyName: string
 }
 
-const idOf = (name: TableName): string => name.join('.')
-const isNamed = (name: TableName, text: string): boolean => [idOf(name), name.at(-1)].includes(text)
+const idOf = (name: QualifiedName): string => name.join('.')
+const isNamed = (name: QualifiedName, text: string): boolean =>
+  [idOf(name), name.at(-1)].includes(text)
 
 function splitAssignment(text: string): [string, string | undefined] {
   const at = text.indexOf('=')
@@ -40,18 +48,20 @@ function splitAssignment(text: string): [string, string | undefined] {
 
 export class Planner {
   readonly notes: string[] = []
+  /** All tables that the source connector reads. */
+  readonly captured: string[] = []
   readonly #request: VerifyRequest
-  readonly #source: Catalog
-  readonly #copy: Catalog
+  readonly #source: Side
+  readonly #copy: Side
   readonly #routes: Routes | undefined
   /** The keys and ignored columns of the request that no table has had yet. */
   readonly #unused: Set<string>
 
-  constructor(request: VerifyRequest, source: Catalog, copy: Catalog) {
+  constructor(request: VerifyRequest) {
     this.#request = request
-    this.#source = source
-    this.#copy = copy
-    this.#routes = request.pipeline && new Routes(request.pipeline, request.copy.url)
+    this.#source = request.source
+    this.#copy = request.copy
+    this.#routes = request.pipeline && new Routes(request.pipeline)
     this.#unused = new Set([...request.keys, ...request.ignoredColumns])
   }
 
@@ -68,23 +78,11 @@ export class Planner {
     return pairs
   }
 
-  /** A captured table that its publication lacks is listed too, because its rows are missing. */
-  async #sourceTables(): Promise<ListedTable[]> {
-    const all = await this.#source.tables()
-    const publication = this.#request.pipeline?.tables.publication
-    const published = publication ? await this.#source.publishedTables(publication) : []
-    const isCovered = ({ name, isPartitioned }: ListedTable): boolean =>
-      published.length > 0 &&
-      (isPartitioned === true || published.some((table) => idOf(table.name) === idOf(name)))
-    return [...published, ...all.filter((table) => !isCovered(table))].sort((left, right) =>
-      idOf(left.name) < idOf(right.name) ? -1 : 1,
-    )
-  }
-
   async #origins(): Promise<Origin[]> {
     const routes = this.#routes
     const chosen = this.#request.tables.map(splitAssignment)
-    const tables = await this.#sourceTables()
+    const tables = await this.#source.tables(this.#request.pipeline?.source.publication)
+    tables.sort((left, right) => (idOf(left.name) < idOf(right.name) ? -1 : 1))
     const absent = chosen.find(([text]) => !tables.some(({ name }) => isNamed(name, text)))
     if (absent) throw new ConnectError(`The source has no table ${absent[0]}`)
     if (routes?.unknown.length) {
@@ -96,13 +94,16 @@ export class Planner {
     const unread: string[] = []
     const origins = tables.flatMap((table): Origin[] => {
       const choice = chosen.find(([text]) => isNamed(table.name, text))
-      if (chosen.length > 0 && !choice) return []
       const topic = routes?.topicOf(table)
+      if (topic !== undefined) this.captured.push(idOf(table.name))
+      if (chosen.length > 0 && !choice) return []
       if (choice?.[1]) return [{ table, topic: topic ?? '', copy: choice[1].split('.') }]
       if (!routes)
         return table.isView && !choice ? [] : [{ table, topic: '', copy: this.#sameName(table) }]
-      if (topic !== undefined && routes.isRead(topic))
-        return [{ table, topic, copy: this.#routed(routes, table, topic) }]
+      if (topic !== undefined && routes.isRead(topic)) {
+        const copies = routes.copiesOf(table.name, topic, this.#source, this.#copy)
+        if (copies.length > 0) return copies.map((copy) => ({ table, topic, copy }))
+      }
       if (choice) throw new ConnectError(`The connectors do not copy ${idOf(table.name)}`)
       if (topic !== undefined) unread.push(idOf(table.name))
       return []
@@ -111,17 +112,9 @@ export class Planner {
     return origins
   }
 
-  #sameName({ name }: ListedTable): TableName {
+  #sameName({ name }: SideTable): QualifiedName {
     const hasSchemas = [this.#source, this.#copy].every(({ product }) => product === 'postgresql')
     return hasSchemas ? name : name.slice(-1)
-  }
-
-  #routed(routes: Routes, { name }: ListedTable, topic: string): TableName {
-    const address = parseAddress(this.#request.source)
-    const database = address.product === 'postgresql' ? address.target.database : name[0]!
-    const text = routes.copyOf(name, topic, database)
-    const isFolded = this.#copy.database.foldsNames && !routes.sink.exactNames
-    return (isFolded ? text.toLowerCase() : text).split('.')
   }
 
   async #pair(origins: readonly Origin[]): Promise<TablePair> {
@@ -133,9 +126,9 @@ export class Planner {
     const copyColumns = await this.#copy.columns(copyName)
     const exists = copyColumns.length > 0
     const notes = exists ? [] : [`The copy has no table ${idOf(copyName)}.`]
-    if (await this.#source.mayHideRows(table.name))
+    if (await this.#source.mayHideRows?.(table.name))
       notes.push('Row-level security may hide rows of the source from this user.')
-    if (exists && (await this.#copy.mayHideRows(copyName)))
+    if (exists && (await this.#copy.mayHideRows?.(copyName)))
       notes.push('Row-level security may hide rows of the copy from this user.')
     if (table.filter) notes.push(`The publication has only the rows where ${table.filter}.`)
 
@@ -143,7 +136,8 @@ export class Planner {
     const columns = sourceColumns.flatMap((source): ColumnPair[] => {
       const name = this.#copyColumnName(table, topic, source)
       if (name === undefined) omitted.push(source.name)
-      else return [{ source, copy: exists ? findColumn(copyColumns, name) : source }]
+      else
+        return [{ source, copy: exists ? findColumn(copyColumns, name) : source, copyName: name }]
       return []
     })
     if (omitted.length > 0) notes.push(`Not compared: ${omitted.join(', ')}.`)
@@ -153,16 +147,23 @@ export class Planner {
     if (keys.length === 0)
       notes.push('Without a key only the whole tables are compared. Name one with --key.')
     const values = columns.filter((pair) => !keys.includes(pair))
-    const reader = (side: 'source' | 'copy', catalog: Catalog, tables: readonly ListedTable[]) =>
-      new TableReader(
-        catalog,
-        tables,
-        keys.map((pair) => ({ column: pair[side]!, reading: this.#reading(pair) })),
-        values.map((pair) => ({ column: pair[side], reading: this.#reading(pair) })),
-      )
+    const rows = (side: 'source' | 'copy', tables: readonly SideTable[]): SideRows => {
+      const field = (pair: ColumnPair): SelectedField => ({
+        name: side === 'source' ? pair.source.name : pair.copyName,
+        column: pair[side],
+        reading: this.#reading(pair),
+      })
+      const fields = { keys: keys.map(field), values: values.map(field) }
+      return new SideRows(this.#request[side], { tables, ...fields })
+    }
+    const isSent = (name: string): boolean =>
+      table.columns?.includes(name) !== false &&
+      this.#request.pipeline?.source.fieldOf(table.name, name) !== undefined
     return {
-      source: reader('source', this.#source, sources),
-      copy: reader('copy', this.#copy, exists ? [await this.#copyTable(copyName)] : []),
+      source: rows('source', sources),
+      copy: rows('copy', [{ ...(await this.#copyTable(copyName)), isMissing: !exists }]),
+      tableIds: sources.map(({ name }) => idOf(name)),
+      isPartial: omitted.some((name) => isSent(name) || findColumn(copyColumns, name)),
       keyNames: keys.map(({ source }) => source.name),
       valueNames: values.map(({ source }) => source.name),
       result: {
@@ -176,13 +177,13 @@ export class Planner {
     }
   }
 
-  async #copyTable(name: TableName): Promise<ListedTable> {
+  async #copyTable(name: QualifiedName): Promise<SideTable> {
     const listed = (await this.#copy.tables()).filter((table) => isNamed(table.name, idOf(name)))
     return { ...(listed.length === 1 ? listed[0] : {}), name, isView: false }
   }
 
   /** Returns undefined for a column that is not compared. */
-  #copyColumnName(table: ListedTable, topic: string, column: TableColumn): string | undefined {
+  #copyColumnName(table: SideTable, topic: string, column: SideColumn): string | undefined {
     const { name, keyPosition } = column
     const ignoring = this.#request.ignoredColumns.filter(
       (text) =>
@@ -196,9 +197,9 @@ export class Planner {
 
   /** The key of the request, else the source's primary key, else the copy's. */
   #chooseKeys(
-    table: TableName,
+    table: QualifiedName,
     columns: readonly ColumnPair[],
-    copyColumns: readonly TableColumn[],
+    copyColumns: readonly SideColumn[],
   ): ColumnPair[] {
     const given = this.#request.keys.find((text) => isNamed(table, splitAssignment(text)[0]))
     if (given !== undefined) {
@@ -209,7 +210,7 @@ export class Planner {
         throw new ConnectError(`The key ${given} needs the column "${name}" in both tables`)
       })
     }
-    const primaryKey = (side: keyof ColumnPair): ColumnPair[] =>
+    const primaryKey = (side: 'source' | 'copy'): ColumnPair[] =>
       columns
         .filter((pair) => pair[side]?.keyPosition)
         .sort((left, right) => left[side]!.keyPosition - right[side]!.keyPosition)
@@ -220,15 +221,13 @@ export class Planner {
 
   /** Columns of one type must have the same text. Otherwise the source's type says what counts. */
   #reading({ source, copy }: ColumnPair): Reading {
-    const { product } = this.#source
+    const { product, hasStrictTypes } = this.#source
     const isSameType = product === this.#copy.product && source.type === copy?.type
-    // The type of a column in SQLite does not decide how its values are spelled.
-    if (isSameType && product !== 'sqlite') return { family: 'text' }
-    return readingOf(product, source.type)
+    return isSameType && hasStrictTypes ? { family: 'text' } : source.reading
   }
 }
 
-function findColumn(columns: readonly TableColumn[], name: string): TableColumn | undefined {
+function findColumn(columns: readonly SideColumn[], name: string): SideColumn | undefined {
   return (
     columns.find((column) => column.name === name) ??
     columns.find((column) => column.name.toLowerCase() === name.toLowerCase())

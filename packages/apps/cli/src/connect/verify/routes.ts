@@ -1,15 +1,13 @@
 // Follows a table and its columns through the transforms of both connectors.
-import { ConnectError, firstReplacer, parseSettings, wholeMatch, withPrefix } from '@samsa/connect'
-import type { Properties } from '@samsa/connect'
-import type { TableName } from '../databases/database.ts'
-import { parseSinkOptions, sinkSettings } from '../sink/settings.ts'
-import type { SinkOptions } from '../sink/settings.ts'
-import type { ListedTable } from './catalog.ts'
+import { firstReplacer, wholeMatch, withPrefix } from '@samsa/connect'
+import type { Properties, QualifiedName, Side, SideTable } from '@samsa/connect'
 import type { CopyPipeline } from './request.ts'
 
 /** These change neither the topic, nor the names and values of the fields that a row has. */
 const HARMLESS =
-  /^(ValueToKey|InsertField|SetSchemaMetadata|InsertHeader|DropHeaders|PartitionRouting)\b|\$Key$/
+  /^(ValueToKey|InsertField|SetSchemaMetadata|InsertHeader|DropHeaders|PartitionRouting|KafkaMetadataTransform|CopyValue)\b|\$Key$/
+/** These replace a change event with its row. */
+const UNWRAPPING = /^(ExtractNew(Record|Document)State|DebeziumTransform)$/
 
 interface Step {
   readonly topic?: (topic: string) => string
@@ -42,7 +40,7 @@ function replacer(keys: Properties): Step {
 
 /** Returns undefined for a transform whose effect is unknown. */
 function parseStep(type: string, keys: Properties, isRow: boolean): Step | undefined {
-  if (type === 'ExtractNewRecordState') return keys['route.by.field'] ? undefined : {}
+  if (UNWRAPPING.test(type)) return keys['route.by.field'] ? undefined : {}
   if (HARMLESS.test(type)) return {}
   if (keys['predicate']) return undefined
   if (type === 'RegexRouter') return router(keys['regex'], keys['replacement'])
@@ -58,25 +56,21 @@ function parseStep(type: string, keys: Properties, isRow: boolean): Step | undef
 export class Routes {
   /** The transforms whose effect is unknown. They are taken to have none. */
   readonly unknown: string[] = []
-  readonly sink: SinkOptions
   readonly #pipeline: CopyPipeline
   readonly #sourceSteps: readonly Step[]
   readonly #sinkSteps: readonly Step[]
   #isRow: boolean
 
-  /** `url` is that of the copy, which the sink's properties may hide. */
-  constructor(pipeline: CopyPipeline, url: string) {
-    const properties = { ...pipeline.sinkProperties, 'connection.url': url }
-    this.sink = parseSinkOptions(parseSettings(sinkSettings, properties), properties)
+  constructor(pipeline: CopyPipeline) {
     this.#pipeline = pipeline
-    this.#isRow = !pipeline.tables.hasChangeEvents
+    this.#isRow = !pipeline.source.hasChangeEvents
     this.#sourceSteps = this.#parseSteps(pipeline.sourceProperties)
-    this.#sinkSteps = this.#parseSteps(properties)
+    this.#sinkSteps = this.#parseSteps(pipeline.sinkProperties)
   }
 
   /** The topic after the source's transforms. Undefined if the source does not read the table. */
-  topicOf({ name, isView }: ListedTable): string | undefined {
-    const topic = this.#pipeline.tables.topicOf(name, isView)
+  topicOf({ name, isView }: SideTable): string | undefined {
+    const topic = this.#pipeline.source.topicOf(name, isView)
     return topic === undefined ? undefined : route(this.#sourceSteps, topic)
   }
 
@@ -85,38 +79,30 @@ export class Routes {
     return regex?.trim() ? wholeMatch(regex.trim()).test(topic) : listOf(topics).includes(topic)
   }
 
-  /** The name that the sink writes to, before the database folds its case. */
-  copyOf(table: TableName, topic: string, database: string): string {
-    const variables: Properties = {
-      schema: table.at(-2) ?? '',
-      table: table.at(-1) ?? '',
-      db: database,
+  /** The tables that the sink writes to. */
+  copiesOf(table: QualifiedName, topic: string, source: Side, copy: Side): QualifiedName[] {
+    const origin = {
+      table,
+      database: source.database ?? table[0]!,
+      topic: route(this.#sinkSteps, topic),
+      hasChangeEvents: !this.#isRow,
     }
-    return this.sink
-      .tableOf(route(this.#sinkSteps, topic))
-      .replace(/\$\{source\.(\w+)\}/g, (variable, part: string) => {
-        if (Object.hasOwn(variables, part)) return variables[part]!.replaceAll('.', '_')
-        throw new ConnectError(
-          `Cannot resolve ${variable}: name the tables with --table TABLE=COPY`,
-        )
-      })
+    return this.#pipeline.sink.tablesOf(origin, copy)
   }
 
   /** Returns undefined for a column that the connectors leave out, or mask. */
-  columnOf(table: TableName, topic: string, column: string, isKey: boolean): string | undefined {
-    let name = this.#pipeline.tables.fieldOf(table, column)
+  columnOf(
+    table: QualifiedName,
+    topic: string,
+    column: string,
+    isKey: boolean,
+  ): string | undefined {
+    let name = this.#pipeline.source.fieldOf(table, column)
     for (const { field } of [...this.#sourceSteps, ...this.#sinkSteps])
       if (field && name !== undefined) name = field(name)
     // Keys are never left out.
     if (isKey || name === undefined) return isKey ? (name ?? column) : undefined
-    const prefix = `${route(this.#sinkSteps, topic)}:`
-    const [included, excluded] = [this.sink.included, this.sink.excluded].map((entries) =>
-      entries
-        .map((entry) => (entry.startsWith(prefix) ? entry.slice(prefix.length) : entry))
-        .filter((entry) => !entry.includes(':')),
-    )
-    const isIncluded = included!.length === 0 || included!.includes(name)
-    return isIncluded && !excluded!.includes(name) ? name : undefined
+    return this.#pipeline.sink.writesField(route(this.#sinkSteps, topic), name) ? name : undefined
   }
 
   #parseSteps(properties: Properties): Step[] {
@@ -124,7 +110,7 @@ export class Routes {
       const keys = withPrefix(properties, `transforms.${alias}.`)
       const type = keys['type']?.trim().split('.').at(-1) ?? ''
       const step = parseStep(type, keys, this.#isRow)
-      if (type === 'ExtractNewRecordState') this.#isRow = true
+      if (UNWRAPPING.test(type)) this.#isRow = true
       if (step === undefined) this.unknown.push(`${alias} (${type})`)
       return step ?? []
     })

@@ -1,24 +1,28 @@
-import { loadWorkerTools } from '@samsa/connect'
-import type { RowDifference, TableResult, verifyCopy, VerifyResult } from '@samsa/connect-jdbc'
 import { sleep } from '@samsa/ports'
 import { listSecrets, messageOf, redactText } from '@samsa/stdx'
-import { CommandError } from '@samsa/terminal'
 import type { Terminal } from '@samsa/terminal'
-import { printRows } from '../commands/output.ts'
-import { resolveDatabases } from './verify-input.ts'
-import type { DatabaseOptions } from './verify-input.ts'
+import { printRows } from '../../commands/output.ts'
+import { comparePairs } from './comparison.ts'
+import { resolveSides } from './input.ts'
+import type { SideOptions } from './input.ts'
+import { Planner } from './plan.ts'
+import { RemoteCapture } from './remote-capture.ts'
+import { repairCopy } from './repair.ts'
+import type { RowDifference, TableResult, VerifyRequest, VerifyResult } from './request.ts'
 
 const EXIT = { equal: 0, different: 1, undecided: 2 }
+const WAIT_MS = 30_000
 const REDRAW_MS = 250
 const PLAIN_LINE_MS = 10_000
 const CLEAR_LINE = '\r\u001b[K'
 
-interface VerifyOptions extends DatabaseOptions {
+interface VerifyOptions extends SideOptions {
   readonly table?: readonly string[]
   readonly key?: readonly string[]
   readonly ignoreColumn?: readonly string[]
   /** In seconds. */
-  readonly wait: number
+  readonly wait?: number
+  readonly repair?: boolean
   readonly rangeRows: number
   readonly maxDifferences: number
   readonly output: string
@@ -33,22 +37,35 @@ export async function verify(
 ): Promise<number> {
   let secrets: string[] = []
   try {
-    const databases = await resolveDatabases(source, copy, options)
-    secrets = [databases.source, databases.copy].flatMap((settings) => listSecrets({ ...settings }))
-    const compare = await loadComparison()
-    terminal.err(`Comparing ${placeOf(databases.source.url)} with ${placeOf(databases.copy.url)}\n`)
-    const result = await compare({
-      ...databases,
+    const places = await resolveSides(source, copy, options)
+    const { pipeline } = places
+    const accesses = [places.source.access, places.copy.access]
+    secrets = accesses.flatMap(({ url, password }) => listSecrets({ url, password }))
+    const progress = progressLine(terminal)
+    const capture = options.repair
+      ? await RemoteCapture.open(pipeline, options, terminal, progress)
+      : undefined
+    terminal.err(`Comparing ${accesses.map(({ url }) => placeOf(url)).join(' with ')}\n`)
+    await using original = await places.source.open()
+    await using copied = await places.copy.open()
+    const request: VerifyRequest = {
+      source: original,
+      copy: copied,
+      pipeline,
       tables: options.table ?? [],
       keys: options.key ?? [],
       ignoredColumns: options.ignoreColumn ?? [],
       rangeRows: options.rangeRows,
-      waitMs: options.wait * 1000,
+      waitMs:
+        options.wait === undefined ? WAIT_MS + (pipeline?.sink.delayMs ?? 0) : options.wait * 1000,
       maxDifferences: options.maxDifferences,
       nowMs: () => terminal.clock.monotonicMs(),
       sleep: (ms) => sleep(terminal.clock, ms),
-      progress: progressLine(terminal),
-    }).finally(() => terminal.interactive && terminal.err(CLEAR_LINE))
+      progress,
+    }
+    const result = await (capture ? repairCopy(request, capture) : compare(request)).finally(
+      () => terminal.interactive && terminal.err(CLEAR_LINE),
+    )
     const verdict = verdictOf(result.tables.flatMap(({ differences }) => differences))
     if (options.output === 'json') await terminal.out(`${JSON.stringify({ verdict, ...result })}\n`)
     else await printResult(terminal, result)
@@ -59,11 +76,11 @@ export async function verify(
   }
 }
 
-/** The drivers are large, so `samsa` does not bring them. */
-async function loadComparison(): Promise<typeof verifyCopy> {
-  const module = await (await loadWorkerTools()).importOwnPackage('connect-jdbc')
-  if (module !== undefined) return Reflect.get(module, 'verifyCopy')
-  throw new CommandError('This needs the drivers of databases: npm install @samsa/connect-jdbc')
+async function compare(request: VerifyRequest): Promise<VerifyResult> {
+  const planner = new Planner(request)
+  const pairs = await planner.plan()
+  await comparePairs(request, pairs)
+  return { tables: pairs.map(({ result }) => result), notes: planner.notes }
 }
 
 /** A URL without its user and parameters, which can hold a password. */
@@ -96,9 +113,10 @@ function differenceText({ kind, key, columns }: RowDifference): string {
   return `${parts.join(', ') || 'the rows without a key'}: ${what}`
 }
 
-function detailsOf({ source, differences, notes, isComplete }: TableResult): string {
+function detailsOf({ source, differences, notes, isComplete, resent }: TableResult): string {
   const lines = [
     ...notes,
+    ...(resent ? [`Sent again: ${resent} of its keys.`] : []),
     ...differences.map(differenceText),
     ...(isComplete ? [] : ['There are more differences than --max-differences.']),
   ]

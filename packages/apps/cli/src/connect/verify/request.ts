@@ -1,17 +1,17 @@
-// The input and the result of a comparison of two databases.
-import type { Properties, SourceTables } from '@samsa/connect'
-import type { ConnectionSettings } from '../databases/address.ts'
+// The input and the result of a comparison of a copy with its source.
+import type { Properties, Side, SinkTables, SourceTables } from '@samsa/connect'
 
 /** The connectors that fill a copy. */
 export interface CopyPipeline {
-  readonly tables: SourceTables
+  readonly source: SourceTables
+  readonly sink: SinkTables
   readonly sourceProperties: Properties
   readonly sinkProperties: Properties
 }
 
 export interface VerifyRequest {
-  readonly source: ConnectionSettings
-  readonly copy: ConnectionSettings
+  readonly source: Side
+  readonly copy: Side
   /** Without it, tables and columns have the same names in both databases. */
   readonly pipeline: CopyPipeline | undefined
   /** The only tables to compare, each as `TABLE` or `TABLE=COPY`. Empty means all. */
@@ -52,6 +52,8 @@ export interface TableResult {
   /** False if the comparison has ended at `maxDifferences`. */
   isComplete: boolean
   readonly differences: RowDifference[]
+  /** With `--repair`, the number of keys that differed and were sent again. */
+  resent?: number
   /** What was left out, and likely causes of differences. */
   readonly notes: string[]
 }

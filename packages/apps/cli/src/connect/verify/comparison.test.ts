@@ -4,9 +4,13 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { test } from 'node:test'
+import type { Reading } from '@samsa/connect'
+import { openDatabaseSide } from '@samsa/connect-jdbc'
+import { createNodeWorld } from '@samsa/node-runtime'
+import { comparePairs } from './comparison.ts'
+import { Planner } from './plan.ts'
 import type { VerifyRequest } from './request.ts'
-import { canonical, readingOf } from './values.ts'
-import { compareDatabases } from './verify.ts'
+import { canonical } from './values.ts'
 
 interface Scene extends Partial<Pick<VerifyRequest, 'keys' | 'maxDifferences'>> {
   readonly source: string
@@ -25,15 +29,15 @@ async function compare({ source, copy, meanwhile, ...more }: Scene): Promise<str
     }
   }
   execute({ source, copy })
-  const at = (name: string) => ({
-    url: `jdbc:sqlite:${join(folder.path, name)}`,
-    user: null,
-    password: null,
-  })
+  const access = { user: null, password: null, isOwn: true, world: createNodeWorld() }
+  const open = (name: string) =>
+    openDatabaseSide({ ...access, url: `jdbc:sqlite:${join(folder.path, name)}` })
+  await using original = await open('source')
+  await using copied = await open('copy')
   let nowMs = 0
-  const { tables } = await compareDatabases({
-    source: at('source'),
-    copy: at('copy'),
+  const request: VerifyRequest = {
+    source: original,
+    copy: copied,
     pipeline: undefined,
     tables: [],
     keys: [],
@@ -48,8 +52,10 @@ async function compare({ source, copy, meanwhile, ...more }: Scene): Promise<str
     },
     progress() {},
     ...more,
-  })
-  const { differences, isComplete } = tables[0]!
+  }
+  const pairs = await new Planner(request).plan()
+  await comparePairs(request, pairs)
+  const { differences, isComplete } = pairs[0]!.result
   const lines = differences.map(({ key, kind, columns }) =>
     [...Object.values(key ?? {}), kind, ...columns].join(' '),
   )
@@ -112,15 +118,19 @@ test('rows without a key, repeated keys, missing columns and missing tables coun
 
 test('spellings of one value are equal, and close values are not', () => {
   const examples: Record<string, [value: string, same: string, other: string]> = {
-    numeric: ['9007199254740993.10', '9.0071992547409931e15', '9007199254740992.1'],
-    integer: ['100', '100.0', '10'],
-    boolean: ['t', '1', 'f'],
-    real: ['1.1', '1.100000023841858', '1.1000001'],
-    'double precision': ['NaN', 'NaN', '0'],
-    'bit(4)': ['0101', '101', '1010'],
-    'character(4)': ['a   ', 'a', ' a'],
+    'number with digits': ['9007199254740993.10', '9.0071992547409931e15', '9007199254740992.1'],
+    number: ['100', '100.0', '10'],
+    'number for a boolean': ['t', '1', 'f'],
+    float32: ['1.1', '1.100000023841858', '1.1000001'],
+    'number that is none': ['NaN', 'NaN', '0'],
+    bits: ['0101', '101', '1010'],
+    char: ['a   ', 'a', ' a'],
     text: ['007', '007', '7'],
-    date: ['2024-01-10', '2024-01-10T00:00:00.000Z', '2024-01-10 00:00:00.000001'],
+    'timestamp for a date': [
+      '2024-01-10',
+      '2024-01-10T00:00:00.000Z',
+      '2024-01-10 00:00:00.000001',
+    ],
     'timestamp with time zone': [
       '2024-01-10 01:00:10.5+00',
       '2024-01-10 01:00:10.500000',
@@ -128,19 +138,22 @@ test('spellings of one value are equal, and close values are not', () => {
     ],
     'time with time zone': ['01:00:00+02', '01:00:00.000+02:00', '01:00:00Z'],
     interval: ['1 year -2 days -03:04:05.6', 'P1Y0M-2DT-3H-4M-5.6S', '1 year -51:04:05.6'],
-    jsonb: [
+    'json with numbers': [
       '{"a": 1.0, "b": [12345678901234567890]}',
       '{"b":[12345678901234567890],"a":1}',
       '{"a":1,"b":[12345678901234567891]}',
     ],
     json: ['[1, null]', '[1,null]', '["1e0", "null"]'],
-    'point[]': ['[["(1,2)", null]]', '{{"(1,2)",NULL}}', '{{"(1,2)","NULL"}}'],
-    'bytea[]': ['["\\\\x00ff", null]', '["AP8=", null]', '["AP8=", ""]'],
+    shape: ['[(1e+20,2),(3,4)]', '[100000000000000000000,2,3,4]', '((1e+20,2),(3,4))'],
+    'text[]': ['[["(1,2)", null]]', '{{"(1,2)",NULL}}', '{{"(1,2)","NULL"}}'],
+    'bytes[]': ['["\\\\x00ff", null]', '["AP8=", null]', '["AP8=", ""]'],
   }
   for (const [type, values] of Object.entries(examples)) {
-    const [value, same, other] = values.map((text) =>
-      canonical(text, readingOf('postgresql', type)),
-    )
+    const family = /\w+/.exec(type)![0]
+    const reading = (
+      type.endsWith('[]') ? { family: 'json', items: family } : { family }
+    ) as Reading
+    const [value, same, other] = values.map((text) => canonical(text, reading))
     assert.equal(value, same, type)
     assert.notEqual(value, other, type)
   }

@@ -1,48 +1,9 @@
 // One spelling for each value, whichever database and column type it comes from. This code shares
 // nothing with the conversions of the connectors, whose faults it has to find.
+import type { Reading, SideCell, ValueFamily } from '@samsa/connect'
+import { asBuffer } from '@samsa/stdx'
 import { parseJsonNode } from '@samsa/values/json'
 import type { JsonNode } from '@samsa/values/json'
-import type { Cell } from '../databases/database.ts'
-import { hexOf } from '../databases/sql.ts'
-
-/** The first match counts. Booleans are numbers, because MySQL and SQLite store them so. */
-const FAMILIES = [
-  ['json', /\[\]$|^(jsonb?|hstore|vector|halfvec)\b/],
-  ['float32', /^float4\b/],
-  ['number', /^((tiny|small|medium|big)?int(eger|\d)?|bool(ean)?|dec(imal)?|numeric)\b/],
-  ['number', /^(money|oid|year|real|float\d?|double)\b/],
-  ['bytes', /^(bytea|(var)?binary|\w*blob)\b/],
-  ['bits', /^bit\b/],
-  ['timestamp', /^(date|datetime|timestamp)\b/],
-  ['time', /^time\b/],
-  ['interval', /^interval\b/],
-  ['geometry', /^(geo(metry|graphy|m(etry)?collection)|(multi)?(point|linestring|polygon))\b/],
-  ['char', /^(char(acter)?|bpchar)($|\()/],
-] as const
-
-/** `text` is compared as it is. */
-export type Family = (typeof FAMILIES)[number][0] | 'text'
-
-/** How the two columns of a pair are compared. */
-export interface Reading {
-  readonly family: Family
-  /** That of the items of an array. */
-  readonly items?: Family
-}
-
-export function familyOf(product: string, type: string): Family {
-  const isSingle = product === 'postgresql' ? type === 'real' : /^float\b/.test(type)
-  if (isSingle && product !== 'sqlite') return 'float32'
-  // PostgreSQL's own shapes have nothing in common with those of PostGIS and MySQL.
-  if (product === 'postgresql' && /^(point|polygon)$/.test(type)) return 'text'
-  return FAMILIES.find(([, pattern]) => pattern.test(type))?.[0] ?? 'text'
-}
-
-export function readingOf(product: string, type: string): Reading {
-  if (type.endsWith('[]')) return { family: 'json', items: familyOf(product, type.slice(0, -2)) }
-  if (/^(vector|halfvec)\b/.test(type)) return { family: 'json', items: 'float32' }
-  return { family: familyOf(product, type) }
-}
 
 const BOOLEANS = new Map(Object.entries({ t: '1', true: '1', f: '0', false: '0' }))
 const NUMBER = /^(-?)(\d*)\.?(\d*)(?:e([+-]?\d+))?$/i
@@ -83,7 +44,7 @@ function canonicalInterval(text: string): string {
 }
 
 /** Keeps all digits of numbers, and ignores white space and the order of members. */
-function canonicalJson(text: string, items: Family | undefined): string {
+function canonicalJson(text: string, items: ValueFamily | undefined): string {
   function spell(node: JsonNode): string {
     if (node === null) return 'null'
     if (Array.isArray(node)) return `[${node.map(spell).join()}]`
@@ -112,8 +73,8 @@ function arrayToJson(text: string): string {
 }
 
 /** Equal for two cells if they hold the same value. A cell that does not fit keeps its text. */
-export function canonical(cell: NonNullable<Cell>, { family, items }: Reading): string {
-  if (cell instanceof Uint8Array) return `\\x${hexOf(cell)}`
+export function canonical(cell: NonNullable<SideCell>, { family, items }: Reading): string {
+  if (cell instanceof Uint8Array) return `\\x${asBuffer(cell).toString('hex')}`
   const text = Array.isArray(cell) ? JSON.stringify(cell) : String(cell)
   switch (family) {
     case 'number':
@@ -136,6 +97,9 @@ export function canonical(cell: NonNullable<Cell>, { family, items }: Reading): 
       return canonicalInterval(text)
     case 'json':
       return canonicalJson(items && text.startsWith('{') ? arrayToJson(text) : text, items)
+    case 'shape':
+      // Only an open path and a segment begin with a bracket.
+      return (text.match(/^\[|[\w.+-]+/g) ?? []).map(canonicalNumber).join()
     case 'char':
       return text.replace(/(?<! ) +$/, '')
     default:
@@ -146,7 +110,7 @@ export function canonical(cell: NonNullable<Cell>, { family, items }: Reading): 
 const isoText = (ms: number): string => new Date(ms).toJSON() ?? String(ms)
 
 /** A cell of a key, in a form that the other database can look for. */
-export function portable(cell: NonNullable<Cell>, reading: Reading): Cell {
+export function portable(cell: NonNullable<SideCell>, reading: Reading): SideCell {
   if (reading.family === 'number' && typeof cell === 'string') return BOOLEANS.get(cell) ?? cell
-  return /bits|time/.test(reading.family) ? canonical(cell, reading) : cell
+  return /bits|time|char/.test(reading.family) ? canonical(cell, reading) : cell
 }

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { test } from 'node:test'
-import { samsa } from '../../test/command-line.ts'
+import { samsa } from '../../../test/command-line.ts'
 
 function setUp(sourceSql: string, copySql: string) {
   const folder = mkdtempDisposableSync(join(tmpdir(), 'samsa-verify-'))

@@ -1,8 +1,8 @@
 // A row that differs may only be lagging, so it is read again until it has had time to arrive.
-import { hexOf } from '../databases/sql.ts'
+import type { ComparedRow } from '@samsa/connect'
+import { asBuffer } from '@samsa/stdx'
 import type { TablePair } from './plan.ts'
 import type { RowDifference, VerifyRequest } from './request.ts'
-import type { ComparedRow } from './table-reader.ts'
 
 /** A row whose source changes during a wait gets another one. */
 const MAX_WAITS = 3
@@ -11,9 +11,31 @@ const FIRST_PAUSE_MS = 250
 /** The rows that one side has for a key. */
 type Found = readonly ComparedRow[]
 
-interface Suspect {
+/** Neighbors in the order of the source. */
+export interface KeyRange {
+  /** The last row of the range before it. */
+  readonly after: ComparedRow | undefined
+  readonly last: ComparedRow
+  readonly size: number
+}
+
+/** A key that differs, or may. */
+export interface Place {
   readonly pair: TablePair
   readonly row: ComparedRow
+  readonly range?: KeyRange
+}
+
+/** Gets every difference. With it, a comparison does not end at `maxDifferences`. */
+export interface DifferenceListener {
+  add(place: Place, kind: RowDifference['kind']): void
+  /** Whether it takes the differences of this table without a wait. */
+  isImpatient(pair: TablePair): boolean
+  /** Is called between ranges. */
+  makeRoom(): Promise<void>
+}
+
+interface Suspect extends Place {
   /** The source at the start of the current wait. */
   source: Found
   sinceMs: number
@@ -47,20 +69,24 @@ function lastingDifference(
 
 export class Suspects {
   readonly #request: VerifyRequest
+  readonly #listener: DifferenceListener | undefined
   #open: Suspect[] = []
 
-  constructor(request: VerifyRequest) {
+  constructor(request: VerifyRequest, listener?: DifferenceListener) {
     this.#request = request
+    this.#listener = listener
   }
 
   get size(): number {
     return this.#open.length
   }
 
-  /** Keeps the key of `row` unless both sides agree on it. */
-  check(pair: TablePair, row: ComparedRow, source: Found, copy: Found): void {
-    if (!isSame(source, copy))
-      this.#open.push({ pair, row, source, sinceMs: this.#request.nowMs(), waits: 1 })
+  /** Keeps the key unless both sides agree on it. */
+  check(place: Place, source: Found, copy: Found): void {
+    if (isSame(source, copy)) return
+    if (this.#listener?.isImpatient(place.pair))
+      this.#report(place, lastingDifference(place.pair, source, source, copy)!)
+    else this.#open.push({ ...place, source, sinceMs: this.#request.nowMs(), waits: 1 })
   }
 
   /** Returns when each suspect has arrived, or is among the differences of its table. */
@@ -72,15 +98,18 @@ export class Suspects {
       await sleep(Math.max(0, Math.min(pauseMs, latestMs + waitMs - nowMs())))
       const byTable = Map.groupBy(this.#open, ({ pair }) => pair)
       this.#open = []
-      for (const [pair, suspects] of byTable)
-        while (suspects.length > 0) await this.#recheck(pair, suspects.splice(0, rangeRows))
+      for (const [pair, suspects] of byTable) {
+        const startMs = nowMs()
+        await pair.copy.reader.refresh?.()
+        while (suspects.length > 0)
+          await this.#recheck(pair, suspects.splice(0, rangeRows), startMs)
+      }
     }
   }
 
-  async #recheck(pair: TablePair, suspects: readonly Suspect[]): Promise<void> {
+  async #recheck(pair: TablePair, suspects: readonly Suspect[], startMs: number): Promise<void> {
     const { nowMs, waitMs } = this.#request
     const rows = suspects.map(({ row }) => row)
-    const startMs = nowMs()
     const sources = await pair.source.find(rows)
     const copies = await pair.copy.find(rows)
     for (const suspect of suspects) {
@@ -99,11 +128,13 @@ export class Suspects {
     }
   }
 
-  #report({ pair, row }: Suspect, difference: Omit<RowDifference, 'key'>): void {
+  #report(place: Place, difference: Omit<RowDifference, 'key'>): void {
+    const { pair, row } = place
+    this.#listener?.add(place, difference.kind)
     const { result, keyNames } = pair
     const cells = row.key.map((cell, index) => [
       keyNames[index],
-      cell instanceof Uint8Array ? `\\x${hexOf(cell)}` : String(cell),
+      cell instanceof Uint8Array ? `\\x${asBuffer(cell).toString('hex')}` : String(cell),
     ])
     const key = cells.length === 0 ? null : Object.fromEntries(cells)
     if (result.differences.length >= this.#request.maxDifferences) result.isComplete = false

@@ -10,6 +10,7 @@ import { mongoEvents } from './mongodb/events.ts'
 import { mongoRecovery, mongoSecurity, mongoTakeover } from './mongodb/recovery.ts'
 import { mongoSurprises } from './mongodb/surprises.ts'
 import { pipeline } from './pipeline.ts'
+import { postgresFailoverSuites } from './postgres-failover.ts'
 import { readers } from './readers.ts'
 import { recoverySuites } from './recovery.ts'
 import { shortCapture } from './short.ts'
@@ -21,6 +22,7 @@ export const cdcSuites: readonly Suite[] = [
   ...eventSuites,
   ...recoverySuites,
   ...failoverSuites,
+  ...postgresFailoverSuites,
   ...valueSuites,
   ...coverageSuites,
   shortCapture,

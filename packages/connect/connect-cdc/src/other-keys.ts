@@ -5,7 +5,9 @@ const { read, harmless, unused, unsupported } = otherKeys
 
 /** Those of all databases. */
 export const otherCaptureKeys = {
-  ...unused('queries have no time limit.', ['database.query.timeout.ms']),
+  ...unused('queries have no time limit. `server.silence.timeout.ms` notices a silent server.', [
+    'database.query.timeout.ms',
+  ]),
   ...read('The consumer for `signal.kafka.bootstrap.servers`.', ['signal.consumer.*']),
   ...harmless("The position in the signal topic is part of the connector's offset.", [
     'signal.kafka.groupId',

@@ -175,7 +175,8 @@ export interface SideSession extends TableReader, Pick<Database, 'inspect'> {
 
 /** Whether a server can continue at a position. A reason is a clause without a full stop. */
 export type Verdict =
-  | { readonly kind: 'continues' }
+  /** `position` replaces the one that was asked about. No event lies between the two. */
+  | { readonly kind: 'continues'; readonly position?: Position }
   /** The server may still catch up or be promoted. The task waits, and tries the other hosts. */
   | { readonly kind: 'behind'; readonly reason: string }
   /** The server no longer has all of its log after the position. */
@@ -194,6 +195,8 @@ export interface Database extends TableReader {
   readonly isReplica: boolean
   /** Without a position, the verdict is whether a capture may begin at this server. */
   verdictAt(position: Position | undefined): Promise<Verdict>
+  /** Applies the settings to the server, once the task has chosen it. */
+  prepare?(): Promise<void>
   /**
    * Whether the position is from another server, whose transactions can have another order and
    * other ordinals.
@@ -235,6 +238,11 @@ export interface Product {
   connect(host: Host, signal: AbortSignal): Promise<Database>
   /** The position in an offset of Samsa or Debezium. Throws a ConnectError if it has none. */
   readonly positionOf: (offset: SourcePosition) => Position
+  /**
+   * The number that an offset keeps as `read_at` when a snapshot has written rows at this position.
+   * Those rows can depend on a part of the log that had no events.
+   */
+  readonly markOf?: (position: Position) => number
   /** Whether all transactions before `goal` are also before `position`. */
   readonly hasReached: (position: Position, goal: Position) => boolean
 }

@@ -185,7 +185,8 @@ export class IncrementalSnapshot {
   }
 
   #write(table: Table, rows: Iterable<Row>, absent: Iterable<Row> = []): void {
-    const { context, writer } = this.#session
+    const { context, product, progress, writer } = this.#session
+    progress.readAt = product.markOf?.(progress.position)
     const source = this.#log.incrementalSource(table)
     // A copy that ignores case can take an absent key for that of a row, so the row comes last.
     for (const before of absent)

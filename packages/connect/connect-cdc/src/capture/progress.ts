@@ -42,6 +42,8 @@ export interface Progress {
   exclusive: boolean
   incremental: PendingTable[]
   incrementalPaused: boolean
+  /** See `Product.markOf`. */
+  readAt?: number | undefined
   /** The next offset to read of the signal topic. */
   signalOffset?: number | undefined
   /** That of the last inspection of the database. */
@@ -59,6 +61,7 @@ export function toOffset({
   exclusive,
   incremental,
   incrementalPaused,
+  readAt,
   signalOffset,
   inventory = '',
   stale,
@@ -69,6 +72,7 @@ export function toOffset({
   return {
     ...position,
     ...(ordinal > 0 && { ordinal }),
+    ...(readAt !== undefined && { read_at: readAt }),
     ...(signalOffset !== undefined && { signal_offset: signalOffset }),
     ...(snapshot.length > 0 && {
       snapshot_tables: JSON.stringify(snapshot),
@@ -98,6 +102,7 @@ export function parseProgress(position: Position, offset: SourcePosition = {}): 
     exclusive: offset['snapshot_exclusive'] === true,
     incremental: [...JSON.parse(String(offset['incremental_tables'] ?? '[]')), ...automatic],
     incrementalPaused: offset['incremental_paused'] === true,
+    readAt: offset['read_at'] === undefined ? undefined : Number(offset['read_at']),
     signalOffset:
       offset['signal_offset'] === undefined ? undefined : Number(offset['signal_offset']),
     inventory: offset['inventory']?.toString(),

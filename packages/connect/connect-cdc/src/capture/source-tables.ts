@@ -25,7 +25,14 @@ function jdbcUrl(properties: Properties, { scheme, database, sslMode }: Server):
     sslcert: properties['database.sslcert'],
     sslkey: properties['database.sslkey'],
   }).flatMap(([name, value]) => (value ? `${name}=${encodeURIComponent(value)}` : []))
-  const address = `${host.includes(':') ? `[${host}]` : host}${port ? `:${port}` : ''}`
+  const withPort = (entry: string): string => {
+    const name = /^[\da-f]*:[\da-f]*:[\w:.%]*$/i.test(entry) ? `[${entry}]` : entry
+    return port && !/:\d+$/.test(name) ? `${name}:${port}` : name
+  }
+  const address = host
+    .split(',')
+    .map((entry) => withPort(entry.trim()))
+    .join()
   return `jdbc:${scheme}://${address}/${encodeURIComponent(database)}?${parameters.join('&')}`
 }
 

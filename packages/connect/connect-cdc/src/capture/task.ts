@@ -126,22 +126,33 @@ export class CaptureTask implements SourceTask {
     )
     // If this host fails, the next attempt does not wait for it first.
     this.#hosts = [...this.#hosts.filter((other) => other !== host), host]
+    if (verdict.kind === 'continues') await database.prepare?.()
     if (!offset) return yield* this.#begin(database, false)
-    if (verdict.kind === 'continues') return await this.#resume(database, offset)
+    if (verdict.kind === 'continues') {
+      const session = await this.#resume(database, offset)
+      if (verdict.position) yield* this.#move(session, verdict.position)
+      return session
+    }
     // The previous owner of the task may have stored a newer offset and released the log before it.
     const newest = await this.#readOffset()
     if (newest && !(this.#stored && sameOffset(newest, this.#stored))) {
       this.#returned = undefined
       throw new RetriableError('another instance of the task has stored an offset')
     }
-    if (offset['accept_gap'] === true) return yield* this.#acceptGap(database, offset, verdict)
-    allowSnapshot(
-      this.#config,
-      this.#context,
-      verdict,
-      this.#readsRows && this.#product.discardsLog,
-    )
-    return yield* this.#begin(database, true)
+    const isAccepted = offset['accept_gap'] === true
+    const isExpected = this.#readsRows && this.#product.discardsLog
+    if (!isAccepted) allowSnapshot(this.#config, this.#context, verdict, isExpected)
+    await database.prepare?.()
+    return yield* isAccepted
+      ? this.#acceptGap(database, offset, verdict)
+      : this.#begin(database, true)
+  }
+
+  /** The stored position can be in another history, so the log must never be released up to it. */
+  async *#move({ progress, writer }: Session, position: Position): Batches {
+    progress.position = position
+    yield writer.take(toOffset(progress))
+    yield* this.#untilStored()
   }
 
   #readOffset(): Promise<SourcePosition | undefined> {
@@ -163,13 +174,12 @@ export class CaptureTask implements SourceTask {
       Object.assign(progress, { position, inventory })
       for (const { key, value } of schema) writer.schemaChange(key, value)
     }
-    Object.assign(progress, { ordinal: 0, exclusive: false })
+    Object.assign(progress, { ordinal: 0, exclusive: false, readAt: undefined })
     this.#context.log.warn('The capture continues after a gap, because its offset has accept_gap', {
       reason: verdict.reason,
       ...progress.position,
     })
-    yield writer.take(toOffset(progress))
-    yield* this.#untilStored()
+    yield* this.#move(session, progress.position)
     return session
   }
 
@@ -247,7 +257,8 @@ export class CaptureTask implements SourceTask {
     yield* this.#untilStored()
     if (!this.#product.hasReached(session.progress.position, view.position))
       yield* this.#streamLog(session, view.position)
-    const { snapshot } = session.progress
+    const { snapshot, position } = session.progress
+    session.progress.readAt = this.#product.markOf?.(position)
     forgetStale(session, (stale) => snapshot.some((pending) => covers(pending, stale)))
     yield* readSnapshot(session, view)
   }

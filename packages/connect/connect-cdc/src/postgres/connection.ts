@@ -1,8 +1,11 @@
+import type { Socket } from 'node:net'
 import type { ConnectionOptions } from 'node:tls'
 import { ConnectError, RetriableError } from '@samsa/connect'
-import type { Clock } from '@samsa/ports'
+import type { Clock, Timer } from '@samsa/ports'
+import { present } from '@samsa/stdx'
 import pg from 'pg'
 import { Inbox } from '../capture/inbox.ts'
+import { watchSilence } from '../capture/silence.ts'
 import type { Dialect } from '../capture/sql.ts'
 import { tlsFiles } from '../capture/tls-files.ts'
 import type { Row } from '../table.ts'
@@ -21,15 +24,62 @@ const SESSION = `SET TimeZone = UTC; SET DateStyle = ISO; SET IntervalStyle = po
 
 /** SQLSTATE: a lost connection, a shutdown, too many connections, a slot in use. */
 const TRANSIENT = /^(08|57P|53300|55006)/
+const TOO_MANY_CONNECTIONS = '53300'
 const UNDEFINED_OBJECT = '42704'
 
 /** The log has reached a change from a time at which the publication did not exist. */
 export class MissingPublication extends ConnectError {}
 
+/** A process id alone can be that of a later process. */
+const BACKEND_ID = `pid || '@' || extract(epoch FROM backend_start)`
+
+const IDENTITY = `SELECT current_setting('server_version_num')::int AS version,
+  extract(epoch FROM pg_postmaster_start_time())::text AS "serverStart",
+  (SELECT ${BACKEND_ID} FROM pg_stat_activity WHERE pid = pg_backend_pid()) AS backend`
+
+/** A walsender that waits for WAL responds at once, but only while it streams. */
+const IS_BUSY = `SELECT FROM pg_stat_activity WHERE ${BACKEND_ID} = $1 AND (wait_event IS NULL
+  OR wait_event NOT IN ('ClientRead', 'ClientWrite')
+    AND NOT ($2 AND wait_event_type IN ('Client', 'Activity')))`
+
+const END_BACKENDS = `SELECT pg_terminate_backend(pid) FROM pg_stat_activity
+  WHERE ${BACKEND_ID} = ANY ($1)`
+
+/** Connections end when `signal` aborts. */
+export interface Lifetime {
+  readonly signal: AbortSignal
+  readonly world: { readonly clock: Clock }
+}
+
+interface Identity {
+  readonly version: number
+  readonly serverStart: string
+  readonly backend: string
+}
+
+type Kind = 'sql' | 'replication'
+
+/** Connections to one run of one server. If one is silent, all end. */
+interface Group {
+  readonly config: PostgresConfig
+  readonly lifetime: Lifetime
+  readonly members: Set<Connection>
+  /** The server's processes for those that `close` has not ended. */
+  readonly backends: Set<string>
+  /** Whether they only ask about another connection. */
+  readonly isProbe?: boolean
+}
+
+/** The code of the server's error behind an error of a connection. */
+export function sqlStateOf(error: unknown): string | undefined {
+  const cause = error instanceof Error ? error.cause : undefined
+  return cause instanceof pg.DatabaseError ? cause.code : undefined
+}
+
 /** Makes the error for a missing table or column retriable, for a query that DDL has overtaken. */
 export function retryIfOvertaken(error: unknown): never {
   const { cause, message } = error as ConnectError
-  const isMissing = cause instanceof pg.DatabaseError && /^(42703|42P01)$/.test(cause.code ?? '')
+  const isMissing = /^(42703|42P01)$/.test(sqlStateOf(error) ?? '')
   throw isMissing ? new RetriableError(message, { cause }) : error
 }
 
@@ -58,23 +108,54 @@ async function tlsOptions(config: PostgresConfig): Promise<ConnectionOptions | f
  */
 export class Connection {
   readonly #client: pg.Client
-  readonly #signal: AbortSignal
+  readonly #group: Group
+  readonly #watch: Timer
   #isClosed = false
-  #version = 0
+  #identity: Identity = { version: 0, serverStart: '', backend: '' }
+  /** The commands that have not ended. */
+  #pending = 0
+  #nudge: (() => void) | undefined
+  #silence: RetriableError | undefined
 
-  private constructor(options: pg.ClientConfig, signal: AbortSignal) {
+  private constructor(options: pg.ClientConfig, group: Group) {
+    const { signal, world } = group.lifetime
     signal.throwIfAborted()
-    this.#client = new pg.Client(options).on('error', this.close)
-    this.#signal = signal
-    signal.addEventListener('abort', this.close)
+    this.#client = new pg.Client(options).on('error', this.#end)
+    this.#group = group
+    group.members.add(this)
+    signal.addEventListener('abort', this.#end)
+    const socket = (): Socket => this.#client.connection.stream as Socket
+    this.#watch = watchSilence(world.clock, group.config['server.silence.timeout.ms'], {
+      received: () => socket().bytesRead,
+      isWaiting: () => this.#pending > 0 && !socket().isPaused(),
+      nudge: () => this.#nudge?.(),
+      isBusy: (probeSignal) => this.#isBusy(probeSignal),
+      onSilence: () => this.#endGroup(),
+    })
   }
 
-  /** The connection ends when `signal` aborts. */
-  static async open(
+  /**
+   * `config` has one host. `backends` gets the server's processes for this connection and those
+   * from `another`, until they are closed in order.
+   */
+  static open(
     config: PostgresConfig,
-    signal: AbortSignal,
-    kind: 'sql' | 'replication' = 'sql',
+    lifetime: Lifetime,
+    backends = new Set<string>(),
   ): Promise<Connection> {
+    return Connection.#open({ config, lifetime, members: new Set(), backends }, 'sql')
+  }
+
+  /** After a failover, a host name or a proxy can lead a new connection to another server. */
+  async another(kind: Kind = 'sql'): Promise<Connection> {
+    if (this.#silence) throw this.#silence
+    const connection = await Connection.#open(this.#group, kind)
+    if (connection.serverStart === this.serverStart) return connection
+    connection.close()
+    throw new RetriableError('the server has restarted, or another one responds in its place')
+  }
+
+  static async #open(group: Group, kind: Kind, config = group.config): Promise<Connection> {
     const options = {
       host: config['database.hostname'],
       port: config['database.port'],
@@ -84,32 +165,34 @@ export class Connection {
       database: config['database.dbname'],
       ssl: await tlsOptions(config),
       application_name: `Samsa ${config['topic.prefix']}`,
-      connectionTimeoutMillis: 30_000,
       keepAlive: true,
       keepAliveInitialDelayMillis: 30_000,
       ...(kind === 'replication' && { replication: 'database' }),
     }
-    const connection = new Connection(options, signal)
+    const connection = new Connection(options, group)
     try {
-      await connection.#client.connect()
-      await connection.#client.query(SESSION)
-      const { rows } = await connection.#client.query('SHOW server_version_num')
-      connection.#version = Number(rows[0].server_version_num)
+      await connection.#await(connection.#client.connect())
+      await connection.query(SESSION)
+      const [identity] = await connection.query<Identity>(IDENTITY)
+      connection.#identity = present(identity, 'the identity of the server')
+      group.backends.add(connection.#identity.backend)
       return connection
     } catch (error) {
       connection.close()
-      if (
-        /allow|prefer/.test(config['database.sslmode']) &&
-        String(error).includes('does not support SSL')
-      )
-        return await Connection.open({ ...config, 'database.sslmode': 'disable' }, signal, kind)
-      throw toConnectError(error)
+      const mayBePlain = /allow|prefer/.test(config['database.sslmode'])
+      if (!mayBePlain || !String(error).includes('does not support SSL')) throw error
+      return await Connection.#open(group, kind, { ...config, 'database.sslmode': 'disable' })
     }
   }
 
   /** That of the server, such as 180001 for 18.1. */
   get version(): number {
-    return this.#version
+    return this.#identity.version
+  }
+
+  /** The time at which the server started, which identifies this run of it. */
+  get serverStart(): string {
+    return this.#identity.serverStart
   }
 
   get isClosed(): boolean {
@@ -120,21 +203,21 @@ export class Connection {
     sql: string,
     ...values: unknown[]
   ): Promise<Result[]> {
-    try {
-      return (await this.#client.query<Result>(sql, values)).rows
-    } catch (error) {
-      throw toConnectError(error)
-    }
+    return (await this.#await(this.#client.query<Result>(sql, values))).rows
   }
 
   /** The rows of a query in the text that the log has. */
   async rows(text: string, ...values: unknown[]): Promise<Row[]> {
-    try {
-      const types = { getTypeParser: () => String }
-      return (await this.#client.query({ text, values, types, rowMode: 'array' })).rows
-    } catch (error) {
-      throw toConnectError(error)
-    }
+    const types = { getTypeParser: () => String }
+    return (await this.#await(this.#client.query({ text, values, types, rowMode: 'array' }))).rows
+  }
+
+  /** Ends processes that may not have noticed the loss of their connections, and hold a slot. */
+  async endBackends(backends: Iterable<string>): Promise<void> {
+    await this.query(END_BACKENDS, [...backends]).catch((error: unknown) => {
+      // Without the right, the task waits for the server's wal_sender_timeout.
+      if (error instanceof RetriableError) throw error
+    })
   }
 
   /**
@@ -163,7 +246,10 @@ export class Connection {
       })
     // The extended protocol allows only one statement, whatever the filter of a signal contains.
     const query = { text: sql, ...(!isReplication && { queryMode: 'extended' }) }
+    this.#pending++
     this.#client.query(query, (error: Error | null) => {
+      this.#pending--
+      if (this.#silence) inbox.end(this.#silence)
       connection.off('copyData', receive)
       if (!isReplication) return inbox.end(error ? toConnectError(error) : undefined)
       const isUnpublished = error instanceof pg.DatabaseError && error.code === UNDEFINED_OBJECT
@@ -176,6 +262,11 @@ export class Connection {
     return inbox
   }
 
+  /** `nudge` asks the server for a response during a replication that has been quiet. */
+  onQuiet(nudge: () => void): void {
+    this.#nudge = nudge
+  }
+
   sendCopyData(bytes: Buffer): void {
     const header = Buffer.alloc(5, 'd')
     header.writeUInt32BE(bytes.length + 4, 1)
@@ -183,9 +274,57 @@ export class Connection {
   }
 
   readonly close = (): void => {
+    const { backends, lifetime } = this.#group
+    if (!this.#isClosed && !lifetime.signal.aborted) backends.delete(this.#identity.backend)
+    this.#end()
+  }
+
+  async #await<T>(response: Promise<T>): Promise<T> {
+    this.#pending++
+    try {
+      return await response
+    } catch (error) {
+      throw this.#silence ?? toConnectError(error)
+    } finally {
+      this.#pending--
+    }
+  }
+
+  async #isBusy(signal: AbortSignal): Promise<boolean> {
+    const { config, lifetime, isProbe } = this.#group
+    const { backend } = this.#identity
+    if (isProbe || backend === '') return false
+    const group = { config, lifetime: { signal, world: lifetime.world }, isProbe: true }
+    try {
+      const probe = await Connection.#open(
+        { ...group, members: new Set(), backends: new Set() },
+        'sql',
+      )
+      const isStreaming = this.#nudge !== undefined
+      return (await probe.query(IS_BUSY, backend, isStreaming).finally(probe.close)).length > 0
+    } catch (error) {
+      // A server without room for the question is alive, and gets the benefit of the doubt.
+      return sqlStateOf(error) === TOO_MANY_CONNECTIONS
+    }
+  }
+
+  #endGroup(): void {
+    const seconds = this.#group.config['server.silence.timeout.ms'] / 1000
+    const silence = new RetriableError(
+      `PostgreSQL has been silent for ${seconds} s (server.silence.timeout.ms)`,
+    )
+    for (const member of this.#group.members) {
+      member.#silence = silence
+      member.#end()
+    }
+  }
+
+  readonly #end = (): void => {
     if (this.#isClosed) return
     this.#isClosed = true
-    this.#signal.removeEventListener('abort', this.close)
+    this.#watch.cancel()
+    this.#group.members.delete(this)
+    this.#group.lifetime.signal.removeEventListener('abort', this.#end)
     const { stream } = this.#client.connection
     // After a Terminate message, the server logs no error.
     if (stream.writable) stream.write('X\0\0\0\u0004')

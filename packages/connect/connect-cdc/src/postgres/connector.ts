@@ -14,10 +14,10 @@ export const postgresConnector = sourceConnector({
   task: async (config, context) => (await import('./task.ts')).startTask(config, context),
   needsOwnThread: (config) => config['slot.drop.on.stop'] || config['snapshot.mode'] === 'always',
   stateTopics: (config) => signalTopics(config),
-  validate: (config, { signal }) =>
-    validateCapture(config, async () => (await import('./task.ts')).checkServer(config, signal)),
-  deleted: async (config, { log }) =>
-    (await import('./slot.ts')).releaseSlot(config, log, config['slot.drop.on.delete']),
+  validate: (config, context) =>
+    validateCapture(config, async () => (await import('./task.ts')).checkServer(config, context)),
+  deleted: async (config, context) =>
+    (await import('./slot.ts')).releaseSlot(config, context, config['slot.drop.on.delete']),
   slots: {
     keys: [
       'topic.prefix',
@@ -35,9 +35,11 @@ export const postgresConnector = sourceConnector({
     ],
     passwordKey: 'database.password',
     id: (config) => slotId(config, config['slot.name']),
-    list: async (config, { signal }) => (await import('./slot.ts')).listSlots(config, signal),
-    drop: async (config, { signal }) => (await import('./slot.ts')).dropSlot(config, signal),
+    list: async (config, context) => (await import('./slot.ts')).listSlots(config, context),
+    drop: async (config, context) => (await import('./slot.ts')).dropSlot(config, context),
   },
+  failover: async (config, context) =>
+    (await import('./standbys.ts')).examineFailover(config, context),
   tables: async (properties) => ({
     ...(await import('../capture/source-tables.ts')).describeTables(properties, {
       scheme: 'postgresql',

@@ -11,7 +11,13 @@ import {
 import type { LeafChange } from './inventory.ts'
 import { leavesOf, listTables, rootsOf } from './listing.ts'
 import type { ListedTable } from './listing.ts'
-import { checkPublication, readPublication, tableList, unpublished } from './publication.ts'
+import {
+  applyPartitionRoot,
+  checkPublication,
+  readPublication,
+  tableList,
+  unpublished,
+} from './publication.ts'
 import type { Publication } from './publication.ts'
 import type { PostgresConfig } from './settings.ts'
 
@@ -35,16 +41,28 @@ export class Coverage {
   readonly #connection: Connection
   readonly #config: PostgresConfig
   readonly #context: CaptureContext
+  /** The versions of the publication in which the task itself has changed an option. */
+  readonly #replaced: Set<string>
 
-  constructor(connection: Connection, config: PostgresConfig, context: CaptureContext) {
+  constructor(
+    connection: Connection,
+    config: PostgresConfig,
+    context: CaptureContext,
+    replaced: Set<string>,
+  ) {
+    this.#replaced = replaced
     this.#connection = connection
     this.#config = config
     this.#context = context
   }
 
-  /** Checks an existing publication. A filtered one loses the tables that are not captured. */
+  /** Applies the settings to an existing publication, and checks it. */
   async open(): Promise<void> {
-    const publication = await readPublication(this.#connection, this.#config)
+    let publication = await readPublication(this.#connection, this.#config)
+    if (publication && (await applyPartitionRoot(this.#connection, this.#config, publication))) {
+      this.#replaced.add(publication.version)
+      publication = await readPublication(this.#connection, this.#config)
+    }
     if (!publication) return
     let tables = await listTables(this.#connection, this.#config)
     const obsolete = tables.filter(({ memberOid, isCaptured }) => memberOid !== null && !isCaptured)
@@ -79,7 +97,7 @@ export class Coverage {
     const inventory = encodeInventory(state.inventory)
     if (known === undefined || known === inventory) return { inventory, changes: [] }
     const before = decodeInventory(known)
-    if (before.publication !== publication.version)
+    if (before.publication !== publication.version && !this.#replaced.has(before.publication))
       this.#context.warning(
         'publication options',
         `The options of the publication ${config['publication.name']} have changed. If it has ` +

@@ -11,39 +11,57 @@ import type {
   Verdict,
   View,
 } from '../capture/database.ts'
+import { atHost, formatHost, hostsOf } from '../capture/hosts.ts'
+import type { Host } from '../capture/hosts.ts'
 import { quotedTable } from '../capture/sql.ts'
 import { toInstant } from '../events/source.ts'
 import type { Row, Table } from '../table.ts'
 import { idOf } from '../table.ts'
 import { Catalog } from './catalog.ts'
 import { Connection, dialect, MissingPublication, retryIfOvertaken } from './connection.ts'
+import { diverged, findObstacle, judge, needsProof } from './continuity.ts'
+import type { ServerState } from './continuity.ts'
 import { Coverage } from './coverage.ts'
+import { currentTimeline, identifySystem, lastEventOf, positionIn, readHistory } from './history.ts'
 import { listTables } from './listing.ts'
 import type { ListedTable } from './listing.ts'
 import { formatLsn, lsnOf, parseLsn } from './lsn.ts'
 import { createPublication, readPublication } from './publication.ts'
 import type { PostgresConfig } from './settings.ts'
 import { identityRules } from './settings.ts'
-import { findGap, readIdleSlot, readSlot } from './slot.ts'
+import { applySlotFailover, findGap, readIdleSlot, readSlot, wantsCopies } from './slot.ts'
 import { buildSource } from './source.ts'
 import type { TypeConfig } from './types.ts'
 import { WalReader } from './wal-reader.ts'
 import { WalWatermarks } from './watermarks.ts'
 
-const MONEY_DIGITS = 'SELECT scale(0::money::numeric) AS digits'
+const SERVER =
+  'SELECT scale(0::money::numeric) AS "moneyDigits", pg_is_in_recovery() AS "isStandby"'
 
 /** What outlasts the connections of a task. */
 export interface TaskMemory {
   /** Whether the log has reached a time without the publication, which may exist again by now. */
   wasUnpublished: boolean
+  /** That of the newest primary, while several hosts respond. Otherwise 0. */
+  newestTimeline: number
+  /** See `Coverage`. */
+  readonly replacedPublications: Set<string>
+  /** By host, the processes for the connections of the last session. */
+  readonly backends: Map<string, Set<string>>
+}
+
+interface Server extends Pick<ServerState, 'history' | 'isStandby' | 'isOneOfMany'> {
+  /** For a standby, a replication connection on which to ask for its timeline. */
+  readonly standby: Connection | undefined
 }
 
 export class PostgresDatabase implements Database {
-  readonly isReplica = false
+  readonly isReplica: boolean
   readonly #config: TypeConfig
   readonly #context: CaptureContext
   readonly #memory: TaskMemory
   readonly #signal: AbortSignal
+  readonly #server: Server
   readonly #connection: Connection
   readonly #catalog: Catalog
   readonly #coverage: Coverage
@@ -54,8 +72,11 @@ export class PostgresDatabase implements Database {
     memory: TaskMemory,
     signal: AbortSignal,
     connection: Connection,
+    server: Server,
   ) {
-    this.#coverage = new Coverage(connection, config, context)
+    this.isReplica = server.isStandby
+    this.#server = server
+    this.#coverage = new Coverage(connection, config, context, memory.replacedPublications)
     this.#config = config
     this.#context = context
     this.#memory = memory
@@ -64,25 +85,40 @@ export class PostgresDatabase implements Database {
     this.#catalog = new Catalog(connection, config, context)
   }
 
+  /** It changes nothing in the database, since the task may choose another host. */
   static async connect(
-    config: PostgresConfig,
+    all: PostgresConfig,
+    host: Host,
     context: CaptureContext,
     memory: TaskMemory,
     signal: AbortSignal,
   ): Promise<PostgresDatabase> {
-    const connection = await Connection.open(config, signal)
-    const [money] = await connection.query<{ digits: number }>(MONEY_DIGITS)
-    const moneyDigits = present(money, 'the scale of money').digits
-    await setReplicaIdentities(connection, config)
-    const database = new PostgresDatabase(
+    const config = atHost(all, host)
+    const backends = new Set<string>()
+    const connection = await Connection.open(config, { signal, world: context.world }, backends)
+    await connection.endBackends(memory.backends.get(formatHost(host)) ?? [])
+    memory.backends.set(formatHost(host), backends)
+    const [row] = await connection.query<{ moneyDigits: number; isStandby: boolean }>(SERVER)
+    const { moneyDigits, isStandby } = present(row, 'the state of the server')
+    const replication = await connection.another('replication')
+    const history = await readHistory(replication)
+    if (!isStandby) replication.close()
+    const standby = isStandby ? replication : undefined
+    const server = { history, isStandby, standby, isOneOfMany: hostsOf(all).length > 1 }
+    return new PostgresDatabase(
       { ...config, moneyDigits },
       context,
       memory,
       signal,
       connection,
+      server,
     )
-    await database.#coverage.open()
-    return database
+  }
+
+  async prepare(): Promise<void> {
+    await setReplicaIdentities(this.#connection, this.#config)
+    await this.#coverage.open()
+    await applySlotFailover(this.#connection, this.#config, this.#context, this.isReplica)
   }
 
   tables(id?: string): Promise<Table[]> {
@@ -98,20 +134,56 @@ export class PostgresDatabase implements Database {
   }
 
   async verdictAt(position: Position | undefined): Promise<Verdict> {
-    const reason = position && (await this.#gapAt(position))
-    return reason === undefined ? { kind: 'continues' } : { kind: 'gap', reason }
+    const [connection, config] = [this.#connection, this.#config]
+    const server: ServerState = {
+      ...this.#server,
+      version: connection.version,
+      newestTimeline: this.#memory.newestTimeline,
+      slotName: config['slot.name'],
+      slot: await (position ? readIdleSlot : readSlot)(connection, config),
+    }
+    const obstacle = findObstacle(server)
+    if (obstacle !== undefined) return { kind: 'behind', reason: obstacle }
+    if (!position) return { kind: 'continues' }
+    const verdict = judge(server, position)
+    if (verdict.kind === 'behind') return verdict
+    const unpublished = await this.#findUnpublished()
+    if (verdict.kind === 'diverged') return unpublished ? { ...verdict, fork: undefined } : verdict
+    if (unpublished) return { kind: 'gap', reason: unpublished }
+    if (verdict.kind === 'gap') return verdict
+    if (!needsProof(server, position) || (await this.#hasLastCommit(position))) return verdict
+    const commit = `the captured commit at ${formatLsn(lastEventOf(position).last_lsn)}`
+    return diverged(server, `the WAL of the server lacks ${commit}, as after a restore`)
   }
 
-  async #gapAt(position: Position): Promise<string | undefined> {
+  async #findUnpublished(): Promise<string | undefined> {
     const publication = `the publication ${this.#config['publication.name']}`
     if (!(await readPublication(this.#connection, this.#config)))
       return `${publication} does not exist`
-    if (this.#memory.wasUnpublished) return `${publication} was dropped after the offset`
-    return findGap(
-      this.#config['slot.name'],
-      await readIdleSlot(this.#connection, this.#config),
-      lsnOf(position),
-    )
+    return this.#memory.wasUnpublished ? `${publication} was dropped after the offset` : undefined
+  }
+
+  /** Reads the log from that commit on, up to the first position. It confirms nothing. */
+  async #hasLastCommit(position: Position): Promise<boolean> {
+    const { last_lsn: lsn, last_us: timeUs } = lastEventOf(position)
+    const log = await this.openLog({ lsn })
+    for (;;) {
+      const first = (await log.read(1000)).find((event) => 'position' in event)
+      if (!first) continue
+      log.close()
+      return lsnOf(first.position) === lsn && first.position['last_us'] === timeUs
+    }
+  }
+
+  /**
+   * Throws if another host has become the primary, or if this standby has changed its timeline,
+   * which does not end its streams.
+   */
+  async #checkServer(): Promise<void> {
+    const { standby, history } = this.#server
+    const newest = standby ? (await identifySystem(standby)).timeline : this.#memory.newestTimeline
+    if (newest > currentTimeline(history))
+      throw new RetriableError(`a promotion has begun timeline ${newest}`)
   }
 
   /** Without a snapshot, an existing slot delivers the changes that it has kept. */
@@ -132,12 +204,14 @@ export class PostgresDatabase implements Database {
     const { inventory } = await this.#coverage.inspect(undefined)
     if (isUsable) {
       const view = await this.openView()
-      const position = readsRows ? view.position : { lsn: slot.confirmedLsn }
+      const position = readsRows
+        ? view.position
+        : positionIn(this.#server.history, slot.confirmedLsn)
       return { view, position, schema: [], inventory }
     }
     const view = await this.#viewOfNewSlot(
       dialect.quote(name),
-      this.#config['slot.failover'] && this.#connection.version >= 170_000,
+      wantsCopies(this.#connection, this.#config, this.isReplica),
     )
     return { view, position: view.position, schema: [], inventory }
   }
@@ -155,8 +229,15 @@ export class PostgresDatabase implements Database {
 
   async openSide(): Promise<SideSession> {
     const [config, context, signal] = [this.#config, this.#context, this.#signal]
-    const connection = await Connection.open(config, signal)
-    const side = new PostgresDatabase(config, context, this.#memory, signal, connection)
+    const connection = await this.#connection.another()
+    const side = new PostgresDatabase(
+      config,
+      context,
+      this.#memory,
+      signal,
+      connection,
+      this.#server,
+    )
     return {
       tables: (id) => side.tables(id),
       rows: (selection) => side.rows(selection),
@@ -179,15 +260,17 @@ export class PostgresDatabase implements Database {
       if (gap !== undefined) throw new RetriableError(gap)
     }
     await verify()
-    const connection = await Connection.open(config, this.#signal, 'replication')
+    const connection = await this.#connection.another('replication')
     const reader = new WalReader({
       config,
       context: this.#context,
       catalog: this.#catalog,
       connection,
       command,
-      lsn,
+      start: position,
+      history: this.#server.history,
       verify,
+      checkServer: () => this.#checkServer(),
       // The next connection treats a missing publication as a gap.
       rethrow: (error) => {
         if (!(error instanceof MissingPublication)) throw error
@@ -206,17 +289,18 @@ export class PostgresDatabase implements Database {
       'Creating a replication slot. The server first waits for the transactions that are running',
       { slot },
     )
-    const creator = await Connection.open(config, this.#signal, 'replication')
+    const creator = await this.#connection.another('replication')
     const command = `CREATE_REPLICATION_SLOT ${slot} LOGICAL pgoutput ${survivesFailover ? "(SNAPSHOT 'export', FAILOVER)" : 'EXPORT_SNAPSHOT'}`
     const created = present(
       (await creator.query<{ consistent_point: string; snapshot_name: string }>(command))[0],
       'the new slot',
     )
-    const connection = await Connection.open(config, this.#signal)
+    const connection = await this.#connection.another()
     await connection.query(
       `BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SET TRANSACTION SNAPSHOT '${created.snapshot_name}'`,
     )
     creator.close()
+    await this.#checkServer()
     const [next] = await connection.query<{ xid: number }>(
       'SELECT txid_snapshot_xmax(txid_current_snapshot())::float8 AS xid',
     )
@@ -227,7 +311,7 @@ export class PostgresDatabase implements Database {
     const lsn = parseLsn(created.consistent_point)
     const catalog = new Catalog(connection, config, context)
     return {
-      position: { lsn },
+      position: positionIn(this.#server.history, lsn),
       tables: (id) => catalog.tables(id),
       async *rows(selection) {
         await lockUnchanged(connection, quotedTable(dialect, selection.table))

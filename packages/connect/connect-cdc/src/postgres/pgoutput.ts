@@ -189,10 +189,16 @@ export function decodeMessage(bytes: Buffer): Message {
 }
 
 /** A standby status update. The slot advances to `flushedLsn`, unless that is 0. */
-export function encodeStatus(receivedLsn: number, flushedLsn: number, nowMs: number): Buffer {
+export function encodeStatus(
+  receivedLsn: number,
+  flushedLsn: number,
+  nowMs: number,
+  needsReply = false,
+): Buffer {
   const bytes = Buffer.alloc(34)
   let at = bytes.write('r')
   for (const value of [receivedLsn, flushedLsn, flushedLsn, nowMs * 1000 - EPOCH_US])
     at = bytes.writeBigInt64BE(BigInt(value), at)
+  bytes[at] = Number(needsReply)
   return bytes
 }

@@ -88,10 +88,12 @@ export function unpublished(tables: readonly ListedTable[]): ListedTable[] {
   )
 }
 
+const alterPartitionRoot = (name: string, viaRoot: boolean): string =>
+  `ALTER PUBLICATION ${dialect.quote(name)} SET (publish_via_partition_root = ${viaRoot})`
+
 /** Throws a ConnectError if the changes of a captured table are reported under other names. */
 function checkPartitions(name: string, table: ListedTable): void {
-  const alter = (viaRoot: boolean): string =>
-    `ALTER PUBLICATION ${dialect.quote(name)} SET (publish_via_partition_root = ${viaRoot})`
+  const alter = (viaRoot: boolean): string => alterPartitionRoot(name, viaRoot)
   const root = rootsOf(table).find(({ isPublished }) => isPublished)
   if (root && !root.isCaptured)
     throw new ConnectError(
@@ -163,12 +165,42 @@ export function checkPublication(
     omitted,
     `The publication ${name} omits ${omitted}. Change its option "publish", or skipped.operations.`,
   )
-  const viaRoot = config['publish.via.partition.root']
+  warnOfUnappliedSettings(config, context, publication)
+}
+
+/** Applies `publish.via.partition.root`, unless others manage the publication. True if it did. */
+export async function applyPartitionRoot(
+  connection: Connection,
+  config: PostgresConfig,
+  { viaRoot, isOwned }: Publication,
+): Promise<boolean> {
+  const mayAlter = isOwned && config['publication.autocreate.mode'] !== 'disabled'
+  if (!mayAlter || config['publish.via.partition.root'] !== !viaRoot) return false
+  await connection.query(alterPartitionRoot(config['publication.name'], !viaRoot))
+  return true
+}
+
+function warnOfUnappliedSettings(
+  config: PostgresConfig,
+  context: CaptureContext,
+  { viaRoot, hasAllTables }: Publication,
+): void {
+  const { 'publication.name': name, 'publication.autocreate.mode': mode } = config
   context.warning(
     'partition root',
-    viaRoot === null || viaRoot === publication.viaRoot
-      ? undefined
-      : `publish.via.partition.root has no effect, because the publication ${name} exists. ` +
-          `Run ALTER PUBLICATION ${dialect.quote(name)} SET (publish_via_partition_root = ${viaRoot}).`,
+    config['publish.via.partition.root'] === !viaRoot
+      ? `publish.via.partition.root has no effect on the publication ${name}. ` +
+          `Let its owner run ${alterPartitionRoot(name, !viaRoot)}.`
+      : undefined,
+  )
+  const isSet = context.properties['publication.autocreate.mode'] !== undefined
+  const contradicts = mode !== 'disabled' && hasAllTables !== (mode === 'all_tables')
+  context.warning(
+    'publication mode',
+    isSet && contradicts
+      ? `publication.autocreate.mode=${mode} has no effect, because the publication ${name} ` +
+          `exists for ${hasAllTables ? 'all' : 'chosen'} tables, which PostgreSQL cannot change. ` +
+          'Set the mode to disabled to keep it. Or set another publication.name, which is a gap in the log.'
+      : undefined,
   )
 }

@@ -1,5 +1,6 @@
 import { setting, valid } from '@samsa/connect'
 import type { ConfigOf } from '@samsa/connect'
+import { hostsOf } from '../capture/hosts.ts'
 import { compilePattern } from '../patterns.ts'
 import { captureSettings, parsedBy, patterns } from '../settings.ts'
 
@@ -51,8 +52,8 @@ export const postgresSettings = {
     doc: 'The replication slot. Each connector needs its own.',
   }),
   'slot.failover': setting.boolean({
-    default: false,
-    doc: 'Whether standbys may copy a new slot. It needs PostgreSQL 17.',
+    default: null,
+    doc: 'Whether standbys may copy the slot, also one that exists. By default they may on a primary of PostgreSQL 17 or later.',
   }),
   'slot.drop.on.delete': setting.boolean({
     default: false,
@@ -86,7 +87,7 @@ export const postgresSettings = {
   ),
   'publish.via.partition.root': setting.boolean({
     default: null,
-    doc: 'Whether a new publication reports partitions as their root table. By default it does if a root is captured without its partitions.',
+    doc: 'Whether the publication reports partitions as their root table. By default a new one does if a root is captured without its partitions.',
   }),
   'replica.identity.autoset.values': setting.string({
     default: '',
@@ -130,4 +131,6 @@ export const postgresSettings = {
 export type PostgresConfig = ConfigOf<typeof postgresSettings>
 
 export const slotId = (config: PostgresConfig, name: string): string =>
-  `${name}@${config['database.hostname']}:${config['database.port']}`
+  `${name}@${hostsOf(config)
+    .map((host) => `${host.name}:${host.port}`)
+    .join()}`

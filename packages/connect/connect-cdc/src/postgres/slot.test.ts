@@ -10,21 +10,19 @@ const slot = {
   plugin: 'pgoutput',
   pid: null,
   isLost: false,
+  allowsCopies: true,
+  isCopy: false,
+  isTemporary: false,
   confirmedLsn: 16,
   currentLsn: 32,
   retainedBytes: 9 * MIB,
   safeBytes: null,
 }
 
-test('a slot continues only between its confirmed position and the end of the WAL', () => {
+test('a slot continues only from its confirmed position on', () => {
   assert.deepEqual(
-    [15, 16, 32, 33].map((lsn) => findGap('s', slot, lsn)),
-    [
-      'the replication slot s is at 0/10, after the offset 0/F',
-      undefined,
-      undefined,
-      'the WAL ends at 0/20, before the offset 0/21',
-    ],
+    [15, 16, 32].map((lsn) => findGap('s', slot, lsn)),
+    ['the replication slot s is at 0/10, after the offset 0/F', undefined, undefined],
   )
   assert.match(findGap('s', undefined, 16) ?? '', /no longer exists/)
   assert.match(findGap('s', { ...slot, isLost: true }, 16) ?? '', /removed WAL/)

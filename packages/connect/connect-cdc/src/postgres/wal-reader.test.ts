@@ -46,6 +46,7 @@ function openReader(verify = (): Promise<void> => Promise.resolve()) {
       decode = given
       return inbox
     },
+    onQuiet() {},
     sendCopyData(bytes: Buffer) {
       const lsnAt = (at: number): number => Number(bytes.readBigInt64BE(at))
       reports.push({ received: lsnAt(1), flushed: lsnAt(9), applied: lsnAt(17) })
@@ -66,7 +67,9 @@ function openReader(verify = (): Promise<void> => Promise.resolve()) {
     catalog: catalog as unknown as Catalog,
     connection: connection as unknown as Connection,
     command: '',
-    lsn: START_LSN,
+    start: { lsn: START_LSN },
+    history: { systemId: '7', timelines: [{ id: 1, startLsn: 0 }], endLsn: 0, serverStart: '1' },
+    checkServer: () => Promise.resolve(),
     verify,
     rethrow(error) {
       throw error
@@ -149,7 +152,7 @@ test('only captured tables have events, but all count for the ordinals', async (
   ]
   for (const lsn of [START_LSN, START_LSN + 1]) {
     const events = await receive(...transaction(lsn))
-    assert.deepEqual(events, ['begin #1', 'row #3', 'truncate #5', `commit ${lsn + 1}`])
+    assert.deepEqual(events.slice(1), ['begin #1', 'row #3', 'truncate #5', `commit ${lsn + 1}`])
   }
   assert.deepEqual(await receive(relation(1, 'renamed'), insert(1)), [])
 })

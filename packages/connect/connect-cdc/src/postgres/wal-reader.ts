@@ -3,6 +3,7 @@ import type { Struct } from '@samsa/connect'
 import type { Timer } from '@samsa/ports'
 import type {
   CaptureContext,
+  Change,
   ChangeLog,
   LogEvent,
   Position,
@@ -16,6 +17,8 @@ import { idOf } from '../table.ts'
 import type { Row, Table, TableName } from '../table.ts'
 import type { Catalog, LoggedTable } from './catalog.ts'
 import type { Connection } from './connection.ts'
+import { lastEventOf, positionIn } from './history.ts'
+import type { History, LastEvent } from './history.ts'
 import { messageFormat } from './logical-messages.ts'
 import type { MessageFormat } from './logical-messages.ts'
 import { lsnOf } from './lsn.ts'
@@ -32,7 +35,10 @@ export interface WalOptions {
   readonly connection: Connection
   /** The START_REPLICATION command and its position. */
   readonly command: string
-  readonly lsn: number
+  readonly start: Position
+  readonly history: History
+  /** Runs before events are returned. Throws if the server is no longer the one to read. */
+  readonly checkServer: () => Promise<void>
   /** Runs once when the server has granted the slot, before any event is returned. */
   readonly verify: () => Promise<void>
   /** Throws the error that ended the stream, or one that explains it better. */
@@ -66,14 +72,18 @@ export class WalReader implements ChangeLog {
   #transaction: Transaction | undefined
   #ordinal = 0
   #lsn: number
+  /** The open transaction only becomes the last event for good once it has had one. */
+  #last: LastEvent
+  #opened: LastEvent | undefined
   #receivedLsn = 0
   #confirmedLsn = 0
 
   constructor(options: WalOptions) {
-    const { config, context, connection, command, lsn } = options
+    const { config, context, connection, command, start } = options
     this.#options = options
     this.reselectsAll = config['unavailable.value.reselect'] === 'always'
-    this.#lsn = lsn
+    this.#lsn = lsnOf(start)
+    this.#last = lastEventOf(start)
     this.#messageOf = messageFormat(config)
     this.#inbox = connection.copyOut(
       command,
@@ -81,6 +91,7 @@ export class WalReader implements ChangeLog {
       config['max.batch.size'],
       (bytes) => this.#receive(bytes),
     )
+    connection.onQuiet(() => this.#report(this.#confirmedLsn, true))
   }
 
   async read(waitMs: number): Promise<LogEvent[]> {
@@ -103,6 +114,7 @@ export class WalReader implements ChangeLog {
     }
     for (const [table, rows] of this.#uncomputed) await this.#options.catalog.compute(table, rows)
     this.#uncomputed.clear()
+    await this.#options.checkServer()
     return events
   }
 
@@ -147,13 +159,13 @@ export class WalReader implements ChangeLog {
    * Reports continue while the task is paused or Kafka is away. Otherwise the server would end the
    * connection.
    */
-  #report(flushedLsn: number): void {
+  #report(flushedLsn: number, needsReply = false): void {
     const { config, context, connection } = this.#options
     const { clock } = context.world
     this.#timer?.cancel()
     if (connection.isClosed) return
     connection.sendCopyData(
-      encodeStatus(Math.max(this.#receivedLsn, flushedLsn), flushedLsn, clock.nowMs()),
+      encodeStatus(Math.max(this.#receivedLsn, flushedLsn), flushedLsn, clock.nowMs(), needsReply),
     )
     this.#timer = clock.after(config['status.update.interval.ms'], () =>
       this.#report(this.#confirmedLsn),
@@ -197,7 +209,7 @@ export class WalReader implements ChangeLog {
         const { before, after } =
           table.unlogged.length > 0 ? this.#withGenerated(captured, message) : message
         const source = this.#source(table, message.lsn)
-        events.push({ type: 'row', ordinal, table, before, after, source })
+        this.#emit({ type: 'row', ordinal, table, before, after, source }, events)
         break
       }
       case 'begin': {
@@ -207,7 +219,8 @@ export class WalReader implements ChangeLog {
           previousLsn: this.#lsn,
         }
         // A stream that starts at the LSN of a commit begins with that transaction.
-        this.#advance(message.commitLsn, events)
+        this.#opened = { last_lsn: (this.#lsn = message.commitLsn), last_us: message.timeUs }
+        events.push({ type: 'position', position: this.#position(this.#opened) })
         this.#transaction = transaction
         this.#xids.push(message.xid)
         events.push({
@@ -219,20 +232,18 @@ export class WalReader implements ChangeLog {
         break
       }
       case 'commit':
-        this.#transaction = undefined
+        this.#transaction = this.#opened = undefined
         this.#lsn = message.endLsn
-        events.push({ type: 'commit', position: { lsn: this.#lsn } })
+        events.push({ type: 'commit', position: this.#position(this.#last) })
         break
       case 'truncate':
         for (const table of message.oids.map((oid) => this.#tables.get(oid)?.table)) {
           const ordinal = ++this.#ordinal
           if (table)
-            events.push({
-              type: 'truncate',
-              ordinal,
-              table,
-              source: this.#source(table, message.lsn),
-            })
+            this.#emit(
+              { type: 'truncate', ordinal, table, source: this.#source(table, message.lsn) },
+              events,
+            )
         }
         break
       case 'message': {
@@ -243,7 +254,8 @@ export class WalReader implements ChangeLog {
           source,
           this.#transaction ? ++this.#ordinal : 0,
         )
-        if (change) events.push(change)
+        if (change) this.#emit(change, events)
+        if (change && !this.#transaction) this.#last = { last_lsn: message.lsn - 1 }
         this.#advance(message.lsn, events)
         break
       }
@@ -282,7 +294,16 @@ export class WalReader implements ChangeLog {
   #advance(lsn: number, events: LogEvent[]): void {
     if (this.#transaction || lsn <= this.#lsn) return
     this.#lsn = lsn
-    events.push({ type: 'position', position: { lsn } })
+    events.push({ type: 'position', position: this.#position(this.#last) })
+  }
+
+  #emit(change: Change, events: LogEvent[]): void {
+    this.#last = this.#opened ?? this.#last
+    events.push(change)
+  }
+
+  #position(last: LastEvent): Position {
+    return positionIn(this.#options.history, this.#lsn, last)
   }
 
   #source(table: TableName, lsn: number): Struct {

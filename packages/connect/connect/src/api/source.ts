@@ -100,7 +100,7 @@ export interface SlotAccess<S extends Settings> {
   readonly keys: readonly (keyof S & string)[]
   /** The key that gets the password with which a user drops the slot. */
   readonly passwordKey: keyof S & string
-  /** The name of the connector's slot, `@`, and the address of its server. */
+  /** The name of the connector's slot, `@`, and the addresses of its servers with commas. */
   id(config: ConfigOf<S>): string
   /** All slots of that server. Rejects if it does not respond. */
   list(config: ConfigOf<S>, context: PluginContext): Promise<readonly SlotState[]>

@@ -58,6 +58,13 @@ function findSlot(services: Services, raw: RawConfig | undefined): Slot | undefi
   })
 }
 
+/** A slot stays the same when its list of hosts changes, as long as one of them remains. */
+function isSameSlot(left: string, right: string): boolean {
+  const hostsOf = (id: string): string[] => serverOf(id).slice(1).split(',')
+  const sharesHost = hostsOf(left).some((host) => hostsOf(right).includes(host))
+  return sharesHost && nameOf(left) === nameOf(right)
+}
+
 function usedSlots(services: Services): Slot[] {
   const stored = [...services.stores.configs.connectors.values()]
   return stored.flatMap(({ config }) => findSlot(services, config) ?? [])
@@ -70,11 +77,12 @@ export function slotEntries(
   after: RawConfig | undefined,
 ): Entry[] {
   const [left, taken] = [findSlot(services, before), findSlot(services, after)?.id]
-  const isReused = taken !== undefined && services.stores.configs.abandonedSlots.has(taken)
-  const isLeft = left !== undefined && left.id !== taken
+  const isTaken = (id: string): boolean => taken !== undefined && isSameSlot(id, taken)
+  const reused = [...services.stores.configs.abandonedSlots.keys()].filter(isTaken)
+  const isLeft = left !== undefined && !isTaken(left.id)
   return [
     ...(isLeft ? configEntries.abandonedSlot(left.id, { properties: left.address }) : []),
-    ...(isReused ? configEntries.abandonedSlot(taken, null) : []),
+    ...reused.flatMap((id) => configEntries.abandonedSlot(id, null)),
   ]
 }
 
@@ -118,7 +126,7 @@ export async function listSlots(worker: WorkerContext): Promise<ReplicationSlot[
   const used = usedSlots(services)
   const abandoned = [...abandonedSlots.values()]
     .flatMap(({ properties }) => findSlot(services, properties) ?? [])
-    .filter(({ id }) => !used.some((slot) => slot.id === id))
+    .filter(({ id }) => !used.some((slot) => isSameSlot(slot.id, id)))
   const list = (slot: Slot): Promise<Listing> =>
     slot.list().then(
       (found) => ({ slot, found }),
@@ -178,7 +186,7 @@ export async function dropSlot(
 ): Promise<void> {
   const { services, leader } = worker
   await leader.mustLead()
-  const user = usedSlots(services).find((slot) => slot.id === id)
+  const user = usedSlots(services).find((slot) => isSameSlot(slot.id, id))
   if (user)
     throw new HttpError(409, `The connector ${user.connector} has the slot ${id}. Delete it first`)
   const raw = services.stores.configs.abandonedSlots.get(id)?.properties

@@ -3,6 +3,7 @@ import { mkdtempDisposableSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { constraintChecks } from '../../../packages/connect/connect-jdbc/test/constraint-checks.ts'
+import { migrationChecks } from '../../../packages/connect/connect-jdbc/test/migration-checks.ts'
 import { Rig } from '../../../packages/connect/connect-jdbc/test/rig.ts'
 import type { Check } from '../../../packages/connect/connect-jdbc/test/rig.ts'
 import { item, sinkChecks } from '../../../packages/connect/connect-jdbc/test/sink-checks.ts'
@@ -165,6 +166,7 @@ function createSuite(kind: DatabaseKind): Suite {
       for (const [name, check] of Object.entries({
         ...sinkChecks,
         ...constraintChecks,
+        ...migrationChecks,
         ...sourceChecks,
         ...serverChecks(server, folder.path),
       })) {

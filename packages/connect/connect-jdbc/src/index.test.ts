@@ -7,6 +7,7 @@ import { test } from 'node:test'
 import { parseSettings, testConnect } from '@samsa/connect'
 import { startKafka } from '@samsa/testing'
 import { constraintChecks } from '../test/constraint-checks.ts'
+import { migrationChecks } from '../test/migration-checks.ts'
 import { Rig } from '../test/rig.ts'
 import { sinkChecks } from '../test/sink-checks.ts'
 import { sourceChecks } from '../test/source-checks.ts'
@@ -14,7 +15,12 @@ import { parseAddress } from './databases/address.ts'
 import { openSqlite } from './databases/sqlite.ts'
 import { jdbcSink, jdbcSource } from './index.ts'
 
-for (const [name, check] of Object.entries({ ...sinkChecks, ...constraintChecks, ...sourceChecks }))
+for (const [name, check] of Object.entries({
+  ...sinkChecks,
+  ...constraintChecks,
+  ...migrationChecks,
+  ...sourceChecks,
+}))
   test(`SQLite: ${name}`, async () => {
     using folder = mkdtempDisposableSync(join(tmpdir(), 'samsa-jdbc-'))
     await using rig = new Rig(`jdbc:sqlite:${folder.path}/test.db`)

@@ -4,6 +4,7 @@ import { setTimeout } from 'node:timers/promises'
 import { parseSettings, Schema, Struct } from '@samsa/connect'
 import type {
   Properties,
+  SinkOffset,
   SinkRecord,
   SinkTaskContext,
   SourcePosition,
@@ -32,6 +33,9 @@ export class Rig implements AsyncDisposable {
   /** The offsets of the records that a sink has skipped, and its current warnings. */
   readonly skipped: number[] = []
   readonly warnings = new Map<string, string | undefined>()
+  /** What the sinks have committed for partition 0. A new sink starts with it. */
+  committed: SinkOffset[] = []
+  partitionCount = 1
   readonly #stop = new AbortController()
   readonly #tasks: { stop?(): unknown }[] = []
   readonly #session: Session
@@ -100,10 +104,14 @@ export class Rig implements AsyncDisposable {
       skip: ({ offset }) => void this.skipped.push(offset),
       warning: (subject, message) => void this.warnings.set(subject, message),
       assignment: () => [{ topic: this.table, partition: 0 }],
+      committed: async () => this.committed,
+      partitionCount: async () => this.partitionCount,
       pause() {},
       resume() {},
     } as Partial<SinkTaskContext> as SinkTaskContext)
     this.#tasks.push(task)
+    const first = { topic: this.table, partition: 0 }
+    await task.open?.([first])
     const schemaOf = (value: Value) => (value instanceof Struct ? value.schema : null)
     const buildRecord = ([id, value]: Entry, offset: number): SinkRecord => {
       const key = typeof id === 'number' ? new Struct(keySchema, [id]) : id
@@ -124,10 +132,17 @@ export class Rig implements AsyncDisposable {
       }
     }
     return async (entries, more) => {
-      await task.put(
-        entries.map((entry, offset) => ({ ...buildRecord(entry, offset), ...more, ...entry[2] })),
-      )
-      await task.put([])
+      let offset = 0
+      try {
+        await task.put(
+          entries.map((entry, at) => ({ ...buildRecord(entry, at), ...more, ...entry[2] })),
+        )
+        offset = entries.length
+        await task.put([])
+      } finally {
+        const offsets = await task.preCommit!([{ ...first, offset }])
+        this.committed = offsets.filter(({ partition }) => partition === 0)
+      }
     }
   }
 

@@ -299,8 +299,11 @@ export const sinkChecks: Readonly<Record<string, Check>> = {
       [3, null],
       [4, partial],
     ])
-    assert.deepEqual(await rig.rows(), ['2|large|9', '4|null|9'])
-    assert.match([...rig.warnings.values()].join(), /offset 5 has no value for name/)
+    assert.deepEqual(await rig.rows(), ['2|large|9'])
+    assert.match(rig.warnings.get('constraint') ?? '', /offset 5 waits .* no value for name/)
+    await put([[4, event('r', item('whole', 9))]])
+    assert.deepEqual(await rig.rows(), ['2|large|9', '4|whole|9'])
+    await assert.rejects((await rig.sink(IMPATIENT))([[5, partial]]), /no such row.*new snapshot/)
   },
 
   async 'tasks create and extend a table side by side, but add no required column'(rig) {

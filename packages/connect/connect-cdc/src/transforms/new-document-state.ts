@@ -1,6 +1,7 @@
 import {
   DataError,
   defineTransform,
+  isList,
   otherKeys,
   parseSettings,
   perSchema,
@@ -28,6 +29,8 @@ import {
 } from './new-record-state.ts'
 
 const MAX_SCHEMAS = 1000
+const REPLACES_HEADER = '__samsa.replaces'
+const TEXT = Schema.string()
 
 const settings = {
   ...unwrapSettings,
@@ -108,6 +111,31 @@ function updatedFields(update: Struct, id: Bson, config: Config): Document {
   return new Map(Array.from(fields, ([path, value]) => [path.split('.').join(delimiter), value]))
 }
 
+/**
+ * The fields that an event replaces, so that a sink can empty the columns of those that its
+ * document lacks. It is `*` for all, or a query string with the name of each field and the prefix
+ * of its flattened fields.
+ */
+function replacedFields(envelope: Struct, config: Config): string {
+  if (envelope.get('after') !== null) return '*'
+  const update = blockOf(envelope, 'updateDescription')
+  if (!update) return ''
+  const removed = update.get('removedFields')
+  const paths = [
+    ...(isList(removed) ? removed.map(String) : []),
+    ...[...parseDocument(update.get('updatedFields'))].flatMap(([path, value]) =>
+      isDocument(value) ? [path] : [],
+    ),
+  ]
+  const delimiter = config['flatten.struct'] ? config['flatten.struct.delimiter'] : '.'
+  const fields = new URLSearchParams()
+  for (const path of paths) {
+    const name = adjusted(path.split('.').join(delimiter), config['field.name.adjustment.mode'])
+    fields.append(name, name + delimiter)
+  }
+  return fields.toString()
+}
+
 function flattener(config: Config, context: StepContext): Transform {
   const flatten = transforms.find(({ className }) => className.endsWith('.Flatten$Value'))
   if (!flatten || !config['flatten.struct']) return (record) => record
@@ -155,7 +183,9 @@ function create(config: Config, context: StepContext): Transform {
     const document = documentOf(envelope, keyDocument.get('id') ?? null)
     if (!document) return mode === 'drop' ? null : base
     const value = toStruct(document, plan.name, plan.fields, envelope)
-    return flatten({ ...base, valueSchema: value.schema, value })
+    const replaced = replacedFields(envelope, config)
+    const headers = replaced ? [{ key: REPLACES_HEADER, schema: TEXT, value: replaced }] : []
+    return flatten({ ...withHeaders(base, headers), valueSchema: value.schema, value })
   }
 }
 

@@ -71,6 +71,8 @@ export interface Capacity {
     | 'time'
     | 'timestamp'
     | 'string'
+  /** The digits of a decimal, if they are limited. */
+  readonly precision?: number | undefined
   /** The digits after the point, of a number or of seconds. */
   readonly scale?: number | undefined
   /** Whether the database ignores the offset in the text of a time. */
@@ -164,6 +166,13 @@ export interface Database {
   isReferenced(deletion: Write, cascade: Cascade): Promise<boolean>
   /** Empty if the table does not exist. */
   columns(table: TableName): Promise<Column[]>
+  /** The columns of the primary key and of each other unique index that an upsert can use. */
+  uniqueKeys(table: TableName): Promise<string[][]>
+  /**
+   * The statement that gives a column this type, or without one allows NULL in it. Undefined if the
+   * database has none.
+   */
+  alteration(table: TableName, column: Column, type?: string): Promise<string | undefined>
   /** Without those of the system. */
   tables(): Promise<{ name: TableName; isView: boolean }[]>
   /** Also ends a running query. Never rejects. */
@@ -173,9 +182,9 @@ export interface Database {
 /**
  * `transient`: a new connection may succeed. `row`: the database rejects a value. `unique`: another
  * row has that value. `reference`: a foreign key does not hold. `cascade`: a delete would reach
- * other rows.
+ * other rows. `missing`: an update without all values has found no row.
  */
-export type Fault = 'transient' | 'row' | 'unique' | 'reference' | 'cascade' | 'other'
+export type Fault = 'transient' | 'row' | 'unique' | 'reference' | 'cascade' | 'missing' | 'other'
 
 export class DatabaseError extends Error {
   override readonly name = 'DatabaseError'

@@ -29,6 +29,7 @@ import {
   selectReferring,
   tableText,
   toCascades,
+  toKeys,
   toJson,
   updated,
 } from './sql.ts'
@@ -142,7 +143,7 @@ export async function openMysql(address: ServerAddress): Promise<Database> {
     },
     async columns(table) {
       const rows =
-        await query(`SELECT column_name, data_type, is_nullable, extra, COALESCE(numeric_scale, datetime_precision), character_maximum_length
+        await query(`SELECT column_name, data_type, is_nullable, extra, COALESCE(numeric_scale, datetime_precision), COALESCE(character_maximum_length, numeric_precision)
         FROM information_schema.columns WHERE ${isTable(table, 'table_schema', 'table_name')}`)
       return rows.map(([name, type, nullable, extra, scale, length]) => ({
         name: String(name),
@@ -157,6 +158,8 @@ export async function openMysql(address: ServerAddress): Promise<Database> {
         ),
       }))
     },
+    uniqueKeys: async (table) => toKeys(await query(buildUniqueKeys(table))),
+    alteration: (table, column, type) => buildAlteration(query, table, column, type),
     tables: async () =>
       (await query(TABLES)).map(([schema, name, type]) => ({
         name: [String(schema), String(name)],
@@ -403,6 +406,31 @@ function isTable(table: TableName, schemaColumn: string, nameColumn: string): st
   return `${schemaColumn} = COALESCE(${mysql.escape(table.at(-2))}, DATABASE()) AND ${nameColumn} = ${mysql.escape(table.at(-1))}`
 }
 
+function buildUniqueKeys(table: TableName): string {
+  return `SELECT index_name, column_name FROM information_schema.statistics
+    WHERE ${isTable(table, 'table_schema', 'table_name')} AND non_unique = 0
+    ORDER BY index_name <> 'PRIMARY', index_name, seq_in_index`
+}
+
+/** MODIFY replaces the whole definition, so it repeats the default, the comment and the rest. */
+async function buildAlteration(
+  query: Database['query'],
+  table: TableName,
+  { name }: Column,
+  type: string | undefined,
+): Promise<string | undefined> {
+  const target = tableText(table, quote)
+  const lines = String((await query(`SHOW CREATE TABLE ${target}`))[0]?.[1]).split(/,?\n/)
+  const start = `  ${quote(name)} `
+  const old = lines.find((line) => line.startsWith(start))?.slice(start.length)
+  // The labels of an enum can contain any words.
+  const [, oldType, rest = ''] =
+    /^(\w+(?:\((?:'[^']*'|[^')])*\))?(?: unsigned)?(?: zerofill)?)(.*)$/.exec(old ?? '') ?? []
+  if (oldType === undefined) return undefined
+  const definition = type === undefined ? oldType + rest.replace(' NOT NULL', ' NULL') : type + rest
+  return `ALTER TABLE ${target} MODIFY ${quote(name)} ${definition}`
+}
+
 function buildCascades(table: TableName): string {
   return `SELECT k.constraint_name, k.table_schema, k.table_name,
       k.table_schema = k.referenced_table_schema AND k.table_name = k.referenced_table_name,
@@ -428,7 +456,8 @@ function parseCapacity(
   scale: number | undefined,
   length: number,
 ): Capacity | undefined {
-  if (/^(tiny|small|medium|big)?int$|^decimal$/.test(type)) return { kind: 'decimal', scale }
+  if (type === 'decimal') return { kind: type, precision: length, scale }
+  if (/^(tiny|small|medium|big)?int$/.test(type)) return { kind: 'decimal', scale }
   if (type === 'float' || type === 'vector') return { kind: 'float32', scale }
   if (type === 'double') return { kind: 'float64', scale }
   if (type === 'datetime' || type === 'timestamp') return { kind: 'timestamp', scale }

@@ -24,6 +24,7 @@ import {
   singleQuoted,
   tableText,
   toCascades,
+  toKeys,
   updated,
 } from './sql.ts'
 import { CONNECT_TIMEOUT_MS, withTlsMode } from './tls.ts'
@@ -58,6 +59,12 @@ const CASCADES = `
   JOIN pg_attribute other ON other.attrelid = confrelid AND other.attnum = other_number
   WHERE confdeltype IN ('c', 'n', 'd') AND confrelid = to_regclass($1)
     AND NOT EXISTS (SELECT FROM pg_constraint p WHERE p.oid = c.conparentid AND p.confrelid = c.confrelid)`
+/** ON CONFLICT cannot use a deferrable constraint. */
+const UNIQUE_KEYS = `
+  SELECT indexrelid, attname FROM pg_index CROSS JOIN unnest(indkey) WITH ORDINALITY AS k(number, place)
+  JOIN pg_attribute ON attrelid = indrelid AND attnum = number
+  WHERE indrelid = to_regclass($1) AND indisunique AND indimmediate AND indexprs IS NULL AND indpred IS NULL
+    AND place <= indnkeyatts ORDER BY indisprimary DESC, indexrelid, place`
 const TABLES = `
   SELECT nspname, relname, relkind IN ('v', 'm') FROM pg_class JOIN pg_namespace n ON n.oid = relnamespace
   WHERE relkind IN ('r', 'p', 'v', 'm') AND NOT relispartition AND nspname !~ '^(pg_|information_schema$)'`
@@ -179,6 +186,9 @@ export async function openPostgresql(address: ServerAddress): Promise<Database> 
         capacity: parseCapacity(String(element), Number(modifier)),
       }))
     },
+    uniqueKeys: async (table) => toKeys((await run(UNIQUE_KEYS, [tableText(table)])).rows),
+    alteration: async (table, { name }, type) =>
+      `ALTER TABLE ${tableText(table)} ALTER ${doubleQuoted(name)} ${type === undefined ? 'DROP NOT NULL' : `TYPE ${type}`}`,
     tables: async () =>
       (await run(TABLES)).rows.map(([schema, name, isView]) => ({
         name: [String(schema), String(name)],
@@ -261,7 +271,7 @@ function parseCapacity(type: string, modifier: number): Capacity | undefined {
   if (type === 'timestamptz' || type === 'interval') return { kind: 'timestamp', scale }
   if (type === 'timetz') return { kind: 'time', scale }
   if (type === 'numeric' && modifier >= 0)
-    return { kind: 'decimal', scale: ((modifier - 4) << 21) >> 21 }
+    return { kind: 'decimal', precision: (modifier - 4) >> 16, scale: ((modifier - 4) << 21) >> 21 }
   if (type === 'money') return { kind: 'decimal', scale: modifier }
   if (type === 'halfvec') return { kind: 'float16' }
   if (type === 'float8') return { kind: 'float64' }

@@ -56,6 +56,12 @@ export function toCascades(rows: readonly Row[]): Cascade[] {
   }))
 }
 
+/** Groups the rows of a catalog. Each has the name of an index and one of its columns. */
+export function toKeys(rows: readonly Row[]): string[][] {
+  const byIndex = Map.groupBy(rows, ([index]) => String(index))
+  return Array.from(byIndex.values(), (ofIndex) => ofIndex.map(([, column]) => String(column)))
+}
+
 /** Selects a row that refers to another row, `target` of `table`, for which `condition` holds. */
 export function selectReferring(
   table: TableName,

@@ -12,6 +12,7 @@ import type {
   ResultColumn,
   Row,
   SqlType,
+  TableName,
   Write,
 } from './database.ts'
 import { Shape } from './shape.ts'
@@ -27,6 +28,7 @@ import {
   singleQuoted,
   tableText,
   toCascades,
+  toKeys,
 } from './sql.ts'
 
 /** Waiting for a lock blocks the thread, so it is short. The session repeats the work. */
@@ -158,6 +160,8 @@ export function openSqlite(file: string, readOnly: boolean): Database {
         }
       })
     },
+    uniqueKeys: async (table) => toKeys(await query(buildUniqueKeys(table))),
+    alteration: async () => undefined,
     async tables() {
       const rows = await query(
         "SELECT name, type FROM sqlite_schema WHERE type IN ('table', 'view') AND name NOT GLOB 'sqlite_*'",
@@ -185,6 +189,14 @@ function buildCascades(table: string): string {
     FROM sqlite_schema t, pragma_foreign_key_list(t.name) f
     WHERE t.type = 'table' AND f."table" = ${singleQuoted(table)} COLLATE NOCASE
       AND f.on_delete IN ('CASCADE', 'SET NULL', 'SET DEFAULT')`
+}
+
+/** An INTEGER PRIMARY KEY has no index. */
+function buildUniqueKeys(table: TableName): string {
+  const name = table.toReversed().map(singleQuoted).join(', ')
+  return `SELECT '', name FROM pragma_table_info(${name}) WHERE pk > 0
+    UNION ALL SELECT i.name, c.name FROM pragma_index_list(${name}) i, pragma_index_info(i.name) c
+    WHERE i."unique" AND NOT i.partial`
 }
 
 function guarded<T>(work: () => T): T {

@@ -1,8 +1,9 @@
+import { DatabaseError } from '../databases/database.ts'
 import type { Database, Write } from '../databases/database.ts'
 import type { Change } from './changes.ts'
 import type { Target } from './tables.ts'
 
-/** Applies the changes of a run. Returns the updates whose row the table did not have. */
+/** Applies the changes of a run. Returns those of `insert.mode=update` that found no row. */
 export async function applyChanges(
   database: Database,
   target: Target,
@@ -25,6 +26,8 @@ export async function applyChanges(
     rows: [rows[0]!.filter((_cell, index) => !unchanged.includes(index))],
   })
   if (missing.length === 0) return []
-  if (operation === 'upsert') await database.write({ ...target, operation, rows })
-  return [...changes]
+  if (operation === 'update') return [...changes]
+  const names = unchanged.map((index) => values[index - keys.length]!.name).join(', ')
+  const message = `The record has no value for ${names}, and ${table.join('.')} has no such row`
+  throw new DatabaseError('missing', new Error(message))
 }

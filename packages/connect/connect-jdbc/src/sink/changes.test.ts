@@ -6,6 +6,7 @@ import type { Properties, SinkRecord, Value } from '@samsa/connect'
 
 import { ChangeReader } from './changes.ts'
 import { cellOf, toFieldType } from './field-types.ts'
+import { History } from './history.ts'
 import { parseSinkOptions, sinkSettings } from './settings.ts'
 
 const ROW = Schema.struct({
@@ -23,7 +24,7 @@ const event = (op: string, b?: Value) => ({
 function read(more: Properties, ...records: Partial<SinkRecord>[]): string {
   const properties = { 'connection.url': 'jdbc:sqlite:unused', ...more }
   const options = parseSinkOptions(parseSettings(sinkSettings, properties), properties)
-  const reader = new ChangeReader(options, () => {})
+  const reader = new ChangeReader(options, () => {}, new History(options))
   const place = { topic: 't', partition: 0, originalTopic: 'from', originalPartition: 2, offset: 7 }
   const usual = {
     ...place,

@@ -4,6 +4,7 @@ import { placeholderTest } from '@samsa/values/types'
 import { LRUCache } from 'lru-cache'
 import type { Cell, Row } from '../databases/database.ts'
 import { cellOf } from './field-types.ts'
+import type { History } from './history.ts'
 import { buildLayout } from './layout.ts'
 import type { Layout } from './layout.ts'
 import type { SinkOptions } from './settings.ts'
@@ -62,10 +63,12 @@ const roleOf = perSchema((schema: StructSchema) => {
 export class ChangeReader {
   readonly #options: SinkOptions
   readonly #skip: SinkTaskContext['skip']
+  readonly #history: History
   readonly #isPlaceholder: (value: Value) => boolean
   readonly #topics = new LRUCache<string, Topic>({ max: MAX_TOPICS })
 
-  constructor(options: SinkOptions, skip: SinkTaskContext['skip']) {
+  constructor(options: SinkOptions, skip: SinkTaskContext['skip'], history: History) {
+    this.#history = history
     this.#skip = skip
     this.#options = options
     this.#isPlaceholder = placeholderTest(options.placeholder)
@@ -152,6 +155,8 @@ export class ChangeReader {
     mayLackValues = true,
   ): Change {
     const findsPlaceholders = mayLackValues && this.#options.operation !== 'insert'
+    if (record.keySchema === null && this.#options.keyMode === 'record_key')
+      this.#history.checkKeyless(record, table)
     const layout = this.#layout(topic, record, struct?.schema)
     const { fields, keyCount } = layout
     // An array that grows reserves room for 17 items.

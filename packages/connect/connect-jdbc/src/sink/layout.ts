@@ -24,6 +24,21 @@ export interface Layout {
   readonly keyCount: number
   /** Equal for layouts whose rows have the same keys. */
   readonly keyNames: string
+  /** Whether change capture has made the records from the rows of a table. */
+  readonly isCaptured: boolean
+  /** The columns that become NULL, because earlier records had them. */
+  readonly absent: readonly string[]
+}
+
+const variants = new WeakMap<Layout, Map<string, Layout>>()
+
+/** Equal arguments give the same object, so that their changes share a statement. */
+export function withAbsent(layout: Layout, absent: readonly string[]): Layout {
+  if (absent.length === 0) return layout
+  const [known, id] = [variants.get(layout) ?? new Map<string, Layout>(), JSON.stringify(absent)]
+  const variant = known.get(id) ?? { ...layout, absent }
+  variants.set(layout, known.set(id, variant))
+  return variant
 }
 
 /** A tombstone has no `rowSchema`. Throws DataError. */
@@ -38,15 +53,9 @@ export function buildLayout(
       read: (_record, row) => valueIn(row, field),
     })) ?? []
   const keys = resolveKeys(options, record, all)
-  const [included, excluded] = [
-    forTopic(options.included, record.topic),
-    forTopic(options.excluded, record.topic),
-  ]
-  const isWritten = ({ name }: Source): boolean => {
-    const isIncluded = included.length === 0 || included.includes(name)
-    const isKey = keys.some((key) => key.name === name)
-    return isIncluded && !excluded.includes(name) && !isKey
-  }
+  const isChosen = columnFilter(options, record.topic)
+  const isWritten = ({ name }: Source): boolean =>
+    isChosen(name) && !keys.some((key) => key.name === name)
   const fields = [...keys, ...all.filter(isWritten)].map(({ name, schema, read }) => ({
     name: toColumnName(name, options),
     schema,
@@ -61,7 +70,27 @@ export function buildLayout(
     throw new DataError(
       `Two fields would fill the column ${repeated.name}: set quote.identifiers=true`,
     )
-  return { fields, keyCount: keys.length, keyNames: JSON.stringify(keys.map(({ name }) => name)) }
+  const keyNames = JSON.stringify(keys.map(({ name }) => name))
+  return { fields, keyCount: keys.length, keyNames, isCaptured: isCaptured(record), absent: [] }
+}
+
+/** A change event, its tombstone, or the row that ExtractNewRecordState has taken from it. */
+function isCaptured({ keySchema, value }: SinkRecord): boolean {
+  const hasCapturedKey = keySchema?.name?.endsWith('.Key') === true
+  if (!(value instanceof Struct)) return hasCapturedKey
+  const name = value.schema.name ?? ''
+  return name.endsWith('.Envelope') || (hasCapturedKey && name.endsWith('.Value'))
+}
+
+/** Applies the lists of fields, whose entries pass through `fold`. */
+export function columnFilter(
+  options: SinkOptions,
+  topic: string,
+  fold = (name: string): string => name,
+): (name: string) => boolean {
+  const included = forTopic(options.included, topic).map(fold)
+  const excluded = forTopic(options.excluded, topic).map(fold)
+  return (name) => (included.length === 0 || included.includes(name)) && !excluded.includes(name)
 }
 
 /** Null in an optional field is written as NULL, even if the field has a default. */

@@ -47,8 +47,12 @@ export const sinkSettings = {
   }),
   'schema.evolution': setting.choice(['none', 'basic'], {
     default: 'none',
-    doc: '`basic` creates missing tables, and adds columns for fields that are optional or have a default.',
+    doc: '`basic` creates missing tables, and adds columns for fields that are optional or have a default. For change capture it adds any column, widens columns, and drops `NOT NULL` where the source has.',
     importance: 'HIGH',
+  }),
+  'absent.field.mode': setting.choice(['null', 'keep'], {
+    default: 'null',
+    doc: 'What happens to a column that earlier records of change capture have filled, if the source has dropped it or a document lacks it. Other records never change a column that they lack.',
   }),
   'collection.name.format': setting.string({
     default: '${topic}',
@@ -166,6 +170,7 @@ export function parseSinkOptions(config: ConfigOf<typeof sinkSettings>, properti
     truncates: config['truncate.enabled'],
     createsTables: config['auto.create'] ?? evolves,
     addsColumns: config['auto.evolve'] ?? evolves,
+    keepsAbsent: config['absent.field.mode'] === 'keep',
     exactNames: config['sql.quote.identifiers'] ?? quoting === 'always',
     included: config['fields.whitelist'] ?? config['field.include.list'],
     excluded: config['field.exclude.list'],

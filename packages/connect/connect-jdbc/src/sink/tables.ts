@@ -1,5 +1,7 @@
 import { ConnectError, DataError } from '@samsa/connect'
 import type { PluginContext } from '@samsa/connect'
+import { describeChange, isSameKey, renewalAdvice } from '@samsa/values/types'
+import type { SchemaChange } from '@samsa/values/types'
 import { hasFault } from '../databases/database.ts'
 import type { Cell, Column, Database, Row, TableName, Write } from '../databases/database.ts'
 import { Shape } from '../databases/shape.ts'
@@ -17,13 +19,13 @@ export interface Target extends Pick<Write, 'table' | 'keys' | 'values'> {
   readonly check: (row: Row) => void
 }
 
-/**
- * Finds the columns for a change, and creates what is missing. It never changes or drops a column.
- */
+/** Finds the columns for a change, and creates what is missing. It never drops a column. */
 export class Tables {
   readonly #options: SinkOptions
   readonly #log: PluginContext['log']
   readonly #known = new Map<string, readonly Column[]>()
+  /** By table, the names of the last key that it was found to have. */
+  readonly #keys = new Map<string, string>()
 
   constructor(options: SinkOptions, log: PluginContext['log']) {
     this.#options = options
@@ -33,48 +35,114 @@ export class Tables {
   /** Makes the next change read the columns again. */
   forget(table: string): void {
     this.#known.delete(table)
+    this.#keys.delete(table)
   }
 
   /** Returns undefined for a delete from a table that has not been created yet. */
-  async resolveTarget(
-    database: Database,
-    { kind, table: text, layout, row }: Change,
-  ): Promise<Target | undefined> {
+  async resolveTarget(database: Database, change: Change): Promise<Target | undefined> {
+    const { kind, table: text, layout, row } = change
     const table = parseTableName(database, this.#options, text)
     const fields = row.map((cell, index) => refined(layout.fields[index]!, cell))
-    const ignoresCase = !(this.#options.exactNames && database.foldsNames)
     let columns = this.#known.get(text) ?? []
-    const columnOf = ({ name }: SinkField) =>
-      columns.find((column) => column.name === name) ??
-      columns.find((column) => ignoresCase && column.name.toLowerCase() === name.toLowerCase())
-    const firstMissing = () => fields.find((field) => columnOf(field) === undefined)
-    if (firstMissing() !== undefined) columns = await database.columns(table)
+    const columnOf = (name: string) => this.#find(database, columns, name)
+    const firstMissing = () => fields.find(({ name }) => columnOf(name) === undefined)
+    const isInDoubt = layout.absent.some((name) => columnOf(name)?.nullable === false)
+    if (isInDoubt || firstMissing() !== undefined) columns = await database.columns(table)
+    if (columns.length > 0) await this.#checkKey(database, table, change)
     for (let missing = firstMissing(); missing !== undefined; missing = firstMissing()) {
       if (columns.length === 0 && kind === 'delete' && this.#options.createsTables) return undefined
+      const isKey = fields.indexOf(missing) < layout.keyCount
       const sql =
         columns.length === 0
           ? await this.#creation(database, table, fields, layout.keyCount)
-          : await this.#addition(
-              database,
-              table,
-              missing,
-              fields.indexOf(missing) < layout.keyCount,
-            )
-      columns = await this.#alter(database, table, sql, columns.length)
+          : await this.#addition(database, table, change, missing, isKey)
+      const count = columns.length
+      columns = await this.#alter(database, table, sql, ({ length }) => length > count)
     }
     this.#known.set(text, columns)
-    const found = fields.map((field) => columnOf(field)!)
+    const found = fields.map(({ name }) => columnOf(name)!)
+    const emptied = (kind === 'write' ? layout.absent : [])
+      .flatMap((name) => columnOf(name) ?? [])
+      .filter((column) => !column.isGenerated && !found.includes(column))
+    for (const column of emptied)
+      await this.allowNull(database, text, column, { kind: 'absent', column: column.name })
     const types = fields.map(({ type }) => type)
     const converts = types.map(({ forColumn }, index) => forColumn?.(found[index]!.type))
+    const cellsOf: Target['rowOf'] = converts.some(Boolean)
+      ? (one) => one.row.map((cell, index) => converts[index]?.(cell) ?? cell)
+      : (one) => one.row
+    const nulls = emptied.map(() => null)
     return {
       table,
       keys: found.slice(0, layout.keyCount),
-      values: found.slice(layout.keyCount),
-      rowOf: converts.some(Boolean)
-        ? (change) => change.row.map((cell, index) => converts[index]?.(cell) ?? cell)
-        : (change) => change.row,
+      values: [...found.slice(layout.keyCount), ...emptied],
+      rowOf: nulls.length === 0 ? cellsOf : (one) => [...cellsOf(one), ...nulls],
       check: this.#options.rounds ? () => {} : compileCheck(found, types),
     }
+  }
+
+  /** The column as it is now. Another task or a user may have changed it. */
+  async readColumn(database: Database, text: string, name: string): Promise<Column | undefined> {
+    this.forget(text)
+    const columns = await database.columns(parseTableName(database, this.#options, text))
+    return this.#find(database, columns, name)
+  }
+
+  /** Gives a column this type, or without one allows NULL. False if the database cannot. */
+  async alterColumn(
+    database: Database,
+    text: string,
+    column: Column,
+    type?: string,
+  ): Promise<boolean> {
+    const table = parseTableName(database, this.#options, text)
+    const sql = await database.alteration(table, column, type)
+    if (sql === undefined) return false
+    this.forget(text)
+    await this.#alter(database, table, sql, (_columns, hasRun) => hasRun)
+    return true
+  }
+
+  /** Throws a ConnectError if the column stays NOT NULL. */
+  async allowNull(
+    database: Database,
+    text: string,
+    column: Column,
+    cause: SchemaChange,
+  ): Promise<void> {
+    if (column.nullable) return
+    if (this.#options.addsColumns && (await this.alterColumn(database, text, column))) return
+    const advice = cause.kind === 'absent' ? 'Drop or rename it, or allow' : 'Allow'
+    throw new ConnectError(
+      `${describeChange(text, cause)}, but it is NOT NULL in the copy. ${advice} NULL in it, ` +
+        'and restart the task',
+    )
+  }
+
+  #find(database: Database, columns: readonly Column[], name: string): Column | undefined {
+    const ignoresCase = !(this.#options.exactNames && database.foldsNames)
+    return (
+      columns.find((column) => column.name === name) ??
+      columns.find((column) => ignoresCase && column.name.toLowerCase() === name.toLowerCase())
+    )
+  }
+
+  /** With another key, MariaDB and MySQL would replace other rows or add the same one again. */
+  async #checkKey(database: Database, table: TableName, change: Change): Promise<void> {
+    const { table: text, layout, record } = change
+    if (this.#options.operation !== 'upsert' || this.#keys.get(text) === layout.keyNames) return
+    const to = layout.fields.slice(0, layout.keyCount).map(({ name }) => name)
+    const fold = (names: readonly string[]): string[] => names.map((name) => name.toLowerCase())
+    const keys = await database.uniqueKeys(table)
+    const isView = async (): Promise<boolean> =>
+      (await database.tables()).some((one) => one.isView && one.name.at(-1) === table.at(-1))
+    if (!keys.some((key) => isSameKey(fold(key), fold(to))) && !(await isView()))
+      throw new ConnectError(
+        `${describeChange(text, { kind: 'rekeyed', from: keys[0] ?? [], to })}. Give the table ` +
+          'that primary key (not DEFERRABLE) with the values of the source, and restart the task. ' +
+          `Or renew the copy. ${renewalAdvice(text, record.originalTopic)}`,
+      )
+    this.#keys.set(text, layout.keyNames)
   }
 
   /** The result is not kept, since constraints are often added after the first load. */
@@ -100,15 +168,17 @@ export class Tables {
     database: Database,
     table: TableName,
     sql: string,
-    columnsBefore: number,
+    isDone: (columns: readonly Column[], hasRun: boolean) => boolean,
   ): Promise<readonly Column[]> {
     this.#log.info('Changing a table', { sql })
-    let failure: unknown = 'it had no effect'
+    let failure: unknown
     await database.query(sql).catch((error: unknown) => (failure = error))
     if (hasFault(failure, 'transient')) throw failure
     const columns = await database.columns(table)
-    if (columns.length > columnsBefore) return columns
-    throw new ConnectError(`${sql} failed: ${String(failure)}`, { cause: failure })
+    if (isDone(columns, failure === undefined)) return columns
+    throw new ConnectError(`${sql} failed: ${String(failure ?? 'it had no effect')}`, {
+      cause: failure,
+    })
   }
 
   async #creation(
@@ -132,18 +202,24 @@ export class Tables {
   async #addition(
     database: Database,
     table: TableName,
+    { layout }: Change,
     field: SinkField,
     isKey: boolean,
   ): Promise<string> {
-    const problem = `The table ${table.join('.')} has no column ${field.name}`
-    if (isKey) throw new DataError(`${problem}, which belongs to the primary key`)
+    const problem = describeChange(table.join('.'), { kind: 'added', column: field.name })
+    // All later records of a captured table have the column too.
+    const Failure = layout.isCaptured ? ConnectError : DataError
+    if (isKey) throw new Failure(`${problem}, which belongs to the primary key`)
     if (!this.#options.addsColumns)
-      throw new DataError(`${problem}: add it, or set schema.evolution=basic`)
-    if (!field.schema.optional && field.schema.defaultValue === undefined)
+      throw new Failure(`${problem}: add it, or set schema.evolution=basic`)
+    const lacksValues = !field.schema.optional && field.schema.defaultValue === undefined
+    if (lacksValues && !layout.isCaptured)
       throw new DataError(
         `${problem}. It cannot be added, because the field is required and has no default`,
       )
-    return `ALTER TABLE ${tableText(table, database.quote)} ADD COLUMN ${await buildDefinition(database, field, false)}`
+    // The source sends the values of the existing rows afterwards.
+    const added = lacksValues ? { ...field, schema: { ...field.schema, optional: true } } : field
+    return `ALTER TABLE ${tableText(table, database.quote)} ADD COLUMN ${await buildDefinition(database, added, false)}`
   }
 }
 

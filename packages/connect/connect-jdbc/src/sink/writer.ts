@@ -8,6 +8,8 @@ import { applyChanges } from './apply.ts'
 import { Cascades } from './cascades.ts'
 import { ChangeReader } from './changes.ts'
 import type { Change, Step } from './changes.ts'
+import { Evolution } from './evolution.ts'
+import type { History, Migration } from './history.ts'
 import type { Layout } from './layout.ts'
 import { condense, inSourceOrder, partitionOf, toRuns } from './order.ts'
 import type { Run } from './order.ts'
@@ -25,11 +27,14 @@ const MAX_WAITING = 10_000
 const RETRY_PAUSE_FACTOR = 4
 const REPLACED =
   'They violate a constraint, and later records replace their rows. That is usual for records that are delivered again'
+const NO_ROW = 'They update rows that the table lacks: set insert.mode=upsert'
 const REPEATED_INSERT = 'If the record was delivered again, set insert.mode=upsert'
 const ADVICE: Partial<Record<Fault, string>> = {
   unique: 'No later record has resolved that: raise constraint.wait.ms, or drop the index',
   reference:
     'Partitions have no order among each other: raise constraint.wait.ms, or set replica.mode=true',
+  missing:
+    'No later record has replaced it. Take a new snapshot, and restart the task with a constraint.wait.ms in which it gets there. unavailable.value.reselect=always in the source prevents this',
   cascade:
     'No record has moved or deleted them. If the topics have cascaded changes, raise constraint.wait.ms or set replica.mode=true. Otherwise set delete.cascade.enabled=true',
 }
@@ -42,6 +47,8 @@ export class RowWriter {
   readonly #reader: ChangeReader
   readonly #tables: Tables
   readonly #cascades: Cascades
+  readonly #history: History
+  readonly #evolution: Evolution
   /** By partition, the steps that wait for a constraint. The first of each has a violation. */
   #waiting = new Map<string, Step[]>()
   readonly #violations = new WeakMap<Step, { error: DatabaseError; sinceMs: number }>()
@@ -49,12 +56,14 @@ export class RowWriter {
   #progressAtMs = 0
   #retryAtMs = 0
 
-  constructor(options: SinkOptions, context: SinkTaskContext, session: Session) {
+  constructor(options: SinkOptions, context: SinkTaskContext, session: Session, history: History) {
+    this.#history = history
     this.#options = options
     this.#context = context
     this.#session = session
-    this.#reader = new ChangeReader(options, context.skip)
+    this.#reader = new ChangeReader(options, context.skip, history)
     this.#tables = new Tables(options, context.log)
+    this.#evolution = new Evolution(options, context, this.#tables)
     this.#cascades = new Cascades(options, context.assignment)
   }
 
@@ -69,23 +78,43 @@ export class RowWriter {
     if (this.#waiting.size === 0) this.#context.warning('constraint', undefined)
   }
 
-  /** Converts records without the database. Returns the function that writes them. */
-  prepare(records: readonly SinkRecord[]): () => Promise<void> {
-    const steps: Step[] = []
+  /**
+   * Converts records without the database. Returns the function that writes them. At a schema
+   * change, that first writes the records before it, and passes their number to `onProgress`.
+   */
+  prepare(records: readonly SinkRecord[]): (onProgress: (count: number) => void) => Promise<void> {
+    const sections: { start: number; migration?: Migration; steps: Step[] }[] = []
+    let [index, steps] = [0, [] as Step[]]
+    sections.push({ start: 0, steps })
+    const split = (migration: Migration): void =>
+      void sections.push({ start: index, migration, steps: (steps = []) })
     for (const record of records) {
       try {
-        const step = this.#reader.read(record)
+        let step = this.#reader.read(record)
+        if (step && step.kind !== 'truncate') step = this.#history.observe(step, split)
         if (step !== undefined) steps.push(step)
       } catch (error) {
         this.#reject(record, error)
       }
+      index++
     }
-    return async () => {
-      const before = this.waiting
-      const waiting = before.length === 0 ? await this.#writeNew(steps) : await this.#retry(steps)
-      this.#waiting = Map.groupBy(waiting, ({ record }) => partitionOf(record))
-      if (before.length + waiting.length > 0) this.#reportWaiting(before)
+    return async (onProgress) => {
+      for (const { start, migration, steps: own } of sections) {
+        if (migration !== undefined) {
+          onProgress(start)
+          await this.#session.run((database) => this.#evolution.follow(database, migration))
+        }
+        await this.#writeSection(own)
+        migration?.accept()
+      }
     }
+  }
+
+  async #writeSection(steps: readonly Step[]): Promise<void> {
+    const before = this.waiting
+    const waiting = before.length === 0 ? await this.#writeNew(steps) : await this.#retry(steps)
+    this.#waiting = Map.groupBy(waiting, ({ record }) => partitionOf(record))
+    if (before.length + waiting.length > 0) this.#reportWaiting(before)
   }
 
   /** Like the next two methods, it returns the steps that wait. */
@@ -155,7 +184,7 @@ export class RowWriter {
       if (dropped.length > 0) return
       const sinceMs = this.#violations.get(step)?.sinceMs ?? this.#nowMs()
       this.#violations.set(step, { error, sinceMs })
-      const isForeignKey = error.fault !== 'unique'
+      const isForeignKey = hasFault(error, 'reference', 'cascade')
       // The row with the same unique value may be one whose delete waits for a foreign key.
       const { isFull, hasForeignKey } = pass.deferredBefore(step)
       const hasTime = isForeignKey || hasForeignKey || !(isFull || this.#isOver(sinceMs))
@@ -168,7 +197,7 @@ export class RowWriter {
   /** Whether other records can remove the cause of an error. */
   #mayResolve(error: unknown): error is DatabaseError {
     if (hasFault(error, 'unique')) return this.#options.operation !== 'insert'
-    return hasFault(error, 'reference', 'cascade')
+    return hasFault(error, 'reference', 'cascade', 'missing')
   }
 
   #isOver(waitingSinceMs: number): boolean {
@@ -200,19 +229,27 @@ export class RowWriter {
    * Writes all steps, or none and returns the rejection. With `onStep`, each has a statement of
    * its own.
    */
-  async #attempt(steps: readonly Step[], onStep?: (step: Step) => void): Promise<unknown> {
+  async #attempt(
+    steps: readonly Step[],
+    onStep?: (step: Step) => void,
+    isRepeated = false,
+  ): Promise<unknown> {
     try {
       const missed = await this.#session.run(async (database) => {
         const runs = onStep ? steps.map((step): Run => [step]) : await this.#plan(database, steps)
         return await this.#transact(database, runs, onStep)
       })
       this.#progressAtMs = this.#nowMs()
-      for (const change of missed) this.#reportMissingRow(change)
+      for (const { record, table } of missed) this.#context.skip(record, NO_ROW, { table })
       return undefined
     } catch (error) {
-      const isRejection = hasFault(error, 'row', 'unique', 'reference', 'cascade')
+      const isRejection = hasFault(error, 'row', 'unique', 'reference', 'cascade', 'missing')
       if (isRejection || error instanceof DataError) return error
-      throw error
+      // A user can drop a column of the copy as soon as the source has.
+      const mayBeOutdated = hasFault(error, 'other') && !isRepeated
+      if (!mayBeOutdated) throw error
+      for (const { table } of steps) this.#tables.forget(table)
+      return await this.#attempt(steps, onStep, true)
     }
   }
 
@@ -263,21 +300,6 @@ export class RowWriter {
       runs.length === 1 && database.writesAsSet && !this.#cascades.existFor(runs[0]![0])
     await (isOneStatement ? apply() : inTransaction(database, apply))
     return missed
-  }
-
-  #reportMissingRow({ record, table, layout, unchanged = [] }: Change): void {
-    if (this.#options.operation === 'update')
-      return this.#context.skip(
-        record,
-        'They update rows that the table lacks: set insert.mode=upsert',
-        { table },
-      )
-    const columns = unchanged.map((index) => layout.fields[index]!.name).join(', ')
-    // This is no error, because a repeated event or one during a snapshot is followed by the truth.
-    this.#context.warning(
-      `unavailable values of ${table}`,
-      `The record of ${partitionOf(record)} at offset ${record.offset} has no value for ${columns}, and ${table} had no such row, so NULL was written. Take a new snapshot, or set unavailable.value.reselect=always in the source.`,
-    )
   }
 
   #reject(record: SinkRecord, error: unknown): void {

@@ -18,11 +18,20 @@ import type { ConfigOf, Properties, Settings } from './settings.ts'
  */
 export interface SinkOffset extends TopicPartition {
   readonly offset: number
+  /**
+   * State that `preCommit` stores with the offset, by default at most 4,096 characters. A user's
+   * change of the offset removes it.
+   */
+  readonly metadata?: string
 }
 
 export interface SinkTaskContext extends TaskContext {
   /** The partitions that the task reads now, with their topics before any transform. */
   readonly assignment: () => readonly TopicPartition[]
+  /** The committed offsets of those partitions that have one. Usually called in `open`. */
+  readonly committed: (partitions: readonly TopicPartition[]) => Promise<SinkOffset[]>
+  /** The number of partitions of a topic, including those of other tasks. */
+  readonly partitionCount: (topic: string) => Promise<number>
   /**
    * Continues at these offsets, for a sink that keeps offsets in the other system. Usually called
    * in `open`.

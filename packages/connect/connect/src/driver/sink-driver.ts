@@ -126,6 +126,20 @@ export class SinkDriver implements Driver, SinkDriverCalls {
     this.#applyPauses()
   }
 
+  async committed(partitions: readonly TopicPartition[]): Promise<SinkOffset[]> {
+    const found = await this.#consumer.committed(partitions)
+    return partitions.flatMap(({ topic, partition }) => {
+      const stored = found.get(partitionKey(topic, partition))
+      if (stored === undefined) return []
+      return { topic, partition, offset: stored.offset, metadata: stored.metadata ?? '' }
+    })
+  }
+
+  async partitionCount(topic: string): Promise<number> {
+    await this.#context.access.check('consumer', 'Read', 'Topic', topic)
+    return (await this.#consumer.partitionsFor(topic)).length
+  }
+
   seek(offsets: readonly SinkOffset[]): void {
     for (const offset of offsets) {
       const progress = this.#assigned.get(partitionName(offset))

@@ -30,6 +30,8 @@ export async function startSink(connector: SinkConnector, shared: RunnerContext)
   const task = await connector.task(parseSettings(connector.settings, spec.properties), {
     ...context,
     assignment: () => [...assignment.values()],
+    committed: (partitions) => link.call('committed', partitions),
+    partitionCount: (topic) => link.call('partitionCount', topic),
     seek(offsets) {
       const invalid = offsets.find(({ offset }) => !Number.isSafeInteger(offset) || offset < 0)
       if (invalid !== undefined)

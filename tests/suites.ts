@@ -63,6 +63,7 @@ import { connectRegistry } from './conformance/connect-data/registry.ts'
 import { jdbcDebezium } from './ecosystem/jdbc/debezium.ts'
 import { jdbcGuide } from './ecosystem/jdbc/guide.ts'
 import { jdbcServers } from './ecosystem/jdbc/servers.ts'
+import { jdbcSilence } from './ecosystem/jdbc/silence.ts'
 import { kafkaJs } from './ecosystem/kafkajs/kafkajs.ts'
 import { kafkaJsInstallation } from './ecosystem/kafkajs/kafkajs-installation.ts'
 import {
@@ -236,6 +237,7 @@ export const suites: readonly Suite[] = [
   javaValues,
   connectRegistry,
   ...jdbcServers,
+  jdbcSilence,
   jdbcDebezium,
   jdbcGuide,
   registryRecorded,

@@ -53,9 +53,16 @@ test('a JDBC URL gives the address, and its errors hide the password', () => {
     },
   )
   assert.partialDeepStrictEqual(parse('jdbc:postgresql://db:1/a?ssl'), { tlsMode: 'verify-full' })
+  assert.partialDeepStrictEqual(parse('jdbc:postgresql://a:1,[::1],c:3/d'), {
+    target: { host: 'a', port: 1, database: 'd' },
+    otherHosts: [
+      { host: '::1', port: 5432 },
+      { host: 'c', port: 3 },
+    ],
+  })
   for (const start of [
     'jdbc:oracle://a/b?',
-    'jdbc:postgresql://a,b/c?',
+    'jdbc:postgresql://a,/c?',
     'jdbc:postgresql://a/b?sslmode=maybe&',
     'jdbc:mysql://a/b?trustStore=x&',
   ])

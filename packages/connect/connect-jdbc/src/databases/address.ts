@@ -18,6 +18,8 @@ export interface ServerAddress {
     readonly user: string
     readonly password: string
   }
+  /** The hosts after the first one, which is in `target`. */
+  readonly otherHosts: readonly { readonly host: string; readonly port: number }[]
   readonly tlsMode: TlsMode
   /** The paths of PEM files. */
   readonly tlsFiles: Readonly<Record<'ca' | 'cert' | 'key', string | undefined>>
@@ -48,10 +50,12 @@ const tlsParameters = new Set([
 
 /** The other parameters that are read, and those that only tune a Java driver. */
 const KNOWN_PARAMETER =
-  /^(user|password|currentschema|applicationname|useunicode|characterencoding|autoreconnect|allowpublickeyretrieval|rewritebatched\w+|\w*prep(stmt|are)\w*|usecursorfetch|default(row)?fetchsize|(connect|login|socket)timeout|tcpkeepalive|stringtype)$/
+  /^(user|password|currentschema|applicationname|useunicode|characterencoding|autoreconnect|allowpublickeyretrieval|rewritebatched\w+|\w*prep(stmt|are)\w*|usecursorfetch|default(row)?fetchsize|tcpkeepalive|stringtype)$/
 
 function warnAboutParameters(url: string): string | undefined {
-  const names = [...new URLSearchParams(/\?(.*)/s.exec(url)?.[1]).keys()]
+  const parameters = new URLSearchParams(/\?(.*)/s.exec(url)?.[1])
+  parameters.delete('targetServerType', 'primary')
+  const names = [...parameters.keys()]
   const ignored = names.filter(
     (name) => !KNOWN_PARAMETER.test(name.toLowerCase()) && !tlsParameters.has(name.toLowerCase()),
   )
@@ -62,7 +66,7 @@ function warnAboutParameters(url: string): string | undefined {
 
 export const connectionSettings = {
   'connection.url': setting.string({
-    doc: `${FORMS}. Parameters: user, password, currentSchema, sslmode, and the PEM files sslrootcert, sslcert and sslkey.`,
+    doc: `${FORMS}. Of several hosts, such as \`a:5432,b:5432\`, the first that accepts writes is used. Parameters: user, password, currentSchema, sslmode, and the PEM files sslrootcert, sslcert and sslkey.`,
     importance: 'HIGH',
     warning: warnAboutParameters,
     valid: {
@@ -95,11 +99,14 @@ export function parseAddress({
 }: ConnectionSettings): ServerAddress | { readonly product: 'sqlite'; readonly file: string } {
   const file = /^jdbc:sqlite:(?:file:)?([^?]+)/.exec(text)?.[1]
   if (file !== undefined) return { product: 'sqlite', file }
-  const url = /^jdbc:(postgresql|mariadb|mysql):\/\/[^,@/?]+($|[/?])/.test(text)
-    ? URL.parse(text.slice('jdbc:'.length))
-    : null
-  if (url === null || /%(?![\da-f]{2})/i.test(url.pathname))
-    return invalid(`expected ${FORMS}, with one host`)
+  const [, scheme, hostList = '', rest = ''] =
+    /^jdbc:(postgresql|mariadb|mysql):\/\/([^@/?]+)([/?].*)?$/s.exec(text) ?? []
+  const urls = hostList.split(',').map((host) => URL.parse(`${scheme}://${host}${rest}`))
+  const [url, ...others] = urls.map((parsed) =>
+    parsed?.hostname && !/%(?![\da-f]{2})/i.test(parsed.pathname)
+      ? parsed
+      : invalid(`expected ${FORMS}`),
+  ) as [URL, ...URL[]]
   const parameters = new Map(
     Array.from(url.searchParams, ([name, value]) => [name.toLowerCase(), value]),
   )
@@ -115,11 +122,15 @@ export function parseAddress({
   const mode =
     parameters.get('sslmode') ?? parameters.get('ssl') ?? parameters.get('usessl') ?? 'prefer'
   const product = url.protocol === 'postgresql:' ? 'postgresql' : 'mysql'
+  const hostOf = ({ hostname, port }: URL) => ({
+    host: hostname.replace(/^\[|]$/g, ''),
+    port: Number(port || (product === 'postgresql' ? 5432 : 3306)),
+  })
   return {
     product,
+    otherHosts: others.map(hostOf),
     target: {
-      host: url.hostname.replace(/^\[|]$/g, ''),
-      port: Number(url.port || (product === 'postgresql' ? 5432 : 3306)),
+      ...hostOf(url),
       database: decodeURIComponent(url.pathname.slice(1)),
       user: user ?? parameters.get('user') ?? '',
       password: password ?? parameters.get('password') ?? '',

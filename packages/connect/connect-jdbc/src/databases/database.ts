@@ -123,6 +123,16 @@ export interface Page {
   readonly rows: readonly Row[]
 }
 
+/** The server's side of a connection. Its methods ask on a second connection. */
+export interface ServerSession {
+  /** All that the first connection has received. */
+  receivedBytes(): number
+  /** Whether the server works on a statement, or waits for a lock. */
+  isBusy(): Promise<boolean>
+  /** Ends the session if it still exists, which releases its locks. */
+  terminate(): Promise<void>
+}
+
 /** One connection, with the SQL dialect of its server. Methods reject with DatabaseError. */
 export interface Database {
   /** Whether a table's name without quotes means its lower case. */
@@ -136,6 +146,10 @@ export interface Database {
   readonly now: string
   /** Turns foreign keys off for the connection, and in PostgreSQL also triggers. */
   readonly replicaMode: string
+  /** SQLite has none. */
+  readonly serverSession?: ServerSession
+  /** Whether the server is a standby, or rejects writes for another reason. */
+  isReadOnly(): Promise<boolean>
   readonly quote: (name: string) => string
   /** A constant for the default of a column. */
   literal(cell: Cell, type: SqlType): string

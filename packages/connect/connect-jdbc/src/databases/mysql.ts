@@ -1,6 +1,7 @@
 // MariaDB and MySQL.
 import { once } from 'node:events'
 import { connect as connectSocket, isIP } from 'node:net'
+import type { Socket } from 'node:net'
 import { ConfigException, DataError } from '@samsa/connect'
 import mysql from 'mysql2'
 import type { Connection, FieldPacket, QueryError, ResultSetHeader } from 'mysql2'
@@ -15,6 +16,7 @@ import type {
   Kind,
   Page,
   ResultColumn,
+  ServerSession,
   Row,
   SqlType,
   TableName,
@@ -33,7 +35,7 @@ import {
   toJson,
   updated,
 } from './sql.ts'
-import { CONNECT_TIMEOUT_MS, withTlsMode } from './tls.ts'
+import { CONNECT_TIMEOUT_MS, limitSilence, withTlsMode } from './tls.ts'
 
 /**
  * Literals rely on backslash escapes, and a value that does not fit must be an error. A paused task
@@ -94,15 +96,19 @@ const quote = (name: string): string => `\`${name.replaceAll('`', '``')}\``
 export async function openMysql(address: ServerAddress): Promise<Database> {
   if (address.tlsMode === 'verify-full' && isIP(address.target.host) !== 0)
     throw new ConfigException('In connection.url, sslmode=verify-full needs the name of the host')
-  const { connection, socket } = await connect(address).catch(rethrow)
-  const run = async (sql: string): Promise<unknown> =>
-    (await connection.promise().query(sql).catch(rethrow))[0]
+  const opened = await connect(address).catch(rethrow)
+  const { connection, socket } = opened
+  const serverSession = await findServerSession(opened, address)
+  socket.setTimeout(0)
+  const run = (sql: string) => execute(connection, sql)
   const query = async (sql: string) => (await run(sql)) as Row[]
   return {
     foldsNames: false,
     writesAsSet: false,
     now: 'UTC_TIMESTAMP()',
     replicaMode: 'SET foreign_key_checks = 0',
+    serverSession,
+    isReadOnly: async () => !/^(0|OFF)$/.test(String((await query('SELECT @@read_only'))[0]?.[0])),
     quote,
     literal: (cell, type) => `(${toLiteral(cell, typeName(type, false).split('(')[0]!)})`,
     typeName,
@@ -165,14 +171,55 @@ export async function openMysql(address: ServerAddress): Promise<Database> {
         name: [String(schema), String(name)],
         isView: type === 'VIEW',
       })),
-    async close() {
-      connection.end(() => {})
-      socket.destroySoon()
-    },
+    close: async () => close(opened),
   }
 }
 
-function connect(address: ServerAddress) {
+interface Opened {
+  readonly connection: Connection
+  readonly socket: Socket
+}
+
+const execute = async (connection: Connection, sql: string): Promise<unknown> =>
+  (await connection.promise().query(sql).catch(rethrow))[0]
+
+function close({ connection, socket }: Opened): void {
+  connection.end(() => {})
+  socket.destroySoon()
+}
+
+async function findServerSession(
+  { connection, socket }: Opened,
+  address: ServerAddress,
+): Promise<ServerSession> {
+  const list = 'SELECT id, host FROM information_schema.processlist WHERE'
+  const [own] = (await execute(connection, `${list} id = CONNECTION_ID()`)) as Row[]
+  // A proxy announces a number of its own, and lends a connection of the server to many clients.
+  const isPooled = Number(own?.[0]) !== connection.threadId
+  // After a restart the server uses the number again, but the host has the client's port.
+  const sessions = isPooled
+    ? `id <> CONNECTION_ID() AND user = ${connection.escape(address.target.user)}`
+    : `id = ${connection.threadId} AND host = ${connection.escape(own?.[1])}`
+  const exists = async (condition: string, next?: string): Promise<boolean> => {
+    const other = await connect(address).catch(rethrow)
+    try {
+      const found = ((await execute(other.connection, `${list} ${condition}`)) as Row[]).length > 0
+      if (found && next !== undefined) await execute(other.connection, next)
+      return found
+    } finally {
+      close(other)
+    }
+  }
+  const isSending = "state IN ('Sending to client', 'Writing to net')"
+  return {
+    receivedBytes: () => socket.bytesRead,
+    isBusy: () => exists(`${sessions} AND command <> 'Sleep' AND (${isSending}) IS NOT TRUE`),
+    terminate: async () =>
+      void (isPooled || (await exists(sessions, `KILL ${connection.threadId}`))),
+  }
+}
+
+function connect(address: ServerAddress): Promise<Opened> {
   const { target, tlsMode } = address
   return withTlsMode(address, /does not support secure conn/, async (tls) => {
     // With its own socket, `close` can end a connection whose result is still streaming.
@@ -183,6 +230,7 @@ function connect(address: ServerAddress) {
       keepAlive: true,
       keepAliveInitialDelay: CONNECT_TIMEOUT_MS,
     })
+    limitSilence(socket)
     const connection = mysql.createConnection({
       ...target,
       ...(tls && { ssl: { ...tls, verifyIdentity: tlsMode === 'verify-full' } }),

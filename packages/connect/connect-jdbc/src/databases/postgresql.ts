@@ -1,3 +1,4 @@
+import type { Socket } from 'node:net'
 import { DataError } from '@samsa/connect'
 import pg from 'pg'
 import type { ServerAddress } from './address.ts'
@@ -10,6 +11,7 @@ import type {
   Fault,
   Kind,
   ResultColumn,
+  ServerSession,
   SqlType,
   Write,
 } from './database.ts'
@@ -27,7 +29,7 @@ import {
   toKeys,
   updated,
 } from './sql.ts'
-import { CONNECT_TIMEOUT_MS, withTlsMode } from './tls.ts'
+import { CONNECT_TIMEOUT_MS, limitSilence, withTlsMode } from './tls.ts'
 
 const BYTEA = 17
 const SESSION =
@@ -116,6 +118,8 @@ const fromHex = (text: string): Buffer => Buffer.from(text.slice(2), 'hex')
 
 export async function openPostgresql(address: ServerAddress): Promise<Database> {
   const client = await connect(address).catch(rethrow)
+  const serverSession = await findServerSession(client, address).catch(rethrow)
+  socketOf(client).setTimeout(0)
   const run = (text: string, values: string[] = []) =>
     client.query<Cell[]>({ text, values, rowMode: 'array' }).catch(rethrow)
   return {
@@ -123,6 +127,8 @@ export async function openPostgresql(address: ServerAddress): Promise<Database> 
     writesAsSet: true,
     now: 'now()',
     replicaMode: 'SET session_replication_role = replica',
+    serverSession,
+    isReadOnly: async () => (await run('SHOW transaction_read_only')).rows[0]?.[0] === 'on',
     quote: doubleQuoted,
     literal: (cell) =>
       typeof cell === 'bigint' || Number.isFinite(cell) ? String(cell) : singleQuoted(toText(cell)),
@@ -194,7 +200,45 @@ export async function openPostgresql(address: ServerAddress): Promise<Database> 
         name: [String(schema), String(name)],
         isView: isView === 't',
       })),
-    close: () => client.end().catch(() => {}),
+    close: async () => close(client),
+  }
+}
+
+const socketOf = (client: pg.Client): Socket => client.connection.stream as Socket
+
+/** The driver would wait until the server has closed its side, which a silent one never does. */
+function close(client: pg.Client): void {
+  client.end().catch(() => {})
+  socketOf(client).destroySoon()
+}
+
+async function findServerSession(
+  client: pg.Client,
+  address: ServerAddress,
+): Promise<ServerSession> {
+  const text = `SELECT pid, extract(epoch FROM backend_start) FROM pg_stat_activity
+    WHERE pid = pg_backend_pid()`
+  const { rows } = await client.query<string[]>({ text, rowMode: 'array' })
+  const [pid, startSeconds] = rows[0] ?? []
+  // A pooler announces a number of its own, and lends a process of the server to many clients.
+  const isPooled = !('processID' in client) || client.processID !== Number(pid) || !startSeconds
+  const sessions = isPooled
+    ? 'usename = session_user AND pid <> pg_backend_pid()'
+    : `pid = ${Number(pid)} AND round(extract(epoch FROM backend_start)) = round(${Number(startSeconds)})`
+  const exists = async (value: string, condition: string): Promise<boolean> => {
+    const other = await connect(address).catch(rethrow)
+    const sql = `SELECT ${value} FROM pg_stat_activity WHERE ${condition}`
+    const found = await other
+      .query({ text: sql, rowMode: 'array' })
+      .catch(rethrow)
+      .finally(() => close(other))
+    return found.rows.length > 0
+  }
+  return {
+    receivedBytes: () => socketOf(client).bytesRead,
+    isBusy: () =>
+      exists('1', `${sessions} AND state !~ '^idle' AND wait_event_type IS DISTINCT FROM 'Client'`),
+    terminate: async () => void (isPooled || (await exists('pg_terminate_backend(pid)', sessions))),
   }
 }
 
@@ -223,12 +267,13 @@ function connect(address: ServerAddress): Promise<pg.Client> {
     client.on('error', () => {}) // The next query fails.
     try {
       await client.connect()
+      limitSilence(socketOf(client))
       await client.query(SESSION)
       if (schema !== undefined)
         await client.query("SELECT set_config('search_path', $1, false)", [schema])
       return client
     } catch (error) {
-      await client.end()
+      close(client)
       throw error
     }
   })

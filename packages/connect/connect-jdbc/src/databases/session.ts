@@ -1,11 +1,18 @@
-import type { PluginContext } from '@samsa/connect'
-import { retry } from '@samsa/ports'
+import { warnWhileWaiting } from '@samsa/connect'
+import type { PluginContext, TaskContext } from '@samsa/connect'
+import { endsWithin, retry } from '@samsa/ports'
 import type { RetryPolicy } from '@samsa/ports'
-import { messageOf } from '@samsa/stdx'
+import { addressText, messageOf } from '@samsa/stdx'
 import { parseAddress } from './address.ts'
-import type { ConnectionSettings } from './address.ts'
-import { hasFault } from './database.ts'
-import type { Database } from './database.ts'
+import type { ConnectionSettings, ServerAddress } from './address.ts'
+import { DatabaseError, hasFault } from './database.ts'
+import type { Database, ServerSession } from './database.ts'
+
+/** A connection without a sign of life in two such intervals counts as lost. */
+const CHECK_INTERVAL_MS = 8000
+
+/** Only a task has a status with warnings. */
+type Context = PluginContext & Partial<Pick<TaskContext, 'warning'>>
 
 export interface SessionOptions extends ConnectionSettings {
   readonly retries: number
@@ -19,43 +26,77 @@ export interface SessionOptions extends ConnectionSettings {
 /** A connection that is opened when it is needed, and again after it has failed. */
 export class Session implements AsyncDisposable {
   readonly #options: SessionOptions
-  readonly #context: PluginContext
+  readonly #context: PluginContext & Pick<TaskContext, 'warning'>
   #database: Database | undefined
+  /** That of a lost connection. The server may not know of the loss, and keep its locks. */
+  #abandoned: ServerSession | undefined
 
-  constructor(options: SessionOptions, context: PluginContext) {
+  constructor(options: SessionOptions, context: Context) {
     this.#options = options
-    this.#context = context
+    this.#context = { warning() {}, ...context }
   }
 
   /** Runs `work`, and repeats it on a new connection after a transient fault. */
   async run<T>(work: (database: Database) => Promise<T>): Promise<T> {
-    const { world, log, sleep, signal } = this.#context
+    const { world, warning, sleep, signal } = this.#context
     const { retries, retryDelayMs } = this.#options
     const wasOpen = this.#database !== undefined
+    let hasWarned = false
     const policy: RetryPolicy = {
       isRetriable: (error) => hasFault(error, 'transient') && !signal.aborted,
       // Servers close idle connections, which is no reason to wait.
       backoff: (failures) => (wasOpen && failures === 0 ? 0 : retryDelayMs),
       retries,
       sleep,
-      onRetry: (error, failures) =>
-        log.warn('A request to the database failed and is repeated', {
-          reason: messageOf(error),
-          retriesLeft: retries - failures,
-        }),
+      onRetry(error, _failures, delayMs) {
+        if (delayMs === 0) return
+        hasWarned = true
+        warning('database', `A request to the database is repeated: ${messageOf(error)}`)
+      },
     }
-    return await retry(world, policy, async () => {
-      try {
-        return await work((this.#database ??= await this.#connect()))
-      } catch (error) {
-        if (hasFault(error, 'transient')) await this.close()
-        throw error
+    try {
+      return await retry(world, policy, () => this.#attempt(work))
+    } finally {
+      if (hasWarned) warning('database', undefined)
+    }
+  }
+
+  async #attempt<T>(work: (database: Database) => Promise<T>): Promise<T> {
+    try {
+      const database = (this.#database ??= await this.#connect())
+      const watched = this.#unlessSilent(database, work(database))
+      return await warnWhileWaiting(this.#context, 'wait', 'the database', watched)
+    } catch (error) {
+      if (hasFault(error, 'transient')) {
+        this.#abandoned = this.#database?.serverSession ?? this.#abandoned
+        await this.close()
       }
-    })
+      throw error
+    }
+  }
+
+  /** A statement may take any time, as long as the server says that it works on it. */
+  async #unlessSilent<T>({ serverSession }: Database, work: Promise<T>): Promise<T> {
+    if (serverSession === undefined) return await work
+    const { clock } = this.#context.world
+    let [bytes, misses] = [serverSession.receivedBytes(), 0]
+    while (!(await endsWithin(clock, CHECK_INTERVAL_MS, work))) {
+      const before = bytes
+      bytes = serverSession.receivedBytes()
+      const isAlive =
+        bytes > before ||
+        (await Promise.race([work.then(() => true), serverSession.isBusy().catch(hasResponded)]))
+      misses = isAlive ? 0 : misses + 1
+      if (misses === 2) throw new DatabaseError('transient', new Error('The server is silent'))
+    }
+    return await work
   }
 
   async #connect(): Promise<Database> {
     const database = await this.#open()
+    // After a failover its server is gone, so nothing waits for this.
+    this.#abandoned?.terminate().catch(() => {})
+    this.#abandoned = undefined
     try {
       if (this.#options.isReplica === true) await database.query(database.replicaMode)
       return database
@@ -82,6 +123,11 @@ export class Session implements AsyncDisposable {
   }
 }
 
+/** Whether the server has rejected a request itself, for example for too many connections. */
+function hasResponded({ cause }: Error): boolean {
+  return cause instanceof Error && ('severity' in cause || 'sqlMessage' in cause)
+}
+
 /** `readOnly` applies to SQLite, which would otherwise create a missing file. */
 export async function openDatabase(
   address: ReturnType<typeof parseAddress>,
@@ -89,8 +135,28 @@ export async function openDatabase(
 ): Promise<Database> {
   if (address.product === 'sqlite')
     return (await import('./sqlite.ts')).openSqlite(address.file, readOnly)
+  return await (address.otherHosts.length === 0 ? openServer(address) : openPrimary(address))
+}
+
+async function openServer(address: ServerAddress): Promise<Database> {
   if (address.product === 'mysql') return (await import('./mysql.ts')).openMysql(address)
   return (await import('./postgresql.ts')).openPostgresql(address)
+}
+
+async function openPrimary(address: ServerAddress): Promise<Database> {
+  const reasons: string[] = []
+  for (const host of [address.target, ...address.otherHosts]) {
+    try {
+      const database = await openServer({ ...address, target: { ...address.target, ...host } })
+      if (!(await database.isReadOnly())) return database
+      await database.close()
+      reasons.push(`${addressText(host)} is read-only`)
+    } catch (error) {
+      if (!hasFault(error, 'transient')) throw error
+      reasons.push(`${addressText(host)}: ${error.message}`)
+    }
+  }
+  throw new DatabaseError('transient', new Error(`No host is a primary (${reasons.join('; ')})`))
 }
 
 export async function inTransaction(database: Database, work: () => Promise<void>): Promise<void> {

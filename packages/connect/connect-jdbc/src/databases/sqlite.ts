@@ -89,6 +89,7 @@ export function openSqlite(file: string, readOnly: boolean): Database {
     foldsNames: false,
     writesAsSet: false,
     now: 'CURRENT_TIMESTAMP',
+    isReadOnly: async () => readOnly,
     replicaMode: 'PRAGMA foreign_keys = OFF',
     quote: doubleQuoted,
     literal: (cell) =>

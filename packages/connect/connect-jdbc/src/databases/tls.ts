@@ -1,7 +1,15 @@
 import { readFileSync } from 'node:fs'
+import type { Socket } from 'node:net'
 import type { ServerAddress } from './address.ts'
 
-export const CONNECT_TIMEOUT_MS = 30_000
+export const CONNECT_TIMEOUT_MS = 15_000
+
+/** Ends a connection on which nothing happens, until `socket.setTimeout(0)`. */
+export function limitSilence(socket: Socket): void {
+  socket.setTimeout(CONNECT_TIMEOUT_MS, () =>
+    socket.destroy(new Error(`The server did not respond for ${CONNECT_TIMEOUT_MS / 1000} s`)),
+  )
+}
 
 export interface TlsOptions {
   readonly rejectUnauthorized: boolean

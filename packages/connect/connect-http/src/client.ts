@@ -1,6 +1,13 @@
 import { loadTlsSettings } from '@samsa/auth'
 import { sslConfigOf } from '@samsa/client'
-import { ConnectError, RetriableError, setting, valid, withPrefix } from '@samsa/connect'
+import {
+  ConnectError,
+  RetriableError,
+  setting,
+  valid,
+  warnWhileWaiting,
+  withPrefix,
+} from '@samsa/connect'
 import type { ConfigOf, Properties, TaskContext } from '@samsa/connect'
 import { retry } from '@samsa/ports'
 import type { RetryPolicy, WebRequest } from '@samsa/ports'
@@ -76,7 +83,7 @@ export class HttpClient {
     const { origin, pathname } = new URL(request.url)
     const target = `${request.method} ${origin}${pathname}`
     const { world, signal } = this.#context
-    const { status, headers, body } = await present(world.web, 'a worker has the Web port')
+    const responding = present(world.web, 'a worker has the Web port')
       .request({ ...this.#options, ...request, signal })
       .catch((cause: unknown) => {
         const message = `${target} failed: ${messageOf(cause)}`
@@ -85,6 +92,13 @@ export class HttpClient {
           ? new ConnectError(message)
           : new RetriableError(message, { cause })
       })
+    const what = `a response to ${target}`
+    const { status, headers, body } = await warnWhileWaiting(
+      this.#context,
+      'wait',
+      what,
+      responding,
+    )
     const retryAfterMs = this.#delayMs(headers?.['retry-after']?.toString())
     return { target, status, text: body, retryAfterMs }
   }

@@ -7,10 +7,12 @@ export const EXACT = { promoteValues: false, bsonRegExp: true } as const
 /** A server that shuts down, or is no longer the primary. */
 const FAILOVER_CODES = new Set([91, 189, 10_107, 11_600, 11_602, 13_435, 13_436])
 
+/** The driver ends all calls to a server whose check has taken `connectTimeoutMS` too long. */
 export const createClient = (uri: string, { connectorName }: PluginContext): MongoClient =>
   new MongoClient(uri, {
     driverInfo: { name: `samsa-connect ${connectorName}`.slice(0, 64) },
     ...(!/serverSelectionTimeoutMS/i.test(uri) && { serverSelectionTimeoutMS: 4000 }),
+    ...(!/connectTimeoutMS/i.test(uri) && { connectTimeoutMS: 10_000 }),
   })
 
 export function isTransient(error: unknown): error is MongoError {

@@ -69,11 +69,9 @@ export function startSink(config: SinkConfig, context: SinkTaskContext): SinkTas
             context,
           )
         }
-        context.warning('server', undefined)
       } catch (error) {
         if (!isTransient(error)) throw error
-        context.warning('server', `Cannot write to MongoDB: ${error.message}`)
-        throw new RetriableError(error.message, { cause: error })
+        throw new RetriableError(`MongoDB is not available: ${error.message}`, { cause: error })
       }
     },
     stop: () => client.close(),

@@ -1,14 +1,16 @@
 // What the three connectors have in common.
 import type { Admin } from '@samsa/client'
-import { ConnectError } from '@samsa/connect'
+import { ConnectError, warnWhileWaiting } from '@samsa/connect'
 import type {
   ConnectorContext,
   PluginContext,
   Properties,
   RunningConnector,
   SourceOffset,
+  TaskContext,
 } from '@samsa/connect'
 import { ensureTopic } from '@samsa/service-kit/topics'
+import { messageOf } from '@samsa/stdx'
 import { Flow } from './flow.ts'
 
 const RETRY_MS = 5000
@@ -32,27 +34,30 @@ export function intervalMsOf<Job extends string>(
 
 /**
  * Runs `work` now and then every `intervalMs`; without an interval, until it succeeds once. Retries
- * soon after a failure. Never rejects.
+ * soon after a failure, which a task also shows in its status. Never rejects.
  */
 export async function repeat(
-  { signal, sleep, log }: PluginContext,
+  context: PluginContext | TaskContext,
   goal: string,
   intervalMs: number | undefined,
   work: () => Promise<void>,
 ): Promise<void> {
+  const { signal, sleep, log } = context
+  const task = 'warning' in context ? context : undefined
   for (let failures = 0; !signal.aborted;) {
     try {
-      await work()
+      await (task
+        ? warnWhileWaiting(task, `wait to ${goal}`, `a cluster, to ${goal}`, work())
+        : work())
+      task?.warning(goal, undefined)
       if (intervalMs === undefined) return
       failures = 0
       await sleep(intervalMs)
     } catch (error) {
       const retryInMs = Math.min(RETRY_MS * Math.min(++failures, 12), intervalMs ?? Infinity)
-      if (!signal.aborted)
-        log.warn(`Cannot ${goal}`, {
-          reason: error instanceof Error ? error.message : error,
-          retryInMs,
-        })
+      if (signal.aborted) return
+      if (task) task.warning(goal, `Cannot ${goal}: ${messageOf(error)}`)
+      else log.warn(`Cannot ${goal}`, { reason: messageOf(error), retryInMs })
       await sleep(retryInMs)
     }
   }

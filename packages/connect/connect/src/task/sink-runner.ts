@@ -1,6 +1,7 @@
 import type { TopicPartition } from '@samsa/client'
 import { partitionName } from '@samsa/stdx'
 import type { Awaitable } from '../api/connector.ts'
+import { warnWhileWaiting } from '../api/long-wait.ts'
 import { parseSettings } from '../api/settings.ts'
 import type { SinkConnector, SinkOffset, SinkTask } from '../api/sink.ts'
 import { RetriableError } from '../data/errors.ts'
@@ -13,6 +14,8 @@ import { RecordUnpacker } from './packed-records.ts'
 import type { PackedRecords } from './packed-records.ts'
 import type { Runner, RunnerContext } from './runner.ts'
 import { Stopwatch } from './stopwatch.ts'
+
+const SLOW_CALL_MS = 25_000
 
 export async function startSink(connector: SinkConnector, shared: RunnerContext): Promise<Runner> {
   const { spec, context, link } = shared
@@ -90,7 +93,7 @@ class SinkRunner implements Runner, SinkCalls {
     }
     this.#counters['sink-record-read-total'] += packed.count
     try {
-      await this.#puts.time(() => this.#task.put(records))
+      await this.#watch(this.#puts.time(() => this.#task.put(records)))
     } catch (error) {
       if (error instanceof RetriableError)
         warning('put', `The task tries again to write: ${error.message}`)
@@ -151,9 +154,19 @@ class SinkRunner implements Runner, SinkCalls {
     }
   }
 
+  #watch<T>(call: Promise<T>): Promise<T> {
+    return warnWhileWaiting(
+      this.#context.context,
+      'slow call',
+      'the other system',
+      call,
+      SLOW_CALL_MS,
+    )
+  }
+
   async #orFail<T>(call: () => Awaitable<T>): Promise<T> {
     try {
-      return await call()
+      return await this.#watch(Promise.resolve(call()))
     } catch (error) {
       this.#context.context.raiseError(error)
       throw error

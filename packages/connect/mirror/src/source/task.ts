@@ -17,12 +17,13 @@ import type {
   SourceTaskContext,
   WrittenRecord,
 } from '@samsa/connect'
-import { parseFlow } from '../coordination.ts'
+import { parseFlow, repeat } from '../coordination.ts'
 import type { Flow } from '../flow.ts'
 import type { sourceSettings } from '../settings.ts'
 import { SyncWriter } from './sync-writer.ts'
 import type { Progress } from './sync-writer.ts'
 
+const CHECK_INTERVAL_MS = 10_000
 const BYTES = Schema.bytes({ optional: true })
 
 const topicIdKey = (topic: string): string => `task.topic.id.${topic}`
@@ -63,6 +64,8 @@ export class MirrorSourceTask implements SourceTask {
   readonly #resetsToStart: boolean
   readonly #byKey = new Map<string, CopiedPartition>()
   readonly #bySourcePartition = new Map<SourcePosition | undefined, CopiedPartition>()
+  /** Whether the last poll had any. */
+  #hasRecords = true
 
   constructor(
     config: ConfigOf<typeof sourceSettings>,
@@ -96,6 +99,11 @@ export class MirrorSourceTask implements SourceTask {
           : undefined
       if (copied !== undefined && offset !== null) this.#continueAfter(copied, offset)
     }
+    // A consumer keeps trying without an error, so an outage looks like an idle topic.
+    const partitions = assigned.map(parsePartitionKey)
+    void repeat(context, `reach ${flow.source}`, CHECK_INTERVAL_MS, async () => {
+      if (!this.#hasRecords) await this.#consumer.endOffsets(partitions)
+    })
   }
 
   async poll(): Promise<SourceRecord[]> {
@@ -103,6 +111,7 @@ export class MirrorSourceTask implements SourceTask {
     try {
       const records = await this.#consumer.poll({ timeoutMs: this.#pollTimeoutMs, signal })
       warning('source', undefined)
+      this.#hasRecords = !records.isEmpty
       return this.#buildCopies(records)
     } catch (error) {
       if (!signal.aborted) await this.#recover(error)

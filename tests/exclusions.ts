@@ -12,7 +12,7 @@ const NO_BROKER = {
     connect-data-recorded cdc-conditions incident-resolver ksqldb-cases ksqldb-tutorials java-values
   `,
   'it runs the tasks of a connector against a database, without a broker':
-    'jdbc-postgresql jdbc-mariadb jdbc-mysql',
+    'jdbc-postgresql jdbc-mariadb jdbc-mysql jdbc-silence',
 }
 
 const OWN_NODES = {
@@ -32,7 +32,7 @@ export const NOT_ON_KAFKA: Exclusions = {
   ...OWN_NODES,
   'it controls its brokers, and reads and writes their records, with @samsa/testing': `
     connect-s3 connect-opensearch connect-elasticsearch connect-mongodb connect-iceberg iceberg-engines console-cluster
-    connect-java iceberg-changes iceberg-apache
+    connect-java iceberg-changes iceberg-apache connect-outages*
   `,
   'it starts both implementations itself':
     'sasl-cluster mixed-validation self-healing-mixed tiered-handover mirror link link-credentials delays-mixed incident-kafka-*',

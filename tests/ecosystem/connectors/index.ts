@@ -4,6 +4,7 @@ import { javaConverters } from './java-converters.ts'
 import { javaInstall } from './java-install.ts'
 import { javaSecured } from './java-secured.ts'
 import { mongodb } from './mongodb.ts'
+import { outageSuites } from './outages/contract.ts'
 import { s3 } from './s3.ts'
 import { searchSuites } from './search.ts'
 
@@ -11,6 +12,7 @@ export const connectorSuites = [
   s3,
   ...searchSuites,
   mongodb,
+  ...outageSuites,
   javaConnectors,
   javaConverters,
   javaSecured,

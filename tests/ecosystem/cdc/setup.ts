@@ -142,17 +142,21 @@ export async function endOffset(bootstrapServers: string, topic: string): Promis
   return (await consumer.endOffsets([{ topic, partition: 0 }])).get(`${topic}-0`) ?? 0
 }
 
+export async function stopConnector(worker: ConnectWorker, name: string): Promise<void> {
+  await worker.request('PUT', `/connectors/${name}/stop`)
+  await eventually(`${name} is stopped`, async () => {
+    const states = (await worker.states(name)).map(({ state }) => state).join()
+    return states === 'STOPPED' ? undefined : states
+  })
+}
+
 /** Stops a connector, runs `action` and starts the connector again. */
 export async function whileStopped(
   worker: ConnectWorker,
   name: string,
   action: () => Promise<unknown>,
 ): Promise<void> {
-  await worker.request('PUT', `/connectors/${name}/stop`)
-  await eventually(`${name} is stopped`, async () => {
-    const states = (await worker.states(name)).map(({ state }) => state).join()
-    return states === 'STOPPED' ? undefined : states
-  })
+  await stopConnector(worker, name)
   await action()
   await worker.request('PUT', `/connectors/${name}/resume`)
 }

@@ -79,6 +79,7 @@ const develop = [
     'connect-data',
     'connect-java',
     'change-capture',
+    'change-capture-failover',
     'change-capture-mongodb',
     'verify-copies',
   ]),

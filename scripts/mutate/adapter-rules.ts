@@ -152,6 +152,18 @@ export const adapterRules: Readonly<Record<string, readonly Rule[]>> = {
       ],
     },
     {
+      line: 'history has the last event',
+      faults: [
+        { file: 'postgres/continuity.ts', code: 'fork <= needed', broken: 'fork < needed' },
+        { file: 'postgres/continuity.ts', code: '&& start === startLsn', broken: '' },
+        {
+          file: 'postgres/wal-reader.ts',
+          code: 'this.#opened ?? this.#last',
+          broken: 'this.#last',
+        },
+      ],
+    },
+    {
       line: 'never inside a transaction',
       faults: [{ file: 'postgres/wal-reader.ts', code: 'this.#transaction ||', broken: '' }],
     },

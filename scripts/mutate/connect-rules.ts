@@ -15,9 +15,7 @@ export const connectRules: Readonly<Record<string, readonly Rule[]>> = {
     },
     {
       line: 'A gap in the log',
-      faults: [
-        { file: 'capture/task.ts', code: 'offset && gap === undefined ?', broken: 'offset ?' },
-      ],
+      faults: [{ file: 'capture/task.ts', code: 'if (!isAccepted)', broken: 'if (false)' }],
     },
     {
       line: 'within a transaction',

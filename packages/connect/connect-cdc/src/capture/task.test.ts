@@ -318,6 +318,21 @@ test('a gap in the log fails the task, unless its mode asks for a new snapshot',
     )
 })
 
+test('after a divergence, only a snapshot with a truncate replaces the failure', async () => {
+  const diverge = async (properties: Properties): Promise<Capture> => {
+    const capture = new Capture(1, true, { 'snapshot.mode': 'when_needed', ...properties })
+    await capture.settle()
+    capture.database.versions.delete('a 0')
+    capture.database.verdictAt = async () => ({ kind: 'diverged', reason: 'a promotion' })
+    capture.restart()
+    await capture.settle()
+    return capture
+  }
+  await assert.rejects(diverge({}), /has diverged.*a promotion.*--repair/)
+  const refilled = await diverge({ 'snapshot.truncate.after.gap': 'true' })
+  assert.deepEqual(refilled.irregularEvents(), [])
+})
+
 test('a task fails after errors.max.retries', async () => {
   const capture = new Capture(1, false, { 'errors.max.retries': '2' })
   capture.database.failureRate = 1

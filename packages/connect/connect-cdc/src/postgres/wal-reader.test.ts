@@ -75,14 +75,18 @@ function openReader(verify = (): Promise<void> => Promise.resolve()) {
       throw error
     },
   })
+  const push = (...messages: string[]): void => {
+    for (const message of messages) inbox.push(decode(Buffer.from(message, 'hex')), 1)
+  }
   return {
     reader,
+    push,
     reports,
     lookups,
     timers,
     connection,
     receive: async (...messages: string[]): Promise<string[]> => {
-      for (const message of messages) inbox.push(decode(Buffer.from(message, 'hex')), 1)
+      push(...messages)
       return (await reader.read(0)).map(summarize)
     },
     passInterval: () => [...timers].forEach((fire) => fire()),
@@ -155,6 +159,16 @@ test('only captured tables have events, but all count for the ordinals', async (
     assert.deepEqual(events.slice(1), ['begin #1', 'row #3', 'truncate #5', `commit ${lsn + 1}`])
   }
   assert.deepEqual(await receive(relation(1, 'renamed'), insert(1)), [])
+})
+
+test('a position names the open transaction, or else the last one that had events', async () => {
+  const { reader, push } = openReader()
+  push(relation(1, 'orders'), begin(200), insert(1), commit(210))
+  push(begin(300), insert(2), commit(310), keepalive(400))
+  const lasts = (await reader.read(0)).flatMap((event) =>
+    'position' in event ? event.position['last_lsn'] : [],
+  )
+  assert.deepEqual(lasts, [200, 200, 300, 200, 200])
 })
 
 test('a table is looked up again for each new label of an enum', async () => {

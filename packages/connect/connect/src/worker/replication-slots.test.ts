@@ -14,13 +14,14 @@ test('the worker knows a slot from the end of its connector until it is gone', a
     className: 'SlotConnector',
     settings: {
       slot: setting.string({ doc: 'The slot.' }),
+      hosts: setting.string({ default: 'db', doc: 'The servers.' }),
       password: setting.password({ default: '', doc: 'The password.' }),
     },
     task: (_config, { sleep }) => ({ poll: () => sleep(1000).then(() => []) }),
     slots: {
-      keys: ['slot', 'password'],
+      keys: ['slot', 'hosts', 'password'],
       passwordKey: 'password',
-      id: ({ slot }) => `${slot}@db`,
+      id: ({ slot, hosts }) => `${slot}@${hosts}`,
       async list({ password }) {
         authenticate(password)
         return [...slots].map((id) => ({ id, isActive: false, retainedBytes: 7 }))
@@ -57,6 +58,9 @@ test('the worker knows a slot from the end of its connector until it is gone', a
   await put('c')
   slots.delete('b@db')
   assert.equal(await states(), 'c@db idle')
+  await connect.request('PUT', '/connectors/one/config', { ...config, slot: 'c', hosts: 'db,two' })
+  assert.equal(await drop('c@db'), 409)
+  await put('c')
 
   needsPassword = true
   slots.add('d@db')

@@ -9,6 +9,7 @@ export { compareLiterals, decodeLiteral, lowerBound, upperBound } from './litera
 export { Content, partitionRecord } from './manifests.ts'
 export type { DataFile } from './manifests.ts'
 export { ancestry, currentSchema, currentSpec } from './metadata.ts'
+export type { Update } from './metadata.ts'
 export { bindSpec, parsePartitionTerms, parsePartitionSpec } from './partitioning.ts'
 export type { BoundField, PartitionSpec } from './partitioning.ts'
 export { dataFiles, listFiles, POSITION_DELETES } from './scan.ts'

@@ -62,7 +62,7 @@ export type Update =
       readonly 'last-column-id': number
     }
   /** -1 is the schema that was added last. */
-  | { readonly action: 'set-current-schema'; readonly 'schema-id': -1 }
+  | { readonly action: 'set-current-schema'; readonly 'schema-id': number }
   | { readonly action: 'add-snapshot'; readonly snapshot: Snapshot }
   | ({ readonly action: 'set-snapshot-ref'; readonly 'ref-name': 'main' } & SnapshotRef)
   | { readonly action: 'remove-snapshots'; readonly 'snapshot-ids': readonly bigint[] }
@@ -160,8 +160,10 @@ export function applyUpdate(metadata: TableMetadata, update: Update): TableMetad
         schemas: [...schemas, update.schema],
         'last-column-id': update['last-column-id'],
       }
-    case 'set-current-schema':
-      return { ...metadata, 'current-schema-id': schemas.at(-1)?.['schema-id'] ?? 0 }
+    case 'set-current-schema': {
+      const id = update['schema-id'] === -1 ? schemas.at(-1)?.['schema-id'] : update['schema-id']
+      return { ...metadata, 'current-schema-id': id ?? 0 }
+    }
     case 'add-snapshot': {
       const { 'sequence-number': sequence, 'timestamp-ms': timeMs } = update.snapshot
       return {

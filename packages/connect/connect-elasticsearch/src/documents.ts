@@ -46,7 +46,7 @@ export function buildAction(config: Config, record: SinkRecord): Action | undefi
     ...(isVersioned && { version: record.offset, version_type: 'external' }),
   })
   if (behavior === 'delete') return { record, index, isVersioned, lines: `{"delete":${target}}\n` }
-  if (!ignoresKey) rejectPlaceholders(record.value)
+  if (!ignoresKey) rejectPlaceholders(record)
   const document = encodeDocument(record)
   return {
     record,

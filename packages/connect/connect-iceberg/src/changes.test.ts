@@ -14,19 +14,25 @@ const UPSERTS = {
 
 /** Each string is `KEY VALUE` in JSON, and becomes a snapshot if it ends with `;`. */
 async function play(lake: Lake, more: object, lines: readonly string[]): Promise<string[]> {
-  const task = lake.task({ more: { ...UPSERTS, ...more } })
+  let sought = Infinity
+  const task = lake.task({ more: { ...UPSERTS, ...more }, seek: (offset) => (sought = offset) })
   let batch: SinkRecord[] = []
+  const put = async (): Promise<void> => {
+    do {
+      sought = Infinity
+      await task.put(batch)
+      batch = batch.filter(({ offset }) => offset >= sought)
+    } while (batch.length > 0)
+  }
   for (const [offset, line] of lines.entries()) {
     const [key = null, value = null] = line
       .replace(/;$/, '')
       .split(' ')
       .map((text) => fromJsonText(text))
     batch.push({ ...recordAt(offset, value), key })
-    if (!line.endsWith(';')) continue
-    await task.put(batch)
-    batch = []
+    if (line.endsWith(';')) await put()
   }
-  await task.put(batch)
+  await put()
   await task.close([PLACE])
   return (await lake.rows()).map((row) => row.join(' ')).sort()
 }
@@ -122,15 +128,11 @@ test("Debezium's events insert, update and delete, and those that cannot be appl
     `{"id":2} null`,
     `{"id":4} ${event('u', '{"id":3,"name":"c"}', '{"id":4,"name":"c"}')};`,
     `{"id":1} ${event('u', 'null', '{"id":1,"name":"__debezium_unavailable_value"}')}`,
-    `null ${event('t', 'null', 'null')}`,
-    `{"id":1} ${event('u', '{"id":1}', '{"id":null,"name":"x"}')}`,
+    `{"id":1} ${event('x', 'null', 'null')}`,
     `{"id":1} ${event('u', 'null', `{"id":1,"name":"${btoa('__debezium_unavailable_value')}"}`)}`,
   ])
   assert.deepEqual(rows, ['1 A', '4 c'])
-  assert.match(
-    lake.rejected.join('\n'),
-    /^8 .*reselect.*\n9 .*operation t .*\n10 .*id is required.*\n11 .*reselect.*$/,
-  )
+  assert.match(lake.rejected.join('\n'), /^9 .*operation x .*$/)
   const { metadata } = present(await lake.catalog.load('kafka.orders'), 'it exists')
   assert.deepEqual(currentSchema(metadata)['identifier-field-ids'], [1])
 })
@@ -220,4 +222,10 @@ test('each column of an id counts, and an id that could match another row is rej
   await assert.rejects(play(lake, ids('a'), ['1 {"a":0.5}']), /floating-point/)
   assert.deepEqual(await play(lake, ids('a,b'), lines), ['x z', 'x,y z'])
   assert.match(lake.rejected.join(), /^3 .*b is required.*5 .*has no id/)
+})
+
+test('the key that ExtractNewDocumentState makes stands for _id, and an unset field becomes null', async () => {
+  using lake = new Lake()
+  const lines = ['{"id":1} {"_id":1,"id":2}', '{"id":2} {"_id":2,"id":1};', '{"id":1} null']
+  assert.deepEqual(await play(lake, {}, [...lines, '{"id":2} {"_id":2}']), ['2 '])
 })

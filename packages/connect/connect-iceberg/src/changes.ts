@@ -1,33 +1,43 @@
-// What a record does to a table whose rows have ids.
-import { asMap, DataError, fieldOf, rejectPlaceholders, Struct } from '@samsa/connect'
+// What a record does to its table.
+import {
+  asMap,
+  DataError,
+  findPlaceholders,
+  isCaptureMetadata,
+  isChangeEvent,
+  isChangeSchema,
+  Struct,
+  valueAt,
+  withoutPlaceholders,
+} from '@samsa/connect'
 import type { Schema, SinkRecord, Value } from '@samsa/connect'
+import { placeholderTest } from '@samsa/values/types'
 import type { IcebergConfig } from './settings.ts'
 
 export interface Change {
   /** The record with the new row as its value. */
   readonly row?: SinkRecord
+  /** The fields of `row` whose large values the update has not changed, and so has left out. */
+  readonly omitted?: readonly string[] | undefined
   /** The record with a value that has the id to delete. Beside `row`, it can lack that. */
-  readonly deleted?: SinkRecord
+  readonly deleted?: SinkRecord | undefined
+  readonly truncates?: boolean
   /** Why the record does nothing. */
   readonly skipped?: string
   /** The record lacks the configured field for its operation, so it could be a delete. */
   readonly lacksOperation?: boolean
+  /** It comes from a table of a database, so its schemas are that table's columns and key. */
+  readonly isCaptured?: boolean
 }
+
+/** Throws a DataError. */
+export type ChangeReader = (record: SinkRecord) => Change
 
 /** Where DebeziumTransform and DmsTransform put the operation. */
 const TRANSFORMED_OP = '_cdc.op'
 
 export const hasIds = (config: IcebergConfig): boolean =>
   config['iceberg.tables.upsert-mode-enabled'] || config['iceberg.tables.cdc-field'] !== null
-
-/** A field of a struct or an object, by a path such as `_cdc.op`; null if it is missing. */
-export function valueAt(value: Value, path: string): Value {
-  return path.split('.').reduce<Value>((parent, name) => {
-    if (!(parent instanceof Struct)) return asMap(parent)?.get(name) ?? null
-    const field = fieldOf(parent.schema, name)
-    return field === undefined ? null : parent.get(field)
-  }, value)
-}
 
 /** The names of the fields of a struct or an object. */
 export function namesIn(value: Value): string[] | undefined {
@@ -36,46 +46,74 @@ export function namesIn(value: Value): string[] | undefined {
   return entries && Array.from(entries.keys(), String)
 }
 
-/** Throws a DataError. */
-export function toChange(record: SinkRecord, config: IcebergConfig): Change {
-  const { value } = record
+type PlaceholderTest = (value: Value) => boolean
+
+export function createChangeReader(config: IcebergConfig): ChangeReader {
+  const isPlaceholder = placeholderTest(config['unavailable.value.placeholder'])
+  return hasIds(config)
+    ? (record) => toUpsert(record, config, isPlaceholder)
+    : (record) => toAppend(record, isPlaceholder)
+}
+
+function toAppend(record: SinkRecord, isPlaceholder: PlaceholderTest): Change {
+  const { value, valueSchema } = record
+  if (value === null) return { skipped: 'They are tombstones, and the sink only appends' }
+  const omitted = findPlaceholders(record, isPlaceholder)
+  const row = omitted ? withValue(record, withoutPlaceholders(value, omitted)) : record
+  return { row, omitted, isCaptured: valueSchema !== null && isChangeSchema(valueSchema) }
+}
+
+function toUpsert(
+  record: SinkRecord,
+  config: IcebergConfig,
+  isPlaceholder: PlaceholderTest,
+): Change {
+  const { key, keySchema, value, valueSchema } = record
   const deletesByDefault = config['iceberg.tables.delete-on-tombstone']
   if (value === null)
     return deletesByDefault
-      ? { deleted: withValue(record, record.key, record.keySchema) }
+      ? {
+          deleted: withValue(record, key, keySchema),
+          isCaptured: keySchema?.name?.endsWith('.Key') === true,
+        }
       : { skipped: 'They are tombstones, and the configuration does not delete by those' }
-  if (isEnvelope(value)) return fromEnvelope(record)
+  if (isChangeEvent(value)) return fromEvent(record, isPlaceholder)
+  if (valueSchema !== null && isCaptureMetadata(valueSchema))
+    return { skipped: 'They are heartbeats or other metadata' }
   const cdcField = config['iceberg.tables.cdc-field'] ?? (deletesByDefault ? TRANSFORMED_OP : null)
   const operation = cdcField === null ? null : valueAt(value, cdcField)
-  if (/^d(elete)?$/i.test(String(operation))) return { deleted: record }
-  rejectPlaceholders(value)
-  const isConfigured = config['iceberg.tables.cdc-field'] !== null
-  return { row: record, lacksOperation: isConfigured && operation === null }
+  const isCaptured = valueSchema !== null && isChangeSchema(valueSchema)
+  if (/^d(elete)?$/i.test(String(operation))) return { deleted: record, isCaptured }
+  const lacksOperation = config['iceberg.tables.cdc-field'] !== null && operation === null
+  return {
+    row: record,
+    omitted: findPlaceholders(record, isPlaceholder),
+    lacksOperation,
+    isCaptured,
+  }
 }
 
-function isEnvelope(value: Value): boolean {
-  if (value instanceof Struct && value.schema.name?.endsWith('.Envelope')) return true
-  if (typeof valueAt(value, 'op') !== 'string') return false
-  const hasStates = namesIn(value)?.some((name) => name === 'before' || name === 'after')
-  return hasStates === true && valueAt(value, 'source.connector') !== null
-}
-
-function fromEnvelope(record: SinkRecord): Change {
+function fromEvent(record: SinkRecord, isPlaceholder: PlaceholderTest): Change {
   const operation = String(valueAt(record.value, 'op'))
   const [before, after] = [valueAt(record.value, 'before'), valueAt(record.value, 'after')]
+  if (operation === 't') return { truncates: true }
   if (operation === 'd')
-    return { deleted: withValue(record, before ?? record.key, before ? null : record.keySchema) }
+    return {
+      deleted: withValue(record, before ?? record.key, before ? null : record.keySchema),
+      isCaptured: true,
+    }
   if (!['c', 'r', 'u'].includes(operation))
-    throw new DataError(
-      `A change event with the operation ${operation} cannot be applied to rows. For a truncation, set skipped.operations=t in the source.`,
-    )
+    throw new DataError(`A change event with the operation ${operation} cannot be applied to rows`)
   if (namesIn(after) === undefined)
     throw new DataError(
       "The change event has no struct in `after`. MongoDB's events need the transform ExtractNewDocumentState.",
     )
-  rejectPlaceholders(after)
-  const row = withValue(record, after)
-  return before === null ? { row } : { row, deleted: withValue(record, before) }
+  return {
+    row: withValue(record, after),
+    omitted: findPlaceholders(record, isPlaceholder),
+    deleted: before === null ? undefined : withValue(record, before),
+    isCaptured: true,
+  }
 }
 
 function withValue(record: SinkRecord, value: Value, schema: Schema | null = null): SinkRecord {

@@ -2,8 +2,10 @@
 // table.
 import { asMap, DataError, Decimal, isList, perSchema, Struct, typeOf } from '@samsa/connect'
 import type { Schema, SchemaType, Value } from '@samsa/connect'
+import { decimalOf } from '@samsa/iceberg'
 import type { Type } from '@samsa/iceberg'
 import { connectLogicalTypeOf, logicalTypeOf } from '@samsa/values/types'
+import type { DataType, ScalarType } from '@samsa/values/types'
 import { widened } from './evolution.ts'
 
 const MAX_PRECISION = 38
@@ -120,4 +122,32 @@ export function buildStruct(
     type === undefined ? [] : { id: 0, name, required: false, type },
   )
   return fields.length === 0 ? undefined : { type: 'struct', fields }
+}
+
+const STORED: Readonly<Record<string, Omit<ScalarType, 'optional'>>> = {
+  boolean: { type: 'boolean' },
+  int: { type: 'int32' },
+  long: { type: 'int64' },
+  float: { type: 'float32' },
+  double: { type: 'float64' },
+  string: { type: 'string' },
+  uuid: { type: 'string' },
+  date: { type: 'int32', logical: { kind: 'date', unit: 'days' } },
+  time: { type: 'int64', logical: { kind: 'time', unit: 'micros' } },
+  timestamp: { type: 'int64', logical: { kind: 'timestamp', unit: 'micros' } },
+  timestamptz: { type: 'int64', logical: { kind: 'timestamp', unit: 'micros', isZoned: true } },
+}
+
+/** A type of Iceberg in the model that all sinks share. */
+export function toDataType(type: Type, optional = true): DataType {
+  if (typeof type === 'string') {
+    const decimal = decimalOf(type)
+    const logical = decimal && ({ kind: 'decimal', ...decimal } as const)
+    return { ...(STORED[type] ?? { type: 'bytes', logical }), optional }
+  }
+  if (type.type === 'list') return { type: 'array', items: toDataType(type.element), optional }
+  if (type.type === 'map')
+    return { type: 'map', keys: toDataType(type.key), values: toDataType(type.value), optional }
+  const fields = type.fields.map((field) => ({ name: field.name, schema: toDataType(field.type) }))
+  return { type: 'struct', fields, optional }
 }

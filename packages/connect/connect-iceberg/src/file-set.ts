@@ -1,14 +1,17 @@
+import { DataError } from '@samsa/connect'
 import type { SinkRecord } from '@samsa/connect'
 import { bindSpec, currentSchema, currentSpec, partitionRecord } from '@samsa/iceberg'
 import type {
   BoundField,
   Catalog,
+  Field,
   Literal,
   NewFile,
   PartitionSpec,
   Table,
   TableSchema,
 } from '@samsa/iceberg'
+import { sumOf } from '@samsa/stdx'
 import { cellsKey, newLocation, OpenFile } from './open-file.ts'
 import { RowMaker } from './rows.ts'
 import type { IcebergConfig } from './settings.ts'
@@ -44,6 +47,14 @@ export class FileSet {
     this.#layout = this.#resolveLayout(table)
   }
 
+  get fields(): readonly Field[] {
+    return this.#layout.schema.fields
+  }
+
+  get isEmpty(): boolean {
+    return this.#open.size + this.#finished.length + this.uploaded.length === 0
+  }
+
   get openFiles(): Iterable<OpenFile> {
     return this.#open.values()
   }
@@ -63,13 +74,26 @@ export class FileSet {
 
   /** Throws a DataError, and then adds nothing. */
   add(record: SinkRecord): RowPlace {
-    const { schema, fields, rows } = this.#layout
-    const row = rows.toRow(record)
-    const values = fields.map(({ column, source, apply }) => {
+    const { rows } = this.#layout
+    return this.addCells(rows.toRow(record), rows.bytes)
+  }
+
+  /** One cell for each of `fields`, undefined for the `omitted` ones. Throws a DataError. */
+  toCells(record: SinkRecord, omitted: readonly string[]): unknown[] {
+    return this.#layout.rows.toRow(record, omitted)
+  }
+
+  /** Throws a DataError, and then adds nothing. */
+  addCells(row: readonly unknown[], bytes: number): RowPlace {
+    const { schema, fields } = this.#layout
+    const values = fields.map(({ name, type, column, source, apply }) => {
       let cell = row[column]
       for (let level = 1; level < source.path.length && cell !== null; level++)
         cell = (cell as Record<string, unknown>)[source.path[level] ?? '']
-      return cell === null ? null : apply(cell as Literal)
+      const value = cell === null ? null : apply(cell as Literal)
+      if (type === 'int' && value !== null && (Number(value) | 0) !== value)
+        throw new DataError(`The time is infinite or too far away for the partition field ${name}`)
+      return value
     })
     const key = cellsKey(values)
     let file = this.#open.get(key)
@@ -77,7 +101,7 @@ export class FileSet {
       const location = newLocation(this.#table, this.#world)
       this.#open.set(key, (file = new OpenFile(location, schema, partitionRecord(fields, values))))
     }
-    file.add(row, rows.bytes)
+    file.add(row, bytes)
     return { location: file.location, position: file.rowCount - 1 }
   }
 
@@ -97,6 +121,16 @@ export class FileSet {
       this.uploaded.push({ file: next.file, spec: next.spec })
       this.#finished.shift()
     }
+  }
+
+  /** For rows that are added during a commit, while the task does not watch the memory. */
+  async limitMemory(): Promise<void> {
+    const open = [...this.#open.values()]
+    const isFull = (): boolean =>
+      sumOf(open, (file) => file.memoryBytes) > this.#config['iceberg.buffer.max.bytes'] / 2
+    if (isFull()) for (const file of open) file.encode()
+    if (isFull()) this.finish()
+    await this.upload()
   }
 
   #resolveLayout({ metadata }: Table): Layout {

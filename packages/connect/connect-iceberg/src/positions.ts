@@ -14,7 +14,9 @@ interface Position {
   timestampMs: number
 }
 
-export const offsetsMark = (connectorName: string): string => `samsa.offsets.${connectorName}`
+const MARK_PREFIX = 'samsa.offsets.'
+
+export const offsetsMark = (connectorName: string): string => MARK_PREFIX + connectorName
 
 export const originOf = (record: SinkRecord): string =>
   partitionKey(record.originalTopic, record.originalPartition)
@@ -87,6 +89,22 @@ export class Positions {
       stored[origin] = [next, timestampMs]
     }
     return { [this.#mark]: JSON.stringify(stored) }
+  }
+
+  /** Whether another task has written later records of this partition to the table. */
+  isOvertaken(table: Table, record: SinkRecord): boolean {
+    const origin = originOf(record)
+    return (this.#storedIn(table)[origin]?.[0] ?? 0) > (this.#own.get(origin)?.base ?? 0)
+  }
+
+  /** Whether the table also gets records of other partitions than this one, or other connectors. */
+  isShared(table: Table | undefined, record: SinkRecord): boolean {
+    const origins = [...Object.keys(this.#storedIn(table)), ...this.#own.keys()]
+    const properties = Object.keys(table?.metadata.properties ?? {})
+    return (
+      origins.some((origin) => origin !== originOf(record)) ||
+      properties.some((key) => key.startsWith(MARK_PREFIX) && key !== this.#mark)
+    )
   }
 
   committed(): void {

@@ -1,8 +1,7 @@
 // Which tables a record goes to.
-import { DataError, wholeMatch } from '@samsa/connect'
+import { DataError, valueAt, wholeMatch } from '@samsa/connect'
 import type { Properties, SinkRecord } from '@samsa/connect'
 import { IcebergError, splitTableName } from '@samsa/iceberg'
-import { valueAt } from './changes.ts'
 import type { IcebergConfig } from './settings.ts'
 
 /** Returns the names of the tables, or throws a DataError. */

@@ -1,5 +1,6 @@
 // The columns that identify the rows of a table, and their values in a record.
-import { ConnectError, DataError } from '@samsa/connect'
+import { isDeepStrictEqual } from 'node:util'
+import { ConnectError, DataError, valueAt } from '@samsa/connect'
 import type { SinkRecord, Value } from '@samsa/connect'
 import type { Field, StructType, TableSchema } from '@samsa/iceberg'
 import { namesIn } from './changes.ts'
@@ -7,26 +8,51 @@ import { METADATA_COLUMNS } from './metadata-columns.ts'
 import { RowMaker } from './rows.ts'
 import type { IcebergConfig } from './settings.ts'
 
-const SETTING = 'iceberg.tables.default-id-columns'
+export const ID_SETTING = 'iceberg.tables.default-id-columns'
 /** How JSON, a struct of Connect and the registry's formats begin if they are read as a string. */
 const ENCODED_KEY_STARTS = ['{', 'Struct{', '\0']
 
-/**
- * The configured columns, or else those that the table declares, or else the fields of `key`.
- * Throws a ConnectError if they cannot identify rows.
- */
-export function findIdFields(
-  schema: StructType & Pick<TableSchema, 'identifier-field-ids'>,
+type IdSchema = StructType & Pick<TableSchema, 'identifier-field-ids'>
+
+/** The columns that the fields of a record's key stand for. */
+export function keyNames(
+  { key, value }: Pick<SinkRecord, 'key' | 'value'>,
+  schema: IdSchema,
   config: IcebergConfig,
-  key: SinkRecord['key'],
-): Field[] {
+): string[] {
+  const names = namesIn(key) ?? []
+  if (names.length !== 1 || names[0] !== 'id') return names
+  // ExtractNewDocumentState calls MongoDB's `_id` so in the key.
+  const has = (column: string): boolean => schema.fields.some(({ name }) => name === column)
+  const ids = idNames(schema, config, [])
+  const isDocument = ids
+    ? ids.join() === '_id'
+    : has('_id') && (!has('id') || isDeepStrictEqual(valueAt(value, '_id'), valueAt(key, 'id')))
+  return isDocument ? ['_id'] : names
+}
+
+/** The configured columns, or else those that the table declares, or else those of the key. */
+export function idNames(
+  schema: IdSchema,
+  config: IcebergConfig,
+  key: readonly string[],
+): readonly string[] | undefined {
   const declared = schema['identifier-field-ids']?.map(
     (id) => schema.fields.find((field) => field.id === id)?.name ?? `with the id ${id}`,
   )
-  const names = [config[SETTING], declared, namesIn(key)].find((some) => some?.length)
+  return [config[ID_SETTING], declared, key].find((some) => some?.length)
+}
+
+/** The fields of `idNames`. Throws a ConnectError if they cannot identify rows. */
+export function findIdFields(
+  schema: IdSchema,
+  config: IcebergConfig,
+  key: readonly string[],
+): Field[] {
+  const names = idNames(schema, config, key)
   if (names === undefined)
     throw new ConnectError(
-      `Upserts and deletes need id columns, and the key of the record has no fields. Set ${SETTING}, or a key.converter that reads the key as a struct.`,
+      `Upserts and deletes need id columns, and the key of the record has no fields. Set ${ID_SETTING}, or a key.converter that reads the key as a struct.`,
     )
   const fold = (name: string): string =>
     config['iceberg.tables.schema-case-insensitive'] ? name.toLowerCase() : name
@@ -34,11 +60,11 @@ export function findIdFields(
     const field = schema.fields.find((candidate) => fold(candidate.name) === fold(name))
     if (field === undefined)
       throw new ConnectError(
-        `The id column ${name} is not one of ${schema.fields.map((each) => each.name).join(', ')}. Check ${SETTING}.`,
+        `The id column ${name} is not one of ${schema.fields.map((each) => each.name).join(', ')}. Check ${ID_SETTING}.`,
       )
     if (typeof field.type !== 'string' || ['float', 'double'].includes(field.type))
       throw new ConnectError(
-        `The id column ${name} is nested or has floating-point numbers. Check ${SETTING}.`,
+        `The id column ${name} is nested or has floating-point numbers. Check ${ID_SETTING}.`,
       )
     return field
   })
@@ -59,13 +85,9 @@ export class RowIds {
     this.#only = own.length === 1 ? own[0] : undefined
   }
 
-  /** The same columns in a later schema. Throws a ConnectError if one was dropped. */
+  /** The same columns in a later schema that still has them. They can be wider. */
   inSchema({ fields }: StructType): RowIds {
-    const now = this.fields.map(({ id, name }) => {
-      const field = fields.find((candidate) => candidate.id === id)
-      if (field === undefined) throw new ConnectError(`The id column ${name} was dropped`)
-      return field
-    })
+    const now = this.fields.map(({ id }) => fields.find((candidate) => candidate.id === id)!)
     return new RowIds(now, this.#config)
   }
 
@@ -88,7 +110,10 @@ export class RowIds {
   ofDeleted(record: SinkRecord): unknown[] {
     const { value } = record
     try {
-      return this.ofRow(namesIn(value) ? record : { ...record, value: this.#keyAsRow(value) })
+      const names = namesIn(value)
+      if (this.#only?.name === '_id' && names?.join() === 'id')
+        return this.ofRow({ ...record, value: new Map([['_id', valueAt(value, 'id')]]) })
+      return this.ofRow(names ? record : { ...record, value: this.#keyAsRow(value) })
     } catch (cause) {
       if (!(cause instanceof DataError)) throw cause
       throw new DataError(

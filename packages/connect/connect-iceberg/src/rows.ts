@@ -18,7 +18,7 @@ import { childrenOf, decimalOf, fixedBytesOf } from '@samsa/iceberg'
 import type { Field, Literal, StructType } from '@samsa/iceberg'
 import { sumOf, unlessThrown } from '@samsa/stdx'
 import { readIsoTimestamp, toEpochMicros } from '@samsa/values/time'
-import { textReader, timeTypeOf, UNIT_NANOS } from '@samsa/values/types'
+import { infinitySign, textReader, timeTypeOf, UNIT_NANOS } from '@samsa/values/types'
 import { namesIn } from './changes.ts'
 import { coerce } from './coercion.ts'
 import { METADATA_COLUMNS } from './metadata-columns.ts'
@@ -30,10 +30,13 @@ import type { IcebergConfig } from './settings.ts'
  */
 const CELL_BYTES = 48
 const DAY_MICROS = 86_400_000_000n
+/** As in DuckDB, infinity is the largest number. */
+const INFINITE_MICROS = 2n ** 63n - 1n
+const INFINITE_DAYS = 2 ** 31 - 1
 const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i
 const WAY_OUT = ': change the column, or convert the field with the transform Cast'
 const TIME_WAY_OUT =
-  '. Iceberg has microseconds and no infinity: use the transform Cast and a column of its type'
+  '. Iceberg has microseconds, and times below 24:00: use the transform Cast and a column of its type'
 
 type Convert = (value: Value, schema: Schema | null) => unknown
 /** Returns undefined for a value that does not fit. */
@@ -50,6 +53,7 @@ export class RowMaker {
   /** The memory of the last row. */
   bytes = 0
   readonly #columns: readonly ((record: SinkRecord, source: Source) => unknown)[]
+  readonly #names: readonly string[]
   readonly #coerces: boolean
   readonly #ignoresCase: boolean
 
@@ -57,6 +61,7 @@ export class RowMaker {
     const metadataColumns = config['iceberg.tables.metadata-columns']
     this.#coerces = config['iceberg.tables.type-mapping'] === 'apache'
     this.#ignoresCase = config['iceberg.tables.schema-case-insensitive']
+    this.#names = schema.fields.map(({ name }) => name)
     this.#columns = schema.fields.map((field) => {
       const convert = this.#converter(field, field.name)
       const metadata = metadataColumns.includes(field.name)
@@ -69,15 +74,20 @@ export class RowMaker {
     })
   }
 
-  /** One cell for each column. Throws a DataError. */
-  toRow(record: SinkRecord): unknown[] {
+  /** One cell for each column, undefined for the `omitted` fields. Throws a DataError. */
+  toRow(record: SinkRecord, omitted?: readonly string[]): unknown[] {
     const source = sourceOf(record.value)
     if (source === undefined)
       throw new DataError(
         'The value is not a struct or an object. The transform HoistField makes it one.',
       )
     this.bytes = 0
-    return this.#columns.map((column) => column(record, source))
+    if (omitted === undefined) return this.#columns.map((column) => column(record, source))
+    return this.#columns.map((column, at) => {
+      const name = this.#names[at]!
+      const isOmitted = omitted.includes(this.#ignoresCase ? spelling(source, name) : name)
+      return isOmitted ? undefined : column(record, source)
+    })
   }
 
   #member(source: Source, column: string, convert: Convert): unknown {
@@ -184,6 +194,8 @@ function toMicros(value: Value, schema: Schema | null): bigint | undefined {
   if (value instanceof Date)
     return Number.isNaN(value.getTime()) ? undefined : toInteger(BigInt(epochMs(value)) * 1000n, 64)
   const logical = schema === null ? undefined : timeTypeOf(schema)
+  const infinity = logical === undefined ? 0 : infinitySign(logical, value)
+  if (infinity !== 0) return BigInt(infinity) * INFINITE_MICROS
   if (typeof value === 'string') {
     const time = readIsoTimestamp(logical?.kind === 'time' ? `1970-01-01T${value}` : value)
     const isExact = time !== undefined && (time.nanos ?? 0) % 1000 === 0
@@ -230,6 +242,11 @@ const CONVERTERS: Readonly<Record<string, ConvertPrimitive>> = {
       : undefined,
   date(value, schema) {
     const micros = toMicros(value, schema)
+    if (micros === INFINITE_MICROS || micros === -INFINITE_MICROS)
+      return micros > 0n ? INFINITE_DAYS : -INFINITE_DAYS
+    // A date reaches further than a timestamp.
+    const isDays = schema?.type === 'int32' && timeTypeOf(schema)?.unit === 'days'
+    if (isDays && typeof value === 'number') return value
     return micros !== undefined && micros % DAY_MICROS === 0n
       ? Number(micros / DAY_MICROS)
       : undefined

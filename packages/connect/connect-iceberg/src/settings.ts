@@ -1,5 +1,6 @@
 import { parseSettings, setting, valid } from '@samsa/connect'
 import type { ConfigOf, Properties } from '@samsa/connect'
+import { UNAVAILABLE_VALUE } from '@samsa/values/types'
 
 export const CATALOG_PREFIX = 'iceberg.catalog.'
 export const S3A_PREFIX = 'iceberg.hadoop.fs.s3a.'
@@ -119,6 +120,16 @@ export const settings = {
   'iceberg.tables.delete-on-tombstone': setting.boolean({
     default: true,
     doc: "With upserts, a tombstone deletes the row of its key, and `iceberg.tables.cdc-field` is `_cdc.op` unless it is set. The default is false under Tabular's class name.",
+  }),
+  'iceberg.tables.on-inexact-change': setting.choice(['fail', 'warn'], {
+    default: 'fail',
+    doc: 'What a change of the source does that the table cannot follow exactly, such as a new type of a column. With `warn` the task continues, and the table needs `samsa connect verify --repair`.',
+  }),
+  'unavailable.value.placeholder': setting.string({
+    default: UNAVAILABLE_VALUE,
+    doc: 'Marks a large value that an update has not changed. With upserts the row keeps its value. An appended row has null, and the name of the field in the column `__unavailable_fields`.',
+    importance: 'LOW',
+    valid: valid.nonEmpty,
   }),
   'iceberg.tables.auto-create-enabled': setting.boolean({
     default: true,

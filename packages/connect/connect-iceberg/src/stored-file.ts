@@ -11,6 +11,10 @@ const compressors = {
   GZIP: (bytes: Uint8Array) => gunzipSync(bytes),
 }
 
+interface Readable {
+  readonly storage: Pick<Table['storage'], 'read'>
+}
+
 const nameOf = (id: number | undefined): string => `c${id}`
 
 /**
@@ -19,10 +23,35 @@ const nameOf = (id: number | undefined): string => `c${id}`
  * UnavailableError.
  */
 export async function* readRows(
-  { storage }: { readonly storage: Pick<Table['storage'], 'read'> },
-  { file_path: location, file_size_in_bytes: size }: DataFile,
+  table: Readable,
+  file: DataFile,
   fields: readonly Field[],
 ): AsyncGenerator<unknown[][]> {
+  for await (const { rows, toCells } of readGroups(table, file, fields, () => true))
+    yield rows.map(toCells)
+}
+
+/** The same for some rows, by their positions. Row groups without them are not read. */
+export async function* readRowsAt(
+  table: Readable,
+  file: DataFile,
+  fields: readonly Field[],
+  positions: Iterable<number>,
+): AsyncGenerator<[position: number, cells: unknown[]][]> {
+  const wanted = [...positions]
+  const within = (start: number, end: number): number[] =>
+    wanted.filter((position) => position >= start && position < end)
+  const groups = readGroups(table, file, fields, (start, end) => within(start, end).length > 0)
+  for await (const { start, rows, toCells } of groups)
+    yield within(start, start + rows.length).map((at) => [at, toCells(rows[at - start]!)])
+}
+
+async function* readGroups(
+  { storage }: Readable,
+  { file_path: location, file_size_in_bytes: size }: DataFile,
+  fields: readonly Field[],
+  isWanted: (start: number, end: number) => boolean,
+) {
   const file: AsyncBuffer = {
     byteLength: Number(size),
     async slice(start, end = Number(size)) {
@@ -36,13 +65,18 @@ export async function* readRows(
     const stored = new Set(parquetSchema(metadata).children.map(({ element }) => element.name))
     const cells = fields.map(({ id, type }) => ({ name: nameOf(id), read: cellReader(type) }))
     const columns = cells.map(({ name }) => name).filter((name) => stored.has(name))
+    const toCells = (row: Record<string, unknown>) => cells.map(({ name, read }) => read(row[name]))
     let rowEnd = 0
     for (const group of metadata.row_groups) {
       const rowStart = rowEnd
       rowEnd += Number(group.num_rows)
+      if (!isWanted(rowStart, rowEnd)) continue
       const options = { file, metadata, columns, rowStart, rowEnd, compressors, utf8: false }
-      const rows = await parquetReadObjects(options)
-      yield rows.map((row) => cells.map(({ name, read }) => read(row[name])))
+      const rows =
+        columns.length === 0
+          ? Array.from({ length: rowEnd - rowStart }, () => ({}))
+          : await parquetReadObjects(options)
+      yield { start: rowStart, rows, toCells }
     }
   } catch (cause) {
     if (cause instanceof UnavailableError) throw cause

@@ -1,12 +1,13 @@
+import { isDeepStrictEqual } from 'node:util'
 import { ConnectError, DataError, withPrefix } from '@samsa/connect'
 import type { Properties, SinkRecord } from '@samsa/connect'
 import { currentSchema, highestId, parsePartitionSpec } from '@samsa/iceberg'
-import type { Catalog, StructType, Table, TableSchema, Type } from '@samsa/iceberg'
+import type { Catalog, Field, StructType, Table, TableSchema, Type, Update } from '@samsa/iceberg'
 import { hasIds } from './changes.ts'
 import { buildStruct, wantedType } from './column-types.ts'
 import { checkColumns, inCaseOf, widened, withIds, withOptionality } from './evolution.ts'
 import { METADATA_COLUMNS } from './metadata-columns.ts'
-import { findIdFields } from './row-ids.ts'
+import { findIdFields, keyNames } from './row-ids.ts'
 import type { IcebergConfig } from './settings.ts'
 
 const NEW_TABLE_PROPERTIES: Properties = {
@@ -23,8 +24,8 @@ export class Draft {
   readonly #config: IcebergConfig
   readonly #table: Table | undefined
   readonly #current: StructType & Partial<TableSchema>
-  /** The key of the first record that has brought columns. */
-  #key: SinkRecord['key'] = null
+  /** The first record with a key that has brought columns. */
+  #keyed: Pick<SinkRecord, 'key' | 'value'> = { key: null, value: null }
   #schema: StructType
 
   constructor(table: Table | undefined, records: readonly SinkRecord[], config: IcebergConfig) {
@@ -41,7 +42,7 @@ export class Draft {
       try {
         this.#include(record)
         lastSchema = record.valueSchema
-        this.#key ??= record.key
+        if (this.#keyed.key === null) this.#keyed = record
       } catch (error) {
         if (!(error instanceof DataError)) throw error
         this.rejected.set(record, error)
@@ -72,7 +73,12 @@ export class Draft {
         throw new ConnectError(
           `The table ${name} does not exist. Create it, or set iceberg.tables.auto-create-enabled.`,
         )
-      const schema = this.#withIdentifier(withIds({ ...this.#schema, 'schema-id': 0 }, 0))
+      let schema: TableSchema = withIds({ ...this.#schema, 'schema-id': 0 }, 0)
+      if (hasIds(this.#config))
+        schema = withIdentifier(
+          schema,
+          findIdFields(schema, this.#config, keyNames(this.#keyed, schema, this.#config)),
+        )
       const spec = parsePartitionSpec(this.#config['iceberg.tables.default-partition-by'], schema)
       // The version is not kept among the properties.
       const { 'format-version': _version, ...properties }: Properties = {
@@ -82,25 +88,7 @@ export class Draft {
       }
       return await catalog.create(name, { schema, spec, properties })
     }
-    const { schemas, 'last-column-id': lastId } = this.#table.metadata
-    const schema = withIds(
-      { ...this.#schema, 'schema-id': Math.max(...schemas.map((known) => known['schema-id'])) + 1 },
-      lastId,
-    )
-    return await catalog.commit(this.#table, [
-      { action: 'add-schema', schema, 'last-column-id': Math.max(lastId, highestId(schema)) },
-      { action: 'set-current-schema', 'schema-id': -1 },
-    ])
-  }
-
-  /** Declares the id columns of a table with upserts, which Iceberg wants to be required. */
-  #withIdentifier(schema: TableSchema): TableSchema {
-    if (!hasIds(this.#config)) return schema
-    const ids = findIdFields(schema, this.#config, this.#key).map(({ id }) => id)
-    const fields = schema.fields.map((field) =>
-      ids.includes(field.id) ? { ...field, required: true } : field,
-    )
-    return { ...schema, fields, 'identifier-field-ids': ids }
+    return await catalog.commit(this.#table, schemaUpdates(this.#table, this.#schema))
   }
 
   #include({ valueSchema, value }: SinkRecord): void {
@@ -126,4 +114,37 @@ export class Draft {
     if (schema !== this.#schema) checkColumns(schema)
     this.#schema = schema as StructType
   }
+}
+
+/** Declares the id columns, which Iceberg wants to be required. Former ones become optional. */
+function withIdentifier(schema: TableSchema, ids: readonly Field[]): TableSchema {
+  const isId = ({ name }: Field): boolean => ids.some((id) => id.name === name)
+  const fields = schema.fields.map((field) =>
+    isId(field) || schema['identifier-field-ids']?.includes(field.id)
+      ? { ...field, required: isId(field) }
+      : field,
+  )
+  const identifier = ids.map(({ name }) => fields.find((field) => field.name === name)!.id)
+  return { ...schema, fields, 'identifier-field-ids': identifier }
+}
+
+/** The updates that give a table these columns, whose new fields have the id 0, and these ids. */
+export function schemaUpdates(
+  { metadata }: Table,
+  columns: StructType,
+  ids?: readonly Field[],
+): Update[] {
+  const { schemas, 'last-column-id': lastId } = metadata
+  const nextId = Math.max(...schemas.map((known) => known['schema-id'])) + 1
+  const numbered = withIds({ ...columns, 'schema-id': nextId }, lastId)
+  const schema = ids === undefined ? numbered : withIdentifier(numbered, ids)
+  const contents = (one: TableSchema) => [one.fields, new Set(one['identifier-field-ids'])]
+  // A REST catalog does not add a schema again, as when a key is changed back.
+  const same = schemas.findLast((known) => isDeepStrictEqual(contents(known), contents(schema)))
+  if (same === currentSchema(metadata)) return []
+  if (same !== undefined) return [{ action: 'set-current-schema', 'schema-id': same['schema-id'] }]
+  return [
+    { action: 'add-schema', schema, 'last-column-id': Math.max(lastId, highestId(schema)) },
+    { action: 'set-current-schema', 'schema-id': -1 },
+  ]
 }

@@ -1,4 +1,4 @@
-import { DataError, rejectRecord } from '@samsa/connect'
+import { DataError, rejectRecord, UNAVAILABLE_FIELDS } from '@samsa/connect'
 import type { SinkRecord, SinkTaskContext } from '@samsa/connect'
 import {
   commitFiles,
@@ -7,33 +7,37 @@ import {
   UnavailableError,
   unlessOutdated,
 } from '@samsa/iceberg'
-import type { Catalog, Table } from '@samsa/iceberg'
+import type { Catalog, Table, TableSchema } from '@samsa/iceberg'
 import { present } from '@samsa/stdx'
-import { ChangedKeys } from './changed-keys.ts'
-import { hasIds, toChange } from './changes.ts'
-import type { Change } from './changes.ts'
+import type { ChangedKeys } from './changed-keys.ts'
+import { createChangeReader, hasIds } from './changes.ts'
+import type { Change, ChangeReader } from './changes.ts'
 import { FileSet } from './file-set.ts'
+import { completeRows } from './incomplete-rows.ts'
+import { reportInexact } from './inexact.ts'
+import type { Inexact } from './inexact.ts'
 import { backoffMs, deleteFiles, Maintenance, MAX_ATTEMPTS } from './maintenance.ts'
+import { Migrator } from './migrator.ts'
 import { originOf, Positions } from './positions.ts'
-import { findIdFields, RowIds } from './row-ids.ts'
 import { resolveConfig } from './settings.ts'
 import type { IcebergConfig } from './settings.ts'
 import { Draft } from './table-schema.ts'
+import { Upserts } from './upserts.ts'
 
 export type Context = Pick<
   SinkTaskContext,
-  'connectorName' | 'properties' | 'sleep' | 'reportError' | 'skip' | 'warning'
+  'connectorName' | 'properties' | 'sleep' | 'reportError' | 'skip' | 'warning' | 'partitionCount'
 >
 
 /**
- * The table is not as the waiting rows assume: it has other offsets, or it was dropped. The writer
- * cannot be used any more.
+ * The table is not as the waiting rows assume: it has other offsets or columns, or it was dropped.
+ * The writer cannot be used any more.
  */
 export class StaleRowsError extends Error {
   override readonly name = 'StaleRowsError'
 }
 
-const TOMBSTONE: Change = { skipped: 'They are tombstones, and the sink only appends' }
+const INEXACT: Change = { skipped: 'The table cannot follow them exactly' }
 const NO_TABLE: Change = { skipped: 'Their route field names a table that does not exist' }
 
 /**
@@ -42,7 +46,6 @@ const NO_TABLE: Change = { skipped: 'Their route field names a table that does n
  */
 export class TableWriter {
   readonly positions: Positions
-  readonly changed = new ChangedKeys()
   /** Undefined while the table does not exist. */
   files: FileSet | undefined
   readonly #name: string
@@ -50,9 +53,11 @@ export class TableWriter {
   readonly #config: IcebergConfig
   readonly #context: Context
   readonly #maintenance: Maintenance
+  readonly #readChange: ChangeReader
+  readonly #inexact: Inexact
+  readonly #migrator: Migrator
+  readonly #upserts: Upserts
   #table: Table | undefined
-  /** Undefined until an upsert or a delete needs it. */
-  #ids: RowIds | undefined
   /** A commit has failed in a way that leaves its outcome open. */
   #isUncertain = false
   #hasWarned = false
@@ -64,13 +69,28 @@ export class TableWriter {
     this.#config = resolveConfig(context.properties, name)
     this.#context = context
     this.#maintenance = new Maintenance(catalog, this.#config, context)
+    this.#readChange = createChangeReader(this.#config)
+    this.#inexact = reportInexact(name, this.#config, context)
+    this.#upserts = new Upserts(this.#config)
+    this.#migrator = new Migrator({
+      catalog,
+      config: this.#config,
+      positions: this.positions,
+      partitionCount: context.partitionCount,
+      inexact: this.#inexact,
+    })
+  }
+
+  get changed(): ChangedKeys {
+    return this.#upserts.changed
   }
 
   /**
    * Makes the table ready for the records that it lacks. Returns the function that adds them, which
-   * does not wait for anything.
+   * does not wait for anything. It stops before a record that needs a migration, and returns the
+   * rest, which the task must read again.
    */
-  async prepare(records: readonly SinkRecord[]): Promise<() => void> {
+  async prepare(records: readonly SinkRecord[]): Promise<() => readonly SinkRecord[]> {
     const unknown = new Set(records.map(originOf).filter((origin) => !this.positions.has(origin)))
     if (unknown.size > 0) {
       const table = await this.#load()
@@ -80,24 +100,11 @@ export class TableWriter {
     const fresh = records.filter((record) => this.positions.isNew(record))
     const changes = fresh.map((record) => this.#toChange(record))
     this.#checkOperations(changes)
-    const rows = changes.flatMap((change) => ('row' in change ? change.row : []))
-    for (let attempt = 0; ; attempt++) {
-      const draft = new Draft(this.#table, rows, this.#config)
-      if (!draft.isChanged) return () => this.#add(fresh, changes, draft.rejected)
-      if (attempt > 0 && this.#skipsMissingTable())
-        return () =>
-          this.#add(
-            fresh,
-            fresh.map(() => NO_TABLE),
-            draft.rejected,
-          )
-      // The version in memory can be days old, so the first attempt only loads the table.
-      const changed =
-        attempt === 0
-          ? undefined
-          : await draft.commit(this.#catalog, this.#name, this.#context.properties)
-      if (changed !== undefined) this.#use(changed)
-      if (changed === undefined || attempt >= MAX_ATTEMPTS) await this.#reloadAfter(attempt)
+    const hasTable = await this.#addColumns(changes)
+    const count = hasTable ? await this.#follow(fresh, changes) : changes.fill(NO_TABLE).length
+    return () => {
+      for (let at = 0; at < count; at++) this.#add(fresh[at]!, changes[at]!)
+      return fresh.slice(count)
     }
   }
 
@@ -107,13 +114,12 @@ export class TableWriter {
     files.finish()
     await this.upload()
     // A delete that finds no row still needs its snapshot, whose offsets fence a replaced task.
-    if (files.uploaded.length === 0 && this.changed.size === 0) return
+    if (files.uploaded.length === 0 && this.changed.isEmpty) return
     await this.#load()
     for (let attempt = 0; ; attempt++) {
       const base = present(this.#table, 'files belong to a table')
       const marks = this.positions.marksAfter(base)
-      if (marks === undefined)
-        throw new StaleRowsError(`The offsets in the table ${this.#name} have changed`)
+      if (marks === undefined) throw this.#overtaken()
       const committed = await this.#commitAfter(base, files, marks)
       if (committed !== undefined) {
         this.#maintenance.noteCommit(files.uploaded.length)
@@ -147,21 +153,113 @@ export class TableWriter {
       await deleteFiles(this.#table, this.files?.uploaded ?? [])
   }
 
+  /**
+   * Creates the table or adds columns. A change whose row cannot get them is replaced by the
+   * reason. Returns false if the records are for a table that must not be created.
+   */
+  async #addColumns(changes: (Change | DataError)[]): Promise<boolean> {
+    const rows = changes.flatMap((change) => ('row' in change ? change.row : []))
+    for (let attempt = 0; ; attempt++) {
+      const draft = new Draft(this.#table, rows, this.#config)
+      if (!draft.isChanged) {
+        if (draft.rejected.size > 0)
+          for (const [at, change] of changes.entries())
+            if ('row' in change) changes[at] = this.#unless(draft.rejected.get(change.row), change)
+        return true
+      }
+      if (attempt > 0 && this.#skipsMissingTable()) return false
+      // The version in memory can be days old, so the first attempt only loads the table.
+      const changed =
+        attempt === 0
+          ? undefined
+          : await draft.commit(this.#catalog, this.#name, this.#context.properties)
+      if (changed !== undefined) this.#use(changed)
+      if (changed === undefined || attempt >= MAX_ATTEMPTS) await this.#reloadAfter(attempt)
+    }
+  }
+
+  /**
+   * Returns how many of the records can be added now. A migration needs a table with all records
+   * before it. Those of this call cannot be committed yet, as their dead letters are not stored.
+   */
+  async #follow(records: readonly SinkRecord[], changes: (Change | DataError)[]): Promise<number> {
+    const migrator = this.#migrator
+    for (const [at, change] of changes.entries()) {
+      const [record, table] = [records[at]!, this.#table]
+      if (change instanceof DataError) continue
+      if (change.truncates && !(await migrator.canTruncate(table, record))) changes[at] = INEXACT
+      const migration = table && migrator.plan(table, record, change)
+      if (migration === undefined) continue
+      const isLate = migrator.isLate(migration, record)
+      if (!isLate && at > 0) return at
+      const isFollowed = !isLate && (await this.#migrate(record, change))
+      // No repair brings an appended record back, so it is written if its values fit.
+      if (!isFollowed && hasIds(this.#config)) changes[at] = INEXACT
+    }
+    return records.length
+  }
+
+  /** Returns false if the record turns out to be late. */
+  async #migrate(record: SinkRecord, change: Change): Promise<boolean> {
+    await this.commit()
+    await this.#load()
+    for (let attempt = 0; ; attempt++) {
+      const table = present(this.#table, 'only a table is migrated')
+      if (this.positions.isOvertaken(table, record)) throw this.#overtaken()
+      const migration = this.#migrator.plan(table, record, change)
+      if (migration === undefined) return true
+      if (this.#migrator.isLate(migration, record)) return false
+      const migrating = this.#migrator.migrate(table, migration, record)
+      const result = await unlessOutdated(this.#catalog, table, migrating)
+      if (typeof result === 'object') {
+        this.#use(result)
+        this.#upserts.ids = undefined
+        return true
+      }
+      if (result === 'unidentified') {
+        this.changed.truncate()
+        await this.commit()
+      }
+      await this.#reloadAfter(attempt)
+    }
+  }
+
+  /** Gives the incomplete rows their values. Returns false if `base` is outdated. */
+  async #complete(base: Table, files: FileSet): Promise<boolean> {
+    const { changed } = this
+    const idFields = this.#upserts.ids?.fields ?? []
+    const completing = completeRows(base, changed, files, idFields).then(() => true)
+    if (!(await unlessOutdated(this.#catalog, base, completing))) return false
+    const [lost] = changed.incomplete
+    if (lost !== undefined) {
+      const { name } = files.fields[lost.cells.indexOf(undefined)]!
+      this.#inexact(
+        `The update in ${lost.origin} at offset ${lost.offset} omits the large value of ${name}, and ${this.#name} has no earlier row with it`,
+        'such rows are left out',
+      )
+    }
+    for (const row of changed.incomplete) changed.settle(row, null)
+    files.finish()
+    await this.upload()
+    return true
+  }
+
   /** One attempt. The rows to delete are found again for each version of the table. */
   async #commitAfter(
     base: Table,
-    { uploaded }: FileSet,
+    waiting: FileSet,
     marks: Record<string, string>,
   ): Promise<Table | undefined> {
-    const catalog = this.#catalog
-    const deletes =
-      this.#ids === undefined
-        ? { files: [], removed: [] }
-        : await unlessOutdated(
-            catalog,
-            base,
-            this.changed.writeDeletes(base, this.#ids.fields, uploaded, catalog.world),
-          )
+    const { changed } = this
+    const [catalog, { uploaded }] = [this.#catalog, waiting]
+    if (changed.incomplete.size > 0 && !(await this.#complete(base, waiting))) return undefined
+    const deletes = changed.isEmpty
+      ? { files: [], removed: [] }
+      : await unlessOutdated(
+          catalog,
+          base,
+          changed.writeDeletes(base, this.#upserts.ids?.fields ?? [], uploaded, catalog.world),
+        )
     if (deletes === undefined) return undefined
     const wasUncertain = this.#isUncertain
     this.#isUncertain = true
@@ -191,51 +289,50 @@ export class TableWriter {
   }
 
   #toChange(record: SinkRecord): Change | DataError {
-    if (!hasIds(this.#config)) return record.value === null ? TOMBSTONE : { row: record }
     try {
-      return toChange(record, this.#config)
+      return this.#readChange(record)
     } catch (error) {
       if (error instanceof DataError) return error
       throw error
     }
   }
 
-  #add(
-    records: readonly SinkRecord[],
-    changes: readonly (Change | DataError)[],
-    rejected: ReadonlyMap<SinkRecord | undefined, DataError>,
-  ): void {
-    for (const [at, record] of records.entries()) {
+  #add(record: SinkRecord, given: Change | DataError): void {
+    let change = given
+    if (!(change instanceof DataError) && change.skipped === undefined)
       try {
-        const change = changes[at]!
-        if (change instanceof DataError) throw change
-        const reason = rejected.get(change.row)
-        if (reason !== undefined) throw reason
-        if (change.skipped !== undefined) this.#context.skip(record, change.skipped)
-        else if (hasIds(this.#config)) this.#apply(change, record)
-        else (this.files ?? withoutColumns()).add(record)
+        this.#apply(change, record)
       } catch (error) {
-        rejectRecord(this.#context, record, error)
+        if (!(error instanceof DataError)) throw error
+        change = this.#unless(error, change)
       }
-      this.positions.pass(record)
-    }
+    if (change instanceof DataError) rejectRecord(this.#context, record, change)
+    else if (change.skipped !== undefined) this.#context.skip(record, change.skipped)
+    this.positions.pass(record)
+  }
+
+  /** What becomes of a change with an error. A dead letter would leave an outdated row in a copy. */
+  #unless(error: DataError | undefined, change: Change): Change | DataError {
+    if (error === undefined || !change.isCaptured || !hasIds(this.#config)) return error ?? change
+    const record = (change.row ?? change.deleted)!
+    this.#inexact(
+      `${this.#name} cannot take the record of ${originOf(record)} at offset ${record.offset}. ${error.message.replace(/\.$/, '')}`,
+      'such records are skipped. The source sends a column as text if it is in column.text.list',
+    )
+    return INEXACT
   }
 
   /** Throws a DataError, and then changes nothing. */
-  #apply({ row, deleted }: Change, { key }: SinkRecord): void {
-    const table = this.#table
+  #apply(change: Change, record: SinkRecord): void {
+    const [table, files] = [this.#table, this.files]
     // Without a table there is nothing to delete.
-    if (table === undefined) return row && withoutColumns()
-    const ids = (this.#ids ??= new RowIds(
-      findIdFields(currentSchema(table.metadata), this.#config, key),
-      this.#config,
-    ))
-    if (row === undefined) return this.changed.set(ids.ofDeleted(deleted!), null)
-    const id = ids.ofRow(row)
-    const place = present(this.files, 'a table has files').add(row)
-    const formerId = deleted && ids.ofFormerRow(deleted)
-    if (formerId !== undefined) this.changed.set(formerId, null)
-    this.changed.set(id, place)
+    if (table === undefined || files === undefined) return change.row && withoutColumns()
+    if (hasIds(this.#config)) return this.#upserts.apply(change, record, table, files)
+    if (change.omitted && !files.fields.some(({ name }) => name === UNAVAILABLE_FIELDS))
+      throw new DataError(
+        `The field ${change.omitted[0]} has a placeholder instead of its value. Add the column ${UNAVAILABLE_FIELDS}, a list of strings, or set iceberg.tables.evolve-schema-enabled.`,
+      )
+    files.add(change.row!)
   }
 
   async #load(): Promise<Table | undefined> {
@@ -251,11 +348,24 @@ export class TableWriter {
 
   #use(table: Table): void {
     requireWritable(table)
-    if (table.metadata['current-schema-id'] !== this.#table?.metadata['current-schema-id'])
-      this.#ids = this.#ids?.inSchema(currentSchema(table.metadata))
+    const before = this.#table && currentSchema(this.#table.metadata)
+    const schema = currentSchema(table.metadata)
+    if (before !== undefined && before['schema-id'] !== schema['schema-id']) {
+      const { changed, ids } = this.#upserts
+      const isExtended = extendsSchema(before, schema)
+      const hasRows = !changed.isEmpty || this.files?.isEmpty === false
+      if (isExtended ? changed.incomplete.size > 0 : hasRows)
+        throw new StaleRowsError(`The columns of the table ${this.#name} have changed`)
+      this.#upserts.ids = isExtended ? ids?.inSchema(schema) : undefined
+      this.#migrator.forget()
+    }
     this.#table = table
     this.files ??= new FileSet(table, this.#config, this.#catalog.world)
     this.files.use(table)
+  }
+
+  #overtaken(): StaleRowsError {
+    return new StaleRowsError(`The offsets in the table ${this.#name} have changed`)
   }
 
   async #reloadAfter(attempt: number): Promise<void> {
@@ -266,6 +376,15 @@ export class TableWriter {
     await this.#context.sleep(backoffMs(this.#catalog, attempt))
     await this.#load()
   }
+}
+
+/** Whether rows for `before` are still right: its columns and its ids have stayed. */
+function extendsSchema(before: TableSchema, after: TableSchema): boolean {
+  const names = new Map(after.fields.map(({ id, name }) => [id, name]))
+  const idsOf = (schema: TableSchema): string => String(schema['identifier-field-ids'] ?? [])
+  return (
+    idsOf(before) === idsOf(after) && before.fields.every(({ id, name }) => names.get(id) === name)
+  )
 }
 
 function withoutColumns(): never {

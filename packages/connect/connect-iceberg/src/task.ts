@@ -97,22 +97,28 @@ export class IcebergSinkTask implements SinkTask {
    */
   async #write(records: readonly SinkRecord[]): Promise<void> {
     // The worker has stored the dead letters of earlier calls, so a snapshot can pass them now.
-    const changedIds = sumOf([...this.#writers.values()], (writer) => writer.changed.size)
-    if (this.#nowMs() >= this.#commitAtMs || changedIds >= MAX_CHANGED_IDS) {
+    const changed = Array.from(this.#writers.values(), (writer) => writer.changed)
+    const isFull =
+      sumOf(changed, ({ size }) => size) >= MAX_CHANGED_IDS ||
+      sumOf(changed, (keys) => keys.incompleteBytes) > this.#config['iceberg.buffer.max.bytes'] / 2
+    if (this.#nowMs() >= this.#commitAtMs || isFull) {
       await this.#commit()
       for (const writer of this.#writers.values()) await writer.maintain()
     }
     await this.#limitMemory()
     const additions: (() => void)[] = []
+    let rest: readonly SinkRecord[] = []
     for (const [name, own] of this.#byTable(records, additions)) {
       const writer = this.#writers.get(name) ?? new TableWriter(name, this.#catalog, this.#context)
       this.#writers.set(name, writer)
-      additions.push(await writer.prepare(own))
+      const add = await writer.prepare(own)
+      additions.push(() => (rest = rest.concat(add())))
     }
     this.#isInterrupted = true
     this.#noteFirst(records)
     for (const add of additions) add()
     this.#isInterrupted = false
+    if (rest.length > 0) this.#context.seek(firstOffsets(rest))
     if (records.length > 0)
       this.#commitAtMs = Math.min(
         this.#commitAtMs,
@@ -203,4 +209,11 @@ export class IcebergSinkTask implements SinkTask {
   #nowMs(): number {
     return this.#catalog.world.clock.monotonicMs()
   }
+}
+
+function firstOffsets(records: readonly SinkRecord[]): SinkOffset[] {
+  return Array.from(Map.groupBy(records, originOf).values(), (own) => {
+    const first = own.reduce((least, record) => (record.offset < least.offset ? record : least))
+    return { topic: first.originalTopic, partition: first.originalPartition, offset: first.offset }
+  })
 }

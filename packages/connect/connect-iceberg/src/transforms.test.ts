@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { parseSettings, Schema, Struct } from '@samsa/connect'
+import { parseSettings, Schema, Struct, valueAt } from '@samsa/connect'
 import type { TransformPlugin, Value } from '@samsa/connect'
 
 import { recordAt } from '../test/lake.ts'
-import { valueAt } from './changes.ts'
 import { copyValue, debeziumTransform, dmsTransform, kafkaMetadataTransform } from './transforms.ts'
 
 /** The values at `paths` after the transform, or `dropped`. */

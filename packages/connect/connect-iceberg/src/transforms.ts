@@ -9,9 +9,10 @@ import {
   Schema,
   setting,
   Struct,
+  valueAt,
 } from '@samsa/connect'
 import type { ConnectRecord, StructSchema, Value } from '@samsa/connect'
-import { namesIn, valueAt } from './changes.ts'
+import { namesIn } from './changes.ts'
 
 const OPERATIONS: Readonly<Record<string, string>> = { u: 'U', d: 'D' }
 const CDC_FIELDS = {

@@ -44,9 +44,10 @@ export class Lake implements Disposable {
   /** Each `put` commits the records of the one before. */
   task({
     catalog = this.catalog,
-    seek = (_offset: number): void => {},
+    seek = (_offset: number, _partition: number): void => {},
     connectorName = 'export',
     more = {},
+    partitions = 1,
   } = {}): IcebergSinkTask {
     const properties = {
       'iceberg.control.commit.interval-ms': '0',
@@ -68,8 +69,9 @@ export class Lake implements Disposable {
         ...context,
         requestCommit: nothing,
         gauge: nothing,
+        partitionCount: () => Promise.resolve(partitions),
         sleep: () => Promise.resolve(),
-        seek: (offsets) => offsets.forEach(({ offset }) => seek(offset)),
+        seek: (offsets) => offsets.forEach(({ offset, partition }) => seek(offset, partition)),
         reportError: ({ offset }, error) => this.rejected.push(`${offset} ${String(error)}`),
       },
       catalog,

@@ -50,7 +50,7 @@ function documentWrites(config: SinkConfig, record: SinkRecord): Write[] {
     own !== undefined &&
     (strategy === 'ProvidedInValueStrategy' || !config['document.id.strategy.overwrite.existing'])
   const isNew = !keepsOwn && POSITION_STRATEGIES.has(strategy)
-  if (!isNew) rejectPlaceholders(record.value)
+  if (!isNew) rejectPlaceholders(record)
   const filter = matching({ _id: keepsOwn ? own : buildId(config, record) })
   if (simpleName(config['writemodel.strategy']) === 'UpdateOneDefaultStrategy')
     return [{ updateOne: { filter, update: { $set: fields }, upsert: true } }]

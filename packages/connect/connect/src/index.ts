@@ -1,6 +1,7 @@
 export { ConfigException } from '@samsa/config/value'
 export type { TopicPartition } from '@samsa/client'
 export type * from './api/comparison.ts'
+export * from './api/change-events.ts'
 export type * from './api/connector.ts'
 export { warnWhileWaiting } from './api/long-wait.ts'
 export { otherKeys, tlsKeys } from './api/other-keys.ts'

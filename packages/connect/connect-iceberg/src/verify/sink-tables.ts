@@ -1,8 +1,8 @@
 // What `samsa connect verify` needs to know of a sink.
-import { ConnectError } from '@samsa/connect'
+import { ConnectError, valueAt } from '@samsa/connect'
 import type { Properties, SinkTables, TableOrigin, Value } from '@samsa/connect'
 import { splitTableName } from '@samsa/iceberg'
-import { hasIds, valueAt } from '../changes.ts'
+import { hasIds } from '../changes.ts'
 import { createRouter } from '../routing.ts'
 import { resolveConfig } from '../settings.ts'
 import { targetOf } from '../transforms.ts'

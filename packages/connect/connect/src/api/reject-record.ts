@@ -1,8 +1,7 @@
 import { placeholderTest } from '@samsa/values/types'
 import { DataError } from '../data/errors.ts'
 import type { SinkRecord } from '../data/record.ts'
-import { asMap, Struct } from '../data/value.ts'
-import type { Value } from '../data/value.ts'
+import { findPlaceholders } from './change-events.ts'
 import type { SinkTaskContext } from './sink.ts'
 
 const isPlaceholder = placeholderTest()
@@ -26,18 +25,16 @@ export function rejectRecord(
 }
 
 /**
- * For a sink that replaces a stored row with `row`. Throws DataError if a field has Debezium's
- * placeholder for a large value that an update has not changed, which would overwrite that value.
+ * For a sink that replaces a stored row with that of `record`. Throws DataError if a field has
+ * Debezium's placeholder for a large value that an update has not changed, which would overwrite
+ * that value.
  */
-export function rejectPlaceholders(row: Value): void {
-  const name =
-    row instanceof Struct
-      ? row.schema.fields[row.values.findIndex(isPlaceholder)]?.name
-      : asMap(row)
-          ?.entries()
-          .find(([, value]) => isPlaceholder(value))?.[0]
+export function rejectPlaceholders(record: Pick<SinkRecord, 'value' | 'headers'>): void {
+  const [name] = findPlaceholders(record, isPlaceholder) ?? []
   if (name !== undefined)
     throw new DataError(
-      `The field ${String(name)} has a placeholder instead of its value: set unavailable.value.reselect=always in the source`,
+      `The field ${name} has a placeholder instead of its value. Set unavailable.value.reselect=always ` +
+        'in the source, pass the records that the topic already has with errors.tolerance=all and ' +
+        'errors.log.enable=true, and take a new snapshot of the table',
     )
 }

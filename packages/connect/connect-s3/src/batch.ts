@@ -55,7 +55,7 @@ export class Batch implements Range {
         ? open
         : this.#filesFor(folder, record)
     const appendKey = files.keys?.prepare(record.keySchema, record.key)
-    const appendValue = files.values.prepare(record.valueSchema, record.value)
+    const appendValue = files.values.prepare(record.valueSchema, record.value, record)
     this.bytes += appendValue() + (appendKey?.() ?? 0)
     this.count++
     this.end = record.offset + 1

@@ -1,5 +1,6 @@
 import { setting, valid } from '@samsa/connect'
 import type { ConfigOf } from '@samsa/connect'
+import { UNAVAILABLE_VALUE } from '@samsa/values/types'
 import { pathFormatProblem, timeZoneProblem } from './time-path.ts'
 
 /** `json` for `json`, `JsonFormat` and `io.confluent.connect.s3.format.json.JsonFormat`. */
@@ -118,6 +119,12 @@ export const settings = {
   'parquet.type.mapping': setting.choice(['exact', 'confluent'], {
     default: 'exact',
     doc: "With `confluent`, only Connect's own dates, times and decimals get such columns. Those of Debezium, Avro and JSON Schema stay numbers, strings and structs.",
+  }),
+  'unavailable.value.placeholder': setting.string({
+    default: UNAVAILABLE_VALUE,
+    doc: 'Marks a large value that an update has not changed. Parquet has null there, and the name of the field in the column `__unavailable_fields`.',
+    importance: 'LOW',
+    valid: valid.nonEmpty,
   }),
   'behavior.on.null.values': setting.choice(['fail', 'ignore', 'write'], {
     default: 'fail',

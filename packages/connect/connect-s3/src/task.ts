@@ -140,6 +140,10 @@ function createFormat(className: string, config: S3Config): Format {
   const name = shortName(className)
   if (name === 'avro') return avroFormat(config['avro.codec'])
   if (name === 'parquet')
-    return parquetFormat(config['parquet.codec'], config['parquet.type.mapping'])
+    return parquetFormat(
+      config['parquet.codec'],
+      config['parquet.type.mapping'],
+      config['unavailable.value.placeholder'],
+    )
   return name === 'json' ? jsonFormat(config) : byteArrayFormat(config)
 }

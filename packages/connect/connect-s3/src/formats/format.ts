@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import { perSchema } from '@samsa/connect'
-import type { Schema, Value } from '@samsa/connect'
+import type { Schema, SinkRecord, Value } from '@samsa/connect'
 
 /** The contents of one object. Equal values give equal bytes. */
 export interface FileWriter {
@@ -9,9 +9,9 @@ export interface FileWriter {
   accepts(schema: Schema | null): boolean
   /**
    * Encodes a value, or throws DataError. The result appends it, and returns about how many bytes
-   * of memory it takes.
+   * of memory it takes. A key comes without its `record`.
    */
-  prepare(schema: Schema | null, value: Value): () => number
+  prepare(schema: Schema | null, value: Value, record?: SinkRecord): () => number
   /** Can be called again. */
   finish(): Uint8Array
 }

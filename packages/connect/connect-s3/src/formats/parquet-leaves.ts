@@ -86,8 +86,11 @@ function logicalLeaf(schema: Schema, logical: LogicalType | undefined): Leaf | u
 function timeLeaf(schema: Schema, time: TimeType): Leaf | undefined {
   const { kind, isZoned = false } = time
   if (kind === 'duration' || (kind === 'time' && isZoned)) return undefined
-  // Nanoseconds only reach from 1677 to 2262, and many readers lack them.
-  const unit = schema.type === 'string' && kind !== 'date' ? 'micros' : time.unit
+  // Nanoseconds only reach from 1677 to 2262, and many readers lack them. Debezium chooses the unit
+  // by the precision of the column, and the objects of a table must agree when that changes.
+  const followsPrecision = time.unit === 'millis' && schema.name?.startsWith('io.debezium.')
+  const isText = schema.type === 'string' && kind !== 'date'
+  const unit = isText || followsPrecision ? 'micros' : time.unit
   const element = timeElement({ ...time, unit })
   const greatest = element.type === 'INT32' ? 2n ** 31n - 1n : 2n ** 63n - 1n
 

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { DuckDBInstance } from '@duckdb/node-api'
 import { Schema, Struct } from '@samsa/connect'
-import type { Value } from '@samsa/connect'
+import type { SinkRecord, Value } from '@samsa/connect'
 import { parquetFormat } from './parquet.ts'
 
 const named = (name: string) => ({ name: `io.debezium.${name}` })
@@ -56,6 +56,11 @@ test('DuckDB reads logical types, or with the mapping of Confluent what stores t
       const result = await database.runAndReadAll(`SELECT field::text FROM '${path}'`)
       assert.deepEqual(result.getRows(), [[{ exact, confluent }[mapping]]])
     }
+  // The precision of the source's column does not change the unit.
+  const units = await database.runAndReadAll(
+    `SELECT logical_type FROM parquet_schema('${folder.path}/exact4.parquet') WHERE name = 'field'`,
+  )
+  assert.match(String(units.getRows()), /MICROS=MicroSeconds/)
 })
 
 test('a time that its column would change is an error with a way out', () => {
@@ -64,4 +69,42 @@ test('a time that its column would change is an error with a way out', () => {
     assert.throws(() => write('exact', zoned, text), error)
   for (const count of [-1n, 86_400_000_001n])
     assert.throws(() => write('exact', micros, count), error)
+})
+
+const OMITTED = '__debezium_unavailable_value'
+
+test('DuckDB reads a placeholder as null, and finds its field in a list', async (t) => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'samsa-parquet-'))
+  const database = await (await DuckDBInstance.create()).connect()
+  t.after(() => database.closeSync())
+  const columns = { text: Schema.string(), blob: Schema.bytes({ optional: true }) }
+  const row = Schema.struct(columns, { name: 't.Value', optional: true })
+  const event = Schema.struct(
+    { before: row, after: row, op: Schema.string() },
+    { name: 't.Envelope' },
+  )
+  const plain = Schema.struct(columns)
+  const rows = [
+    [OMITTED, null],
+    ['a', Buffer.from(OMITTED)],
+    ['b', null],
+  ]
+  const events = (op: string) =>
+    rows.map((values) => new Struct(event, [null, new Struct(row, values), op]))
+  async function read(values: Struct[], select: string): Promise<unknown[]> {
+    const { schema } = values[0]!
+    const file = parquetFormat('none', 'exact')(schema)
+    for (const value of values)
+      file.prepare(schema, value, { value, headers: [] } as Partial<SinkRecord> as SinkRecord)()
+    writeFileSync(`${folder.path}/rows.parquet`, file.finish())
+    const query = `SELECT concat_ws(' ', ${select}) FROM '${folder.path}/rows.parquet'`
+    return (await database.runAndReadAll(query)).getRows().flat()
+  }
+  const nested = 'after.text, after.blob, __unavailable_fields::text'
+  assert.deepEqual(await read(events('u'), nested), ['[text]', 'a [blob]', 'b'])
+  assert.deepEqual(await read(events('c'), nested), [OMITTED, `a ${OMITTED}`, 'b'])
+  const unwrapped = rows.toReversed().map((values) => new Struct(plain, values))
+  const flat = nested.replaceAll('after.', '')
+  assert.deepEqual(await read(unwrapped, flat), ['b', 'a [blob]', '[text]'])
+  await assert.rejects(read(unwrapped.slice(0, 1), flat), /__unavailable_fields.* not found/)
 })

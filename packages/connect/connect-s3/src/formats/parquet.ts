@@ -1,6 +1,17 @@
 import { gzipSync, zstdCompressSync } from 'node:zlib'
-import { asMap, DataError, isList, perSchema, Struct } from '@samsa/connect'
+import {
+  asMap,
+  DataError,
+  findPlaceholders,
+  isChangeSchema,
+  isList,
+  perSchema,
+  schemaWithoutPlaceholders,
+  Struct,
+  withoutPlaceholders,
+} from '@samsa/connect'
 import type { MapSchema, Schema, StructSchema, Value } from '@samsa/connect'
+import { placeholderTest } from '@samsa/values/types'
 import { parquetWriteBuffer } from 'hyparquet-writer'
 import type { SchemaElement } from 'hyparquet-writer'
 import { compressSync } from 'snappy'
@@ -15,11 +26,18 @@ const compressors = { SNAPPY: compressSync, GZIP: gzipSync, ZSTD: zstdCompressSy
 /** The memory of a value beside its content, including what the writer needs while it encodes. */
 const VALUE_BYTES = 64
 
+/**
+ * A placeholder becomes null, and a last column lists the fields that had one. All objects of change
+ * events have that column, because many readers take the columns from one object. Other objects,
+ * and those for Confluent's tables, only have it if they need it.
+ */
 export function parquetFormat(
   codec: keyof typeof codecs,
   mapping: keyof typeof leafMappings,
+  placeholder?: string,
 ): Format {
   const leafOf = leafMappings[mapping]
+  const isPlaceholder = placeholderTest(placeholder)
   const rootElements = perSchema((schema: StructSchema) =>
     buildElements('root', required(schema), leafOf),
   )
@@ -28,23 +46,25 @@ export function parquetFormat(
       throw new DataError(
         'The Parquet format needs records with a struct schema: use schemas.enable=true, schema.content, or a converter with a registry',
       )
-    const elements = rootElements(schema)
-    const columnData = schema.fields.map(({ name }): { name: string; data: unknown[] } => ({
-      name,
-      data: [],
-    }))
+    const listsFields = mapping === 'exact' && isChangeSchema(schema)
+    let stored = listsFields ? schemaWithoutPlaceholders(schema) : schema
+    let elements = rootElements(stored)
+    const columns = Array.from({ length: schema.fields.length + 1 }, (): unknown[] => [])
     return {
       extension: codec === 'none' ? '.parquet' : `.${codec === 'gzip' ? 'gz' : codec}.parquet`,
       accepts: acceptsOnly(schema),
-      prepare(_schema, value) {
-        if (!(value instanceof Struct))
+      prepare(_schema, given, record) {
+        if (!(given instanceof Struct))
           throw new DataError('The Parquet format needs a struct in each record')
+        const names = record && findPlaceholders(record, isPlaceholder)
+        const value = names ? (withoutPlaceholders(given, names) as Struct) : given
         const context = { bytes: 0, leafOf }
-        const row = schema.fields.map((field) =>
+        const row = (names ? value.schema : schema).fields.map((field) =>
           toCell(field.name, field.schema, value.get(field, !field.schema.optional), context),
         )
         return () => {
-          columnData.forEach(({ data }, index) => data.push(row[index]))
+          if (names) elements = rootElements((stored = value.schema))
+          columns.forEach((column, index) => column.push(row[index] ?? null))
           return context.bytes
         }
       },
@@ -52,7 +72,7 @@ export function parquetFormat(
         new Uint8Array(
           parquetWriteBuffer({
             schema: elements,
-            columnData,
+            columnData: stored.fields.map(({ name, index }) => ({ name, data: columns[index]! })),
             codec: codecs[codec],
             compressors,
             rowGroupSize: 100_000,

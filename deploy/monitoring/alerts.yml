@@ -146,3 +146,17 @@ groups:
         annotations:
           summary: A task of the connector {{ $labels.connector }} has failed.
           description: samsa connect status shows the reason.
+      - alert: SamsaCaptureFarBehind
+        expr: kafka_connect_plugins_milliseconds_behind_source / 1000 > 60
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: The connector {{ $labels.connector }} is {{ $value | humanizeDuration }} behind its database.
+          description: samsa connect status shows what it waits for.
+      - alert: SamsaConnectorWarns
+        expr: kafka_connect_connector_task_metrics_warnings > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: A task of the connector {{ $labels.connector }} has a warning.
+          description: samsa connect status shows it. A backfill may wait, or changes may lack events.

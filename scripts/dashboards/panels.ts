@@ -163,6 +163,18 @@ export const dashboards: Readonly<Record<string, Dashboard>> = {
         `max by (connector) (${of('kafka_connect_sink_task_metrics_sink_record_lag_max')})`,
         'connector',
       ],
+      [
+        'Capture lag in time',
+        'ms',
+        `max by (connector) (${of('kafka_connect_plugins_milliseconds_behind_source')})`,
+        'connector',
+      ],
+      [
+        'Capture lag in bytes',
+        'bytes',
+        `max by (connector) (${of('kafka_connect_plugins_bytes_behind_source')})`,
+        'connector',
+      ],
     ],
   },
 }

@@ -1,4 +1,5 @@
 import type { Suite } from '../../harness/suite.ts'
+import { backfillSuites } from './backfill.ts'
 import { conditionsSuite } from './conditions.ts'
 import { coverageSuites } from './coverage.ts'
 import { differentialSuites } from './differential/index.ts'
@@ -25,6 +26,7 @@ export const cdcSuites: readonly Suite[] = [
   ...postgresFailoverSuites,
   ...valueSuites,
   ...coverageSuites,
+  ...backfillSuites,
   shortCapture,
   ...differentialSuites,
   mongoEvents,

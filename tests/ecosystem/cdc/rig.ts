@@ -37,10 +37,19 @@ export class Rig {
   }
 
   sql(text: string): ReturnType<Database['query']> {
-    const { kind } = this.database
-    const use =
-      kind === 'postgresql' ? `SET search_path = ${this.name}, public` : `USE ${this.name}`
-    return this.database.query(`${use}; ${text}`)
+    return this.database.query(`${this.#use}; ${text}`)
+  }
+
+  /** For a transaction that stays open. */
+  async session(): ReturnType<Database['connect']> {
+    const session = await this.database.connect()
+    await session.query(this.#use)
+    return session
+  }
+
+  get #use(): string {
+    const isPostgres = this.database.kind === 'postgresql'
+    return isPostgres ? `SET search_path = ${this.name}, public` : `USE ${this.name}`
   }
 
   /** Creates or changes the connector. */
@@ -111,6 +120,15 @@ export class Rig {
       return warnings.some((text) => message.test(text)) ? undefined : `${warnings.join()}.`
     }
     await eventually(`a warning matches ${message}`, obstacle, PATIENCE_MS)
+  }
+
+  async hasNoWarning(): Promise<void> {
+    const obstacle = async () => (await this.#diagnostics()).warnings[0]?.message
+    await eventually('there is no warning', obstacle, PATIENCE_MS)
+  }
+
+  async metric(name: string): Promise<number> {
+    return (await this.#diagnostics()).metrics.find((one) => one.name === name)?.value ?? Number.NaN
   }
 
   /** The value of the metric `omitted-changes` for a cause, over all tables. */

@@ -151,6 +151,11 @@ export const commonSettings = {
     valid: valid.atLeast(100),
     doc: 'How long the server may give no sign of life before the task warns and reconnects. A slow query on a server that responds has no limit.',
   }),
+  'lag.warning.ms': setting.long({
+    default: 60_000,
+    valid: valid.atLeast(0),
+    doc: 'The status has a warning while the capture is further behind the database. 0 means never.',
+  }),
   'errors.max.retries': setting.int({
     default: -1,
     valid: valid.atLeast(-1),

@@ -59,6 +59,7 @@ export class MemoryDatabase implements Database {
     sourceSchema,
     hosts: [{ name: 'memory', port: 1 }],
     connect: () => this.#later(() => this),
+    probe: () => Promise.reject(new RetriableError('lost')),
     positionOf: ({ at = 0 }) => ({ at }),
     hasReached: (position, goal) => Number(position['at']) >= Number(goal['at']),
     skipsKeyEvents: true,

@@ -2,6 +2,7 @@ import { setTimeout } from 'node:timers/promises'
 import type { Diagnostics, StateInfo } from '@samsa/connect'
 import { unlessStatus } from '@samsa/connect-client'
 import { textLine } from '@samsa/node-runtime'
+import { formatBytes } from '@samsa/stdx'
 import { CommandError } from '@samsa/terminal'
 import type { Terminal } from '@samsa/terminal'
 import { printRows } from '../commands/output.ts'
@@ -18,7 +19,11 @@ interface Row {
   readonly worker: string | null
   /** Since the task has started. */
   readonly records: number | null
+  /** Of a sink, in records. */
   readonly lag: number | null
+  /** Of a change capture, behind its database. */
+  readonly lagMs: number | null
+  readonly lagBytes: number | null
   readonly trace: string | null
   readonly warnings: readonly string[]
 }
@@ -45,7 +50,7 @@ export async function status(
       terminal,
       options.output,
       columns,
-      rows.map((row) => columns.map((column) => row[column])),
+      rows.map((row) => columns.map((column) => (column === 'lag' ? formatLag(row) : row[column]))),
     )
     await terminal.out(rows.map(formatRemarks).join(''))
   }
@@ -73,6 +78,8 @@ async function readRows(client: WorkerClient, connector: string): Promise<Row[]>
       worker: info?.worker_id ?? null,
       records: metric('source-record-write-total', 'sink-record-send-total'),
       lag: metric('sink-record-lag-max'),
+      lagMs: metric('milliseconds-behind-source'),
+      lagBytes: metric('bytes-behind-source'),
       trace: info?.state === 'FAILED' ? (info.trace ?? null) : null,
       warnings:
         error === undefined
@@ -86,6 +93,11 @@ async function readRows(client: WorkerClient, connector: string): Promise<Row[]>
     toRow(null, found?.connector),
     ...(found?.tasks ?? []).map((task) => toRow(task.id, task)),
   ]
+}
+
+function formatLag({ lag, lagMs, lagBytes }: Row): string | number | null {
+  if (lagMs === null) return lag
+  return `${Math.round(lagMs / 1000)} s${lagBytes ? `, ${formatBytes(lagBytes)}` : ''}`
 }
 
 /** The trace without its stack frames, and the warnings. */

@@ -5,6 +5,7 @@ import { CaptureTask } from '../capture/task.ts'
 import { Connection } from './connection.ts'
 import { BinlogDatabase } from './database.ts'
 import { hasReached, parsePosition } from './position.ts'
+import { probeOf } from './probe.ts'
 import { inspectServer } from './server.ts'
 import type { BinlogConfig } from './settings.ts'
 import { sourceSchemas } from './source.ts'
@@ -15,11 +16,15 @@ export function startTask(config: BinlogConfig, context: CaptureContext): Source
     sourceSchema: sourceSchemas[config.flavor],
     hosts: hostsOf(config),
     connect: (host, signal) => BinlogDatabase.connect(atHost(config, host), context, signal),
+    probe: (host) =>
+      Connection.open(atHost(config, host), context.signal, context.world.clock).then(probeOf),
     positionOf: parsePosition,
     hasReached,
     skipsKeyEvents: false,
   }
-  return new CaptureTask(product, config, context)
+  const task = new CaptureTask(product, config, context)
+  task.watch()
+  return task
 }
 
 /** Throws unless the user can authenticate and the server writes a suitable binlog. */

@@ -22,7 +22,7 @@ const LIMIT = 'snapshot.automatic.max.rows'
 /** Works beside the stream, because a lock on any table can hold up a query of the catalog. */
 export class Backfill {
   readonly #session: Session
-  readonly #side: Side
+  readonly #side: Side<SideSession>
   /** Their rows are counted only once. */
   readonly #tooLarge = new WeakSet<StaleTable>()
   #dueMs = 0
@@ -30,7 +30,7 @@ export class Backfill {
 
   constructor(session: Session) {
     this.#session = session
-    this.#side = new Side(session.database)
+    this.#side = new Side(() => session.database.openSide())
   }
 
   /** Puts the table among the stale ones, or warns if no snapshot can help. */
@@ -66,13 +66,12 @@ export class Backfill {
   async #run(): Promise<void> {
     const { context, waits } = this.#session
     const { clock } = context.world
-    const waiter = 'The search for changes without events'
+    const [waiter, what] = ['The search for changes without events', 'the catalog']
     const startMs = clock.monotonicMs()
     this.#dueMs = Infinity
     try {
-      await waits.during({ subject: 'inspection', waiter, what: 'its query' }, () =>
-        this.#side.use((side) => this.#inspect(side)),
-      )
+      using _wait = waits.begin({ subject: 'inspection', waiter, what, mayBeBlocked: true })
+      await this.#side.use((side) => this.#inspect(side))
       context.warning('inspection', undefined)
     } catch (error) {
       if (this.#side.isClosed) return

@@ -10,19 +10,18 @@ import type { PendingRepair } from './repair.ts'
 import type { Session } from './session.ts'
 import { Side } from './side.ts'
 import { buildSelection, selectAll } from './snapshot.ts'
-import type { Wait } from './waits.ts'
 
 /** Reads one table on a connection of its own, so that a lock does not hold up the stream. */
 export class ChunkReader {
   readonly #session: Session
   readonly #pending: PendingTable
-  readonly #side: Side
+  readonly #side: Side<SideSession>
   #table: Table | undefined
 
   constructor(session: Session, pending: PendingTable) {
     this.#session = session
     this.#pending = pending
-    this.#side = new Side(session.database)
+    this.#side = new Side(() => session.database.openSide())
   }
 
   /**
@@ -30,10 +29,12 @@ export class ChunkReader {
    * the table waits until then, so it follows them in the log. `isFirst` says that the caller does
    * not know the earlier changes of the table.
    */
-  read(isFirst: boolean, deliver: (rows: Chunk | Scan | undefined) => void): Promise<void> {
+  async read(isFirst: boolean, deliver: (rows: Chunk | Scan | undefined) => void): Promise<void> {
     const { id, isAutomatic = false } = this.#pending
     const waiter = `The snapshot of ${id}`
-    const read = async (side: SideSession, wait: Wait): Promise<void> => {
+    const wait = { subject: 'snapshot', waiter, what: 'the catalog', mayBeBlocked: true }
+    using _wait = this.#session.waits.begin(wait)
+    await this.#side.use(async (side) => {
       const { watermarks } = side
       const isNew = this.#table === undefined
       const known = (this.#table ??= (await side.tables(id))[0])
@@ -46,11 +47,7 @@ export class ChunkReader {
       const rows = table && (await this.#select(side, table, low))
       deliver(rows)
       if (rows instanceof Chunk) await watermarks.unlock()
-    }
-    return this.#session.waits.during(
-      { subject: 'snapshot', waiter, what: 'the catalog' },
-      (wait) => this.#side.use((side) => read(side, wait)),
-    )
+    })
   }
 
   close(): void {

@@ -3,6 +3,7 @@ import type { SourcePosition, SourceTaskContext, Struct, StructSchema } from '@s
 import type { SnapshotMarker } from '../events/source.ts'
 import type { Row, Table } from '../table.ts'
 import type { Host } from './hosts.ts'
+import type { Measurement } from './lag.ts'
 import type { Wait } from './waits.ts'
 
 export type CaptureContext = Pick<
@@ -221,6 +222,14 @@ export interface Database extends TableReader {
   execute(sql: string): Promise<void>
 }
 
+/** A connection that works whatever the task does. */
+export interface Probe {
+  measure(position: Position | undefined): Promise<Measurement<Position>>
+  /** Sentences on what holds up the other connections of the task. */
+  blockers(): Promise<readonly string[]>
+  close(): void
+}
+
 /** A kind of database with the configuration of one task. */
 export interface Product {
   readonly name: string
@@ -236,6 +245,8 @@ export interface Product {
   readonly hosts: readonly Host[]
   /** All connections of the session end when `signal` aborts. */
   connect(host: Host, signal: AbortSignal): Promise<Database>
+  /** Its connection also ends with the task. */
+  probe(host: Host): Promise<Probe>
   /** The position in an offset of Samsa or Debezium. Throws a ConnectError if it has none. */
   readonly positionOf: (offset: SourcePosition) => Position
   /**

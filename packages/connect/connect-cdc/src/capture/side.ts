@@ -1,14 +1,13 @@
 import { RetriableError } from '@samsa/connect'
-import type { Database, SideSession } from './database.ts'
 
-/** A session beside the stream, which connects when it is first used. */
-export class Side {
-  readonly #database: Database
-  #opening: Promise<SideSession> | undefined
+/** A connection beside the stream, which is opened when it is first used. */
+export class Side<Session extends { close(): void }> {
+  readonly #open: () => Promise<Session>
+  #opening: Promise<Session> | undefined
   #isClosed = false
 
-  constructor(database: Database) {
-    this.#database = database
+  constructor(open: () => Promise<Session>) {
+    this.#open = open
   }
 
   get isClosed(): boolean {
@@ -16,24 +15,24 @@ export class Side {
   }
 
   /** After an error, the next call has a new connection. */
-  async use<T>(work: (session: SideSession) => Promise<T>): Promise<T> {
+  async use<T>(work: (session: Session) => Promise<T>): Promise<T> {
     if (this.#isClosed) throw new RetriableError('the stream has ended')
     try {
-      return await work(await (this.#opening ??= this.#database.openSide()))
+      return await work(await (this.#opening ??= this.#open()))
     } catch (error) {
-      this.#disconnect()
+      this.disconnect()
       throw error
     }
   }
 
-  close(): void {
-    this.#isClosed = true
-    this.#disconnect()
-  }
-
-  #disconnect(): void {
+  disconnect(): void {
     // `use` reports a connection that has failed.
     void this.#opening?.then((session) => session.close()).catch(() => {})
     this.#opening = undefined
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.disconnect()
   }
 }

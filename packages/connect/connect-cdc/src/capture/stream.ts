@@ -1,7 +1,14 @@
 import type { SourceRecord } from '@samsa/connect'
 import { idOf } from '../table.ts'
 import { Backfill } from './backfill.ts'
-import type { CaptureContext, Change, ChangeLog, LoggedTransaction, Position } from './database.ts'
+import type {
+  CaptureContext,
+  Change,
+  ChangeLog,
+  LogEvent,
+  LoggedTransaction,
+  Position,
+} from './database.ts'
 import { IncrementalSnapshot } from './incremental-snapshot.ts'
 import { reportOmission } from './omissions.ts'
 import { toOffset } from './progress.ts'
@@ -22,8 +29,8 @@ function warnOfTruncate(context: CaptureContext, id: string): void {
 
 /** Writes the events of an open log. */
 export class Stream {
-  /** The time from the commit of the last transaction until it was read. */
-  lagMs = 0
+  /** The time of the last transaction that was read, by the server's clock. */
+  commitTimeMs: number | undefined
   readonly log: ChangeLog
   readonly #session: Session
   readonly #incremental: IncrementalSnapshot
@@ -72,11 +79,7 @@ export class Stream {
         incremental.advance()
       }
       const events = await this.#reader.read(incremental.isScanning || !writer.isEmpty ? 0 : pollMs)
-      while (incremental.isScanning) {
-        await incremental.scan()
-        if (!incremental.conflictsWith(events)) break
-        yield writer.take(toOffset(progress))
-      }
+      if (incremental.isScanning) yield* this.#scanBefore(events)
       for (const event of events) {
         if ('ordinal' in event) {
           const signal = this.#write(event)
@@ -100,6 +103,18 @@ export class Stream {
     incremental.close()
     this.#backfill.close()
     this.log.close()
+  }
+
+  /** Writes a batch of a table without a key, or all its rows if the events may replace one. */
+  async *#scanBefore(events: readonly LogEvent[]): AsyncGenerator<readonly SourceRecord[]> {
+    const { progress, waits, writer } = this.#session
+    const what = `the snapshot of ${progress.incremental[0]?.id}, which has no key and has changed`
+    using _wait = waits.begin({ subject: 'stream', waiter: 'The stream', what })
+    while (this.#incremental.isScanning) {
+      await this.#incremental.scan()
+      if (!this.#incremental.conflictsWith(events)) return
+      yield writer.take(toOffset(progress))
+    }
   }
 
   /** Returns a promise only for a signal, so that other changes do not wait for a microtask. */
@@ -142,7 +157,7 @@ export class Stream {
       case 'unlogged':
         return this.#backfill.note(change)
       case 'begin':
-        this.lagMs = context.world.clock.nowMs() - change.timeMs
+        this.commitTimeMs = change.timeMs
         this.#transaction = { id: change.id, position: progress.position }
         return writer.begin(change.id, change.timeMs)
       case 'schema':

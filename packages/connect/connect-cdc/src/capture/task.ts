@@ -1,14 +1,16 @@
 import { RetriableError } from '@samsa/connect'
 import type { SourceOffset, SourcePosition, SourceRecord, SourceTask } from '@samsa/connect'
+import { Sequence, unlessThrown } from '@samsa/stdx'
 import { EventWriter, sourcePartition } from '../events/event-writer.ts'
 import type { CaptureConfig } from '../settings.ts'
 import { idOf } from '../table.ts'
 import { covers, forgetStale } from './backfill.ts'
-import type { CaptureContext, Database, Position, Product, View } from './database.ts'
+import type { CaptureContext, Database, Position, Probe, Product, View } from './database.ts'
 import { chooseServer } from './failover.ts'
 import { allowSnapshot } from './gaps.ts'
 import type { Break } from './gaps.ts'
 import type { Host } from './hosts.ts'
+import { Lag } from './lag.ts'
 import {
   hasPendingSnapshot,
   isInDebeziumSnapshot,
@@ -19,12 +21,16 @@ import {
 import { Retries } from './retries.ts'
 import { warnUntilRepaired } from './repair.ts'
 import type { Session } from './session.ts'
+import { Side } from './side.ts'
 import { SignalTopic } from './signal-topic.ts'
 import { initialTables, readSnapshot, readsRows } from './snapshot.ts'
 import { Stream } from './stream.ts'
 import { Waits } from './waits.ts'
+import type { Wait } from './waits.ts'
 
 type Batches<Result = void> = AsyncGenerator<readonly SourceRecord[], Result>
+
+const VIEW = 'a consistent view of the tables, which needs earlier transactions to end'
 
 /**
  * Alternates between snapshots and the log. After a lost connection it continues after the last
@@ -37,7 +43,12 @@ export class CaptureTask implements SourceTask {
   readonly #readsRows: boolean
   readonly #retries: Retries
   readonly #waits: Waits
+  /** What a poll waits for if it takes long. */
+  readonly #step: Wait = { subject: 'poll', waiter: 'The capture', what: '', mayBeBlocked: true }
+  readonly #probe: Side<Probe>
   #hosts: readonly Host[]
+  /** That of the last session. */
+  #host: Host | undefined
   #connections = new AbortController()
   #batches: Batches | undefined
   #stream: Stream | undefined
@@ -47,6 +58,8 @@ export class CaptureTask implements SourceTask {
    */
   #returned: SourcePosition | undefined
   #stored: SourcePosition | undefined
+  /** The last offset up to which Kafka has all records. */
+  #acknowledged: SourcePosition | undefined
 
   constructor(product: Product, config: CaptureConfig, context: CaptureContext) {
     this.#product = product
@@ -55,14 +68,35 @@ export class CaptureTask implements SourceTask {
     this.#context = context
     this.#readsRows = readsRows(config)
     this.#retries = new Retries(config, context)
-    this.#waits = new Waits(context.world.clock)
+    this.#waits = new Waits(context)
+    this.#probe = new Side(() => product.probe(this.#host ?? product.hosts[0]!))
     context.signal.addEventListener('abort', () => this.stop())
-    context.gauge('milliseconds-behind-source', () => this.#stream?.lagMs ?? 0)
+  }
+
+  /** Reports the lag and long waits until the task stops, whether or not it is polled. */
+  watch(): void {
+    const product = this.#product
+    const queries = new Sequence()
+    const ask = <T>(query: (probe: Probe) => Promise<T>): Promise<T> =>
+      queries.run(() => this.#probe.use(query))
+    void this.#waits.watch(() => ask((probe) => probe.blockers()))
+    if (this.#config['snapshot.mode'] === 'initial_only') return
+    new Lag<Position>(this.#context, {
+      position: () => {
+        const offset = this.#acknowledged ?? this.#stored
+        // An invalid offset fails the poll.
+        return offset && unlessThrown(() => product.positionOf(offset))
+      },
+      hasReached: product.hasReached,
+      measure: (position) => ask((probe) => probe.measure(position)),
+      lastCommitMs: () => this.#stream?.commitTimeMs,
+    }).watch(this.#config)
   }
 
   async poll(): Promise<readonly SourceRecord[]> {
     if (this.#context.signal.aborted) return []
     try {
+      using _wait = this.#waits.begin(this.#step)
       const { value, done } = await (this.#batches ??= this.#run()).next()
       const records = done ? [] : value
       if (done) await this.#context.sleep(1000)
@@ -78,6 +112,10 @@ export class CaptureTask implements SourceTask {
     }
   }
 
+  acknowledge(offsets: readonly SourceOffset[]): void {
+    this.#acknowledged = offsets.at(-1)?.offset ?? this.#acknowledged
+  }
+
   commit(offsets: readonly SourceOffset[]): void {
     this.#stored = offsets.at(-1)?.offset ?? this.#stored
     if (this.#stored) this.#stream?.log.confirm?.(this.#product.positionOf(this.#stored))
@@ -85,12 +123,14 @@ export class CaptureTask implements SourceTask {
 
   stop(): void {
     this.#connections.abort()
+    this.#waits.clear()
     this.#batches = undefined
     this.#stream = undefined
   }
 
   async *#run(): Batches {
     this.#connections = new AbortController()
+    this.#step.what = 'its connection, and the checks of the database'
     const session = yield* this.#open()
     const { database } = session
     const signals = this.#config['signal.enabled.channels'].includes('kafka')
@@ -103,11 +143,21 @@ export class CaptureTask implements SourceTask {
       yield session.writer.take(toOffset(progress))
       yield* this.#untilStored()
     }
+    while (progress.snapshot.length > 0)
+      yield* this.#snapshot(session, await this.#openView(database))
+    if (!streams) return
     for (;;) {
-      if (progress.snapshot.length > 0) yield* this.#snapshot(session, await database.openView())
-      if (!streams) return
       yield* this.#streamLog(session, undefined, signals)
+      const what = `the blocking snapshot of ${progress.snapshot.map(({ id }) => id).join(', ')}`
+      using _wait = this.#waits.begin({ subject: 'stream', waiter: 'The stream', what })
+      while (progress.snapshot.length > 0)
+        yield* this.#snapshot(session, await this.#openView(database))
     }
+  }
+
+  #openView(database: Database): Promise<View> {
+    this.#step.what = VIEW
+    return database.openView()
   }
 
   /** Connects, and decides where the capture continues. */
@@ -126,6 +176,8 @@ export class CaptureTask implements SourceTask {
     )
     // If this host fails, the next attempt does not wait for it first.
     this.#hosts = [...this.#hosts.filter((other) => other !== host), host]
+    this.#host = host
+    this.#probe.disconnect()
     if (verdict.kind === 'continues') await database.prepare?.()
     if (!offset) return yield* this.#begin(database, false)
     if (verdict.kind === 'continues') {
@@ -169,6 +221,7 @@ export class CaptureTask implements SourceTask {
     const { progress, writer } = session
     if (fork) progress.position = fork
     else {
+      this.#step.what = VIEW
       const { view, position, schema, inventory } = await database.initialize(true)
       view.close()
       Object.assign(progress, { position, inventory })
@@ -221,6 +274,7 @@ export class CaptureTask implements SourceTask {
   async *#begin(database: Database, isAfterGap: boolean): Batches<Session> {
     const context = this.#context
     await this.#delay('snapshot.delay.ms')
+    this.#step.what = VIEW
     const { view, position, schema, inventory } = await database.initialize(this.#readsRows)
     const session = this.#session(database, position)
     const { progress, writer } = session
@@ -243,6 +297,7 @@ export class CaptureTask implements SourceTask {
 
   async #delay(key: 'snapshot.delay.ms' | 'streaming.delay.ms'): Promise<void> {
     if (this.#config[key] === 0) return
+    this.#step.what = `the end of ${key}`
     await this.#context.sleep(this.#config[key])
     this.#context.signal.throwIfAborted()
   }
@@ -260,10 +315,13 @@ export class CaptureTask implements SourceTask {
     const { snapshot, position } = session.progress
     session.progress.readAt = this.#product.markOf?.(position)
     forgetStale(session, (stale) => snapshot.some((pending) => covers(pending, stale)))
+    this.#step.what = 'the rows of a snapshot'
     yield* readSnapshot(session, view)
   }
 
   async *#untilStored(): Batches {
+    const what = 'Kafka to store its offset'
+    using _wait = this.#waits.begin({ subject: 'offset', waiter: 'The capture', what })
     while (this.#returned && !(this.#stored && sameOffset(this.#stored, this.#returned))) {
       this.#context.requestCommit()
       await this.#context.sleep(20)
@@ -272,6 +330,7 @@ export class CaptureTask implements SourceTask {
   }
 
   async *#streamLog(session: Session, until?: Position, signals?: SignalTopic): Batches {
+    this.#step.what = 'a query that the next events need'
     this.#stream = new Stream(session, await session.database.openLog(session.progress.position))
     yield* this.#stream.run(until, signals)
     this.#stream = undefined

@@ -1,11 +1,13 @@
 import type { SourceTask } from '@samsa/connect'
 import type { CaptureContext, Product } from '../capture/database.ts'
-import { hostsOf } from '../capture/hosts.ts'
+import { atHost, hostsOf } from '../capture/hosts.ts'
 import { CaptureTask } from '../capture/task.ts'
+import { Connection } from './connection.ts'
 import type { Lifetime } from './connection.ts'
 import { PostgresDatabase } from './database.ts'
 import type { TaskMemory } from './database.ts'
 import { lsnOf, parsePosition } from './lsn.ts'
+import { probeOf } from './probe.ts'
 import { Servers, slotServer } from './servers.ts'
 import type { PostgresConfig } from './settings.ts'
 import { releaseSlot } from './slot.ts'
@@ -24,6 +26,7 @@ export function startTask(config: PostgresConfig, context: CaptureContext): Sour
     sourceSchema,
     hosts: hostsOf(config),
     connect: (host, signal) => PostgresDatabase.connect(config, host, context, memory, signal),
+    probe: (host) => Connection.open(atHost(config, host), context).then(probeOf),
     positionOf: parsePosition,
     hasReached: (position, goal) => lsnOf(position) >= lsnOf(goal),
     markOf: lsnOf,
@@ -31,9 +34,11 @@ export function startTask(config: PostgresConfig, context: CaptureContext): Sour
     discardsLog: config['slot.drop.on.stop'],
   }
   const task = new CaptureTask(product, config, context)
+  task.watch()
   void watchSlot(config, context, memory)
   return {
     poll: () => task.poll(),
+    acknowledge: (offsets) => task.acknowledge(offsets),
     commit: (offsets) => task.commit(offsets),
     async stop() {
       task.stop()

@@ -7,10 +7,9 @@ import type { Table } from '../table.ts'
 import { dialect, retryIfOvertaken } from './connection.ts'
 import type { Connection } from './connection.ts'
 import { lsnOf } from './lsn.ts'
-import { DESCRIBE_PROCESS } from './probe.ts'
+import { DESCRIBE_PROCESS, END_OF_LOG, mayBeWithinRecord } from './probe.ts'
 
 const POLL_MS = 50
-const WAL_PAGE_BYTES = 8192
 
 /** The transactions that have written to a table. Only some users see which of them are idle. */
 const WRITERS = `WITH locks AS MATERIALIZED (SELECT * FROM pg_locks WHERE granted)
@@ -26,14 +25,12 @@ const RUNNING = `SELECT DISTINCT ${DESCRIBE_PROCESS} AS process
   WHERE transactionid = ANY ($1::xid[]) AND granted AND mode = 'ExclusiveLock' ORDER BY 1`
 
 const STATE = `SELECT txid_current_snapshot()::text AS snapshot, pg_is_in_recovery() AS "isStandby",
-  (CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_flush_lsn() END
-    - '0/0')::float8 AS lsn`
+  ${END_OF_LOG} AS lsn`
 
 interface State {
   /** `xmin:xmax:running,…` */
   readonly snapshot: string
   readonly isStandby: boolean
-  /** How far the log can be read. */
   readonly lsn: number
 }
 
@@ -88,8 +85,7 @@ export class WalWatermarks implements Watermarks {
 
   async high(): Promise<Position> {
     const { isStandby, lsn } = await this.#state()
-    // The end of a page can be within a record, and an idle log would not reach it.
-    if (!isStandby && lsn % WAL_PAGE_BYTES === 0) await this.#requestFlush()
+    if (!isStandby && mayBeWithinRecord(lsn)) await this.#requestFlush()
     return { lsn }
   }
 

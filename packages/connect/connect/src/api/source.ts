@@ -62,6 +62,8 @@ export interface SourceTask {
    * task.
    */
   poll(): Awaitable<readonly SourceRecord[]>
+  /** Runs when Kafka has acknowledged all records up to these offsets, before they are stored. */
+  acknowledge?(offsets: readonly SourceOffset[]): void
   /**
    * Runs after offsets were stored, with those that changed (maybe none). All records up to them
    * are in Kafka. It may run during a poll.

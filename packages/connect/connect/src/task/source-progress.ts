@@ -22,6 +22,7 @@ export class SourceProgress {
   /** These offsets and all before them are acknowledged. */
   advance(offsets: readonly SourceOffset[]): void {
     for (const offset of offsets) this.#offsets.set(partitionIdentity(offset.partition), offset)
+    this.#task.acknowledge?.(offsets)
   }
 
   acknowledged(record: SourceRecord, written: WrittenRecord | undefined): void {

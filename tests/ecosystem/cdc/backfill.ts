@@ -1,11 +1,18 @@
 // Snapshots run beside the stream, and whatever a capture waits for is in its status and its lag.
 import assert from 'node:assert/strict'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { parseSettings } from '@samsa/connect'
+import { createNodeWorld } from '@samsa/node-runtime'
 import { Prng } from '@samsa/stdx'
+import { Connection } from '../../../packages/connect/connect-cdc/src/postgres/connection.ts'
+import { listTables } from '../../../packages/connect/connect-cdc/src/postgres/listing.ts'
+import { postgresSettings } from '../../../packages/connect/connect-cdc/src/postgres/settings.ts'
+import { idOf } from '../../../packages/connect/connect-cdc/src/table.ts'
 import { eventually } from '../../harness/eventually.ts'
 import type { Suite } from '../../harness/suite.ts'
 import { rigSuite } from './rig.ts'
 import type { ChangeEvent, Checks, Rig } from './rig.ts'
+import { captureConfig } from './setup.ts'
 
 const ROWS = 2000
 
@@ -198,6 +205,32 @@ const commonChecks: Checks = {
 
 const postgresChecks: Checks = {
   ...commonChecks,
+
+  async 'the published tables are those of pg_publication_tables'(rig) {
+    await rig.sql(`CREATE SCHEMA elsewhere; CREATE TABLE plain (id int); CREATE UNLOGGED TABLE scratch ();
+      CREATE TABLE top (id int) PARTITION BY LIST (id);
+      CREATE TABLE elsewhere.mid PARTITION OF top FOR VALUES IN (1, 2) PARTITION BY LIST (id);
+      CREATE TABLE low PARTITION OF elsewhere.mid FOR VALUES IN (1);
+      CREATE TABLE elsewhere.side PARTITION OF top FOR VALUES IN (3)`)
+    const config = parseSettings(postgresSettings, captureConfig(rig.database, '', rig.name))
+    const session = new AbortController()
+    using _open = { [Symbol.dispose]: () => session.abort() }
+    const lifetime = { signal: session.signal, world: createNodeWorld() }
+    const connection = await Connection.open(config, lifetime)
+    const scopes = ['ALL TABLES', 'TABLE top', 'TABLE low, elsewhere.mid, plain', 'TABLE top, low']
+    const schemas = ['elsewhere', rig.name].map((schema) => `TABLES IN SCHEMA ${schema}`)
+    for (const scope of [...scopes, ...schemas])
+      for (const viaRoot of [false, true]) {
+        const expected = await rig.sql(`DROP PUBLICATION IF EXISTS ${rig.name};
+          CREATE PUBLICATION ${rig.name} FOR ${scope} WITH (publish_via_partition_root = ${viaRoot});
+          SELECT DISTINCT schemaname || '.' || tablename FROM pg_publication_tables`)
+        const found = (await listTables(connection, config)).filter((table) => table.isPublished)
+        assert.deepEqual(
+          [scope, viaRoot, found.map(idOf).sort()],
+          [scope, viaRoot, expected.flat().sort()],
+        )
+      }
+  },
 
   async 'a table that joins the publication has the rows of a transaction from before'(rig) {
     await rig.sql(`${createTable('other')}; ${createTable('joined')};

@@ -10,7 +10,7 @@ import type { Connection } from './connection.ts'
 import { parseDefault } from './defaults.ts'
 import { compute, findFormula, typedCell, unnested } from './generated.ts'
 import type { Attribute, Formula } from './generated.ts'
-import { capturedTables, isStreamed, listTables } from './listing.ts'
+import { capturedTables, isStreamed, listTables, readRowFilter } from './listing.ts'
 import type { ListedTable } from './listing.ts'
 import type { Relation } from './pgoutput.ts'
 import { parseCopyLine } from './text.ts'
@@ -38,12 +38,16 @@ interface TypeRow {
   readonly labels: string[] | null
 }
 
-/** Column lists exist from version 15 on. */
+/**
+ * Column lists exist from version 15 on. `pg_get_expr` waits for a lock on a table that it is given,
+ * and only needs one for an expression with columns.
+ */
 const ATTRIBUTES = `SELECT attname AS name, attnum AS number, atttypid AS type, atttypmod AS modifier,
     format_type(atttypid, atttypmod) AS declaration,
     nullif(attcollation, 0)::regcollation::text AS collation,
     attnotnull OR typnotnull AS required, attgenerated <> '' AS "isGenerated",
-    CASE WHEN typtype <> 'd' OR attgenerated <> '' THEN pg_get_expr(adbin, adrelid) END AS expression,
+    CASE WHEN typtype <> 'd' OR attgenerated <> '' THEN pg_get_expr(adbin,
+      CASE WHEN attgenerated <> '' THEN adrelid ELSE 0 END) END AS expression,
     coalesce((SELECT nullif(to_jsonb(r) -> 'prattrs', 'null') @> to_jsonb(attnum)
       FROM pg_publication_rel r JOIN pg_publication p ON p.oid = prpubid
       WHERE prrelid = attrelid AND pubname = $2), true) AS "isListed"
@@ -135,7 +139,9 @@ export class Catalog implements TableReader {
     const { listed } = selection.table as Table & { listed: ListedTable }
     await this.#connection.query(probeStatement(dialect, selection)).catch(retryIfOvertaken)
     await this.#access(listed)
-    const conditions = [listed.rowFilter, selection.filter].filter(Boolean)
+    const conditions = [await readRowFilter(this.#connection, listed), selection.filter].filter(
+      Boolean,
+    )
     const select = selectStatement(
       dialect,
       { ...selection, filter: conditions.map((condition) => `(${condition})`).join(' AND ') },

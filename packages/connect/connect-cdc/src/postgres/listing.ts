@@ -20,21 +20,15 @@ interface TableRow extends TableName {
   /** The OIDs of the publication's entries for the table and for its schema. */
   readonly memberOid: number | null
   readonly schemaOid: number | null
+  /** Whether the log reports changes under this table's name. */
+  readonly isPublished: boolean
   /** The transaction that has attached it to its parent. */
   readonly attachment: string | null
   readonly parentOids: readonly number[]
 }
 
-interface PublishedRow {
-  readonly oid: number
-  readonly rowFilter: string | null
-}
-
 export interface ListedTable extends TableRow {
   readonly isCaptured: boolean
-  /** Whether the log reports changes under this table's name. */
-  readonly isPublished: boolean
-  readonly rowFilter: string | undefined
   /** The table of which it is a partition. */
   root?: ListedTable
   /** Its partitions, or the tables that inherit from it. */
@@ -44,6 +38,22 @@ export interface ListedTable extends TableRow {
 /** Publications have schemas from version 15 on. */
 const SCHEMA_ENTRY = `(SELECT s.oid FROM pg_publication_namespace s
   JOIN pg_publication p ON p.oid = pnpubid WHERE pnnspid = n.oid AND pubname = $1)`
+
+const IN_SCHEMA = `OR t.relkind <> 'f' AND t.relpersistence = 'p' AND EXISTS (
+  SELECT FROM pg_publication_namespace WHERE pnpubid = p.oid AND pnnspid = t.relnamespace)`
+
+/**
+ * As the view `pg_publication_tables`, which from version 16 on waits for the lock of each table.
+ * A publication covers a table and its partitions, and reports either the highest table or the leaves.
+ */
+const isPublished = (version: number): string => `coalesce((
+  SELECT CASE WHEN pubviaroot THEN bool_and(t.oid = c.oid) ELSE c.relkind <> 'p' END
+  FROM pg_publication p, pg_class t
+  WHERE pubname = $1 AND t.oid = ANY (c.oid || ARRAY(SELECT relid::oid FROM pg_partition_ancestors(c.oid)))
+    AND (puballtables AND c.relkind <> 'f' AND c.relpersistence = 'p'
+      OR EXISTS (SELECT FROM pg_publication_rel WHERE prpubid = p.oid AND prrelid = t.oid)
+      ${version >= 150_000 ? IN_SCHEMA : ''})
+  GROUP BY pubviaroot), false)`
 
 const tablesQuery = (
   version: number,
@@ -58,6 +68,7 @@ const tablesQuery = (
     (SELECT r.oid FROM pg_publication_rel r JOIN pg_publication p ON p.oid = prpubid
       WHERE prrelid = c.oid AND pubname = $1) AS "memberOid",
     ${version >= 150_000 ? SCHEMA_ENTRY : 'NULL'} AS "schemaOid",
+    ${isPublished(version)} AS "isPublished",
     (SELECT min(xmin::text) FROM pg_inherits WHERE inhrelid = c.oid) AS attachment,
     ARRAY(SELECT inhparent FROM pg_inherits WHERE inhrelid = c.oid) AS "parentOids"
   FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
@@ -67,15 +78,24 @@ const tablesQuery = (
   ORDER BY 2, 3`
 
 /** Row filters exist from version 15 on. */
-const PUBLISHED = `SELECT c.oid, to_jsonb(p) ->> 'rowfilter' AS "rowFilter"
-  FROM pg_publication_tables p JOIN pg_namespace n ON nspname = schemaname
-    JOIN pg_class c ON relnamespace = n.oid AND relname = tablename
-  WHERE pubname = $1 AND ($2::text IS NULL OR nspname || '.' || relname = $2)`
+const ROW_FILTER = `SELECT pg_get_expr(prqual, prrelid) AS filter FROM pg_publication_rel
+  WHERE oid = $1`
+
+/** It waits for a lock on a table that has one. A schema in the publication overrides it. */
+export async function readRowFilter(
+  connection: Connection,
+  { memberOid, schemaOid }: ListedTable,
+): Promise<string | undefined> {
+  const mayHaveOne = connection.version >= 150_000 && memberOid !== null && schemaOid === null
+  if (!mayHaveOne) return undefined
+  const [row] = await connection.query<{ filter: string | null }>(ROW_FILTER, memberOid)
+  return row?.filter ?? undefined
+}
 
 export const capturedTables = (config: PostgresConfig): TableFilter =>
   tableFilter(config, filterOf(config['schema.include.list'], config['schema.exclude.list']))
 
-/** All tables, or without its hierarchy the one with this id. */
+/** All tables, or without its hierarchy the one with this id. It waits for no lock on them. */
 export async function listTables(
   connection: Connection,
   config: PostgresConfig,
@@ -83,15 +103,10 @@ export async function listTables(
 ): Promise<ListedTable[]> {
   const values = [config['publication.name'], id ?? null]
   const isCaptured = capturedTables(config)
-  // In this order, a table that is created between the queries does not look unpublished.
   const rows = await connection.query<TableRow>(tablesQuery(connection.version), ...values)
-  const published = await connection.query<PublishedRow>(PUBLISHED, ...values)
-  const filters = new Map(published.map(({ oid, rowFilter }) => [oid, rowFilter]))
   const tables = rows.map((row): ListedTable => ({
     ...row,
     isCaptured: isCaptured(row),
-    isPublished: filters.has(row.oid),
-    rowFilter: filters.get(row.oid) ?? undefined,
     children: [],
   }))
   const byOid = new Map(tables.map((table) => [table.oid, table]))

@@ -32,7 +32,12 @@ class Stage {
 
   capture(hosts: readonly { port: number }[], more = {}): Promise<void> {
     const list = hosts.map(({ port }) => `127.0.0.1:${port}`).join()
-    return this.rig.capture({ ...QUICK, 'database.hostname': list, ...more })
+    return this.rig.capture({
+      ...QUICK,
+      'database.user': 'capture',
+      'database.hostname': list,
+      ...more,
+    })
   }
 
   async insert(server: Database, ...ids: number[]): Promise<void> {
@@ -138,6 +143,39 @@ const histories: Checks = {
     await stage.expect(1, 2, 3)
   },
 
+  async 'a new capture avoids a primary that was replaced'(stage) {
+    const standby = await stage.standby()
+    await standby.promote()
+    await stage.capture([stage.primary, standby])
+    await stage.expect()
+    await until(stage.primary, 'SELECT count(plugin) = 0 FROM pg_replication_slots')
+  },
+
+  async 'a promotion within a transaction repeats and skips nothing'(stage) {
+    const { primary, rig } = stage
+    const standby = await stage.standby()
+    await stage.capture([primary, standby])
+    await stage.expect()
+    await stage.insert(primary, 1)
+    await standby.catchUp(primary)
+    await stage.expect(1)
+    await rig.connect.stop(rig.name)
+    await primary.query(`INSERT INTO ${rig.name}.t VALUES (2), (3), (4)`)
+    await standby.catchUp(primary)
+    // The offset after the event of row 2, from the Begin message of that transaction.
+    const [[lsn, timeUs] = []] = await primary.query(`
+      SELECT ('x' || encode(substr(data, 2, 8), 'hex'))::bit(64)::int8,
+        ('x' || encode(substr(data, 10, 8), 'hex'))::bit(64)::int8 + 946684800000000
+      FROM pg_logical_slot_peek_binary_changes('${rig.name}', NULL, NULL, 'proto_version', '1',
+        'publication_names', '${rig.name}') WHERE get_byte(data, 0) = ascii('B') ORDER BY 1 DESC`)
+    await primary.kill()
+    await standby.promote()
+    const within = { lsn: Number(lsn), last_lsn: Number(lsn), last_us: Number(timeUs), ordinal: 2 }
+    await stage.alterOffset((offset) => ({ ...offset, ...within }))
+    await stage.insert(standby, 5)
+    await stage.expect(1, 3, 4, 5)
+  },
+
   async 'a second standby that is promoted to the same timeline has diverged'(stage) {
     const { primary, rig } = stage
     const [first, second] = [await stage.standby(), await stage.standby()]
@@ -223,7 +261,6 @@ const histories: Checks = {
 
   async 'a capture from a standby follows its promotion and its restart'(stage) {
     const { primary, rig } = stage
-    await primary.query(`CREATE PUBLICATION ${rig.name} FOR ALL TABLES`)
     const standby = await stage.standby()
     await stage.capture([standby])
     // A standby only creates a slot when its primary logs the running transactions.
@@ -248,6 +285,9 @@ const histories: Checks = {
     await awaitStandby(primary, `standby_${standby.port}`)
     await stage.capture([primary], { 'server.silence.timeout.ms': 2000 })
     await stage.expect()
+    assert.deepEqual((await stage.outlook()).match(/"problem":"[^,]*/g), [
+      '"problem":"It knows one host',
+    ])
     await standby.detach()
     await stage.insert(primary, 1)
     await rig.warns(/synchronized_standby_slots.*standby_\d+ is behind/)
@@ -263,6 +303,7 @@ const histories: Checks = {
     await until(primary, 'SELECT NOT failover FROM pg_replication_slots')
     assert.match(await stage.outlook(), /"hasReplica":false/)
     await stage.capture([primary], {
+      'database.user': 'postgres',
       'publish.via.partition.root': true,
       'publication.autocreate.mode': 'filtered',
     })
@@ -312,7 +353,8 @@ function stagedSuite(head: Pick<Suite, 'name' | 'title'>, checks: Checks): Suite
         await using servers = new AsyncDisposableStack()
         const primary = servers.use(await Database.start('postgresql-18', SETTINGS))
         await primary.query(`CREATE SCHEMA ${name}; CREATE TABLE ${name}.t (id int PRIMARY KEY);
-          INSERT INTO ${name}.t VALUES (0)`)
+          INSERT INTO ${name}.t VALUES (0); CREATE PUBLICATION ${name} FOR ALL TABLES;
+          CREATE USER capture REPLICATION IN ROLE pg_read_all_data`)
         await using connect = await testConnect(kafka, { plugins: [postgresConnector] })
         const stage = new Stage(new Rig(name, primary, connect, kafka.bootstrapServers), servers)
         await check(stage).catch((error: unknown) => log.check(title, false, String(error)))

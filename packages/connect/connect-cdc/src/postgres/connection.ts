@@ -30,8 +30,11 @@ const UNDEFINED_OBJECT = '42704'
 /** The log has reached a change from a time at which the publication did not exist. */
 export class MissingPublication extends ConnectError {}
 
-/** A process id alone can be that of a later process. */
-const BACKEND_ID = `pid || '@' || extract(epoch FROM backend_start)`
+/**
+ * A process id alone can be that of a later process. After SET ROLE, the start and the waits of a
+ * process are hidden: it then counts as busy while it exists, and is never ended.
+ */
+const BACKEND_ID = `concat(pid, '@', extract(epoch FROM backend_start))`
 
 const IDENTITY = `SELECT current_setting('server_version_num')::int AS version,
   extract(epoch FROM pg_postmaster_start_time())::text AS "serverStart",
@@ -43,7 +46,7 @@ const IS_BUSY = `SELECT FROM pg_stat_activity WHERE ${BACKEND_ID} = $1 AND (wait
     AND NOT ($2 AND wait_event_type IN ('Client', 'Activity')))`
 
 const END_BACKENDS = `SELECT pg_terminate_backend(pid) FROM pg_stat_activity
-  WHERE ${BACKEND_ID} = ANY ($1)`
+  WHERE ${BACKEND_ID} = ANY ($1) AND backend_start IS NOT NULL`
 
 /** Connections end when `signal` aborts. */
 export interface Lifetime {

@@ -44,6 +44,8 @@ export interface TaskMemory {
   wasUnpublished: boolean
   /** That of the newest primary, while several hosts respond. Otherwise 0. */
   newestTimeline: number
+  /** Resolves when `newestTimeline` is known. */
+  readonly surveyed: PromiseWithResolvers<void>
   /** See `Coverage`. */
   readonly replacedPublications: Set<string>
   /** By host, the processes for the connections of the last session. */
@@ -135,6 +137,8 @@ export class PostgresDatabase implements Database {
 
   async verdictAt(position: Position | undefined): Promise<Verdict> {
     const [connection, config] = [this.#connection, this.#config]
+    // Without an offset, only the other hosts can show that this primary was replaced.
+    if (!position && this.#server.isOneOfMany) await this.#memory.surveyed.promise
     const server: ServerState = {
       ...this.#server,
       version: connection.version,

@@ -29,6 +29,7 @@ export async function watchSlot(
     } catch (error) {
       context.log.debug('Cannot check the replication slot', { error: String(error) })
     }
+    memory.surveyed.resolve()
     await context.sleep(config['status.update.interval.ms'])
   }
 }

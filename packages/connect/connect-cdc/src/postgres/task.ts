@@ -18,6 +18,7 @@ export function startTask(config: PostgresConfig, context: CaptureContext): Sour
   const memory: TaskMemory = {
     wasUnpublished: false,
     newestTimeline: 0,
+    surveyed: Promise.withResolvers(),
     replacedPublications: new Set(),
     backends: new Map(),
   }

@@ -3,6 +3,7 @@ import { eachTypeSuite } from './each-type.ts'
 import { mysql } from './mysql.ts'
 import { postgresql } from './postgresql.ts'
 import { randomSuite } from './random.ts'
+import { repairSuites } from './repair-command.ts'
 import { samples } from './samples.ts'
 import { verifyCommand } from './verify-command.ts'
 
@@ -10,4 +11,5 @@ export const differentialSuites: readonly Suite[] = [
   ...[postgresql, mysql].flatMap((dialect) => [eachTypeSuite(dialect), randomSuite(dialect)]),
   samples,
   verifyCommand,
+  ...repairSuites,
 ]

@@ -121,7 +121,7 @@ export class MemoryDatabase implements Database {
     )
 
   async *rows(
-    { table, filter, after, upTo, descending, limit, skip }: Selection,
+    { table, filter, after, upTo, descending, limit, skip, keys }: Selection,
     versions = this.versions,
   ): AsyncGenerator<Row[]> {
     const all: Row[] = []
@@ -129,7 +129,8 @@ export class MemoryDatabase implements Database {
     for (let id = Number(after?.[0] ?? -1) + 1; id <= Number(upTo?.[0] ?? KEYS); id++)
       if (versions.has(`${table.name} ${id}`))
         all.push([`${id}`, `${versions.get(`${table.name} ${id}`)}`])
-    const rows = (descending ? all.toReversed() : all).slice(skip).slice(0, limit)
+    const chosen = all.filter(([id]) => keys?.some(([key]) => Number(key) === Number(id)) ?? true)
+    const rows = (descending ? chosen.toReversed() : chosen).slice(skip).slice(0, limit)
     while (rows.length > 0) {
       yield await this.#later(() => rows.splice(0, 4))
       if (filter === 'fails late') throw new Error('division by zero')

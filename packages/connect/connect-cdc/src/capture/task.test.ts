@@ -61,6 +61,16 @@ class Capture {
     this.#task = this.#start()
   }
 
+  /** Restarts with more fields in the offset. */
+  alterOffset(fields: SourcePosition): void {
+    this.#offset = { ...this.#offset, ...fields }
+    this.restart()
+  }
+
+  get offset(): SourcePosition | undefined {
+    return this.#offset
+  }
+
   /** Polls with writes and faults, and at the given rate with changes that have no events. */
   async storm(alterRate = 0): Promise<void> {
     Object.assign(this.database, { writeRate: 0.3, failureRate: 0.04 })
@@ -154,6 +164,44 @@ for (const type of ['incremental', 'blocking']) {
     }
   })
 }
+
+test('a repair restores and deletes rows, and never replaces a newer change', async () => {
+  // A copy can spell a key in another way than the log.
+  const keys = Array.from({ length: 30 }, (_, id) => [`+${id}`])
+  const rows = [
+    ...[0, 10, 20].map((at) => ({ tables: ['db.a'], keys: keys.slice(at, at + 10), deletes: true })),
+    { tables: ['db.b'], range: { after: ['3'], upTo: ['9'] } },
+  ].map((entry) => ({ ...entry, columns: ['id'] }))
+  for (const seed of SEEDS) {
+    const capture = new Capture(seed, seed % 2 === 0)
+    await capture.settle()
+    const { versions } = capture.database
+    for (const id of [0, 4, 12, 28]) versions.delete(`a ${id}`)
+    for (const key of ['a 1', 'a 2', 'a 25', 'b 4', 'b 9']) versions.set(key, 50)
+    capture.alterOffset({ accept_gap: true, repair_rows: JSON.stringify(rows) })
+    await capture.storm()
+    capture.irregularEvents()
+    assert.equal(capture.offset?.['repair_rows'], undefined)
+    capture.warnings.length = 0
+    capture.restart()
+    await capture.settle()
+    assert.match(capture.warnings.join(), /Copies may be wrong/)
+  }
+})
+
+test('a repair deletes no key that another table of the same copy has', async () => {
+  const capture = new Capture(1, true)
+  await capture.settle()
+  for (const key of ['a 2', 'a 4', 'b 4']) capture.database.versions.delete(key)
+  const rows = { tables: ['db.a', 'db.b'], columns: ['id'], keys: [['2'], ['4']], deletes: true }
+  capture.alterOffset({ repair_rows: JSON.stringify([rows]) })
+  await capture.settle()
+  const tombstones = capture.records.filter(({ key, value }) => key && value === null)
+  assert.deepEqual(
+    tombstones.map(({ topic, key }) => `${topic} ${key instanceof Struct && Number(key.get('id'))}`),
+    ['shop.db.a 4', 'shop.db.b 4'],
+  )
+})
 
 test('a blocking snapshot whose filter fails on a row is abandoned, and the others are read', async () => {
   const capture = new Capture(1, true, SIGNALS)

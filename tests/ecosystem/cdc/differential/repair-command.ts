@@ -38,10 +38,10 @@ const PRODUCTS = {
 
 type Product = Omit<Dialect, 'product'>
 
-/** Iceberg has no infinite dates, and its times are within a day. */
+/** Iceberg has no infinite dates, times within a day, and decimals of 38 digits. */
 function valuesOf({ sql, values }: ColumnType): readonly string[] {
-  const isOutside = /^time\b/.test(sql) ? /^-|24:00|838/ : /^(date|timestamp)/.test(sql) && /infinity/
-  return values.filter((value) => !isOutside || !isOutside.test(value))
+  const outside = /^(date|time)/.test(sql) ? /^-|24:00|838|infinity/ : /9{39}/
+  return values.filter((value) => !outside.test(value))
 }
 
 const numbers = (from: number, to: number, row: (id: number) => string): string =>
@@ -64,7 +64,7 @@ class Copies {
   async start(hosts: readonly Database[]): Promise<void> {
     const { connect, route } = this
     await connect.run('source', {
-      ...sourceConfig(route, '.*'),
+      ...sourceConfig(route, '(?!spatial_ref_sys).*'),
       'database.hostname': hosts.map(({ address }) => address).join(),
       'column.mask.hash.v2.SHA-256.with.salt.x': '.*\\.people\\.secret',
       transforms: 'merge',
@@ -112,7 +112,9 @@ class Copies {
     assert.notEqual(stdout, '', stderr)
     const { tables }: VerifyResult = JSON.parse(stdout)
     const found = tables.flatMap(({ source, differences }) =>
-      differences.map(({ kind, columns }) => [source.split('.').at(-1), kind, ...columns].join(' ')),
+      differences.map(({ kind, columns }) =>
+        [source.split('.').at(-1), kind, ...columns].join(' '),
+      ),
     )
     assert.equal(code === 0, found.length === 0)
     return [...new Set(found)]
@@ -125,8 +127,14 @@ class Copies {
     await eventually(select, obstacle, PATIENCE_MS)
   }
 
-  get warning(): string {
-    return this.connect.worker.status('source')?.tasks[0]?.trace ?? ''
+  async untilLakeHas(...tables: string[]): Promise<void> {
+    const chosen = tables.flatMap((table) => ['--table', table])
+    const remaining = await this.verify('lake', '--wait', '60', ...chosen)
+    assert.deepEqual(remaining, [], `${remaining.join()} ${this.traceOf('lake')}`)
+  }
+
+  traceOf(name: string): string {
+    return this.connect.worker.status(name)?.tasks[0]?.trace ?? ''
   }
 }
 
@@ -173,6 +181,7 @@ async function checkFailover(copies: Copies, replica: Database, fill: (id: numbe
     UPDATE orders SET total = 1 WHERE id < 4; DELETE FROM orders WHERE id = 5;
     INSERT INTO orders VALUES (21, 0), (22, 0)`)
   await copies.untilEqual('SELECT * FROM orders ORDER BY id')
+  await copies.untilLakeHas('orders', 'wide')
   await primary.kill()
   await replica.promote()
   copies.server = replica
@@ -193,12 +202,26 @@ async function checkFailover(copies: Copies, replica: Database, fill: (id: numbe
     .filter(({ key }) => JSON.parse(key!).payload.id === 21)
     .map(({ value }) => value && JSON.parse(value).payload.op)
   assert.deepEqual(undone, ['c', 'd', null])
-  assert.deepEqual(await copies.verify('lake', '--table', 'orders', '--wait', '60'), [])
+  await copies.untilLakeHas('orders')
 
   // The JDBC sink does not read the other tables.
-  assert.match(copies.warning, /Copies may be wrong/)
+  assert.match(copies.traceOf('source'), /Copies may be wrong/)
   assert.deepEqual(await copies.verify('lake', '--repair'), [])
-  assert.doesNotMatch(copies.warning, /Copies may be wrong/)
+  assert.doesNotMatch(copies.traceOf('source'), /Copies may be wrong/)
+}
+
+async function checkAcceptance(copies: Copies): Promise<void> {
+  const { connect } = copies
+  await connect.stop('source')
+  const [{ partition, offset } = {}] = await connect.offsets('source')
+  const offsets = [{ partition, offset: { ...offset, accept_gap: true } }]
+  await connect.request('PATCH', '/connectors/source/offsets', { offsets })
+  await connect.resume('source')
+  await connect.until(() => copies.traceOf('source').includes('Copies may be wrong'))
+  await connect.stop('source')
+  await copies.verify('jdbc', '--repair', '--table', 'orders', '--accept-uncompared')
+  assert.deepEqual(connect.states('source'), ['RUNNING', 'RUNNING'])
+  assert.doesNotMatch(copies.traceOf('source'), /Copies may be wrong/)
 }
 
 /** More keys than one offset holds, whole ranges, writers, and a command that is killed. */
@@ -252,6 +275,7 @@ function repairSuite(name: keyof typeof PRODUCTS): Suite {
       const copies = new Copies(connect, { ...place, server, name: 'shop', copy: '' }, folder.path)
       await copies.start([server, replica])
       await checkFailover(copies, replica, fill)
+      await checkAcceptance(copies)
       await checkManyDifferences(copies)
     },
   }

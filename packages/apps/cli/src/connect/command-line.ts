@@ -180,6 +180,10 @@ function addVerifyCommand(parent: Command, terminal: Terminal, exit: (code: numb
       '--repair',
       'let the capture send the differing rows again, also after a gap or a failover',
     )
+    .option(
+      '--accept-uncompared',
+      "with --repair, end the capture's warning also for the tables that are not compared",
+    )
     .option('--table <table[=copy]>', 'only this table; can be repeated', collect)
     .option('--key <table=columns>', 'the key of a table without a primary key', collect)
     .option('--ignore-column <[table.]column>', 'leave a column out; can be repeated', collect)

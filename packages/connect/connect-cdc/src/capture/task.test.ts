@@ -169,7 +169,11 @@ test('a repair restores and deletes rows, and never replaces a newer change', as
   // A copy can spell a key in another way than the log.
   const keys = Array.from({ length: 30 }, (_, id) => [`+${id}`])
   const rows = [
-    ...[0, 10, 20].map((at) => ({ tables: ['db.a'], keys: keys.slice(at, at + 10), deletes: true })),
+    ...[0, 10, 20].map((at) => ({
+      tables: ['db.a'],
+      keys: keys.slice(at, at + 10),
+      deletes: true,
+    })),
     { tables: ['db.b'], range: { after: ['3'], upTo: ['9'] } },
   ].map((entry) => ({ ...entry, columns: ['id'] }))
   for (const seed of SEEDS) {
@@ -198,7 +202,9 @@ test('a repair deletes no key that another table of the same copy has', async ()
   await capture.settle()
   const tombstones = capture.records.filter(({ key, value }) => key && value === null)
   assert.deepEqual(
-    tombstones.map(({ topic, key }) => `${topic} ${key instanceof Struct && Number(key.get('id'))}`),
+    tombstones.map(
+      ({ topic, key }) => `${topic} ${key instanceof Struct && Number(key.get('id'))}`,
+    ),
     ['shop.db.a 4', 'shop.db.b 4'],
   )
 })

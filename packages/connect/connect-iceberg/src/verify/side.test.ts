@@ -18,7 +18,8 @@ function open(warehouse: string, more: Properties = {}, isOwn = false): Promise<
 }
 
 function select(side: Side): RowReader {
-  const field = (name: string) => ({ name, column: undefined, reading: { family: 'text' } }) as const
+  const field = (name: string) =>
+    ({ name, column: undefined, reading: { family: 'text' } }) as const
   const selection: RowSelection = {
     tables: [{ name: ORDERS, isView: false }],
     keys: [field('id')],
@@ -86,7 +87,12 @@ test("a worker's connector gets neither other local files nor the caller's crede
 
 test('the tables of a source follow the routing of the sink', async () => {
   await using side = await open('/lake')
-  const origin = { table: ['public', 'Orders'], database: 'shop', topic: 'a.b', hasChangeEvents: true }
+  const origin = {
+    table: ['public', 'Orders'],
+    database: 'shop',
+    topic: 'a.b',
+    hasChangeEvents: true,
+  }
   const tablesOf = (more: Properties): string[] =>
     describeTables({ ...UPSERTS, ...more })
       .tablesOf(origin, side)
@@ -103,7 +109,12 @@ test('the tables of a source follow the routing of the sink', async () => {
 })
 
 test('cells are printed as a database prints them', () => {
-  const list = (element: Type): Type => ({ type: 'list', 'element-id': 1, 'element-required': false, element })
+  const list = (element: Type): Type => ({
+    type: 'list',
+    'element-id': 1,
+    'element-required': false,
+    element,
+  })
   const examples: [Type, Reading, unknown, string][] = [
     ['decimal(38, 3)', { family: 'number' }, -(10n ** 30n) - 1n, `-1${'0'.repeat(27)}.001`],
     ['timestamp', { family: 'timestamp' }, -1n, '1969-12-31 23:59:59.999999'],

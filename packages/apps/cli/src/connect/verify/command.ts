@@ -1,5 +1,6 @@
 import { sleep } from '@samsa/ports'
 import { listSecrets, messageOf, redactText } from '@samsa/stdx'
+import { CommandError } from '@samsa/terminal'
 import type { Terminal } from '@samsa/terminal'
 import { printRows } from '../../commands/output.ts'
 import { comparePairs } from './comparison.ts'
@@ -23,6 +24,7 @@ interface VerifyOptions extends SideOptions {
   /** In seconds. */
   readonly wait?: number
   readonly repair?: boolean
+  readonly acceptUncompared?: boolean
   readonly rangeRows: number
   readonly maxDifferences: number
   readonly output: string
@@ -37,6 +39,8 @@ export async function verify(
 ): Promise<number> {
   let secrets: string[] = []
   try {
+    if (options.acceptUncompared && !options.repair)
+      throw new CommandError('--accept-uncompared needs --repair')
     const places = await resolveSides(source, copy, options)
     const { pipeline } = places
     const accesses = [places.source.access, places.copy.access]
@@ -46,11 +50,7 @@ export async function verify(
       ? await RemoteCapture.open(pipeline, options, terminal, progress)
       : undefined
     terminal.err(`Comparing ${accesses.map(({ url }) => placeOf(url)).join(' with ')}\n`)
-    await using original = await places.source.open()
-    await using copied = await places.copy.open()
-    const request: VerifyRequest = {
-      source: original,
-      copy: copied,
+    const settings: Omit<VerifyRequest, 'source' | 'copy'> = {
       pipeline,
       tables: options.table ?? [],
       keys: options.key ?? [],
@@ -63,9 +63,18 @@ export async function verify(
       sleep: (ms) => sleep(terminal.clock, ms),
       progress,
     }
-    const result = await (capture ? repairCopy(request, capture) : compare(request)).finally(
-      () => terminal.interactive && terminal.err(CLEAR_LINE),
-    )
+    const attempt = async (): Promise<VerifyResult | undefined> => {
+      await using original = await places.source.open()
+      await using copied = await places.copy.open()
+      const request = { ...settings, source: original, copy: copied }
+      return await (capture
+        ? repairCopy(request, capture, options.acceptUncompared === true)
+        : compare(request))
+    }
+    let result: VerifyResult | undefined
+    // The capture accepts only a few gaps.
+    while (result === undefined)
+      result = await attempt().finally(() => terminal.interactive && terminal.err(CLEAR_LINE))
     const verdict = verdictOf(result.tables.flatMap(({ differences }) => differences))
     if (options.output === 'json') await terminal.out(`${JSON.stringify({ verdict, ...result })}\n`)
     else await printResult(terminal, result)

@@ -28,6 +28,8 @@ function refuse(reason: string): never {
 export class RemoteCapture {
   /** How often this run has let the capture continue after a gap. */
   gaps = 0
+  /** Its warnings about rows that it could not send. A restart withdraws them. */
+  readonly problems = new Set<string>()
   readonly whyNoDeletes: string | undefined
   readonly #name: string
   readonly #sink: string
@@ -96,6 +98,8 @@ export class RemoteCapture {
       const failed = [connector, task].find((part) => part?.state === 'FAILED')
       if (connector?.state === 'PAUSED') refuse(`${name} is paused. Resume it first`)
       if (failed) await this.#acceptGap(failed.trace ?? '')
+      for (const problem of task?.trace?.match(/The repair of .*/g) ?? [])
+        this.problems.add(problem)
       const offset = await this.#offset()
       const isInSnapshot = offset === undefined || this.#repair.isInSnapshot(offset)
       const hasWork = isInSnapshot || 'accept_gap' in offset || 'repair_rows' in offset
@@ -135,13 +139,6 @@ export class RemoteCapture {
       ...(tables && { repair_verified: JSON.stringify(tables) }),
     }))
     await this.untilIdle()
-  }
-
-  /** Those of the capture about rows that it could not send. */
-  async problems(): Promise<string[]> {
-    return (await this.#client.findDiagnostics(this.#name))
-      .flatMap(({ warnings }) => warnings.map(({ message }) => message))
-      .filter((message) => message.startsWith('The repair of'))
   }
 
   async #acceptGap(trace: string): Promise<void> {

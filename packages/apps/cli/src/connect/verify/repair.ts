@@ -10,28 +10,29 @@ import { Resend } from './resend.ts'
 /** One is enough, unless the copy takes two keys for one or rows move between merged tables. */
 const MAX_REPAIRS = 3
 
-/** The result is that of the last comparison of each table. */
+/**
+ * The result is that of the last comparison of each table. It is undefined if the capture has
+ * crossed another gap meanwhile, after which the source may be another server.
+ */
 export async function repairCopy(
   request: VerifyRequest,
   capture: RemoteCapture,
-): Promise<VerifyResult> {
-  for (;;) {
-    await capture.untilCopied()
-    const { gaps } = capture
-    const { pairs, planner, notes } = await repairTables(request, capture)
-    await capture.untilIdle()
-    // Another gap has opened meanwhile. The capture accepts only a few.
-    if (capture.gaps !== gaps) continue
-    notes.push(...(await confirm(capture, pairs, planner.captured)))
-    return { tables: pairs.map(({ result }) => result), notes: [...planner.notes, ...notes] }
-  }
+  acceptsUncompared: boolean,
+): Promise<VerifyResult | undefined> {
+  const { gaps } = capture
+  await capture.untilCopied()
+  const { pairs, planner } = await repairTables(request, capture)
+  await capture.untilIdle()
+  if (capture.gaps !== gaps) return undefined
+  const needed = acceptsUncompared ? pairs.flatMap(({ tableIds }) => tableIds) : planner.captured
+  const notes = [...planner.notes, ...capture.problems, ...(await confirm(capture, pairs, needed))]
+  return { tables: pairs.map(({ result }) => result), notes }
 }
 
 async function repairTables(request: VerifyRequest, capture: RemoteCapture) {
   const verified = await capture.verifiedTables()
   const newest = new Map<string, TablePair>()
   const resent = new Map<string, number>()
-  const notes = new Set<string>()
   let open: ReadonlySet<string> | undefined
   for (let pass = 0; ; pass++) {
     // The sink may have created tables and columns since the last pass.
@@ -52,12 +53,10 @@ async function repairTables(request: VerifyRequest, capture: RemoteCapture) {
         resend.addTable(pair)
     }
     const count = sumOf([...resend.counts.values()], (some) => some)
-    if (count === 0 && resend.isEmpty)
-      return { pairs: [...newest.values()], planner, notes: [...notes] }
+    if (count === 0 && resend.isEmpty) return { pairs: [...newest.values()], planner }
     request.progress(`sending ${count} keys again`)
     await resend.flush()
     await capture.untilCopied()
-    for (const problem of await capture.problems()) notes.add(problem)
     for (const [{ result }, some] of resend.counts)
       resent.set(result.copy, Math.max(resent.get(result.copy) ?? 0, some))
     open = new Set(Array.from(resend.counts.keys(), ({ result }) => result.copy))
@@ -68,20 +67,24 @@ async function repairTables(request: VerifyRequest, capture: RemoteCapture) {
 async function confirm(
   capture: RemoteCapture,
   pairs: readonly TablePair[],
-  captured: readonly string[],
+  needed: readonly string[],
 ): Promise<string[]> {
   const before = await capture.verifiedTables()
   if (before === undefined) return []
+  const isAbandoned = (id: string): boolean =>
+    capture.problems.values().some((problem) => problem.includes(` ${id} `))
   // A row that keeps changing has newer events than the gap.
-  const isRight = ({ result }: TablePair): boolean =>
-    result.isComplete && result.differences.every(({ kind, key }) => kind === 'changing' && key)
+  const isRight = ({ result, tableIds, isPartial }: TablePair): boolean =>
+    result.isComplete &&
+    result.differences.every(({ kind, key }) => kind === 'changing' && key) &&
+    !(isPartial && tableIds.some(isAbandoned))
   const verified = new Set([...before, ...pairs.flatMap(({ tableIds }) => tableIds)])
   for (const pair of pairs) if (!isRight(pair)) for (const id of pair.tableIds) verified.delete(id)
-  const rest = captured.filter((id) => !verified.has(id))
+  const rest = needed.filter((id) => !verified.has(id))
   await capture.setVerifiedTables(rest.length > 0 ? [...verified] : undefined)
   if (rest.length === 0) return []
   return [
     `The capture still warns, because copies of ${rest.join(', ')} may be wrong. Repair those ` +
-      'too, or accept them: remove repair_verified from its offset with samsa connect offsets.',
+      'too. --accept-uncompared ends the warning for tables that have no copy.',
   ]
 }

@@ -43,7 +43,10 @@ test('any number of keys is sent, in rounds that fit into an offset', async () =
   await resend.flush()
   assert.ok(rounds.every((round) => JSON.stringify(JSON.stringify(round)).length < 500_000))
   assert.ok(rounds.flat().every(({ deletes }) => deletes))
-  assert.deepEqual(rounds.flat().flatMap((entry) => entry.keys!.flat()), keys)
+  assert.deepEqual(
+    rounds.flat().flatMap((entry) => entry.keys!.flat()),
+    keys,
+  )
 })
 
 test('what cannot be repaired is named, and not sent', async () => {

@@ -5,11 +5,12 @@ import { postgresql } from './postgresql.ts'
 import { randomSuite } from './random.ts'
 import { repairSuites } from './repair-command.ts'
 import { samples } from './samples.ts'
-import { verifyCommand } from './verify-command.ts'
+import { verifyCatalogs, verifyCommand } from './verify-command.ts'
 
 export const differentialSuites: readonly Suite[] = [
   ...[postgresql, mysql].flatMap((dialect) => [eachTypeSuite(dialect), randomSuite(dialect)]),
   samples,
   verifyCommand,
+  verifyCatalogs,
   ...repairSuites,
 ]

@@ -7,12 +7,15 @@ import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { testConnect } from '@samsa/connect'
 import { mysqlConnector, postgresConnector } from '@samsa/connect-cdc'
-import { jdbcSink } from '@samsa/connect-jdbc'
+import { icebergSink } from '@samsa/connect-iceberg'
+import { jdbcSink, jdbcSource } from '@samsa/connect-jdbc'
 import { startKafka } from '@samsa/testing'
 import type { VerifyResult } from '../../../../packages/apps/cli/src/connect/verify/request.ts'
 import type { Properties } from '../../../harness/connect-worker.ts'
 import { Database } from '../../../harness/databases.ts'
+import { S3Server } from '../../../harness/servers/s3.ts'
 import type { Suite } from '../../../harness/suite.ts'
+import { RestServer, s3Properties, sinkConfig as lakeConfig } from '../../analytics/lakes.ts'
 import { sinkConfig, sourceConfig, verify } from './connectors.ts'
 import type { Dialect } from './dialect.ts'
 import { mysql } from './mysql.ts'
@@ -185,5 +188,50 @@ export const verifyCommand: Suite = {
     }
     for (const [name, check] of Object.entries(checks))
       await check().catch((error: unknown) => log.check(name, false, String(error)))
+  },
+}
+
+export const verifyCatalogs: Suite = {
+  name: 'copy-verify-catalogs',
+  title:
+    "samsa connect verify reads Iceberg from S3 and a REST catalog, and keeps the caller's keys",
+  ownNode: true,
+  async run() {
+    using folder = mkdtempDisposableSync(join(tmpdir(), 'samsa-verify-'))
+    using sqlite = new DatabaseSync(join(folder.path, 'source'), { timeout: 5000 })
+    sqlite.exec("CREATE TABLE t (id INTEGER PRIMARY KEY, v TEXT); INSERT INTO t VALUES (1, 'a')")
+    await using s3 = await S3Server.start()
+    await using rest = await RestServer.start(s3)
+    await using kafka = await startKafka()
+    await using connect = await testConnect(kafka, { plugins: [jdbcSource, icebergSink] })
+    await connect.run('source', {
+      'connector.class': 'JdbcSource',
+      'connection.url': `jdbc:sqlite:${join(folder.path, 'source')}`,
+      mode: 'incrementing',
+      'incrementing.column.name': 'id',
+      'topic.prefix': 'db.',
+    })
+    const lakes = { s3: { warehouse: 's3://lake/plain', ...s3Properties(s3) }, rest: rest.lake }
+    const args = (sink: string): string[] => ['source', sink, '--url', connect.worker.url]
+    for (const [name, lake] of Object.entries(lakes)) {
+      await connect.run(name, lakeConfig(lake, 'db.t'))
+      assert.deepEqual(await differences([...args(name), '--wait', '120']), [], name)
+    }
+    sqlite.exec("UPDATE t SET v = 'b'")
+    for (const name of Object.keys(lakes))
+      assert.deepEqual(await differences(args(name)), ['kafka.db_t: different v'], name)
+
+    const {
+      's3.access-key-id': id = '',
+      's3.secret-access-key': secret = '',
+      ...place
+    } = lakes.s3 as Properties
+    const variables = { AWS_ACCESS_KEY_ID: id, AWS_SECRET_ACCESS_KEY: secret }
+    const config = lakeConfig(place, 'db.t')
+    await connect.request('POST', '/connectors', { name: 'bare', config, initial_state: 'STOPPED' })
+    assert.match((await verify(args('bare'), variables)).stderr, /yours is not sent/)
+    const file = join(folder.path, 'bare.json')
+    writeFileSync(file, JSON.stringify({ name: 'bare', config }))
+    assert.deepEqual(await differences(args(file), variables), ['kafka.db_t: different v'])
   },
 }

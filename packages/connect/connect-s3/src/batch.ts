@@ -1,8 +1,9 @@
-import { DataError } from '@samsa/connect'
+import { DataError, isChangeEvent } from '@samsa/connect'
 import type { SinkRecord } from '@samsa/connect'
 import type { FileWriter, Format } from './formats/format.ts'
 import type { Range } from './journal.ts'
 import type { Partitioner } from './partitioner.ts'
+import { shortName } from './settings.ts'
 import type { S3Config } from './settings.ts'
 
 /** Decides the names and contents of objects. */
@@ -50,10 +51,12 @@ export class Batch implements Range {
   add(record: SinkRecord): void {
     const folder = `${record.topic}/${this.#layout.partitioner.chooseFolder(record, this.openedMs)}`
     const open = this.#byFolder.get(folder)
+    const keys = this.#keyFormat(record)
+    const acceptsKey = keys ? open?.keys?.accepts(record.keySchema) : !open?.keys
     const files =
-      open?.values.accepts(record.valueSchema) && (open.keys?.accepts(record.keySchema) ?? true)
+      acceptsKey && open?.values.accepts(record.valueSchema)
         ? open
-        : this.#filesFor(folder, record)
+        : this.#filesFor(folder, record, keys)
     const appendKey = files.keys?.prepare(record.keySchema, record.key)
     const appendValue = files.values.prepare(record.valueSchema, record.value, record)
     this.bytes += appendValue() + (appendKey?.() ?? 0)
@@ -66,8 +69,15 @@ export class Batch implements Range {
       this.objects.set(`${files.name}.keys${files.keys.extension}`, files.keys)
   }
 
-  #filesFor(folder: string, record: SinkRecord): Files {
-    const { config, values, keys } = this.#layout
+  /** Only JSON can hold the missing key of a change event, such as that of a truncation. */
+  #keyFormat({ key, value }: SinkRecord): Format | undefined {
+    const { config, keys } = this.#layout
+    if (keys === undefined || key !== null || !isChangeEvent(value)) return keys
+    return shortName(config['keys.format.class']) === 'json' ? keys : undefined
+  }
+
+  #filesFor(folder: string, record: SinkRecord, keys: Format | undefined): Files {
+    const { config, values } = this.#layout
     const offset = String(record.offset).padStart(config['filename.offset.zero.pad.width'], '0')
     const name = objectKey(
       config,

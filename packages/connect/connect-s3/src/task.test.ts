@@ -173,6 +173,21 @@ test('rotates by the time of records, and stores keys and tombstones', async () 
   assert.deepEqual(task.preCommit([{ ...partition, offset: 3 }]), [{ ...partition, offset: 2 }])
 })
 
+test('a truncation, which has no key, gets an object without keys', async () => {
+  const store = new Store()
+  const key = new Struct(Schema.struct({ id: Schema.int32() }), [1])
+  const envelope = Schema.struct({ op: Schema.string() }, { name: 't.Envelope' })
+  const events = ['c', 't', 'c'].map((op, offset) => ({
+    ...record(offset, new Struct(envelope, [op])),
+    ...(op === 't' ? { key: null } : { key, keySchema: key.schema }),
+  }))
+  await store.task({ 'store.kafka.keys': 'true', 'flush.size': '3' }).put(events)
+  assert.deepEqual(
+    Object.keys(store.data()).map((name) => /\d\..*/.exec(name)?.[0]),
+    ['0.json', '0.keys.avro', '1.json', '2.json', '2.keys.avro'],
+  )
+})
+
 for (const format of ['avro', 'parquet'])
   test(`${format}: a new schema starts an object, and unfit records are reported`, async () => {
     const row = (schema: Schema, value: Value) => new Struct(Schema.struct({ id: schema }), [value])

@@ -33,7 +33,7 @@ const commonChecks: Checks = {
     await rig.capture({ 'table.exclude.list': '.*_new' })
     await rig.atLeast('swapped', 1)
     await rig.behind(
-      'ALTER TABLE kept ADD note varchar(9), DROP n; ALTER TABLE kept ALTER id SET DEFAULT 3',
+      'ALTER TABLE kept ADD note varchar(9); ALTER TABLE kept ALTER id SET DEFAULT 3',
       'ALTER TABLE filled ADD m int DEFAULT 5; ALTER TABLE filled ALTER m DROP DEFAULT',
       'ALTER TABLE renamed RENAME COLUMN n TO m',
       `${createTable('swapped_new')}; UPDATE swapped_new SET n = 8`,

@@ -49,6 +49,7 @@ async function failOver(kind: keyof typeof dialects, { node, log }: SuiteContext
       ...PLAIN_JSON,
       'snapshot.mode': 'when_needed',
       'snapshot.truncate.after.gap': 'true',
+      'snapshot.automatic.max.rows': '0',
     })
   }
   const check = async (when: string, gaps: number): Promise<void> => {

@@ -6,6 +6,7 @@ import { differentialSuites } from './differential/index.ts'
 import { eventSuites } from './events.ts'
 import { failoverSuites } from './failover.ts'
 import { guide } from './guide.ts'
+import { migrationSuites } from './migrations.ts'
 import { mongoElection, mongoShards } from './mongodb/clusters.ts'
 import { mongoEvents } from './mongodb/events.ts'
 import { mongoRecovery, mongoSecurity, mongoTakeover } from './mongodb/recovery.ts'
@@ -27,6 +28,7 @@ export const cdcSuites: readonly Suite[] = [
   ...valueSuites,
   ...coverageSuites,
   ...backfillSuites,
+  ...migrationSuites,
   shortCapture,
   ...differentialSuites,
   mongoEvents,

@@ -177,7 +177,7 @@ async function takeOver(kind: DatabaseKind, { node, log }: SuiteContext): Promis
   log.note(`${replica.irregular.length} repeated events`)
   if (kind === 'postgresql') return
 
-  await database.query('FLUSH LOGS; ALTER TABLE accounts DROP extra')
+  await database.query('FLUSH LOGS; ALTER TABLE accounts ADD other int')
   await eventually('the offset has GTIDs', async () => {
     const offsets = await samsa.request('GET', '/connectors/moved/offsets')
     return offsets.includes('binlog_server') && offsets.includes('gtids') ? undefined : offsets

@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { testConnect } from '@samsa/connect'
 import type { Diagnostics } from '@samsa/connect'
 import { mariadbConnector, mysqlConnector, postgresConnector } from '@samsa/connect-cdc'
+import { jdbcSink } from '@samsa/connect-jdbc'
 import { startKafka } from '@samsa/testing'
 import { Database } from '../../harness/databases.ts'
 import { eventually } from '../../harness/eventually.ts'
@@ -27,13 +28,13 @@ export class Rig {
   readonly name: string
   readonly database: Database
   readonly connect: Connect
-  readonly #bootstrap: string
+  readonly bootstrap: string
 
   constructor(name: string, database: Database, connect: Connect, bootstrap: string) {
     this.name = name
     this.database = database
     this.connect = connect
-    this.#bootstrap = bootstrap
+    this.bootstrap = bootstrap
   }
 
   sql(text: string): ReturnType<Database['query']> {
@@ -56,7 +57,7 @@ export class Rig {
   capture(more: Settings = {}): Promise<void> {
     const scope = this.database.kind === 'postgresql' ? 'schema' : 'database'
     return this.connect.run(this.name, {
-      ...captureConfig(this.database, this.#bootstrap, this.name),
+      ...captureConfig(this.database, this.bootstrap, this.name),
       [`${scope}.include.list`]: this.name,
       ...more,
     })
@@ -71,8 +72,8 @@ export class Rig {
 
   async events(table: string): Promise<ChangeEvent[]> {
     const topic = `${this.name}.${this.name}.${table}`
-    if (!(await topicNames(this.#bootstrap)).includes(topic)) return []
-    const records = await allRecords(this.#bootstrap, topic)
+    if (!(await topicNames(this.bootstrap)).includes(topic)) return []
+    const records = await allRecords(this.bootstrap, topic)
     return records.flatMap(({ value }) => (value === null ? [] : JSON.parse(value)))
   }
 
@@ -168,7 +169,7 @@ export function rigSuite(
       await using kafka = await startKafka()
       for (const [index, [title, check]] of Object.entries(checks).entries()) {
         const name = `check${index}`
-        const plugins = [postgresConnector, mariadbConnector, mysqlConnector]
+        const plugins = [postgresConnector, mariadbConnector, mysqlConnector, jdbcSink]
         const connect = await testConnect(kafka, { plugins })
         await database.query(`CREATE SCHEMA ${name}`)
         await check(new Rig(name, database, connect, kafka.bootstrapServers)).catch(

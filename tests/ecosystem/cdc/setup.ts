@@ -137,9 +137,13 @@ export const EXACTLY_ONCE = {
   'heartbeat.interval.ms': '1000',
 }
 
-export async function endOffset(bootstrapServers: string, topic: string): Promise<number> {
+export async function endOffset(
+  bootstrapServers: string,
+  topic: string,
+  partition = 0,
+): Promise<number> {
   await using consumer = new Kafka({ bootstrapServers }).consumer()
-  return (await consumer.endOffsets([{ topic, partition: 0 }])).get(`${topic}-0`) ?? 0
+  return (await consumer.endOffsets([{ topic, partition }])).get(`${topic}-${partition}`) ?? 0
 }
 
 export async function stopConnector(worker: ConnectWorker, name: string): Promise<void> {

@@ -230,6 +230,9 @@ export const captureSettings = {
     ),
     doc: 'Keys other than the primary key, such as `public.orders:shop,number;public.users:mail`.',
   }),
+  'key.rewrite.accept.list': patterns(
+    'The tables whose key columns DDL may rewrite, as a change of their type does. For other tables the task fails then, because copies would keep the old keys.',
+  ),
   'snapshot.automatic.max.rows': setting.long({
     default: null,
     valid: valid.atLeast(0),

@@ -56,6 +56,8 @@ export interface Table extends TableName {
   readonly columns: readonly Column[]
   /** The columns of the primary key, or of a unique index in its place. */
   readonly key: readonly string[]
+  /** Whether the key of its records only has to be unique at the end of a statement or later. */
+  readonly hasDeferrableKey?: boolean
 }
 
 export const idOf = ({ namespace, name }: TableName): string => `${namespace}.${name}`

@@ -1,11 +1,16 @@
 // Changes of captured tables that a server keeps out of its binlog.
+import { isSameKey } from '@samsa/values/types'
 import type { CaptureContext, UnloggedChange } from '../capture/database.ts'
+import { keyRewrite } from '../capture/keys.ts'
 import { reportOmission } from '../capture/omissions.ts'
 import { tableFilter } from '../capture/table-filter.ts'
+import { resolveKeyColumns } from '../events/table-format.ts'
 import { filterOf } from '../patterns.ts'
 import { idOf } from '../table.ts'
 import type { Connection } from './connection.ts'
 import type { Effect } from './ddl/definitions.ts'
+import { resolveKey } from './ddl/table-editor.ts'
+import type { TableDefinition } from './ddl/table-editor.ts'
 import { databaseFilter } from './settings.ts'
 import type { BinlogConfig } from './settings.ts'
 
@@ -16,8 +21,12 @@ export function unloggedChanges(
   config: BinlogConfig,
 ): UnloggedChange[] {
   const isIncluded = filterOf(config['column.include.list'], config['column.exclude.list'])
-  const column = effect.alteredColumns?.find((name) => isIncluded(`${id}.${name}`))
-  const changes: UnloggedChange[] = []
+  const column = [
+    ...(effect.alteredColumns ?? []),
+    ...(effect.droppedColumns ?? []),
+    ...newDefaults(effect),
+  ].find((name) => isIncluded(`${id}.${name}`))
+  const changes = keyChanges(effect, id, config)
   if (effect.removesRows)
     changes.push({ kind: 'removed', id, cause: `${id} or a partition of it was removed` })
   // They may have had events: an online schema change ends with the rename of a full copy.
@@ -25,6 +34,24 @@ export function unloggedChanges(
   if (column !== undefined)
     changes.push({ kind: 'altered', id, cause: `ALTER TABLE has changed ${column} of ${id}` })
   return changes
+}
+
+/** A sink that has not added such a column yet would fill the old rows with its default. */
+function newDefaults({ previous, definition }: Effect): string[] {
+  return (previous?.bare ?? []).filter((name) =>
+    definition?.columns.some((column) => column.name === name && column.constant !== undefined),
+  )
+}
+
+function keyChanges(effect: Effect, id: string, config: BinlogConfig): UnloggedChange[] {
+  const { previous, definition, alteredColumns = [] } = effect
+  if (!previous || !definition) return []
+  const keyOf = (table: TableDefinition): readonly string[] =>
+    resolveKeyColumns({ ...table, key: resolveKey(table) }, config)
+  const [from, to] = [keyOf(previous), keyOf(definition)]
+  const column = from.find((name) => alteredColumns.includes(name))
+  if (column !== undefined) return [keyRewrite(id, column)]
+  return isSameKey(from, to) ? [] : [{ kind: 'altered', id, cause: `${id} has another key` }]
 }
 
 const CASCADES = `SELECT DISTINCT constraint_schema, table_name

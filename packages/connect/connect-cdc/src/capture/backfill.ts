@@ -3,6 +3,7 @@
 import { RetriableError } from '@samsa/connect'
 import { filterOf } from '../patterns.ts'
 import type { SideSession, UnloggedChange } from './database.ts'
+import { refuseRewrittenKeys } from './keys.ts'
 import { reportOmission } from './omissions.ts'
 import { MAX_INVENTORY_LENGTH } from './progress.ts'
 import type { PendingTable, StaleTable } from './progress.ts'
@@ -86,6 +87,8 @@ export class Backfill {
   async #inspect(side: SideSession): Promise<void> {
     const { context, progress } = this.#session
     const { inventory, changes } = await side.inspect(progress.inventory)
+    // The offset keeps the old inventory, so a restart fails again.
+    for (const change of changes) await refuseRewrittenKeys(this.#session, side, change)
     if (this.#side.isClosed) return
     progress.inventory = inventory
     if (inventory !== undefined && inventory.length > MAX_INVENTORY_LENGTH)

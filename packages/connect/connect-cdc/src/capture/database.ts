@@ -39,6 +39,8 @@ export interface RowChange extends Ordered {
   readonly before: Row | null | undefined
   /** Undefined for a delete. */
   readonly after: Row | undefined
+  /** Another row that has the key of `before`, which a deferrable key allows. */
+  readonly survivor?: Row
   readonly source: Struct
 }
 
@@ -60,6 +62,8 @@ export interface UnloggedChange {
   readonly filter?: string | undefined
   /** A sentence without its full stop. */
   readonly cause: string
+  /** Whether the values of keys may be among those that have changed. */
+  readonly rewritesKeys?: boolean
 }
 
 export type Change =
@@ -88,13 +92,19 @@ export interface ChangeLog {
   confirm?(position: Position): void
   /**
    * The current values of `columns` for rows of the last read, or undefined for a row that is gone.
-   * Only a log that omits values has it.
+   * Only a log that omits values has it. With `key`, it finds the published row with those columns.
    */
   reselect?(
     table: Table,
     rows: readonly Row[],
     columns: readonly number[],
+    key?: readonly number[],
   ): Promise<(Row | undefined)[]>
+  /** For a log without DDL: whether the keys of a table may have changed since the inventory. */
+  findRewrittenKeys?(
+    table: Table,
+    inventory: string | undefined,
+  ): Promise<UnloggedChange | undefined>
   /** Whether values are also selected where a placeholder would do. */
   readonly reselectsAll?: boolean
   /** The `source` block for the rows of an incremental snapshot. */

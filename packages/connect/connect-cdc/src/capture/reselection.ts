@@ -1,6 +1,7 @@
 import { columnsAt, describeRow, idOf } from '../table.ts'
 import type { Row, Table } from '../table.ts'
 import type { ChangeLog, LogEvent, RowChange } from './database.ts'
+import { KeyCheck } from './keys.ts'
 import { reportOmission } from './omissions.ts'
 import type { Session } from './session.ts'
 
@@ -27,16 +28,21 @@ interface Incomplete {
 export class Reselection {
   readonly #session: Session
   readonly #log: ChangeLog
+  readonly #keys: KeyCheck
   #waiting: readonly LogEvent[] = []
   #maxRows = 8
 
   constructor(session: Session, log: ChangeLog) {
     this.#session = session
     this.#log = log
+    this.#keys = new KeyCheck(session, log)
   }
 
   async read(waitMs: number): Promise<readonly LogEvent[]> {
-    const all = this.#waiting.length > 0 ? this.#waiting : await this.#log.read(waitMs)
+    const all =
+      this.#waiting.length > 0
+        ? this.#waiting
+        : await this.#keys.apply(await this.#log.read(waitMs))
     if (!this.#log.reselect) return all
     const incomplete: Incomplete[] = []
     let end = 0

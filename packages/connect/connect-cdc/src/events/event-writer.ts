@@ -42,7 +42,7 @@ export class EventWriter extends RecordWriter {
     this.#event(this.formats.of(table), 'r', undefined, row, source, this.headers)
   }
 
-  change({ table, before, after, source }: RowChange): void {
+  change({ table, before, after, survivor, source }: RowChange): void {
     const format = this.formats.of(table)
     const op = before && !after ? 'd' : before === undefined ? 'c' : 'u'
     const skipped = this.#config['skipped.operations']
@@ -58,6 +58,7 @@ export class EventWriter extends RecordWriter {
             source,
             this.#withKey('__debezium.newkey', format.keyOf(after)),
           )
+        if (survivor) this.#event(format, 'c', undefined, survivor, source, this.headers)
         if (!this.#skipsKeyEvents || !skipped.includes('c'))
           this.#event(
             format,
@@ -76,6 +77,7 @@ export class EventWriter extends RecordWriter {
         return
     }
     this.#event(format, op, before ?? undefined, after, source, this.headers)
+    if (survivor && before) this.#event(format, 'c', undefined, survivor, source, this.headers)
   }
 
   truncate(table: Table, source: Struct): void {

@@ -52,7 +52,10 @@ export function schemaName(
 }
 
 /** The columns of a record's key: those of `message.key.columns`, or the table's key. */
-export function resolveKeyColumns(table: Table, config: CaptureConfig): readonly string[] {
+export function resolveKeyColumns(
+  table: TableName & { columns: readonly { name: string }[]; key: readonly string[] },
+  config: CaptureConfig,
+): readonly string[] {
   const chosen = config['message.key.columns'].split(';').flatMap((rule) => {
     const colon = rule.lastIndexOf(':')
     if (colon < 0 || !compilePattern(rule.slice(0, colon)).test(idOf(table))) return []

@@ -1,7 +1,8 @@
 import { ConnectError, RetriableError } from '@samsa/connect'
 import type { TableFilter } from '../capture/table-filter.ts'
-import type { CaptureContext, Selection, TableReader } from '../capture/database.ts'
+import type { CaptureContext, Selection, TableReader, UnloggedChange } from '../capture/database.ts'
 import { probeStatement, quotedTable, selectStatement } from '../capture/sql.ts'
+import { resolveKeyColumns } from '../events/table-format.ts'
 import { filterOf } from '../patterns.ts'
 import { idOf, indexesOf } from '../table.ts'
 import type { Column, Row, Table, TableName } from '../table.ts'
@@ -10,7 +11,9 @@ import type { Connection } from './connection.ts'
 import { parseDefault } from './defaults.ts'
 import { compute, findFormula, typedCell, unnested } from './generated.ts'
 import type { Attribute, Formula } from './generated.ts'
-import { capturedTables, isStreamed, listTables, readRowFilter } from './listing.ts'
+import { decodeInventory, findRewrittenKeys } from './inventory.ts'
+import type { Inventory } from './inventory.ts'
+import { capturedTables, isStreamed, listTables, readRowFilter, uniqueIndexes } from './listing.ts'
 import type { ListedTable } from './listing.ts'
 import type { Relation } from './pgoutput.ts'
 import { parseCopyLine } from './text.ts'
@@ -76,11 +79,12 @@ interface Access {
   readonly hidesRows: boolean
 }
 
-/** The primary key, or else the first unique index on plain columns. */
-const KEY = `SELECT ARRAY(SELECT attname::text FROM unnest(indkey) WITH ORDINALITY k (number, place)
-    JOIN pg_attribute ON attrelid = indrelid AND attnum = number WHERE place <= indnkeyatts ORDER BY place) AS columns
-  FROM pg_index WHERE indrelid = $1 AND indisunique AND indisvalid AND indexprs IS NULL AND indpred IS NULL
-  ORDER BY indisprimary DESC, indisreplident DESC, indexrelid::regclass::text LIMIT 1`
+const KEYS = uniqueIndexes('$1')
+
+interface UniqueIndex {
+  readonly columns: string[]
+  readonly isDeferrable: boolean
+}
 
 const TYPE = `SELECT typname AS name, typbasetype AS base, typtypmod AS modifier, typdelim AS delimiter,
   CASE WHEN typinput = 'array_in'::regproc THEN typelem ELSE 0 END AS element,
@@ -113,6 +117,7 @@ export class Catalog implements TableReader {
   readonly #config: TypeConfig
   readonly #context: CaptureContext
   readonly #builtInTypes = new Map<number, TypeRow>()
+  #inventory: { readonly encoded: string; readonly decoded: Inventory } | undefined
 
   constructor(connection: Connection, config: TypeConfig, context: CaptureContext) {
     this.isCaptured = capturedTables(config)
@@ -165,7 +170,8 @@ export class Catalog implements TableReader {
       ...current.find(({ name }) => name === column.name),
       ...column,
     }))
-    const stored = await this.#key(oid)
+    const indexes = await this.#connection.query<UniqueIndex>(KEYS, oid)
+    const stored = indexes[0]?.columns ?? []
     const generated = this.#insertGenerated({ ...relation, key: stored }, attributes, current)
     const identity = relation.columns.filter((column) => column.inIdentity).map(({ name }) => name)
     const logged = stored.filter((name) => !generated.some((column) => column.name === name))
@@ -186,8 +192,11 @@ export class Catalog implements TableReader {
         await findFormula(this.#connection, { oid, id: idOf(table) }, attributes, column),
       )
     const isUnique = relation.identity !== 'f' && identity.length > 0
+    const recordKey = resolveKeyColumns(table, this.#config)
+    const covering = indexes.filter((one) => one.columns.every((name) => recordKey.includes(name)))
     return {
       ...table,
+      hasDeferrableKey: covering.length > 0 && covering.every(({ isDeferrable }) => isDeferrable),
       columns,
       oid,
       attributes,
@@ -211,8 +220,10 @@ export class Catalog implements TableReader {
     rows: readonly Row[],
     columns: readonly number[],
     xids: readonly number[],
+    otherKey?: readonly number[],
   ): Promise<(Row | undefined)[]> {
-    const { oid, attributes, lookup } = table
+    const { oid, attributes } = table
+    const lookup = otherKey ?? table.lookup
     if (lookup.length === 0)
       throw new ConnectError(
         `The log omits ${columns.map((index) => attributes[index]?.name).join(', ')} of ` +
@@ -233,6 +244,9 @@ export class Catalog implements TableReader {
     const matches = key.map(
       (column, at) => `${cell(column)} = ${typedCell(column, `given.c${at}`)}`,
     )
+    const [listed] = otherKey ? await listTables(this.#connection, this.#config, idOf(table)) : []
+    const rowFilter = listed && (await readRowFilter(this.#connection, listed))
+    if (rowFilter !== undefined) matches.push(`(${rowFilter})`)
     const found = await this.#connection.rows(
       `SELECT given.place, ${outputs.join(', ')} FROM ${unnested(key.length)}
       JOIN ${ownRows(access.name, access.isPartitioned)} stored ON ${matches.join(' AND ')}`,
@@ -242,6 +256,13 @@ export class Catalog implements TableReader {
     return rows.map((_, place) =>
       byPlace.get(place)?.map((text, index) => (now[index] ? text : undefined)),
     )
+  }
+
+  /** As `ChangeLog.findRewrittenKeys`. */
+  findRewrittenKeys(table: Table, inventory: string): Promise<UnloggedChange | undefined> {
+    if (this.#inventory?.encoded !== inventory)
+      this.#inventory = { encoded: inventory, decoded: decodeInventory(inventory) }
+    return findRewrittenKeys(this.#connection, this.#inventory.decoded, idOf(table))
   }
 
   /** Inserts the captured generated columns that the log lacks at their places, and returns them. */
@@ -294,7 +315,7 @@ export class Catalog implements TableReader {
   }
 
   async #key(oid: number): Promise<string[]> {
-    return (await this.#connection.query<{ columns: string[] }>(KEY, oid))[0]?.columns ?? []
+    return (await this.#connection.query<UniqueIndex>(KEYS, oid))[0]?.columns ?? []
   }
 
   async #table(

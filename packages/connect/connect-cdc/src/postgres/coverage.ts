@@ -1,5 +1,4 @@
 import type { CaptureContext, Inspection, UnloggedChange } from '../capture/database.ts'
-import { filterOf } from '../patterns.ts'
 import { dialect } from './connection.ts'
 import type { Connection } from './connection.ts'
 import {
@@ -92,11 +91,10 @@ export class Coverage {
     const joining = this.#joining(publication, tables)
     checkPublication(config, this.#context, publication, tables, joining)
     if (known !== undefined) tables = await this.#alter('ADD', joining, tables)
-    const isIncluded = filterOf(config['column.include.list'], config['column.exclude.list'])
-    const state = await readCatalogState(connection, publication.version, tables, isIncluded)
+    const before = known === undefined ? undefined : decodeInventory(known)
+    const state = await readCatalogState(connection, config, publication.version, tables, before)
     const inventory = encodeInventory(state.inventory)
-    if (known === undefined || known === inventory) return { inventory, changes: [] }
-    const before = decodeInventory(known)
+    if (before === undefined || known === inventory) return { inventory, changes: [] }
     if (before.publication !== publication.version && !this.#replaced.has(before.publication))
       this.#context.warning(
         'publication options',

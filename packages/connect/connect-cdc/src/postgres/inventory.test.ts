@@ -13,6 +13,7 @@ const LEAF: Leaf = {
   width: 3,
   columns: { 1: ['id', 0], 2: ['a', 0] },
   version: 1,
+  key: { id: [1, 1] },
   labels: { 1: 'x', 2: 'y' },
 }
 const first = { ...LEAF, name: 's', table: 's' }
@@ -22,7 +23,7 @@ function compare(changed: Record<number, Partial<Leaf>>, more: Partial<LeafDetai
   const all = Object.entries({ 1: first, ...changed })
   const leaves = Object.fromEntries(all.map(([oid, leaf]) => [oid, { ...LEAF, ...leaf }]))
   const details = Object.fromEntries(
-    all.map(([oid]) => [oid, { filled: [], mayHaveMoved: false, ...more }]),
+    all.map(([oid]) => [oid, { filled: [], mayHaveMoved: false, lastDropped: 3, ...more }]),
   )
   const changes = compareInventories(before, { inventory: { ...before, leaves }, details })
   return changes.map(({ kind, id }) => `${kind} ${id}`).join()
@@ -39,6 +40,8 @@ test('each change of a second table that alters rows without events is found', (
       column(4, 'filled'),
       column(3, 'excluded before'),
       column(2, 'renamed'),
+      { columns: { 1: ['id', 0] } },
+      { key: { id: [1, 1], a: [2, 1] } },
       column(2, 'a', 7),
       { labels: { 1: 'x', 2: 'z' } },
     ],
@@ -48,6 +51,7 @@ test('each change of a second table that alters rows without events is found', (
   for (const [expected, changes] of Object.entries(outcomes))
     for (const change of changes)
       assert.equal(compare({ 2: change }, { filled: ['filled'] }), expected, JSON.stringify(change))
+  assert.equal(compare({ 2: {} }, { lastDropped: 4 }), 'altered s,altered t')
 })
 
 test('only a new table that was published from its start needs no snapshot', () => {

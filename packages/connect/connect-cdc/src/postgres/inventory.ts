@@ -1,12 +1,16 @@
 // The log says nothing of DDL and publications. So the offset holds an inventory of the catalog,
 // and a comparison with the current one shows what has changed, also while the task was stopped.
 import { deflateRawSync, inflateRawSync } from 'node:zlib'
+import { isSameKey } from '@samsa/values/types'
 import type { UnloggedChange } from '../capture/database.ts'
-import type { NameFilter } from '../patterns.ts'
+import { keyRewrite } from '../capture/keys.ts'
+import { resolveKeyColumns } from '../events/table-format.ts'
+import { filterOf } from '../patterns.ts'
 import { idOf } from '../table.ts'
 import type { Connection } from './connection.ts'
-import { isStreamed, leavesOf, rootsOf } from './listing.ts'
+import { isStreamed, leavesOf, rootsOf, uniqueIndexes } from './listing.ts'
 import type { ListedTable } from './listing.ts'
+import type { PostgresConfig } from './settings.ts'
 
 /** A table that stores streamed rows. */
 export interface Leaf {
@@ -27,6 +31,10 @@ export interface Leaf {
   readonly version: number
   /** The labels of the enums of its columns, by OID. */
   readonly labels: Readonly<Record<string, string>>
+  /** The key of its records by name. Older offsets lack it. */
+  readonly key?: Readonly<Record<string, readonly [number: number, version: number]>>
+  /** The columns that were added during the capture, and have had neither values nor a default. */
+  readonly bare?: readonly string[]
 }
 
 export interface Inventory {
@@ -44,6 +52,10 @@ export interface LeafDetails {
   readonly filled: readonly string[]
   /** False if it has had its name and its parent since its creation. */
   readonly mayHaveMoved: boolean
+  /** The highest number of a dropped column, or 0. */
+  readonly lastDropped: number
+  /** The column of the earlier key whose values may have changed. */
+  readonly rewrittenKey?: string | undefined
 }
 
 export interface CatalogState {
@@ -58,6 +70,15 @@ export const encodeInventory = (inventory: Inventory): string =>
 export const decodeInventory = (encoded: string): Inventory =>
   JSON.parse(inflateRawSync(Buffer.from(encoded, 'base64')).toString())
 
+type ColumnRow = [
+  number: number,
+  name: string,
+  generator: number,
+  isFilled: boolean,
+  version: number,
+  labelOids: string[],
+]
+
 interface LeafRow {
   readonly oid: number
   readonly file: number
@@ -65,7 +86,9 @@ interface LeafRow {
   readonly version: number
   readonly mayBeRenamed: boolean
   readonly mayBeAttached: boolean
-  readonly columns: [number: number, name: string, generator: number, isFilled: boolean][] | null
+  readonly lastDropped: number | null
+  readonly columns: ColumnRow[] | null
+  readonly key: string[] | null
   readonly labels: Record<string, string> | null
 }
 
@@ -76,6 +99,8 @@ interface LeafRow {
  */
 const LEAVES = `SELECT c.oid, relfilenode AS file, relnatts AS width, version, columns,
     (SELECT concat(xmin, ' ', cmin) <> origin FROM pg_type WHERE oid = reltype) AS "mayBeRenamed",
+    (SELECT max(attnum) FROM pg_attribute WHERE attrelid = c.oid AND attisdropped) AS "lastDropped",
+    (SELECT columns FROM (${uniqueIndexes('c.oid')} LIMIT 1) first) AS key,
     NOT origin = ANY (origins) AS "mayBeAttached",
     (SELECT json_object_agg(oid, enumlabel) FROM pg_enum WHERE enumtypid = ANY (types)) AS labels
   FROM pg_class c, LATERAL (
@@ -86,19 +111,23 @@ const LEAVES = `SELECT c.oid, relfilenode AS file, relnatts AS width, version, c
       array_agg(CASE WHEN typtype = 'e' THEN t.oid ELSE greatest(typelem, typbasetype) END) AS types,
       json_agg(json_build_array(attnum, attname,
         CASE WHEN attgenerated <> '' THEN d.oid::int8 ELSE 0 END,
-        atthasdef OR atthasmissing)) AS columns
+        atthasdef OR atthasmissing OR attidentity <> '' OR typdefault IS NOT NULL,
+        a.xmin::text::int8,
+        ARRAY(SELECT oid::text FROM pg_enum WHERE enumtypid IN (t.oid, typbasetype)))) AS columns
     FROM pg_attribute a JOIN pg_type t ON t.oid = atttypid
       LEFT JOIN pg_attrdef d ON adrelid = attrelid AND adnum = attnum
     WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped) attributes
   WHERE c.oid = ANY ($1::oid[])`
 
-/** `isIncluded` takes the full name of a column. */
+/** `before` is the previous inventory, if there is one. */
 export async function readCatalogState(
   connection: Connection,
+  config: PostgresConfig,
   publication: string,
   tables: readonly ListedTable[],
-  isIncluded: NameFilter,
+  before: Inventory | undefined,
 ): Promise<CatalogState> {
+  const isIncluded = filterOf(config['column.include.list'], config['column.exclude.list'])
   const sources = tables
     .filter(isStreamed)
     .flatMap((table) => leavesOf(table).map((leaf) => ({ table, leaf })))
@@ -109,7 +138,12 @@ export async function readCatalogState(
   for (const { table, leaf } of sources) {
     const row = rows.get(leaf.oid)
     if (!row) continue
-    const columns = (row.columns ?? []).filter(([, name]) => isIncluded(`${idOf(table)}.${name}`))
+    const [all, then] = [row.columns ?? [], before?.leaves[leaf.oid]]
+    const named = all.map(([, name]) => ({ name }))
+    const key = resolveKeyColumns({ ...table, columns: named, key: row.key ?? [] }, config)
+    const isBare = ([number, name, , isFilled]: ColumnRow): boolean =>
+      !isFilled && then !== undefined && (number > then.width || then.bare?.includes(name) === true)
+    const columns = all.filter(([, name]) => isIncluded(`${idOf(table)}.${name}`))
     const hierarchy = [leaf, ...rootsOf(leaf)]
     const attachments = hierarchy.slice(0, hierarchy.indexOf(table)).map((one) => one.attachment)
     const entries = hierarchy.flatMap(({ memberOid, schemaOid }) => schemaOid ?? memberOid ?? [])
@@ -125,6 +159,12 @@ export async function readCatalogState(
       ),
       version: row.version,
       labels: row.labels ?? {},
+      key: Object.fromEntries(
+        all
+          .filter(([, name]) => key.includes(name))
+          .map(([number, name, , , version]) => [name, [number, version]]),
+      ),
+      bare: columns.filter(isBare).map(([, name]) => name),
     }
     const dependsOnParent = leaf.root !== undefined && (table !== leaf || entries.length > 0)
     const hasGrandparent = hierarchy.length > 2
@@ -132,14 +172,47 @@ export async function readCatalogState(
     details[leaf.oid] = {
       filled: columns.filter(([, , , isFilled]) => isFilled).map(([, name]) => name),
       mayHaveMoved: row.mayBeRenamed || mayBeAttached,
+      lastDropped: row.lastDropped ?? 0,
+      rewrittenKey: then && findRewrittenColumn(then, row),
     }
   }
   const lastOid = tables.reduce((highest, { oid }) => Math.max(highest, oid), 0)
   return { inventory: { publication, lastOid, leaves }, details }
 }
 
+/** The catalog does not show whether a change of a type had a USING that has changed the values. */
+function findRewrittenColumn({ key = {}, file, labels }: Leaf, now: LeafRow): string | undefined {
+  const isRenamed = (oid: string): boolean => oid in labels && labels[oid] !== now.labels?.[oid]
+  return now.columns?.find(([number, name, , , version, labelOids]) => {
+    if (!Object.hasOwn(key, name)) return false
+    const [oldNumber, oldVersion] = key[name]!
+    const isRewritten = file !== now.file && version !== oldVersion
+    return number !== oldNumber || isRewritten || labelOids.some(isRenamed)
+  })?.[1]
+}
+
+/** Compares only the key of one table with an inventory. */
+export async function findRewrittenKeys(
+  connection: Connection,
+  { leaves }: Inventory,
+  id: string,
+): Promise<UnloggedChange | undefined> {
+  const oids = Object.keys(leaves).filter((oid) => leaves[oid]?.table === id)
+  for (const row of await connection.query<LeafRow>(LEAVES, oids)) {
+    const column = findRewrittenColumn(leaves[row.oid]!, row)
+    if (column !== undefined) return keyRewrite(id, column)
+  }
+  return undefined
+}
+
 /** Why the stored rows of a leaf may have other values than their events. */
-function findAlteration(then: Leaf, now: Leaf, { filled }: LeafDetails): string | undefined {
+function findAlteration(then: Leaf, now: Leaf, detail: LeafDetails): string | undefined {
+  const { filled, lastDropped } = detail
+  // Copies keep the values of a dropped column until they get rows without it.
+  const isDropped = Object.keys(then.columns).some((number) => !(number in now.columns))
+  if (isDropped || lastDropped > then.width) return `A column of ${now.table} was removed`
+  if (then.key && !isSameKey(Object.keys(then.key), Object.keys(now.key ?? {})))
+    return `${now.table} has another key`
   for (const [number, [name, generator]] of Object.entries(now.columns)) {
     const column = `The column ${name} of ${now.table}`
     const [oldName, oldGenerator] = then.columns[number] ?? []
@@ -147,6 +220,9 @@ function findAlteration(then: Leaf, now: Leaf, { filled }: LeafDetails): string 
       if (filled.includes(name)) return `${column} was added with values`
     } else if (oldName === undefined) return `${column} has joined the capture`
     else if (oldName !== name) return `${column} was renamed`
+    // A sink that has not added the column yet would fill the old rows with the default.
+    else if (then.bare?.includes(name) && filled.includes(name))
+      return `${column} has got a default`
     else if (generator !== 0 && generator !== oldGenerator) return `${column} has a new expression`
   }
   const isRenamed = ([oid, label]: [string, string]): boolean =>
@@ -175,6 +251,8 @@ export function compareInventories(
     const [then, detail] = [before.leaves[oid], details[oid]!]
     const { table: id, name } = now
     const partitionOid = name === id ? undefined : Number(oid)
+    if (then?.table === id && detail.rewrittenKey !== undefined)
+      changes.push(keyRewrite(id, detail.rewrittenKey))
     if (then?.table !== id) {
       const isNew = Number(oid) > before.lastOid
       const wasCovered = oldEntries.has(now.entries) && (name === id || oldTables.has(id))

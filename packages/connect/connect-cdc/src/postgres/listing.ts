@@ -92,6 +92,13 @@ export async function readRowFilter(
   return row?.filter ?? undefined
 }
 
+/** The unique indexes on plain columns. The first is the key: the primary one, if there is one. */
+export const uniqueIndexes = (oid: string): string =>
+  `SELECT NOT indimmediate AS "isDeferrable", ARRAY(SELECT attname::text FROM unnest(indkey) WITH ORDINALITY k (number, place)
+    JOIN pg_attribute ON attrelid = indrelid AND attnum = number WHERE place <= indnkeyatts ORDER BY place) AS columns
+  FROM pg_index WHERE indrelid = ${oid} AND indisunique AND indisvalid AND indexprs IS NULL AND indpred IS NULL
+  ORDER BY indisprimary DESC, indisreplident DESC, indexrelid::regclass::text`
+
 export const capturedTables = (config: PostgresConfig): TableFilter =>
   tableFilter(config, filterOf(config['schema.include.list'], config['schema.exclude.list']))
 

@@ -8,6 +8,7 @@ import type {
   LogEvent,
   Position,
   RowChange,
+  UnloggedChange,
 } from '../capture/database.ts'
 import { batchBytes } from '../capture/inbox.ts'
 import type { Inbox } from '../capture/inbox.ts'
@@ -122,8 +123,14 @@ export class WalReader implements ChangeLog {
     table: LoggedTable,
     rows: readonly Row[],
     columns: readonly number[],
+    key?: readonly number[],
   ): Promise<(Row | undefined)[]> {
-    return this.#options.catalog.reselect(table, rows, columns, this.#xids)
+    return this.#options.catalog.reselect(table, rows, columns, this.#xids, key)
+  }
+
+  async findRewrittenKeys(table: Table, inventory?: string): Promise<UnloggedChange | undefined> {
+    if (inventory === undefined) return undefined
+    return await this.#options.catalog.findRewrittenKeys(table, inventory)
   }
 
   wake(): void {

@@ -15,10 +15,13 @@ export interface Effect {
   readonly database: string
   readonly table?: TableName
   readonly definition?: TableDefinition | undefined
+  /** The definition that the statement has changed. */
+  readonly previous?: TableDefinition | undefined
   /** The part for this table of a statement that can name several. */
   readonly ddl?: string
   /** What it did to rows, for which the binlog has no events. */
   readonly alteredColumns?: readonly string[]
+  readonly droppedColumns?: readonly string[]
   readonly removesRows?: boolean
   readonly addsRows?: boolean
 }
@@ -127,6 +130,7 @@ export class Definitions {
   #edit(type: Effect['type'], table: TableName, edit: () => TableEditor): Effect {
     const tables = this.#tables.get(table.namespace) ?? new Map<string, TableDefinition | string>()
     this.#tables.set(table.namespace, tables)
+    const previous = type === 'CREATE' ? undefined : this.#effect(type, table).definition
     try {
       tables.set(table.name, edit().finish(table))
     } catch (error) {
@@ -134,7 +138,7 @@ export class Definitions {
       if (typeof tables.get(table.name) !== 'string')
         tables.set(table.name, `a DDL statement was not understood (${error.message})`)
     }
-    return this.#effect(type, table)
+    return { ...this.#effect(type, table), previous }
   }
 
   /** A sequence of MariaDB gets no columns. */
@@ -163,15 +167,15 @@ export class Definitions {
       swapsRows || has('DROP PARTITION', 'TRUNCATE PARTITION', 'CONVERT PARTITION')
     const isRenamed = idOf(target) !== idOf(table)
     const addsRows = swapsRows || isRenamed || has('CONVERT TABLE')
-    let alteredColumns: string[] = []
+    let columns: Pick<Effect, 'alteredColumns' | 'droppedColumns'> = {}
     const effect = this.#edit('ALTER', target, () => {
       const editor = this.#editor(table, this.get(table))
       for (const clause of clauses) editor.alter(clause)
-      alteredColumns = editor.alteredColumns
+      columns = { alteredColumns: editor.alteredColumns, droppedColumns: editor.droppedColumns }
       return editor
     })
     if (isRenamed) this.#drop(table)
-    return { ...effect, alteredColumns, removesRows, addsRows }
+    return { ...effect, ...columns, removesRows, addsRows }
   }
 
   /** The old name is unknown if it is that of a view. */

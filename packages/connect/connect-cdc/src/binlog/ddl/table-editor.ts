@@ -14,6 +14,8 @@ export interface TableDefinition extends TableName {
   readonly charset: string
   readonly columns: readonly ColumnDefinition[]
   readonly indexes: readonly UniqueIndex[]
+  /** The columns that ALTER TABLE has added without values, and that have had no default since. */
+  readonly bare?: readonly string[]
 }
 
 /** The words that begin something other than a column after ADD, DROP or ALTER. */
@@ -83,6 +85,11 @@ export class TableEditor {
       .filter(([old, column]) => old.name !== column.name || !keepsValues(old, column))
       .map(([, column]) => column)
     return [...this.#filled, ...changed].map(({ name }) => name)
+  }
+
+  /** The old columns that the statement drops, even if it adds others with their names. */
+  get droppedColumns(): string[] {
+    return this.#old.columns.filter((column) => !this.#kept.has(column)).map(({ name }) => name)
   }
 
   alter(tokens: Tokens): void {
@@ -174,7 +181,14 @@ export class TableEditor {
         Object.assign(column, typeNamed('VARBINARY'), { typeName: 'VARBINARY' })
       if (primary.some((keyColumn) => isNamed(keyColumn)(column))) column.optional = false
     }
-    return { namespace, name, charset, columns, indexes }
+    const isBare = (column: ColumnDefinition): boolean =>
+      this.#old.columns.some(isNamed(column.name))
+        ? this.#old.bare?.includes(column.name) === true
+        : this.#old.columns.length > 0 && !this.#filled.has(column)
+    const bare = columns
+      .filter((column) => column.constant === undefined && isBare(column))
+      .map((column) => column.name)
+    return { namespace, name, charset, columns, indexes, ...(bare.length > 0 && { bare }) }
   }
 
   #addKey({ key, column }: ColumnClause): void {

@@ -168,10 +168,21 @@ export const adapterRules: Readonly<Record<string, readonly Rule[]>> = {
       faults: [{ file: 'postgres/wal-reader.ts', code: 'this.#transaction ||', broken: '' }],
     },
     {
+      line: 'shows as rolled back',
+      faults: [
+        { file: 'binlog/rollbacks.ts', code: 'at >= 0 || this.#passed === 0', broken: 'true' },
+        {
+          file: 'binlog/xa.ts',
+          code: "return query.control === 'XA COMMIT'",
+          broken: 'return true',
+        },
+      ],
+    },
+    {
       line: 'A binlog continues',
       faults: [
-        { file: 'binlog/server.ts', code: 'id !== server.id', broken: 'false' },
-        { file: 'binlog/server.ts', code: "position['next_gtid']", broken: 'undefined' },
+        { file: 'binlog/verdict.ts', code: 'if (id !== server.id)', broken: 'if (false)' },
+        { file: 'binlog/verdict.ts', code: "position['next_gtid']", broken: 'undefined' },
         { file: 'binlog/database.ts', code: 'if (id !== this.#server.id)', broken: 'if (false)' },
       ],
     },

@@ -90,8 +90,11 @@ async function failOver(kind: keyof typeof dialects, { node, log }: SuiteContext
   await check('after a purge of files that were read', 0)
 
   await captureFrom(first)
-  await logged(worker, /Changes are missing: the server lacks captured transactions/)
-  await check('on a server that is behind', 1)
+  await logged(
+    worker,
+    /has diverged from what was captured: the server lacks captured transactions/,
+  )
+  await check('on a primary that lacks transactions', 1)
   await whileStopped(worker, 'set', () => accounts.change().then(() => removeLog(first, '')))
   await logged(worker, /Changes are missing: the server no longer has the binlog files/)
   await check('after a purge of files that were not read', 2)

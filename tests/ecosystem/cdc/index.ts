@@ -1,5 +1,7 @@
 import type { Suite } from '../../harness/suite.ts'
 import { backfillSuites } from './backfill.ts'
+import { historySuites } from './binlog-histories.ts'
+import { binlogSuites } from './binlog.ts'
 import { conditionsSuite } from './conditions.ts'
 import { coverageSuites } from './coverage.ts'
 import { differentialSuites } from './differential/index.ts'
@@ -25,6 +27,8 @@ export const cdcSuites: readonly Suite[] = [
   ...recoverySuites,
   ...failoverSuites,
   ...postgresFailoverSuites,
+  ...historySuites,
+  ...binlogSuites,
   ...valueSuites,
   ...coverageSuites,
   ...backfillSuites,

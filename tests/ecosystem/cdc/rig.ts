@@ -109,6 +109,40 @@ export class Rig {
     await eventually(`${table} has the ids ${expected.join()}`, obstacle, PATIENCE_MS)
   }
 
+  /** Waits until the events, applied by `id`, give the rows of the table. Returns the events. */
+  async expectRows(table: string): Promise<ChangeEvent[]> {
+    const expected = await this.sql(`SELECT * FROM ${table} ORDER BY id`)
+    let events: ChangeEvent[] = []
+    const obstacle = async (): Promise<string | undefined> => {
+      events = await this.events(table)
+      const copy = new Map(events.map(({ before, after }) => [(after ?? before)?.['id'], after]))
+      const rows = [...copy.values()]
+        .filter((row) => row !== null)
+        .sort((a, b) => Number(a['id']) - Number(b['id']))
+        .map((row) => Object.values(row).map(String))
+      return isDeepStrictEqual(rows, expected) ? undefined : `${rows.length}. ${this.#lastLines()}`
+    }
+    await eventually(
+      `the events give the ${expected.length} rows of ${table}`,
+      obstacle,
+      PATIENCE_MS,
+    )
+    return events
+  }
+
+  /** Lets the connector continue after a gap or a divergence, and waits until it has. */
+  async acceptGap(): Promise<void> {
+    const { connect, name } = this
+    await connect.stop(name)
+    const offsets = (await connect.offsets(name)).map(({ partition, offset }) => ({
+      partition,
+      offset: { ...offset, accept_gap: true },
+    }))
+    await connect.request('PATCH', `/connectors/${name}/offsets`, { offsets })
+    await connect.resume(name)
+    await connect.until(async () => !(await connect.offsets(name))[0]?.offset?.['accept_gap'])
+  }
+
   /** `start` may reject with the same failure. */
   async fails(message: RegExp, start?: Promise<void>): Promise<void> {
     const rejection = await start?.catch(String)
@@ -152,19 +186,26 @@ export class Rig {
 
 export type Checks = Readonly<Record<string, (rig: Rig) => Promise<void>>>
 
-/** A suite that runs each check with a rig of its own. `prepare` is SQL that runs first. */
+/**
+ * A suite that runs each check with a rig of its own. `prepare` is SQL that runs first, and
+ * `settings` are those of the server.
+ */
 export function rigSuite(
   head: Pick<Suite, 'name' | 'title'>,
   product: Parameters<typeof Database.start>[0],
   checks: Checks,
   prepare = 'SELECT 1',
+  settings: Readonly<Record<string, string>> = {},
 ): Suite {
   return {
     ...head,
     ownNode: true,
     async run({ log }) {
       const isPostgres = product.startsWith('postgresql')
-      await using database = await Database.start(product, isPostgres ? { fsync: 'off' } : {})
+      await using database = await Database.start(
+        product,
+        isPostgres ? { fsync: 'off', ...settings } : settings,
+      )
       await database.query(prepare)
       await using kafka = await startKafka()
       for (const [index, [title, check]] of Object.entries(checks).entries()) {

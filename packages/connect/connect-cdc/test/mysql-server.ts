@@ -24,7 +24,7 @@ export class MysqlServer implements AsyncDisposable {
   readonly results = new Map<string, Result>()
   readonly queries: string[] = []
   readonly dumps: Buffer[] = []
-  /** The response to a request for the binlog; by default one event. */
+  /** The response to a request for the binlog; by default one event and the end. */
   dumpError: number | undefined
   readonly #server = createServer((socket) => this.#serve(socket))
 
@@ -59,7 +59,7 @@ export class MysqlServer implements AsyncDisposable {
   #respond(command: Buffer): Buffer[] {
     if (DUMPS.includes(command[0] ?? 0)) {
       this.dumps.push(command)
-      return [this.dumpError === undefined ? Buffer.alloc(20) : failure(this.dumpError)]
+      return this.dumpError === undefined ? [Buffer.alloc(20), EOF] : [failure(this.dumpError)]
     }
     if (command[0] !== COM_QUERY) return []
     const sql = command.toString('utf8', 1)

@@ -27,13 +27,14 @@ function loadEvents(server: string): Buffer[] {
   return events
 }
 
-function read(
+async function read(
   events: Buffer[],
   properties: Properties = {},
   stored: string[] = [],
   hasGtids = false,
 ): Promise<LogEvent[]> {
-  return new BinlogReader({
+  const pieces = events.map((bytes) => ({ bytes, isLast: true }))
+  const reader = new BinlogReader({
     config: configWith(properties),
     context: testContext(),
     position: { file: 'binlog.000002', pos: 4 },
@@ -43,9 +44,11 @@ function read(
       append: (_position, statements) =>
         Promise.resolve(void stored.push(...statements.map(({ ddl }) => ddl.slice(0, 5)))),
     },
-    inbox: { take: () => Promise.resolve(events), wake: () => {} },
+    inbox: { take: () => Promise.resolve(pieces), wake: () => {} },
+    files: { names: () => assert.fail(), read: () => assert.fail() },
     close: () => {},
-  }).read(0)
+  })
+  return await reader.read(0)
 }
 
 const rowsOf = (events: LogEvent[]): RowChange[] => events.filter((event) => event.type === 'row')
@@ -113,7 +116,8 @@ for (const server of ['mariadb', 'mysql']) {
     )
     const incident = Buffer.from(events.at(-1)!).fill(EventType.incident, 4, 5)
     incident.writeUInt32LE(crc32(incident.subarray(0, -4)), incident.length - 4)
-    await assert.rejects(read([...events, incident]), /the binlog lacks changes/)
+    const last = (await read([...events, incident, ...events])).at(-1)
+    assert.match(JSON.stringify(last), /"gap":"the server reports that its binlog lacks changes/)
     events.at(-1)?.write('x', 30)
     await assert.rejects(read(events), /checksum/)
   })
@@ -131,11 +135,17 @@ test('a position gets GTIDs at the start of a file, and then only transactions a
   )
 })
 
-test('payloads are joined across chunks and packets', () => {
+test('payloads end where they should, across chunks and packets', () => {
   const packet = (length: number): Buffer =>
     Buffer.concat([Buffer.from([length, length >> 8, length >> 16, 0]), Buffer.alloc(length)])
   const lengths: number[] = []
-  const receive = packetSplitter(({ length }) => lengths.push(length))
+  let joined = 0
+  const receive = packetSplitter(({ length }, isLast) => {
+    joined += length
+    if (!isLast) return
+    lengths.push(joined)
+    joined = 0
+  })
   for (const byte of Buffer.concat([packet(3), packet(300)])) receive(Buffer.from([byte]))
   receive(Buffer.concat([packet(0xff_ffff), packet(0), packet(1)]))
   assert.deepEqual(lengths, [3, 300, 0xff_ffff, 1])

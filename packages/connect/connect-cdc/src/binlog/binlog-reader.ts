@@ -1,43 +1,47 @@
-import { ConnectError } from '@samsa/connect'
+import { ConnectError, RetriableError } from '@samsa/connect'
 import type { Struct } from '@samsa/connect'
 import { messageOf } from '@samsa/stdx'
 import type { CaptureContext, ChangeLog, LogEvent, Position } from '../capture/database.ts'
 import { batchBytes } from '../capture/inbox.ts'
 import type { Inbox } from '../capture/inbox.ts'
 import { reportOmission } from '../capture/omissions.ts'
-import { tableFilter } from '../capture/table-filter.ts'
 import type { TableFilter } from '../capture/table-filter.ts'
 import { toInstant } from '../events/source.ts'
 import { idOf } from '../table.ts'
 import type { Table } from '../table.ts'
 import type { Definitions } from './ddl/definitions.ts'
+import { EventStream } from './event-stream.ts'
+import type { BinlogFiles } from './event-stream.ts'
 import { EventType } from './format/codes.ts'
-import { announcesChecksums, payloadEvents, readEvent, readQuery } from './format/events.ts'
-import type { BinlogEvent } from './format/events.ts'
-import { readGtid, readGtidSet } from './format/gtids.ts'
+import type { BinlogEvent, Query } from './format/events.ts'
+import { isGtidEvent, readGtid, readGtidSet } from './format/gtids.ts'
+import type { Piece } from './format/packets.ts'
 import { isRowEvent, readRows } from './format/rows.ts'
 import type { GtidSet } from './gtid-set.ts'
 import type { SchemaHistory, Statement } from './history.ts'
 import { parseGtids } from './position.ts'
+import { withoutRollbacks } from './rollbacks.ts'
 import { buildSchemaChange } from './schema-changes.ts'
-import { databaseFilter, publishesDdl } from './settings.ts'
+import { captureFilter, databaseFilter, publishesDdl } from './settings.ts'
 import type { BinlogConfig } from './settings.ts'
 import { originAt, buildSource } from './source.ts'
 import type { Origin } from './source.ts'
 import { TableMaps } from './table-maps.ts'
 import { buildTable } from './types.ts'
 import { unloggedChanges } from './unlogged.ts'
+import { XaTransactions } from './xa.ts'
 
 export interface BinlogOptions {
   readonly config: BinlogConfig
-  readonly context: Pick<CaptureContext, 'warning' | 'gauge' | 'exactlyOnce'>
+  readonly context: Pick<CaptureContext, 'warning' | 'gauge' | 'exactlyOnce' | 'sleep'>
   readonly position: Position
   /** Whether the server accepts GTIDs as a position. */
   readonly hasGtids: boolean
   /** The tables at `position`. */
   readonly definitions: Definitions
   readonly history: Pick<SchemaHistory, 'append'>
-  readonly inbox: Pick<Inbox<Buffer>, 'take' | 'wake'>
+  readonly inbox: Pick<Inbox<Piece>, 'take' | 'wake'>
+  readonly files: BinlogFiles
   readonly close: () => void
 }
 
@@ -47,10 +51,20 @@ export interface BinlogOptions {
  */
 const ORDINALS_PER_EVENT = 2 ** 24
 
+/** Compression hides the size of the rows, so the bytes of the connection are no limit. */
+const MAX_BATCH_BYTES = 1 << 19
+
 /** The stream of a replica. */
 export class BinlogReader implements ChangeLog {
-  readonly close: () => void
   readonly #options: BinlogOptions
+  readonly #batchBytes: number
+  readonly #stream: EventStream
+  readonly #batches: AsyncGenerator<BinlogEvent[], void>
+  /** The rest of the last batch, from its end to its start. */
+  #unread: BinlogEvent[] = []
+  #readBytes = 0
+  /** Why the log cannot continue. */
+  #gap: string | undefined
   readonly #isCaptured: TableFilter
   readonly #tableMaps: TableMaps
   readonly #origin: Origin
@@ -65,44 +79,53 @@ export class BinlogReader implements ChangeLog {
    */
   #gtidsBeforeFile: GtidSet | undefined
   #end: number
-  #hasChecksums = false
+  #fileCreated: number | undefined
   /** `announced` lasts from a GTID to the statement after it. */
   #state: 'idle' | 'announced' | 'transaction' = 'idle'
   #ordinal = 0
 
   constructor(options: BinlogOptions) {
-    const { config, position, definitions, close } = options
-    this.close = close
+    const { config, position, definitions, context, inbox, files } = options
     this.#options = options
-    this.#isCaptured = tableFilter(config, databaseFilter(config))
+    this.#batchBytes = Math.min(batchBytes(context), MAX_BATCH_BYTES)
+    this.#stream = new EventStream(inbox, this.#batchBytes)
+    const committed = new XaTransactions(files).committed(this.#stream.batches())
+    this.#batches = withoutRollbacks(committed, files)
+    this.#isCaptured = captureFilter(config)
     this.#tableMaps = new TableMaps(config, definitions, this.#isCaptured)
     this.#origin = originAt(position, toInstant(0))
-    const { gtids: _gtids, next_gtid: _next, ...server } = position
+    const {
+      gtids: _gtids,
+      next_gtid: _next,
+      file_created: _created,
+      forked: _forked,
+      ...server
+    } = position
     this.#server = server
     this.#gtids = parseGtids(position)
     this.#end = this.#origin.pos
   }
 
   async read(waitMs: number): Promise<LogEvent[]> {
-    const { inbox, history, context } = this.#options
-    for (const bytes of await inbox.take(waitMs, batchBytes(context))) {
-      try {
-        const event = readEvent(bytes, this.#hasChecksums)
-        if (event.type === EventType.formatDescription)
-          this.#hasChecksums = announcesChecksums(bytes)
-        if (event.type === EventType.transactionPayload)
-          for (const inner of payloadEvents(event)) this.#translate(inner)
-        else if (event.type !== EventType.heartbeat) this.#translate(event)
-      } catch (cause) {
-        const reason = messageOf(cause)
-        throw new ConnectError(
-          `Cannot read ${this.#origin.file} at position ${this.#origin.pos}: ${reason}`,
-          { cause },
-        )
+    const { config, history, context } = this.#options
+    // The next session finds the gap in the offset.
+    if (this.#gap !== undefined) throw new RetriableError(this.#gap)
+    this.#stream.waitMs = waitMs
+    if (this.#unread.length === 0) this.#unread = (await this.#nextBatch()).reverse()
+    try {
+      this.#readBytes = 0
+      for (let count = config['max.batch.size']; count > 0; count--) {
+        const event = this.#readBytes < this.#batchBytes ? this.#unread.pop() : undefined
+        if (!event) break
+        this.#translate(event)
       }
+    } catch (cause) {
+      throw this.#unreadable(cause)
     }
     for (const [position, statement] of this.#statements.splice(0))
       await history.append(position, [statement])
+    // A new position without records only becomes an offset after a pause.
+    if (this.#gap !== undefined) await context.sleep(1000)
     return this.#events.splice(0)
   }
 
@@ -110,12 +133,34 @@ export class BinlogReader implements ChangeLog {
     this.#options.inbox.wake()
   }
 
+  close(): void {
+    this.#options.close()
+    void this.#batches.return()
+  }
+
   incrementalSource(table: Table): Struct {
     return buildSource(this.#options.config, table, { ...this.#origin, query: null }, 'incremental')
   }
 
+  async #nextBatch(): Promise<BinlogEvent[]> {
+    try {
+      const { value } = await this.#batches.next()
+      if (!value) throw new RetriableError('The connection to the database has ended')
+      return value
+    } catch (error) {
+      throw error instanceof ConnectError ? error : this.#unreadable(error)
+    }
+  }
+
+  #unreadable(cause: unknown): ConnectError {
+    const { file, pos } = this.#origin
+    return new ConnectError(`Cannot read ${file} at position ${pos}: ${messageOf(cause)}`, {
+      cause,
+    })
+  }
+
   #translate(event: BinlogEvent): void {
-    const { type, body, size, seconds } = event
+    const { type, body, size, seconds, query } = event
     const origin = this.#origin
     // An event within a transaction may not state its end.
     const impliedEnd = this.#state === 'idle' ? 0 : this.#end + size
@@ -124,37 +169,39 @@ export class BinlogReader implements ChangeLog {
     origin.serverId = event.serverId
     if (origin.time.ms !== seconds * 1000) origin.time = toInstant(seconds * 1e6)
     if (isRowEvent(type)) return this.#rows(event)
+    if (query) return this.#query(query)
+    if (isGtidEvent(type)) return this.#announce(event)
     switch (type) {
       case EventType.tableMap:
         return this.#tableMaps.add(body)
-      case EventType.gtid:
-      case EventType.anonymousGtid:
-      case EventType.taggedGtid:
-      case EventType.mariadbGtid:
-        return this.#announce(event)
+      case EventType.formatDescription:
+        this.#fileCreated = seconds
+        return this.#advance()
       case EventType.previousGtids:
       case EventType.mariadbGtidList:
         if (this.#options.hasGtids) this.#gtidsBeforeFile = readGtidSet(event)
         return this.#advance()
-      case EventType.query:
-      case EventType.compressedQuery:
-        return this.#query(event)
       case EventType.rowsQuery:
       case EventType.annotateRows:
         body.skip(type === EventType.rowsQuery ? 1 : 0)
         if (this.#options.config['include.query']) origin.query = body.text()
         return undefined
       case EventType.xid:
-      case EventType.xaPrepare:
         return this.#finish()
+      case EventType.xaPrepare:
+        // An earlier version may have stored an ordinal within it, which only a commit resets.
+        return this.#finish('commit')
       case EventType.rotate:
         this.#end = Number(body.uint64())
         origin.file = body.text()
+        this.#fileCreated = undefined
         this.#tableMaps.clear()
         return this.#advance()
       case EventType.incident:
-        throw new RangeError(
-          'the server reports that the binlog lacks changes; reset the offsets for a new snapshot',
+        return this.#stopAtGap('the server reports that its binlog lacks changes')
+      case EventType.lostXa:
+        return this.#stopAtGap(
+          'the server no longer has the rows of the XA transaction that commits',
         )
       default:
         return this.#advance()
@@ -166,6 +213,7 @@ export class BinlogReader implements ChangeLog {
       ...this.#server,
       file: this.#origin.file,
       pos,
+      ...(this.#fileCreated !== undefined && { file_created: this.#fileCreated }),
       ...(this.#gtids && { gtids: this.#gtids.toString() }),
     }
   }
@@ -177,6 +225,12 @@ export class BinlogReader implements ChangeLog {
   #advance(): void {
     if (this.#state === 'idle' && !this.#gtids)
       this.#events.push({ type: 'position', position: this.#position() })
+  }
+
+  #stopAtGap(problem: string): void {
+    this.#gap = `${problem} in ${this.#origin.file} at position ${this.#origin.pos}`
+    this.#events.push({ type: 'position', position: { ...this.#position(), gap: this.#gap } })
+    this.#unread = []
   }
 
   #announce(event: BinlogEvent): void {
@@ -204,12 +258,11 @@ export class BinlogReader implements ChangeLog {
     })
   }
 
-  #finish(): void {
+  #finish(
+    type: 'commit' | 'position' = this.#state === 'transaction' ? 'commit' : 'position',
+  ): void {
     this.#gtids?.add(this.#origin.gtid ?? '')
-    this.#events.push({
-      type: this.#state === 'transaction' ? 'commit' : 'position',
-      position: this.#position(),
-    })
+    this.#events.push({ type, position: this.#position() })
     this.#state = 'idle'
   }
 
@@ -220,19 +273,21 @@ export class BinlogReader implements ChangeLog {
     const mapped = this.#tableMaps.of(event.body)
     if (!mapped) return
     const { table, readers } = mapped
-    readRows(event, readers, table).forEach(({ before, after }, row) => {
+    const { rows, bytes } = readRows(event, readers, table)
+    this.#readBytes += bytes
+    rows.forEach(({ before, after }, row) => {
       const source = buildSource(this.#options.config, table, this.#origin, 'false', row)
       this.#events.push({ type: 'row', ordinal: first + row, table, before, after, source })
     })
   }
 
-  #query(event: BinlogEvent): void {
-    const { thread, database, sql } = readQuery(event)
-    if (sql === 'BEGIN' || sql.startsWith('XA START')) {
+  #query({ thread, database, sql, control }: Query): void {
+    if (control === 'BEGIN' || control === 'XA START') {
       this.#origin.thread = thread
       return this.#begin()
     }
-    if (sql === 'COMMIT' || sql === 'ROLLBACK') return this.#finish()
+    if (control === 'SAVEPOINT' || control === 'ROLLBACK TO') return undefined
+    if (control) return this.#finish()
     this.#statement(sql, database)
     return this.#state === 'transaction' ? undefined : this.#finish()
   }
@@ -241,11 +296,6 @@ export class BinlogReader implements ChangeLog {
     const { config, context, definitions } = this.#options
     const origin = this.#origin
     const where = `${origin.file} at position ${origin.pos}`
-    if (ddl.startsWith('XA ROLLBACK'))
-      context.warning(
-        'XA',
-        `A prepared XA transaction was rolled back after its events were written: ${where}.`,
-      )
     const effects = definitions.apply(ddl, databaseName)
     for (const effect of effects) {
       const { type, definition } = effect

@@ -1,6 +1,5 @@
 import type { Selection, TableReader } from '../capture/database.ts'
 import { probeStatement, quotedTable, selectStatement } from '../capture/sql.ts'
-import { tableFilter } from '../capture/table-filter.ts'
 import { idOf } from '../table.ts'
 import type { Row, Table, TableName } from '../table.ts'
 import { dialect, retryIfOvertaken } from './connection.ts'
@@ -11,7 +10,7 @@ import type { TableDefinition } from './ddl/table-editor.ts'
 import { typeNamed } from './ddl/type-names.ts'
 import { BASELINE } from './history.ts'
 import type { Statement } from './history.ts'
-import { databaseFilter, isUserDatabase } from './settings.ts'
+import { captureFilter, isUserDatabase } from './settings.ts'
 import type { BinlogConfig } from './settings.ts'
 import { buildTable } from './types.ts'
 
@@ -47,7 +46,7 @@ export class Catalog implements TableReader {
   }
 
   async tables(id?: string): Promise<Table[]> {
-    const isCaptured = tableFilter(this.#config, databaseFilter(this.#config))
+    const isCaptured = captureFilter(this.#config)
     const definitions = new Definitions(false)
     const tables = []
     for (const table of await this.#names('BASE TABLE', 'SYSTEM VERSIONED')) {

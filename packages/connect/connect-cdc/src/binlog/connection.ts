@@ -1,13 +1,15 @@
 import { isIP, Socket } from 'node:net'
 import { ConnectError, RetriableError } from '@samsa/connect'
-import type { Clock } from '@samsa/ports'
+import type { Clock, Timer } from '@samsa/ports'
 import { assert } from '@samsa/stdx'
 import mysql from 'mysql2'
 import { Inbox } from '../capture/inbox.ts'
+import { watchSilence } from '../capture/silence.ts'
 import type { Dialect } from '../capture/sql.ts'
 import { tlsFiles } from '../capture/tls-files.ts'
 import type { Row } from '../table.ts'
 import { packetSplitter } from './format/packets.ts'
+import type { Piece } from './format/packets.ts'
 import type { BinlogConfig } from './settings.ts'
 
 const quote = (name: string): string => mysql.escapeId(name, true)
@@ -31,13 +33,19 @@ const SESSION = `SET NAMES utf8mb4, time_zone = '+00:00', sql_mode = '', autocom
  */
 const TRANSIENT = new Set([1040, 1053, 1205, 1213, 1317, 1412, 1927])
 
-/** Errors of the network have no positive number. */
+/** The states of a server's thread that has sent all it has, or whose bytes do not arrive. */
+const IDLE = /^Sleep|has sent all binlog|Sending to client|Writing to net/
+
+/** A request for the binlog that does not wait for more has reached the end. */
+export class EndOfBinlog extends RetriableError {}
+
 /** Makes the error for a missing table or column retriable, for a query that DDL has overtaken. */
 export function retryIfOvertaken(error: unknown): never {
   const { cause, message } = error as ConnectError
   throw /\(error (1054|1146)\)$/.test(message) ? new RetriableError(message, { cause }) : error
 }
 
+/** Errors of the network have no positive number. */
 function toConnectError(cause: {
   readonly message: string
   readonly errno?: number | undefined
@@ -55,27 +63,37 @@ function toConnectError(cause: {
  */
 export class Connection {
   readonly #driver: mysql.Connection
-  readonly #signal: AbortSignal
   readonly #clock: Clock
-  readonly #batchSize: number
-  /** That of the running command. */
-  #inbox: Pick<Inbox<unknown>, 'end'> | undefined
+  readonly #config: BinlogConfig
+  /** Those of the commands that are running. */
+  readonly #inboxes = new Set<Pick<Inbox<unknown>, 'end'>>()
+  readonly #closed = new AbortController()
+  readonly #watch: Timer
   #failure: ConnectError | undefined
+  /** An SQL condition for the server's thread of this connection. */
+  #thread: string | undefined
 
   private constructor(
     options: mysql.ConnectionOptions,
+    config: BinlogConfig,
     signal: AbortSignal,
     clock: Clock,
-    batchSize: number,
   ) {
     signal.throwIfAborted()
     this.#driver = mysql
       .createConnection(options)
       .on('error', (error) => this.#fail(toConnectError(error)))
-    this.#signal = signal
+    this.#config = config
     this.#clock = clock
-    this.#batchSize = batchSize
-    signal.addEventListener('abort', this.close)
+    signal.addEventListener('abort', this.close, { signal: this.#closed.signal })
+    const timeoutMs = config['server.silence.timeout.ms']
+    this.#watch = watchSilence(clock, timeoutMs, {
+      received: () => this.#socket().bytesRead,
+      isWaiting: () => this.#inboxes.size > 0 && !this.#socket().isPaused(),
+      isBusy: (probeSignal) => this.#isBusy(probeSignal),
+      onSilence: () =>
+        this.#fail(new RetriableError(`The server has been silent for ${timeoutMs} ms`)),
+    })
   }
 
   /** The connection ends when `signal` aborts. */
@@ -93,16 +111,18 @@ export class Connection {
       port: config['database.port'],
       user: config['database.user'],
       password: config['database.password'],
-      connectTimeout: 30_000,
+      connectTimeout: config['server.silence.timeout.ms'],
       keepAliveInitialDelay: 30_000,
       flags: ['-LOCAL_FILES'],
       rowsAsArray: true,
       typeCast: false,
       ...(!mode.startsWith('disable') && { ssl }),
     }
-    const connection = new Connection(options, signal, clock, config['max.batch.size'])
+    const connection = new Connection(options, config, signal, clock)
     try {
       await connection.query(SESSION)
+      const [[id, server] = []] = await connection.query('SELECT connection_id(), @@server_id')
+      connection.#thread = `id = ${Number(id)} AND @@server_id = ${Number(server)}`
       return connection
     } catch (error) {
       connection.close()
@@ -131,11 +151,15 @@ export class Connection {
         row.reduce((sum, text) => sum + 1 + (text?.length ?? 0), 0),
       )
     }
+    const end = (error?: ConnectError): void => {
+      this.#inboxes.delete(inbox)
+      inbox.end(error)
+    }
     this.#driver
       .query(sql)
       .on('result', receive)
-      .on('error', (error) => inbox.end(toConnectError(error)))
-      .on('end', () => inbox.end())
+      .on('error', (error) => end(toConnectError(error)))
+      .on('end', () => end())
     return inbox.batches()
   }
 
@@ -143,16 +167,19 @@ export class Connection {
    * Sends a request for the binlog and returns its events. The driver has done authentication and
    * TLS, and cannot be used afterwards.
    */
-  dump(request: Buffer): Inbox<Buffer> {
+  dump(request: Buffer): Inbox<Piece> {
     const socket = this.#socket()
-    const inbox = this.#newInbox<Buffer>(socket)
-    const receive = (payload: Buffer): void => {
-      if (payload[0] === 0) inbox.push(payload.subarray(1), payload.length)
-      else if (payload[0] === 0xff)
+    const inbox = this.#newInbox<Piece>(socket)
+    let isFirst = true
+    const receive = (bytes: Buffer, isLast: boolean): void => {
+      if (!isFirst || bytes[0] === 0)
+        inbox.push({ bytes: isFirst ? bytes.subarray(1) : bytes, isLast }, bytes.length)
+      else if (bytes[0] === 0xff)
         this.#fail(
-          toConnectError({ errno: payload.readUInt16LE(1), message: payload.toString('utf8', 9) }),
+          toConnectError({ errno: bytes.readUInt16LE(1), message: bytes.toString('utf8', 9) }),
         )
-      else this.close()
+      else this.#fail(new EndOfBinlog('The server has ended the stream of its binlog'))
+      isFirst = isLast
     }
     socket
       .removeAllListeners('data')
@@ -163,12 +190,36 @@ export class Connection {
     return inbox
   }
 
+  /** How often a server should send heartbeats while its binlog is idle. */
+  get heartbeatMs(): number {
+    return this.#config['server.silence.timeout.ms'] / 4
+  }
+
   readonly close = (): void =>
     this.#fail(new RetriableError('The connection to the database has ended'))
 
   #newInbox<T>(source: Socket | mysql.Connection): Inbox<T> {
     if (this.#failure) throw this.#failure
-    return (this.#inbox = new Inbox<T>(source, this.#clock, this.#batchSize))
+    const inbox = new Inbox<T>(source, this.#clock, this.#config['max.batch.size'])
+    this.#inboxes.add(inbox)
+    return inbox
+  }
+
+  /** Asks on another connection whether the server works for this one. */
+  async #isBusy(signal: AbortSignal): Promise<boolean> {
+    if (this.#thread === undefined) return false
+    try {
+      const other = await Connection.open(this.#config, signal, this.#clock)
+      other.#thread = undefined
+      const [state] = await other
+        .query(`SELECT command, state FROM information_schema.processlist WHERE ${this.#thread}`)
+        .finally(other.close)
+      return state !== undefined && !IDLE.test(state.join(' '))
+    } catch (error) {
+      // A server that refuses, as when it has too many connections, is not silent.
+      const { errno = 0 } = ((error as Error).cause ?? {}) as { errno?: number }
+      return errno > 0
+    }
   }
 
   #socket(): Socket {
@@ -180,8 +231,9 @@ export class Connection {
   #fail(error: ConnectError): void {
     if (this.#failure) return
     this.#failure = error
-    this.#inbox?.end(error)
-    this.#signal.removeEventListener('abort', this.close)
+    for (const inbox of this.#inboxes) inbox.end(error)
+    this.#watch.cancel()
+    this.#closed.abort()
     this.#driver.destroy()
     this.#socket().destroy()
   }

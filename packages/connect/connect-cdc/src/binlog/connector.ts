@@ -33,6 +33,8 @@ function binlogConnector(flavor: Flavor, name: string): SourceConnector<typeof b
         sslMode: properties['database.ssl.mode'],
         settings: binlogSettings,
       }),
+    failover: async (config, context) =>
+      (await import('./outlook.ts')).failoverOutlook({ ...config, flavor }, context),
     exactlyOnce: (config) => flavor === 'mariadb' || config['snapshot.locking.mode'] !== 'none',
     alterOffsets(_config, offsets) {
       for (const { offset } of offsets) if (offset) parseGtids(parsePosition(offset))

@@ -6,6 +6,7 @@ import { createNodeWorld } from '@samsa/node-runtime'
 import { startKafka } from '@samsa/testing'
 import { required, testContext } from '../../test/context.ts'
 import { MysqlServer } from '../../test/mysql-server.ts'
+import type { Position } from '../capture/database.ts'
 import { BinlogDatabase } from './database.ts'
 import { hasReached, parsePosition } from './position.ts'
 import { binlogSettings } from './settings.ts'
@@ -16,6 +17,10 @@ const variables = (changes: Record<number, string> = {}) => [
   Object.assign(['1', '9.6.0', '0', '1', 'ROW', 'FULL'], changes),
 ]
 const START = { file: 'binlog.000002', pos: 200, binlog_server: 1 }
+
+async function judge(database: BinlogDatabase, position: Position): Promise<string> {
+  return Object.values(await database.verdictAt(position)).join(': ')
+}
 
 test('a session with a server of binlogs', async (t) => {
   await using kafka = await startKafka()
@@ -82,16 +87,19 @@ test('a session with a server of binlogs', async (t) => {
 
   await t.test('continues at a place only in the same file of the same server', async () => {
     const database = await connect()
-    assert.match((await database.gapAt(START)) ?? '', /lacks the schemas/)
+    assert.match(await judge(database, START), /lacks the schemas/)
     await database.initialize()
-    for (const pos of [200, 500]) assert.equal(await database.gapAt({ ...START, pos }), undefined)
+    for (const pos of [200, 500])
+      assert.equal(await judge(database, { ...START, pos }), 'continues')
     for (const [change, gap] of [
-      [{ pos: 501 }, /ends before the offset/],
-      [{ file: 'binlog.000003' }, /no longer has the binlog file/],
-      [{ binlog_server: 2 }, /in the binlog of server 2/],
+      [{ pos: 501 }, /^diverged: .* ends before the offset/],
+      [{ file: 'binlog.000003' }, /^diverged: the binlog ends before the file/],
+      [{ file_created: 5 }, /^diverged: .* was written again/],
+      [{ file: 'binlog.000000' }, /^gap: the server no longer has the binlog file/],
+      [{ binlog_server: 2 }, /^diverged: .* in the binlog of server 2/],
       [{ gtids: `${UUID}:1` }, /gtid_mode of the server is not ON/],
     ] as const)
-      assert.match((await database.gapAt({ ...START, ...change })) ?? '', gap)
+      assert.match(await judge(database, { ...START, ...change }), gap)
     await database.openLog({ ...START, pos: 300 }).then((log) => log.read(5000).catch(() => []))
     const request = server.dumps.at(-1)
     assert.deepEqual([request?.readUInt32LE(1), request?.toString('utf8', 11)], [300, START.file])
@@ -101,16 +109,19 @@ test('a session with a server of binlogs', async (t) => {
     server.results.set('gtid_mode', [['ON']]).set('gtid_executed', [[`${UUID}:1-7`]])
     const database = await connect({ 'topic.prefix': 'gtids' })
     const { position } = await database.initialize()
-    assert.deepEqual(position, { ...START, gtids: `${UUID}:1-5` })
+    assert.deepEqual(position, { ...START, file_created: 0, gtids: `${UUID}:1-5` })
     const read = { ...position, gtids: `${UUID}:1-7` }
-    assert.equal(await database.gapAt(read), undefined)
+    assert.equal(await judge(database, read), 'continues')
     assert.equal(server.dumps.at(-1)?.subarray(-8).readBigUInt64LE(), 8n)
     for (const ahead of [{ gtids: `${UUID}:1-8` }, { next_gtid: `${UUID}:8` }])
-      assert.match((await database.gapAt({ ...read, ...ahead })) ?? '', /lacks captured/)
+      assert.match(await judge(database, { ...read, ...ahead }), /lacks captured/)
+    server.results.set('read_only', [['read_only', 'ON']])
+    assert.match(await judge(database, { ...read, gtids: `${UUID}:1-8` }), /^behind/)
+    const { file_created: _created, ...older } = position
     server.dumpError = 1236
-    assert.match((await database.gapAt(read)) ?? '', /no longer has the binlog files/)
+    assert.match(await judge(database, older), /no longer has the binlog files/)
     server.dumpError = 1227
-    await assert.rejects(database.gapAt(read), /error 1227/)
+    await assert.rejects(database.verdictAt(read), /error 1227/)
   })
 
   await t.test("continues at MariaDB's last GTID of each domain", async () => {
@@ -124,10 +135,13 @@ test('a session with a server of binlogs', async (t) => {
       .set('gtid_binlog_state', [['0-1-5,0-2-9']])
     const database = await connect({ 'topic.prefix': 'maria' })
     const { position } = await database.initialize()
-    assert.deepEqual(position, { ...START, gtids: '0-1-5' })
-    assert.equal(await database.gapAt({ ...position, gtids: '0-1-5,0-2-9' }), undefined)
+    assert.deepEqual(position, { ...START, file_created: 0, gtids: '0-1-5' })
+    assert.equal(await judge(database, { ...position, gtids: '0-1-5,0-2-9' }), 'continues')
     assert.equal(server.queries.at(-1), "SET @slave_connect_state = '0-2-9'")
-    assert.match((await database.gapAt({ ...position, gtids: '0-2-10' })) ?? '', /lacks captured/)
+    assert.match(await judge(database, { ...position, gtids: '0-2-10' }), /lacks captured/)
+    server.results.set('gtid_binlog_state', [['0-2-5', '0-2-9']])
+    const before = { ...position, binlog_server: 2, gtids: '0-1-5,0-2-6' }
+    assert.match(await judge(database, before), /^gap: .* without log_slave_updates/)
   })
 
   await t.test('notices when another server responds', async () => {

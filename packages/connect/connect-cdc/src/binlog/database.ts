@@ -11,6 +11,7 @@ import type {
   Verdict,
   View,
 } from '../capture/database.ts'
+import type { Inbox } from '../capture/inbox.ts'
 import { toInstant } from '../events/source.ts'
 import { idOf } from '../table.ts'
 import type { Row, Table } from '../table.ts'
@@ -18,33 +19,39 @@ import { BinlogReader } from './binlog-reader.ts'
 import { Catalog } from './catalog.ts'
 import { Connection } from './connection.ts'
 import { Definitions } from './ddl/definitions.ts'
+import { ServerFiles } from './files.ts'
 import { SchemaHistory } from './history.ts'
 import type { Statement } from './history.ts'
 import { compareLists, encodeLists } from './lists.ts'
 import { buildSchemaChange } from './schema-changes.ts'
 import {
   beginTransaction,
-  findGap,
   inspectServer,
+  readRole,
   requestBinlog,
   withMariadbGtids,
 } from './server.ts'
-import type { Server } from './server.ts'
+import type { Role, Server } from './server.ts'
 import { databaseFilter, publishesDdl } from './settings.ts'
 import type { BinlogConfig } from './settings.ts'
 import { warnOfUnloggedChanges } from './unlogged.ts'
 import { originAt, buildSource } from './source.ts'
 import type { Origin } from './source.ts'
+import { findObstacle, judge } from './verdict.ts'
 import { BinlogWatermarks } from './watermarks.ts'
 
 export class BinlogDatabase implements Database {
-  readonly isReplica = false
   readonly #config: BinlogConfig
   readonly #context: CaptureContext
   readonly #connect: () => Promise<Connection>
   readonly #connection: Connection
   readonly #server: Server
   readonly #history: SchemaHistory
+  readonly #files: ServerFiles
+  /** That of the last verdict. */
+  #role: Role | undefined
+  #hasOtherHosts = false
+  #stream: Pick<Inbox<unknown>, 'end'> | undefined
   /** The tables at the last statement that was read from the log. */
   #definitions: Definitions | undefined
   /** Whether the log has had DDL since the last inspection. */
@@ -62,6 +69,7 @@ export class BinlogDatabase implements Database {
     this.#connect = open
     this.#connection = connection
     this.#server = server
+    this.#files = new ServerFiles(server, () => this.#open())
     this.#history = new SchemaHistory(config, context)
   }
 
@@ -69,6 +77,7 @@ export class BinlogDatabase implements Database {
     config: BinlogConfig,
     context: CaptureContext,
     signal: AbortSignal,
+    hasOtherHosts = false,
   ): Promise<BinlogDatabase> {
     const open = (): Promise<Connection> => Connection.open(config, signal, context.world.clock)
     const connection = await open()
@@ -79,6 +88,7 @@ export class BinlogDatabase implements Database {
       connection,
       await inspectServer(connection),
     )
+    database.#hasOtherHosts = hasOtherHosts
     await database.#history.load()
     await warnOfUnloggedChanges(connection, config, context)
     return database
@@ -96,23 +106,18 @@ export class BinlogDatabase implements Database {
     await this.#connection.query(sql)
   }
 
-  async verdictAt(position: Position | undefined): Promise<Verdict> {
-    const reason = position && (await this.gapAt(position))
-    return reason === undefined ? { kind: 'continues' } : { kind: 'gap', reason }
+  get isReplica(): boolean {
+    return this.#role?.isReplica ?? false
   }
 
-  async gapAt(position: Position): Promise<string | undefined> {
-    const connection = await this.#open()
-    const gap = await findGap(
-      connection,
-      this.#server,
-      position,
-      this.#config['database.server.id'],
-    ).finally(connection.close)
-    if (gap !== undefined) return gap
-    return this.#history.covers(position)
-      ? undefined
-      : `the topic ${this.#history.topic} lacks the schemas at the offset`
+  async verdictAt(position: Position | undefined): Promise<Verdict> {
+    const [connection, server, history] = [this.#connection, this.#server, this.#history]
+    const role = (this.#role = await readRole(connection, server))
+    const reason = findObstacle(role, this.#hasOtherHosts)
+    if (reason !== undefined) return { kind: 'behind', reason }
+    if (!position) return { kind: 'continues' }
+    const [config, files] = [this.#config, this.#files]
+    return await judge({ config, connection, server, role, files, history }, position)
   }
 
   isFailover({ binlog_server: id }: Position): boolean {
@@ -122,9 +127,11 @@ export class BinlogDatabase implements Database {
   async initialize(): ReturnType<Database['initialize']> {
     const view = await this.#openView((catalog) => catalog.baseline())
     await this.#history.append(view.position, view.statements)
+    const streams = this.#config['snapshot.mode'] !== 'initial_only'
+    const head = streams ? await this.#files.head(String(view.position['file'])) : undefined
     return {
       view,
-      position: view.position,
+      position: { ...view.position, ...(head && { file_created: head.created }) },
       inventory: encodeLists(this.#config),
       schema: this.#config['include.schema.changes']
         ? this.#describe(view.statements, view.origin)
@@ -133,6 +140,7 @@ export class BinlogDatabase implements Database {
   }
 
   async inspect(known: string | undefined, connection = this.#connection): Promise<Inspection> {
+    await this.#checkRole(connection)
     const [config, hasReadDdl] = [this.#config, this.#hasReadDdl]
     this.#hasReadDdl = false
     if (hasReadDdl) await warnOfUnloggedChanges(connection, config, this.#context)
@@ -164,9 +172,11 @@ export class BinlogDatabase implements Database {
     const server = this.#server
     const failovers = Number(start['failovers'] ?? 0) + Number(this.isFailover(start))
     const position = { ...start, binlog_server: server.id, ...(failovers > 0 && { failovers }) }
+    if (start['forked']) await history.fork(start)
     const definitions = (this.#definitions = history.definitionsAt(start, server.lowerCaseNames))
     const connection = await this.#open()
     const inbox = await requestBinlog(connection, server, start, config['database.server.id'])
+    this.#stream = inbox
     return new BinlogReader({
       config,
       context,
@@ -180,8 +190,21 @@ export class BinlogDatabase implements Database {
         },
       },
       inbox,
+      files: this.#files,
       close: connection.close,
     })
+  }
+
+  /**
+   * Ends the stream, so that the task chooses a host again. A server that is no longer a primary, or
+   * no longer follows one, goes on sending heartbeats.
+   */
+  async #checkRole(connection: Connection): Promise<void> {
+    const known = this.#role
+    if (!known || (known.logsUpdates && !this.#hasOtherHosts)) return
+    const { isReplica, isReceiving } = await readRole(connection, this.#server)
+    if (isReplica !== known.isReplica || isReceiving !== known.isReceiving)
+      this.#stream?.end(new RetriableError('The role of the server in its replication has changed'))
   }
 
   /** After a failover, a host name or a proxy can lead a new connection to another server. */

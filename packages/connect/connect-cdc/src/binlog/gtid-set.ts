@@ -40,6 +40,32 @@ export class GtidSet {
       .every(([source, ranges]) => ranges.every((range) => has(source, range)))
   }
 
+  /** The transactions that both have. MariaDB's are ordered by their sequence numbers. */
+  intersection(other: GtidSet): GtidSet {
+    const common = new GtidSet()
+    const parts = [...this.sources].flatMap(([source, ranges]) =>
+      ranges.flatMap(([first, last]) =>
+        (other.sources.get(source) ?? []).map(([from, to]) => ({
+          source,
+          first: from > first ? from : first,
+          last: to < last ? to : last,
+        })),
+      ),
+    )
+    for (const { source, first, last } of parts.sort((a, b) => Number(a.last - b.last)))
+      if (first <= last) common.#addRange(source, first, last)
+    return common
+  }
+
+  /** The transactions that a server was the first to commit. */
+  writtenBy({ id, uuid }: { readonly id: number; readonly uuid: string | undefined }): GtidSet {
+    const own = new GtidSet()
+    for (const [source, ranges] of this.sources)
+      if (isMariadb(source) ? source.endsWith(`-${id}`) : source.split(':')[0] === uuid)
+        own.sources.set(source, ranges)
+    return own
+  }
+
   /** For MariaDB: the last GTID of each domain, which is where a replica continues. */
   lastOfDomains(): string {
     return [...new Map(this.#entries().map((gtid) => [domainOf(gtid), gtid])).values()].join()

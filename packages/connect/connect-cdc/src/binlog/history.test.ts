@@ -53,4 +53,10 @@ test('the history gives the columns at a position, and ignores statements that a
     .definitionsAt(on(2, 30, '0-1-5,0-2-7'), false)
     .get({ namespace: 'db', name: 't' })
   assert.equal(columns.map(({ name }) => name).join(), 'y,z,replicated')
+
+  // The first server is the primary again, and its sequence numbers pass that of the lost statement.
+  await second.fork(on(1, 400, '0-1-5'))
+  await second.append(on(2, 20, '0-2-6'), statements('ALTER TABLE t DROP x'))
+  const later = (await load()).definitionsAt(on(3, 10, '0-2-7,0-1-9'), false)
+  assert.deepEqual(later.get({ namespace: 'db', name: 't' }).columns, columns)
 })

@@ -26,6 +26,9 @@ interface Entry extends Statement {
  */
 export const BASELINE = 'SET character_set_server='
 
+/** It makes the earlier entries obsolete that its position has not reached. */
+const FORK = '-- The history of the server forks here'
+
 type Context = Pick<PluginContext, 'properties' | 'kafkaProperties' | 'signal' | 'world'>
 type Config = Pick<BinlogConfig, 'topic.prefix' | (keyof BinlogConfig & `schema.history.${string}`)>
 
@@ -72,6 +75,16 @@ export class SchemaHistory {
     return (
       first !== undefined && first.ddl.startsWith(BASELINE) && hasReached(position, first.position)
     )
+  }
+
+  /** The position of the full description. */
+  get start(): Position | undefined {
+    return this.#entries[0]?.position
+  }
+
+  /** Forgets the statements of lost transactions, whose GTIDs can come back for others. */
+  fork(position: Position): Promise<void> {
+    return this.append(position, [{ databaseName: '', ddl: FORK }])
   }
 
   definitionsAt(position: Position, lowerCaseNames: boolean): Definitions {
@@ -125,9 +138,10 @@ export class SchemaHistory {
   /** Returns false for a statement that was read again after a restart. */
   #add(entry: Entry): boolean {
     const { position, databaseName, ddl } = entry
-    if (ddl.startsWith(BASELINE)) {
-      this.#entries = []
-      this.#identities.clear()
+    if (ddl.startsWith(BASELINE)) this.#retain([])
+    if (ddl === FORK) {
+      this.#retain(this.#entries.filter((earlier) => hasReached(position, earlier.position)))
+      return true
     }
     const last = this.#entries.at(-1)?.position
     if (last && !('gtids' in last) && !hasReached(position, last)) return false
@@ -138,6 +152,12 @@ export class SchemaHistory {
     for (const identity of identities) this.#identities.add(identity)
     this.#entries.push(entry)
     return true
+  }
+
+  #retain(entries: readonly Entry[]): void {
+    this.#entries = []
+    this.#identities.clear()
+    for (const entry of entries) this.#add(entry)
   }
 
   /** The worker's credentials are only sent to the worker's cluster. */

@@ -1,10 +1,9 @@
 // The inventory of a binlog connector is its include and exclude lists. The log has all DDL.
 import type { UnloggedChange } from '../capture/database.ts'
-import { tableFilter } from '../capture/table-filter.ts'
 import { filterOf } from '../patterns.ts'
 import { idOf } from '../table.ts'
 import type { Table } from '../table.ts'
-import { databaseFilter } from './settings.ts'
+import { captureFilter } from './settings.ts'
 import type { BinlogConfig } from './settings.ts'
 
 const KEYS = (['database', 'table', 'column'] as const).flatMap(
@@ -22,7 +21,7 @@ export function compareLists(
 ): UnloggedChange[] {
   const lists: string[] = JSON.parse(known)
   const earlier = { ...config, ...Object.fromEntries(KEYS.map((key, at) => [key, lists[at]])) }
-  const wasCaptured = tableFilter(earlier, databaseFilter(earlier))
+  const wasCaptured = captureFilter(earlier)
   const wasIncluded = filterOf(earlier['column.include.list'], earlier['column.exclude.list'])
   const isIncluded = filterOf(config['column.include.list'], config['column.exclude.list'])
   return tables.flatMap((table): UnloggedChange[] => {

@@ -1,8 +1,11 @@
 // The fields of a position in the binlog:
 //   file, pos       the place in the binlog of the server whose id is `binlog_server`
+//   file_created    when that file was begun, in seconds. A file that is written again has another time
 //   failovers       how often that server has changed since the snapshot
 //   gtids           the transactions before the position, if they are known. They take precedence over the place
 //   next_gtid       the transaction after the position, if it has been read
+//   forked          true while the schema history can have statements of lost transactions
+//   gap             why the stream has stopped here
 import { ConnectError } from '@samsa/connect'
 import type { SourcePosition } from '@samsa/connect'
 import type { Position } from '../capture/database.ts'
@@ -16,9 +19,12 @@ export function parsePosition({
   file,
   pos,
   binlog_server: server,
+  file_created: created,
   failovers,
   gtids,
   next_gtid: next,
+  forked,
+  gap,
 }: SourcePosition): Position {
   if (typeof file !== 'string' || !(Number(pos) >= 4))
     throw new ConnectError(
@@ -29,6 +35,9 @@ export function parsePosition({
     file,
     pos: Number(pos),
     binlog_server: Number(server),
+    ...(created !== undefined && { file_created: Number(created) }),
+    ...(forked === true && { forked }),
+    ...(typeof gap === 'string' && { gap }),
     ...(failovers !== undefined && { failovers: Number(failovers) }),
     ...(typeof gtids === 'string' && {
       gtids,

@@ -6,6 +6,7 @@ import { dialect } from './connection.ts'
 import type { Connection } from './connection.ts'
 import { encodeGtidSet } from './format/gtids.ts'
 import { dumpRequest, gtidDumpRequest } from './format/packets.ts'
+import type { Piece } from './format/packets.ts'
 import { GtidSet } from './gtid-set.ts'
 import { parseGtids } from './position.ts'
 
@@ -14,17 +15,18 @@ export interface Server {
   readonly isMariadb: boolean
   readonly lowerCaseNames: boolean
   readonly hasGtids: boolean
+  /** In MySQL's GTIDs it stands for this server. */
+  readonly uuid: string | undefined
 }
 
-/**
- * The replica understands checksums and MariaDB's GTIDs. Heartbeats, here every 5 s, let the server
- * notice a closed connection.
- */
-const REPLICA = `SET @master_binlog_checksum = 'NONE', @source_binlog_checksum = 'NONE', @mariadb_slave_capability = 4,
-  @master_heartbeat_period = 5000000000, @source_heartbeat_period = 5000000000`
+/** The replica understands checksums and MariaDB's GTIDs, and wants heartbeats. */
+function replicaSession(heartbeatMs: number): string {
+  const heartbeatNs = Math.round(heartbeatMs * 1e6)
+  return `SET @master_binlog_checksum = 'NONE', @source_binlog_checksum = 'NONE', @mariadb_slave_capability = 4,
+  @master_heartbeat_period = ${heartbeatNs}, @source_heartbeat_period = ${heartbeatNs}`
+}
 
-const SEND_ANNOTATE_ROWS = 2
-const CANNOT_READ_BINLOG = '(error 1236)'
+const [ENDS_AT_END, SEND_ANNOTATE_ROWS] = [1, 2]
 
 /** Throws a ConnectError unless the binlog has whole rows. */
 export async function inspectServer(connection: Connection): Promise<Server> {
@@ -43,9 +45,11 @@ export async function inspectServer(connection: Connection): Promise<Server> {
     throw new ConnectError(
       `The server needs an empty binlog_row_value_options, but has ${options}: its binlog has only the changed parts of JSON values`,
     )
-  const hasGtids =
-    isMariadb || (await connection.query('SELECT @@global.gtid_mode'))[0]?.[0] === 'ON'
-  return { id: Number(id), isMariadb, lowerCaseNames: lowerCase !== '0', hasGtids }
+  const [[mode, uuid] = []] = isMariadb
+    ? [['ON']]
+    : await connection.query('SELECT @@global.gtid_mode, @@server_uuid')
+  const lowerCaseNames = lowerCase !== '0'
+  return { id: Number(id), isMariadb, lowerCaseNames, hasGtids: mode === 'ON', uuid }
 }
 
 /**
@@ -89,64 +93,73 @@ export async function withMariadbGtids(
   return { ...position, gtids }
 }
 
-/** The events after a position. The connection cannot be used for anything else afterwards. */
+/**
+ * The events after a position. The connection cannot be used for anything else afterwards. With the
+ * id 0 it displaces no replica, and ends where the binlog ends.
+ */
 export async function requestBinlog(
   connection: Connection,
   server: Server,
   position: Position,
   replicaId: number,
-): Promise<Inbox<Buffer>> {
+): Promise<Inbox<Piece>> {
   const gtids = parseGtids(position)
-  const flags = server.isMariadb ? SEND_ANNOTATE_ROWS : 0
-  await connection.query(REPLICA)
+  const flags = (server.isMariadb ? SEND_ANNOTATE_ROWS : 0) | (replicaId === 0 ? ENDS_AT_END : 0)
+  await connection.query(replicaSession(connection.heartbeatMs))
   if (!gtids)
     return connection.dump(
       dumpRequest(String(position['file']), Number(position['pos']), replicaId, flags),
     )
-  if (!server.isMariadb) return connection.dump(gtidDumpRequest(encodeGtidSet(gtids), replicaId))
+  if (!server.isMariadb)
+    return connection.dump(gtidDumpRequest(encodeGtidSet(gtids), replicaId, flags))
   await connection.query(`SET @slave_connect_state = '${gtids.lastOfDomains()}'`)
   return connection.dump(dumpRequest('', 4, replicaId, flags))
 }
 
-/** Why the server cannot continue at a position. It uses up the connection. */
-export async function findGap(
-  connection: Connection,
-  server: Server,
-  position: Position,
-  replicaId: number,
-): Promise<string | undefined> {
-  const read = parseGtids(position)
-  if (!read) return await gapInFile(connection, server, position)
-  if (!server.hasGtids) return 'the offset has GTIDs, and the gtid_mode of the server is not ON'
-  // A server does not always reject a replica that is ahead of it.
-  read.add(String(position['next_gtid'] ?? ''))
-  const [[executed] = []] = await connection.query(
-    `SELECT @@global.${server.isMariadb ? 'gtid_binlog_state' : 'gtid_executed'}`,
-  )
-  if (!new GtidSet(executed).includes(server.isMariadb ? new GtidSet(read.lastOfDomains()) : read))
-    return `the server lacks captured transactions; it has "${executed}", and the offset has "${read.toString()}"`
-  try {
-    // The server reports purged transactions in place of the first event.
-    await (await requestBinlog(connection, server, position, replicaId)).batches().next()
-    return undefined
-  } catch (error) {
-    if (!(error instanceof ConnectError && error.message.endsWith(CANNOT_READ_BINLOG))) throw error
-    return `the server no longer has the binlog files after the offset: ${error.message}`
-  }
+/** Whether and how a server follows another one. */
+export interface Role {
+  /** It is read-only, or connected to a source. */
+  readonly isReplica: boolean
+  readonly isReceiving: boolean
+  /** It is set up to follow a source, even if that is stopped. */
+  readonly hasSource: boolean
+  /** Its binlog also has what it gets from a source. */
+  readonly logsUpdates: boolean
 }
 
-async function gapInFile(
+/** The global variables with these names that the server has. */
+export async function readVariables(
   connection: Connection,
-  server: Server,
-  position: Position,
-): Promise<string | undefined> {
-  const { file, pos, binlog_server: id = server.id } = position
-  if (id !== server.id)
-    return `the offset is in the binlog of server ${id} and has no GTIDs, and this is server ${server.id}`
-  const [, size] =
-    (await connection.query('SHOW BINARY LOGS')).find(([name]) => name === file) ?? []
-  if (size === undefined) return `the server no longer has the binlog file ${file}`
-  return Number(size) < Number(pos)
-    ? `the binlog file ${file} ends before the offset ${pos}`
-    : undefined
+  ...names: string[]
+): Promise<Partial<Record<string, string>>> {
+  const sql = `SHOW GLOBAL VARIABLES WHERE variable_name IN ('${names.join("', '")}')`
+  return Object.fromEntries(await connection.query(sql))
+}
+
+/** For each source, whether the server is connected to it. */
+async function readSources(connection: Connection, server: Server): Promise<boolean[]> {
+  if (!server.isMariadb) {
+    const sources = await connection
+      .query('SHOW REPLICA STATUS')
+      .catch(() => connection.query('SHOW SLAVE STATUS'))
+    return sources.map((source) => source[10] === 'Yes')
+  }
+  const sources = await connection.query('SHOW ALL SLAVES STATUS').catch(() => undefined)
+  if (sources) return sources.map((source) => source[12] === 'Yes')
+  // Without the right REPLICA MONITOR, any server may have a source.
+  const [[, isRunning] = []] = await connection.query("SHOW GLOBAL STATUS LIKE 'Slave_running'")
+  return [isRunning === 'ON']
+}
+
+export async function readRole(connection: Connection, server: Server): Promise<Role> {
+  const sources = await readSources(connection, server)
+  const names = ['read_only', 'log_replica_updates', 'log_slave_updates']
+  const variables = await readVariables(connection, ...names)
+  const isReceiving = sources.includes(true)
+  return {
+    isReplica: isReceiving || (variables['read_only'] ?? 'OFF') !== 'OFF',
+    isReceiving,
+    hasSource: sources.length > 0,
+    logsUpdates: (variables['log_replica_updates'] ?? variables['log_slave_updates']) !== 'OFF',
+  }
 }

@@ -1,6 +1,7 @@
 import { setting, valid } from '@samsa/connect'
 import type { ConfigOf } from '@samsa/connect'
-import { tableFilter } from '../capture/table-filter.ts'
+import { shadowFilter, tableFilter } from '../capture/table-filter.ts'
+import type { TableFilter } from '../capture/table-filter.ts'
 import { filterOf } from '../patterns.ts'
 import type { NameFilter } from '../patterns.ts'
 import { captureSettings, patterns, timeModes } from '../settings.ts'
@@ -99,11 +100,17 @@ export function databaseFilter(config: BinlogConfig): NameFilter {
   return (name) => isUserDatabase(name) && isListed(name)
 }
 
+/** The tables in the lists, without those that an online schema change works with. */
+export function captureFilter(config: BinlogConfig): TableFilter {
+  const [isListed, isShadow] = [tableFilter(config, databaseFilter(config)), shadowFilter(config)]
+  return (table) => isListed(table) && !isShadow(table)
+}
+
 /** Whether a DDL statement about this table, or about no table, becomes a schema change event. */
 export function publishesDdl(config: BinlogConfig, table: TableName | undefined): boolean {
   if (table === undefined || !config['schema.history.internal.store.only.captured.tables.ddl'])
     return true
-  return tableFilter(config, databaseFilter(config))(table)
+  return captureFilter(config)(table)
 }
 
 export function historyTopic(

@@ -3,15 +3,15 @@ import { isSameKey } from '@samsa/values/types'
 import type { CaptureContext, UnloggedChange } from '../capture/database.ts'
 import { keyRewrite } from '../capture/keys.ts'
 import { reportOmission } from '../capture/omissions.ts'
-import { tableFilter } from '../capture/table-filter.ts'
 import { resolveKeyColumns } from '../events/table-format.ts'
+import { SHADOW_NAME, shadowFilter, tableFilter } from '../capture/table-filter.ts'
 import { filterOf } from '../patterns.ts'
 import { idOf } from '../table.ts'
 import type { Connection } from './connection.ts'
 import type { Effect } from './ddl/definitions.ts'
 import { resolveKey } from './ddl/table-editor.ts'
 import type { TableDefinition } from './ddl/table-editor.ts'
-import { databaseFilter } from './settings.ts'
+import { captureFilter, databaseFilter } from './settings.ts'
 import type { BinlogConfig } from './settings.ts'
 
 /** What a DDL statement has done to the rows of the table `id`. */
@@ -28,7 +28,11 @@ export function unloggedChanges(
   ].find((name) => isIncluded(`${id}.${name}`))
   const changes = keyChanges(effect, id, config)
   if (effect.removesRows)
-    changes.push({ kind: 'removed', id, cause: `${id} or a partition of it was removed` })
+    changes.push({
+      kind: 'removed',
+      id,
+      cause: `${id} or a partition of it was removed or replaced`,
+    })
   // They may have had events: an online schema change ends with the rename of a full copy.
   if (effect.addsRows) changes.push({ kind: 'altered', id, cause: `Rows were moved into ${id}` })
   if (column !== undefined)
@@ -67,7 +71,7 @@ async function unloggedCascades(connection: Connection, config: BinlogConfig): P
   if (isNative === 'OFF') return []
   return (await connection.query(CASCADES))
     .map(([namespace = '', name = '']) => ({ namespace, name }))
-    .filter(tableFilter(config, databaseFilter(config)))
+    .filter(captureFilter(config))
     .map(idOf)
 }
 
@@ -79,7 +83,7 @@ async function unloggedDatabases(connection: Connection, config: BinlogConfig): 
   if (only === '' && ignored === '') return []
   const isLogged = (name: string): boolean =>
     only === '' ? !ignored.split(',').includes(name) : only.split(',').includes(name)
-  const isCaptured = tableFilter(config, databaseFilter(config))
+  const isCaptured = captureFilter(config)
   const tables = await connection.query(
     'SELECT table_schema, table_name FROM information_schema.tables',
   )
@@ -87,6 +91,22 @@ async function unloggedDatabases(connection: Connection, config: BinlogConfig): 
     isCaptured({ namespace, name }) && !isLogged(namespace) ? [namespace] : [],
   )
   return [...new Set(names)]
+}
+
+/** The tables that are omitted for their names, though they are the shadow of no table. */
+async function falseShadows(connection: Connection, config: BinlogConfig): Promise<string[]> {
+  const [isListed, isShadow] = [tableFilter(config, databaseFilter(config)), shadowFilter(config)]
+  const rows = await connection.query(
+    "SELECT table_schema, table_name FROM information_schema.tables WHERE table_type = 'BASE TABLE'",
+  )
+  const tables = rows.map(([namespace = '', name = '']) => ({ namespace, name }))
+  const ids = new Set(
+    tables.map(({ namespace, name }) => `${namespace}.${name.replace(/^_+/, '')}`),
+  )
+  return tables
+    .filter((table) => isShadow(table) && isListed(table))
+    .filter(({ namespace, name }) => !ids.has(`${namespace}.${SHADOW_NAME.exec(name)?.[1]}`))
+    .map(idOf)
 }
 
 export async function warnOfUnloggedChanges(
@@ -102,6 +122,15 @@ export async function warnOfUnloggedChanges(
       ? undefined
       : `The binlog lacks the changes that the foreign keys of ${tables} cascade. Give copies ` +
           'the same foreign keys, or use MySQL 9.6 or later.',
+  )
+  const shadows = (await falseShadows(connection, config)).join(', ')
+  reportOmission(
+    context,
+    { cause: 'shadow' },
+    shadows === ''
+      ? undefined
+      : `The capture omits ${shadows}, because online schema changes use such names. Name them ` +
+          'in table.include.list or table.exclude.list.',
   )
   const databases = (await unloggedDatabases(connection, config)).join(', ')
   reportOmission(

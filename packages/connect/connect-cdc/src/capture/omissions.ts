@@ -13,6 +13,7 @@ export interface Omission {
     | 'operation'
     | 'statement'
     | 'gap'
+    | 'shadow'
   /** The id of a table or of its column. Absent if the message lists several. */
   readonly table?: string
 }

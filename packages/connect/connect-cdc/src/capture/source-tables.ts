@@ -7,7 +7,8 @@ import { filterOf, matcherOf } from '../patterns.ts'
 import { captureSettings } from '../settings.ts'
 import { hasPendingSnapshot, parseProgress } from './progress.ts'
 import { findObstacles } from './repair.ts'
-import { tableFilter } from './table-filter.ts'
+import { shadowFilter, tableFilter } from './table-filter.ts'
+import type { TableFilter } from './table-filter.ts'
 
 interface Server {
   readonly scheme: 'postgresql' | 'mariadb' | 'mysql'
@@ -43,7 +44,12 @@ export function describeTables(properties: Properties, server: Server): SourceTa
     const key = `${namespace}.${list}.list`
     return String(parseSettings({ [key]: server.settings[key]! }, properties)[key])
   })
-  const isCaptured = tableFilter(config, filterOf(included, excluded))
+  const [isListed, isShadow] = [
+    tableFilter(config, filterOf(included, excluded)),
+    shadowFilter(config),
+  ]
+  const isCaptured: TableFilter = (table) =>
+    isListed(table) && (server.scheme === 'postgresql' || !isShadow(table))
   const isIncluded = filterOf(config['column.include.list'], config['column.exclude.list'])
   const masks = Object.entries(properties)
     .filter(([key]) => /^column\.(mask|truncate)\./.test(key))

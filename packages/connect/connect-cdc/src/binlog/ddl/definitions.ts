@@ -1,4 +1,5 @@
 import { ConnectError } from '@samsa/connect'
+import { SHADOW_NAME } from '../../capture/table-filter.ts'
 import { idOf } from '../../table.ts'
 import type { TableName } from '../../table.ts'
 import { charsetAmong } from './column.ts'
@@ -88,8 +89,10 @@ export class Definitions {
       return [this.#changeIndex(`${verb} ${object}`, tokens, keepsExisting)]
     if (verb === 'DROP')
       return tokens.clauses().map((clause) => this.#drop(this.#tableName(clause), condition))
-    if (verb === 'RENAME')
-      return tokens.clauses().flatMap((clause) => this.#rename(this.#tableName(clause), clause))
+    if (verb === 'RENAME') {
+      const vacated = new Set<string>()
+      return tokens.clauses().flatMap((clause) => this.#rename(clause, vacated))
+    }
     const table = this.#tableName(tokens)
     if (verb === 'ALTER') return condition && !this.#find(table) ? [] : [this.#alter(table, tokens)]
     return keepsExisting && this.#find(table)
@@ -178,16 +181,19 @@ export class Definitions {
     return { ...effect, ...columns, removesRows, addsRows }
   }
 
-  /** The old name is unknown if it is that of a view. */
-  #rename(table: TableName, tokens: Tokens): Effect[] {
+  /** The old name is unknown if it is that of a view. `vacated` are the earlier old names. */
+  #rename(tokens: Tokens, vacated: Set<string>): Effect[] {
+    const table = this.#tableName(tokens)
     if (!this.#find(table)) return []
     tokens.skipPast('TO')
     const target = this.#tableName(tokens)
     const effect = this.#edit('ALTER', target, () => this.#editor(table, this.get(table)))
     this.#drop(table)
-    return [
-      { ...effect, addsRows: true, ddl: `RENAME TABLE ${quoted(table)} TO ${quoted(target)}` },
-    ]
+    // A shadow table has the rows of the table that it replaces. Another one may not.
+    const removesRows = vacated.has(idOf(target)) && !SHADOW_NAME.test(table.name)
+    vacated.add(idOf(table))
+    const ddl = `RENAME TABLE ${quoted(table)} TO ${quoted(target)}`
+    return [{ ...effect, addsRows: true, removesRows, ddl }]
   }
 
   #drop(table: TableName, condition?: string): Effect {

@@ -67,7 +67,7 @@ test('an update that lacks a column in either row, or a part of a JSON value, is
   const readers = table.columns.map(() => (input: Cursor) => String(input.uint(1)))
   const read = (bitmaps: string, type = 24) => {
     const body = new Cursor(bytesOf(`02 ${bitmaps} 000102 0201`))
-    return isRowEvent(type) && readRows({ type, body } as BinlogEvent, readers, table)
+    return isRowEvent(type) && readRows({ type, body } as BinlogEvent, readers, table).rows
   }
   assert.deepEqual(read('03 03'), [{ before: ['1', '2'], after: ['1', null] }])
   for (const bitmaps of ['01 03', '03 01'])

@@ -2,6 +2,8 @@
 // pages.
 
 export const EventType = {
+  /** No server sends it. It precedes the commit of an XA transaction whose rows are purged. */
+  lostXa: -1,
   query: 2,
   rotate: 4,
   formatDescription: 15,
@@ -20,6 +22,7 @@ export const EventType = {
   annotateRows: 160,
   mariadbGtid: 162,
   mariadbGtidList: 163,
+  startEncryption: 164,
   compressedQuery: 165,
 } as const
 

@@ -1,12 +1,35 @@
 // The framing of binlog events, and the events other than rows.
 import { isUtf8 } from 'node:buffer'
-import { crc32, inflateSync, zstdDecompressSync } from 'node:zlib'
+import { crc32, inflateSync } from 'node:zlib'
 import { EventType } from './codes.ts'
 import { Cursor } from './cursor.ts'
 
-const HEADER_BYTES = 19
+export const HEADER_BYTES = 19
 
-export interface BinlogEvent {
+/** Where an event can be read again from its server. */
+export interface Place {
+  readonly file: string
+  readonly pos: number
+  /** The number of events before it in the compressed transaction at `pos`. */
+  readonly part: number
+}
+
+/** The statements that delimit a transaction or a part of it. */
+const CONTROL =
+  /^(?:(BEGIN|COMMIT|ROLLBACK)$|(SAVEPOINT|ROLLBACK TO|XA (?:START|END|COMMIT|ROLLBACK)) )/
+
+export interface Query {
+  readonly thread: number
+  readonly database: string
+  readonly sql: string
+  /** Undefined for other statements, such as DDL. */
+  readonly control:
+    | ('BEGIN' | 'COMMIT' | 'ROLLBACK' | 'SAVEPOINT' | 'ROLLBACK TO')
+    | `XA ${'START' | 'END' | 'COMMIT' | 'ROLLBACK'}`
+    | undefined
+}
+
+export interface BinlogEvent extends Place {
   readonly seconds: number
   readonly type: number
   readonly serverId: number
@@ -17,31 +40,46 @@ export interface BinlogEvent {
    */
   readonly end: number
   readonly body: Cursor
+  readonly query: Query | undefined
+  /** Whether the rows of this event were read before, and have now been rolled back. */
+  readonly isUndone?: boolean
 }
 
 /** Whether the file that begins with this format description has checksums. */
 export const announcesChecksums = (bytes: Buffer): boolean => bytes.at(-5) === 1
 
-/** Throws a RangeError if the checksum is wrong. */
-export function readEvent(bytes: Buffer, hasChecksum: boolean): BinlogEvent {
-  const body = new Cursor(hasChecksum ? bytes.subarray(0, -4) : bytes)
-  const event = {
-    seconds: body.uint(4),
-    type: body.uint(1),
-    serverId: body.uint(4),
-    size: body.uint(4),
-    end: body.uint(4),
-    body,
-  }
-  body.at = HEADER_BYTES
-  if (
-    hasChecksum &&
-    event.type !== EventType.formatDescription &&
-    crc32(body.bytes) !== bytes.readUInt32LE(bytes.length - 4)
-  )
+/** Throws a RangeError unless the last four bytes are the checksum of `before` and the others. */
+export function verifyChecksum(bytes: Buffer, before = 0): void {
+  if (crc32(bytes.subarray(0, -4), before) !== bytes.readUInt32LE(bytes.length - 4))
     throw new RangeError('the checksum of the event is wrong')
-  return event
 }
+
+/** Throws a RangeError if the checksum is wrong. */
+export function readEvent(
+  bytes: Buffer,
+  hasChecksum: boolean,
+  { file, pos, part }: Place,
+): BinlogEvent {
+  const body = new Cursor(hasChecksum ? bytes.subarray(0, -4) : bytes)
+  const [seconds, type, serverId] = [body.uint(4), body.uint(1), body.uint(4)]
+  const [size, end] = [body.uint(4), body.uint(4)]
+  body.at = HEADER_BYTES
+  if (hasChecksum && type !== EventType.formatDescription) verifyChecksum(bytes)
+  const isQuery = type === EventType.query || type === EventType.compressedQuery
+  const query = isQuery ? readQuery(type, body) : undefined
+  return { file, pos, part, seconds, type, serverId, size, end, body, query }
+}
+
+/** About what it costs to keep an event in memory. */
+export const bytesOf = ({ body }: BinlogEvent): number => body.bytes.length + 256
+
+/** The event with the position and the time of the one at which it takes effect. */
+export const movedTo = (event: BinlogEvent, { seconds, size, end }: BinlogEvent): BinlogEvent => ({
+  ...event,
+  seconds,
+  size,
+  end,
+})
 
 /**
  * The rest of an event under MariaDB's `log_bin_compress`. Its first byte states the size of a
@@ -52,26 +90,7 @@ export function inflated(body: Cursor): Buffer {
   return inflateSync(body.slice())
 }
 
-/**
- * The events of a transaction under MySQL's `binlog_transaction_compression`. They all get the
- * position of the payload.
- */
-export function* payloadEvents({ body, size, end }: BinlogEvent): Generator<BinlogEvent> {
-  let isCompressed = true
-  for (let field = body.packed(); field !== 0; field = body.packed()) {
-    const value = body.slice(body.packed())
-    if (field === 2) isCompressed = value[0] === 0
-  }
-  const input = new Cursor(isCompressed ? zstdDecompressSync(body.slice()) : body.slice())
-  while (input.remaining > 0)
-    yield { ...readEvent(input.slice(input.bytes.readUInt32LE(input.at + 9)), false), size, end }
-}
-
-export function readQuery({ type, body }: BinlogEvent): {
-  thread: number
-  database: string
-  sql: string
-} {
+function readQuery(type: number, body: Cursor): Query {
   const thread = body.uint(4)
   body.skip(4)
   const nameLength = body.uint(1)
@@ -79,6 +98,8 @@ export function readQuery({ type, body }: BinlogEvent): {
   body.skip(body.uint(2))
   const database = body.text(nameLength)
   body.skip(1)
-  const sql = type === EventType.compressedQuery ? inflated(body) : body.slice()
-  return { thread, database, sql: sql.toString(isUtf8(sql) ? 'utf8' : 'latin1') }
+  const bytes = type === EventType.compressedQuery ? inflated(body) : body.slice()
+  const sql = bytes.toString(isUtf8(bytes) ? 'utf8' : 'latin1')
+  const [, word, phrase] = CONTROL.exec(sql) ?? []
+  return { thread, database, sql, control: (word ?? phrase) as Query['control'] }
 }

@@ -3,6 +3,7 @@ import { uuidText } from '@samsa/stdx'
 import { GtidSet } from '../gtid-set.ts'
 import { EventType } from './codes.ts'
 import type { Cursor } from './cursor.ts'
+import { HEADER_BYTES } from './events.ts'
 import type { BinlogEvent } from './events.ts'
 
 /** The lowest bits are a one for each further byte, and a zero. */
@@ -32,6 +33,18 @@ function readTaggedGtid(body: Cursor): string {
   return `${uuid}${readTag(body)}:${signed >> 1n}`
 }
 
+const [STANDALONE, PREPARES_XA] = [1, 64]
+
+/** Whether this is MariaDB's GTID event in place of XA START. */
+export const startsXa = ({ type, body }: BinlogEvent): boolean =>
+  type === EventType.mariadbGtid && (body.bytes.readUInt8(HEADER_BYTES + 12) & PREPARES_XA) !== 0
+
+export const isGtidEvent = (type: number): boolean =>
+  type === EventType.gtid ||
+  type === EventType.mariadbGtid ||
+  type === EventType.anonymousGtid ||
+  type === EventType.taggedGtid
+
 /** MariaDB's event also replaces BEGIN, unless a single statement follows. */
 export function readGtid({ type, serverId, body }: BinlogEvent): {
   gtid: string | null
@@ -39,7 +52,8 @@ export function readGtid({ type, serverId, body }: BinlogEvent): {
 } {
   if (type === EventType.mariadbGtid) {
     const sequence = body.uint64()
-    return { gtid: `${body.uint(4)}-${serverId}-${sequence}`, begins: (body.uint(1) & 1) === 0 }
+    const gtid = `${body.uint(4)}-${serverId}-${sequence}`
+    return { gtid, begins: (body.uint(1) & (STANDALONE | PREPARES_XA)) === 0 }
   }
   if (type === EventType.taggedGtid) return { gtid: readTaggedGtid(body), begins: false }
   body.skip(1)

@@ -31,6 +31,13 @@ const rowEvents = new Map(
 export const isRowEvent = (type: number): boolean =>
   rowEvents.has(type) || type === EventType.partialUpdate
 
+/** Whether it is a row event, or describes those after it. */
+export const isAboutRows = (type: number): boolean =>
+  type === EventType.tableMap ||
+  isRowEvent(type) ||
+  type === EventType.annotateRows ||
+  type === EventType.rowsQuery
+
 /** The first field of a table map and of a row event. */
 export function readTableId(body: Cursor): number {
   const id = body.uint(6)
@@ -67,12 +74,15 @@ function readRow(input: Cursor, readers: readonly CellReader[]): Row {
   return readers.map((read, index) => (hasBit(input.bytes, nulls, index) ? null : read(input)))
 }
 
-/** Reads a row event after its table id. Throws a RangeError if it lacks values. */
+/**
+ * Reads a row event after its table id. `bytes` is the size of the rows without compression. Throws
+ * a RangeError if it lacks values.
+ */
 export function readRows(
-  { type, body }: BinlogEvent,
+  { type, body, isUndone }: BinlogEvent,
   readers: readonly CellReader[],
   table: Table,
-): { before: Row | undefined; after: Row | undefined }[] {
+): { rows: { before: Row | undefined; after: Row | undefined }[]; bytes: number } {
   const kind = rowEvents.get(type)
   if (!kind)
     throw new RangeError(
@@ -97,5 +107,8 @@ export function readRows(
     const before = operation === 'insert' ? undefined : readRow(input, readers)
     rows.push({ before, after: operation === 'delete' ? undefined : readRow(input, readers) })
   }
-  return rows
+  return {
+    rows: isUndone ? rows.reverse().map((row) => ({ before: row.after, after: row.before })) : rows,
+    bytes: input.bytes.length,
+  }
 }

@@ -81,6 +81,7 @@ const develop = [
     'change-capture',
     'change-capture-failover',
     'change-capture-mongodb',
+    'schema-changes',
     'verify-copies',
   ]),
   group('Migrate', 'develop', ['kafkajs', 'nestjs-migration', 'spring-kafka']),

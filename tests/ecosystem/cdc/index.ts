@@ -11,6 +11,7 @@ import { guide } from './guide.ts'
 import { migrationSuites } from './migrations.ts'
 import { mongoElection, mongoShards } from './mongodb/clusters.ts'
 import { mongoEvents } from './mongodb/events.ts'
+import { mongoMigrations } from './mongodb/migrations.ts'
 import { mongoRecovery, mongoSecurity, mongoTakeover } from './mongodb/recovery.ts'
 import { mongoSurprises } from './mongodb/surprises.ts'
 import { pipeline } from './pipeline.ts'
@@ -42,6 +43,7 @@ export const cdcSuites: readonly Suite[] = [
   mongoElection,
   mongoShards,
   mongoSurprises,
+  mongoMigrations,
   conditionsSuite,
   slots,
   readers,

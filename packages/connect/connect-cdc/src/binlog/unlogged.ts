@@ -55,7 +55,10 @@ function keyChanges(effect: Effect, id: string, config: BinlogConfig): UnloggedC
   const [from, to] = [keyOf(previous), keyOf(definition)]
   const column = from.find((name) => alteredColumns.includes(name))
   if (column !== undefined) return [keyRewrite(id, column)]
-  return isSameKey(from, to) ? [] : [{ kind: 'altered', id, cause: `${id} has another key` }]
+  // The copy of a table that had no key would get each row of a snapshot twice.
+  return from.length === 0 || isSameKey(from, to)
+    ? []
+    : [{ kind: 'altered', id, cause: `${id} has another key` }]
 }
 
 const CASCADES = `SELECT DISTINCT constraint_schema, table_name

@@ -211,7 +211,9 @@ function findAlteration(then: Leaf, now: Leaf, detail: LeafDetails): string | un
   // Copies keep the values of a dropped column until they get rows without it.
   const isDropped = Object.keys(then.columns).some((number) => !(number in now.columns))
   if (isDropped || lastDropped > then.width) return `A column of ${now.table} was removed`
-  if (then.key && !isSameKey(Object.keys(then.key), Object.keys(now.key ?? {})))
+  // The copy of a table that had no key would get each row of a snapshot twice.
+  const oldKey = Object.keys(then.key ?? {})
+  if (oldKey.length > 0 && !isSameKey(oldKey, Object.keys(now.key ?? {})))
     return `${now.table} has another key`
   for (const [number, [name, generator]] of Object.entries(now.columns)) {
     const column = `The column ${name} of ${now.table}`

@@ -102,11 +102,11 @@ function holds(column: Column, { schema, type: field }: SinkField, created: stri
   const number = numberType(column)
   if (number !== undefined)
     return (
-      field.kind === 'boolean' ||
+      (field.kind === 'boolean' && type === 'tinyint') ||
       compareTypes(number, schema) === 'fits' ||
       created === `${type}(${capacity?.precision}, ${capacity?.scale})`
     )
-  const time = timeTypeOf(schema)
+  const time = timeTypeOf(schema.type === 'array' && type.endsWith('[]') ? schema.items : schema)
   // Instants are written in UTC, so a column needs no zone for them.
   if (time?.kind === 'timestamp' || time?.kind === 'time') {
     const digits = time.unit === 'millis' ? 3 : 6

@@ -4,7 +4,7 @@ import { asMap, DataError, Decimal, isList, perSchema, Struct, typeOf } from '@s
 import type { Schema, SchemaType, Value } from '@samsa/connect'
 import { decimalOf } from '@samsa/iceberg'
 import type { Type } from '@samsa/iceberg'
-import { connectLogicalTypeOf, logicalTypeOf } from '@samsa/values/types'
+import { connectLogicalTypeOf, logicalTypeOf, needsTextColumn } from '@samsa/values/types'
 import type { DataType, ScalarType } from '@samsa/values/types'
 import { widened } from './evolution.ts'
 
@@ -86,11 +86,9 @@ function logicalColumn(schema: Schema, mapping: Mapping): string | undefined {
   const logical = isApache ? connectLogicalTypeOf(schema) : logicalTypeOf(schema)
   switch (logical?.kind) {
     case 'decimal': {
-      const { precision = MAX_PRECISION, scale } = logical
-      // A column has one scale and 38 digits, so only text holds each value of a plain `numeric`.
-      return scale === undefined
-        ? 'string'
-        : decimalType(isApache ? MAX_PRECISION : precision, scale)
+      const { precision = MAX_PRECISION, scale = 0 } = logical
+      if (isApache) return decimalType(MAX_PRECISION, scale)
+      return needsTextColumn(logical) ? 'string' : decimalType(precision, scale)
     }
     case 'timestamp':
       return logical.isZoned === true ? 'timestamptz' : 'timestamp'

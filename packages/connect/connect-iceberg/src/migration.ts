@@ -29,7 +29,7 @@ export interface Source {
 }
 
 /** Something that a table cannot follow exactly, and what it does instead if that is allowed. */
-export type Obstacle = readonly [problem: string, effect: string]
+type Obstacle = readonly [problem: string, effect: string]
 
 export interface Migration {
   /** New fields have the id 0. */

@@ -1,4 +1,4 @@
-import { DataError, fieldOf, perSchema, Struct } from '@samsa/connect'
+import { DataError, fieldOf, isCaptureMetadata, perSchema, Struct } from '@samsa/connect'
 import type { Schema, SinkRecord, SinkTaskContext, StructSchema, Value } from '@samsa/connect'
 import { placeholderTest } from '@samsa/values/types'
 import { LRUCache } from 'lru-cache'
@@ -47,12 +47,7 @@ interface Topic {
 }
 
 const roleOf = perSchema((schema: StructSchema) => {
-  if (
-    /^io\.debezium\..*\.(SchemaChangeValue|Heartbeat|TransactionMetadataValue)$/.test(
-      schema.name ?? '',
-    )
-  )
-    return 'metadata'
+  if (isCaptureMetadata(schema)) return 'metadata'
   return fieldOf(schema, 'op') &&
     ['before', 'after'].every((name) => fieldOf(schema, name)?.schema.type === 'struct')
     ? 'event'

@@ -6,6 +6,7 @@ import {
   connectLogicalTypeOf,
   infinitySign,
   logicalTypeOf,
+  needsTextColumn,
   readNanos,
   textReader,
   UNIT_NANOS,
@@ -52,22 +53,26 @@ const PRIMITIVES: Readonly<Partial<Record<SchemaType, Leaf>>> = {
   },
 }
 
-function mappingBy(logicalOf: typeof logicalTypeOf): LeafOf {
+function mappingBy(logicalOf: typeof logicalTypeOf, isText: typeof needsTextColumn): LeafOf {
   const known = perSchema((schema) => ({
-    leaf: logicalLeaf(schema, logicalOf(schema)) ?? PRIMITIVES[schema.type],
+    leaf: logicalLeaf(schema, logicalOf(schema), isText) ?? PRIMITIVES[schema.type],
   }))
   return (schema) => known(schema).leaf
 }
 
 export const leafMappings = {
-  exact: mappingBy(logicalTypeOf),
-  confluent: mappingBy(connectLogicalTypeOf),
+  exact: mappingBy(logicalTypeOf, needsTextColumn),
+  confluent: mappingBy(connectLogicalTypeOf, () => false),
 }
 
-function logicalLeaf(schema: Schema, logical: LogicalType | undefined): Leaf | undefined {
+function logicalLeaf(
+  schema: Schema,
+  logical: LogicalType | undefined,
+  isText: typeof needsTextColumn,
+): Leaf | undefined {
   if (logical === undefined) return undefined
   if ('unit' in logical) return timeLeaf(schema, logical)
-  if (logical.kind === 'decimal' && logical.scale !== undefined) {
+  if (logical.kind === 'decimal' && logical.scale !== undefined && !isText(logical)) {
     const scale = Math.max(logical.scale, 0)
     const size = {
       scale,
@@ -78,7 +83,6 @@ function logicalLeaf(schema: Schema, logical: LogicalType | undefined): Leaf | u
       convert: (value) => (value instanceof Decimal ? value.tryFit(size)?.unscaled : undefined),
     }
   }
-  // A column has one scale, so only text holds each value of a plain `numeric`.
   const read = textReader(schema)
   return read && { ...TEXT, convert: (value) => unlessThrown(() => read(toPlain(value))) }
 }

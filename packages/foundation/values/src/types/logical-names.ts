@@ -1,5 +1,5 @@
 // The names by which Kafka Connect and Debezium mark logical types, in every format.
-import type { DataType, LogicalType, TimeType, TimeUnit } from './data-type.ts'
+import type { DataType, DecimalType, LogicalType, TimeType, TimeUnit } from './data-type.ts'
 
 /** The schema names of Connect's logical types. */
 export const logicalNames = {
@@ -13,6 +13,14 @@ export const logicalNames = {
 export const PRECISION = 'connect.decimal.precision'
 /** What Confluent assumes without it. */
 export const DEFAULT_PRECISION = 64
+
+/**
+ * Whether only text holds each value of a decimal in a data lake, whose engines read columns of one
+ * scale and at most 38 digits. Confluent's default does not count as a declared precision.
+ */
+export function needsTextColumn({ precision = 0, scale }: DecimalType): boolean {
+  return scale === undefined || (precision > 38 && precision !== DEFAULT_PRECISION)
+}
 
 const DATE: TimeType = { kind: 'date', unit: 'days', hasInfinity: true }
 const timestamp = (unit: TimeUnit): TimeType => ({ kind: 'timestamp', unit, hasInfinity: true })

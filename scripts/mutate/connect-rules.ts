@@ -113,6 +113,29 @@ export const connectRules: Readonly<Record<string, readonly Rule[]>> = {
       ],
     },
     {
+      line: 'before a wrong row is written',
+      faults: [
+        { file: 'incomplete-rows.ts', code: '|| deleted.has(position)', broken: '' },
+        {
+          file: 'incomplete-rows.ts',
+          code: '(previous(column) ?? undefined)',
+          broken: 'previous(column)',
+        },
+        { file: 'migrator.ts', code: '!row.includes(null)', broken: 'true' },
+        {
+          file: 'migrator.ts',
+          code: 'if (obstacle !== undefined) inexact(...obstacle)',
+          broken: '',
+        },
+        {
+          file: 'table-writer.ts',
+          code: 'this.positions.isOvertaken(table, record)',
+          broken: 'false',
+        },
+        { file: 'table-writer.ts', code: '!isLate && at > 0', broken: 'false' },
+      ],
+    },
+    {
       line: 'that a table lacks',
       faults: [
         {

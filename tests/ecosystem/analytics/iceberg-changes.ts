@@ -9,6 +9,7 @@ import { captureConfig } from '../cdc/setup.ts'
 import { connectorSuite } from '../connectors/pipeline.ts'
 import type { Pipeline } from '../connectors/pipeline.ts'
 import { inSpark } from './iceberg-engines.ts'
+import { followMigrations } from './iceberg-migrations.ts'
 import { pythonReaders, RestServer, samsaSql, sinkConfig } from './lakes.ts'
 
 const TOPIC = 'bank.public.accounts'
@@ -52,13 +53,16 @@ const TABULAR = {
 
 export const icebergChanges = connectorSuite(
   'iceberg-changes',
-  'Changes in PostgreSQL become upserts and deletes in Iceberg through kills; PyIceberg, DuckDB, Spark and samsa sql read the tables',
-  async (pipeline) => {
+  'Changes in PostgreSQL become upserts and deletes in Iceberg through migrations and kills; PyIceberg, DuckDB, Spark and samsa sql read the tables',
+  async (pipeline, smoke) => {
     const { kafka, worker, log } = pipeline
     await using database = await Database.start('postgresql')
+    const folder = { warehouse: join(worker.dir, 'lake') }
+    if (smoke) return await followMigrations(pipeline, database, { folder })
     await using s3 = await S3Server.start()
     await using rest = await RestServer.start(s3)
-    const lakes = { folder: { warehouse: join(worker.dir, 'lake') }, rest: rest.lake }
+    const lakes = { folder, rest: rest.lake }
+    await followMigrations(pipeline, database, lakes)
     const accounts = await Accounts.create(database, 5000)
     await kafka.createTopic(TOPIC, { partitions: 3 })
     await worker.put('folder', { ...sinkConfig(lakes.folder, TOPIC), ...COMMON, ...ENVELOPES })

@@ -7,6 +7,7 @@ import { S3Store } from '@samsa/object-store/s3'
 import { programsDir, lakePython } from '../../harness/artifacts.ts'
 import { mustRun, sleep } from '../../harness/children.ts'
 import { S3Server } from '../../harness/servers/s3.ts'
+import { changeEvents } from './parquet-changes.ts'
 import { becomes, connectorSuite, FULL_PAYLOAD, schemaless, typedRecord } from './pipeline.ts'
 import type { Pipeline } from './pipeline.ts'
 
@@ -21,11 +22,13 @@ const IN_PYTHON = String.raw`"blob":"b'\\x00\\xff'","price":"-1.50","day":"2022-
 
 export const s3 = connectorSuite(
   'connect-s3',
-  'The S3 sink with MinIO: formats that pyarrow and fastavro read, and exactly-once with kills',
-  async (pipeline) => {
+  'The S3 sink with MinIO: formats that pyarrow, fastavro and DuckDB read, and exactly-once with kills',
+  async (pipeline, smoke) => {
     await using server = await S3Server.start()
     await secondWriter(server)
     await formats(pipeline, server)
+    await changeEvents(pipeline, server)
+    if (smoke) return
     await byteArrays(pipeline, server)
     await kills(pipeline, server)
     await pipeline.worker.put('lost', {

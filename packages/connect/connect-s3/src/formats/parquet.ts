@@ -46,6 +46,8 @@ export function parquetFormat(
       throw new DataError(
         'The Parquet format needs records with a struct schema: use schemas.enable=true, schema.content, or a converter with a registry',
       )
+    if (schema.fields.length === 0)
+      throw new DataError('Parquet cannot hold a record without fields')
     const listsFields = mapping === 'exact' && isChangeSchema(schema)
     let stored = listsFields ? schemaWithoutPlaceholders(schema) : schema
     let elements = rootElements(stored)
@@ -82,14 +84,16 @@ export function parquetFormat(
   }
 }
 
+const ALWAYS_NULL: SchemaElement = { name: '__empty', type: 'BOOLEAN', repetition_type: 'OPTIONAL' }
+
 /** Parquet lists the nodes of a schema depth first. */
 function buildElements(name: string, schema: Schema, leafOf: LeafOf): SchemaElement[] {
   const node = { name, repetition_type: schema.optional ? 'OPTIONAL' : 'REQUIRED' } as const
   const leaf = leafOf(schema)
   if (leaf !== undefined) return [{ ...node, ...leaf.element }]
   if (schema.type === 'struct') {
-    if (schema.fields.length === 0)
-      throw new DataError(`Parquet cannot hold ${name}, a struct without fields`)
+    // A group needs a column, and MongoDB has empty documents.
+    if (schema.fields.length === 0) return [{ ...node, num_children: 1 }, ALWAYS_NULL]
     return [
       { ...node, num_children: schema.fields.length },
       ...schema.fields.flatMap((field) => buildElements(field.name, field.schema, leafOf)),

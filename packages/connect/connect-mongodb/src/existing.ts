@@ -1,4 +1,4 @@
-import type { Document, MongoClient } from 'mongodb'
+import type { ClientSession, Document, MongoClient } from 'mongodb'
 import { EXACT } from './client.ts'
 import type { SourceConfig } from './settings.ts'
 
@@ -6,7 +6,7 @@ const SYSTEM_DATABASES = new Set(['admin', 'config', 'local'])
 
 /** The documents that exist, as insert events that have passed `pipeline`. */
 export async function* existingDocuments(
-  client: MongoClient,
+  { client, session }: { client: MongoClient; session: ClientSession },
   config: SourceConfig,
   pipeline: readonly Document[],
 ): AsyncGenerator<Document, undefined> {
@@ -30,6 +30,7 @@ export async function* existingDocuments(
           batchSize: config['poll.max.batch.size'],
           readConcern: { level: 'majority' },
           readPreference: 'primary',
+          session,
         })
     }
 }

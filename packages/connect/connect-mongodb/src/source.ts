@@ -1,17 +1,37 @@
 import { ConnectError, RetriableError, Schema } from '@samsa/connect'
 import type { SourcePosition, SourceRecord, SourceTask, SourceTaskContext } from '@samsa/connect'
-import { BSON, MongoServerError } from 'mongodb'
-import type { ChangeStream, ChangeStreamOptions, Document, MongoClient } from 'mongodb'
+import { BSON } from 'mongodb'
+import type {
+  ChangeStream,
+  ChangeStreamOptions,
+  ClientSession,
+  Document,
+  MongoClient,
+} from 'mongodb'
 import { toJson, toSimplifiedJson } from './bson.ts'
 import { createClient, EXACT, isTransient } from './client.ts'
 import { existingDocuments } from './existing.ts'
+import { History, isGap, onServerChange, timeOf, watch, withMembers } from './history.ts'
 import { simpleName } from './settings.ts'
 import type { SourceConfig } from './settings.ts'
 import { mapNamespace, parseNamespaceMap } from './topics.ts'
 
-const HISTORY_LOST = 286
 const HEARTBEAT_MS = 10_000
 const schemas = { json: Schema.string({ optional: true }), bson: Schema.bytes({ optional: true }) }
+
+const dataOf = (token: string): string => JSON.parse(token)._data
+
+/** A client, for as long as its servers keep their roles. */
+interface Connection {
+  readonly client: MongoClient
+  /** Its time is that of the last response. */
+  readonly session: ClientSession
+  readonly history: History
+  /** Whether the server has the history of the offset. */
+  isChecked: boolean
+  /** What has happened to a server since. */
+  change?: string
+}
 
 export async function startSource(
   config: SourceConfig,
@@ -28,18 +48,20 @@ export async function startSource(
 }
 
 /**
- * An offset is `{ _id: resume token }`, with `copy: 'true'` until all existing documents are
- * published. An interrupted copy starts again but keeps its token, so that the deletion of a
+ * An offset is `{ _id: resume token, history }`, with `copy: 'true'` until all existing documents
+ * are published. An interrupted copy starts again but keeps its token, so that the deletion of a
  * document that was already copied is not missed.
  */
 class MongoSourceTask implements SourceTask {
   readonly #config: SourceConfig
   readonly #context: SourceTaskContext
-  readonly #client: MongoClient
   readonly #topicNames: ReadonlyMap<string, string>
   readonly #pipeline: Document[]
   readonly #sourcePartition: SourcePosition
+  #connection: Connection
+  #members: readonly string[] = []
   #token = ''
+  #history: string | undefined
   #isCopying = false
   #copy:
     | { readonly events: AsyncGenerator<Document, undefined>; next: Document | undefined }
@@ -50,7 +72,7 @@ class MongoSourceTask implements SourceTask {
   constructor(config: SourceConfig, context: SourceTaskContext) {
     this.#config = config
     this.#context = context
-    this.#client = createClient(config['connection.uri'], context)
+    this.#connection = this.#connect()
     this.#topicNames = parseNamespaceMap(config['topic.namespace.map'])
     this.#pipeline = BSON.EJSON.parse(config.pipeline, { relaxed: false })
     this.#sourcePartition = {
@@ -66,12 +88,17 @@ class MongoSourceTask implements SourceTask {
       stored === undefined
         ? this.#config['startup.mode'] === 'copy_existing'
         : stored['copy'] === 'true'
-    if (stored !== undefined) this.#token = String(stored['_id'])
-    else {
-      await using stream = this.#watch({ maxAwaitTimeMS: 1 })
-      await stream.tryNext()
-      this.#token = BSON.EJSON.stringify(stream.resumeToken)
+    if (stored !== undefined) {
+      this.#token = String(stored['_id'])
+      this.#history = stored['history']?.toString()
+      return
     }
+    await this.#connection.history.begin()
+    this.#connection.isChecked = true
+    this.#history = this.#connection.history.text
+    await using stream = this.#watch({ maxAwaitTimeMS: 1 })
+    await stream.tryNext()
+    this.#token = BSON.EJSON.stringify(stream.resumeToken)
   }
 
   async poll(): Promise<SourceRecord[]> {
@@ -83,24 +110,73 @@ class MongoSourceTask implements SourceTask {
       requestCommit()
       return [{ ...this.#record('', {}, null), offsetOnly: true }]
     }
-    const records: SourceRecord[] = []
+    const [token, isCopying] = [this.#token, this.#isCopying]
     try {
-      await this.#client.connect()
-      await (this.#isCopying ? this.#readExisting(records) : this.#readChanges(records))
+      const records = await this.#read()
       this.#context.warning('server', undefined)
+      return records
     } catch (error) {
+      ;[this.#token, this.#isCopying] = [token, isCopying]
       await this.#recover(error)
+      return []
     }
-    return records
   }
 
   async stop(): Promise<void> {
-    await this.#client.close()
+    await this.#connection.client.close()
+  }
+
+  #connect(): Connection {
+    const uri = withMembers(this.#config['connection.uri'], this.#members)
+    const client = createClient(uri, this.#context)
+    const { database, collection } = this.#config
+    const connection: Connection = {
+      client,
+      session: client.startSession({ causalConsistency: true }),
+      history: new History(client, { database, collection }, this.#context),
+      isChecked: false,
+    }
+    onServerChange(client, (reason) => (connection.change ??= reason))
+    return connection
+  }
+
+  /** Throws unless the server continues at the offset. */
+  async #check(): Promise<void> {
+    const token = dataOf(this.#token)
+    const verdict = await this.#connection.history.resume(this.#history, timeOf(token), token)
+    const reset = 'the offsets, with startup.mode=copy_existing for a new copy.'
+    if (verdict.kind === 'behind') throw new RetriableError(verdict.reason)
+    if (verdict.kind === 'gap')
+      throw new ConnectError(`Changes are missing: ${verdict.reason}. Reset ${reset}`)
+    if (verdict.kind === 'diverged')
+      throw new ConnectError(
+        `The history of the database has diverged from what was published: ${verdict.reason}. ` +
+          `Copies can have changes that the database has lost. Empty them, and reset ${reset}`,
+      )
+    this.#connection.isChecked = true
+  }
+
+  /** The next records. Their offsets have the history from which they were read. */
+  async #read(): Promise<SourceRecord[]> {
+    const connection = this.#connection
+    const { client, session, history } = connection
+    await client.connect()
+    if (!connection.isChecked) await this.#check()
+    const records: SourceRecord[] = []
+    await (this.#isCopying ? this.#readExisting(records) : this.#readChanges(records))
+    // A document that was copied or looked up can be newer than the position.
+    await history.extend(session.operationTime?.toBigInt() ?? 0n)
+    if (connection.change) throw new RetriableError(connection.change)
+    this.#history = history.text
+    return records.map((record) => ({
+      ...record,
+      sourceOffset: { ...record.sourceOffset, history: this.#history ?? null },
+    }))
   }
 
   async #readExisting(records: SourceRecord[]): Promise<void> {
     const copy = (this.#copy ??= {
-      events: existingDocuments(this.#client, this.#config, this.#pipeline),
+      events: existingDocuments(this.#connection, this.#config, this.#pipeline),
       next: undefined,
     })
     // One event is read ahead, so that the offset of the last one can say that the copy is
@@ -122,6 +198,7 @@ class MongoSourceTask implements SourceTask {
       const event = await stream.tryNext()
       this.#token = BSON.EJSON.stringify(event?.['_id'] ?? stream.resumeToken)
       if (event === null) return
+      this.#connection.history.saw(event['_id']._data)
       // A drop or a rename ends the stream. The next one continues after it.
       if (event['operationType'] === 'invalidate') return await this.#closeStream()
       this.#publish(event, records)
@@ -141,15 +218,12 @@ class MongoSourceTask implements SourceTask {
     const all = {
       ...EXACT,
       ...options,
+      session: this.#connection.session,
       batchSize: this.#config['poll.max.batch.size'],
       ...(fullDocument && { fullDocument }),
       ...(fullDocumentBeforeChange && { fullDocumentBeforeChange }),
     }
-    if (database === '') return this.#client.watch(this.#pipeline, all)
-    const db = this.#client.db(database)
-    return collection === ''
-      ? db.watch(this.#pipeline, all)
-      : db.collection(collection).watch(this.#pipeline, all)
+    return watch(this.#connection.client, { database, collection }, this.#pipeline, all)
   }
 
   #publish(event: Document, records: SourceRecord[]): void {
@@ -186,7 +260,11 @@ class MongoSourceTask implements SourceTask {
     return {
       topic,
       sourcePartition: this.#sourcePartition,
-      sourceOffset: { _id: this.#token, ...(this.#isCopying && { copy: 'true' }) },
+      sourceOffset: {
+        _id: this.#token,
+        ...(this.#history && { history: this.#history }),
+        ...(this.#isCopying && { copy: 'true' }),
+      },
       keySchema: schemas[keyFormat],
       key: encode(keyFormat, key),
       valueSchema: schemas[valueFormat],
@@ -195,15 +273,16 @@ class MongoSourceTask implements SourceTask {
   }
 
   async #recover(error: unknown): Promise<void> {
-    if (error instanceof MongoServerError && Number(error.code) === HISTORY_LOST)
-      throw new ConnectError(
-        'The oplog no longer reaches back to the offset, so changes were missed. Reset the offsets, with startup.mode=copy_existing for a new copy.',
-        { cause: error },
-      )
-    if (!isTransient(error)) throw error
-    this.#context.warning('server', `Cannot read from MongoDB: ${error.message}`)
-    this.#copy = undefined
-    await this.#closeStream()
+    const { client, history, change } = this.#connection
+    // The check of the next connection reports a gap, and a stream that the driver could not resume.
+    const isPassing = isTransient(error) || isGap(error) || error instanceof RetriableError
+    if (!isPassing && change === undefined) throw error
+    this.#context.warning('server', `Cannot read from MongoDB: ${Object(error).message}`)
+    this.#copy = this.#stream = undefined
+    this.#members = history.members ?? this.#members
+    // Closing takes long if the server is silent.
+    client.close().catch(() => {})
+    this.#connection = this.#connect()
     await this.#context.sleep(500)
   }
 

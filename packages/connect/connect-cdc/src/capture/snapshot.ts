@@ -18,7 +18,7 @@ interface Batch {
   readonly rows: readonly Row[]
 }
 
-export const readsRows = (config: CaptureConfig): boolean =>
+export const readsRows = (config: Pick<CaptureConfig, 'snapshot.mode'>): boolean =>
   !['no_data', 'never'].includes(config['snapshot.mode'])
 
 /** The tables of the initial snapshot, in the order of `table.include.list` and then by name. */

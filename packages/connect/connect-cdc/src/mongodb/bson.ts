@@ -25,3 +25,9 @@ export const isTagged = (value: Bson | undefined): value is Tagged =>
 export function valueAt(document: Bson | undefined, ...path: string[]): Bson | undefined {
   return path.reduce((value, name) => (isDocument(value) ? value.get(name) : undefined), document)
 }
+
+/** The `database.collection` in a field of an event. */
+export function idAt(event: Document, field: string): string | undefined {
+  const [database, collection] = [valueAt(event, field, 'db'), valueAt(event, field, 'coll')]
+  return typeof collection === 'string' ? `${String(database)}.${collection}` : undefined
+}

@@ -1,6 +1,7 @@
 import { loadTlsSettings } from '@samsa/auth'
 import { sslConfigOf } from '@samsa/client'
 import type { PluginContext } from '@samsa/connect'
+import { hasCode, withMembers } from '@samsa/connect-mongodb/history'
 import { NodeTlsContext } from '@samsa/node-runtime'
 import {
   BSON,
@@ -8,9 +9,10 @@ import {
   MongoError,
   MongoNetworkError,
   MongoServerSelectionError,
+  ObjectId,
 } from 'mongodb'
 import type { MongoClientOptions } from 'mongodb'
-import { isDocument } from './bson.ts'
+import { isDocument, isTagged } from './bson.ts'
 import type { Bson } from './bson.ts'
 import { toJson } from './json-writer.ts'
 import type { MongoConfig } from './settings.ts'
@@ -21,31 +23,33 @@ type Context = Pick<PluginContext, 'world' | 'connectorName'>
 const TRANSIENT_CODES = new Set([
   6, 7, 43, 89, 91, 133, 134, 175, 189, 237, 262, 9001, 10_107, 11_600, 11_602, 13_435, 13_436,
 ])
-/** ChangeStreamHistoryLost. */
-const GAP_CODE = 286
-/** BSONObjectTooLarge. */
-const TOO_LARGE_CODE = 10_334
+
+/** For a check that a user waits for. */
+export const CHECK_OPTIONS = { serverSelectionTimeoutMS: 5000 }
 
 export const isTransient = (error: unknown): error is MongoError =>
   error instanceof MongoNetworkError ||
   error instanceof MongoServerSelectionError ||
   (error instanceof MongoError && TRANSIENT_CODES.has(Number(error.code)))
 
-/** Whether the oplog no longer has the position at which a stream was to start. */
-export const isGap = (error: unknown): boolean =>
-  error instanceof MongoError && Number(error.code) === GAP_CODE
+/** BSONObjectTooLarge. */
+export const isTooLarge = (error: unknown): boolean => hasCode(error, 10_334)
 
-export const isTooLarge = (error: unknown): boolean =>
-  error instanceof MongoError && Number(error.code) === TOO_LARGE_CODE
+export const isUnauthorized = (error: unknown): boolean => hasCode(error, 13)
+
+/** MaxTimeMSExpired. */
+export const isTimeout = (error: unknown): boolean => hasCode(error, 50)
 
 /** A value for the driver. It writes a Map in the order of its entries. */
 export function toDriver(value: Bson): unknown {
+  if (typeof value === 'string' || typeof value === 'number') return value
   if (Array.isArray(value)) return value.map(toDriver)
+  if (isTagged(value) && value.type === 'oid') return new ObjectId(value.text)
   if (isDocument(value)) return new Map(Array.from(value, ([name, item]) => [name, toDriver(item)]))
   return BSON.EJSON.parse(toJson(value, 'extended'), { relaxed: false })
 }
 
-function connectionString(config: MongoConfig): string {
+export function connectionString(config: MongoConfig): string {
   if (config['mongodb.connection.string']) return config['mongodb.connection.string']
   const [hosts = '', set] = config['mongodb.hosts'].replaceAll(' ', '').split('/').toReversed()
   const isDirect = !config['mongodb.members.auto.discover'] && !hosts.includes(',')
@@ -72,8 +76,9 @@ export function createClient(
   config: MongoConfig,
   context: Context,
   overrides: MongoClientOptions = {},
+  members: readonly string[] = [],
 ): MongoClient {
-  const uri = connectionString(config)
+  const uri = withMembers(connectionString(config), members)
   const unless = (given: RegExp, options: MongoClientOptions) => (given.test(uri) ? {} : options)
   const { 'mongodb.user': username, 'mongodb.password': password } = config
   const timeouts = Object.entries({

@@ -18,6 +18,10 @@ export const mongodbConnector = sourceConnector({
     const key = config['mongodb.connection.string'] ? 'mongodb.connection.string' : 'mongodb.hosts'
     return await validateCapture(config, check, key)
   },
+  failover: async (config, context) =>
+    (await import('./outlook.ts')).examineFailover(config, context),
+  tables: async (properties, sink) =>
+    (await import('./source-tables.ts')).describeCollections(properties, sink),
   exactlyOnce: () => true,
   async alterOffsets(_config, offsets) {
     const { parseProgress } = await import('./progress.ts')

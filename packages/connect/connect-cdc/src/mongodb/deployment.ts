@@ -1,21 +1,30 @@
 // What the connector reads from MongoDB: the change stream, and collections in chunks.
-import { ConnectError } from '@samsa/connect'
+import { ConnectError, RetriableError } from '@samsa/connect'
 import type { PluginContext } from '@samsa/connect'
-import type { ChangeStream, ChangeStreamOptions, FindOptions, MongoClient } from 'mongodb'
+import { History, isUnknownToken, watch } from '@samsa/connect-mongodb/history'
+import type { Verdict } from '@samsa/connect-mongodb/history'
+import { Timestamp } from 'mongodb'
+import type {
+  ChangeStream,
+  ChangeStreamOptions,
+  ClientSession,
+  FindOptions,
+  MongoClient,
+} from 'mongodb'
 import type { NameFilter } from '../patterns.ts'
-import { valueAt } from './bson.ts'
+import { idAt, valueAt } from './bson.ts'
 import type { Document } from './bson.ts'
 import { readDocument } from './bson-reader.ts'
-import { createClient, toDriver } from './client.ts'
+import { CHECK_OPTIONS, createClient, toDriver } from './client.ts'
+import { listCollections } from './collections.ts'
+import type { Connection } from './connection.ts'
 import { fromJson } from './json-reader.ts'
-import { toJson } from './json-writer.ts'
+import { filtersOnServer, Lookup, needsLookups } from './lookup.ts'
 import { buildPipeline, EVENT_PARTS } from './pipeline.ts'
 import { positionAt } from './progress.ts'
-import type { PendingCollection, Position } from './progress.ts'
-import { collectionFilter, splitId } from './settings.ts'
+import type { PendingCollection, Position, Progress } from './progress.ts'
+import { collectionFilter, scopeOf, splitId } from './settings.ts'
 import type { MongoConfig } from './settings.ts'
-
-const CHECK_TIMEOUT_MS = 5000
 
 /** An event, or some parts of one that the server has split. */
 interface Fragment extends Partial<Record<keyof typeof EVENT_PARTS, [Buffer]>> {
@@ -24,6 +33,11 @@ interface Fragment extends Partial<Record<keyof typeof EVENT_PARTS, [Buffer]>> {
 }
 
 type Stream = ChangeStream<object, Fragment>
+type Changes = [events: Document[], next: Position]
+
+export type ReadOptions = Pick<FindOptions, 'projection' | 'sort' | 'skip' | 'maxTimeMS'> & {
+  readonly limit: number
+}
 
 /** Joins the fragments of the next event. Undefined if none arrives in time. */
 async function nextEvent(stream: Stream): Promise<Document | undefined> {
@@ -39,7 +53,7 @@ async function nextEvent(stream: Stream): Promise<Document | undefined> {
 
 /** Rejects unless a replica set or a sharded cluster accepts the credentials. */
 export async function checkServer(config: MongoConfig, context: PluginContext): Promise<void> {
-  await using client = createClient(config, context, { serverSelectionTimeoutMS: CHECK_TIMEOUT_MS })
+  await using client = createClient(config, context, CHECK_OPTIONS)
   const { setName, msg } = await client.db('admin').command({ hello: 1 })
   if (setName === undefined && msg !== 'isdbgrid')
     throw new Error('A standalone server has no change streams. Start it with --replSet.')
@@ -53,87 +67,113 @@ function positionOf(data: unknown): Position {
 const positionAfter = (event: Document): Position => positionOf(valueAt(event, '_id', '_data'))
 const streamPosition = (stream: Stream): Position => positionOf(Object(stream.resumeToken)._data)
 
-export const idJson = (document: Document): string =>
-  toJson(document.get('_id') ?? null, 'extended')
+const CHECK = 'MongoDB to show that it has the history of the offset'
 
 export class Deployment {
   readonly isCaptured: NameFilter
   readonly #config: MongoConfig
+  readonly #connection: Connection
   readonly #client: MongoClient
+  /** Each query is at least as new as all results so far, also on a secondary. */
+  readonly #session: ClientSession
+  readonly #history: History
+  /** Undefined if the server looks up the documents of updates, or if nothing does. */
+  #lookup: Lookup | undefined
   #stream: Stream | undefined
   #waitMs = 0
+  /** The newest time that has affected a result. */
+  #usedTime = 0n
 
-  constructor(config: MongoConfig, context: PluginContext) {
+  constructor(config: MongoConfig, context: PluginContext, connection: Connection) {
     this.isCaptured = collectionFilter(config)
     this.#config = config
-    this.#client = createClient(config, context)
+    this.#connection = connection
+    this.#client = this.#connection.client
+    this.#session = this.#client.startSession({ causalConsistency: true })
+    this.#history = new History(this.#client, scopeOf(config), context)
+    if (needsLookups(config) && !filtersOnServer(config))
+      this.#lookup = new Lookup(this.#client, this.#session)
   }
 
-  async connect(): Promise<void> {
-    await this.#client.connect()
+  /** The addresses in the replica set, once it has responded. */
+  get members(): readonly string[] | undefined {
+    return this.#history.members
   }
 
-  async close(): Promise<void> {
-    await this.#client.close()
+  close(): Promise<void> {
+    return this.#connection.close()
   }
 
-  /** The end of the change stream. */
-  async currentPosition(): Promise<Position> {
-    await using stream = this.#watch({ maxAwaitTimeMS: 1 })
-    const first = await nextEvent(stream)
-    // The stream is to start at that event, not after it.
-    return first ? { time: positionAfter(first).time } : streamPosition(stream)
+  /** Whether the capture can continue. If it cannot, only `begin` may follow. */
+  resume({ history, position }: Progress): Promise<Verdict> {
+    return this.#connection.call(CHECK, () =>
+      this.#history.resume(history, position.time, position.token),
+    )
+  }
+
+  /**
+   * Adopts the history of the server. Returns the end of the change stream, or the time `earlier`
+   * if the oplog has that.
+   */
+  begin(earlier?: bigint): Promise<Position> {
+    return this.#connection.call('the end of the change stream', async () => {
+      await this.#history.begin()
+      await using stream = this.#watch({ maxAwaitTimeMS: 1 })
+      const first = await nextEvent(stream)
+      // The stream is to start at that event, not after it.
+      const end = first ? { time: positionAfter(first).time } : streamPosition(stream)
+      const isUsable = earlier && earlier < end.time && (await this.#history.reaches(earlier))
+      return isUsable ? { time: earlier } : end
+    })
+  }
+
+  /** The history that all results so far belong to, for their offset. */
+  history(): Promise<string> {
+    return this.#connection.call('a majority of the replica set', async () => {
+      await this.#history.extend(this.#usedTime)
+      return this.#history.text
+    })
   }
 
   /**
    * The next events, and the position after them. `from` is the position that the last call has
    * returned. It waits up to `waitMs` for the first.
    */
-  async changes(from: Position, waitMs: number): Promise<[events: Document[], next: Position]> {
-    if (waitMs !== this.#waitMs) await this.#closeStream()
-    this.#waitMs = waitMs
-    const stream = (this.#stream ??= this.#watch({
-      ...(from.token ? { startAfter: { _data: from.token } } : { startAtOperationTime: from.time }),
-      maxAwaitTimeMS: waitMs,
-    }))
-    const events: Document[] = []
-    do {
-      const event = await nextEvent(stream)
-      if (event) events.push(event)
-    } while (stream.bufferedCount() > 0)
-    const last = events.at(-1)
-    // The stream's own token may be that of a fragment, which is lost if a later lookup finds a
-    // smaller document. So it only counts once it has passed the time of the last event.
-    const idle = stream.resumeToken ? streamPosition(stream) : from
-    const next = last ? positionAfter(last) : idle.time.equals(from.time) ? from : idle
-    // A stream ends when its database or collection is dropped. The next one continues after that.
-    if (stream.closed || last?.get('operationType') === 'invalidate') await this.#closeStream()
-    return [events, next]
+  changes(from: Position, waitMs: number): Promise<Changes> {
+    return this.#connection.call('the change stream of MongoDB', async (): Promise<Changes> => {
+      // The key of a sharded document is more than its `_id`.
+      if (this.#history.isSharded) this.#lookup = undefined
+      const [events, next] = await this.#nextEvents(from, waitMs)
+      const updates = this.#updatesAmong(events)
+      if (this.#lookup && !(await this.#lookup.complete(updates))) {
+        this.#lookup = undefined
+        await this.#closeStream()
+        return [[], from]
+      }
+      if (events.length > 0 && next.token) this.#history.saw(next.token)
+      // A document that was looked up can be newer than its event.
+      this.#use(updates.size > 0 ? undefined : next.time)
+      return [events, next]
+    })
   }
 
-  /** The captured collections as `database.collection`, in Debezium's order. */
-  async collections(): Promise<string[]> {
-    const { 'capture.scope': scope, 'capture.target': target } = this.#config
-    if (scope === 'collection') return [target].filter(this.isCaptured)
-    const found: { name: string; id: string }[] = []
-    for (const database of scope === 'database' ? [target] : await this.#databases()) {
-      const options = { nameOnly: true, authorizedCollections: true } as const
-      for await (const { name, type } of this.#client.db(database).listCollections({}, options))
-        if (type === 'collection') found.push({ name, id: `${database}.${name}` })
-    }
-    return found
-      .sort((a, b) => Number(a.name > b.name) - Number(a.name < b.name))
-      .map(({ id }) => id)
-      .filter(this.isCaptured)
+  collections(): Promise<string[]> {
+    return this.#connection.call('the list of collections', () =>
+      listCollections(this.#client, this.#config),
+    )
   }
 
   /**
    * The next documents of a collection by `_id`, in one response of at most 16 MiB. They are at
    * least as new as all events so far, also on a secondary, and no failover takes them back.
    */
-  async read(
+  read(pending: PendingCollection, options: ReadOptions): Promise<Document[]> {
+    return this.#connection.call(`documents of ${pending.id}`, () => this.#read(pending, options))
+  }
+
+  async #read(
     { id, filter = '{}', after, upTo }: PendingCollection,
-    options: Pick<FindOptions, 'projection' | 'sort'> & { limit: number },
+    options: ReadOptions,
   ): Promise<Document[]> {
     // Unlike the operators of a query, those of an expression compare ids of different types.
     const bound = (operator: string, json: string | undefined): object[] =>
@@ -146,7 +186,7 @@ export class Deployment {
       ...bound('$lte', upTo),
     ]
     const { namespace, name } = splitId(id)
-    await using session = this.#client.startSession({ causalConsistency: true })
+    const session = this.#session
     // The response gives the session the primary's time, for which the query then waits.
     await this.#client.db('admin').command({ ping: 1 }, { session })
     const cursor = this.#client
@@ -164,7 +204,56 @@ export class Deployment {
           session,
         },
       )
-    return (await cursor.toArray()).map(readDocument)
+    const documents = await cursor.toArray()
+    this.#use()
+    return documents.map(readDocument)
+  }
+
+  /** Notes that a result depends on the history up to this time, or up to the last response. */
+  #use(time?: bigint): void {
+    const now = this.#session.operationTime?.toBigInt() ?? 0n
+    // `capture.start.op.time` can be in the future.
+    const used = time !== undefined && time < now ? time : now
+    if (used > this.#usedTime) this.#usedTime = used
+  }
+
+  /** Those that need a lookup, by collection. */
+  #updatesAmong(events: readonly Document[]): Map<string, Document[]> {
+    const isUpdate = (event: Document): boolean => event.get('operationType') === 'update'
+    const updates = needsLookups(this.#config) ? events.filter(isUpdate) : []
+    const groups = Map.groupBy(updates, (event) => idAt(event, 'ns') ?? '')
+    return new Map([...groups].filter(([id]) => this.isCaptured(id)))
+  }
+
+  async #nextEvents(from: Position, waitMs: number): Promise<Changes> {
+    if (waitMs !== this.#waitMs) await this.#closeStream()
+    this.#waitMs = waitMs
+    const start = from.token
+      ? { startAfter: { _data: from.token } }
+      : { startAtOperationTime: new Timestamp(from.time) }
+    const stream = (this.#stream ??= this.#watch({ ...start, maxAwaitTimeMS: waitMs }))
+    const events: Document[] = []
+    try {
+      do {
+        const event = await nextEvent(stream)
+        if (event) events.push(event)
+      } while (stream.bufferedCount() > 0)
+    } catch (error) {
+      if (!isUnknownToken(error) || !from.token) throw error
+      const verdict = await this.#history.resume(this.#history.text, from.time)
+      if (verdict.kind !== 'continues') throw new RetriableError(verdict.reason)
+      // The oplog has the event of the token, but other settings now hide it.
+      await this.#closeStream()
+      return [[], { time: from.time }]
+    }
+    const last = events.at(-1)
+    // The stream's own token may be that of a fragment, which is lost if a later lookup finds a
+    // smaller document. So it only counts once it has passed the time of the last event.
+    const idle = stream.resumeToken ? streamPosition(stream) : from
+    const next = last ? positionAfter(last) : idle.time === from.time ? from : idle
+    // A stream ends when its database or collection is dropped. The next one continues after that.
+    if (stream.closed || last?.get('operationType') === 'invalidate') await this.#closeStream()
+    return [events, next]
   }
 
   async #closeStream(): Promise<void> {
@@ -172,32 +261,19 @@ export class Deployment {
     this.#stream = undefined
   }
 
-  async #databases(): Promise<string[]> {
-    const options = { nameOnly: true, authorizedDatabases: true }
-    const { databases } = await this.#client.db().admin().listDatabases(options)
-    return databases.map(({ name }) => name).filter((name) => !/^(admin|config|local)$/.test(name))
-  }
-
   #watch(start: ChangeStreamOptions): Stream {
     const config = this.#config
-    const isLookup = config['capture.mode.full.update.type'] === 'lookup'
+    const fullDocument = needsLookups(config) ? 'updateLookup' : 'whenAvailable'
     const options = {
       ...start,
-      ...(config['capture.mode'].includes('update_full') && {
-        fullDocument: isLookup ? 'updateLookup' : 'whenAvailable',
-      }),
+      session: this.#session,
+      ...(config['capture.mode'].includes('update_full') && !this.#lookup && { fullDocument }),
       ...(config['capture.mode'].includes('pre_image') && {
         fullDocumentBeforeChange: 'whenAvailable',
       }),
       batchSize: config['max.batch.size'],
       fieldsAsRaw: Object.fromEntries(Object.keys(EVENT_PARTS).map((part) => [part, true])),
     }
-    const pipeline = buildPipeline(config)
-    if (config['capture.scope'] === 'deployment') return this.#client.watch(pipeline, options)
-    const { namespace, name } = splitId(config['capture.target'])
-    const database = this.#client.db(namespace)
-    return name === ''
-      ? database.watch(pipeline, options)
-      : database.collection(name).watch(pipeline, options)
+    return watch<Fragment>(this.#client, scopeOf(config), buildPipeline(config), options)
   }
 }

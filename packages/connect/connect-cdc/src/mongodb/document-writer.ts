@@ -1,5 +1,6 @@
 import { Schema, Struct } from '@samsa/connect'
 import type { SourcePosition, StructSchema, Value } from '@samsa/connect'
+import { SECOND } from '@samsa/connect-mongodb/history'
 import type { CaptureContext } from '../capture/database.ts'
 import { RecordWriter } from '../events/record-writer.ts'
 import {
@@ -15,7 +16,7 @@ import { transactionBlockSchema } from '../events/transactions.ts'
 import { named } from '../types/scalars.ts'
 import { isDocument, isTagged, valueAt } from './bson.ts'
 import type { Bson, Document } from './bson.ts'
-import { applyToDocument, applyToPath, applyToUpdate, parseFieldRules } from './field-rules.ts'
+import { applyToDocument, applyToPath, applyToUpdate, rulesOf } from './field-rules.ts'
 import type { FieldRule } from './field-rules.ts'
 import { toJson } from './json-writer.ts'
 import type { Position } from './progress.ts'
@@ -76,6 +77,11 @@ interface Origin {
 
 const NO_ORIGIN: Origin = { timeMs: 0, ord: -1 }
 
+const originAt = (time: bigint): Origin => ({
+  timeMs: Number(time / SECOND) * 1000,
+  ord: Number(time % SECOND),
+})
+
 function originOf(event: Document): Origin {
   const [time, wall] = [event.get('clusterTime'), event.get('wallTime')]
   const [session, txnNumber] = [event.get('lsid'), event.get('txnNumber')]
@@ -110,11 +116,21 @@ export class DocumentWriter extends RecordWriter {
   read(id: string, document: Document, marker: SnapshotMarker, { time }: Position): void {
     const format = this.#formatOf(id)
     const key = this.#key(format, document)
-    const origin = marker === 'incremental' ? { timeMs: time.t * 1000, ord: time.i } : NO_ORIGIN
+    const origin = marker === 'incremental' ? originAt(time) : NO_ORIGIN
     const source = this.#source(format, origin, marker)
     const after = this.#json(format, document)
     const values = [null, after, null, source, 'r', this.clock.nowMs(), null]
     this.add(format.topic, key, new Struct(format.envelope, values), this.headers)
+  }
+
+  /** A delete for an `_id` that a copy has and the collection does not. */
+  absent(id: string, documentId: Bson, { time }: Position): void {
+    const format = this.#formatOf(id)
+    const key = this.#key(format, new Map([['_id', documentId]]))
+    const source = this.#source(format, originAt(time), 'incremental')
+    const values = [null, null, null, source, 'd', this.clock.nowMs(), null]
+    this.add(format.topic, key, new Struct(format.envelope, values), this.headers)
+    if (this.#config['tombstones.on.delete']) this.add(format.topic, key, null, this.headers)
   }
 
   /** Throws a DataError if `field.renames` does not fit the document. */
@@ -192,10 +208,7 @@ export class DocumentWriter extends RecordWriter {
       topic,
       key: Schema.struct({ id: Schema.string() }, called('Key')),
       envelope: Schema.struct(envelopeFields, called('Envelope')),
-      rules: [
-        ...parseFieldRules(config['field.exclude.list'], false),
-        ...parseFieldRules(config['field.renames'], true),
-      ].filter(({ collections }) => collections.test(id)),
+      rules: rulesOf(config, id),
     }
     this.#formats.set(id, format)
     return format

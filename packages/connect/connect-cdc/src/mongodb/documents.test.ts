@@ -11,7 +11,7 @@ import { toDriver } from './client.ts'
 import { DocumentWriter } from './document-writer.ts'
 import { documentFromJson } from './json-reader.ts'
 import { toJson } from './json-writer.ts'
-import { parseProgress, parseTransaction, toOffset } from './progress.ts'
+import { isInDebeziumSnapshot, parseProgress, parseTransaction, toOffset } from './progress.ts'
 import { collectionFilter, mongoSettings } from './settings.ts'
 
 const configOf = (more: Properties) =>
@@ -96,7 +96,7 @@ test("Debezium's offsets are understood, and a transaction is counted across a r
   const offset = { sec: 0x65a1b2c3, ord: 2, resume_token: encoded }
   for (const resumeToken of [token, encoded])
     assert.deepEqual(toOffset(parseProgress({ sec: -1, resume_token: resumeToken })), offset)
-  assert.equal(parseProgress({ ...offset, initsync: true }).snapshot, undefined)
+  assert.ok(isInDebeziumSnapshot({ ...offset, initsync: true }))
   assert.throws(() => parseProgress({ lsn: 1 }), /not one of MongoDB/)
 
   const config = configOf({ 'provide.transaction.metadata': 'true' })

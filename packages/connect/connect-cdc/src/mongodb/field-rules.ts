@@ -80,3 +80,14 @@ export function applyToUpdate(rules: readonly FieldRule[], fields: Document): Do
 export function applyToPath(rules: readonly FieldRule[], dotted: string): string | undefined {
   return rules.reduce<string | undefined>((path, rule) => path && follow(path, rule).name, dotted)
 }
+
+/** The rules of a configuration for `database.collection`. */
+export function rulesOf(
+  config: Readonly<Record<'field.exclude.list' | 'field.renames', string>>,
+  id: string,
+): FieldRule[] {
+  return [
+    ...parseFieldRules(config['field.exclude.list'], false),
+    ...parseFieldRules(config['field.renames'], true),
+  ].filter(({ collections }) => collections.test(id))
+}

@@ -1,7 +1,7 @@
 // Extended JSON, spelled as MongoDB's Java driver spells it. Keys are this text, so each space
 // counts for the partition of a record and for compaction.
 import { floatText } from '@samsa/connect'
-import { isDocument, isTagged } from './bson.ts'
+import { isDocument, isTagged, valueAt } from './bson.ts'
 import type { Bson, Tagged } from './bson.ts'
 
 /** `strict` is version 1 of extended JSON. The others are the two forms of version 2. */
@@ -40,6 +40,10 @@ export function toJson(value: Bson, mode: JsonMode, comma = ','): string {
   }
   return isTagged(value) ? taggedJson(value, mode, comma) : String(value)
 }
+
+/** The `_id` of a document, with its type. */
+export const idJson = (document: Bson | undefined): string =>
+  toJson(valueAt(document, '_id') ?? null, 'extended')
 
 /** The mode `extended`, with a line for each field and item. */
 export function toIndentedJson(value: Bson): string {

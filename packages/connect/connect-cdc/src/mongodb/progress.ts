@@ -2,14 +2,18 @@
 // connectors continues where the other has stopped.
 import { ConnectError } from '@samsa/connect'
 import type { SourcePosition } from '@samsa/connect'
-import { BSON, Timestamp } from 'mongodb'
+import { SECOND, timeOf } from '@samsa/connect-mongodb/history'
+import { BSON } from 'mongodb'
+import { parseRepair, repairFields } from '../capture/repair.ts'
+import type { Repair } from '../capture/repair.ts'
 import { TransactionMetadata } from '../events/transactions.ts'
 
 /** A place in the change stream. */
 export interface Position {
   /** The `_data` of a resume token, in hex. Without it, the stream starts at `time`. */
   readonly token?: string
-  readonly time: Timestamp
+  /** Seconds × 2^32 + increment. */
+  readonly time: bigint
 }
 
 /** A collection that a snapshot has yet to finish. */
@@ -21,43 +25,52 @@ export interface PendingCollection {
   /** An error in its query must not fail the task, since no setting would remove it. */
   readonly bySignal?: true
   /** The `_id` of the last document that was written. */
-  after?: string
+  after?: string | undefined
   /** The largest `_id` when the snapshot began, so that it ends while documents are added. */
-  upTo?: string
+  upTo?: string | undefined
+  /** Whether the filter has taken too long to fill a chunk. */
+  isSparse?: true
 }
 
 export interface Progress {
   position: Position
-  /** The stream waits for these. Undefined if a snapshot is due whose collections are not known. */
-  snapshot: PendingCollection[] | undefined
+  /** What `History` needs to check that a server continues at the position. */
+  history?: string | undefined
+  /** The settings that have selected the collections. */
+  selection?: string | undefined
+  /** The stream waits for these. */
+  snapshot: PendingCollection[]
   incremental: PendingCollection[]
   incrementalPaused: boolean
+  readonly repair: Repair
   /** The next offset in the signal topic. */
   signalOffset: number | undefined
 }
 
-/** A token starts with a type byte and the cluster time. */
-export function positionAt(token: string): Position {
-  return { token, time: new Timestamp(BigInt(`0x${token.slice(2, 18)}`)) }
-}
+export const positionAt = (token: string): Position => ({ token, time: timeOf(token) })
 
 export const progressAt = (position: Position): Progress => ({
   position,
   snapshot: [],
   incremental: [],
   incrementalPaused: false,
+  repair: parseRepair({}),
   signalOffset: undefined,
 })
 
 function parsePosition({ resume_token: token, sec, ord = 0 }: SourcePosition): Position {
   if (typeof token !== 'string') {
     if (!(Number(sec) > 0)) throw new Error('It has neither resume_token nor sec')
-    return { time: new Timestamp({ t: Number(sec), i: Number(ord) }) }
+    return { time: BigInt(Number(sec)) * SECOND + BigInt(Number(ord)) }
   }
   // Debezium 2 has stored the hex digits, and 3 stores the document.
   const isHex = /^82[\dA-F]{16,}$/i.test(token)
   return positionAt(isHex ? token : BSON.deserialize(Buffer.from(token, 'base64'))['_data'])
 }
+
+/** Debezium's offset does not list the collections that its snapshot has yet to read. */
+export const isInDebeziumSnapshot = (offset: SourcePosition): boolean =>
+  String(offset['initsync']) === 'true' && offset['pending'] === undefined
 
 /** Throws a ConnectError. */
 export function parseProgress(offset: SourcePosition): Progress {
@@ -66,9 +79,12 @@ export function parseProgress(offset: SourcePosition): Progress {
   try {
     return {
       position: parsePosition(offset),
-      snapshot: list('pending') ?? (String(offset['initsync']) === 'true' ? undefined : []),
+      history: offset['history']?.toString(),
+      selection: offset['selection']?.toString(),
+      snapshot: list('pending') ?? [],
       incremental: list('incremental') ?? [],
       incrementalPaused: offset['incremental_paused'] === true,
+      repair: parseRepair(offset),
       signalOffset: 'signal_offset' in offset ? Number(offset['signal_offset']) : undefined,
     }
   } catch (cause) {
@@ -83,17 +99,20 @@ export function parseTransaction({ transaction }: SourcePosition): TransactionMe
 }
 
 export function toOffset(progress: Progress, transaction?: TransactionMetadata): SourcePosition {
-  const { position, snapshot, incremental, incrementalPaused, signalOffset } = progress
+  const { position, history, selection, snapshot, incremental } = progress
+  const { incrementalPaused, signalOffset } = progress
   const token = position.token && Buffer.from(BSON.serialize({ _data: position.token }))
   return {
-    sec: position.time.t,
-    ord: position.time.i,
+    sec: Number(position.time / SECOND),
+    ord: Number(position.time % SECOND),
     ...(token && { resume_token: token.toString('base64') }),
-    ...(snapshot?.length !== 0 && { initsync: true }),
-    ...(snapshot?.[0] && { pending: JSON.stringify(snapshot) }),
+    ...(history && { history }),
+    ...(selection && { selection }),
+    ...(snapshot.length > 0 && { initsync: true, pending: JSON.stringify(snapshot) }),
     ...(incremental.length > 0 && { incremental: JSON.stringify(incremental) }),
     ...(incrementalPaused && { incremental_paused: true }),
     ...(signalOffset !== undefined && { signal_offset: signalOffset }),
+    ...repairFields(progress.repair),
     ...(transaction && { transaction: JSON.stringify(transaction) }),
   }
 }

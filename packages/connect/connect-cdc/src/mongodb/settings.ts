@@ -216,8 +216,32 @@ export function mongoProblems(config: MongoConfig, properties: Properties): Reco
   return problems
 }
 
+const SELECTION_KEYS = [
+  'database.include.list',
+  'database.exclude.list',
+  'collection.include.list',
+  'collection.exclude.list',
+  'filters.match.mode',
+  'capture.scope',
+  'capture.target',
+  'signal.data.collection',
+] as const
+
+type Selection = Pick<MongoConfig, (typeof SELECTION_KEYS)[number]>
+
+/** The settings that select the collections, as JSON. */
+export const selectionOf = (config: Selection): string =>
+  JSON.stringify(config, [...SELECTION_KEYS])
+
+/** What the change stream covers. An empty name means all. */
+export function scopeOf(config: Selection): { database: string; collection: string } {
+  const target = config['capture.scope'] === 'deployment' ? '' : config['capture.target']
+  const { namespace, name } = splitId(target)
+  return { database: namespace, collection: name }
+}
+
 /** Tests `database.collection`. The signal collection is always captured. */
-export function collectionFilter(config: MongoConfig): NameFilter {
+export function collectionFilter(config: Selection): NameFilter {
   const filter = (kind: 'database' | 'collection'): NameFilter => {
     const lists = [config[`${kind}.include.list`], config[`${kind}.exclude.list`]]
     const [include = '', exclude] = lists.map((list) =>
@@ -226,10 +250,14 @@ export function collectionFilter(config: MongoConfig): NameFilter {
     return filterOf(include, exclude)
   }
   const [databases, collections] = [filter('database'), filter('collection')]
+  const scope = scopeOf(config)
   return (id) => {
     if (id === config['signal.data.collection']) return true
+    const { namespace, name } = splitId(id)
     const isInternal = /^(admin|config|local)\.|^[^.]+\.system\./.test(id)
-    return !isInternal && databases(splitId(id).namespace) && collections(id)
+    const isInScope =
+      ['', namespace].includes(scope.database) && ['', name].includes(scope.collection)
+    return !isInternal && isInScope && databases(namespace) && collections(id)
   }
 }
 

@@ -6,19 +6,37 @@ import type {
   SourceTask,
   SourceTaskContext,
 } from '@samsa/connect'
-import { exponentialDelayMs } from '@samsa/stdx'
-import { Timestamp } from 'mongodb'
+import { isGap } from '@samsa/connect-mongodb/history'
+import { asError } from '@samsa/stdx'
+import { allowSnapshot } from '../capture/gaps.ts'
+import { Lag } from '../capture/lag.ts'
+import { warnUntilRepaired } from '../capture/repair.ts'
+import { Retries } from '../capture/retries.ts'
 import { SignalTopic } from '../capture/signal-topic.ts'
-import { initialCollections, readChunk, Stream, takeRecords } from './capture.ts'
-import type { Session } from './capture.ts'
-import { isGap, isTooLarge, isTransient } from './client.ts'
+import { readsRows } from '../capture/snapshot.ts'
+import { isTooLarge, isTransient } from './client.ts'
+import { Connection } from './connection.ts'
 import { Deployment } from './deployment.ts'
 import { DocumentWriter, sourcePartition } from './document-writer.ts'
-import { parseProgress, parseTransaction, progressAt } from './progress.ts'
+import { isInDebeziumSnapshot, parseProgress, parseTransaction, progressAt } from './progress.ts'
 import type { Progress } from './progress.ts'
+import { OplogRuler } from './ruler.ts'
+import { takeRecords } from './session.ts'
+import type { Session } from './session.ts'
 import type { MongoConfig } from './settings.ts'
+import { chooseCollections, followSelection, readBlockingChunk } from './snapshots.ts'
+import { Stream } from './stream.ts'
 
 type Batches = AsyncGenerator<readonly SourceRecord[], void>
+
+/** Where a connection starts. */
+interface Start {
+  readonly progress: Progress
+  /** False if the position is not that of the offset. */
+  readonly continues: boolean
+  /** Whether all collections need a snapshot. */
+  readonly isSnapshotDue: boolean
+}
 
 /**
  * Alternates between snapshots and the change stream. After a lost connection it continues after
@@ -27,21 +45,20 @@ type Batches = AsyncGenerator<readonly SourceRecord[], void>
 export class MongoTask implements SourceTask {
   readonly #config: MongoConfig
   readonly #context: SourceTaskContext
-  readonly #takesSnapshots: boolean
+  readonly #retries: Retries
+  readonly #ruler = new OplogRuler()
   #run: { batches: Batches; deployment: Deployment; ended: AbortController } | undefined
-  #stream: Stream | undefined
   /** The offset of the last record that a poll has returned. */
   #returned: SourcePosition | undefined
+  #members: readonly string[] = []
   #hasStored = false
-  #hasGap = false
-  #failures = 0
 
   constructor(config: MongoConfig, context: SourceTaskContext) {
     this.#config = config
     this.#context = context
-    this.#takesSnapshots = !['no_data', 'never'].includes(config['snapshot.mode'])
+    this.#retries = new Retries(config, context)
+    if (config['snapshot.mode'] !== 'initial_only') new Lag(context, this.#ruler).watch(config)
     context.signal.addEventListener('abort', () => void this.stop())
-    context.gauge('milliseconds-behind-source', () => this.#stream?.lagMs ?? 0)
   }
 
   async poll(): Promise<readonly SourceRecord[]> {
@@ -49,28 +66,38 @@ export class MongoTask implements SourceTask {
     if (context.signal.aborted) return []
     try {
       if (!this.#run) {
-        const [deployment, ended] = [new Deployment(this.#config, context), new AbortController()]
+        const connection = new Connection(this.#config, context, this.#members)
+        const deployment = new Deployment(this.#config, context, connection)
+        this.#ruler.connection = connection
+        const ended = new AbortController()
         this.#run = { deployment, ended, batches: this.#capture(deployment, ended.signal) }
       }
       const { value, done } = await this.#run.batches.next()
       const records = done ? [] : value
       if (done) await context.sleep(1000)
-      if (this.#failures > 0) context.warning('connection', undefined)
-      this.#failures = 0
+      this.#retries.succeeded()
       this.#returned = records.at(-1)?.sourceOffset ?? this.#returned
+      this.#ruler.returned = this.#returned
       return records
     } catch (error) {
-      await this.stop()
+      // Closing takes long if the server is silent.
+      void this.stop()
       if (context.signal.aborted) return []
       if (isTooLarge(error))
         throw new ConnectError(
           'A change event has more than 16 MiB. Set cursor.oversize.handling.mode=split.',
           { cause: error },
         )
-      if (isGap(error)) this.#acceptGap(error)
-      else await this.#backOff(error)
+      // The next connection finds the gap again, and says what follows from it.
+      const isPassing = isTransient(error) || isGap(error) || error instanceof RetriableError
+      if (!isPassing) throw error
+      await this.#retries.backOff(asError(error))
       return []
     }
+  }
+
+  acknowledge(offsets: readonly SourceOffset[]): void {
+    this.#ruler.acknowledged = offsets.at(-1)?.offset ?? this.#ruler.acknowledged
   }
 
   commit(offsets: readonly SourceOffset[]): void {
@@ -80,35 +107,9 @@ export class MongoTask implements SourceTask {
   async stop(): Promise<void> {
     const run = this.#run
     this.#run = undefined
+    this.#members = run?.deployment.members ?? this.#members
     run?.ended.abort()
-    // Closing ends cursors on the server, which fails if that is gone.
-    await run?.deployment.close().catch(() => {})
-  }
-
-  async #backOff(error: unknown): Promise<void> {
-    if (!isTransient(error) && !(error instanceof RetriableError)) throw error
-    if (this.#failures === this.#config['errors.max.retries'])
-      throw new ConnectError(
-        `MongoDB is not available after ${this.#failures} retries: ${error.message}`,
-        { cause: error },
-      )
-    const message = `MongoDB is not available, and the task keeps trying: ${error.message}`
-    this.#context.warning('connection', message)
-    const largestMs = this.#config['retriable.restart.connector.wait.ms']
-    await this.#context.sleep(exponentialDelayMs(this.#failures++, { firstMs: 100, largestMs }))
-  }
-
-  #acceptGap(cause: unknown): void {
-    const gap = 'Changes are missing: the oplog no longer reaches back to the offset.'
-    const deletes = 'Documents that were deleted in the gap get no delete event.'
-    if (!['when_needed', 'always'].includes(this.#config['snapshot.mode']))
-      throw new ConnectError(
-        `${gap} Set snapshot.mode=when_needed for a new snapshot, or start anew with: ` +
-          `samsa connect offsets ${this.#context.connectorName} --reset. ${deletes}`,
-        { cause },
-      )
-    this.#context.warning('gap', `${gap} A new snapshot replaces them. ${deletes}`)
-    this.#hasGap = true
+    await run?.deployment.close()
   }
 
   /** Until 2.5, Debezium has also named the replica set in the partition. */
@@ -126,33 +127,63 @@ export class MongoTask implements SourceTask {
     )
   }
 
-  async #findProgress(deployment: Deployment, offset?: SourcePosition): Promise<Progress> {
-    const { 'snapshot.mode': mode, 'capture.start.op.time': startTime } = this.#config
-    const stored = offset && parseProgress(offset)
-    if (stored && !this.#hasGap) {
-      const isDue = mode === 'always' && !this.#returned && stored.snapshot?.length === 0
-      return isDue ? { ...stored, snapshot: undefined } : stored
+  /** Starts without an offset, or after a gap. */
+  async #begin(
+    deployment: Deployment,
+    kept?: Pick<Progress, 'signalOffset' | 'repair'>,
+  ): Promise<Start> {
+    const config = this.#config
+    const [isSnapshotDue, startTime] = [readsRows(config), config['capture.start.op.time']]
+    if (isSnapshotDue) await this.#context.sleep(config['snapshot.delay.ms'])
+    const end = await deployment.begin()
+    const position = isSnapshotDue || startTime === '-1' ? end : { time: BigInt(startTime) }
+    return { progress: { ...progressAt(position), ...kept }, continues: false, isSnapshotDue }
+  }
+
+  /** Throws if the server does not continue at the offset, unless something allows the gap. */
+  async #resume(deployment: Deployment, offset: SourcePosition): Promise<Start> {
+    const [config, context] = [this.#config, this.#context]
+    const progress = parseProgress(offset)
+    warnUntilRepaired(context, offset)
+    const isIdle = progress.snapshot.length === 0
+    const isRepeated = config['snapshot.mode'] === 'always' && !this.#returned && isIdle
+    const isSnapshotDue = isInDebeziumSnapshot(offset) || isRepeated
+    const isFinished = config['snapshot.mode'] === 'initial_only' && isIdle && !isSnapshotDue
+    if (isFinished) return { progress, continues: true, isSnapshotDue }
+    this.#ruler.readUpTo = progress.position.time
+    const verdict = await deployment.resume(progress)
+    if (verdict.kind === 'continues') return { progress, continues: true, isSnapshotDue }
+    if (verdict.kind === 'behind') throw new RetriableError(verdict.reason)
+    if (offset['accept_gap'] !== true) {
+      allowSnapshot(config, context, verdict)
+      const { signalOffset, repair } = progress
+      return await this.#begin(deployment, { signalOffset, repair })
     }
-    if (!this.#takesSnapshots && startTime !== '-1')
-      return progressAt({ time: new Timestamp(BigInt(startTime)) })
-    if (this.#takesSnapshots) await this.#context.sleep(this.#config['snapshot.delay.ms'])
-    const progress = progressAt(await deployment.currentPosition())
-    return { ...progress, snapshot: undefined, signalOffset: stored?.signalOffset }
+    progress.position = await deployment.begin(progress.position.time)
+    context.log.warn('The capture continues after a gap, because its offset has accept_gap', {
+      reason: verdict.reason,
+    })
+    return { progress, continues: false, isSnapshotDue }
   }
 
   async *#capture(deployment: Deployment, ended: AbortSignal): Batches {
     const [config, context] = [this.#config, this.#context]
     const offset = this.#returned ?? (await this.#storedOffset())
-    await deployment.connect()
-    const progress = await this.#findProgress(deployment, offset)
+    const { progress, continues, isSnapshotDue } = await (offset
+      ? this.#resume(deployment, offset)
+      : this.#begin(deployment))
+    const streams = config['snapshot.mode'] !== 'initial_only'
+    if (!streams && !isSnapshotDue && progress.snapshot.length === 0) return
+    this.#ruler.readUpTo = progress.position.time
     const writer = new DocumentWriter(config, context, offset)
-    if (offset && !this.#hasGap) writer.transaction = parseTransaction(offset)
+    if (offset && continues) writer.transaction = parseTransaction(offset)
     const session: Session = { config, context, deployment, writer, progress }
-    progress.snapshot ??= this.#takesSnapshots ? await initialCollections(session) : []
-    const isNew = !offset || this.#hasGap
-    if (isNew) [this.#hasStored, this.#hasGap] = [false, false]
-    else this.#hasStored ||= !this.#returned
-    yield takeRecords(session)
+    if (isSnapshotDue)
+      progress.snapshot = chooseCollections(session, await deployment.collections())
+    await followSelection(session)
+    if (continues && !offset?.['accept_gap']) this.#hasStored ||= !this.#returned
+    else this.#hasStored = false
+    yield await takeRecords(session)
     // Without a stored position, a restart would miss the deletion of a document of this snapshot.
     while (!this.#hasStored) {
       context.requestCommit()
@@ -160,16 +191,19 @@ export class MongoTask implements SourceTask {
       yield []
     }
     const hasTopic = config['signal.enabled.channels'].includes('kafka')
-    this.#stream = new Stream(session, hasTopic ? new SignalTopic(session, ended) : undefined)
+    const stream = new Stream(session, hasTopic ? new SignalTopic(session, ended) : undefined)
     for (let delayMs = progress.snapshot.length > 0 ? config['streaming.delay.ms'] : 0; ;) {
-      if (progress.snapshot.length > 0) await readChunk(session, progress.snapshot)
-      else if (config['snapshot.mode'] === 'initial_only') return
+      const isRepairing = progress.repair.pending.length > 0
+      if (progress.snapshot.length > 0) await readBlockingChunk(session)
+      else if (!streams) return
       else {
         if (delayMs > 0) await context.sleep(delayMs)
         delayMs = 0
-        await this.#stream.advance()
+        this.#ruler.readUpTo = await stream.advance()
       }
-      yield takeRecords(session)
+      yield await takeRecords(session)
+      // The command that asked for the repair waits for this offset.
+      if (isRepairing && progress.repair.pending.length === 0) context.requestCommit()
     }
   }
 }

@@ -10,7 +10,14 @@ import {
   Struct,
   transforms,
 } from '@samsa/connect'
-import type { ConfigOf, StepContext, StructSchema, Transform, Value } from '@samsa/connect'
+import type {
+  ConfigOf,
+  Properties,
+  StepContext,
+  StructSchema,
+  Transform,
+  Value,
+} from '@samsa/connect'
 import { messageOf } from '@samsa/stdx'
 import { LRUCache } from 'lru-cache'
 import { adjusted } from '../events/table-format.ts'
@@ -55,6 +62,9 @@ const settings = {
 
 type Config = ConfigOf<typeof settings>
 type Additions = ReturnType<typeof parseAdditions>
+
+/** The configuration of the transform, from its own keys. */
+export const parseUnwrapping = (keys: Properties): Config => parseSettings(settings, keys)
 
 /** Reads the JSON of an event; null is an empty document. Throws a DataError. */
 export function parseDocument(json: Value): Document {

@@ -44,6 +44,8 @@ export interface Reading {
   readonly items?: ValueFamily
   /** The digits of the seconds of a timestamp. */
   readonly digits?: number
+  /** Whether a member of a JSON object that is null equals one that is missing. */
+  readonly isSparse?: boolean
 }
 
 /** A column of a side. */
@@ -135,8 +137,8 @@ export interface Side extends AsyncDisposable {
   readonly database?: string | undefined
   /** Tables and views. With a publication, under the names and with the filters that it has. */
   tables(publication?: string): Promise<SideTable[]>
-  /** Empty if the table does not exist. */
-  columns(table: QualifiedName): Promise<SideColumn[]>
+  /** Empty if the table does not exist. A source without a schema goes by those of its `copy`. */
+  columns(table: QualifiedName, copy?: readonly SideColumn[]): Promise<SideColumn[]>
   /** Whether row-level security applies to the user. */
   mayHideRows?(table: QualifiedName): Promise<boolean>
   /** Reads nothing yet. */

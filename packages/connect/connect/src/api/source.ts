@@ -126,9 +126,10 @@ export interface SourceConnector<S extends Settings = Settings> extends Connecto
   exactlyOnce?(config: ConfigOf<S>): boolean
   /**
    * Describes the tables of a database that the connector reads. It runs in
-   * `samsa connect verify`, where variables are not replaced and secrets may be hidden.
+   * `samsa connect verify`, where variables are not replaced and secrets may be hidden. `sink` is
+   * the configuration of the connector that writes the copy.
    */
-  tables?(properties: Properties): Awaitable<SourceTables>
+  tables?(properties: Properties, sink: Properties): Awaitable<SourceTables>
   /** Whether tasks use `context.transaction`. */
   definesTransactions?(config: ConfigOf<S>): boolean
   readonly slots?: SlotAccess<S>

@@ -127,7 +127,7 @@ async function readPipeline(
       `${copy} is no JDBC or Iceberg sink, ${missing}jdbc or @samsa/connect-iceberg`,
     )
   return {
-    source: await reader.tables(sourceProperties),
+    source: await reader.tables(sourceProperties, sinkProperties),
     sink: await writer.tables(sinkProperties),
     sourceProperties,
     sinkProperties,

@@ -120,10 +120,12 @@ export class Planner {
   async #pair(origins: readonly Origin[]): Promise<TablePair> {
     const { table, topic, copy: copyName } = origins[0]!
     const sources = origins.map((origin) => origin.table)
-    const sourceColumns = await this.#source.columns(table.name)
+    const copyColumns = await this.#copy.columns(copyName)
+    const isFilled = ({ name, keyPosition }: SideColumn): boolean =>
+      this.#routes?.columnOf(table.name, topic, name, keyPosition > 0) !== undefined
+    const sourceColumns = await this.#source.columns(table.name, copyColumns.filter(isFilled))
     if (sourceColumns.length === 0)
       throw new ConnectError(`The user may not read the columns of ${idOf(table.name)}`)
-    const copyColumns = await this.#copy.columns(copyName)
     const exists = copyColumns.length > 0
     const notes = exists ? [] : [`The copy has no table ${idOf(copyName)}.`]
     if (await this.#source.mayHideRows?.(table.name))

@@ -1,6 +1,6 @@
 // One spelling for each value, whichever database and column type it comes from. This code shares
 // nothing with the conversions of the connectors, whose faults it has to find.
-import type { Reading, SideCell, ValueFamily } from '@samsa/connect'
+import type { Reading, SideCell } from '@samsa/connect'
 import { asBuffer } from '@samsa/stdx'
 import { parseJsonNode } from '@samsa/values/json'
 import type { JsonNode } from '@samsa/values/json'
@@ -44,12 +44,13 @@ function canonicalInterval(text: string): string {
 }
 
 /** Keeps all digits of numbers, and ignores white space and the order of members. */
-function canonicalJson(text: string, items: ValueFamily | undefined): string {
+function canonicalJson(text: string, { items, isSparse }: Reading): string {
   function spell(node: JsonNode): string {
     if (node === null) return 'null'
     if (Array.isArray(node)) return `[${node.map(spell).join()}]`
     if (node instanceof Map) {
-      const members = Array.from(node, ([key, item]) => `${JSON.stringify(key)}:${spell(item)}`)
+      const present = [...node].filter(([, item]) => item !== null || !isSparse)
+      const members = present.map(([key, item]) => `${JSON.stringify(key)}:${spell(item)}`)
       return `{${members.sort().join()}}`
     }
     const source = typeof node === 'object' ? node.text : String(node)
@@ -73,7 +74,8 @@ function arrayToJson(text: string): string {
 }
 
 /** Equal for two cells if they hold the same value. A cell that does not fit keeps its text. */
-export function canonical(cell: NonNullable<SideCell>, { family, items }: Reading): string {
+export function canonical(cell: NonNullable<SideCell>, reading: Reading): string {
+  const { family, items } = reading
   if (cell instanceof Uint8Array) return `\\x${asBuffer(cell).toString('hex')}`
   const text = Array.isArray(cell) ? JSON.stringify(cell) : String(cell)
   switch (family) {
@@ -96,7 +98,7 @@ export function canonical(cell: NonNullable<SideCell>, { family, items }: Readin
     case 'interval':
       return canonicalInterval(text)
     case 'json':
-      return canonicalJson(items && text.startsWith('{') ? arrayToJson(text) : text, items)
+      return canonicalJson(items && text.startsWith('{') ? arrayToJson(text) : text, reading)
     case 'shape':
       // Only an open path and a segment begin with a bracket.
       return (text.match(/^\[|[\w.+-]+/g) ?? []).map(canonicalNumber).join()

@@ -1,0 +1,114 @@
+import { RetriableError } from '@samsa/connect'
+import { messageOf, ownValue } from '@samsa/stdx'
+import { reportOmission } from '../capture/omissions.ts'
+import type { SignalTopic } from '../capture/signal-topic.ts'
+import { filterFor, handleSignal, isBlocking, matches } from '../capture/signals.ts'
+import type { Signal, SignalData } from '../capture/signals.ts'
+import { idAt, valueAt } from './bson.ts'
+import type { Document } from './bson.ts'
+import { isTransient } from './client.ts'
+import { toJson } from './json-writer.ts'
+import { OPERATIONS, REMOVALS } from './pipeline.ts'
+import type { PendingCollection } from './progress.ts'
+import { resendChunk } from './repair.ts'
+import type { Session } from './session.ts'
+import { backfill, readIncrementalChunk, schedule, tryFilter } from './snapshots.ts'
+
+const POLL_MS = 500
+
+/** Follows the change stream, and does what signals ask for. */
+export class Stream {
+  readonly #session: Session
+  readonly #signals: SignalTopic | undefined
+  #heartbeatDueMs = 0
+
+  constructor(session: Session, signals: SignalTopic | undefined) {
+    this.#session = session
+    this.#signals = signals
+  }
+
+  /**
+   * Writes the next events, and a chunk of an incremental snapshot. Returns the time up to which
+   * all changes are written.
+   */
+  async advance(): Promise<bigint> {
+    const { config, context, deployment, progress, writer } = this.#session
+    const { clock } = context.world
+    const intervalMs = config['heartbeat.interval.ms']
+    await this.#signals?.apply((signal) => this.#signal(signal))
+    const isReading = progress.incremental.length > 0 && !progress.incrementalPaused
+    const readsChunks = isReading || progress.repair.pending.length > 0
+    const waitMs = readsChunks ? 1 : Math.min(POLL_MS, intervalMs || POLL_MS)
+    const [events, next] = await deployment.changes(progress.position, waitMs)
+    for (const event of events) await this.#write(event)
+    progress.position = next
+    if (progress.repair.pending.length > 0) await resendChunk(this.#session)
+    else if (!progress.incrementalPaused) await readIncrementalChunk(this.#session)
+    if (intervalMs > 0 && clock.monotonicMs() >= this.#heartbeatDueMs) {
+      this.#heartbeatDueMs = clock.monotonicMs() + intervalMs
+      writer.heartbeat()
+    }
+    // All events of a transaction have one time, so more may follow.
+    return next.time - (events.length > 0 ? 1n : 0n)
+  }
+
+  async #write(event: Document): Promise<void> {
+    const { config, deployment, writer } = this.#session
+    const [type, id, target] = [event.get('operationType'), idAt(event, 'ns'), idAt(event, 'to')]
+    if (target && deployment.isCaptured(target)) {
+      this.#removed(target, `${id} was renamed to ${target}`)
+      backfill(this.#session, target, `${id} was renamed to ${target}`)
+    }
+    const isCaptured = id !== undefined && deployment.isCaptured(id)
+    if (typeof type !== 'string' || !isCaptured) return
+    if (REMOVALS.includes(type)) this.#removed(id, `${id} had a ${type}`)
+    const op = ownValue(OPERATIONS, type)
+    const isSignal = op === 'c' && id === config['signal.data.collection']
+    if (isSignal && config['signal.enabled.channels'].includes('source')) {
+      const text = (name: string): string => {
+        const value = valueAt(event, 'fullDocument', name) ?? ''
+        return typeof value === 'string' ? value : toJson(value, 'relaxed')
+      }
+      await this.#signal({ id: text('_id'), type: text('type'), text: text('data') })
+    }
+    if (op && !config['skipped.operations'].includes(op)) writer.change(id, op, event)
+  }
+
+  #removed(id: string, cause: string): void {
+    const { context } = this.#session
+    reportOmission(
+      context,
+      { cause: 'removal', table: id },
+      `${cause}. Documents that ${id} had before get no delete events. Remove them from a copy ` +
+        `with: samsa connect verify ${context.properties['name']} SINK --repair`,
+    )
+  }
+
+  #signal(signal: Signal): Promise<void> {
+    return handleSignal(this.#session, signal, {
+      execute: (data) =>
+        this.#executeSnapshot(data).catch((cause: unknown) => {
+          throw isTransient(cause) ? new RetriableError(messageOf(cause), { cause }) : cause
+        }),
+    })
+  }
+
+  async #executeSnapshot(data: SignalData): Promise<void> {
+    const { config, context, deployment, progress } = this.#session
+    if (data['surrogate-key']) throw new Error('A collection is read by _id, not "surrogate-key".')
+    const chosen = (await deployment.collections())
+      .filter((id) => id !== config['signal.data.collection'])
+      .filter((id) => data['data-collections']?.some((name) => matches(name, id)))
+      .map((id): PendingCollection => ({ id, filter: filterFor(data, id), bySignal: true }))
+    if (chosen.length === 0) throw new Error('Its "data-collections" match no captured collection.')
+    for (const pending of chosen) {
+      // An invalid filter rejects the whole signal.
+      await tryFilter(this.#session, pending)
+      context.warning(`snapshot of ${pending.id}`, undefined)
+      if (!pending.filter)
+        reportOmission(context, { cause: 'snapshot', table: pending.id }, undefined)
+    }
+    if (isBlocking(data)) progress.snapshot.push(...chosen)
+    else schedule(this.#session, chosen)
+  }
+}

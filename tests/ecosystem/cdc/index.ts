@@ -12,6 +12,8 @@ import { migrationSuites } from './migrations.ts'
 import { mongoElection, mongoShards } from './mongodb/clusters.ts'
 import { mongoEvents } from './mongodb/events.ts'
 import { mongoMigrations } from './mongodb/migrations.ts'
+import { mongoFailover } from './mongodb/failover.ts'
+import { mongoRandom } from './mongodb/random.ts'
 import { mongoRecovery, mongoSecurity, mongoTakeover } from './mongodb/recovery.ts'
 import { mongoSurprises } from './mongodb/surprises.ts'
 import { pipeline } from './pipeline.ts'
@@ -41,6 +43,8 @@ export const cdcSuites: readonly Suite[] = [
   mongoTakeover,
   mongoSecurity,
   mongoElection,
+  mongoFailover,
+  mongoRandom,
   mongoShards,
   mongoSurprises,
   mongoMigrations,

@@ -6,63 +6,15 @@ import { startKafka } from '@samsa/testing'
 import { MongoClient } from 'mongodb'
 import { eventually } from '../../../harness/eventually.ts'
 import { freePort } from '../../../harness/nodes.ts'
-import { condaPackage, Server } from '../../../harness/servers/server.ts'
 import type { Suite, Transcript } from '../../../harness/suite.ts'
 import { PLAIN_JSON } from '../setup.ts'
 import { DURABLE, TOPIC, untilCopied, untilMore } from './copy.ts'
 import type { Item } from './copy.ts'
+import { Member, startSet } from './replica-set.ts'
 import { mongoConfig } from './setup.ts'
 
 const DOCUMENTS = 3000
 const CHANGES = 200
-
-/** A `mongod` that has not joined its set yet, or a `mongos`. */
-class Member extends Server {
-  readonly host = `127.0.0.1:${this.port}`
-  readonly #program: string
-  readonly #flags: readonly string[]
-
-  constructor(port: number, program: string, flags: readonly string[]) {
-    super(port)
-    this.#program = program
-    this.#flags = flags
-  }
-
-  protected async command() {
-    const storage = ['--dbpath', this.dir, '--wiredTigerCacheSizeGB=0.25']
-    return {
-      program: `${await condaPackage('mongodb', '8.0.23')}/bin/${this.#program}`,
-      args: ['--bind_ip=127.0.0.1', `--port=${this.port}`, '--nounixsocket', ...this.#flags].concat(
-        this.#program === 'mongod' ? storage : [],
-      ),
-    }
-  }
-
-  protected async probe(): Promise<void> {
-    await this.run({ ping: 1 })
-  }
-
-  async run(command: object) {
-    await using client = new MongoClient(`mongodb://${this.host}/?directConnection=true`)
-    return await client.db('admin').command(command)
-  }
-}
-
-async function startSet(
-  stack: AsyncDisposableStack,
-  name: string,
-  size: number,
-  ...flags: string[]
-) {
-  const members: Member[] = []
-  while (members.length < size)
-    members.push(stack.use(new Member(await freePort(), 'mongod', [`--replSet=${name}`, ...flags])))
-  await Promise.all(members.map((member) => member.start()))
-  const hosts = members.map(({ host }, _id) => ({ _id, host }))
-  const settings = { electionTimeoutMillis: 3000 }
-  await members[0]!.run({ replSetInitiate: { _id: name, members: hosts, settings } })
-  return { members, hosts: members.map(({ host }) => host).join() }
-}
 
 /** `disturb` runs within the snapshot, and between the two halves of the changes. */
 async function capture(

@@ -9,13 +9,14 @@ import { freePort } from '../../../harness/nodes.ts'
 import { MongoServer } from '../../../harness/servers/mongodb.ts'
 import type { Suite } from '../../../harness/suite.ts'
 import { allRecords, sendSignal, topicNames } from '../setup.ts'
-import { mongoConfig } from './setup.ts'
+import { mongoConfig, untilMetric, untilWarned } from './setup.ts'
 
 const LARGE = 9_000_000
 
 export const mongoSurprises: Suite = {
   name: 'cdc-mongodb-surprises',
-  title: 'Events above 16 MiB, the filter of a signal that fails late, and a replaced collection',
+  title:
+    'Events above 16 MiB, the filter of a signal that fails late, collections that join, and lag',
   ownNode: true,
   async run() {
     await using server = await new MongoServer(await freePort()).start()
@@ -41,18 +42,18 @@ export const mongoSurprises: Suite = {
         return events.join() === expected.join() ? undefined : events.join()
       })
     }
-    const warns = (message: RegExp): Promise<void> =>
-      eventually(`a warning matches ${message}`, async () => {
-        const text = await (await connect.request('GET', '/connectors/m/diagnostics')).text()
-        return message.test(text) ? undefined : text
-      })
+    const warns = (message: RegExp): Promise<void> => untilWarned(connect, 'm', message)
     const config = {
       ...mongoConfig(server.uri, 'm'),
       'collection.include.list': 'shop.items',
       'capture.mode': 'change_streams_update_full_with_pre_image',
       'field.exclude.list': 'shop.items.big',
       'signal.enabled.channels': 'kafka',
+      // With a pipeline, it is the server that looks up documents.
+      'cursor.pipeline': '[{"$match": {}}]',
     }
+    const others = client.db('shop').collection<{ _id: number }>('others')
+    await others.insertMany(Array.from({ length: 4000 }, (_, _id) => ({ _id })))
     await sendSignal(bootstrapServers, 'm', '{"type": "log"}')
     await items.insertOne({ _id: 1, n: '1', big: 'a'.repeat(LARGE) })
     await connect.run('m', config)
@@ -83,5 +84,48 @@ export const mongoSurprises: Suite = {
     await client.db('shop').collection('next').insertOne({ n: '4' })
     await client.db('shop').renameCollection('next', 'items', { dropTarget: true })
     await warns(/shop.next was renamed to shop.items/)
+    await expect('r4')
+
+    // The documents of these updates do not fit into one response.
+    await connect.stop('m')
+    await items.insertMany([5, 6].map((_id) => ({ _id, n: 'a', big: 'a'.repeat(LARGE) })))
+    const own = { ...config, 'cursor.pipeline': '', 'capture.mode': 'change_streams_update_full' }
+    await connect.run('m', own)
+    await expect('ca', 'ca')
+    await connect.stop('m')
+    await items.updateMany({ n: 'a' }, { $set: { n: 'b' } })
+    await connect.resume('m')
+    await expect('ub', 'ub')
+
+    // The filter needs a quarter of an hour for the collection, and the stream does not wait for it.
+    const wider = { 'collection.include.list': 'shop.items,shop.others' }
+    await connect.run('m', {
+      ...own,
+      ...wider,
+      'incremental.snapshot.chunk.size': 2,
+      'snapshot.collection.filter.overrides': 'shop.others',
+      'snapshot.collection.filter.overrides.shop.others':
+        '{"$where": "function () { sleep(250); return this._id == 9 }"}',
+    })
+    await connect.until(async () => /isSparse/.test(JSON.stringify(await connect.offsets('m'))))
+    await items.insertOne({ _id: 7, n: '7' })
+    await expect('c7')
+    await eventually('the collection that has joined has its snapshot', async () => {
+      const keys = (await allRecords(bootstrapServers, 'm.shop.others')).map(({ key }) => key)
+      return keys.join() === '{"id":"9"}' ? undefined : keys.join()
+    })
+
+    await sendSignal(bootstrapServers, 'm', '{"type": "stop-snapshot"}')
+
+    // A paused task does not poll.
+    const lag = (unit: string, holds: (value: number) => boolean): Promise<void> =>
+      untilMetric(connect, 'm', `${unit}-behind-source`, holds)
+    await connect.request('PUT', '/connectors/m/pause')
+    await connect.until(() => connect.states('m').join() === 'PAUSED,PAUSED')
+    await items.insertOne({ _id: 8, n: '8', big: 'a'.repeat(100_000) })
+    await lag('bytes', (bytes) => bytes > 100_000)
+    await lag('milliseconds', (ms) => ms > 2000)
+    await connect.resume('m')
+    for (const unit of ['bytes', 'milliseconds']) await lag(unit, (value) => value === 0)
   },
 }

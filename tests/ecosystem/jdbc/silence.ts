@@ -14,7 +14,7 @@ async function slowStatement(server: Database, log: Transcript): Promise<void> {
   let attempts = 0
   await session.run((database) => {
     attempts++
-    return database.query(`SELECT ${server.kind === 'postgresql' ? 'pg_sleep' : 'sleep'}(20)`)
+    return database.query(`SELECT ${server.kind === 'postgresql' ? 'pg_sleep' : 'sleep'}(25)`)
   })
   log.equal(`${server.kind}: the attempts of a slow statement`, attempts, 1)
 }

@@ -52,6 +52,7 @@ export type {
   TlsSettings,
   TlsVersion,
 } from './tls.ts'
+export { watchSilence } from './silence.ts'
 export { Conditions, endsWithin, sleep, unlessAborted } from './waiting.ts'
 export type { World } from './world.ts'
 export { KerberosError } from './kerberos.ts'

@@ -35,7 +35,7 @@ import {
   toJson,
   updated,
 } from './sql.ts'
-import { CONNECT_TIMEOUT_MS, limitSilence, withTlsMode } from './tls.ts'
+import { CONNECT_TIMEOUT_MS, withTlsMode } from './tls.ts'
 
 /**
  * Literals rely on backslash escapes, and a value that does not fit must be an error. A paused task
@@ -97,10 +97,13 @@ export async function openMysql(address: ServerAddress): Promise<Database> {
   if (address.tlsMode === 'verify-full' && isIP(address.target.host) !== 0)
     throw new ConfigException('In connection.url, sslmode=verify-full needs the name of the host')
   const opened = await connect(address).catch(rethrow)
-  const { connection, socket } = opened
-  const serverSession = await findServerSession(opened, address)
-  socket.setTimeout(0)
-  const run = (sql: string) => execute(connection, sql)
+  const { connection } = opened
+  const serverSession = await findServerSession(opened, address).catch((error: unknown) => {
+    close(opened)
+    throw error
+  })
+  const run = async (sql: string): Promise<unknown> =>
+    (await connection.promise().query(sql).catch(rethrow))[0]
   const query = async (sql: string) => (await run(sql)) as Row[]
   return {
     foldsNames: false,
@@ -108,7 +111,8 @@ export async function openMysql(address: ServerAddress): Promise<Database> {
     now: 'UTC_TIMESTAMP()',
     replicaMode: 'SET foreign_key_checks = 0',
     serverSession,
-    isReadOnly: async () => !/^(0|OFF)$/.test(String((await query('SELECT @@read_only'))[0]?.[0])),
+    isReadOnly: async () =>
+      !/^(0|OFF)$/.test(String((await ask(connection, 'SELECT @@read_only'))[0]?.[0])),
     quote,
     literal: (cell, type) => `(${toLiteral(cell, typeName(type, false).split('(')[0]!)})`,
     typeName,
@@ -180,8 +184,11 @@ interface Opened {
   readonly socket: Socket
 }
 
-const execute = async (connection: Connection, sql: string): Promise<unknown> =>
-  (await connection.promise().query(sql).catch(rethrow))[0]
+/** Runs a statement that must not take long. */
+async function ask(connection: Connection, sql: string): Promise<Row[]> {
+  const query = connection.promise().query({ sql, timeout: CONNECT_TIMEOUT_MS })
+  return (await query.catch(rethrow))[0] as Row[]
+}
 
 function close({ connection, socket }: Opened): void {
   connection.end(() => {})
@@ -193,7 +200,7 @@ async function findServerSession(
   address: ServerAddress,
 ): Promise<ServerSession> {
   const list = 'SELECT id, host FROM information_schema.processlist WHERE'
-  const [own] = (await execute(connection, `${list} id = CONNECTION_ID()`)) as Row[]
+  const [own] = await ask(connection, `${list} id = CONNECTION_ID()`)
   // A proxy announces a number of its own, and lends a connection of the server to many clients.
   const isPooled = Number(own?.[0]) !== connection.threadId
   // After a restart the server uses the number again, but the host has the client's port.
@@ -203,8 +210,8 @@ async function findServerSession(
   const exists = async (condition: string, next?: string): Promise<boolean> => {
     const other = await connect(address).catch(rethrow)
     try {
-      const found = ((await execute(other.connection, `${list} ${condition}`)) as Row[]).length > 0
-      if (found && next !== undefined) await execute(other.connection, next)
+      const found = (await ask(other.connection, `${list} ${condition}`)).length > 0
+      if (found && next !== undefined) await ask(other.connection, next)
       return found
     } finally {
       close(other)
@@ -230,7 +237,6 @@ function connect(address: ServerAddress): Promise<Opened> {
       keepAlive: true,
       keepAliveInitialDelay: CONNECT_TIMEOUT_MS,
     })
-    limitSilence(socket)
     const connection = mysql.createConnection({
       ...target,
       ...(tls && { ssl: { ...tls, verifyIdentity: tlsMode === 'verify-full' } }),
@@ -246,7 +252,7 @@ function connect(address: ServerAddress): Promise<Opened> {
     connection.on('error', () => {}) // The next query fails.
     try {
       await once(connection, 'connect')
-      await connection.promise().query(SESSION)
+      await connection.promise().query({ sql: SESSION, timeout: CONNECT_TIMEOUT_MS })
       return { connection, socket }
     } catch (error) {
       socket.destroy()

@@ -29,7 +29,7 @@ import {
   toKeys,
   updated,
 } from './sql.ts'
-import { CONNECT_TIMEOUT_MS, limitSilence, withTlsMode } from './tls.ts'
+import { CONNECT_TIMEOUT_MS, withTlsMode } from './tls.ts'
 
 const BYTEA = 17
 const SESSION =
@@ -118,8 +118,10 @@ const fromHex = (text: string): Buffer => Buffer.from(text.slice(2), 'hex')
 
 export async function openPostgresql(address: ServerAddress): Promise<Database> {
   const client = await connect(address).catch(rethrow)
-  const serverSession = await findServerSession(client, address).catch(rethrow)
-  socketOf(client).setTimeout(0)
+  const serverSession = await findServerSession(client, address).catch((error: Error) => {
+    close(client)
+    return rethrow(error)
+  })
   const run = (text: string, values: string[] = []) =>
     client.query<Cell[]>({ text, values, rowMode: 'array' }).catch(rethrow)
   return {
@@ -128,7 +130,8 @@ export async function openPostgresql(address: ServerAddress): Promise<Database> 
     now: 'now()',
     replicaMode: 'SET session_replication_role = replica',
     serverSession,
-    isReadOnly: async () => (await run('SHOW transaction_read_only')).rows[0]?.[0] === 'on',
+    isReadOnly: async () =>
+      (await ask(client, 'SHOW transaction_read_only').catch(rethrow))[0]?.[0] === 'on',
     quote: doubleQuoted,
     literal: (cell) =>
       typeof cell === 'bigint' || Number.isFinite(cell) ? String(cell) : singleQuoted(toText(cell)),
@@ -204,6 +207,12 @@ export async function openPostgresql(address: ServerAddress): Promise<Database> 
   }
 }
 
+/** Runs statements that must not take long. */
+async function ask(client: pg.Client, text: string, values: string[] = []): Promise<string[][]> {
+  const query = { text, values, rowMode: 'array', query_timeout: CONNECT_TIMEOUT_MS } as const
+  return (await client.query<string[]>(query)).rows
+}
+
 const socketOf = (client: pg.Client): Socket => client.connection.stream as Socket
 
 /** The driver would wait until the server has closed its side, which a silent one never does. */
@@ -218,8 +227,7 @@ async function findServerSession(
 ): Promise<ServerSession> {
   const text = `SELECT pid, extract(epoch FROM backend_start) FROM pg_stat_activity
     WHERE pid = pg_backend_pid()`
-  const { rows } = await client.query<string[]>({ text, rowMode: 'array' })
-  const [pid, startSeconds] = rows[0] ?? []
+  const [[pid, startSeconds] = []] = await ask(client, text)
   // A pooler announces a number of its own, and lends a process of the server to many clients.
   const isPooled = !('processID' in client) || client.processID !== Number(pid) || !startSeconds
   const sessions = isPooled
@@ -228,11 +236,10 @@ async function findServerSession(
   const exists = async (value: string, condition: string): Promise<boolean> => {
     const other = await connect(address).catch(rethrow)
     const sql = `SELECT ${value} FROM pg_stat_activity WHERE ${condition}`
-    const found = await other
-      .query({ text: sql, rowMode: 'array' })
+    const rows = await ask(other, sql)
       .catch(rethrow)
       .finally(() => close(other))
-    return found.rows.length > 0
+    return rows.length > 0
   }
   return {
     receivedBytes: () => socketOf(client).bytesRead,
@@ -267,10 +274,9 @@ function connect(address: ServerAddress): Promise<pg.Client> {
     client.on('error', () => {}) // The next query fails.
     try {
       await client.connect()
-      limitSilence(socketOf(client))
-      await client.query(SESSION)
+      await ask(client, SESSION)
       if (schema !== undefined)
-        await client.query("SELECT set_config('search_path', $1, false)", [schema])
+        await ask(client, "SELECT set_config('search_path', $1, false)", [schema])
       return client
     } catch (error) {
       close(client)

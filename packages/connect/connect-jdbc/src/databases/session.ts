@@ -1,6 +1,6 @@
 import { warnWhileWaiting } from '@samsa/connect'
 import type { PluginContext, TaskContext } from '@samsa/connect'
-import { endsWithin, retry } from '@samsa/ports'
+import { retry, watchSilence } from '@samsa/ports'
 import type { RetryPolicy } from '@samsa/ports'
 import { addressText, messageOf } from '@samsa/stdx'
 import { parseAddress } from './address.ts'
@@ -8,8 +8,7 @@ import type { ConnectionSettings, ServerAddress } from './address.ts'
 import { DatabaseError, hasFault } from './database.ts'
 import type { Database, ServerSession } from './database.ts'
 
-/** A connection without a sign of life in two such intervals counts as lost. */
-const CHECK_INTERVAL_MS = 8000
+const SILENCE_TIMEOUT_MS = 20_000
 
 /** Only a task has a status with warnings. */
 type Context = PluginContext & Partial<Pick<TaskContext, 'warning'>>
@@ -78,18 +77,15 @@ export class Session implements AsyncDisposable {
   /** A statement may take any time, as long as the server says that it works on it. */
   async #unlessSilent<T>({ serverSession }: Database, work: Promise<T>): Promise<T> {
     if (serverSession === undefined) return await work
-    const { clock } = this.#context.world
-    let [bytes, misses] = [serverSession.receivedBytes(), 0]
-    while (!(await endsWithin(clock, CHECK_INTERVAL_MS, work))) {
-      const before = bytes
-      bytes = serverSession.receivedBytes()
-      const isAlive =
-        bytes > before ||
-        (await Promise.race([work.then(() => true), serverSession.isBusy().catch(hasResponded)]))
-      misses = isAlive ? 0 : misses + 1
-      if (misses === 2) throw new DatabaseError('transient', new Error('The server is silent'))
-    }
-    return await work
+    const silence = Promise.withResolvers<never>()
+    const watch = watchSilence(this.#context.world.clock, SILENCE_TIMEOUT_MS, {
+      received: () => serverSession.receivedBytes(),
+      isWaiting: () => true,
+      isBusy: () => serverSession.isBusy().catch(hasResponded),
+      onSilence: () =>
+        silence.reject(new DatabaseError('transient', new Error('The server is silent'))),
+    })
+    return await Promise.race([work, silence.promise]).finally(() => watch.cancel())
   }
 
   async #connect(): Promise<Database> {

@@ -1,15 +1,8 @@
 import { readFileSync } from 'node:fs'
-import type { Socket } from 'node:net'
 import type { ServerAddress } from './address.ts'
 
+/** Also the limit of the statements that prepare a connection, or ask about another. */
 export const CONNECT_TIMEOUT_MS = 15_000
-
-/** Ends a connection on which nothing happens, until `socket.setTimeout(0)`. */
-export function limitSilence(socket: Socket): void {
-  socket.setTimeout(CONNECT_TIMEOUT_MS, () =>
-    socket.destroy(new Error(`The server did not respond for ${CONNECT_TIMEOUT_MS / 1000} s`)),
-  )
-}
 
 export interface TlsOptions {
   readonly rejectUnauthorized: boolean

@@ -1,5 +1,5 @@
 // Tells a silent server from a slow one. No timeout alone can: a healthy query may take hours.
-import type { Clock, Timer } from '@samsa/ports'
+import type { Clock, Timer } from './clock.ts'
 
 /** A timeout has this many ticks. They are counted, so a stalled thread does not use it up. */
 const TICKS = 8

@@ -65,11 +65,11 @@ async function write(rig: Rig, seed: number, isDone: () => boolean): Promise<voi
     const id = 2 * random.below(ROWS / 2) + seed
     const moved = `id = ${-(2 * step + seed)}`
     const change = random.chance(0.2) ? moved : 'n = n + 1'
-    await session.query(
-      random.chance(0.1)
-        ? `DELETE FROM busy WHERE id = ${id}`
-        : `UPDATE busy SET ${change} WHERE id = ${id}`,
-    )
+    const statement = random.chance(0.1) ? 'DELETE FROM busy' : `UPDATE busy SET ${change}`
+    // A writer can lose a deadlock with the other one, or with ALTER TABLE.
+    await session
+      .query(`${statement} WHERE id = ${id}`)
+      .catch((error: unknown) => assert.match(String(error), /deadlock/i))
     await sleep(10)
   }
 }

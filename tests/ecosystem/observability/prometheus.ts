@@ -7,10 +7,12 @@ import { Kafka } from '@samsa/client'
 import { isAbsent } from '../../../packages/foundation/metrics/src/absent-metrics.ts'
 import { repositoryDir } from '../../harness/artifacts.ts'
 import { ConnectWorker } from '../../harness/connect-worker.ts'
+import { Database } from '../../harness/databases.ts'
 import { eventually } from '../../harness/eventually.ts'
 import { BrokerNode, freePort } from '../../harness/nodes.ts'
 import { condaPackage, Server } from '../../harness/servers/server.ts'
 import type { Suite, Transcript } from '../../harness/suite.ts'
+import { captureConfig } from '../cdc/setup.ts'
 
 const read = (path: string): string => readFileSync(join(repositoryDir, path), 'utf8')
 /** They need a SASL listener, or a recent election or load. */
@@ -78,6 +80,8 @@ export const prometheus: Suite = {
     const other = running.adopt(await startBroker(node, second), (started) => started.kill())
     const kafka = running.use(new Kafka({ bootstrapServers: node.bootstrap }))
     await createTraffic(kafka, worker)
+    const database = running.use(await Database.start('postgresql'))
+    await worker.put('capture', captureConfig(database, node.bootstrap, 'capture'))
     const server = running.use(new Prometheus(await freePort()))
     server.targets = { 9404: [first, second], 8000: [lag], 8083: [new URL(worker.url).host] }
     await server.start()
@@ -104,9 +108,12 @@ export const prometheus: Suite = {
       file: worker.dir,
     })
     await other.kill()
+    await database.kill()
     const expected = [
       'BrokerFenced',
+      'CaptureFarBehind',
       'ConnectorTaskFailed',
+      'ConnectorWarns',
       'GroupFarBehind',
       'OfflinePartitions',
       'TargetDown',
@@ -116,7 +123,7 @@ export const prometheus: Suite = {
     await eventually(
       'the failures raise alerts',
       async () => void assert.partialDeepStrictEqual(await server.alerts(), expected),
-      90_000,
+      120_000,
     )
     log.note(`raised: ${(await server.alerts()).join(', ')}`)
   },

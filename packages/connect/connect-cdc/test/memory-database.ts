@@ -169,7 +169,11 @@ export class MemoryDatabase implements Database {
           return ({ id }) => Number(id) <= Number(at)
         },
         lock: unlocked,
-        high: () => this.#later(end),
+        // The stream can pass a query that is slow to return.
+        high: async () => {
+          if (this.#random.chance(0.5)) await setImmediate()
+          return await this.#later(end)
+        },
         unlock: () => this.#later(() => {}),
       },
       close: () => {},

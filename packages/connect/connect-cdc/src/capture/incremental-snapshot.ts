@@ -47,6 +47,8 @@ export class IncrementalSnapshot {
   readonly #log: ChangeLog
   #pass: Pass | undefined
   #dueMs = 0
+  /** The tables without a key that have had events. */
+  readonly #changedHeaps = new Set<string>()
 
   constructor(session: Session, log: ChangeLog) {
     this.#session = session
@@ -75,6 +77,7 @@ export class IncrementalSnapshot {
 
   changed(change: TableChange, transaction: LoggedTransaction): void {
     const pass = this.#pass
+    if (change.table.key.length === 0) this.#changedHeaps.add(idOf(change.table))
     if (!pass || pass.isScanning || !concerns(pass.pending, change)) return
     if (pass.rows?.window.low(transaction)) return
     if (pass.rows) apply(pass.rows, change)
@@ -87,15 +90,10 @@ export class IncrementalSnapshot {
 
   /** Writes the next rows of a table without a key. */
   async scan(): Promise<void> {
-    const { context } = this.#session
     const pass = this.#pass
     if (!(pass?.rows instanceof Scan)) return
     const { pending } = pass
-    if (pending.after && !pass.isScanning)
-      context.warning(
-        `duplicates of ${pending.id}`,
-        `The snapshot of ${pending.id} was interrupted and starts again. Without a key, its copies have some rows twice: renew them.`,
-      )
+    if (!pass.isScanning) this.#warnOfDuplicates(pending, pass.rows.window.table)
     pass.isScanning = true
     Object.assign(pending, { order: '', after: [] })
     const rows = await pass.rows.nextRows()
@@ -121,6 +119,17 @@ export class IncrementalSnapshot {
   get #next(): PendingTable | undefined {
     const { repair, incremental } = this.#session.progress
     return repair.pending[0] ?? incremental[0]
+  }
+
+  #warnOfDuplicates({ id, filter, after }: PendingTable, table: Table): void {
+    const { context, writer } = this.#session
+    const hasEvents = after !== undefined || (filter === undefined && this.#changedHeaps.has(id))
+    if (!hasEvents || writer.formats.of(table).keyIndexes.length > 0) return
+    context.warning(
+      `duplicates of ${id}`,
+      `The snapshot of ${id} may repeat rows that have had events. Without a key, copies then ` +
+        'have them twice: renew them, or give the table a key.',
+    )
   }
 
   #begin(pending: PendingTable): Pass {

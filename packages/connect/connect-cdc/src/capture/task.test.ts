@@ -312,6 +312,24 @@ test('rows that change without events get a snapshot, whenever the task crashes'
   }
 })
 
+test('the stream goes on while a backfill waits for a lock', async () => {
+  const capture = new Capture(1, true)
+  const { database } = capture
+  const { promise, resolve } = Promise.withResolvers<void>()
+  await capture.settle()
+  database.alter()
+  database.lock = promise
+  await capture.settle()
+  database.write()
+  await capture.settle()
+  assert.equal(capture.records.at(-1)?.sourceOffset?.['at'], 1)
+  assert.equal(capture.markers().length, 30)
+  resolve()
+  await capture.settle()
+  await capture.settle()
+  capture.irregularEvents()
+})
+
 test('a stale table that is too large has a warning at each start, until a signal', async () => {
   for (const [type, count] of Object.entries({ 'execute-snapshot': 45, 'stop-snapshot': 30 })) {
     const limit = { 'snapshot.mode': 'initial', 'snapshot.automatic.max.rows': '14' }

@@ -18,9 +18,14 @@ export const quotedTable = ({ quote }: Dialect, { namespace, name }: TableName):
 const literalsOf = (dialect: Dialect, key: readonly Column[], row: Row): string[] =>
   key.map((column, index) => (column.type?.literal ?? dialect.literal)(row[index] ?? ''))
 
+/** In a list of several rows, MySQL would not find an ENUM by its number. */
 function listCondition(dialect: Dialect, key: readonly Column[], rows: readonly Row[]): string {
-  const tuples = rows.map((row) => `(${literalsOf(dialect, key, row).join(', ')})`)
-  return `(${key.map(({ name }) => dialect.quote(name)).join(', ')}) IN (${tuples.join(', ')})`
+  const names = key.map(({ name }) => dialect.quote(name))
+  const keys = rows.map((row) => literalsOf(dialect, key, row))
+  if (names.length === 1) return `${names[0]} IN (${keys.join(', ')})`
+  return keys
+    .map((values) => values.map((value, index) => `${names[index]} = ${value}`).join(' AND '))
+    .join(' OR ')
 }
 
 function keyCondition(

@@ -1,4 +1,4 @@
-import { RetriableError, warnWhileWaiting } from '@samsa/connect'
+import { RetriableError } from '@samsa/connect'
 import type { SourceOffset, SourcePosition, SourceRecord, SourceTask } from '@samsa/connect'
 import { Sequence, unlessThrown } from '@samsa/stdx'
 import { EventWriter, sourcePartition } from '../events/event-writer.ts'
@@ -168,11 +168,11 @@ export class CaptureTask implements SourceTask {
       this.#config['snapshot.mode'] === 'initial_only' && offset && !hasPendingSnapshot(offset)
     const position = offset && !isFinished ? this.#product.positionOf(offset) : undefined
     const { signal } = this.#connections
-    const { host, database, verdict } = await warnWhileWaiting(
-      this.#context,
-      'server',
-      'a database server that can continue at its offset',
-      chooseServer(this.#product, this.#hosts, position, signal),
+    const { host, database, verdict } = await chooseServer(
+      this.#product,
+      this.#hosts,
+      position,
+      signal,
     )
     // If this host fails, the next attempt does not wait for it first.
     this.#hosts = [...this.#hosts.filter((other) => other !== host), host]

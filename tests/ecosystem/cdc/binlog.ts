@@ -95,7 +95,9 @@ const checks: Checks = {
       ${change('c')}; ${insertMany(300, 1)}; ROLLBACK TO a; ${insert(2)}; ROLLBACK TO a; COMMIT;
       BEGIN; DELETE FROM t; ${insertMany(400, 2)}; CREATE TEMPORARY TABLE scratch (a int); ROLLBACK;
       ${insert(3)}`)
-    assert.ok((await rig.expectRows('t')).length > 400)
+    const events = await rig.expectRows('t')
+    // MySQL 9 keeps such rows out of its binlog.
+    if (rig.database.kind === 'mariadb') assert.ok(events.length > 400)
   },
 
   async 'a large compressed transaction arrives whole'(rig) {
@@ -129,6 +131,13 @@ const checks: Checks = {
     assert.deepEqual([await rig.omissions('removal'), await rig.omissions('shadow')], [0, 0])
     await rig.sql('CREATE TABLE u LIKE t; RENAME TABLE t TO v, u TO t')
     await rig.warns(/\.t or a partition of it was removed or replaced/)
+  },
+
+  async 'an online schema change that rewrites a key stops the task'(rig) {
+    await begin(rig)
+    await rig.sql(`CREATE TABLE _t_new LIKE t; ALTER TABLE _t_new MODIFY id char(8);
+      INSERT INTO _t_new SELECT * FROM t; RENAME TABLE t TO _t_old, _t_new TO t`)
+    await rig.fails(/rewritten the key column id/)
   },
 
   async 'a table that only has the name of a shadow table can be captured'(rig) {

@@ -2,7 +2,7 @@ import { ConnectError } from '@samsa/connect'
 import { SHADOW_NAME } from '../../capture/table-filter.ts'
 import { idOf } from '../../table.ts'
 import type { TableName } from '../../table.ts'
-import { charsetAmong } from './column.ts'
+import { charsetAmong, keepsValues } from './column.ts'
 import { TableEditor } from './table-editor.ts'
 import type { TableDefinition } from './table-editor.ts'
 import { Tokens } from './tokens.ts'
@@ -29,6 +29,14 @@ export interface Effect {
 
 const quoted = ({ namespace, name }: TableName): string =>
   [namespace, name].map((part) => `\`${part.replaceAll('`', '``')}\``).join('.')
+
+/** The columns of both tables whose new type can change their values. */
+function retypedColumns(old?: TableDefinition, changed?: TableDefinition): string[] {
+  return (old?.columns ?? []).flatMap((column) => {
+    const same = changed?.columns.find(({ name }) => name === column.name)
+    return same && !keepsValues(column, same) ? column.name : []
+  })
+}
 
 /**
  * The tables of a server at one position of its binlog. Row events have no column names, so these
@@ -90,7 +98,7 @@ export class Definitions {
     if (verb === 'DROP')
       return tokens.clauses().map((clause) => this.#drop(this.#tableName(clause), condition))
     if (verb === 'RENAME') {
-      const vacated = new Set<string>()
+      const vacated = new Map<string, TableDefinition | undefined>()
       return tokens.clauses().flatMap((clause) => this.#rename(clause, vacated))
     }
     const table = this.#tableName(tokens)
@@ -181,19 +189,22 @@ export class Definitions {
     return { ...effect, ...columns, removesRows, addsRows }
   }
 
-  /** The old name is unknown if it is that of a view. `vacated` are the earlier old names. */
-  #rename(tokens: Tokens, vacated: Set<string>): Effect[] {
+  /** The old name is unknown if it is that of a view. `vacated` are the earlier old tables. */
+  #rename(tokens: Tokens, vacated: Map<string, TableDefinition | undefined>): Effect[] {
     const table = this.#tableName(tokens)
     if (!this.#find(table)) return []
     tokens.skipPast('TO')
     const target = this.#tableName(tokens)
     const effect = this.#edit('ALTER', target, () => this.#editor(table, this.get(table)))
+    vacated.set(idOf(table), this.#effect('ALTER', table).definition)
     this.#drop(table)
     // A shadow table has the rows of the table that it replaces. Another one may not.
-    const removesRows = vacated.has(idOf(target)) && !SHADOW_NAME.test(table.name)
-    vacated.add(idOf(table))
+    const isShadow = SHADOW_NAME.test(table.name)
+    const removesRows = vacated.has(idOf(target)) && !isShadow
+    const previous = isShadow ? vacated.get(idOf(target)) : undefined
+    const alteredColumns = retypedColumns(previous, effect.definition)
     const ddl = `RENAME TABLE ${quoted(table)} TO ${quoted(target)}`
-    return [{ ...effect, addsRows: true, removesRows, ddl }]
+    return [{ ...effect, previous, alteredColumns, addsRows: true, removesRows, ddl }]
   }
 
   #drop(table: TableName, condition?: string): Effect {

@@ -80,7 +80,7 @@ for (const server of ['mariadb', 'mysql']) {
     assert.deepEqual(stored, ['CREAT', 'CREAT', 'CREAT', 'ALTER'])
     assert.match(
       events.map(({ type }) => type).join(' '),
-      /schema position begin row row row commit truncate position position$/,
+      /schema unlogged position begin row row row commit truncate position position$/,
     )
     assert.deepEqual(events.at(-1), {
       type: 'position',

@@ -1,5 +1,6 @@
 import { zstdCompressSync } from 'node:zlib'
 import {
+  childrenOf,
   Content,
   dataFolder,
   flattenColumns,
@@ -7,7 +8,7 @@ import {
   lowerBound,
   upperBound,
 } from '@samsa/iceberg'
-import type { Catalog, Column, DataFile, Literal, Table, TableSchema } from '@samsa/iceberg'
+import type { Catalog, Column, DataFile, Literal, Table, TableSchema, Type } from '@samsa/iceberg'
 import { javaUuid } from '@samsa/stdx'
 import { ByteWriter, ParquetWriter } from 'hyparquet-writer'
 import { parquetSchemaOf } from './parquet-schema.ts'
@@ -40,6 +41,15 @@ export function cellsKey(cells: readonly unknown[]): string {
   return key
 }
 
+const hasFloats = (type: Type): boolean =>
+  type === 'float' || type === 'double' || childrenOf(type).some((child) => hasFloats(child.type))
+
+function hasNegativeZero(cell: unknown): boolean {
+  if (typeof cell !== 'object' || cell === null) return Object.is(cell, -0)
+  if (cell instanceof Uint8Array) return false
+  return (Array.isArray(cell) ? cell : Object.values(cell)).some(hasNegativeZero)
+}
+
 /** A Parquet file in memory, with the rows of one partition of a table. */
 export class OpenFile {
   readonly location: string
@@ -48,7 +58,7 @@ export class OpenFile {
   readonly #partition: DataFile['partition']
   readonly #output = new ByteWriter()
   readonly #writer: ParquetWriter
-  readonly #columns: { name: string; data: unknown[]; encoding?: 'PLAIN' }[]
+  readonly #columns: { name: string; data: unknown[]; isBoolean: boolean; hasFloats: boolean }[]
   readonly #groupOffsets: bigint[] = []
   #rowBytes = 0
 
@@ -56,11 +66,11 @@ export class OpenFile {
     this.location = location
     this.#schema = schema
     this.#partition = partition
-    // Iceberg's vectorized reader in Spark rejects booleans in RLE, which the writer would choose.
     this.#columns = schema.fields.map(({ name, type }) => ({
       name,
       data: [],
-      ...(type === 'boolean' && { encoding: 'PLAIN' }),
+      isBoolean: type === 'boolean',
+      hasFloats: hasFloats(type),
     }))
     this.#writer = new ParquetWriter({
       writer: this.#output,
@@ -85,7 +95,13 @@ export class OpenFile {
   encode(): boolean {
     if (this.#rowBytes === 0) return false
     this.#groupOffsets.push(BigInt(this.#output.offset))
-    void this.#writer.write({ columnData: this.#columns, rowGroupSize: Number.MAX_SAFE_INTEGER })
+    // Iceberg's vectorized reader in Spark rejects booleans in RLE, which the writer would choose.
+    // And the writer's dictionaries take -0 for 0.
+    const columnData = this.#columns.map(({ name, data, ...column }) => {
+      const isPlain = column.isBoolean || (column.hasFloats && hasNegativeZero(data))
+      return { name, data, ...(isPlain && { encoding: 'PLAIN' as const }) }
+    })
+    void this.#writer.write({ columnData, rowGroupSize: Number.MAX_SAFE_INTEGER })
     for (const column of this.#columns) column.data = []
     this.#rowBytes = 0
     return true

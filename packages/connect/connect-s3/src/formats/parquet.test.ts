@@ -108,3 +108,14 @@ test('DuckDB reads a placeholder as null, and finds its field in a list', async 
   assert.deepEqual(await read(unwrapped, flat), ['b', 'a [blob]', '[text]'])
   await assert.rejects(read(unwrapped.slice(0, 1), flat), /__unavailable_fields.* not found/)
 })
+
+test('-0 stays apart from 0 in a column of few values', async (t) => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'samsa-parquet-'))
+  const database = await (await DuckDBInstance.create()).connect()
+  t.after(() => database.closeSync())
+  const zeros = Array.from({ length: 20 }, (_, index) => (index % 2 === 0 ? 0 : -0))
+  const path = `${folder.path}/zeros.parquet`
+  writeFileSync(path, write('exact', Schema.array(Schema.float64()), zeros))
+  const result = await database.runAndReadAll(`SELECT unnest(field) FROM '${path}'`)
+  assert.deepEqual(result.getRows().flat(), zeros)
+})

@@ -52,6 +52,7 @@ export function parquetFormat(
     let stored = listsFields ? schemaWithoutPlaceholders(schema) : schema
     let elements = rootElements(stored)
     const columns = Array.from({ length: schema.fields.length + 1 }, (): unknown[] => [])
+    let hasNegativeZero = false
     return {
       extension: codec === 'none' ? '.parquet' : `.${codec === 'gzip' ? 'gz' : codec}.parquet`,
       accepts: acceptsOnly(schema),
@@ -60,13 +61,14 @@ export function parquetFormat(
           throw new DataError('The Parquet format needs a struct in each record')
         const names = record && findPlaceholders(record, isPlaceholder)
         const value = names ? (withoutPlaceholders(given, names) as Struct) : given
-        const context = { bytes: 0, leafOf }
+        const context = { bytes: 0, hasNegativeZero: false, leafOf }
         const row = (names ? value.schema : schema).fields.map((field) =>
           toCell(field.name, field.schema, value.get(field, !field.schema.optional), context),
         )
         return () => {
           if (names) elements = rootElements((stored = value.schema))
           columns.forEach((column, index) => column.push(row[index] ?? null))
+          hasNegativeZero ||= context.hasNegativeZero
           return context.bytes
         }
       },
@@ -74,7 +76,12 @@ export function parquetFormat(
         new Uint8Array(
           parquetWriteBuffer({
             schema: elements,
-            columnData: stored.fields.map(({ name, index }) => ({ name, data: columns[index]! })),
+            columnData: stored.fields.map(({ name, index }) => ({
+              name,
+              data: columns[index]!,
+              // The writer's dictionaries take -0 for 0.
+              ...(hasNegativeZero && { encoding: 'PLAIN' }),
+            })),
             codec: codecs[codec],
             compressors,
             rowGroupSize: 100_000,
@@ -121,7 +128,7 @@ function toCell(
   name: string,
   schema: Schema,
   value: Value,
-  context: { bytes: number; readonly leafOf: LeafOf },
+  context: { bytes: number; hasNegativeZero: boolean; readonly leafOf: LeafOf },
 ): unknown {
   context.bytes +=
     VALUE_BYTES + (typeof value === 'string' || value instanceof Uint8Array ? value.length : 0)
@@ -148,6 +155,7 @@ function toCell(
         value: toCell(name, schema.values, item, context),
       }))
   }
+  if (Object.is(cell, -0)) context.hasNegativeZero = true
   if (cell === undefined)
     throw new DataError(
       `The value of ${name} does not fit its type ${schema.name ?? schema.type}${leaf?.wayOut ?? ''}`,

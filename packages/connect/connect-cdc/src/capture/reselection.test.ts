@@ -48,6 +48,10 @@ test('a value is selected unless an earlier event has it, and a sink can tell it
     const pending = { [kind]: [{ id: 'db.other' }, { id: 'db.b' }] }
     assert.deepEqual(await complete(both(), { pending }), ['placeholder', 'b1'])
   }
+  const resend = { repair: { pending: [{ tables: ['db.b'] }] } }
+  assert.deepEqual(await complete(both(), { pending: resend }), ['placeholder', 'b1'])
+  const afterGap = parseProgress({}, { accept_gap: true })
+  assert.deepEqual(await complete(both(), { pending: afterGap }), ['a1', 'b1'])
   const properties = { 'column.truncate.to.5.chars': 'db.a.large' }
   assert.deepEqual(await complete(both(), { properties }), ['a1', 'placeholder'])
 })

@@ -77,14 +77,17 @@ export class Reselection {
     )
     // A placeholder refers to the previous event with the same key.
     const isUpdate = before !== undefined && !changesKey
-    const hasPreviousEvent = isUpdate && !this.#awaitsSnapshot(format.id)
+    const hasPreviousEvent = isUpdate && !this.#mayLackRows(format.id)
     const needed = omitted.filter((index) => !hasPreviousEvent || !format.placeholders.has(index))
     const wanted = this.#log.reselectsAll ? omitted : needed
     return wanted.length > 0 ? { at, change, after, wanted, needed, changesKey } : undefined
   }
 
-  #awaitsSnapshot(id: string): boolean {
-    const { snapshot, incremental, stale } = this.#session.progress
+  /** Whether the topic of a table awaits a snapshot, or the repair after a gap. */
+  #mayLackRows(id: string): boolean {
+    const { snapshot, incremental, stale, repair } = this.#session.progress
+    if (repair.verified !== undefined) return true
+    if (repair.pending.some(({ tables }) => tables.includes(id))) return true
     return [snapshot, incremental, stale].some((tables) => tables.some((table) => table.id === id))
   }
 

@@ -53,6 +53,8 @@ export class MemoryDatabase implements Database {
   isReplica = false
   /** While it is set, the queries of side sessions wait for it. */
   lock: Promise<void> | undefined
+  /** While it is set, the rows that a side session has read are on their way. */
+  delay: Promise<void> | undefined
   readonly transactions: LogEvent[][] = []
   readonly product: Product = {
     name: 'memory',
@@ -171,7 +173,7 @@ export class MemoryDatabase implements Database {
         lock: unlocked,
         // The stream can pass a query that is slow to return.
         high: async () => {
-          if (this.#random.chance(0.5)) await setImmediate()
+          await this.delay
           return await this.#later(end)
         },
         unlock: () => this.#later(() => {}),

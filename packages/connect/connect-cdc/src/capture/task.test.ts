@@ -312,6 +312,21 @@ test('rows that change without events get a snapshot, whenever the task crashes'
   }
 })
 
+test('a chunk loses the rows that the stream has changed while its query ran', async () => {
+  const capture = new Capture(1, true, { ...SIGNALS, 'incremental.snapshot.chunk.size': '100' })
+  const { database } = capture
+  const { promise, resolve } = Promise.withResolvers<void>()
+  await capture.settle()
+  database.delay = promise
+  database.signal('execute-snapshot', ALL)
+  await capture.settle()
+  for (let count = 0; count < 5; count++) database.write()
+  await capture.settle()
+  resolve()
+  await capture.settle()
+  capture.irregularEvents()
+})
+
 test('the stream goes on while a backfill waits for a lock', async () => {
   const capture = new Capture(1, true)
   const { database } = capture

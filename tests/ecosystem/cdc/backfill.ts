@@ -251,10 +251,9 @@ const postgresChecks: Checks = {
 }
 
 const SEMISYNC_PLUGIN = "INSTALL PLUGIN rpl_semi_sync_source SONAME 'semisync_source.so'"
-const GTID_MODES = ['OFF_PERMISSIVE', 'ON_PERMISSIVE', 'ON'].map(
-  (mode) => `SET GLOBAL gtid_mode = ${mode}`,
-)
-const GTIDS = [SEMISYNC_PLUGIN, 'SET GLOBAL enforce_gtid_consistency = ON', ...GTID_MODES].join(';')
+const WITHOUT_GTIDS = ['ON_PERMISSIVE', 'OFF_PERMISSIVE', 'OFF']
+  .map((mode) => `SET GLOBAL gtid_mode = ${mode}`)
+  .join(';')
 
 export const backfillSuites: readonly Suite[] = (
   [
@@ -262,7 +261,7 @@ export const backfillSuites: readonly Suite[] = (
     ['postgresql-18', 'postgresql-18', postgresChecks, undefined],
     ['mariadb', 'mariadb', commonChecks, undefined],
     ['mysql', 'mysql', commonChecks, SEMISYNC_PLUGIN],
-    ['mysql-gtid', 'mysql', loadChecks, GTIDS],
+    ['mysql-no-gtid', 'mysql', loadChecks, `${SEMISYNC_PLUGIN}; ${WITHOUT_GTIDS}`],
   ] as const
 ).map(([name, server, checks, prepare]) =>
   rigSuite(

@@ -14,6 +14,7 @@ test('all of the progress survives a restart', () => {
     incremental: tables.toReversed(),
     incrementalPaused: true,
     repair: { pending: [], verified: '["db.a"]' },
+    readAt: 4,
     signalOffset: 0,
     inventory: 'i',
     stale: [{ kind: 'altered', id: 'c', cause: '' }],

@@ -38,10 +38,10 @@ const PRODUCTS = {
 
 type Product = Omit<Dialect, 'product'>
 
-/** Iceberg has no infinite dates, times within a day, and decimals of 38 digits. */
+/** Iceberg has no infinite dates, and its times are within a day. */
 function valuesOf({ sql, values }: ColumnType): readonly string[] {
-  const outside = /^(date|time)/.test(sql) ? /^-|24:00|838|infinity/ : /9{39}/
-  return values.filter((value) => !outside.test(value))
+  const isTemporal = /^(date|time)/.test(sql)
+  return values.filter((value) => !(isTemporal && /^-|24:00|838|infinity/.test(value)))
 }
 
 const numbers = (from: number, to: number, row: (id: number) => string): string =>

@@ -194,6 +194,8 @@ const binlogServer = (program: string, dir: string, port: number): Command => [
     '--no-defaults',
     `--datadir=${dir}/data`,
     `--socket=${dir}/socket`,
+    // At its start a server deletes all temporary tables in this folder, also those of others.
+    `--tmpdir=${dir}`,
     `--bind-address=${HOST}`,
     `--port=${port}`,
   ],
@@ -261,6 +263,7 @@ const mariadb: Product = {
         `--datadir=${dir}/data`,
         '--auth-root-authentication-method=normal',
         '--skip-test-db',
+        `--tmpdir=${dir}`,
       ],
       serve: [...binlogServer('/usr/sbin/mariadbd', dir, port), '--log-slave-updates'],
     }

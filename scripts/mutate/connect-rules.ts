@@ -18,6 +18,10 @@ export const connectRules: Readonly<Record<string, readonly Rule[]>> = {
       faults: [{ file: 'capture/task.ts', code: 'if (!isAccepted)', broken: 'if (false)' }],
     },
     {
+      line: 'A repair deletes no row',
+      faults: [{ file: 'capture/chunk.ts', code: 'this.absent?.changed(change)', broken: '' }],
+    },
+    {
       line: 'within a transaction',
       faults: [
         {

@@ -47,6 +47,14 @@ function valuesOf({ sql, values }: ColumnType): readonly string[] {
 const numbers = (from: number, to: number, row: (id: number) => string): string =>
   Array.from({ length: to - from + 1 }, (_, index) => `(${row(from + index)})`).join()
 
+/** Looks often, because the connector is stopped only for a moment. */
+async function until(isTrue: () => boolean): Promise<void> {
+  for (let waitedMs = 0; !isTrue(); waitedMs += 20) {
+    assert.ok(waitedMs < PATIENCE_MS, String(isTrue))
+    await setTimeout(20)
+  }
+}
+
 /** The connectors `source`, `jdbc` (to SQLite) and `lake`. */
 class Copies {
   server: Database
@@ -186,7 +194,8 @@ async function checkFailover(copies: Copies, replica: Database, fill: (id: numbe
   await replica.promote()
   copies.server = replica
   await replica.query('INSERT INTO orders VALUES (22, 7), (23, 7)')
-  assert.match(await connect.failure('source'), /verify source SINK --repair/)
+  await until(() => connect.states('source').includes('FAILED'))
+  assert.match(copies.traceOf('source'), /verify source SINK --repair/)
   assert.deepEqual((await copies.verify('lake', '--table', 'orders')).sort(), [
     'orders different total',
     'orders extra',
@@ -217,7 +226,7 @@ async function checkAcceptance(copies: Copies): Promise<void> {
   const offsets = [{ partition, offset: { ...offset, accept_gap: true } }]
   await connect.request('PATCH', '/connectors/source/offsets', { offsets })
   await connect.resume('source')
-  await connect.until(() => copies.traceOf('source').includes('Copies may be wrong'))
+  await until(() => copies.traceOf('source').includes('Copies may be wrong'))
   await connect.stop('source')
   await copies.verify('jdbc', '--repair', '--table', 'orders', '--accept-uncompared')
   assert.deepEqual(connect.states('source'), ['RUNNING', 'RUNNING'])
@@ -235,10 +244,10 @@ async function checkManyDifferences(copies: Copies): Promise<void> {
   const args = copies.args('jdbc', '--repair', '--table', 'many')
   const [program = '', ...all] = BrokerNode.samsa(['connect', 'verify', ...args])
   const child = start(program, all)
-  await connect.until(() => connect.states('source')[0] === 'STOPPED')
+  await until(() => connect.states('source')[0] === 'STOPPED')
   child.kill('SIGKILL')
   await exited(child)
-  await connect.until(() => connect.states('source').join() === 'RUNNING,RUNNING')
+  await until(() => connect.states('source').join() === 'RUNNING,RUNNING')
 
   let isWriting = true
   const writing = (async () => {

@@ -8,6 +8,7 @@ import type {
   SideColumn,
   SideTable,
 } from '@samsa/connect'
+import { unlessThrown } from '@samsa/stdx'
 import type { TableResult, VerifyRequest } from './request.ts'
 import { Routes } from './routes.ts'
 import { SideRows } from './side-rows.ts'
@@ -50,6 +51,8 @@ export class Planner {
   readonly notes: string[] = []
   /** All tables that the source connector reads. */
   readonly captured: string[] = []
+  /** Their topics. */
+  readonly topics = new Set<string>()
   readonly #request: VerifyRequest
   readonly #source: Side
   readonly #copy: Side
@@ -95,7 +98,10 @@ export class Planner {
     const origins = tables.flatMap((table): Origin[] => {
       const choice = chosen.find(([text]) => isNamed(table.name, text))
       const topic = routes?.topicOf(table)
-      if (topic !== undefined) this.captured.push(idOf(table.name))
+      if (topic !== undefined) {
+        this.captured.push(idOf(table.name))
+        this.topics.add(topic)
+      }
       if (chosen.length > 0 && !choice) return []
       if (choice?.[1]) return [{ table, topic: topic ?? '', copy: choice[1].split('.') }]
       if (!routes)
@@ -109,7 +115,27 @@ export class Planner {
       return []
     })
     if (unread.length > 0) this.notes.push(`The sink does not read ${unread.join(', ')}.`)
-    return origins
+    return chosen.length === 0 ? origins : [...origins, ...this.#sharers(origins, tables)]
+  }
+
+  /** The other tables that fill these copies. Without them, their rows would count as extra. */
+  #sharers(origins: readonly Origin[], tables: readonly SideTable[]): Origin[] {
+    const routes = this.#routes
+    const routed = (table: SideTable): Origin[] => {
+      const topic = routes?.topicOf(table)
+      if (topic === undefined || !routes?.isRead(topic)) return []
+      const copies = unlessThrown(() =>
+        routes.copiesOf(table.name, topic, this.#source, this.#copy),
+      )
+      return (copies ?? []).map((copy) => ({ table, topic, copy }))
+    }
+    const filled = origins
+      .filter(({ table, copy }) => routed(table).some((own) => idOf(own.copy) === idOf(copy)))
+      .map(({ copy }) => idOf(copy))
+    return tables
+      .filter((table) => !origins.some((origin) => origin.table === table))
+      .flatMap(routed)
+      .filter(({ copy }) => filled.includes(idOf(copy)))
   }
 
   #sameName({ name }: SideTable): QualifiedName {

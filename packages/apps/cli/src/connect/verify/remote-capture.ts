@@ -31,10 +31,10 @@ export class RemoteCapture {
   /** Its warnings about rows that it could not send. A restart withdraws them. */
   readonly problems = new Set<string>()
   readonly whyNoDeletes: string | undefined
+  readonly client: WorkerClient
   readonly #name: string
   readonly #sink: string
   readonly #repair: SourceRepair
-  readonly #client: WorkerClient
   readonly #options: ConnectOptions
   readonly #terminal: Terminal
   readonly #progress: (message: string) => void
@@ -84,7 +84,7 @@ export class RemoteCapture {
     if (this.#repair.whyNoRows) refuse(`${this.#name} ${this.#repair.whyNoRows}`)
     if (sink.whyNoUpserts) refuse(`${this.#sink} ${sink.whyNoUpserts}`)
     this.whyNoDeletes = this.#repair.whyNoDeletes ?? sink.whyNoDeletes
-    this.#client = client
+    this.client = client
     this.#options = options
     this.#terminal = terminal
     this.#progress = progress
@@ -92,7 +92,7 @@ export class RemoteCapture {
 
   /** Waits until the capture streams and has nothing to send again. Accepts a gap that stops it. */
   async untilIdle(): Promise<void> {
-    const [client, name] = [this.#client, this.#name]
+    const [client, name] = [this.client, this.#name]
     for (const patience = new Patience(this.#terminal, this.#progress); ;) {
       const { connector, tasks: [task] = [] } = (await client.findStatus(name)) ?? {}
       const failed = [connector, task].find((part) => part?.state === 'FAILED')
@@ -114,7 +114,7 @@ export class RemoteCapture {
   /** Also waits until the copy has what the capture has sent so far. */
   async untilCopied(): Promise<void> {
     await this.untilIdle()
-    await untilWritten(this.#client, this.#sink, new Patience(this.#terminal, this.#progress))
+    await untilWritten(this.client, this.#sink, new Patience(this.#terminal, this.#progress))
   }
 
   /** Hands the rows to the capture, once it has sent the earlier ones. */
@@ -142,20 +142,21 @@ export class RemoteCapture {
   }
 
   async #acceptGap(trace: string): Promise<void> {
-    if (!trace.includes('--repair') || this.gaps++ === MAX_GAPS)
-      refuse(`${this.#name} has failed: ${firstLine(trace)}`)
+    // Other failures mention the command too, as a later step and without the name.
+    const isGap = trace.includes(`verify ${this.#name} SINK --repair`)
+    if (!isGap || this.gaps++ === MAX_GAPS) refuse(`${this.#name} has failed: ${firstLine(trace)}`)
     this.#terminal.err(`Letting ${this.#name} continue after this failure: ${firstLine(trace)}\n`)
     await this.#alter((offset) => ({ ...offset, accept_gap: true }))
   }
 
   async #written(): Promise<number | undefined> {
-    return (await this.#client.findDiagnostics(this.#name))
+    return (await this.client.findDiagnostics(this.#name))
       .flatMap(({ metrics }) => metrics)
       .find(({ name }) => name === 'source-record-write-total')?.value
   }
 
   async #offset(): Promise<SourcePosition | undefined> {
-    const { offsets } = parseJson(await this.#client.offsets(this.#name)) as {
+    const { offsets } = parseJson(await this.client.offsets(this.#name)) as {
       offsets: Record<'partition' | 'offset', SourcePosition | null>[]
     }
     const wanted = Object.entries(this.#repair.partition)
@@ -166,7 +167,7 @@ export class RemoteCapture {
   }
 
   async #alter(change: (offset: SourcePosition) => SourcePosition): Promise<void> {
-    const [client, name] = [this.#client, this.#name]
+    const [client, name] = [this.client, this.#name]
     using _guard = resumeIfKilled(name, this.#options)
     await whileStopped(client, name, this.#terminal.interrupted, async () => {
       const offset = (await this.#offset()) ?? refuse(`${name} has no offset`)

@@ -6,6 +6,7 @@ import type { TablePair } from './plan.ts'
 import type { RemoteCapture } from './remote-capture.ts'
 import type { VerifyRequest, VerifyResult } from './request.ts'
 import { Resend } from './resend.ts'
+import { findSharedCopies } from './shared-copies.ts'
 
 /** One is enough, unless the copy takes two keys for one or rows move between merged tables. */
 const MAX_REPAIRS = 3
@@ -38,9 +39,10 @@ async function repairTables(request: VerifyRequest, capture: RemoteCapture) {
     // The sink may have created tables and columns since the last pass.
     const planner = new Planner(request)
     const pairs = (await planner.plan()).filter(({ result }) => open?.has(result.copy) ?? true)
+    const shared = await findSharedCopies(capture.client, request, planner.topics)
     const resend = new Resend({
       send: (rows) => capture.send(rows),
-      whyNoDeletes: capture.whyNoDeletes,
+      whyNoDeletes: ({ result }) => capture.whyNoDeletes ?? shared.get(result.copy),
       isFirstPass: pass === 0,
     })
     await comparePairs(request, pairs, pass < MAX_REPAIRS ? resend : undefined)

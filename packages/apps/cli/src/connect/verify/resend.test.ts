@@ -15,7 +15,7 @@ function setUp(options: Partial<ResendOptions> = {}) {
   const parts = { source: { reader: { keyTexts } }, result: { notes } }
   const pair = { ...parts, tableIds: ['db.t'], keyNames: ['id'] } as unknown as TablePair
   const send = async (rows: readonly ResentRows[]) => void rounds.push(rows)
-  const resend = new Resend({ send, whyNoDeletes: undefined, isFirstPass: true, ...options })
+  const resend = new Resend({ send, whyNoDeletes: () => undefined, isFirstPass: true, ...options })
   return { resend, pair, rounds, notes }
 }
 
@@ -50,7 +50,7 @@ test('any number of keys is sent, in rounds that fit into an offset', async () =
 })
 
 test('what cannot be repaired is named, and not sent', async () => {
-  const { resend, pair, rounds, notes } = setUp({ whyNoDeletes: 'of a setting' })
+  const { resend, pair, rounds, notes } = setUp({ whyNoDeletes: () => 'of a setting' })
   resend.add({ pair, row: rowOf(1) }, 'extra')
   resend.add({ pair, row: { ...rowOf(1), key: [] } }, 'different')
   resend.add({ pair, row: rowOf('invalid') }, 'duplicate')

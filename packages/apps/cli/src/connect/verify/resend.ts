@@ -16,7 +16,7 @@ const IMPATIENT_FROM = 10_000
 
 export interface ResendOptions {
   readonly send: (rows: readonly ResentRows[]) => Promise<void>
-  readonly whyNoDeletes: string | undefined
+  readonly whyNoDeletes: (pair: TablePair) => string | undefined
   /**
    * Only the first pass sends ranges, because the capture may order some keys in another way, and
    * rows that keep changing, because those never become equal.
@@ -70,8 +70,8 @@ export class Resend implements DifferenceListener {
         'Rows without a key cannot be repaired. Give the table a primary key, or empty the copy ' +
           'and take a blocking snapshot by signal.',
       )
-    if (kind === 'extra' && whyNoDeletes)
-      return note(pair, `Extra rows cannot be repaired, because ${whyNoDeletes}.`)
+    const reason = kind === 'extra' && whyNoDeletes(pair)
+    if (reason) return note(pair, `Extra rows cannot be repaired, because ${reason}.`)
     this.#held.push({
       pair,
       row,

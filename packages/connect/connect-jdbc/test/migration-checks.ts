@@ -132,6 +132,28 @@ export const migrationChecks: Readonly<Record<string, Check>> = {
     assert.deepEqual(await rig.rows(), ['1|7', '2|007', '3|3'])
   },
 
+  async 'a longer text, a larger number or a new label is no dead letter'(rig) {
+    if (rig.product === 'sqlite') return
+    const isPostgresql = rig.product === 'postgresql'
+    if (isPostgresql) await rig.sql("CREATE TYPE $t_kind AS ENUM ('a')")
+    const kind = isPostgresql ? '$t_kind' : "ENUM ('a')"
+    await rig.sql(`CREATE TABLE $t (id INT PRIMARY KEY, v VARCHAR(3), n SMALLINT, k ${kind})`)
+    const fields = { v: text('a'), n: int(1), k: text('a') }
+    for (const grown of [{ v: text('longer') }, { n: int(100_000) }, { k: text('b') }]) {
+      const entries = [row(1, fields), row(1, { ...fields, ...grown })]
+      await assert.rejects((await rig.sink(TOLERANT))(entries), /offset 1: .*Give the column/)
+    }
+    assert.deepEqual(rig.reported, [])
+  },
+
+  async 'a plain record with the name of a change event keeps the columns that it lacks'(rig) {
+    const values = [{ a: int(1), b: [Schema.int32(optional), 1] }, { a: int(2) }] as Fields[]
+    await (
+      await rig.sink()
+    )(values.map((fields) => [1, struct(fields, 'mail.Envelope')]))
+    assert.deepEqual(await rig.rows(), ['1|2|1'])
+  },
+
   async 'a key that gains, loses or swaps a column, or is dropped, stops the task'(rig) {
     const fields = { id: int(1), a: int(1), b: int(1) }
     const { id, a, b } = fields

@@ -194,11 +194,20 @@ export interface Database {
 }
 
 /**
- * `transient`: a new connection may succeed. `row`: the database rejects a value. `unique`: another
- * row has that value. `reference`: a foreign key does not hold. `cascade`: a delete would reach
- * other rows. `missing`: an update without all values has found no row.
+ * `transient`: a new connection may succeed. `size`: a value is too long or too large for its
+ * column, or a label that its enum lacks. `row`: the database rejects a value for another reason.
+ * `unique`: another row has that value. `reference`: a foreign key does not hold. `cascade`: a
+ * delete would reach other rows. `missing`: an update without all values has found no row.
  */
-export type Fault = 'transient' | 'row' | 'unique' | 'reference' | 'cascade' | 'missing' | 'other'
+export type Fault =
+  | 'transient'
+  | 'size'
+  | 'row'
+  | 'unique'
+  | 'reference'
+  | 'cascade'
+  | 'missing'
+  | 'other'
 
 export class DatabaseError extends Error {
   override readonly name = 'DatabaseError'

@@ -275,8 +275,10 @@ function rethrow(error: QueryError & { sqlMessage?: string }): never {
     [1205, 1290, 1040, 1927, 4031].includes(errno)
   if (errno === 1451 || errno === 1452) throw new DatabaseError('reference', error)
   if (errno === 1062) throw new DatabaseError('unique', error)
-  // A truncated, missing or incorrect value, and a failed check.
-  const row = /^(2[23]|45)/.test(sqlState) || [1265, 1364, 1366, 3819].includes(errno)
+  // A number out of range, an unknown label, and a value that is too long.
+  if ([1264, 1265, 1406].includes(errno)) throw new DatabaseError('size', error)
+  // A missing or incorrect value, and a failed check.
+  const row = /^(2[23]|45)/.test(sqlState) || [1364, 1366, 3819].includes(errno)
   throw new DatabaseError(transient ? 'transient' : row ? 'row' : 'other', error)
 }
 

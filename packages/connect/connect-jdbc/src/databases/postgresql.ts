@@ -110,6 +110,7 @@ const faults: readonly (readonly [Fault, RegExp])[] = [
   ['reference', /^(23503|23001)/],
   // The second is a violation of an exclusion constraint.
   ['unique', /^(23505|23P01)/],
+  ['size', /^2200[13]/],
   ['row', /^(2[123]|54000|P0001)/],
 ]
 
@@ -289,7 +290,8 @@ function connect(address: ServerAddress): Promise<pg.Client> {
 function rethrow(error: Error): never {
   const state = error instanceof pg.DatabaseError ? (error.code ?? '') : '08'
   const [fault = 'other'] = faults.find(([, states]) => states.test(state)) ?? []
-  throw new DatabaseError(fault, error)
+  const lacksLabel = error instanceof pg.DatabaseError && error.routine === 'enum_in'
+  throw new DatabaseError(lacksLabel ? 'size' : fault, error)
 }
 
 function typeName({ kind, precision, scale, items }: SqlType): string {

@@ -1,6 +1,7 @@
 // Databases round or cut a value that its column cannot hold, without an error. These checks find
 // such values before they are sent.
 import { DataError, Decimal, floatHolds } from '@samsa/connect'
+import { DatabaseError } from '../databases/database.ts'
 import type { Capacity, Cell, Column, Row, SqlType } from '../databases/database.ts'
 import type { FieldType } from './field-types.ts'
 
@@ -10,7 +11,10 @@ const HAS_DATE = /^\d{4,}-\d/
 const HAS_TIME_OF_DAY = /[ T](?!00:00(:00(\.0+)?)?(Z|\+00(:?00)?| BC)?$)\d\d:/
 const HAS_OFFSET = /:\d\d(\.\d+)? ?[+-][0:]*[1-9]/
 
-/** Returns a function that throws DataError for a row with a value that its column would change. */
+/**
+ * Returns a function that throws for a row with a value that its column would change: a
+ * DatabaseError if it is too long, and otherwise a DataError.
+ */
 export function compileCheck(
   columns: readonly Column[],
   types: readonly FieldType[],
@@ -26,8 +30,11 @@ export function compileCheck(
     return { column, index, holds }
   })
   return (row) => {
-    for (const { column, index, holds } of checks)
-      if (!holds(row[index] ?? null)) throw new DataError(explain(column, row[index] ?? null))
+    for (const { column, index, holds } of checks) {
+      if (holds(row[index] ?? null)) continue
+      const error = new DataError(explain(column, row[index] ?? null))
+      throw column.capacity?.length === undefined ? error : new DatabaseError('size', error)
+    }
   }
 }
 

@@ -1,4 +1,4 @@
-import { DataError, Schema, Struct } from '@samsa/connect'
+import { DataError, isChangeSchema, Schema, Struct } from '@samsa/connect'
 import type { Field, SinkRecord, StructSchema, Value } from '@samsa/connect'
 import { toFieldType } from './field-types.ts'
 import type { FieldType } from './field-types.ts'
@@ -78,8 +78,7 @@ export function buildLayout(
 function isCaptured({ keySchema, value }: SinkRecord): boolean {
   const hasCapturedKey = keySchema?.name?.endsWith('.Key') === true
   if (!(value instanceof Struct)) return hasCapturedKey
-  const name = value.schema.name ?? ''
-  return name.endsWith('.Envelope') || (hasCapturedKey && name.endsWith('.Value'))
+  return isChangeSchema(value.schema) && (hasCapturedKey || !value.schema.name!.endsWith('.Value'))
 }
 
 /** Applies the lists of fields, whose entries pass through `fold`. */

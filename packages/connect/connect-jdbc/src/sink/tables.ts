@@ -15,7 +15,7 @@ import type { SinkOptions } from './settings.ts'
 export interface Target extends Pick<Write, 'table' | 'keys' | 'values'> {
   /** The row of a change, as these columns take it. */
   readonly rowOf: (change: Change) => Row
-  /** Throws DataError for a row that the columns would change. */
+  /** Throws for a row that the columns would change. */
   readonly check: (row: Row) => void
 }
 

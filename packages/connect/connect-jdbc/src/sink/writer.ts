@@ -1,4 +1,4 @@
-import { DataError, rejectRecord } from '@samsa/connect'
+import { ConnectError, DataError, rejectRecord } from '@samsa/connect'
 import type { SinkRecord, SinkTaskContext, TopicPartition } from '@samsa/connect'
 import { DatabaseError, hasFault } from '../databases/database.ts'
 import type { Database, Fault } from '../databases/database.ts'
@@ -190,6 +190,16 @@ export class RowWriter {
       const hasTime = isForeignKey || hasForeignKey || !(isFull || this.#isOver(sinceMs))
       if (mayWait && hasTime) return pass.defer(step, isForeignKey)
     }
+    // Events do not show that the source has lengthened a column. A dead letter would leave the
+    // previous row in the copy.
+    const isCopied =
+      step.kind === 'write' && step.layout.isCaptured && this.#options.operation !== 'insert'
+    if (isCopied && hasFault(error, 'size'))
+      throw new ConnectError(
+        `${step.table} cannot hold the row of ${partitionOf(step.record)} at offset ${step.record.offset}: ` +
+          `${error.message}. Give the column the type that it has in the source, and restart the task`,
+        { cause: error },
+      )
     pass.finish([step])
     this.#reject(step.record, error)
   }
@@ -243,7 +253,15 @@ export class RowWriter {
       for (const { record, table } of missed) this.#context.skip(record, NO_ROW, { table })
       return undefined
     } catch (error) {
-      const isRejection = hasFault(error, 'row', 'unique', 'reference', 'cascade', 'missing')
+      const isRejection = hasFault(
+        error,
+        'size',
+        'row',
+        'unique',
+        'reference',
+        'cascade',
+        'missing',
+      )
       if (isRejection || error instanceof DataError) return error
       // A user can drop a column of the copy as soon as the source has.
       const mayBeOutdated = hasFault(error, 'other') && !isRepeated

@@ -1,6 +1,7 @@
 // What `samsa connect verify` needs to know of a sink.
 import { ConnectError, parseSettings } from '@samsa/connect'
 import type { Properties, SinkTables } from '@samsa/connect'
+import { columnFilter } from '../sink/layout.ts'
 import { parseSinkOptions, sinkSettings } from '../sink/settings.ts'
 import { Catalog } from './catalog.ts'
 
@@ -34,14 +35,6 @@ export function describeTables(properties: Properties): SinkTables {
       const isFolded = copy.product === 'postgresql' && !sink.exactNames
       return [(isFolded ? text.toLowerCase() : text).split('.')]
     },
-    writesField(topic, field) {
-      const prefix = `${topic}:`
-      const [included, excluded] = [sink.included, sink.excluded].map((entries) =>
-        entries
-          .map((entry) => (entry.startsWith(prefix) ? entry.slice(prefix.length) : entry))
-          .filter((entry) => !entry.includes(':')),
-      )
-      return (included!.length === 0 || included!.includes(field)) && !excluded!.includes(field)
-    },
+    writesField: (topic, field) => columnFilter(sink, topic)(field),
   }
 }

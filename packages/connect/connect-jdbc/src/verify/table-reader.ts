@@ -106,7 +106,7 @@ export class TableReader implements RowReader {
     try {
       return await query(rows)
     } catch (error) {
-      if (!hasFault(error, 'row')) throw error
+      if (!hasFault(error, 'size', 'row')) throw error
       await this.#database.query('ROLLBACK')
       if (rows.length === 1) {
         if (rows[0]!.selection === this.#selection) throw error

@@ -34,7 +34,9 @@ export function isChangeEvent(value: Value): boolean {
 
 /** Whether a schema is that of Debezium's change events, or of the rows in them. */
 export const isChangeSchema = perSchema((schema: Schema) =>
-  /\.(Envelope|Value)$/.test(schema.name ?? ''),
+  schema.name?.endsWith('.Envelope')
+    ? schema.type === 'struct' && fieldOf(schema, 'op') !== undefined
+    : schema.name?.endsWith('.Value') === true,
 )
 
 /** Whether a schema is that of Debezium's heartbeats, schema changes or transaction markers. */

@@ -46,6 +46,12 @@ export function namesIn(value: Value): string[] | undefined {
   return entries && Array.from(entries.keys(), String)
 }
 
+/** Whether Debezium's headers name a SQL database. They outlast transforms, and need no schema. */
+export const isFromSqlTable = ({ headers }: SinkRecord): boolean =>
+  headers.some(
+    ({ key, value }) => key === '__debezium.context.connectorName' && value !== 'mongodb',
+  )
+
 type PlaceholderTest = (value: Value) => boolean
 
 export function createChangeReader(config: IcebergConfig): ChangeReader {

@@ -91,7 +91,7 @@ test('a key column that old rows lack stops the task, and the way out makes room
 test('a key column that only deleted rows lack is followed, but not declared', async () => {
   using capture = new Capture({ id: int }, ['id']).send('c', { id: 1 })
   const columns = { id: int, tenant: Schema.int32({ optional: true }) }
-  capture.alter(columns, ['id']).send('u', { id: 1, tenant: 1 })
+  capture.alter(columns, ['id']).send('u', { id: 1 }).send('u', { id: 1, tenant: 1 })
   await capture
     .alter(columns, ['tenant', 'id'])
     .send('c', { id: 1, tenant: 2 })
@@ -212,6 +212,9 @@ test("a user's column of another type keeps converting, and a dropped column is 
     spec: { 'spec-id': 0, fields: [] },
     properties: {},
   })
+  // A tombstone has only the key, and so does not tell the types of the other fields.
+  const [deletion] = capture.send('d', { id: 0, c: 0 }).records
+  capture.records[0] = { ...deletion!, value: null, valueSchema: null }
   await capture.send('c', { id: 1, c: 5 }).sink()
   await capture.send('c', { id: 2, c: 6 }).alter({ id: int }, ['id']).send('c', { id: 3 }).sink()
   assert.deepEqual(await capture.rows(), ['1 5', '2 6', '3 -'])
@@ -224,6 +227,22 @@ test('a value that its column cannot hold is no dead letter, and infinity is the
   await assert.rejects(capture.sink(), stop('at offset 1. The value of time'))
   await capture.sink(WARN)
   assert.deepEqual([await capture.rows(), capture.lake.rejected], [['1 1 2147483647'], []])
+})
+
+test('an unwrapped row without a schema that does not fit is no dead letter, but a document is', async () => {
+  for (const connector of ['postgresql', 'mongodb']) {
+    using capture = new Capture({ id: int }, ['id'])
+    const headers = [{ key: '__debezium.context.connectorName', schema: text, value: connector }]
+    const records = [1, 'a'].map((c, offset) => ({
+      ...recordAt(offset, { id: 1, c }, null),
+      key: { id: 1 },
+      headers,
+    }))
+    await capture.sink({}, records.slice(0, 1))
+    if (connector === 'mongodb') await capture.sink({}, records)
+    else await assert.rejects(capture.sink({}, records), stop('at offset 1. The value of c'))
+    assert.equal(capture.lake.rejected.length, connector === 'mongodb' ? 1 : 0)
+  }
 })
 
 test('a truncation deletes the earlier rows, if their order is known', async () => {

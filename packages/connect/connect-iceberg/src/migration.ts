@@ -22,6 +22,8 @@ import type { IcebergConfig } from './settings.ts'
 export interface Source {
   readonly key?: readonly string[] | undefined
   readonly keyTypes?: string | undefined
+  /** The columns that they have filled. Only the type of such a column can change. */
+  readonly filled: readonly string[]
   /** By column: the type of its field, if the column had another one from the start. */
   readonly converted: Readonly<Record<string, string>>
   /** With several partitions: a record up to this time that differs is an old one. */
@@ -63,6 +65,7 @@ export function planMigration(
   const source: Source = {
     key: key?.names ?? previous?.key,
     keyTypes: key?.types ?? previous?.keyTypes,
+    filled: columns.filled,
     converted: columns.converted,
     sinceMs: previous?.sinceMs,
   }
@@ -94,10 +97,12 @@ function wantedFields(
 function followColumns(current: TableSchema, context: Context) {
   const { table, record, change, config, previous } = context
   const converted = { ...previous?.converted }
+  const known = previous?.filled ?? []
   const evolves = config['iceberg.tables.evolve-schema-enabled']
   const shape = change.row ?? change.deleted
   const isChecked = change.isCaptured && (evolves || hasIds(config))
-  if (!isChecked || !(shape?.value instanceof Struct)) return { schema: current, converted }
+  if (!isChecked || !(shape?.value instanceof Struct))
+    return { schema: current, filled: known, converted }
   const rowSchema = shape.value.schema
   const wanted = wantedFields(current, shape, config).filter(({ name }) =>
     current.fields.some((field) => field.name === name),
@@ -129,7 +134,7 @@ function followColumns(current: TableSchema, context: Context) {
       continue
     }
     const { type } = wanted.find(({ name }) => name === field.name)!
-    if (previous === undefined) converted[field.name] = JSON.stringify(type)
+    if (!known.includes(field.name)) converted[field.name] = JSON.stringify(type)
     if (converted[field.name] === JSON.stringify(type)) continue
     const problem = describeChange(table.name, difference)
     if (isPartitionedBy(table, field))
@@ -142,7 +147,8 @@ function followColumns(current: TableSchema, context: Context) {
     delete converted[field.name]
     obstacle ??= [problem, `the column is renamed to ${retired.name}, and an empty one is added`]
   }
-  return { schema, converted, obstacle }
+  const filled = [...new Set([...known, ...wanted.map(({ name }) => name)])]
+  return { schema, filled, converted, obstacle }
 }
 
 function withField(schema: TableSchema, old: Field, next: Field, ...last: Field[]): TableSchema {

@@ -10,7 +10,7 @@ import {
 import type { Catalog, Table, TableSchema } from '@samsa/iceberg'
 import { present } from '@samsa/stdx'
 import type { ChangedKeys } from './changed-keys.ts'
-import { createChangeReader, hasIds } from './changes.ts'
+import { createChangeReader, hasIds, isFromSqlTable } from './changes.ts'
 import type { Change, ChangeReader } from './changes.ts'
 import { FileSet } from './file-set.ts'
 import { completeRows } from './incomplete-rows.ts'
@@ -313,8 +313,9 @@ export class TableWriter {
 
   /** What becomes of a change with an error. A dead letter would leave an outdated row in a copy. */
   #unless(error: DataError | undefined, change: Change): Change | DataError {
-    if (error === undefined || !change.isCaptured || !hasIds(this.#config)) return error ?? change
-    const record = (change.row ?? change.deleted)!
+    if (error === undefined || !hasIds(this.#config)) return error ?? change
+    const record = change.row ?? change.deleted
+    if (record === undefined || !(change.isCaptured || isFromSqlTable(record))) return error
     this.#inexact(
       `${this.#name} cannot take the record of ${originOf(record)} at offset ${record.offset}. ${error.message.replace(/\.$/, '')}`,
       'such records are skipped. The source sends a column as text if it is in column.text.list',

@@ -40,6 +40,14 @@ test('a record that would fail its whole request is rejected before', () => {
   assert.throws(() => lines({}, 'k', null), /behavior\.on\.null\.values/)
 })
 
+test('a placeholder within a change event is rejected, unless the event inserts it', () => {
+  const after = { a: '__debezium_unavailable_value' }
+  const event = (op: string) => ({ op, after, source: { connector: 'postgresql' } })
+  assert.throws(() => lines({}, 'k', event('u')), /field a.*reselect/)
+  assert.match(lines({}, 'k', event('c')) ?? '', /unavailable/)
+  assert.match(lines({ 'key.ignore': 'true' }, 'k', event('u')) ?? '', /unavailable/)
+})
+
 test('an integer beyond 64 bits keeps its digits', () => {
   assert.match(
     lines({}, 'k', '{"n":[9223372036854775807,18446744073709551615]}') ?? '',

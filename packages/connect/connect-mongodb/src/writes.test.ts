@@ -47,6 +47,15 @@ test('both forms of JSON keep the types of BSON', () => {
   )
 })
 
+test('a placeholder within a change event does not replace a document', () => {
+  const after = { a: '__debezium_unavailable_value' }
+  const event = { op: 'u', after, source: { connector: 'postgresql' } }
+  const byKey = { 'document.id.strategy': 'FullKeyStrategy' }
+  assert.throws(() => writes(byKey, event, 1), /field a.*reselect/)
+  assert.equal(writes(byKey, { ...event, op: 'c' }, 1).length, 1)
+  assert.equal(writes({}, event, 1).length, 1)
+})
+
 test('a record without an id gets the same one each time', () => {
   assert.deepEqual(writes({}, { a: 1 }), writes({}, { a: 1 }))
   assert.notDeepEqual(writes({}, { a: 1 }), writes({}, { a: 1 }, null, 8))

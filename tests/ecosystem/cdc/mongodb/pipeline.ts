@@ -116,8 +116,12 @@ export async function startPipeline(
       ...inIceberg,
       Parquet: await readObjects(topic),
     })) {
-      // Iceberg keeps a column that has had another type, with a number after its name.
-      const difference = findDifference(documents, rows, /^(_(?!id).*|recast_\d+)$/)
+      // Iceberg has a second column for the field that has changed its type.
+      const merged = rows.map(({ recast_text, ...row }) => ({
+        ...row,
+        recast: row['recast'] ?? recast_text ?? null,
+      }))
+      const difference = findDifference(documents, merged, /^_(?!id)/)
       if (difference) return `${reader}: ${difference}`
     }
     return undefined

@@ -13,7 +13,6 @@ import type { Pipeline } from './pipeline.ts'
 import { COLLECTIONS, DATABASE, Workload } from './workload.ts'
 
 const SETTLE_MS = 120_000
-const INEXACT = 'iceberg.tables.on-inexact-change'
 
 interface Run extends Pipeline {
   readonly broker: BrokerNode
@@ -104,19 +103,25 @@ const FAULTS = {
     const sink = dice.pick(['jdbc', 'iceberg'])
     await Promise.all([runVerify(run, 0, sink, '--repair', '--wait', '1'), pair.rejoin()])
   },
-  /** The sinks with typed columns stop, and their errors say how to go on. */
+  /** The sinks with typed columns stop, and the guide says how to go on. */
   async 'a field whose numbers become words'(run) {
     const { worker, configs, sql } = run
+    await run.workload.mark()
     await untilEqual(run)
     await run.workload.recast()
-    await untilFailed(run, 'jdbc', /recast/)
+    await untilFailed(run, 'jdbc', /invalid input syntax for type integer/)
     for (const name of COLLECTIONS)
       await sql.query(`ALTER TABLE ${SOURCE}_${DATABASE}_${name} ALTER recast TYPE text`)
     await worker.request('POST', '/connectors/jdbc/restart?includeTasks=true&onlyFailed=true')
-    await untilFailed(run, 'iceberg', /recast.*on-inexact-change=warn/s)
-    await worker.put('iceberg', { ...configs['iceberg'], [INEXACT]: 'warn' })
-    await runVerify(run, 0, 'iceberg', '--repair', '--wait', '1')
-    await worker.put('iceberg', configs['iceberg']!)
+    await untilFailed(run, 'iceberg', /recast \(string\) does not fit/)
+    await worker.put('iceberg', {
+      ...configs['iceberg'],
+      transforms: 'unwrap,rename',
+      'transforms.rename.type': 'org.apache.kafka.connect.transforms.ReplaceField$Value',
+      'transforms.rename.renames': 'recast:recast_text',
+    })
+    for (const name of ['jdbc', 'iceberg'])
+      await eventually(`${name} runs again`, () => failureOf(run, name))
   },
 } satisfies Record<string, (run: Run) => Promise<void>>
 

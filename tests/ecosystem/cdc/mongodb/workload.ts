@@ -80,6 +80,12 @@ export class Workload {
     this.#fields = { ...this.#fields, ...LATER }
   }
 
+  /** A copy that has these documents has all earlier changes. */
+  async mark(): Promise<void> {
+    for (const name of COLLECTIONS)
+      await this.collection(name).insertOne({ _id: IDS[name](DOCUMENTS) as never })
+  }
+
   /** Turns the numbers of `recast` into words, which a column of numbers cannot hold. */
   async recast(): Promise<void> {
     this.#fields = { ...this.#fields, recast: (dice) => `no. ${dice.below(99)}` }

@@ -2,9 +2,14 @@ import { Decimal128 } from 'mongodb'
 import type { Bson, Document } from './bson.ts'
 
 const OLD_BINARY = 2
+const NAME_SLOTS_MASK = 0xfff
+const MAX_KEPT_NAME = 64
+
+/** Recent names of fields, by a hash. They repeat, and decoding one costs more than comparing it. */
+const names = Array.from<string | undefined>({ length: NAME_SLOTS_MASK + 1 })
 
 /** Decodes a document that the server has sent. Binary values share memory with `bytes`. */
-export const readDocument = (bytes: Buffer): Document => new Map(new Reader(bytes).fields())
+export const readDocument = (bytes: Buffer): Document => new Reader(bytes).fields()
 
 class Reader {
   readonly #bytes: Buffer
@@ -14,12 +19,22 @@ class Reader {
     this.#bytes = bytes
   }
 
-  fields(): [string, Bson][] {
-    const fields: [string, Bson][] = []
+  fields(): Document {
+    const fields: Document = new Map()
     this.#skip(4)
     for (let type = this.#byte(); type !== 0; type = this.#byte())
-      fields.push([this.#name(), this.#value(type)])
+      fields.set(this.#name(), this.#value(type))
     return fields
+  }
+
+  #items(): Bson[] {
+    const items: Bson[] = []
+    this.#skip(4)
+    for (let type = this.#byte(); type !== 0; type = this.#byte()) {
+      this.#name()
+      items.push(this.#value(type))
+    }
+    return items
   }
 
   #value(type: number): Bson {
@@ -30,9 +45,9 @@ class Reader {
       case 0x02:
         return this.#string()
       case 0x03:
-        return new Map(this.fields())
+        return this.fields()
       case 0x04:
-        return this.fields().map(([, item]) => item)
+        return this.#items()
       case 0x05: {
         const [length, subtype] = [this.#int32(), this.#byte()]
         const data = this.#take(length)
@@ -58,7 +73,7 @@ class Reader {
         return { type: 'symbol', text: this.#string() }
       case 0x0f:
         this.#skip(4)
-        return { type: 'code', text: this.#string(), scope: new Map(this.fields()) }
+        return { type: 'code', text: this.#string(), scope: this.fields() }
       case 0x10:
         return this.#int32()
       case 0x11:
@@ -99,7 +114,18 @@ class Reader {
   }
 
   #name(): string {
-    return this.#text(this.#bytes.indexOf(0, this.#at) + 1 - this.#at)
+    const [bytes, start] = [this.#bytes, this.#at]
+    let [end, hash] = [start, 0]
+    for (; bytes[end]; end++) hash = (hash * 31 + bytes[end]!) & NAME_SLOTS_MASK
+    const known = names[hash]
+    let isKnown = known?.length === end - start
+    for (let at = start; isKnown && at < end; at++)
+      isKnown = bytes[at]! < 0x80 && known!.charCodeAt(at - start) === bytes[at]
+    this.#at = end + 1
+    if (isKnown) return known!
+    const name = bytes.toString('utf8', start, end)
+    if (name.length <= MAX_KEPT_NAME) names[hash] = name
+    return name
   }
 
   /** The length includes the closing zero. */

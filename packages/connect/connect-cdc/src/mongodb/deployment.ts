@@ -1,8 +1,9 @@
 // What the connector reads from MongoDB: the change stream, and collections in chunks.
 import { ConnectError, RetriableError } from '@samsa/connect'
-import type { PluginContext } from '@samsa/connect'
+import type { PluginContext, SourceTaskContext } from '@samsa/connect'
 import { History, isUnknownToken, watch } from '@samsa/connect-mongodb/history'
 import type { Verdict } from '@samsa/connect-mongodb/history'
+import { awaitedLater } from '@samsa/stdx'
 import { Timestamp } from 'mongodb'
 import type {
   ChangeStream,
@@ -41,11 +42,12 @@ export type ReadOptions = Pick<FindOptions, 'projection' | 'sort' | 'skip' | 'ma
 
 /** Joins the fragments of the next event. Undefined if none arrives in time. */
 async function nextEvent(stream: Stream): Promise<Document | undefined> {
-  const event: Document = new Map()
+  let event: Document | undefined
   for (let next = await stream.tryNext(); next; next = await stream.next()) {
-    const { head = [], before = [], after = [], update = [], splitEvent } = next
-    for (const part of [...head, ...before, ...after, ...update])
-      for (const [name, value] of readDocument(part)) event.set(name, value)
+    const { head, before, after, update, splitEvent } = next
+    for (const part of [head, before, after, update])
+      if (part)
+        event = event ? new Map([...event, ...readDocument(part[0])]) : readDocument(part[0])
     if (splitEvent?.fragment === splitEvent?.of) return event
   }
   return undefined
@@ -77,16 +79,20 @@ export class Deployment {
   /** Each query is at least as new as all results so far, also on a secondary. */
   readonly #session: ClientSession
   readonly #history: History
+  readonly #sleep: (ms: number) => Promise<void>
   /** Undefined if the server looks up the documents of updates, or if nothing does. */
   #lookup: Lookup | undefined
   #stream: Stream | undefined
   #waitMs = 0
+  /** The next batch of a backlog, which the server prepares while the task writes this one. */
+  #ahead: Promise<Changes> | undefined
   /** The newest time that has affected a result. */
   #usedTime = 0n
 
-  constructor(config: MongoConfig, context: PluginContext, connection: Connection) {
+  constructor(config: MongoConfig, context: SourceTaskContext, connection: Connection) {
     this.isCaptured = collectionFilter(config)
     this.#config = config
+    this.#sleep = context.sleep
     this.#connection = connection
     this.#client = this.#connection.client
     this.#session = this.#client.startSession({ causalConsistency: true })
@@ -143,7 +149,8 @@ export class Deployment {
     return this.#connection.call('the change stream of MongoDB', async (): Promise<Changes> => {
       // The key of a sharded document is more than its `_id`.
       if (this.#history.isSharded) this.#lookup = undefined
-      const [events, next] = await this.#nextEvents(from, waitMs)
+      const [events, next] = await (this.#ahead ?? this.#nextEvents(from, waitMs))
+      this.#ahead = undefined
       const updates = this.#updatesAmong(events)
       if (this.#lookup && !(await this.#lookup.complete(updates))) {
         this.#lookup = undefined
@@ -153,6 +160,11 @@ export class Deployment {
       if (events.length > 0 && next.token) this.#history.saw(next.token)
       // A document that was looked up can be newer than its event.
       this.#use(updates.size > 0 ? undefined : next.time)
+      if (events.length >= this.#config['max.batch.size']) {
+        this.#ahead = awaitedLater(this.#nextEvents(next, waitMs))
+        // The driver sends the request in the next turn of the event loop.
+        await this.#sleep(0)
+      }
       return [events, next]
     })
   }

@@ -32,11 +32,10 @@ export function toJson(value: Bson, mode: JsonMode, comma = ','): string {
   if (typeof value === 'bigint' && mode !== 'relaxed') return `{"$numberLong": "${value}"}`
   if (Array.isArray(value)) return `[${value.map((item) => toJson(item, mode, comma)).join(comma)}]`
   if (isDocument(value)) {
-    const fields = Array.from(
-      value,
-      ([name, item]) => `${quote(name)}: ${toJson(item, mode, comma)}`,
-    )
-    return `{${fields.join(comma)}}`
+    let fields = ''
+    for (const [name, item] of value)
+      fields += `${fields && comma}${quote(name)}: ${toJson(item, mode, comma)}`
+    return `{${fields}}`
   }
   return isTagged(value) ? taggedJson(value, mode, comma) : String(value)
 }

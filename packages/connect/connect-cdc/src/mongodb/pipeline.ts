@@ -65,8 +65,10 @@ export const EVENT_PARTS = {
   update: ['updateDescription'],
 }
 
-function projection(): object {
-  const parts = Object.entries(EVENT_PARTS).map(([part, fields]) => [
+function projection(splits: boolean): object {
+  // Each part takes time to decode.
+  const chosen = splits ? EVENT_PARTS : { head: Object.values(EVENT_PARTS).flat() }
+  const parts = Object.entries(chosen).map(([part, fields]) => [
     part,
     [Object.fromEntries(fields.map((field) => [field, `$${field}`]))],
   ])
@@ -84,7 +86,7 @@ export function buildPipeline(config: MongoConfig): object[] {
     ...(order === 'internal_first' ? [ownFilter(config)] : []),
     ...given,
     ...(order === 'user_first' ? [ownFilter(config)] : []),
-    projection(),
+    projection(oversize === 'split'),
     ...(oversize === 'split' ? [{ $changeStreamSplitLargeEvent: {} }] : []),
   ]
 }

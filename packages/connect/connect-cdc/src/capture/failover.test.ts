@@ -47,5 +47,6 @@ test('the best host is chosen, and the other sessions end', async () => {
 test('the task waits while a host may still continue', async () => {
   await assert.rejects(choose('down,replica behind'), /down:1: refused; replica behind:1: why/)
   await assert.rejects(choose('down,replica gap'), RetriableError)
+  await assert.rejects(choose('denied,down'), /RetriableError: denied:1: wrong password; down:1/)
   await assert.rejects(choose('denied,replica behind'), /^\w+: wrong password$/)
 })

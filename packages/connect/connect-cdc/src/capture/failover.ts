@@ -64,10 +64,9 @@ export async function chooseServer(
     }
   }
   if (best && isDecisive(best, errors.length > 0)) return best
-  throw (
-    errors.find((error) => !(error instanceof RetriableError)) ??
-    new RetriableError(states.join('; '), { cause: errors[0] })
-  )
+  // A standby that rejects the user must not make a restart of the primary final.
+  const mayReturn = errors.length === 0 || errors.some((error) => error instanceof RetriableError)
+  throw mayReturn ? new RetriableError(states.join('; '), { cause: errors[0] }) : errors[0]
 }
 
 /** A host that does not respond may be the primary, and have what a replica lacks. */

@@ -26,6 +26,8 @@ export class Retries {
         `The database is not available after ${this.#failures} retries: ${error.message}`,
         { cause: error },
       )
+    // If the worker dies too, only a stored offset shows that a failover has lost captured changes.
+    if (this.#failures === 0) this.#context.requestCommit()
     this.#context.warning(
       'connection',
       `The database is not available, and the task keeps trying: ${error.message}`,

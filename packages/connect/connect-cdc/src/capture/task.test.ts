@@ -153,6 +153,29 @@ test('at-least-once loses no change, and the log is only released up to the stor
   }
 })
 
+test('a lost connection stores the offset, and a commit in flight hides no divergence', async () => {
+  const database = new MemoryDatabase(new Prng(1))
+  let offset: SourcePosition = { at: 0, inventory: '0' }
+  let commits = 0
+  const task = new CaptureTask(database.product, parseSettings(captureSettings, required), {
+    ...testContext(),
+    offset: async () => offset,
+    requestCommit: () => void commits++,
+  })
+  for (const at of [1, 2]) {
+    database.write()
+    while ((await task.poll()).at(-1)?.sourceOffset?.['at'] !== at);
+  }
+  database.failureRate = 1
+  await task.poll()
+  assert.equal(commits, 1)
+  database.failureRate = 0
+  offset = { ...offset, at: 1 }
+  database.verdictAt = async (position) =>
+    position?.['at'] === 2 ? { kind: 'diverged', reason: 'it is lost' } : { kind: 'continues' }
+  await assert.rejects(task.poll(), /has diverged/)
+})
+
 for (const type of ['incremental', 'blocking']) {
   test(`a signalled ${type} snapshot never replaces a newer change`, async () => {
     for (const seed of SEEDS) {

@@ -186,7 +186,9 @@ export class CaptureTask implements SourceTask {
       return session
     }
     // The previous owner of the task may have stored a newer offset and released the log before it.
-    const newest = await this.#readOffset()
+    // No stored offset undoes the records of a lost history.
+    const isCertain = verdict.kind === 'diverged' && this.#returned !== undefined
+    const newest = isCertain ? undefined : await this.#readOffset()
     if (newest && !(this.#stored && sameOffset(newest, this.#stored))) {
       this.#returned = undefined
       throw new RetriableError('another instance of the task has stored an offset')

@@ -142,12 +142,14 @@ async function openServer(address: ServerAddress): Promise<Database> {
 async function openPrimary(address: ServerAddress): Promise<Database> {
   const reasons: string[] = []
   for (const host of [address.target, ...address.otherHosts]) {
+    let database: Database | undefined
     try {
-      const database = await openServer({ ...address, target: { ...address.target, ...host } })
+      database = await openServer({ ...address, target: { ...address.target, ...host } })
       if (!(await database.isReadOnly())) return database
       await database.close()
       reasons.push(`${addressText(host)} is read-only`)
     } catch (error) {
+      await database?.close()
       if (!hasFault(error, 'transient')) throw error
       reasons.push(`${addressText(host)}: ${error.message}`)
     }

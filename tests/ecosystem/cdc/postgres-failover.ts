@@ -143,6 +143,47 @@ const histories: Checks = {
     await stage.expect(1, 2, 3)
   },
 
+  async 'an address that moves is followed, though the old primary keeps its connections'(stage) {
+    const { primary } = stage
+    const standby = await stage.standby()
+    const link = await Link.open()
+    stage.servers.defer(() => link.close())
+    link.leadTo(primary.port)
+    await stage.capture([link])
+    await stage.expect()
+    await stage.insert(primary, 1)
+    await standby.catchUp(primary)
+    await stage.expect(1)
+    await standby.promote()
+    link.leadTo(standby.port)
+    await stage.insert(standby, 2)
+    await stage.expect(1, 2)
+  },
+
+  async "the database's timeouts fail neither a snapshot nor a backfill"(stage) {
+    const { primary, rig } = stage
+    const table = `${rig.name}.t`
+    await primary.query(`ALTER USER capture SET transaction_timeout = '2s';
+      ALTER USER capture SET lock_timeout = '100ms'`)
+    await stage.capture([primary], {
+      'snapshot.select.statement.overrides': table,
+      [`snapshot.select.statement.overrides.${table}`]: `SELECT id FROM ${table}, pg_sleep(2.5)`,
+    })
+    await stage.expect()
+    await stage.capture([primary])
+    await rig.connect.stop(rig.name)
+    await primary.query(`ALTER TABLE ${table} ADD n int DEFAULT 7`)
+    const locking = primary.query(`DO $$ BEGIN LOCK ${table}; PERFORM pg_sleep(120); END $$`)
+    locking.catch(() => {})
+    await until(primary, "SELECT count(*) = 1 FROM pg_stat_activity WHERE wait_event = 'PgSleep'")
+    await stage.resume()
+    await rig.warns(/keeps trying.*lock timeout/)
+    await primary.query(
+      "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'PgSleep'",
+    )
+    await rig.connect.until(async () => (await rig.events('t')).length === 2)
+  },
+
   async 'a new capture avoids a primary that was replaced'(stage) {
     const standby = await stage.standby()
     await standby.promote()
@@ -270,6 +311,8 @@ const histories: Checks = {
     })
     await stage.insert(primary, 1)
     await stage.expect(1)
+    await standby.detach()
+    await rig.warns(/is not connected to its primary/)
     await standby.promote()
     await stage.insert(standby, 2)
     await stage.expect(1, 2)

@@ -23,15 +23,23 @@ export const dialect: Dialect = {
   comparesRows: false,
 }
 
-/** The server must wait while the task is paused or Kafka is away. */
+/** The server must wait while the task is paused or Kafka is away, and a query may take hours. */
 const SESSION = `SET NAMES utf8mb4, time_zone = '+00:00', sql_mode = '', autocommit = 1, sql_quote_show_create = 1, lock_wait_timeout = 10,
-  net_write_timeout = 86400, wait_timeout = 2000000`
+  net_write_timeout = 86400, wait_timeout = 2000000 /*!50708 , max_execution_time = 0 */ /*M!100102 , max_statement_time = 0 */`
 
-/**
- * Too many connections, a shutdown, a lock timeout, a deadlock, an interrupted query, a table newer
- * than the view, a killed connection.
- */
-const TRANSIENT = new Set([1040, 1053, 1205, 1213, 1317, 1412, 1927])
+const TRANSIENT = new Set(
+  Object.values({
+    tooManyConnections: [1040, 1203, 1226],
+    galeraNotReady: 1047,
+    shutdown: 1053,
+    offlineMode: 3032,
+    lostConnection: [1152, 1158, 1159, 1160, 1161, 1927, 3169, 4031],
+    lockTimeout: 1205,
+    deadlock: 1213,
+    interruptedQuery: 1317,
+    tableNewerThanView: 1412,
+  }).flat(),
+)
 
 /** The states of a server's thread that has sent all it has, or whose bytes do not arrive. */
 const IDLE = /^Sleep|has sent all binlog|Sending to client|Writing to net/

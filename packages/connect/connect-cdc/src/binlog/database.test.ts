@@ -28,11 +28,12 @@ test('a session with a server of binlogs', async (t) => {
   const port = await server.listen()
   using sessions = new DisposableStack()
   const { signal } = sessions.adopt(new AbortController(), (controller) => controller.abort())
+  const warnings: string[] = []
   const connect = (properties: Properties = {}): Promise<BinlogDatabase> => {
     const address = { 'database.hostname': '127.0.0.1', 'database.port': `${port}` }
     const config = parseSettings(binlogSettings, { ...required, ...address, ...properties })
     const kafkaProperties = { 'bootstrap.servers': kafka.bootstrapServers }
-    const context = { ...testContext(), kafkaProperties, world: createNodeWorld() }
+    const context = { ...testContext({}, warnings), kafkaProperties, world: createNodeWorld() }
     return BinlogDatabase.connect({ ...config, flavor: 'mysql' }, context, signal)
   }
   t.beforeEach(() => {
@@ -64,12 +65,17 @@ test('a session with a server of binlogs', async (t) => {
       await assert.rejects(connect({ 'database.ssl.mode': mode }), /needs a host name/)
   })
 
-  await t.test('is tried again after a deadlock, but not after a denial', async () => {
-    server.results.set(VARIABLES, 1213)
-    await assert.rejects(connect(), { name: 'RetriableError' })
-    server.results.set(VARIABLES, 1142)
-    await assert.rejects(connect(), { name: 'ConnectError' })
-  })
+  await t.test(
+    'is tried again after a deadlock or in offline mode, but not after a denial',
+    async () => {
+      for (const code of [1213, 3032]) {
+        server.results.set(VARIABLES, code)
+        await assert.rejects(connect(), { name: 'RetriableError' })
+      }
+      server.results.set(VARIABLES, 1142)
+      await assert.rejects(connect(), { name: 'ConnectError' })
+    },
+  )
 
   await t.test('reads the position and begins the view under one lock', async () => {
     const recordSteps = async (mode: string): Promise<string> => {
@@ -153,6 +159,15 @@ test('a session with a server of binlogs', async (t) => {
     )
     server.results.set(VARIABLES, variables({ 0: '2' }))
     await assert.rejects(database.openLog(START), /server 2 responds in place of server 1/)
+  })
+
+  await t.test('warns of a replica that receives changes and does not apply them', async () => {
+    const database = await connect()
+    for (const [applies, count] of Object.entries({ Yes: 0, No: 1 })) {
+      server.results.set('REPLICA STATUS', [[...Array<string>(10).fill(''), 'Yes', applies]])
+      await database.inspect(undefined)
+      assert.equal(warnings.filter((text) => text.includes('is not running')).length, count)
+    }
   })
 })
 

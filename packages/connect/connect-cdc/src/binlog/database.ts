@@ -40,6 +40,10 @@ import type { Origin } from './source.ts'
 import { findObstacle, judge } from './verdict.ts'
 import { BinlogWatermarks } from './watermarks.ts'
 
+const STOPPED =
+  'The server is a replica whose replication is not running. The capture can be behind by more ' +
+  'than its lag shows.'
+
 export class BinlogDatabase implements Database {
   readonly #config: BinlogConfig
   readonly #context: CaptureContext
@@ -200,9 +204,13 @@ export class BinlogDatabase implements Database {
    * no longer follows one, goes on sending heartbeats.
    */
   async #checkRole(connection: Connection): Promise<void> {
+    const { isReplica, isReceiving, hasSource, isApplying } = await readRole(
+      connection,
+      this.#server,
+    )
+    this.#context.warning('replica', isReplica && hasSource && !isApplying ? STOPPED : undefined)
     const known = this.#role
     if (!known || (known.logsUpdates && !this.#hasOtherHosts)) return
-    const { isReplica, isReceiving } = await readRole(connection, this.#server)
     if (isReplica !== known.isReplica || isReceiving !== known.isReceiving)
       this.#stream?.end(new RetriableError('The role of the server in its replication has changed'))
   }
@@ -210,10 +218,18 @@ export class BinlogDatabase implements Database {
   /** After a failover, a host name or a proxy can lead a new connection to another server. */
   async #open(): Promise<Connection> {
     const connection = await this.#connect()
-    const { id } = await inspectServer(connection)
-    if (id !== this.#server.id)
-      throw new RetriableError(`server ${id} responds in place of server ${this.#server.id}`)
-    return connection
+    try {
+      const { id, uuid } = await inspectServer(connection)
+      if (id === this.#server.id && uuid === this.#server.uuid) return connection
+      const error = new RetriableError(
+        `server ${id} responds in place of server ${this.#server.id}`,
+      )
+      this.#stream?.end(error)
+      throw error
+    } catch (error) {
+      connection.close()
+      throw error
+    }
   }
 
   #describe(statements: readonly Statement[], origin: Origin): SchemaChange[] {

@@ -10,7 +10,11 @@ type Risk = FailoverOutlook['risks'][number]
 
 const MIN_RETENTION_SECONDS = 86_400
 
-async function examine(connection: Connection, name: string): Promise<FailoverOutlook> {
+interface Examined extends FailoverOutlook {
+  readonly isPrimary?: boolean
+}
+
+async function examine(connection: Connection, name: string): Promise<Examined> {
   const server = await inspectServer(connection)
   const role = await readRole(connection, server)
   const semiSync = ['rpl_semi_sync_source_enabled', 'rpl_semi_sync_master_enabled']
@@ -52,6 +56,7 @@ async function examine(connection: Connection, name: string): Promise<FailoverOu
     },
   ]
   return {
+    isPrimary: !role.isReplica,
     hasReplica: role.isReplica || replicas.length > 0,
     risks: risks.filter((risk) => risk !== false),
   }
@@ -65,7 +70,7 @@ export async function failoverOutlook(
   const hosts = hostsOf(config)
   const errors: unknown[] = []
   const outlooks = await Promise.all(
-    hosts.map(async (host): Promise<FailoverOutlook> => {
+    hosts.map(async (host): Promise<Examined> => {
       try {
         const connection = await Connection.open(atHost(config, host), signal, world.clock)
         return await examine(connection, formatHost(host)).finally(connection.close)
@@ -79,6 +84,14 @@ export async function failoverOutlook(
   )
   if (errors.length === hosts.length) throw errors[0]
   const risks = outlooks.flatMap((outlook) => outlook.risks)
+  const primaries = hosts.filter((_, index) => outlooks[index]?.isPrimary).map(formatHost)
+  if (primaries.length > 1)
+    risks.push({
+      problem: `${primaries.join(' and ')} are writable and follow no source, so it can read the wrong one.`,
+      advice: 'Set read_only=ON on all but the primary, or remove them from database.hostname.',
+      // The members of a Galera cluster are all writable.
+      isMinor: true,
+    })
   if (hosts.length === 1)
     risks.push({
       problem: 'database.hostname names one server, so its replicas were not examined.',

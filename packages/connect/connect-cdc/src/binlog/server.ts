@@ -121,6 +121,8 @@ export interface Role {
   /** It is read-only, or connected to a source. */
   readonly isReplica: boolean
   readonly isReceiving: boolean
+  /** It also applies what it receives. */
+  readonly isApplying: boolean
   /** It is set up to follow a source, even if that is stopped. */
   readonly hasSource: boolean
   /** Its binlog also has what it gets from a source. */
@@ -136,29 +138,31 @@ export async function readVariables(
   return Object.fromEntries(await connection.query(sql))
 }
 
-/** For each source, whether the server is connected to it. */
-async function readSources(connection: Connection, server: Server): Promise<boolean[]> {
+/** For each source, whether the threads run that receive from it and that apply its changes. */
+async function readSources(connection: Connection, server: Server): Promise<boolean[][]> {
+  const areRunning = (states: string[]): boolean[] => states.map((state) => state === 'Yes')
   if (!server.isMariadb) {
     const sources = await connection
       .query('SHOW REPLICA STATUS')
       .catch(() => connection.query('SHOW SLAVE STATUS'))
-    return sources.map((source) => source[10] === 'Yes')
+    return sources.map((source) => areRunning(source.slice(10, 12)))
   }
   const sources = await connection.query('SHOW ALL SLAVES STATUS').catch(() => undefined)
-  if (sources) return sources.map((source) => source[12] === 'Yes')
+  if (sources) return sources.map((source) => areRunning(source.slice(12, 14)))
   // Without the right REPLICA MONITOR, any server may have a source.
   const [[, isRunning] = []] = await connection.query("SHOW GLOBAL STATUS LIKE 'Slave_running'")
-  return [isRunning === 'ON']
+  return [[isRunning === 'ON', isRunning === 'ON']]
 }
 
 export async function readRole(connection: Connection, server: Server): Promise<Role> {
   const sources = await readSources(connection, server)
   const names = ['read_only', 'log_replica_updates', 'log_slave_updates']
   const variables = await readVariables(connection, ...names)
-  const isReceiving = sources.includes(true)
+  const isReceiving = sources.some(([receives]) => receives)
   return {
     isReplica: isReceiving || (variables['read_only'] ?? 'OFF') !== 'OFF',
     isReceiving,
+    isApplying: sources.some(([receives, applies]) => receives && applies),
     hasSource: sources.length > 0,
     logsUpdates: (variables['log_replica_updates'] ?? variables['log_slave_updates']) !== 'OFF',
   }

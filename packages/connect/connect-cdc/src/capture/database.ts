@@ -227,6 +227,7 @@ export interface Database extends TableReader {
   /** Finds the changes since an earlier inventory that the log does not show. */
   inspect(known: string | undefined): Promise<Inspection>
   openView(): Promise<View>
+  /** If another server responds at the address, it throws and also ends the open log. */
   openSide(): Promise<SideSession>
   openLog(position: Position): Promise<ChangeLog>
   execute(sql: string): Promise<void>

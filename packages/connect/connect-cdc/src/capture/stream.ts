@@ -1,3 +1,4 @@
+import { RetriableError } from '@samsa/connect'
 import type { SourceRecord } from '@samsa/connect'
 import { idOf } from '../table.ts'
 import { Backfill } from './backfill.ts'
@@ -19,6 +20,7 @@ import { applySignal } from './signals.ts'
 import { writtenPart } from './snapshot.ts'
 
 const POLL_MS = 500
+const ADDRESS_CHECK_MS = 20_000
 
 function warnOfTruncate(context: CaptureContext, id: string): void {
   const message =
@@ -38,6 +40,7 @@ export class Stream {
   readonly #backfill: Backfill
   #transaction: LoggedTransaction
   #heartbeatDueMs = 0
+  #addressDueMs: number
 
   constructor(session: Session, log: ChangeLog) {
     this.log = log
@@ -47,6 +50,7 @@ export class Stream {
     this.#backfill = new Backfill(session)
     const { context, progress } = session
     this.#transaction = { id: '', position: progress.position }
+    this.#addressDueMs = context.world.clock.monotonicMs() + ADDRESS_CHECK_MS
     if (!this.#warnsOfTruncates) progress.truncated = []
     for (const id of progress.truncated) warnOfTruncate(context, id)
   }
@@ -68,6 +72,7 @@ export class Stream {
     let returnedMs = -Infinity
     for (let isDone = false; !isDone;) {
       await this.#heartbeat()
+      if (clock.monotonicMs() >= this.#addressDueMs) void this.#checkAddress()
       if (!until) {
         if (signals) await signals.apply((signal) => applySignal(this.#session, signal))
         if (progress.snapshot.length === 0) await this.#backfill.advance()
@@ -165,6 +170,20 @@ export class Stream {
       case 'message':
         return writer.message(change.key, change.value)
     }
+  }
+
+  /** A host name can move to a new primary while the old one keeps its connections, and is idle. */
+  async #checkAddress(): Promise<void> {
+    const { context, database } = this.#session
+    this.#addressDueMs = Infinity
+    try {
+      const side = await database.openSide()
+      side.close()
+    } catch (error) {
+      // Attempts with a password that has been replaced could lock the account.
+      if (!(error instanceof RetriableError)) return
+    }
+    this.#addressDueMs = context.world.clock.monotonicMs() + ADDRESS_CHECK_MS
   }
 
   async #heartbeat(): Promise<void> {

@@ -18,12 +18,17 @@ export const dialect: Dialect = {
   comparesRows: true,
 }
 
-/** The text of values depends on these, and a snapshot may take hours. */
+/** The text of values depends on these. A snapshot may take hours, and a connection idle for days. */
 const SESSION = `SET TimeZone = UTC; SET DateStyle = ISO; SET IntervalStyle = postgres; SET bytea_output = hex; SET extra_float_digits = 3;
-  SET client_encoding = UTF8; SET standard_conforming_strings = on; SET statement_timeout = 0; SET idle_in_transaction_session_timeout = 0`
+  SET client_encoding = UTF8; SET standard_conforming_strings = on; SET statement_timeout = 0; SET idle_in_transaction_session_timeout = 0;
+  SELECT set_config(name, '0', false) FROM unnest('{transaction_timeout,idle_session_timeout}'::text[]) name
+    WHERE current_setting(name, true) IS NOT NULL`
 
-/** SQLSTATE: a lost connection, a shutdown, too many connections, a slot in use. */
-const TRANSIENT = /^(08|57P|53300|55006)/
+/**
+ * SQLSTATE: a lost connection, a shutdown, a canceled query, too many connections, a slot in use,
+ * `lock_timeout`, a conflict with the recovery of a standby, a deadlock.
+ */
+const TRANSIENT = /^(08|57P|57014|53300|55006|55P03|40001|40P01)/
 const TOO_MANY_CONNECTIONS = '53300'
 const UNDEFINED_OBJECT = '42704'
 
@@ -62,7 +67,7 @@ interface Identity {
 
 type Kind = 'sql' | 'replication'
 
-/** Connections to one run of one server. If one is silent, all end. */
+/** Connections to one run of one server. If one is silent or reaches another server, all end. */
 interface Group {
   readonly config: PostgresConfig
   readonly lifetime: Lifetime
@@ -118,7 +123,7 @@ export class Connection {
   /** The commands that have not ended. */
   #pending = 0
   #nudge: (() => void) | undefined
-  #silence: RetriableError | undefined
+  #groupFailure: RetriableError | undefined
 
   private constructor(options: pg.ClientConfig, group: Group) {
     const { signal, world } = group.lifetime
@@ -128,12 +133,14 @@ export class Connection {
     group.members.add(this)
     signal.addEventListener('abort', this.#end)
     const socket = (): Socket => this.#client.connection.stream as Socket
-    this.#watch = watchSilence(world.clock, group.config['server.silence.timeout.ms'], {
+    const timeoutMs = group.config['server.silence.timeout.ms']
+    const silence = `PostgreSQL has been silent for ${timeoutMs / 1000} s (server.silence.timeout.ms)`
+    this.#watch = watchSilence(world.clock, timeoutMs, {
       received: () => socket().bytesRead,
       isWaiting: () => this.#pending > 0 && !socket().isPaused(),
       nudge: () => this.#nudge?.(),
       isBusy: (probeSignal) => this.#isBusy(probeSignal),
-      onSilence: () => this.#endGroup(),
+      onSilence: () => void this.#endGroup(silence),
     })
   }
 
@@ -151,11 +158,11 @@ export class Connection {
 
   /** After a failover, a host name or a proxy can lead a new connection to another server. */
   async another(kind: Kind = 'sql'): Promise<Connection> {
-    if (this.#silence) throw this.#silence
+    if (this.#groupFailure) throw this.#groupFailure
     const connection = await Connection.#open(this.#group, kind)
     if (connection.serverStart === this.serverStart) return connection
     connection.close()
-    throw new RetriableError('the server has restarted, or another one responds in its place')
+    throw this.#endGroup('the server has restarted, or another one responds in its place')
   }
 
   static async #open(group: Group, kind: Kind, config = group.config): Promise<Connection> {
@@ -252,7 +259,7 @@ export class Connection {
     this.#pending++
     this.#client.query(query, (error: Error | null) => {
       this.#pending--
-      if (this.#silence) inbox.end(this.#silence)
+      if (this.#groupFailure) inbox.end(this.#groupFailure)
       connection.off('copyData', receive)
       if (!isReplication) return inbox.end(error ? toConnectError(error) : undefined)
       const isUnpublished = error instanceof pg.DatabaseError && error.code === UNDEFINED_OBJECT
@@ -287,7 +294,7 @@ export class Connection {
     try {
       return await response
     } catch (error) {
-      throw this.#silence ?? toConnectError(error)
+      throw this.#groupFailure ?? toConnectError(error)
     } finally {
       this.#pending--
     }
@@ -311,15 +318,13 @@ export class Connection {
     }
   }
 
-  #endGroup(): void {
-    const seconds = this.#group.config['server.silence.timeout.ms'] / 1000
-    const silence = new RetriableError(
-      `PostgreSQL has been silent for ${seconds} s (server.silence.timeout.ms)`,
-    )
+  #endGroup(reason: string): RetriableError {
+    const failure = new RetriableError(reason)
     for (const member of this.#group.members) {
-      member.#silence = silence
+      member.#groupFailure = failure
       member.#end()
     }
+    return failure
   }
 
   readonly #end = (): void => {

@@ -46,6 +46,8 @@ export interface TaskMemory {
   newestTimeline: number
   /** Resolves when `newestTimeline` is known. */
   readonly surveyed: PromiseWithResolvers<void>
+  /** That of the server which the task has chosen. */
+  serverStart?: string
   /** See `Coverage`. */
   readonly replacedPublications: Set<string>
   /** By host, the processes for the connections of the last session. */
@@ -118,6 +120,7 @@ export class PostgresDatabase implements Database {
   }
 
   async prepare(): Promise<void> {
+    this.#memory.serverStart = this.#connection.serverStart
     await setReplicaIdentities(this.#connection, this.#config)
     await this.#coverage.open()
     await applySlotFailover(this.#connection, this.#config, this.#context, this.isReplica)

@@ -7,6 +7,11 @@ import type { PostgresConfig } from './settings.ts'
 import { growthWarning, readAwaitedSlots, readSlot, stallWarning } from './slot.ts'
 import type { Slot } from './slot.ts'
 
+const RECEIVER = 'SELECT FROM pg_stat_wal_receiver'
+const CUT_OFF =
+  'The server is a standby that is not connected to its primary. The capture can be behind by ' +
+  'more than its lag shows.'
+
 export async function watchSlot(
   config: PostgresConfig,
   context: CaptureContext,
@@ -26,6 +31,11 @@ export async function watchSlot(
       context.warning('slot', slot && growthWarning(name, slot, config['slot.warning.bytes']))
       const awaited = slot?.allowsCopies && timeline ? await readAwaitedSlots(connection) : []
       context.warning('standby', stallWarning(awaited, earlierLsn))
+      const readsStandby = timeline === null && slot?.isCopy === false
+      const isCutOff = readsStandby && (await connection.query(RECEIVER)).length === 0
+      context.warning('replica', isCutOff ? CUT_OFF : undefined)
+      // The host name may have moved to another server.
+      if (memory.serverStart && memory.serverStart !== connection.serverStart) connection.close()
     } catch (error) {
       context.log.debug('Cannot check the replication slot', { error: String(error) })
     }

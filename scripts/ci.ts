@@ -7,6 +7,10 @@ import type { Step } from './steps.ts'
 /** Each suite installs its server if that is missing, and fails if it cannot. */
 const REAL_SERVERS = [
   'cdc-postgresql-short',
+  'cdc-postgresql-promotion',
+  'cdc-mariadb-histories',
+  'cdc-mongodb-migrations',
+  'connect-outages-short',
   'jdbc-postgresql',
   'values',
   'copy-random-postgresql',

@@ -5,8 +5,9 @@ import type { Reading, ValueFamily } from '@samsa/connect'
 const FAMILIES = [
   ['json', /\[\]$|^(jsonb?|hstore|vector|halfvec)\b/],
   ['float32', /^float4\b/],
+  ['float64', /^(float8|double)\b/],
   ['number', /^((tiny|small|medium|big)?int(eger|\d)?|bool(ean)?|dec(imal)?|numeric)\b/],
-  ['number', /^(money|oid|year|real|float\d?|double)\b/],
+  ['number', /^(money|oid|year|real|float\d?)\b/],
   ['bytes', /^(bytea|(var)?binary|\w*blob)\b/],
   ['bits', /^bit\b/],
   ['timestamp', /^(date|datetime|timestamp)\b/],

@@ -26,7 +26,7 @@ export function keyLiteral(product: Product, type: string, cell: SideCell): stri
   if (product === 'sqlite')
     return typeof cell !== 'string' && PLAIN_NUMBER.test(text) ? text : stringLiteral(product, text)
   // MySQL compares a number with a string as floating point.
-  if (!/number|float32|bits/.test(family)) return stringLiteral(product, text)
+  if (!/number|float|bits/.test(family)) return stringLiteral(product, text)
   if (family === 'bits') return BITS.test(text) ? `${BigInt(`0b${text}`)}` : 'NULL'
   if (!PLAIN_NUMBER.test(text)) return 'NULL'
   return family === 'float32' ? Math.fround(Number(text)).toExponential() : text
@@ -46,6 +46,7 @@ export function binlogText(type: string, cell: SideCell): string | undefined {
     }
     case 'float32':
       return PLAIN_NUMBER.test(text) ? String(Math.fround(Number(text))) : undefined
+    case 'float64':
     case 'number':
       return PLAIN_NUMBER.test(text) ? text : undefined
     case 'timestamp':

@@ -28,6 +28,7 @@ export type ValueFamily =
   | 'char'
   | 'number'
   | 'float32'
+  | 'float64'
   | 'bytes'
   | 'bits'
   | 'timestamp'

@@ -122,6 +122,7 @@ test('spellings of one value are equal, and close values are not', () => {
     number: ['100', '100.0', '10'],
     'number for a boolean': ['t', '1', 'f'],
     float32: ['1.1', '1.100000023841858', '1.1000001'],
+    float64: ['9.999999999999999e+22', '1e+23', '9.999999999999997e+22'],
     'number that is none': ['NaN', 'NaN', '0'],
     bits: ['0101', '101', '1010'],
     char: ['a   ', 'a', ' a'],

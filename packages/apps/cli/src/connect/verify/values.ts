@@ -83,6 +83,9 @@ export function canonical(cell: NonNullable<SideCell>, reading: Reading): string
       return canonicalNumber(text)
     case 'float32':
       return NUMBER.test(text) ? String(Math.fround(Number(text))) : text
+    case 'float64':
+      // Programs disagree about the shortest digits, as in 1e23 and 9.999999999999999e22.
+      return NUMBER.test(text) ? String(Number(text)) : text
     case 'bytes':
       // JSON has its bytes in Base64.
       return text.startsWith('\\x') ? text : `\\x${Buffer.from(text, 'base64').toString('hex')}`

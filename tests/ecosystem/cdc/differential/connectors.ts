@@ -1,9 +1,10 @@
-// The configurations of a copy: change capture, a format, and the JDBC sink.
+// The configurations of a copy: change capture, a format, and the sinks.
 import { run } from '../../../harness/children.ts'
 import type { Outcome } from '../../../harness/children.ts'
 import type { Properties } from '../../../harness/connect-worker.ts'
 import type { Database } from '../../../harness/databases.ts'
 import { BrokerNode } from '../../../harness/nodes.ts'
+import type { S3Server } from '../../../harness/servers/s3.ts'
 import { captureConfig } from '../setup.ts'
 
 const CONVERTERS = {
@@ -65,6 +66,38 @@ export function sinkConfig(route: Route): Properties {
     'truncate.enabled': 'true',
     'schema.evolution': 'basic',
     'consumer.override.metadata.max.age.ms': '500',
+  }
+}
+
+function lakeConfig(route: Route): Properties {
+  return {
+    ...converters(route),
+    'topics.regex': `${route.name}\\..+\\.l\\d+`,
+    'consumer.override.metadata.max.age.ms': '500',
+  }
+}
+
+/** For the tables whose names begin with `l`. */
+export function icebergConfig(route: Route, warehouse: string): Properties {
+  return {
+    ...lakeConfig(route),
+    'connector.class': 'IcebergSink',
+    'iceberg.catalog.warehouse': warehouse,
+    'iceberg.tables.upsert-mode-enabled': 'true',
+    'iceberg.control.commit.interval-ms': '1500',
+  }
+}
+
+/** For the same tables. */
+export function parquetConfig(route: Route, s3: S3Server): Properties {
+  return {
+    ...lakeConfig(route),
+    ...s3.connectorConfig,
+    'format.class': 'parquet',
+    'store.kafka.keys': 'true',
+    'keys.format.class': 'parquet',
+    'behavior.on.null.values': 'ignore',
+    'rotate.schedule.interval.ms': '2000',
   }
 }
 

@@ -1,4 +1,5 @@
 import type { Properties } from '../../../harness/connect-worker.ts'
+import type { DatabaseKind } from '../../../harness/databases.ts'
 import type { Dice } from './dice.ts'
 
 /** A column type with its values, which are strings as the server reads them. */
@@ -23,10 +24,20 @@ export interface ColumnType {
   readonly print?: (column: string) => string
 }
 
+export type SinkKind = 'jdbc' | 'iceberg' | 'parquet'
+
+/** A change of a column's type that also changes its values, or their kind. */
+interface Conversion {
+  readonly to: string
+  /** PostgreSQL's expression for the new value, with `$` for the column. */
+  readonly using?: string
+  readonly mayStop: readonly SinkKind[]
+}
+
 /** What the differential tests know of a kind of server. */
 export interface Dialect {
-  readonly name: 'postgresql' | 'mysql'
-  readonly product: 'postgresql-18' | 'mysql'
+  readonly name: DatabaseKind
+  readonly product: 'postgresql-18' | 'mysql' | 'mariadb'
   /** A killed process loses nothing with these. Only a crash of the machine would. */
   readonly serverSettings: Properties
   /** Runs in each new database. */
@@ -41,7 +52,13 @@ export interface Dialect {
   /** Selects the names and types of the columns of a table. */
   readonly columnsOf: (table: string) => string
   /** The clause of ALTER TABLE that gives a nullable column another type. */
-  retype(column: string, sql: string): string
+  retype(column: string, sql: string, using?: string): string
+  /** By the type that they start from. */
+  readonly conversions: Readonly<Record<string, Conversion>>
+  /** The clause of ALTER TABLE that drops the primary key. */
+  dropKey(table: string): string
+  /** No rollback undoes these, so the log gets the rows that it does undo, and the rollback. */
+  readonly lastingStatements: readonly string[]
 }
 
 /** The values of a list whose items are separated by ` | `. */

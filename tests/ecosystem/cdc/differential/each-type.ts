@@ -2,13 +2,13 @@
 // Debezium's events cannot hold may instead fail a task, with an error that names its column.
 import { testConnect } from '@samsa/connect'
 import type { TestConnect } from '@samsa/connect'
-import { mysqlConnector, postgresConnector } from '@samsa/connect-cdc'
+import { mariadbConnector, mysqlConnector, postgresConnector } from '@samsa/connect-cdc'
 import { jdbcSink } from '@samsa/connect-jdbc'
 import { startKafka } from '@samsa/testing'
 import { Database } from '../../../harness/databases.ts'
 import { eventually } from '../../../harness/eventually.ts'
 import type { Suite } from '../../../harness/suite.ts'
-import { compareTable } from './comparison.ts'
+import { compareRows, readCopy, readSource } from './comparison.ts'
 import type { Table } from './comparison.ts'
 import { FORMATS, sinkConfig, sourceConfig } from './connectors.ts'
 import type { Route } from './connectors.ts'
@@ -80,7 +80,13 @@ async function runTrial(
         UPDATE ${table.name} SET n = 1 WHERE id >= 100;
         INSERT INTO ${table.name} (id) VALUES (${LAST_ID})`)
     await arrival(LAST_ID)
-    const found = tables.map((table) => compareTable(server, dialect, table, copy))
+    const found = tables.map(async (table) =>
+      compareRows(
+        table,
+        await readSource((sql) => server.query(sql), dialect, table),
+        await readCopy((sql) => server.query(sql, copy), dialect, table),
+      ),
+    )
     return (await Promise.all(found)).flat()
   } catch (error) {
     const message = String(error).split('\n')[0]!
@@ -110,7 +116,7 @@ export function eachTypeSuite(dialect: Dialect): Suite {
       for (const database of [server.database, 'copy'])
         await server.query(dialect.preamble, database)
       await using kafka = await startKafka({ registry: true })
-      const plugins = [postgresConnector, mysqlConnector, jdbcSink]
+      const plugins = [postgresConnector, mysqlConnector, mariadbConnector, jdbcSink]
       await using connect = await testConnect(kafka, { plugins })
       const place = { server, bootstrap: kafka.bootstrapServers, registryUrl: kafka.registryUrl }
       const types = dialect.types.filter(({ sql }) => sql.match(process.env['COPY_TYPES'] ?? ''))

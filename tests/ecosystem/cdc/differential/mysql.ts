@@ -1,4 +1,4 @@
-// The column types of MySQL 9.
+// The column types of MySQL 9 and MariaDB.
 import { AWKWARD_STRINGS, split } from './dialect.ts'
 import type { ColumnType, Dialect } from './dialect.ts'
 import type { Dice } from './dice.ts'
@@ -142,7 +142,7 @@ const shapes = [
     point: 'POINT(1.5 -2) | POINT(0 0) | 4326;POINT(50 14)',
     linestring: 'LINESTRING(0 0,1.5 2)',
     polygon: `POLYGON${POLYGON}`,
-    multipoint: 'MULTIPOINT((0 0),(1 2))',
+    multipoint: 'MULTIPOINT(0 0,1 2)',
     multilinestring: 'MULTILINESTRING((0 0,1 2))',
     multipolygon: `MULTIPOLYGON(${POLYGON})`,
     geometrycollection: 'GEOMETRYCOLLECTION(POINT(1 2)) | GEOMETRYCOLLECTION EMPTY',
@@ -180,4 +180,32 @@ export const mysql: Dialect = {
   columnsOf: (table) => `SELECT column_name, column_type FROM information_schema.columns
     WHERE table_schema = DATABASE() AND table_name = '${table}'`,
   retype: (column, sql) => `MODIFY ${column} ${sql}`,
+  conversions: {
+    int: { to: 'varchar(20)', mayStop: ['jdbc', 'iceberg'] },
+    smallint: { to: 'double', mayStop: ['iceberg'] },
+    'decimal(12, 3)': { to: 'bigint', mayStop: ['jdbc', 'iceberg'] },
+    date: { to: 'datetime(6)', mayStop: ['jdbc', 'iceberg'] },
+    'datetime(6)': { to: 'datetime(0)', mayStop: [] },
+    tinytext: { to: 'blob', mayStop: ['jdbc', 'iceberg'] },
+  },
+  dropKey: () => 'DROP PRIMARY KEY',
+  lastingStatements: [
+    'CREATE TEMPORARY TABLE lasting (id int) ENGINE = MyISAM',
+    'INSERT INTO lasting VALUES (1)',
+    'DROP TEMPORARY TABLE lasting',
+  ],
+}
+
+export const mariadb: Dialect = {
+  ...mysql,
+  name: 'mariadb',
+  product: 'mariadb',
+  types: [
+    ...mysql.types.filter(({ sql }) => !sql.startsWith('vector')),
+    plain(
+      'uuid',
+      '123e4567-e89b-12d3-a456-426614174000 | 00000000-0000-0000-0000-000000000000',
+      common,
+    ),
+  ],
 }

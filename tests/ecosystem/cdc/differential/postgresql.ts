@@ -183,7 +183,7 @@ function arrayOf({ sql, values, random }: ColumnType): ColumnType {
 export const postgresql: Dialect = {
   name: 'postgresql',
   product: 'postgresql-18',
-  serverSettings: { fsync: 'off', jit: 'off' },
+  serverSettings: { fsync: 'off', jit: 'off', max_prepared_transactions: '2' },
   preamble: `
     ${['hstore', 'citext', 'ltree', 'vector', 'postgis'].map((name) => `CREATE EXTENSION ${name}`).join(';')};
     CREATE TYPE mood AS ENUM ('ok', 'a,b', 'it''s', '');
@@ -205,5 +205,19 @@ export const postgresql: Dialect = {
   },
   columnsOf: (table) => `SELECT attname, format_type(atttypid, atttypmod) FROM pg_attribute
     WHERE attrelid = to_regclass('${table}') AND attnum > 0 AND NOT attisdropped`,
-  retype: (column, sql) => `ALTER ${column} TYPE ${sql}`,
+  retype: (column, sql, using) =>
+    using === undefined
+      ? `ALTER ${column} TYPE ${sql}`
+      : `ALTER ${column} DROP DEFAULT, ALTER ${column} TYPE ${sql} USING ${using}`,
+  conversions: {
+    integer: { to: 'text', using: "'#' || $", mayStop: ['jdbc', 'iceberg'] },
+    bigint: { to: 'smallint', using: '$ % 1000', mayStop: [] },
+    boolean: { to: 'integer', using: '$::int', mayStop: ['jdbc', 'iceberg'] },
+    'numeric(12, 3)': { to: 'bigint', using: '$', mayStop: ['jdbc', 'iceberg'] },
+    'varchar(20)': { to: 'integer', using: 'length($)', mayStop: ['iceberg'] },
+    date: { to: 'timestamp', using: '$', mayStop: ['jdbc', 'iceberg'] },
+    timestamp: { to: 'timestamptz', using: "$ AT TIME ZONE 'UTC+3'", mayStop: ['jdbc', 'iceberg'] },
+  },
+  dropKey: (table) => `DROP CONSTRAINT ${table}_pkey`,
+  lastingStatements: [],
 }

@@ -1,181 +1,185 @@
-// Random DDL and DML go through change capture, three formats and the JDBC sink, while the worker,
-// the broker and the database are killed. After each kill the copies must equal the source.
+// Random DDL and DML go through change capture to the sinks, while servers are killed and replicas
+// are promoted. checker.ts has what must hold after each round.
 import { randomInt } from 'node:crypto'
-import type { ConnectWorker } from '../../../harness/connect-worker.ts'
-import { Database } from '../../../harness/databases.ts'
-import { eventually } from '../../../harness/eventually.ts'
-import { freePort } from '../../../harness/nodes.ts'
-import type { BrokerNode } from '../../../harness/nodes.ts'
-import type { Suite } from '../../../harness/suite.ts'
-import { startBroker, startWorker } from '../setup.ts'
-import { compareTable } from './comparison.ts'
-import { FORMATS, sinkConfig, sourceConfig, verify } from './connectors.ts'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { cacheDir } from '../../../harness/artifacts.ts'
+import type { Suite, SuiteContext } from '../../../harness/suite.ts'
+import { Checker } from './checker.ts'
+import { FORMATS } from './connectors.ts'
 import type { Dialect } from './dialect.ts'
 import { Dice } from './dice.ts'
+import { FAULTS } from './faults.ts'
+import type { Run } from './faults.ts'
+import { MIGRATIONS } from './migrations.ts'
+import type { Migration } from './migrations.ts'
+import { changeOnline } from './online-change.ts'
+import { Pipeline } from './pipeline.ts'
+import type { Layout } from './pipeline.ts'
+import { runVerify } from './ways-out.ts'
 import { Workload } from './workload.ts'
-import type { Statement } from './workload.ts'
+import type { Prepared } from './workload.ts'
 
-const SHORT = { rounds: 1, statements: 25 }
-const LONG = { rounds: 45, statements: 100 }
-const SETTLE_MS = 90_000
+/** In each of the three parts of a round: before, during and after its fault. */
+const STATEMENTS = 20
+const ONLINE = 'pt-online-schema-change'
 
-/** A killed worker and its consumers leave their groups soon. A starved one must stay. */
-const WORKER_SETTINGS = {
-  'session.timeout.ms': '6000',
-  'heartbeat.interval.ms': '500',
-  'consumer.session.timeout.ms': '6000',
-  'consumer.heartbeat.interval.ms': '500',
+type Step = keyof typeof MIGRATIONS | typeof ONLINE
+
+interface Round {
+  readonly fault: keyof typeof FAULTS
+  /** The migrations before, during and after the fault. */
+  readonly steps: readonly (Step | undefined)[]
 }
 
-const copyOf = (format: string): string => `by_${format}`
+const LONG_FAULTS: readonly Round['fault'][] = [
+  'a kill of the worker',
+  'a kill of the broker',
+  'a kill of the databases',
+  'a clean promotion',
+  'a lossy promotion',
+]
 
-/** Returns the URL of the registry, which runs in the broker. */
-async function startBrokerWithRegistry(node: BrokerNode): Promise<string> {
-  const url = `http://127.0.0.1:${await freePort()}`
-  node.configure({ 'registry.listener': url, 'group.min.session.timeout.ms': '1000' })
-  await startBroker(node)
-  // The registry would reject some of the changes of tables, as it should.
-  const body = JSON.stringify({ compatibility: 'NONE' })
-  const headers = { 'content-type': 'application/json' }
-  await eventually('the registry accepts all schemas', async () => {
-    const response = await fetch(`${url}/config`, { method: 'PUT', headers, body })
-    return response.ok ? undefined : await response.text()
-  })
-  return url
-}
-
-async function failures(worker: ConnectWorker): Promise<string[]> {
-  const names = FORMATS.flatMap((format) => [format, copyOf(format)])
-  const traces = names.map(async (name) =>
-    (await worker.states(name)).flatMap(({ state, trace = '' }) =>
-      state === 'FAILED' ? `${name}: ${trace.replace(/\n\s+at .*/g, '')}` : [],
+/** Each fault and each migration once. A round has at most one migration that breaks the copy. */
+function planCycle(dialect: Dialect, dice: Dice): Round[] {
+  const all = Object.keys(MIGRATIONS) as (keyof typeof MIGRATIONS)[]
+  const isBreaking = (name: keyof typeof MIGRATIONS): boolean => 'isBreaking' in MIGRATIONS[name]
+  const others = all.filter((name) => !isBreaking(name))
+  const steps: Step[] = [
+    ...all.filter(isBreaking),
+    ...dice.shuffled(
+      others.map((name) =>
+        name === 'change the replica identity' && dialect.name !== 'postgresql' ? ONLINE : name,
+      ),
     ),
+  ]
+  const faults = dice.shuffled(LONG_FAULTS)
+  return dice.shuffled(
+    faults.map((fault, index) => ({
+      fault,
+      steps: dice.shuffled([0, 1, 2].map((part) => steps[index + part * faults.length])),
+    })),
   )
-  return (await Promise.all(traces)).flat()
 }
 
-/** Rejects if a task has failed for good. */
-async function awaitMark(
-  server: Database,
-  worker: ConnectWorker,
-  { tables }: Workload,
-  id: number,
-): Promise<void> {
-  const marks = tables.map(({ name }) => `SELECT '${name}' FROM ${name} WHERE id = ${id}`)
-  let permanent: string[] = []
-  await eventually(`the copies have the rows with id ${id}`, async () => {
-    const failed = await failures(worker)
-    permanent = failed.filter((trace) => !trace.includes('restarts the task'))
-    if (permanent.length > 0) return undefined
-    if (failed.length > 0) return failed.join('\n')
-    for (const copy of FORMATS.map(copyOf)) {
-      const found = (await server.query(marks.join(' UNION '), copy)).flat()
-      const late = tables.filter(({ name }) => !found.includes(name))
-      if (late.length > 0) return `${copy} lacks those of ${late.map(({ name }) => name).join()}`
-    }
-    return undefined
-  }).catch((error: unknown) => {
-    throw new Error(`${String(error)}\n${worker.output.slice(-8000)}`)
-  })
-  if (permanent.length > 0) throw new Error(permanent.join('\n'))
+/** The first round changes the tables while the snapshots run. */
+function planRounds(dialect: Dialect, dice: Dice, isLong: boolean): Round[] {
+  const short: Round[] = [
+    { fault: 'a kill of all servers', steps: [] },
+    ...(dialect.name === 'postgresql' ? [{ fault: 'a clean promotion', steps: [] } as const] : []),
+  ]
+  const cycle = (): Round[] => (isLong ? planCycle(dialect, dice) : short)
+  const rounds = [...cycle()]
+  const count = Number(process.env['COPY_ROUNDS'] ?? rounds.length)
+  while (rounds.length < count) rounds.push(...cycle())
+  return [{ fault: 'no fault', steps: [] }, ...rounds.slice(0, count)]
 }
 
-/** `COPY_SEED` repeats a run, and `COPY_ROUNDS` sets its length. `COPY_TYPES` selects types. */
-export function randomSuite(allTypes: Dialect): Suite {
-  return {
-    name: `copy-random-${allTypes.name}`,
-    title: `Random DDL and DML in ${allTypes.name}, through JSON, Avro and Protobuf, with kills`,
-    ownNode: true,
-    async run({ node, log, nightly }) {
-      const { COPY_SEED, COPY_ROUNDS, COPY_TYPES = '' } = process.env
-      const dialect = {
-        ...allTypes,
-        types: allTypes.types.filter(({ sql }) => sql.match(COPY_TYPES)),
-      }
-      const size = nightly ? LONG : SHORT
-      const seed = COPY_SEED ?? `${nightly ? randomInt(1e9) : 1}`
-      log.note(`COPY_SEED=${seed}`)
-      const workload = new Workload(dialect, new Dice(seed))
-      const registry = startBrokerWithRegistry(node)
-      await using server = await Database.start(dialect.product, dialect.serverSettings)
-      const registryUrl = await registry
-      await using worker = await startWorker('samsa', node, WORKER_SETTINGS)
-      const copies = FORMATS.map(copyOf)
-      await createDatabases(server, dialect, copies)
-      const execute = async ({ sql, inCopy }: Statement): Promise<void> => {
-        if (log.verbose) console.log(sql.replace(/'[^']{200,}'/g, "'…'"))
-        if (inCopy) for (const copy of copies) await server.query(inCopy, copy)
-        await server.query(sql)
-      }
-      const work = async (): Promise<void> => {
-        for (let count = 0; count < size.statements; count++) await execute(workload.next())
-      }
-      const differences = async (markId: number): Promise<string[]> => {
-        await execute(workload.mark(markId))
-        await awaitMark(server, worker, workload, markId)
-        // An automatic snapshot follows its DDL within seconds.
-        let found: string[] = []
-        const obstacle = async (): Promise<string | undefined> => {
-          found = []
-          for (const copy of copies)
-            for (const table of workload.tables)
-              for (const text of await compareTable(server, dialect, table, copy))
-                found.push(`${copy}: ${text}`)
-          return found[0]
-        }
-        await eventually('the copies are equal', obstacle, SETTLE_MS).catch((error: unknown) =>
-          found.push(String(error)),
-        )
-        return found
-      }
-
-      for (const statement of workload.begin()) await execute(statement)
-      for (const format of FORMATS) {
-        const copy = copyOf(format)
-        const route = { server, bootstrap: node.bootstrap, registryUrl, format, name: format, copy }
-        await worker.put(format, sourceConfig(route, 't\\d+'))
-        await worker.put(copy, { ...sinkConfig(route), 'flush.max.retries': '1000' })
-      }
-      const servers = { worker, broker: node, database: server }
-      const names = ['worker', 'broker', 'database'] as const
-      // The short form has time for one restart, so it kills all three at once.
-      const turns = nightly ? names.map((name) => [name]) : [names]
-      for (let round = 0; round <= Number(COPY_ROUNDS ?? size.rounds); round++) {
-        // The first round changes the tables while the snapshots run, and kills nothing.
-        const victims = round === 0 ? [] : turns[(round - 1) % turns.length]!
-        await work()
-        await Promise.all(victims.map((name) => servers[name].kill()))
-        if (victims.includes('database')) await server.start()
-        await work()
-        if (victims.includes('broker')) await node.start()
-        if (victims.includes('worker')) await worker.start()
-        await work()
-        const found = await differences(-1 - round)
-        const subject = `round ${round}, which kills: ${victims.join(', ') || 'nothing'}`
-        log.check(subject, found.length === 0, found.slice(0, 40).join('\n'))
-        if (found.length > 0) return
-      }
-      const { code, stdout, stderr } = await verify([
-        'avro',
-        copyOf('avro'),
-        '--url',
-        worker.url,
-        '--wait',
-        '0',
-      ])
-      log.check('samsa connect verify agrees', code === 0, stdout + stderr)
-      log.note(`${workload.tables.length} tables, ${dialect.types.length} types`)
+async function runRound(run: Run, { fault, steps }: Round, number: number): Promise<void> {
+  const { pipeline, workload, checker } = run
+  const write = async (): Promise<void> => {
+    for (let count = 0; count < STATEMENTS; count++)
+      for (const statement of workload.next()) await pipeline.execute(statement)
+  }
+  const migrate = async (step: Step | undefined): Promise<void> => {
+    if (step === ONLINE) return await changeOnline(run)
+    const migration: Migration | undefined = step && MIGRATIONS[step]
+    const subject = migration && workload.subjectOf(migration)
+    if (subject) await checker.migrate(migration, subject)
+  }
+  let prepared: Prepared | undefined
+  await FAULTS[fault](run, {
+    async before() {
+      await write()
+      await migrate(steps[0])
+      prepared = workload.prepare(number % 2 === 0 ? 'ROLLBACK' : 'COMMIT')
+      pipeline.note(prepared.sql)
+      // MariaDB binds the transaction to its session until that ends.
+      await pipeline.primary.query(prepared.sql)
     },
+    async during() {
+      await migrate(steps[1])
+      await write()
+    },
+    finish: () => pipeline.execute({ sql: prepared!.finish() }),
+  })
+  await migrate(steps[2])
+  await write()
+  await checker.settle()
+}
+
+/** What the worker and the connectors say, for the report of a failure. */
+async function diagnose({ worker, sources, copies }: Pipeline): Promise<string[]> {
+  const names = [...sources.keys(), ...copies.map(({ sink }) => sink)]
+  const paths = names.flatMap((name) => ['status', 'offsets'].map((part) => `${name}/${part}`))
+  const responses = paths.map((path) => worker.request('GET', `/connectors/${path}`).catch(String))
+  return await Promise.all(responses)
+}
+
+async function runSeed(dialect: Dialect, seed: string, context: SuiteContext): Promise<void> {
+  const { node: broker, log, nightly } = context
+  const dice = new Dice(seed)
+  const rounds = planRounds(dialect, dice, nightly)
+  const layout: Layout = {
+    formats: nightly ? [dice.pick(FORMATS)] : FORMATS,
+    // The second also has the tables that pt-online-schema-change works with.
+    captured: dice.pick(['[tl]\\d+', '.+']),
+    hasLake: nightly,
+    hasPromotions: rounds.some(({ fault }) => fault.endsWith('promotion')),
+  }
+  const journal: string[] = []
+  const note = (line: string): void => {
+    const short = line.replaceAll(/([^' ]{20})[^' ]{200,}/g, '$1…').replaceAll('\n', '\\n')
+    journal.push(`${new Date().toISOString()} ${short}`)
+    if (log.verbose) console.log(journal.at(-1))
+  }
+  await using stack = new AsyncDisposableStack()
+  const pipeline = await Pipeline.start({ dialect, broker, stack, note }, layout)
+  const workload = new Workload(dialect, dice)
+  const run = { pipeline, workload, dice, checker: new Checker(pipeline, workload) }
+  let phase = 'the start'
+  try {
+    for (const statement of nightly ? workload.createSample() : workload.createAllTypes())
+      await pipeline.execute(statement)
+    await pipeline.startConnectors()
+    for (const [number, round] of rounds.entries()) {
+      phase = `round ${number} (${[round.fault, ...round.steps].filter(Boolean).join('; ')})`
+      note(phase)
+      await runRound(run, round, number)
+    }
+    phase = 'the end'
+    for (const copy of pipeline.copies)
+      if (copy.kind !== 'parquet' && (nightly || copy.source === 'avro'))
+        await runVerify(pipeline, copy, '--wait', '0')
+    const stops = run.checker.stops.join(', ') || 'none'
+    log.note(`${rounds.length} rounds through ${layout.formats.join(', ')}; stops: ${stops}`)
+  } catch (error) {
+    const file = join(cacheDir, `copy-random-${dialect.name}-${seed}.log`)
+    const report = [
+      ...journal,
+      String(error),
+      ...(await diagnose(pipeline)),
+      pipeline.worker.output,
+    ]
+    writeFileSync(file, report.join('\n'))
+    const warnings = pipeline.worker.output.match(/^.*\b(WARN|ERROR)\b.{0,400}/gm) ?? []
+    const details = [String(error), ...warnings.slice(-8), `The statements and logs are in ${file}`]
+    log.check(`COPY_SEED=${seed}, ${phase}`, false, details.join('\n'))
   }
 }
 
-async function createDatabases(
-  server: Database,
-  { name, preamble }: Dialect,
-  copies: readonly string[],
-): Promise<void> {
-  await server.query(preamble)
-  // That is faster than creating the extensions again.
-  const template = name === 'postgresql' ? `TEMPLATE ${server.database}` : ''
-  for (const copy of copies) await server.query(`CREATE DATABASE ${copy} ${template}`)
+/** `COPY_SEED` repeats a run, and `COPY_ROUNDS` sets its length. `COPY_TYPES` selects types. */
+export function randomSuite(dialect: Dialect): Suite {
+  return {
+    name: `copy-random-${dialect.name}`,
+    title: `Random DDL and DML in ${dialect.name} reach all sinks, through kills and promotions`,
+    ownNode: true,
+    async run(context) {
+      const { COPY_SEED, COPY_TYPES = '' } = process.env
+      const types = dialect.types.filter(({ sql }) => sql.match(COPY_TYPES))
+      const seed = COPY_SEED ?? `${context.nightly ? randomInt(1e9) : 1}`
+      context.log.note(`COPY_SEED=${seed}`)
+      await runSeed({ ...dialect, types }, seed, context)
+    },
+  }
 }

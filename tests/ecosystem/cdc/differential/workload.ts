@@ -1,209 +1,169 @@
-// Random DDL and DML. The statements depend only on the seed, and each of them succeeds.
-import type { Column, Table } from './comparison.ts'
+// The tables of a run, and random statements for them. These depend only on the seed.
+import { Changes, IDS } from './changes.ts'
 import type { ColumnType, Dialect } from './dialect.ts'
 import type { Dice } from './dice.ts'
+import { lakeTypes } from './lake-values.ts'
+import { MIGRATIONS } from './migrations.ts'
+import type { Migration, Statement, Subject } from './migrations.ts'
+import { createTable, isInLake } from './random-table.ts'
+import type { RandomTable } from './random-table.ts'
 
 const COLUMNS_PER_TABLE = 14
-/** Few ids, so that one batch of the sink has several changes of a row. */
-const IDS = 12
+const COLUMNS_PER_LAKE_TABLE = 7
+const FOLLOWED = Object.values<Migration>(MIGRATIONS).filter(({ isBreaking }) => !isBreaking)
 
-export interface Statement {
+type Traits = Omit<RandomTable, 'name' | 'data'>
+
+/** The two halves of a transaction with a two-phase commit. */
+export interface Prepared {
   readonly sql: string
-  /** What the owner of a prepared copy runs there first. */
-  readonly inCopy?: string | undefined
-}
-
-interface DataColumn extends Column {
-  /** Nothing but its values changes. */
-  readonly isRequired?: boolean
-}
-
-/** Besides `data` it has `id`, a counter `n`, a generated column, and perhaps a second key `k`. */
-class RandomTable implements Table {
-  readonly name: string
-  readonly isPrepared: boolean
-  readonly key: Column | undefined
-  readonly #integer: ColumnType = { sql: 'bigint', values: [] }
-  data: DataColumn[] = []
-
-  constructor(name: string, isPrepared: boolean, keyType: ColumnType | undefined) {
-    this.name = name
-    this.isPrepared = isPrepared
-    this.key = keyType && { name: 'k', type: keyType }
-  }
-
-  get columns(): Column[] {
-    const counters = ['n', 'doubled'].map((name) => ({ name, type: this.#integer }))
-    return [...counters, ...(this.key ? [this.key] : []), ...this.data]
-  }
+  /** Commits it or rolls it back. Until it is called, no other statement touches its table. */
+  finish(): string
 }
 
 export class Workload {
   readonly tables: RandomTable[] = []
+  readonly changes: Changes
   readonly #dialect: Dialect
   readonly #dice: Dice
-  readonly #types: readonly ColumnType[]
+  readonly #types: Readonly<Record<'t' | 'l', readonly ColumnType[]>>
+  readonly #locked = new Set<RandomTable>()
   #lastNumber = 100
 
   constructor(dialect: Dialect, dice: Dice) {
     this.#dialect = dialect
     this.#dice = dice
-    this.#types = dialect.types.filter(({ values }) => values.length > 0)
+    this.changes = new Changes(dialect, dice)
+    const types = dialect.types.filter(({ values }) => values.length > 0)
+    this.#types = { t: types, l: lakeTypes(types) }
   }
 
   /** Creates and fills tables. Each type is in one prepared copy, and one that the sink creates. */
-  begin(): Statement[] {
+  createAllTypes(): Statement[] {
     return [true, false].flatMap((isPrepared) => {
-      const count = Math.ceil(this.#types.length / COLUMNS_PER_TABLE)
-      const shares = Map.groupBy(this.#dice.shuffled(this.#types), (_type, index) => index % count)
-      return [...shares.values()].map((types) => this.#create(types, isPrepared))
+      const count = Math.ceil(this.#types.t.length / COLUMNS_PER_TABLE)
+      const shares = Map.groupBy(this.#dice.shuffled(this.#types.t), (_, index) => index % count)
+      return [...shares.values()].map((types) => this.#create('t', types, { isPrepared }))
     })
   }
 
-  next(): Statement {
+  /**
+   * Creates and fills two tables with some of all types, and four that also go to the lake. Each
+   * migration is possible for two of those, and each has a column for large values.
+   */
+  createSample(): Statement[] {
     const dice = this.#dice
-    const table = dice.pick(this.tables)
-    if (dice.oneIn(12)) return this.#define(table)
-    if (!dice.oneIn(4)) return { sql: this.#change(table) }
-    const some = (): string =>
-      dice.list(1 + dice.below(4), () => this.#change(dice.pick(this.tables))).join('; ')
-    const undone = dice.oneIn(3) ? `SAVEPOINT s; ${some()}; ROLLBACK TO s;` : ''
+    const { t: all, l: inLake } = this.#types
+    const large = inLake.filter((type) => type.large)
+    const halves = (): boolean[] => dice.shuffled([true, true, false, false])
+    const [prepared, deferred, shared, plain] = [halves(), halves(), halves(), halves()]
+    const lakeTables = prepared.map((isPrepared, index) => {
+      const types = [...dice.shuffled(large).slice(0, 1), ...dice.shuffled(inLake)]
+      return this.#create('l', types.slice(0, COLUMNS_PER_LAKE_TABLE), {
+        isPrepared,
+        isDeferred: this.#dialect.name === 'postgresql' && deferred[index]!,
+        tenant: shared[index] ? 'key' : dice.pick(['none', 'column'] as const),
+        ...(plain[index] && { keyType: undefined }),
+      })
+    })
+    const others = [true, false].map((isPrepared) =>
+      this.#create('t', dice.shuffled(all).slice(0, COLUMNS_PER_TABLE), { isPrepared }),
+    )
+    return [...lakeTables, ...others]
+  }
+
+  /** DML, or DDL that no sink may stop at. The tables of the lake only get the DDL of `subjectOf`. */
+  next(): Statement[] {
+    const dice = this.#dice
+    if (!dice.oneIn(12)) return [{ sql: this.nextChange() }]
+    const table = dice.pick(this.#free().filter((candidate) => !isInLake(candidate)))
+    if (dice.oneIn(12)) return [this.#create('t', dice.shuffled(this.#types.t).slice(0, 5), {})]
+    const migration = dice.pick(FOLLOWED.filter((other) => this.#fits(other, table)))
+    const subject = this.#subject(table)
+    return [...(migration.prepare?.(subject) ?? []), migration.apply(subject)]
+  }
+
+  /** One change, or a transaction that may be rolled back. */
+  nextChange(): string {
+    const dice = this.#dice
+    if (!dice.oneIn(4)) return this.changes.one(dice.pick(this.#free()))
+    const body = this.changes.several(this.#free(), this.#dialect.lastingStatements)
+    return `BEGIN; ${body}; ${dice.oneIn(4) ? 'ROLLBACK' : 'COMMIT'}`
+  }
+
+  /** It changes one table, which `subjectOf` then avoids. */
+  prepare(outcome: 'COMMIT' | 'ROLLBACK'): Prepared {
+    const table = this.#dice.pick(this.tables)
+    const id = `'${this.#name('x')}'`
+    const body = this.changes.several([table])
+    const isXa = this.#dialect.name !== 'postgresql'
+    this.#locked.add(table)
     return {
-      sql: `BEGIN; ${some()}; ${undone} ${some()}; ${dice.oneIn(5) ? 'ROLLBACK' : 'COMMIT'}`,
+      sql: isXa
+        ? `XA START ${id}; ${body}; XA END ${id}; XA PREPARE ${id}`
+        : `BEGIN; ${body}; PREPARE TRANSACTION ${id}`,
+      finish: () => {
+        this.#locked.delete(table)
+        return isXa ? `XA ${outcome} ${id}` : `${outcome} PREPARED ${id}`
+      },
     }
+  }
+
+  /** Chooses a table for a migration, if possible one that goes to all sinks. */
+  subjectOf(migration: Pick<Migration, 'fits'>): Subject | undefined {
+    const tables = this.#dice.shuffled(this.#free()).filter((table) => this.#fits(migration, table))
+    const table = tables.find(isInLake) ?? tables[0]
+    return table && this.#subject(table)
   }
 
   /** Adds a row to each table. A copy that has these rows has all earlier changes. */
-  mark(id: number): Statement {
-    return { sql: this.tables.map((table) => this.#insert(table, id)).join('; ') }
+  mark(): string {
+    const id = -++this.#lastNumber
+    return this.tables.map((table) => this.changes.insert(table, id)).join('; ')
   }
 
-  #create(types: readonly ColumnType[], isPrepared: boolean): Statement {
-    const dice = this.#dice
-    const keyType = dice.oneIn(4) ? undefined : dice.pick(this.#types.filter(({ isKey }) => isKey))
-    const table = new RandomTable(this.#name('t'), isPrepared, keyType)
-    table.data = types.map((type) => ({ name: this.#name('c'), type, isRequired: dice.oneIn(5) }))
-    this.tables.push(table)
-    const definitions = table.data.map((column) => this.#definition(column, dice.oneIn(2)))
-    const keys = keyType ? `k ${keyType.sql}, PRIMARY KEY (k, id)` : 'PRIMARY KEY (id)'
-    const create = (generation: string): string => `CREATE TABLE ${table.name}
-      (id int, n bigint, doubled bigint ${generation}, ${definitions.join(', ')}, ${keys})`
-    const rows = Array.from({ length: IDS / 2 }, (_, id) => this.#insert(table, id))
+  #free(): RandomTable[] {
+    return this.tables.filter((table) => !this.#locked.has(table))
+  }
+
+  #fits(migration: Pick<Migration, 'fits'>, table: RandomTable): boolean {
+    return migration.fits?.(table, this.#dialect) ?? true
+  }
+
+  #subject(table: RandomTable): Subject {
     return {
-      sql: [create('GENERATED ALWAYS AS (n * 2) STORED'), ...rows].join('; '),
-      inCopy: isPrepared ? create('') : undefined,
+      table,
+      dialect: this.#dialect,
+      dice: this.#dice,
+      changes: this.changes,
+      types: this.#types[isInLake(table) ? 'l' : 't'],
+      nameColumn: () => this.#name('c'),
     }
   }
 
-  #change(table: RandomTable): string {
-    const dice = this.#dice
-    const { name, key, data } = table
-    const id = dice.below(IDS)
-    const where = dice.oneIn(5) ? `id >= 0 AND id % 3 = ${id % 3}` : `id = ${id}`
-    const remove = (row: number): string => `DELETE FROM ${name} WHERE id = ${row}`
-    const replace = (): string => `${remove(id)}; ${this.#insert(table, id)}`
-    const update = (columns: readonly DataColumn[]): string => {
-      const changes = columns.map((column) => `, ${column.name} = ${this.#value(column)}`)
-      return `UPDATE ${name} SET n = n + 1 ${changes.join('')} WHERE ${where}`
+  #create(prefix: 't' | 'l', types: readonly ColumnType[], traits: Partial<Traits>): Statement {
+    const [dialect, dice] = [this.#dialect, this.#dice]
+    const keyTypes = this.#types[prefix].filter(({ isKey }) => isKey)
+    const table: RandomTable = {
+      name: this.#name(prefix),
+      isPrepared: dice.oneIn(2),
+      isDeferred: dialect.name === 'postgresql' && dice.oneIn(5),
+      keyType: dice.oneIn(4) ? undefined : dice.pick(keyTypes),
+      tenant: dice.pick(['none', 'column', 'key'] as const),
+      data: types.map((type) => ({
+        name: this.#name('c'),
+        type,
+        isRequired: dice.oneIn(5),
+        hasDefault: dice.oneIn(2),
+      })),
+      ...traits,
     }
-    const changeKey = (): string => {
-      const to = (id + 1 + dice.below(IDS - 1)) % IDS
-      const more = key && dice.oneIn(2) ? `, k = ${this.#keyValue(key)}` : ''
-      return `${remove(to)}; UPDATE ${name} SET id = ${to} ${more} WHERE id = ${id}`
+    this.tables.push(table)
+    const rows = Array.from({ length: IDS / 2 }, (_, id) => this.changes.insert(table, id))
+    return {
+      sql: [createTable(dialect, table, 'source'), ...rows].join('; '),
+      inCopy: table.isPrepared ? createTable(dialect, table, 'copy') : undefined,
     }
-    const updateSome = (): string => update(data.filter(() => dice.oneIn(3)))
-    return dice.pick([
-      replace,
-      replace,
-      replace,
-      updateSome,
-      updateSome,
-      () => update([]),
-      () => `DELETE FROM ${name} WHERE ${where}`,
-      changeKey,
-    ])()
-  }
-
-  /** The log has no events for the rows that DDL changes, so some of these need a snapshot. */
-  #define(table: RandomTable): Statement {
-    const dice = this.#dice
-    const alter = `ALTER TABLE ${table.name}`
-    const inBoth = (sql: string): Statement => ({ sql, inCopy: table.isPrepared ? sql : undefined })
-    const column = dice.pick(table.data)
-    const others = table.data.filter((other) => other !== column)
-    const { wider, isDefault, values } = column.type
-    const add = (): Statement => {
-      const added = { name: this.#name('c'), type: dice.pick(this.#types) }
-      table.data.push(added)
-      return {
-        sql: `${alter} ADD ${this.#definition(added, dice.oneIn(2))}`,
-        inCopy: inBoth(`${alter} ADD ${this.#definition(added, false)}`).inCopy,
-      }
-    }
-    const drop = (): Statement => {
-      table.data = others
-      return { sql: `${alter} DROP ${column.name}` }
-    }
-    // The sink takes the new name for a new column.
-    const rename = (): Statement => {
-      const renamed = { ...column, name: this.#name('c') }
-      table.data = [...others, renamed]
-      return {
-        sql: `${alter} RENAME COLUMN ${column.name} TO ${renamed.name}`,
-        inCopy: inBoth(`${alter} ADD ${this.#definition(renamed, false)}`).inCopy,
-      }
-    }
-    const widen = (): Statement => {
-      const { wider: _used, ...type } = column.type
-      table.data = [...others, { ...column, type: { ...type, sql: wider! } }]
-      return inBoth(`${alter} ${this.#dialect.retype(column.name, wider!)}`)
-    }
-    const setDefault = (): Statement => ({
-      sql: `${alter} ALTER ${column.name} SET DEFAULT ${this.#dialect.literal(column.type, values[0]!)}`,
-    })
-    const identity = (): Statement => ({
-      sql: `${alter} REPLICA IDENTITY ${dice.pick(['FULL', 'DEFAULT'])}`,
-    })
-    const isFlexible = !column.isRequired && others.length > 0
-    return dice.pick([
-      add,
-      add,
-      () => ({ sql: `TRUNCATE ${table.name}` }),
-      () => this.#create(dice.shuffled(this.#types).slice(0, 5), dice.oneIn(2)),
-      ...(isFlexible ? [drop, rename] : []),
-      ...(isFlexible && wider ? [widen, widen] : []),
-      ...(isDefault ? [setDefault] : []),
-      ...(this.#dialect.name === 'postgresql' ? [identity] : []),
-    ])()
-  }
-
-  #definition({ name, type, isRequired }: DataColumn, wantsDefault: boolean): string {
-    const initial = this.#dialect.literal(type, type.values[0]!)
-    const clause = wantsDefault && type.isDefault ? `DEFAULT ${initial}` : ''
-    return `${name} ${type.sql} ${clause} ${isRequired ? 'NOT NULL' : ''}`
-  }
-
-  #insert({ name, key, data }: RandomTable, id: number): string {
-    const given = data.filter(({ isRequired }) => isRequired === true || !this.#dice.oneIn(8))
-    const cells = [
-      ['id', id],
-      ['n', this.#dice.below(1000)],
-      ...(key ? [['k', this.#keyValue(key)]] : []),
-      ...given.map((column) => [column.name, this.#value(column)]),
-    ]
-    const [names, values] = [0, 1].map((part) => cells.map((cell) => cell[part]).join(', '))
-    return `INSERT INTO ${name} (${names}) VALUES (${values})`
-  }
-
-  #keyValue({ type }: Column): string {
-    return this.#dialect.literal(type, this.#dice.pick(type.values))
-  }
-
-  #value({ type, isRequired }: DataColumn): string {
-    const dice = this.#dice
-    if (!isRequired && dice.oneIn(6)) return 'NULL'
-    const make = dice.oneIn(8) ? type.large : dice.oneIn(2) ? type.random : undefined
-    return this.#dialect.literal(type, make?.(dice) ?? dice.pick(type.values))
   }
 
   #name(prefix: string): string {

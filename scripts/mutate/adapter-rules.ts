@@ -183,7 +183,7 @@ export const adapterRules: Readonly<Record<string, readonly Rule[]>> = {
       faults: [
         { file: 'binlog/verdict.ts', code: 'if (id !== server.id)', broken: 'if (false)' },
         { file: 'binlog/verdict.ts', code: "position['next_gtid']", broken: 'undefined' },
-        { file: 'binlog/database.ts', code: 'if (id !== this.#server.id)', broken: 'if (false)' },
+        { file: 'binlog/database.ts', code: 'id === this.#server.id && ', broken: '' },
       ],
     },
   ],

@@ -100,6 +100,11 @@ export class Backfill {
     for (const change of changes) this.note(change)
     for (const stale of progress.stale)
       if (!this.#tooLarge.has(stale)) await this.#schedule(side, stale)
+    const held = progress.incrementalPaused && progress.incremental.find((one) => one.isAutomatic)
+    context.warning(
+      'pause',
+      held ? `The backfill of ${held.id} waits for the signal resume-snapshot.` : undefined,
+    )
   }
 
   /** The rows of a new table are changes, so a mode without snapshots wants them too. */

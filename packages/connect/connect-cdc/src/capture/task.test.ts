@@ -262,6 +262,17 @@ test('signals pause, resume and stop a snapshot, and invalid ones cause a warnin
   assert.equal(capture.markers().length, 15)
 })
 
+test('a backfill behind a paused snapshot causes a warning', async () => {
+  const capture = new Capture(1, true, { ...SIGNALS, 'snapshot.mode': 'initial' })
+  await capture.settle()
+  capture.database.signal('execute-snapshot', ALL)
+  capture.database.signal('pause-snapshot')
+  await capture.settle()
+  capture.database.alter()
+  await capture.settle()
+  assert.match(capture.warnings.join(), /backfill of db.a waits for the signal resume-snapshot/)
+})
+
 test('a signal from a topic applies once, and only with the key of the connector', async () => {
   await using kafka = await startKafka({ topics: [{ name: 'shop-signal', partitions: 1 }] })
   const send = (key: string, table: string) =>

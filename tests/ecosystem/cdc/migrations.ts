@@ -154,6 +154,14 @@ const checks: Checks = {
 }
 
 const postgresChecks: Checks = {
+  async 'a rewrite for another column leaves a key that was added with a default alone'(rig) {
+    await rig.sql(`CREATE TABLE t (id int, name text);
+      ALTER TABLE t ADD tenant int NOT NULL DEFAULT 0, ADD PRIMARY KEY (tenant, id)`)
+    const pipeline = await Pipeline.start(rig, 1)
+    await rig.sql('ALTER TABLE t ALTER name TYPE text USING upper(name)')
+    await pipeline.matches('id, name')
+  },
+
   async 'rows that share a deferrable key for a while all reach the copy'(rig) {
     await rig.sql(`CREATE TABLE t (id int PRIMARY KEY DEFERRABLE INITIALLY DEFERRED, name text);
       ALTER TABLE t REPLICA IDENTITY FULL`)

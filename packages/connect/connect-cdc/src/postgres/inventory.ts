@@ -12,6 +12,9 @@ import { isStreamed, leavesOf, rootsOf, uniqueIndexes } from './listing.ts'
 import type { ListedTable } from './listing.ts'
 import type { PostgresConfig } from './settings.ts'
 
+/** `index` is the OID of the oldest index of the column. */
+type KeyColumn = readonly [number: number, version: number, index?: number | null]
+
 /** A table that stores streamed rows. */
 export interface Leaf {
   /** Its own id, and the one under which its rows are streamed. They differ for a partition. */
@@ -32,7 +35,7 @@ export interface Leaf {
   /** The labels of the enums of its columns, by OID. */
   readonly labels: Readonly<Record<string, string>>
   /** The key of its records by name. Older offsets lack it. */
-  readonly key?: Readonly<Record<string, readonly [number: number, version: number]>>
+  readonly key?: Readonly<Record<string, KeyColumn>>
   /** The columns that were added during the capture, and have had neither values nor a default. */
   readonly bare?: readonly string[]
 }
@@ -77,6 +80,7 @@ type ColumnRow = [
   isFilled: boolean,
   version: number,
   labelOids: string[],
+  index: number | null,
 ]
 
 interface LeafRow {
@@ -113,7 +117,9 @@ const LEAVES = `SELECT c.oid, relfilenode AS file, relnatts AS width, version, c
         CASE WHEN attgenerated <> '' THEN d.oid::int8 ELSE 0 END,
         atthasdef OR atthasmissing OR attidentity <> '' OR typdefault IS NOT NULL,
         a.xmin::text::int8,
-        ARRAY(SELECT oid::text FROM pg_enum WHERE enumtypid IN (t.oid, typbasetype)))) AS columns
+        ARRAY(SELECT oid::text FROM pg_enum WHERE enumtypid IN (t.oid, typbasetype)),
+        (SELECT min(indexrelid::int8) FROM pg_index
+          WHERE indrelid = attrelid AND attnum = ANY (indkey)))) AS columns
     FROM pg_attribute a JOIN pg_type t ON t.oid = atttypid
       LEFT JOIN pg_attrdef d ON adrelid = attrelid AND adnum = attnum
     WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped) attributes
@@ -162,7 +168,7 @@ export async function readCatalogState(
       key: Object.fromEntries(
         all
           .filter(([, name]) => key.includes(name))
-          .map(([number, name, , , version]) => [name, [number, version]]),
+          .map(([number, name, , , version, , index]) => [name, [number, version, index]]),
       ),
       bare: columns.filter(isBare).map(([, name]) => name),
     }
@@ -183,10 +189,13 @@ export async function readCatalogState(
 /** The catalog does not show whether a change of a type had a USING that has changed the values. */
 function findRewrittenColumn({ key = {}, file, labels }: Leaf, now: LeafRow): string | undefined {
   const isRenamed = (oid: string): boolean => oid in labels && labels[oid] !== now.labels?.[oid]
-  return now.columns?.find(([number, name, , , version, labelOids]) => {
+  return now.columns?.find(([number, name, , , version, labelOids, index]) => {
     if (!Object.hasOwn(key, name)) return false
-    const [oldNumber, oldVersion] = key[name]!
-    const isRewritten = file !== now.file && version !== oldVersion
+    const [oldNumber, oldVersion, oldIndex] = key[name]!
+    // Any rewrite touches a column that was added with a default. Only a change of its own type
+    // creates its indexes again.
+    const isRetyped = version !== oldVersion && (index === null || index !== oldIndex)
+    const isRewritten = file !== now.file && isRetyped
     return number !== oldNumber || isRewritten || labelOids.some(isRenamed)
   })?.[1]
 }

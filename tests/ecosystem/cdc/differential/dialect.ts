@@ -18,6 +18,8 @@ export interface ColumnType {
   readonly isDefault?: boolean
   /** A type that holds the same values and more. */
   readonly wider?: string
+  /** Whether it is JSON of which the server keeps no text, so that its log spells it otherwise. */
+  readonly isParsedJson?: boolean
   /** Makes the SQL for a value, where that is not a quoted string. */
   readonly literal?: (value: string) => string
   /** Makes an expression with the exact text of a column, where a plain cast does not. */

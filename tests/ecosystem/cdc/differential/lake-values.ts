@@ -27,6 +27,13 @@ const hex: Spelling = {
 /** MySQL prints its `timestamp` without the offset. */
 const time = both((text) => withoutZeros(text.replace(/ \(BC\)(.*)/, '$1 BC').replace('+00', '')))
 
+/** Without white space. Integers keep all their digits. */
+const parsedJson = both((text) =>
+  text.replaceAll(/"(?:[^"\\]|\\.)*"|(\d+[.eE][\d.eE+-]*)|( )/gs, (token, fraction, space) =>
+    space ? '' : fraction ? Number(token).toExponential() : token,
+  ),
+)
+
 /** Types that are missing here, such as shapes, are nested structs or otherwise encoded. */
 const SPELLINGS: readonly (readonly [RegExp, Spelling])[] = [
   [/^(boolean|bit\(1\))$/, both(truth)],
@@ -43,28 +50,24 @@ const SPELLINGS: readonly (readonly [RegExp, Spelling])[] = [
 ]
 
 const itemOf = (sql: string): string => sql.replace(/\[\]$/, '')
-const spellingOf = (sql: string): Spelling | undefined =>
-  SPELLINGS.find(([pattern]) => pattern.test(itemOf(sql)))?.[1]
+const spellingOf = ({ sql, isParsedJson }: ColumnType): Spelling | undefined =>
+  isParsedJson ? parsedJson : SPELLINGS.find(([pattern]) => pattern.test(itemOf(sql)))?.[1]
 
 /** The times of Iceberg and Parquet are those of a day. Another one stops the sink. */
 const BEYOND_A_DAY = /24:00|838:59|^-00:/
 
 /** The types that can be compared in a lake, with the values that it can hold. */
 export function lakeTypes(types: readonly ColumnType[]): ColumnType[] {
-  return types
-    .filter(({ sql }) => spellingOf(sql))
-    .map((type) => ({
-      ...type,
-      values: type.values.filter(
-        (text) => !type.sql.startsWith('time') || !BEYOND_A_DAY.test(text),
-      ),
-    }))
+  return types.filter(spellingOf).map((type) => ({
+    ...type,
+    values: type.values.filter((text) => !type.sql.startsWith('time') || !BEYOND_A_DAY.test(text)),
+  }))
 }
 
 /** Spells the server's text. Only PostgreSQL has arrays. */
-export function spellServerValue({ sql }: ColumnType, text: string): string {
-  const { server } = spellingOf(sql)!
-  if (sql === itemOf(sql)) return server(text)
+export function spellServerValue(type: ColumnType, text: string): string {
+  const { server } = spellingOf(type)!
+  if (type.sql === itemOf(type.sql)) return server(text)
   const items = Array.from(text.matchAll(/"((?:[^"\\]|\\.)*)"|[^{},]+/gs), ([word, quoted]) =>
     word === 'NULL' ? null : server(quoted?.replaceAll(/\\(.)/gs, '$1') ?? word),
   )
@@ -73,7 +76,7 @@ export function spellServerValue({ sql }: ColumnType, text: string): string {
 
 export function spellLakeValue(type: ColumnType, value: LakeValue): string | null {
   if (value === null) return null
-  if (typeof value !== 'object') return spellingOf(type.sql)!.lake(String(value))
+  if (typeof value !== 'object') return spellingOf(type)!.lake(String(value))
   const items = Array.isArray(value) ? value.map((item) => spellLakeValue(type, item)) : value
   return JSON.stringify(items)
 }

@@ -101,6 +101,7 @@ const strings = [
   plain('json', '{"b": 1, "a": 1.0, "": []} | null | "" | 18446744073709551615 | [1e300, -0.5]', {
     random: (dice) => JSON.stringify({ [dice.text(5)]: [dice.text(9), dice.below(1e12)] }),
     large: (dice) => JSON.stringify([largeText(dice)]),
+    isParsedJson: true,
   }),
 ]
 

@@ -71,3 +71,14 @@ test('a moved row that is gone still leaves its old key, with a warning', async 
     /^delete,The log omits large/,
   )
 })
+
+test('a moved row that is gone has no event with a placeholder, until its key is used again', async () => {
+  const insert: RowChange = { ...update(a, 'gone'), before: undefined, after: ['gone', 'new'] }
+  const events = await complete([
+    update(a, '1', 'gone'),
+    { ...update(a, 'gone'), before: null },
+    insert,
+    update(a, 'gone'),
+  ])
+  assert.deepEqual(events.slice(0, -1), ['delete', 'new', 'placeholder'])
+})

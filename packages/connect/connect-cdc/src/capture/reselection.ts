@@ -31,6 +31,8 @@ export class Reselection {
   readonly #keys: KeyCheck
   #waiting: readonly LogEvent[] = []
   #maxRows = 8
+  /** The keys of moved rows that have had no event. The log has their removal later. */
+  readonly #unsent = new Set<string>()
 
   constructor(session: Session, log: ChangeLog) {
     this.#session = session
@@ -51,7 +53,7 @@ export class Reselection {
       if (found) incomplete.push(found)
     }
     this.#waiting = all.slice(end)
-    if (incomplete.length === 0) return all
+    if (incomplete.length === 0) return this.#unsent.size > 0 ? this.#withoutUnsent(all, []) : all
     const events: (LogEvent | undefined)[] = all.slice(0, end)
     let bytes = 1
     for (const [table, group] of Map.groupBy(incomplete, ({ change }) => change.table)) {
@@ -64,7 +66,32 @@ export class Reselection {
     this.#maxRows = Math.ceil(
       Math.min(2 * this.#maxRows, 4096, (incomplete.length * TARGET_BYTES) / bytes),
     )
-    return events.filter((event) => event !== undefined)
+    const moves = incomplete.filter(
+      ({ at, changesKey }) => changesKey && !(events[at] as RowChange).after,
+    )
+    return this.#withoutUnsent(events, moves)
+  }
+
+  /** No sink could complete an update of a row that it has not received. */
+  #withoutUnsent(
+    events: readonly (LogEvent | undefined)[],
+    moves: readonly Incomplete[],
+  ): LogEvent[] {
+    const unsent = this.#unsent
+    const moved = new Map(moves.map(({ at, after }) => [at, after]))
+    return events.filter((event, at): event is LogEvent => {
+      if (event?.type !== 'row') return event !== undefined
+      const { id, keyIndexes } = this.#session.writer.formats.of(event.table)
+      const keyOf = (row: Row): string =>
+        JSON.stringify([id, keyIndexes.map((index) => row[index])])
+      const after = event.after && keyOf(event.after)
+      const before = event.before === null ? after : event.before && keyOf(event.before)
+      const isUnsent = before !== undefined && before === after && unsent.has(before)
+      if (isUnsent && event.after!.includes(undefined)) return false
+      for (const key of [before, after]) if (key !== undefined) unsent.delete(key)
+      if (moved.has(at)) unsent.add(keyOf(moved.get(at)!))
+      return true
+    })
   }
 
   #inspect(change: LogEvent | undefined, at: number): Incomplete | undefined {
@@ -93,7 +120,8 @@ export class Reselection {
 
   /**
    * A row that is gone has a later event that deletes it. Until then a copy does better with the
-   * previous row than with an invented value in a required column.
+   * previous row than with an invented value in a required column. A moved row has no previous
+   * one, so no sink could use its placeholder.
    */
   #complete(item: Incomplete, current: Row | undefined): RowChange | undefined {
     const { change, wanted, needed, changesKey } = item
@@ -104,7 +132,7 @@ export class Reselection {
     const lost = needed.filter((index) => after[index] === undefined)
     if (lost.length === 0) return { ...change, after }
     const isRequired = columnsAt(table, lost).some(({ optional }) => !optional)
-    const isOmitted = isRequired && !current && change.before !== undefined
+    const isOmitted = (isRequired || changesKey) && !current && change.before !== undefined
     this.#warn(table, after, lost, isOmitted)
     if (!isOmitted) return { ...change, after }
     return changesKey ? { ...change, after: undefined } : undefined

@@ -1,5 +1,6 @@
 // The entry of a thread or process for tasks. Every one pays for what this imports, so it must not
 // reach the Kafka client.
+import { flushCompileCache } from 'node:module'
 import { parentPort } from 'node:worker_threads'
 import type { MessagePort } from 'node:worker_threads'
 import { createNodeWorld } from '@samsa/node-runtime'
@@ -55,10 +56,12 @@ function addTask(send: (message: CallMessage) => void): { link: LinkToDriver; ho
     async start(spec: TaskSpec) {
       await host.start(spec)
       collection?.cancel()
-      // Loading modules leaves 5 MiB of garbage, which an idle task would keep.
-      collection = world.clock.after(COLLECT_AFTER_MS, () =>
-        globalThis.gc?.({ type: 'major', execution: 'sync', flavor: 'last-resort' }),
-      )
+      collection = world.clock.after(COLLECT_AFTER_MS, () => {
+        // Node would only write it when the thread ends, so a killed worker would leave none.
+        flushCompileCache()
+        // Loading modules leaves 5 MiB of garbage, which an idle task would keep.
+        globalThis.gc?.({ type: 'major', execution: 'sync', flavor: 'last-resort' })
+      })
     },
   })
   link.serve(host)

@@ -73,6 +73,39 @@ const checks: Readonly<Record<string, Check>> = {
     assert.match(outlook, /"hasReplica":true.*replicates asynchronously/)
   },
 
+  async 'a captured write of a replica diverges on a server that has only its later ones'(
+    rig,
+    other,
+  ) {
+    if (rig.database.kind === 'mysql') return
+    const settings = { 'table.exclude.list': '.*ignored' }
+    await rig.sql('CREATE TABLE ignored (id int)')
+    for (const [id, table] of [[10, 'ignored'] as const, [20, 't'] as const]) {
+      await other.database.catchUp(rig.database)
+      await other.capture(settings)
+      await rig.sql(insert(id))
+      await other.database.catchUp(rig.database)
+      await other.expectRows('t')
+      await other.sql(
+        `INSERT INTO ${table} VALUES (${id + 1}); INSERT INTO ${table} VALUES (${id + 2})`,
+      )
+      await rig.sql(`${insert(id + 3)}; ${insert(id + 4)}; ${insert(id + 5)}`)
+      await other.database.catchUp(rig.database)
+      await other.database.promote()
+      await rig.database.follow(other.database)
+      await other.sql(insert(id + 6))
+      await rig.database.catchUp(other.database)
+      await other.expectRows('t')
+      await rig.database.promote()
+      await other.database.follow(rig.database)
+      const moved = rig.capture(settings)
+      if (table === 't') return await rig.fails(/diverged.*wrote while it was a replica/, moved)
+      await moved
+      await rig.sql(insert(id + 7))
+      await rig.expectRows('t')
+    }
+  },
+
   async 'an errant transaction only stops the task if it has changed a captured table'(rig, other) {
     for (const [id, table] of [[10, 'ignored'] as const, [20, 't'] as const]) {
       await rig.sql('CREATE TABLE IF NOT EXISTS ignored (id int)')

@@ -130,7 +130,7 @@ const checks: Checks = {
       assert.deepEqual(await rig.events(shadow), [], shadow)
     assert.deepEqual([await rig.omissions('removal'), await rig.omissions('shadow')], [0, 0])
     await rig.sql('CREATE TABLE u LIKE t; RENAME TABLE t TO v, u TO t')
-    await rig.warns(/\.t or a partition of it was removed or replaced/)
+    await rig.fails(/\.t or a partition of it was removed or replaced/)
   },
 
   async 'an online schema change that rewrites a key stops the task'(rig) {

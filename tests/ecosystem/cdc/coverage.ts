@@ -30,7 +30,7 @@ const commonChecks: Checks = {
 
   async 'DDL that changes rows causes a snapshot, and other DDL does not'(rig) {
     await rig.sql(['filled', 'renamed', 'kept', 'swapped'].map(createTable).join(';'))
-    await rig.capture({ 'table.exclude.list': '.*_new' })
+    await rig.capture({ 'table.exclude.list': '.*_new', 'row.removal.accept.list': '.*swapped' })
     await rig.atLeast('swapped', 1)
     await rig.behind(
       'ALTER TABLE kept ADD note varchar(9); ALTER TABLE kept ALTER id SET DEFAULT 3',
@@ -46,6 +46,30 @@ const commonChecks: Checks = {
     await rig.sql('ALTER TABLE filled ADD twice int GENERATED ALWAYS AS (n * 2) STORED')
     await rig.expect('filled', ['r 1,7', 'r 1,7,5', 'r 1,7,5,14'])
     await rig.expect('kept', ['r 1,7'])
+  },
+
+  async 'a dropped table only stops the task when its name is used again'(rig) {
+    await rig.sql(['a', 'b', 'other'].map(createTable).join(';'))
+    await rig.capture()
+    await rig.atLeast('other', 1)
+    // The snapshot shows that the task has looked at the catalog.
+    await rig.sql('DROP TABLE a, b; ALTER TABLE other ADD m int DEFAULT 5')
+    await rig.atLeast('other', 2)
+    await rig.behind(createTable('a'), createTable('b'), 'DELETE FROM other')
+    await rig.fails(/\.a .*replaced.*verify check\d+ SINK --repair/)
+    await rig.behind()
+    await rig.fails(/\.a .*replaced/)
+    await rig.acceptGap()
+    await rig.warns(/Copies may be wrong/)
+    await rig.sql('INSERT INTO b VALUES (2, 8)')
+    await rig.expect('b', ['r 1,7', 'c 1,7', 'c 2,8'])
+    await rig.connect.until(
+      async () => !(await rig.connect.offsets(rig.name))[0]?.offset?.['removals'],
+    )
+    await rig.sql(`DROP TABLE b; ${createTable('b')}`)
+    await rig.fails(/add check\d+.b to row.removal.accept.list/)
+    await rig.capture({ 'row.removal.accept.list': '.*b' })
+    await rig.warns(/\.b get no delete events/)
   },
 
   async 'a blocking snapshot whose filter fails on a row does not stop the capture'(rig) {
@@ -95,7 +119,8 @@ const binlogChecks: Checks = {
     await rig.sql(`ALTER TABLE prices MODIFY price decimal(5, 1);
       ALTER TABLE spread TRUNCATE PARTITION low`)
     await rig.expect('prices', ['r 1,1.26', 'r 1,1.3'])
-    await rig.warns(/spread or a partition of it was removed/)
+    await rig.fails(/spread or a partition of it was removed.*--repair/)
+    await rig.acceptGap()
     if (rig.database.kind === 'mysql') return
     await rig.sql(`CREATE TABLE offers (id int PRIMARY KEY,
       FOREIGN KEY (id) REFERENCES prices (id) ON DELETE CASCADE)`)
@@ -224,7 +249,7 @@ const checks: Checks = {
       ALTER TABLE parts ATTACH PARTITION high FOR VALUES FROM (10) TO (20)`)
     await rig.expect('parts', ['r 1', 'c 2', 'r 11'])
     await rig.sql('DROP TABLE low')
-    await rig.warns(/The partition check\d+.low has left check\d+.parts/)
+    await rig.fails(/The partition check\d+.low has left check\d+.parts/)
   },
 
   async 'a publication that reports a captured table under other names is an error'(rig) {

@@ -68,6 +68,7 @@ const DEBEZIUM_DEFAULTS = {
   'event.converting.failure.handling.mode': 'warn',
   'include.unknown.datatypes': 'false',
   'snapshot.automatic.max.rows': '0',
+  'row.removal.accept.list': '.*',
 }
 
 async function play(

@@ -146,6 +146,9 @@ export const commonSettings = {
     valid: valid.atLeast(1),
     doc: 'The most rows or log messages in one poll.',
   }),
+  'row.removal.accept.list': patterns(
+    'The tables or collections that may lose rows without delete events, as when a partition is dropped or another table takes their name. For other tables the task fails then, because copies would keep those rows.',
+  ),
   'server.silence.timeout.ms': setting.int({
     default: 20_000,
     valid: valid.atLeast(100),

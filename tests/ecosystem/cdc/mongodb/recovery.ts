@@ -222,7 +222,7 @@ export const mongoSecurity: Suite = {
       const outcome = String(await connect.run('m', { ...config, ...settings }).catch(String))
       log.check(`rejected with ${message}`, message.test(outcome), outcome)
     }
-    await connect.run('m', config)
+    await connect.run('m', { ...config, 'row.removal.accept.list': 'shop.items' })
     await untilCopied(kafka.bootstrapServers, items)
     await items.drop()
     await items.insertOne({ _id: 1, version: 1 })

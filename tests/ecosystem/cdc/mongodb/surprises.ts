@@ -83,7 +83,10 @@ export const mongoSurprises: Suite = {
 
     await client.db('shop').collection('next').insertOne({ n: '4' })
     await client.db('shop').renameCollection('next', 'items', { dropTarget: true })
+    assert.match(await connect.failure('m'), /shop.next was renamed to shop.items.*--repair/)
+    await connect.run('m', { ...config, 'row.removal.accept.list': 'shop.items' })
     await warns(/shop.next was renamed to shop.items/)
+    await connect.until(async () => !(await connect.offsets('m'))[0]?.offset?.['removals'])
     await expect('r4')
 
     // The documents of these updates do not fit into one response.
@@ -127,5 +130,26 @@ export const mongoSurprises: Suite = {
     await lag('milliseconds', (ms) => ms > 2000)
     await connect.resume('m')
     for (const unit of ['bytes', 'milliseconds']) await lag(unit, (value) => value === 0)
+
+    // A dropped collection only stops the task when its name is used again, also after a restart.
+    await expect('c8')
+    await items.drop()
+    await warns(/shop.items had a drop/)
+    await connect.stop('m')
+    await items.insertOne({ _id: 9, n: '9' })
+    await connect.resume('m').catch(() => {})
+    assert.match(await connect.failure('m'), /shop.items was created again/)
+    await connect.stop('m')
+    await items.drop()
+    await items.insertOne({ _id: 1, n: '1' })
+    const offsets = (await connect.offsets('m')).map(({ partition, offset }) => ({
+      partition,
+      offset: { ...offset, accept_gap: true },
+    }))
+    await connect.request('PATCH', '/connectors/m/offsets', { offsets })
+    await connect.resume('m')
+    await connect.until(async () => !(await connect.offsets('m'))[0]?.offset?.['removals'])
+    await items.insertOne({ _id: 2, n: '2' })
+    await expect('c9', 'c1', 'c2')
   },
 }

@@ -19,6 +19,7 @@ import type { Piece } from './format/packets.ts'
 import { isRowEvent, readRows } from './format/rows.ts'
 import type { GtidSet } from './gtid-set.ts'
 import type { SchemaHistory, Statement } from './history.ts'
+import { Overtaken } from './overtaken.ts'
 import { parseGtids } from './position.ts'
 import { withoutRollbacks } from './rollbacks.ts'
 import { buildSchemaChange } from './schema-changes.ts'
@@ -78,6 +79,9 @@ export class BinlogReader implements ChangeLog {
    * them there.
    */
   #gtidsBeforeFile: GtidSet | undefined
+  readonly #overtaken: Overtaken
+  /** Whether the transaction has changed a captured table. */
+  #hasChanges = false
   #end: number
   #fileCreated: number | undefined
   /** `announced` lasts from a GTID to the statement after it. */
@@ -99,10 +103,12 @@ export class BinlogReader implements ChangeLog {
       next_gtid: _next,
       file_created: _created,
       forked: _forked,
+      overtaken,
       ...server
     } = position
     this.#server = server
     this.#gtids = parseGtids(position)
+    this.#overtaken = new Overtaken(overtaken?.toString())
     this.#end = this.#origin.pos
   }
 
@@ -215,6 +221,7 @@ export class BinlogReader implements ChangeLog {
       pos,
       ...(this.#fileCreated !== undefined && { file_created: this.#fileCreated }),
       ...(this.#gtids && { gtids: this.#gtids.toString() }),
+      ...(this.#overtaken.gtids && { overtaken: this.#overtaken.gtids }),
     }
   }
 
@@ -261,7 +268,12 @@ export class BinlogReader implements ChangeLog {
   #finish(
     type: 'commit' | 'position' = this.#state === 'transaction' ? 'commit' : 'position',
   ): void {
-    this.#gtids?.add(this.#origin.gtid ?? '')
+    const { gtid } = this.#origin
+    if (gtid && this.#gtids) {
+      this.#overtaken.add(gtid, this.#gtids, this.#hasChanges)
+      this.#gtids.add(gtid)
+    }
+    this.#hasChanges = false
     this.#events.push({ type, position: this.#position() })
     this.#state = 'idle'
   }
@@ -272,6 +284,7 @@ export class BinlogReader implements ChangeLog {
     const first = (this.#ordinal += ORDINALS_PER_EVENT)
     const mapped = this.#tableMaps.of(event.body)
     if (!mapped) return
+    this.#hasChanges = true
     const { table, readers } = mapped
     const { rows, bytes } = readRows(event, readers, table)
     this.#readBytes += bytes
@@ -321,9 +334,10 @@ export class BinlogReader implements ChangeLog {
           table: buildTable(definition, config),
           source: buildSource(config, definition, origin, 'false'),
         })
-      if (effect.table && this.#isCaptured(effect.table))
-        for (const change of unloggedChanges(effect, idOf(effect.table), config))
-          this.#events.push({ type: 'unlogged', ordinal, ...change })
+      if (!effect.table || !this.#isCaptured(effect.table)) continue
+      this.#hasChanges = true
+      for (const change of unloggedChanges(effect, idOf(effect.table), config))
+        this.#events.push({ type: 'unlogged', ordinal, ...change })
     }
     if (effects.every(({ type }) => type === 'DML' || type === 'TRUNCATE')) return
     this.#statements.push([

@@ -4,6 +4,7 @@
 //   failovers       how often that server has changed since the snapshot
 //   gtids           the transactions before the position, if they are known. They take precedence over the place
 //   next_gtid       the transaction after the position, if it has been read
+//   overtaken       captured GTIDs of MariaDB that a lower or equal sequence number has followed
 //   forked          true while the schema history can have statements of lost transactions
 //   gap             why the stream has stopped here
 import { ConnectError } from '@samsa/connect'
@@ -23,6 +24,7 @@ export function parsePosition({
   failovers,
   gtids,
   next_gtid: next,
+  overtaken,
   forked,
   gap,
 }: SourcePosition): Position {
@@ -41,6 +43,7 @@ export function parsePosition({
     ...(failovers !== undefined && { failovers: Number(failovers) }),
     ...(typeof gtids === 'string' && {
       gtids,
+      ...(typeof overtaken === 'string' && { overtaken }),
       ...(typeof next === 'string' && { next_gtid: next }),
     }),
   }

@@ -28,11 +28,11 @@ export function unloggedChanges(
   ].find((name) => isIncluded(`${id}.${name}`))
   const changes = keyChanges(effect, id, config)
   if (effect.removesRows)
-    changes.push({
-      kind: 'removed',
-      id,
-      cause: `${id} or a partition of it was removed or replaced`,
-    })
+    changes.push(
+      effect.type === 'DROP'
+        ? { kind: 'excluded', id, cause: `${id} was dropped` }
+        : { kind: 'removed', id, cause: `${id} or a partition of it was removed or replaced` },
+    )
   // They may have had events: an online schema change ends with the rename of a full copy.
   if (effect.addsRows) changes.push({ kind: 'altered', id, cause: `Rows were moved into ${id}` })
   if (column !== undefined)

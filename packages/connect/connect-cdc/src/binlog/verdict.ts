@@ -7,6 +7,7 @@ import type { ServerFiles } from './files.ts'
 import { isGtidEvent } from './format/gtids.ts'
 import { GtidSet } from './gtid-set.ts'
 import type { SchemaHistory } from './history.ts'
+import { rewindTo } from './overtaken.ts'
 import { parseGtids, placeOf } from './position.ts'
 import type { Role, Server } from './server.ts'
 import type { BinlogConfig } from './settings.ts'
@@ -21,6 +22,7 @@ export interface Candidate {
 }
 
 const CANNOT_READ_BINLOG = '(error 1236)'
+const LACKS_GTID = /missing the GTID|diverged/
 const CONTINUES: Verdict = { kind: 'continues' }
 const gap = (reason: string): Verdict => ({ kind: 'gap', reason })
 const diverged = (reason: string, fork?: Position): Verdict => ({ kind: 'diverged', reason, fork })
@@ -112,7 +114,36 @@ async function judgeGtids(
   const isFailover = position['binlog_server'] !== server.id
   if (isFailover && hasUnlogged(new GtidSet(applied), new GtidSet(logged), read))
     return gap(`the server has replicated up to ${applied} without log_slave_updates`)
+  const skipped = isFailover ? await findSkipped(candidate, position, gtids) : undefined
+  if (skipped !== undefined)
+    return diverged(`the server lacks ${skipped}, which another one wrote while it was a replica`)
   return await judgeRest(candidate, position, executed)
+}
+
+/** An overtaken transaction that is missing in the binlog. A purged file proves nothing. */
+async function findSkipped(
+  { files }: Candidate,
+  position: Position,
+  read: GtidSet,
+): Promise<string | undefined> {
+  for (const gtid of position['overtaken']?.toString().split(',') ?? []) {
+    const refusal = await findRefusal(files, { ...position, gtids: rewindTo(gtid, read) })
+    if (refusal !== undefined && LACKS_GTID.test(refusal)) return gtid
+  }
+  return undefined
+}
+
+/** Why the server does not send its binlog from a position. */
+async function findRefusal(files: ServerFiles, position: Position): Promise<string | undefined> {
+  try {
+    // The server reports purged transactions in place of the first one.
+    await files.find(position, ({ type }) => isGtidEvent(type))
+    return undefined
+  } catch (error) {
+    if (error instanceof ConnectError && error.message.endsWith(CANNOT_READ_BINLOG))
+      return error.message
+    throw error
+  }
 }
 
 /** MariaDB would continue without the transactions that it has applied, but not logged. */
@@ -161,7 +192,7 @@ async function judgeShortfall(
   const reason = `the server lacks captured transactions; ${sets}`
   // What a server has lost of its own it may have numbered again, so the common part is unknown.
   if (!executed.includes(read.writtenBy(server))) return diverged(reason)
-  const { next_gtid: _next, file_created: _created, ...place } = position
+  const { next_gtid: _next, file_created: _created, overtaken: _overtaken, ...place } = position
   const fork = { ...place, gtids: read.intersection(executed).toString(), forked: true }
   const isReadable =
     history.covers(fork) && (await judgeRest(candidate, fork, executed)).kind === 'continues'
@@ -175,15 +206,11 @@ async function judgeRest(
   executed: GtidSet,
 ): Promise<Verdict> {
   const { server, files } = candidate
-  try {
-    // The server reports purged transactions in place of the first one.
-    await files.find(position, ({ type }) => isGtidEvent(type))
-  } catch (error) {
-    if (!(error instanceof ConnectError && error.message.endsWith(CANNOT_READ_BINLOG))) throw error
-    return /missing the GTID|diverged/.test(error.message)
-      ? diverged(`the server lacks captured transactions: ${error.message}`)
-      : gap(`the server no longer has the binlog files after the offset: ${error.message}`)
-  }
+  const refusal = await findRefusal(files, position)
+  if (refusal !== undefined)
+    return LACKS_GTID.test(refusal)
+      ? diverged(`the server lacks captured transactions: ${refusal}`)
+      : gap(`the server no longer has the binlog files after the offset: ${refusal}`)
   const known = accountedFor(candidate, new GtidSet(String(position['gtids'])))
   const mayHaveErrant =
     position['binlog_server'] !== server.id && !known.includes(executed.writtenBy(server))

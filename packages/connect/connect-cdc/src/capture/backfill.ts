@@ -7,6 +7,7 @@ import { refuseRewrittenKeys } from './keys.ts'
 import { reportOmission } from './omissions.ts'
 import { MAX_INVENTORY_LENGTH } from './progress.ts'
 import type { PendingTable, StaleTable } from './progress.ts'
+import { noteRemoval, warnOfRemoval } from './removals.ts'
 import { isOutbox } from './repair.ts'
 import type { Session } from './session.ts'
 import { Side } from './side.ts'
@@ -38,10 +39,8 @@ export class Backfill {
   note(change: UnloggedChange): void {
     const { context, progress } = this.#session
     const { kind, id, filter, cause } = change
-    if (kind === 'removed') {
-      const advice = 'Rows that have left it get no delete events: delete them from copies.'
-      return reportOmission(context, { cause: 'removal', table: id }, `${cause}. ${advice}`)
-    }
+    if (kind === 'removed') return noteRemoval(this.#session, change)
+    if (kind === 'excluded') return warnOfRemoval(context, change)
     if (!this.#maySnapshot(change)) return this.#warn(change, 'Send a signal for a snapshot.')
     const isListed = progress.stale.some((table) => table.id === id && table.filter === filter)
     if (!isListed) progress.stale = [...progress.stale, { kind, id, filter, cause }]

@@ -53,9 +53,10 @@ export interface SchemaChange {
 export interface UnloggedChange {
   /**
    * `created` are the first rows of a new table, and `joined` older rows that have had no events.
-   * `altered` rows have had events with other values, and `removed` ones are gone.
+   * `altered` rows have had events with other values, and `removed` ones have left a table that goes
+   * on. `excluded` ones have left the capture, with their whole table or by a row filter.
    */
-  readonly kind: 'created' | 'joined' | 'altered' | 'removed'
+  readonly kind: 'created' | 'joined' | 'altered' | 'removed' | 'excluded'
   /** The id of the table. */
   readonly id: string
   /** An SQL condition for the rows. */

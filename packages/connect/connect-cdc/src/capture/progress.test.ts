@@ -18,6 +18,7 @@ test('all of the progress survives a restart', () => {
     signalOffset: 0,
     inventory: 'i',
     stale: [{ kind: 'altered', id: 'c', cause: '' }],
+    removals: [{ id: 'public.t', cause: 'public.t was replaced' }],
     truncated: ['d'],
   }
   assert.deepEqual(parseProgress(progress.position, toOffset(progress)), progress)

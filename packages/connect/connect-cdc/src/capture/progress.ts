@@ -3,6 +3,8 @@
 import type { SourcePosition } from '@samsa/connect'
 import type { Row } from '../table.ts'
 import type { Position, UnloggedChange } from './database.ts'
+import { parseRemovals, removalFields } from './removals.ts'
+import type { Removal } from './removals.ts'
 import { parseRepair, repairFields } from './repair.ts'
 import type { Repair } from './repair.ts'
 
@@ -51,6 +53,7 @@ export interface Progress {
   stale: StaleTable[]
   /** The tables with a truncate that had no event by default. */
   truncated: string[]
+  removals: readonly Removal[]
   readonly repair: Repair
 }
 
@@ -66,6 +69,7 @@ export function toOffset({
   inventory = '',
   stale,
   truncated,
+  removals,
   repair,
 }: Progress): SourcePosition {
   const storesInventory = inventory !== '' && inventory.length <= MAX_INVENTORY_LENGTH
@@ -84,6 +88,7 @@ export function toOffset({
     }),
     ...(stale.length > 0 && { stale_tables: JSON.stringify(stale) }),
     ...(truncated.length > 0 && { truncated_tables: JSON.stringify(truncated) }),
+    ...removalFields(removals),
     ...repairFields(repair),
     ...(storesInventory && { inventory }),
   }
@@ -108,6 +113,7 @@ export function parseProgress(position: Position, offset: SourcePosition = {}): 
     inventory: offset['inventory']?.toString(),
     stale: JSON.parse(String(offset['stale_tables'] ?? '[]')),
     truncated: JSON.parse(String(offset['truncated_tables'] ?? '[]')),
+    removals: parseRemovals(offset),
     repair: parseRepair(offset),
   }
 }

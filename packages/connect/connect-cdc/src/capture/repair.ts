@@ -61,8 +61,8 @@ export function warnUntilRepaired(
 ): void {
   if (parseRepair(offset).verified === undefined) return
   const message =
-    'Copies may be wrong, because the capture has continued after a gap or a failover that lost ' +
-    'changes. This warning ends when each table has been repaired with: ' +
+    'Copies may be wrong, because the capture has continued after changes that have no events, ' +
+    'as in a gap or a failover. This warning ends when each table has been repaired with: ' +
     `samsa connect verify ${context.properties['name']} SINK --repair`
   reportOmission(context, { cause: 'gap' }, message)
 }

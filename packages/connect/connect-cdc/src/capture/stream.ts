@@ -61,9 +61,12 @@ export class Stream {
     return !(properties['skipped.operations'] ?? properties['truncate.handling.mode'])
   }
 
-  /**
-   * Ends at the position `until`. Without one, it ends when a blocking snapshot is due.
-   */
+  get #mustPause(): boolean {
+    const { snapshot, removals } = this.#session.progress
+    return snapshot.length > 0 || removals.length > 0
+  }
+
+  /** Ends at the position `until`. Without one, it ends at a blocking snapshot or a removal. */
   async *run(until?: Position, signals?: SignalTopic): AsyncGenerator<readonly SourceRecord[]> {
     const { config, product, progress, writer } = this.#session
     const { clock } = this.#session.context.world
@@ -75,8 +78,8 @@ export class Stream {
       if (clock.monotonicMs() >= this.#addressDueMs) void this.#checkAddress()
       if (!until) {
         if (signals) await signals.apply((signal) => applySignal(this.#session, signal))
-        if (progress.snapshot.length === 0) await this.#backfill.advance()
-        if (progress.snapshot.length > 0) {
+        if (!this.#mustPause) await this.#backfill.advance()
+        if (this.#mustPause) {
           yield writer.take(toOffset(progress))
           // An idle log has no further position at which to end.
           if (progress.ordinal === 0) break
@@ -96,7 +99,7 @@ export class Stream {
           progress.ordinal = 0
         }
         progress.position = event.position
-        isDone = until ? product.hasReached(event.position, until) : progress.snapshot.length > 0
+        isDone = until ? product.hasReached(event.position, until) : this.#mustPause
         if (isDone) break
         if (!until) incremental.advance()
       }

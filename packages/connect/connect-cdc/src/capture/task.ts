@@ -18,6 +18,7 @@ import {
   parseProgress,
   sameOffset,
 } from './progress.ts'
+import { removalError, reviewRemovals } from './removals.ts'
 import { Retries } from './retries.ts'
 import { warnUntilRepaired } from './repair.ts'
 import type { Session } from './session.ts'
@@ -46,6 +47,7 @@ export class CaptureTask implements SourceTask {
   /** What a poll waits for if it takes long. */
   readonly #step: Wait = { subject: 'poll', waiter: 'The capture', what: '', mayBeBlocked: true }
   readonly #probe: Side<Probe>
+  readonly #probeQueries = new Sequence()
   #hosts: readonly Host[]
   /** That of the last session. */
   #host: Host | undefined
@@ -60,6 +62,8 @@ export class CaptureTask implements SourceTask {
   #stored: SourcePosition | undefined
   /** The last offset up to which Kafka has all records. */
   #acknowledged: SourcePosition | undefined
+  /** Outlasts connections, since only the first offset has `accept_gap`. */
+  #acceptsRemovals = false
 
   constructor(product: Product, config: CaptureConfig, context: CaptureContext) {
     this.#product = product
@@ -76,10 +80,7 @@ export class CaptureTask implements SourceTask {
   /** Reports the lag and long waits until the task stops, whether or not it is polled. */
   watch(): void {
     const product = this.#product
-    const queries = new Sequence()
-    const ask = <T>(query: (probe: Probe) => Promise<T>): Promise<T> =>
-      queries.run(() => this.#probe.use(query))
-    void this.#waits.watch(() => ask((probe) => probe.blockers()))
+    void this.#waits.watch(() => this.#ask((probe) => probe.blockers()))
     if (this.#config['snapshot.mode'] === 'initial_only') return
     new Lag<Position>(this.#context, {
       position: () => {
@@ -88,7 +89,7 @@ export class CaptureTask implements SourceTask {
         return offset && unlessThrown(() => product.positionOf(offset))
       },
       hasReached: product.hasReached,
-      measure: (position) => ask((probe) => probe.measure(position)),
+      measure: (position) => this.#ask((probe) => probe.measure(position)),
       lastCommitMs: () => this.#stream?.commitTimeMs,
     }).watch(this.#config)
   }
@@ -128,6 +129,10 @@ export class CaptureTask implements SourceTask {
     this.#stream = undefined
   }
 
+  #ask<T>(query: (probe: Probe) => Promise<T>): Promise<T> {
+    return this.#probeQueries.run(() => this.#probe.use(query))
+  }
+
   async *#run(): Batches {
     this.#connections = new AbortController()
     this.#step.what = 'its connection, and the checks of the database'
@@ -138,6 +143,7 @@ export class CaptureTask implements SourceTask {
       : undefined
     const { progress } = session
     const streams = this.#config['snapshot.mode'] !== 'initial_only'
+    if (streams) yield* this.#passRemovals(session)
     if (streams && progress.inventory === undefined) {
       progress.inventory = (await database.inspect(undefined)).inventory
       yield session.writer.take(toOffset(progress))
@@ -148,11 +154,37 @@ export class CaptureTask implements SourceTask {
     if (!streams) return
     for (;;) {
       yield* this.#streamLog(session, undefined, signals)
+      yield* this.#stopAtRemovals(session)
       const what = `the blocking snapshot of ${progress.snapshot.map(({ id }) => id).join(', ')}`
       using _wait = this.#waits.begin({ subject: 'stream', waiter: 'The stream', what })
       while (progress.snapshot.length > 0)
         yield* this.#snapshot(session, await this.#openView(database))
     }
+  }
+
+  /**
+   * `accept_gap` covers all removals that the log has by now, so the restore of a dump with many
+   * tables stops the task only once.
+   */
+  async *#passRemovals(session: Session): Batches {
+    const { progress, writer } = session
+    reviewRemovals(session)
+    if (progress.removals.length > 0 && this.#acceptsRemovals) {
+      const { end } = await this.#ask((probe) => probe.measure(undefined))
+      if (!this.#product.hasReached(progress.position, end)) yield* this.#streamLog(session, end)
+      progress.removals = []
+      yield writer.take(toOffset(progress))
+      this.#context.requestCommit()
+    }
+    this.#acceptsRemovals = false
+    yield* this.#stopAtRemovals(session)
+  }
+
+  async *#stopAtRemovals(session: Session): Batches {
+    if (session.progress.removals.length === 0) return
+    yield session.writer.take(toOffset(session.progress))
+    yield* this.#untilStored()
+    throw removalError(session)
   }
 
   #openView(database: Database): Promise<View> {
@@ -164,6 +196,7 @@ export class CaptureTask implements SourceTask {
   async *#open(): Batches<Session> {
     const offset = this.#returned ?? (this.#stored = await this.#readOffset())
     if (offset) warnUntilRepaired(this.#context, offset)
+    this.#acceptsRemovals ||= offset?.['accept_gap'] === true
     const isFinished =
       this.#config['snapshot.mode'] === 'initial_only' && offset && !hasPendingSnapshot(offset)
     const position = offset && !isFinished ? this.#product.positionOf(offset) : undefined

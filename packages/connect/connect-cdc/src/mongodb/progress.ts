@@ -4,6 +4,8 @@ import { ConnectError } from '@samsa/connect'
 import type { SourcePosition } from '@samsa/connect'
 import { SECOND, timeOf } from '@samsa/connect-mongodb/history'
 import { BSON } from 'mongodb'
+import { parseRemovals, removalFields } from '../capture/removals.ts'
+import type { Removal } from '../capture/removals.ts'
 import { parseRepair, repairFields } from '../capture/repair.ts'
 import type { Repair } from '../capture/repair.ts'
 import { TransactionMetadata } from '../events/transactions.ts'
@@ -42,6 +44,9 @@ export interface Progress {
   snapshot: PendingCollection[]
   incremental: PendingCollection[]
   incrementalPaused: boolean
+  /** The collections that were dropped or renamed, until their names are used again. */
+  dropped: readonly string[]
+  removals: readonly Removal[]
   readonly repair: Repair
   /** The next offset in the signal topic. */
   signalOffset: number | undefined
@@ -54,6 +59,8 @@ export const progressAt = (position: Position): Progress => ({
   snapshot: [],
   incremental: [],
   incrementalPaused: false,
+  dropped: [],
+  removals: [],
   repair: parseRepair({}),
   signalOffset: undefined,
 })
@@ -84,6 +91,8 @@ export function parseProgress(offset: SourcePosition): Progress {
       snapshot: list('pending') ?? [],
       incremental: list('incremental') ?? [],
       incrementalPaused: offset['incremental_paused'] === true,
+      dropped: JSON.parse(String(offset['dropped'] ?? '[]')),
+      removals: parseRemovals(offset),
       repair: parseRepair(offset),
       signalOffset: 'signal_offset' in offset ? Number(offset['signal_offset']) : undefined,
     }
@@ -100,7 +109,7 @@ export function parseTransaction({ transaction }: SourcePosition): TransactionMe
 
 export function toOffset(progress: Progress, transaction?: TransactionMetadata): SourcePosition {
   const { position, history, selection, snapshot, incremental } = progress
-  const { incrementalPaused, signalOffset } = progress
+  const { incrementalPaused, signalOffset, dropped } = progress
   const token = position.token && Buffer.from(BSON.serialize({ _data: position.token }))
   return {
     sec: Number(position.time / SECOND),
@@ -112,6 +121,8 @@ export function toOffset(progress: Progress, transaction?: TransactionMetadata):
     ...(incremental.length > 0 && { incremental: JSON.stringify(incremental) }),
     ...(incrementalPaused && { incremental_paused: true }),
     ...(signalOffset !== undefined && { signal_offset: signalOffset }),
+    ...(dropped.length > 0 && { dropped: JSON.stringify(dropped) }),
+    ...removalFields(progress.removals),
     ...repairFields(progress.repair),
     ...(transaction && { transaction: JSON.stringify(transaction) }),
   }

@@ -1,6 +1,7 @@
 import { RetriableError } from '@samsa/connect'
 import { messageOf, ownValue } from '@samsa/stdx'
 import { reportOmission } from '../capture/omissions.ts'
+import { MAX_DROPPED, noteRemoval, warnOfRemoval } from '../capture/removals.ts'
 import type { SignalTopic } from '../capture/signal-topic.ts'
 import { filterFor, handleSignal, isBlocking, matches } from '../capture/signals.ts'
 import type { Signal, SignalData } from '../capture/signals.ts'
@@ -20,9 +21,12 @@ const POLL_MS = 500
 export class Stream {
   readonly #session: Session
   readonly #signals: SignalTopic | undefined
+  /** The collections that may have documents. An event does not say what a rename has replaced. */
+  readonly #known: Set<string>
   #heartbeatDueMs = 0
 
-  constructor(session: Session, signals: SignalTopic | undefined) {
+  constructor(session: Session, signals: SignalTopic | undefined, collections: readonly string[]) {
+    this.#known = new Set(collections).difference(new Set(session.progress.dropped))
     this.#session = session
     this.#signals = signals
   }
@@ -53,16 +57,27 @@ export class Stream {
   }
 
   async #write(event: Document): Promise<void> {
-    const { config, deployment, writer } = this.#session
+    const { config, context, deployment, progress, writer } = this.#session
     const [type, id, target] = [event.get('operationType'), idAt(event, 'ns'), idAt(event, 'to')]
     if (target && deployment.isCaptured(target)) {
-      this.#removed(target, `${id} was renamed to ${target}`)
-      backfill(this.#session, target, `${id} was renamed to ${target}`)
+      const cause = `${id} was renamed to ${target}`
+      if (this.#known.has(target) || progress.dropped.includes(target))
+        this.#replaced(target, cause)
+      this.#known.add(target)
+      backfill(this.#session, target, cause)
     }
     const isCaptured = id !== undefined && deployment.isCaptured(id)
     if (typeof type !== 'string' || !isCaptured) return
-    if (REMOVALS.includes(type)) this.#removed(id, `${id} had a ${type}`)
+    if (REMOVALS.includes(type)) {
+      this.#known.delete(id)
+      progress.dropped = [...progress.dropped, id].slice(-MAX_DROPPED)
+      warnOfRemoval(context, { id, cause: `${id} had a ${type}` })
+    }
     const op = ownValue(OPERATIONS, type)
+    if (op === 'c' && !this.#known.has(id)) {
+      if (progress.dropped.includes(id)) this.#replaced(id, `${id} was created again`)
+      this.#known.add(id)
+    }
     const isSignal = op === 'c' && id === config['signal.data.collection']
     if (isSignal && config['signal.enabled.channels'].includes('source')) {
       const text = (name: string): string => {
@@ -74,14 +89,11 @@ export class Stream {
     if (op && !config['skipped.operations'].includes(op)) writer.change(id, op, event)
   }
 
-  #removed(id: string, cause: string): void {
-    const { context } = this.#session
-    reportOmission(
-      context,
-      { cause: 'removal', table: id },
-      `${cause}. Documents that ${id} had before get no delete events. Remove them from a copy ` +
-        `with: samsa connect verify ${context.properties['name']} SINK --repair`,
-    )
+  #replaced(id: string, cause: string): void {
+    const { context, progress } = this.#session
+    progress.dropped = progress.dropped.filter((other) => other !== id)
+    reportOmission(context, { cause: 'removal', table: id }, undefined)
+    noteRemoval(this.#session, { id, cause })
   }
 
   #signal(signal: Signal): Promise<void> {

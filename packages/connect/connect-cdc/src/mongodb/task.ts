@@ -10,6 +10,8 @@ import { isGap } from '@samsa/connect-mongodb/history'
 import { asError } from '@samsa/stdx'
 import { allowSnapshot } from '../capture/gaps.ts'
 import { Lag } from '../capture/lag.ts'
+import { sameOffset } from '../capture/progress.ts'
+import { removalError, reviewRemovals } from '../capture/removals.ts'
 import { warnUntilRepaired } from '../capture/repair.ts'
 import { Retries } from '../capture/retries.ts'
 import { SignalTopic } from '../capture/signal-topic.ts'
@@ -51,7 +53,10 @@ export class MongoTask implements SourceTask {
   /** The offset of the last record that a poll has returned. */
   #returned: SourcePosition | undefined
   #members: readonly string[] = []
-  #hasStored = false
+  /** The last offset that the worker has stored. */
+  #stored: SourcePosition | undefined
+  /** Outlasts connections, since only the first offset has `accept_gap`. */
+  #acceptsRemovals = false
 
   constructor(config: MongoConfig, context: SourceTaskContext) {
     this.#config = config
@@ -101,7 +106,7 @@ export class MongoTask implements SourceTask {
   }
 
   commit(offsets: readonly SourceOffset[]): void {
-    this.#hasStored ||= offsets.length > 0
+    this.#stored = offsets.at(-1)?.offset ?? this.#stored
   }
 
   async stop(): Promise<void> {
@@ -168,7 +173,8 @@ export class MongoTask implements SourceTask {
 
   async *#capture(deployment: Deployment, ended: AbortSignal): Batches {
     const [config, context] = [this.#config, this.#context]
-    const offset = this.#returned ?? (await this.#storedOffset())
+    const offset = this.#returned ?? (this.#stored = await this.#storedOffset())
+    this.#acceptsRemovals ||= offset?.['accept_gap'] === true
     const { progress, continues, isSnapshotDue } = await (offset
       ? this.#resume(deployment, offset)
       : this.#begin(deployment))
@@ -181,17 +187,14 @@ export class MongoTask implements SourceTask {
     if (isSnapshotDue)
       progress.snapshot = chooseCollections(session, await deployment.collections())
     await followSelection(session)
-    if (continues && !offset?.['accept_gap']) this.#hasStored ||= !this.#returned
-    else this.#hasStored = false
+    reviewRemovals(session)
     yield await takeRecords(session)
     // Without a stored position, a restart would miss the deletion of a document of this snapshot.
-    while (!this.#hasStored) {
-      context.requestCommit()
-      await context.sleep(20)
-      yield []
-    }
+    yield* this.#untilStored()
     const hasTopic = config['signal.enabled.channels'].includes('kafka')
-    const stream = new Stream(session, hasTopic ? new SignalTopic(session, ended) : undefined)
+    const signals = hasTopic ? new SignalTopic(session, ended) : undefined
+    const stream = new Stream(session, signals, await deployment.collections())
+    if (streams) yield* this.#passRemovals(session, stream)
     for (let delayMs = progress.snapshot.length > 0 ? config['streaming.delay.ms'] : 0; ;) {
       const isRepairing = progress.repair.pending.length > 0
       if (progress.snapshot.length > 0) await readBlockingChunk(session)
@@ -204,6 +207,34 @@ export class MongoTask implements SourceTask {
       yield await takeRecords(session)
       // The command that asked for the repair waits for this offset.
       if (isRepairing && progress.repair.pending.length === 0) context.requestCommit()
+      if (progress.removals.length > 0) yield* this.#stopAtRemovals(session)
+    }
+  }
+
+  /** `accept_gap` covers all removals that the oplog has by now. */
+  async *#passRemovals(session: Session, stream: Stream): Batches {
+    const { progress } = session
+    if (progress.removals.length > 0 && this.#acceptsRemovals) {
+      const { end } = await this.#ruler.measure(undefined)
+      while ((this.#ruler.readUpTo = await stream.advance()) < end) yield await takeRecords(session)
+      progress.removals = []
+      yield await takeRecords(session)
+      this.#context.requestCommit()
+    }
+    this.#acceptsRemovals = false
+    if (progress.removals.length > 0) yield* this.#stopAtRemovals(session)
+  }
+
+  async *#stopAtRemovals(session: Session): Batches {
+    yield* this.#untilStored()
+    throw removalError(session)
+  }
+
+  async *#untilStored(): Batches {
+    while (this.#returned && !(this.#stored && sameOffset(this.#stored, this.#returned))) {
+      this.#context.requestCommit()
+      await this.#context.sleep(20)
+      yield []
     }
   }
 }

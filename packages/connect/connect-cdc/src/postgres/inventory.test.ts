@@ -45,7 +45,8 @@ test('each change of a second table that alters rows without events is found', (
       column(2, 'a', 7),
       { labels: { 1: 'x', 2: 'z' } },
     ],
-    'altered t,removed t': [{ entries: '2' }, { attachments: '2' }],
+    'altered t,excluded t': [{ entries: '2' }],
+    'altered t,removed t': [{ attachments: '2' }],
     'joined u': [{ name: 'u', table: 'u' }],
   }
   for (const [expected, changes] of Object.entries(outcomes))

@@ -4,6 +4,7 @@ import { deflateRawSync, inflateRawSync } from 'node:zlib'
 import { isSameKey } from '@samsa/values/types'
 import type { UnloggedChange } from '../capture/database.ts'
 import { keyRewrite } from '../capture/keys.ts'
+import { MAX_DROPPED } from '../capture/removals.ts'
 import { resolveKeyColumns } from '../events/table-format.ts'
 import { filterOf } from '../patterns.ts'
 import { idOf } from '../table.ts'
@@ -47,7 +48,11 @@ export interface Inventory {
   readonly lastOid: number
   /** By OID. */
   readonly leaves: Readonly<Record<string, Leaf>>
+  /** The last leaves of tables that are no longer captured, with the newest at the end. */
+  readonly departed?: readonly PastLeaf[]
 }
+
+type PastLeaf = readonly [oid: string, name: string, table: string]
 
 /** What a comparison needs of a current leaf, and the offset does not. */
 export interface LeafDetails {
@@ -183,8 +188,18 @@ export async function readCatalogState(
     }
   }
   const lastOid = tables.reduce((highest, { oid }) => Math.max(highest, oid), 0)
-  return { inventory: { publication, lastOid, leaves }, details }
+  const captured = new Set(Object.values(leaves).map(({ table }) => table))
+  const departed = (before ? pastLeaves(before) : [])
+    .filter(([, , table]) => !captured.has(table))
+    .slice(-MAX_DROPPED)
+  const inventory = { publication, lastOid, leaves, ...(departed.length > 0 && { departed }) }
+  return { inventory, details }
 }
+
+const pastLeaves = ({ departed = [], leaves }: Inventory): PastLeaf[] => [
+  ...departed,
+  ...Object.entries(leaves).map(([oid, { name, table }]): PastLeaf => [oid, name, table]),
+]
 
 /** The catalog does not show whether a change of a type had a USING that has changed the values. */
 function findRewrittenColumn({ key = {}, file, labels }: Leaf, now: LeafRow): string | undefined {
@@ -273,7 +288,7 @@ export function compareInventories(
         changes.push({ kind: isNew ? 'created' : 'joined', id, partitionOid, cause })
     } else if (then.entries !== now.entries) {
       const cause = `The row filter of ${id} has changed, or its entry in the publication`
-      changes.push({ kind: 'altered', id, cause }, { kind: 'removed', id, cause })
+      changes.push({ kind: 'altered', id, cause }, { kind: 'excluded', id, cause })
     } else if (then.attachments !== now.attachments) {
       const cause = `The partition ${name} has left ${id} for a while`
       changes.push({ kind: 'altered', id, partitionOid, cause }, { kind: 'removed', id, cause })
@@ -282,7 +297,7 @@ export function compareInventories(
       if (cause !== undefined) changes.push({ kind: 'altered', id, cause })
     }
   }
-  for (const [oid, { name, table: id }] of Object.entries(before.leaves)) {
+  for (const [oid, name, id] of pastLeaves(before)) {
     if (inventory.leaves[oid]?.table === id || !tables.has(id)) continue
     const cause = name === id ? `${id} was replaced` : `The partition ${name} has left ${id}`
     changes.push({ kind: 'removed', id, cause })

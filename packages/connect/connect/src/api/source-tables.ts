@@ -25,6 +25,9 @@ export interface SourceTables extends SideAddress {
  * - `repair_rows`: a JSON list of `ResentRows`, which stays until they are written.
  * - `repair_verified`: a JSON list of the tables that have been equal since the gap. The task keeps
  *   it, and warns until the command removes it.
+ *
+ * The task adds `removals` when it fails at rows that are gone without events. After `accept_gap`
+ * it reads to the end of the log, and then removes that field.
  */
 export interface SourceRepair {
   /** That of the offset. */

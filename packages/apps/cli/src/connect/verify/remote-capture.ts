@@ -14,6 +14,7 @@ import { firstLine, Patience } from './patience.ts'
 /** A setting that only Samsa's captures have, and only those that know the fields of a repair. */
 const OWN_SETTING = 'server.silence.timeout.ms'
 const MAX_GAPS = 3
+const WORK_FIELDS = ['accept_gap', 'repair_rows', 'removals']
 /** Runs its arguments if its input closes, which it does when the command is killed. */
 const GUARD = `process.stdin.resume().on('close', () =>
   require('node:child_process').spawn(process.execPath, process.argv.slice(1)))`
@@ -102,11 +103,12 @@ export class RemoteCapture {
         this.problems.add(problem)
       const offset = await this.#offset()
       const isInSnapshot = offset === undefined || this.#repair.isInSnapshot(offset)
-      const hasWork = isInSnapshot || 'accept_gap' in offset || 'repair_rows' in offset
+      const hasWork = isInSnapshot || WORK_FIELDS.some((field) => field in offset)
       const isRunning = connector?.state === 'RUNNING' && task?.state === 'RUNNING'
       if (isRunning && !hasWork && !task.trace?.includes('is not available')) return
       const work = isInSnapshot ? 'finish its snapshot' : hasWork ? 'send rows again' : 'run'
-      const done = isInSnapshot ? await this.#written() : offset['repair_rows']
+      const done =
+        isInSnapshot || 'removals' in offset ? await this.#written() : offset['repair_rows']
       await patience.wait(`${name} to ${work}`, done, task?.trace)
     }
   }

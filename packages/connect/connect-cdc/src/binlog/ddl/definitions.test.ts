@@ -20,6 +20,29 @@ function after(statements: string, lowerCaseNames = false): string {
   return `${columns.join(', ')} (${resolveKey(table).join()})`
 }
 
+test('a table removes rows if it takes the name of an earlier one, unless it is its shadow', () => {
+  const removes = (sql: string): boolean => {
+    const definitions = new Definitions(false)
+    const statements = `CREATE TABLE t (a int); CREATE TABLE u LIKE t; ${sql}`.split('; ')
+    const effects = statements.flatMap((statement) => definitions.apply(statement, 'db'))
+    return effects.at(-1)?.removesRows === true
+  }
+  for (const sql of [
+    'DROP TABLE t; CREATE TABLE t (a int)',
+    'DROP DATABASE db; CREATE DATABASE db; CREATE TABLE t (a int)',
+    'CREATE OR REPLACE TABLE t (a int)',
+    'RENAME TABLE t TO old; RENAME TABLE u TO t',
+    'ALTER TABLE t RENAME old; ALTER TABLE u RENAME t',
+  ])
+    assert.ok(removes(sql), sql)
+  for (const sql of [
+    'DROP TABLE IF EXISTS v; CREATE TABLE v (a int)',
+    'RENAME TABLE u TO v',
+    'CREATE TABLE _t_new LIKE t; DROP TABLE t; RENAME TABLE _t_new TO t',
+  ])
+    assert.ok(!removes(sql), sql)
+})
+
 test('ALTER TABLE names the columns whose existing values it changes', () => {
   const expected = {
     'ADD x int, ADD y int DEFAULT NULL, DROP price, ALTER n SET DEFAULT 1': '',

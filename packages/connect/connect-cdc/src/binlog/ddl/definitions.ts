@@ -23,6 +23,7 @@ export interface Effect {
   /** What it did to rows, for which the binlog has no events. */
   readonly alteredColumns?: readonly string[]
   readonly droppedColumns?: readonly string[]
+  /** Also true if it takes the name of an earlier table. */
   readonly removesRows?: boolean
   readonly addsRows?: boolean
 }
@@ -45,6 +46,8 @@ function retypedColumns(old?: TableDefinition, changed?: TableDefinition): strin
 export class Definitions {
   /** By database and name. A string explains why the definition is unknown. */
   readonly #tables = new Map<string, Map<string, TableDefinition | string>>()
+  /** By id, the tables that were dropped or renamed, until their names are used again. */
+  readonly #vacated = new Map<string, TableDefinition | undefined>()
   readonly #charsets = new Map<string, string>()
   readonly #lowerCaseNames: boolean
   #serverCharset = 'utf8mb4'
@@ -97,15 +100,18 @@ export class Definitions {
       return [this.#changeIndex(`${verb} ${object}`, tokens, keepsExisting)]
     if (verb === 'DROP')
       return tokens.clauses().map((clause) => this.#drop(this.#tableName(clause), condition))
-    if (verb === 'RENAME') {
-      const vacated = new Map<string, TableDefinition | undefined>()
-      return tokens.clauses().flatMap((clause) => this.#rename(clause, vacated))
-    }
+    if (verb === 'RENAME') return tokens.clauses().flatMap((clause) => this.#rename(clause))
     const table = this.#tableName(tokens)
     if (verb === 'ALTER') return condition && !this.#find(table) ? [] : [this.#alter(table, tokens)]
-    return keepsExisting && this.#find(table)
-      ? []
-      : [this.#edit('CREATE', table, () => this.#create(table, tokens))]
+    if (keepsExisting && this.#find(table)) return []
+    const replaces = this.#claimName(table) || this.#find(table) !== undefined
+    const removesRows = replaces && object !== 'SEQUENCE'
+    return [{ ...this.#edit('CREATE', table, () => this.#create(table, tokens)), removesRows }]
+  }
+
+  /** Whether an earlier table had this name. A shadow table has the rows of the one it replaces. */
+  #claimName(target: TableName, source?: TableName): boolean {
+    return this.#vacated.delete(idOf(target)) && !SHADOW_NAME.test(source?.name ?? '')
   }
 
   #folded(name: string): string {
@@ -174,9 +180,10 @@ export class Definitions {
     const target = renaming ? this.#tableName(renaming) : table
     const has = (...phrases: string[]): boolean => clauses.some((clause) => clause.sees(...phrases))
     const swapsRows = has('EXCHANGE PARTITION', 'IMPORT TABLESPACE', 'IMPORT PARTITION')
-    const removesRows =
-      swapsRows || has('DROP PARTITION', 'TRUNCATE PARTITION', 'CONVERT PARTITION')
     const isRenamed = idOf(target) !== idOf(table)
+    const replaces = isRenamed && this.#claimName(target, table)
+    const removesRows =
+      replaces || swapsRows || has('DROP PARTITION', 'TRUNCATE PARTITION', 'CONVERT PARTITION')
     const addsRows = swapsRows || isRenamed || has('CONVERT TABLE')
     let columns: Pick<Effect, 'alteredColumns' | 'droppedColumns'> = {}
     const effect = this.#edit('ALTER', target, () => {
@@ -189,26 +196,25 @@ export class Definitions {
     return { ...effect, ...columns, removesRows, addsRows }
   }
 
-  /** The old name is unknown if it is that of a view. `vacated` are the earlier old tables. */
-  #rename(tokens: Tokens, vacated: Map<string, TableDefinition | undefined>): Effect[] {
+  /** The old name is unknown if it is that of a view. */
+  #rename(tokens: Tokens): Effect[] {
     const table = this.#tableName(tokens)
     if (!this.#find(table)) return []
     tokens.skipPast('TO')
     const target = this.#tableName(tokens)
     const effect = this.#edit('ALTER', target, () => this.#editor(table, this.get(table)))
-    vacated.set(idOf(table), this.#effect('ALTER', table).definition)
     this.#drop(table)
-    // A shadow table has the rows of the table that it replaces. Another one may not.
-    const isShadow = SHADOW_NAME.test(table.name)
-    const removesRows = vacated.has(idOf(target)) && !isShadow
-    const previous = isShadow ? vacated.get(idOf(target)) : undefined
+    const previous = SHADOW_NAME.test(table.name) ? this.#vacated.get(idOf(target)) : undefined
     const alteredColumns = retypedColumns(previous, effect.definition)
+    const removesRows = this.#claimName(target, table)
     const ddl = `RENAME TABLE ${quoted(table)} TO ${quoted(target)}`
     return [{ ...effect, previous, alteredColumns, addsRows: true, removesRows, ddl }]
   }
 
   #drop(table: TableName, condition?: string): Effect {
+    const { definition } = this.#effect('DROP', table)
     const removesRows = this.#tables.get(table.namespace)?.delete(table.name) ?? false
+    if (removesRows) this.#vacated.set(idOf(table), definition)
     return {
       ...this.#effect('DROP', table),
       removesRows,
@@ -234,7 +240,11 @@ export class Definitions {
         ? this.#database
         : this.#folded(tokens.name())
     if (keepsExisting && this.#charsets.has(database)) return { type: 'OTHER', database }
-    if (verb !== 'ALTER') this.#tables.delete(database)
+    if (verb !== 'ALTER') {
+      for (const name of this.#tables.get(database)?.keys() ?? [])
+        this.#vacated.set(idOf({ namespace: database, name }), undefined)
+      this.#tables.delete(database)
+    }
     if (verb === 'DROP') this.#charsets.delete(database)
     if (verb === 'CREATE') this.#charsets.set(database, this.#serverCharset)
     const charset = charsetAmong(tokens)

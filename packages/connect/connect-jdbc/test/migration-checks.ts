@@ -115,6 +115,19 @@ export const migrationChecks: Readonly<Record<string, Check>> = {
     ])
   },
 
+  async 'a timestamp that gains or loses its zone stops the task'(rig) {
+    if (rig.product !== 'postgresql') return
+    const local = row(1, { t: [Schema.int64({ name: 'io.debezium.time.MicroTimestamp' }), 1n] })
+    const zoned = row(2, {
+      t: [Schema.string({ name: 'io.debezium.time.ZonedTimestamp' }), '2024-02-29T12:00:00Z'],
+    })
+    await assert.rejects((await rig.sink(TOLERANT))([local, zoned]), /Change it to timestamptz/)
+    await rig.sql('ALTER TABLE $t ALTER t TYPE timestamptz')
+    const put = await rig.sink(TOLERANT)
+    await put([zoned])
+    await assert.rejects(put([local]), /and the copy has timestamp with time zone/)
+  },
+
   async 'another kind of type stops the task after the earlier records'(rig) {
     const entries = [row(1, { v: int(7) }), row(2, { v: text('007') })]
     const problem = /column v .* from int32 to string.*Change it to/

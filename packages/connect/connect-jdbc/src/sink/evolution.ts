@@ -11,6 +11,7 @@ import type { SinkOptions } from './settings.ts'
 import type { Tables } from './tables.ts'
 
 const TEXT = /^((tiny|medium|long)?text|varchar|character varying|citext)$/i
+const ZONED = /with time zone|time(stamp)?tz/
 const NUMBERS = new Map<string, ScalarType['type']>([
   ['tinyint', 'int8'],
   ['smallint', 'int16'],
@@ -107,10 +108,11 @@ function holds(column: Column, { schema, type: field }: SinkField, created: stri
       created === `${type}(${capacity?.precision}, ${capacity?.scale})`
     )
   const time = timeTypeOf(schema.type === 'array' && type.endsWith('[]') ? schema.items : schema)
-  // Instants are written in UTC, so a column needs no zone for them.
   if (time?.kind === 'timestamp' || time?.kind === 'time') {
     const digits = time.unit === 'millis' ? 3 : 6
-    return capacity?.kind === time.kind && type !== 'interval' && (capacity.scale ?? 0) >= digits
+    const hasDigits = capacity?.kind === time.kind && (capacity.scale ?? 0) >= digits
+    // A zone changes what a value means. MySQL has no column with one, and holds instants in UTC.
+    return hasDigits && type !== 'interval' && ZONED.test(type) === ZONED.test(created)
   }
   const name = type.replace('jsonb', 'json').replace('bit varying', 'varbit')
   return type === field.preferred || name === created.replace(/\(.*\)| CHARACTER.*/, '')

@@ -163,6 +163,7 @@ export interface SinkTables extends SideAddress {
   readonly whyNoUpserts: string | undefined
   /** The same for a delete. */
   readonly whyNoDeletes: string | undefined
+  /** Connects to the database or the catalog, with the rights that `access` gives. */
   open(access: SideAccess): Promise<Side>
   /** The tables that get these records. Throws if that depends on their rows. */
   tablesOf(origin: TableOrigin, copy: Side): QualifiedName[]

@@ -15,9 +15,9 @@ import type { Suite, Transcript } from '../../harness/suite.ts'
 import { captureConfig } from '../cdc/setup.ts'
 
 const read = (path: string): string => readFileSync(join(repositoryDir, path), 'utf8')
-/** They need a SASL listener, or a recent election or load. */
+/** They need a SASL listener, a recent election or load, or a record that a queue has dropped. */
 const OCCASIONAL =
-  /memory_container|authentication|expired_connections|election_latency|partition_load_time/
+  /memory_container|authentication|expired_connections|election_latency|partition_load_time|group_dropped/
 /** These nodes have no tiered storage. */
 const TIERED = /remote(?!time)/
 

@@ -167,6 +167,12 @@ const debezium: readonly KnownDifference[] = [
   },
   {
     suites: ['cdc-postgresql-features'],
+    step: /^rewritten.public/,
+    why: 'Debezium leaves source.snapshot null in the stream, and only its converter writes false',
+    replacements: [[/"__snapshot":null/g, '"__snapshot":"false"']],
+  },
+  {
+    suites: ['cdc-postgresql-features'],
     step: /^plain.public.brief$/,
     why: 'Debezium has no key for a table that was dropped after the change',
     replacements: [

@@ -71,6 +71,9 @@ const DEBEZIUM_DEFAULTS = {
   'row.removal.accept.list': '.*',
 }
 
+/** Samsa's converters keep a null whose field has a default. */
+const APACHE_DEFAULTS = { 'value.converter.replace.null.with.default': 'true' }
+
 async function play(
   kind: DatabaseKind,
   workload: string,
@@ -81,7 +84,7 @@ async function play(
     workload === 'postgres-extensions' ? 'postgresql-18' : kind,
     kind === 'mysql' && workload === 'binlog-features' ? MYSQL_GTIDS : {},
   )
-  await using worker = await startWorker(target, node)
+  await using worker = await startWorker(target, node, APACHE_DEFAULTS)
   const read = (topic: string): Promise<TextRecord[]> => allRecords(node.bootstrap, topic)
   const running = new Set<string>()
   let mark = 1_000_000

@@ -168,8 +168,11 @@ const debezium: readonly KnownDifference[] = [
   {
     suites: ['cdc-postgresql-features'],
     step: /^rewritten.public/,
-    why: 'Debezium leaves source.snapshot null in the stream, and only its converter writes false',
-    replacements: [[/"__snapshot":null/g, '"__snapshot":"false"']],
+    why: 'Debezium has no source.snapshot in the stream, and gives a tombstone the headers of its delete',
+    replacements: [
+      [/"__snapshot":null/g, '"__snapshot":"false"'],
+      [/\["__op","d"\],\["__schema","public"\],\["__op","d"\]/g, '["__op","d"]'],
+    ],
   },
   {
     suites: ['cdc-postgresql-features'],

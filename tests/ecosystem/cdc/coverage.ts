@@ -118,9 +118,9 @@ const binlogChecks: Checks = {
     await rig.atLeast('spread', 1)
     await rig.sql(`ALTER TABLE prices MODIFY price decimal(5, 1);
       ALTER TABLE spread TRUNCATE PARTITION low`)
-    await rig.expect('prices', ['r 1,1.26', 'r 1,1.3'])
     await rig.fails(/spread or a partition of it was removed.*--repair/)
     await rig.acceptGap()
+    await rig.expect('prices', ['r 1,1.26', 'r 1,1.3'])
     if (rig.database.kind === 'mysql') return
     await rig.sql(`CREATE TABLE offers (id int PRIMARY KEY,
       FOREIGN KEY (id) REFERENCES prices (id) ON DELETE CASCADE)`)

@@ -124,7 +124,8 @@ test("the keys of the worker's own configuration are reviewed", () => {
 test('a setting can warn about a part of its value', () => {
   const review = (url: string) =>
     reviewKeys(plugins, { 'connector.class': 'JdbcSink', 'connection.url': url })
-  assert.deepEqual(review('jdbc:mysql://db/shop?useSSL=true&connectTimeout=5'), [])
+  assert.deepEqual(review('jdbc:mysql://db/shop?useSSL=true&cachePrepStmts=true'), [])
+  assert.match(JSON.stringify(review('jdbc:mysql://db/shop?socketTimeout=5')), /: socketTimeout\./)
   assert.match(
     JSON.stringify(review('jdbc:mysql://db/shop?password=se&same&tinyInt1isBit=false')),
     /without effect: …, tinyInt1isBit\./,

@@ -352,6 +352,8 @@ export class CaptureTask implements SourceTask {
     forgetStale(session, (stale) => snapshot.some((pending) => covers(pending, stale)))
     this.#step.what = 'the rows of a snapshot'
     yield* readSnapshot(session, view)
+    // A restart would need another view, which waits for all open transactions.
+    yield* this.#untilStored()
   }
 
   async *#untilStored(): Batches {

@@ -73,6 +73,25 @@ const checks: Readonly<Record<string, Check>> = {
     assert.match(outlook, /"hasReplica":true.*replicates asynchronously/)
   },
 
+  async 'a replica continues though it has not logged a transaction that was rolled back'(
+    rig,
+    other,
+  ) {
+    await rig.capture()
+    await rig.atLeast('t', 1)
+    await rig.connect.stop(rig.name)
+    // With the temporary table, the primary logs the rows and the rollback.
+    await rig.sql(`${insert(1)}; BEGIN; ${insert(2)};
+      CREATE TEMPORARY TABLE lasting (id int) ENGINE = MyISAM; INSERT INTO lasting VALUES (1);
+      DROP TEMPORARY TABLE lasting; ROLLBACK`)
+    await other.database.catchUp(rig.database)
+    await other.capture()
+    await rig.connect.resume(rig.name)
+    await rig.expect('t', ['r 0', 'c 1'])
+    await rig.sql(insert(3))
+    await rig.expect('t', ['r 0', 'c 1', 'c 3'])
+  },
+
   async 'a captured write of a replica diverges on a server that has only its later ones'(
     rig,
     other,

@@ -145,7 +145,7 @@ test('a session with a server of binlogs', async (t) => {
     assert.equal(await judge(database, { ...position, gtids: '0-1-5,0-2-9' }), 'continues')
     assert.equal(server.queries.at(-1), "SET @slave_connect_state = '0-2-9'")
     assert.match(await judge(database, { ...position, gtids: '0-2-10' }), /lacks captured/)
-    server.results.set('gtid_binlog_state', [['0-2-5', '0-2-9']])
+    server.results.set('gtid_binlog_state', [['0-2-5', '0-2-9']]).set('uptime', [['1']])
     const before = { ...position, binlog_server: 2, gtids: '0-1-5,0-2-6' }
     assert.match(await judge(database, before), /^gap: .* without log_slave_updates/)
   })

@@ -112,7 +112,7 @@ async function judgeGtids(
   if (!executed.includes(server.isMariadb ? new GtidSet(read.lastOfDomains()) : read))
     return await judgeShortfall(candidate, position, read, executed)
   const isFailover = position['binlog_server'] !== server.id
-  if (isFailover && hasUnlogged(new GtidSet(applied), new GtidSet(logged), read))
+  if (isFailover && (await hasUnlogged(candidate, new GtidSet(applied), new GtidSet(logged), read)))
     return gap(`the server has replicated up to ${applied} without log_slave_updates`)
   const skipped = isFailover ? await findSkipped(candidate, position, gtids) : undefined
   if (skipped !== undefined)
@@ -146,14 +146,39 @@ async function findRefusal(files: ServerFiles, position: Position): Promise<stri
   }
 }
 
+const lastOf = ({ sources }: GtidSet, source: string): bigint => sources.get(source)?.[0]?.[1] ?? 0n
+
 /** MariaDB would continue without the transactions that it has applied, but not logged. */
-function hasUnlogged(applied: GtidSet, logged: GtidSet, read: GtidSet): boolean {
-  return applied.sources.keys().some((source) => {
-    const [last = 0n, ...others] = [applied, logged, read].map(
-      ({ sources }) => sources.get(source)?.[0]?.[1] ?? 0n,
-    )
-    return read.sources.has(source) && others.every((other) => other < last)
-  })
+async function hasUnlogged(
+  candidate: Candidate,
+  applied: GtidSet,
+  logged: GtidSet,
+  read: GtidSet,
+): Promise<boolean> {
+  for (const source of read.sources.keys()) {
+    const last = lastOf(applied, source)
+    if (last <= lastOf(logged, source) || last <= lastOf(read, source)) continue
+    // No replica logs a transaction that its primary has logged with a rollback.
+    if (!(await hasLoggedSinceStart(candidate, source, logged))) return true
+  }
+  return false
+}
+
+/** If so, the server has logged all later changes too, since only a restart turns that off. */
+async function hasLoggedSinceStart(
+  { connection, files, role }: Candidate,
+  source: string,
+  logged: GtidSet,
+): Promise<boolean> {
+  if (!role.logsUpdates) return false
+  const [[start] = []] = await connection.query(`SELECT unix_timestamp() - variable_value
+    FROM information_schema.global_status WHERE variable_name = 'uptime'`)
+  for (const file of (await files.names()).toReversed()) {
+    const { created, gtids } = await files.head(file)
+    if (created < Number(start)) return false
+    if (lastOf(gtids, source) < lastOf(logged, source)) return true
+  }
+  return false
 }
 
 /** A server whose binlog was reset or restored gives the same GTIDs to other transactions. */

@@ -79,6 +79,16 @@ test('a difference is found at each position in the ranges, whatever the collati
   assert.deepEqual(await compare(cased), ['1 a missing', '1 A extra'])
 })
 
+test('the key of a CHAR column is found in a column of text, with or without padding', async () => {
+  const source = rows("('a  '), ('b  '), ('c  ')", 'k CHAR(3) PRIMARY KEY')
+  const copy = rows("('a  '), ('b')", 'k TEXT PRIMARY KEY')
+  const differences = await compare({ source, copy })
+  assert.deepEqual(
+    differences.filter((line) => line.endsWith('missing')),
+    ['c   missing'],
+  )
+})
+
 test('a row that arrives during the wait is no difference', async () => {
   const scene = {
     source: rows('(1, 1, 1), (2, 2, 2), (3, 3, 3)'),

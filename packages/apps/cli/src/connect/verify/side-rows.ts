@@ -20,6 +20,9 @@ const spelled = (cell: SideCell | undefined, reading: Reading): string | null =>
 const shortened = (text: string | null): string | null =>
   text !== null && text.length > MAX_CELL_LENGTH ? hash('sha256', text, 'base64') : text
 
+const unpadded = (cell: SideCell, reading: Reading): SideCell =>
+  reading.family === 'char' && typeof cell === 'string' ? canonical(cell, reading) : cell
+
 export class SideRows {
   readonly reader: RowReader
   readonly #selection: RowSelection
@@ -42,7 +45,10 @@ export class SideRows {
       keyOf: (row) =>
         row.selection === selection
           ? row.key
-          : keys.map(({ reading }, at) => portable(row.key[at]!, reading)),
+          : keys.map(({ reading, column }, at) => {
+              const cell = portable(row.key[at]!, reading)
+              return column?.reading.family === 'char' ? unpadded(cell, reading) : cell
+            }),
     }
     this.#selection = selection
     this.reader = side.select(selection)
@@ -54,7 +60,8 @@ export class SideRows {
     content: RowContent = 'rows',
   ): Promise<Map<string, ComparedRow[]>> {
     const keyed = wanted.filter(({ key }) => key.length > 0)
-    const rows = keyed.length > 0 ? [...(await this.reader.find(keyed, content))] : []
+    const spellings = keyed.flatMap((row) => this.#spellingsOf(row))
+    const rows = keyed.length > 0 ? [...(await this.reader.find(spellings, content))] : []
     if (keyed.length < wanted.length) rows.push((await this.digest()).row)
     return Map.groupBy(rows, ({ id }) => id)
   }
@@ -75,5 +82,12 @@ export class SideRows {
       progress?.(count)
     }
     return { row: { selection, key: [], id: '', cells: sums.map(String) }, count }
+  }
+
+  /** A column of text may hold a CHAR with its padding, as change capture sends it, or without. */
+  #spellingsOf(row: ComparedRow): ComparedRow[] {
+    if (row.selection === this.#selection) return [row]
+    const key = this.#selection.keys.map(({ reading }, at) => unpadded(row.key[at]!, reading))
+    return key.every((cell, at) => cell === row.key[at]) ? [row] : [row, { ...row, key }]
   }
 }

@@ -114,8 +114,8 @@ export function canonical(cell: NonNullable<SideCell>, reading: Reading): string
 
 const isoText = (ms: number): string => new Date(ms).toJSON() ?? String(ms)
 
-/** A cell of a key, in a form that the other database can look for. */
+/** A cell of a key, in a form that the other database can look for. It keeps its padding. */
 export function portable(cell: NonNullable<SideCell>, reading: Reading): SideCell {
   if (reading.family === 'number' && typeof cell === 'string') return BOOLEANS.get(cell) ?? cell
-  return /bits|time|char/.test(reading.family) ? canonical(cell, reading) : cell
+  return /bits|time/.test(reading.family) ? canonical(cell, reading) : cell
 }

@@ -32,7 +32,7 @@ const stable = (text: string): string =>
     .replaceAll(/"(version|sequence|gtid)":"(?:[^"\\]|\\.)*"/g, '"$1":"~"')
     .replaceAll(/"id":"(\d+:\d+|\d+-\d+-\d+|file=[^"]*|[\da-f-]{36}:\d+)"/g, '"id":"~"')
     .replaceAll(/io\.debezium[\w.$]*MessageId@\w+/g, 'message')
-    .replaceAll(/,?\["__samsa\.replaces","[^"]*"\]/g, '')
+    .replaceAll(/,?\["__samsa\.[a-z.]+","[^"]*"\]/g, '')
     .replaceAll(/(runId",")[^"]*/g, '$1~')
 
 /** A line for each record, and one for each schema before its first use. */

@@ -37,6 +37,27 @@ async function play(lake: Lake, more: object, lines: readonly string[]): Promise
   return (await lake.rows()).map((row) => row.join(' ')).sort()
 }
 
+test('an update that has only some fields of its document never replaces a row', async () => {
+  using lake = new Lake()
+  const task = lake.task({ more: UPSERTS })
+  const record = (offset: number, value: string, headers: Record<string, string>) => ({
+    ...recordAt(offset, fromJsonText(value)),
+    key: fromJsonText('{"id":1}'),
+    headers: Object.entries(headers).map(([key, text]) => ({ key, schema: null, value: text })),
+  })
+  const partial = { '__samsa.replaces': '' }
+  await task.put([
+    record(0, '{"id":1,"n":2}', { '__samsa.replaces': '*' }),
+    record(1, '{"id":1,"part.n":3}', { ...partial, '__samsa.deleted.since': 'true' }),
+  ])
+  await task.close([PLACE])
+  assert.deepEqual((await lake.rows()).map(String), ['1,2'])
+  await assert.rejects(
+    async () => await lake.task({ more: UPSERTS }).put([record(2, '{"id":1,"m":4}', partial)]),
+    /only the fields that an update has set.*update_full/,
+  )
+})
+
 test('a table has the last row of each id, with two tasks, crashes, zombies, lost responses and merges', async () => {
   const END = 40
   for (let seed = 1; seed <= Number(process.env['SEEDS'] ?? 1); seed++) {

@@ -2,10 +2,12 @@
 import {
   asMap,
   DataError,
+  DELETED_SINCE_HEADER,
   findPlaceholders,
   isCaptureMetadata,
   isChangeEvent,
   isChangeSchema,
+  REPLACES_HEADER,
   Struct,
   valueAt,
   withoutPlaceholders,
@@ -28,6 +30,8 @@ export interface Change {
   readonly lacksOperation?: boolean
   /** It comes from a table of a database, so its schemas are that table's columns and key. */
   readonly isCaptured?: boolean
+  /** It is an update of a document, and has only the fields that were set. */
+  readonly isPartial?: boolean
 }
 
 /** Throws a DataError. */
@@ -86,6 +90,10 @@ function toUpsert(
   if (isChangeEvent(value)) return fromEvent(record, isPlaceholder)
   if (valueSchema !== null && isCaptureMetadata(valueSchema))
     return { skipped: 'They are heartbeats or other metadata' }
+  if (record.headers.some((header) => header.key === REPLACES_HEADER && header.value !== '*'))
+    return record.headers.some((header) => header.key === DELETED_SINCE_HEADER)
+      ? { skipped: 'They update documents that have been deleted since' }
+      : { isPartial: true }
   const cdcField = config['iceberg.tables.cdc-field'] ?? (deletesByDefault ? TRANSFORMED_OP : null)
   const operation = cdcField === null ? null : valueAt(value, cdcField)
   const isCaptured = valueSchema !== null && isChangeSchema(valueSchema)

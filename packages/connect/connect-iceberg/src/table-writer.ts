@@ -290,7 +290,13 @@ export class TableWriter {
 
   #toChange(record: SinkRecord): Change | DataError {
     try {
-      return this.#readChange(record)
+      const change = this.#readChange(record)
+      if (!change.isPartial) return change
+      this.#inexact(
+        `The record of ${originOf(record)} at offset ${record.offset} has only the fields that an update has set, and would replace a whole row of ${this.#name}. Give the source a capture.mode with update_full`,
+        'such updates are skipped',
+      )
+      return INEXACT
     } catch (error) {
       if (error instanceof DataError) return error
       throw error

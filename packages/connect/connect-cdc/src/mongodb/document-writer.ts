@@ -1,4 +1,4 @@
-import { Schema, Struct } from '@samsa/connect'
+import { DELETED_SINCE_HEADER, Schema, Struct } from '@samsa/connect'
 import type { SourcePosition, StructSchema, Value } from '@samsa/connect'
 import { SECOND } from '@samsa/connect-mongodb/history'
 import type { CaptureContext } from '../capture/database.ts'
@@ -19,6 +19,7 @@ import type { Bson, Document } from './bson.ts'
 import { applyToDocument, applyToPath, applyToUpdate, rulesOf } from './field-rules.ts'
 import type { FieldRule } from './field-rules.ts'
 import { toJson } from './json-writer.ts'
+import { needsLookups } from './lookup.ts'
 import type { Position } from './progress.ts'
 import { splitId } from './settings.ts'
 import type { MongoConfig } from './settings.ts'
@@ -74,6 +75,8 @@ interface Origin {
   readonly txnNumber?: bigint | undefined
   readonly wallTime?: number | undefined
 }
+
+const DELETED_SINCE = { key: DELETED_SINCE_HEADER, schema: Schema.string(), value: 'true' }
 
 const NO_ORIGIN: Origin = { timeMs: 0, ord: -1 }
 
@@ -152,7 +155,9 @@ export class DocumentWriter extends RecordWriter {
       this.clock.nowMs(),
       this.transaction?.next(id) ?? null,
     ]
-    this.add(format.topic, key, new Struct(format.envelope, values), this.headers)
+    const isGone = op === 'u' && !event.get('fullDocument') && needsLookups(this.#config)
+    const headers = isGone ? [...this.headers, DELETED_SINCE] : this.headers
+    this.add(format.topic, key, new Struct(format.envelope, values), headers)
     if (op === 'd' && this.#config['tombstones.on.delete'])
       this.add(format.topic, key, null, this.headers)
   }

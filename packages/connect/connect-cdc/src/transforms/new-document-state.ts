@@ -5,6 +5,7 @@ import {
   otherKeys,
   parseSettings,
   perSchema,
+  REPLACES_HEADER,
   Schema,
   setting,
   Struct,
@@ -36,7 +37,6 @@ import {
 } from './new-record-state.ts'
 
 const MAX_SCHEMAS = 1000
-const REPLACES_HEADER = '__samsa.replaces'
 const TEXT = Schema.string()
 
 const settings = {
@@ -126,10 +126,10 @@ function updatedFields(update: Struct, id: Bson, config: Config): Document {
  * document lacks. It is `*` for all, or a query string with the name of each field and the prefix
  * of its flattened fields.
  */
-function replacedFields(envelope: Struct, config: Config): string {
+function replacedFields(envelope: Struct, config: Config): string | undefined {
   if (envelope.get('after') !== null) return '*'
   const update = blockOf(envelope, 'updateDescription')
-  if (!update) return ''
+  if (!update) return undefined
   const removed = update.get('removedFields')
   const paths = [
     ...(isList(removed) ? removed.map(String) : []),
@@ -194,7 +194,8 @@ function create(config: Config, context: StepContext): Transform {
     if (!document) return mode === 'drop' ? null : base
     const value = toStruct(document, plan.name, plan.fields, envelope)
     const replaced = replacedFields(envelope, config)
-    const headers = replaced ? [{ key: REPLACES_HEADER, schema: TEXT, value: replaced }] : []
+    const headers =
+      replaced === undefined ? [] : [{ key: REPLACES_HEADER, schema: TEXT, value: replaced }]
     return flatten({ ...withHeaders(base, headers), valueSchema: value.schema, value })
   }
 }

@@ -3,7 +3,7 @@
 // A row's records share a partition, so each partition has its own history, which is committed with
 // its offset (ADR 0088).
 import { deflateRawSync, inflateRawSync } from 'node:zlib'
-import { ConnectError, perSchema } from '@samsa/connect'
+import { ConnectError, perSchema, REPLACES_HEADER } from '@samsa/connect'
 import type { Schema, SinkOffset, SinkRecord, TopicPartition } from '@samsa/connect'
 import {
   compareShapes,
@@ -22,8 +22,6 @@ const PREFIX = 'columns1:'
 /** The default of the brokers' `offset.metadata.max.bytes`. */
 const MAX_METADATA_LENGTH = 4096
 const MAX_INFLATED_BYTES = 1 << 20
-/** By which ExtractNewDocumentState lists the fields that a record replaces, or `*`. */
-const REPLACES_HEADER = '__samsa.replaces'
 
 export interface SourceKey {
   readonly names: readonly string[]
@@ -188,7 +186,7 @@ const toEntry = (shape: Shape): Entry => ({ latest: shape, accepted: shape, know
 
 function replacedFields({ headers, value }: SinkRecord): string | undefined {
   const header = value === null ? undefined : headers.find(({ key }) => key === REPLACES_HEADER)
-  return header && String(header.value)
+  return header && String(header.value ?? '')
 }
 
 function shapeOf({ layout, record: { keySchema } }: Change): Shape {

@@ -9,6 +9,15 @@ import type { Value } from '../data/value.ts'
 /** The field that {@link withoutPlaceholders} adds. */
 export const UNAVAILABLE_FIELDS = '__unavailable_fields'
 
+/**
+ * The header of an unwrapped document of MongoDB. It is `*` for a whole document. For an update
+ * that has only some fields, it lists those that the update has removed or replaced.
+ */
+export const REPLACES_HEADER = '__samsa.replaces'
+
+/** The header of an update whose document was deleted before the capture could look it up. */
+export const DELETED_SINCE_HEADER = '__samsa.deleted.since'
+
 const OLD_KEY_HEADER = '__debezium.oldkey'
 const NAMES = Schema.array(Schema.string(), { optional: true })
 

@@ -86,7 +86,12 @@ export type { SystemCodec, SystemCodecName } from './compression/system-codecs.t
 export { DecompressionBuffer } from './compression/decompression-buffer.ts'
 export { crc32c, useCrc32c } from './crc32c/crc32c.ts'
 export type { Crc32cFunction } from './crc32c/crc32c.ts'
-export { BatchBuilder, batchSizeUpperBound, buildBatch } from './records/batch-builder.ts'
+export {
+  BatchBuilder,
+  batchSizeUpperBound,
+  buildBatch,
+  encodeHeaders,
+} from './records/batch-builder.ts'
 export type { BatchOptions, HeaderInput, RecordInput } from './records/batch-builder.ts'
 export { batchHeader } from './records/batch-header.ts'
 export {

@@ -1,4 +1,5 @@
 import type { DeliveryCallback, Producer, ProducerRecord } from '@samsa/client'
+import { encodeHeaders } from '@samsa/protocol'
 import { asError, invalidTopicName, present, Sequence } from '@samsa/stdx'
 import type { SourceOffset } from '../api/source.ts'
 import { matching } from '../config/worker-config.ts'
@@ -176,7 +177,7 @@ export class SourceDriver implements Driver, SourceDriverCalls {
    * until they are acknowledged.
    */
   #sendBatches(packed: PackedRecords): Promise<unknown> {
-    const unpacker = new RecordUnpacker(packed)
+    const unpacker = new RecordUnpacker(packed, encodeHeaders)
     const nowMs = this.#context.services.world.clock.nowMs()
     const records: ProducerRecord[] = []
     while (records.length < packed.count) records.push(toProducerRecord(unpacker.next(), nowMs))
@@ -196,7 +197,7 @@ export class SourceDriver implements Driver, SourceDriverCalls {
     // `enqueue` could overtake a batch that waits for memory.
     await this.#sentTogether
     await this.#prepareTopics(packed)
-    const unpacker = new RecordUnpacker(packed)
+    const unpacker = new RecordUnpacker(packed, encodeHeaders)
     const nowMs = this.#context.services.world.clock.nowMs()
     for (let index = 0; index < packed.count; index++) {
       const record = toProducerRecord(unpacker.next(), nowMs)

@@ -1,3 +1,5 @@
+// The global `Buffer` is a getter, which each record would call.
+import { Buffer } from 'node:buffer'
 import type { OutgoingHeader, RecordHeader } from '@samsa/client'
 
 /** Records as they cross threads. Copying two arrays is many times faster than cloning objects. */
@@ -16,6 +18,7 @@ export interface PackedRecords {
   readonly bytes: Uint8Array<ArrayBuffer>
 }
 
+type Headers = readonly RecordHeader[]
 type Data = Uint8Array | string | null
 
 interface Packable {
@@ -128,11 +131,15 @@ export function freeBytes({ bytes }: PackedRecords): void {
 export class RecordUnpacker {
   readonly #packed: PackedRecords
   readonly #buffer: ArrayBufferLike
+  readonly #share: (headers: Headers) => Headers
   #numberAt = 0
   #byteAt: number
-  #lastHeaders: readonly RecordHeader[] = NO_HEADERS
+  #lastHeaders: Headers = NO_HEADERS
+  #sharedHeaders: Headers | undefined
 
-  constructor(packed: PackedRecords) {
+  /** `share` prepares the headers that consecutive records have in common. */
+  constructor(packed: PackedRecords, share = (headers: Headers) => headers) {
+    this.#share = share
     this.#packed = packed
     this.#buffer = packed.bytes.buffer
     this.#byteAt = packed.bytes.byteOffset
@@ -161,13 +168,13 @@ export class RecordUnpacker {
     return Buffer.from(this.#buffer, this.#byteAt - length, length)
   }
 
-  #headers(): readonly RecordHeader[] {
+  #headers(): Headers {
     const length = this.#number()
-    if (length !== SAME_HEADERS)
-      this.#lastHeaders =
-        length === 0
-          ? NO_HEADERS
-          : Array.from({ length }, () => ({ key: String(this.#data()), value: this.#data() }))
+    if (length === SAME_HEADERS) return (this.#sharedHeaders ??= this.#share(this.#lastHeaders))
+    this.#sharedHeaders = length === 0 ? NO_HEADERS : undefined
+    this.#lastHeaders =
+      this.#sharedHeaders ??
+      Array.from({ length }, () => ({ key: String(this.#data()), value: this.#data() }))
     return this.#lastHeaders
   }
 }

@@ -37,6 +37,9 @@ export interface HeaderInput {
   readonly value: Uint8Array | string | null
 }
 
+/** The headers of a record. Only `encodeHeaders` sets `encoded`. */
+type HeaderList = readonly HeaderInput[] & { readonly encoded?: Uint8Array }
+
 /** A record to write. An absent key or value is null. */
 export interface RecordInput {
   /** Milliseconds since 1970, or -1. */
@@ -141,14 +144,11 @@ export class BatchBuilder {
     timestampMs: number,
     key: Uint8Array | null,
     value: Uint8Array | null,
-    headers: readonly HeaderInput[] = NO_HEADERS,
+    headers: HeaderList = NO_HEADERS,
   ): number {
     const buffer = this.#start(offsetDelta, timestampMs, contentSize(key, value, headers))
-    let at = writeBytes(buffer, this.#at, key)
-    at = writeBytes(buffer, at, value)
-    at = writeVarint(buffer, at, headers.length)
-    for (const header of headers) at = writeHeader(buffer, at, header)
-    this.#at = at
+    const at = writeBytes(buffer, writeBytes(buffer, this.#at, key), value)
+    this.#at = writeHeaders(buffer, at, headers)
     return offsetDelta
   }
 
@@ -318,6 +318,18 @@ export function batchSizeUpperBound(
   return RECORD_BATCH_OVERHEAD + MAX_RECORD_OVERHEAD + contentSize(key, value, headers)
 }
 
+/**
+ * For headers that many records share: a copy of the list that has their bytes, so that they are
+ * measured and encoded once. Neither the copy nor its headers may change.
+ */
+export function encodeHeaders<Header extends HeaderInput>(
+  headers: readonly Header[],
+): readonly Header[] {
+  const encoded = Buffer.allocUnsafe(headersSize(headers))
+  writeHeaders(encoded, 0, headers)
+  return Object.assign([...headers], { encoded })
+}
+
 function recordBodySize(
   offsetDelta: number,
   timestampDelta: number,
@@ -335,7 +347,12 @@ function contentSize(
   value: Uint8Array | null,
   headers: readonly HeaderInput[],
 ): number {
-  let size = bytesSize(key) + bytesSize(value) + sizeOfVarint(headers.length)
+  return bytesSize(key) + bytesSize(value) + (headers.length === 0 ? 1 : headersSize(headers))
+}
+
+function headersSize(headers: HeaderList): number {
+  if (headers.encoded !== undefined) return headers.encoded.length
+  let size = sizeOfVarint(headers.length)
   for (const header of headers) {
     const keyLength = Buffer.byteLength(header.key)
     size += sizeOfVarint(keyLength) + keyLength
@@ -384,6 +401,14 @@ function writeText(buffer: Buffer, at: number, text: string): number {
   const start = writeVarint(buffer, at, length)
   buffer.write(text, start, length, 'utf8')
   return start + length
+}
+
+function writeHeaders(buffer: Buffer, start: number, headers: HeaderList): number {
+  const { encoded } = headers
+  if (encoded !== undefined) return copyBytes(buffer, start, encoded, 0, encoded.length)
+  let at = writeVarint(buffer, start, headers.length)
+  for (const header of headers) at = writeHeader(buffer, at, header)
+  return at
 }
 
 function writeHeader(buffer: Buffer, at: number, header: HeaderInput): number {

@@ -10,6 +10,7 @@ import {
   CorruptBatchError,
   DecompressionBuffer,
   decrementSequence,
+  encodeHeaders,
   INT64_MAX,
   readBatches,
   RecordBatch,
@@ -341,4 +342,28 @@ test('the benchmark runs', () => {
   const measured = measureRecords(10, 1, () => now++)
   assert.ok(measured.length > 10)
   assert.ok(measured.every(({ nsPerCall }) => nsPerCall > 0))
+})
+
+test('headers that were encoded once give the same batch and the same size', () => {
+  const value = fc.oneof(fc.constant(null), fc.string({ unit: 'binary' }), fc.uint8Array())
+  const lists = fc.array(fc.record({ key: fc.string({ unit: 'binary' }), value }))
+  fc.assert(
+    fc.property(lists, (headers) => {
+      const encoded = encodeHeaders(headers)
+      assert.deepEqual(
+        buildBatch({}, [
+          { timestamp: 1, headers: encoded },
+          { timestamp: 2, headers: encoded },
+        ]),
+        buildBatch({}, [
+          { timestamp: 1, headers },
+          { timestamp: 2, headers },
+        ]),
+      )
+      assert.equal(
+        batchSizeUpperBound(null, null, encoded),
+        batchSizeUpperBound(null, null, headers),
+      )
+    }),
+  )
 })

@@ -3,6 +3,15 @@ import { test } from 'node:test'
 import fc from 'fast-check'
 import { JsonOutput, quoteAsJackson } from './output.ts'
 
+test('only the escapes with letters and surrogates differ from those of JSON.stringify', () => {
+  for (let code = 0; code < 0x100; code++) {
+    const text = `"${String.fromCharCode(code)}`
+    const expected = JSON.stringify(text).replace(/(?<=\\u)\w+/, (hex) => hex.toUpperCase())
+    assert.equal(quoteAsJackson(text), expected)
+  }
+  assert.equal(quoteAsJackson('😀'), '"\\uD83D\\uDE00"')
+})
+
 test('integers and strings have the bytes of their text, while the buffer grows and shrinks', () => {
   const output = new JsonOutput(quoteAsJackson)
   const check = (values: readonly (number | string)[]): void => {

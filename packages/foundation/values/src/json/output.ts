@@ -5,6 +5,8 @@ const INITIAL_BYTES = 1024
 const KEPT_BYTES = 1024 * 1024
 /** Up to this length a loop is faster than a call into the runtime. */
 const SHORT = 48
+/** Up to this length, each view is created once. */
+const MAX_KEPT_VIEW = 2048
 const MAX_BYTES_PER_CHARACTER = 3
 const SPACE = 0x20
 const QUOTE = 0x22
@@ -12,13 +14,23 @@ const ZERO = 0x30
 const BACKSLASH = 0x5c
 const LAST_ASCII = 0x7f
 
+/** The two characters of each number below 100, big-endian. */
+const DIGIT_PAIRS = Uint16Array.from(
+  { length: 100 },
+  (_, pair) => ((ZERO + Math.floor(pair / 10)) << 8) | (ZERO + (pair % 10)),
+)
+
 // oxlint-disable-next-line no-control-regex
 const SPECIAL = /["\\\0-\x1f\ud800-\udfff]/
 const EACH_SPECIAL = new RegExp(SPECIAL, 'g')
+/** The characters that JSON.stringify may spell differently. */
+// oxlint-disable-next-line no-control-regex
+const UNUSUAL = /[\v\x0e-\x1f\ud800-\udfff]/
 
 /** Escapes what Jackson escapes when it writes UTF-8, which includes surrogate pairs. */
 export function quoteAsJackson(text: string): string {
-  return SPECIAL.test(text) ? `"${text.replace(EACH_SPECIAL, escaped)}"` : `"${text}"`
+  if (!SPECIAL.test(text)) return `"${text}"`
+  return UNUSUAL.test(text) ? `"${text.replace(EACH_SPECIAL, escaped)}"` : JSON.stringify(text)
 }
 
 function escaped(character: string): string {
@@ -37,6 +49,8 @@ export class JsonOutput {
   /** `#bytes.buffer`, which is slow to read. */
   #memory = this.#bytes.buffer
   #view = new DataView(this.#memory)
+  /** The results of `view`, by their length. */
+  readonly #views = new Map<number, Buffer>()
   #capacity = INITIAL_BYTES
   #length = 0
   readonly #quote: (text: string) => string
@@ -49,6 +63,11 @@ export class JsonOutput {
     this.#quote = quote
   }
 
+  /** The bytes of the document so far. */
+  get length(): number {
+    return this.#length
+  }
+
   /** Starts the next document. */
   clear(): void {
     this.#length = 0
@@ -57,7 +76,12 @@ export class JsonOutput {
 
   /** The next document overwrites the result. */
   view(): Buffer {
-    return Buffer.from(this.#memory, 0, this.#length)
+    const length = this.#length
+    let view = this.#views.get(length)
+    if (view !== undefined) return view
+    view = Buffer.from(this.#memory, 0, length)
+    if (length <= MAX_KEPT_VIEW) this.#views.set(length, view)
+    return view
   }
 
   /** `take` returns a Buffer of that length. */
@@ -81,6 +105,17 @@ export class JsonOutput {
     this.#length += part.length
   }
 
+  /** Adds a part of JSON that is already encoded. `source` must be valid UTF-8. */
+  range(source: DataView, start: number, end: number): void {
+    const view = this.#reserve(end - start)
+    const shift = this.#length - start
+    let at = start
+    // Eight bytes of UTF-8 are never a NaN, whose bits a copy could change.
+    for (; at + 8 <= end; at += 8) view.setFloat64(at + shift, source.getFloat64(at, true), true)
+    for (; at < end; at++) view.setUint8(at + shift, source.getUint8(at))
+    this.#length = end + shift
+  }
+
   label({ length, words }: JsonLabel): void {
     const view = this.#reserve(4 * words.length)
     const start = this.#length
@@ -102,7 +137,7 @@ export class JsonOutput {
     if (text.length <= SHORT && this.#plainString(text)) return
     const json = this.#quote(text)
     this.#reserve(json.length * MAX_BYTES_PER_CHARACTER)
-    this.#length += this.#bytes.write(json, this.#length)
+    this.#length += this.#bytes.utf8Write(json, this.#length)
   }
 
   /** A number must be a safe integer. */
@@ -121,25 +156,28 @@ export class JsonOutput {
     for (let limit = 10; value >= limit || count < minCount; limit *= 10) count++
     const view = this.#reserve(count)
     const start = this.#length
-    for (let at = start + count - 1, rest = value; at >= start; at--, rest = (rest / 10) | 0)
-      view.setUint8(at, ZERO + (rest % 10))
+    let rest = value
+    for (let at = start + count - 2; at >= start; at -= 2, rest = (rest / 100) | 0)
+      view.setUint16(at, DIGIT_PAIRS[rest % 100]!)
+    if (count % 2 === 1) view.setUint8(start, ZERO + rest)
     this.#length += count
   }
 
-  /** Adds nothing and returns false unless the text is ASCII that needs no escapes. */
+  /** Adds nothing and returns false unless the text is ASCII without control characters. */
   #plainString(text: string): boolean {
     const { length } = text
-    const view = this.#reserve(length + 2)
+    const view = this.#reserve(2 * length + 2)
     const start = this.#length + 1
+    let end = start
     for (let at = 0; at < length; at++) {
       const code = text.charCodeAt(at)
-      const needsEscape = code < SPACE || code > LAST_ASCII || code === QUOTE || code === BACKSLASH
-      if (needsEscape) return false
-      view.setUint8(start + at, code)
+      if (code < SPACE || code > LAST_ASCII) return false
+      if (code === QUOTE || code === BACKSLASH) view.setUint8(end++, BACKSLASH)
+      view.setUint8(end++, code)
     }
     view.setUint8(start - 1, QUOTE)
-    view.setUint8(start + length, QUOTE)
-    this.#length = start + length + 1
+    view.setUint8(end, QUOTE)
+    this.#length = end + 1
     return true
   }
 
@@ -154,6 +192,7 @@ export class JsonOutput {
     this.#bytes = bytes
     this.#memory = bytes.buffer
     this.#view = new DataView(bytes.buffer)
+    this.#views.clear()
     this.#capacity = size
   }
 }

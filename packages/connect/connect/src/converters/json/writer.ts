@@ -1,6 +1,6 @@
 import { asBuffer } from '@samsa/stdx'
 import { Decimal } from '@samsa/values/decimal'
-import { jsonLabel, JsonOutput, quoteAsJackson } from '@samsa/values/json'
+import { JsonOutput, quoteAsJackson } from '@samsa/values/json'
 import { classOf, decimalBytes, fits, misfit, scaleOf } from '../../data/checks.ts'
 import { dateToNumber, isTemporal } from '../../data/dates.ts'
 import { DataError, inField } from '../../data/errors.ts'
@@ -10,6 +10,7 @@ import { asMap, isList, SizedNumber, Struct } from '../../data/value.ts'
 import type { Value } from '../../data/value.ts'
 import { floatText } from '../../text/float-text.ts'
 import { smallToBase64 } from './base64-decimal.ts'
+import { buildTemplate } from './struct-template.ts'
 
 export interface JsonOptions {
   /** Default: BASE64, the bytes of the unscaled number. */
@@ -19,6 +20,9 @@ export interface JsonOptions {
 }
 
 type JsonWriter = (out: JsonOutput, value: Value) => void
+
+/** After this many structs of a schema, the last becomes the template for the next. */
+const STRUCTS_PER_TEMPLATE = 256
 
 /** Four writers for each schema: one for each combination of the options. */
 const writers = perSchema((): (JsonWriter | undefined)[] => [])
@@ -139,25 +143,32 @@ function structWriter(
   options: JsonOptions,
   otherwise: JsonWriter,
 ): JsonWriter {
-  const labels = schema.fields.map(({ name, index }) =>
-    jsonLabel(`${index === 0 ? '' : ','}${quoteAsJackson(name)}:`),
-  )
-  const fieldWriters = schema.fields.map((field) => jsonWriter(field.schema, options))
+  const fields = schema.fields.map((field) => ({
+    name: field.name,
+    write: jsonWriter(field.schema, options),
+  }))
+  let template = buildTemplate(fields, [])
+  let count = 0
   return (out, value) => {
     const isFitting = value instanceof Struct && (value.schema === schema || fits(schema, value))
     if (!isFitting) return otherwise(out, value)
     const { values } = value
+    const { json, values: known, starts, ends } = template
     let index = 0
-    out.ascii('{')
+    let copied = 0
     try {
-      for (; index < labels.length; index++) {
-        out.label(labels[index]!)
-        fieldWriters[index]!(out, values[index] ?? null)
+      for (; index < fields.length; index++) {
+        const item = values[index] ?? null
+        if (item === known[index]) continue
+        out.range(json, copied, starts[index]!)
+        copied = ends[index]!
+        fields[index]!.write(out, item)
       }
     } catch (error) {
-      throw inField(error, schema.fields[index]?.name)
+      throw inField(error, fields[index]?.name)
     }
-    out.ascii('}')
+    out.range(json, copied, json.byteLength)
+    if (++count % STRUCTS_PER_TEMPLATE === 0) template = buildTemplate(fields, values)
   }
 }
 

@@ -1,6 +1,7 @@
 // Version 1 of the logical replication protocol: PostgreSQL's manual, "Logical Replication Message
 // Formats".
 import type { Row, TableName } from '../table.ts'
+import { Utf8Reader } from '../utf8-reader.ts'
 
 /** PostgreSQL counts time from 2000. */
 const EPOCH_US = 946_684_800_000_000
@@ -49,10 +50,12 @@ export type Message =
 
 class Reader {
   readonly #bytes: Buffer
+  readonly #texts: Utf8Reader
   #at = 0
 
   constructor(bytes: Buffer) {
     this.#bytes = bytes
+    this.#texts = new Utf8Reader(bytes)
   }
 
   /** Returns the position before the skipped bytes. */
@@ -99,7 +102,7 @@ class Reader {
     const row = []
     for (let index = 0, count = this.uint16(); index < count; index++) {
       const kind = this.letter()
-      if (kind === 't') row.push(this.#bytes.toString('utf8', this.skip(this.uint32()), this.#at))
+      if (kind === 't') row.push(this.#texts.read(this.skip(this.uint32()), this.#at))
       else row.push(kind === 'n' ? null : (old?.[index] ?? undefined))
     }
     return row

@@ -29,14 +29,26 @@ export const lossy = (type: ColumnType, loss: NonNullable<ColumnType['loss']>): 
   return { ...type, loss: other ? (text) => loss(text) ?? other(text) : loss }
 }
 
+/** `Number`, but several times faster for the digits of a text that was just decoded. */
+export function parseInteger(text: string): number {
+  if (text.length > 15) return Number(text)
+  let value = 0
+  for (let at = 0; at < text.length; at++) {
+    const digit = text.charCodeAt(at) - 48
+    if (digit < 0 || digit > 9) return Number(text)
+    value = value * 10 + digit
+  }
+  return value
+}
+
 const compare = (left: string, right: string): number => Number(BigInt(left) - BigInt(right))
 
-export const int8: ColumnType = { ...columnType(Schema.int8(), Number), compare }
+export const int8: ColumnType = { ...columnType(Schema.int8(), parseInteger), compare }
 export const int16: ColumnType = { ...int8, schema: Schema.int16() }
 export const int32: ColumnType = { ...int8, schema: Schema.int32() }
 export const int64: ColumnType = {
   ...columnType(Schema.int64(), (text) =>
-    text.length < 16 ? Number(text) : BigInt.asIntN(64, BigInt(text)),
+    text.length < 16 ? parseInteger(text) : BigInt.asIntN(64, BigInt(text)),
   ),
   compare,
 }

@@ -26,6 +26,7 @@ interface Risk {
   readonly table: RandomTable
   readonly sinks: Set<SinkKind>
   readonly stopped: Set<SinkKind>
+  readonly sql: string
   readonly before: Reading
   /** The number of the last change before it. */
   readonly count: number
@@ -66,6 +67,7 @@ export class Checker {
       table,
       sinks: new Set(statement.mayStop),
       stopped: new Set(),
+      sql: statement.sql,
       before,
       count,
     })
@@ -156,7 +158,9 @@ export class Checker {
     const current = new Set(readings.find((now) => now.table.name === table.name)!.rows.map(nOf))
     const oldCount = this.#settledCounts.at(-2) ?? 0
     // An event can have a large value of a later change.
-    const columns = table.columns.filter(({ type }) => !type.large)
+    const columns = table.columns.filter(
+      ({ name, type }) => !type.large && !this.#awaitsBackfill(risk, name),
+    )
     const nulls = Object.fromEntries(columns.map(({ name }) => [name, null]))
     for (const [reader, all] of Object.entries(await copy.read(table))) {
       const versionOf = (row: Row): string => `${keyOf(table, row)} ${nOf(row)}`
@@ -174,6 +178,14 @@ export class Checker {
       )
       if (found.length > 0) fail(`${copy.sink} has stopped too late, as ${reader} reads it`, found)
     }
+  }
+
+  /** The values from an earlier migration of the round may follow the record that stops a sink. */
+  #awaitsBackfill(risk: Risk, column: string): boolean {
+    const settled = this.#settled.find(({ table }) => table.name === risk.table.name)
+    const isNew = settled?.table.columns.every(({ name }) => name !== column) === true
+    const earlier = this.#risks.slice(0, this.#risks.indexOf(risk))
+    return isNew || earlier.some(({ sql }) => sql.match(/\bc\d+/g)?.includes(column))
   }
 
   async #compare(copy: Copy, { table, rows }: Reading): Promise<string[]> {

@@ -24,6 +24,8 @@ export async function changeOnline({ pipeline, workload }: Run): Promise<void> {
   const args = [
     ...['--alter', clauses.join(', '), '--execute', '--chunk-size=2', '--sleep=0.1'],
     ...['--recursion-method=none', '--no-version-check', '--charset=utf8mb4'],
+    // It would give up when the server finds a small table faster without an index.
+    '--no-check-plan',
     `h=${host},P=${port},u=${user},D=${database},t=${table.name}`,
   ]
   pipeline.note(`${program} ${args.join(' ')}`)

@@ -95,7 +95,8 @@ export class Workload {
   prepare(outcome: 'COMMIT' | 'ROLLBACK'): Prepared {
     const table = this.#dice.pick(this.tables)
     const id = `'${this.#name('x')}'`
-    const body = this.changes.several([table])
+    // MariaDB rolls back a prepared transaction without changes when its session ends.
+    const body = `${this.changes.several([table])}; ${this.changes.insert(table, -++this.#lastNumber)}`
     const isXa = this.#dialect.name !== 'postgresql'
     this.#locked.add(table)
     return {

@@ -258,8 +258,9 @@ export function javaDouble(value: number): string {
   if (!Number.isFinite(value)) return String(value)
   if (Object.is(value, -0)) return '-0.0'
   const size = Math.abs(value)
+  // Unlike String, JSON.stringify leaves nothing in V8's old generation.
   if (size === 0 || (size >= 1e-3 && size < 1e7))
-    return Number.isInteger(value) ? `${value}.0` : String(value)
+    return JSON.stringify(value) + (Number.isInteger(value) ? '.0' : '')
   const shortest = value.toExponential()
   return (shortest.includes('.') ? shortest : value.toExponential(1)).replace(/e\+?/, 'E')
 }

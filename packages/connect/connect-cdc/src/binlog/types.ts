@@ -18,6 +18,7 @@ import {
   int8,
   lossy,
   named,
+  parseInteger,
   textType,
 } from '../types/scalars.ts'
 import { dateType, timestampType, timeType, zonedTimestampType } from '../types/temporal.ts'
@@ -39,7 +40,7 @@ const numeric = (type: ColumnType): ColumnType => ({
 /** A month or a day can be zero, and with ALLOW_INVALID_DATES each month has 31 days. */
 function dateLoss(text: string): string | undefined {
   if (text.includes('-00')) return `the zero date ${text.slice(0, 10)}`
-  const day = Number(text.slice(8, 10))
+  const day = parseInteger(text.slice(8, 10))
   const isValid = day <= 28 || new Date(parseDays(text) * 86_400_000).getUTCDate() === day
   return isValid ? undefined : `the invalid date ${text.slice(0, 10)}`
 }

@@ -6,6 +6,7 @@ import {
   buildSourceSchema,
 } from '../events/source.ts'
 import type { Instant, SnapshotMarker } from '../events/source.ts'
+import { integerText } from '../integer-text.ts'
 import type { TableName } from '../table.ts'
 import type { PostgresConfig } from './settings.ts'
 
@@ -37,6 +38,7 @@ export function buildSource(
   marker: SnapshotMarker,
 ): Struct {
   const { time, xid, previousLsn, origin } = transaction
+  const previous = previousLsn === undefined ? null : `"${previousLsn}"`
   return new Struct(sourceSchema, [
     FORMAT_VERSION,
     'postgresql',
@@ -44,7 +46,7 @@ export function buildSource(
     time.ms,
     marker,
     config['database.dbname'],
-    `[${previousLsn === undefined ? null : `"${previousLsn}"`},"${lsn ?? previousLsn}"]`,
+    `[${previous},"${lsn === null ? previousLsn : integerText(lsn)}"]`,
     time.us,
     time.ns,
     table.namespace,

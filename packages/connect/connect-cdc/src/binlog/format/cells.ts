@@ -2,6 +2,7 @@
 // hexadecimal.
 import { inflateRawSync, inflateSync } from 'node:zlib'
 import { uuidText } from '@samsa/stdx'
+import { integerText } from '../../integer-text.ts'
 import { isUnsigned } from '../ddl/column.ts'
 import type { ColumnDefinition } from '../ddl/column.ts'
 import { FieldType } from './codes.ts'
@@ -90,9 +91,12 @@ export const hasBit = (bytes: Buffer, start: number, index: number): boolean =>
   ((bytes[start + (index >> 3)] ?? 0) & (1 << (index & 7))) !== 0
 
 function integerReader(column: ColumnDefinition, length: number): CellReader {
-  if (isUnsigned(column)) return (input) => `${length === 8 ? input.uint64() : input.uint(length)}`
-  return (input) =>
-    `${length === 8 ? input.bytes.readBigInt64LE(input.skip(8)) : input.bytes.readIntLE(input.skip(length), length)}`
+  if (length === 8)
+    return isUnsigned(column)
+      ? (input) => `${input.uint64()}`
+      : (input) => `${input.bytes.readBigInt64LE(input.skip(8))}`
+  if (isUnsigned(column)) return (input) => integerText(input.uint(length))
+  return (input) => integerText(input.bytes.readIntLE(input.skip(length), length))
 }
 
 function floatReader(column: ColumnDefinition, length: number): CellReader {

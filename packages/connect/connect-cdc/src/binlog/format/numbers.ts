@@ -1,6 +1,7 @@
 // Decimal numbers and times in the binlog, as the text that a query would return. `digits` is the
 // precision of the seconds.
 import { padded } from '@samsa/values/time'
+import { paddedText } from '../../integer-text.ts'
 import type { Cursor } from './cursor.ts'
 
 const BYTES_FOR_DIGITS = [0, 1, 1, 2, 2, 3, 3, 4, 4, 4]
@@ -18,8 +19,9 @@ export function decimalReader(precision: number, scale: number): (input: Cursor)
     let digits = ''
     for (const count of groups) {
       const length = BYTES_FOR_DIGITS[count] ?? 0
-      const mask = (isNegative ? 256 ** length - 1 : 0) ^ (digits === '' ? 256 ** length / 2 : 0)
-      digits += padded(input.bigEndian(length) ^ mask, count)
+      const firstBit = 1 << (8 * length - 1)
+      const mask = (isNegative ? 2 * firstBit - 1 : 0) ^ (digits === '' ? firstBit : 0)
+      digits += paddedText(input.bigEndian(length) ^ mask, count)
     }
     const whole = digits.slice(0, precision - scale).replace(/^0+/, '') || '0'
     return `${isNegative ? '-' : ''}${whole}${scale > 0 ? `.${digits.slice(-scale)}` : ''}`
@@ -29,7 +31,7 @@ export function decimalReader(precision: number, scale: number): (input: Cursor)
 const fractionBytes = (digits: number): number => (digits + 1) >> 1
 
 const fractionText = (value: number, digits: number): string =>
-  digits === 0 ? '' : `.${padded(value, fractionBytes(digits) * 2).slice(0, digits)}`
+  digits === 0 ? '' : `.${paddedText(value, fractionBytes(digits) * 2).slice(0, digits)}`
 
 const dateText = (year: number, month: number, day: number): string =>
   `${padded(year, 4)}-${padded(month, 2)}-${padded(day, 2)}`

@@ -39,6 +39,21 @@ async function untilFailed(worker: ConnectWorker): Promise<string> {
   return trace
 }
 
+/** Ends the cursor of the stream, as the server does after a long pause of the connector. */
+async function expireStream(worker: ConnectWorker, client: MongoClient): Promise<void> {
+  const admin = client.db('admin')
+  const idle = [{ $currentOp: { idleCursors: true } }, { $match: { type: 'idleCursor' } }]
+  await worker.request('PUT', '/connectors/m/pause')
+  await eventually('the cursor of the stream is killed', async () => {
+    const found = await admin.aggregate(idle, { useBigInt64: true }).toArray()
+    const cursors = found.map(({ cursor }) => cursor.cursorId)
+    if (cursors.length === 0) return 'no cursor is idle'
+    await admin.command({ killCursors: '$cmd.aggregate', cursors })
+    return undefined
+  })
+  await worker.request('PUT', '/connectors/m/resume')
+}
+
 export const mongoRecovery: Suite = {
   name: 'cdc-mongodb-recovery',
   title: 'Each change of MongoDB once, while worker and database are killed; a gap in the oplog',
@@ -97,6 +112,8 @@ export const mongoRecovery: Suite = {
       const offsets = await worker.request('GET', '/connectors/m/offsets')
       return offsets.includes('incremental') ? offsets : undefined
     })
+    await expireStream(worker, client)
+    await change(3)
     const events = await untilCopied(node.bootstrap, items)
     const streamed = events.filter(({ op }) => op !== 'r')
     log.equal(

@@ -1,6 +1,8 @@
 import { Decimal128 } from 'mongodb'
+import { Utf8Reader } from '../utf8-reader.ts'
 import type { Bson, Document } from './bson.ts'
 
+const DOCUMENT = 0x03
 const OLD_BINARY = 2
 const NAME_SLOTS_MASK = 0xfff
 const MAX_KEPT_NAME = 64
@@ -11,20 +13,52 @@ const names = Array.from<string | undefined>({ length: NAME_SLOTS_MASK + 1 })
 /** Decodes a document that the server has sent. Binary values share memory with `bytes`. */
 export const readDocument = (bytes: Buffer): Document => new Reader(bytes).fields()
 
+/** An embedded document that the next event may have too. */
+interface Repeated {
+  readonly name: string
+  bytes: Buffer
+  value: Document
+}
+
+/**
+ * Like `readDocument`, for one event after another. They share their collection and their session
+ * as long as those stay the same, so these must not be changed.
+ */
+export function eventReader(): (bytes: Buffer) => Document {
+  const repeated = ['ns', 'lsid'].map((name) => ({ name, bytes: Buffer.of(), value: new Map() }))
+  return (bytes) => new Reader(bytes).fields(repeated)
+}
+
 class Reader {
   readonly #bytes: Buffer
+  readonly #texts: Utf8Reader
   #at = 0
 
   constructor(bytes: Buffer) {
     this.#bytes = bytes
+    this.#texts = new Utf8Reader(bytes)
   }
 
-  fields(): Document {
+  fields(repeated?: readonly Repeated[]): Document {
     const fields: Document = new Map()
     this.#skip(4)
-    for (let type = this.#byte(); type !== 0; type = this.#byte())
-      fields.set(this.#name(), this.#value(type))
+    for (let type = this.#byte(); type !== 0; type = this.#byte()) {
+      const name = this.#name()
+      const last = type === DOCUMENT ? repeated?.find((field) => field.name === name) : undefined
+      fields.set(name, last ? this.#repeated(last) : this.#value(type))
+    }
     return fields
+  }
+
+  #repeated(last: Repeated): Document {
+    const [bytes, known] = [this.#bytes, last.bytes]
+    const length = bytes.readInt32LE(this.#at)
+    const start = this.#skip(length)
+    let same = 0
+    while (same < known.length && known[same] === bytes[start + same]) same++
+    if (same === length) return last.value
+    last.bytes = Buffer.from(bytes.subarray(start, this.#at))
+    return (last.value = readDocument(last.bytes))
   }
 
   #items(): Bson[] {
@@ -44,7 +78,7 @@ class Reader {
         return { type: 'double', value: bytes.readDoubleLE(this.#skip(8)) }
       case 0x02:
         return this.#string()
-      case 0x03:
+      case DOCUMENT:
         return this.fields()
       case 0x04:
         return this.#items()
@@ -130,6 +164,6 @@ class Reader {
 
   /** The length includes the closing zero. */
   #text(length: number): string {
-    return this.#bytes.toString('utf8', this.#skip(length), this.#at - 1)
+    return this.#texts.read(this.#skip(length), this.#at - 1)
   }
 }

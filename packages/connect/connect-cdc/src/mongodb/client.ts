@@ -7,6 +7,7 @@ import {
   BSON,
   MongoClient,
   MongoError,
+  MongoErrorLabel,
   MongoNetworkError,
   MongoServerSelectionError,
   ObjectId,
@@ -27,7 +28,13 @@ const TRANSIENT_CODES = new Set([
 /** For a check that a user waits for. */
 export const CHECK_OPTIONS = { serverSelectionTimeoutMS: 5000 }
 
+/** Whether the server has ended a change stream that a new one can continue. 43 is a lost cursor. */
+export const isResumable = (error: unknown): boolean =>
+  hasCode(error, 43) ||
+  (error instanceof MongoError && error.hasErrorLabel(MongoErrorLabel.ResumableChangeStreamError))
+
 export const isTransient = (error: unknown): error is MongoError =>
+  isResumable(error) ||
   error instanceof MongoNetworkError ||
   error instanceof MongoServerSelectionError ||
   (error instanceof MongoError && TRANSIENT_CODES.has(Number(error.code)))

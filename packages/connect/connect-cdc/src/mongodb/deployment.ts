@@ -5,52 +5,29 @@ import { History, isUnknownToken, watch } from '@samsa/connect-mongodb/history'
 import type { Verdict } from '@samsa/connect-mongodb/history'
 import { awaitedLater } from '@samsa/stdx'
 import { Timestamp } from 'mongodb'
-import type {
-  ChangeStream,
-  ChangeStreamOptions,
-  ClientSession,
-  FindOptions,
-  MongoClient,
-} from 'mongodb'
+import type { ChangeStreamOptions, ClientSession, FindOptions, MongoClient } from 'mongodb'
+import { withLastResult } from '../last-result.ts'
 import type { NameFilter } from '../patterns.ts'
 import { idAt, valueAt } from './bson.ts'
 import type { Document } from './bson.ts'
-import { readDocument } from './bson-reader.ts'
-import { CHECK_OPTIONS, createClient, toDriver } from './client.ts'
+import { eventReader, readDocument } from './bson-reader.ts'
+import { CHECK_OPTIONS, createClient, isResumable, toDriver } from './client.ts'
 import { listCollections } from './collections.ts'
 import type { Connection } from './connection.ts'
 import { fromJson } from './json-reader.ts'
 import { filtersOnServer, Lookup, needsLookups } from './lookup.ts'
-import { buildPipeline, EVENT_PARTS } from './pipeline.ts'
+import { buildPipeline } from './pipeline.ts'
 import { positionAt } from './progress.ts'
 import type { PendingCollection, Position, Progress } from './progress.ts'
+import { RawStream } from './raw-stream.ts'
+import type { RawEvent } from './raw-stream.ts'
 import { collectionFilter, scopeOf, splitId } from './settings.ts'
 import type { MongoConfig } from './settings.ts'
 
-/** An event, or some parts of one that the server has split. */
-interface Fragment extends Partial<Record<keyof typeof EVENT_PARTS, [Buffer]>> {
-  readonly _id: unknown
-  readonly splitEvent?: { readonly fragment: number; readonly of: number }
-}
-
-type Stream = ChangeStream<object, Fragment>
-type Changes = [events: Document[], next: Position]
+type Changes<Event = Document> = [events: Event[], next: Position]
 
 export type ReadOptions = Pick<FindOptions, 'projection' | 'sort' | 'skip' | 'maxTimeMS'> & {
   readonly limit: number
-}
-
-/** Joins the fragments of the next event. Undefined if none arrives in time. */
-async function nextEvent(stream: Stream): Promise<Document | undefined> {
-  let event: Document | undefined
-  for (let next = await stream.tryNext(); next; next = await stream.next()) {
-    const { head, before, after, update, splitEvent } = next
-    for (const part of [head, before, after, update])
-      if (part)
-        event = event ? new Map([...event, ...readDocument(part[0])]) : readDocument(part[0])
-    if (splitEvent?.fragment === splitEvent?.of) return event
-  }
-  return undefined
 }
 
 /** Rejects unless a replica set or a sharded cluster accepts the credentials. */
@@ -67,7 +44,7 @@ function positionOf(data: unknown): Position {
 }
 
 const positionAfter = (event: Document): Position => positionOf(valueAt(event, '_id', '_data'))
-const streamPosition = (stream: Stream): Position => positionOf(Object(stream.resumeToken)._data)
+const streamPosition = (stream: RawStream): Position => positionOf(stream.idleToken)
 
 const CHECK = 'MongoDB to show that it has the history of the offset'
 
@@ -82,15 +59,16 @@ export class Deployment {
   readonly #sleep: (ms: number) => Promise<void>
   /** Undefined if the server looks up the documents of updates, or if nothing does. */
   #lookup: Lookup | undefined
-  #stream: Stream | undefined
+  #stream: RawStream | undefined
   #waitMs = 0
+  readonly #readEvent = eventReader()
   /** The next batch of a backlog, which the server prepares while the task writes this one. */
-  #ahead: Promise<Changes> | undefined
+  #ahead: Promise<Changes<RawEvent>> | undefined
   /** The newest time that has affected a result. */
   #usedTime = 0n
 
   constructor(config: MongoConfig, context: SourceTaskContext, connection: Connection) {
-    this.isCaptured = collectionFilter(config)
+    this.isCaptured = withLastResult(collectionFilter(config))
     this.#config = config
     this.#sleep = context.sleep
     this.#connection = connection
@@ -125,9 +103,9 @@ export class Deployment {
     return this.#connection.call('the end of the change stream', async () => {
       await this.#history.begin()
       await using stream = this.#watch({ maxAwaitTimeMS: 1 })
-      const first = await nextEvent(stream)
+      const [first] = await stream.read()
       // The stream is to start at that event, not after it.
-      const end = first ? { time: positionAfter(first).time } : streamPosition(stream)
+      const end = first ? { time: positionAfter(this.#decode(first)).time } : streamPosition(stream)
       const isUsable = earlier && earlier < end.time && (await this.#history.reaches(earlier))
       return isUsable ? { time: earlier } : end
     })
@@ -149,22 +127,24 @@ export class Deployment {
     return this.#connection.call('the change stream of MongoDB', async (): Promise<Changes> => {
       // The key of a sharded document is more than its `_id`.
       if (this.#history.isSharded) this.#lookup = undefined
-      const [events, next] = await (this.#ahead ?? this.#nextEvents(from, waitMs))
+      const [raw, next] = await (this.#ahead ?? this.#nextEvents(from, waitMs))
       this.#ahead = undefined
+      if (raw.length >= this.#config['max.batch.size']) {
+        this.#ahead = awaitedLater(this.#nextEvents(next, waitMs))
+        // The driver sends the request in the next turn of the event loop.
+        await this.#sleep(0)
+      }
+      const events = raw.map((event) => this.#decode(event))
       const updates = this.#updatesAmong(events)
       if (this.#lookup && !(await this.#lookup.complete(updates))) {
-        this.#lookup = undefined
+        await this.#ahead?.catch(() => undefined)
+        this.#lookup = this.#ahead = undefined
         await this.#closeStream()
         return [[], from]
       }
       if (events.length > 0 && next.token) this.#history.saw(next.token)
       // A document that was looked up can be newer than its event.
       this.#use(updates.size > 0 ? undefined : next.time)
-      if (events.length >= this.#config['max.batch.size']) {
-        this.#ahead = awaitedLater(this.#nextEvents(next, waitMs))
-        // The driver sends the request in the next turn of the event loop.
-        await this.#sleep(0)
-      }
       return [events, next]
     })
   }
@@ -221,6 +201,10 @@ export class Deployment {
     return documents.map(readDocument)
   }
 
+  #decode(event: RawEvent): Document {
+    return event instanceof Map ? event : this.#readEvent(event)
+  }
+
   /** Notes that a result depends on the history up to this time, or up to the last response. */
   #use(time?: bigint): void {
     const now = this.#session.operationTime?.toBigInt() ?? 0n
@@ -237,20 +221,22 @@ export class Deployment {
     return new Map([...groups].filter(([id]) => this.isCaptured(id)))
   }
 
-  async #nextEvents(from: Position, waitMs: number): Promise<Changes> {
+  async #nextEvents(from: Position, waitMs: number): Promise<Changes<RawEvent>> {
     if (waitMs !== this.#waitMs) await this.#closeStream()
     this.#waitMs = waitMs
     const start = from.token
       ? { startAfter: { _data: from.token } }
       : { startAtOperationTime: new Timestamp(from.time) }
+    const wasOpen = this.#stream !== undefined
     const stream = (this.#stream ??= this.#watch({ ...start, maxAwaitTimeMS: waitMs }))
-    const events: Document[] = []
+    let events: RawEvent[]
     try {
-      do {
-        const event = await nextEvent(stream)
-        if (event) events.push(event)
-      } while (stream.bufferedCount() > 0)
+      events = await stream.read()
     } catch (error) {
+      if (wasOpen && isResumable(error)) {
+        await this.#closeStream()
+        return await this.#nextEvents(from, waitMs)
+      }
       if (!isUnknownToken(error) || !from.token) throw error
       const verdict = await this.#history.resume(this.#history.text, from.time)
       if (verdict.kind !== 'continues') throw new RetriableError(verdict.reason)
@@ -258,22 +244,23 @@ export class Deployment {
       await this.#closeStream()
       return [[], { time: from.time }]
     }
-    const last = events.at(-1)
+    const last = events.length > 0 ? this.#decode(events.at(-1)!) : undefined
+    if (last) events[events.length - 1] = last
     // The stream's own token may be that of a fragment, which is lost if a later lookup finds a
     // smaller document. So it only counts once it has passed the time of the last event.
-    const idle = stream.resumeToken ? streamPosition(stream) : from
+    const idle = stream.idleToken ? streamPosition(stream) : from
     const next = last ? positionAfter(last) : idle.time === from.time ? from : idle
     // A stream ends when its database or collection is dropped. The next one continues after that.
-    if (stream.closed || last?.get('operationType') === 'invalidate') await this.#closeStream()
+    if (stream.isClosed || last?.get('operationType') === 'invalidate') await this.#closeStream()
     return [events, next]
   }
 
   async #closeStream(): Promise<void> {
-    await this.#stream?.close()
+    await this.#stream?.[Symbol.asyncDispose]()
     this.#stream = undefined
   }
 
-  #watch(start: ChangeStreamOptions): Stream {
+  #watch(start: ChangeStreamOptions): RawStream {
     const config = this.#config
     const fullDocument = needsLookups(config) ? 'updateLookup' : 'whenAvailable'
     const options = {
@@ -284,8 +271,9 @@ export class Deployment {
         fullDocumentBeforeChange: 'whenAvailable',
       }),
       batchSize: config['max.batch.size'],
-      fieldsAsRaw: Object.fromEntries(Object.keys(EVENT_PARTS).map((part) => [part, true])),
+      raw: true,
     }
-    return watch<Fragment>(this.#client, scopeOf(config), buildPipeline(config), options)
+    const stream = watch(this.#client, scopeOf(config), buildPipeline(config), options)
+    return new RawStream(stream, config['cursor.oversize.handling.mode'] === 'split')
   }
 }

@@ -13,6 +13,7 @@ import {
 import type { SnapshotMarker } from '../events/source.ts'
 import { schemaName, topicName } from '../events/table-format.ts'
 import { transactionBlockSchema } from '../events/transactions.ts'
+import { withLastResult } from '../last-result.ts'
 import { named } from '../types/scalars.ts'
 import { isDocument, isTagged, valueAt } from './bson.ts'
 import type { Bson, Document } from './bson.ts'
@@ -85,16 +86,21 @@ const originAt = (time: bigint): Origin => ({
   ord: Number(time % SECOND),
 })
 
+const sessionJson = withLastResult((session: Bson) => toJson(session, 'strict'))
+const instantAt = withLastResult((ms: number) => toInstant(ms * 1000))
+
 function originOf(event: Document): Origin {
   const [time, wall] = [event.get('clusterTime'), event.get('wallTime')]
   const [session, txnNumber] = [event.get('lsid'), event.get('txnNumber')]
   const stamp = isTagged(time) && time.type === 'timestamp' ? time : { seconds: 0, increment: -1 }
   const wallTime = isTagged(wall) && wall.type === 'date' ? Number(wall.ms) : undefined
+  const isInTransaction = session && typeof txnNumber === 'bigint'
   return {
     timeMs: wallTime ?? stamp.seconds * 1000,
     ord: stamp.increment,
     wallTime,
-    ...(session && typeof txnNumber === 'bigint' && { lsid: toJson(session, 'strict'), txnNumber }),
+    lsid: isInTransaction ? sessionJson(session) : undefined,
+    txnNumber: isInTransaction ? txnNumber : undefined,
   }
 }
 
@@ -139,12 +145,7 @@ export class DocumentWriter extends RecordWriter {
   /** Throws a DataError if `field.renames` does not fit the document. */
   change(id: string, op: string, event: Document): void {
     const [format, origin] = [this.#formatOf(id), originOf(event)]
-    const transactionId = origin.lsid && `${origin.lsid}:${origin.txnNumber}`
-    if (this.transaction?.id !== transactionId) {
-      // The stream has no event for a commit, so the next change ends a transaction.
-      this.commit()
-      if (transactionId) this.begin(transactionId, origin.timeMs)
-    }
+    if (this.transaction || this.#config['provide.transaction.metadata']) this.#enter(origin)
     const key = this.#key(format, event.get('documentKey'))
     const values = [
       this.#json(format, event.get('fullDocumentBeforeChange')),
@@ -160,6 +161,14 @@ export class DocumentWriter extends RecordWriter {
     this.add(format.topic, key, new Struct(format.envelope, values), headers)
     if (op === 'd' && this.#config['tombstones.on.delete'])
       this.add(format.topic, key, null, this.headers)
+  }
+
+  /** The stream has no event for a commit, so the next change ends a transaction. */
+  #enter({ lsid, txnNumber, timeMs }: Origin): void {
+    const transactionId = lsid && `${lsid}:${txnNumber}`
+    if (this.transaction?.id === transactionId) return
+    this.commit()
+    if (transactionId) this.begin(transactionId, timeMs)
   }
 
   #key(format: CollectionFormat, document: Bson | undefined): Struct {
@@ -191,11 +200,24 @@ export class DocumentWriter extends RecordWriter {
   }
 
   #source(format: CollectionFormat, origin: Origin, snapshot: SnapshotMarker): Struct {
-    const { ms, us, ns } = toInstant(origin.timeMs * 1000)
+    const { ms, us, ns } = instantAt(origin.timeMs)
     const { ord, lsid = null, txnNumber = null, wallTime = null } = origin
-    const connector = [FORMAT_VERSION, 'mongodb', this.#config['topic.prefix']]
-    const common = [...connector, ms, snapshot, format.database, null, us, ns]
-    return new Struct(sourceSchema, [...common, format.collection, ord, lsid, txnNumber, wallTime])
+    return new Struct(sourceSchema, [
+      FORMAT_VERSION,
+      'mongodb',
+      this.#config['topic.prefix'],
+      ms,
+      snapshot,
+      format.database,
+      null,
+      us,
+      ns,
+      format.collection,
+      ord,
+      lsid,
+      txnNumber,
+      wallTime,
+    ])
   }
 
   #formatOf(id: string): CollectionFormat {

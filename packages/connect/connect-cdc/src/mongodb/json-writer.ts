@@ -1,6 +1,7 @@
 // Extended JSON, spelled as MongoDB's Java driver spells it. Keys are this text, so each space
 // counts for the partition of a record and for compaction.
 import { floatText } from '@samsa/connect'
+import { integerText } from '../integer-text.ts'
 import { isDocument, isTagged, valueAt } from './bson.ts'
 import type { Bson, Tagged } from './bson.ts'
 
@@ -28,7 +29,8 @@ const quote = (text: string): string =>
 /** `comma` separates fields and items. */
 export function toJson(value: Bson, mode: JsonMode, comma = ','): string {
   if (typeof value === 'string') return quote(value)
-  if (typeof value === 'number' && mode === 'extended') return `{"$numberInt": "${value}"}`
+  if (typeof value === 'number')
+    return mode === 'extended' ? `{"$numberInt": "${integerText(value)}"}` : integerText(value)
   if (typeof value === 'bigint' && mode !== 'relaxed') return `{"$numberLong": "${value}"}`
   if (Array.isArray(value)) return `[${value.map((item) => toJson(item, mode, comma)).join(comma)}]`
   if (isDocument(value)) {

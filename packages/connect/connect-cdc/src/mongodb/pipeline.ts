@@ -13,6 +13,14 @@ export const OPERATIONS: Readonly<Record<string, string>> = {
 /** After these, a copy keeps documents that its source no longer has under that name. */
 export const REMOVALS = ['drop', 'rename']
 
+/** The collections that the include list names in full. */
+function namedCollections(config: MongoConfig): { db: string; coll: string }[] {
+  return config['collection.include.list'].split(',').flatMap((entry) => {
+    const [, db, coll] = /^([\w-]+)\\?\.([\w-]+)$/.exec(entry.trim()) ?? []
+    return db && coll ? [{ db, coll }] : []
+  })
+}
+
 /**
  * Spares the network most events of other collections. It may let too many pass, because the
  * connector applies the lists again.
@@ -31,9 +39,15 @@ function ownFilter(config: MongoConfig): object {
       : []
   })
   const signals = splitId(config['signal.data.collection'])
+  const named = namedCollections(config)
   const captured = {
     operationType: { $in: [...Object.keys(OPERATIONS), ...REMOVALS] },
-    $or: [{ $expr: { $and: conditions } }, { 'ns.db': signals.namespace, 'ns.coll': signals.name }],
+    $or: [
+      // The server tries this first. The expressions would add half to its work for each event.
+      ...(named.length > 0 ? [{ ns: { $in: named } }] : []),
+      { $expr: { $and: conditions } },
+      { 'ns.db': signals.namespace, 'ns.coll': signals.name },
+    ],
   }
   // A rename may have a captured collection as its target.
   return { $match: { $or: [captured, { operationType: { $in: ['invalidate', 'rename'] } }] } }
@@ -45,8 +59,8 @@ function sizeFilter(maxBytes: number): object {
 }
 
 /**
- * The fields of an event that are read, in parts. The server sends each part as the only item of an
- * array, because the driver leaves nothing else undecoded. It splits a large event between parts.
+ * The parts between which the server may split a large event. Each fragment gets an `_id` of its
+ * own, so `head` keeps that of the whole event.
  */
 export const EVENT_PARTS = {
   head: [
@@ -65,14 +79,12 @@ export const EVENT_PARTS = {
   update: ['updateDescription'],
 }
 
-function projection(splits: boolean): object {
-  // Each part takes time to decode.
-  const chosen = splits ? EVENT_PARTS : { head: Object.values(EVENT_PARTS).flat() }
-  const parts = Object.entries(chosen).map(([part, fields]) => [
+function splitStages(): object[] {
+  const parts = Object.entries(EVENT_PARTS).map(([part, fields]) => [
     part,
-    [Object.fromEntries(fields.map((field) => [field, `$${field}`]))],
+    Object.fromEntries(fields.map((field) => [field, `$${field}`])),
   ])
-  return { $project: Object.fromEntries(parts) }
+  return [{ $project: Object.fromEntries(parts) }, { $changeStreamSplitLargeEvent: {} }]
 }
 
 /** The stages that the server applies to the change stream. */
@@ -86,7 +98,6 @@ export function buildPipeline(config: MongoConfig): object[] {
     ...(order === 'internal_first' ? [ownFilter(config)] : []),
     ...given,
     ...(order === 'user_first' ? [ownFilter(config)] : []),
-    projection(oversize === 'split'),
-    ...(oversize === 'split' ? [{ $changeStreamSplitLargeEvent: {} }] : []),
+    ...(oversize === 'split' ? splitStages() : []),
   ]
 }

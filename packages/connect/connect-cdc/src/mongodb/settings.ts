@@ -62,6 +62,11 @@ const connectionSettings = {
 export const mongoSettings = {
   ...commonSettings,
   'topic.prefix': { ...commonSettings['topic.prefix'], aliases: ['mongodb.name'] },
+  'max.batch.size': setting.int({
+    default: 512,
+    valid: valid.atLeast(1),
+    doc: 'The most documents or events in one response and one poll. A larger value needs more memory.',
+  }),
   ...connectionSettings,
   'database.include.list': patterns(
     'The databases to capture. Empty means all.',

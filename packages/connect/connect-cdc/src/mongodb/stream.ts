@@ -44,7 +44,10 @@ export class Stream {
     const readsChunks = isReading || progress.repair.pending.length > 0
     const waitMs = readsChunks ? 1 : Math.min(POLL_MS, intervalMs || POLL_MS)
     const [events, next] = await deployment.changes(progress.position, waitMs)
-    for (const event of events) await this.#write(event)
+    for (const event of events) {
+      const signal = this.#write(event)
+      if (signal) await signal
+    }
     progress.position = next
     if (progress.repair.pending.length > 0) await resendChunk(this.#session)
     else if (!progress.incrementalPaused) await readIncrementalChunk(this.#session)
@@ -56,8 +59,9 @@ export class Stream {
     return next.time - (events.length > 0 ? 1n : 0n)
   }
 
-  async #write(event: Document): Promise<void> {
-    const { config, context, deployment, progress, writer } = this.#session
+  /** Returns a promise only for a signal, so that other events do not wait for a microtask. */
+  #write(event: Document): Promise<void> | undefined {
+    const { config, context, deployment, progress } = this.#session
     const [type, id, target] = [event.get('operationType'), idAt(event, 'ns'), idAt(event, 'to')]
     if (target && deployment.isCaptured(target)) {
       const cause = `${id} was renamed to ${target}`
@@ -67,7 +71,7 @@ export class Stream {
       backfill(this.#session, target, cause)
     }
     const isCaptured = id !== undefined && deployment.isCaptured(id)
-    if (typeof type !== 'string' || !isCaptured) return
+    if (typeof type !== 'string' || !isCaptured) return undefined
     if (REMOVALS.includes(type)) {
       this.#known.delete(id)
       progress.dropped = [...progress.dropped, id].slice(-MAX_DROPPED)
@@ -84,9 +88,16 @@ export class Stream {
         const value = valueAt(event, 'fullDocument', name) ?? ''
         return typeof value === 'string' ? value : toJson(value, 'relaxed')
       }
-      await this.#signal({ id: text('_id'), type: text('type'), text: text('data') })
+      const signal = { id: text('_id'), type: text('type'), text: text('data') }
+      return this.#signal(signal).then(() => this.#change(id, op, event))
     }
-    if (op && !config['skipped.operations'].includes(op)) writer.change(id, op, event)
+    if (op) this.#change(id, op, event)
+    return undefined
+  }
+
+  #change(id: string, op: string, event: Document): void {
+    const { config, writer } = this.#session
+    if (!config['skipped.operations'].includes(op)) writer.change(id, op, event)
   }
 
   #replaced(id: string, cause: string): void {

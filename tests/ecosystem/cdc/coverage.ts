@@ -48,6 +48,20 @@ const commonChecks: Checks = {
     await rig.expect('kept', ['r 1,7'])
   },
 
+  async 'so does DDL of a table that the task has not seen before'(rig) {
+    await rig.sql(createTable('first'))
+    await rig.capture()
+    await rig.atLeast('first', 1)
+    await rig.behind(
+      ['renamed', 'kept'].map(createTable).join(';'),
+      'ALTER TABLE renamed RENAME COLUMN n TO m',
+      `${createTable('filled')}; ALTER TABLE filled ADD m int DEFAULT 5`,
+    )
+    assert.deepEqual((await rig.atLeast('renamed', 2))[1]?.after, { id: 1, m: 7 })
+    await rig.expect('filled', ['c 1,7', 'r 1,7,5'])
+    await rig.expect('kept', ['c 1,7'])
+  },
+
   async 'a dropped table only stops the task when its name is used again'(rig) {
     await rig.sql(['a', 'b', 'other'].map(createTable).join(';'))
     await rig.capture()

@@ -23,7 +23,10 @@ function compare(changed: Record<number, Partial<Leaf>>, more: Partial<LeafDetai
   const all = Object.entries({ 1: first, ...changed })
   const leaves = Object.fromEntries(all.map(([oid, leaf]) => [oid, { ...LEAF, ...leaf }]))
   const details = Object.fromEntries(
-    all.map(([oid]) => [oid, { filled: [], mayHaveMoved: false, lastDropped: 3, ...more }]),
+    all.map(([oid]) => [
+      oid,
+      { filled: [], mayHaveMoved: false, mayBeAltered: false, lastDropped: 3, ...more },
+    ]),
   )
   const changes = compareInventories(before, { inventory: { ...before, leaves }, details })
   return changes.map(({ kind, id }) => `${kind} ${id}`).join()
@@ -60,6 +63,8 @@ test('only a new table that was published from its start needs no snapshot', () 
   assert.equal(compare({ 6: added }), '')
   assert.equal(compare({ 5: added }), 'joined u')
   assert.equal(compare({ 6: added }, { mayHaveMoved: true }), 'created u')
+  assert.equal(compare({ 6: added }, { mayBeAltered: true }), 'altered u')
+  assert.equal(compare({ 6: { ...added, key: {} } }, { mayBeAltered: true }), '')
   for (const change of [{ entries: '2' }, { name: 'partition' }])
     assert.equal(compare({ 6: { ...added, ...change } }), 'created u')
   assert.equal(compare({ 6: {} }), 'removed t')

@@ -60,6 +60,8 @@ export interface LeafDetails {
   readonly filled: readonly string[]
   /** False if it has had its name and its parent since its creation. */
   readonly mayHaveMoved: boolean
+  /** False if its columns are as they were created. */
+  readonly mayBeAltered: boolean
   /** The highest number of a dropped column, or 0. */
   readonly lastDropped: number
   /** The column of the earlier key whose values may have changed. */
@@ -95,6 +97,7 @@ interface LeafRow {
   readonly version: number
   readonly mayBeRenamed: boolean
   readonly mayBeAttached: boolean
+  readonly mayBeAltered: boolean | null
   readonly lastDropped: number | null
   readonly columns: ColumnRow[] | null
   readonly key: string[] | null
@@ -107,16 +110,18 @@ interface LeafRow {
  * no lock on the tables.
  */
 const LEAVES = `SELECT c.oid, relfilenode AS file, relnatts AS width, version, columns,
+    "mayBeAltered",
     (SELECT concat(xmin, ' ', cmin) <> origin FROM pg_type WHERE oid = reltype) AS "mayBeRenamed",
     (SELECT max(attnum) FROM pg_attribute WHERE attrelid = c.oid AND attisdropped) AS "lastDropped",
     (SELECT columns FROM (${uniqueIndexes('c.oid')} LIMIT 1) first) AS key,
     NOT origin = ANY (origins) AS "mayBeAttached",
     (SELECT json_object_agg(oid, enumlabel) FROM pg_enum WHERE enumtypid = ANY (types)) AS labels
   FROM pg_class c, LATERAL (
-    SELECT concat(xmin, ' ', cmin) AS origin FROM pg_attribute
+    SELECT concat(xmin, ' ', cmin) AS origin, xmin AS creator FROM pg_attribute
     WHERE attrelid = c.oid AND attnum = -1) creation, LATERAL (
     SELECT sum(a.xmin::text::int8)::float8 AS version,
       array_agg(concat(a.xmin, ' ', a.cmin)) AS origins,
+      bool_or(atthasmissing OR NOT a.xmin = creator) AS "mayBeAltered",
       array_agg(CASE WHEN typtype = 'e' THEN t.oid ELSE greatest(typelem, typbasetype) END) AS types,
       json_agg(json_build_array(attnum, attname,
         CASE WHEN attgenerated <> '' THEN d.oid::int8 ELSE 0 END,
@@ -183,6 +188,7 @@ export async function readCatalogState(
     details[leaf.oid] = {
       filled: columns.filter(([, , , isFilled]) => isFilled).map(([, name]) => name),
       mayHaveMoved: row.mayBeRenamed || mayBeAttached,
+      mayBeAltered: row.mayBeAltered === true || row.lastDropped !== null,
       lastDropped: row.lastDropped ?? 0,
       rewrittenKey: then && findRewrittenColumn(then, row),
     }
@@ -286,6 +292,14 @@ export function compareInventories(
       const cause = `${name} has joined ${name === id ? 'the capture' : id}`
       if (!hasAllEvents)
         changes.push({ kind: isNew ? 'created' : 'joined', id, partitionOid, cause })
+      // No inventory has its first columns. Without a key, a needless snapshot would repeat rows.
+      else if (detail.mayBeAltered && Object.keys(now.key ?? {}).length > 0)
+        changes.push({
+          kind: 'altered',
+          id,
+          partitionOid,
+          cause: `${name} was altered just after its creation`,
+        })
     } else if (then.entries !== now.entries) {
       const cause = `The row filter of ${id} has changed, or its entry in the publication`
       changes.push({ kind: 'altered', id, cause }, { kind: 'excluded', id, cause })

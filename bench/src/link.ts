@@ -59,7 +59,7 @@ async function copyWithLink(name: string): Promise<Result> {
     measure('link', 'orders'),
     samsa('create', name, '--source', source.bootstrap),
   ])
-  await samsa('failover', name)
+  await samsa('failover', name, '--accept-loss')
   await samsa('delete', name)
   await target.admin.deleteTopics(['orders'])
   return result

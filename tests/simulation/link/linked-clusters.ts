@@ -3,6 +3,7 @@ import type { BrokerContext } from '@samsa/broker'
 import { Kafka } from '@samsa/client'
 import { Links, startLinkService } from '@samsa/link'
 import type { PartitionLog } from '@samsa/log'
+import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
 import { batchHeader, RecordBatch } from '@samsa/protocol'
 import { simLogging } from '@samsa/sim'
@@ -88,6 +89,15 @@ export class LinkedClusters {
   /** A node, and its service if it has one. */
   machines(id: number): SimNode[] {
     return [this.nodes.machine(id), this.#services.get(id) ?? []].flat()
+  }
+
+  /** Kills a node with its service, and starts both again after `meanwhile`. */
+  async restart(id: number, world: World, meanwhile?: () => Promise<void>): Promise<void> {
+    for (const machine of this.machines(id)) machine.kill()
+    await meanwhile?.()
+    for (const machine of this.machines(id)) machine.start()
+    do await sleep(world.clock, 500)
+    while (!this.nodes.isReady(id))
   }
 
   /** The logs of a partition on the nodes that serve. */

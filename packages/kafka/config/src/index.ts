@@ -54,6 +54,7 @@ export {
   linkChangeProblem,
   linkConfig,
   linkKeys,
+  linkMemory,
   linkValue,
   PUBLIC_LINK_KEY,
 } from './extensions/link-config.ts'
@@ -61,6 +62,8 @@ export { hasLinkVariable } from './extensions/link-variables.ts'
 export type {
   LinkConfig,
   LinkDefinitions,
+  LinkLoss,
+  LinkMemory,
   LinkReport,
   LinkSecrets,
   LinkSettings,

@@ -14,18 +14,24 @@ const COPIED_TYPES: ReadonlySet<string> = new Set(['TOPIC', 'GROUP', 'TRANSACTIO
  * or they reach further than the link does now. `groups` have offsets in mirrored topics.
  */
 export async function copyAcls(round: Round, groups: readonly string[]): Promise<void> {
-  const { link, settings, mirrors, source, target, note } = round
+  const { link, settings, mirrors, source, target, lose } = round
   if (settings.acls === 'none') return
   const all = await readAcls(source)
   if (all === 'denied')
-    return note('ACLs are not copied without Describe on the source cluster (--acls none).')
+    return lose({
+      kind: 'acls',
+      text: 'ACLs are not copied without Describe on the source cluster (--acls none).',
+    })
   if (all === 'disabled') return undefined
   const theirs = all.filter((acl) => isCopied(round, acl))
   const wanted = settings.acls === 'all' ? theirs : narrowed(round, theirs, groups)
   const ours = await readAcls(target)
   if (typeof ours === 'string')
     return wanted.length > 0
-      ? note('ACLs are not copied: this cluster has no authorizer.')
+      ? lose({
+          kind: 'acls',
+          text: 'ACLs are not copied: this cluster has no authorizer (--acls none).',
+        })
       : undefined
   const present = new Set(ours.map(digestOf))
   const owned = new Set(

@@ -1,6 +1,7 @@
 import type { Admin } from '@samsa/client'
-import { isMirrorOf, LINK_NAME, linkConfig, linkKeys, linkValue } from '@samsa/config'
+import { isMirrorOf, LINK_NAME, linkConfig, linkKeys, linkMemory, linkValue } from '@samsa/config'
 import type {
+  LinkLoss,
   LinkReport,
   LinkSecrets,
   LinkSettings,
@@ -9,6 +10,7 @@ import type {
 } from '@samsa/config'
 import { listed, partitionKey } from '@samsa/stdx'
 import { readStatus, readStored, store, storeMirrors } from './definitions.ts'
+import { lossesOf, lossesOfCutover } from './losses.ts'
 import { describe } from './topics.ts'
 
 /** A request that cannot be carried out. Its message says what to do. */
@@ -28,6 +30,22 @@ export interface LinkView {
   /** Undefined before the first round, and for a moment after its broker has failed. */
   readonly report: LinkReport | undefined
   readonly mirrors: readonly MirrorView[]
+  /** What a cutover now would leave behind. */
+  readonly losses: readonly LinkLoss[]
+}
+
+/** What a cutover of these topics, or without any of all, would leave behind. */
+export function cutoverLosses(
+  { mirrors, losses }: LinkView,
+  topics: readonly string[],
+): LinkLoss[] {
+  const named = new Set(topics)
+  const moving = mirrors
+    .filter(({ topic, state }) => state !== 'promoted' && (named.size === 0 || named.has(topic)))
+    .map(({ topic }) => topic)
+  if (moving.length === 0) return []
+  const byTopic = new Map(mirrors.map((mirror) => [mirror.topic, mirror]))
+  return lossesOfCutover(losses, new Set(moving), byTopic)
 }
 
 const MAX_VALUE_LENGTH = 32_767
@@ -44,7 +62,8 @@ export class Links {
   }
 
   async list(): Promise<LinkView[]> {
-    const { settings, mirrors } = linkConfig(await readStored(this.#admin))
+    const stored = await readStored(this.#admin)
+    const { settings, mirrors } = linkConfig(stored)
     if (settings.size === 0) return []
     const topics = await describe(this.#admin, [...mirrors.keys()])
     const { partitions, reports } = await readStatus(this.#admin)
@@ -54,12 +73,17 @@ export class Links {
       const statuses = indexes.map((index) => partitions.get(partitionKey(topic, index)))
       return { ...mirror, topic, partitions: statuses }
     }).sort((a, b) => (a.topic < b.topic ? -1 : 1))
-    return [...settings.keys()].sort().map((name) => ({
-      name,
-      settings: settings.get(name) as LinkSettings,
-      report: reports.get(name),
-      mirrors: views.filter(({ link }) => link === name),
-    }))
+    const nowMs = this.#admin.cluster.world.clock.nowMs()
+    return [...settings.keys()].sort().map((name) => {
+      const [report, own] = [reports.get(name), views.filter(({ link }) => link === name)]
+      return {
+        name,
+        settings: settings.get(name) as LinkSettings,
+        report,
+        mirrors: own,
+        losses: lossesOf(own, report?.memory ?? linkMemory(stored, name), nowMs),
+      }
+    })
   }
 
   async view(name: string): Promise<LinkView> {
@@ -103,7 +127,9 @@ export class Links {
   async setState(
     name: string,
     topics: readonly string[],
-    change: Pick<Mirror, 'ignoresConsumers'> & { state: Exclude<Mirror['state'], 'creating'> },
+    change: Pick<Mirror, 'ignoresConsumers' | 'acceptsLoss'> & {
+      state: Exclude<Mirror['state'], 'creating'>
+    },
   ): Promise<string[]> {
     const { mirrors } = await this.view(name)
     const unknown = topics.find((topic) => !mirrors.some((mirror) => mirror.topic === topic))
@@ -147,6 +173,7 @@ export class Links {
     const keys = [
       linkKeys.settings(name),
       linkKeys.secrets(name),
+      linkKeys.memory(name),
       ...mirrors.map(({ topic }) => linkKeys.mirror(topic)),
       ...stored.keys().filter((key) => key.startsWith(linkKeys.acls(name))),
     ]

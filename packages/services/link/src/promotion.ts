@@ -1,8 +1,9 @@
 import type { TopicDescription } from '@samsa/client'
-import type { Mirror, MirrorPartitionStatus } from '@samsa/config'
+import type { LinkLoss, Mirror, MirrorPartitionStatus } from '@samsa/config'
 import { counted, listed, parsePartitionKey } from '@samsa/stdx'
 import { readStatus, storeMirrors } from './definitions.ts'
 import { readGroups } from './group-offsets.ts'
+import { lossesOfCutover } from './losses.ts'
 import { activeMirrors } from './round.ts'
 import type { Round } from './round.ts'
 import { describe, endOffsets, isSourceOf } from './topics.ts'
@@ -21,9 +22,13 @@ export class Promotion {
 
   /**
    * Promotes them, or rejects with an Obstacle. `copyAll` copies everything but the records for the
-   * last time. `nowMs` is monotonic.
+   * last time, and returns what is left behind. `nowMs` is monotonic.
    */
-  async attempt(round: Round, nowMs: number, copyAll: () => Promise<void>): Promise<void> {
+  async attempt(
+    round: Round,
+    nowMs: number,
+    copyAll: () => Promise<readonly LinkLoss[]>,
+  ): Promise<void> {
     const mirrors = new Map(
       [...activeMirrors(round)].filter(([, { state }]) => state === 'promoting'),
     )
@@ -42,7 +47,7 @@ export class Promotion {
     await requireNoConsumers(round, mirrors)
     if (nowMs - this.#quiet.sinceMs < QUIET_MS)
       throw new Obstacle('the source to stay without new records')
-    await copyAll()
+    requireNoLoss(round, mirrors, await copyAll())
     const late = firstChange(ends, await sourceEnds(round, mirrors))
     if (late !== undefined) throw producerObstacle(late)
     const sums = sumsByTopic(ends)
@@ -103,6 +108,19 @@ function requireNoLag(ends: Ends, partitions: ReadonlyMap<string, MirrorPartitio
       throw new Obstacle(`an open transaction in ${key}`)
     if (partitions.get(key)?.isReplicated === false) throw new Obstacle(`the replicas of ${key}`)
   }
+}
+
+function requireNoLoss(
+  round: Round,
+  promoting: ReadonlyMap<string, Mirror>,
+  losses: readonly LinkLoss[],
+): void {
+  const isAccepted = promoting.values().every(({ acceptsLoss }) => acceptsLoss === true)
+  const own = new Map([...round.mirrors].filter(([, { link }]) => link === round.link))
+  const loss = lossesOfCutover(losses, new Set(promoting.keys()), own).find(
+    ({ isTemporary }) => isTemporary === true || !isAccepted,
+  )
+  if (loss !== undefined) throw new Obstacle(`this loss to end: ${loss.text}`)
 }
 
 /** Consumers that still run at the source would commit offsets that are never copied. */

@@ -26,7 +26,7 @@ function buildRound(groups: string[] = [], fail: Round['fail'] = assert.fail): R
   const names = { topics: ['*'], excludedTopics: [], groups, excludedGroups: ['*-local'] }
   const settings = { source: 'old:9092', acls: 'none', ...names } as const
   const state = { stored: new Map(), mirrors: MIRRORS, reserved: [] }
-  return { link: 'old', settings, ...state, source, target, note() {}, fail }
+  return { link: 'old', settings, ...state, source, target, note() {}, lose() {}, fail }
 }
 
 /** What the leaders report. `change` applies to `refunds`. */

@@ -1,5 +1,5 @@
 import type { Admin } from '@samsa/client'
-import type { LinkDefinitions, LinkSettings, Mirror } from '@samsa/config'
+import type { LinkDefinitions, LinkLoss, LinkSettings, Mirror } from '@samsa/config'
 
 /** What the steps of one round for a link share. */
 export interface Round {
@@ -12,14 +12,19 @@ export interface Round {
   readonly reserved: LinkDefinitions['reserved']
   readonly source: Admin
   readonly target: Admin
-  /** Reports something that will not be copied. */
+  /** Reports a problem that does not matter for a cutover. */
   readonly note: (text: string) => void
-  /** Reports something that is yet to be copied. A promotion waits for it. */
-  readonly fail: (text: string) => void
+  /** Reports something that is yet to be copied. `promote` waits for it, and `failover` refuses. */
+  readonly fail: (text: string, topic?: string) => void
+  /** Reports something that a cutover would leave behind. Both refuse without `--accept-loss`. */
+  readonly lose: (loss: LinkLoss) => void
 }
 
 /** The topics that the link fetches. */
-export function activeMirrors({ link, mirrors }: Round): Map<string, Mirror> {
+export function activeMirrors({
+  link,
+  mirrors,
+}: Pick<Round, 'link' | 'mirrors'>): Map<string, Mirror> {
   const isActive = (mirror: Mirror): boolean =>
     mirror.link === link && (mirror.state === 'mirroring' || mirror.state === 'promoting')
   return new Map([...mirrors].filter(([, mirror]) => isActive(mirror)))

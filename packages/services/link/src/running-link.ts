@@ -1,10 +1,13 @@
 import { Admin, Cluster } from '@samsa/client'
-import type { LinkReport, LinkSecrets } from '@samsa/config'
+import { linkKeys } from '@samsa/config'
+import type { LinkLoss, LinkReport, LinkSecrets } from '@samsa/config'
 import type { World } from '@samsa/ports'
 import { messageOf } from '@samsa/stdx'
 import { copyAcls } from './acls.ts'
 import { readStatus } from './definitions.ts'
+import { Findings, MAX_FINDING_LENGTH, shortened } from './findings.ts'
 import { OffsetCopier, readGroups } from './group-offsets.ts'
+import { findStalled, KnownLosses } from './known-losses.ts'
 import { checkPromoted, Obstacle, Promotion } from './promotion.ts'
 import { activeMirrors, isOver } from './round.ts'
 import type { Round } from './round.ts'
@@ -15,24 +18,8 @@ import { copyTopics } from './topics.ts'
 /** Offsets are copied in every round. The rest takes at most a tenth of the time. */
 const FULL_ROUND_MS = 5000
 const FULL_ROUND_SHARE = 0.1
-/** A report must fit into a string of the protocol. */
-const MAX_PROBLEMS = 20
-const MAX_PROBLEM_LENGTH = 400
 
-/** The problems of some steps. */
-class Findings {
-  readonly notes = new Set<string>()
-  readonly failures = new Set<string>()
-  readonly note = (text: string): void => void this.notes.add(text)
-  readonly fail = (text: string): void => void this.failures.add(text)
-
-  /** A step that fails does not hold up the next. */
-  async attempt(what: string, step: () => Promise<void>): Promise<void> {
-    await step().catch((error: unknown) => this.fail(`${what}: ${messageOf(error)}`))
-  }
-}
-
-type Basis = Omit<Round, 'note' | 'fail'>
+type Basis = Omit<Round, 'note' | 'fail' | 'lose'>
 
 /** Copies everything but the records for one link, in rounds. */
 export class RunningLink {
@@ -43,6 +30,7 @@ export class RunningLink {
   readonly #target: Admin
   readonly #offsets = new OffsetCopier()
   readonly #promotion = new Promotion()
+  readonly #losses = new KnownLosses()
   #source: Admin | undefined
   #schemas: SchemaCopier | undefined
   #groups: readonly string[] = []
@@ -63,27 +51,23 @@ export class RunningLink {
     const link = this.#link
     const atMs = clock.nowMs()
     const findings = new Findings()
-    let source: Admin | undefined
     let obstacle: string | undefined
-    await findings.attempt('The source cannot be reached', async () => {
-      source = await this.#connect()
-    })
+    let source = await this.#reach(findings)
     if (source !== undefined) {
       const basis = { ...given, link, source, target: this.#target }
       await this.#copyOffsets(basis, findings, false)
-      const text = JSON.stringify([...given.stored])
-      if (text !== this.#full.stored || clock.monotonicMs() >= this.#full.dueMs)
+      if (outlineOf(basis) !== this.#full.stored || clock.monotonicMs() >= this.#full.dueMs)
         await this.#copyTheRest(basis)
-      await findings.attempt('The promotion is delayed', async () => {
-        try {
-          await this.#promote(basis, findings)
-        } catch (error) {
-          if (!(error instanceof Obstacle)) throw error
-          obstacle = error.message
-        }
-      })
+      obstacle = await this.#promote(basis, findings)
+      // What has failed because the source died in this round is not known to be missing.
+      if (findings.failures.size + this.#full.findings.failures.size > 0)
+        source = await this.#reach(findings)
     }
     const all = source === undefined ? [findings] : [findings, this.#full.findings]
+    const context = { ...given, link, target: this.#target }
+    const memory = await (source === undefined
+      ? this.#losses.missed(context)
+      : this.#losses.reached(context, atMs, all))
     const problems = new Set([
       ...all.flatMap(({ failures }) => [...failures]),
       ...all.flatMap(({ notes }) => [...notes]),
@@ -95,13 +79,23 @@ export class RunningLink {
       isSourceReachable: source !== undefined,
       offsetsCopiedAtMs: this.#offsetsCopiedAtMs,
       problems: shortened([...problems]),
-      obstacle: obstacle?.slice(0, MAX_PROBLEM_LENGTH),
+      memory,
+      obstacle: obstacle?.slice(0, MAX_FINDING_LENGTH),
     }
   }
 
   async close(): Promise<void> {
     this.#isClosed = true
     await this.#source?.cluster.close()
+  }
+
+  async #reach({ failures }: Findings): Promise<Admin | undefined> {
+    try {
+      return await this.#connect()
+    } catch (error) {
+      failures.add(`The source cannot be reached: ${messageOf(error)}`)
+      return undefined
+    }
   }
 
   async #connect(): Promise<Admin> {
@@ -114,20 +108,30 @@ export class RunningLink {
     return this.#source
   }
 
-  async #promote(basis: Basis, { note, fail, failures }: Findings): Promise<void> {
-    const copyAll = async (): Promise<void> => {
+  /** Returns what a promotion waits for. */
+  async #promote(basis: Basis, findings: Findings): Promise<string | undefined> {
+    const copyAll = async (): Promise<LinkLoss[]> => {
       const last = new Findings()
       await this.#copyOffsets(basis, last, true)
       await this.#copyTheRest(basis)
-      const [failure] = [...failures, ...last.failures, ...this.#full.findings.failures]
+      const [failure] = [...findings.failures, ...last.failures, ...this.#full.findings.failures]
       if (failure !== undefined) throw new Obstacle(`this problem to end: ${failure}`)
+      return [...last.steps.values(), ...this.#full.findings.steps.values()].flatMap(
+        ({ losses }) => losses,
+      )
     }
     const nowMs = this.#world.clock.monotonicMs()
-    await this.#promotion.attempt({ ...basis, note, fail }, nowMs, copyAll)
+    try {
+      await this.#promotion.attempt(roundOf(basis, findings), nowMs, copyAll)
+    } catch (error) {
+      if (error instanceof Obstacle) return error.message
+      findings.failures.add(`The promotion is delayed: ${messageOf(error)}`)
+    }
+    return undefined
   }
 
   async #copyOffsets(basis: Basis, findings: Findings, isLast: boolean): Promise<void> {
-    const round = { ...basis, note: findings.note, fail: findings.fail }
+    const round = roundOf(basis, findings)
     if (activeMirrors(round).size === 0) return
     const atMs = this.#world.clock.nowMs()
     await findings.attempt('The offsets of groups are not copied', async () => {
@@ -143,18 +147,19 @@ export class RunningLink {
   async #copyTheRest(basis: Basis): Promise<void> {
     const { clock } = this.#world
     const [startedMs, findings] = [clock.monotonicMs(), new Findings()]
-    const round = { ...basis, note: findings.note, fail: findings.fail }
+    const round = roundOf(basis, findings)
     await findings.attempt('Topics are not copied', () => copyTopics(round))
     if (!isOver(round)) {
       await findings.attempt('ACLs are not copied', () => copyAcls(round, this.#groups))
       await findings.attempt('Schemas are not copied', () => this.#copySchemas(round))
+      await findings.attempt('The lag is unknown', () => findStalled(round))
     }
     await checkPromoted(round).catch((error: unknown) =>
       findings.note(`The promoted topics are not checked at the source: ${messageOf(error)}`),
     )
     const pauseMs = Math.max(FULL_ROUND_MS, (clock.monotonicMs() - startedMs) / FULL_ROUND_SHARE)
     const dueMs = startedMs + (findings.failures.size > 0 ? FULL_ROUND_MS : pauseMs)
-    this.#full = { dueMs, stored: JSON.stringify([...basis.stored]), findings }
+    this.#full = { dueMs, stored: outlineOf(basis), findings }
   }
 
   async #copySchemas(round: Round): Promise<void> {
@@ -165,10 +170,11 @@ export class RunningLink {
   }
 }
 
-function shortened(problems: readonly string[]): string[] {
-  const more = problems.length - MAX_PROBLEMS
-  return [
-    ...problems.slice(0, MAX_PROBLEMS).map((text) => text.slice(0, MAX_PROBLEM_LENGTH)),
-    ...(more > 0 ? [`There are ${more} more problems.`] : []),
-  ]
+/** A change of it starts a full round. */
+function outlineOf({ stored }: Basis): string {
+  return JSON.stringify([...stored].filter(([key]) => !key.startsWith(linkKeys.memory(''))))
+}
+
+function roundOf(basis: Basis, { note, fail, lose }: Findings): Round {
+  return { ...basis, note, fail, lose }
 }

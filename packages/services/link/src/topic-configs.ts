@@ -60,7 +60,7 @@ export async function copyConfigs(round: Round, topics: readonly string[]): Prom
     const [wanted = [], present = []] = [theirs.get(topic), ours.get(topic)]
     if (wanted instanceof Error || present instanceof Error) {
       const error = wanted instanceof Error ? wanted : present
-      round.fail(`The configuration of ${topic} cannot be read: ${messageOf(error)}`)
+      round.fail(`The configuration of ${topic} cannot be read: ${messageOf(error)}`, topic)
     } else if (wanted.length === 0) round.note(`The source shows no configuration of ${topic}.`)
     else await alter(round, topic, changesOf(round, topic, wanted, present))
   }

@@ -47,7 +47,8 @@ export async function copyTopics(round: Round): Promise<void> {
     if (gone.has(name)) continue
     const [own, mirror] = [ours.get(name), active.get(name)]
     if (own === undefined || mirrors.get(name)?.state === 'creating') missing.push(topic)
-    else if (own.topicId !== mirror?.topicId) note(isTaken(name))
+    else if (own.topicId !== mirror?.topicId)
+      round.lose({ kind: 'topic', topic: name, text: isTaken(name) })
     else if (isSourceOf(mirror, topic)) mirrored.push(name)
   }
   await addPartitions(round, mirrored, theirs, ours)
@@ -110,7 +111,10 @@ async function createMirrors(
   const wanted = topics.flatMap(({ name, topicId, partitions }) => {
     const entries = described.get(name) ?? []
     if (entries instanceof Error) {
-      fail(`${name} is not mirrored without DescribeConfigs at the source: ${messageOf(entries)}`)
+      fail(
+        `${name} is not mirrored without DescribeConfigs at the source: ${messageOf(entries)}`,
+        name,
+      )
       return []
     }
     const sourceTopicId = topicId === ZERO_UUID ? undefined : topicId
@@ -132,7 +136,7 @@ async function createMirrors(
   for (const { name, sourceTopicId } of wanted) {
     const outcome = created.get(name)
     const own = ours.get(name)
-    if (outcome instanceof Error) fail(`${name} cannot be created: ${messageOf(outcome)}`)
+    if (outcome instanceof Error) fail(`${name} cannot be created: ${messageOf(outcome)}`, name)
     // An earlier round has created it, unless a client did just before.
     else if (own !== undefined && (await hasRecords(target, own))) changes.set(name, null)
     else {

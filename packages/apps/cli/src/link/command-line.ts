@@ -28,15 +28,17 @@ export function link(root: Command, terminal: Terminal, exit: (code: number) => 
     .argument('<name>')
     .argument('[topics...]', 'by default all')
     .option('--ignore-consumers', 'do not wait for the consumers at the source to stop')
+    .option('--accept-loss', 'go on although the link cannot copy everything')
     .option('--cancel', 'end a promotion that a killed command has left waiting')
     .addOption(timeoutOption())
     .action(
       async (name, topics, options) =>
         await (await verbs()).promote(terminal, name, topics, options),
     )
-  verb('failover', 'make mirrors writable now, without what has not been copied')
+  verb('failover', 'make mirrors writable now, without waiting for the source')
     .argument('<name>')
     .argument('[topics...]', 'by default all')
+    .option('--accept-loss', 'go on although something is known to be missing or stale')
     .addOption(timeoutOption())
     .action(
       async (name, topics, options) =>

@@ -1,6 +1,6 @@
 import { isRetriable } from '@samsa/client'
-import type { LinkSecrets, LinkSettings } from '@samsa/config'
-import { isTakenOver, LinkError } from '@samsa/link'
+import type { LinkLoss, LinkSecrets, LinkSettings } from '@samsa/config'
+import { cutoverLosses, isTakenOver, LinkError } from '@samsa/link'
 import type { Links, LinkView, MirrorView } from '@samsa/link'
 import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
@@ -10,6 +10,7 @@ import type { Terminal } from '@samsa/terminal'
 import type { ConnectionOptions } from '../connection.ts'
 import { readSecrets, storedSecretsNotice } from './link-secrets.ts'
 import type { SourceOptions } from './link-secrets.ts'
+import { lossLines, refuseLosses } from './losses.ts'
 import { printLink, withLinks } from './status.ts'
 
 interface DefinitionOptions extends SourceOptions {
@@ -22,6 +23,8 @@ interface DefinitionOptions extends SourceOptions {
 }
 
 type WaitOptions = ConnectionOptions & { readonly timeout: number }
+
+type CutoverOptions = WaitOptions & { readonly acceptLoss?: boolean }
 
 const POLL_MS = 300
 const DEFAULTS: LinkSettings = {
@@ -84,7 +87,7 @@ export async function promote(
   terminal: Terminal,
   name: string,
   topics: readonly string[],
-  options: WaitOptions & { readonly ignoreConsumers?: boolean; readonly cancel?: boolean },
+  options: CutoverOptions & { readonly ignoreConsumers?: boolean; readonly cancel?: boolean },
 ): Promise<void> {
   await withLinks(options, async (links) => {
     if (options.cancel === true) {
@@ -95,16 +98,33 @@ export async function promote(
         )
       return await terminal.out(`The link ${name} goes on mirroring.\n`)
     }
-    const change = { state: 'promoting', ignoresConsumers: options.ignoreConsumers } as const
+    const { ignoreConsumers: ignoresConsumers, acceptLoss: acceptsLoss } = options
+    let accepted: LinkLoss[] = []
+    const check = (view: LinkView): void => {
+      const lasting = cutoverLosses(view, topics).filter(({ isTemporary }) => isTemporary !== true)
+      refuseLosses(
+        lasting.filter(({ kind }) => kind === 'diverged'),
+        'A mirror that has stopped cannot catch up. samsa link failover --accept-loss makes it writable as it is.',
+      )
+      if (acceptsLoss !== true) refuseLosses(lasting, 'Remove the cause, or add --accept-loss.')
+      if (lasting.length > 0) accepted = lasting
+    }
+    check(await links.view(name))
+    const change = { state: 'promoting', ignoresConsumers, acceptsLoss } as const
     const names = await links.setState(name, topics, change)
-    const view = await untilWritable(terminal, links, name, names, options).catch(async (error) => {
-      // Otherwise the next pause of the producers would cut over, while nobody is watching.
-      const reverted = await links.setState(name, names, { state: 'mirroring' })
-      if (reverted.length > 0) terminal.err('Nothing was promoted. The link goes on mirroring.\n')
-      throw error
-    })
-    for (const problem of view.report?.problems ?? []) terminal.err(`  ! ${problem}\n`)
-    return await terminal.out(result('Promoted', name, names))
+    const view = await untilWritable(terminal, links, name, names, options, check).catch(
+      async (error) => {
+        // Otherwise the next pause of the producers would cut over, while nobody is watching.
+        const reverted = await links.setState(name, names, { state: 'mirroring' })
+        if (reverted.length > 0) terminal.err('Nothing was promoted. The link goes on mirroring.\n')
+        throw error
+      },
+    )
+    const others = new Set(view.report?.problems).difference(
+      new Set(accepted.map(({ text }) => text)),
+    )
+    for (const problem of others) terminal.err(`  ! ${problem}\n`)
+    return await terminal.out(result('Promoted', name, names) + lossLines(accepted))
   })
 }
 
@@ -112,15 +132,22 @@ export async function failover(
   terminal: Terminal,
   name: string,
   topics: readonly string[],
-  options: WaitOptions,
+  options: CutoverOptions,
 ): Promise<void> {
   await withLinks(options, async (links) => {
-    const copiedAtMs = (await links.view(name)).report?.offsetsCopiedAtMs
+    const before = await links.view(name)
+    const losses = cutoverLosses(before, topics)
+    if (options.acceptLoss !== true)
+      refuseLosses(
+        losses,
+        'Nothing was changed. If the source still runs, samsa link promote waits for what can be copied. --accept-loss fails over without it.',
+      )
+    const copiedAtMs = before.report?.offsetsCopiedAtMs
     const names = await links.setState(name, topics, { state: 'promoted' })
     const { mirrors } = await untilWritable(terminal, links, name, names, options)
-    await terminal.out(result('Failed over', name, names))
+    await terminal.out(result('Failed over', name, names) + lossLines(losses))
     for (const mirror of mirrors.filter(({ topic }) => names.includes(topic)))
-      await terminal.out(lossesOf(mirror))
+      await terminal.out(abortedLine(mirror))
     if (copiedAtMs !== undefined && names.length > 0)
       await terminal.out(
         `Groups continue at their offsets of ${new Date(copiedAtMs).toISOString()}.\n`,
@@ -191,20 +218,10 @@ function result(did: string, link: string, topics: readonly string[]): string {
   return `${did} ${topics.length > 10 ? counted(topics.length, 'topic') : listed(topics)}. Start the clients against this cluster.\n`
 }
 
-function lossesOf({ topic, partitions }: MirrorView): string {
-  let [behind, aborted] = [0, 0]
-  for (const { endOffset, sourceEndOffset = 0, abortedTransactions } of partitions.flatMap(
-    (p) => p ?? [],
-  )) {
-    behind += Math.max(0, sourceEndOffset - (endOffset - abortedTransactions))
-    aborted += abortedTransactions
-  }
-  return (
-    (behind > 0 ? `${topic} lacks at least ${counted(behind, 'offset')} of the source.\n` : '') +
-    (aborted > 0
-      ? `${topic}: aborted ${counted(aborted, 'open transaction')}, counted per partition.\n`
-      : '')
-  )
+function abortedLine({ topic, partitions }: MirrorView): string {
+  const count = partitions.reduce((sum, status) => sum + (status?.abortedTransactions ?? 0), 0)
+  if (count === 0) return ''
+  return `${topic}: aborted ${counted(count, 'open transaction')}, counted per partition.\n`
 }
 
 async function untilWritable(
@@ -213,9 +230,11 @@ async function untilWritable(
   name: string,
   topics: readonly string[],
   options: WaitOptions,
+  check?: (view: LinkView) => void,
 ): Promise<LinkView> {
   return await follow(terminal, links, name, options, (view) => {
     if (view === undefined) return 'the brokers to learn of the link'
+    check?.(view)
     const mirrors = view.mirrors.filter(({ topic }) => topics.includes(topic))
     if (mirrors.some(({ state }) => state !== 'promoted'))
       return view.report?.obstacle ?? view.report?.problems[0] ?? 'the next round of the link'

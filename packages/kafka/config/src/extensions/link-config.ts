@@ -5,7 +5,7 @@ import type { Properties } from '../config-entry.ts'
 
 export const LINK_PREFIX = 'link.'
 /** The keys whose values DescribeConfigs shows. */
-export const PUBLIC_LINK_KEY = /^link\.(?:settings|mirror|acls)\./
+export const PUBLIC_LINK_KEY = /^link\.(?:settings|mirror|acls|memory)\./
 export const LINK_NAME = /^[\w-]{1,64}$/
 /** A broker that is asked for this key returns a `LinkStatus` in entries that begin with it. */
 export const LINK_STATUS_KEY = 'samsa.link.status'
@@ -15,6 +15,8 @@ export const linkKeys = {
   settings: (link: string): string => `link.settings.${link}`,
   secrets: (link: string): string => `link.secrets.${link}`,
   mirror: (topic: string): string => `link.mirror.${topic}`,
+  /** Has a `LinkMemory`. */
+  memory: (link: string): string => `link.memory.${link}`,
   /** Followed by one character. They list the ACLs that the link has created. */
   acls: (link: string): string => `link.acls.${link}.`,
 }
@@ -59,6 +61,8 @@ export interface Mirror {
   readonly sourceTopicId?: string | undefined
   /** With `promoting`: it does not wait for the consumers at the source to stop. */
   readonly ignoresConsumers?: boolean | undefined
+  /** With `promoting`: it goes on although something is left behind. */
+  readonly acceptsLoss?: boolean | undefined
   /** After `promote`: the sum of the end offsets that the source had then. */
   readonly sourceEndSum?: number | undefined
 }
@@ -69,6 +73,8 @@ export interface LinkConfig {
   readonly secrets: ReadonlyMap<string, LinkSecrets>
   /** By topic. */
   readonly mirrors: ReadonlyMap<string, Mirror>
+  /** The links that have a `LinkMemory`. */
+  readonly remembered: readonly string[]
   /** The keys that are invalid, and left out. */
   readonly invalidKeys: readonly string[]
 }
@@ -102,6 +108,28 @@ export interface MirrorPartitionStatus {
   /** Offsets that the source deleted before this leader could copy them. */
   readonly missedOffsets: number
   readonly problem?: string | undefined
+  /** For how long this leader has had a problem. */
+  readonly failingForMs?: number | undefined
+}
+
+/** Something that a cutover now would leave behind. */
+export interface LinkLoss {
+  readonly kind: 'records' | 'diverged' | 'topic' | 'acls' | 'uncopied' | 'stale'
+  /** The topic whose cutover it concerns. Without one it concerns every cutover of the link. */
+  readonly topic?: string | undefined
+  /** A sentence that names what is lost. */
+  readonly text: string
+  /** The link is about to copy it, so that `promote` waits and only `failover` refuses. */
+  readonly isTemporary?: boolean | undefined
+}
+
+/** What the service knew in the last round that reached the source. */
+export interface LinkMemory {
+  /** On the wall clock. The stored one can be too early, unless `isSilent` is set. */
+  readonly reachedAtMs: number
+  /** Whether a later round has not reached the source. */
+  readonly isSilent?: boolean | undefined
+  readonly losses: readonly LinkLoss[]
 }
 
 /** What the service has found in its last round for a link. */
@@ -115,6 +143,8 @@ export interface LinkReport {
   /** The start of the last round that has copied all group offsets. */
   readonly offsetsCopiedAtMs?: number | undefined
   readonly problems: readonly string[]
+  /** Absent if the source has never responded. */
+  readonly memory?: LinkMemory | undefined
   /** What a promotion waits for. */
   readonly obstacle?: string | undefined
 }
@@ -129,11 +159,13 @@ export function linkConfig(properties: Properties): LinkConfig {
   const settings = new Map<string, LinkSettings>()
   const secrets = new Map<string, LinkSecrets>()
   const mirrors = new Map<string, Mirror>()
+  const remembered: string[] = []
   const invalidKeys: string[] = []
   for (const [key, text] of properties) {
     if (!key.startsWith(LINK_PREFIX)) continue
     const [, kind, name = ''] = /^link\.(\w+)\.(.+)$/.exec(key) ?? []
-    if (kind === 'acls') continue
+    if (kind === 'memory') remembered.push(name)
+    if (kind === 'acls' || kind === 'memory') continue
     const value = parseObject(text)
     const isOfLink = LINK_NAME.test(name)
     const isOfTopic = invalidTopicName(name) === undefined && !isInternalTopic(name)
@@ -142,11 +174,17 @@ export function linkConfig(properties: Properties): LinkConfig {
     else if (kind === 'mirror' && isOfTopic && isMirror(value)) mirrors.set(name, value)
     else invalidKeys.push(key)
   }
-  return { settings, secrets, mirrors, invalidKeys }
+  return { settings, secrets, mirrors, remembered, invalidKeys }
+}
+
+/** Undefined if none is stored. */
+export function linkMemory(properties: Properties, link: string): LinkMemory | undefined {
+  const value = parseObject(properties.get(linkKeys.memory(link)) ?? '')
+  return isMemory(value) ? value : undefined
 }
 
 /** The value of a key. It has no `$`, so no config provider takes a part of it for a variable. */
-export function linkValue(value: LinkSettings | LinkSecrets | Mirror): string {
+export function linkValue(value: LinkSettings | LinkSecrets | Mirror | LinkMemory): string {
   return JSON.stringify(value).replaceAll('$', String.raw`\u0024`)
 }
 
@@ -178,6 +216,10 @@ export function linkChangeProblem(
     if (isLive && (now?.topicId !== was.topicId || now.link !== was.link))
       return `${topic} is a mirror of the link ${was.link}. Promote it, fail over or delete it first.`
   }
+  const orphan = after.remembered.find(
+    (link) => !after.settings.has(link) && !before.remembered.includes(link),
+  )
+  if (orphan !== undefined) return `There is no link ${orphan}.`
   for (const [topic, { link }] of after.mirrors)
     if (!after.settings.has(link) || !after.secrets.has(link))
       return `${topic} needs the link ${link}, which would not exist.`
@@ -225,6 +267,15 @@ function isMirror(value: Fields): value is Fields & Mirror {
   return (
     MIRROR_STATES.some((known) => known === state) &&
     areStrings([link, sourceTopicId, isFetched ? topicId : (topicId ?? '')])
+  )
+}
+
+function isMemory(value: Fields): value is Fields & LinkMemory {
+  const { reachedAtMs, losses } = value
+  return (
+    Number.isFinite(reachedAtMs) &&
+    Array.isArray(losses) &&
+    areStrings(losses.map((loss) => fieldsOf(loss)['text']))
   )
 }
 

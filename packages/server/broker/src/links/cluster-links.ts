@@ -133,7 +133,7 @@ export class ClusterLinks {
     }
     this.#sourceOf(led.mirror.link)?.add(led)
     led.log.followLogStart()
-    led.logDivergence()
+    led.watch()
   }
 
   #stopFetching(led: MirrorPartition): void {

@@ -27,6 +27,8 @@ export class MirrorPartition {
   /** The end of the log after `takeOver`; -1 before. */
   #takenOverAt = -1
   #loggedProblem: string | undefined
+  /** Monotonic. */
+  #failingSinceMs: number | undefined
 
   constructor(partition: Partition, mirror: Mirror, clock: Clock, logger: Logger) {
     this.partition = partition
@@ -77,6 +79,7 @@ export class MirrorPartition {
 
   status(): MirrorPartitionStatus {
     const { partition, log } = this
+    const nowMs = this.#clock.monotonicMs()
     return {
       topic: partition.topic,
       partition: partition.index,
@@ -89,19 +92,27 @@ export class MirrorPartition {
         : this.#local.firstUnstableOffset !== undefined,
       abortedTransactions: this.#abortedTransactions,
       missedOffsets: log.missedOffsets,
-      problem: this.#isTakenOver ? undefined : (this.sourceProblem ?? log.problem),
+      problem: this.#problem,
+      failingForMs:
+        this.#problem === undefined ? undefined : nowMs - (this.#failingSinceMs ?? nowMs),
     }
   }
 
-  /** Logs each divergence once. */
-  logDivergence(): void {
-    const problem = this.#state === 'diverged' ? this.status().problem : undefined
+  /** Call it every second. Notes when a problem begins, and logs each divergence once. */
+  watch(): void {
+    if (this.#problem === undefined) this.#failingSinceMs = undefined
+    else this.#failingSinceMs ??= this.#clock.monotonicMs()
+    const problem = this.#state === 'diverged' ? this.#problem : undefined
     if (problem !== undefined && this.#loggedProblem === undefined)
       this.#logger.error('a mirror has stopped, and keeps its records: see samsa link status', {
         partition: this.partition.name,
         problem,
       })
     this.#loggedProblem = problem
+  }
+
+  get #problem(): string | undefined {
+    return this.#isTakenOver ? undefined : (this.sourceProblem ?? this.log.problem)
   }
 
   get #isTakenOver(): boolean {

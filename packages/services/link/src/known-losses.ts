@@ -1,0 +1,114 @@
+import { linkKeys, linkMemory, linkValue } from '@samsa/config'
+import type { LinkLoss, LinkMemory, MirrorPartitionStatus } from '@samsa/config'
+import { partitionKey } from '@samsa/stdx'
+import { readStatus, store } from './definitions.ts'
+import { MAX_FINDING_LENGTH, MAX_FINDINGS } from './findings.ts'
+import type { Findings } from './findings.ts'
+import { backlogLosses, STALE_MS } from './losses.ts'
+import { activeMirrors } from './round.ts'
+import type { Round } from './round.ts'
+
+type Context = Pick<Round, 'link' | 'stored' | 'mirrors' | 'target'>
+
+interface Step {
+  /** From its last complete run. */
+  readonly losses: readonly LinkLoss[]
+  readonly failingSinceMs?: number
+}
+
+/** A step that has never completed has copied nothing that one could rely on. */
+const NEVER_COMPLETED: Step = { losses: [], failingSinceMs: -Infinity }
+
+/**
+ * What a cutover would leave behind, as of the last round that reached the source. A failover needs
+ * that when the source is gone and this service may have restarted, so it is stored too.
+ */
+export class KnownLosses {
+  #memory: LinkMemory | undefined
+  #steps = new Map<string, Step>()
+  /** The outline of what this service has stored. */
+  #stored: string | undefined
+
+  /** After a round that began at `atMs`, and in which the source responded. */
+  async reached(context: Context, atMs: number, all: readonly Findings[]): Promise<LinkMemory> {
+    const steps = new Map<string, Step>()
+    const losses: LinkLoss[] = []
+    for (const [what, { failure, ...result }] of all.flatMap((findings) => [...findings.steps])) {
+      const former = this.#steps.get(what) ?? NEVER_COMPLETED
+      const step: Step = failure === undefined ? result : { failingSinceMs: atMs, ...former }
+      steps.set(what, step)
+      for (const loss of step.losses) losses.push(loss)
+      if (failure !== undefined && atMs - (step.failingSinceMs ?? atMs) > STALE_MS)
+        losses.push({ kind: 'stale', text: failure, isTemporary: true })
+    }
+    this.#steps = steps
+    return await this.#keep(context, { reachedAtMs: atMs, losses: limited(losses) })
+  }
+
+  /** After a round without a response. Undefined if the source has never responded. */
+  async missed(context: Context): Promise<LinkMemory | undefined> {
+    const memory = this.#memory ?? linkMemory(context.stored, context.link)
+    if (memory === undefined) return undefined
+    if (memory.isSilent === true) return await this.#keep(context, memory)
+    // The leaders forget their backlog when they restart.
+    const status = await readStatus(context.target).catch(() => undefined)
+    if (status === undefined) return memory
+    const active = activeMirrors(context)
+    const backlog = backlogLosses(
+      status.partitions.values().filter(({ topic }) => active.has(topic)),
+    )
+    const losses = limited([...memory.losses, ...backlog])
+    return await this.#keep(context, { ...memory, isSilent: true, losses })
+  }
+
+  /** Times and counts change in every round, and are not worth a metadata record. */
+  async #keep({ link, target }: Context, memory: LinkMemory): Promise<LinkMemory> {
+    this.#memory = memory
+    const concerns = memory.losses.map(({ kind, topic }) => [kind, topic])
+    const outline = JSON.stringify([memory.isSilent, concerns])
+    if (outline !== this.#stored)
+      await store(target, [[linkKeys.memory(link), linkValue(memory)]]).then(
+        () => (this.#stored = outline),
+        // The next round tries again.
+        () => {},
+      )
+    return memory
+  }
+}
+
+/** Reports the records of partitions that are not being fetched, of which their leaders know nothing. */
+export async function findStalled(round: Round): Promise<void> {
+  const active = activeMirrors(round)
+  if (active.size === 0) return
+  const stalled = [...(await readStatus(round.target)).partitions.values()].filter(
+    ({ topic, state, problem }) => active.has(topic) && state !== 'diverged' && problem,
+  )
+  if (stalled.length === 0) return
+  const ends = await round.source.listOffsets(
+    stalled.map(({ topic, partition }) => ({ topic, partition, offset: 'latest' })),
+    { timeoutMs: LIST_TIMEOUT_MS },
+  )
+  const withSourceEnd = (status: MirrorPartitionStatus): MirrorPartitionStatus => {
+    const end = ends.get(partitionKey(status.topic, status.partition))
+    return end === undefined || end instanceof Error
+      ? status
+      : { ...status, sourceEndOffset: end.offset }
+  }
+  for (const loss of backlogLosses(stalled.map(withSourceEnd))) round.lose(loss)
+}
+
+/** A partition without a leader at the source must not hold up the round. */
+const LIST_TIMEOUT_MS = 2000
+
+/** Those that do not fit become one loss of the whole link, so that no cutover overlooks them. */
+function limited(losses: readonly LinkLoss[]): LinkLoss[] {
+  const lastingFirst = [...new Map(losses.map((loss) => [loss.text, loss])).values()].sort(
+    (a, b) => Number(a.isTemporary === true) - Number(b.isTemporary === true),
+  )
+  const shown = lastingFirst
+    .slice(0, MAX_FINDINGS)
+    .map((loss) => ({ ...loss, text: loss.text.slice(0, MAX_FINDING_LENGTH) }))
+  const next = lastingFirst[MAX_FINDINGS]
+  const text = `There are ${lastingFirst.length - MAX_FINDINGS} more losses.`
+  return next === undefined ? shown : [...shown, { ...next, topic: undefined, text }]
+}

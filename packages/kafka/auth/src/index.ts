@@ -24,7 +24,7 @@ export type { AuthorizerSettings, AuthorizerState, Decision } from './acl/author
 export { parseImpersonation } from './acl/impersonation.ts'
 export type { Impersonation } from './acl/impersonation.ts'
 export { GROUP_PREFIX, Requester } from './acl/requester.ts'
-export { ALWAYS_RESERVED, reservedFor, servicePrincipal } from './acl/services.ts'
+export { ALWAYS_RESERVED, reservedAmong, reservedFor, servicePrincipal } from './acl/services.ts'
 export type { Grant, ReservedResource } from './acl/services.ts'
 
 // SASL

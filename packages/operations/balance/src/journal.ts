@@ -1,9 +1,9 @@
 import type { Cluster, ConfigAlteration } from '@samsa/client'
 import { StateTopic } from '@samsa/operations'
 import type { ClusterState, StateEntry } from '@samsa/operations'
+import { BALANCE_TOPIC } from '@samsa/stdx/inventory'
 import type { Move } from './planner/model.ts'
 
-const TOPIC = '_samsa_balance'
 const THROTTLE_KEY = /^(?:leader|follower)\.replication\.throttled\.(?:rate|replicas)$/
 
 export type Step = Omit<Move, 'reasons'>
@@ -26,7 +26,7 @@ export class Journal {
     // The balancer must be able to empty brokers that have failed. With one required replica there
     // is no ELR (KIP-966), so a replica that has lost power can be elected, and must have flushed
     // all records.
-    this.topic = new StateTopic(cluster, TOPIC, {
+    this.topic = new StateTopic(cluster, BALANCE_TOPIC, {
       'min.insync.replicas': '1',
       'flush.messages': '1',
     })

@@ -1,5 +1,6 @@
 // When a cluster can do without a node: for a restart, or for good.
 import { counted, listed, partitionName } from '@samsa/stdx'
+import { INVENTORY } from '@samsa/stdx/inventory'
 import type { ClusterState } from './cluster-state.ts'
 import { failures } from './diagnosis.ts'
 
@@ -11,11 +12,9 @@ export interface ClusterMember {
 /**
  * Their number of replicas follows the number of brokers, so they never keep a broker from leaving.
  */
-export const STATE_TOPICS: readonly string[] = [
-  '_samsa_balance',
-  '_samsa_resources',
-  '_samsa-delays',
-]
+export const STATE_TOPICS: readonly string[] = INVENTORY.flatMap(({ name, followsBrokers }) =>
+  followsBrokers ? name : [],
+)
 /** The last fetch of a controller that has stopped can still wait at the leader for this time. */
 const WAITING_FETCH_MS = 600
 /** The directory id of the voters of a static quorum. */

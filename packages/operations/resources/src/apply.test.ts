@@ -8,8 +8,9 @@ import { createNodeWorld } from '@samsa/node-runtime'
 import { expandToAcls, Lease, StateTopic } from '@samsa/operations'
 import { parseSchema } from '@samsa/schema'
 import { SchemaRegistryClient } from '@samsa/serde'
+import { MARKS_TOPIC } from '@samsa/stdx/inventory'
 import { startKafka } from '@samsa/testing'
-import { applyResources, importResources, MARKS_TOPIC, planResources, planText } from './index.ts'
+import { applyResources, importResources, planResources, planText } from './index.ts'
 import type { ApplyOptions, Resources } from './index.ts'
 
 const kafka = await startKafka({

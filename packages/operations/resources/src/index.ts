@@ -1,7 +1,6 @@
 export * from './apply.ts'
 export * from './import.ts'
 export { compareConnector, CREATOR_KEY, readConnectors } from './kinds/connectors.ts'
-export { MARKS_TOPIC } from './marks.ts'
 export { planResources } from './plan.ts'
 export type { Change, Plan, PlanOptions, Remark } from './plan.ts'
 export * from './plan-text.ts'

@@ -1,8 +1,7 @@
 import { StateTopic } from '@samsa/operations'
+import { MARKS_TOPIC } from '@samsa/stdx/inventory'
 import type { Kind, KindName, Memo } from './kind.ts'
 import type { Declared, Target } from './resources.ts'
-
-export const MARKS_TOPIC = '_samsa_resources'
 
 /** States who owns a resource (ADR 0044). */
 export interface Mark {

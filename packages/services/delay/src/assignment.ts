@@ -2,13 +2,13 @@ import { Cluster, Consumer } from '@samsa/client'
 import type { ClusterOptions, TopicPartition } from '@samsa/client'
 import { sleep } from '@samsa/ports'
 import type { Logger } from '@samsa/ports'
+import { DELAY_GROUP } from '@samsa/stdx/inventory'
 
-const GROUP = '_samsa-delays'
 const POLL_MS = 500
 const ignore = (): void => {}
 /** The consumer would warn that it gets no records. */
 const SILENT: Logger = {
-  name: GROUP,
+  name: DELAY_GROUP,
   enabled: () => false,
   trace: ignore,
   debug: ignore,
@@ -35,7 +35,7 @@ export class Assignment {
     this.#consumer = new Consumer(
       this.#cluster,
       {
-        groupId: GROUP,
+        groupId: DELAY_GROUP,
         groupProtocol: 'classic',
         partitionAssignmentStrategy: ['cooperative-sticky'],
         sessionTimeoutMs: 6000,

@@ -11,6 +11,7 @@ import {
   url,
 } from '@samsa/service-kit/settings'
 import type { ValuesOf } from '@samsa/service-kit/settings'
+import { MONITOR_TOPIC } from '@samsa/stdx/inventory'
 import { partialMatch } from '@samsa/values/regex'
 
 export const monitorKeys = {
@@ -48,7 +49,7 @@ export const monitorKeys = {
     "A partition with at most this lag is OK (Burrow's allowed-lag).",
   ),
   'state.topic': topicName(
-    '_samsa-monitor',
+    MONITOR_TOPIC,
     'The topic for silences and alerts. It is created with the first of them.',
   ),
   'alert.history.enable': boolean(

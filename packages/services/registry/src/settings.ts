@@ -1,12 +1,13 @@
 import { boolean, int, matching, oneOf, topicName } from '@samsa/service-kit/settings'
 import type { ValuesOf } from '@samsa/service-kit/settings'
+import { SCHEMAS_TOPIC } from '@samsa/stdx/inventory'
 import { compatibilityLevels } from './state/settings.ts'
 
 const POSITIVE = { min: 1, max: 999_999_999 }
 
 /** Most are those of Confluent's schema-registry.properties. */
 export const registryKeys = {
-  'kafkastore.topic': topicName('_schemas', 'The topic with the schemas. Not in a node.'),
+  'kafkastore.topic': topicName(SCHEMAS_TOPIC, 'The topic with the schemas. Not in a node.'),
   'kafkastore.topic.replication.factor': int(
     3,
     POSITIVE,

@@ -4,6 +4,7 @@ import { requireHttps, SetupError } from '@samsa/service-kit'
 import { int, list, matching, nonEmpty, urls } from '@samsa/service-kit/settings'
 import type { ValuesOf } from '@samsa/service-kit/settings'
 import { messageOf } from '@samsa/stdx'
+import { sqlPrefix } from '@samsa/stdx/inventory'
 import { SETTINGS } from '@samsa/streaming-sql'
 import type { SqlHost } from './host.ts'
 import { isPropertyName, readProperties } from './properties.ts'
@@ -124,7 +125,7 @@ export function readSettings(host: SqlHost): Settings {
     stateDir: values.stateDir ?? host.stateDir,
     schemaRegistryUrl: url('schema.registry.url', values.schemaRegistryUrl, host.ownRegistryUrl),
     connectUrl: url('connect.url', values.connectUrl, host.ownConnectUrl),
-    prefix: `_samsa-sql-${values.serviceId}`,
+    prefix: sqlPrefix(values.serviceId),
     masks,
     streams: Object.fromEntries(streams),
     properties: defaults,

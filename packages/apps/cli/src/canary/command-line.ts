@@ -1,3 +1,4 @@
+import { CANARY_TOPIC } from '@samsa/stdx/inventory'
 import type { Command } from 'commander'
 import type { Terminal } from '@samsa/terminal'
 import { bootstrap, integerFrom, outputOption } from '../options.ts'
@@ -11,7 +12,7 @@ export function canary(root: Command, terminal: Terminal, exit: (code: number) =
     .option(
       '--topic <name>',
       'the topic of the records, which is created, and the group of the offsets',
-      '__samsa_canary',
+      CANARY_TOPIC,
     )
     .option('--timeout <seconds>', 'the time for one step', integerFrom(1), 10)
     .option(

@@ -1,10 +1,18 @@
-import { AclCode, aclText, ALWAYS_RESERVED, Authorizer, Requester, reservedFor } from '@samsa/auth'
+import {
+  AclCode,
+  aclText,
+  ALWAYS_RESERVED,
+  Authorizer,
+  Requester,
+  reservedAmong,
+  reservedFor,
+} from '@samsa/auth'
 import type { Acl, Operation, ReservedResource } from '@samsa/auth'
 import { KafkaClientError } from '@samsa/client'
 import type { Admin } from '@samsa/client'
 import { critical } from '@samsa/health'
 import type { Finding } from '@samsa/health'
-import { connectResources, registryResources } from '@samsa/platform/setup'
+import { connectState, registryState, SCHEMAS_TOPIC } from '@samsa/stdx/inventory'
 import { toAcl, authorizerState } from '../access/cluster-rules.ts'
 
 /** Each of these reads or changes a service's state. */
@@ -66,9 +74,9 @@ async function serviceResources(admin: Admin): Promise<ReservedResource[]> {
     ...Map.groupBy(ALWAYS_RESERVED, ({ owner }) => owner)
       .values()
       .filter((resources) => resources.some(({ name }) => topics.has(name))),
-    ...groupsOf('connect').map((group) => connectResources(group)),
-    ...groupsOf('sr').map((group) => registryResources(group)),
-    topics.has('_schemas') ? registryResources() : [],
+    ...groupsOf('connect').map((group) => reservedAmong(connectState(group))),
+    ...groupsOf('sr').map((group) => reservedAmong(registryState(group))),
+    topics.has(SCHEMAS_TOPIC) ? reservedAmong(registryState()) : [],
     reservedFor('connect', { Topic: connectTopics([...topics]) }),
   ]
   return candidates.flat().filter(({ type, name }) => type !== 'Topic' || topics.has(name))

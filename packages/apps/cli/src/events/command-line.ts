@@ -1,3 +1,4 @@
+import { MONITOR_TOPIC } from '@samsa/stdx/inventory'
 import { InvalidArgumentError } from 'commander'
 import type { Command } from 'commander'
 import { EVENT_KINDS } from '@samsa/health'
@@ -36,7 +37,7 @@ export function events(root: Command, terminal: Terminal): void {
     .option('--broker <id>', 'only the events that involve this node', integerFrom(0, 2 ** 31 - 1))
     .option('-n, --limit <count>', 'the number of the newest events', integerFrom(1, 100_000), 200)
     .option('-f, --follow', 'keep printing new events')
-    .option('--alerts-topic <name>', 'the state.topic of the lag monitor', '_samsa-monitor')
+    .option('--alerts-topic <name>', 'the state.topic of the lag monitor', MONITOR_TOPIC)
     .addOption(outputOption())
     .addHelpText(
       'after',

@@ -1,6 +1,5 @@
 import { readFileSync } from 'node:fs'
 import type { Cluster } from '@samsa/client'
-import { sqlCommandTopic } from '@samsa/platform/catalog'
 import { errors } from '@samsa/protocol'
 import type { SqlConnection } from '@samsa/sql-client/connection'
 import {
@@ -12,6 +11,7 @@ import {
 } from '@samsa/sql-client/engines'
 import type { Engine, ScriptStatement } from '@samsa/sql-client/engines'
 import { messageOf, nearestName } from '@samsa/stdx'
+import { findState, sqlCommandTopic } from '@samsa/stdx/inventory'
 import { CommandError } from '@samsa/terminal'
 import type { Terminal } from '@samsa/terminal'
 import { clientProperties } from '../connection.ts'
@@ -21,7 +21,6 @@ import { printLines, printQuery, printResults, withCaret } from './streaming-out
 
 type Sources = readonly { readonly name: string; readonly type: string; readonly topic: string }[]
 
-const COMMAND_TOPIC = /^_samsa-sql-.*commands$/
 const MAX_SCRIPT_DEPTH = 10
 
 /** The properties and variables of a command line. */
@@ -138,7 +137,9 @@ export class SqlSession {
     const isNamed =
       this.#options.url !== undefined || 'sql.url' in (await clientProperties(this.#options))
     if (isNamed || this.#server !== undefined) return await this.#listSources()
-    const isInUse = (await this.#topics()).some((name) => COMMAND_TOPIC.test(name))
+    const isInUse = (await this.#topics()).some(
+      (name) => findState('Topic', name)?.component === 'sql',
+    )
     if (!isInUse && !(await this.#hidesCommandTopic())) return []
     return await this.#listSources().catch((error: unknown) => {
       this.#server = undefined

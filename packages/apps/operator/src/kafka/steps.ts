@@ -6,6 +6,7 @@ import { obstacleToRestart, readClusterState, sharedDomains } from '@samsa/opera
 import type { ClusterState } from '@samsa/operations'
 import { sleep } from '@samsa/ports'
 import { counted } from '@samsa/stdx'
+import { CANARY_TOPIC } from '@samsa/stdx/inventory'
 import type { Context } from '../context.ts'
 import type { Outcome } from '../kubernetes/status.ts'
 import { connectTo } from './connection.ts'
@@ -28,7 +29,7 @@ export interface StepContext extends Context {
 const BALANCE_SETTINGS = balanceSettings({
   'interval.ms': '0',
   'cooldown.ms': '0',
-  'excluded.topics': '__samsa_canary',
+  'excluded.topics': CANARY_TOPIC,
 })
 const MIN_ISR = 'min.insync.replicas'
 /** Voters fetch twice a second. */

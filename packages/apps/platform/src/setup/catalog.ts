@@ -21,11 +21,3 @@ export const SERVICES = {
   gateway: { label: 'Gateway', title: 'The gateway', port: 8084 },
   sql: { label: 'SQL', title: 'Streaming SQL', port: 8088, offersHttp2: true },
 } as const satisfies Record<ServiceName, object>
-
-/** The group of the Connect worker of a node, and the start of the names of its topics. */
-export const CONNECT_GROUP = '_samsa-connect'
-
-/** The topic with the streams, tables and queries of SQL. The first of them creates it. */
-export function sqlCommandTopic(serviceId?: string): string {
-  return `_samsa-sql-${serviceId?.trim() || 'default_'}commands`
-}

@@ -38,6 +38,5 @@ export {
   writePrivateFile,
 } from './properties-file.ts'
 export type { PropertyChanges } from './properties-file.ts'
-export { connectResources, hostedResources, registryResources } from './service-resources.ts'
 export { readServiceUrls } from './service-urls.ts'
 export { requireOnlyBroker } from './zookeeper.ts'

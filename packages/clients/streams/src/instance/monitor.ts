@@ -1,5 +1,6 @@
 import type { Metric } from '@samsa/client'
 import { messageOf } from '@samsa/stdx'
+import { REPORTS_TOPIC } from '@samsa/stdx/inventory'
 
 import { Rates } from '../metrics/rates.ts'
 import type { Application } from '../runtime/application.ts'
@@ -7,7 +8,7 @@ import type { ThreadMetadata } from '../runtime/events.ts'
 import { repeat } from '../runtime/housekeeping.ts'
 import { ThreadClients, isTransient } from '../runtime/thread-clients.ts'
 import { renumberedState } from './renumbered-state.ts'
-import { REPORTS_TOPIC, Reporter } from './reports.ts'
+import { Reporter } from './reports.ts'
 import type { StreamsState } from './streams-state.ts'
 
 interface Observed {

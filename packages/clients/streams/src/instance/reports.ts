@@ -2,6 +2,7 @@ import { partitionKey } from '@samsa/client'
 import type { Kafka, Metric, Producer } from '@samsa/client'
 import * as toolkit from '@samsa/client/toolkit'
 import { createMissingTopic } from '@samsa/service-kit/topics'
+import { REPORTS_TOPIC } from '@samsa/stdx/inventory'
 
 import { existingTopics } from '../group/topic-setup.ts'
 import type { Application } from '../runtime/application.ts'
@@ -9,8 +10,6 @@ import type { ThreadMetadata } from '../runtime/events.ts'
 import type { ThreadClients } from '../runtime/thread-clients.ts'
 import type { TopologyNode } from '../topology/plan.ts'
 import type { StreamsState } from './streams-state.ts'
-
-export const REPORTS_TOPIC = '_streams-reports'
 
 export interface ReportedNode {
   readonly name: string

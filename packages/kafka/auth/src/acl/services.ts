@@ -1,5 +1,7 @@
 // The principals of the services that a node hosts, their built-in permissions, and the resources
 // that hold their state (SECURITY.md).
+import { INVENTORY } from '@samsa/stdx/inventory'
+import type { StateResource } from '@samsa/stdx/inventory'
 import { CLUSTER_NAME } from './acl.ts'
 import type { Operation, ResourceType } from './acl.ts'
 
@@ -27,6 +29,15 @@ export function servicePrincipal(service: string): string {
   return `${SERVICE_PREFIX}samsa-${service}`
 }
 
+/** Those of the resources that are reserved where their component runs. */
+export function reservedAmong(resources: readonly StateResource[]): ReservedResource[] {
+  return resources.flatMap(({ component, type, name, reserved }) =>
+    reserved === undefined || type === 'Setting'
+      ? []
+      : { owner: servicePrincipal(component), type, name },
+  )
+}
+
 /** The resources of a service, from their names by type. */
 export function reservedFor(
   service: string,
@@ -41,23 +52,9 @@ export function reservedFor(
  * Names that only Samsa uses. They are reserved even while no node hosts their service, so that
  * nobody can prepare its state before it starts, or read its secrets after it has stopped.
  */
-export const ALWAYS_RESERVED: readonly ReservedResource[] = [
-  ...reservedFor('connect', {
-    Topic: ['_samsa-connect-configs', '_samsa-connect-offsets', '_samsa-connect-status'],
-    Group: ['_samsa-connect'],
-    TransactionalId: ['connect-cluster-_samsa-connect'],
-  }),
-  ...reservedFor('connect-java', {
-    Topic: ['configs', 'offsets', 'status'].map((subject) => `_samsa-connect_java-${subject}`),
-    Group: ['_samsa-connect_java'],
-    TransactionalId: ['connect-cluster-_samsa-connect_java'],
-  }),
-  ...reservedFor('console', { Topic: ['_console-audit'] }),
-  ...reservedFor('monitor', { Topic: ['_samsa-monitor'] }),
-  ...reservedFor('delays', { Topic: ['_samsa-delays'], Group: ['_samsa-delays'] }),
-  ...reservedFor('sql', { Topic: ['_samsa-sql-default_commands'] }),
-  ...reservedFor('balance', { Topic: ['_samsa_balance'] }),
-]
+export const ALWAYS_RESERVED: readonly ReservedResource[] = reservedAmong(
+  INVENTORY.filter(({ reserved }) => reserved === 'always'),
+)
 
 const onCluster = (...operations: Operation[]): Grant => ({
   type: 'Cluster',

@@ -5,7 +5,7 @@ import type { Properties } from '../config-entry.ts'
 export const DELAYED_DELIVERY_PREFIX = 'delayed.delivery.'
 export const DELAYED_DELIVERY_KEY = /^delayed\.delivery\.[\w.-]+$/
 /** The schedulers keep their progress in this topic. */
-export const DELAY_STATE_TOPIC = '_samsa-delays'
+export { DELAY_STATE_TOPIC } from '@samsa/stdx/inventory'
 
 /** The topics whose switch is on. */
 export function delayedTopicsIn(properties: Properties): string[] {

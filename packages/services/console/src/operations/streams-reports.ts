@@ -1,13 +1,13 @@
 // Each instance of `@samsa/streams` publishes its nodes, their rates and its tasks, under both
 // group protocols (docs/develop/streams-running.md).
 import { sum } from '@samsa/stdx'
+import { REPORTS_TOPIC } from '@samsa/stdx/inventory'
 import * as v from 'valibot'
 import type { Subtopology } from '../api/api.ts'
 import { findRanges } from '../messages/ranges.ts'
 import { HistoryScan } from '../messages/scans.ts'
 import type { Call } from './operation.ts'
 
-const TOPIC = '_streams-reports'
 const LOOK_BACK_MS = 300_000
 /** An instance counts as gone after this many intervals without a report. */
 const MISSED_REPORTS = 3
@@ -48,7 +48,7 @@ export async function readReports(
 ): Promise<Report[]> {
   const nowMs = cluster.world.clock.nowMs()
   const search = {
-    topic: TOPIC,
+    topic: REPORTS_TOPIC,
     order: 'newest',
     fromTimeMs: Math.max(0, nowMs - LOOK_BACK_MS),
   } as const

@@ -10,6 +10,7 @@ import {
   topicName,
   url,
 } from '@samsa/service-kit/settings'
+import { CONSOLE_AUDIT_TOPIC } from '@samsa/stdx/inventory'
 
 const TIME = { min: 1, max: 999_999_999 }
 const SECRET = { isSecret: true }
@@ -34,7 +35,7 @@ export const consoleKeys = {
     'Turns authentication off. Every user then has the permissions of the console.',
   ),
   'session.max.ms': int(8 * 3_600_000, TIME, 'The lifetime of a session.'),
-  'audit.topic': topicName('_console-audit', 'The topic of the audit log.'),
+  'audit.topic': topicName(CONSOLE_AUDIT_TOPIC, 'The topic of the audit log.'),
   'audit.reads': boolean(false, 'Also records who asks for messages.'),
   'schema.ignore.rules': boolean(
     false,

@@ -1,0 +1,178 @@
+// Everything that the platform keeps in a cluster (docs/internals/adr/0090). Components take their
+// names from here. Links, backups, reserved resources and `samsa doctor` have no lists of their own.
+
+export type StateType = 'Topic' | 'Group' | 'TransactionalId' | 'Setting'
+
+/**
+ * What a resource is worth in another cluster.
+ * - `essential`: work is lost without it, and a copy with the same offsets can be used.
+ * - `translated`: work is lost without it, but a copy is wrong, since it has this cluster's ids.
+ * - `history`: it is worth keeping, but nothing stops without it.
+ * - `local`: it is made again, or would do harm there.
+ */
+export type StateKind = 'essential' | 'translated' | 'history' | 'local'
+
+export interface StateResource {
+  /** A service runs as `Service:samsa-COMPONENT`. */
+  readonly component: string
+  readonly type: StateType
+  /** With a `*` for any characters, it is a family. A setting is a dynamic key of all brokers. */
+  readonly name: string
+  readonly kind: StateKind
+  /** Completes "It holds …". */
+  readonly holds: string
+  /** The offsets that are stored in it, which are wrong once records are numbered anew. */
+  readonly offsets?: string
+  /**
+   * Whether only an ACL with its name opens it. `hosted` is for names that other software uses too:
+   * they are reserved only where a node hosts the component.
+   */
+  readonly reserved?: 'always' | 'hosted'
+  /** Whether its owner deletes the records that it has passed on. */
+  readonly isTrimmed?: true
+  /** Whether its number of replicas follows the number of brokers. */
+  readonly followsBrokers?: true
+}
+
+/** Returns the value of a key of a node or a worker, if it is set. */
+type Setting = (key: string) => string | undefined
+type Details = Pick<StateResource, 'offsets' | 'reserved' | 'isTrimmed' | 'followsBrokers'>
+type Row = readonly [StateType, name: string, StateKind, holds: string, Details?]
+
+export const SCHEMAS_TOPIC = '_schemas'
+/** The group of the Connect worker of a node, and the start of the names of its topics. */
+export const CONNECT_GROUP = '_samsa-connect'
+export const DELAY_STATE_TOPIC = '_samsa-delays'
+export const DELAY_GROUP = '_samsa-delays'
+export const CONSOLE_AUDIT_TOPIC = '_console-audit'
+export const MONITOR_TOPIC = '_samsa-monitor'
+export const BALANCE_TOPIC = '_samsa_balance'
+export const MARKS_TOPIC = '_samsa_resources'
+export const REPORTS_TOPIC = '_streams-reports'
+export const CANARY_TOPIC = '__samsa_canary'
+
+const ALWAYS = { reserved: 'always' } as const
+const HOSTED = { reserved: 'hosted' } as const
+
+/** The start of the names of all that the SQL servers with this `service.id` own. */
+export function sqlPrefix(serviceId?: string): string {
+  return `_samsa-sql-${serviceId?.trim() || 'default_'}`
+}
+
+/** The topic with the streams, tables and queries of SQL. The first of them creates it. */
+export function sqlCommandTopic(serviceId?: string): string {
+  return `${sqlPrefix(serviceId)}commands`
+}
+
+export function registryState(group = 'schema-registry'): StateResource[] {
+  return declare('registry', [
+    ['Topic', SCHEMAS_TOPIC, 'essential', 'schemas', HOSTED],
+    ['Group', group, 'local', 'the election of the writer', HOSTED],
+    ['TransactionalId', group, 'local', 'the fence against former writers', HOSTED],
+  ])
+}
+
+/** Of a Connect cluster. `setting` has the keys of a worker. */
+export function connectState(group: string, setting?: Setting, component = 'connect') {
+  const topic = (subject: string, suffix: string): string =>
+    setting?.(`${subject}.storage.topic`) ?? `${group}-${suffix}`
+  const positions = { ...ALWAYS, offsets: "those of MirrorMaker's sources, in other clusters" }
+  return declare(component, [
+    ['Topic', topic('config', 'configs'), 'essential', 'connectors and their secrets', ALWAYS],
+    ['Topic', topic('offset', 'offsets'), 'essential', 'the offsets of sources', positions],
+    ['Topic', topic('status', 'status'), 'history', 'the status of connectors', ALWAYS],
+    ['Group', group, 'local', 'the workers', ALWAYS],
+    ['TransactionalId', `connect-cluster-${group}`, 'local', 'the fence of the leader', ALWAYS],
+    ['TransactionalId', `${group}-*`, 'local', 'the transactions of source tasks'],
+  ])
+}
+
+/** All resources, for a node with these keys. Of two that match a name, the first counts. */
+export function inventory(setting: Setting = () => undefined): StateResource[] {
+  const connectGroup = setting('connect.group.id') ?? CONNECT_GROUP
+  const auditTopic = setting('audit.log.topic')
+  const consoleTopic = setting('console.audit.topic') ?? CONSOLE_AUDIT_TOPIC
+  const monitorTopic = setting('monitor.state.topic') ?? MONITOR_TOPIC
+  const spread = { followsBrokers: true } as const
+  return [
+    ...declare('broker', [
+      ['Topic', '__consumer_offsets', 'local', 'groups', { offsets: 'the committed ones' }],
+      ['Topic', '__share_group_state', 'local', 'share groups', { offsets: 'those in flight' }],
+      ['Topic', '__transaction_state', 'local', 'transactions'],
+      ['Topic', '__remote_log_metadata', 'local', 'the places of tiered segments'],
+      ['Setting', 'schema.validation.key.*', 'essential', 'the rule for the keys of a topic'],
+      ['Setting', 'schema.validation.value.*', 'essential', 'the rule for the values of a topic'],
+    ]),
+    ...declare('audit', auditTopic ? [['Topic', auditTopic, 'history', 'events', HOSTED]] : []),
+    ...registryState(),
+    ...connectState(connectGroup, (key) => setting(`connect.${key}`)),
+    ...connectState(`${connectGroup}_java`, undefined, 'connect-java'),
+    ...declare('connect', [
+      ['Group', 'connect-*', 'essential', 'the progress of a sink', { offsets: 'of its input' }],
+    ]),
+    ...sqlState(setting('sql.service.id')),
+    ...declare('delays', [
+      [
+        'Topic',
+        DELAY_STATE_TOPIC,
+        'translated',
+        'the progress of delayed delivery',
+        { ...ALWAYS, ...spread, offsets: 'of each queue, under its topic id' },
+      ],
+      ['Topic', '*.delayed', 'essential', 'delayed records', { isTrimmed: true }],
+      ['Topic', '*.delayed.refused', 'essential', 'delayed records that their topic has rejected'],
+      ['Group', DELAY_GROUP, 'local', 'the schedulers', ALWAYS],
+      ['Setting', 'delayed.delivery.*', 'essential', 'the switch of delayed delivery for a topic'],
+    ]),
+    ...declare('streams', [
+      ['Topic', '*-changelog', 'essential', 'a store of an application'],
+      ['Topic', '*-repartition', 'essential', 'records on their way', { isTrimmed: true }],
+      ['Topic', REPORTS_TOPIC, 'history', 'the reports of instances'],
+    ]),
+    ...declare('link', [['Setting', 'link.*', 'local', 'links and their mirrors']]),
+    ...declare('console', [['Topic', consoleTopic, 'history', "the console's audit log", ALWAYS]]),
+    ...declare('monitor', [['Topic', monitorTopic, 'history', 'alerts and silences', ALWAYS]]),
+    ...declare('balance', [
+      ['Topic', BALANCE_TOPIC, 'local', 'the moves of replicas', { ...ALWAYS, ...spread }],
+    ]),
+    ...declare('resources', [['Topic', MARKS_TOPIC, 'history', 'ownership marks', spread]]),
+    ...declare('canary', [['Topic', CANARY_TOPIC, 'local', 'probes']]),
+  ]
+}
+
+/** The resources under their default names. */
+export const INVENTORY: readonly StateResource[] = inventory()
+
+/** The declaration of a name; undefined for one that belongs to users. */
+export function findState(type: StateType, name: string): StateResource | undefined {
+  return INVENTORY.find((resource) => {
+    if (resource.type !== type) return false
+    const [start = '', end] = resource.name.split('*')
+    if (end === undefined) return name === start
+    return name.length > start.length + end.length && name.startsWith(start) && name.endsWith(end)
+  })
+}
+
+function sqlState(serviceId: string | undefined): StateResource[] {
+  const statements = 'the streams, tables and queries of SQL'
+  const starts = { offsets: 'where each query has started, with the ids of those topics' }
+  return declare('sql', [
+    ['Topic', sqlCommandTopic(serviceId), 'essential', statements, { ...ALWAYS, ...starts }],
+    ['Topic', sqlCommandTopic('*'), 'essential', statements, starts],
+    ['Topic', `${sqlPrefix('*')}-repartition`, 'essential', "a query's input", { isTrimmed: true }],
+    ['Topic', sqlPrefix('*'), 'essential', 'the state of a query'],
+    ['Group', sqlPrefix('*'), 'essential', 'the progress of a query', { offsets: 'of its input' }],
+    ['TransactionalId', sqlPrefix('*'), 'local', 'the transactions of a query'],
+  ])
+}
+
+function declare(component: string, rows: readonly Row[]): StateResource[] {
+  return rows.map(([type, name, kind, holds, details]) => ({
+    component,
+    type,
+    name,
+    kind,
+    holds,
+    ...details,
+  }))
+}

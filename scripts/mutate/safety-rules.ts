@@ -84,7 +84,7 @@ export const safetyRules: Readonly<Record<string, readonly Rule[]>> = {
           broken: 'startOffset === endOffset',
         },
         {
-          file: 'restore/partition-restore.ts',
+          file: 'restore/renumbering.ts',
           code: 'records < target.endOffset',
           broken: 'false',
         },

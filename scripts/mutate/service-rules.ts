@@ -490,11 +490,26 @@ export const serviceRules: Readonly<Record<string, readonly Rule[]>> = {
     {
       line: 'has the offset n',
       faults: [
-        { file: 'restore/partition-restore.ts', code: 'baseOffset !== offset', broken: 'false' },
+        { file: 'restore/renumbering.ts', code: 'baseOffset !== offset', broken: 'false' },
         {
-          file: 'restore/partition-restore.ts',
+          file: 'restore/renumbering.ts',
           code: 'setProducerState(producerId, 0,',
           broken: 'setProducerState(-1, -1,',
+        },
+      ],
+    },
+    {
+      line: 'keeps its offset',
+      faults: [
+        {
+          file: 'restore/kept-offsets.ts',
+          code: '.coverUpTo(saved.endOffset)',
+          broken: '.coverUpTo(0)',
+        },
+        {
+          file: 'restore/kept-offsets.ts',
+          code: 'undefined && !isSame',
+          broken: 'undefined && false',
         },
       ],
     },
@@ -541,9 +556,7 @@ export const serviceRules: Readonly<Record<string, readonly Rule[]>> = {
     },
     {
       line: 'keeps its timestamp',
-      faults: [
-        { file: 'restore/partition-restore.ts', code: 'options.checkWritable()', broken: '' },
-      ],
+      faults: [{ file: 'restore/renumbering.ts', code: 'await options.beforeWrite()', broken: '' }],
     },
   ],
 }

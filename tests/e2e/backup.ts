@@ -39,10 +39,14 @@ async function write(bootstrapServers: string, transactions: number): Promise<vo
 }
 
 /**
- * The committed records of each partition from the group's offset on, or from the start. Offsets
- * are left out.
+ * The committed records of each partition from the group's offset on, or from the start.
  */
-async function contents(cluster: Cluster, topic: string, group?: string): Promise<string[]> {
+async function contents(
+  cluster: Cluster,
+  topic: string,
+  group?: string,
+  format = '%k %T %h %s\n',
+): Promise<string[]> {
   const offsets =
     group === undefined
       ? undefined
@@ -63,7 +67,7 @@ async function contents(cluster: Cluster, topic: string, group?: string): Promis
       '-o',
       from,
       '-f',
-      '%k %T %h %s\n',
+      format,
     ]
     const { stdout } = await mustRun(await kcat(), args, { timeoutMs: 300_000 })
     found.push(
@@ -193,7 +197,8 @@ const backup: Suite = {
         [await contents(into, name), await contents(into, name, 'billing')],
         expected,
       )
-      await log.step('repeated', async () => (await samsa(args)).stdout)
+      // The last column tells whether the offsets were kept, which Apache Kafka cannot do.
+      await log.step('repeated', async () => (await samsa(args)).stdout.replace(/ +\w+$/gm, ''))
       const restored = (await into.admin.describeConfigs([{ type: 'TOPIC', name }])).one(
         `TOPIC ${name}`,
       )
@@ -202,6 +207,8 @@ const backup: Suite = {
         .map((entry) => [entry.name, entry.value])
       log.equal('configs', own.sort(), Object.entries(configs))
     }
+    const offsetsIn = (some: Cluster) => contents(some, TOPIC, undefined, '%o %k\n')
+    log.equal('offsets in Samsa', await offsetsIn(other), await offsetsIn(cluster))
     await must([
       'restore',
       '--from',

@@ -42,6 +42,7 @@ export {
   rejectedTopicOf,
   topicsByQueue,
 } from './extensions/delayed-delivery-config.ts'
+export { RESTORE_MARK } from './extensions/restore-mark.ts'
 export { comparePlaces, isDelivered, withMark } from './extensions/delivery-marks.ts'
 export type { Mark, Place, QueueProgress } from './extensions/delivery-marks.ts'
 export { DELAY_HEADERS, parseDueTime } from './extensions/due-time.ts'

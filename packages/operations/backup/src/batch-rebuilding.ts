@@ -34,15 +34,25 @@ export function eachRecord(
     throw new BackupError(`The batch at offset ${baseOffset} cannot be read: ${cursor.error}`)
 }
 
+export function countBelow(batch: RecordBatch, limit: number): number {
+  if (limit >= batch.nextOffset) return batch.recordCount
+  let count = 0
+  if (limit > batch.baseOffset)
+    eachRecord(batch, (offset) => void (count += offset < limit ? 1 : 0))
+  return count
+}
+
 /**
  * Returns a batch with the records that pass the test, at their offsets; undefined if there are
- * none.
+ * none. It begins at `fromOffset` or later.
  */
 export function withOnly(
   batch: RecordBatch,
   keeps: (offset: number, timestampMs: number) => boolean,
+  fromOffset = 0,
 ): RecordBatch | undefined {
-  const { baseOffset, producerId, producerEpoch, baseSequence, isTransactional } = batch
+  const baseOffset = Math.max(batch.baseOffset, fromOffset)
+  const { producerId, producerEpoch, baseSequence, isTransactional } = batch
   const compression = batch.compressionType ?? 'none'
   const builder = new BatchBuilder({
     baseOffset,
@@ -51,9 +61,10 @@ export function withOnly(
     baseSequence,
     isTransactional,
     compression,
+    ...(batch.timestampType === 'LogAppendTime' && { logAppendTimeMs: batch.maxTimestamp }),
   })
   eachRecord(batch, (offset, timestampMs, appendTo) => {
-    if (keeps(offset, timestampMs)) appendTo(builder, offset - baseOffset)
+    if (offset >= baseOffset && keeps(offset, timestampMs)) appendTo(builder, offset - baseOffset)
   })
-  return builder.isEmpty ? undefined : new RecordBatch(builder.build(batch.lastOffsetDelta))
+  return builder.isEmpty ? undefined : new RecordBatch(builder.build(batch.lastOffset - baseOffset))
 }

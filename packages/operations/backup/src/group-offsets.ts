@@ -13,6 +13,13 @@ export interface GroupOffset {
   readonly partition: number
   readonly offset: number
   readonly metadata?: string
+  /** In a restore: the group may have seen records that the partition will not have. */
+  readonly isCut?: true
+}
+
+/** The same without what it says about the offsets from `endOffset` on, which get other records. */
+export function upTo(group: GroupOffset, endOffset: number): GroupOffset {
+  return { ...group, offset: Math.min(group.offset, endOffset), isCut: true }
 }
 
 export interface GroupOffsets {

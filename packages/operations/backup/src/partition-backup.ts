@@ -143,6 +143,7 @@ class PartitionBackup {
     const isKnown = unreported.length === 0 && this.#truncations.length === 0
     const wasPlain = isKnown && before.hasTransactions === false
     const end: RunPartition = {
+      startOffset: this.#range.startOffset,
       endOffset: this.#offset,
       openProducers: [...this.#isOpen].flatMap(([id, isOpen]) => (isOpen ? id : [])),
       hasTransactions: !wasPlain || this.#isOpen.size > 0,

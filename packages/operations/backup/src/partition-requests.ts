@@ -19,6 +19,8 @@ const FETCH = { request: FetchRequest, response: FetchResponse }
 /** The last version with topic names. */
 const FETCH_BY_NAME = 12
 const FETCH_BYTES = 4 * 1024 * 1024
+const READ_UNCOMMITTED = 0
+const READ_COMMITTED = 1
 
 const EPOCH_END = { request: OffsetForLeaderEpochRequest, response: OffsetForLeaderEpochResponse }
 
@@ -110,21 +112,7 @@ export async function fetchCommitted(
 ): Promise<Fetched> {
   // A broker always returns the first batch.
   const partitionMaxBytes = endOffset === offset + 1 ? 1 : FETCH_BYTES
-  const partitions = [{ partition: place.partition, fetchOffset: offset, partitionMaxBytes }]
-  const request = {
-    maxWaitMs: 200,
-    minBytes: 1,
-    maxBytes: FETCH_BYTES,
-    isolationLevel: 1,
-    topics: [{ topic: place.topic, partitions }],
-  }
-  const reply = await atLeader(cluster, place, async (connection) => {
-    const response = await connection.call(FETCH, request, { atMost: FETCH_BY_NAME })
-    const found = response.responses[0]?.partitions[0]
-    if (found?.errorCode === errorCodes.CORRUPT_MESSAGE) throw damaged(place, offset)
-    checkCode(response.errorCode || (found?.errorCode ?? 0), place)
-    return found
-  })
+  const reply = await fetchOnce(cluster, place, offset, partitionMaxBytes, READ_COMMITTED)
   const aborted = new AbortedTransactions(reply?.abortedTransactions)
   const reader = new BatchReader(reply?.records ?? new Uint8Array(0))
   const batches: RecordBatch[] = []
@@ -154,6 +142,45 @@ export async function fetchCommitted(
   }
   if (reader.error !== undefined) throw damaged(place, nextOffset)
   return { batches, nextOffset, hasGaps, last: last && markOf(last) }
+}
+
+/** The batch that spans an offset, also an empty one; undefined if it is not committed or gone. */
+export async function fetchBatchAt(
+  cluster: Cluster,
+  place: TopicPartition,
+  offset: number,
+): Promise<RecordBatch | undefined> {
+  try {
+    const reply = await fetchOnce(cluster, place, offset, 1, READ_UNCOMMITTED)
+    return new BatchReader(reply?.records ?? new Uint8Array(0)).next()
+  } catch (error) {
+    if (KafkaClientError.is(error, 'OFFSET_OUT_OF_RANGE')) return undefined
+    throw error
+  }
+}
+
+function fetchOnce(
+  cluster: Cluster,
+  place: TopicPartition,
+  offset: number,
+  partitionMaxBytes: number,
+  isolationLevel: number,
+): Promise<FetchResponse['responses'][number]['partitions'][number] | undefined> {
+  const partitions = [{ partition: place.partition, fetchOffset: offset, partitionMaxBytes }]
+  const request = {
+    maxWaitMs: 200,
+    minBytes: 1,
+    maxBytes: FETCH_BYTES,
+    isolationLevel,
+    topics: [{ topic: place.topic, partitions }],
+  }
+  return atLeader(cluster, place, async (connection) => {
+    const response = await connection.call(FETCH, request, { atMost: FETCH_BY_NAME })
+    const found = response.responses[0]?.partitions[0]
+    if (found?.errorCode === errorCodes.CORRUPT_MESSAGE) throw damaged(place, offset)
+    checkCode(response.errorCode || (found?.errorCode ?? 0), place)
+    return found
+  })
 }
 
 function isCommitMarker(batch: RecordBatch): boolean {

@@ -65,7 +65,7 @@ test('log-append times are kept, and the topic gets its timestamp type afterward
   assert.deepEqual(await ownConfigs(target, 'stamped'), ['message.timestamp.type=LogAppendTime'])
 })
 
-test('aborted and deleted records are left out, and each group continues with the same record', async () => {
+test('with new offsets, each group continues with the same record, and without its metadata', async () => {
   const it = await newCase('gaps')
   await source.produce('gaps', [{ value: 'deleted' }, { value: 'a' }])
   await (await it.transaction('1', 'aborted')).abortTransaction()
@@ -81,11 +81,13 @@ test('aborted and deleted records are left out, and each group continues with th
       .alterShareGroupOffsets('queue', [{ topic: 'gaps', partition: 0, offset: 7 }])
   ).all()
   assert.deepEqual((await it.backUp()).warnings, [])
-  assert.deepEqual((await it.restore()).failures, [])
+  const { failures, warnings } = await it.restore({ renumbers: true })
+  assert.deepEqual(failures, [])
+  assert.match(warnings.join(), /commits of at0.* without their metadata.*gaps have new offsets/)
   assert.deepEqual(await contents(target, 'gaps'), await contents(source, 'gaps'))
   for (const [old, offset] of expected.entries()) {
     assert.partialDeepStrictEqual(await target.groups.offsets(`at${old}`), [
-      { offset, metadata: 'note' },
+      { offset, metadata: '' },
     ])
   }
   const shares = await target.client().admin().listShareGroupOffsets({ queue: null })
@@ -167,7 +169,7 @@ test('a backup waits for an open transaction, and restores it only from the run 
   assert.deepEqual(await it.values('closed'), ['a', 'half', 'b', 'rest'])
 })
 
-test('a restore that is interrupted after each batch writes every record once, and moves no group back', async () => {
+test('a restore with new offsets that is interrupted after each batch writes every record once, and moves no group back', async () => {
   const it = await newCase('again', { configs: { 'max.message.bytes': '400' } })
   await it.write(...Array.from({ length: 12 }, (_, at) => `${at}`.padEnd(80)))
   await it.commit('worker', 2)
@@ -176,13 +178,15 @@ test('a restore that is interrupted after each batch writes every record once, a
   let attempts = 1
   while (
     (await it
-      .restore({ onProgress: kill })
+      .restore({ onProgress: kill, renumbers: attempts === 1 })
       .catch((error: Error) => assert.match(error.message, /killed/))) === undefined
   )
     attempts++
   assert.ok(attempts > 3)
   assert.deepEqual(await target.records('again'), await source.records('again'))
   assert.deepEqual(await ownConfigs(target, 'again'), ['max.message.bytes=400'])
+  // No offset has changed.
+  assert.equal((await target.groups.offsets('worker'))[0]?.metadata, 'note')
   ;(
     await target
       .client()
@@ -197,9 +201,16 @@ test('two restores at once, like a killed one with requests in flight, duplicate
   const it = await newCase('twice', { configs: { 'max.message.bytes': '400' } })
   await it.write(...Array.from({ length: 12 }, (_, at) => `${at}`.padEnd(80)))
   await it.backUp()
-  await target.createTopic('twice', { configs: { 'max.message.bytes': '400' } })
-  await Promise.all([it.restore(), it.restore()])
-  assert.deepEqual(await target.records('twice'), await source.records('twice'))
+  for (const renumbers of [false, true]) {
+    const name = `twice-${renumbers}`
+    await target.createTopic(name, { configs: { 'max.message.bytes': '400' } })
+    const options = { renumbers, names: new Map([['twice', name]]) }
+    await Promise.all([it.restore(options), it.restore(options)])
+    assert.deepEqual(
+      await it.values(name),
+      (await source.records('twice')).map(({ value }) => value),
+    )
+  }
 })
 
 test('damaged and missing objects are named, and the next run fills a hole', async () => {
@@ -296,7 +307,7 @@ test('without the source, the rest of a damaged backup can be restored', async (
     /offsets 0 to 2 of salvage-0.*offsets 6 to 8 of salvage-0/,
   )
   assert.deepEqual(await it.values('salvage', { skipsDamaged: true }), 'defjkl'.split(''))
-  assert.equal((await target.groups.offsets('saver'))[0]?.offset, 4)
+  assert.equal((await target.groups.offsets('saver'))[0]?.offset, 10)
 })
 
 test('runs that stop at the same open transaction never have half of another one', async () => {

@@ -30,7 +30,14 @@ const valuesIn = async (topic: string): Promise<string> =>
 
 /** Writes the runs as the first version did. */
 async function downgrade(store: Case): Promise<void> {
-  const added = ['problems', 'effectiveConfigs', 'lastBatch', 'hasTransactions', 'delivery']
+  const added = [
+    'startOffset',
+    'problems',
+    'effectiveConfigs',
+    'lastBatch',
+    'hasTransactions',
+    'delivery',
+  ]
   for (const key of store.keys('runs/')) {
     const run = { ...JSON.parse(Buffer.from(await getChecked(store, key)).toString()), format: 1 }
     const json = JSON.stringify(run, (name, value) => (added.includes(name) ? undefined : value))
@@ -239,16 +246,21 @@ test('a restore fails if another producer writes after the target was checked', 
   const it = await newCase('raced')
   await it.write('a', 'b')
   await it.backUp()
-  await target.createTopic('raced')
   const { get } = it
-  const writeBeforeRead = async (key: string) => {
-    await target.produce('raced', { value: 'foreign' })
-    return await get(key)
+  for (const renumbers of [false, true]) {
+    const name = `raced-${renumbers}`
+    await target.createTopic(name)
+    const writeBeforeRead = async (key: string) => {
+      it.get = get
+      await target.produce(name, { value: 'foreign' })
+      return await get(key)
+    }
+    await assert.rejects(
+      it.values(name, { renumbers, onStart: () => void (it.get = writeBeforeRead) }),
+      /Another producer has written to raced-\w+-0/,
+    )
+    assert.deepEqual(await ownConfigs(target, name), [])
   }
-  await assert.rejects(
-    it.restore({ onStart: () => void (it.get = writeBeforeRead) }),
-    /Another producer has written to raced-0/,
-  )
 })
 
 test('a restore that is rejected for its second topic does not begin with the first', async () => {
@@ -281,6 +293,6 @@ test('a target that would replace the timestamps gets no record', async () => {
   await it.write('a')
   await it.backUp()
   await target.createTopic('restamped', { configs: { 'message.timestamp.type': 'LogAppendTime' } })
-  await assert.rejects(it.restore(), /would replace the timestamps/)
+  await assert.rejects(it.restore({ renumbers: true }), /would replace the timestamps/)
   assert.equal(await valuesIn('restamped'), '')
 })

@@ -36,7 +36,7 @@ test('a group gets its own offset in each topic and partition, or the failure is
     (await source.client().admin().alterConsumerGroupOffsets(group, offsets)).all()
   await it.backUp({ topics: ['a', 'b'] })
 
-  await it.restore({ groups: false })
+  await it.restore({ groups: false, renumbers: true })
   assert.deepEqual(await offsetsOf('one'), [])
   for (const api of ['OffsetCommit', 'OffsetFetch'] as const) {
     target.faults.fail(api, { error: 'GROUP_AUTHORIZATION_FAILED' })
@@ -56,7 +56,7 @@ test('a point in time includes its own millisecond, also within a batch', async 
   await source.produce('instant', records)
   await it.commit('timed', 3)
   await it.backUp()
-  assert.deepEqual(await it.values('instant', { atMs }), ['-1', '0'])
+  assert.deepEqual(await it.values('instant', { atMs, renumbers: true }), ['-1', '0'])
   assert.deepEqual(await offsetsOf('timed'), ['instant-0 2'])
 })
 
@@ -69,7 +69,7 @@ test('a restore does not continue one whose last record differs in any part', as
     await it.backUp({ chunkBytes: 1, groups: false })
     const { get } = it
     it.get = async (key) => (key === it.keys()[0] ? undefined : await get(key))
-    await it.restore({ skipsDamaged: true })
+    await it.restore({ skipsDamaged: true, renumbers: true })
     it.get = get
     await assert.rejects(it.restore(), /a restore from another run or time/)
   }
@@ -86,7 +86,9 @@ test('nor one of a later run, or of another topic with equal records', async () 
   await it.write('b')
   await it.backUp()
   assert.deepEqual(await it.values('longer'), ['a', 'b'])
-  await assert.rejects(it.restore({ runMs }), /a restore from another run or time/)
+  await it.values('longer-renumbered', { renumbers: true })
+  for (const name of ['longer', 'longer-renumbered'])
+    await assert.rejects(it.values(name, { runMs }), /a restore from another run or time/)
   await assert.rejects(it.restore({ runMs: runMs - 1 }), /no run at or before/)
 })
 

@@ -22,6 +22,7 @@ interface RestoreFlags extends Flags {
   readonly rename?: readonly [string, string][]
   readonly config?: readonly [string, string][]
   readonly replicationFactor?: number
+  readonly renumber?: boolean
   readonly skipDamaged?: boolean
   readonly list?: boolean
   readonly verify?: boolean
@@ -89,6 +90,7 @@ export async function restore(
     configs: Object.fromEntries(flags.config ?? []),
     replicationFactor: flags.replicationFactor,
     groups: flags.groups,
+    renumbers: flags.renumber === true,
     skipsDamaged: flags.skipDamaged === true,
     onStart: (runMs) =>
       terminal.err(
@@ -108,12 +110,13 @@ export async function restore(
     topic.records,
     topic.written,
     topic.groups,
+    topic.hasSameOffsets ? 'kept' : 'changed',
   ])
   const advice =
     report.failures.length > 0
       ? ['A group must have no members for that. Stop them, and repeat the restore.']
       : []
-  const text = table(['topic', 'partitions', 'records', 'written now', 'groups'], rows)
+  const text = table(['topic', 'partitions', 'records', 'written now', 'groups', 'offsets'], rows)
   await print(terminal, flags, report, text, [
     ...report.warnings,
     ...report.losses,

@@ -50,6 +50,7 @@ export function backup(root: Command, terminal: Terminal, exit: (code: number) =
       'by default the saved one, but at most the number of brokers',
       integerFrom(1),
     )
+    .option('--renumber', 'give the records the offsets from 0 on, as on Apache Kafka')
     .option('--no-groups', 'do not commit the offsets of groups')
     .option(
       '--skip-damaged',

@@ -12,6 +12,7 @@ import {
   CONTROL_FLAG,
   CRC_AT,
   DELETE_HORIZON_FLAG,
+  LAST_OFFSET_DELTA_AT,
   LOG_APPEND_TIME_FLAG,
   MAX_TIMESTAMP_AT,
   NO_SEQUENCE,
@@ -164,6 +165,10 @@ export class RecordBatch {
   /** Outside the CRC. */
   setLastOffset(offset: number): void {
     this.setBaseOffset(offset - this.lastOffsetDelta)
+  }
+  /** Inside the CRC, which it does not update. */
+  setLastOffsetDelta(delta: number): void {
+    this.buffer.writeInt32BE(delta, this.start + LAST_OFFSET_DELTA_AT)
   }
   /** Outside the CRC. */
   setPartitionLeaderEpoch(epoch: number): void {

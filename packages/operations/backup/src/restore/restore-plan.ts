@@ -1,6 +1,7 @@
 import type { ObjectStore } from '@samsa/ports'
 import { listed } from '@samsa/stdx'
 import { BackupError } from '../backup-error.ts'
+import { upTo } from '../group-offsets.ts'
 import { buildChain, listChunks } from '../store/chunks.ts'
 import { firstWith } from '../store/runs.ts'
 import type { ListedRun, RunTopic, TopicOfRun } from '../store/runs.ts'
@@ -79,9 +80,7 @@ async function combine(
       partitions[index] = old
       continue
     }
-    groups = groups.map((group) =>
-      group.partition === index ? { ...group, offset: Math.min(group.offset, cutOffset) } : group,
-    )
+    groups = groups.map((group) => (group.partition === index ? upTo(group, cutOffset) : group))
   }
   return { ...before, replicationFactor: after.replicationFactor, partitions, groups }
 }

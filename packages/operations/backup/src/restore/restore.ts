@@ -1,95 +1,33 @@
 import { Admin } from '@samsa/client'
 import type { Cluster } from '@samsa/client'
+import { RESTORE_MARK } from '@samsa/config'
 import type { ObjectStore } from '@samsa/ports'
-import { sumOf } from '@samsa/stdx'
 import { BackupError } from '../backup-error.ts'
-import { commitOffsets } from '../group-offsets.ts'
-import { sideBySide } from '../side-by-side.ts'
 import { listTopicIds } from '../store/chunks.ts'
 import { retrying } from '../store/retrying-store.ts'
 import { firstWith, readRuns } from '../store/runs.ts'
 import type { ListedRun, RunTopic } from '../store/runs.ts'
-import { countGroups } from '../store/summaries.ts'
 import { describeTopics, portableConfigs } from '../topic-info.ts'
-import { restorePartition } from './partition-restore.ts'
-import type { RestoredPartition } from './partition-restore.ts'
+import type { Configs } from '../topic-info.ts'
+import { canKeepOffsets } from './kept-offsets.ts'
+import type { RestoreOptions, RestoreReport } from './restore-api.ts'
 import { planRestore } from './restore-plan.ts'
 import type { TopicPlan } from './restore-plan.ts'
-import { keepSavedDefaults } from './saved-defaults.ts'
 import { selectRecords } from './selection.ts'
-import type { Selection } from './selection.ts'
-import {
-  createTarget,
-  finishTarget,
-  inspectTarget,
-  isUnfinished,
-  overrideConfigs,
-  producerIdFor,
-} from './target-topic.ts'
-import type { TargetTopic, Wanted } from './target-topic.ts'
+import { inspectTarget, isUnfinished } from './target-topic.ts'
+import type { Wanted } from './target-topic.ts'
+import { restoreTopic } from './topic-restore.ts'
+import type { Task } from './topic-restore.ts'
 
 /**
  * The topics of a registry, a Connect worker or a monitor. A cluster that runs these has its own.
  */
 const OF_SERVICES = /^(_|connect-(configs|offsets|status)$)/
 
-export interface RestoreOptions {
-  /** By default those of the last run, or of the runs around `atMs`. */
-  readonly topics?: readonly string[] | undefined
-  /**
-   * Restores the state of this time: records up to this timestamp, and the transactions that were
-   * committed by then.
-   */
-  readonly atMs?: number | undefined
-  /** Ignores the runs after this time. */
-  readonly runMs?: number | undefined
-  /** New names by old name. */
-  readonly names?: ReadonlyMap<string, string>
-  /**
-   * Replace the saved configs, also in the topics of an earlier attempt. An empty value removes
-   * one.
-   */
-  readonly configs?: Readonly<Record<string, string>>
-  /** By default the saved one, but at most the number of brokers. */
-  readonly replicationFactor?: number | undefined
-  /** Whether the offsets of groups are committed; true. */
-  readonly groups?: boolean
-  /**
-   * Leaves out the records of objects that are missing or damaged, and reports them in `losses`;
-   * false.
-   */
-  readonly skipsDamaged?: boolean
-  /** Called before anything is changed, with the time of the last run that counts. */
-  readonly onStart?: (runMs: number) => void
-  readonly onProgress?: (records: number, bytes: number) => void
-}
-
-export interface RestoreReport {
-  /** `written` is less than `records` if an earlier attempt had written some. */
-  readonly topics: {
-    name: string
-    source: string
-    partitions: number
-    records: number
-    written: number
-    groups: number
-  }[]
-  readonly warnings: string[]
-  /** Groups whose offsets were not committed. The restore can be repeated for them. */
-  readonly failures: string[]
-  /** What the restore lacks: what its runs could not save, and damaged objects that it skipped. */
-  readonly losses: string[]
-}
-
-interface Task {
-  readonly plan: TopicPlan
-  readonly wanted: Wanted
-  readonly existing: TargetTopic | undefined
-}
-
 /**
- * Creates the topics of a backup with their records, and commits the translated offsets of their
- * groups. It can be repeated after any failure, and then writes only what is missing. Throws a
+ * Creates the topics of a backup with their records, and commits the offsets of their groups. On
+ * Samsa the records keep their offsets, and elsewhere the groups' are translated.
+ * It can be repeated after any failure, and then writes only what is missing. Throws a
  * BackupError before it changes anything if an object is missing or a topic is in use.
  */
 export async function restore(
@@ -105,13 +43,14 @@ export async function restore(
   const { plans, others } = await planRestore(store, runs, options.topics, options.atMs)
   checkNames(plans, options)
   const brokers = (await admin.describeCluster()).nodes.length
+  const keepsOffsets = options.renumbers !== true && (await canKeepOffsets(cluster))
   const present = new Set(
     (await admin.listTopics({ includeInternal: true })).map(({ name }) => name),
   )
   const report: RestoreReport = { topics: [], warnings: [], failures: [], losses: [] }
   const tasks: Task[] = []
   for (const plan of plans) {
-    const wanted = resolveWanted(plan, options, brokers)
+    const wanted = { ...resolveWanted(plan, options, brokers), keepsOffsets }
     const isShared =
       options.topics === undefined && OF_SERVICES.test(wanted.name) && present.has(wanted.name)
     if (isShared && !(await describeTopics(admin, [wanted.name])).some(isUnfinished)) {
@@ -187,7 +126,23 @@ function checkNames(plans: readonly TopicPlan[], { names = new Map() }: RestoreO
   if (twice !== undefined) throw new BackupError(`Two topics would be restored as ${twice}`)
 }
 
-function resolveWanted({ topic }: TopicPlan, options: RestoreOptions, brokers: number): Wanted {
+/** A topic may have been saved while it was being restored. */
+function withoutMark(configs: Configs): Configs {
+  const { [RESTORE_MARK.key]: _mark, ...others } = configs
+  return isUnfinished({ configs }) ? others : configs
+}
+
+function resolveWanted(
+  plan: TopicPlan,
+  options: RestoreOptions,
+  brokers: number,
+): Omit<Wanted, 'keepsOffsets'> {
+  const { configs: own, effectiveConfigs } = plan.topic
+  const topic = {
+    ...plan.topic,
+    configs: withoutMark(own),
+    ...(effectiveConfigs && { effectiveConfigs: withoutMark(effectiveConfigs) }),
+  }
   const replicationFactor = options.replicationFactor ?? Math.min(topic.replicationFactor, brokers)
   const entries = Object.entries({
     ...portableConfigs(topic.configs, replicationFactor),
@@ -200,96 +155,5 @@ function resolveWanted({ topic }: TopicPlan, options: RestoreOptions, brokers: n
     replicationFactor,
     configs,
     overrides: options.configs ?? {},
-  }
-}
-
-async function restoreTopic(
-  cluster: Cluster,
-  task: Task,
-  select: Selection,
-  options: RestoreOptions,
-  report: RestoreReport,
-): Promise<void> {
-  const admin = new Admin(cluster)
-  const { name, source } = task.wanted
-  const unknown = task.existing === undefined ? await createTarget(cluster, admin, task.wanted) : []
-  if (unknown.length > 0)
-    report.warnings.push(
-      `${name} lacks configs that this cluster does not know: ${unknown.join(', ')}.`,
-    )
-  const found = await (task.existing
-    ? overrideConfigs(admin, task.existing, task.wanted)
-    : inspectTarget(cluster, admin, task.wanted))
-  const defaults = await keepSavedDefaults(admin, task.wanted, isUnfinished(found))
-  report.warnings.push(...defaults.warnings)
-  const target = { ...found, effectiveConfigs: { ...found.effectiveConfigs, ...defaults.before } }
-  const groups = options.groups === false ? [] : source.groups
-  const checkWritable = (): void => {
-    if (target.effectiveConfigs['message.timestamp.type'] !== 'LogAppendTime') return
-    throw new BackupError(
-      `${name} would replace the timestamps. Set its message.timestamp.type to CreateTime until it is restored.`,
-    )
-  }
-  const partitions = await sideBySide(target.partitions, (partition) =>
-    restorePartition({
-      cluster,
-      source: select(task.plan, partition.partition),
-      target: partition,
-      producerId: producerIdFor(source),
-      maxMessageBytes: Number(target.effectiveConfigs['max.message.bytes'] ?? Infinity),
-      groupOffsets: groups
-        .filter((group) => group.partition === partition.partition)
-        .map(({ offset }) => offset),
-      checkWritable,
-      onProgress: options.onProgress,
-    }),
-  )
-  await finishTarget(admin, target, task.wanted, defaults.after)
-  const translated = groups.map((group) => ({
-    ...group,
-    offset: partitions[group.partition]?.translated.get(group.offset) ?? 0,
-  }))
-  const errors = await commitOffsets(admin, name, translated)
-  for (const [group, { message }] of errors)
-    report.failures.push(`The group ${group} has not got its offsets in ${name}: ${message}`)
-  report.warnings.push(
-    ...listWarnings(task.plan, target, partitions, options, cluster.world.clock.nowMs()),
-  )
-  const sum = (key: 'records' | 'written'): number =>
-    sumOf(partitions, (partition) => partition[key])
-  const counts = { partitions: partitions.length, records: sum('records'), written: sum('written') }
-  report.topics.push({
-    name,
-    source: source.name,
-    ...counts,
-    groups: countGroups(groups) - errors.size,
-  })
-}
-
-function* listWarnings(
-  { topic, runMs, groupsMs }: TopicPlan,
-  { name, effectiveConfigs, partitions: found }: TargetTopic,
-  partitions: readonly RestoredPartition[],
-  { atMs, groups }: RestoreOptions,
-  nowMs: number,
-): Generator<string, void> {
-  const retentionMs =
-    effectiveConfigs['cleanup.policy']?.includes('delete') === true
-      ? Number(effectiveConfigs['retention.ms'])
-      : -1
-  if (
-    retentionMs >= 0 &&
-    partitions.some(({ oldestTimestampMs }) => oldestTimestampMs < nowMs - retentionMs)
-  ) {
-    yield `${name} has records that are older than its retention.ms, and will soon be deleted. To keep them, restore with --config retention.ms=-1.`
-  }
-  if (found.some(({ startOffset }) => startOffset > 0)) {
-    yield `${name} has already deleted records of an earlier attempt. To get them, delete the topic, and restore with a longer retention.`
-  }
-  if (atMs === undefined) return
-  if (runMs < atMs)
-    yield `The backup of ${topic.name} ends before that time, at ${new Date(runMs).toISOString()}.`
-  if (groupsMs > atMs && groups !== false && topic.groups.length > 0) {
-    yield `The offsets of the groups in ${name} are of ${new Date(groupsMs).toISOString()}, since there is no earlier run.`
   }
 }

@@ -37,7 +37,7 @@ export interface SavedDefaults {
 export async function keepSavedDefaults(
   admin: Admin,
   wanted: Wanted,
-  isUnfinished: boolean,
+  temporary: readonly string[],
 ): Promise<SavedDefaults> {
   const { name, source, configs, overrides } = wanted
   const described = await admin.describeConfigs([{ type: 'TOPIC', name }], {
@@ -51,7 +51,7 @@ export async function keepSavedDefaults(
     const value = saved[entry.name]
     const isIgnored = entry.name in overrides || entry.name.endsWith('.throttled.replicas')
     if (value === undefined || isIgnored) continue
-    const isTemporary = isUnfinished && KEPT_AFTER_RECORDS.includes(entry.name)
+    const isTemporary = temporary.includes(entry.name)
     const inherited = entry.synonyms.find((synonym) => synonym.source !== 'DYNAMIC_TOPIC_CONFIG')
     const actual = isTemporary ? (configs[entry.name] ?? inherited?.value) : entry.value
     if (actual === value) continue

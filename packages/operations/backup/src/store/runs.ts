@@ -42,6 +42,8 @@ export interface RunTopic extends TopicIdentity {
 }
 
 export interface RunPartition {
+  /** Where the log began. Earlier runs may have saved records below it. */
+  readonly startOffset?: number
   readonly endOffset: number
   /** The producers whose last transaction was committed only behind `endOffset`. */
   readonly openProducers: readonly number[]

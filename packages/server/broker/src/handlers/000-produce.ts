@@ -1,4 +1,4 @@
-import { apis } from '@samsa/protocol'
+import { PRODUCE_AT_OFFSETS } from '@samsa/protocol'
 import type { Input, ProduceRequest, ProduceResponse, Rejection } from '@samsa/protocol'
 import { LATER } from '../requests/api-handler.ts'
 import { eachOf } from '../security/authorization/needs.ts'
@@ -7,6 +7,7 @@ import type { BrokerContext } from './broker-context.ts'
 import type { Call } from '../requests/call.ts'
 import type { Verdicts } from '../replicas/partitions/transaction-verification.ts'
 import { ownRecords, ProduceAppend } from './produce-append.ts'
+import { produceAtOffsets } from './produce-restore.ts'
 import { findRejection, withoutRepeats, withSummaries } from './produced-records.ts'
 import type { TopicData } from './produced-records.ts'
 import { transactionalBatches } from './produced-transaction.ts'
@@ -20,13 +21,19 @@ const NO_VERDICTS: Verdicts = new Map()
  * 3 record batches, transactional id · 4 KAFKA_STORAGE_ERROR may come · 5 log start offset · 7 zstd
  * · 8 record errors and messages (KIP-467) 9 flexible · 10 current leader (KIP-951) · 11, 12
  * transactions (KIP-890) · 13 topic ids (KIP-516)
+ * A tagged field of Samsa's own marks the requests of a restore. Only those need AlterConfigs.
  */
-export const produce = brokerHandler(apis.Produce, {
-  needs: [eachOf('TransactionalId', 'Write'), eachOf('Topic', 'Write')],
+export const produce = brokerHandler(PRODUCE_AT_OFFSETS, {
+  needs: [
+    eachOf('TransactionalId', 'Write'),
+    eachOf('Topic', 'Write'),
+    eachOf('Topic', 'AlterConfigs'),
+  ],
   inPlace: true,
   handle(context, request, call) {
     const { acks } = request
     call.throttle?.produced(call.requestBytes)
+    if (request.keepsOffsets) return produceAtOffsets(context, request, call)
     const rejection = findRejection(request, call.access)
     const topicData = withoutRepeats(withSummaries(request.topicData, call.prepared))
     if (rejection !== undefined) return rejectAll(topicData, acks, call, rejection)

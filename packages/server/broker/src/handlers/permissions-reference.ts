@@ -9,7 +9,7 @@ export function permissionsReference(): string {
   return [
     '# Permissions',
     'Generated from the handlers by `node packages/server/broker/scripts/write-reference.ts`. [Authorization](../operate/authorization.md) explains how a permission is decided.',
-    'The columns state what happens without a permission. Some apply only to some requests of an API: a follower needs ClusterAction to fetch, a consumer Read. APIs in neither table need none.',
+    'The columns state what happens without a permission. Some apply only to some requests of an API: a follower needs ClusterAction to fetch, a consumer Read, and only a restore needs AlterConfigs to produce. APIs in neither table need none.',
     '## Checked by brokers',
     table(brokerHandlers),
     '## Checked by controllers',

@@ -10,6 +10,8 @@ import type {
 import { CHECK_JOB } from './records-check.ts'
 import type { CheckedRecords } from './records-check.ts'
 import { SEARCH_JOB } from './records-search.ts'
+import { RejectedBatch } from './rejected-batch.ts'
+import { RESTORE_JOB } from './restore-job.ts'
 
 const { UNKNOWN_SERVER_ERROR } = errorCodes
 
@@ -51,6 +53,23 @@ export class LongWork {
     this.#submit(CHECK_JOB, input, (error, checked) => {
       const reason = `The records could not be checked: ${error?.message}`
       done(checked ?? { errorCode: UNKNOWN_SERVER_ERROR, reason })
+    })
+  }
+
+  /**
+   * Validates a copy of the batches of a restore. The result, for `appendAsFollower`, comes in a
+   * later turn.
+   */
+  checkRestored(
+    log: PartitionLog,
+    records: Uint8Array,
+    done: (checked: Uint8Array | Rejection) => void,
+  ): void {
+    const maxRecordBytes = log.config.maxDecompressedMessageBytes
+    const input = { records: new Uint8Array(records), maxRecordBytes }
+    this.#submit(RESTORE_JOB, input, (error, checked) => {
+      if (checked === undefined) done(new Rejection(UNKNOWN_SERVER_ERROR, error?.message))
+      else done('reason' in checked ? new RejectedBatch(checked, -1) : checked)
     })
   }
 

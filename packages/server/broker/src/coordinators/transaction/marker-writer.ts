@@ -8,6 +8,16 @@ import { endMarkerBatch } from '../shards/end-marker.ts'
 import type { EndMarker } from '../shards/end-marker.ts'
 import type { HostedPartitions } from '../../replicas/partitions/hosted-partitions.ts'
 import type { Partition } from '../../replicas/partitions/partition.ts'
+import { isBeingRestored } from '../../replicas/partitions/partition-leader.ts'
+
+/**
+ * A mirror, and a topic that is being restored, have rejected the records of the transaction. Its
+ * marker would take an offset of the source.
+ */
+function takesNoMarker({ mirrorLink, log }: Partition, { producerId }: EndMarker): boolean {
+  if (mirrorLink !== undefined) return true
+  return log !== undefined && isBeingRestored(log) && !log.hasProducer(producerId)
+}
 
 /** A transaction marker and the partitions to which it is written. */
 export interface EndMarkers extends EndMarker {
@@ -94,8 +104,7 @@ export class MarkerWriter {
       done(code.UNKNOWN_TOPIC_OR_PARTITION)
     else if (topic === OFFSETS_TOPIC)
       groups.endTransaction(index, marker, (errorCode) => done(asLeaderError(errorCode)))
-    // A mirror has no records of local transactions, and a marker would take an offset of the source.
-    else if (partition.isLeader && partition.mirrorLink !== undefined) done(0)
+    else if (partition.isLeader && takesNoMarker(partition, marker)) done(0)
     else this.#append(marker, partition, done)
   }
 

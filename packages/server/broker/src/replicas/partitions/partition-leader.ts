@@ -1,6 +1,13 @@
+import { RESTORE_MARK } from '@samsa/config'
 import { RejectedBatch } from '@samsa/log'
-import type { AppendOptions, AppendOutcome, CheckedRecords, PartitionLog } from '@samsa/log'
-import { errorByCode } from '@samsa/protocol'
+import type {
+  AppendedBatch,
+  AppendOptions,
+  AppendOutcome,
+  CheckedRecords,
+  PartitionLog,
+} from '@samsa/log'
+import { batchHeader, errorByCode, readBatches, Rejection } from '@samsa/protocol'
 import type { ReplyTurn } from '@samsa/wire'
 import { code } from '../../base/error-codes.ts'
 import type { IsrUpdates } from '../replication/isr-updates.ts'
@@ -26,6 +33,13 @@ const ORDINARY_REJECTIONS: ReadonlySet<number> = new Set([
   code.RECORD_LIST_TOO_LARGE,
   code.KAFKA_STORAGE_ERROR,
 ])
+
+const BEING_RESTORED = 'The topic is being restored, and takes other records when that has ended.'
+
+/** Any other record or marker would take an offset of the backup (docs/internals/adr/0092). */
+export function isBeingRestored({ config }: PartitionLog): boolean {
+  return config.messageTimestampBeforeMaxMs === RESTORE_MARK.valueMs
+}
 
 /**
  * Writes to a partition that this broker leads (the leader's part of Kafka's Partition). All writes
@@ -129,6 +143,8 @@ export class PartitionLeader {
     const log = this.#writableLog(options.leaderEpoch, acks)
     if (typeof log === 'number') return this.#rejectForNow(log, records, options)
     if (this.#partition.mirrorLink !== undefined) return this.#rejectAtMirror(log, records)
+    if (isBeingRestored(log))
+      return this.#rejectForNow(code.NOT_ENOUGH_REPLICAS, records, options, BEING_RESTORED)
     if (this.#partition.remote?.isOutOfSpace === true)
       return this.#rejectForNow(code.KAFKA_STORAGE_ERROR, records, options)
     const earlier = this.#rejectedSequences?.before(records, options.nowMs)
@@ -151,6 +167,35 @@ export class PartitionLeader {
     if (this.#partition.remote?.isOutOfSpace === true)
       return this.#reject(code.KAFKA_STORAGE_ERROR, records)
     return this.#appended(log, log.appendAsFollower(records, leaderEpoch, nowMs), records)
+  }
+
+  /** The log if a restore may append to it now. */
+  restorableLog(): PartitionLog | Rejection {
+    const { topic, leaderEpoch, mirrorLink } = this.#partition
+    const log = this.#writableLog(leaderEpoch, -1)
+    if (typeof log === 'number') return new Rejection(log)
+    if (mirrorLink !== undefined)
+      return new Rejection('INVALID_REQUEST', `${topic} is a mirror of the link ${mirrorLink}.`)
+    if (isBeingRestored(log)) return log
+    return new Rejection('POLICY_VIOLATION', `${topic} is not marked as being restored.`)
+  }
+
+  /**
+   * Appends the validated batches of a restore at their offsets. They must continue the log, but a
+   * log that never had a record begins where they do.
+   */
+  appendRestored(records: Uint8Array, nowMs: number): AppendedBatch | Rejection {
+    const { leaderEpoch } = this.#partition
+    const log = this.restorableLog()
+    if (log instanceof Rejection) return log
+    this.countRequest()
+    const baseOffset = batchHeader.baseOffset(records, 0)
+    if (log.logEndOffset === 0 && baseOffset > 0) this.restartAt(log, baseOffset)
+    if (log.isOffline) return new Rejection('KAFKA_STORAGE_ERROR')
+    if (baseOffset !== log.logEndOffset)
+      return new Rejection('OFFSET_OUT_OF_RANGE', `The log ends at offset ${log.logEndOffset}.`)
+    for (const batch of readBatches(records)) batch.setPartitionLeaderEpoch(leaderEpoch)
+    return this.appendMirrored(records, leaderEpoch, nowMs)
   }
 
   /**
@@ -181,10 +226,15 @@ export class PartitionLeader {
     return this.rejected(new RejectedBatch(problem, logStartOffset), records)
   }
 
-  #rejectForNow(errorCode: number, records: Uint8Array, { nowMs }: AppendOptions): RejectedBatch {
+  #rejectForNow(
+    errorCode: number,
+    records: Uint8Array,
+    { nowMs }: AppendOptions,
+    errorMessage?: string,
+  ): RejectedBatch {
     this.#rejectedSequences ??= new RejectedSequences()
     this.#rejectedSequences.add(records, errorCode, nowMs)
-    return this.#reject(errorCode, records)
+    return this.#reject(errorCode, records, errorMessage)
   }
 
   /** The appends that wait for replicas or for a flush. */
@@ -317,10 +367,17 @@ export class PartitionLeader {
     this.#waiters?.committed(log.highWatermark)
   }
 
-  #reject(errorCode: number, records: Uint8Array): RejectedBatch {
+  #reject(
+    errorCode: number,
+    records: Uint8Array,
+    errorMessage: string | null = null,
+  ): RejectedBatch {
     const logStartOffset = this.#partition.log?.logStartOffset ?? -1
     return this.rejected(
-      new RejectedBatch({ errorCode, reason: errorByCode(errorCode).name }, logStartOffset),
+      new RejectedBatch(
+        { errorCode, errorMessage, reason: errorByCode(errorCode).name },
+        logStartOffset,
+      ),
       records,
     )
   }

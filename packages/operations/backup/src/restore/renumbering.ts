@@ -1,48 +1,22 @@
-import { isDeepStrictEqual } from 'node:util'
+// Restores a partition as any producer could, so also into Apache Kafka.
 import { offsetsFor } from '@samsa/client'
-import type { Cluster, TopicPartition } from '@samsa/client'
 import { errorCodes, ProduceRequest, ProduceResponse } from '@samsa/protocol'
-import type { Record, RecordBatch } from '@samsa/protocol'
-import { partitionName } from '@samsa/stdx'
+import type { RecordBatch } from '@samsa/protocol'
 import { BackupError } from '../backup-error.ts'
-import { eachRecord } from '../batch-rebuilding.ts'
+import { countBelow } from '../batch-rebuilding.ts'
 import { atLeader, checkCode } from '../partition-requests.ts'
 import { BatchPacker } from './batch-packer.ts'
+import {
+  checkLastRecord,
+  otherRestore,
+  OtherWriterError,
+  PRODUCE_BY_NAME,
+  SEQUENCES,
+  tooLarge,
+} from './target-partition.ts'
+import type { PartitionRestoreOptions, RestoredPartition } from './target-partition.ts'
 
 const PRODUCE = { request: ProduceRequest, response: ProduceResponse }
-/** The last version with topic names. */
-const PRODUCE_BY_NAME = 12
-const SEQUENCES = 2 ** 31
-
-/** A partition that is empty, or has only records of an earlier attempt. */
-export interface TargetPartition extends TopicPartition {
-  readonly startOffset: number
-  readonly endOffset: number
-  /** Undefined if it is empty, or retention has removed its records. */
-  readonly lastRecord: Record | undefined
-}
-
-export interface PartitionRestoreOptions {
-  readonly cluster: Cluster
-  readonly source: AsyncIterable<readonly RecordBatch[]>
-  readonly target: TargetPartition
-  readonly producerId: number
-  readonly maxMessageBytes: number
-  /** The offsets of groups in the source. */
-  readonly groupOffsets: readonly number[]
-  /** Called before the first write; throws if the topic cannot take the records as they are. */
-  readonly checkWritable: () => void
-  readonly onProgress: ((records: number, bytes: number) => void) | undefined
-}
-
-export interface RestoredPartition {
-  /** In the target now. */
-  readonly records: number
-  readonly written: number
-  readonly oldestTimestampMs: number
-  /** Each of `groupOffsets` as an offset of the target. */
-  readonly translated: ReadonlyMap<number, number>
-}
 
 /**
  * Writes the nth record of the source at offset n. So the end of the target shows where an earlier
@@ -50,7 +24,7 @@ export interface RestoredPartition {
  * attempts use one producer id with the offset as the sequence number: the broker then drops a
  * batch that a killed attempt had already sent (docs/internals/adr/0043).
  */
-export async function restorePartition(
+export async function restoreRenumbered(
   options: PartitionRestoreOptions,
 ): Promise<RestoredPartition> {
   const { source, target, maxMessageBytes } = options
@@ -90,33 +64,14 @@ export async function restorePartition(
   if (records < target.endOffset) throw otherRestore(target)
   packer.flush()
   await writeReady()
-  for (const offset of untranslated) translated.set(offset, records)
-  return { records, written: writtenTo - target.endOffset, oldestTimestampMs, translated }
-}
-
-function countBelow(batch: RecordBatch, limit: number): number {
-  let count = 0
-  if (limit > batch.baseOffset)
-    eachRecord(batch, (offset) => void (count += offset < limit ? 1 : 0))
-  return count
-}
-
-function checkLastRecord(target: TargetPartition, expected: Record | undefined): void {
-  const { lastRecord } = target
-  const contentOf = (record: Record | undefined): unknown[] => [
-    record?.timestamp,
-    record?.key,
-    record?.value,
-    record?.headers,
-  ]
-  if (lastRecord !== undefined && !isDeepStrictEqual(contentOf(lastRecord), contentOf(expected)))
-    throw otherRestore(target)
-}
-
-function otherRestore(target: TargetPartition): BackupError {
-  return new BackupError(
-    `${partitionName(target)} has the records of a restore from another run or time. Repeat that one with its --run and --at, or restore into a new topic.`,
-  )
+  return {
+    records,
+    written: writtenTo - target.endOffset,
+    oldestTimestampMs,
+    startOffset: 0,
+    hasSameOffsets: records === options.saved.endOffset,
+    translate: (offset) => translated.get(offset) ?? records,
+  }
 }
 
 async function write(
@@ -126,7 +81,7 @@ async function write(
 ): Promise<void> {
   const { cluster, target, producerId } = options
   const { topic, partition } = target
-  options.checkWritable()
+  await options.beforeWrite()
   batch.setBaseOffset(0)
   batch.setPartitionLeaderEpoch(-1)
   batch.setProducerState(producerId, 0, offset % SEQUENCES, false)
@@ -144,13 +99,10 @@ async function write(
       return offset
     isRetry = true
     const request = { acks: -1, timeoutMs: cluster.requestTimeoutMs, topicData }
-    const response = (await connection.call(PRODUCE, request, { atMost: PRODUCE_BY_NAME }))
-      .responses[0]?.partitionResponses[0]
-    if (response?.errorCode === errorCodes.MESSAGE_TOO_LARGE) {
-      throw new BackupError(
-        `A batch of ${batch.sizeInBytes} bytes is too large for ${topic}. Repeat the restore with --config max.message.bytes=${batch.sizeInBytes} or more.`,
-      )
-    }
+    const response = (await connection.call(PRODUCE, request, PRODUCE_BY_NAME)).responses[0]
+      ?.partitionResponses[0]
+    if (response?.errorCode === errorCodes.MESSAGE_TOO_LARGE)
+      throw tooLarge(target, batch.sizeInBytes)
     if (response?.errorCode === errorCodes.OUT_OF_ORDER_SEQUENCE_NUMBER) {
       throw new BackupError(
         `Another restore is writing to ${topic}-${partition}. Repeat this one when that has ended.`,
@@ -163,10 +115,6 @@ async function write(
     )
     return response?.baseOffset
   })
-  if (baseOffset !== offset) {
-    throw new BackupError(
-      `Another producer has written to ${topic}-${partition} during the restore. Stop it, delete the topic, and restore again.`,
-    )
-  }
+  if (baseOffset !== offset) throw OtherWriterError.at(target)
   options.onProgress?.(batch.recordCount, batch.sizeInBytes)
 }

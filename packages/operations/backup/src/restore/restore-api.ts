@@ -1,0 +1,51 @@
+export interface RestoreOptions {
+  /** By default those of the last run, or of the runs around `atMs`. */
+  readonly topics?: readonly string[] | undefined
+  /**
+   * Restores the state of this time: records up to this timestamp, and the transactions that were
+   * committed by then.
+   */
+  readonly atMs?: number | undefined
+  /** Ignores the runs after this time. */
+  readonly runMs?: number | undefined
+  /** New names by old name. */
+  readonly names?: ReadonlyMap<string, string>
+  /**
+   * Replace the saved configs, also in the topics of an earlier attempt. An empty value removes
+   * one.
+   */
+  readonly configs?: Readonly<Record<string, string>>
+  /** By default the saved one, but at most the number of brokers. */
+  readonly replicationFactor?: number | undefined
+  /** Gives the records the offsets from 0 on, even if the cluster could keep the old ones; false. */
+  readonly renumbers?: boolean
+  /** Whether the offsets of groups are committed; true. */
+  readonly groups?: boolean
+  /**
+   * Leaves out the records of objects that are missing or damaged, and reports them in `losses`;
+   * false.
+   */
+  readonly skipsDamaged?: boolean
+  /** Called before anything is changed, with the time of the last run that counts. */
+  readonly onStart?: (runMs: number) => void
+  readonly onProgress?: (records: number, bytes: number) => void
+}
+
+export interface RestoreReport {
+  /** `written` is less than `records` if an earlier attempt had written some. */
+  readonly topics: {
+    name: string
+    source: string
+    partitions: number
+    records: number
+    written: number
+    groups: number
+    /** Whether the records have the offsets that they had. */
+    hasSameOffsets: boolean
+  }[]
+  readonly warnings: string[]
+  /** Groups whose offsets were not committed. The restore can be repeated for them. */
+  readonly failures: string[]
+  /** What the restore lacks: what its runs could not save, and damaged objects that it skipped. */
+  readonly losses: string[]
+}

@@ -1,0 +1,135 @@
+import { Admin } from '@samsa/client'
+import type { Cluster } from '@samsa/client'
+import { RESTORE_MARK } from '@samsa/config'
+import { sumOf } from '@samsa/stdx'
+import { BackupError } from '../backup-error.ts'
+import { sideBySide } from '../side-by-side.ts'
+import type { RunPartition } from '../store/runs.ts'
+import { offsetsIn, restoreGroups } from './group-restore.ts'
+import { restoreAtOffsets } from './kept-offsets.ts'
+import { restoreRenumbered } from './renumbering.ts'
+import type { RestoreOptions, RestoreReport } from './restore-api.ts'
+import type { TopicPlan } from './restore-plan.ts'
+import { keepSavedDefaults } from './saved-defaults.ts'
+import type { Selection } from './selection.ts'
+import { OtherWriterError } from './target-partition.ts'
+import type { RestoredPartition } from './target-partition.ts'
+import {
+  createTarget,
+  finishTarget,
+  inspectTarget,
+  isUnfinished,
+  markTarget,
+  overrideConfigs,
+  producerIdFor,
+  temporaryConfigs,
+} from './target-topic.ts'
+import type { TargetTopic, Wanted } from './target-topic.ts'
+
+export interface Task {
+  readonly plan: TopicPlan
+  readonly wanted: Wanted
+  readonly existing: TargetTopic | undefined
+}
+
+/** Creates a topic or continues it, writes its records, and gives its groups their offsets. */
+export async function restoreTopic(
+  cluster: Cluster,
+  { plan, wanted, existing }: Task,
+  select: Selection,
+  options: RestoreOptions,
+  report: RestoreReport,
+): Promise<void> {
+  const admin = new Admin(cluster)
+  const { name, source } = wanted
+  const unknown = existing === undefined ? await createTarget(cluster, admin, wanted) : []
+  if (unknown.length > 0)
+    report.warnings.push(
+      `${name} lacks configs that this cluster does not know: ${unknown.join(', ')}.`,
+    )
+  const found = await (existing
+    ? overrideConfigs(admin, existing, wanted)
+    : inspectTarget(cluster, admin, wanted))
+  const temporary = Object.keys(temporaryConfigs(found))
+  const defaults = await keepSavedDefaults(admin, wanted, temporary)
+  report.warnings.push(...defaults.warnings)
+  const target = { ...found, effectiveConfigs: { ...found.effectiveConfigs, ...defaults.before } }
+  const groups = options.groups === false ? [] : source.groups
+  let marking: Promise<void> | undefined
+  const beforeWrite = async (): Promise<void> => {
+    if (!target.keepsOffsets) checkKeepsTimestamps(target)
+    else if (!isUnfinished(target)) await (marking ??= markTarget(admin, name))
+  }
+  const finish = (): Promise<void> =>
+    finishTarget(admin, wanted, marking ? [RESTORE_MARK.key] : temporary, defaults.after)
+  const partitions = await sideBySide(target.partitions, (partition) =>
+    (target.keepsOffsets ? restoreAtOffsets : restoreRenumbered)({
+      cluster,
+      source: select(plan, partition.partition),
+      saved: source.partitions[partition.partition] as RunPartition,
+      target: partition,
+      producerId: producerIdFor(source, target.keepsOffsets),
+      maxMessageBytes: Number(target.effectiveConfigs['max.message.bytes'] ?? Infinity),
+      groupOffsets: groups
+        .filter((group) => group.partition === partition.partition)
+        .flatMap(offsetsIn),
+      beforeWrite,
+      onProgress: options.onProgress,
+    }),
+  ).catch(async (error: unknown) => {
+    // The topic is in use after all, and its producers must not stay locked out.
+    if (marking !== undefined && error instanceof OtherWriterError) await finish()
+    throw error
+  })
+  await finish()
+  const groupCount = await restoreGroups(admin, wanted, groups, partitions, report)
+  report.warnings.push(
+    ...listWarnings(plan, target, partitions, options, cluster.world.clock.nowMs()),
+  )
+  report.topics.push({
+    name,
+    source: source.name,
+    partitions: partitions.length,
+    records: sumOf(partitions, ({ records }) => records),
+    written: sumOf(partitions, ({ written }) => written),
+    groups: groupCount,
+    hasSameOffsets: partitions.every(({ hasSameOffsets }) => hasSameOffsets),
+  })
+}
+
+function checkKeepsTimestamps({ name, effectiveConfigs }: TargetTopic): void {
+  if (effectiveConfigs['message.timestamp.type'] !== 'LogAppendTime') return
+  throw new BackupError(
+    `${name} would replace the timestamps. Set its message.timestamp.type to CreateTime until it is restored.`,
+  )
+}
+
+function* listWarnings(
+  { topic, runMs, groupsMs }: TopicPlan,
+  { name, effectiveConfigs, partitions: found }: TargetTopic,
+  partitions: readonly RestoredPartition[],
+  { atMs, groups }: RestoreOptions,
+  nowMs: number,
+): Generator<string, void> {
+  if (partitions.some(({ hasSameOffsets }) => !hasSameOffsets))
+    yield `The records of ${name} have new offsets. Those that an application keeps outside its group are not translated.`
+  const retentionMs =
+    effectiveConfigs['cleanup.policy']?.includes('delete') === true
+      ? Number(effectiveConfigs['retention.ms'])
+      : -1
+  if (
+    retentionMs >= 0 &&
+    partitions.some(({ oldestTimestampMs }) => oldestTimestampMs < nowMs - retentionMs)
+  ) {
+    yield `${name} has records that are older than its retention.ms, and will soon be deleted. To keep them, restore with --config retention.ms=-1.`
+  }
+  if (partitions.some(({ startOffset }, index) => (found[index]?.startOffset ?? 0) > startOffset)) {
+    yield `${name} has already deleted records of an earlier attempt. To get them, delete the topic, and restore with a longer retention.`
+  }
+  if (atMs === undefined) return
+  if (runMs < atMs)
+    yield `The backup of ${topic.name} ends before that time, at ${new Date(runMs).toISOString()}.`
+  if (groupsMs > atMs && groups !== false && topic.groups.length > 0) {
+    yield `The offsets of the groups in ${name} are of ${new Date(groupsMs).toISOString()}, since there is no earlier run.`
+  }
+}

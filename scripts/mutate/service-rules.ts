@@ -256,6 +256,10 @@ export const serviceRules: Readonly<Record<string, readonly Rule[]>> = {
         { file: 'acls.ts', code: 'isDenial(acl) && isWildcard(acl)', broken: 'false' },
       ],
     },
+    {
+      line: 'After a cutover',
+      heldBy: 'tests/simulation/link/finality.test.ts',
+    },
   ],
   iceberg: [
     {

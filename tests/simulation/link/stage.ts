@@ -51,7 +51,8 @@ export async function withLink(run: (stage: Stage) => Promise<void>): Promise<vo
       'authorizer.class.name': STANDARD_AUTHORIZER,
       'allow.everyone.if.no.acl.found': 'true',
     },
-    configOf: (side) => (side === 'source' ? { 'log.retention.ms': '-1' } : {}),
+    configOf: (side) =>
+      side === 'source' ? { 'log.retention.ms': '-1', 'log.cleaner.backoff.ms': '500' } : {},
     reserved: reservedFor('connect', {
       Topic: ['connect-configs'],
       Group: ['connect'],

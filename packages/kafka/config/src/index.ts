@@ -48,6 +48,8 @@ export type { Mark, Place, QueueProgress } from './extensions/delivery-marks.ts'
 export { DELAY_HEADERS, parseDueTime } from './extensions/due-time.ts'
 export type { DueTime } from './extensions/due-time.ts'
 export {
+  copiedOffsets,
+  isLinkOver,
   isMirrorOf,
   LINK_NAME,
   LINK_PREFIX,

@@ -34,8 +34,9 @@ describe('the ACLs of a link that mirrors orders and refunds', () => {
       stored: await readStored(target),
       mirrors: new Map(['orders', 'refunds'].map((topic) => [topic, MIRROR])),
       reserved: [],
+      async confirm() {},
     }
-    await copyAcls({ ...round, source, target, note() {}, fail: assert.fail }, groups)
+    await copyAcls({ ...round, source, target, note() {}, lose() {}, fail: assert.fail }, groups)
   }
 
   before(async () => {

@@ -3,7 +3,10 @@ import { servicePrincipal } from '@samsa/auth'
 import { KafkaClientError } from '@samsa/client'
 import type { AclBinding, AclBindingFilter, Admin } from '@samsa/client'
 import { linkKeys } from '@samsa/config'
+import { chunksOf, listed } from '@samsa/stdx'
+import { MAX_RECORDS } from './batches.ts'
 import { store } from './definitions.ts'
+import { followingAcls } from './finality.ts'
 import { activeMirrors, isReserved } from './round.ts'
 import type { Round } from './round.ts'
 
@@ -14,7 +17,7 @@ const COPIED_TYPES: ReadonlySet<string> = new Set(['TOPIC', 'GROUP', 'TRANSACTIO
  * or they reach further than the link does now. `groups` have offsets in mirrored topics.
  */
 export async function copyAcls(round: Round, groups: readonly string[]): Promise<void> {
-  const { link, settings, mirrors, source, target, lose } = round
+  const { link, settings, source, target, lose } = round
   if (settings.acls === 'none') return
   const all = await readAcls(source)
   if (all === 'denied')
@@ -24,29 +27,37 @@ export async function copyAcls(round: Round, groups: readonly string[]): Promise
     })
   if (all === 'disabled') return undefined
   const theirs = all.filter((acl) => isCopied(round, acl))
-  const wanted = settings.acls === 'all' ? theirs : narrowed(round, theirs, groups)
+  const selected = settings.acls === 'all' ? theirs : narrowed(round, theirs, groups)
   const ours = await readAcls(target)
   if (typeof ours === 'string')
-    return wanted.length > 0
+    return selected.length > 0
       ? lose({
           kind: 'acls',
           text: 'ACLs are not copied: this cluster has no authorizer (--acls none).',
         })
       : undefined
   const present = new Set(ours.map(digestOf))
+  const follows = await followingAcls(round, groups)
+  const { wanted = [], withheld = [] } = Object.groupBy(selected, (acl) =>
+    follows(acl) ? 'wanted' : 'withheld',
+  )
+  reportWithheld(
+    round,
+    withheld.filter((acl) => !present.has(digestOf(acl))),
+  )
   const owned = new Set(
     [...round.stored].flatMap(([key, text]) =>
       key.startsWith(linkKeys.acls(link)) ? text.split(' ') : [],
     ),
   )
-  const isPromoted = ({ resourceType, resourceName }: AclBinding): boolean =>
-    resourceType === 'TOPIC' && mirrors.get(resourceName)?.state === 'promoted'
-  const byGrant = Map.groupBy(theirs, grantOf)
+  const granted = new Set(theirs.map(digestOf))
+  const byGrant = Map.groupBy(theirs.filter(isPattern), grantOf)
   const isRevoked = (acl: AclBinding): boolean =>
-    byGrant.get(grantOf(acl))?.some((granted) => covers(granted, acl)) !== true
+    !granted.has(digestOf(acl)) &&
+    byGrant.get(grantOf(acl))?.some((wide) => covers(wide, acl)) !== true
   const revoked = ours.filter(
     (acl) =>
-      owned.has(digestOf(acl)) && (isRevoked(acl) || isTooWide(round, acl)) && !isPromoted(acl),
+      owned.has(digestOf(acl)) && (isTooWide(round, acl) || (isRevoked(acl) && follows(acl))),
   )
   // A denial that is only too wide must still limit the permissions that stay.
   const tooWide = revoked.filter((acl) => !isRevoked(acl))
@@ -55,19 +66,37 @@ export async function copyAcls(round: Round, groups: readonly string[]): Promise
     tooWide,
     staying.filter((acl) => owned.has(digestOf(acl))),
   )
-  const missing = new Map([...wanted, ...limits].map((acl) => [digestOf(acl), acl]))
+  const ofWithheld = narrowDenials(withheld.filter(isPattern), wanted)
+  const missing = new Map([...wanted, ...limits, ...ofWithheld].map((acl) => [digestOf(acl), acl]))
   for (const digest of present) missing.delete(digest)
+  if (missing.size + revoked.length > 0) await round.confirm()
   // They are noted before they exist, so that a crash leaves none that nobody would revoke.
   await storeOwned(round, owned.union(missing), missing.keys())
   // A denial must not come after the permission that it limits.
   for (const permission of ['DENY', 'ALLOW']) {
     const acls = [...missing.values()].filter((acl) => acl.permissionType === permission)
-    if (acls.length > 0) throwAny(await target.createAcls(acls))
+    for (const some of chunksOf(acls, MAX_RECORDS)) throwAny(await target.createAcls(some))
   }
   if (revoked.length === 0) return undefined
-  throwAny(await target.deleteAcls(revoked as AclBindingFilter[]))
+  for (const some of chunksOf(revoked, MAX_RECORDS))
+    throwAny(await target.deleteAcls(some as AclBindingFilter[]))
   const gone = new Set(revoked.map(digestOf))
   return await storeOwned(round, owned.union(missing).difference(gone), gone)
+}
+
+/** The clients of the remaining mirrors may need these permissions. */
+function reportWithheld({ lose }: Round, acls: readonly AclBinding[]): void {
+  const needed = acls.filter(
+    (acl) => !isDenial(acl) && (acl.resourceType !== 'TOPIC' || isPattern(acl)),
+  )
+  if (needed.length === 0) return
+  const names = needed.map(
+    (acl) => `${acl.operation} on ${acl.resourceType} ${acl.resourceName} for ${acl.principal}`,
+  )
+  lose({
+    kind: 'acls',
+    text: `New ACLs that could concern promoted topics are not copied. Create them here: ${listed(names)}.`,
+  })
 }
 
 async function readAcls(admin: Admin): Promise<AclBinding[] | 'disabled' | 'denied'> {
@@ -111,8 +140,13 @@ function narrowed(
 ): AclBinding[] {
   const on = (type: string, names: Iterable<string>): AclBinding[] => {
     const ofType = acls.filter(({ resourceType }) => resourceType === type)
+    const patterns = ofType.filter(isPattern)
+    const byName = Map.groupBy(
+      ofType.filter((acl) => !isPattern(acl)),
+      (acl) => acl.resourceName,
+    )
     return [...names].flatMap((resourceName) =>
-      ofType
+      [...(byName.get(resourceName) ?? []), ...patterns]
         .filter((acl) => matches(acl, resourceName))
         .map((acl) => ({ ...acl, resourceName, patternType: 'LITERAL' }) as const),
     )
@@ -147,6 +181,10 @@ function isDenial({ permissionType }: AclBinding): boolean {
 
 function isWildcard({ patternType, resourceName }: AclBinding): boolean {
   return patternType === 'LITERAL' && resourceName === '*'
+}
+
+function isPattern(acl: AclBinding): boolean {
+  return acl.patternType !== 'LITERAL' || isWildcard(acl)
 }
 
 function matches(acl: AclBinding, name: string): boolean {

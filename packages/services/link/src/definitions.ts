@@ -2,11 +2,17 @@
 import type { Admin } from '@samsa/client'
 import { LINK_PREFIX, LINK_STATUS_KEY, linkKeys, linkValue } from '@samsa/config'
 import type { LinkReport, Mirror, MirrorPartitionStatus } from '@samsa/config'
-import { partitionKey } from '@samsa/stdx'
+import { chunksOf, partitionKey } from '@samsa/stdx'
 
 const ALL_BROKERS = { type: 'BROKER', name: '' } as const
 /** A broker that has just died is still in the metadata. */
 const STATUS_TIMEOUT_MS = 3000
+/** The controller takes 10,000 records at once. */
+const MAX_KEYS = 8000
+/** A value is limited to 32 KiB. */
+const OFFSETS_PER_KEY = 1500
+
+export type Change = readonly [key: string, value: string | null]
 
 export interface ClusterStatus {
   /** By partition key. */
@@ -27,17 +33,15 @@ export async function readStored(admin: Admin): Promise<Map<string, string>> {
   )
 }
 
-/** Changes all keys or none. Null deletes one. */
-export async function store(
-  admin: Admin,
-  changes: Iterable<readonly [key: string, value: string | null]>,
-): Promise<void> {
+/** Changes the keys in their order, and up to 8,000 of them atomically. Null deletes one. */
+export async function store(admin: Admin, changes: Iterable<Change>): Promise<void> {
   const configs = Array.from(changes, ([name, value]) =>
     value === null
       ? ({ name, operation: 'DELETE' } as const)
       : ({ name, operation: 'SET', value } as const),
   )
-  if (configs.length > 0) (await admin.incrementalAlterConfigs([{ ...ALL_BROKERS, configs }])).all()
+  for (const some of chunksOf(configs, MAX_KEYS))
+    (await admin.incrementalAlterConfigs([{ ...ALL_BROKERS, configs: some }])).all()
 }
 
 export async function storeMirrors(
@@ -48,6 +52,24 @@ export async function storeMirrors(
     admin,
     Array.from(mirrors, ([topic, mirror]) => [linkKeys.mirror(topic), mirror && linkValue(mirror)]),
   )
+}
+
+/** Gives a mirror another state, without what belonged only to the former. */
+export function stateChange(
+  topic: string,
+  { link, topicId, sourceTopicId, createdAtMs }: Mirror,
+  change: Pick<Mirror, 'state'> & Partial<Mirror>,
+): Change {
+  const mirror = { link, topicId, sourceTopicId, createdAtMs, ...change }
+  return [linkKeys.mirror(topic), linkValue(mirror)]
+}
+
+/** Stores what `copiedOffsets` reads. */
+export function copiedChanges(topic: string, offsets: readonly number[]): Change[] {
+  return Array.from(chunksOf(offsets, OFFSETS_PER_KEY), (some, part) => [
+    linkKeys.copied(topic, part),
+    some.join(' '),
+  ])
 }
 
 /** Asks all brokers. It lacks the partitions of those that do not respond. */

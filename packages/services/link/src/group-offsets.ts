@@ -2,8 +2,13 @@ import { KafkaClientError } from '@samsa/client'
 import type { CommittedOffset, GroupListing, NewOffset } from '@samsa/client'
 import type { MirrorPartitionStatus } from '@samsa/config'
 import { messageOf, parsePartitionKey } from '@samsa/stdx'
+import { batchesOf } from './batches.ts'
 import { activeMirrors, isReserved, isSelected } from './round.ts'
 import type { Round } from './round.ts'
+
+/** The offsets of a commit become one batch, which must fit into `message.max.bytes`. */
+const MAX_COMMIT_LENGTH = 250_000
+const OFFSET_RECORD_BYTES = 60
 
 /** A group of the source with its offsets in mirrored topics, by partition key. */
 export interface SourceGroup extends GroupListing {
@@ -55,6 +60,7 @@ export class OffsetCopier {
   ): Promise<void> {
     const query = Object.fromEntries(groups.map(({ groupId }) => [groupId, null]))
     const present = await round.target.listConsumerGroupOffsets(query)
+    await round.confirm()
     const seen = new Map<string, Map<string, number>>()
     const copyGroup = async ({ groupId, offsets }: SourceGroup): Promise<void> => {
       const before = this.#seen.get(groupId) ?? new Map<string, number>()
@@ -86,7 +92,12 @@ export class OffsetCopier {
           commits.push({ ...parsePartitionKey(key), offset, metadata: theirs.metadata })
         else if (isAhead) round.note(`The group ${groupId} is further here than at the source.`)
       }
-      seen.set(groupId, (await commit(round, groupId, commits)) ? after : before)
+      const lengthOf = ({ topic, metadata }: NewOffset): number =>
+        OFFSET_RECORD_BYTES + groupId.length + topic.length + (metadata?.length ?? 0)
+      let isDone = true
+      for (const some of batchesOf(commits, lengthOf, MAX_COMMIT_LENGTH))
+        isDone &&= await commit(round, groupId, some)
+      seen.set(groupId, isDone ? after : before)
     }
     await Promise.all(groups.map(copyGroup))
     this.#seen = seen
@@ -99,7 +110,6 @@ async function commit(
   groupId: string,
   offsets: readonly NewOffset[],
 ): Promise<boolean> {
-  if (offsets.length === 0) return true
   const error = await target.alterConsumerGroupOffsets(groupId, offsets).then(
     (outcomes) => [...outcomes.errors().values()][0],
     (failure: unknown) => failure,

@@ -1,6 +1,5 @@
 import { linkKeys, linkMemory, linkValue } from '@samsa/config'
-import type { LinkLoss, LinkMemory, MirrorPartitionStatus } from '@samsa/config'
-import { partitionKey } from '@samsa/stdx'
+import type { LinkLoss, LinkMemory } from '@samsa/config'
 import { readStatus, store } from './definitions.ts'
 import { MAX_FINDING_LENGTH, MAX_FINDINGS } from './findings.ts'
 import type { Findings } from './findings.ts'
@@ -75,30 +74,6 @@ export class KnownLosses {
     return memory
   }
 }
-
-/** Reports the records of partitions that are not being fetched, of which their leaders know nothing. */
-export async function findStalled(round: Round): Promise<void> {
-  const active = activeMirrors(round)
-  if (active.size === 0) return
-  const stalled = [...(await readStatus(round.target)).partitions.values()].filter(
-    ({ topic, state, problem }) => active.has(topic) && state !== 'diverged' && problem,
-  )
-  if (stalled.length === 0) return
-  const ends = await round.source.listOffsets(
-    stalled.map(({ topic, partition }) => ({ topic, partition, offset: 'latest' })),
-    { timeoutMs: LIST_TIMEOUT_MS },
-  )
-  const withSourceEnd = (status: MirrorPartitionStatus): MirrorPartitionStatus => {
-    const end = ends.get(partitionKey(status.topic, status.partition))
-    return end === undefined || end instanceof Error
-      ? status
-      : { ...status, sourceEndOffset: end.offset }
-  }
-  for (const loss of backlogLosses(stalled.map(withSourceEnd))) round.lose(loss)
-}
-
-/** A partition without a leader at the source must not hold up the round. */
-const LIST_TIMEOUT_MS = 2000
 
 /** Those that do not fit become one loss of the whole link, so that no cutover overlooks them. */
 function limited(losses: readonly LinkLoss[]): LinkLoss[] {

@@ -4,6 +4,7 @@ import { linkConfig } from '@samsa/config'
 import type { LinkDefinitions, LinkReport } from '@samsa/config'
 import { sleep } from '@samsa/ports'
 import type { Logger, World } from '@samsa/ports'
+import { countPromoted } from './round.ts'
 import { RunningLink } from './running-link.ts'
 
 export interface LinkServiceOptions {
@@ -96,10 +97,19 @@ class LinkService {
       this.#links.set(link, entry)
       if (entry.isBusy) continue
       entry.isBusy = true
+      const confirm = () => this.#confirm(link, countPromoted({ link, mirrors }))
       void entry.running
-        .round({ settings, mirrors, stored, reserved })
+        .round({ settings, mirrors, stored, reserved, confirm })
         .then((report) => this.#ended(entry, report))
     }
+  }
+
+  async #confirm(link: string, promoted: number): Promise<void> {
+    const { settings, mirrors } = linkConfig(
+      ((await this.#options.readDefinitions()) ?? NO_LINKS).stored,
+    )
+    if (!settings.has(link) || countPromoted({ link, mirrors }) !== promoted)
+      throw new Error('the link has been cut over or deleted in this round')
   }
 
   async #isActive(): Promise<boolean> {

@@ -1,5 +1,13 @@
 import type { Admin } from '@samsa/client'
-import { isMirrorOf, LINK_NAME, linkConfig, linkKeys, linkMemory, linkValue } from '@samsa/config'
+import {
+  copiedOffsets,
+  isMirrorOf,
+  LINK_NAME,
+  linkConfig,
+  linkKeys,
+  linkMemory,
+  linkValue,
+} from '@samsa/config'
 import type {
   LinkLoss,
   LinkReport,
@@ -9,8 +17,9 @@ import type {
   MirrorPartitionStatus,
 } from '@samsa/config'
 import { listed, partitionKey } from '@samsa/stdx'
-import { readStatus, readStored, store, storeMirrors } from './definitions.ts'
+import { copiedChanges, readStatus, readStored, stateChange, store } from './definitions.ts'
 import { lossesOf, lossesOfCutover } from './losses.ts'
+import { isSelected } from './round.ts'
 import { describe } from './topics.ts'
 
 /** A request that cannot be carried out. Its message says what to do. */
@@ -131,27 +140,57 @@ export class Links {
       state: Exclude<Mirror['state'], 'creating'>
     },
   ): Promise<string[]> {
-    const { mirrors } = await this.view(name)
-    const unknown = topics.find((topic) => !mirrors.some((mirror) => mirror.topic === topic))
-    if (unknown !== undefined) throw new LinkError(`${unknown} is no mirror of the link ${name}.`)
+    const view = await this.view(name)
     const isAffected = ({ state }: Mirror): boolean =>
       change.state === 'mirroring' ? state === 'promoting' : state !== 'promoted'
-    const selected = mirrors
-      .filter(isAffected)
-      .filter(({ topic }) => topics.length === 0 || topics.includes(topic))
+    const selected = selectMirrors(view, topics).filter(isAffected)
     const unready = selected.find(({ state }) => state === 'creating')
     if (unready !== undefined && change.state !== 'promoted')
       throw new LinkError(
         `${unready.topic} has not been created yet. See samsa link status ${name}.`,
       )
-    await storeMirrors(
+    await store(
       this.#admin,
-      selected.map(({ topic, link, topicId, sourceTopicId }) => [
-        topic,
-        { link, topicId, sourceTopicId, ...change },
-      ]),
+      selected.flatMap((mirror) => {
+        const { topic, partitions } = mirror
+        const copied = partitions.map((status) => status?.copiedOffset ?? 0)
+        const ofFailover = change.state === 'promoted' ? copiedChanges(topic, copied) : []
+        return [...ofFailover, stateChange(topic, mirror, change)]
+      }),
     )
     return selected.map(({ topic }) => topic)
+  }
+
+  /**
+   * Call it when the leaders have taken over after a failover. They may have copied more records
+   * than `setState` knew of, which would otherwise be reported as left at the source.
+   */
+  async settle({ mirrors }: LinkView): Promise<void> {
+    const stored = await readStored(this.#admin)
+    const changes = mirrors.flatMap(({ topic, partitions }) => {
+      const exact = (at: number) =>
+        isTakenOver(partitions[at]) ? partitions[at]?.copiedOffset : undefined
+      return copiedChanges(
+        topic,
+        copiedOffsets(stored, topic).map((offset, at) => exact(at) ?? offset),
+      )
+    })
+    await store(
+      this.#admin,
+      changes.filter(([key, value]) => stored.get(key) !== value),
+    )
+  }
+
+  /** Deletes mirrors, so that the link copies them again. */
+  async rebuild(name: string, topics: readonly string[], acceptsLoss: boolean): Promise<void> {
+    const view = await this.view(name)
+    const mirrors = selectMirrors(view, topics)
+    for (const mirror of mirrors) {
+      const obstacle = rebuildObstacle(view, mirror, acceptsLoss)
+      if (obstacle !== undefined) throw new LinkError(`${mirror.topic} is not rebuilt: ${obstacle}`)
+    }
+    const topicIds = mirrors.flatMap(({ topicId }) => topicId ?? [])
+    ;(await this.#admin.deleteTopics({ topicIds })).all()
   }
 
   /** Removes a link with its credentials. Promoted topics and copied ACLs stay. */
@@ -170,18 +209,51 @@ export class Links {
         `The leaders of ${unsettled.topic} have not all taken it over yet. Try again.`,
       )
     const stored = await readStored(this.#admin)
+    const own = new Set(mirrors.map(({ topic }) => topic))
+    const isOwn = (key: string): boolean => {
+      const topic = /^link\.(?:incomplete|copied\.\d+)\.(.+)$/.exec(key)?.[1]
+      if (topic === undefined) return key.startsWith(linkKeys.acls(name))
+      return own.has(topic) || !stored.has(linkKeys.mirror(topic))
+    }
+    // A large link takes several requests, and a mirror cannot outlast its link.
     const keys = [
-      linkKeys.settings(name),
-      linkKeys.secrets(name),
-      linkKeys.memory(name),
+      ...stored.keys().filter(isOwn),
       ...mirrors.map(({ topic }) => linkKeys.mirror(topic)),
-      ...stored.keys().filter((key) => key.startsWith(linkKeys.acls(name))),
+      linkKeys.memory(name),
+      linkKeys.secrets(name),
+      linkKeys.settings(name),
     ]
     await store(
       this.#admin,
       keys.map((key) => [key, null]),
     )
   }
+}
+
+/** Those with these names, or without any all. */
+export function selectMirrors(
+  { name, mirrors }: LinkView,
+  topics: readonly string[],
+): MirrorView[] {
+  const named = new Set(topics)
+  const [unknown] = named.difference(new Set(mirrors.map(({ topic }) => topic)))
+  if (unknown !== undefined) throw new LinkError(`${unknown} is no mirror of the link ${name}.`)
+  return mirrors.filter(({ topic }) => named.size === 0 || named.has(topic))
+}
+
+/** The mirror may be the only copy that is left. */
+function rebuildObstacle(
+  { settings, report }: LinkView,
+  { topic, state, partitions }: MirrorView,
+  acceptsLoss: boolean,
+): string | undefined {
+  if (state !== 'mirroring') return `its state is ${state}.`
+  if (!isSelected(topic, settings.topics, settings.excludedTopics))
+    return 'the link excludes it, and would not copy it again.'
+  if (report?.isSourceReachable !== true) return 'the source cannot be reached.'
+  const stopped = partitions.findIndex((p) => p?.state !== 'mirroring' || p.problem !== undefined)
+  if (stopped < 0 || acceptsLoss) return undefined
+  return `the source may lack its records. ${partitions[stopped]?.problem ?? 'It has not been compared yet.'} --accept-loss deletes them.`
 }
 
 /** Whether a partition is writable, and no transaction of the source can hold up its consumers. */

@@ -18,9 +18,9 @@ export function lossesOf(
   const ofLeaders = unpromoted.flatMap((mirror) => lossesOfMirror(mirror, staleness.length > 0))
   // Of two backlogs of a topic, the service's also counts what no leader has heard of.
   const found = memory?.losses ?? []
-  const behind = new Set(found.filter(({ kind }) => kind === 'records').map(({ topic }) => topic))
-  const isRepeated = ({ kind, topic }: LinkLoss): boolean => kind === 'records' && behind.has(topic)
-  return [...staleness, ...found, ...ofLeaders.filter((loss) => !isRepeated(loss))]
+  const known = new Set(found.map(({ kind, topic }) => `${kind} ${topic}`))
+  const others = ofLeaders.filter(({ kind, topic }) => !known.has(`${kind} ${topic}`))
+  return [...staleness, ...found, ...others]
 }
 
 /**
@@ -54,6 +54,11 @@ export function backlogLosses(partitions: Iterable<MirrorPartitionStatus>): Link
   }))
 }
 
+export function deletionsLoss(topic: string): LinkLoss {
+  const text = `${topic} may have records that the source has deleted or aborted: it was behind for longer than delete.retention.ms. samsa link rebuild copies it again.`
+  return { kind: 'deletions', topic, text }
+}
+
 function stalenessOf(memory: LinkMemory | undefined, nowMs: number): LinkLoss[] {
   if (memory !== undefined && nowMs - memory.reachedAtMs <= STALE_MS) return []
   const text =
@@ -63,7 +68,8 @@ function stalenessOf(memory: LinkMemory | undefined, nowMs: number): LinkLoss[] 
   return [{ kind: 'stale', text, isTemporary: true }]
 }
 
-function lossesOfMirror({ topic, state, partitions }: MirrorView, isStale: boolean): LinkLoss[] {
+function lossesOfMirror(mirror: MirrorView, isStale: boolean): LinkLoss[] {
+  const { topic, state, partitions } = mirror
   const passing = (kind: LinkLoss['kind'], text: string): LinkLoss[] => [
     { kind, topic, text, isTemporary: true },
   ]
@@ -74,6 +80,8 @@ function lossesOfMirror({ topic, state, partitions }: MirrorView, isStale: boole
   if (diverged !== undefined)
     return [{ kind: 'diverged', topic, text: `${topic} has stopped. ${diverged.problem ?? ''}` }]
   const losses = backlogLosses(reported)
+  if ([mirror, ...reported].some(({ mayLackDeletions }) => mayLackDeletions === true))
+    losses.push(deletionsLoss(topic))
   const stalled = reported.find(({ failingForMs = 0 }) => failingForMs > STALE_MS)
   if (stalled !== undefined && !isStale)
     losses.push(

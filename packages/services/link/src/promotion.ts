@@ -1,7 +1,6 @@
-import type { TopicDescription } from '@samsa/client'
 import type { LinkLoss, Mirror, MirrorPartitionStatus } from '@samsa/config'
-import { counted, listed, parsePartitionKey } from '@samsa/stdx'
-import { readStatus, storeMirrors } from './definitions.ts'
+import { counted, listed, parsePartitionKey, sum } from '@samsa/stdx'
+import { copiedChanges, readStatus, stateChange, store } from './definitions.ts'
 import { readGroups } from './group-offsets.ts'
 import { lossesOfCutover } from './losses.ts'
 import { activeMirrors } from './round.ts'
@@ -50,35 +49,15 @@ export class Promotion {
     requireNoLoss(round, mirrors, await copyAll())
     const late = firstChange(ends, await sourceEnds(round, mirrors))
     if (late !== undefined) throw producerObstacle(late)
-    const sums = sumsByTopic(ends)
-    await storeMirrors(
+    const offsets = byTopic(ends)
+    await store(
       round.target,
-      Array.from(mirrors, ([topic, { link, topicId, sourceTopicId }]) => [
-        topic,
-        { link, state: 'promoted', topicId, sourceTopicId, sourceEndSum: sums.get(topic) },
-      ]),
+      [...mirrors].flatMap(([topic, mirror]) => {
+        const copied = offsets.get(topic) ?? []
+        const change = { state: 'promoted', sourceEndSum: sum(copied) } as const
+        return [...copiedChanges(topic, copied), stateChange(topic, mirror, change)]
+      }),
     )
-  }
-}
-
-/** Reports producers that have stayed at the source after a promotion. */
-export async function checkPromoted({ link, mirrors, source, note }: Round): Promise<void> {
-  const promoted = [...mirrors].filter(
-    ([, mirror]) => mirror.link === link && mirror.sourceEndSum !== undefined,
-  )
-  if (promoted.length === 0) return
-  const topics = await describe(
-    source,
-    promoted.map(([name]) => name),
-  )
-  const sums = sumsByTopic(await endOffsets(source, topics.values()))
-  for (const [name, mirror] of promoted) {
-    const topic = topics.get(name)
-    const late = (sums.get(name) ?? 0) - (mirror.sourceEndSum ?? 0)
-    if (late > 0 && isSourceOf(mirror, topic as TopicDescription))
-      note(
-        `The source has got ${counted(late, 'offset')} in ${name} since its promotion. They are not here.`,
-      )
   }
 }
 
@@ -157,11 +136,13 @@ function producerObstacle(key: string): Obstacle {
   return new Obstacle(`the producers of ${parsePartitionKey(key).topic} to stop at the source`)
 }
 
-function sumsByTopic(ends: Ends): Map<string, number> {
-  const sums = new Map<string, number>()
+function byTopic(ends: Ends): Map<string, number[]> {
+  const topics = new Map<string, number[]>()
   for (const [key, offset] of ends) {
-    const { topic } = parsePartitionKey(key)
-    sums.set(topic, (sums.get(topic) ?? 0) + offset)
+    const { topic, partition } = parsePartitionKey(key)
+    const offsets = topics.get(topic) ?? []
+    offsets[partition] = offset
+    topics.set(topic, offsets)
   }
-  return sums
+  return topics
 }

@@ -25,7 +25,7 @@ const target = ours.client().admin()
 function buildRound(groups: string[] = [], fail: Round['fail'] = assert.fail): Round {
   const names = { topics: ['*'], excludedTopics: [], groups, excludedGroups: ['*-local'] }
   const settings = { source: 'old:9092', acls: 'none', ...names } as const
-  const state = { stored: new Map(), mirrors: MIRRORS, reserved: [] }
+  const state = { stored: new Map(), mirrors: MIRRORS, reserved: [], async confirm() {} }
   return { link: 'old', settings, ...state, source, target, note() {}, lose() {}, fail }
 }
 

@@ -1,5 +1,7 @@
 import type { Admin } from '@samsa/client'
+import { isLinkOver } from '@samsa/config'
 import type { LinkDefinitions, LinkLoss, LinkSettings, Mirror } from '@samsa/config'
+import { sumOf } from '@samsa/stdx'
 
 /** What the steps of one round for a link share. */
 export interface Round {
@@ -12,6 +14,11 @@ export interface Round {
   readonly reserved: LinkDefinitions['reserved']
   readonly source: Admin
   readonly target: Admin
+  /**
+   * Rejects if a mirror has been promoted since the round began. A step calls it between reading the
+   * source and writing here: a round can hang on a dead source until that comes back.
+   */
+  readonly confirm: () => Promise<void>
   /** Reports a problem that does not matter for a cutover. */
   readonly note: (text: string) => void
   /** Reports something that is yet to be copied. `promote` waits for it, and `failover` refuses. */
@@ -30,11 +37,20 @@ export function activeMirrors({
   return new Map([...mirrors].filter(([, mirror]) => isActive(mirror)))
 }
 
-/** Whether all mirrors are promoted. The source then changes no ACL and no schema here any more. */
-export function isOver(round: Round): boolean {
-  const isPromoted = ({ link, state }: Mirror): boolean =>
-    link === round.link && state === 'promoted'
-  return activeMirrors(round).size === 0 && round.mirrors.values().some(isPromoted)
+/** Whether all mirrors are promoted. The source then changes nothing here any more. */
+export function isOver(round: Pick<Round, 'link' | 'settings' | 'mirrors'>): boolean {
+  return isLinkOver(round.link, round.settings, round.mirrors)
+}
+
+/** Whether a mirror is promoted. From then on only what belongs to the others follows the source. */
+export function hasCutOver(round: Pick<Round, 'link' | 'mirrors'>): boolean {
+  return countPromoted(round) > 0
+}
+
+export function countPromoted({ link, mirrors }: Pick<Round, 'link' | 'mirrors'>): number {
+  return sumOf(mirrors.values(), (mirror) =>
+    Number(mirror.link === link && mirror.state === 'promoted'),
+  )
 }
 
 /**

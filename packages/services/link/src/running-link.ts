@@ -5,14 +5,17 @@ import type { World } from '@samsa/ports'
 import { messageOf } from '@samsa/stdx'
 import { copyAcls } from './acls.ts'
 import { readStatus } from './definitions.ts'
+import { subjectScopes } from './finality.ts'
 import { Findings, MAX_FINDING_LENGTH, shortened } from './findings.ts'
 import { OffsetCopier, readGroups } from './group-offsets.ts'
-import { findStalled, KnownLosses } from './known-losses.ts'
-import { checkPromoted, Obstacle, Promotion } from './promotion.ts'
+import { KnownLosses } from './known-losses.ts'
+import { checkPartitions } from './partition-checks.ts'
+import { Obstacle, Promotion } from './promotion.ts'
 import { activeMirrors, isOver } from './round.ts'
 import type { Round } from './round.ts'
 import type { SchemaCopier } from './schemas.ts'
 import { sourceOptions } from './source.ts'
+import { reportStranded } from './stranded.ts'
 import { copyTopics } from './topics.ts'
 
 /** Offsets are copied in every round. The rest takes at most a tenth of the time. */
@@ -148,13 +151,13 @@ export class RunningLink {
     const { clock } = this.#world
     const [startedMs, findings] = [clock.monotonicMs(), new Findings()]
     const round = roundOf(basis, findings)
-    await findings.attempt('Topics are not copied', () => copyTopics(round))
     if (!isOver(round)) {
+      await findings.attempt('Topics are not copied', () => copyTopics(round, clock.nowMs()))
       await findings.attempt('ACLs are not copied', () => copyAcls(round, this.#groups))
       await findings.attempt('Schemas are not copied', () => this.#copySchemas(round))
-      await findings.attempt('The lag is unknown', () => findStalled(round))
+      await findings.attempt('The partitions are not checked', () => checkPartitions(round))
     }
-    await checkPromoted(round).catch((error: unknown) =>
+    await reportStranded(round).catch((error: unknown) =>
       findings.note(`The promoted topics are not checked at the source: ${messageOf(error)}`),
     )
     const pauseMs = Math.max(FULL_ROUND_MS, (clock.monotonicMs() - startedMs) / FULL_ROUND_SHARE)
@@ -166,7 +169,7 @@ export class RunningLink {
     const registries = typeof this.#secrets === 'string' ? undefined : this.#secrets.registries
     if (registries === undefined) return
     this.#schemas ??= new (await import('./schemas.ts')).SchemaCopier(this.#world, registries)
-    await this.#schemas.copy(round)
+    await this.#schemas.copy(round, subjectScopes(round))
   }
 }
 

@@ -3,6 +3,8 @@ import { test } from 'node:test'
 import { createNodeWorld } from '@samsa/node-runtime'
 import { SchemaRegistryClient } from '@samsa/serde'
 import { startKafka } from '@samsa/testing'
+import { subjectScopes } from './finality.ts'
+import type { SubjectScope } from './finality.ts'
 import { SchemaCopier } from './schemas.ts'
 
 function record(name: string, type: string): string {
@@ -21,9 +23,12 @@ async function startRegistries() {
   }
   const [source, target] = [await start(), await start()]
   const copier = new SchemaCopier(world, { source: source.stored, target: target.stored })
-  const copy = async (): Promise<string[]> => {
+  const copy = async (
+    scopeOf: (subject: string) => SubjectScope = () => 'all',
+    confirm = async () => {},
+  ): Promise<string[]> => {
     const failures: string[] = []
-    await copier.copy({ fail: (failure) => failures.push(failure) })
+    await copier.copy({ fail: (failure) => failures.push(failure), confirm }, scopeOf)
     return failures
   }
   return Object.assign(owned.move(), { theirs: source.client, ours: target.client, copy })
@@ -91,4 +96,26 @@ test('a subject that comes back with another id is reported until it is deleted 
   await remove(ours)
   assert.deepEqual(await copy(), [])
   assert.equal((await ours.version('order')).id, id)
+})
+
+test('after a cutover only the subjects of mirrors follow, and shared ones only grow', async () => {
+  await using registries = await startRegistries()
+  const { theirs, ours, copy } = registries
+  const subjects = ['a-b-value', 'a-value', 'shop.Price']
+  await theirs.setCompatibility('NONE')
+  for (const subject of subjects) await theirs.register(subject, { schema: '"int"' })
+  await copy()
+  for (const subject of subjects) {
+    await theirs.register(subject, { schema: '"string"' })
+    await theirs.deleteVersion(subject, 1)
+  }
+  const versions = () => Promise.all(subjects.map((subject) => ours.versions(subject)))
+  await copy(undefined, () => Promise.reject(new Error('cut over')))
+  assert.deepEqual(await versions(), [[1], [1], [1]])
+  const mirrors = new Map([
+    ['a-b', { link: 'old', state: 'promoted' }],
+    ['a', { link: 'old', state: 'mirroring' }],
+  ] as const)
+  assert.deepEqual(await copy(subjectScopes({ link: 'old', mirrors })), [])
+  assert.deepEqual(await versions(), [[1], [2], [1, 2]])
 })

@@ -8,6 +8,7 @@ import { contextOf, qualified } from '@samsa/registry'
 import { RegistryError, SchemaRegistryClient, unlessMissing } from '@samsa/serde'
 import type { CompatibilityLevel, RegisteredSchema } from '@samsa/serde'
 import { messageOf } from '@samsa/stdx'
+import type { SubjectScope } from './finality.ts'
 import type { Round } from './round.ts'
 
 /** Records may have the id of a version that was deleted since. */
@@ -33,13 +34,19 @@ export class SchemaCopier {
   readonly #copied = new Map<string, Outline>()
   /** `version subject` of those that this round has found with the same id on both sides. */
   readonly #compared = new Set<string>()
+  /** That of the current round. */
+  #confirm: Round['confirm'] | undefined
 
   constructor(world: World, registries: { source: StoredClient; target: StoredClient }) {
     this.#source = registryClient(world, registries.source)
     this.#target = registryClient(world, registries.target)
   }
 
-  async copy({ fail }: Pick<Round, 'fail'>): Promise<void> {
+  async copy(
+    { fail, confirm }: Pick<Round, 'fail' | 'confirm'>,
+    scopeOf: (subject: string) => SubjectScope,
+  ): Promise<void> {
+    this.#confirm = confirm
     let isComplete = true
     const failed = (subject: string) => (error: unknown) => {
       isComplete = false
@@ -47,10 +54,13 @@ export class SchemaCopier {
     }
     const withDeleted: Outline[] = []
     const copySubject = async (subject: string): Promise<void> => {
+      const scope = scopeOf(subject)
+      if (scope === 'none') return
       const outline = await this.#readOutline(subject)
       if (isDeepStrictEqual(this.#copied.get(subject), outline)) return
       for (const version of outline.versions) await this.#copyVersion(subject, version, [])
-      if (this.#deletedVersions(outline).length > 0) withDeleted.push(outline)
+      if (scope === 'versions') this.#copied.set(subject, outline)
+      else if (this.#deletedVersions(outline).length > 0) withDeleted.push(outline)
       else await this.#finish(outline)
     }
     this.#compared.clear()
@@ -131,6 +141,7 @@ export class SchemaCopier {
 
   /** Runs `change` in the mode IMPORT, in which producers cannot register, and then ends it. */
   async #importing<Result>(subject: string, change: () => Promise<Result>): Promise<Result> {
+    await this.#confirm?.()
     // IMPORT is left over from an attempt that was killed.
     const mode = (await this.#ownMode(subject)) ?? 'IMPORT'
     await this.#target.setMode('IMPORT', subject, { force: true })

@@ -1,7 +1,8 @@
 import { configResourceKey, KafkaClientError } from '@samsa/client'
-import type { Admin, AlterConfigOp, ConfigEntry } from '@samsa/client'
+import type { Admin, AlterConfigOp, ConfigAlteration, ConfigEntry } from '@samsa/client'
 import { ConfigResourceType, definitionOf } from '@samsa/config'
-import { messageOf } from '@samsa/stdx'
+import { chunksOf, messageOf } from '@samsa/stdx'
+import { batchesOf } from './batches.ts'
 import type { Round } from './round.ts'
 
 /**
@@ -25,19 +26,26 @@ const ALSO_INHERITED: ReadonlySet<string> = new Set([
 const LOCAL = /^(?:remote\.|local\.retention\.|internal\.|unclean\.)|\.throttled\.replicas$/
 /** An operator may add it to a mirror whose source has none. */
 const MIN_ISR = 'min.insync.replicas'
+/** Topics in one request. The response has about 40 entries for each. */
+const MAX_DESCRIBED = 500
 
 type Described = Map<string, readonly ConfigEntry[] | Error>
 
 /** By topic. A service without DescribeConfigs has no entries. */
 export async function describeConfigs(admin: Admin, topics: readonly string[]): Promise<Described> {
-  const resources = topics.map((name) => ({ type: 'TOPIC', name }) as const)
-  const outcomes = await admin.describeConfigs(resources)
-  return new Map(
-    resources.map((resource) => {
+  const described: Described = new Map()
+  for (const names of chunksOf(topics, MAX_DESCRIBED)) {
+    const resources = names.map((name) => ({ type: 'TOPIC', name }) as const)
+    const outcomes = await admin.describeConfigs(resources)
+    for (const resource of resources) {
       const outcome = outcomes.get(configResourceKey(resource)) ?? []
-      return [resource.name, KafkaClientError.is(outcome, 'UNSUPPORTED_VERSION') ? [] : outcome]
-    }),
-  )
+      described.set(
+        resource.name,
+        KafkaClientError.is(outcome, 'UNSUPPORTED_VERSION') ? [] : outcome,
+      )
+    }
+  }
+  return described
 }
 
 /** What a new mirror needs before its first record. `copyConfigs` adds the others. */
@@ -56,14 +64,23 @@ export async function copyConfigs(round: Round, topics: readonly string[]): Prom
     describeConfigs(round.source, topics),
     describeConfigs(round.target, topics),
   ])
+  const alterations: ConfigAlteration[] = []
   for (const topic of topics) {
     const [wanted = [], present = []] = [theirs.get(topic), ours.get(topic)]
     if (wanted instanceof Error || present instanceof Error) {
       const error = wanted instanceof Error ? wanted : present
       round.fail(`The configuration of ${topic} cannot be read: ${messageOf(error)}`, topic)
     } else if (wanted.length === 0) round.note(`The source shows no configuration of ${topic}.`)
-    else await alter(round, topic, changesOf(round, topic, wanted, present))
+    else
+      alterations.push({
+        type: 'TOPIC',
+        name: topic,
+        configs: changesOf(round, topic, wanted, present),
+      })
   }
+  const needed = alterations.filter(({ configs }) => configs.length > 0)
+  if (needed.length > 0) await round.confirm()
+  for (const some of batchesOf(needed, ({ configs }) => configs.length)) await alter(round, some)
 }
 
 function changesOf(
@@ -91,12 +108,15 @@ function changesOf(
 }
 
 /** A value that is invalid here must not hold up the others. */
-async function alter(round: Round, name: string, configs: readonly AlterConfigOp[]): Promise<void> {
-  if (configs.length === 0) return
-  const outcomes = await round.target.incrementalAlterConfigs([{ type: 'TOPIC', name, configs }])
-  const [error] = outcomes.errors().values()
-  if (error === undefined) return
-  if (!KafkaClientError.is(error, 'INVALID_CONFIG')) throw error
-  if (configs.length > 1) for (const config of configs) await alter(round, name, [config])
-  else round.note(`${configs[0]?.name} of ${name} is not copied: ${messageOf(error)}`)
+async function alter(round: Round, alterations: readonly ConfigAlteration[]): Promise<void> {
+  const outcomes = await round.target.incrementalAlterConfigs(alterations)
+  for (const alteration of alterations) {
+    const { name, configs } = alteration
+    const error = outcomes.get(configResourceKey(alteration))
+    if (!(error instanceof Error)) continue
+    if (!KafkaClientError.is(error, 'INVALID_CONFIG')) throw error
+    if (configs.length > 1)
+      for (const config of configs) await alter(round, [{ ...alteration, configs: [config] }])
+    else round.note(`${configs[0]?.name} of ${name} is not copied: ${messageOf(error)}`)
+  }
 }

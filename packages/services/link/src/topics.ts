@@ -2,16 +2,20 @@ import { KafkaClientError } from '@samsa/client'
 import type { Admin, TopicDescription } from '@samsa/client'
 import type { Mirror } from '@samsa/config'
 import { ZERO_UUID } from '@samsa/protocol'
-import { isInternalTopic, messageOf } from '@samsa/stdx'
+import { chunksOf, isInternalTopic, messageOf } from '@samsa/stdx'
+import { batchesOf, MAX_RECORDS } from './batches.ts'
 import { storeMirrors } from './definitions.ts'
 import { activeMirrors, isReserved, isSelected } from './round.ts'
 import type { Round } from './round.ts'
 import { copyConfigs, describeConfigs, firstConfigs } from './topic-configs.ts'
 
+/** The metadata records of a new topic besides its partitions: its own, and its first configurations. */
+const TOPIC_RECORDS = 6
+
 type Topics = ReadonlyMap<string, TopicDescription>
 
 /** Creates the mirrors that are missing, and gives the others new partitions and configurations. */
-export async function copyTopics(round: Round): Promise<void> {
+export async function copyTopics(round: Round, nowMs: number): Promise<void> {
   const { link, settings, mirrors, source, target, note } = round
   const listed = (await source.listTopics()).map(({ name }) => name)
   for (const name of settings.topics)
@@ -37,22 +41,28 @@ export async function copyTopics(round: Round): Promise<void> {
   const [theirs, ours] = await Promise.all([describe(source, names), describe(target, names)])
   const isGone = ([name, { state, topicId }]: [string, Mirror]): boolean =>
     state === 'creating' ? !wanted.has(name) : topicId !== ours.get(name)?.topicId
-  const gone = new Map([...unpromoted].filter(isGone).map(([name]) => [name, null]))
-  // If the link still wants a deleted mirror, the next round creates it again.
+  const gone = new Map<string, Mirror | null>()
+  // A deleted mirror that the link still wants stays read-only, and keeps the link from being over.
+  for (const [name] of [...unpromoted].filter(isGone))
+    gone.set(name, wanted.has(name) && !ours.has(name) ? { link, state: 'creating' } : null)
+  if (gone.size > 0) await round.confirm()
   await storeMirrors(target, gone)
   const active = activeMirrors(round)
   const missing: TopicDescription[] = []
-  const mirrored: string[] = []
+  const mirrored = new Map<string, number>()
   for (const [name, topic] of theirs) {
     if (gone.has(name)) continue
     const [own, mirror] = [ours.get(name), active.get(name)]
     if (own === undefined || mirrors.get(name)?.state === 'creating') missing.push(topic)
     else if (own.topicId !== mirror?.topicId)
       round.lose({ kind: 'topic', topic: name, text: isTaken(name) })
-    else if (isSourceOf(mirror, topic)) mirrored.push(name)
+    else if (isSourceOf(mirror, topic)) mirrored.set(name, own.partitions.length)
   }
-  await addPartitions(round, mirrored, theirs, ours)
-  await copyConfigs(round, [...mirrored, ...(await createMirrors(round, missing, ours))])
+  for (const some of batchesOf(missing, ({ partitions }) => TOPIC_RECORDS + partitions.length))
+    for (const [name, count] of await createMirrors(round, some, ours, nowMs))
+      mirrored.set(name, count)
+  await addPartitions(round, mirrored, theirs)
+  await copyConfigs(round, [...mirrored.keys()])
 }
 
 /** Whether the source's topic is still the one that the mirror began with. */
@@ -62,10 +72,13 @@ export function isSourceOf({ sourceTopicId }: Mirror, { topicId }: TopicDescript
 
 /** Those of the topics that exist. */
 export async function describe(admin: Admin, names: readonly string[]): Promise<Topics> {
-  const outcomes = await admin.describeTopics(names)
-  for (const [name, error] of outcomes.errors())
-    if (KafkaClientError.is(error, 'UNKNOWN_TOPIC_OR_PARTITION')) outcomes.delete(name)
-  return outcomes.all()
+  const topics = new Map<string, TopicDescription>()
+  for (const some of chunksOf(names, MAX_RECORDS))
+    for (const [name, outcome] of await admin.describeTopics(some)) {
+      if (!(outcome instanceof Error)) topics.set(name, outcome)
+      else if (!KafkaClientError.is(outcome, 'UNKNOWN_TOPIC_OR_PARTITION')) throw outcome
+    }
+  return topics
 }
 
 /** The end offset of each partition, by its key. */
@@ -80,29 +93,38 @@ export async function endOffsets(
   return new Map(Array.from(listed, ([key, { offset }]) => [key, offset]))
 }
 
+/** `present` has the number of partitions that some mirrors have here. */
 async function addPartitions(
-  { target }: Round,
-  names: readonly string[],
+  round: Round,
+  present: ReadonlyMap<string, number>,
   theirs: Topics,
-  ours: Topics,
 ): Promise<void> {
-  const countIn = (topics: Topics, name: string): number => topics.get(name)?.partitions.length ?? 0
-  const grown = names.filter((name) => countIn(theirs, name) > countIn(ours, name))
-  const totals = grown.map((name) => [name, { total: countIn(theirs, name) }])
-  if (grown.length > 0) (await target.createPartitions(Object.fromEntries(totals))).all()
+  const steps: { name: string; total: number; added: number }[] = []
+  for (const [name, count] of present) {
+    const wanted = theirs.get(name)?.partitions.length ?? 0
+    for (let from = count; from < wanted; from += MAX_RECORDS) {
+      const added = Math.min(MAX_RECORDS, wanted - from)
+      steps.push({ name, total: from + added, added })
+    }
+  }
+  if (steps.length > 0) await round.confirm()
+  for (const some of batchesOf(steps, ({ added }) => added)) {
+    const totals = Object.fromEntries(some.map(({ name, total }) => [name, { total }]))
+    ;(await round.target.createPartitions(totals)).all()
+  }
 }
 
 /**
  * Marks the names as read-only before the topics exist, so that no producer can get in first.
- * Returns the names of the new mirrors.
+ * Returns the number of partitions of each new mirror, which a large one has yet to raise.
  */
 async function createMirrors(
   round: Round,
   topics: readonly TopicDescription[],
   ours: Topics,
-): Promise<string[]> {
+  createdAtMs: number,
+): Promise<Map<string, number>> {
   const { link, settings, source, target, fail } = round
-  if (topics.length === 0) return []
   const described = await describeConfigs(
     source,
     topics.map(({ name }) => name),
@@ -118,13 +140,18 @@ async function createMirrors(
       return []
     }
     const sourceTopicId = topicId === ZERO_UUID ? undefined : topicId
-    const topic = { name, partitions: partitions.length, configs: firstConfigs(entries) }
+    const topic = {
+      name,
+      partitions: Math.min(MAX_RECORDS, partitions.length),
+      configs: firstConfigs(entries),
+    }
     return {
       name,
       sourceTopicId,
       topic: { ...topic, ...(replicationFactor && { replicationFactor }) },
     }
   })
+  await round.confirm()
   await storeMirrors(
     target,
     wanted.map(({ name }) => [name, { link, state: 'creating' }]),
@@ -133,7 +160,8 @@ async function createMirrors(
     wanted.filter(({ name }) => !ours.has(name)).map(({ topic }) => topic),
   )
   const changes = new Map<string, Mirror | null>()
-  for (const { name, sourceTopicId } of wanted) {
+  const counts = new Map<string, number>()
+  for (const { name, sourceTopicId, topic } of wanted) {
     const outcome = created.get(name)
     const own = ours.get(name)
     if (outcome instanceof Error) fail(`${name} cannot be created: ${messageOf(outcome)}`, name)
@@ -141,11 +169,12 @@ async function createMirrors(
     else if (own !== undefined && (await hasRecords(target, own))) changes.set(name, null)
     else {
       const topicId = (outcome ?? own)?.topicId
-      changes.set(name, { link, state: 'mirroring', topicId, sourceTopicId })
+      changes.set(name, { link, state: 'mirroring', topicId, sourceTopicId, createdAtMs })
+      counts.set(name, own?.partitions.length ?? topic.partitions)
     }
   }
   await storeMirrors(target, changes)
-  return [...changes].flatMap(([name, mirror]) => (mirror === null ? [] : name))
+  return counts
 }
 
 async function hasRecords(admin: Admin, topic: TopicDescription): Promise<boolean> {

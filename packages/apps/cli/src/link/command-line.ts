@@ -44,6 +44,15 @@ export function link(root: Command, terminal: Terminal, exit: (code: number) => 
       async (name, topics, options) =>
         await (await verbs()).failover(terminal, name, topics, options),
     )
+  verb('rebuild', 'delete mirrors, and copy them again')
+    .argument('<name>')
+    .argument('<topics...>')
+    .option('--accept-loss', 'also one that may have records which the source lacks')
+    .addOption(timeoutOption())
+    .action(
+      async (name, topics, options) =>
+        await (await verbs()).rebuild(terminal, name, topics, options),
+    )
   verb('delete', 'remove a link whose topics are promoted or deleted, with its credentials')
     .argument('<name>')
     .action(async (name, options) => await (await verbs()).remove(terminal, name, options))

@@ -4,7 +4,7 @@ import { cutoverLosses, isTakenOver, LinkError } from '@samsa/link'
 import type { Links, LinkView, MirrorView } from '@samsa/link'
 import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
-import { counted, listed, messageOf } from '@samsa/stdx'
+import { counted, listed, messageOf, sumOf } from '@samsa/stdx'
 import { CommandError } from '@samsa/terminal'
 import type { Terminal } from '@samsa/terminal'
 import type { ConnectionOptions } from '../connection.ts'
@@ -46,7 +46,12 @@ export async function create(
     const secrets = await readSecrets(world, options)
     await links.create(name, settingsOf({ ...DEFAULTS, ...shownOf(secrets) }, options), secrets)
     const view = await follow(terminal, links, name, options, (now) => {
-      if (now === undefined || now.report === undefined) return 'the brokers to reach the source'
+      if (now === undefined || (now.report === undefined && now.mirrors.length === 0))
+        return 'the brokers to reach the source'
+      if (now.report === undefined) {
+        const count = sumOf(now.mirrors, ({ partitions }) => partitions.length)
+        return `the first round, which has created ${counted(count, 'partition')}`
+      }
       const starting = now.mirrors.filter(({ state, partitions }) =>
         state === 'creating' ? now.report?.problems.length === 0 : !hasBegun(partitions),
       )
@@ -68,10 +73,16 @@ export async function update(
   options: DefinitionOptions & WaitOptions,
 ): Promise<void> {
   await withLinks(options, async (links, world) => {
-    const { settings } = await links.view(name)
+    const { settings, mirrors } = await links.view(name)
     const secrets = await readNewSecrets(world, name, settings, options)
     const revision = (settings.revision ?? 0) + 1
-    const shown = secrets && shownOf(secrets)
+    const promoted = mirrors.filter(({ state }) => state === 'promoted').length
+    // Only new topics make a link go on after its last mirror was promoted.
+    const isReopened = options.topics !== undefined && promoted === mirrors.length
+    const shown = {
+      ...(secrets && shownOf(secrets)),
+      ...(isReopened && { promotedBefore: promoted }),
+    }
     await links.update(name, settingsOf({ ...settings, ...shown, revision }, options), secrets)
     if (secrets !== undefined) terminal.err(storedSecretsNotice(secrets))
     const view = await follow(terminal, links, name, options, (now) =>
@@ -144,14 +155,37 @@ export async function failover(
       )
     const copiedAtMs = before.report?.offsetsCopiedAtMs
     const names = await links.setState(name, topics, { state: 'promoted' })
-    const { mirrors } = await untilWritable(terminal, links, name, names, options)
+    // The link may have added a mirror meanwhile, which would keep it going.
+    if (topics.length === 0) names.push(...(await links.setState(name, [], { state: 'promoted' })))
+    const view = await untilWritable(terminal, links, name, names, options)
+    await links.settle(view)
     await terminal.out(result('Failed over', name, names) + lossLines(losses))
-    for (const mirror of mirrors.filter(({ topic }) => names.includes(topic)))
-      await terminal.out(abortedLine(mirror))
+    for (const mirror of mirrorsAmong(view, names)) await terminal.out(abortedLine(mirror))
     if (copiedAtMs !== undefined && names.length > 0)
       await terminal.out(
         `Groups continue at their offsets of ${new Date(copiedAtMs).toISOString()}.\n`,
       )
+  })
+}
+
+/** Waits until the new mirrors have begun. */
+export async function rebuild(
+  terminal: Terminal,
+  name: string,
+  topics: readonly string[],
+  options: CutoverOptions,
+): Promise<void> {
+  await withLinks(options, async (links) => {
+    const former = new Set(mirrorsAmong(await links.view(name), topics).map((m) => m.topicId))
+    await links.rebuild(name, topics, options.acceptLoss === true)
+    const isNew = ({ topicId, partitions }: MirrorView): boolean =>
+      topicId !== undefined && !former.has(topicId) && partitions.length > 0 && hasBegun(partitions)
+    const view = await follow(terminal, links, name, options, (now) => {
+      const count =
+        new Set(topics).size - (now ? mirrorsAmong(now, topics).filter(isNew).length : 0)
+      return count === 0 ? undefined : `${counted(count, 'mirror')} to begin again`
+    })
+    await printLink(terminal, view)
   })
 }
 
@@ -218,6 +252,11 @@ function result(did: string, link: string, topics: readonly string[]): string {
   return `${did} ${topics.length > 10 ? counted(topics.length, 'topic') : listed(topics)}. Start the clients against this cluster.\n`
 }
 
+function mirrorsAmong({ mirrors }: LinkView, topics: readonly string[]): MirrorView[] {
+  const named = new Set(topics)
+  return mirrors.filter(({ topic }) => named.has(topic))
+}
+
 function abortedLine({ topic, partitions }: MirrorView): string {
   const count = partitions.reduce((sum, status) => sum + (status?.abortedTransactions ?? 0), 0)
   if (count === 0) return ''
@@ -235,7 +274,7 @@ async function untilWritable(
   return await follow(terminal, links, name, options, (view) => {
     if (view === undefined) return 'the brokers to learn of the link'
     check?.(view)
-    const mirrors = view.mirrors.filter(({ topic }) => topics.includes(topic))
+    const mirrors = mirrorsAmong(view, topics)
     if (mirrors.some(({ state }) => state !== 'promoted'))
       return view.report?.obstacle ?? view.report?.problems[0] ?? 'the next round of the link'
     const count = mirrors
@@ -257,6 +296,7 @@ async function follow(
   const seen = new Set<string>()
   let [last, progressAtMs] = ['', clock.monotonicMs()]
   for (;;) {
+    const startedMs = clock.monotonicMs()
     let reason: string | undefined
     try {
       const view = (await links.list()).find((link) => link.name === name)
@@ -272,6 +312,7 @@ async function follow(
     seen.add((last = reason))
     if (clock.monotonicMs() - progressAtMs >= timeout * 1000)
       throw new LinkError(`No progress for ${timeout} s, while waiting for ${reason}`)
-    await sleep(clock, POLL_MS, interrupted)
+    // The status of many partitions is work for the brokers.
+    await sleep(clock, Math.max(POLL_MS, clock.monotonicMs() - startedMs), interrupted)
   }
 }

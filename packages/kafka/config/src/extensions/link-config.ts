@@ -5,7 +5,7 @@ import type { Properties } from '../config-entry.ts'
 
 export const LINK_PREFIX = 'link.'
 /** The keys whose values DescribeConfigs shows. */
-export const PUBLIC_LINK_KEY = /^link\.(?:settings|mirror|acls|memory)\./
+export const PUBLIC_LINK_KEY = /^link\.(?:settings|mirror|acls|memory|copied|incomplete)\./
 export const LINK_NAME = /^[\w-]{1,64}$/
 /** A broker that is asked for this key returns a `LinkStatus` in entries that begin with it. */
 export const LINK_STATUS_KEY = 'samsa.link.status'
@@ -15,6 +15,10 @@ export const linkKeys = {
   settings: (link: string): string => `link.settings.${link}`,
   secrets: (link: string): string => `link.secrets.${link}`,
   mirror: (topic: string): string => `link.mirror.${topic}`,
+  /** Has the id of a mirror topic that may lack deletions. */
+  incomplete: (topic: string): string => `link.incomplete.${topic}`,
+  /** They have the offsets up to which a promoted topic is a copy; see `copiedOffsets`. */
+  copied: (topic: string, part: number): string => `link.copied.${part}.${topic}`,
   /** Has a `LinkMemory`. */
   memory: (link: string): string => `link.memory.${link}`,
   /** Followed by one character. They list the ACLs that the link has created. */
@@ -34,6 +38,8 @@ export interface LinkSettings {
   readonly copiesSchemas?: boolean | undefined
   /** By default that of this cluster. */
   readonly replicationFactor?: number | undefined
+  /** So many mirrors were promoted when the topics were last changed. They do not end the link. */
+  readonly promotedBefore?: number | undefined
   /** Each `samsa link update` raises it, and waits for a report that has it. */
   readonly revision?: number | undefined
 }
@@ -51,6 +57,8 @@ export interface LinkSecrets {
 
 const MIRROR_STATES = ['creating', 'mirroring', 'promoting', 'promoted'] as const
 
+const UNPARSED_KINDS: ReadonlySet<unknown> = new Set(['acls', 'memory', 'copied', 'incomplete'])
+
 export interface Mirror {
   readonly link: string
   /** Clients can write only in the state `promoted`. */
@@ -59,6 +67,10 @@ export interface Mirror {
   readonly topicId?: string | undefined
   /** Absent if the source has no topic ids. */
   readonly sourceTopicId?: string | undefined
+  /** On the wall clock. Absent for a topic that had records before it became a mirror. */
+  readonly createdAtMs?: number | undefined
+  /** It may have missed tombstones or markers. It has its own key, so that no change undoes it. */
+  readonly mayLackDeletions?: boolean | undefined
   /** With `promoting`: it does not wait for the consumers at the source to stop. */
   readonly ignoresConsumers?: boolean | undefined
   /** With `promoting`: it goes on although something is left behind. */
@@ -108,13 +120,17 @@ export interface MirrorPartitionStatus {
   /** Offsets that the source deleted before this leader could copy them. */
   readonly missedOffsets: number
   readonly problem?: string | undefined
+  /** Set once this leader has seen a gap that may hide tombstones or markers. */
+  readonly mayLackDeletions?: boolean | undefined
+  /** The records before it are the source's. Unknown to a leader that began after the cutover. */
+  readonly copiedOffset?: number | undefined
   /** For how long this leader has had a problem. */
   readonly failingForMs?: number | undefined
 }
 
 /** Something that a cutover now would leave behind. */
 export interface LinkLoss {
-  readonly kind: 'records' | 'diverged' | 'topic' | 'acls' | 'uncopied' | 'stale'
+  readonly kind: 'records' | 'diverged' | 'deletions' | 'topic' | 'acls' | 'uncopied' | 'stale'
   /** The topic whose cutover it concerns. Without one it concerns every cutover of the link. */
   readonly topic?: string | undefined
   /** A sentence that names what is lost. */
@@ -165,7 +181,7 @@ export function linkConfig(properties: Properties): LinkConfig {
     if (!key.startsWith(LINK_PREFIX)) continue
     const [, kind, name = ''] = /^link\.(\w+)\.(.+)$/.exec(key) ?? []
     if (kind === 'memory') remembered.push(name)
-    if (kind === 'acls' || kind === 'memory') continue
+    if (UNPARSED_KINDS.has(kind)) continue
     const value = parseObject(text)
     const isOfLink = LINK_NAME.test(name)
     const isOfTopic = invalidTopicName(name) === undefined && !isInternalTopic(name)
@@ -174,7 +190,31 @@ export function linkConfig(properties: Properties): LinkConfig {
     else if (kind === 'mirror' && isOfTopic && isMirror(value)) mirrors.set(name, value)
     else invalidKeys.push(key)
   }
+  for (const [topic, mirror] of mirrors)
+    if (properties.get(linkKeys.incomplete(topic)) === (mirror.topicId ?? null))
+      mirrors.set(topic, { ...mirror, mayLackDeletions: true })
   return { settings, secrets, mirrors, remembered, invalidKeys }
+}
+
+/** Whether all mirrors of a link are promoted. Its source then changes nothing here any more. */
+export function isLinkOver(
+  link: string,
+  settings: LinkSettings | undefined,
+  mirrors: LinkConfig['mirrors'],
+): boolean {
+  const own = [...mirrors.values()].filter((mirror) => mirror.link === link)
+  const isNew = own.length > (settings?.promotedBefore ?? 0)
+  return isNew && own.every(({ state }) => state === 'promoted')
+}
+
+/** For each partition of a promoted topic, the offset before which its records are the source's. */
+export function copiedOffsets(properties: Properties, topic: string): number[] {
+  const offsets: number[] = []
+  for (let part = 0; ; part++) {
+    const text = properties.get(linkKeys.copied(topic, part))
+    if (text === undefined) return offsets
+    for (const word of text.split(' ')) offsets.push(Number(word) || 0)
+  }
 }
 
 /** Undefined if none is stored. */
@@ -220,9 +260,17 @@ export function linkChangeProblem(
     (link) => !after.settings.has(link) && !before.remembered.includes(link),
   )
   if (orphan !== undefined) return `There is no link ${orphan}.`
-  for (const [topic, { link }] of after.mirrors)
+  const over = new Set(
+    after.settings
+      .keys()
+      .filter((link) => isLinkOver(link, after.settings.get(link), before.mirrors)),
+  )
+  for (const [topic, { link }] of after.mirrors) {
     if (!after.settings.has(link) || !after.secrets.has(link))
       return `${topic} needs the link ${link}, which would not exist.`
+    if (over.has(link) && !before.mirrors.has(topic))
+      return `The link ${link} has been cut over, and cannot get the mirror ${topic}.`
+  }
   return undefined
 }
 

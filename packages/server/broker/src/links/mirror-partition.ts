@@ -4,7 +4,9 @@ import type { Clock, Logger } from '@samsa/ports'
 import { buildEndTxnMarker } from '@samsa/protocol'
 import { FIRST_MIRRORED_PRODUCER_ID, MirrorLog } from '@samsa/replication'
 import { present } from '@samsa/stdx'
+import { code } from '../base/error-codes.ts'
 import type { Partition } from '../replicas/partitions/partition.ts'
+import { GapWatch } from './gap-watch.ts'
 
 /** Fetches pause while so much waits for the followers, which would otherwise leave the ISR. */
 const MAX_UNCOMMITTED_BYTES = 16 * 1024 * 1024
@@ -22,6 +24,10 @@ export class MirrorPartition {
   copiedBytes = 0
   readonly #clock: Clock
   readonly #logger: Logger
+  readonly #gaps: GapWatch
+  /** Whether this leader began before the cutover, so that it knows where local records begin. */
+  readonly #hasMirrored: boolean
+  #copiedAtCutover: number | undefined
   #uncommittedBytes = 0
   #abortedTransactions = 0
   /** The end of the log after `takeOver`; -1 before. */
@@ -36,6 +42,8 @@ export class MirrorPartition {
     this.leaderEpoch = partition.leaderEpoch
     this.#clock = clock
     this.#logger = logger
+    this.#gaps = new GapWatch(clock, mirror.createdAtMs)
+    this.#hasMirrored = mirror.state !== 'promoted'
     this.log = new MirrorLog({
       leaderEpoch: this.leaderEpoch,
       log: () => this.#local,
@@ -56,6 +64,7 @@ export class MirrorPartition {
     if (this.#isTakenOver) return
     const { partition, leaderEpoch } = this
     const nowMs = this.#clock.nowMs()
+    if (this.#hasMirrored) this.#copiedAtCutover ??= this.#copiedBefore(this.#local.logEndOffset)
     for (const { producerId, producerEpoch, coordinatorEpoch } of this.#openTransactions()) {
       const marker = buildEndTxnMarker({
         type: 'ABORT',
@@ -92,6 +101,11 @@ export class MirrorPartition {
         : this.#local.firstUnstableOffset !== undefined,
       abortedTransactions: this.#abortedTransactions,
       missedOffsets: log.missedOffsets,
+      mayLackDeletions: this.#gaps.isSuspect || undefined,
+      copiedOffset:
+        this.mirror.state === 'promoted'
+          ? this.#copiedAtCutover
+          : this.#copiedBefore(this.#local.highWatermark),
       problem: this.#problem,
       failingForMs:
         this.#problem === undefined ? undefined : nowMs - (this.#failingSinceMs ?? nowMs),
@@ -100,6 +114,7 @@ export class MirrorPartition {
 
   /** Call it every second. Notes when a problem begins, and logs each divergence once. */
   watch(): void {
+    this.#gaps.check(this.#local)
     if (this.#problem === undefined) this.#failingSinceMs = undefined
     else this.#failingSinceMs ??= this.#clock.monotonicMs()
     const problem = this.#state === 'diverged' ? this.#problem : undefined
@@ -112,7 +127,14 @@ export class MirrorPartition {
   }
 
   get #problem(): string | undefined {
-    return this.#isTakenOver ? undefined : (this.sourceProblem ?? this.log.problem)
+    if (this.#isTakenOver) return undefined
+    if (this.#awaitsMark) return 'It pauses until the link has stored that it may lack deletions.'
+    return this.sourceProblem ?? this.log.problem
+  }
+
+  /** The next leader would not see a gap that this one has appended. */
+  get #awaitsMark(): boolean {
+    return this.#gaps.isSuspect && this.mirror.mayLackDeletions !== true
   }
 
   get #isTakenOver(): boolean {
@@ -130,6 +152,12 @@ export class MirrorPartition {
     return present(this.partition.log, 'a mirror partition has a log')
   }
 
+  /** The source may commit a transaction that is open here. */
+  #copiedBefore(endOffset: number): number {
+    if (this.#state === 'diverged') return 0
+    return Math.min(endOffset, this.#local.firstUnstableOffset ?? endOffset)
+  }
+
   #openTransactions(): ReturnType<PartitionLog['activeProducers']> {
     if (this.#local.firstUnstableOffset === undefined) return []
     return this.#local
@@ -143,6 +171,8 @@ export class MirrorPartition {
   #append(records: Uint8Array): number {
     const { leader } = this.partition
     const { byteLength } = records
+    this.#gaps.inspect(records, this.#local)
+    if (this.#awaitsMark) return code.INVALID_RECORD
     const outcome = leader.appendMirrored(records, this.leaderEpoch, this.#clock.nowMs())
     if (!('baseOffset' in outcome)) return outcome.errorCode
     this.copiedBytes += byteLength

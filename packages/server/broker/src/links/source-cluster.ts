@@ -13,7 +13,10 @@ import type { MirrorPartition } from './mirror-partition.ts'
 import { rejection, SourceConnection } from './source-connection.ts'
 import { sourceLink } from './source-link.ts'
 
-type SourceTopic = MetadataResponse['topics'][number]
+type Described = MetadataResponse['topics'][number]
+type SourceTopic = Omit<Described, 'partitions'> & {
+  readonly partitions: ReadonlyMap<number, Described['partitions'][number]>
+}
 
 const REFRESH_MS = 5000
 /** After an error. It doubles up to `REFRESH_MS` while errors go on. */
@@ -149,7 +152,7 @@ export class SourceCluster {
 
   #assignAll({ brokers, topics }: MetadataResponse): void {
     const addresses = new Map(brokers.map((broker) => [broker.nodeId, broker]))
-    const byName = new Map(topics.map((topic) => [topic.name, topic]))
+    const byName = new Map(topics.map((topic) => [topic.name, indexed(topic)]))
     if (brokers.length > 0) this.#brokers = brokers
     for (const mirror of this.#mirrors.keys()) {
       const topic = byName.get(mirror.partition.topic)
@@ -179,7 +182,7 @@ export class SourceCluster {
     const hasId = topicId !== ZERO_UUID
     mirror.isReplaced = hasId && topicId !== (mirror.mirror.sourceTopicId ?? topicId)
     if (mirror.isReplaced) return 'The source has another topic with this name now.'
-    const atSource = partitions.find(({ partitionIndex }) => partitionIndex === index)
+    const atSource = partitions.get(index)
     if (atSource === undefined) return 'The source has no such partition.'
     const address = addresses.get(atSource.leaderId)
     if (address === undefined) return 'The partition has no leader at the source.'
@@ -210,6 +213,10 @@ export class SourceCluster {
     this.#connections.set(key, connection)
     return connection
   }
+}
+
+function indexed(topic: Described): SourceTopic {
+  return { ...topic, partitions: new Map(topic.partitions.map((p) => [p.partitionIndex, p])) }
 }
 
 function parseAddresses(servers: string): HostAndPort[] {

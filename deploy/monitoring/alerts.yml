@@ -110,6 +110,27 @@ groups:
         annotations:
           summary: The event loop of {{ $labels.instance }} is nearly always busy.
           description: Add brokers, use larger batches, or set quotas.
+      - alert: SamsaMirrorStopped
+        expr: max by (job, link, topic) (samsa_link_partition_failing) > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: The link {{ $labels.link }} does not copy {{ $labels.topic }}.
+          description: samsa link status shows the reason.
+      - alert: SamsaMirrorFarBehind
+        expr: sum by (job, link, topic) (samsa_link_lag) > 100000
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: The mirror {{ $labels.topic }} is {{ $value | humanize }} offsets behind its source.
+          description: A failover would lose them. Check the network, and the quotas at the source.
+      - alert: SamsaLinkProblem
+        expr: samsa_link_problems > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: The link {{ $labels.link }} has a problem.
+          description: samsa link status names what is not copied, or what only the source has.
   - name: samsa-applications
     rules:
       - alert: SamsaGroupNotConsuming

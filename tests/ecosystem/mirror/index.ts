@@ -2,6 +2,7 @@ import { mirrorComparison } from './comparison.ts'
 import { mirrorExactlyOnce } from './exactly-once.ts'
 import { mirrorGuide } from './guide.ts'
 import { linkCredentials } from './link-credentials.ts'
+import { linkFailover } from './link-failover.ts'
 import { linkSuite } from './link.ts'
 
 export const mirrorSuites = [
@@ -10,4 +11,5 @@ export const mirrorSuites = [
   mirrorExactlyOnce,
   linkSuite,
   linkCredentials,
+  linkFailover,
 ]

@@ -17,7 +17,7 @@ import { captureConfig } from '../cdc/setup.ts'
 const read = (path: string): string => readFileSync(join(repositoryDir, path), 'utf8')
 /** They need a SASL listener, a recent election or load, or a record that a queue has dropped. */
 const OCCASIONAL =
-  /memory_container|authentication|expired_connections|election_latency|partition_load_time|group_dropped/
+  /memory_container|authentication|expired_connections|election_latency|partition_load_time|group_dropped|samsa_link_/
 /** These nodes have no tiered storage. */
 const TIERED = /remote(?!time)/
 

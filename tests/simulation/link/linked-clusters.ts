@@ -21,6 +21,8 @@ export interface LinkedOptions {
   readonly configOf?: (side: Side) => Readonly<Record<string, string>>
   /** By the services of the target. */
   readonly reserved?: readonly ReservedResource[]
+  /** Whether the source's nodes have the service of links too. */
+  readonly isReversible?: boolean
   readonly print?: ((line: string) => void) | undefined
 }
 
@@ -31,7 +33,10 @@ export class LinkedClusters {
   readonly #contexts = new Map<number, BrokerContext>()
   readonly #services = new Map<number, SimNode>()
 
-  constructor(seed: number, { size, config, configOf, reserved = [], print }: LinkedOptions) {
+  constructor(
+    seed: number,
+    { size, config, configOf, reserved = [], isReversible = false, print }: LinkedOptions,
+  ) {
     const ids = { source: [1, 2, 3].slice(0, size), target: [4, 5, 6].slice(0, size) }
     const sideOf = (id: number): Side => (id < 4 ? 'source' : 'target')
     const [replicas, minIsr] = [String(size), size === 1 ? '1' : '2']
@@ -58,7 +63,7 @@ export class LinkedClusters {
       logged: (error) => this.nodes.simulation.fail(error),
       ...(print && { print }),
     })
-    for (const id of ids.target) this.#startService(id, print)
+    for (const id of isReversible ? all : ids.target) this.#startService(id, print)
   }
 
   servers(side: Side): string {

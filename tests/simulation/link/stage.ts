@@ -47,6 +47,7 @@ export async function aclsOfAnn(admin: Admin): Promise<string[]> {
 export async function withLink(run: (stage: Stage) => Promise<void>): Promise<void> {
   const clusters = new LinkedClusters(1, {
     size: 1,
+    isReversible: true,
     config: {
       'authorizer.class.name': STANDARD_AUTHORIZER,
       'allow.everyone.if.no.acl.found': 'true',

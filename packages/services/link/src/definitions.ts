@@ -1,5 +1,5 @@
 // Reads and changes links at the brokers, with DescribeConfigs and IncrementalAlterConfigs.
-import type { Admin } from '@samsa/client'
+import type { Admin, DescribeConfigsOptions } from '@samsa/client'
 import { LINK_PREFIX, LINK_STATUS_KEY, linkKeys, linkValue } from '@samsa/config'
 import type { LinkReport, Mirror, MirrorPartitionStatus } from '@samsa/config'
 import { chunksOf, partitionKey } from '@samsa/stdx'
@@ -24,8 +24,11 @@ export interface ClusterStatus {
 }
 
 /** The keys of all links, without their secrets. */
-export async function readStored(admin: Admin): Promise<Map<string, string>> {
-  const [entries = []] = (await admin.describeConfigs([ALL_BROKERS])).all().values()
+export async function readStored(
+  admin: Admin,
+  options: DescribeConfigsOptions = {},
+): Promise<Map<string, string>> {
+  const [entries = []] = (await admin.describeConfigs([ALL_BROKERS], options)).all().values()
   return new Map(
     entries.flatMap(({ name, value }) =>
       name.startsWith(LINK_PREFIX) && value !== null ? [[name, value]] : [],

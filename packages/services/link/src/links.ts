@@ -20,6 +20,7 @@ import { listed, partitionKey } from '@samsa/stdx'
 import { copiedChanges, readStatus, readStored, stateChange, store } from './definitions.ts'
 import { lossesOf, lossesOfCutover } from './losses.ts'
 import { isSelected } from './round.ts'
+import type { StoredLink } from './stranded.ts'
 import { describe } from './topics.ts'
 
 /** A request that cannot be carried out. Its message says what to do. */
@@ -101,6 +102,22 @@ export class Links {
     if (view !== undefined) return view
     const others = all.length === 0 ? 'none' : listed(all.map((link) => link.name))
     throw new LinkError(`There is no link ${name}. The cluster has ${others}.`)
+  }
+
+  async stored(name: string): Promise<StoredLink> {
+    const stored = await readStored(this.#admin)
+    const { settings, mirrors } = linkConfig(stored)
+    const own = settings.get(name)
+    if (own === undefined) throw new LinkError(`There is no link ${name}.`)
+    return { link: name, settings: own, stored, mirrors }
+  }
+
+  /** The link of which a topic is a read-only mirror. It asks only one broker. */
+  async linkOf(topic: string, topicId: string, timeoutMs: number): Promise<string | undefined> {
+    const options = { configNames: [linkKeys.mirror(topic)], timeoutMs }
+    const mirror = linkConfig(await readStored(this.#admin, options)).mirrors.get(topic)
+    if (mirror === undefined || mirror.state === 'promoted') return undefined
+    return isMirrorOf(mirror, topicId) ? mirror.link : undefined
   }
 
   async create(name: string, settings: LinkSettings, secrets: LinkSecrets): Promise<void> {

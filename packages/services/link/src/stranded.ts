@@ -50,9 +50,9 @@ export async function reportStranded(round: Round): Promise<void> {
     const count = countOffsets(own)
     const finding =
       mirror?.sourceEndSum === undefined
-        ? `The source has up to ${count} in ${topic} that are not here.`
+        ? `The source has up to ${count} in ${topic} that this cluster lacks.`
         : `The source has got ${count} in ${topic} since its promotion. They are not here.`
-    round.note(finding)
+    round.note(`${finding} samsa link export prints their records.`)
   }
 }
 

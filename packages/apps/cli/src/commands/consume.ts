@@ -42,16 +42,19 @@ const NO_VALUE = Buffer.alloc(0)
 const formats: { readonly [name: string]: (record: Shown, place: Place) => Line } = {
   value: (record) => record.value ?? NO_VALUE,
   'key-value': (record) => Buffer.concat([record.key ?? NULL, TAB, record.value ?? NULL]),
-  json: (record, place) =>
-    JSON.stringify({
-      topic: place.topic,
-      partition: place.partition,
-      offset: record.offset,
-      timestamp: record.timestamp,
-      key: toJson(record.key),
-      value: toJson(record.value),
-      headers: record.headers.map((header) => [header.key, toJson(header.value)]),
-    }),
+  json: jsonLine,
+}
+
+export function jsonLine(record: Shown, place: Place): string {
+  return JSON.stringify({
+    topic: place.topic,
+    partition: place.partition,
+    offset: record.offset,
+    timestamp: record.timestamp,
+    key: toJson(record.key),
+    value: toJson(record.value),
+    headers: record.headers.map((header) => [header.key, toJson(header.value)]),
+  })
 }
 
 function toJson(bytes: Buffer | null): string | { base64: string } | null {

@@ -2,6 +2,7 @@ import { Admin } from '@samsa/client'
 import type { Cluster } from '@samsa/client'
 import { critical, note, warning } from '@samsa/health'
 import type { Finding } from '@samsa/health'
+import { linkFindings, Links } from '@samsa/link'
 import {
   compareViews,
   diagnose,
@@ -66,6 +67,7 @@ async function examine(cluster: Cluster, findsWorkers: boolean): Promise<Finding
     longTransactions(admin, state),
     findDroppedRecords(admin, cluster.world.clock.nowMs()).then((found) => [...found.values()]),
     exposedServices(admin),
+    new Links(admin).list().then((links) => links.flatMap(linkFindings)),
     ...(findsWorkers ? [clusterCaptureFindings(admin)] : []),
   ]
   const results = await Promise.all(checks.map((check) => check.catch(failedCheck)))

@@ -24,6 +24,11 @@ export function link(root: Command, terminal: Terminal, exit: (code: number) => 
     .action(async (name, options) =>
       exit(await (await import('./status.ts')).status(terminal, name, options)),
     )
+  atSource(verb('verify', 'compare the records of both sides, and say what a failover would lose'))
+    .argument('[topics...]', 'by default all')
+    .action(async (name, topics, options) =>
+      exit(await (await import('./both-sides.ts')).verify(terminal, name, topics, options)),
+    )
   verb('promote', 'wait until the source is idle and all is copied, then make mirrors writable')
     .argument('<name>')
     .argument('[topics...]', 'by default all')
@@ -44,6 +49,24 @@ export function link(root: Command, terminal: Terminal, exit: (code: number) => 
       async (name, topics, options) =>
         await (await verbs()).failover(terminal, name, topics, options),
     )
+  atSource(verb('export', 'print the records that only the source has after a cutover, as JSON'))
+    .argument('[topics...]', 'by default all')
+    .option('--from-beginning', 'also compare the offsets before the cutover')
+    .action(async (name, topics, options) =>
+      exit(await (await import('./both-sides.ts')).exportStranded(terminal, name, topics, options)),
+    )
+  atSource(verb('reverse', 'after a cutover, make the old site a mirror of this cluster'))
+    .option('--as <name>', 'the name of the link at the old site', 'back')
+    .option('--link-config <file>', "the new link's client file for this cluster, which is stored")
+    .option('-r, --registry <url,…>', "this cluster's registry, as the old site reaches it")
+    .option('--source-registry <url,…>', "the old site's registry, as its brokers reach it")
+    .option('--source-registry-config <file>', 'a client file for --source-registry')
+    .option('--accept-loss', 'delete topics at the old site that have records which are not here')
+    .addOption(timeoutOption())
+    .action(
+      async (name, options) =>
+        await (await import('./reverse.ts')).reverse(terminal, name, options),
+    )
   verb('rebuild', 'delete mirrors, and copy them again')
     .argument('<name>')
     .argument('<topics...>')
@@ -56,6 +79,14 @@ export function link(root: Command, terminal: Terminal, exit: (code: number) => 
   verb('delete', 'remove a link whose topics are promoted or deleted, with its credentials')
     .argument('<name>')
     .action(async (name, options) => await (await verbs()).remove(terminal, name, options))
+}
+
+/** The command itself connects to the source. */
+function atSource(command: Command): Command {
+  return command
+    .argument('<name>')
+    .option('--source <host:port,…>', "the source's address; by default that of the link")
+    .option('--source-config <file>', 'your own client file for the source')
 }
 
 function definition(command: Command): Command {

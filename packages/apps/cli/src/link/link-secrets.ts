@@ -13,11 +13,11 @@ import type { ConnectionOptions } from '../connection.ts'
 import { inheritedCredentials, usesTls } from '../http-credentials.ts'
 
 export interface SourceOptions extends ConnectionOptions {
-  readonly source?: string
-  readonly sourceConfig?: string
-  readonly sourceRegistry?: string
-  readonly registry?: string
-  readonly registryConfig?: string
+  readonly source?: string | undefined
+  readonly sourceConfig?: string | undefined
+  readonly sourceRegistry?: string | undefined
+  readonly registry?: string | undefined
+  readonly registryConfig?: string | undefined
 }
 
 type Properties = Readonly<Record<string, string>>

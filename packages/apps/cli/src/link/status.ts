@@ -1,23 +1,25 @@
 import { Admin } from '@samsa/client'
 import type { MirrorPartitionStatus } from '@samsa/config'
-import { LinkError, Links } from '@samsa/link'
+import { isDiverged, LinkError, Links, problemsOf } from '@samsa/link'
 import type { LinkView, MirrorView } from '@samsa/link'
 import type { World } from '@samsa/ports'
-import { counted } from '@samsa/stdx'
 import { CommandError } from '@samsa/terminal'
 import type { Terminal } from '@samsa/terminal'
 import { printRows } from '../commands/output.ts'
 import { withCluster } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
 
-const HAS_PROBLEMS = 3
+export const HAS_PROBLEMS = 3
 
 export async function withLinks<Result>(
   options: ConnectionOptions,
-  use: (links: Links, world: World) => Promise<Result>,
+  use: (links: Links, world: World, admin: Admin) => Promise<Result>,
 ): Promise<Result> {
   try {
-    return await withCluster(options, (cluster, world) => use(new Links(new Admin(cluster)), world))
+    return await withCluster(options, (cluster, world) => {
+      const admin = new Admin(cluster)
+      return use(new Links(admin), world, admin)
+    })
   } catch (error) {
     throw error instanceof LinkError ? new CommandError(error.message) : error
   }
@@ -91,25 +93,8 @@ export function lagOf(partitions: readonly (MirrorPartitionStatus | undefined)[]
   return partitions.length === 0 ? null : lag
 }
 
-function stateOf({ state, partitions }: MirrorView): string {
+function stateOf(mirror: MirrorView): string {
+  const { state, partitions } = mirror
   if (state !== 'creating' && partitions.length === 0) return 'deleted'
-  return partitions.some((partition) => partition?.state === 'diverged') ? 'diverged' : state
-}
-
-function problemsOf({ report, mirrors }: LinkView): string[] {
-  const ofService = report?.problems ?? ['No broker has completed a round for this link yet.']
-  const fetched = mirrors.filter(({ state }) => state === 'mirroring' || state === 'promoting')
-  return [...ofService, ...fetched.flatMap(problemsOfMirror)]
-}
-
-function problemsOfMirror({ topic, partitions }: MirrorView): string[] {
-  const problems = partitions.flatMap((partition) => {
-    if (partition === undefined) return 'No leader reports on it.'
-    const { state, problem, missedOffsets } = partition
-    if (state === 'diverged')
-      return `${problem ?? 'It differs from the source.'} samsa link failover --accept-loss keeps the mirror; samsa link rebuild copies the source again.`
-    const missed = `The source deleted ${counted(missedOffsets, 'offset')} before they were copied.`
-    return problem ?? (missedOffsets > 0 ? missed : [])
-  })
-  return Array.from(new Set(problems), (problem) => `${topic}: ${problem}`)
+  return isDiverged(mirror) ? 'diverged' : state
 }

@@ -36,7 +36,6 @@ const DEFAULTS: LinkSettings = {
   acls: 'mirrored',
 }
 
-/** Waits for the first round, so that a wrong address or password fails the command. */
 export async function create(
   terminal: Terminal,
   name: string,
@@ -44,26 +43,39 @@ export async function create(
 ): Promise<void> {
   await withLinks(options, async (links, world) => {
     const secrets = await readSecrets(world, options)
-    await links.create(name, settingsOf({ ...DEFAULTS, ...shownOf(secrets) }, options), secrets)
-    const view = await follow(terminal, links, name, options, (now) => {
-      if (now === undefined || (now.report === undefined && now.mirrors.length === 0))
-        return 'the brokers to reach the source'
-      if (now.report === undefined) {
-        const count = sumOf(now.mirrors, ({ partitions }) => partitions.length)
-        return `the first round, which has created ${counted(count, 'partition')}`
-      }
-      const starting = now.mirrors.filter(({ state, partitions }) =>
-        state === 'creating' ? now.report?.problems.length === 0 : !hasBegun(partitions),
-      )
-      return starting.length === 0 ? undefined : `${counted(starting.length, 'mirror')} to begin`
-    })
-    if (view.report?.isSourceReachable === false && view.mirrors.length === 0) {
-      await links.delete(name)
-      throw new CommandError(`The link was not created. ${view.report.problems.join(' ')}`)
-    }
+    const settings = settingsOf({ ...DEFAULTS, ...shownOf(secrets) }, options)
+    const view = await createAndWait(terminal, links, name, { settings, secrets }, options)
     terminal.err(storedSecretsNotice(secrets))
     await printLink(terminal, view)
   })
+}
+
+/** Waits for the first round, so that a wrong address or password fails the command. */
+export async function createAndWait(
+  terminal: Terminal,
+  links: Links,
+  name: string,
+  { settings, secrets }: { readonly settings: LinkSettings; readonly secrets: LinkSecrets },
+  options: WaitOptions,
+): Promise<LinkView> {
+  await links.create(name, settings, secrets)
+  const view = await follow(terminal, links, name, options, (now) => {
+    if (now === undefined || (now.report === undefined && now.mirrors.length === 0))
+      return 'the brokers to reach the source'
+    if (now.report === undefined) {
+      const count = sumOf(now.mirrors, ({ partitions }) => partitions.length)
+      return `the first round, which has created ${counted(count, 'partition')}`
+    }
+    const starting = now.mirrors.filter(({ state, partitions }) =>
+      state === 'creating' ? now.report?.problems.length === 0 : !hasBegun(partitions),
+    )
+    return starting.length === 0 ? undefined : `${counted(starting.length, 'mirror')} to begin`
+  })
+  if (view.report?.isSourceReachable === false && view.mirrors.length === 0) {
+    await links.delete(name)
+    throw new CommandError(`The link was not created. ${view.report.problems.join(' ')}`)
+  }
+  return view
 }
 
 /** Waits for a round with the change, so that a wrong address or password fails the command. */
@@ -194,7 +206,12 @@ export async function remove(
   name: string,
   options: ConnectionOptions,
 ): Promise<void> {
-  await withLinks(options, (links) => links.delete(name))
+  await withLinks(options, async (links) => {
+    const { report } = await links.view(name)
+    await links.delete(name)
+    // Nothing reports them from now on.
+    for (const problem of report?.problems ?? []) terminal.err(`  ! ${problem}\n`)
+  })
   await terminal.out(`Deleted the link ${name}.\n`)
 }
 
@@ -233,7 +250,7 @@ function settingsOf(before: LinkSettings, options: DefinitionOptions): LinkSetti
   }
 }
 
-function shownOf({
+export function shownOf({
   source,
   registries,
 }: LinkSecrets): Pick<LinkSettings, 'source' | 'copiesSchemas'> {
@@ -243,7 +260,7 @@ function shownOf({
   }
 }
 
-function hasBegun(partitions: MirrorView['partitions']): boolean {
+export function hasBegun(partitions: MirrorView['partitions']): boolean {
   return partitions.every((status) => status && (status.state !== 'starting' || status.problem))
 }
 
@@ -285,7 +302,7 @@ async function untilWritable(
 }
 
 /** Prints what `obstacle` returns until that is undefined. Throws if it is nothing new for too long. */
-async function follow(
+export async function follow(
   terminal: Terminal,
   links: Links,
   name: string,

@@ -47,6 +47,8 @@ export interface Topic extends TopicSummary {
   operations: readonly string[] | null
   partitions: Partition[]
   openTransactions: OpenTransaction[]
+  /** The link of which it is a read-only mirror. Null also if the user may not see links. */
+  mirrorOf: string | null
 }
 
 export interface Partition {

@@ -90,6 +90,11 @@ const queueProblems = slowCheck('share groups', async ({ admin, site }) =>
     .map(([name, finding]) => ({ ...finding, about: { kind: 'group', name } })),
 )
 
+const linkProblems = slowCheck('links', async ({ admin }) => {
+  const { linkFindings, Links } = await import('@samsa/link')
+  return (await new Links(admin).list()).flatMap(linkFindings)
+})
+
 async function overview(call: Call): Promise<Overview> {
   const { admin, site } = call
   const [{ clusterId, nodes }, activity, state, features, ...slow] = await Promise.all([
@@ -101,6 +106,7 @@ async function overview(call: Call): Promise<Overview> {
     deadLetterProblems(call),
     transactionProblems(call),
     queueProblems(call),
+    linkProblems(call),
   ])
   const ofCluster: Problem[] =
     state === null

@@ -179,10 +179,11 @@ async function describe(
 
 async function readTopic(call: Call, { topic }: { topic: string }): Promise<Topic> {
   const state = await describe(call, topic)
-  const [logs, sizes, rates] = await Promise.all([
+  const [logs, sizes, rates, mirrorOf] = await Promise.all([
     countLogs(call, state.partitions),
     replicaSizes(call, state.partitions),
     topicRates(call, [topic]),
+    linkOf(call, topic, state.id),
   ])
   const partitions = state.partitions.map(({ partition, leaderId, replicas, isr }) => {
     const key = partitionName({ topic, partition })
@@ -202,7 +203,20 @@ async function readTopic(call: Call, { topic }: { topic: string }): Promise<Topi
     }
   })
   const openTransactions = await transactionsIn(call, logs.values())
-  return { ...state, ...toSummary(state, logs, sizes, rates), partitions, openTransactions }
+  return {
+    ...state,
+    ...toSummary(state, logs, sizes, rates),
+    partitions,
+    openTransactions,
+    mirrorOf,
+  }
+}
+
+/** The page is of use without it. */
+async function linkOf({ admin }: Call, topic: string, topicId: string): Promise<string | null> {
+  const { Links } = await import('@samsa/link')
+  const found = new Links(admin).linkOf(topic, topicId, RESPONSE_TIMEOUT_MS)
+  return (await found.catch(() => undefined)) ?? null
 }
 
 async function topicClients(call: Call, { topic }: { topic: string }): Promise<TopicClients> {

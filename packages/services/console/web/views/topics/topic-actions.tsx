@@ -31,7 +31,9 @@ const FORM_KEYS = [
 ]
 
 /** Why the user's ACLs do not allow an operation. */
-export function denial({ operations }: Topic, operation: string): string | undefined {
+export function denial({ operations, mirrorOf }: Topic, operation: string): string | undefined {
+  if (operation === 'WRITE' && mirrorOf !== null)
+    return `This topic is a read-only mirror of the link ${mirrorOf}.`
   return operations === null || operations.includes(operation)
     ? undefined
     : `You need the permission "${words(operation)}" on this topic.`

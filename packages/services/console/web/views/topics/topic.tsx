@@ -74,6 +74,7 @@ export function TopicPage() {
 function Summary({ topic }: { topic: Topic }) {
   const { partitionCount, records, sizeBytes, recordsPerSecond } = topic
   const details = [
+    topic.mirrorOf !== null && `read-only mirror of the link ${topic.mirrorOf}`,
     counted(partitionCount, 'partition'),
     `${topic.isUpperBound ? 'at most ' : ''}${counted(records, 'record')}`,
     sizeBytes && bytes(sizeBytes),

@@ -1,8 +1,8 @@
 import { KafkaClientError } from '@samsa/client'
-import type { Admin, TopicDescription } from '@samsa/client'
+import type { Admin, CreatedTopic, TopicDescription } from '@samsa/client'
 import type { Mirror } from '@samsa/config'
 import { ZERO_UUID } from '@samsa/protocol'
-import { chunksOf, isInternalTopic, messageOf } from '@samsa/stdx'
+import { chunksOf, isInternalTopic, messageOf, parsePartitionKey } from '@samsa/stdx'
 import { batchesOf, MAX_RECORDS } from './batches.ts'
 import { storeMirrors } from './definitions.ts'
 import { activeMirrors, isReserved, isSelected } from './round.ts'
@@ -58,9 +58,8 @@ export async function copyTopics(round: Round, nowMs: number): Promise<void> {
       round.lose({ kind: 'topic', topic: name, text: isTaken(name) })
     else if (isSourceOf(mirror, topic)) mirrored.set(name, own.partitions.length)
   }
-  for (const some of batchesOf(missing, ({ partitions }) => TOPIC_RECORDS + partitions.length))
-    for (const [name, count] of await createMirrors(round, some, ours, nowMs))
-      mirrored.set(name, count)
+  for (const [name, count] of await createMirrors(round, missing, ours, nowMs))
+    mirrored.set(name, count)
   await addPartitions(round, mirrored, theirs)
   await copyConfigs(round, [...mirrored.keys()])
 }
@@ -125,6 +124,7 @@ async function createMirrors(
   createdAtMs: number,
 ): Promise<Map<string, number>> {
   const { link, settings, source, target, fail } = round
+  if (topics.length === 0) return new Map()
   const described = await describeConfigs(
     source,
     topics.map(({ name }) => name),
@@ -156,8 +156,15 @@ async function createMirrors(
     target,
     wanted.map(({ name }) => [name, { link, state: 'creating' }]),
   )
-  const created = await target.createTopics(
-    wanted.filter(({ name }) => !ours.has(name)).map(({ topic }) => topic),
+  const absent = wanted.filter(({ name }) => !ours.has(name)).map(({ topic }) => topic)
+  const created = new Map<string, CreatedTopic | Error>()
+  for (const some of batchesOf(absent, ({ partitions }) => TOPIC_RECORDS + partitions)) {
+    await round.confirm()
+    for (const [name, outcome] of await target.createTopics(some)) created.set(name, outcome)
+  }
+  const written = await withRecords(
+    target,
+    wanted.flatMap(({ name }) => ours.get(name) ?? []),
   )
   const changes = new Map<string, Mirror | null>()
   const counts = new Map<string, number>()
@@ -166,7 +173,7 @@ async function createMirrors(
     const own = ours.get(name)
     if (outcome instanceof Error) fail(`${name} cannot be created: ${messageOf(outcome)}`, name)
     // An earlier round has created it, unless a client did just before.
-    else if (own !== undefined && (await hasRecords(target, own))) changes.set(name, null)
+    else if (written.has(name)) changes.set(name, null)
     else {
       const topicId = (outcome ?? own)?.topicId
       changes.set(name, { link, state: 'mirroring', topicId, sourceTopicId, createdAtMs })
@@ -177,8 +184,13 @@ async function createMirrors(
   return counts
 }
 
-async function hasRecords(admin: Admin, topic: TopicDescription): Promise<boolean> {
-  return (await endOffsets(admin, [topic])).values().some((offset) => offset > 0)
+/** The names of those that have had a record. */
+async function withRecords(
+  admin: Admin,
+  topics: readonly TopicDescription[],
+): Promise<Set<string>> {
+  const written = (await endOffsets(admin, topics)).entries().filter(([, offset]) => offset > 0)
+  return new Set(written.map(([key]) => parsePartitionKey(key).topic))
 }
 
 function isTaken(name: string): string {

@@ -1,4 +1,4 @@
-import { isRetriable } from '@samsa/client'
+import { isRetriable, KafkaTimeoutError } from '@samsa/client'
 import type { LinkLoss, LinkSecrets, LinkSettings } from '@samsa/config'
 import { cutoverLosses, isTakenOver, LinkError } from '@samsa/link'
 import type { Links, LinkView, MirrorView } from '@samsa/link'
@@ -320,7 +320,7 @@ export async function follow(
       reason = obstacle(view)
       if (reason === undefined && view !== undefined) return view
     } catch (error) {
-      if (!isRetriable(error)) throw error
+      if (!isRetriable(error) && !(error instanceof KafkaTimeoutError)) throw error
       reason = `this cluster: ${messageOf(error)}`
     }
     reason ??= ''

@@ -2,6 +2,7 @@ import { ConfigException, ConfigProblems } from '../value/index.ts'
 import { Rejection } from '@samsa/protocol'
 import { BrokerConfig } from './broker-config.ts'
 import type { Properties } from '../config-entry.ts'
+import { PUBLIC_LINK_KEY } from '../extensions/link-config.ts'
 import type { StoredClient } from '../extensions/link-config.ts'
 import { resolveLinkClient } from '../extensions/link-variables.ts'
 import { resolveVariables } from '../sources/config-providers.ts'
@@ -47,6 +48,8 @@ export class DynamicBrokerConfig {
   #current: BrokerConfig
   #broker: Properties = new Map()
   #default: Properties = new Map()
+  /** `#default` with the state of links, which configures nothing and has keys for each mirror. */
+  #defaultWithLinks: Properties = new Map()
   readonly #listeners: ((now: BrokerConfig, before: BrokerConfig) => void)[] = []
   readonly #checks: ((next: BrokerConfig) => string | undefined)[] = []
 
@@ -68,7 +71,7 @@ export class DynamicBrokerConfig {
 
   /** The dynamic configuration of the cluster, without values that cannot be applied. */
   get defaultConfigs(): Properties {
-    return this.#default
+    return this.#defaultWithLinks
   }
 
   /** Reads the values of the variables in a client file of a link. A string is the problem. */
@@ -104,9 +107,15 @@ export class DynamicBrokerConfig {
    * logged as errors.
    */
   setDefaultConfigs(stored: Properties): readonly string[] {
-    const { configs, ignored } = usable(stored, false)
+    const { configs, ignored } = usable(withoutLinkState(stored), false)
+    const all = new Map(
+      [...stored].filter(([name]) => configs.has(name) || PUBLIC_LINK_KEY.test(name)),
+    )
+    // A key that gets its own value again must still be applied: it may name a file.
+    const isOnlyOfLinks = areEqual(configs, this.#default) && !areEqual(all, this.#defaultWithLinks)
     this.#default = configs
-    return [...ignored, ...this.#apply()]
+    this.#defaultWithLinks = all
+    return isOnlyOfLinks ? [] : [...ignored, ...this.#apply()]
   }
 
   /**
@@ -116,7 +125,7 @@ export class DynamicBrokerConfig {
    */
   validate(proposed: Properties, perBroker: boolean): Rejection | undefined {
     try {
-      this.#check(proposed, perBroker)
+      this.#check(withoutLinkState(proposed), perBroker)
       return undefined
     } catch (error) {
       if (!(error instanceof ConfigException)) throw error
@@ -221,6 +230,15 @@ function override(target: Map<string, string>, layer: Properties): void {
     for (const synonym of brokerSynonyms(name, false)) target.delete(synonym)
     target.set(name, value)
   }
+}
+
+/** The controller checks these keys. */
+function withoutLinkState(configs: Properties): Properties {
+  return new Map([...configs].filter(([name]) => !PUBLIC_LINK_KEY.test(name)))
+}
+
+function areEqual(a: Properties, b: Properties): boolean {
+  return a.size === b.size && [...a].every(([name, value]) => b.get(name) === value)
 }
 
 function rejectIfAny(names: readonly string[], message: string): void {

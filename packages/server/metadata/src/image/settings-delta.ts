@@ -21,6 +21,8 @@ export class ConfigsDelta {
   readonly changed = new Set<string>()
   readonly #base: PersistentMap<string, ResourceConfigs>
   #configs
+  /** The values that no image has yet. A resource can have thousands, so it is copied only once. */
+  readonly #copies = new Map<string, Map<string, string>>()
 
   constructor(base: PersistentMap<string, ResourceConfigs>) {
     this.#base = base
@@ -39,7 +41,8 @@ export class ConfigsDelta {
   set(record: ConfigRecord): void {
     const resource = { type: record.resourceType, name: record.resourceName }
     const key = configKey(resource)
-    const values = new Map(this.#configs.get(key)?.values)
+    const values = this.#copies.get(key) ?? new Map(this.#configs.get(key)?.values)
+    this.#copies.set(key, values)
     if (record.value === null) values.delete(record.name)
     else values.set(record.name, record.value)
     this.#changeTo(key, values.size === 0 ? undefined : { resource, values })
@@ -47,10 +50,12 @@ export class ConfigsDelta {
 
   deleteAll(resource: ConfigResource): void {
     const key = configKey(resource)
+    this.#copies.delete(key)
     if (this.#configs.get(key) !== undefined) this.#changeTo(key, undefined)
   }
 
   image(): PersistentMap<string, ResourceConfigs> {
+    this.#copies.clear()
     return this.#configs.build()
   }
 

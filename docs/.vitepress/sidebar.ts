@@ -120,6 +120,7 @@ const operate = [
     'backup',
     'mirror-maker',
     'cluster-linking',
+    'link-state',
     'network',
     'self-healing',
     'tiered-storage',

@@ -3,6 +3,7 @@ import { mirrorExactlyOnce } from './exactly-once.ts'
 import { mirrorGuide } from './guide.ts'
 import { linkCredentials } from './link-credentials.ts'
 import { linkFailover } from './link-failover.ts'
+import { linkServices } from './link-services.ts'
 import { linkSuite } from './link.ts'
 
 export const mirrorSuites = [
@@ -12,4 +13,5 @@ export const mirrorSuites = [
   linkSuite,
   linkCredentials,
   linkFailover,
+  linkServices,
 ]

@@ -189,6 +189,7 @@ class Move {
       allow('link', 'DESCRIBE_CONFIGS', 'TOPIC', '*'),
       allow('link', 'DESCRIBE', 'GROUP', '*'),
       allow('link', 'DESCRIBE', 'CLUSTER', 'kafka-cluster'),
+      allow('link', 'DESCRIBE_CONFIGS', 'CLUSTER', 'kafka-cluster'),
       allow('ann', 'WRITE', 'TOPIC', STANDBY),
       allow('ann', 'WRITE', 'TRANSACTIONAL_ID', 'ann'),
     ])

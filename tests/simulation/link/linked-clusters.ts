@@ -1,6 +1,7 @@
 import type { ReservedResource } from '@samsa/auth'
 import type { BrokerContext } from '@samsa/broker'
 import { Kafka } from '@samsa/client'
+import type { LinkSettings } from '@samsa/config'
 import { Links, startLinkService } from '@samsa/link'
 import type { PartitionLog } from '@samsa/log'
 import { sleep } from '@samsa/ports'
@@ -51,6 +52,9 @@ export class LinkedClusters {
         'transaction.state.log.replication.factor': replicas,
         'transaction.state.log.num.partitions': '1',
         'transaction.state.log.min.isr': minIsr,
+        'share.coordinator.state.topic.replication.factor': replicas,
+        'share.coordinator.state.topic.num.partitions': '1',
+        'share.coordinator.state.topic.min.isr': minIsr,
         'auto.create.topics.enable': 'false',
         ...config,
       },
@@ -79,13 +83,13 @@ export class LinkedClusters {
   }
 
   /** Creates the link `old` for all topics. */
-  async link(world: World): Promise<Links> {
+  async link(world: World, settings: Partial<LinkSettings> = {}): Promise<Links> {
     const source = this.servers('source')
     const links = this.links(world)
     const all = { topics: ['*'], excludedTopics: [], groups: ['*'], excludedGroups: [] }
     await links.create(
       'old',
-      { source, ...all, acls: 'mirrored' },
+      { source, ...all, acls: 'mirrored', ...settings },
       { source: { properties: { 'bootstrap.servers': source }, files: {} } },
     )
     return links

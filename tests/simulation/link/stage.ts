@@ -73,7 +73,8 @@ export async function withLink(run: (stage: Stage) => Promise<void>): Promise<vo
     ])
     await ours.createTopics([{ name: 'own', partitions: 1 }])
     await write(3)
-    const links = await clusters.link(world)
+    // The source reserves their topics, so the link cannot tell that it has none.
+    const links = await clusters.link(world, { without: ['connectors', 'sql'] })
     const problems = async (): Promise<string> => String((await links.view('old')).report?.problems)
     await round()
     const update = async (change: Partial<LinkSettings>): Promise<void> => {

@@ -42,8 +42,11 @@ type Row = readonly [StateType, name: string, StateKind, holds: string, Details?
 export const SCHEMAS_TOPIC = '_schemas'
 /** The group of the Connect worker of a node, and the start of the names of its topics. */
 export const CONNECT_GROUP = '_samsa-connect'
+export const SQL_PREFIX = '_samsa-sql-'
 export const DELAY_STATE_TOPIC = '_samsa-delays'
 export const DELAY_GROUP = '_samsa-delays'
+/** In its offsets a link leaves the progress of the source's queues for the schedulers. */
+export const DELAY_HANDOVER_GROUP = '_samsa-delays-handover'
 export const CONSOLE_AUDIT_TOPIC = '_console-audit'
 export const MONITOR_TOPIC = '_samsa-monitor'
 export const BALANCE_TOPIC = '_samsa_balance'
@@ -56,7 +59,7 @@ const HOSTED = { reserved: 'hosted' } as const
 
 /** The start of the names of all that the SQL servers with this `service.id` own. */
 export function sqlPrefix(serviceId?: string): string {
-  return `_samsa-sql-${serviceId?.trim() || 'default_'}`
+  return SQL_PREFIX + (serviceId?.trim() || 'default_')
 }
 
 /** The topic with the streams, tables and queries of SQL. The first of them creates it. */
@@ -94,6 +97,7 @@ export function inventory(setting: Setting = () => undefined): StateResource[] {
   const consoleTopic = setting('console.audit.topic') ?? CONSOLE_AUDIT_TOPIC
   const monitorTopic = setting('monitor.state.topic') ?? MONITOR_TOPIC
   const spread = { followsBrokers: true } as const
+  const handover: Row = ['Group', DELAY_HANDOVER_GROUP, 'local', 'the progress of a source', ALWAYS]
   return [
     ...declare('broker', [
       ['Topic', '__consumer_offsets', 'local', 'groups', { offsets: 'the committed ones' }],
@@ -123,13 +127,15 @@ export function inventory(setting: Setting = () => undefined): StateResource[] {
       ['Topic', '*.delayed.refused', 'essential', 'delayed records that their topic has rejected'],
       ['Group', DELAY_GROUP, 'local', 'the schedulers', ALWAYS],
       ['Setting', 'delayed.delivery.*', 'essential', 'the switch of delayed delivery for a topic'],
+      ['Setting', 'delayed.handover.*', 'local', 'whether a link has mirrored the queue'],
+      handover,
     ]),
     ...declare('streams', [
       ['Topic', '*-changelog', 'essential', 'a store of an application'],
       ['Topic', '*-repartition', 'essential', 'records on their way', { isTrimmed: true }],
       ['Topic', REPORTS_TOPIC, 'history', 'the reports of instances'],
     ]),
-    ...declare('link', [['Setting', 'link.*', 'local', 'links and their mirrors']]),
+    ...declare('link', [['Setting', 'link.*', 'local', 'links and their mirrors'], handover]),
     ...declare('console', [['Topic', consoleTopic, 'history', "the console's audit log", ALWAYS]]),
     ...declare('monitor', [['Topic', monitorTopic, 'history', 'alerts and silences', ALWAYS]]),
     ...declare('balance', [

@@ -35,6 +35,7 @@ export { parseProperties } from './sources/properties-file.ts'
 export type { ProviderAccess } from './sources/config-providers.ts'
 export { networkThreadsConfig } from './extensions/network-threads-config.ts'
 export {
+  DELAY_HANDOVER_PREFIX,
   DELAY_STATE_TOPIC,
   DELAYED_DELIVERY_PREFIX,
   delayedTopicsIn,
@@ -44,7 +45,7 @@ export {
 } from './extensions/delayed-delivery-config.ts'
 export { RESTORE_MARK } from './extensions/restore-mark.ts'
 export { comparePlaces, isDelivered, withMark } from './extensions/delivery-marks.ts'
-export type { Mark, Place, QueueProgress } from './extensions/delivery-marks.ts'
+export type { Handover, Mark, Place, QueueProgress } from './extensions/delivery-marks.ts'
 export { DELAY_HEADERS, parseDueTime } from './extensions/due-time.ts'
 export type { DueTime } from './extensions/due-time.ts'
 export {
@@ -52,6 +53,7 @@ export {
   isLinkOver,
   isMirrorOf,
   LINK_NAME,
+  LINK_PARTS,
   LINK_PREFIX,
   LINK_STATUS_KEY,
   linkChangeProblem,
@@ -59,6 +61,7 @@ export {
   linkKeys,
   linkMemory,
   linkValue,
+  mirroringLink,
   PUBLIC_LINK_KEY,
 } from './extensions/link-config.ts'
 export { hasLinkVariable } from './extensions/link-variables.ts'
@@ -67,6 +70,7 @@ export type {
   LinkDefinitions,
   LinkLoss,
   LinkMemory,
+  LinkPart,
   LinkReport,
   LinkSecrets,
   LinkSettings,

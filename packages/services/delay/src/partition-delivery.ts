@@ -6,6 +6,7 @@ import type { Logger, RetryPolicy } from '@samsa/ports'
 import { messageOf } from '@samsa/stdx'
 import { DueIndex } from './due-index.ts'
 import type { IndexLimits } from './due-index.ts'
+import { takeOver } from './handover.ts'
 import { Outbox } from './outbox.ts'
 import { queuedRecord, decodeRecords } from './queued-record.ts'
 import type { FetchedRecord, QueuedRecord } from './queued-record.ts'
@@ -19,6 +20,8 @@ export interface DeliveryDependencies extends TopicPartition {
   readonly logger: Logger
   /** The topic id of the queue. */
   readonly queueId: string
+  /** Whether a link may have left the progress of its source. */
+  readonly hasHandover: boolean
   readonly limits: IndexLimits
   /** The longest time between two looks at the clock. */
   readonly pollMs: number
@@ -144,6 +147,7 @@ export class PartitionDelivery {
       written: this.#written,
     }
     const outbox = (this.#outbox = new Outbox(dependencies, await states.read(key)))
+    if (dependencies.hasHandover) await takeOver(dependencies, outbox)
     const logStartOffset = await this.#queue.offsetAt('earliest')
     const logEndOffset = await new RemoteLog(cluster, {
       topic: queueOf(topic),

@@ -10,7 +10,7 @@ import { PartitionDelivery } from './partition-delivery.ts'
 import type { DeliveryFigures } from './partition-delivery.ts'
 import { FETCH_BYTES } from './remote-log.ts'
 import { StateLog, stateKey } from './state-log.ts'
-import { delayedTopics, prepareQueue, STATE_TOPIC } from './topics.ts'
+import { prepareQueue, readSwitches, STATE_TOPIC } from './topics.ts'
 
 export interface SchedulerOptions {
   readonly cluster: ClusterOptions
@@ -54,6 +54,7 @@ export class DelayScheduler implements AsyncDisposable {
   readonly #warnedAtMs = new Map<string, number>()
   /** Of each partition. They all share this object, which changes with their number. */
   readonly #limits = limitsFor(1)
+  #handedOver: ReadonlySet<string> = new Set()
   #assignment: Assignment | undefined
   #refreshing: Promise<void> | undefined
   #isClosed = false
@@ -118,7 +119,12 @@ export class DelayScheduler implements AsyncDisposable {
   }
 
   async #readSwitches(): Promise<void> {
-    const topics = await delayedTopics(this.#cluster)
+    // The scheduler of a link's source delivers until the cutover.
+    const switches = (await readSwitches(this.#cluster)).filter(({ isMirrored }) => !isMirrored)
+    const topics = switches.map(({ topic }) => topic)
+    this.#handedOver = new Set(
+      switches.flatMap(({ topic, hasHandover }) => (hasHandover ? topic : [])),
+    )
     for (const topic of this.#queues.keys()) if (!topics.includes(topic)) this.#queues.delete(topic)
     const prepare = async (topic: string): Promise<void> => {
       const known = this.#queues.get(topic)
@@ -171,9 +177,11 @@ export class DelayScheduler implements AsyncDisposable {
     }
     Object.assign(this.#limits, limitsFor(owned.length))
     const shared = { cluster: this.#cluster, states: this.#states, logger, limits, pollMs }
-    for (const [key, partition] of byKey)
-      if (!this.#deliveries.has(key))
-        this.#deliveries.set(key, new PartitionDelivery({ ...shared, ...partition }))
+    for (const [key, partition] of byKey) {
+      if (this.#deliveries.has(key)) continue
+      const hasHandover = this.#handedOver.has(partition.topic)
+      this.#deliveries.set(key, new PartitionDelivery({ ...shared, ...partition, hasHandover }))
+    }
   }
 
   #warn(message: string, error: unknown): void {

@@ -24,6 +24,8 @@ export interface QueueState extends QueueProgress {
     | undefined
   /** The idempotent producer that writes the batches; -1 if a new one is needed. */
   readonly producerId: number
+  /** That of the `Handover` from which it has continued. */
+  readonly handoverAtMs?: number | undefined
   /** The sequence numbers of its next batches. */
   readonly sequences: { readonly delivered: number; readonly refused: number }
 }

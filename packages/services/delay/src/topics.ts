@@ -2,9 +2,11 @@
 import { Admin, KafkaClientError, offsetsFor } from '@samsa/client'
 import type { Cluster, NewTopic, TopicMetadata } from '@samsa/client'
 import {
+  DELAY_HANDOVER_PREFIX,
   DELAY_STATE_TOPIC,
   DELAYED_DELIVERY_PREFIX,
   delayedTopicsIn,
+  mirroringLink,
   queueOf,
   rejectedTopicOf,
 } from '@samsa/config'
@@ -22,11 +24,31 @@ const STATE_CONFIGS = { 'cleanup.policy': 'compact', 'segment.bytes': String(8 *
 const INHERITED = ['max.message.bytes', 'min.insync.replicas']
 const MAX_TOPIC_LENGTH = 249 - rejectedTopicOf('').length
 
-/** The topics whose switch is on. Needs DescribeConfigs on the cluster. */
-export async function delayedTopics(cluster: Cluster): Promise<string[]> {
+export interface Switch {
+  readonly topic: string
+  /** Whether a link still fills the topic or its queue. */
+  readonly isMirrored: boolean
+  /** Whether a link has mirrored the queue, and may have left the progress of its source. */
+  readonly hasHandover: boolean
+}
+
+/** The switches that are on. Needs DescribeConfigs on the cluster. */
+export async function readSwitches(cluster: Cluster): Promise<Switch[]> {
   const [entries = []] = (await new Admin(cluster).describeConfigs([ALL_BROKERS])).all().values()
   // Apache Kafka hides the values of keys that it does not know.
-  return delayedTopicsIn(new Map(entries.map(({ name, value }) => [name, value ?? 'true']))).sort()
+  const settings = new Map(entries.map(({ name, value }) => [name, value ?? 'true']))
+  return delayedTopicsIn(settings)
+    .sort()
+    .map((topic) => ({
+      topic,
+      isMirrored: [topic, queueOf(topic)].some((name) => mirroringLink(settings, name)),
+      hasHandover: settings.get(DELAY_HANDOVER_PREFIX + topic) === 'true',
+    }))
+}
+
+/** The topics whose switch is on. Needs DescribeConfigs on the cluster. */
+export async function delayedTopics(cluster: Cluster): Promise<string[]> {
+  return (await readSwitches(cluster)).map(({ topic }) => topic)
 }
 
 /**

@@ -145,7 +145,9 @@ function narrowed(
       ofType.filter((acl) => !isPattern(acl)),
       (acl) => acl.resourceName,
     )
-    return [...names].flatMap((resourceName) =>
+    // A wildcard must not become the exact name that opens the mirror of a service's state.
+    const open = [...names].filter((name) => !isReserved(round, type, name))
+    return open.flatMap((resourceName) =>
       [...(byName.get(resourceName) ?? []), ...patterns]
         .filter((acl) => matches(acl, resourceName))
         .map((acl) => ({ ...acl, resourceName, patternType: 'LITERAL' }) as const),
@@ -159,7 +161,10 @@ function narrowed(
       (principals.has(principal) || permissionType === 'DENY'),
   )
   for (const { principal } of onIds.filter(isWildcard))
-    round.note(`The ACL of ${principal} on all transactional ids is only copied with --acls all.`)
+    round.lose({
+      kind: 'acls',
+      text: `The ACL of ${principal} on all transactional ids is only copied with --acls all.`,
+    })
   // The name of a group can be `*` too.
   const named = [...onTopics, ...on('GROUP', groups), ...onIds].filter((acl) => !isWildcard(acl))
   return [...named, ...narrowDenials(onIds.filter(isWildcard), named)]

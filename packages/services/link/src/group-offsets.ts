@@ -3,7 +3,7 @@ import type { CommittedOffset, GroupListing, NewOffset } from '@samsa/client'
 import type { MirrorPartitionStatus } from '@samsa/config'
 import { messageOf, parsePartitionKey } from '@samsa/stdx'
 import { batchesOf } from './batches.ts'
-import { activeMirrors, isReserved, isSelected } from './round.ts'
+import { activeMirrors, isFollowedGroup } from './round.ts'
 import type { Round } from './round.ts'
 
 /** The offsets of a commit become one batch, which must fit into `message.max.bytes`. */
@@ -17,13 +17,13 @@ export interface SourceGroup extends GroupListing {
 
 /** `requireStable` waits for the offsets of transactions, if the source has Kafka 2.5. */
 export async function readGroups(round: Round, requireStable: boolean): Promise<SourceGroup[]> {
-  const { source, settings, fail } = round
+  const { source, fail } = round
   const mirrors = activeMirrors(round)
   const { groups, errors } = await source.listGroups()
   for (const error of errors) fail(`Some groups of the source are unknown: ${messageOf(error)}`)
-  const selected = groups
-    .filter(({ groupId, type }) => type !== 'Share' && !isReserved(round, 'GROUP', groupId))
-    .filter(({ groupId }) => isSelected(groupId, settings.groups, settings.excludedGroups))
+  const selected = groups.filter(
+    ({ groupId, type }) => type !== 'Share' && isFollowedGroup(round, groupId),
+  )
   const query = Object.fromEntries(selected.map(({ groupId }) => [groupId, null]))
   const outcomes = await source.listConsumerGroupOffsets(query, { requireStable })
   const isTooOld = [...outcomes.values()].some((outcome) =>

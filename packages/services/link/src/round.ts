@@ -1,7 +1,9 @@
 import type { Admin } from '@samsa/client'
 import { isLinkOver } from '@samsa/config'
-import type { LinkDefinitions, LinkLoss, LinkSettings, Mirror } from '@samsa/config'
+import type { LinkDefinitions, LinkLoss, LinkPart, LinkSettings, Mirror } from '@samsa/config'
 import { sumOf } from '@samsa/stdx'
+import { findState } from '@samsa/stdx/inventory'
+import type { StateType } from '@samsa/stdx/inventory'
 
 /** What the steps of one round for a link share. */
 export interface Round {
@@ -63,6 +65,21 @@ export function isReserved({ reserved }: Round, type: string, name: string): boo
     /^(?:connect-cluster-)?_samsa/.test(name) ||
     reserved.some((own) => own.name === name && own.type.toUpperCase() === spelled)
   )
+}
+
+export function isLeftOut({ settings }: Round, part: LinkPart): boolean {
+  return settings.without?.includes(part) === true
+}
+
+/** Whether it is part of SQL's state, and the link has been told to copy that. */
+export function isTrustedSql({ settings }: Round, type: StateType, name: string): boolean {
+  return settings.trustsSql === true && findState(type, name)?.component === 'sql'
+}
+
+export function isFollowedGroup(round: Round, groupId: string): boolean {
+  const { groups, excludedGroups } = round.settings
+  if (isTrustedSql(round, 'Group', groupId)) return true
+  return !isReserved(round, 'GROUP', groupId) && isSelected(groupId, groups, excludedGroups)
 }
 
 /**

@@ -10,6 +10,7 @@ import { Findings, MAX_FINDING_LENGTH, shortened } from './findings.ts'
 import { OffsetCopier, readGroups } from './group-offsets.ts'
 import { KnownLosses } from './known-losses.ts'
 import { checkPartitions } from './partition-checks.ts'
+import { PlatformState } from './platform-state.ts'
 import { Obstacle, Promotion } from './promotion.ts'
 import { activeMirrors, isOver } from './round.ts'
 import type { Round } from './round.ts'
@@ -35,6 +36,7 @@ export class RunningLink {
   readonly #promotion = new Promotion()
   readonly #losses = new KnownLosses()
   #source: Admin | undefined
+  #platform: PlatformState | undefined
   #schemas: SchemaCopier | undefined
   #groups: readonly string[] = []
   #offsetsCopiedAtMs: number | undefined
@@ -107,6 +109,7 @@ export class RunningLink {
     this.#source ??= new Admin(
       new Cluster(sourceOptions(this.#world, this.#link, this.#secrets.source)),
     )
+    this.#platform ??= new PlatformState(this.#world, this.#secrets, this.#source)
     await this.#source.describeCluster()
     return this.#source
   }
@@ -116,7 +119,7 @@ export class RunningLink {
     const copyAll = async (): Promise<LinkLoss[]> => {
       const last = new Findings()
       await this.#copyOffsets(basis, last, true)
-      await this.#copyTheRest(basis)
+      await this.#copyTheRest(basis, true)
       const [failure] = [...findings.failures, ...last.failures, ...this.#full.findings.failures]
       if (failure !== undefined) throw new Obstacle(`this problem to end: ${failure}`)
       return [...last.steps.values(), ...this.#full.findings.steps.values()].flatMap(
@@ -145,17 +148,20 @@ export class RunningLink {
       await this.#offsets.copy(round, groups, partitions, isLast)
     })
     if (findings.failures.size === 0) this.#offsetsCopiedAtMs = atMs
+    await this.#platform?.copyProgress(round, findings, isLast)
   }
 
-  async #copyTheRest(basis: Basis): Promise<void> {
+  async #copyTheRest(basis: Basis, isLast = false): Promise<void> {
     const { clock } = this.#world
     const [startedMs, findings] = [clock.monotonicMs(), new Findings()]
     const round = roundOf(basis, findings)
     if (!isOver(round)) {
       await findings.attempt('Topics are not copied', () => copyTopics(round, clock.nowMs()))
-      await findings.attempt('ACLs are not copied', () => copyAcls(round, this.#groups))
+      const groups = [...this.#groups, ...(this.#platform?.shareGroups ?? [])]
+      await findings.attempt('ACLs are not copied', () => copyAcls(round, groups))
       await findings.attempt('Schemas are not copied', () => this.#copySchemas(round))
       await findings.attempt('The partitions are not checked', () => checkPartitions(round))
+      await this.#platform?.copyTheRest(round, findings, this.#groups, isLast)
     }
     await reportStranded(round).catch((error: unknown) =>
       findings.note(`The promoted topics are not checked at the source: ${messageOf(error)}`),

@@ -1,14 +1,12 @@
 import { isDeepStrictEqual } from 'node:util'
-import { loadTlsSettings } from '@samsa/auth'
-import { sslConfigOf } from '@samsa/client'
 import type { StoredClient } from '@samsa/config'
-import { withOnlyFiles } from '@samsa/ports'
 import type { World } from '@samsa/ports'
 import { contextOf, qualified } from '@samsa/registry'
 import { RegistryError, SchemaRegistryClient, unlessMissing } from '@samsa/serde'
 import type { CompatibilityLevel, RegisteredSchema } from '@samsa/serde'
 import { messageOf } from '@samsa/stdx'
 import type { SubjectScope } from './finality.ts'
+import { httpAccess } from './http-access.ts'
 import type { Round } from './round.ts'
 
 /** Records may have the id of a version that was deleted since. */
@@ -174,20 +172,7 @@ async function unlessAbsent<Result>(request: Promise<Result>): Promise<Result | 
   }
 }
 
-function registryClient(
-  nodeWorld: World,
-  { properties, files }: StoredClient,
-): SchemaRegistryClient {
-  const world = withOnlyFiles(nodeWorld, files)
-  const url = properties['schema.registry.url'] ?? ''
-  const [, username, password = ''] =
-    /^(.*?):(.*)$/s.exec(properties['basic.auth.user.info'] ?? '') ?? []
-  const ssl = sslConfigOf(new Map(Object.entries(properties)))
-  return new SchemaRegistryClient({
-    url,
-    world,
-    basicAuth: username === undefined ? undefined : { username, password },
-    bearerToken: properties['bearer.auth.token'],
-    tls: /https:/i.test(url) ? loadTlsSettings(ssl, world.disk) : undefined,
-  })
+function registryClient(world: World, client: StoredClient): SchemaRegistryClient {
+  const url = client.properties['schema.registry.url'] ?? ''
+  return new SchemaRegistryClient({ url, ...httpAccess(world, client, url) })
 }

@@ -5,7 +5,7 @@ import { ZERO_UUID } from '@samsa/protocol'
 import { chunksOf, isInternalTopic, messageOf, parsePartitionKey } from '@samsa/stdx'
 import { batchesOf, MAX_RECORDS } from './batches.ts'
 import { storeMirrors } from './definitions.ts'
-import { activeMirrors, isReserved, isSelected } from './round.ts'
+import { activeMirrors, isReserved, isSelected, isTrustedSql } from './round.ts'
 import type { Round } from './round.ts'
 import { copyConfigs, describeConfigs, firstConfigs } from './topic-configs.ts'
 
@@ -25,10 +25,11 @@ export async function copyTopics(round: Round, nowMs: number): Promise<void> {
     listed.filter((name) => isSelected(name, settings.topics, settings.excludedTopics)),
   )
   for (const name of wanted) {
-    if (!isReserved(round, 'TOPIC', name)) continue
+    if (!isReserved(round, 'TOPIC', name) || isTrustedSql(round, 'Topic', name)) continue
     wanted.delete(name)
     note(`${name} is not mirrored: a service of this cluster keeps its state under that name.`)
   }
+  for (const name of listed) if (isTrustedSql(round, 'Topic', name)) wanted.add(name)
   const unpromoted = new Map(
     [...mirrors].filter(([, mirror]) => mirror.link === link && mirror.state !== 'promoted'),
   )

@@ -119,5 +119,19 @@ function definition(command: Command): Command {
       "this cluster's registry, as the brokers reach it; by default schema.registry.url in the client file, or 127.0.0.1:8081",
     )
     .option('--registry-config <file>', 'a client file for --registry, with TLS and credentials')
+    .option('--connect <url>', "copy connectors to this cluster's Connect, as the brokers reach it")
+    .option('--connect-config <file>', 'a client file for --connect; its user owns the copies')
+    .option(
+      '--trust-sql',
+      'copy SQL; its queries will run as whomever the source names as their authors',
+    )
+    .option('--no-trust-sql', 'mirror no further topics of SQL')
+    .option('--quotas', "set the source's quotas here, also its defaults")
+    .option('--no-quotas', 'stop that')
+    .option(
+      '--without <part,…>',
+      'report no loss of connectors, quotas, schemas, sql or users',
+      names,
+    )
     .addOption(timeoutOption())
 }

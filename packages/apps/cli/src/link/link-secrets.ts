@@ -18,6 +18,8 @@ export interface SourceOptions extends ConnectionOptions {
   readonly sourceRegistry?: string | undefined
   readonly registry?: string | undefined
   readonly registryConfig?: string | undefined
+  readonly connect?: string | undefined
+  readonly connectConfig?: string | undefined
 }
 
 type Properties = Readonly<Record<string, string>>
@@ -34,21 +36,23 @@ export async function readSecrets(world: World, options: SourceOptions): Promise
   const file =
     options.sourceConfig === undefined ? {} : await readClientFile(options.sourceConfig, {})
   const source = sourceClient(world, file, options.source ?? file['bootstrap.servers'])
+  const connect = await connectClient(options)
   const url = options.sourceRegistry ?? file[REGISTRY_URL]
   if (url !== undefined && url !== '') {
     const target = await ownRegistryClient(world, options)
-    return { source, registries: { source: registryClient(url, file), target } }
+    return { source, connect, registries: { source: registryClient(url, file), target } }
   }
   if ((options.registry ?? options.registryConfig) !== undefined)
     throw new CommandError(
       `--registry and --registry-config need the registry of the source: --source-registry, or ${REGISTRY_URL} in its client file.`,
     )
-  return { source }
+  return { source, connect }
 }
 
 /** A line that names the secrets which the metadata log gets; empty if there are none. */
-export function storedSecretsNotice({ source, registries }: LinkSecrets): string {
-  const keys = new Set([source, ...Object.values(registries ?? {})].flatMap(secretKeys))
+export function storedSecretsNotice({ source, registries, connect }: LinkSecrets): string {
+  const clients = [source, connect ?? [], Object.values(registries ?? {})].flat()
+  const keys = new Set(clients.flatMap(secretKeys))
   if (keys.size === 0) return ''
   return `The nodes store ${listed([...keys])} unencrypted in their metadata log. A variable such as \${link:/run/secrets/link:password} avoids that (docs/operate/cluster-linking.md#credentials).\n`
 }
@@ -93,6 +97,22 @@ async function ownRegistryClient(world: World, options: SourceOptions): Promise<
       "The brokers need a user of this cluster's registry to copy schemas, and your own credentials are not stored for that. Give its client file as --registry-config FILE, or copy no schemas with --source-registry ''.",
     )
   return client
+}
+
+/** Its user owns the copies of connectors, so the caller's own credentials are never taken. */
+async function connectClient({
+  connect,
+  connectConfig,
+}: SourceOptions): Promise<StoredClient | undefined> {
+  if (connect === undefined && connectConfig !== undefined)
+    throw new CommandError('--connect-config needs --connect.')
+  if (connect === undefined || connect === '') return undefined
+  if (!/^https?:$/.test(URL.parse(connect)?.protocol ?? ''))
+    throw new CommandError('--connect needs a URL, such as http://127.0.0.1:8083.')
+  const file = connectConfig === undefined ? {} : await readClientFile(connectConfig, {})
+  const { properties, files } = registryClient(connect, file)
+  const { [REGISTRY_URL]: _url, ...access } = properties
+  return { properties: { ...access, 'connect.url': connect }, files }
 }
 
 /** The keys whose values, or whose files, are secrets. */

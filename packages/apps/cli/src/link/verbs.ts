@@ -1,5 +1,6 @@
 import { isRetriable, KafkaTimeoutError } from '@samsa/client'
-import type { LinkLoss, LinkSecrets, LinkSettings } from '@samsa/config'
+import { LINK_PARTS } from '@samsa/config'
+import type { LinkLoss, LinkPart, LinkSecrets, LinkSettings } from '@samsa/config'
 import { cutoverLosses, isTakenOver, LinkError } from '@samsa/link'
 import type { Links, LinkView, MirrorView } from '@samsa/link'
 import { sleep } from '@samsa/ports'
@@ -20,6 +21,9 @@ interface DefinitionOptions extends SourceOptions {
   readonly excludeGroups?: string[]
   readonly acls?: LinkSettings['acls']
   readonly replicationFactor?: number
+  readonly trustSql?: boolean
+  readonly quotas?: boolean
+  readonly without?: string[]
 }
 
 type WaitOptions = ConnectionOptions & { readonly timeout: number }
@@ -147,7 +151,9 @@ export async function promote(
       new Set(accepted.map(({ text }) => text)),
     )
     for (const problem of others) terminal.err(`  ! ${problem}\n`)
-    return await terminal.out(result('Promoted', name, names) + lossLines(accepted))
+    return await terminal.out(
+      result('Promoted', name, names) + lossLines(accepted) + connectorsLine(view),
+    )
   })
 }
 
@@ -171,7 +177,9 @@ export async function failover(
     if (topics.length === 0) names.push(...(await links.setState(name, [], { state: 'promoted' })))
     const view = await untilWritable(terminal, links, name, names, options)
     await links.settle(view)
-    await terminal.out(result('Failed over', name, names) + lossLines(losses))
+    await terminal.out(
+      result('Failed over', name, names) + lossLines(losses) + connectorsLine(view),
+    )
     for (const mirror of mirrorsAmong(view, names)) await terminal.out(abortedLine(mirror))
     if (copiedAtMs !== undefined && names.length > 0)
       await terminal.out(
@@ -219,11 +227,19 @@ export async function remove(
 async function readNewSecrets(
   world: World,
   name: string,
-  { copiesSchemas }: LinkSettings,
+  { copiesSchemas, copiesConnectors }: LinkSettings,
   options: SourceOptions,
 ): Promise<LinkSecrets | undefined> {
   const { source, sourceConfig, sourceRegistry, registry, registryConfig } = options
-  const given = [source, sourceConfig, sourceRegistry, registry, registryConfig]
+  const given = [
+    source,
+    sourceConfig,
+    sourceRegistry,
+    registry,
+    registryConfig,
+    options.connect,
+    options.connectConfig,
+  ]
   if (given.every((value) => value === undefined)) return undefined
   if (sourceConfig === undefined)
     throw new CommandError(
@@ -234,6 +250,10 @@ async function readNewSecrets(
   if (dropsSchemas && sourceRegistry === undefined)
     throw new CommandError(
       `${name} copies schemas. Repeat --source-registry and --registry, or end that with --source-registry ''.`,
+    )
+  if (copiesConnectors === true && options.connect === undefined)
+    throw new CommandError(
+      `${name} copies connectors. Repeat --connect, or end that with --connect ''.`,
     )
   return secrets
 }
@@ -247,16 +267,27 @@ function settingsOf(before: LinkSettings, options: DefinitionOptions): LinkSetti
     excludedGroups: options.excludeGroups ?? before.excludedGroups,
     acls: options.acls ?? before.acls,
     replicationFactor: options.replicationFactor ?? before.replicationFactor,
+    trustsSql: options.trustSql ?? before.trustsSql,
+    copiesQuotas: options.quotas ?? before.copiesQuotas,
+    without: options.without?.map(parsePart) ?? before.without,
   }
+}
+
+function parsePart(name: string): LinkPart {
+  const part = LINK_PARTS.find((known) => known === name)
+  if (part !== undefined) return part
+  throw new CommandError(`--without takes ${LINK_PARTS.join(', ')}, not ${name}.`)
 }
 
 export function shownOf({
   source,
   registries,
-}: LinkSecrets): Pick<LinkSettings, 'source' | 'copiesSchemas'> {
+  connect,
+}: LinkSecrets): Pick<LinkSettings, 'source' | 'copiesSchemas' | 'copiesConnectors'> {
   return {
     source: source.properties['bootstrap.servers'] ?? '',
     copiesSchemas: registries !== undefined,
+    copiesConnectors: connect !== undefined,
   }
 }
 
@@ -267,6 +298,12 @@ export function hasBegun(partitions: MirrorView['partitions']): boolean {
 function result(did: string, link: string, topics: readonly string[]): string {
   if (topics.length === 0) return `The link ${link} has no such mirror that is not promoted.\n`
   return `${did} ${topics.length > 10 ? counted(topics.length, 'topic') : listed(topics)}. Start the clients against this cluster.\n`
+}
+
+function connectorsLine({ settings, mirrors }: LinkView): string {
+  const isOver = mirrors.every(({ state }) => state === 'promoted')
+  if (settings.copiesConnectors !== true || !isOver) return ''
+  return 'The copied connectors are stopped. Start each with samsa connect resume NAME.\n'
 }
 
 function mirrorsAmong({ mirrors }: LinkView, topics: readonly string[]): MirrorView[] {

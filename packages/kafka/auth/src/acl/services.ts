@@ -1,6 +1,6 @@
 // The principals of the services that a node hosts, their built-in permissions, and the resources
 // that hold their state (SECURITY.md).
-import { INVENTORY } from '@samsa/stdx/inventory'
+import { INVENTORY, SQL_PREFIX } from '@samsa/stdx/inventory'
 import type { StateResource } from '@samsa/stdx/inventory'
 import { CLUSTER_NAME } from './acl.ts'
 import type { Operation, ResourceType } from './acl.ts'
@@ -95,7 +95,9 @@ const SERVICE_GRANTS: ReadonlyMap<string, readonly Grant[]> = new Map([
     [
       onCluster('Describe', 'Alter', 'DescribeConfigs', 'AlterConfigs'),
       onEvery('Topic', 'Describe', 'DescribeConfigs', 'AlterConfigs', 'Create', 'Alter', 'Read'),
-      onEvery('Group', 'Describe', 'Read'),
+      onEvery('Group', 'Describe', 'Read', 'DescribeConfigs', 'AlterConfigs'),
+      // The mirrors of a query that the source has terminated.
+      { type: 'Topic', name: SQL_PREFIX, isPrefix: true, operations: ['Delete'] },
     ],
   ],
   // It moves replicas, and sets their throttles.

@@ -3,6 +3,8 @@
 import type { Properties } from '../config-entry.ts'
 
 export const DELAYED_DELIVERY_PREFIX = 'delayed.delivery.'
+/** A link sets it for a topic whose queue it mirrors. */
+export const DELAY_HANDOVER_PREFIX = 'delayed.handover.'
 export const DELAYED_DELIVERY_KEY = /^delayed\.delivery\.[\w.-]+$/
 /** The schedulers keep their progress in this topic. */
 export { DELAY_STATE_TOPIC } from '@samsa/stdx/inventory'

@@ -43,3 +43,14 @@ export interface QueueProgress {
   /** The offsets of the records that are being delivered, in order. */
   readonly outbox: readonly number[]
 }
+
+/**
+ * The progress at the source of a link, as the metadata of an offset in `DELAY_HANDOVER_GROUP`. The
+ * topic has the copies of all later deliveries from that offset on.
+ */
+export interface Handover extends Omit<QueueProgress, 'outbox'> {
+  /** The topic id of the mirror of the queue. */
+  readonly queueId: string
+  /** When it was committed. It tells one handover from another. */
+  readonly atMs: number
+}

@@ -25,6 +25,10 @@ export const linkKeys = {
   acls: (link: string): string => `link.acls.${link}.`,
 }
 
+/** What a link can be told to leave at the source, without reporting a loss. */
+export const LINK_PARTS = ['connectors', 'quotas', 'schemas', 'sql', 'users'] as const
+export type LinkPart = (typeof LINK_PARTS)[number]
+
 export interface LinkSettings {
   /** The bootstrap servers, to be shown. Connections use those in `LinkSecrets`. */
   readonly source: string
@@ -36,6 +40,12 @@ export interface LinkSettings {
   readonly acls: 'mirrored' | 'all' | 'none'
   /** Whether the secrets have registries. */
   readonly copiesSchemas?: boolean | undefined
+  /** Whether the secrets have a client of this cluster's Connect. */
+  readonly copiesConnectors?: boolean | undefined
+  readonly copiesQuotas?: boolean | undefined
+  /** Whether SQL follows. Its queries then run as the authors that the source names. */
+  readonly trustsSql?: boolean | undefined
+  readonly without?: readonly LinkPart[] | undefined
   /** By default that of this cluster. */
   readonly replicationFactor?: number | undefined
   /** So many mirrors were promoted when the topics were last changed. They do not end the link. */
@@ -53,6 +63,8 @@ export interface StoredClient {
 export interface LinkSecrets {
   readonly source: StoredClient
   readonly registries?: { readonly source: StoredClient; readonly target: StoredClient } | undefined
+  /** For the REST API of this cluster's Connect, at `connect.url`. */
+  readonly connect?: StoredClient | undefined
 }
 
 const MIRROR_STATES = ['creating', 'mirroring', 'promoting', 'promoted'] as const
@@ -98,7 +110,12 @@ export interface LinkDefinitions {
   /** By link, with the values of their variables. A string says why one has no value. */
   readonly secrets: ReadonlyMap<string, LinkSecrets | string>
   /** The topics, groups and transactional ids with the state of this cluster's services. */
-  readonly reserved: readonly { readonly type: string; readonly name: string }[]
+  readonly reserved: readonly {
+    readonly type: string
+    readonly name: string
+    /** Set if a node is known to run its service. */
+    readonly isHosted?: boolean
+  }[]
 }
 
 /** A mirror partition, as its leader reports it. */
@@ -130,7 +147,18 @@ export interface MirrorPartitionStatus {
 
 /** Something that a cutover now would leave behind. */
 export interface LinkLoss {
-  readonly kind: 'records' | 'diverged' | 'deletions' | 'topic' | 'acls' | 'uncopied' | 'stale'
+  readonly kind:
+    | 'records'
+    | 'diverged'
+    | 'deletions'
+    | 'topic'
+    | 'acls'
+    | 'uncopied'
+    | 'stale'
+    | 'group'
+    | 'application'
+    | 'delays'
+    | LinkPart
   /** The topic whose cutover it concerns. Without one it concerns every cutover of the link. */
   readonly topic?: string | undefined
   /** A sentence that names what is lost. */
@@ -217,6 +245,13 @@ export function copiedOffsets(properties: Properties, topic: string): number[] {
   }
 }
 
+/** The link for which a topic is read-only; undefined for any other topic. */
+export function mirroringLink(properties: Properties, topic: string): string | undefined {
+  const text = properties.get(linkKeys.mirror(topic))
+  const value = text === undefined ? {} : parseObject(text)
+  return isMirror(value) && value.state !== 'promoted' ? value.link : undefined
+}
+
 /** Undefined if none is stored. */
 export function linkMemory(properties: Properties, link: string): LinkMemory | undefined {
   const value = parseObject(properties.get(linkKeys.memory(link)) ?? '')
@@ -289,10 +324,10 @@ function fieldsOf(value: unknown): Fields {
 }
 
 function isSettings(value: Fields): value is Fields & LinkSettings {
-  const { source, topics, excludedTopics, groups, excludedGroups, acls } = value
+  const { source, topics, excludedTopics, groups, excludedGroups, acls, without = [] } = value
   return [
     typeof source === 'string',
-    [topics, excludedTopics, groups, excludedGroups].every(
+    [topics, excludedTopics, groups, excludedGroups, without].every(
       (list) => Array.isArray(list) && areStrings(list),
     ),
     ['mirrored', 'all', 'none'].some((mode) => mode === acls),
@@ -303,6 +338,7 @@ function isSettings(value: Fields): value is Fields & LinkSettings {
 function isSecrets(value: Fields): value is Fields & LinkSecrets {
   const { source, target } = fieldsOf(value['registries'])
   const clients = [value['source'], ...(value['registries'] === undefined ? [] : [source, target])]
+  if (value['connect'] !== undefined) clients.push(value['connect'])
   return clients
     .map(fieldsOf)
     .flatMap(({ properties, files }) => [properties, files])

@@ -60,6 +60,11 @@ export const perTopicKeys = {
     'Delivers the records of `TOPIC.delayed` [when they are due](../develop/delayed-delivery.md). It can only be set while running, for all brokers.',
     DYNAMIC,
   ),
+  'delayed.handover.': boolean(
+    false,
+    "A [link](../operate/link-state.md#delayed-records) sets it, so that the delivery continues where the source's has stopped.",
+    DYNAMIC,
+  ),
 }
 
 const OPENING = '`NONE` lets it listen beyond loopback on a node without authentication.'

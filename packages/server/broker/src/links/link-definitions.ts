@@ -1,10 +1,12 @@
+import { ALWAYS_RESERVED } from '@samsa/auth'
+import type { ReservedResource } from '@samsa/auth'
 import { LINK_PREFIX, linkConfig, PUBLIC_LINK_KEY } from '@samsa/config'
 import type { DynamicBrokerConfig, LinkDefinitions, LinkSecrets } from '@samsa/config'
 
 /** What the service of links beside this node works from. */
 export function linkDefinitions(
   config: DynamicBrokerConfig,
-  reserved: LinkDefinitions['reserved'],
+  hosted: readonly ReservedResource[],
 ): LinkDefinitions {
   const [stored, hidden] = [new Map<string, string>(), new Map<string, string>()]
   for (const [key, value] of config.defaultConfigs)
@@ -12,15 +14,22 @@ export function linkDefinitions(
   const secrets = new Map<string, LinkSecrets | string>()
   for (const [link, unresolved] of linkConfig(hidden).secrets)
     secrets.set(link, resolveSecrets(config, unresolved))
+  const reserved = [
+    ...hosted.map((resource) => ({ ...resource, isHosted: true })),
+    ...ALWAYS_RESERVED,
+  ]
   return { stored, secrets, reserved }
 }
 
 function resolveSecrets(config: DynamicBrokerConfig, secrets: LinkSecrets): LinkSecrets | string {
   const source = config.resolveLinkClient(secrets.source)
   if (typeof source === 'string') return source
-  if (secrets.registries === undefined) return { source }
+  const connect = secrets.connect && config.resolveLinkClient(secrets.connect)
+  if (typeof connect === 'string') return connect
+  if (secrets.registries === undefined) return { source, connect }
   const theirs = config.resolveLinkClient(secrets.registries.source)
   if (typeof theirs === 'string') return theirs
   const ours = config.resolveLinkClient(secrets.registries.target)
-  return typeof ours === 'string' ? ours : { source, registries: { source: theirs, target: ours } }
+  if (typeof ours === 'string') return ours
+  return { source, connect, registries: { source: theirs, target: ours } }
 }

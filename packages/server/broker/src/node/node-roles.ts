@@ -29,7 +29,7 @@ import { isOnlyController } from './start/node-checks.ts'
 import { openLogs } from './start/open-logs.ts'
 import { openTimeline } from './start/open-timeline.ts'
 import { linkDefinitions } from '../links/link-definitions.ts'
-import { reservedResources } from '../security/authorization/reserved-resources.ts'
+import { announcedResources } from '../security/authorization/reserved-resources.ts'
 import { BrokerRole } from './broker-role.ts'
 import { startControllerRole } from './controller-role.ts'
 import { STOP_GRACE_MS } from './shared-context.ts'
@@ -112,7 +112,7 @@ export class NodeRoles implements MetadataPublisher {
   linkDefinitions(): LinkDefinitions {
     const { config, reserved } = this.#options
     // Nodes without an authorizer do not announce theirs.
-    return linkDefinitions(config, [...reserved, ...reservedResources(this.#shared.metadata.image)])
+    return linkDefinitions(config, announcedResources(this.#shared.metadata.image, reserved))
   }
 
   reportLinks(reports: readonly LinkReport[]): void {

@@ -1,7 +1,8 @@
 import { KafkaClientError } from '@samsa/client'
 import type { FetchedRecords } from '@samsa/client'
+import { linkKeys, mirroringLink } from '@samsa/config'
 import { HttpError, rejectWith } from '@samsa/http'
-import { throttledLogger } from '@samsa/ports'
+import { sleep, throttledLogger } from '@samsa/ports'
 import type { Logger } from '@samsa/ports'
 import { boundedRecords } from '@samsa/protocol'
 import type { BoundedRecord } from '@samsa/protocol'
@@ -20,6 +21,8 @@ import type { Announcement, Command } from './command.ts'
 import { SharedState } from './shared-state.ts'
 
 const CATCH_UP_MS = 15_000
+const CUTOVER_POLL_MS = 1000
+const ALL_BROKERS = { type: 'BROKER', name: '' } as const
 const KEEP_ALL = { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'retention.bytes': '-1' }
 
 /** It is not known whether the command is in the topic. */
@@ -39,22 +42,30 @@ export class CommandLog {
   skippedRecords = 0
   /** False once the server is stopping, or the topic is lost. */
   isFollowed = true
+  /** The link of which the topic is a mirror. Its source runs the queries until the cutover. */
+  standbyOf: string | undefined
   readonly #clients: Clients
   readonly #logger: Logger
   readonly #log: TopicLog
+  readonly #changed: () => void
   #hasRecords = false
+  /** Whether the topic is known to be no mirror. */
+  #isOwn = false
+  #checking: Promise<void> | undefined
+  #isWatching = false
 
-  /** It calls `changed` whenever it has applied all records that there are. */
+  /** It calls `changed` whenever it has applied all records that there are, except on a standby. */
   constructor(topic: string, clients: Clients, logger: Logger, changed: () => void) {
     this.topic = topic
     this.#clients = clients
+    this.#changed = changed
     this.#logger = throttledLogger(logger, clients.cluster.world.clock)
     this.#log = new TopicLog(clients.cluster, {
       topic,
       stalledMs: CATCH_UP_MS,
       decode: (fetched, fromOffset) => this.#decode(fetched, fromOffset),
       apply: (record) => this.#apply(record),
-      onEnd: changed,
+      onEnd: () => (this.#isOwn ? changed() : void this.#awaitCutover()),
       // Going on with an empty catalog would terminate every query and delete its state.
       onLost: () => (this.#hasRecords ? 'stop' : 'restart'),
     })
@@ -73,6 +84,7 @@ export class CommandLog {
     const hadRecords = this.#hasRecords
     const exists = await this.#log.catchUp().catch(rethrow)
     if (hadRecords && !exists) rethrow(new TopicLostError(this.topic, 'deleted'))
+    if (this.#hasRecords) await this.#checkOwner()
   }
 
   /**
@@ -88,6 +100,7 @@ export class CommandLog {
         error instanceof KafkaClientError && /TOO_LARGE|AUTHORIZATION/.test(error.errorName)
       throw isRejected ? error : new UnknownOutcome(error)
     }
+    this.#own()
     return this.state.hasAccepted(command)
   }
 
@@ -98,6 +111,35 @@ export class CommandLog {
   stop(): void {
     this.isFollowed = false
     this.#log.close()
+  }
+
+  async #awaitCutover(): Promise<void> {
+    if (this.#isWatching) return
+    this.#isWatching = true
+    const { clock } = this.#clients.cluster.world
+    while (this.isFollowed) {
+      await this.#checkOwner().catch((error: unknown) => {
+        if (this.isFollowed)
+          this.#logger.warn('Cannot tell whether this is a standby', { error: messageOf(error) })
+      })
+      if (this.#isOwn || !this.isFollowed) return
+      await sleep(clock, CUTOVER_POLL_MS)
+    }
+  }
+
+  async #checkOwner(): Promise<void> {
+    if (this.#isOwn) return
+    this.#checking ??= findLink(this.#clients, this.topic)
+      .then((link) => (link === undefined ? this.#own() : void (this.standbyOf = link)))
+      .finally(() => (this.#checking = undefined))
+    await this.#checking
+  }
+
+  #own(): void {
+    if (this.#isOwn) return
+    this.#isOwn = true
+    this.standbyOf = undefined
+    this.#changed()
   }
 
   async #append(record: Command | Announcement): Promise<void> {
@@ -149,6 +191,16 @@ export class CommandLog {
     this.skippedRecords++
     this.#logger.error('A record of the command topic is skipped', { offset, reason })
   }
+}
+
+/** The link that fills a topic. Apache Kafka has none. */
+async function findLink({ admin }: Clients, topic: string): Promise<string | undefined> {
+  const options = { configNames: [linkKeys.mirror(topic)] }
+  const [entries = []] = (await admin.describeConfigs([ALL_BROKERS], options)).values()
+  // A server that is no part of a node need not have DescribeConfigs on the cluster.
+  if (KafkaClientError.is(entries, 'CLUSTER_AUTHORIZATION_FAILED')) return undefined
+  if (entries instanceof Error) throw entries
+  return mirroringLink(new Map(entries.map(({ name, value }) => [name, value ?? ''])), topic)
 }
 
 function rethrow(error: unknown): never {

@@ -44,6 +44,8 @@ export async function openSession(
     ([name, value]) => [name, String(value)] as const,
   )
   await commands.catchUp()
+  if (commands.standbyOf !== undefined)
+    throw new HttpError(503, `SQL is a standby until the cutover of the link ${commands.standbyOf}`)
   const awaited = request.commandSequenceNumber ?? -1
   if (awaited >= commands.state.sequence)
     throw new HttpError(503, `There is no command with the number ${awaited} yet`, { code: 50_301 })

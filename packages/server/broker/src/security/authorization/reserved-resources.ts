@@ -17,8 +17,16 @@ export function reservationFeatures(
 }
 
 /** The reserved resources of the whole cluster. */
-export function reservedResources({ cluster }: MetadataImage): ReservedResource[] {
-  const features = new Set(reservationFeatures(ALWAYS_RESERVED).map(([feature]) => feature))
+export function reservedResources(image: MetadataImage): ReservedResource[] {
+  return announcedResources(image, ALWAYS_RESERVED)
+}
+
+/** Those of the services that brokers host, after `first`. */
+export function announcedResources(
+  { cluster }: MetadataImage,
+  first: readonly ReservedResource[],
+): ReservedResource[] {
+  const features = new Set(reservationFeatures(first).map(([feature]) => feature))
   for (const broker of cluster.brokers.values())
     for (const feature of broker.supportedFeatures.keys()) features.add(feature)
   return [...features].flatMap((feature) => {

@@ -1,0 +1,61 @@
+import { configResourceKey } from '@samsa/client'
+import type { AlterConfigOp, ConfigEntry, GroupListing } from '@samsa/client'
+import { messageOf } from '@samsa/stdx'
+import type { Round } from './round.ts'
+import { isDenial } from './source-table.ts'
+
+/** The broker writes there with its own permissions. */
+const DEAD_LETTER_TOPIC = 'errors.deadletterqueue.topic.name'
+
+/** Copies the configurations that are set on groups, such as `share.auto.offset.reset`. */
+export async function copyGroupConfigs(
+  round: Round,
+  groups: readonly GroupListing[],
+): Promise<void> {
+  // Classic groups have none, and a source before Kafka 4.0 has only those.
+  const modern = groups.filter(({ type }) => /^(Consumer|Share|Streams)$/.test(type ?? ''))
+  if (modern.length === 0) return
+  const resources = modern.map(({ groupId }) => ({ type: 'GROUP', name: groupId }) as const)
+  const [theirs, ours] = await Promise.all([
+    round.source.describeConfigs(resources),
+    round.target.describeConfigs(resources),
+  ])
+  for (const { groupId: name, type } of modern) {
+    const key = configResourceKey({ type: 'GROUP', name })
+    const [wanted = [], present = []] = [theirs.get(key), ours.get(key)]
+    const lose = (reason: string): void =>
+      round.lose({ kind: 'group', text: `The configuration of the group ${name} ${reason}` })
+    if (isDenial(wanted)) {
+      // A consumer group has only timeouts there.
+      if (type !== 'Consumer') lose('is not copied without DescribeConfigs at the source.')
+      continue
+    }
+    if (wanted instanceof Error) throw wanted
+    if (present instanceof Error) throw present
+    const values = ownValues(wanted)
+    const letters = values.get(DEAD_LETTER_TOPIC) ?? ''
+    if (letters !== '' && round.mirrors.get(letters)?.link !== round.link) {
+      values.delete(DEAD_LETTER_TOPIC)
+      lose(`lacks its dead letter topic ${letters}, which is not mirrored.`)
+    }
+    const configs = changesOf(values, ownValues(present))
+    if (configs.length === 0) continue
+    await round.confirm()
+    const outcomes = await round.target.incrementalAlterConfigs([{ type: 'GROUP', name, configs }])
+    for (const error of outcomes.errors().values()) lose(`is not copied: ${messageOf(error)}`)
+  }
+}
+
+function ownValues(entries: readonly ConfigEntry[]): Map<string, string> {
+  const own = entries.filter(({ source }) => source === 'DYNAMIC_GROUP_CONFIG')
+  return new Map(own.flatMap(({ name, value }) => (value === null ? [] : [[name, value]])))
+}
+
+function changesOf(wanted: Map<string, string>, present: Map<string, string>): AlterConfigOp[] {
+  const changes: AlterConfigOp[] = []
+  for (const [name, value] of wanted)
+    if (present.get(name) !== value) changes.push({ name, operation: 'SET', value })
+  for (const name of present.keys())
+    if (!wanted.has(name)) changes.push({ name, operation: 'DELETE' })
+  return changes
+}

@@ -1,0 +1,96 @@
+// The dynamic broker keys that belong to one topic: its delays, and the rules of schema validation.
+import type { Admin } from '@samsa/client'
+import {
+  DELAY_HANDOVER_PREFIX,
+  DELAY_STATE_TOPIC,
+  DELAYED_DELIVERY_PREFIX,
+  delayedTopicsIn,
+  queueOf,
+} from '@samsa/config'
+import { findState } from '@samsa/stdx/inventory'
+import { store } from './definitions.ts'
+import { mirrorsWithQueue } from './delays.ts'
+import type { DelayCopier } from './delays.ts'
+import { activeMirrors } from './round.ts'
+import type { Round } from './round.ts'
+import { unlessDenied } from './source-table.ts'
+
+type Settings = ReadonlyMap<string, string>
+type Change = readonly [key: string, value: string | null]
+
+const NEEDS = 'DescribeConfigs on the source cluster'
+
+export async function copyTopicSettings(round: Round, delays: DelayCopier['state']): Promise<void> {
+  if (activeMirrors(round).size === 0) return
+  const theirs = await unlessDenied(readSettings(round.source))
+  if (theirs === 'denied') {
+    for (const topic of mirrorsWithQueue(round)) {
+      const text = `Delayed delivery to ${topic} does not follow without ${NEEDS}.`
+      round.lose({ kind: 'delays', topic, text })
+    }
+    if (round.settings.copiesSchemas === true)
+      round.lose({ kind: 'schemas', text: `Schema validation does not follow without ${NEEDS}.` })
+    return
+  }
+  const ours = await readSettings(round.target)
+  const changes = [...delayChanges(round, theirs, ours, delays), ...ruleChanges(round, theirs)]
+  const needed = changes.filter(([key, value]) => value !== (ours.get(key) ?? null))
+  if (needed.length > 0) await round.confirm()
+  await store(round.target, needed)
+}
+
+async function readSettings(admin: Admin): Promise<Settings> {
+  const [entries = []] = (await admin.describeConfigs([{ type: 'BROKER', name: '' }]))
+    .all()
+    .values()
+  // Apache Kafka hides the values of keys that it does not know. Only a switch has an effect there.
+  const valueOf = (name: string): string[] =>
+    name.startsWith(DELAYED_DELIVERY_PREFIX) ? ['true'] : []
+  return new Map(
+    entries.flatMap(({ name, value }) =>
+      (value === null ? valueOf(name) : [value]).map((text) => [name, text]),
+    ),
+  )
+}
+
+/** The schedulers here do nothing while a topic or its queue is a mirror. */
+function delayChanges(
+  round: Round,
+  theirs: Settings,
+  ours: Settings,
+  delays: DelayCopier['state'],
+): Change[] {
+  const mirrors = activeMirrors(round)
+  const delayed = new Set(delayedTopicsIn(theirs))
+  const lose = (topic: string, text: string): void => round.lose({ kind: 'delays', topic, text })
+  for (const topic of delayed) {
+    const [own, other] = mirrors.has(topic) ? [topic, queueOf(topic)] : [queueOf(topic), topic]
+    if (!mirrors.has(own)) continue
+    if (!round.mirrors.has(other))
+      lose(own, `The delayed records of ${topic} do not follow, since ${other} is not mirrored.`)
+    else if (delays === 'denied')
+      lose(
+        own,
+        `Delayed records of ${topic} may be delivered again: the link needs Read on ${DELAY_STATE_TOPIC} at the source.`,
+      )
+  }
+  return mirrorsWithQueue(round).flatMap((topic): Change[] => {
+    const [switchKey, handoverKey] = [
+      DELAYED_DELIVERY_PREFIX + topic,
+      DELAY_HANDOVER_PREFIX + topic,
+    ]
+    const handover: Change = [handoverKey, 'true']
+    if (delayed.has(topic)) return [handover, [switchKey, 'true']]
+    // Records still wait behind a switch that is off.
+    return delays === 'readable' || ours.has(handoverKey) ? [handover, [switchKey, null]] : []
+  })
+}
+
+/** A rule that only this cluster has stays. */
+function ruleChanges(round: Round, theirs: Settings): Change[] {
+  const mirrors = activeMirrors(round)
+  return [...theirs].filter(([key]) => {
+    const declared = findState('Setting', key)
+    return declared?.component === 'broker' && mirrors.has(key.slice(declared.name.indexOf('*')))
+  })
+}

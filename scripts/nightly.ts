@@ -47,6 +47,7 @@ const jobs: readonly Step[] = [
     '--test packages/analytics/streaming-sql/test/random-queries/random-queries.nightly.test.ts',
   ),
   job('confluent-client', '--test bench/src/clients/confluent.nightly.test.ts'),
+  job('platform-backup', '--test tests/e2e/platform-backup.nightly.test.ts'),
   job('packages', 'scripts/pack-check.ts'),
   job('release', 'scripts/release-check.ts'),
   ...shards('suites', 16, suiteNames, `tests/main.ts --nightly ${excuses}`),

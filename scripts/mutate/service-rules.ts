@@ -518,12 +518,22 @@ export const serviceRules: Readonly<Record<string, readonly Rule[]>> = {
       ],
     },
     {
+      line: 'would lose something',
+      faults: [{ file: 'restore/restore.ts', code: 'acceptsLoss === true', broken: 'true' }],
+    },
+    {
+      line: 'that it had finished',
+      faults: [
+        { file: 'restore/group-restore.ts', code: 'share.states !== undefined', broken: 'false' },
+      ],
+    },
+    {
       line: 'changes nothing before',
       faults: [
         {
-          file: 'restore/restore.ts',
-          code: 'existing: present.has',
-          broken: 'existing: tasks.length === 0 && present.has',
+          file: 'restore/service-topics.ts',
+          code: 'existing = present.has',
+          broken: 'existing = tasks.length === 0 && present.has',
         },
         { file: 'restore/restore.ts', code: 'twice !== undefined', broken: 'false' },
         { file: 'restore/selection.ts', code: '!skipsDamaged', broken: 'false' },

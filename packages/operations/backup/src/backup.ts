@@ -4,13 +4,16 @@ import { DELAY_STATE_TOPIC } from '@samsa/config'
 import type { QueueProgress } from '@samsa/config'
 import type { ObjectStore } from '@samsa/ports'
 import { messageOf, partitionName, present } from '@samsa/stdx'
+import { findState, INVENTORY } from '@samsa/stdx/inventory'
 import { BackupError } from './backup-error.ts'
+import { readClusterState } from './cluster-state.ts'
+import type { Omission } from './cluster-state.ts'
 import { deliveryTopicOf, readQueueProgress } from './delay-queues.ts'
-import { readGroupOffsets } from './group-offsets.ts'
-import type { GroupOffset, GroupOffsets } from './group-offsets.ts'
+import type { GroupOffset } from './group-offsets.ts'
 import { backUpPartition, completeMsOf, NOTHING_SAVED } from './partition-backup.ts'
 import type { PartitionBackupOptions } from './partition-backup.ts'
-import { fetchRunRanges } from './run-ranges.ts'
+import { readRunCut } from './run-cut.ts'
+import type { RunCut } from './run-cut.ts'
 import { sideBySide } from './side-by-side.ts'
 import { listChunks } from './store/chunks.ts'
 import type { Chunk } from './store/chunks.ts'
@@ -21,20 +24,10 @@ import { countGroups } from './store/summaries.ts'
 import { describeEach, partitionsOf } from './topic-info.ts'
 import type { TopicInfo } from './topic-info.ts'
 
-/**
- * They describe the brokers of this cluster. In another one they would, for example, make a
- * balancer empty a broker.
- */
-const OF_THE_CLUSTER = /^(__|_samsa_balance$|_samsa-delays$)/
-/** Delayed delivery and Streams delete the records of these when they have passed them on. */
-const PASSING = /(\.delayed|-repartition)$/
-const OF_SERVICES = [
-  '_schemas',
-  '_samsa-connect-configs',
-  '_samsa-connect-offsets',
-  '_samsa-connect_java-configs',
-  '_samsa-connect_java-offsets',
-]
+/** A grant must name them, and a restore needs them. */
+const RESERVED_TOPICS = INVENTORY.filter(
+  ({ type, kind, reserved }) => type === 'Topic' && kind === 'essential' && reserved !== undefined,
+).map(({ name }) => name)
 /** How long a run waits for a leader or a coordinator: twice the default session of a broker. */
 const FAILOVER_MS = 18_000
 
@@ -68,10 +61,12 @@ export interface BackupReport {
   /** What the run has not saved, and the records that the cluster has lost since the last one. */
   readonly warnings: readonly string[]
   /**
-   * In a backup of all topics: those of the registry and of Connect that the user may not describe.
+   * In a backup of all topics: those of services that the user may not describe.
    * They may not exist.
    */
   readonly denied: readonly string[]
+  /** What the user may not read, or has not named. A restore refuses to go on without it. */
+  readonly omissions: readonly string[]
 }
 
 /** A topic during a run. */
@@ -95,7 +90,6 @@ export async function backUp(
   options: BackupOptions = {},
 ): Promise<BackupReport> {
   const { chunkBytes = 16 * 1024 * 1024, waitMs = 70_000 } = options
-  const { clock } = cluster.world
   const store = retrying(target, cluster.world)
   const admin = new Admin(cluster)
   const newestFirst = (await listRuns(store)).reverse()
@@ -110,13 +104,22 @@ export async function backUp(
   const { topics, carried, denied } = await chooseTopics(admin, options.topics, previous, problems)
   const sources = await sideBySide(topics, (topic) => openSource(store, topic, newestFirst))
   const limit = { timeoutMs: Math.min(FAILOVER_MS, cluster.apiTimeoutMs) }
-  // Groups and deliveries come first, so that none is ahead of the records.
-  const groups = options.groups === false ? undefined : await readGroupOffsets(admin, limit)
-  for (const failure of groups?.failures ?? [])
-    problems.push({ kind: 'unsaved', message: `${failure} (offsets of the last run are kept).` })
+  // They come first, so that no delivery is ahead of the records.
   const deliveries = await readDeliveries(cluster, topics, problems)
-  const timeMs = Math.max(clock.nowMs(), (previous?.timeMs ?? 0) + 1)
-  const ranges = await fetchRunRanges(admin, topics.flatMap(partitionsOf), limit)
+  const withGroups = options.groups !== false
+  const cut = await readRunCut(cluster, topics.flatMap(partitionsOf), withGroups, limit)
+  for (const failure of cut.failures)
+    problems.push({ kind: 'unsaved', message: `${failure} (offsets of the last run are kept).` })
+  if (cut.doubt !== undefined) problems.push({ kind: 'unsaved', message: cut.doubt })
+  const timeMs = Math.max(cut.timeMs, (previous?.timeMs ?? 0) + 1)
+  const isWhole = options.topics === undefined
+  const scope = {
+    isWhole,
+    groupIds: cut.groupIds,
+    topics: [...topics, ...carried],
+    offsets: withGroups ? cut.offsets : undefined,
+  }
+  const state = await readClusterState(admin, scope, limit)
   const places = sources.flatMap((source) =>
     partitionsOf(source.topic).map((place) => ({ source, place })),
   )
@@ -146,22 +149,60 @@ export async function backUp(
     }
     const saved = await backUpPartition(
       backup,
-      present(ranges.get(partitionName(place)), 'each partition has a range'),
+      present(cut.ranges.get(partitionName(place)), 'each partition has a range'),
     )
     const delivery = deliveries.get(`${topic.topicId}/${partition}`) ?? before?.end.delivery
     ends[partition] = { ...saved.end, ...(delivery && { delivery }) }
     return saved.problems
   })
   problems.push(...found.flat())
-  const saved = sources.map((source) => buildRunTopic(source, groups))
-  await putRun(store, { timeMs, clusterId, topics: [...saved, ...carried], problems })
+  const saved = sources.map((source) => buildRunTopic(source, cut))
+  const hidden =
+    denied.length === 0
+      ? []
+      : [
+          {
+            message: `Not saved, if they exist: ${denied.join(', ')}. The user of the backup needs grants that name them.`,
+          },
+        ]
+  const omissions: Omission[] = [...hidden, ...state.omissions]
+  await putRun(store, {
+    timeMs,
+    clusterId,
+    topics: [...saved, ...carried],
+    problems,
+    cluster: { ...state, omissions },
+  })
   const summaries = sources.map(({ topic, added }, index) => ({
     name: topic.name,
     partitions: topic.partitionCount,
     ...added,
     groups: countGroups(saved[index]?.groups ?? []),
   }))
-  return { timeMs, topics: summaries, warnings: problems.map(({ message }) => message), denied }
+  const failed = omissions.filter(({ isFailure }) => isFailure)
+  const warnings = [...new Set([...problems, ...failed].map(({ message }) => message))]
+  return { timeMs, topics: summaries, warnings, denied, omissions: listOmissions(omissions, cut) }
+}
+
+function listOmissions(omissions: readonly Omission[], { offsets }: RunCut): string[] {
+  const ofShares = offsets
+    .filter(({ unknownFinished }) => unknownFinished !== undefined)
+    .map(
+      ({ group }) =>
+        `Without ClusterAction, not all finished records of the share group ${group} are known.`,
+    )
+  return [
+    ...new Set([
+      ...omissions.flatMap(({ message, isFailure }) => (isFailure ? [] : message)),
+      ...ofShares,
+    ]),
+  ]
+}
+
+/** In another cluster such a topic would, for example, make a balancer empty a broker. */
+function describesCluster(name: string): boolean {
+  const kind = findState('Topic', name)?.kind
+  return name.startsWith('__') || kind === 'local' || kind === 'translated'
 }
 
 /** `carried` are the topics of the last run that exist, but cannot be read now. */
@@ -173,8 +214,7 @@ async function chooseTopics(
 ): Promise<{ topics: TopicInfo[]; carried: RunTopic[]; denied: string[] }> {
   const before = new Map(previous?.topics.map((topic) => [topic.name, topic]))
   const names =
-    given ??
-    (await admin.listTopics()).flatMap(({ name }) => (OF_THE_CLUSTER.test(name) ? [] : name))
+    given ?? (await admin.listTopics()).flatMap(({ name }) => (describesCluster(name) ? [] : name))
   const hidden = given === undefined ? await findHidden(admin, names, [...before.keys()]) : []
   const described = await describeEach(
     admin,
@@ -238,16 +278,15 @@ async function readDeliveries(
   return new Map()
 }
 
-function buildRunTopic({ topic, last, ends }: Source, groups: GroupOffsets | undefined): RunTopic {
-  const { partitionCount, ...described } = topic
-  // A partition may have been added meanwhile.
-  const read = (groups?.byTopic.get(topic.name) ?? []).filter(
-    ({ partition }) => partition < partitionCount,
+function buildRunTopic({ topic, last, ends }: Source, cut: RunCut): RunTopic {
+  const { partitionCount: _count, ...described } = topic
+  const read = cut.offsets.flatMap(({ topic: name, ...offset }) =>
+    name === topic.name ? offset : [],
   )
   // With an older offset a group reads records again. Without any it may skip them.
   const keyOf = ({ group, partition }: GroupOffset): string => `${partition} ${group}`
   const keys = new Set(read.map(keyOf))
-  const earlier = (groups?.failures.length ?? 0) > 0 ? (last?.topic.groups ?? []) : []
+  const earlier = cut.failures.length > 0 ? (last?.topic.groups ?? []) : []
   const kept = earlier.filter((offset) => !keys.has(keyOf(offset)))
   return { ...described, partitions: ends, groups: [...read, ...kept] }
 }
@@ -261,7 +300,7 @@ async function findHidden(
   listed: readonly string[],
   savedBefore: readonly string[],
 ): Promise<string[]> {
-  const missing = [...new Set([...OF_SERVICES, ...savedBefore]).difference(new Set(listed))]
+  const missing = [...new Set([...RESERVED_TOPICS, ...savedBefore]).difference(new Set(listed))]
   const outcomes = missing.length === 0 ? undefined : await admin.describeTopics(missing)
   return missing.filter((name) =>
     KafkaClientError.is(outcomes?.get(name), 'TOPIC_AUTHORIZATION_FAILED'),
@@ -274,8 +313,9 @@ function lossesToReport(
   nowMs: number,
 ): PartitionBackupOptions['reports'] {
   const ageMs = previous === undefined ? 0 : nowMs - completeMsOf(previous)
+  const isTrimmed = findState('Topic', topic.name)?.isTrimmed === true
   return {
-    deleted: !(PASSING.test(topic.name) && topic.configs['retention.ms'] === '-1'),
+    deleted: !(isTrimmed && topic.configs['retention.ms'] === '-1'),
     compacted: ageMs > Number(topic.effectiveConfigs['delete.retention.ms']),
   }
 }

@@ -1,9 +1,8 @@
-import { KafkaClientError, offsetsFor } from '@samsa/client'
+import { KafkaClientError } from '@samsa/client'
 import type { Cluster } from '@samsa/client'
 import { DELAY_STATE_TOPIC, queueOf } from '@samsa/config'
 import type { QueueProgress } from '@samsa/config'
-import { BackupError } from './backup-error.ts'
-import { fetchCommitted } from './partition-requests.ts'
+import { readCommitted } from './partition-requests.ts'
 import type { Configs } from './topic-info.ts'
 
 /** For a queue of delayed records: the topic to which they are delivered. */
@@ -29,14 +28,7 @@ export async function readQueueProgress(cluster: Cluster): Promise<Map<string, Q
     if (KafkaClientError.is(error, 'UNKNOWN_TOPIC_OR_PARTITION')) return progress
     throw error
   }
-  const offsetAt = async (end: 'earliest' | 'latest'): Promise<number> =>
-    (await offsetsFor(cluster, DELAY_STATE_TOPIC, [0], end)).get(0) ?? 0
-  const place = { topic: DELAY_STATE_TOPIC, partition: 0 }
-  const endOffset = await offsetAt('latest')
-  for (let offset = await offsetAt('earliest'); offset < endOffset;) {
-    const { batches, nextOffset } = await fetchCommitted(cluster, place, offset, endOffset)
-    if (nextOffset === offset)
-      throw new BackupError(`The broker returns no records at offset ${offset}`)
+  for await (const batches of readCommitted(cluster, { topic: DELAY_STATE_TOPIC, partition: 0 })) {
     for (const { key, value } of batches.flatMap((batch) => [...batch.records()])) {
       if (value === null) progress.delete(String(key))
       else {
@@ -44,7 +36,6 @@ export async function readQueueProgress(cluster: Cluster): Promise<Map<string, Q
         progress.set(String(key), { startOffset, marks, outbox })
       }
     }
-    offset = nextOffset
   }
   return progress
 }

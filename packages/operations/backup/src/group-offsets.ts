@@ -3,23 +3,42 @@ import type { Admin, AdminOptions } from '@samsa/client'
 import { asError, partitionName } from '@samsa/stdx'
 import { BackupError } from './backup-error.ts'
 
-/**
- * Where a group is in one partition. For a share group it is the start offset: records above it may
- * be delivered again.
- */
+/** Records of a share group with the same state, in the numbers of KIP-932. */
+export interface RecordStates {
+  readonly firstOffset: number
+  readonly lastOffset: number
+  readonly deliveryState: number
+  readonly deliveryCount: number
+}
+
+/** Where a group is in one partition. For a share group it is the start offset. */
 export interface GroupOffset {
   readonly group: string
   readonly isShareGroup?: true
   readonly partition: number
   readonly offset: number
   readonly metadata?: string
+  /** Of a share group: the records behind `offset` that were delivered. */
+  readonly states?: readonly RecordStates[]
+  /** In place of `states`, if the run was not allowed to read them: how many of those are finished. */
+  readonly unknownFinished?: number
+  /** Where the group was after the run had read its end offsets, if that is further. */
+  readonly movedTo?: number
   /** In a restore: the group may have seen records that the partition will not have. */
   readonly isCut?: true
 }
 
 /** The same without what it says about the offsets from `endOffset` on, which get other records. */
 export function upTo(group: GroupOffset, endOffset: number): GroupOffset {
-  return { ...group, offset: Math.min(group.offset, endOffset), isCut: true }
+  const states = group.states
+    ?.filter(({ firstOffset }) => firstOffset < endOffset)
+    .map((range) => ({ ...range, lastOffset: Math.min(range.lastOffset, endOffset - 1) }))
+  return {
+    ...group,
+    offset: Math.min(group.offset, endOffset),
+    isCut: true,
+    ...(states && { states }),
+  }
 }
 
 export interface GroupOffsets {
@@ -51,11 +70,11 @@ export async function readGroupOffsets(
 }
 
 /** A group that does not exist has none. */
-async function listOffsets(
+export async function listOffsets(
   admin: Admin,
   groups: readonly string[],
   isShare: boolean,
-  options: AdminOptions = {},
+  options: AdminOptions & { readonly requireStable?: boolean } = {},
 ): Promise<{ offsets: (GroupOffset & { topic: string })[]; failures: string[] }> {
   const offsets: (GroupOffset & { topic: string })[] = []
   const failures: string[] = []

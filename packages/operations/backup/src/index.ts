@@ -1,6 +1,7 @@
 export { backUp } from './backup.ts'
 export type { BackupOptions, BackupReport } from './backup.ts'
 export { BackupError } from './backup-error.ts'
+export type { ClusterPart } from './cluster-state.ts'
 export { restore } from './restore/restore.ts'
 export type { RestoreOptions, RestoreReport } from './restore/restore-api.ts'
 export { snapshotBatches } from './snapshot/snapshot-batches.ts'

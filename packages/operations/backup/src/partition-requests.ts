@@ -1,4 +1,4 @@
-import { KafkaClientError } from '@samsa/client'
+import { KafkaClientError, offsetsFor } from '@samsa/client'
 import type { BrokerConnection, Cluster, TopicPartition } from '@samsa/client'
 import {
   BatchReader,
@@ -142,6 +142,24 @@ export async function fetchCommitted(
   }
   if (reader.error !== undefined) throw damaged(place, nextOffset)
   return { batches, nextOffset, hasGaps, last: last && markOf(last) }
+}
+
+/** Yields all committed batches and commit markers that a partition has now. */
+export async function* readCommitted(
+  cluster: Cluster,
+  place: TopicPartition,
+): AsyncGenerator<readonly RecordBatch[], void> {
+  const { topic, partition } = place
+  const offsetAt = async (end: 'earliest' | 'latest'): Promise<number> =>
+    (await offsetsFor(cluster, topic, [partition], end, READ_COMMITTED)).get(partition) ?? 0
+  const endOffset = await offsetAt('latest')
+  for (let offset = await offsetAt('earliest'); offset < endOffset;) {
+    const { batches, nextOffset } = await fetchCommitted(cluster, place, offset, endOffset)
+    if (nextOffset === offset)
+      throw new BackupError(`The broker returns no records at offset ${offset}`)
+    yield batches
+    offset = nextOffset
+  }
 }
 
 /** The batch that spans an offset, also an empty one; undefined if it is not committed or gone. */

@@ -269,14 +269,43 @@ test('a topic that was deleted and created again has two histories', async () =>
   assert.match((await it.restore()).warnings.join(), /another topic with the name reborn.*--run 20/)
 })
 
-test('without names, the topics of services that the target has already are left alone', async () => {
+test('a registry that has started gets the schemas that it lacks, unless it has others', async () => {
   const it = await newCase('_schemas')
-  await it.write('theirs')
+  const noop = { key: '{"keytype":"NOOP","magic":0}', value: 'election' }
+  const schemas = [
+    { key: 'a', value: 'old' },
+    { key: 'gone', value: '1' },
+    noop,
+    { key: 'a', value: 'new' },
+  ]
+  await source.produce('_schemas', [...schemas, { key: 'gone', value: null }])
   await it.backUp()
-  await target.produce('_schemas', { value: 'ours' })
-  assert.partialDeepStrictEqual(await it.restore(), { topics: [], failures: [] })
-  assert.match((await it.restore()).warnings.join(), /_schemas was left out/)
-  await assert.rejects(it.restore({ topics: ['_schemas'] }), /has been written to/)
+  await target.produce('_schemas', noop)
+  for (const written of [1, 0])
+    assert.partialDeepStrictEqual(await it.restore(), { topics: [{ records: 1, written }] })
+  await target.produce('_schemas', { key: 'b', value: 'ours' })
+  await source.produce('_schemas', { key: 'c', value: 'theirs' })
+  await it.backUp()
+  await assert.rejects(it.restore(), /_schemas holds schemas, and this cluster has its own/)
+  assert.deepEqual((await it.restore({ acceptsLoss: true })).topics, [])
+  assert.deepEqual(
+    (await target.records('_schemas')).map(({ value }) => value),
+    ['election', 'new', 'ours'],
+  )
+})
+
+test('without names, a history that the target has is left out, but not the commands of SQL', async () => {
+  const topics = ['_console-audit', '_samsa-sql-default_commands']
+  const it = new Case('')
+  for (const topic of topics)
+    for (const kafka of [source, target]) await kafka.produce(topic, { value: '{}' })
+  await it.backUp({ topics })
+  await assert.rejects(it.restore(), /^[^!]*! _samsa-sql-default_commands holds [^!]*$/)
+  assert.match(
+    (await it.restore({ acceptsLoss: true })).warnings.join(),
+    /_console-audit was left out/,
+  )
+  await assert.rejects(it.restore({ topics: ['_console-audit'] }), /has been written to/)
 })
 
 test('a lost object costs only its own records, also if the cluster has deleted those of the later objects', async () => {
@@ -320,7 +349,7 @@ test('runs that stop at the same open transaction never have half of another one
     // The run before the third was killed, and has left only its chunks.
     if (name === 'three') for (const key of it.keys('runs/')) it.objects.delete(key)
     assert.match((await it.backUp({ waitMs: 0 })).warnings.join(), /only to offset 1 of/)
-    assert.deepEqual(await it.values(`stuck-${name}`), [])
+    assert.deepEqual(await it.values(`stuck-${name}`, { acceptsLoss: true }), [])
   }
 })
 

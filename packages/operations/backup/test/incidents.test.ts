@@ -33,6 +33,7 @@ async function downgrade(store: Case): Promise<void> {
   const added = [
     'startOffset',
     'problems',
+    'cluster',
     'effectiveConfigs',
     'lastBatch',
     'hasTransactions',
@@ -120,7 +121,8 @@ test('a run saves what is available, and it, the check and the restore name the 
   )
   assert.deepEqual((await verifyBackup(it)).omissions, warnings)
   assert.equal((await describeBackup(it, { last: 1 }))[0]?.problems.length, 3)
-  assert.match((await it.restore()).losses.join(), /partly-0 is not saved.*group kept/)
+  await assert.rejects(it.restore(), /partly-0 is not saved.*group kept.*--accept-loss/s)
+  assert.equal((await it.restore({ acceptsLoss: true })).losses.length, 2)
   assert.deepEqual([await valuesIn('partly'), await valuesIn('whole')], ['a', 'new'])
   assert.equal((await target.groups.offsets('kept'))[0]?.offset, 1)
   await it.write('c')

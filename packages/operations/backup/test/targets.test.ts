@@ -132,7 +132,7 @@ test('a topic that cannot be read stays in the run as it was last saved', async 
   await it.write('b')
   source.faults.fail('ListOffsets', { error: 'TOPIC_AUTHORIZATION_FAILED', topic: 'hidden' })
   assert.match((await it.backUp()).warnings.join(), /hidden-0 is not saved from offset 1/)
-  assert.deepEqual(await it.values('hidden'), ['a'])
+  assert.deepEqual(await it.values('hidden', { acceptsLoss: true }), ['a'])
   assert.deepEqual(await offsetsOf('behind'), ['hidden-0 1'])
 })
 

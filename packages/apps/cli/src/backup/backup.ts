@@ -23,6 +23,8 @@ interface RestoreFlags extends Flags {
   readonly config?: readonly [string, string][]
   readonly replicationFactor?: number
   readonly renumber?: boolean
+  readonly without?: readonly backups.ClusterPart[]
+  readonly acceptLoss?: boolean
   readonly skipDamaged?: boolean
   readonly list?: boolean
   readonly verify?: boolean
@@ -60,16 +62,12 @@ export async function backup(
       ? 'is complete'
       : `has ended with ${counted(report.warnings.length, 'problem')}`
   const text = `${table(['topic', 'partitions', 'new records', 'new bytes', 'groups'], rows)}The run ${timeText(report.timeMs)} ${verdict}.\n`
-  if (report.denied.length > 0)
-    terminal.err(
-      `Not saved, if they exist: ${report.denied.join(', ')}. This user needs grants that name them.\n`,
-    )
-  await print(terminal, flags, report, text, report.warnings)
+  await print(terminal, flags, report, text, [...report.omissions, ...report.warnings])
   return report.warnings.length > 0 ? 3 : 0
 }
 
 /**
- * `samsa restore`. Returns 1 if a group has not got its offsets, and 3 if the restore lacks
+ * `samsa restore`. Returns 1 if the cluster has rejected a part of it, and 3 if the restore lacks
  * something.
  */
 export async function restore(
@@ -91,6 +89,8 @@ export async function restore(
     replicationFactor: flags.replicationFactor,
     groups: flags.groups,
     renumbers: flags.renumber === true,
+    without: flags.without ?? [],
+    acceptsLoss: flags.acceptLoss === true,
     skipsDamaged: flags.skipDamaged === true,
     onStart: (runMs) =>
       terminal.err(
@@ -114,7 +114,7 @@ export async function restore(
   ])
   const advice =
     report.failures.length > 0
-      ? ['A group must have no members for that. Stop them, and repeat the restore.']
+      ? ['Correct that, and repeat the restore. A group must have no members to get offsets.']
       : []
   const text = table(['topic', 'partitions', 'records', 'written now', 'groups', 'offsets'], rows)
   await print(terminal, flags, report, text, [

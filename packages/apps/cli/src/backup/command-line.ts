@@ -4,6 +4,7 @@ import type { Terminal } from '@samsa/terminal'
 import { bootstrap, collect, integer, integerFrom, outputOption, parseTimeMs } from '../options.ts'
 
 const STORE = 'a folder, or s3://bucket/prefix'
+const PARTS = ['settings', 'users', 'acls', 'quotas']
 const S3_HELP =
   '\nFor S3, the environment gives the keys and the server: AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION, AWS_ENDPOINT_URL.'
 
@@ -12,7 +13,7 @@ export function backup(root: Command, terminal: Terminal, exit: (code: number) =
   const commands = () => import('./backup.ts')
   bootstrap(root.command('backup'))
     .description(
-      'save topics with their configs and the offsets of their groups; each run adds what is new',
+      'save topics with their configs and groups, or all with ACLs and quotas; each run adds what is new',
     )
     .argument('[topics...]', 'by default all that are not internal')
     .requiredOption('--to <store>', STORE)
@@ -52,6 +53,8 @@ export function backup(root: Command, terminal: Terminal, exit: (code: number) =
     )
     .option('--renumber', 'give the records the offsets from 0 on, as on Apache Kafka')
     .option('--no-groups', 'do not commit the offsets of groups')
+    .option('--without <part,…>', `leave out some of: ${PARTS.join(', ')}`, parts)
+    .option('--accept-loss', 'go on although something would be lost; the exit code is then 3')
     .option(
       '--skip-damaged',
       'leave out the records of objects that are missing or damaged; the exit code is then 3',
@@ -121,6 +124,13 @@ function time(text: string): number {
       'Expected a time such as 2026-12-24T18:00:00Z, or @ and milliseconds since 1970.',
     )
   return timeMs
+}
+
+function parts(text: string, before: string[] = []): string[] {
+  const given = text.split(',')
+  if (!given.every((part) => PARTS.includes(part)))
+    throw new InvalidArgumentError(`Expected some of ${PARTS.join(', ')}.`)
+  return [...before, ...given]
 }
 
 function bound(text: string): number | { atOrAfterMs: number } {

@@ -198,6 +198,11 @@ export class NodeServices {
       if (name in this.info.addresses) setTimeout(() => this.start(name), delayMs).unref()
     if (config.get('balance.enable')) setTimeout(() => this.start('balance'), delayMs).unref()
     setTimeout(() => this.#startConfigured(), delayMs).unref()
+    // A restore brings connectors without any request to Connect.
+    if (!mayHaveConnectors && 'connect' in this.info.addresses)
+      void this.#context.node
+        .whenTopicExists(topic)
+        .then(() => setTimeout(() => this.start('connect'), delayMs).unref())
     // Every node with SQL takes its share of the queries, wherever they were created.
     if ('sql' in this.info.addresses)
       void this.#context.node

@@ -1,42 +1,76 @@
-import type { Admin } from '@samsa/client'
+import { Admin } from '@samsa/client'
+import type { Cluster } from '@samsa/client'
+import { asError } from '@samsa/stdx'
 import { commitOffsets, upTo } from '../group-offsets.ts'
 import type { GroupOffset } from '../group-offsets.ts'
+import { writeShareStates } from '../share-state.ts'
 import { countGroups } from '../store/summaries.ts'
 import type { RestoreReport } from './restore-api.ts'
 import type { RestoredPartition } from './target-partition.ts'
 import type { Wanted } from './target-topic.ts'
 
 /** The offsets of a group that must be translated. */
-export function offsetsIn({ offset }: GroupOffset): number[] {
-  return [offset]
+export function offsetsIn({ offset, states = [], movedTo = offset }: GroupOffset): number[] {
+  return [
+    offset,
+    movedTo,
+    ...states.flatMap(({ firstOffset, lastOffset }) => [firstOffset, lastOffset + 1]),
+  ]
 }
 
 /** Gives the groups their offsets in a restored topic. Returns how many have got them. */
 export async function restoreGroups(
-  admin: Admin,
+  cluster: Cluster,
   { name, source }: Wanted,
   groups: readonly GroupOffset[],
   partitions: readonly RestoredPartition[],
   report: RestoreReport,
 ): Promise<number> {
-  const stripped = new Set<string>()
-  const translated = groups.map((saved): GroupOffset => {
-    const { completeMs, endOffset = 0 } = source.partitions[saved.partition] ?? {}
-    const { metadata, ...group } = completeMs === undefined ? saved : upTo(saved, endOffset)
-    const restored = partitions[group.partition]
-    const offset = restored?.translate(group.offset) ?? 0
-    if (metadata === undefined) return { ...group, offset }
-    // Only its application can read it. Some note there which later offsets they have finished.
-    const isValid = restored?.hasSameOffsets === true && offset === group.offset && !group.isCut
-    if (!isValid) stripped.add(group.group)
-    return { ...group, offset, ...(isValid && { metadata }) }
+  const translated = groups.map((group) => {
+    const { completeMs, endOffset = 0 } = source.partitions[group.partition] ?? {}
+    const restored = partitions[group.partition] as RestoredPartition
+    return translate(completeMs === undefined ? group : upTo(group, endOffset), restored)
   })
-  if (stripped.size > 0)
+  const stripped = groups.filter(({ metadata }, at) => metadata !== translated[at]?.metadata)
+  if (stripped.length > 0) {
+    const names = [...new Set(stripped.map(({ group }) => group))].sort().join(', ')
     report.warnings.push(
-      `The commits of ${[...stripped].sort().join(', ')} in ${name} are restored without their metadata. It may name offsets that now have other records, so finished ones may be processed again.`,
+      `The commits of ${names} in ${name} are restored without their metadata. It may name offsets that now have other records, so finished ones may be processed again.`,
     )
-  const errors = await commitOffsets(admin, name, translated)
+  }
+  for (const { group, partition, offset, movedTo = offset } of translated)
+    if (movedTo > offset)
+      report.warnings.push(
+        `The group ${group} has committed during the run. It reads the offsets ${offset} to ${movedTo - 1} of ${name}-${partition} again, whose results may be restored too.`,
+      )
+  const errors = await commitOffsets(new Admin(cluster), name, translated)
+  for (const share of translated)
+    if (share.states !== undefined && !errors.has(share.group))
+      await writeShareStates(cluster, { ...share, topic: name }).catch((error: unknown) =>
+        errors.set(share.group, asError(error)),
+      )
   for (const [group, { message }] of errors)
     report.failures.push(`The group ${group} has not got its offsets in ${name}: ${message}`)
   return countGroups(groups) - errors.size
+}
+
+function translate(saved: GroupOffset, restored: RestoredPartition): GroupOffset {
+  const { metadata, states: savedStates = [], movedTo, ...group } = saved
+  const offset = restored.translate(saved.offset)
+  // Only its application can read it. Some note there which later offsets they have finished.
+  const isMetadataValid = restored.hasSameOffsets && offset === saved.offset && !saved.isCut
+  const states = savedStates
+    .map((range) => ({
+      ...range,
+      firstOffset: restored.translate(range.firstOffset),
+      lastOffset: restored.translate(range.lastOffset + 1) - 1,
+    }))
+    .filter(({ firstOffset, lastOffset }) => firstOffset <= lastOffset)
+  return {
+    ...group,
+    offset,
+    ...(metadata !== undefined && isMetadataValid && { metadata }),
+    ...(states.length > 0 && { states }),
+    ...(movedTo !== undefined && { movedTo: restored.translate(movedTo) }),
+  }
 }

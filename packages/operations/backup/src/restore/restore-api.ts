@@ -1,3 +1,5 @@
+import type { ClusterPart } from '../cluster-state.ts'
+
 export interface RestoreOptions {
   /** By default those of the last run, or of the runs around `atMs`. */
   readonly topics?: readonly string[] | undefined
@@ -26,6 +28,10 @@ export interface RestoreOptions {
    * false.
    */
   readonly skipsDamaged?: boolean
+  /** The parts of the cluster's state that are left out. */
+  readonly without?: readonly ClusterPart[]
+  /** Goes on although something else would be lost, and reports that in `losses`; false. */
+  readonly acceptsLoss?: boolean
   /** Called before anything is changed, with the time of the last run that counts. */
   readonly onStart?: (runMs: number) => void
   readonly onProgress?: (records: number, bytes: number) => void
@@ -44,8 +50,8 @@ export interface RestoreReport {
     hasSameOffsets: boolean
   }[]
   readonly warnings: string[]
-  /** Groups whose offsets were not committed. The restore can be repeated for them. */
+  /** Groups, settings, ACLs and quotas that the cluster has rejected. The restore can be repeated for them. */
   readonly failures: string[]
-  /** What the restore lacks: what its runs could not save, and damaged objects that it skipped. */
+  /** What the restore lacks, with `acceptsLoss` or `skipsDamaged`. */
   readonly losses: string[]
 }

@@ -17,6 +17,8 @@ export interface TopicPlan {
   readonly runMs: number
   /** The run with the configs and groups. */
   readonly groupsMs: number
+  /** Whether the topic has got records between those two runs. */
+  readonly hasGrown: boolean
 }
 
 /**
@@ -49,7 +51,10 @@ export async function planRestore(
       (await firstWith(later.toReversed(), isSame)) ??
       first
     const topic = await combine(store, first, after, atMs)
-    plans.push({ topic, runMs: after.runMs, groupsMs: first.runMs })
+    const hasGrown = topic.partitions.some(
+      ({ endOffset }, index) => endOffset !== first.topic.partitions[index]?.endOffset,
+    )
+    plans.push({ topic, runMs: after.runMs, groupsMs: first.runMs, hasGrown })
   }
   return { plans: plans.slice(0, wanted.size), others: plans.slice(wanted.size) }
 }

@@ -1,5 +1,5 @@
 import { Admin } from '@samsa/client'
-import type { Cluster } from '@samsa/client'
+import type { AclOperation, Cluster } from '@samsa/client'
 import { RESTORE_MARK } from '@samsa/config'
 import type { ObjectStore } from '@samsa/ports'
 import { BackupError } from '../backup-error.ts'
@@ -7,28 +7,44 @@ import { listTopicIds } from '../store/chunks.ts'
 import { retrying } from '../store/retrying-store.ts'
 import { firstWith, readRuns } from '../store/runs.ts'
 import type { ListedRun, RunTopic } from '../store/runs.ts'
-import { describeTopics, portableConfigs } from '../topic-info.ts'
+import { portableConfigs } from '../topic-info.ts'
 import type { Configs } from '../topic-info.ts'
+import { planClusterRestore } from './cluster-restore.ts'
 import { canKeepOffsets } from './kept-offsets.ts'
 import type { RestoreOptions, RestoreReport } from './restore-api.ts'
 import { planRestore } from './restore-plan.ts'
 import type { TopicPlan } from './restore-plan.ts'
+import { selectState } from './saved-state.ts'
 import { selectRecords } from './selection.ts'
-import { inspectTarget, isUnfinished } from './target-topic.ts'
+import type { Selection } from './selection.ts'
+import { planMerge } from './service-merge.ts'
+import type { Merge } from './service-merge.ts'
+import {
+  describeTaken,
+  findTargets,
+  findTopicState,
+  hasCommands,
+  stageOf,
+  STAGES,
+} from './service-topics.ts'
+import { withTopicIds } from './sql-commands.ts'
+import { isUnfinished } from './target-topic.ts'
 import type { Wanted } from './target-topic.ts'
 import { restoreTopic } from './topic-restore.ts'
-import type { Task } from './topic-restore.ts'
+import type { Task, TopicContext } from './topic-restore.ts'
+
+/** A topic that the cluster has already, and the function that adds the saved state to it. */
+interface MergeTask {
+  readonly plan: TopicPlan
+  readonly merge: Merge
+}
 
 /**
- * The topics of a registry, a Connect worker or a monitor. A cluster that runs these has its own.
- */
-const OF_SERVICES = /^(_|connect-(configs|offsets|status)$)/
-
-/**
- * Creates the topics of a backup with their records, and commits the offsets of their groups. On
- * Samsa the records keep their offsets, and elsewhere the groups' are translated.
- * It can be repeated after any failure, and then writes only what is missing. Throws a
- * BackupError before it changes anything if an object is missing or a topic is in use.
+ * Creates the topics of a backup with their records, groups and settings, and without names also
+ * the ACLs and quotas. On Samsa the records keep their offsets, and elsewhere the groups' are
+ * translated. It can be repeated after any failure, and then writes only what is missing. Throws a
+ * BackupError before it changes anything if an object is missing, a topic is in use, or something
+ * would be lost.
  */
 export async function restore(
   cluster: Cluster,
@@ -40,43 +56,132 @@ export async function restore(
   const runs = (await readRuns(store)).filter(({ timeMs }) => timeMs <= (options.runMs ?? Infinity))
   const lastRun = runs.at(-1)
   if (lastRun === undefined) throw new BackupError(`${store.url} has no run at or before that time`)
-  const { plans, others } = await planRestore(store, runs, options.topics, options.atMs)
-  checkNames(plans, options)
-  const brokers = (await admin.describeCluster()).nodes.length
-  const keepsOffsets = options.renumbers !== true && (await canKeepOffsets(cluster))
-  const present = new Set(
-    (await admin.listTopics({ includeInternal: true })).map(({ name }) => name),
-  )
-  const report: RestoreReport = { topics: [], warnings: [], failures: [], losses: [] }
-  const tasks: Task[] = []
-  for (const plan of plans) {
-    const wanted = { ...resolveWanted(plan, options, brokers), keepsOffsets }
-    const isShared =
-      options.topics === undefined && OF_SERVICES.test(wanted.name) && present.has(wanted.name)
-    if (isShared && !(await describeTopics(admin, [wanted.name])).some(isUnfinished)) {
-      report.warnings.push(`${wanted.name} was left out, because this cluster has it already.`)
-      continue
-    }
-    for (const loss of await listUnsaved(runs, plan, options))
-      if (!report.losses.includes(loss)) report.losses.push(loss)
-    report.warnings.push(...(await hintAtSameName(store, runs, plan.topic)))
-    tasks.push({
-      plan,
-      wanted,
-      existing: present.has(wanted.name) ? await inspectTarget(cluster, admin, wanted) : undefined,
-    })
-  }
-  const select = await selectRecords({
-    store,
-    plans: tasks.map(({ plan }) => plan),
-    others,
-    atMs: options.atMs ?? Infinity,
-    skipsDamaged: options.skipsDamaged === true,
-    report,
+  const { plans: all, others } = await planRestore(store, runs, options.topics, options.atMs)
+  checkNames(all, options)
+  const { nodes, authorizedOperations } = await admin.describeCluster({
+    includeAuthorizedOperations: true,
   })
+  const may = (operation: AclOperation): boolean =>
+    authorizedOperations?.includes(operation) !== false
+  const keepsOffsets = options.renumbers !== true && (await canKeepOffsets(cluster))
+  const report: RestoreReport = { topics: [], warnings: [], failures: [], losses: [] }
+  const { warnings } = report
+  const losses: string[] = []
+  const wanted = all.map((plan) => ({
+    plan,
+    wanted: { ...resolveWanted(plan, options, nodes.length), keepsOffsets },
+  }))
+  const { tasks, shared, willExist } = await findTargets(cluster, wanted, options, {
+    warnings,
+    losses,
+  })
+  const plans = [...tasks.map(({ plan }) => plan), ...shared]
+  for (const plan of plans) {
+    losses.push(...(await listUnsaved(runs, plan, options)))
+    warnings.push(...(await hintAtSameName(store, runs, plan.topic)))
+  }
+  const atMs = options.atMs ?? Infinity
+  const skipsDamaged = options.skipsDamaged === true
+  const select = await selectRecords({ store, plans, others, atMs, skipsDamaged, report, losses })
+  const merges = await planMerges(cluster, shared, select, losses)
+  const mayWriteShareStates = may('CLUSTER_ACTION')
+  const state = await selectState(runs, {
+    plans,
+    willExist,
+    mayWriteShareStates,
+    options,
+    losses,
+    warnings,
+  })
+  const restoreState = await planClusterRestore(
+    { admin, may, report },
+    state,
+    options.without ?? [],
+    losses,
+  )
+  report.losses.push(...acceptOrRefuse([...new Set(losses)], options))
   options.onStart?.(lastRun.timeMs)
-  for (const task of tasks) await restoreTopic(cluster, task, select, options, report)
+  await writeInOrder(cluster, tasks, merges, restoreState, {
+    select,
+    options,
+    report,
+    mayWriteShareStates,
+  })
   return report
+}
+
+function acceptOrRefuse(losses: string[], { acceptsLoss }: RestoreOptions): string[] {
+  if (losses.length === 0 || acceptsLoss === true) return losses
+  const lines = losses.map((loss) => `  ! ${loss}\n`).join('')
+  throw new BackupError(
+    `The restore would lack this:\n${lines}Nothing was changed. --accept-loss restores the rest.`,
+  )
+}
+
+async function planMerges(
+  cluster: Cluster,
+  plans: readonly TopicPlan[],
+  select: Selection,
+  losses: string[],
+): Promise<MergeTask[]> {
+  const merges: MergeTask[] = []
+  for (const plan of plans) {
+    const merge = await planMerge(cluster, plan.topic.name, () => select(plan, 0))
+    if (merge === undefined) losses.push(describeTaken(plan.topic.name))
+    else merges.push({ plan, merge })
+  }
+  return merges
+}
+
+/** Schemas come before the records that need them. Connectors and queries start at once, so last. */
+async function writeInOrder(
+  cluster: Cluster,
+  tasks: readonly Task[],
+  merges: readonly MergeTask[],
+  restoreState: () => Promise<void>,
+  context: TopicContext,
+): Promise<void> {
+  const { report } = context
+  const keptIds = new Map<string, string>()
+  const select: Selection = (plan, partition) => {
+    const batches = context.select(plan, partition)
+    return hasCommands(plan.topic.name) ? withTopicIds(batches, keptIds) : batches
+  }
+  for (const stage of STAGES) {
+    const isDue = ({ plan }: { plan: TopicPlan }): boolean => stageOf(plan.topic.name) === stage
+    if (stage === 'work') await restoreState()
+    if (stage === 'work' && report.failures.length > 0) {
+      for (const { plan } of [...merges, ...tasks].filter(isDue))
+        report.failures.push(
+          `${plan.topic.name} is not restored yet: its service would start without the above.`,
+        )
+      return
+    }
+    for (const { plan, merge } of merges.filter(isDue)) {
+      const { name } = plan.topic
+      await merge.apply()
+      const { records, written } = merge
+      report.topics.push({
+        name,
+        source: name,
+        partitions: 1,
+        records,
+        written,
+        groups: 0,
+        hasSameOffsets: false,
+      })
+    }
+    for (const task of tasks.filter(isDue)) {
+      const id = await restoreTopic(cluster, task, { ...context, select })
+      if (id !== undefined) keptIds.set(task.plan.topic.topicId, id)
+    }
+  }
+  if (keptIds.size === tasks.length) return
+  for (const { name, source } of report.topics) {
+    const { offsets } = findTopicState(source) ?? {}
+    if (offsets !== undefined)
+      report.warnings.push(`${name} holds offsets that are not translated: ${offsets}.`)
+  }
 }
 
 /** What the run of a topic could not save, and a restore therefore lacks. */

@@ -21,6 +21,8 @@ export interface SelectionOptions {
   readonly atMs: number
   readonly skipsDamaged: boolean
   readonly report: { readonly warnings: string[]; readonly losses: string[] }
+  /** For the losses that are not accepted yet, unlike those of `skipsDamaged`. */
+  readonly losses: string[]
 }
 
 /** Yields the batches that are restored of a partition, chunk by chunk. */
@@ -93,7 +95,7 @@ async function cutTransactions(
   options: SelectionOptions,
   open: (plan: TopicPlan) => Promise<StoredPartition[]>,
 ): Promise<TransactionCut<StoredPartition>> {
-  const { plans, others, atMs, report } = options
+  const { plans, others, atMs, losses } = options
   const all = [...plans, ...others].filter(hasTransactions)
   const endsInTransaction = all
     .flatMap(({ topic }) => topic.partitions)
@@ -110,7 +112,7 @@ async function cutTransactions(
   )
   const cut = new TransactionCut(new Map(trails))
   for (const producerId of cut.uncertain) {
-    report.losses.push(
+    losses.push(
       `The last transaction of the producer ${producerId} may be incomplete: neither its epochs nor its timestamps show where one ends. Choose a time at which it was idle with --at.`,
     )
   }
@@ -121,14 +123,14 @@ async function cutTransactions(
  * If the backup of a topic with transactions ends before the others and before the wanted time,
  * later transactions may have records that it lacks.
  */
-function limitOfCommits({ plans, atMs, report }: SelectionOptions): number {
+function limitOfCommits({ plans, atMs, losses }: SelectionOptions): number {
   if (atMs === Infinity) return atMs
   const wantedMs = Math.min(atMs, Math.max(...plans.map(({ runMs }) => runMs)))
   const endOf = ({ topic, runMs }: TopicPlan): number =>
     topic.partitions.reduce((least, { completeMs = runMs }) => Math.min(least, completeMs), runMs)
   const [first] = plans.filter(hasTransactions).sort((a, b) => endOf(a) - endOf(b))
   if (first === undefined || endOf(first) >= wantedMs) return atMs
-  report.losses.push(
+  losses.push(
     `Transactions after ${new Date(endOf(first)).toISOString()} are left out, because the backup of ${first.topic.name} is complete only until then.`,
   )
   return endOf(first)

@@ -32,14 +32,22 @@ export interface Task {
   readonly existing: TargetTopic | undefined
 }
 
-/** Creates a topic or continues it, writes its records, and gives its groups their offsets. */
+export interface TopicContext {
+  readonly select: Selection
+  readonly options: RestoreOptions
+  readonly report: RestoreReport
+  readonly mayWriteShareStates: boolean
+}
+
+/**
+ * Creates a topic or continues it, writes its records, and gives its groups their offsets. Returns
+ * its id if the records have the offsets that they had.
+ */
 export async function restoreTopic(
   cluster: Cluster,
   { plan, wanted, existing }: Task,
-  select: Selection,
-  options: RestoreOptions,
-  report: RestoreReport,
-): Promise<void> {
+  { select, options, report, mayWriteShareStates }: TopicContext,
+): Promise<string | undefined> {
   const admin = new Admin(cluster)
   const { name, source } = wanted
   const unknown = existing === undefined ? await createTarget(cluster, admin, wanted) : []
@@ -54,7 +62,8 @@ export async function restoreTopic(
   const defaults = await keepSavedDefaults(admin, wanted, temporary)
   report.warnings.push(...defaults.warnings)
   const target = { ...found, effectiveConfigs: { ...found.effectiveConfigs, ...defaults.before } }
-  const groups = options.groups === false ? [] : source.groups
+  const saved = options.groups === false ? [] : source.groups
+  const groups = mayWriteShareStates ? saved : saved.map((group) => ({ ...group, states: [] }))
   let marking: Promise<void> | undefined
   const beforeWrite = async (): Promise<void> => {
     if (!target.keepsOffsets) checkKeepsTimestamps(target)
@@ -82,10 +91,11 @@ export async function restoreTopic(
     throw error
   })
   await finish()
-  const groupCount = await restoreGroups(admin, wanted, groups, partitions, report)
+  const groupCount = await restoreGroups(cluster, wanted, groups, partitions, report)
   report.warnings.push(
     ...listWarnings(plan, target, partitions, options, cluster.world.clock.nowMs()),
   )
+  const hasSameOffsets = partitions.every((partition) => partition.hasSameOffsets)
   report.topics.push({
     name,
     source: source.name,
@@ -93,8 +103,9 @@ export async function restoreTopic(
     records: sumOf(partitions, ({ records }) => records),
     written: sumOf(partitions, ({ written }) => written),
     groups: groupCount,
-    hasSameOffsets: partitions.every(({ hasSameOffsets }) => hasSameOffsets),
+    hasSameOffsets,
   })
+  return hasSameOffsets ? target.topicId : undefined
 }
 
 function checkKeepsTimestamps({ name, effectiveConfigs }: TargetTopic): void {

@@ -1,6 +1,7 @@
 import type { QueueProgress } from '@samsa/config'
 import type { ObjectStore } from '@samsa/ports'
 import { BackupError } from '../backup-error.ts'
+import type { ClusterState } from '../cluster-state.ts'
 import type { GroupOffset } from '../group-offsets.ts'
 import type { BatchMark } from '../partition-requests.ts'
 import type { Configs } from '../topic-info.ts'
@@ -18,6 +19,7 @@ export interface Run {
   readonly clusterId: string | null
   readonly topics: readonly RunTopic[]
   readonly problems?: readonly Problem[]
+  readonly cluster?: ClusterState
 }
 
 /** Something that a run has not saved, or that has changed the history of a topic. */

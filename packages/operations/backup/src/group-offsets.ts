@@ -1,15 +1,8 @@
 import { KafkaClientError, parsePartitionKey } from '@samsa/client'
 import type { Admin, AdminOptions } from '@samsa/client'
+import type { RecordStates } from '@samsa/operations/share-state'
 import { asError, partitionName } from '@samsa/stdx'
 import { BackupError } from './backup-error.ts'
-
-/** Records of a share group with the same state, in the numbers of KIP-932. */
-export interface RecordStates {
-  readonly firstOffset: number
-  readonly lastOffset: number
-  readonly deliveryState: number
-  readonly deliveryCount: number
-}
 
 /** Where a group is in one partition. For a share group it is the start offset. */
 export interface GroupOffset {

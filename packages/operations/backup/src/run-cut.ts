@@ -1,6 +1,7 @@
 // Where a run ends: the end offsets of the partitions, and offsets of groups that fit them.
 import { Admin, KafkaClientError } from '@samsa/client'
 import type { AdminOptions, Cluster, TopicPartition } from '@samsa/client'
+import { readShareProgress } from '@samsa/operations/share-state'
 import { sleep } from '@samsa/ports'
 import { messageOf, partitionName } from '@samsa/stdx'
 import { findState } from '@samsa/stdx/inventory'
@@ -8,7 +9,6 @@ import { listOffsets, readGroupOffsets } from './group-offsets.ts'
 import type { GroupOffset } from './group-offsets.ts'
 import { fetchRunRanges } from './run-ranges.ts'
 import type { RunRange } from './run-ranges.ts'
-import { readShareProgress } from './share-state.ts'
 import { sideBySide } from './side-by-side.ts'
 
 /** How often the end offsets are read in the search for a moment without a commit. */

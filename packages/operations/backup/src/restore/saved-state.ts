@@ -1,10 +1,10 @@
 // Which of a cluster's state belongs to the topics of a restore, and what it would lack.
 import { DELAYED_DELIVERY_PREFIX, queueOf } from '@samsa/config'
+import { countFinished } from '@samsa/operations/share-state'
 import { counted, partitionName } from '@samsa/stdx'
 import { topicOfSetting } from '../cluster-state.ts'
 import type { ClusterState } from '../cluster-state.ts'
 import { deliveryTopicOf } from '../delay-queues.ts'
-import { countFinished } from '../share-state.ts'
 import type { ListedRun } from '../store/runs.ts'
 import type { WantedState } from './cluster-restore.ts'
 import type { RestoreOptions } from './restore-api.ts'

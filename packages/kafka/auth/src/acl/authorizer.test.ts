@@ -146,6 +146,19 @@ test('a service has its own state and its built-in permissions, whatever all use
   assert.deepEqual(who('Write', '_console-audit'), ['console'])
 })
 
+test('a link hands delays over and removes ended queries, but writes no state of a service', () => {
+  const may = (service: string, ...request: [Operation, 'Topic' | 'Group', string]): boolean =>
+    withReserved().decide(new Requester(servicePrincipal(service), '::1'), ...request).isAllowed
+  const readers = ['link', 'delays', 'monitor', 'sql'].filter((service) =>
+    may(service, 'Read', 'Group', '_samsa-delays-handover'),
+  )
+  assert.deepEqual(readers, ['link', 'delays'])
+  assert.ok(may('link', 'Delete', 'Topic', '_samsa-sql-default_query_Q_1-a-changelog'))
+  assert.ok(!may('link', 'Delete', 'Topic', 'orders'))
+  for (const { type, name } of ALWAYS_RESERVED)
+    assert.ok(type !== 'Topic' || !may('link', 'Write', type, name), name)
+})
+
 test('an impersonated super user does not reach reserved resources', () => {
   const impersonated = new Requester('User:admin', '::1', [], { principal: 'User:admin' })
   const writes = (requester: Requester, topic: string): boolean =>

@@ -162,6 +162,8 @@ export class Checker {
       ({ name, type }) => !type.large && !this.#awaitsBackfill(risk, name),
     )
     const nulls = Object.fromEntries(columns.map(({ name }) => [name, null]))
+    // When a deferrable key is removed, the capture sends the row that has it now.
+    const isTooNew = (row: Row): boolean => nOf(row) > risk.count && !risk.table.isDeferred
     for (const [reader, all] of Object.entries(await copy.read(table))) {
       const versionOf = (row: Row): string => `${keyOf(table, row)} ${nOf(row)}`
       const versions = new Set(all.map(versionOf))
@@ -173,7 +175,7 @@ export class Checker {
         { ...table, columns },
         expected.map((row) => copy.spell(table, row)),
         all
-          .filter((row) => known.has(versionOf(row)) || nOf(row) > risk.count)
+          .filter((row) => known.has(versionOf(row)) || isTooNew(row))
           .map((row) => ({ ...nulls, ...row })),
       )
       if (found.length > 0) fail(`${copy.sink} has stopped too late, as ${reader} reads it`, found)

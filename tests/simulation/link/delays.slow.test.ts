@@ -102,3 +102,13 @@ test('a topic without its queue is a loss', () =>
     const [loss] = (await links.view('old')).losses
     assert.match(String(loss?.text), /jobs do not follow, since jobs.delayed is not mirrored/)
   }))
+
+test('a topic is not promoted before its queue', () =>
+  withDelays(1, async (clusters, world) => {
+    const links = await clusters.link(world)
+    await sleep(world.clock, 8000)
+    await links.setState('old', ['jobs'], { state: 'promoting' })
+    await sleep(world.clock, 8000)
+    const { report } = await links.view('old')
+    assert.match(String(report?.obstacle), /Promote jobs.delayed together with jobs/)
+  }))

@@ -11,7 +11,7 @@ import { findState } from '@samsa/stdx/inventory'
 import { store } from './definitions.ts'
 import { mirrorsWithQueue } from './delays.ts'
 import type { DelayCopier } from './delays.ts'
-import { activeMirrors } from './round.ts'
+import { activeMirrors, isLeftOut } from './round.ts'
 import type { Round } from './round.ts'
 import { unlessDenied } from './source-table.ts'
 
@@ -28,8 +28,10 @@ export async function copyTopicSettings(round: Round, delays: DelayCopier['state
       const text = `Delayed delivery to ${topic} does not follow without ${NEEDS}.`
       round.lose({ kind: 'delays', topic, text })
     }
-    if (round.settings.copiesSchemas === true)
-      round.lose({ kind: 'schemas', text: `Schema validation does not follow without ${NEEDS}.` })
+    if (round.settings.copiesSchemas === true && !isLeftOut(round, 'schemas')) {
+      const text = `Schema validation does not follow without ${NEEDS} (--without schemas).`
+      round.lose({ kind: 'schemas', text })
+    }
     return
   }
   const ours = await readSettings(round.target)
@@ -68,6 +70,11 @@ function delayChanges(
     if (!mirrors.has(own)) continue
     if (!round.mirrors.has(other))
       lose(own, `The delayed records of ${topic} do not follow, since ${other} is not mirrored.`)
+    else if (mirrors.get(topic)?.state === 'promoting' && mirrors.get(other)?.state === 'mirroring')
+      lose(
+        own,
+        `Promote ${other} together with ${topic}. Otherwise the source goes on delivering its records there.`,
+      )
     else if (delays === 'denied')
       lose(
         own,

@@ -76,6 +76,30 @@ test('a share group follows a reset, and reports what it would deliver again', (
     assert.equal(await valueOf(ours, WORKERS, 'errors.deadletterqueue.topic.name'), '')
   }))
 
+test('the source does not reconfigure a group that reads a topic of this cluster', () =>
+  withLink(async ({ theirs, ours, links, round }) => {
+    const letters = 'errors.deadletterqueue.topic.name'
+    await ours.alterShareGroupOffsets('workers', [{ topic: 'own', partition: 0, offset: 0 }])
+    await set(ours, WORKERS, letters, 'dlq.own')
+    await theirs.alterShareGroupOffsets('workers', [{ ...ORDERS, offset: 0 }])
+    await set(theirs, WORKERS, letters, 'orders')
+    await round()
+    assert.equal(await valueOf(ours, WORKERS, letters), 'dlq.own')
+    assert.match(await losses(links), /workers differs in errors.*: the group reads own here/)
+  }))
+
+test('a permission on all transactional ids is a loss until it is here, and a denial is none', () =>
+  withLink(async ({ theirs, ours, links, round }) => {
+    const onIds = { ...on('*', 'TRANSACTIONAL_ID'), ...allow, operation: 'WRITE' } as const
+    await theirs.createAcls([everyone, allow].map((acl) => ({ ...on('orders'), ...acl })))
+    await theirs.createAcls([onIds, { ...onIds, principal: 'User:eve', permissionType: 'DENY' }])
+    await round()
+    assert.match(await losses(links), /^The ACL of User:ann on all transactional ids[^\n]*$/)
+    await ours.createAcls([onIds])
+    await round()
+    assert.equal(await losses(links), '')
+  }))
+
 test('users and quotas are named until they are here, and rules follow for mirrors', () =>
   withLink(async ({ theirs, ours, links, round, update }) => {
     const ann = { user: 'ann', mechanism: 'SCRAM-SHA-256', password: 'secret' } as const

@@ -37,6 +37,12 @@ export async function copyAcls(round: Round, groups: readonly string[]): Promise
         })
       : undefined
   const present = new Set(ours.map(digestOf))
+  if (settings.acls === 'mirrored')
+    reportWildcardIds(
+      round,
+      theirs.filter((acl) => !present.has(digestOf(acl))),
+      selected,
+    )
   const follows = await followingAcls(round, groups)
   const { wanted = [], withheld = [] } = Object.groupBy(selected, (acl) =>
     follows(acl) ? 'wanted' : 'withheld',
@@ -82,6 +88,23 @@ export async function copyAcls(round: Round, groups: readonly string[]): Promise
     throwAny(await target.deleteAcls(some as AclBindingFilter[]))
   const gone = new Set(revoked.map(digestOf))
   return await storeOwned(round, owned.union(missing).difference(gone), gone)
+}
+
+/** Reports the permissions on all transactional ids that the users of mirrors lack here. */
+function reportWildcardIds(
+  { lose }: Round,
+  absent: readonly AclBinding[],
+  selected: readonly AclBinding[],
+): void {
+  const onTopics = selected.filter(({ resourceType }) => resourceType === 'TOPIC')
+  const principals = new Set(onTopics.map(({ principal }) => principal))
+  for (const acl of absent) {
+    const allowsAllIds =
+      acl.resourceType === 'TRANSACTIONAL_ID' && isWildcard(acl) && !isDenial(acl)
+    if (!allowsAllIds || !principals.has(acl.principal)) continue
+    const text = `The ACL of ${acl.principal} on all transactional ids is not copied. Create it here (or --acls all).`
+    lose({ kind: 'acls', text })
+  }
 }
 
 /** The clients of the remaining mirrors may need these permissions. */
@@ -160,11 +183,6 @@ function narrowed(
       resourceType === 'TRANSACTIONAL_ID' &&
       (principals.has(principal) || permissionType === 'DENY'),
   )
-  for (const { principal } of onIds.filter(isWildcard))
-    round.lose({
-      kind: 'acls',
-      text: `The ACL of ${principal} on all transactional ids is only copied with --acls all.`,
-    })
   // The name of a group can be `*` too.
   const named = [...onTopics, ...on('GROUP', groups), ...onIds].filter((acl) => !isWildcard(acl))
   return [...named, ...narrowDenials(onIds.filter(isWildcard), named)]

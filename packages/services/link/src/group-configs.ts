@@ -1,6 +1,7 @@
-import { configResourceKey } from '@samsa/client'
+import { configResourceKey, KafkaClientError } from '@samsa/client'
 import type { AlterConfigOp, ConfigEntry, GroupListing } from '@samsa/client'
-import { messageOf } from '@samsa/stdx'
+import { listed, messageOf, parsePartitionKey } from '@samsa/stdx'
+import { activeMirrors, hasCutOver } from './round.ts'
 import type { Round } from './round.ts'
 import { isDenial } from './source-table.ts'
 
@@ -40,10 +41,35 @@ export async function copyGroupConfigs(
     }
     const configs = changesOf(values, ownValues(present))
     if (configs.length === 0) continue
+    const obstacle = await obstacleToChange(round, name)
+    if (obstacle !== undefined) {
+      lose(`differs in ${listed(configs.map((config) => config.name))}, and stays: ${obstacle}.`)
+      continue
+    }
     await round.confirm()
     const outcomes = await round.target.incrementalAlterConfigs([{ type: 'GROUP', name, configs }])
     for (const error of outcomes.errors().values()) lose(`is not copied: ${messageOf(error)}`)
   }
+}
+
+/** The source must not reconfigure a group of this cluster, or redirect its dead letters. */
+async function obstacleToChange(round: Round, groupId: string): Promise<string | undefined> {
+  if (hasCutOver(round)) return 'a topic has been cut over'
+  const [mirrors, query] = [activeMirrors(round), { [groupId]: null }]
+  // It can have another type here.
+  const outcomes = [
+    ...(await round.target.listShareGroupOffsets(query)).values(),
+    ...(await round.target.listConsumerGroupOffsets(query)).values(),
+  ]
+  for (const offsets of outcomes) {
+    if (KafkaClientError.is(offsets, 'GROUP_ID_NOT_FOUND')) continue
+    if (offsets instanceof Error) throw offsets
+    for (const key of offsets.keys()) {
+      const { topic } = parsePartitionKey(key)
+      if (!mirrors.has(topic)) return `the group reads ${topic} here`
+    }
+  }
+  return undefined
 }
 
 function ownValues(entries: readonly ConfigEntry[]): Map<string, string> {

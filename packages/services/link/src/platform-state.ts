@@ -11,7 +11,7 @@ import { ConnectorCopier } from './connectors.ts'
 import { DelayCopier } from './delays.ts'
 import type { Findings } from './findings.ts'
 import { copyGroupConfigs } from './group-configs.ts'
-import { activeMirrors, hasCutOver, isFollowedGroup, isLeftOut } from './round.ts'
+import { activeMirrors, isFollowedGroup, isLeftOut } from './round.ts'
 import type { Round } from './round.ts'
 import { ShareOffsetCopier } from './share-offsets.ts'
 import { SourceConnectors } from './source-connectors.ts'
@@ -70,7 +70,7 @@ export class PlatformState {
     const steps = {
       'The settings of topics are not copied': () => copyTopicSettings(round, this.#delays.state),
       'The configurations of groups are not copied': async () => {
-        const ids = new Set(hasCutOver(round) ? [] : [...copied, ...this.shareGroups])
+        const ids = new Set([...copied, ...this.shareGroups])
         const [groups] = await list()
         await copyGroupConfigs(
           round,
@@ -91,7 +91,7 @@ export class PlatformState {
         await checkUsers(round, ownUser)
         await checkClusterAcls(round, ownUser)
       },
-      'Quotas are not checked (--without quotas)': () => copyQuotas(round),
+      'Quotas are not checked (--without quotas)': () => copyQuotas(round, ownUser),
     }
     for (const [what, step] of Object.entries(steps)) await findings.attempt(what, step)
   }

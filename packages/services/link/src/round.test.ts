@@ -9,6 +9,7 @@ import { OffsetCopier, readGroups } from './group-offsets.ts'
 import { isOver, isSelected } from './round.ts'
 import type { Round } from './round.ts'
 import { copyConfigs, describeConfigs, firstConfigs } from './topic-configs.ts'
+import { copyQuotas } from './users.ts'
 
 const MIRRORS = new Map<string, Mirror>([
   ['orders', { link: 'old', state: 'mirroring' }],
@@ -158,4 +159,14 @@ test('a mirror keeps records as its source does, and its own rules for replicas'
       'unclean.leader.election.enable': 'false',
     },
   )
+})
+
+test("the quota of the link's own user is no loss", async () => {
+  await source.alterClientQuotas([{ entity: { user: 'link' }, ops: { consumer_byte_rate: 9 } }])
+  const losses: string[] = []
+  const round: Round = { ...buildRound(), lose: ({ text }) => void losses.push(text) }
+  await copyQuotas(round, 'link')
+  assert.equal(losses.length, 0)
+  await copyQuotas(round, 'other')
+  assert.match(losses.join(), /user=link/)
 })

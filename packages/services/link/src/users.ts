@@ -52,7 +52,7 @@ export async function checkClusterAcls(round: Round, ownUser: string | undefined
 }
 
 /** Quotas also limit this cluster's own clients, so they are copied only on request. */
-export async function copyQuotas(round: Round): Promise<void> {
+export async function copyQuotas(round: Round, ownUser: string | undefined): Promise<void> {
   if (isLeftOut(round, 'quotas')) return
   const lose = (text: string): void => round.lose({ kind: 'quotas', text })
   const theirs = await unlessDenied(readQuotas(round.source))
@@ -64,6 +64,8 @@ export async function copyQuotas(round: Round): Promise<void> {
   const ours = await readQuotas(round.target)
   const changes = new Map<string, QuotaAlteration>()
   for (const [key, { entity, quotas }] of theirs) {
+    // Such a quota limits the rate of the link.
+    if (ownUser !== undefined && entity['user'] === ownUser) continue
     const present = ours.get(key)?.quotas ?? new Map<string, number>()
     const differing = [...new Set([...quotas.keys(), ...present.keys()])].filter(
       (name) => quotas.get(name) !== present.get(name),

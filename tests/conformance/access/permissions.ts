@@ -126,10 +126,10 @@ async function askAll(
       }
     }
     if (smoke) continue
-    // TwoPhaseCommit belongs to an unstable version.
-    for (const { resource, operation } of needs.filter(
-      (need) => need.or === undefined && need.operation !== 'TwoPhaseCommit',
-    )) {
+    for (const { resource, operation, or } of needs) {
+      // TwoPhaseCommit belongs to an unstable version, and Apache Kafka has no restores.
+      const isOfRestore = name === 'Produce' && operation === 'AlterConfigs'
+      if (or !== undefined || operation === 'TwoPhaseCommit' || isOfRestore) continue
       log.check(
         `${listener} ${name} needs ${operation} on ${resource}, as it declares`,
         restricted.has(`no-${resource}-${operation}`),

@@ -172,6 +172,7 @@ test('a broker takes given offsets only for a marked topic, in order, and outsid
     [batchAt(0, [0]).subarray(0, -1)],
     [batchAt(0, [0]).fill('x', 67, 68)],
     [batchAt(-1, [0])],
+    [batchAt(RESTORED_BATCHES.maxEndOffset, [0])],
     [batchAt(0, [3], {}, 1)],
   ]
   for (const batches of invalid) assert.equal(await send('marked', batches), 'INVALID_RECORD')

@@ -25,4 +25,6 @@ export const RESTORED_BATCHES = {
   maxCount: 1000,
   /** One append goes into one segment, whose index has 31 bits for an offset. */
   maxOffsetSpan: 2 ** 31 - 1,
+  /** Offsets are exact below 2 ** 53. Producers continue the log, and must never get that far. */
+  maxEndOffset: 2 ** 52,
 } as const

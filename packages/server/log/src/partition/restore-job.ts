@@ -62,8 +62,9 @@ function headerProblem(batch: RecordBatch, expected: Expected): string | undefin
   if (!isOfRestore || !isNumbered || producerId !== expected.producerId)
     return 'does not have the producer of a restore'
   if (baseOffset !== expected.nextOffset) return 'does not continue the one before it'
-  const hasOffsets = baseOffset >= 0 && nextOffset > baseOffset && Number.isSafeInteger(nextOffset)
-  if (!hasOffsets || nextOffset - expected.firstOffset > RESTORED_BATCHES.maxOffsetSpan)
+  const { maxEndOffset, maxOffsetSpan } = RESTORED_BATCHES
+  const hasOffsets = baseOffset >= 0 && nextOffset > baseOffset && nextOffset <= maxEndOffset
+  if (!hasOffsets || nextOffset - expected.firstOffset > maxOffsetSpan)
     return 'has an invalid range of offsets'
   const isBare = batch.sizeInBytes === RECORD_BATCH_OVERHEAD && !batch.isCompressed
   return recordCount > 0 || (recordCount === 0 && isBare) ? undefined : 'has a wrong record count'

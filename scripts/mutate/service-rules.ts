@@ -532,8 +532,8 @@ export const serviceRules: Readonly<Record<string, readonly Rule[]>> = {
       faults: [
         {
           file: 'restore/service-topics.ts',
-          code: 'existing = present.has',
-          broken: 'existing = tasks.length === 0 && present.has',
+          code: 'if (present.has(name)) await',
+          broken: 'if (tasks.length === 0 && present.has(name)) await',
         },
         { file: 'restore/restore.ts', code: 'twice !== undefined', broken: 'false' },
         { file: 'restore/selection.ts', code: '!skipsDamaged', broken: 'false' },

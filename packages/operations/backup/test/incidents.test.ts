@@ -248,21 +248,48 @@ test('a restore fails if another producer writes after the target was checked', 
   const it = await newCase('raced')
   await it.write('a', 'b')
   await it.backUp()
-  const { get } = it
   for (const renumbers of [false, true]) {
     const name = `raced-${renumbers}`
     await target.createTopic(name)
-    const writeBeforeRead = async (key: string) => {
-      it.get = get
-      await target.produce(name, { value: 'foreign' })
-      return await get(key)
-    }
     await assert.rejects(
-      it.values(name, { renumbers, onStart: () => void (it.get = writeBeforeRead) }),
+      it.values(name, { renumbers, onStart: writeAfterStart(it, name) }),
       /Another producer has written to raced-\w+-0/,
     )
     assert.deepEqual(await ownConfigs(target, name), [])
   }
+})
+
+/** Returns an `onStart`, after which a producer writes to the topic before the next object is read. */
+function writeAfterStart(it: Case, topic: string): () => void {
+  const { get } = it
+  return () => {
+    it.get = async (key) => {
+      it.get = get
+      await target.produce(topic, { value: 'foreign' })
+      return await get(key)
+    }
+  }
+}
+
+test('nor does it lock that producer out, if the saved records begin later', async () => {
+  const it = await newCase('raced-late')
+  await it.write('a', 'b', 'c')
+  await it.deleteBefore(2)
+  await it.backUp()
+  await target.createTopic(it.topic)
+  const onStart = writeAfterStart(it, it.topic)
+  await assert.rejects(it.restore({ onStart }), /Another producer has written to raced-late-0/)
+  assert.deepEqual(await ownConfigs(target, it.topic), [])
+})
+
+test('a topic that comes into use while an earlier one is restored stays as it is', async () => {
+  const it = await newCase('turn-a')
+  await it.write('a')
+  for (const kafka of [source, target]) await kafka.createTopic('turn-b')
+  await it.backUp({ topics: ['turn-a', 'turn-b'] })
+  const options = { onStart: writeAfterStart(it, 'turn-b'), configs: { 'retention.bytes': '1' } }
+  await assert.rejects(it.restore(options), /turn-b-0 has been written to/)
+  assert.deepEqual(await ownConfigs(target, 'turn-b'), [])
 })
 
 test('a restore that is rejected for its second topic does not begin with the first', async () => {

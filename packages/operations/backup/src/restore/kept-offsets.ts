@@ -1,5 +1,5 @@
 // Restores a partition into Samsa, where each record keeps its offset (docs/internals/adr/0092).
-import { KafkaClientError } from '@samsa/client'
+import { KafkaClientError, offsetsFor } from '@samsa/client'
 import type { Cluster } from '@samsa/client'
 import { errorCodes, PRODUCE_AT_OFFSETS, RESTORED_BATCHES } from '@samsa/protocol'
 import type { RecordBatch } from '@samsa/protocol'
@@ -155,9 +155,10 @@ async function append(options: PartitionRestoreOptions, batches: RecordBatch[]):
     const mayBeWritten =
       errorCode === errorCodes.OFFSET_OUT_OF_RANGE || errorCode === errorCodes.POLICY_VIOLATION
     if (!mayBeWritten) return checkCode(errorCode, target, errorMessage)
+    if (await areWritten(options, batches)) return
+    await checkLastWriter(options)
     // They are not committed yet, or the leader does not know yet that the topic is marked.
-    if (!(await areWritten(options, batches)))
-      throw new KafkaClientError(errorCodes.LEADER_NOT_AVAILABLE, errorMessage ?? undefined)
+    throw new KafkaClientError(errorCodes.LEADER_NOT_AVAILABLE, errorMessage ?? undefined)
   })
   options.onProgress?.(
     sumOf(batches, ({ recordCount }) => recordCount),
@@ -180,4 +181,13 @@ async function areWritten(
     if (found.producerId !== producerId || !isSame) throw OtherWriterError.at(target)
   }
   return true
+}
+
+/** Another producer begins at offset 0, which may be far below the first restored record. */
+async function checkLastWriter(options: PartitionRestoreOptions): Promise<void> {
+  const { cluster, target, producerId } = options
+  const { topic, partition } = target
+  const endOffset = (await offsetsFor(cluster, topic, [partition], 'latest')).get(partition) ?? 0
+  const last = endOffset === 0 ? undefined : await fetchBatchAt(cluster, target, endOffset - 1)
+  if (last !== undefined && last.producerId !== producerId) throw OtherWriterError.at(target)
 }

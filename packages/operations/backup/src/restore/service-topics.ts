@@ -55,7 +55,7 @@ export interface Targets {
 /** Throws if a topic is in use. Without names, that of a service is left out instead. */
 export async function findTargets(
   cluster: Cluster,
-  topics: readonly Omit<Task, 'existing'>[],
+  topics: readonly Omit<Task, 'exists'>[],
   options: RestoreOptions,
   { warnings, losses }: { readonly warnings: string[]; readonly losses: string[] },
 ): Promise<Targets> {
@@ -81,8 +81,8 @@ export async function findTargets(
       warnings.push(`${name} was left out, because this cluster has it already.`)
     else
       try {
-        const existing = present.has(name) ? await inspectTarget(cluster, admin, wanted) : undefined
-        tasks.push({ plan, wanted, existing })
+        if (present.has(name)) await inspectTarget(cluster, admin, wanted)
+        tasks.push({ plan, wanted, exists: present.has(name) })
       } catch (error) {
         if (!isOptional || !(error instanceof BackupError)) throw error
         losses.push(describeTaken(name))

@@ -29,7 +29,7 @@ import type { TargetTopic, Wanted } from './target-topic.ts'
 export interface Task {
   readonly plan: TopicPlan
   readonly wanted: Wanted
-  readonly existing: TargetTopic | undefined
+  readonly exists: boolean
 }
 
 export interface TopicContext {
@@ -45,19 +45,19 @@ export interface TopicContext {
  */
 export async function restoreTopic(
   cluster: Cluster,
-  { plan, wanted, existing }: Task,
+  { plan, wanted, exists }: Task,
   { select, options, report, mayWriteShareStates }: TopicContext,
 ): Promise<string | undefined> {
   const admin = new Admin(cluster)
   const { name, source } = wanted
-  const unknown = existing === undefined ? await createTarget(cluster, admin, wanted) : []
+  const unknown = exists ? [] : await createTarget(cluster, admin, wanted)
   if (unknown.length > 0)
     report.warnings.push(
       `${name} lacks configs that this cluster does not know: ${unknown.join(', ')}.`,
     )
-  const found = await (existing
-    ? overrideConfigs(admin, existing, wanted)
-    : inspectTarget(cluster, admin, wanted))
+  // The topics before this one may have taken hours, in which it may have come into use.
+  const inspected = await inspectTarget(cluster, admin, wanted)
+  const found = exists ? await overrideConfigs(admin, inspected, wanted) : inspected
   const temporary = Object.keys(temporaryConfigs(found))
   const defaults = await keepSavedDefaults(admin, wanted, temporary)
   report.warnings.push(...defaults.warnings)

@@ -6,6 +6,7 @@ import { startKafka } from '@samsa/testing'
 import { restore, takeSnapshot, verifyBackup } from '../src/index.ts'
 import type { SnapshotOptions } from '../src/snapshot/take-snapshot.ts'
 import { putChecked } from '../src/store/checked-objects.ts'
+import { putRun, readRuns } from '../src/store/runs.ts'
 import { portableConfigs } from '../src/topic-info.ts'
 import { clusters, moment, newCase, ownConfigs, source, start, stop, target } from './cases.ts'
 
@@ -116,6 +117,16 @@ test('the lost end of a second partition and a run of a newer format are named',
   await assert.rejects(it.restore(), lost)
   await putChecked(it, `runs/${'9'.repeat(15)}`, '.json', Buffer.from('{"format":3}'))
   await assert.rejects(it.restore(), /format 3, which needs a newer version/)
+})
+
+test('a restore of all topics says that an older run has no ACLs', async () => {
+  const it = await newCase('older')
+  await it.backUp()
+  const [listed] = await readRuns(it)
+  const { cluster: _cluster, ...run } = (await listed?.read()) ?? assert.fail('no run')
+  await putRun(it, { ...run, timeMs: run.timeMs + 1 })
+  assert.match((await it.restore()).warnings.join(), /older version, which saved no .*ACLs/)
+  assert.deepEqual((await it.restore({ topics: ['older'] })).warnings, [])
 })
 
 test('min.insync.replicas stays if the replicas suffice, and a throttle never does', () => {

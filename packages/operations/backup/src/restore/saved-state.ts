@@ -31,6 +31,10 @@ export async function selectState(
     (await runs.find((run) => run.timeMs === timeMs)?.read())?.cluster
   const base = runs.findLast(({ timeMs }) => timeMs <= (options.atMs ?? Infinity)) ?? runs[0]
   const whole = options.topics === undefined ? await stateAt(base?.timeMs) : undefined
+  if (options.topics === undefined && whole === undefined)
+    scope.warnings.push(
+      'The run is of an older version, which saved no settings, ACLs, quotas or configs of groups. Set them again.',
+    )
   const withGroups = options.groups !== false
   const settings = new Map<string, string>()
   const groupConfigs = new Map(Object.entries((withGroups && whole?.groupConfigs) || {}))

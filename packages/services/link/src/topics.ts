@@ -153,9 +153,11 @@ async function createMirrors(
     }
   })
   await round.confirm()
+  // The controller writes a record even for an unchanged key, and a creation can fail for long.
+  const unmarked = wanted.filter(({ name }) => round.mirrors.get(name)?.state !== 'creating')
   await storeMirrors(
     target,
-    wanted.map(({ name }) => [name, { link, state: 'creating' }]),
+    unmarked.map(({ name }) => [name, { link, state: 'creating' }]),
   )
   const absent = wanted.filter(({ name }) => !ours.has(name)).map(({ topic }) => topic)
   const created = new Map<string, CreatedTopic | Error>()

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { copiedOffsets } from '@samsa/config'
 import { cutoverLosses } from '@samsa/link'
 import type { Links } from '@samsa/link'
 import { sleep } from '@samsa/ports'
@@ -65,4 +66,30 @@ test('the last promotion waits for a topic that cannot follow, unless the loss i
     await links.setState('old', [], { state: 'promoting', acceptsLoss: true })
     await round()
     assert.equal(await states(), 'promoted,promoted')
+  }))
+
+test('a divergence outlasts a restart, and a failover then takes no record as copied', () =>
+  withLink(async ({ clusters, world, theirs, links, round }) => {
+    await theirs.deleteTopics(['orders'])
+    await theirs.createTopics([{ name: 'orders' }])
+    for (let rounds = 0; rounds < 2; rounds++) await round()
+    clusters.nodes.machine(1).kill()
+    await clusters.restart(4, world)
+    assert.equal(await kinds(links), 'diverged orders')
+    await links.setState('old', [], { state: 'promoted' })
+    await round()
+    await links.settle(await links.view('old'))
+    assert.deepEqual(copiedOffsets((await links.stored('old')).stored, 'orders'), [])
+  }))
+
+test('a mirror that cannot be created does not fill the metadata log', () =>
+  withLink(async ({ clusters, theirs, links, round, update }) => {
+    await update({ replicationFactor: 2 })
+    await theirs.createTopics([{ name: 'refunds' }])
+    for (let rounds = 0; rounds < 2; rounds++) await round()
+    assert.match(await kinds(links), /uncopied refunds/)
+    let changes = 0
+    clusters.nodes.node(4).config.onChange(() => changes++)
+    await round()
+    assert.equal(changes, 0)
   }))

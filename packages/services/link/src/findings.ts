@@ -24,7 +24,8 @@ export class Findings {
   }
 
   readonly lose = (loss: LinkLoss): void => {
-    if (loss.isTemporary !== true) this.notes.add(loss.text)
+    // The status has the leaders' own reports of a divergence.
+    if (loss.isTemporary !== true && loss.kind !== 'diverged') this.notes.add(loss.text)
     this.#current.losses.push(loss)
   }
 

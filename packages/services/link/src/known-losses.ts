@@ -85,5 +85,8 @@ function limited(losses: readonly LinkLoss[]): LinkLoss[] {
     .map((loss) => ({ ...loss, text: loss.text.slice(0, MAX_FINDING_LENGTH) }))
   const next = lastingFirst[MAX_FINDINGS]
   const text = `There are ${lastingFirst.length - MAX_FINDINGS} more losses.`
-  return next === undefined ? shown : [...shown, { ...next, topic: undefined, text }]
+  if (next === undefined) return shown
+  // No flag overrides a divergence, which must not hold up the promotion of other topics.
+  const kind = next.kind === 'diverged' ? 'topic' : next.kind
+  return [...shown, { kind, text, isTemporary: next.isTemporary }]
 }

@@ -19,7 +19,7 @@ import type {
 import { listed, partitionKey } from '@samsa/stdx'
 import { copiedChanges, readStatus, readStored, stateChange, store } from './definitions.ts'
 import { lossesOf, lossesOfCutover } from './losses.ts'
-import { isSelected } from './round.ts'
+import { isFollowedTopic } from './round.ts'
 import type { StoredLink } from './stranded.ts'
 import { describe } from './topics.ts'
 
@@ -166,12 +166,17 @@ export class Links {
       throw new LinkError(
         `${unready.topic} has not been created yet. See samsa link status ${name}.`,
       )
+    // No offset of these is known to be a copy, whatever a leader says that has restarted since.
+    const diverged = new Set(
+      view.losses.flatMap(({ kind, topic }) => (kind === 'diverged' ? [topic] : [])),
+    )
     await store(
       this.#admin,
       selected.flatMap((mirror) => {
         const { topic, partitions } = mirror
         const copied = partitions.map((status) => status?.copiedOffset ?? 0)
-        const ofFailover = change.state === 'promoted' ? copiedChanges(topic, copied) : []
+        const hasCut = change.state === 'promoted' && !diverged.has(topic)
+        const ofFailover = hasCut ? copiedChanges(topic, copied) : []
         return [...ofFailover, stateChange(topic, mirror, change)]
       }),
     )
@@ -265,7 +270,7 @@ function rebuildObstacle(
   acceptsLoss: boolean,
 ): string | undefined {
   if (state !== 'mirroring') return `its state is ${state}.`
-  if (!isSelected(topic, settings.topics, settings.excludedTopics))
+  if (!isFollowedTopic({ settings }, topic))
     return 'the link excludes it, and would not copy it again.'
   if (report?.isSourceReachable !== true) return 'the source cannot be reached.'
   const stopped = partitions.findIndex((p) => p?.state !== 'mirroring' || p.problem !== undefined)

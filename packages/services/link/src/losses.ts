@@ -54,6 +54,10 @@ export function backlogLosses(partitions: Iterable<MirrorPartitionStatus>): Link
   }))
 }
 
+export function divergenceLoss({ topic, problem = '' }: MirrorPartitionStatus): LinkLoss {
+  return { kind: 'diverged', topic, text: `${topic} has stopped. ${problem}` }
+}
+
 export function deletionsLoss(topic: string): LinkLoss {
   const text = `${topic} may have records that the source has deleted or aborted: it was behind for longer than delete.retention.ms. samsa link rebuild copies it again.`
   return { kind: 'deletions', topic, text }
@@ -77,8 +81,7 @@ function lossesOfMirror(mirror: MirrorView, isStale: boolean): LinkLoss[] {
     return passing('topic', `${topic} has not been copied.`)
   const reported = partitions.filter((status) => status !== undefined)
   const diverged = reported.find((status) => status.state === 'diverged')
-  if (diverged !== undefined)
-    return [{ kind: 'diverged', topic, text: `${topic} has stopped. ${diverged.problem ?? ''}` }]
+  if (diverged !== undefined) return [divergenceLoss(diverged)]
   const losses = backlogLosses(reported)
   if ([mirror, ...reported].some(({ mayLackDeletions }) => mayLackDeletions === true))
     losses.push(deletionsLoss(topic))

@@ -2,7 +2,7 @@ import { linkKeys } from '@samsa/config'
 import type { MirrorPartitionStatus } from '@samsa/config'
 import { partitionKey } from '@samsa/stdx'
 import { readStatus, store } from './definitions.ts'
-import { backlogLosses, deletionsLoss } from './losses.ts'
+import { backlogLosses, deletionsLoss, divergenceLoss } from './losses.ts'
 import { activeMirrors } from './round.ts'
 import type { Round } from './round.ts'
 
@@ -15,6 +15,10 @@ export async function checkPartitions(round: Round): Promise<void> {
   if (active.size === 0) return
   const { partitions } = await readStatus(round.target)
   const statuses = [...partitions.values()].filter(({ topic }) => active.has(topic))
+  // A leader that restarts needs the source to find that again.
+  const diverged = statuses.filter(({ state }) => state === 'diverged')
+  for (const status of new Map(diverged.map((one) => [one.topic, one])).values())
+    round.lose(divergenceLoss(status))
   await markIncomplete(round, statuses)
   await findBacklog(
     round,

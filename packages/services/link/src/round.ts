@@ -72,8 +72,18 @@ export function isLeftOut({ settings }: Round, part: LinkPart): boolean {
 }
 
 /** Whether it is part of SQL's state, and the link has been told to copy that. */
-export function isTrustedSql({ settings }: Round, type: StateType, name: string): boolean {
+export function isTrustedSql(
+  { settings }: Pick<Round, 'settings'>,
+  type: StateType,
+  name: string,
+): boolean {
   return settings.trustsSql === true && findState(type, name)?.component === 'sql'
+}
+
+/** Whether the link's lists have the topic, so that it is copied again after a deletion. */
+export function isFollowedTopic(round: Pick<Round, 'settings'>, name: string): boolean {
+  const { topics, excludedTopics } = round.settings
+  return isTrustedSql(round, 'Topic', name) || isSelected(name, topics, excludedTopics)
 }
 
 export function isFollowedGroup(round: Round, groupId: string): boolean {

@@ -1,4 +1,6 @@
 // The commands around a failover between two nodes of Samsa, there and back.
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { Kafka } from '@samsa/client'
 import { SchemaRegistryClient } from '@samsa/serde'
 import { run } from '../../harness/children.ts'
@@ -13,7 +15,7 @@ export const linkFailover: Suite = {
   name: 'link-failover',
   title: 'a failover is rehearsed, refused and accepted; what it leaves is exported; the way back',
   ownNode: true,
-  async run({ log }) {
+  async run({ node, log }) {
     await using old = await Site.start(log, [...TOPICS, 'taken'])
     await using standby = await Site.start(log, ['taken'])
     for (const topic of TOPICS) await old.write(topic, 'copied')
@@ -45,6 +47,14 @@ export const linkFailover: Suite = {
       1,
       /1 offset beyond the cutover in refunds/,
     )
+    const itself = join(node.dir, 'itself.properties')
+    writeFileSync(itself, `bootstrap.servers=${old.cluster.bootstrap}\n`)
+    await standby.samsa(
+      `link reverse old --registry= --accept-loss --link-config ${itself}`,
+      1,
+      /does not reach this cluster .* No topic was deleted/,
+    )
+    await old.samsa('link delete back', 0, /Deleted/)
     await standby.samsa(
       `link reverse old ${registries} --accept-loss`,
       0,

@@ -134,6 +134,10 @@ test('a reversal keeps the topics that are a start of the new ones, and copies t
     assert.deepEqual(reversal.stranded, [
       { topic: 'refunds', partition: 0, offset: 1, endOffset: 2 },
     ])
+    const forward = await links.stored('old')
+    const settings = { ...forward.settings, excludedTopics: ['refunds'] }
+    const { replaced, left } = await planReversal({ ...forward, settings }, sides)
+    assert.deepEqual([replaced, left], [[], ['refunds']], 'it would not be copied again')
     const [old, servers] = [new Links(theirs), clusters.servers('target')]
     const client = { properties: { 'bootstrap.servers': servers }, files: {} }
     await old.create(
@@ -148,7 +152,8 @@ test('a reversal keeps the topics that are a start of the new ones, and copies t
       (await ids()).map((id, at) => id === before[at]),
       [true, false],
     )
-    const { mirrors, losses } = await old.view('back')
+    const { mirrors, losses, report } = await old.view('back')
+    assert.equal(report?.sourceClusterId, (await ours.describeCluster()).clusterId)
     const result = await verifyMirrors({ source: ours, target: theirs }, mirrors, () => {})
     assert.deepEqual([result, losses], [{ records: 6, lag: 0, differences: [] }, []])
     assert.equal(await committed(theirs), 4)

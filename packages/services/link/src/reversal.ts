@@ -5,7 +5,7 @@ import { MAX_RECORDS } from './batches.ts'
 import type { Sides } from './comparison.ts'
 import { readStored, storeMirrors } from './definitions.ts'
 import { LinkError } from './links.ts'
-import { isOver } from './round.ts'
+import { isFollowedTopic, isOver } from './round.ts'
 import { strandedRanges } from './stranded.ts'
 import type { OffsetRange, StoredLink } from './stranded.ts'
 import { describe, isSourceOf } from './topics.ts'
@@ -16,6 +16,8 @@ export interface Reversal {
   readonly kept: readonly { name: string; oldId: string; newId: string }[]
   /** They are deleted, and copied again: a mirror never truncates. */
   readonly replaced: readonly { name: string; oldId: string }[]
+  /** They would have to be replaced, but the link's lists lack them. So they stay as they are. */
+  readonly left: readonly string[]
   /** What only the replaced topics have. */
   readonly stranded: readonly OffsetRange[]
 }
@@ -42,15 +44,17 @@ export async function planReversal(forward: StoredLink, sides: Sides): Promise<R
   const ranges = Map.groupBy(await strandedRanges(forward, sides.source), ({ topic }) => topic)
   const kept: Reversal['kept'][number][] = []
   const replaced: Reversal['replaced'][number][] = []
+  const left: string[] = []
   for (const [name, mirror] of own) {
     const [old, now] = [theirs.get(name), ours.get(name)]
     if (old === undefined || now === undefined || !isMirrorOf(mirror, now.topicId)) continue
     const isPrefix =
       !ranges.has(name) && old.partitions.length <= now.partitions.length && isSourceOf(mirror, old)
     if (isPrefix) kept.push({ name, oldId: old.topicId, newId: now.topicId })
-    else replaced.push({ name, oldId: old.topicId })
+    else if (isFollowedTopic(forward, name)) replaced.push({ name, oldId: old.topicId })
+    else left.push(name)
   }
-  return { kept, replaced, stranded: replaced.flatMap(({ name }) => ranges.get(name) ?? []) }
+  return { kept, replaced, left, stranded: replaced.flatMap(({ name }) => ranges.get(name) ?? []) }
 }
 
 /** The old site must have the link `back`. Its leaders compare their last batches before they append. */

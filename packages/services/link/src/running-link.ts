@@ -36,6 +36,7 @@ export class RunningLink {
   readonly #promotion = new Promotion()
   readonly #losses = new KnownLosses()
   #source: Admin | undefined
+  #sourceClusterId: string | undefined
   #platform: PlatformState | undefined
   #schemas: SchemaCopier | undefined
   #groups: readonly string[] = []
@@ -82,6 +83,7 @@ export class RunningLink {
       revision: given.settings.revision,
       atMs,
       isSourceReachable: source !== undefined,
+      sourceClusterId: this.#sourceClusterId,
       offsetsCopiedAtMs: this.#offsetsCopiedAtMs,
       problems: shortened([...problems]),
       memory,
@@ -110,7 +112,7 @@ export class RunningLink {
       new Cluster(sourceOptions(this.#world, this.#link, this.#secrets.source)),
     )
     this.#platform ??= new PlatformState(this.#world, this.#secrets, this.#source)
-    await this.#source.describeCluster()
+    this.#sourceClusterId = (await this.#source.describeCluster()).clusterId ?? undefined
     return this.#source
   }
 

@@ -1,5 +1,12 @@
 import type { LinkSecrets } from '@samsa/config'
-import { applyReversal, countOffsets, isTakenOver, Links, planReversal } from '@samsa/link'
+import {
+  applyReversal,
+  countOffsets,
+  isDiverged,
+  isTakenOver,
+  Links,
+  planReversal,
+} from '@samsa/link'
 import type { LinkView, Reversal } from '@samsa/link'
 import type { World } from '@samsa/ports'
 import { counted, listed } from '@samsa/stdx'
@@ -45,13 +52,13 @@ export async function reverse(
       const settings = { ...view.settings, ...local, ...shownOf(secrets) }
       const existing = (await old.list()).find((link) => link.name === options.as)
       const isResumed = existing?.settings.source === settings.source
-      if (isResumed && existing.report?.isSourceReachable !== true)
-        throw new CommandError(`The link ${options.as} at the old site cannot reach this cluster.`)
-      // No topic is deleted before the old site has shown that it can reach this cluster.
-      if (!isResumed) await createAndWait(terminal, old, options.as, { settings, secrets }, options)
+      const created = isResumed
+        ? existing
+        : await createAndWait(terminal, old, options.as, { settings, secrets }, options)
+      requireSource(created, (await target.describeCluster()).clusterId)
       const reversal = await plan()
       await applyReversal(reversal, sides, options.as)
-      const { kept, replaced } = reversal
+      const { kept, replaced, left } = reversal
       const back = await follow(terminal, old, options.as, options, (now) => {
         const begun = now?.mirrors.filter(
           ({ partitions }) => partitions.length > 0 && hasBegun(partitions),
@@ -60,7 +67,12 @@ export async function reverse(
         const count = [...kept, ...replaced].filter((topic) => !names.has(topic.name)).length
         return count === 0 ? undefined : `${counted(count, 'mirror')} to begin at the old site`
       })
+      refuseDiverged(name, back)
       await links.delete(name)
+      if (left.length > 0)
+        terminal.err(
+          `  ! These topics differ at the old site and stay as they are, since the link excludes them: ${listed(left)}.\n`,
+        )
       terminal.err(storedSecretsNotice(secrets))
       await terminal.out(
         `The old site has the link ${options.as}, and ${name} is deleted here. It keeps the records of ${counted(kept.length, 'topic')}` +
@@ -71,6 +83,23 @@ export async function reverse(
       await printLink(terminal, back)
     })
   })
+}
+
+/** No topic is deleted before this holds. An address such as localhost means another cluster there. */
+function requireSource({ name, settings, report }: LinkView, clusterId: string | null): void {
+  if (report?.isSourceReachable === true && report.sourceClusterId === clusterId) return
+  throw new CommandError(
+    `The link ${name} at the old site does not reach this cluster at ${settings.source}. No topic was deleted. Run samsa link delete ${name} there, and give the right address in --link-config.`,
+  )
+}
+
+/** The export needs the link `name`. */
+function refuseDiverged(name: string, back: LinkView): void {
+  const topics = back.mirrors.filter(isDiverged).map(({ topic }) => topic)
+  if (topics.length === 0) return
+  throw new CommandError(
+    `The old site has other records in ${listed(topics)}. Save them with samsa link export ${name} --from-beginning. Then run samsa link rebuild ${back.name} for these topics there, and this command again.`,
+  )
 }
 
 function refuseStranded(name: string, { stranded }: Reversal): void {

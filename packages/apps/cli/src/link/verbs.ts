@@ -1,7 +1,7 @@
 import { isRetriable, KafkaTimeoutError } from '@samsa/client'
 import { LINK_PARTS } from '@samsa/config'
 import type { LinkLoss, LinkPart, LinkSecrets, LinkSettings } from '@samsa/config'
-import { cutoverLosses, isTakenOver, LinkError } from '@samsa/link'
+import { cutoverLosses, isTakenOver, LinkError, selectMirrors } from '@samsa/link'
 import type { Links, LinkView, MirrorView } from '@samsa/link'
 import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
@@ -172,10 +172,17 @@ export async function failover(
         'Nothing was changed. If the source still runs, samsa link promote waits for what can be copied. --accept-loss fails over without it.',
       )
     const copiedAtMs = before.report?.offsetsCopiedAtMs
-    const names = await links.setState(name, topics, { state: 'promoted' })
+    const first = await links.setState(name, topics, { state: 'promoted' })
     // The link may have added a mirror meanwhile, which would keep it going.
-    if (topics.length === 0) names.push(...(await links.setState(name, [], { state: 'promoted' })))
-    const view = await untilWritable(terminal, links, name, names, options)
+    const added = topics.length === 0 ? await links.setState(name, [], { state: 'promoted' }) : []
+    // A broker may not know of the first change yet.
+    const names = [...new Set([...first, ...added])]
+    const view = await untilWritable(terminal, links, name, names, options).catch((error) => {
+      terminal.err(
+        `The failover is stored: each partition is writable once it has a leader. Run the command again when all have one.\n${lossLines(losses)}`,
+      )
+      throw error
+    })
     await links.settle(view)
     await terminal.out(
       result('Failed over', name, names) + lossLines(losses) + connectorsLine(view),
@@ -196,7 +203,15 @@ export async function rebuild(
   options: CutoverOptions,
 ): Promise<void> {
   await withLinks(options, async (links) => {
-    const former = new Set(mirrorsAmong(await links.view(name), topics).map((m) => m.topicId))
+    let before = await links.view(name)
+    const former = new Set(selectMirrors(before, topics).map(({ topicId }) => topicId))
+    // A round hangs on a silent source, and its last report stays. The second one began after now.
+    for (let reports = 0; reports < 2; reports++) {
+      const lastAtMs = before.report?.atMs
+      before = await follow(terminal, links, name, options, (now) =>
+        (now?.report?.atMs ?? lastAtMs) === lastAtMs ? 'the source to respond' : undefined,
+      )
+    }
     await links.rebuild(name, topics, options.acceptLoss === true)
     const isNew = ({ topicId, partitions }: MirrorView): boolean =>
       topicId !== undefined && !former.has(topicId) && partitions.length > 0 && hasBegun(partitions)

@@ -184,6 +184,8 @@ export interface LinkReport {
   /** When the round began, on the wall clock. */
   readonly atMs: number
   readonly isSourceReachable: boolean
+  /** That of the last cluster which has responded at the source's address. */
+  readonly sourceClusterId?: string | undefined
   /** The start of the last round that has copied all group offsets. */
   readonly offsetsCopiedAtMs?: number | undefined
   readonly problems: readonly string[]

@@ -89,6 +89,9 @@ async function moveServices(): Promise<string> {
     await eventually(async () => assert.equal((await ours.status(name)).connector.state, 'STOPPED'))
     await theirs.change(name, 'stop')
   }
+  const excluded = await link('update', 'old', '--exclude-groups', 'connect-drain')
+  assert.match(excluded, /drain would lose its offsets/)
+  await link('update', 'old', '--exclude-groups', 'none')
   await using kafka = new Kafka({ bootstrapServers: target.bootstrapServers })
   const { groups } = await kafka.admin().listGroups()
   const queries = groups.filter(({ groupId }) => groupId.startsWith('_samsa-sql'))
@@ -99,6 +102,14 @@ async function moveServices(): Promise<string> {
   for (const name of ['tap', 'drain']) await ours.change(name, 'resume')
   await untilCounted(target, 3)
   await until(() => written().length > 'tea\ntea\n'.length)
+
+  // A link that mirrors a further topic leaves the connectors that have moved alone.
+  await ours.change('tap', 'stop')
+  await theirs.configure('tap', { ...tap, ...STRINGS, topic: 'later' })
+  await using old = new Kafka({ bootstrapServers: source.bootstrapServers })
+  await old.admin().createTopics([{ name: 'later', partitions: 1 }])
+  assert.doesNotMatch(await link('update', 'old', '--topics', 'later'), /^1 |onnector/)
+  assert.equal((await ours.info('tap')).config['topic'], 'words')
   await world.close()
   return written()
 }

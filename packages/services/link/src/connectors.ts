@@ -7,7 +7,7 @@ import type { World } from '@samsa/ports'
 import { basicAuthorization, messageOf } from '@samsa/stdx'
 import { readStatus } from './definitions.ts'
 import { httpAccess } from './http-access.ts'
-import { activeMirrors } from './round.ts'
+import { activeMirrors, hasCutOver, isFollowedGroup } from './round.ts'
 import type { Round } from './round.ts'
 import type { SourceConnector } from './source-connectors.ts'
 import { describe, endOffsets } from './topics.ts'
@@ -69,11 +69,18 @@ export class ConnectorCopier {
       const info = Object.hasOwn(infos, name) ? infos[name]?.info : undefined
       const state = statuses[name]?.status?.connector.state ?? 'STOPPED'
       const ownTopic = config['offsets.storage.topic']?.trim()
+      const isStarted = state !== 'STOPPED' && state !== 'UNASSIGNED'
       if (info !== undefined && info.config[LINK_KEY] !== round.link)
         lose('is not copied: this cluster has another one with that name.')
-      else if (state !== 'STOPPED' && state !== 'UNASSIGNED')
-        lose('does not follow any more, since it was started here. Stop it.')
+      else if (hasCutOver(round) && info === undefined)
+        lose('is not created, since a topic has been cut over.')
+      // It has moved here. The source's offsets would make it repeat its work.
+      else if (hasCutOver(round) && (isStarted || (await this.#hasWorked(name)))) continue
+      else if (isStarted) lose('does not follow any more, since it was started here. Stop it.')
       else {
+        const group = config['consumer.override.group.id'] ?? `connect-${name}`
+        if (info?.type === 'sink' && !isFollowedGroup(round, group))
+          lose(`would lose its offsets, since the group ${group} does not follow (--groups).`)
         if (info === undefined && this.#copyOf(name).rejection === undefined)
           this.#copies.delete(name)
         const rejection = await this.#configure(round, connector, info, nowMs, isLast)
@@ -86,6 +93,10 @@ export class ConnectorCopier {
       }
     }
     await this.#setOffsets(round, offsets, nowMs, isLast)
+  }
+
+  async #hasWorked(name: string): Promise<boolean> {
+    return (await this.#connect.topics(name)).length > 0
   }
 
   #copyOf(name: string): Copy {

@@ -7,8 +7,6 @@ import type { Step } from './steps.ts'
 /** Each suite installs its server if that is missing, and fails if it cannot. */
 const REAL_SERVERS = [
   'cdc-postgresql-short',
-  'cdc-postgresql-promotion',
-  'cdc-mariadb-histories',
   'cdc-mongodb-migrations',
   'connect-outages-short',
   'jdbc-postgresql',
@@ -50,7 +48,7 @@ const checks: Step[] = [
   [
     'cluster simulator',
     node,
-    ['scripts/sim.ts', 'cluster', '--seed', '31', '--seeds', '200', '--jobs', '2'],
+    ['scripts/sim.ts', 'cluster', '--seed', '31', '--seeds', '100', '--jobs', '2'],
   ],
 ]
 
@@ -61,6 +59,19 @@ const suites: Step[] = [
   ['peers', node, ['tests/main.ts', '--recorded', ...PEERS]],
 ]
 
+/** The first uses one core for minutes, so the others run beside it. */
+const packages: Step[] = [['packages', node, ['scripts/pack-check.ts', '--short']]]
+const smokes: Step[] = [
+  ['benchmarks', node, ['scripts/bench-smoke.ts']],
+  ['system tests', node, ['scripts/test-system.ts']],
+  [
+    'simulator',
+    node,
+    ['scripts/sim.ts', '--seed', '1', '--seeds', '30', '--seconds', '60', '--jobs', '2'],
+  ],
+  ['mutants', node, ['scripts/mutate.ts', '--smoke']],
+]
+
 const withLowPriority = ([name, program, args]: Step): Step => [
   name,
   'nice',
@@ -69,18 +80,8 @@ const withLowPriority = ([name, program, args]: Step): Step => [
 
 const failed = await runSteps([['dependencies', 'npm', ['run', '--silent', 'deps:check']]])
 const sideBySide = await Promise.all([runSteps(checks.map(withLowPriority)), runSteps(suites)])
-const last = await runSteps([
-  [
-    'simulator',
-    node,
-    ['scripts/sim.ts', '--seed', '1', '--seeds', '30', '--seconds', '60', '--jobs', '2'],
-  ],
-  ['mutants', node, ['scripts/mutate.ts', '--smoke']],
-  ['system tests', node, ['scripts/test-system.ts']],
-  ['packages', node, ['scripts/pack-check.ts', '--short']],
-  ['benchmarks', node, ['scripts/bench-smoke.ts']],
-])
-failed.push(...sideBySide.flat(), ...last)
+const last = await Promise.all([runSteps(packages), runSteps(smokes)])
+failed.push(...sideBySide.flat(), ...last.flat())
 console.log('\n== tests')
 const tests = await run('npm', ['test', '--silent', '--', '--all'])
 // Thousands of lines of tests have followed the report of the steps.

@@ -1,4 +1,5 @@
 // The dynamic broker keys that belong to one topic: its delays, and the rules of schema validation.
+import { KafkaClientError } from '@samsa/client'
 import type { Admin } from '@samsa/client'
 import {
   DELAY_HANDOVER_PREFIX,
@@ -19,10 +20,15 @@ type Settings = ReadonlyMap<string, string>
 type Change = readonly [key: string, value: string | null]
 
 const NEEDS = 'DescribeConfigs on the source cluster'
+/** A hosted service may not describe its brokers to anybody. */
+const REFUSALS = ['INVALID_REQUEST', 'POLICY_VIOLATION'] as const
 
 export async function copyTopicSettings(round: Round, delays: DelayCopier['state']): Promise<void> {
   if (activeMirrors(round).size === 0) return
-  const theirs = await unlessDenied(readSettings(round.source))
+  const theirs = await unlessDenied(readSettings(round.source)).catch((error: unknown) => {
+    if (REFUSALS.some((name) => KafkaClientError.is(error, name))) return 'denied' as const
+    throw error
+  })
   if (theirs === 'denied') {
     for (const topic of mirrorsWithQueue(round)) {
       const text = `Delayed delivery to ${topic} does not follow without ${NEEDS}.`

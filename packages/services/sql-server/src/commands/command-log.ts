@@ -197,8 +197,9 @@ export class CommandLog {
 async function findLink({ admin }: Clients, topic: string): Promise<string | undefined> {
   const options = { configNames: [linkKeys.mirror(topic)] }
   const [entries = []] = (await admin.describeConfigs([ALL_BROKERS], options)).values()
-  // A server that is no part of a node need not have DescribeConfigs on the cluster.
-  if (KafkaClientError.is(entries, 'CLUSTER_AUTHORIZATION_FAILED')) return undefined
+  // A standalone server need not have DescribeConfigs on the cluster, and hosted services refuse it.
+  const refusals = ['CLUSTER_AUTHORIZATION_FAILED', 'INVALID_REQUEST', 'POLICY_VIOLATION'] as const
+  if (refusals.some((name) => KafkaClientError.is(entries, name))) return undefined
   if (entries instanceof Error) throw entries
   return mirroringLink(new Map(entries.map(({ name, value }) => [name, value ?? ''])), topic)
 }

@@ -52,9 +52,8 @@ export const linkFailover: Suite = {
     await standby.samsa(
       `link reverse old --registry= --accept-loss --link-config ${itself}`,
       1,
-      /does not reach this cluster .* No topic was deleted/,
+      /was not created.*leads to the cluster that has the link/,
     )
-    await old.samsa('link delete back', 0, /Deleted/)
     await standby.samsa(
       `link reverse old ${registries} --accept-loss`,
       0,

@@ -1,4 +1,5 @@
 import { Admin, Cluster } from '@samsa/client'
+import type { ClusterDescription } from '@samsa/client'
 import { linkKeys } from '@samsa/config'
 import type { LinkLoss, LinkReport, LinkSecrets } from '@samsa/config'
 import type { World } from '@samsa/ports'
@@ -112,7 +113,11 @@ export class RunningLink {
       new Cluster(sourceOptions(this.#world, this.#link, this.#secrets.source)),
     )
     this.#platform ??= new PlatformState(this.#world, this.#secrets, this.#source)
-    this.#sourceClusterId = (await this.#source.describeCluster()).clusterId ?? undefined
+    const theirs = await this.#source.describeCluster()
+    const isNew = theirs.clusterId !== this.#sourceClusterId
+    if (isNew && isSameCluster(theirs, await this.#target.describeCluster()))
+      throw new Error('its address leads to the cluster that has the link')
+    this.#sourceClusterId = theirs.clusterId ?? undefined
     return this.#source
   }
 
@@ -188,4 +193,13 @@ function outlineOf({ stored }: Basis): string {
 
 function roundOf(basis: Basis, { note, fail, lose }: Findings): Round {
   return { ...basis, note, fail, lose }
+}
+
+/** Clusters that were set up from one example can have the same id. */
+function isSameCluster(one: ClusterDescription, other: ClusterDescription): boolean {
+  const addresses = new Set(one.nodes.map(({ host, port }) => `${host}:${port}`))
+  return (
+    one.clusterId === other.clusterId &&
+    other.nodes.some(({ host, port }) => addresses.has(`${host}:${port}`))
+  )
 }

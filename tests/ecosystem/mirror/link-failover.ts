@@ -32,7 +32,12 @@ export const linkFailover: Suite = {
       await standby.samsa(`link ${verb} old`, 1, /leave this behind:\s+! taken .*--accept-loss/s)
     await standby.samsa('link rebuild old orders', 0, /orders +1 +mirroring/)
     await standby.hasRecords('orders', 1)
-    await standby.samsa('link failover old --accept-loss', 0, /Failed over orders, refunds.*taken/s)
+    await standby.samsa('link failover old --accept-stale', 1, /--accept topic accepts this/)
+    await standby.samsa(
+      'link failover old --accept topic',
+      0,
+      /Failed over orders, refunds.*taken/s,
+    )
 
     await old.write('refunds', 'stranded')
     for (const topic of TOPICS) await standby.write(topic, 'new')

@@ -60,12 +60,21 @@ test('the last promotion waits for a topic that cannot follow, unless the loss i
     await theirs.createTopics([{ name: 'own' }, { name: 'refunds' }])
     await round()
     assert.deepEqual([await kinds(links), await kinds(links, 'orders')], ['topic own', ''])
-    await links.setState('old', [], { state: 'promoting' })
+    await links.setState('old', [], { state: 'promoting', acceptedKinds: ['users'] })
     await round()
     assert.equal(await states(), 'promoting,promoting')
-    await links.setState('old', [], { state: 'promoting', acceptsLoss: true })
+    await links.setState('old', [], { state: 'promoting', acceptedKinds: ['topic'] })
     await round()
     assert.equal(await states(), 'promoted,promoted')
+  }))
+
+test('many losses of one kind do not hide another kind', () =>
+  withLink(async ({ theirs, ours, links, round }) => {
+    const taken = Array.from({ length: 22 }, (_, at) => ({ name: `taken-${at}` }))
+    for (const admin of [ours, theirs]) await admin.createTopics(taken)
+    await theirs.alterClientQuotas([{ entity: { user: 'ann' }, ops: { producer_byte_rate: 9 } }])
+    await round()
+    assert.match(await kinds(links), /,topic,quotas$/)
   }))
 
 test('a divergence outlasts a restart, and a failover then takes no record as copied', () =>

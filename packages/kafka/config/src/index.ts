@@ -61,6 +61,7 @@ export {
   linkKeys,
   linkMemory,
   linkValue,
+  LOSS_KINDS,
   mirroringLink,
   PUBLIC_LINK_KEY,
 } from './extensions/link-config.ts'
@@ -75,6 +76,7 @@ export type {
   LinkSecrets,
   LinkSettings,
   LinkStatus,
+  LossKind,
   Mirror,
   MirrorPartitionStatus,
   StoredClient,

@@ -53,7 +53,7 @@ function problemsOfMirror({ topic, state: ofMirror, partitions }: MirrorView): s
     if (partition === undefined) return 'No leader reports on it.'
     const { state, problem, missedOffsets } = partition
     if (state === 'diverged')
-      return `${problem ?? 'It differs from the source.'} samsa link failover --accept-loss keeps the mirror; samsa link rebuild copies the source again.`
+      return `${problem ?? 'It differs from the source.'} samsa link failover --accept diverged keeps the mirror; samsa link rebuild copies the source again.`
     const missed = `The source deleted ${counted(missedOffsets, 'offset')} before they were copied.`
     return problem ?? (missedOffsets > 0 ? missed : [])
   })

@@ -1,6 +1,8 @@
 export { startLinkService } from './link-service.ts'
 export { cutoverLosses, isTakenOver, LinkError, Links, selectMirrors } from './links.ts'
 export type { LinkView, MirrorView } from './links.ts'
+export { isAccepted } from './losses.ts'
+export type { Acceptance } from './losses.ts'
 export { sourceOptions } from './source.ts'
 export type { Sides } from './comparison.ts'
 export { readStranded } from './export.ts'

@@ -37,8 +37,10 @@ export class KnownLosses {
       const step: Step = failure === undefined ? result : { failingSinceMs: atMs, ...former }
       steps.set(what, step)
       for (const loss of step.losses) losses.push(loss)
-      if (failure !== undefined && atMs - (step.failingSinceMs ?? atMs) > STALE_MS)
-        losses.push({ kind: 'stale', text: failure, isTemporary: true })
+      const failingForMs = atMs - (step.failingSinceMs ?? atMs)
+      const kind = failingForMs === Infinity ? 'uncopied' : 'stale'
+      if (failure !== undefined && failingForMs > STALE_MS)
+        losses.push({ kind, text: failure, isTemporary: true })
     }
     this.#steps = steps
     return await this.#keep(context, { reachedAtMs: atMs, losses: limited(losses) })
@@ -75,7 +77,10 @@ export class KnownLosses {
   }
 }
 
-/** Those that do not fit become one loss of the whole link, so that no cutover overlooks them. */
+/**
+ * Those that do not fit become a loss of the whole link for each kind, so that no cutover overlooks
+ * them, whichever kinds it accepts.
+ */
 function limited(losses: readonly LinkLoss[]): LinkLoss[] {
   const lastingFirst = [...new Map(losses.map((loss) => [loss.text, loss])).values()].sort(
     (a, b) => Number(a.isTemporary === true) - Number(b.isTemporary === true),
@@ -83,10 +88,14 @@ function limited(losses: readonly LinkLoss[]): LinkLoss[] {
   const shown = lastingFirst
     .slice(0, MAX_FINDINGS)
     .map((loss) => ({ ...loss, text: loss.text.slice(0, MAX_FINDING_LENGTH) }))
-  const next = lastingFirst[MAX_FINDINGS]
-  const text = `There are ${lastingFirst.length - MAX_FINDINGS} more losses.`
-  if (next === undefined) return shown
   // No flag overrides a divergence, which must not hold up the promotion of other topics.
-  const kind = next.kind === 'diverged' ? 'topic' : next.kind
-  return [...shown, { kind, text, isTemporary: next.isTemporary }]
+  const others = Map.groupBy(lastingFirst.slice(MAX_FINDINGS), ({ kind }) =>
+    kind === 'diverged' ? 'topic' : kind,
+  )
+  const summaries = Array.from(others, ([kind, own]) => ({
+    kind,
+    text: `There are more losses of the kind ${kind}: ${own.length}.`,
+    isTemporary: own[0]?.isTemporary,
+  }))
+  return [...shown, ...summaries]
 }

@@ -19,6 +19,7 @@ import type {
 import { listed, partitionKey } from '@samsa/stdx'
 import { copiedChanges, readStatus, readStored, stateChange, store } from './definitions.ts'
 import { lossesOf, lossesOfCutover } from './losses.ts'
+import type { Acceptance } from './losses.ts'
 import { isFollowedTopic } from './round.ts'
 import type { StoredLink } from './stranded.ts'
 import { describe } from './topics.ts'
@@ -153,9 +154,10 @@ export class Links {
   async setState(
     name: string,
     topics: readonly string[],
-    change: Pick<Mirror, 'ignoresConsumers' | 'acceptsLoss'> & {
-      state: Exclude<Mirror['state'], 'creating'>
-    },
+    change: Acceptance &
+      Pick<Mirror, 'ignoresConsumers'> & {
+        state: Exclude<Mirror['state'], 'creating'>
+      },
   ): Promise<string[]> {
     const view = await this.view(name)
     const isAffected = ({ state }: Mirror): boolean =>

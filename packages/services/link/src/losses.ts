@@ -6,6 +6,13 @@ import type { MirrorView } from './links.ts'
 /** After so long without news, a source may have changed a lot. It may only be cut off. */
 export const STALE_MS = 60_000
 
+/** The losses with which a cutover goes on. */
+export type Acceptance = Pick<Mirror, 'acceptsLoss' | 'acceptedKinds'>
+
+export function isAccepted({ kind }: LinkLoss, acceptance: Acceptance): boolean {
+  return acceptance.acceptsLoss === true || acceptance.acceptedKinds?.includes(kind) === true
+}
+
 /** `memory` is undefined if no round has reached the source. `nowMs` is on the wall clock. */
 export function lossesOf(
   mirrors: readonly MirrorView[],
@@ -64,11 +71,12 @@ export function deletionsLoss(topic: string): LinkLoss {
 }
 
 function stalenessOf(memory: LinkMemory | undefined, nowMs: number): LinkLoss[] {
-  if (memory !== undefined && nowMs - memory.reachedAtMs <= STALE_MS) return []
-  const text =
-    memory === undefined
-      ? 'The link has not completed a round with the source.'
-      : `The last known contact with the source was at ${new Date(memory.reachedAtMs).toISOString()}. What it got since is missing.`
+  if (memory === undefined) {
+    const text = 'The link has not completed a round with the source.'
+    return [{ kind: 'uncopied', text, isTemporary: true }]
+  }
+  if (nowMs - memory.reachedAtMs <= STALE_MS) return []
+  const text = `The last known contact with the source was at ${new Date(memory.reachedAtMs).toISOString()}. What it got since is missing.`
   return [{ kind: 'stale', text, isTemporary: true }]
 }
 

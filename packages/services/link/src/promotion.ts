@@ -2,7 +2,7 @@ import type { LinkLoss, Mirror, MirrorPartitionStatus } from '@samsa/config'
 import { counted, listed, parsePartitionKey, sum } from '@samsa/stdx'
 import { copiedChanges, readStatus, stateChange, store } from './definitions.ts'
 import { readGroups } from './group-offsets.ts'
-import { lossesOfCutover } from './losses.ts'
+import { isAccepted, lossesOfCutover } from './losses.ts'
 import { activeMirrors } from './round.ts'
 import type { Round } from './round.ts'
 import { describe, endOffsets, isSourceOf } from './topics.ts'
@@ -94,10 +94,9 @@ function requireNoLoss(
   promoting: ReadonlyMap<string, Mirror>,
   losses: readonly LinkLoss[],
 ): void {
-  const isAccepted = promoting.values().every(({ acceptsLoss }) => acceptsLoss === true)
   const own = new Map([...round.mirrors].filter(([, { link }]) => link === round.link))
   const loss = lossesOfCutover(losses, new Set(promoting.keys()), own).find(
-    ({ isTemporary }) => isTemporary === true || !isAccepted,
+    (one) => one.isTemporary === true || !promoting.values().every((m) => isAccepted(one, m)),
   )
   if (loss !== undefined) throw new Obstacle(`this loss to end: ${loss.text}`)
 }

@@ -25,7 +25,7 @@ export interface Round {
   readonly note: (text: string) => void
   /** Reports something that is yet to be copied. `promote` waits for it, and `failover` refuses. */
   readonly fail: (text: string, topic?: string) => void
-  /** Reports something that a cutover would leave behind. Both refuse without `--accept-loss`. */
+  /** Reports something that a cutover would leave behind. Both refuse unless it is accepted. */
   readonly lose: (loss: LinkLoss) => void
 }
 

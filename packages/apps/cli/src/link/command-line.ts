@@ -33,7 +33,8 @@ export function link(root: Command, terminal: Terminal, exit: (code: number) => 
     .argument('<name>')
     .argument('[topics...]', 'by default all')
     .option('--ignore-consumers', 'do not wait for the consumers at the source to stop')
-    .option('--accept-loss', 'go on although the link cannot copy everything')
+    .addOption(acceptOption())
+    .option('--accept-loss', 'go on whatever the link cannot copy')
     .option('--cancel', 'end a promotion that a killed command has left waiting')
     .addOption(timeoutOption())
     .action(
@@ -43,7 +44,9 @@ export function link(root: Command, terminal: Terminal, exit: (code: number) => 
   verb('failover', 'make mirrors writable now, without waiting for the source')
     .argument('<name>')
     .argument('[topics...]', 'by default all')
-    .option('--accept-loss', 'go on although something is known to be missing or stale')
+    .option('--accept-stale', 'go on although the source has been silent for over a minute')
+    .addOption(acceptOption())
+    .option('--accept-loss', 'go on whatever is missing or stale')
     .addOption(timeoutOption())
     .action(
       async (name, topics, options) =>
@@ -81,6 +84,17 @@ export function link(root: Command, terminal: Terminal, exit: (code: number) => 
     .action(async (name, options) => await (await verbs()).remove(terminal, name, options))
 }
 
+function names(text: string): string[] {
+  return text.match(/[^\s,]+/g) ?? []
+}
+
+function acceptOption(): Option {
+  return new Option(
+    '--accept <kind,…>',
+    'go on with these kinds of loss; a refusal names them',
+  ).argParser((text, before?: string[]) => [...(before ?? []), ...names(text)])
+}
+
 /** The command itself connects to the source. */
 function atSource(command: Command): Command {
   return command
@@ -90,7 +104,6 @@ function atSource(command: Command): Command {
 }
 
 function definition(command: Command): Command {
-  const names = (text: string): string[] => text.match(/[^\s,]+/g) ?? []
   return command
     .argument('<name>')
     .option('--source <host:port,…>', "the source's address; by default that in its client file")

@@ -11,7 +11,8 @@ import type { Terminal } from '@samsa/terminal'
 import type { ConnectionOptions } from '../connection.ts'
 import { readSecrets, storedSecretsNotice } from './link-secrets.ts'
 import type { SourceOptions } from './link-secrets.ts'
-import { lossLines, refuseLosses } from './losses.ts'
+import { lossLines, parseAcceptance, refuseLosses, requireAccepted } from './losses.ts'
+import type { AcceptOptions } from './losses.ts'
 import { printLink, withLinks } from './status.ts'
 
 interface DefinitionOptions extends SourceOptions {
@@ -28,7 +29,7 @@ interface DefinitionOptions extends SourceOptions {
 
 type WaitOptions = ConnectionOptions & { readonly timeout: number }
 
-type CutoverOptions = WaitOptions & { readonly acceptLoss?: boolean }
+type CutoverOptions = WaitOptions & AcceptOptions
 
 const POLL_MS = 300
 const DEFAULTS: LinkSettings = {
@@ -116,6 +117,7 @@ export async function promote(
   topics: readonly string[],
   options: CutoverOptions & { readonly ignoreConsumers?: boolean; readonly cancel?: boolean },
 ): Promise<void> {
+  const acceptance = parseAcceptance(options)
   await withLinks(options, async (links) => {
     if (options.cancel === true) {
       const cancelled = await links.setState(name, topics, { state: 'mirroring' })
@@ -125,19 +127,22 @@ export async function promote(
         )
       return await terminal.out(`The link ${name} goes on mirroring.\n`)
     }
-    const { ignoreConsumers: ignoresConsumers, acceptLoss: acceptsLoss } = options
     let accepted: LinkLoss[] = []
     const check = (view: LinkView): void => {
       const lasting = cutoverLosses(view, topics).filter(({ isTemporary }) => isTemporary !== true)
       refuseLosses(
         lasting.filter(({ kind }) => kind === 'diverged'),
-        'A mirror that has stopped cannot catch up. samsa link failover --accept-loss makes it writable as it is.',
+        'A mirror that has stopped cannot catch up. samsa link failover --accept diverged makes it writable as it is.',
       )
-      if (acceptsLoss !== true) refuseLosses(lasting, 'Remove the cause, or add --accept-loss.')
+      requireAccepted(lasting, acceptance, 'Remove the cause, or go on without it:')
       if (lasting.length > 0) accepted = lasting
     }
     check(await links.view(name))
-    const change = { state: 'promoting', ignoresConsumers, acceptsLoss } as const
+    const change = {
+      state: 'promoting',
+      ignoresConsumers: options.ignoreConsumers,
+      ...acceptance,
+    } as const
     const names = await links.setState(name, topics, change)
     const view = await untilWritable(terminal, links, name, names, options, check).catch(
       async (error) => {
@@ -163,14 +168,15 @@ export async function failover(
   topics: readonly string[],
   options: CutoverOptions,
 ): Promise<void> {
+  const acceptance = parseAcceptance(options)
   await withLinks(options, async (links) => {
     const before = await links.view(name)
     const losses = cutoverLosses(before, topics)
-    if (options.acceptLoss !== true)
-      refuseLosses(
-        losses,
-        'Nothing was changed. If the source still runs, samsa link promote waits for what can be copied. --accept-loss fails over without it.',
-      )
+    requireAccepted(
+      losses,
+      acceptance,
+      'Nothing was changed. If the source still runs, samsa link promote waits for what can be copied. To fail over without it:',
+    )
     const copiedAtMs = before.report?.offsetsCopiedAtMs
     const first = await links.setState(name, topics, { state: 'promoted' })
     // The link may have added a mirror meanwhile, which would keep it going.

@@ -85,8 +85,10 @@ export interface Mirror {
   readonly mayLackDeletions?: boolean | undefined
   /** With `promoting`: it does not wait for the consumers at the source to stop. */
   readonly ignoresConsumers?: boolean | undefined
-  /** With `promoting`: it goes on although something is left behind. */
+  /** With `promoting`: it goes on whatever is left behind. */
   readonly acceptsLoss?: boolean | undefined
+  /** With `promoting`: it goes on although these are left behind. */
+  readonly acceptedKinds?: readonly LossKind[] | undefined
   /** After `promote`: the sum of the end offsets that the source had then. */
   readonly sourceEndSum?: number | undefined
 }
@@ -145,20 +147,25 @@ export interface MirrorPartitionStatus {
   readonly failingForMs?: number | undefined
 }
 
+/** A cutover can be told to accept each of these. */
+export const LOSS_KINDS = [
+  'stale',
+  'records',
+  'uncopied',
+  'diverged',
+  'deletions',
+  'topic',
+  'acls',
+  'group',
+  'application',
+  'delays',
+  ...LINK_PARTS,
+] as const
+export type LossKind = (typeof LOSS_KINDS)[number]
+
 /** Something that a cutover now would leave behind. */
 export interface LinkLoss {
-  readonly kind:
-    | 'records'
-    | 'diverged'
-    | 'deletions'
-    | 'topic'
-    | 'acls'
-    | 'uncopied'
-    | 'stale'
-    | 'group'
-    | 'application'
-    | 'delays'
-    | LinkPart
+  readonly kind: LossKind
   /** The topic whose cutover it concerns. Without one it concerns every cutover of the link. */
   readonly topic?: string | undefined
   /** A sentence that names what is lost. */
@@ -348,10 +355,11 @@ function isSecrets(value: Fields): value is Fields & LinkSecrets {
 }
 
 function isMirror(value: Fields): value is Fields & Mirror {
-  const { link, state, topicId, sourceTopicId = '' } = value
+  const { link, state, topicId, sourceTopicId = '', acceptedKinds = [] } = value
   const isFetched = state === 'mirroring' || state === 'promoting'
   return (
     MIRROR_STATES.some((known) => known === state) &&
+    Array.isArray(acceptedKinds) &&
     areStrings([link, sourceTopicId, isFetched ? topicId : (topicId ?? '')])
   )
 }

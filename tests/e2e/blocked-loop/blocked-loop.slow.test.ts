@@ -12,6 +12,7 @@ const NAMES = [
   'run, own TLS context: two members without a thread',
   'poll: many short handlers',
   'Streams, KIP-1071: two members',
+  'Streams, no commit due: alone, for one record',
 ]
 
 test('a handler blocks the event loop past the session', { concurrency: true }, async (t) => {

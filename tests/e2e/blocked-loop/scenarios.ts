@@ -17,6 +17,12 @@ const scenarios = {
     await keepsMembers(group, { d: HEAVY_MS })
     assert.deepEqual(group.names, ['a', 'b', 'c', 'd'])
   },
+  async 'alone, for one record'(group) {
+    await group.send({ a: HEAVY_MS })
+    group.startMember()
+    await group.untilCommitted()
+    assert.deepEqual(group.names, ['a'])
+  },
   async 'alone, with one repeat'(group) {
     await group.send({ a: HEAVY_MS })
     group.startMember()
@@ -111,6 +117,7 @@ const BASIC: Scenario[] = ['alone, from the first record', 'two members']
 const JOINS: Scenario[] = ['members join meanwhile', 'a rebalance between heavy records']
 const ALL: Scenario[] = [...BASIC, ...JOINS, 'past max.poll.interval.ms', 'killed']
 const exactlyOnce = { processingGuarantee: 'exactly_once_v2' }
+const rareCommits = { commitIntervalMs: FOR_EVER_MS }
 
 const MATRIX: Record<string, [Setup, Scenario[]]> = {
   run: [{ api: 'run' }, [...ALL, 'many short handlers']],
@@ -140,6 +147,11 @@ const MATRIX: Record<string, [Setup, Scenario[]]> = {
   Nest: [{ api: 'Nest' }, BASIC],
   Streams: [{ api: 'Streams' }, [...BASIC, ...JOINS, 'many short handlers']],
   'Streams, KIP-1071': [{ api: 'Streams', streams: { groupProtocol: 'streams' } }, ALL],
+  'Streams, no commit due': [{ api: 'Streams', streams: rareCommits }, ['alone, for one record']],
+  'Streams, KIP-1071, no commit due': [
+    { api: 'Streams', streams: { ...rareCommits, groupProtocol: 'streams' } },
+    ['alone, for one record'],
+  ],
   'Streams, exactly once': [
     { api: 'Streams', streams: exactlyOnce },
     ['alone, with one repeat', 'two members'],

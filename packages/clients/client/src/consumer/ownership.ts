@@ -105,12 +105,13 @@ export class Ownership implements PartitionHost {
     if (partitions.length === 0) return
     this.#stop(partitions)
     await this.#call(async () => await this.#currentRun.records?.leaving(partitions))
+    const { listener } = this.#subscription
     if (wasBlocked) {
       // These commits succeed only until the member joins again.
       await this.commitBeforeRebalance()
+      await this.#call(async () => await listener.lastCommit?.(partitions))
       await this.#commits?.settled(new Deadline(this.#clock, { timeoutMs: this.#commitTimeoutMs }))
     }
-    const { listener } = this.#subscription
     await this.#call(
       async () =>
         await (listener.lost === undefined

@@ -22,6 +22,11 @@ export interface RebalanceListener {
    * committed. Without this function `revoked` is called instead.
    */
   lost?(partitions: readonly TopicPartition[]): void | Promise<void>
+  /**
+   * Called before `lost` if a blocked event loop has ended the session. A commit in this function
+   * succeeds if the group has no other member, and rejects with a CommitFailedError otherwise.
+   */
+  lastCommit?(partitions: readonly TopicPartition[]): void | Promise<void>
 }
 
 /** A pattern in RE2 syntax that the broker evaluates (KIP-848). */
@@ -51,5 +56,10 @@ export function checkSubscription(topics: unknown, listener: RebalanceListener):
   // An instance of a class may have other members besides the functions of a listener.
   const prototype: unknown = Object.getPrototypeOf(listener)
   if (prototype === Object.prototype || prototype === null)
-    checkOptions('The listener of subscribe()', listener, ['assigned', 'revoked', 'lost'])
+    checkOptions('The listener of subscribe()', listener, [
+      'assigned',
+      'revoked',
+      'lost',
+      'lastCommit',
+    ])
 }

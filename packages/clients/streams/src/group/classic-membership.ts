@@ -102,6 +102,7 @@ export class ClassicMembership implements Membership {
   join(): void {
     this.consumer.subscribe(buildSubscription(this.#app.plan), {
       revoked: async (partitions) => await this.#owner.revoke(partitions),
+      lastCommit: async () => await this.#owner.lastCommit(),
       lost: async () => await this.#owner.lose(),
       assigned: async (added) => {
         holdBack(this.consumer, added)

@@ -26,6 +26,8 @@ export interface TaskOwner {
   beforeRebalance(): Promise<void>
   /** Commits and stops the tasks of these partitions. */
   revoke(partitions: readonly TopicPartition[]): Promise<void>
+  /** Called before `lose` if a blocked event loop has ended the session. */
+  lastCommit(): Promise<void>
   /** Stops all active tasks without a commit. */
   lose(): Promise<void>
   assign(assignment: ThreadAssignment): Promise<void>

@@ -89,6 +89,7 @@ export class StreamsMembership implements Membership {
   async attend(): Promise<void> {
     const { failure, isFenced, hasMissedResponse, isSourceMissing, target } = this.#heartbeats
     if (failure !== undefined) throw failure
+    if (isFenced && this.#heartbeats.backup.blockedMs > 0) await this.#owner.lastCommit()
     if (isFenced || hasMissedResponse) {
       await (isFenced ? this.#owner.lose() : this.#owner.revoke(this.consumer.assignment()))
       this.consumer.assign([])

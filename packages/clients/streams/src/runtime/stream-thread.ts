@@ -360,6 +360,11 @@ export class StreamThread implements ThreadHandle {
             ...new Set(partitions.flatMap((partition) => this.tasks.readerOf(partition) ?? [])),
           ])
         }),
+      lastCommit: async () =>
+        await guarded('PARTITIONS_REVOKED', async () => {
+          // An empty group accepts offsets from outside, but not those of a transaction.
+          if (!this.#context.app.config.isExactlyOnce) await this.#committer.commit()
+        }),
       lose: async () =>
         await guarded('PARTITIONS_REVOKED', async () => {
           this.#context.app.logger.warn(

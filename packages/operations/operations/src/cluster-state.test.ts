@@ -2,9 +2,11 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { Kafka, KafkaClientError } from '@samsa/client'
 import { NodeAdmin } from '@samsa/service-kit/cluster'
+import { VERSION } from '@samsa/stdx'
 import { startKafka } from '@samsa/testing'
 import { readClusterState } from './cluster-state.ts'
 import { diagnose } from './diagnosis.ts'
+import { nodeVersions } from './node-versions.ts'
 
 const CLUSTER_AUTHORIZATION_FAILED = 31
 
@@ -12,6 +14,12 @@ test('the state of a cluster', async (t) => {
   const topics = [{ name: 'orders', configs: { 'min.insync.replicas': 5 } }]
   await using kafka = await startKafka({ brokers: 3, topics })
   const admin = kafka.client().admin()
+
+  await t.test('has the version of each node', async () => {
+    const versions = nodeVersions(await readClusterState(admin))
+    // Three brokers and their controller.
+    assert.deepEqual([...versions.values()], Array(4).fill(`Samsa ${VERSION}`))
+  })
 
   await t.test('has the voters that are silent or behind', async (sub) => {
     const times = [

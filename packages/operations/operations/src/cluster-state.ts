@@ -127,7 +127,9 @@ export async function stateOfSurvey(survey: Survey): Promise<ClusterState> {
       return { ...broker, state: broker.isFenced ? 'down' : 'up' }
     return { ...broker, state: quorum === undefined ? 'unknown' : 'isolated' }
   })
-  const reports = views.flatMap((view) => [view.controllerReport ?? [], view.report ?? []].flat())
+  const reports = views.flatMap((view) => view.report ?? [])
+  // Of a node with both roles, only this one describes the voters.
+  reports.push(...views.flatMap((view) => view.controllerReport ?? []))
   const clocks = views.flatMap((view) => view.clocks).sort((a, b) => b.errorMs - a.errorMs)
   const partitions = await readPartitions(witness.admin)
   // A controller that cannot commit still describes its quorum, but lists no reassignments.

@@ -3,6 +3,7 @@ import type { Finding } from '@samsa/health'
 import { counted, formatBytes, listed, partitionName } from '@samsa/stdx'
 import type { ClusterState, PartitionState } from './cluster-state.ts'
 import { clockFindings, reportedFindings } from './node-findings.ts'
+import { versionFindings } from './node-versions.ts'
 import { sharedDomains } from './shared-domains.ts'
 
 /** A volume is nearly full below both limits. */
@@ -19,6 +20,7 @@ export function diagnose(state: ClusterState): Finding[] {
     ...lowSpace(state),
     ...sharedDomains(state),
     ...risks(state),
+    ...versionFindings(state),
   ])
 }
 

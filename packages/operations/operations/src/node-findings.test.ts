@@ -37,7 +37,7 @@ test('a failed connection to a node that is down is not reported again', () => {
   }))
   const state = cluster({
     brokers: [broker(1), broker(2), broker(3, { state: 'down' })],
-    reports: [{ nodeId: 1, clockMs: 0, conditions }],
+    reports: [{ nodeId: 1, clockMs: 0, conditions, version: '', voters: [] }],
   })
   assert.deepEqual(
     [...reportedFindings(state)],

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { DESCRIBE_QUORUM_WITH_REPORT } from '@samsa/protocol'
+import { VERSION } from '@samsa/stdx'
 import { simNodes } from './sim-nodes.ts'
 import type { SimNodes } from './sim-nodes.ts'
 import { TieredCluster } from './tiered/tiered-cluster.ts'
@@ -43,6 +45,23 @@ test('a node is ready only while it has contact with the quorum', async () => {
   simulation.network.partition(['node2'], ['node3'])
   await simulation.run(10_000)
   for (const id of nodes.ids) assert.equal(await readiness(nodes, id), '503 quorum')
+})
+
+test('the active controller reports its version, and those of the other voters', async () => {
+  const nodes = simNodes(1, { 1: 'controller', 2: 'controller', 3: 'controller', 4: 'broker' })
+  await nodes.ready()
+  await nodes.simulation.run(1000)
+  const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }]
+  const { reports } = await nodes.client((connect) =>
+    connect(4).request(DESCRIBE_QUORUM_WITH_REPORT, 2, { topics, wantsReport: true }),
+  )
+  const { nodeId: leaderId, version, voters } = reports[0] ?? assert.fail()
+  const others = [1, 2, 3].filter((id) => id !== leaderId)
+  assert.equal(version, VERSION)
+  assert.deepEqual(
+    voters.map((voter) => `${voter.nodeId} ${voter.name} ${voter.version}`).sort(),
+    others.map((id) => `${id} samsa ${VERSION}`),
+  )
 })
 
 test('a broker reports a failing object store, also while it has nothing to copy', async () => {

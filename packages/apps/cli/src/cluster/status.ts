@@ -1,4 +1,4 @@
-import { diagnose, failures, isRejection } from '@samsa/operations'
+import { diagnose, failures, isRejection, nodeVersions } from '@samsa/operations'
 import type { ClusterState } from '@samsa/operations'
 import { SetupError } from '@samsa/service-kit'
 import { critical, findingsText, isProblem, worstFirst } from '@samsa/health'
@@ -80,19 +80,24 @@ interface NodeRow {
   readonly role: 'broker' | 'controller'
   readonly address: string
   readonly state: string
+  /** Null if it is unknown. */
+  readonly version: string | null
   readonly leaders?: number
   readonly replicas?: number
   readonly inSync?: number
   readonly sizeBytes?: number
 }
 
-function buildNodeRows({ brokers, controllers, partitions }: ClusterState): NodeRow[] {
+function buildNodeRows(cluster: ClusterState): NodeRow[] {
+  const { brokers, controllers, partitions } = cluster
+  const versions = nodeVersions(cluster)
   return [
     ...brokers.map(({ id, host, port, state, directories }): NodeRow => ({
       id,
       role: 'broker',
       address: `${host}:${port}`,
       state,
+      version: versions.get(id) ?? null,
       // Without a controller these figures may be out of date.
       ...(controllers && {
         leaders: partitions.filter(({ leaderId }) => leaderId === id).length,
@@ -112,20 +117,24 @@ function buildNodeRows({ brokers, controllers, partitions }: ClusterState): Node
       role: 'controller',
       address: `${host}:${port}`,
       state,
+      version: versions.get(id) ?? null,
     })),
   ]
 }
 
 function nodeTable(nodes: readonly NodeRow[]): string {
   return table(
-    ['node', 'address', 'state', 'leaders', 'in sync', 'data'],
-    nodes.map(({ id, role, address, state, leaders = '', replicas, inSync, sizeBytes }) => [
-      `${role} ${id}`,
-      address,
-      state,
-      leaders,
-      replicas === undefined ? '' : `${inSync} of ${replicas}`,
-      sizeBytes === undefined ? '' : formatBytes(sizeBytes),
-    ]),
+    ['node', 'address', 'state', 'leaders', 'in sync', 'data', 'version'],
+    nodes.map(
+      ({ id, role, address, state, leaders = '', replicas, inSync, sizeBytes, version }) => [
+        `${role} ${id}`,
+        address,
+        state,
+        leaders,
+        replicas === undefined ? '' : `${inSync} of ${replicas}`,
+        sizeBytes === undefined ? '' : formatBytes(sizeBytes),
+        version ?? '',
+      ],
+    ),
   )
 }

@@ -17,6 +17,7 @@ import type { LoggerLevels } from '@samsa/ports'
 import { offerSystemCodecs, useCrc32c } from '@samsa/protocol'
 import { SetupError } from '@samsa/service-kit'
 import { addressText, isLoopback } from '@samsa/stdx'
+import { buildVersion } from '../setup/build-version.ts'
 import type { ServiceName } from '../setup/catalog.ts'
 import { isWildcard } from '../setup/listen-address.ts'
 import { portHolder } from '../setup/port-holder.ts'
@@ -92,6 +93,7 @@ export async function runNode(setup: NodeSetup): Promise<RunningNode> {
     logging,
     registry,
     taskAssignors,
+    version: buildVersion(),
     hostName: hostname(),
     providers: setup.providers,
     ownRegistryUrl: () => services?.info.addresses.registry?.url,

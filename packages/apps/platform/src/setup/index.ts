@@ -40,3 +40,4 @@ export {
 export type { PropertyChanges } from './properties-file.ts'
 export { readServiceUrls } from './service-urls.ts'
 export { requireOnlyBroker } from './zookeeper.ts'
+export { buildVersion } from './build-version.ts'

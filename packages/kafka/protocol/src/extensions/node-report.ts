@@ -1,6 +1,6 @@
 // DescribeLogDirs and DescribeQuorum with tagged fields of Samsa's own, in which the broker or the
-// active controller reports what is wrong with it. Other brokers skip unknown tags (KIP-482), and a
-// request without the tag gets no report.
+// active controller reports its version and what is wrong with it. Other brokers skip unknown tags
+// (KIP-482), and a request without the tag gets no report.
 import { DescribeLogDirsRequest } from '../messages/035-describe-log-dirs.ts'
 import { DescribeQuorumRequest, DescribeQuorumResponse } from '../messages/055-describe-quorum.ts'
 import type { MessageSchema } from '../schema/message.ts'
@@ -21,12 +21,23 @@ export interface NodeCondition {
   readonly peer: string
 }
 
+/** How another node has named its software in ApiVersions (KIP-511). */
+export interface PeerSoftware {
+  readonly nodeId: number
+  readonly name: string
+  readonly version: string
+}
+
 /** What a node reports about itself. */
 export interface NodeReport {
   readonly nodeId: number
   /** Its wall clock, in milliseconds since the epoch. */
   readonly clockMs: number
   readonly conditions: readonly NodeCondition[]
+  /** Such as `0.1.0` or `0.1.0-g82d5fe4be`. Empty from an older Samsa. */
+  readonly version: string
+  /** Only from the active controller: the other voters, which clients cannot ask. */
+  readonly voters: readonly PeerSoftware[]
 }
 
 const wantsReport = <const Versions extends string>(versions: Versions) =>
@@ -52,6 +63,18 @@ const reports = <const Versions extends string>(versions: Versions) =>
           problem: { type: 'string', versions },
           advice: { type: 'string', versions },
           peer: { type: 'string', versions },
+        },
+      },
+      version: { type: 'string', versions, tag: 0, taggedVersions: versions },
+      voters: {
+        type: '[]PeerSoftware',
+        versions,
+        tag: 1,
+        taggedVersions: versions,
+        fields: {
+          nodeId: { type: 'int32', versions },
+          name: { type: 'string', versions },
+          version: { type: 'string', versions },
         },
       },
     },

@@ -59,7 +59,11 @@ function asked<Request extends MessageSchema, Response extends MessageSchema>(
     handle({ controller, fastFailover }, body, call) {
       call.throttle?.exempt()
       const sent = question(body, call.apiVersion)
-      if (sent.api === 'Fetch') fastFailover.heard(replicaIdOf(sent.body, call.apiVersion))
+      if (sent.api === 'Fetch') {
+        const replicaId = replicaIdOf(sent.body, call.apiVersion)
+        fastFailover.heard(replicaId)
+        controller.health.noteFollower(replicaId, call.session)
+      }
       controller.replicaRequest({ ...sent, listener: call.listenerName }, (reply) => {
         const result = bodyOf(reply)
         if (result !== undefined && !call.isGone) call.reply(result)

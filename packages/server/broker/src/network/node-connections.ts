@@ -23,6 +23,8 @@ export interface NodeLink {
   readonly clock: Clock
   readonly traffic?: Traffic
   readonly peers?: PeerConnections
+  /** The version that this node names to the others. By default it is that of the release. */
+  readonly version?: string
   /** Starts the SASL authentication of a new connection, if the listener requires one. */
   readonly authenticate?: (
     connection: RpcClient,
@@ -155,7 +157,7 @@ export class NodeConnections {
     peers?.opened(client, address)
     const connection: OpenConnection = { client, versions: undefined, waiting: [] }
     this.#open.set(address, connection)
-    const about = { clientSoftwareName: 'samsa', clientSoftwareVersion: VERSION }
+    const about = { clientSoftwareName: 'samsa', clientSoftwareVersion: link.version ?? VERSION }
     const askVersions = (version: number): void =>
       client.send(FIRST_API_VERSIONS, version, about, (error, response) => {
         // The source of a link can be older than Kafka 2.4.

@@ -6,7 +6,7 @@ import { MetricRegistry } from '@samsa/metrics'
 import { throttledLogger } from '@samsa/ports'
 import type { LoggerLevels, Timer, World } from '@samsa/ports'
 import { readKeys } from '@samsa/settings'
-import { Disposables, present } from '@samsa/stdx'
+import { Disposables, present, VERSION } from '@samsa/stdx'
 import { AuthenticationLimiter, FairTurns } from '@samsa/wire'
 import { buildHttpLimits, httpLimitKeys } from '@samsa/wire/http-limits'
 import { httpSecurityListener, requiresAuthentication } from '../http/http-guard.ts'
@@ -43,6 +43,8 @@ export interface NodeOptions {
     readonly isLoopback?: boolean
     readonly createServer?: MetricsListenerOptions['createServer']
   }
+  /** What it reports as its version: letters, digits, `.` and `-`. By default the release. */
+  readonly version?: string
   /** The host name for listeners without an advertised one; `localhost` by default. */
   readonly hostName?: string
   /** The id of a new cluster, if the directories are empty; random by default. */
@@ -134,8 +136,9 @@ class RunningNode implements Node {
     this.#options = options
     this.#registry = options.registry ?? new MetricRegistry(options.world.clock.monotonicMs())
     this.#turns = new FairTurns(options.world.clock)
-    this.#health = new NodeHealth(options.config.nodeId, options.world.clock)
-    this.config = new DynamicBrokerConfig(options.config, options.providers)
+    const { config, version = VERSION, world } = options
+    this.#health = new NodeHealth(config.nodeId, version, world.clock)
+    this.config = new DynamicBrokerConfig(config, options.providers)
     this.ready = this.#start()
   }
 

@@ -80,6 +80,8 @@ export interface Broker {
   port: number
   rack: string | null
   state: 'up' | 'down' | 'unreachable' | 'isolated' | 'unknown'
+  /** Such as `Samsa 0.1.0` or `Apache Kafka`. */
+  version: string | null
   isActiveController: boolean
   leaders: number
   replicas: number

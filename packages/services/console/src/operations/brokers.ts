@@ -1,6 +1,11 @@
 import { configResourceKey } from '@samsa/client'
 import type { QuorumReplica } from '@samsa/client'
-import { RESPONSE_TIMEOUT_MS, describeBrokers, readClusterState } from '@samsa/operations'
+import {
+  RESPONSE_TIMEOUT_MS,
+  describeBrokers,
+  nodeVersions,
+  readClusterState,
+} from '@samsa/operations'
 import type { BrokerState } from '@samsa/operations'
 import { compareText, redactConfig, sum } from '@samsa/stdx'
 import * as v from 'valibot'
@@ -125,6 +130,7 @@ async function readBrokers(call: Call): Promise<Broker[]> {
   const state = await ifAvailable(readClusterState(call.admin))
   const { brokers, partitions } = state ?? (await unverifiedBrokers(call))
   const activeId = state?.controllers?.find((controller) => controller.state === 'active')?.id
+  const versions = state && nodeVersions(state)
   const allReplicas = sum(partitions.map(({ replicas }) => replicas.length))
   const skew = (own: number, all: number): number =>
     all === 0 ? 0 : (own * brokers.length) / all - 1
@@ -138,6 +144,7 @@ async function readBrokers(call: Call): Promise<Broker[]> {
       port,
       rack,
       state: brokerState,
+      version: versions?.get(id) ?? null,
       isActiveController: id === activeId,
       leaders,
       replicas,

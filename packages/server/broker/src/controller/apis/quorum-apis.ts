@@ -22,12 +22,13 @@ export const describeQuorumApi: ControllerApi<
   serve(controller, { apiVersion, direct }, body, done) {
     controller.replicaRequest({ api: 'DescribeQuorum', apiVersion, body }, (reply) => {
       if (reply.api !== 'DescribeQuorum') return done(undefined)
+      const quorum = reply.body.topics?.[0]?.partitions?.[0]
       // A broker of Apache Kafka forwards to the same controller until an envelope returns
       // NOT_CONTROLLER.
-      const isFollower =
-        reply.body.topics?.[0]?.partitions?.[0]?.errorCode === code.NOT_LEADER_OR_FOLLOWER
+      const isFollower = quorum?.errorCode === code.NOT_LEADER_OR_FOLLOWER
       if (isFollower && direct !== true) return done(undefined)
-      done({ ...reply.body, reports: body.wantsReport ? [controller.health.report()] : [] })
+      const voterIds = quorum?.currentVoters?.flatMap(({ replicaId }) => replicaId ?? [])
+      done({ ...reply.body, reports: body.wantsReport ? [controller.health.report(voterIds)] : [] })
     })
   },
 }

@@ -32,6 +32,7 @@ export interface NodeSaslOptions {
   readonly audit: AuditLog | undefined
   readonly image: () => MetadataImage
   readonly peers: PeerConnections
+  readonly health: { readonly version: string }
 }
 
 export interface NodeSaslListener extends SaslListener {
@@ -106,6 +107,7 @@ export class NodeSasl {
       network: this.#options.tls.networkOf(listenerName),
       clock,
       peers: this.#options.peers,
+      version: this.#options.health.version,
       authenticate: (connection, versions, { host, port }) => {
         const client = this.#mechanisms.clients.get(listenerName)
         if (client === undefined) return

@@ -74,6 +74,7 @@ function Brokers() {
             column.state('State', (row) => row.state),
             column.text('Address', (row) => `${row.host}:${row.port}`),
             column.text('Rack', (row) => row.rack),
+            column.text('Version', (row) => row.version),
             column.figure('Leaders', (row) => row.leaders),
             column.figure('Leader skew', (row) => row.leaderSkew, percent),
             column.figure('Replicas', (row) => row.replicas),

@@ -203,6 +203,19 @@ test('a promotion waits for transactions and consumers, and reports late records
     assert.deepEqual(await links.list(), [])
   }))
 
+test('a topic that an older version has promoted is only reported if its source goes on', () =>
+  withLink(async ({ ours, links, round, write, problems }) => {
+    await links.setState('old', [], { state: 'promoting' })
+    await round()
+    const configs = [{ name: linkKeys.copied('orders', 0), operation: 'DELETE' }] as const
+    ;(await ours.incrementalAlterConfigs([{ ...ALL_BROKERS, configs }])).all()
+    await round()
+    assert.equal(await problems(), '')
+    await write(2)
+    await round()
+    assert.match(await problems(), /copy of orders was not recorded.* 5 offsets/)
+  }))
+
 test('a promotion of two topics waits for each partition of the second', () =>
   withLink(async ({ source, theirs, links, round }) => {
     await theirs.createTopics([{ name: 'refunds', partitions: 2 }])

@@ -1,4 +1,5 @@
 // Reads and changes links at the brokers, with DescribeConfigs and IncrementalAlterConfigs.
+import { KafkaClientError } from '@samsa/client'
 import type { Admin, DescribeConfigsOptions } from '@samsa/client'
 import { LINK_PREFIX, LINK_STATUS_KEY, linkKeys, linkValue } from '@samsa/config'
 import type { LinkReport, Mirror, MirrorPartitionStatus } from '@samsa/config'
@@ -21,6 +22,8 @@ export interface ClusterStatus {
   readonly reports: ReadonlyMap<string, LinkReport>
   /** The brokers that know no links: Apache Kafka, or an older Samsa. */
   readonly unableBrokers: readonly number[]
+  /** Those of an older Samsa, whose services would run the queries and delays of a standby. */
+  readonly olderBrokers: readonly number[]
 }
 
 /** The keys of all links, without their secrets. */
@@ -75,12 +78,32 @@ export function copiedChanges(topic: string, offsets: readonly number[]): Change
   ])
 }
 
+/**
+ * Stores states together with their `copiedChanges`. The controller of an older Samsa rejects those,
+ * and a cutover must not wait for the end of an upgrade. It then does without them.
+ */
+export async function storeCutover(admin: Admin, changes: readonly Change[]): Promise<void> {
+  try {
+    await store(admin, changes)
+  } catch (error) {
+    const isUnknownKey =
+      KafkaClientError.is(error, 'INVALID_CONFIG') &&
+      /link\.copied\..* not a valid/.test(error.message)
+    if (!isUnknownKey) throw error
+    await store(
+      admin,
+      changes.map(([key, value]) => [key, key.startsWith('link.copied.') ? null : value]),
+    )
+  }
+}
+
 /** Asks all brokers. It lacks the partitions of those that do not respond. */
 export async function readStatus(admin: Admin): Promise<ClusterStatus> {
   const { nodes } = await admin.describeCluster()
   const partitions = new Map<string, MirrorPartitionStatus>()
   const reports = new Map<string, LinkReport>()
   const unableBrokers: number[] = []
+  const olderBrokers: number[] = []
   const options = { configNames: [LINK_STATUS_KEY], timeoutMs: STATUS_TIMEOUT_MS }
   const ask = async ({ id: nodeId }: { readonly id: number }): Promise<void> => {
     const resource = { type: 'BROKER', name: String(nodeId) } as const
@@ -89,7 +112,9 @@ export async function readStatus(admin: Admin): Promise<ClusterStatus> {
     if (entries.length === 0) unableBrokers.push(nodeId)
     // A former leader or service may not know yet that it has been replaced.
     for (const { name, value } of entries) {
-      if (name.startsWith(`${LINK_STATUS_KEY}.partitions.`)) {
+      if (name === LINK_STATUS_KEY) {
+        if (JSON.parse(value ?? '').knowsStandbys !== true) olderBrokers.push(nodeId)
+      } else if (name.startsWith(`${LINK_STATUS_KEY}.partitions.`)) {
         const status: MirrorPartitionStatus = JSON.parse(value ?? '')
         const key = partitionKey(status.topic, status.partition)
         if (status.endOffset >= (partitions.get(key)?.endOffset ?? 0)) partitions.set(key, status)
@@ -100,5 +125,5 @@ export async function readStatus(admin: Admin): Promise<ClusterStatus> {
     }
   }
   await Promise.all(nodes.map(ask))
-  return { partitions, reports, unableBrokers }
+  return { partitions, reports, unableBrokers, olderBrokers: olderBrokers.sort((a, b) => a - b) }
 }

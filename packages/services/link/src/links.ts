@@ -17,7 +17,14 @@ import type {
   MirrorPartitionStatus,
 } from '@samsa/config'
 import { listed, partitionKey } from '@samsa/stdx'
-import { copiedChanges, readStatus, readStored, stateChange, store } from './definitions.ts'
+import {
+  copiedChanges,
+  readStatus,
+  readStored,
+  stateChange,
+  store,
+  storeCutover,
+} from './definitions.ts'
 import { lossesOf, lossesOfCutover } from './losses.ts'
 import type { Acceptance } from './losses.ts'
 import { isFollowedTopic } from './round.ts'
@@ -144,6 +151,11 @@ export class Links {
       throw new LinkError(
         'A link has room for 32 KiB of names, and as much for its client files. Use patterns, and a truststore with only the CA of the source.',
       )
+    const older = settings.trustsSql === true ? (await readStatus(this.#admin)).olderBrokers : []
+    if (older.length > 0)
+      throw new LinkError(
+        `--trust-sql needs a newer Samsa on the brokers ${listed(older)}, which would run the source's queries here. Finish the upgrade first.`,
+      )
     await store(this.#admin, changes)
   }
 
@@ -172,11 +184,11 @@ export class Links {
     const diverged = new Set(
       view.losses.flatMap(({ kind, topic }) => (kind === 'diverged' ? [topic] : [])),
     )
-    await store(
+    await storeCutover(
       this.#admin,
       selected.flatMap((mirror) => {
         const { topic, partitions } = mirror
-        const copied = partitions.map((status) => status?.copiedOffset ?? 0)
+        const copied = partitions.map(copiedOffsetOf)
         const hasCut = change.state === 'promoted' && !diverged.has(topic)
         const ofFailover = hasCut ? copiedChanges(topic, copied) : []
         return [...ofFailover, stateChange(topic, mirror, change)]
@@ -263,6 +275,12 @@ export function selectMirrors(
   const [unknown] = named.difference(new Set(mirrors.map(({ topic }) => topic)))
   if (unknown !== undefined) throw new LinkError(`${unknown} is no mirror of the link ${name}.`)
   return mirrors.filter(({ topic }) => named.size === 0 || named.has(topic))
+}
+
+/** The leader of an older Samsa does not report it. */
+function copiedOffsetOf(status: MirrorPartitionStatus | undefined): number {
+  const isAllCopied = status?.state === 'mirroring' && !status.hasOpenTransaction
+  return status?.copiedOffset ?? (isAllCopied ? status.endOffset : 0)
 }
 
 /** The mirror may be the only copy that is left. */

@@ -1,6 +1,6 @@
 import type { LinkLoss, Mirror, MirrorPartitionStatus } from '@samsa/config'
 import { counted, listed, parsePartitionKey, sum } from '@samsa/stdx'
-import { copiedChanges, readStatus, stateChange, store } from './definitions.ts'
+import { copiedChanges, readStatus, stateChange, storeCutover } from './definitions.ts'
 import { readGroups } from './group-offsets.ts'
 import { isAccepted, lossesOfCutover } from './losses.ts'
 import { activeMirrors } from './round.ts'
@@ -50,7 +50,7 @@ export class Promotion {
     const late = firstChange(ends, await sourceEnds(round, mirrors))
     if (late !== undefined) throw producerObstacle(late)
     const offsets = byTopic(ends)
-    await store(
+    await storeCutover(
       round.target,
       [...mirrors].flatMap(([topic, mirror]) => {
         const copied = offsets.get(topic) ?? []

@@ -1,7 +1,7 @@
 // Records that only the source has after a cutover.
 import type { Admin, PartitionRange, TopicDescription } from '@samsa/client'
 import { copiedOffsets } from '@samsa/config'
-import { counted, isInternalTopic, parsePartitionKey, sumOf } from '@samsa/stdx'
+import { counted, isInternalTopic, parsePartitionKey, partitionKey, sum, sumOf } from '@samsa/stdx'
 import { hasCutOver, isOver, isReserved, isSelected } from './round.ts'
 import type { Round } from './round.ts'
 import { describe, endOffsets, isSourceOf } from './topics.ts'
@@ -22,8 +22,9 @@ export async function strandedRanges(
 ): Promise<OffsetRange[]> {
   const topics = await describe(source, await leftTopics(link, source))
   const copied = new Map<string, readonly number[]>()
-  for (const [name, topic] of topics) copied.set(name, isWhole ? [] : copiedOf(link, topic))
-  const beyond = [...(await endOffsets(source, topics.values()))]
+  const ends = await endOffsets(source, topics.values())
+  for (const [name, topic] of topics) copied.set(name, isWhole ? [] : copiedOf(link, topic, ends))
+  const beyond = [...ends]
     .map(([key, endOffset]) => {
       const { topic, partition } = parsePartitionKey(key)
       return { key, topic, partition, offset: copied.get(topic)?.[partition] ?? 0, endOffset }
@@ -48,12 +49,18 @@ export async function reportStranded(round: Round): Promise<void> {
     const mirror = round.mirrors.get(topic)
     if (mirror === undefined && isReserved(round, 'TOPIC', topic)) continue
     const count = countOffsets(own)
-    const finding =
-      mirror?.sourceEndSum === undefined
-        ? `The source has up to ${count} in ${topic} that this cluster lacks.`
-        : `The source has got ${count} in ${topic} since its promotion. They are not here.`
-    round.note(`${finding} samsa link export prints their records.`)
+    round.note(`${describeStranded(round, topic, count)} samsa link export prints their records.`)
   }
+}
+
+function describeStranded({ mirrors, stored }: Round, topic: string, count: string): string {
+  const mirror = mirrors.get(topic)
+  const isUnrecorded = mirror !== undefined && copiedOffsets(stored, topic).length === 0
+  if (isUnrecorded)
+    return `The end of the copy of ${topic} was not recorded, so this cluster may lack some of the source's ${count}.`
+  return mirror?.sourceEndSum === undefined
+    ? `The source has up to ${count} in ${topic} that this cluster lacks.`
+    : `The source has got ${count} in ${topic} since its promotion. They are not here.`
 }
 
 /** `7 offsets` */
@@ -76,7 +83,16 @@ async function leftTopics(stored: StoredLink, source: Admin): Promise<string[]> 
 }
 
 /** Nothing is copied of a topic that the source has created again. */
-function copiedOf({ mirrors, stored }: StoredLink, topic: TopicDescription): number[] {
+function copiedOf(
+  { mirrors, stored }: StoredLink,
+  topic: TopicDescription,
+  ends: ReadonlyMap<string, number>,
+): number[] {
   const mirror = mirrors.get(topic.name)
-  return mirror !== undefined && isSourceOf(mirror, topic) ? copiedOffsets(stored, topic.name) : []
+  if (mirror === undefined || !isSourceOf(mirror, topic)) return []
+  const recorded = copiedOffsets(stored, topic.name)
+  if (recorded.length > 0) return recorded
+  // A promotion by an older Samsa has only recorded their sum.
+  const own = topic.partitions.map((_, at) => ends.get(partitionKey(topic.name, at)) ?? 0)
+  return sum(own) === mirror.sourceEndSum ? own : []
 }

@@ -8,8 +8,9 @@ import {
   delayedTopicsIn,
   queueOf,
 } from '@samsa/config'
+import { listed } from '@samsa/stdx'
 import { findState } from '@samsa/stdx/inventory'
-import { store } from './definitions.ts'
+import { readStatus, store } from './definitions.ts'
 import { mirrorsWithQueue } from './delays.ts'
 import type { DelayCopier } from './delays.ts'
 import { activeMirrors, isLeftOut } from './round.ts'
@@ -41,7 +42,8 @@ export async function copyTopicSettings(round: Round, delays: DelayCopier['state
     return
   }
   const ours = await readSettings(round.target)
-  const changes = [...delayChanges(round, theirs, ours, delays), ...ruleChanges(round, theirs)]
+  const ofDelays = await unlessOlderBrokers(round, delayChanges(round, theirs, ours, delays))
+  const changes = [...ofDelays, ...ruleChanges(round, theirs)]
   const needed = changes.filter(([key, value]) => value !== (ours.get(key) ?? null))
   if (needed.length > 0) await round.confirm()
   await store(round.target, needed)
@@ -96,6 +98,19 @@ function delayChanges(
     if (delayed.has(topic)) return [handover, [switchKey, 'true']]
     // Records still wait behind a switch that is off.
     return delays === 'readable' || ours.has(handoverKey) ? [handover, [switchKey, null]] : []
+  })
+}
+
+/** The scheduler of an older Samsa would deliver the whole queue again, so its switch stays off. */
+async function unlessOlderBrokers(round: Round, changes: readonly Change[]): Promise<Change[]> {
+  const older = changes.length === 0 ? [] : (await readStatus(round.target)).olderBrokers
+  return changes.map(([key, value]) => {
+    const switchesOn = key.startsWith(DELAYED_DELIVERY_PREFIX) && value !== null
+    if (older.length === 0 || !switchesOn) return [key, value]
+    const topic = key.slice(DELAYED_DELIVERY_PREFIX.length)
+    const text = `Delayed delivery to ${topic} does not follow until the brokers ${listed(older)} are upgraded.`
+    round.lose({ kind: 'delays', topic, text })
+    return [key, null]
   })
 }
 

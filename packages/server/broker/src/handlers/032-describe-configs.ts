@@ -188,7 +188,7 @@ function describeLinks({ links }: DescribeSource, { names }: DescribeOptions): C
     configSource: ConfigSource.STATIC_BROKER_CONFIG,
   })
   return [
-    entry('', {}),
+    entry('', { knowsStandbys: true }),
     ...partitions.map((status, at) => entry(`.partitions.${at}`, status)),
     ...reports.map((report, at) => entry(`.reports.${at}`, report)),
   ]

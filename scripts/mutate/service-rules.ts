@@ -107,8 +107,8 @@ export const serviceRules: Readonly<Record<string, readonly Rule[]>> = {
       line: 'sees a masked value',
       faults: [
         {
-          file: 'persistent/running-query.ts',
-          code: '      wrapSerde,\n',
+          file: 'persistent/instance-plan.ts',
+          code: '    wrapSerde,\n',
           broken: '',
         },
         { file: 'transient/push-query.ts', code: 'wrapSerde: this.#masks?.wrapSerde,', broken: '' },

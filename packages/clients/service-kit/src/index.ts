@@ -4,3 +4,5 @@ export type { HttpService, HttpServiceHost, Service, ServiceHost } from './servi
 export { ServiceSettings } from './service-settings.ts'
 export { requireHttps } from './service-url.ts'
 export { SetupError } from './setup-error.ts'
+export { verdictFor } from './start-verdict.ts'
+export type { StartVerdict } from './start-verdict.ts'

@@ -38,9 +38,9 @@ export type {
   FailoverRisk,
   StateInfo,
 } from '@samsa/connect-client'
-export { loadWorkerTools, startWorker, testConnect } from './worker/entry-points.ts'
+export { checkWorker, loadWorkerTools, startWorker, testConnect } from './worker/entry-points.ts'
 export type { TestConnect } from './worker/test-kit.ts'
-export type { ConnectWorker, WorkerOptions } from './worker/worker-options.ts'
+export type { ConnectWorker, WorkerOptions, WorkerSetup } from './worker/worker-options.ts'
 export { SharedListeners } from './rest/shared-listeners.ts'
 export { asBuffer } from '@samsa/stdx'
 export { wholeMatch } from '@samsa/values/regex'

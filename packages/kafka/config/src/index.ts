@@ -64,6 +64,7 @@ export {
   LOSS_KINDS,
   mirroringLink,
   PUBLIC_LINK_KEY,
+  unknownLinkSettings,
 } from './extensions/link-config.ts'
 export { hasLinkVariable } from './extensions/link-variables.ts'
 export type {

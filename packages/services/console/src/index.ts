@@ -2,6 +2,7 @@ import type { Redriver, RedriverOptions } from './messages/redriver.ts'
 
 export type * from './api/api.ts'
 export { ConsoleServer } from './server/console-server.ts'
+export { readSettings as readConsoleSettings } from './server/settings.ts'
 export { startConsoleService } from './service.ts'
 export type {
   ClusterAuthentication,

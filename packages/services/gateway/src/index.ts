@@ -1,4 +1,4 @@
 export { Gateway } from './gateway.ts'
 export type { GatewayOptions } from './options.ts'
-export { startGatewayService } from './service.ts'
+export { readGatewaySettings, startGatewayService } from './service.ts'
 export type { GatewayConfig } from './settings.ts'

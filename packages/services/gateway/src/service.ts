@@ -19,17 +19,22 @@ interface GatewayHost extends HttpServiceHost, Pick<GatewayOptions, 'login' | 'l
 
 /** The gateway as a service. Throws a SetupError or a ConfigError for an invalid setting. */
 export function startGatewayService(host: GatewayHost): HttpService {
-  const { settings, ownRegistryUrl, web, mustEncrypt, sharedMasks = [], ...options } = host
+  return new Gateway({ ...host, ...readGatewaySettings(host) })
+}
+
+/** The first step of `startGatewayService`. */
+export function readGatewaySettings(
+  host: Pick<
+    GatewayHost,
+    'settings' | 'logger' | 'ownRegistryUrl' | 'web' | 'mustEncrypt' | 'sharedMasks'
+  >,
+): Pick<GatewayOptions, 'registry' | 'masks' | 'config'> {
+  const { settings, ownRegistryUrl, web, mustEncrypt, sharedMasks = [] } = host
   const config = settings.read(gatewayKeys)
   const { schemaRegistryUrl, schemaIgnoreRules: ignoreRules } = settings.read(schemaKeys)
   if (mustEncrypt) requireHttps(settings.fullKey('schema.registry.url'), schemaRegistryUrl)
   const url = schemaRegistryUrl?.join() ?? ownRegistryUrl
   const masks = new Map([...settings.rest(isMaskKey), ...sharedMasks])
   settings.warnOfUnread(host.logger)
-  return new Gateway({
-    ...options,
-    registry: url ? { url, web, ignoreRules } : undefined,
-    masks,
-    config,
-  })
+  return { registry: url ? { url, web, ignoreRules } : undefined, masks, config }
 }

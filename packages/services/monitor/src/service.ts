@@ -3,7 +3,7 @@ import { MonitorApi } from './http/monitor-api.ts'
 import type { MonitorApiOptions } from './http/monitor-api.ts'
 import { Monitor } from './monitor.ts'
 import type { LagReports } from './reports.ts'
-import { monitorKeys } from './settings.ts'
+import { completeSettings, monitorKeys } from './settings.ts'
 
 /**
  * The lag monitor with its HTTP API, as a service. A console in the same thread reads `reports`.
@@ -12,10 +12,8 @@ import { monitorKeys } from './settings.ts'
 export function startMonitorService(
   host: HttpServiceHost & Pick<MonitorApiOptions, 'logging'>,
 ): HttpService & { readonly reports: LagReports } {
-  const { cluster, logger, settings } = host
-  const config = settings.read(monitorKeys)
-  settings.warnOfUnread(logger)
-  const monitor = new Monitor({ cluster, logger, config })
+  const { cluster, logger } = host
+  const monitor = new Monitor({ cluster, logger, config: readMonitorSettings(host) })
   const api = new MonitorApi(monitor, host)
   return {
     reports: monitor,
@@ -25,4 +23,14 @@ export function startMonitorService(
       await monitor.close()
     },
   }
+}
+
+/** The first step of `startMonitorService`. */
+export function readMonitorSettings({
+  settings,
+  logger,
+}: Pick<HttpServiceHost, 'settings' | 'logger'>) {
+  const config = completeSettings(settings.read(monitorKeys))
+  settings.warnOfUnread(logger)
+  return config
 }

@@ -1,6 +1,6 @@
 export { defaultSettings } from './options.ts'
 export type { Authenticate, Caller, RegistryOptions, RegistrySettings } from './options.ts'
 export { startRegistry } from './registry-server.ts'
-export { startRegistryService } from './service.ts'
+export { readRegistrySettings, startRegistryService } from './service.ts'
 export { compatibilityLevels } from './state/settings.ts'
 export { contextOf, qualified } from './state/subject-name.ts'

@@ -10,7 +10,15 @@ type RegistryHost = HttpServiceHost & Pick<RegistryOptions, 'runWithin' | 'hasAu
  * for an invalid setting. Unknown keys are only logged, since Confluent's files have many.
  */
 export function startRegistryService({ settings, ...host }: RegistryHost): HttpService {
+  return new Registry({ ...readRegistrySettings({ settings, logger: host.logger }), ...host })
+}
+
+/** The first step of `startRegistryService`. */
+export function readRegistrySettings({
+  settings,
+  logger,
+}: Pick<RegistryHost, 'settings' | 'logger'>) {
   const own = registrySettings(settings.read(registryKeys))
-  settings.warnOfUnread(host.logger)
-  return new Registry({ ...own, ...host })
+  settings.warnOfUnread(logger)
+  return own
 }

@@ -102,8 +102,21 @@ export interface Settings extends Omit<
   readonly properties: Properties
 }
 
+/** The part of a host on which the settings depend. */
+export type SettingsHost = Pick<
+  SqlHost,
+  | 'settings'
+  | 'mustEncrypt'
+  | 'sharedMasks'
+  | 'authenticate'
+  | 'allows'
+  | 'stateDir'
+  | 'ownRegistryUrl'
+  | 'ownConnectUrl'
+> & { readonly logger: Pick<SqlHost['logger'], 'warn'> }
+
 /** Throws a SetupError or a ConfigError. Unknown keys are only logged. */
-export function readSettings(host: SqlHost): Settings {
+export function readSettings(host: SettingsHost): Settings {
   const { settings, logger, mustEncrypt, sharedMasks = [] } = host
   if (host.authenticate !== undefined && host.allows === undefined)
     throw new SetupError('A SQL server with authentication must be able to read the ACLs')

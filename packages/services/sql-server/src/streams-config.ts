@@ -7,7 +7,7 @@ const OF_TIME = /^(watermark|window\.close\.)/
 
 /** What the topologies of push queries and of persistent ones have in common. */
 export function commonStreamsConfig(
-  { logger, settings, memory }: Environment,
+  { logger, settings, memory }: Pick<Environment, 'logger' | 'settings' | 'memory'>,
   query: string,
   properties: Properties,
 ): StreamsConfig {

@@ -30,7 +30,7 @@ export class ClusterSession {
   readonly terminal: Terminal
   readonly local: LocalCluster | undefined
   readonly timeoutS: number
-  readonly #connection: ConnectionOptions
+  readonly connection: ConnectionOptions
 
   constructor(
     terminal: Terminal,
@@ -43,7 +43,7 @@ export class ClusterSession {
     const isSelected = found?.isSelectedBy(given) === true
     this.local = isSelected || dir !== undefined ? found : undefined
     const file = (isSelected ? commandConfig : undefined) ?? this.local?.clientFile
-    this.#connection = this.local === undefined ? given : { commandConfig: file }
+    this.connection = this.local === undefined ? given : { commandConfig: file }
   }
 
   say(line: string): void {
@@ -51,7 +51,7 @@ export class ClusterSession {
   }
 
   async admin<T>(use: (admin: Admin) => Promise<T>): Promise<T> {
-    return await withCluster(this.#connection, (cluster) => use(new Admin(cluster)), {
+    return await withCluster(this.connection, (cluster) => use(new Admin(cluster)), {
       apiTimeoutMs: 60_000,
       warn() {},
     })
@@ -59,7 +59,7 @@ export class ClusterSession {
 
   /** One connection for a command that repeats its requests itself. */
   async cluster<T>(use: (cluster: Cluster) => Promise<T>): Promise<T> {
-    return await withCluster(this.#connection, use, { warn() {} })
+    return await withCluster(this.connection, use, { warn() {} })
   }
 
   async state(): Promise<ClusterState> {
@@ -69,7 +69,7 @@ export class ClusterSession {
       warn() {},
     }
     return await withCluster(
-      this.#connection,
+      this.connection,
       (cluster) => readClusterState(new Admin(cluster)),
       impatient,
     )

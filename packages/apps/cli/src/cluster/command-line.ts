@@ -10,6 +10,7 @@ import {
   outputOption,
   timeoutOption,
 } from '../options.ts'
+import type { CheckUpgradeOptions } from './check-upgrade.ts'
 import type { ClusterSession, SessionOptions } from './cluster-session.ts'
 import type { GrowOptions } from './grow.ts'
 import type { RecoverOptions } from './recover.ts'
@@ -30,6 +31,7 @@ export function cluster(root: Command, terminal: Terminal, exit: (code: number) 
     .description('run a cluster on this machine; check, restart, grow and repair any cluster')
   startAndStop(parent, terminal)
   statusAndRestart(parent, terminal, exit)
+  checkUpgrade(parent, terminal, exit)
   growAndRemove(parent, terminal)
   recover(parent, terminal)
 }
@@ -100,11 +102,42 @@ function statusAndRestart(parent: Command, terminal: Terminal, exit: (code: numb
     )
     .addHelpText(
       'after',
-      "\nExample:\n  samsa cluster restart -b kafka1:9092 --exec 'ssh {host} sudo systemctl restart samsa'",
+      "\nExample:\n  samsa cluster restart -b kafka1:9092 --exec 'ssh {host} sudo systemctl restart samsa'\n\nBefore you change the version, run samsa cluster check-upgrade of the version that you will install.",
     )
     .action(async (ids: number[], options: SessionOptions & RestartOptions) => {
       const { rollingRestart } = await import('./rolling-restart.ts')
       await rollingRestart(await openSession(terminal, options), ids, options)
+    })
+}
+
+function checkUpgrade(parent: Command, terminal: Terminal, exit: (code: number) => void): void {
+  bootstrap(parent.command('check-upgrade'))
+    .description(
+      'name the connectors, queries, links and settings of a running cluster that this version would not start; the exit code is then 3',
+    )
+    .option(
+      '-c, --config <file>',
+      'the server.properties of a node on this machine; can be repeated, and a local cluster needs none',
+      collect,
+      [],
+    )
+    .addOption(dirOption())
+    .option(
+      '--override <key=value...>',
+      'a key that the node gets on its command line',
+      collect,
+      [],
+    )
+    .option('--with <parts>', 'the services that the node gets on its command line', collect, [])
+    .option('--except <name>', 'leave out what has this name; can be repeated', collect, [])
+    .addOption(outputOption())
+    .addHelpText(
+      'after',
+      '\nRun the command of the version that you will install. It changes nothing. See "Rolling restart and upgrade" in docs/operate/cluster.md.',
+    )
+    .action(async (options: Omit<SessionOptions, 'timeout'> & CheckUpgradeOptions) => {
+      const { checkUpgrade: run } = await import('./check-upgrade.ts')
+      exit(await run(await openSession(terminal, { ...options, timeout: 0 }), options))
     })
 }
 

@@ -38,8 +38,9 @@ export function connect(root: Command, terminal: Terminal, exit: (code: number) 
       collect,
     )
     .option('--watch', 'restart connectors when the code of their plugins changes')
-    .action(
-      async (options) => await (await import('./run-worker.ts')).startCommand(terminal, options),
+    .option('--check', 'only name the stored connectors that this version would not start')
+    .action(async (options) =>
+      exit(await (await import('./run-worker.ts')).startCommand(terminal, options)),
     )
   withFiles(
     verb(command, 'plan', 'validate connector files and show what apply would change'),

@@ -1,6 +1,6 @@
 import type { ConnectWorker, Properties, WorkerOptions } from '@samsa/connect'
 import { createLogging } from '@samsa/node-runtime'
-import { startConnectService } from '@samsa/platform/connect'
+import { checkConnectService, startConnectService } from '@samsa/platform/connect'
 import type { ConnectHost } from '@samsa/platform/connect'
 import { readProperties } from '@samsa/platform/setup'
 import { unlessAborted } from '@samsa/ports'
@@ -10,6 +10,7 @@ import type { Terminal } from '@samsa/terminal'
 import { clientProperties } from '../connection.ts'
 import type { ConnectionOptions } from '../connection.ts'
 import { keyAndValue } from '../options.ts'
+import { reportVerdicts } from '../start-verdicts.ts'
 import { readConnectorFiles } from './connector-files.ts'
 import { restAccess } from './rest-authentication.ts'
 
@@ -22,6 +23,7 @@ export interface StartOptions extends ConnectionOptions {
   readonly override: readonly string[]
   readonly plugins?: readonly string[]
   readonly watch?: boolean
+  readonly check?: boolean
 }
 
 /** `connect-standalone` and `connect-distributed`. Returns the exit code. */
@@ -60,8 +62,8 @@ export async function workerOfFile(
   }
 }
 
-/** `samsa connect start`: a distributed worker that needs no file. */
-export async function startCommand(terminal: Terminal, options: StartOptions): Promise<void> {
+/** `samsa connect start`: a distributed worker that needs no file. Returns the exit code. */
+export async function startCommand(terminal: Terminal, options: StartOptions): Promise<number> {
   const { port, plugins, watch, config } = options
   const inFile = Object.fromEntries(config === undefined ? [] : readProperties(config))
   const given: Properties = {
@@ -75,12 +77,19 @@ export async function startCommand(terminal: Terminal, options: StartOptions): P
     ...(watch === true && { 'plugin.reload': 'true' }),
     ...Object.fromEntries(options.override.map((text) => keyAndValue('--override', text))),
   }
-  await serve(terminal, {
+  const worker = {
     mode: 'distributed',
     defaultGroup: options.group,
     properties: given,
     secrets: { files: [config, options.commandConfig], settings: given },
-  })
+  } as const
+  if (options.check === true) {
+    const logger = createLogging({ level: 'ERROR' }).logger('samsa.connect')
+    const access = (workerOptions: WorkerOptions) => restAccess(workerOptions, logger)
+    return await reportVerdicts(terminal, await checkConnectService({ ...worker, access }, given))
+  }
+  await serve(terminal, worker)
+  return 0
 }
 
 async function serve(

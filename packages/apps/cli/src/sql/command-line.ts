@@ -89,7 +89,7 @@ export function sql(root: Command, terminal: Terminal, exit: (code: number) => v
   })
   files(command, terminal, exit)
   types(command, terminal)
-  start(command, terminal)
+  start(command, terminal, exit)
   // Commander would accept them there, and then not pass them on.
   command.hook('preSubcommand', (_, verb) => {
     const isGiven = (name: string): boolean => command.getOptionValueSource(name) === 'cli'
@@ -192,12 +192,15 @@ function types(parent: Command, terminal: Terminal): void {
     )
 }
 
-function start(parent: Command, terminal: Terminal): void {
+function start(parent: Command, terminal: Terminal, exit: (code: number) => void): void {
   serviceOptions(parent.command('start'), 'a properties file')
     .description(
       'run a server for any Kafka cluster, by default on 127.0.0.1:8088; servers with one service.id share the queries',
     )
-    .action(async (options: StandaloneOptions) => {
+    .option('--check', 'only name the stored queries that this version would not start')
+    .action(async (options: StandaloneOptions & { readonly check?: boolean }) => {
+      if (options.check === true)
+        return exit(await (await import('./standalone-sql.ts')).checkCommand(terminal, options))
       const { limitYoungGeneration } = await import('@samsa/node-runtime')
       limitYoungGeneration({ beforeLoading: true })
       await (await import('./standalone-sql.ts')).startCommand(terminal, options)

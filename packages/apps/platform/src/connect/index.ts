@@ -1,3 +1,3 @@
-export { startConnectService } from './service.ts'
+export { checkConnectService, startConnectService } from './service.ts'
 export type { ConnectAccess, ConnectHost } from './service.ts'
 export { workerDefaults } from './worker-defaults.ts'

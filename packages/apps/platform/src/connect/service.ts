@@ -1,7 +1,8 @@
-import { loadWorkerTools, startWorker } from '@samsa/connect'
-import type { ConnectWorker, Properties, WorkerOptions } from '@samsa/connect'
+import { checkWorker, loadWorkerTools, startWorker } from '@samsa/connect'
+import type { ConnectWorker, Properties, WorkerOptions, WorkerSetup } from '@samsa/connect'
 import { tuneForConnectorTasks } from '@samsa/node-runtime'
 import type { LoggerLevels } from '@samsa/ports'
+import type { StartVerdict } from '@samsa/service-kit'
 import { protectedPaths } from './protected-paths.ts'
 import { workerDefaults } from './worker-defaults.ts'
 
@@ -30,16 +31,41 @@ export interface ConnectHost extends Pick<WorkerOptions, 'mode' | 'properties'> 
   access(options: WorkerOptions): ConnectAccess | Promise<ConnectAccess>
 }
 
+type WorkerSettings = Pick<ConnectHost, 'mode' | 'properties' | 'defaultGroup' | 'secrets'>
+
 /**
  * A Connect worker as a service. The definition is here because the package `connect` is a library
  * below the services, and knows neither Samsa's defaults nor the files of a node.
  */
 export async function startConnectService(host: ConnectHost): Promise<ConnectWorker> {
-  const { mode, properties: given, logging, defaultGroup, secrets } = host
   host.catchUncaught((await loadWorkerTools()).blameConnector)
+  const options: WorkerOptions = {
+    ...(await workerOptions(host)),
+    logging: host.logging,
+    beforeTaskThread: host.tunesV8 ? tuneForConnectorTasks : undefined,
+  }
+  return await startWorker({ ...options, ...(await host.access(options)) })
+}
+
+/**
+ * What that worker would do with its settings and the stored connectors, which it reads with the
+ * keys of `client`.
+ */
+export async function checkConnectService(
+  host: WorkerSettings & {
+    access(options: WorkerOptions): Partial<WorkerSetup> | Promise<Partial<WorkerSetup>>
+  },
+  client: Properties,
+): Promise<StartVerdict[]> {
+  const options = await workerOptions(host)
+  return await checkWorker({ ...options, ...(await host.access(options)) }, client)
+}
+
+async function workerOptions(host: WorkerSettings): Promise<WorkerOptions> {
+  const { mode, properties: given, defaultGroup, secrets } = host
   const defaults =
     defaultGroup === undefined ? {} : workerDefaults(given['group.id'] ?? defaultGroup)
-  const options: WorkerOptions = {
+  return {
     mode,
     properties: {
       'java.dir': process.env['SAMSA_JAVA_DIR'] ?? 'samsa-java',
@@ -47,8 +73,5 @@ export async function startConnectService(host: ConnectHost): Promise<ConnectWor
       ...given,
     },
     protectedPaths: await protectedPaths(secrets.settings, secrets.files),
-    logging,
-    beforeTaskThread: host.tunesV8 ? tuneForConnectorTasks : undefined,
   }
-  return await startWorker({ ...options, ...(await host.access(options)) })
 }

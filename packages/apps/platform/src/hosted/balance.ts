@@ -6,10 +6,7 @@ import type { HostedService, ServiceContext } from './service.ts'
 
 /** Its principal may not read records, so it does not look for hot keys. */
 export function start({ broker, info, logger, properties }: ServiceContext): HostedService {
-  const settings = balanceSettings(
-    Object.fromEntries(Object.entries(properties).filter(([key]) => key !== 'enable')),
-    'balance.',
-  )
+  const settings = hostedBalanceSettings(properties)
   const cluster = new Cluster({ ...broker.clusterOf(info, 'balance'), warn() {} })
   const stopping = new AbortController()
   const balancer = new Balancer(cluster, {
@@ -28,4 +25,8 @@ export function start({ broker, info, logger, properties }: ServiceContext): Hos
       await cluster.close()
     },
   }
+}
+
+export function hostedBalanceSettings({ enable: _enable, ...keys }: ServiceContext['properties']) {
+  return balanceSettings(keys, 'balance.')
 }

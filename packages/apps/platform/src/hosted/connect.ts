@@ -3,7 +3,7 @@ import type { Ownership, Properties } from '@samsa/connect'
 import { addressText } from '@samsa/stdx'
 import { CONNECT_GROUP } from '@samsa/stdx/inventory'
 import { startConnectService } from '../connect/service.ts'
-import type { NodeInfo } from '../node/node-info.ts'
+import type { NodeSettings } from '../node/node-info.ts'
 import { httpHost } from './service.ts'
 import type { HostedService, ServiceContext } from './service.ts'
 
@@ -19,22 +19,11 @@ export async function start(context: ServiceContext): Promise<HostedService> {
   const { broker, info, properties: given } = context
   const { address, allowedHosts, network, authenticate } = httpHost(context, 'connect')
   const opened = Promise.withResolvers<NonNullable<HostedService['accept']>>()
-  const connection = connectionProperties(info, given)
-  const ownership: Ownership = {
-    allows: (...question) => broker.link.call('allows', ...question),
-    clientConnection: 'impersonation' in connection ? clientConnectionProperties(info) : undefined,
-  }
-  const hasMasks = info.properties.keys().some((key) => /^(console|gateway|sql)\.mask\./.test(key))
+  const { ownership, ...settings } = hostedWorker(info, given, (...question) =>
+    broker.link.call('allows', ...question),
+  )
   const worker = await startConnectService({
-    mode: 'distributed',
-    defaultGroup: CONNECT_GROUP,
-    properties: {
-      'errors.deadletterqueue.topic.header.enable': String(hasMasks),
-      ...SMALL_WORKER,
-      ...connection,
-      ...given,
-    },
-    secrets: { files: [info.configFile], settings: Object.fromEntries(info.properties) },
+    ...settings,
     logging: broker.logging,
     tunesV8: info.tunesV8 === true,
     catchUncaught(blame) {
@@ -45,7 +34,7 @@ export async function start(context: ServiceContext): Promise<HostedService> {
     },
     access: () => ({
       authenticate,
-      ownership: info.hasAuthorizer ? ownership : undefined,
+      ownership,
       hosted: {
         endpoint: address,
         allowedHosts,
@@ -59,12 +48,34 @@ export async function start(context: ServiceContext): Promise<HostedService> {
   return { accept: await opened.promise, failed: worker.failed, close: () => worker.stop() }
 }
 
+/** What follows for the worker from the node's configuration. Throws if it has no way to connect. */
+export function hostedWorker(info: NodeSettings, given: Properties, allows: Ownership['allows']) {
+  const connection = connectionProperties(info, given)
+  const ownership: Ownership = {
+    allows,
+    clientConnection: 'impersonation' in connection ? clientConnectionProperties(info) : undefined,
+  }
+  const hasMasks = info.properties.keys().some((key) => /^(console|gateway|sql)\.mask\./.test(key))
+  return {
+    mode: 'distributed',
+    defaultGroup: CONNECT_GROUP,
+    properties: {
+      'errors.deadletterqueue.topic.header.enable': String(hasMasks),
+      ...SMALL_WORKER,
+      ...connection,
+      ...given,
+    },
+    secrets: { files: [info.configFile], settings: Object.fromEntries(info.properties) },
+    ownership: info.hasAuthorizer ? ownership : undefined,
+  } as const
+}
+
 /**
  * The worker and its tasks create their own clients, so they need the node's connection as Kafka's
  * keys.
  */
 function connectionProperties(
-  { forBrokers, hasAuthorizer, hasServicePrincipals }: NodeInfo,
+  { forBrokers, hasAuthorizer, hasServicePrincipals }: NodeSettings,
   given: Properties,
 ): Properties {
   if ('bootstrap.servers' in given) return {}
@@ -88,7 +99,7 @@ function connectionProperties(
 }
 
 /** The address of a listener, with those of its TLS settings whose names match. */
-function listenerProperties(listener: NodeInfo['forClients'], sslNames: RegExp): Properties {
+function listenerProperties(listener: NodeSettings['forClients'], sslNames: RegExp): Properties {
   const { protocol, ssl } = listener
   const stores = Object.entries(protocol.endsWith('SSL') ? ssl : {})
     .filter(([name, value]) => sslNames.test(name) && value !== undefined)
@@ -104,7 +115,7 @@ function listenerProperties(listener: NodeInfo['forClients'], sslNames: RegExp):
  * Connectors with their own credentials use the listener for clients, and never get the key of the
  * node.
  */
-function clientConnectionProperties({ forClients }: NodeInfo): Properties {
+function clientConnectionProperties({ forClients }: NodeSettings): Properties {
   const [mechanism = 'GSSAPI'] = forClients.mechanisms
   return { ...listenerProperties(forClients, /^ssl(Trust|Endpoint)/), 'sasl.mechanism': mechanism }
 }

@@ -4,7 +4,7 @@ import { ServiceSettings } from '@samsa/service-kit'
 import type { HttpService, HttpServiceHost, Service } from '@samsa/service-kit'
 import { present } from '@samsa/stdx'
 import type { ServiceName } from '../setup/catalog.ts'
-import type { NodeInfo, ServiceAddress } from '../node/node-info.ts'
+import type { NodeInfo, NodeSettings, ServiceAddress } from '../node/node-info.ts'
 import type { BrokerLink } from '../threads/broker-link.ts'
 
 /** A service in a thread of a node. */
@@ -26,6 +26,17 @@ export interface ServiceContext {
   readonly serviceNamed: (name: ServiceName) => Promise<HostedService>
 }
 
+export function hostedSettings(
+  { ownKeyNames }: NodeSettings,
+  name: ServiceName,
+  properties: ServiceContext['properties'],
+): ServiceSettings {
+  const settings = new ServiceSettings(Object.entries(properties), `${name}.`)
+  // The node has read these.
+  settings.rest((key) => ownKeyNames.includes(settings.fullKey(key)))
+  return settings
+}
+
 /** The node as the host of a service with a port. */
 export function httpHost(
   { broker, info, logger, properties }: ServiceContext,
@@ -33,16 +44,13 @@ export function httpHost(
 ): HttpServiceHost & { address: ServiceAddress; allowedHosts: readonly string[] } {
   const address = present(info.addresses[name], 'the service listens')
   const names = info.ownValues.httpAllowedHosts
-  const settings = new ServiceSettings(Object.entries(properties), `${name}.`)
-  // The node has read these.
-  settings.rest((key) => info.ownKeyNames.includes(settings.fullKey(key)))
   // A service with authentication, or one that was opened to the network, responds under every
   // name. None accepts requests from other sites.
   const allowsEveryName = info.requiresAuthentication || !address.isLoopback
   return {
     cluster: broker.clusterOf(info, name),
     logger,
-    settings,
+    settings: hostedSettings(info, name, properties),
     network: { ...broker.world.network, connect: broker.sockets.connector('http') },
     address,
     authenticate: (...request) => broker.authenticate(name, ...request),

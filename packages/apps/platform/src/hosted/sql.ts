@@ -1,5 +1,7 @@
 import { join } from 'node:path'
+import type { ServiceSettings } from '@samsa/service-kit'
 import { startSqlService } from '@samsa/sql-server'
+import type { NodeSettings } from '../node/node-info.ts'
 import { issueVoucher } from '../threads/vouchers.ts'
 import { connectionLimit, userConnectionLimit } from './connection-limit.ts'
 import { consoleMasks } from './console-masks.ts'
@@ -22,24 +24,29 @@ export function start(context: ServiceContext): HostedService {
   const { httpLimits } = info
   const limits = { ...httpLimits, maxConnections: CONNECTION_FACTOR * httpLimits.maxConnections }
   const limited = connectionLimit(limits, logger)
-  // The thread also holds the queries' objects, what may overdraw the budget, and garbage.
-  host.settings.setDefault(
-    'memory.max.bytes',
-    String((info.ownValues.serviceMemoryMaxMb * 2 ** 20) / 8),
-  )
   return startSqlService({
     ...host,
+    ...hostedSql(info, host.settings),
     ...userConnections(limited(broker.world), info),
     cluster: { ...cluster, world: limited(cluster.world) },
     stateDir: join(info.dataDirectory, STORES_FOLDER),
     lendsIdentity: info.hasServicePrincipals,
     allows: (...question) => broker.link.call('allows', ...question),
     limitUser: userConnectionLimit(limits, logger),
-    ownRegistryUrl: info.addresses.registry?.url,
-    ownConnectUrl: info.addresses.connect?.url,
     vouchFor: (user, service) =>
       issueVoucher({ key: info.voucherKey, service }, user, broker.world.clock.nowMs()),
+  })
+}
+
+/** What follows for the server from the node's configuration. */
+export function hostedSql(info: NodeSettings, settings: ServiceSettings) {
+  // The thread also holds the queries' objects, what may overdraw the budget, and garbage.
+  settings.setDefault('memory.max.bytes', String((info.ownValues.serviceMemoryMaxMb * 2 ** 20) / 8))
+  return {
+    settings,
+    ownRegistryUrl: info.addresses.registry?.url,
+    ownConnectUrl: info.addresses.connect?.url,
     mustEncrypt: info.forClients.protocol === 'SASL_SSL',
     sharedMasks: info.ownValues.sqlConsoleMasks ? consoleMasks(info.properties) : new Map(),
-  })
+  }
 }

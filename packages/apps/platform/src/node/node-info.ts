@@ -57,11 +57,25 @@ export interface NodeInfo {
   readonly addresses: Partial<Record<ServiceName, ServiceAddress>>
 }
 
+/** The part that follows from the configuration, also of a node that does not run. */
+export type NodeSettings = Omit<NodeInfo, 'metricsUrl' | 'httpLimits' | 'relayKey' | 'voucherKey'>
+
 export function describeNode(
   config: BrokerConfig,
   node: Node,
   metricsUrl: string | undefined,
 ): NodeInfo {
+  return {
+    ...describeSettings(config, (name) => node.port(name)),
+    metricsUrl,
+    httpLimits: node.serviceHost().limits,
+    relayKey: randomUUID(),
+    voucherKey: randomUUID(),
+  }
+}
+
+/** `boundPort` is asked for a listener with the port 0. */
+export function describeSettings(config: BrokerConfig, boundPort?: Node['port']): NodeSettings {
   const listenerNamed = (name: string): KafkaListener => {
     const endpoint = [...config.advertisedListeners, ...config.listeners].find(
       ({ listenerName }) => listenerName === name,
@@ -69,7 +83,7 @@ export function describeNode(
     const { host, port, securityProtocol } = present(endpoint, 'the node has the listener')
     return {
       host: isWildcard(host) ? hostname() : host,
-      port: port || (node.port(name) ?? 0),
+      port: port || (boundPort?.(name) ?? 0),
       protocol: securityProtocol,
       mechanisms: config.listenerGet(name, 'sasl.enabled.mechanisms'),
       ssl: listenerSsl(config, name),
@@ -86,11 +100,7 @@ export function describeNode(
     requiresAuthentication: requiresAuthentication(config, listener),
     hasAuthorizer: authorizerConfig(config).isEnabled,
     hasServicePrincipals: hasServicePrincipals(config),
-    metricsUrl,
     dataDirectory: present(config.logDirs[0], 'a broker has a log directory'),
-    httpLimits: node.serviceHost().limits,
-    relayKey: randomUUID(),
-    voucherKey: randomUUID(),
     addresses: {},
   }
 }

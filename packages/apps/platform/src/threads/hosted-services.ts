@@ -5,6 +5,7 @@ import { exponentialDelayMs, messageOf, present } from '@samsa/stdx'
 import { SERVICES } from '../setup/catalog.ts'
 import type { HostedName, WorkerMethods } from './service-thread.ts'
 import { BrokerLink } from './broker-link.ts'
+import { serviceProperties } from '../hosted/service-properties.ts'
 import type { HostedService, ServiceContext } from '../hosted/service.ts'
 
 const MODULES: Record<
@@ -97,12 +98,7 @@ class HostedServices {
   async #start(name: HostedName): Promise<HostedService> {
     const broker = this.#broker
     const [info, module] = await Promise.all([broker.link.call('info'), MODULES[name]()])
-    const own = [...info.properties].filter(
-      ([key]) => key.startsWith(`${name}.`) && key !== `${name}.listener`,
-    )
-    const properties = Object.fromEntries(
-      own.map(([key, value]) => [key.slice(name.length + 1), value]),
-    )
+    const properties = serviceProperties(info, name)
     const logger = broker.logging.logger(`samsa.${name}`)
     const service = await module.start({
       broker,

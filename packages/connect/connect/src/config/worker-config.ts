@@ -65,7 +65,7 @@ export class WorkerConfig {
     this.values = parseSettings(workerSettings, this.properties)
     this.distributed =
       mode === 'distributed' ? parseSettings(distributedSettings, this.properties) : undefined
-    this.connection = matching(this.properties, (key) => CONNECTION_KEY.test(key))
+    this.connection = connectionOf(this.properties)
     this.parseSupervision({})
     this.hasAuthentication = surroundings.hasAuthentication ?? false
     const directories = allowedDirectories(this.values, surroundings)
@@ -225,6 +225,11 @@ export function javaGroupNames(group: string) {
     'offset.storage.topic': `${group}_java-offsets`,
     'status.storage.topic': `${group}_java-status`,
   }
+}
+
+/** The address and the security settings among the keys of a worker or a client. */
+export function connectionOf(properties: Properties): Properties {
+  return matching(properties, (key) => CONNECTION_KEY.test(key))
 }
 
 /** The entries with a value whose keys pass the test. */

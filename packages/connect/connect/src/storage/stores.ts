@@ -57,6 +57,13 @@ export class Stores {
     await this.#open('status', this.statuses.apply)
   }
 
+  /** Reads the configurations and statuses over another connection, and creates no topic. */
+  async inspect(connection: Properties): Promise<void> {
+    const asReader = { clientProperties: () => connection, mayCreate: false }
+    await this.#open('config', this.configs.apply, asReader)
+    await this.#open('status', this.statuses.apply, asReader)
+  }
+
   log(subject: Subject): StateLog {
     const log = this.#logs.get(subject)
     if (log === undefined) throw new RetriableError('The worker is still starting up')
@@ -137,7 +144,11 @@ export class Stores {
     await Promise.all([this.resign(), ...Array.from(logs, (log) => log.close())])
   }
 
-  async #open(subject: Subject, apply: Apply): Promise<void> {
+  async #open(
+    subject: Subject,
+    apply: Apply,
+    given: Partial<TopicStateOptions> = {},
+  ): Promise<void> {
     const { distributed, properties } = this.#dependencies.config
     if (distributed === undefined) {
       const path =
@@ -147,7 +158,8 @@ export class Stores {
       this.#logs.set(subject, await openLocalLog(apply, path))
       return
     }
-    const log = await TopicStateLog.open(this.#topicOptions(subject, distributed), apply)
+    const options = { ...this.#topicOptions(subject, distributed), ...given }
+    const log = await TopicStateLog.open(options, apply)
     this.#logs.set(subject, log)
     if (subject === 'config' && log.partitionCount !== 1)
       throw new ConnectError(

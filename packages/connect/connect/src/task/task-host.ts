@@ -80,19 +80,16 @@ export class TaskHost implements TaskCalls {
   }
 
   async #start(spec: TaskSpec): Promise<Runner> {
-    const plugins = await Promise.all(spec.plugins.map(load))
+    const { connector, setup } = await loadTaskPlugins(spec)
     const context = this.#createContext(spec)
-    const find: PipelineSetup['find'] = (_kind, _name, key) =>
-      plugins[spec.plugins.findIndex((plugin) => plugin.key === key)]
     const shared: RunnerContext = {
       spec,
       context,
       link: this.#link,
       state: this.#state,
-      setup: { ...context, workerProperties: spec.workerProperties, secrets: spec.secrets, find },
+      setup: { ...context, ...setup },
       resumed: () => this.#resumed.until(() => !this.#state.isPaused, Infinity),
     }
-    const [connector] = plugins
     if (connector?.kind === 'source')
       return await (await import('./source-runner.ts')).startSource(connector, shared)
     if (connector?.kind === 'sink')
@@ -127,6 +124,18 @@ export class TaskHost implements TaskCalls {
       warning: (subject, message) => this.#link.notify('warning', subject, message),
     }
   }
+}
+
+/** The connector of a task, and what its pipeline needs besides the task's context. */
+export async function loadTaskPlugins({
+  plugins: references,
+  workerProperties,
+  secrets,
+}: TaskSpec) {
+  const plugins = await Promise.all(references.map(load))
+  const find: PipelineSetup['find'] = (_kind, _name, key) =>
+    plugins[references.findIndex((plugin) => plugin.key === key)]
+  return { connector: plugins[0], setup: { workerProperties, secrets, find } }
 }
 
 async function load({ kind, source }: PluginReference): Promise<Plugin> {

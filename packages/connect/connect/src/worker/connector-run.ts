@@ -19,6 +19,28 @@ import { inPluginScope } from './plugin-scope.ts'
 import type { Services } from './services.ts'
 import type { Run, RunEvents } from './supervised.ts'
 
+/** A stored connector with its plugin. Throws a ConfigException. */
+export function resolveConnector({ stores, config, plugins }: Services, name: string) {
+  const raw: RawConfig = stores.configs.connectors.get(name)?.config ?? {}
+  const properties = config.resolve({ ...raw, name })
+  const { plugin } = plugins.findConnector(properties)
+  const warnings = keyWarnings(plugins, properties)
+  // Invalid rules fail the connector, before it has tasks.
+  if (plugin.kind === 'source' && config.values['topic.creation.enable'])
+    parseTopicCreation(properties)
+  return { raw, properties, plugin, warnings }
+}
+
+/** The values that the plugin's `start` gets. Throws a ConfigException. */
+export function configureConnector(
+  { plugins }: Services,
+  plugin: Connector,
+  properties: Properties,
+) {
+  requireSupportedKeys(plugins, properties)
+  return parseSettings(plugin.settings, properties)
+}
+
 /** A started connector. It divides its work into tasks, and has the leader store them. */
 export class ConnectorRun implements Run {
   /** By key, why it has no effect. */
@@ -38,15 +60,12 @@ export class ConnectorRun implements Run {
     this.#services = services
     this.#leader = leader
     this.#events = events
-    this.#raw = services.stores.configs.connectors.get(name)?.config ?? {}
-    const properties = services.config.resolve({ ...this.#raw, name })
+    const { raw, properties, plugin, warnings } = resolveConnector(services, name)
+    this.#raw = raw
+    this.#plugin = plugin
+    this.warnings = warnings
     const offsets = (): Promise<ConnectorOffsets> =>
       (this.#offsets ??= services.openOffsets(name, properties))
-    this.#plugin = services.plugins.findConnector(properties).plugin
-    this.warnings = keyWarnings(services.plugins, properties)
-    // Invalid rules fail the connector, before it has tasks.
-    if (this.#plugin.kind === 'source' && services.config.values['topic.creation.enable'])
-      parseTopicCreation(properties)
     this.#context = {
       ...services.createContext(properties, this.#stopping.signal),
       raiseError: events.failed,
@@ -61,9 +80,8 @@ export class ConnectorRun implements Run {
   async start(): Promise<void> {
     const [plugin, context] = [this.#plugin, this.#context]
     if (this.#services.stores.configs.targetOf(context.connectorName) !== 'STARTED') return
-    requireSupportedKeys(this.#services.plugins, context.properties)
     for (const message of this.warnings.values()) context.log.warn(message)
-    const config = parseSettings(plugin.settings, context.properties)
+    const config = configureConnector(this.#services, plugin, context.properties)
     const access = this.#services.createAccess(context.properties)
     for (const topic of plugin.stateTopics?.(config, context.connectorName) ?? [])
       for (const operation of ['Read', 'Write'] as const)

@@ -35,6 +35,14 @@ export interface WorkerOptions extends RestOptions {
   readonly beforeTaskThread?: (() => void) | undefined
 }
 
+/** The options that decide how a worker reads a connector's configuration. */
+export interface WorkerSetup extends Pick<
+  WorkerOptions,
+  'mode' | 'properties' | 'plugins' | 'ownership' | 'protectedPaths' | 'authenticate'
+> {
+  readonly hosted?: { readonly hasAuthentication: boolean }
+}
+
 export interface ConnectWorker extends AsyncDisposable {
   /** The advertised address of the REST API, without a final slash. */
   readonly url: string

@@ -24,7 +24,7 @@ import { Services } from './services.ts'
 import { StatusReporter } from './status-reporter.ts'
 import { Supervisor } from './supervisor.ts'
 import { logLevelNamed } from './worker-logs.ts'
-import type { ConnectWorker, WorkerOptions } from './worker-options.ts'
+import type { ConnectWorker, WorkerOptions, WorkerSetup } from './worker-options.ts'
 import type { WorkerContext } from './worker-context.ts'
 
 export async function runWorker(options: WorkerOptions): Promise<ConnectWorker> {
@@ -88,14 +88,15 @@ export async function runWorker(options: WorkerOptions): Promise<ConnectWorker> 
   }
 }
 
-function readConfig({
+/** Throws a ConfigException. */
+export function readConfig({
   mode,
   properties,
   hosted,
   authenticate,
   ownership,
   protectedPaths,
-}: WorkerOptions): WorkerConfig {
+}: WorkerSetup): WorkerConfig {
   const hasAuthentication = hosted?.hasAuthentication ?? authenticate !== undefined
   return new WorkerConfig(mode, properties, {
     isHosted: hosted !== undefined,
@@ -108,9 +109,9 @@ function readConfig({
 /**
  * A plugin that cannot be loaded is logged and left out. Returns the locations on `plugin.path`.
  */
-async function loadPlugins(
+export async function loadPlugins(
   { config, plugins, log }: Services,
-  options: WorkerOptions,
+  options: WorkerSetup,
 ): Promise<PluginLocation[]> {
   const skip = (path: string, error: unknown): never[] => {
     log.error('Plugins cannot be loaded', { path, reason: messageOf(error) })

@@ -54,6 +54,28 @@ export interface LinkSettings {
   readonly revision?: number | undefined
 }
 
+const SETTINGS_FIELDS: Record<keyof LinkSettings, true> = {
+  source: true,
+  topics: true,
+  excludedTopics: true,
+  groups: true,
+  excludedGroups: true,
+  acls: true,
+  copiesSchemas: true,
+  copiesConnectors: true,
+  copiesQuotas: true,
+  trustsSql: true,
+  without: true,
+  replicationFactor: true,
+  promotedBefore: true,
+  revision: true,
+}
+
+/** The fields that a newer version has stored, and that this one ignores. */
+export function unknownLinkSettings(settings: LinkSettings): string[] {
+  return Object.keys(settings).filter((field) => !Object.hasOwn(SETTINGS_FIELDS, field))
+}
+
 /** A client file, with the files that it names in Base64 by their paths. */
 export interface StoredClient {
   readonly properties: Readonly<Record<string, string>>

@@ -1,41 +1,31 @@
 import { KafkaClientError } from '@samsa/client'
 import { HttpError } from '@samsa/http'
-import { TopicMasks } from '@samsa/masks'
 import { Conditions } from '@samsa/ports'
 import { createMissingTopic } from '@samsa/service-kit/topics'
 import { addressText, exponentialDelayMs } from '@samsa/stdx'
-import {
-  buildTopology,
-  gatheredTopics,
-  LimitError,
-  planSources,
-  QuerySupervisor,
-  tableStore,
-} from '@samsa/streaming-sql'
-import type { PersistentQuery, QueryPlan, QueryRuntime } from '@samsa/streaming-sql'
+import { LimitError, planSources, QuerySupervisor, tableStore } from '@samsa/streaming-sql'
+import type { QueryPlan, QueryRuntime } from '@samsa/streaming-sql'
 import { KafkaStreams } from '@samsa/streams'
 import type { StreamsConfig, TaskMetadata } from '@samsa/streams'
 import { Clients } from '../access/clients.ts'
 import { identityOfQuery } from '../access/identities.ts'
-import { SourceMasks } from '../access/masks.ts'
 import { denied, findMissingRight, rightsOfPlan } from '../access/rights.ts'
 import type { CommandLog } from '../commands/command-log.ts'
 import { addCounts, Diagnostics, noCounts, sumMetric } from '../diagnostics.ts'
 import type { Counts } from '../diagnostics.ts'
 import { explainFailure, toHttpError } from '../errors.ts'
 import type { Author, SqlHost } from '../host.ts'
-import { streamsProperties } from '../properties.ts'
 import { commitGuard } from '../rebuild/commit-guard.ts'
 import { instanceId, removeFormerSelf } from '../rebuild/group-members.ts'
 import { createStagingTopic } from '../rebuild/publication.ts'
 import { stagingTopic } from '../rebuild/roles.ts'
 import type { Assignment } from '../rebuild/roles.ts'
 import { SourcePartitions } from '../rebuild/source-partitions.ts'
-import { commonStreamsConfig } from '../streams-config.ts'
 import { deadLetterConfig, deadLetterTopic } from './dead-letters.ts'
+import { planInstance } from './instance-plan.ts'
 import { withColumnsOf } from './store-pages.ts'
 import type { LocalTable } from './store-pages.ts'
-import { findDelayedTopics, longestWait } from './upstream.ts'
+import { longestWait } from './upstream.ts'
 import type { QueryEnvironment, Wait } from './upstream.ts'
 
 /** A query on one server. It is JSON. */
@@ -55,26 +45,6 @@ const MAX_COMMIT_WAIT_MS = 2000
 const CLOSE_MS = 8000
 /** After a run this long, the next failure counts as the first. */
 const STABLE_MS = 60_000
-const DEFAULTS = {
-  'processing.guarantee': 'exactly_once_v2',
-  'session.timeout.ms': 10_000,
-  'heartbeat.interval.ms': 1000,
-  // Several connections of a query are only needed at its start.
-  'connections.max.idle.ms': 30_000,
-  // A query holds a few responses for each partition. Larger ones make it no faster.
-  'max.partition.fetch.bytes': 250_000,
-  'producer.allow.auto.create.topics': false,
-  // One record in a wrong partition must not stop a query for ever.
-  'partitioning.check': 'warn',
-  'topology.description.push.enabled': false,
-}
-
-/** It leaves room in a record for the key. */
-function findMaxGroupBytes(config: StreamsConfig): number {
-  const given: unknown =
-    Reflect.get(config, 'producer.max.request.size') ?? Reflect.get(config, 'max.request.size')
-  return Math.floor(0.9 * Number(given ?? 2 ** 20))
-}
 
 /** Streams would wait for minutes before it noticed either of these. */
 async function findObstacle(
@@ -306,74 +276,42 @@ export class RunningQuery {
     clients: Clients,
     partitions: SourcePartitions,
   ): Promise<KafkaStreams> {
-    const { settings, own, functions } = this.#environment
     const { query, role } = assignment
     const { plan } = query
-    const sources = planSources(plan)
-    const lookUp = new TopicMasks(settings.masks, own.admin)
-    const { wrapSerde, maskHeaders } = await SourceMasks.load(lookUp, sources)
-    const { report } = this.#diagnostics
-    const { registry } = clients
+    const { catalog } = this.#commands.state
+    const inputs = { registry: clients.registry, partitions, report: this.#diagnostics.report }
+    const planned = await planInstance(this.#environment, catalog, assignment, inputs)
     const id = instanceId(this.#environment, role, partitions)
     if (partitions.grown.size > 0 || query.rebuild !== undefined)
       await removeFormerSelf(this.#environment, clients.admin, this.applicationId, id).catch(
         () => {},
       )
-    const delayedTopics = findDelayedTopics(this.#commands.state.catalog, query)
     const config: StreamsConfig = {
-      ...this.#config(query, clients),
+      ...planned.config,
+      ...this.#serverConfig(clients),
       'group.instance.id': id,
-      watermarkDelayedTopics: delayedTopics,
-      '__earlier.inputs__': gatheredTopics(plan, this.applicationId),
       '__before.commit__': commitGuard(this.#commands, assignment, partitions),
     }
-    const maxGroupBytes = findMaxGroupBytes(config)
-    const runtime: QueryRuntime = {
-      functions,
-      registry,
-      report,
-      maskHeaders,
-      wrapSerde,
-      maxGroupBytes,
-      delayedTopics,
-      partitionCounts: partitions.counts,
-      grownSources: partitions.grown,
-      stagingTopic: role === 'staging' ? stagingTopic(this.applicationId) : undefined,
-      isDraining: role === 'draining',
-    }
-    const streams = new KafkaStreams(buildTopology(plan, runtime), config)
+    const streams = new KafkaStreams(planned.topology, config)
     const replicationFactor = Number(config['replication.factor'] ?? -1)
     const name = deadLetterTopic(this.applicationId)
     await createMissingTopic(clients.admin, { name, partitions: 1, replicationFactor })
     if (role === 'staging' && plan.sink)
       await createStagingTopic(clients.admin, this.applicationId, plan.sink.topic)
-    const store = tableStore(plan, runtime)
-    const table = plan.sink ?? sources[0]
+    const store = tableStore(plan, planned.runtime)
+    const table = plan.sink ?? planSources(plan)[0]
     const readCommitted = config['processing.guarantee'] === 'exactly_once_v2'
     const isTooSlow = readCommitted && Number(config['commit.interval.ms']) > MAX_COMMIT_WAIT_MS
     if (!isTooSlow) this.#table = store && table && { streams, store, table, readCommitted }
     return streams
   }
 
-  #config({ properties }: PersistentQuery, { identity }: Clients): StreamsConfig {
+  #serverConfig({ identity }: Clients): StreamsConfig {
     const { settings, host } = this.#environment
     const { world, bootstrapServers, sasl, impersonation } = identity.connection
-    const address = addressText(host.address)
-    const given = { ...DEFAULTS, ...settings.streams, ...streamsProperties(properties) }
-    const isExactlyOnce = given['processing.guarantee'] === 'exactly_once_v2'
-    const commitMs = Number(
-      Reflect.get(given, 'commit.interval.ms') ?? (isExactlyOnce ? 100 : 2000),
-    )
     return {
-      'commit.interval.ms': commitMs,
-      'transaction.timeout.ms': Math.max(10_000, 2 * commitMs),
-      ...(given as StreamsConfig),
-      ...commonStreamsConfig(this.#environment, this.id, properties),
       ...deadLetterConfig(this.applicationId, this.#diagnostics),
-      // The statement has committed the offsets of a query that starts at the end.
-      'auto.offset.reset': 'earliest',
-      applicationId: this.applicationId,
-      applicationServer: address,
+      applicationServer: addressText(host.address),
       watermarkUpstream: (topic: string) => this.#progressOf(topic),
       supervisor: new QuerySupervisor(settings.memoryMaxBytes),
       stateDir: settings.stateDir,

@@ -22,6 +22,11 @@ export interface Limits {
 export interface LogBatch extends OffsetRange {
   /** It belongs to an aborted transaction, and the group reads only committed records. */
   readonly isAborted: boolean
+  /**
+   * Only for a batch that is empty, or spans many offsets without a record: the known long runs
+   * of them, which no member gets. A delivery is not extended to the end of such a batch.
+   */
+  readonly longGaps?: readonly OffsetRange[] | undefined
 }
 
 export interface AcquiredRange extends OffsetRange {
@@ -111,7 +116,8 @@ export function alignedToBatches(
       ranges.push({ firstOffset, lastOffset: batch.firstOffset - 1 })
       firstOffset = batch.firstOffset
     }
-    lastOffset = Math.max(lastOffset, Math.min(batch.lastOffset, choice.maxOffset))
+    if (batch.longGaps === undefined)
+      lastOffset = Math.max(lastOffset, Math.min(batch.lastOffset, choice.maxOffset))
   }
   ranges.push({ firstOffset, lastOffset })
   return ranges

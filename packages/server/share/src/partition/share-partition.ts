@@ -131,8 +131,10 @@ export class SharePartition {
     const chosen = choose(this.#records, readable, demand, settings)
     // Compaction has removed the records before the first batch.
     if (fetchOffset < first.firstOffset) this.#skip(fetchOffset, first.firstOffset - 1)
-    for (const batch of batches)
+    for (const batch of batches) {
       if (batch.isAborted) this.#skip(batch.firstOffset, batch.lastOffset)
+      for (const gap of batch.longGaps ?? []) this.#skip(gap.firstOffset, gap.lastOffset)
+    }
     const acquired: { firstOffset: number; lastOffset: number; deliveryCount: number }[] = []
     let previous: Span | undefined
     for (const choice of chosen) {
@@ -221,7 +223,8 @@ export class SharePartition {
     const { startOffset, completeCount } = this.#records
     const change = {
       startOffset,
-      deliveryCompleteCount: completeCount,
+      // It has 31 bits, and includes gaps.
+      deliveryCompleteCount: Math.min(completeCount, 2 ** 31 - 1),
       stateBatches: this.#changed,
       deadLetters: this.#deadLetters,
       drops: this.#drops,

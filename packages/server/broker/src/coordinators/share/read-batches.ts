@@ -1,6 +1,14 @@
 import type { AbortedTransaction } from '@samsa/log'
-import { batchHeader, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
+import { batchHeader, RECORD_BATCH_OVERHEAD, RecordBatch } from '@samsa/protocol'
 import type { AcquiredRange, LogBatch } from '@samsa/share'
+
+/**
+ * Java's share consumer needs memory for each offset that it acquires, and a restored batch can
+ * span a billion without a record.
+ */
+const LONG_GAP = 1000
+/** A larger batch would block the broker while it is decompressed. */
+const MAX_DECODED_BYTES = 8 * 1024 * 1024
 
 interface ReadBatch extends LogBatch {
   readonly start: number
@@ -40,9 +48,30 @@ export function parseBatches(
       if (batchHeader.isControl(bytes, start)) aborting.delete(producerId)
       isAborted = aborting.has(producerId)
     }
-    batches.push({ firstOffset, lastOffset, isAborted, start, end })
+    const count = batchHeader.recordCount(bytes, start)
+    const isSparse = count === 0 || lastOffset - firstOffset - count >= LONG_GAP
+    const longGaps = isSparse ? findLongGaps(new RecordBatch(bytes, start)) : undefined
+    batches.push({ firstOffset, lastOffset, isAborted, longGaps, start, end })
   }
   return batches
+}
+
+/** Finds none in a batch that it cannot decode. */
+function findLongGaps(batch: RecordBatch): NonNullable<LogBatch['longGaps']> {
+  // A member that gets no record may not acknowledge the gap either.
+  if (batch.recordCount === 0)
+    return [{ firstOffset: batch.baseOffset, lastOffset: batch.lastOffset }]
+  const cursor = batch.cursorWithin(MAX_DECODED_BYTES)
+  if (cursor === undefined) return []
+  const gaps: { firstOffset: number; lastOffset: number }[] = []
+  let firstOffset = batch.baseOffset
+  const reach = (offset: number): void => {
+    if (offset - firstOffset >= LONG_GAP) gaps.push({ firstOffset, lastOffset: offset - 1 })
+    firstOffset = offset + 1
+  }
+  while (cursor.next()) reach(batch.baseOffset + cursor.offsetDelta)
+  reach(batch.nextOffset)
+  return cursor.error === undefined ? gaps : []
 }
 
 /** Removes the batches without acquired records, in place. */

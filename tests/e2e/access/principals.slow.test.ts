@@ -72,7 +72,9 @@ test('a connector without an owner waits for the migration, which the doctor ask
   await hasStatus('old', /FAILED.*has no owner/)
   assert.match((await node.run('doctor')).stdout, /lacks the migration/)
 
-  assert.match((await node.run('secure')).stderr, /^Migrated/)
+  const { stdout, stderr } = await node.run('secure')
+  assert.match(stderr, /^Migrated/)
+  assert.match(stdout, /_samsa-connect-configs .* Service:samsa-connect\n.*Anyone could add/s)
   assert.doesNotMatch((await node.run('doctor')).stdout, /migration/)
   await node.stop()
   await platform.start(

@@ -2,6 +2,7 @@ import { Kafka } from '@samsa/client'
 import type { Admin, Consumer, KafkaConfig, Producer } from '@samsa/client'
 import { parseSettings, withPrefix } from '@samsa/connect'
 import type { Properties } from '@samsa/connect'
+import { findState } from '@samsa/stdx/inventory'
 import { Naming } from './naming.ts'
 import { flowSettings, nameFilter } from './settings.ts'
 
@@ -54,7 +55,7 @@ export class Flow implements AsyncDisposable {
     this.#kafka = new Kafka(options)
     this.#adminTimeoutMs = config['admin.timeout.ms']
     this.#isSelected = (topic) =>
-      matches(topic) ||
+      (matches(topic) && (config.topics.includes(topic) || !isOfServices(topic))) ||
       (config['heartbeats.replication.enabled'] && this.naming.isHeartbeats(topic))
   }
 
@@ -131,4 +132,9 @@ export class Flow implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await this.close()
   }
+}
+
+/** Under the same name, a copy would give the source's work to the services of the target. */
+function isOfServices(topic: string): boolean {
+  return findState('Topic', topic)?.reserved === 'always'
 }

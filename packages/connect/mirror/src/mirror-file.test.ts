@@ -47,6 +47,13 @@ test('the keys of a client override those of its cluster, and those the common o
   })
 })
 
+test("a flow copies the reserved topics of Samsa's services only by name", () => {
+  const topics = ['_samsa_balance', '_samsa-connect-configs', '_schemas']
+  const copied = (flow: Flow): string[] => topics.filter((topic) => flow.copies(topic))
+  assert.deepEqual(copied(createFlow()), ['_schemas'])
+  assert.deepEqual(copied(createFlow({ topics: '_s.*,_samsa-connect-configs' })), topics.slice(1))
+})
+
 test('a flow copies no internal topic, and no topic back to a cluster that it has passed', () => {
   const topics = [
     't',

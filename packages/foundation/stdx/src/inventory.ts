@@ -1,5 +1,6 @@
 // Everything that the platform keeps in a cluster (docs/internals/adr/0090). Components take their
-// names from here. Links, backups, reserved resources and `samsa doctor` have no lists of their own.
+// names from here. Links, MirrorMaker, backups, reserved resources, `samsa secure` and
+// `samsa doctor` have no lists of their own.
 
 export type StateType = 'Topic' | 'Group' | 'TransactionalId' | 'Setting'
 
@@ -16,7 +17,7 @@ export interface StateResource {
   /** A service runs as `Service:samsa-COMPONENT`. */
   readonly component: string
   readonly type: StateType
-  /** With a `*` for any characters, it is a family. A setting is a dynamic key of all brokers. */
+  /** With `*` for any characters, it is a family. A setting is a dynamic key of all brokers. */
   readonly name: string
   readonly kind: StateKind
   /** Completes "It holds …". */
@@ -32,14 +33,19 @@ export interface StateResource {
   readonly isTrimmed?: true
   /** Whether its number of replicas follows the number of brokers. */
   readonly followsBrokers?: true
+  /** For the topics whose records a restore must understand, or write in a certain order. */
+  readonly role?: 'schemas' | 'connectors' | 'sourceOffsets' | 'queries'
+  /** What an operator must know of the contents that it has got while the cluster was open. */
+  readonly onceSecured?: string
 }
 
 /** Returns the value of a key of a node or a worker, if it is set. */
 type Setting = (key: string) => string | undefined
-type Details = Pick<StateResource, 'offsets' | 'reserved' | 'isTrimmed' | 'followsBrokers'>
+type Details = Omit<StateResource, 'component' | 'type' | 'name' | 'kind' | 'holds'>
 type Row = readonly [StateType, name: string, StateKind, holds: string, Details?]
 
 export const SCHEMAS_TOPIC = '_schemas'
+export const REGISTRY_GROUP = 'schema-registry'
 /** The group of the Connect worker of a node, and the start of the names of its topics. */
 export const CONNECT_GROUP = '_samsa-connect'
 export const SQL_PREFIX = '_samsa-sql-'
@@ -53,9 +59,11 @@ export const BALANCE_TOPIC = '_samsa_balance'
 export const MARKS_TOPIC = '_samsa_resources'
 export const REPORTS_TOPIC = '_streams-reports'
 export const CANARY_TOPIC = '__samsa_canary'
+export const RESTORE_TRANSACTIONS = '_samsa-restore'
 
 const ALWAYS = { reserved: 'always' } as const
 const HOSTED = { reserved: 'hosted' } as const
+const TRIMMED = { isTrimmed: true } as const
 
 /** The start of the names of all that the SQL servers with this `service.id` own. */
 export function sqlPrefix(serviceId?: string): string {
@@ -67,9 +75,9 @@ export function sqlCommandTopic(serviceId?: string): string {
   return `${sqlPrefix(serviceId)}commands`
 }
 
-export function registryState(group = 'schema-registry'): StateResource[] {
+export function registryState(group = REGISTRY_GROUP): StateResource[] {
   return declare('registry', [
-    ['Topic', SCHEMAS_TOPIC, 'essential', 'schemas', HOSTED],
+    ['Topic', SCHEMAS_TOPIC, 'essential', 'schemas', { ...HOSTED, role: 'schemas' }],
     ['Group', group, 'local', 'the election of the writer', HOSTED],
     ['TransactionalId', group, 'local', 'the fence against former writers', HOSTED],
   ])
@@ -79,15 +87,44 @@ export function registryState(group = 'schema-registry'): StateResource[] {
 export function connectState(group: string, setting?: Setting, component = 'connect') {
   const topic = (subject: string, suffix: string): string =>
     setting?.(`${subject}.storage.topic`) ?? `${group}-${suffix}`
-  const positions = { ...ALWAYS, offsets: "those of MirrorMaker's sources, in other clusters" }
+  const connectors: Details = {
+    ...ALWAYS,
+    role: 'connectors',
+    onceSecured:
+      'Anyone could add connectors and read their secrets. Review them, and replace those secrets. In a node they now run as connect.connector.default.owner.',
+  }
+  const positions: Details = {
+    ...ALWAYS,
+    role: 'sourceOffsets',
+    offsets: "those of MirrorMaker's sources, in other clusters",
+  }
   return declare(component, [
-    ['Topic', topic('config', 'configs'), 'essential', 'connectors and their secrets', ALWAYS],
+    ['Topic', topic('config', 'configs'), 'essential', 'connectors and their secrets', connectors],
     ['Topic', topic('offset', 'offsets'), 'essential', 'the offsets of sources', positions],
     ['Topic', topic('status', 'status'), 'history', 'the status of connectors', ALWAYS],
     ['Group', group, 'local', 'the workers', ALWAYS],
     ['TransactionalId', `connect-cluster-${group}`, 'local', 'the fence of the leader', ALWAYS],
     ['TransactionalId', `${group}-*`, 'local', 'the transactions of source tasks'],
   ])
+}
+
+/**
+ * The topics of Connect clusters with any names, each as `connectState` has them. Three topics that
+ * differ only in these words count as such, for example `mm2-configs.east.internal`.
+ */
+export function findConnectTopics(topics: readonly string[]): StateResource[][] {
+  const word = /(?<config>configs?)|(?<offset>offsets?)|(?<status>status(?:es)?)/g
+  const families = new Map<string, Map<string, string>>()
+  for (const name of topics)
+    for (const { 0: text, index, groups = {} } of name.matchAll(word)) {
+      const family = `${name.slice(0, index)}*${name.slice(index + text.length)}`
+      const subject = Object.keys(groups).find((key) => groups[key] !== undefined)
+      const members = families.get(family) ?? new Map<string, string>()
+      families.set(family, members.set(`${subject}.storage.topic`, name))
+    }
+  return [...families.values()]
+    .filter(({ size }) => size === 3)
+    .map((names) => connectState('', (key) => names.get(key)).filter(isTopic))
 }
 
 /** All resources, for a node with these keys. Of two that match a name, the first counts. */
@@ -97,6 +134,7 @@ export function inventory(setting: Setting = () => undefined): StateResource[] {
   const consoleTopic = setting('console.audit.topic') ?? CONSOLE_AUDIT_TOPIC
   const monitorTopic = setting('monitor.state.topic') ?? MONITOR_TOPIC
   const spread = { followsBrokers: true } as const
+  const pairs = { offsets: 'those of records and of their copies' }
   const handover: Row = ['Group', DELAY_HANDOVER_GROUP, 'local', 'the progress of a source', ALWAYS]
   return [
     ...declare('broker', [
@@ -114,6 +152,10 @@ export function inventory(setting: Setting = () => undefined): StateResource[] {
     ...declare('connect', [
       ['Group', 'connect-*', 'essential', 'the progress of a sink', { offsets: 'of its input' }],
     ]),
+    ...declare('mirror', [
+      ['Topic', 'mm2-offset-syncs.*.internal', 'essential', "MirrorMaker's offsets", pairs],
+      ['Topic', '*.checkpoints.internal', 'essential', 'the translated offsets of groups', pairs],
+    ]),
     ...sqlState(setting('sql.service.id')),
     ...declare('delays', [
       [
@@ -123,7 +165,7 @@ export function inventory(setting: Setting = () => undefined): StateResource[] {
         'the progress of delayed delivery',
         { ...ALWAYS, ...spread, offsets: 'of each queue, under its topic id' },
       ],
-      ['Topic', '*.delayed', 'essential', 'delayed records', { isTrimmed: true }],
+      ['Topic', '*.delayed', 'essential', 'delayed records', TRIMMED],
       ['Topic', '*.delayed.refused', 'essential', 'delayed records that their topic has rejected'],
       ['Group', DELAY_GROUP, 'local', 'the schedulers', ALWAYS],
       ['Setting', 'delayed.delivery.*', 'essential', 'the switch of delayed delivery for a topic'],
@@ -131,8 +173,14 @@ export function inventory(setting: Setting = () => undefined): StateResource[] {
       handover,
     ]),
     ...declare('streams', [
-      ['Topic', '*-changelog', 'essential', 'a store of an application'],
-      ['Topic', '*-repartition', 'essential', 'records on their way', { isTrimmed: true }],
+      ['Topic', '*-*-changelog', 'essential', 'a store of an application'],
+      ['Topic', '*-*-repartition', 'essential', 'records on their way', TRIMMED],
+      ...[
+        '*-subscription-registration-topic',
+        '*-subscription-response-topic',
+        '*-SUBSCRIPTION-REGISTRATION-*-topic',
+        '*-SUBSCRIPTION-RESPONSE-*-topic',
+      ].map((name): Row => ['Topic', name, 'essential', 'a foreign-key join', TRIMMED]),
       ['Topic', REPORTS_TOPIC, 'history', 'the reports of instances'],
     ]),
     ...declare('link', [['Setting', 'link.*', 'local', 'links and their mirrors'], handover]),
@@ -142,7 +190,13 @@ export function inventory(setting: Setting = () => undefined): StateResource[] {
       ['Topic', BALANCE_TOPIC, 'local', 'the moves of replicas', { ...ALWAYS, ...spread }],
     ]),
     ...declare('resources', [['Topic', MARKS_TOPIC, 'history', 'ownership marks', spread]]),
-    ...declare('canary', [['Topic', CANARY_TOPIC, 'local', 'probes']]),
+    ...declare('backup', [
+      ['TransactionalId', RESTORE_TRANSACTIONS, 'local', 'restored connectors'],
+    ]),
+    ...declare('canary', [
+      ['Topic', CANARY_TOPIC, 'local', 'probes'],
+      ['Group', CANARY_TOPIC, 'local', 'the commits of probes'],
+    ]),
   ]
 }
 
@@ -150,22 +204,45 @@ export function inventory(setting: Setting = () => undefined): StateResource[] {
 export const INVENTORY: readonly StateResource[] = inventory()
 
 /** The declaration of a name; undefined for one that belongs to users. */
-export function findState(type: StateType, name: string): StateResource | undefined {
-  return INVENTORY.find((resource) => {
-    if (resource.type !== type) return false
-    const [start = '', end] = resource.name.split('*')
-    if (end === undefined) return name === start
-    return name.length > start.length + end.length && name.startsWith(start) && name.endsWith(end)
-  })
+export function findState(
+  type: StateType,
+  name: string,
+  among: readonly StateResource[] = INVENTORY,
+): StateResource | undefined {
+  return among.find((resource) => resource.type === type && matches(resource.name, name))
+}
+
+/** A `*` stands for at least one character. */
+function matches(pattern: string, name: string): boolean {
+  const [start = '', ...parts] = pattern.split('*')
+  const end = parts.pop()
+  if (end === undefined) return name === start
+  if (!name.startsWith(start) || !name.endsWith(end)) return false
+  let length = start.length
+  for (const part of parts) {
+    const at = name.indexOf(part, length + 1)
+    if (at < 0) return false
+    length = at + part.length
+  }
+  return name.length > length + end.length
+}
+
+function isTopic({ type }: StateResource): boolean {
+  return type === 'Topic'
 }
 
 function sqlState(serviceId: string | undefined): StateResource[] {
   const statements = 'the streams, tables and queries of SQL'
-  const starts = { offsets: 'where each query has started, with the ids of those topics' }
+  const starts: Details = {
+    role: 'queries',
+    offsets: 'where each query has started, with the ids of those topics',
+    onceSecured:
+      'Its queries have the author User:ANONYMOUS, and stop for lack of rights. Review them, and have a user replace them, or grant that principal their topics.',
+  }
   return declare('sql', [
     ['Topic', sqlCommandTopic(serviceId), 'essential', statements, { ...ALWAYS, ...starts }],
     ['Topic', sqlCommandTopic('*'), 'essential', statements, starts],
-    ['Topic', `${sqlPrefix('*')}-repartition`, 'essential', "a query's input", { isTrimmed: true }],
+    ['Topic', `${sqlPrefix('*')}-repartition`, 'essential', "a query's input", TRIMMED],
     ['Topic', sqlPrefix('*'), 'essential', 'the state of a query'],
     ['Group', sqlPrefix('*'), 'essential', 'the progress of a query', { offsets: 'of its input' }],
     ['TransactionalId', sqlPrefix('*'), 'local', 'the transactions of a query'],

@@ -1,3 +1,5 @@
+import { findState, INVENTORY } from './inventory.ts'
+
 /** Kafka's error for an invalid topic name; undefined for a valid one. */
 export function invalidTopicName(name: string): string | undefined {
   if (name === '') return 'Topic name is invalid: the empty string is not allowed'
@@ -20,11 +22,18 @@ export function isInternalTopic(name: string): boolean {
   return INTERNAL_TOPICS.has(name)
 }
 
+const OF_STREAMS = INVENTORY.filter(
+  ({ component, kind }) => component === 'streams' && kind === 'essential',
+)
+/** Users write to the queues of delayed records themselves. */
+const OF_SERVICES = INVENTORY.filter(({ component }) => component !== 'delays')
+/** Workers and other software choose their own names. These are the usual ones. */
+const USUAL_NAMES =
+  /^_|(^|[-._])connect([-._].*)?[-._](configs?|offsets?|status(es)?)$|(^mm2-.*|.checkpoints).internal$/
+
 /** A changelog, repartition or foreign-key topic of a Streams application, by its name. */
 export function isStreamsTopic(name: string): boolean {
-  return /-.+-(changelog|repartition)$|-subscription-(registration|response)(-\d+)?-topic$/i.test(
-    name,
-  )
+  return findState('Topic', name, OF_STREAMS) !== undefined
 }
 
 /**
@@ -32,11 +41,7 @@ export function isStreamsTopic(name: string): boolean {
  * Streams.
  */
 export function isStateTopic(name: string): boolean {
-  return (
-    /^_|(^|[-._])connect([-._].*)?[-._](configs?|offsets?|status(es)?)$|(^mm2-.*|.checkpoints).internal$/.test(
-      name,
-    ) || isStreamsTopic(name)
-  )
+  return USUAL_NAMES.test(name) || findState('Topic', name, OF_SERVICES) !== undefined
 }
 
 /**

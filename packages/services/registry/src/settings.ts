@@ -1,6 +1,6 @@
 import { boolean, int, matching, oneOf, topicName } from '@samsa/service-kit/settings'
 import type { ValuesOf } from '@samsa/service-kit/settings'
-import { SCHEMAS_TOPIC } from '@samsa/stdx/inventory'
+import { REGISTRY_GROUP, SCHEMAS_TOPIC } from '@samsa/stdx/inventory'
 import { compatibilityLevels } from './state/settings.ts'
 
 const POSITIVE = { min: 1, max: 999_999_999 }
@@ -14,7 +14,7 @@ export const registryKeys = {
     'Of a new topic. It has fewer replicas if the cluster has fewer brokers.',
   ),
   'schema.registry.group.id': matching(/./, 'text that is not empty')(
-    'schema-registry',
+    REGISTRY_GROUP,
     "The group of the election, and the leader's transactional id. Each topic needs exactly one. Not in a node.",
   ),
   'kafkagroup.session.timeout.ms': int(10_000, POSITIVE, 'Until a dead leader is replaced.'),

@@ -5,14 +5,18 @@ import {
   Authorizer,
   Requester,
   reservedAmong,
-  reservedFor,
 } from '@samsa/auth'
 import type { Acl, Operation, ReservedResource } from '@samsa/auth'
 import { KafkaClientError } from '@samsa/client'
 import type { Admin } from '@samsa/client'
 import { critical } from '@samsa/health'
 import type { Finding } from '@samsa/health'
-import { connectState, registryState, SCHEMAS_TOPIC } from '@samsa/stdx/inventory'
+import {
+  connectState,
+  findConnectTopics,
+  registryState,
+  SCHEMAS_TOPIC,
+} from '@samsa/stdx/inventory'
 import { toAcl, authorizerState } from '../access/cluster-rules.ts'
 
 /** Each of these reads or changes a service's state. */
@@ -77,16 +81,7 @@ async function serviceResources(admin: Admin): Promise<ReservedResource[]> {
     ...groupsOf('connect').map((group) => reservedAmong(connectState(group))),
     ...groupsOf('sr').map((group) => reservedAmong(registryState(group))),
     topics.has(SCHEMAS_TOPIC) ? reservedAmong(registryState()) : [],
-    reservedFor('connect', { Topic: connectTopics([...topics]) }),
+    ...findConnectTopics([...topics]).map(reservedAmong),
   ]
   return candidates.flat().filter(({ type, name }) => type !== 'Topic' || topics.has(name))
-}
-
-/**
- * Three topics that differ only in these words are those of Connect or MirrorMaker, such as
- * `mm2-configs.east.internal`.
- */
-function connectTopics(topics: readonly string[]): string[] {
-  const families = Map.groupBy(topics, (name) => name.replace(/configs?|offsets?|status(es)?/, '*'))
-  return [...families.values()].filter((family) => family.length >= 3).flat()
 }

@@ -6,6 +6,8 @@ import { ADMIN, LAST_STEP, MECHANISM, stepsDone } from './secure-settings.ts'
 
 export interface Outcome {
   readonly configs: readonly BrokerConfig[]
+  /** What `describeState` returns. */
+  readonly state: string
   readonly files: string
   readonly secrets: string
   readonly adminFile: string
@@ -20,7 +22,7 @@ const AFTER_STEP = [
 ]
 
 /** What `samsa secure` has done, and how to continue. */
-export function explanation({ configs, files, secrets, adminFile, start }: Outcome): string {
+export function explanation({ configs, state, files, secrets, adminFile, start }: Outcome): string {
   const step = Math.min(...configs.map((config) => stepsDone(config) ?? LAST_STEP))
   const made = table(
     ['file', 'contents'],
@@ -38,7 +40,7 @@ export function explanation({ configs, files, secrets, adminFile, start }: Outco
     'samsa secure user NAME',
     'samsa access grant --help',
   ]
-  return `${AFTER_STEP[step - 1]}\n\n${listenerTable(configs)}\n${made}\nContinue with:\n${next.map((line) => `  ${line}\n`).join('')}`
+  return `${AFTER_STEP[step - 1]}\n\n${listenerTable(configs)}\n${made}\n${state}Continue with:\n${next.map((line) => `  ${line}\n`).join('')}`
 }
 
 /** The same for one node of a cluster on several machines. */

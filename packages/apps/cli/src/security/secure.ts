@@ -36,6 +36,7 @@ import { migrate } from './migration.ts'
 import { needsStep, secureFiles } from './node-files.ts'
 import { makeDataPrivate } from './private-data.ts'
 import { ADMIN } from './secure-settings.ts'
+import { describeState } from './stored-state.ts'
 import { localClusterOf, secretsFolder } from './target.ts'
 import type { TargetOptions } from './target.ts'
 import { accessOfCluster, accessOfNode, setPassword } from './users.ts'
@@ -69,7 +70,9 @@ export async function secure(terminal: Terminal, options: SecureOptions): Promis
   const stores = storesIn(resolve(dirname(file)))
   if (existsSync(stores.keystore)) {
     await secureFiles([{ file, folder: '.', stores }], step)
-    return await terminal.out(nodeExplanation(file, validConfiguration(file), step))
+    const secured = validConfiguration(file)
+    const state = describeState([{ config: secured, file, folder: '.' }])
+    return await terminal.out(state + nodeExplanation(file, secured, step))
   }
   const config = validConfiguration(file)
   if (step !== undefined || !config.isBroker || !isOnlyController(config, hostname()))
@@ -106,9 +109,9 @@ async function secureSingleNode(
   const adminFile = join(secrets, `${ADMIN}.properties`)
   const isOpen = needsStep(file, undefined)
   if (isOpen) {
-    const config = validConfiguration(file)
-    using _locks = lockDirectories(config.logDirs)
-    const folder = await certify(secrets, [config], options.days)
+    const open = validConfiguration(file)
+    using _locks = lockDirectories(open.logDirs)
+    const folder = await certify(secrets, [open], options.days)
     await secureFiles(
       [
         {
@@ -125,8 +128,10 @@ async function secureSingleNode(
       setPassword(accessOfNode(file), ADMIN, adminFile),
     )
   const start = file === SECURED_NODE_FILE ? 'samsa start' : `samsa start -c ${file}`
+  const config = validConfiguration(file)
+  const state = describeState([{ config, file, folder: '.' }])
   await terminal.out(
-    explanation({ configs: [validConfiguration(file)], files: file, secrets, adminFile, start }),
+    explanation({ configs: [config], state, files: file, secrets, adminFile, start }),
   )
 }
 
@@ -197,6 +202,7 @@ async function secureLocalCluster(
   await terminal.out(
     explanation({
       configs: nodes.map(configOf),
+      state: describeState(nodes.map((node) => ({ ...node, config: configOf(node) }))),
       files,
       secrets,
       adminFile,

@@ -38,6 +38,7 @@ export {
   writePrivateFile,
 } from './properties-file.ts'
 export type { PropertyChanges } from './properties-file.ts'
+export { hostedResources, nodeInventory } from './service-resources.ts'
 export { readServiceUrls } from './service-urls.ts'
 export { requireOnlyBroker } from './zookeeper.ts'
 export { buildVersion } from './build-version.ts'

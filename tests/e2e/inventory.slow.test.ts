@@ -4,23 +4,43 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { Kafka } from '@samsa/client'
-import type { Admin } from '@samsa/client'
 import { enableDelays } from '@samsa/delay'
 import { Links } from '@samsa/link'
+import { startPlatform } from '@samsa/platform'
+import type { Platform } from '@samsa/platform'
 import { applyResources } from '@samsa/resources'
 import { SqlClient } from '@samsa/sql-client'
-import { findState, INVENTORY } from '@samsa/stdx/inventory'
-import type { StateType } from '@samsa/stdx/inventory'
+import { INVENTORY } from '@samsa/stdx/inventory'
+import type { StateResource } from '@samsa/stdx/inventory'
+import { KafkaStreams, StreamsBuilder } from '@samsa/streams'
+import { startKafka } from '@samsa/testing'
 import { eventually } from '@samsa/waits'
-import { startPlatform } from './index.ts'
-import type { Platform } from './index.ts'
+import { samsa } from '../../packages/apps/cli/test/command-line.ts'
+import { checkInventory } from '../harness/inventory.ts'
 
 const ALL_BROKERS = { type: 'BROKER', name: '' } as const
 /** The names that the test chooses. */
 const OF_USERS = /^mine(\.\w+)?$/
-/** They need an object store, a JVM, a second broker, or a process of their own. */
-const NOT_USED =
-  /^(__remote_log|_samsa-connect_java|_samsa_balance|_streams-reports|__samsa_canary)/
+
+/** The suite `connect-java-secured` checks those of the Java worker, which needs a JVM. */
+const TOPICS = INVENTORY.filter(
+  ({ component, type, name }) =>
+    type === 'Topic' && !name.includes('*') && component !== 'connect-java',
+)
+/** Those of the second test. */
+const isOfTools = ({ component, name }: StateResource): boolean =>
+  ['balance', 'canary', 'streams'].includes(component) || name === '__remote_log_metadata'
+
+/** A feature that is declared and has not shown up has not run yet. */
+function awaitDeclared(kafka: Kafka, expected: readonly StateResource[]): Promise<void> {
+  return eventually(async () => {
+    const found = await checkInventory(kafka.admin(), OF_USERS)
+    assert.deepEqual(
+      expected.filter((resource) => !found.has(resource)).map(({ name }) => name),
+      [],
+    )
+  })
+}
 
 async function post(url: string, body: object): Promise<void> {
   const headers = { 'content-type': 'application/json' }
@@ -63,21 +83,6 @@ async function useEveryFeature({ urls }: Platform, kafka: Kafka, folder: string)
   ])
 }
 
-async function resourcesIn(admin: Admin): Promise<(readonly [StateType, string])[]> {
-  const [settings = []] = (await admin.describeConfigs([ALL_BROKERS])).all().values()
-  const transactions = await admin.listTransactions()
-  return [
-    ...(await admin.listTopics({ includeInternal: true })).map(
-      ({ name }) => ['Topic', name] as const,
-    ),
-    ...(await admin.listGroups()).groups.map(({ groupId }) => ['Group', groupId] as const),
-    ...transactions.map(({ transactionalId }) => ['TransactionalId', transactionalId] as const),
-    ...settings
-      .filter(({ name }) => name !== 'min.insync.replicas')
-      .map(({ name }) => ['Setting', name] as const),
-  ]
-}
-
 test('a platform that uses every feature has only resources that are declared', async () => {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'samsa-inventory-'))
   using files = mkdtempDisposableSync(join(tmpdir(), 'samsa-inventory-'))
@@ -92,20 +97,53 @@ test('a platform that uses every feature has only resources that are declared', 
   })
   await using kafka = new Kafka({ bootstrapServers: platform.bootstrapServers })
   await useEveryFeature(platform, kafka, files.path)
-  const expected = INVENTORY.filter(({ type, name }) => {
-    const isOfService = name.includes('_samsa-sql-') || name === 'connect-*'
-    return (type === 'Topic' && !name.includes('*') && !NOT_USED.test(name)) || isOfService
-  }).filter(({ name }) => !name.endsWith('*commands'))
-  // A feature that is declared and has not shown up has not run yet.
-  const found = await eventually(async () => {
-    const resources = await resourcesIn(kafka.admin())
-    const declared = new Set(resources.map(([type, name]) => findState(type, name)))
-    assert.deepEqual(
-      expected.filter((resource) => !declared.has(resource)).map(({ name }) => name),
-      [],
-    )
-    return resources
+  const families = INVENTORY.filter(
+    ({ name }) => /^(_samsa-sql-\*|connect-\*)/.test(name) && !name.endsWith('commands'),
+  )
+  await awaitDeclared(kafka, [...TOPICS.filter((topic) => !isOfTools(topic)), ...families])
+})
+
+test('so has a cluster with tiered storage, the balancer, the canary and a Streams application', async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'samsa-inventory-'))
+  await using kafka = await startKafka({
+    brokers: 2,
+    topics: [
+      { name: 'mine', replicationFactor: 1, configs: { 'remote.storage.enable': true } },
+      'mine.owners',
+    ],
+    config: {
+      'remote.log.storage.system.enable': true,
+      'rsm.config.url': `file:${join(folder.path, 'cold')}`,
+      'rlmm.config.remote.log.metadata.topic.num.partitions': 1,
+    },
   })
-  const undeclared = found.filter(([type, name]) => !OF_USERS.test(name) && !findState(type, name))
-  assert.deepEqual(undeclared, [], 'Declare them in packages/foundation/stdx/src/inventory.ts')
+  const { bootstrapServers } = kafka
+  for (const line of [
+    'canary',
+    'balance run --topic mine --replication-factor 2 --override interval.ms=0',
+  ]) {
+    const { code, out, err } = await samsa(`${line} -b ${bootstrapServers}`)
+    assert.equal(code, 0, out + err)
+  }
+  const builder = new StreamsBuilder()
+  const [pets, owners] = [builder.table('mine'), builder.table('mine.owners')]
+  for (const options of [{}, { name: 'owned' }])
+    pets.join(
+      owners,
+      (owner) => owner,
+      (pet) => pet,
+      options,
+    )
+  pets
+    .toStream()
+    .groupBy((_key, owner) => owner)
+    .count()
+  await using streams = new KafkaStreams(builder.build(), {
+    applicationId: 'mine.app',
+    bootstrapServers,
+    stateDir: join(folder.path, 'state'),
+    topologyReportIntervalMs: 100,
+  })
+  await streams.start()
+  await awaitDeclared(kafka.client(), INVENTORY.filter(isOfTools))
 })

@@ -532,8 +532,8 @@ export const serviceRules: Readonly<Record<string, readonly Rule[]>> = {
       faults: [
         {
           file: 'restore/service-topics.ts',
-          code: 'if (present.has(name)) await',
-          broken: 'if (tasks.length === 0 && present.has(name)) await',
+          code: 'found: present.has(task.wanted.name)',
+          broken: 'found: task === topics[0] && present.has(task.wanted.name)',
         },
         { file: 'restore/restore.ts', code: 'twice !== undefined', broken: 'false' },
         { file: 'restore/selection.ts', code: '!skipsDamaged', broken: 'false' },

@@ -90,8 +90,14 @@ test('schemas, a connector and a query go on after a restore, and do nothing twi
     assert.equal(restored.code, 0, restored.err)
     await addWord(fresh, 'tea')
     await awaitCount(fresh, 3)
+    // The services have written to the restored topics since.
+    const repeated = await samsa(`restore --from ${store} -b ${fresh.bootstrapServers}`)
+    assert.equal(repeated.code, 0, repeated.err)
+    assert.match(restored.out, /Added the connector sink/)
     assert.equal(readFileSync(file, 'utf8'), 'tea\n')
     assert.deepEqual(await request(`${fresh.urls.registry}/subjects`), ['words-value'])
+    const next = await request(`${fresh.urls.registry}/subjects/more/versions`, { schema: '"int"' })
+    assert.partialDeepStrictEqual(next, { id: 2 })
     // A rebuild is refused for a query whose input has another topic id.
     await new SqlClient({ url: String(fresh.urls.sql) }).execute(
       `CREATE OR REPLACE TABLE counts WITH (value_format = 'JSON')

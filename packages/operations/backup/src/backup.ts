@@ -108,14 +108,15 @@ export async function backUp(
   const deliveries = await readDeliveries(cluster, topics, problems)
   const withGroups = options.groups !== false
   const cut = await readRunCut(cluster, topics.flatMap(partitionsOf), withGroups, limit)
-  for (const failure of cut.failures)
+  for (const failure of withGroups ? cut.failures : [])
     problems.push({ kind: 'unsaved', message: `${failure} (offsets of the last run are kept).` })
   if (cut.doubt !== undefined) problems.push({ kind: 'unsaved', message: cut.doubt })
   const timeMs = Math.max(cut.timeMs, (previous?.timeMs ?? 0) + 1)
   const isWhole = options.topics === undefined
   const scope = {
     isWhole,
-    groupIds: cut.groupIds,
+    inputs: cut.inputs,
+    hasAllGroups: cut.failures.length === 0,
     topics: [...topics, ...carried],
     offsets: withGroups ? cut.offsets : undefined,
   }
@@ -156,22 +157,15 @@ export async function backUp(
     return saved.problems
   })
   problems.push(...found.flat())
-  const saved = sources.map((source) => buildRunTopic(source, cut))
-  const hidden =
-    denied.length === 0
-      ? []
-      : [
-          {
-            message: `Not saved, if they exist: ${denied.join(', ')}. The user of the backup needs grants that name them.`,
-          },
-        ]
-  const omissions: Omission[] = [...hidden, ...state.omissions]
+  const saved = sources.map((source) => buildRunTopic(source, cut, withGroups))
+  const omissions = [...describeDenied(denied), ...state.omissions]
   await putRun(store, {
     timeMs,
     clusterId,
     topics: [...saved, ...carried],
     problems,
     cluster: { ...state, omissions },
+    ...(isWhole ? { wholeMs: timeMs } : compareWithEarlier(previous, scope.topics)),
   })
   const summaries = sources.map(({ topic, added }, index) => ({
     name: topic.name,
@@ -184,6 +178,22 @@ export async function backUp(
   return { timeMs, topics: summaries, warnings, denied, omissions: listOmissions(omissions, cut) }
 }
 
+function describeDenied(denied: readonly string[]): Omission[] {
+  const message = `Not saved, if they exist: ${denied.join(', ')}. The user of the backup needs grants that name them.`
+  return denied.length === 0 ? [] : [{ message }]
+}
+
+/** What a run of named topics has less than those before it. */
+function compareWithEarlier(
+  previous: Run | undefined,
+  topics: readonly { readonly name: string }[],
+): Pick<Run, 'wholeMs' | 'earlierTopics'> {
+  const { wholeMs, earlierTopics = [], topics: last = [] } = previous ?? {}
+  const earlier = new Set([...earlierTopics, ...last.map(({ name }) => name)])
+  for (const { name } of topics) earlier.delete(name)
+  return { wholeMs, earlierTopics: [...earlier] }
+}
+
 function listOmissions(omissions: readonly Omission[], { offsets }: RunCut): string[] {
   const ofShares = offsets
     .filter(({ unknownFinished }) => unknownFinished !== undefined)
@@ -193,7 +203,9 @@ function listOmissions(omissions: readonly Omission[], { offsets }: RunCut): str
     )
   return [
     ...new Set([
-      ...omissions.flatMap(({ message, isFailure }) => (isFailure ? [] : message)),
+      ...omissions.flatMap(({ message, isFailure, part }) =>
+        isFailure || part === 'groups' ? [] : message,
+      ),
       ...ofShares,
     ]),
   ]
@@ -278,7 +290,7 @@ async function readDeliveries(
   return new Map()
 }
 
-function buildRunTopic({ topic, last, ends }: Source, cut: RunCut): RunTopic {
+function buildRunTopic({ topic, last, ends }: Source, cut: RunCut, withGroups: boolean): RunTopic {
   const { partitionCount: _count, ...described } = topic
   const read = cut.offsets.flatMap(({ topic: name, ...offset }) =>
     name === topic.name ? offset : [],
@@ -286,7 +298,7 @@ function buildRunTopic({ topic, last, ends }: Source, cut: RunCut): RunTopic {
   // With an older offset a group reads records again. Without any it may skip them.
   const keyOf = ({ group, partition }: GroupOffset): string => `${partition} ${group}`
   const keys = new Set(read.map(keyOf))
-  const earlier = cut.failures.length > 0 ? (last?.topic.groups ?? []) : []
+  const earlier = withGroups && cut.failures.length > 0 ? (last?.topic.groups ?? []) : []
   const kept = earlier.filter((offset) => !keys.has(keyOf(offset)))
   return { ...described, partitions: ends, groups: [...read, ...kept] }
 }

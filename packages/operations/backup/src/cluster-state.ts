@@ -2,14 +2,18 @@
 import { KafkaClientError } from '@samsa/client'
 import type { AclBinding, Admin, AdminOptions, QuotaEntity } from '@samsa/client'
 import { DELAYED_DELIVERY_PREFIX, queueOf } from '@samsa/config'
-import { isStreamsTopic, messageOf } from '@samsa/stdx'
-import { findState } from '@samsa/stdx/inventory'
+import { isStreamsTopic, listed, messageOf } from '@samsa/stdx'
+import { findState, SCHEMAS_TOPIC } from '@samsa/stdx/inventory'
 import { deliveryTopicOf } from './delay-queues.ts'
 import type { GroupOffset } from './group-offsets.ts'
+import { findWorkerTopics, readSchemaIds } from './service-state.ts'
+import type { SchemaIds } from './service-state.ts'
 import type { Configs, TopicInfo } from './topic-info.ts'
 
+export const GROUPS_TOPIC = '__consumer_offsets'
+
 /** The parts that a restore can leave out. `settings` are those of topics and of groups. */
-export type ClusterPart = 'settings' | 'users' | 'acls' | 'quotas'
+export type ClusterPart = 'settings' | 'users' | 'acls' | 'quotas' | 'schemas' | 'connectors'
 
 export interface Quota {
   readonly entity: QuotaEntity
@@ -18,7 +22,7 @@ export interface Quota {
 
 /** Something that a run was not allowed, not able or not asked to read. */
 export interface Omission {
-  readonly part?: ClusterPart
+  readonly part?: ClusterPart | 'groups'
   /** Without it, it concerns only a restore of all topics. */
   readonly topic?: string
   readonly message: string
@@ -37,6 +41,14 @@ export interface ClusterState {
   readonly acls: readonly AclBinding[]
   readonly quotas: readonly Quota[]
   readonly omissions: readonly Omission[]
+  /** For the groups of applications, queries and connectors: all topics in which they have offsets. */
+  readonly inputs?: Readonly<Record<string, readonly string[]>>
+  /** The topics of the Connect clusters whose connectors are saved. */
+  readonly workerTopics?: readonly string[]
+  /** The schemas of the subjects that are named after a saved topic, by that topic. */
+  readonly schemas?: Readonly<Record<string, SchemaIds>>
+  /** It tells the cluster from one that was built again with the same id. */
+  readonly groupsTopicId?: string | undefined
 }
 
 export interface SavedScope {
@@ -45,16 +57,19 @@ export interface SavedScope {
   readonly topics: readonly Pick<TopicInfo, 'name' | 'configs'>[]
   /** Undefined if groups are not saved. */
   readonly offsets: readonly (GroupOffset & { readonly topic: string })[] | undefined
-  readonly groupIds: readonly string[]
+  /** The topics in which each group has offsets, and whether that is known of all groups. */
+  readonly inputs: ReadonlyMap<string, readonly string[]>
+  readonly hasAllGroups: boolean
 }
 
 /** What cannot be read is in `omissions`. */
 export async function readClusterState(
   admin: Admin,
-  { isWhole, topics, offsets, groupIds }: SavedScope,
+  scope: SavedScope,
   limit: AdminOptions,
 ): Promise<ClusterState> {
-  const omissions: Omission[] = []
+  const { isWhole, topics, offsets } = scope
+  const omissions = offsets === undefined ? listUnsavedGroups(scope) : []
   /** `needing` are the topics that are not usable without it. */
   const attempt = <Value>(
     [part, what, needing = []]: readonly [ClusterPart, string, (readonly string[])?],
@@ -98,11 +113,55 @@ export async function readClusterState(
   return {
     settings: Object.fromEntries(settings),
     groupConfigs: groupConfigs ?? {},
-    applications: await findApplications(admin, groupIds, limit),
+    ...(await readWork(admin, names, scope.inputs, limit)),
     users: users || {},
     acls: acls || [],
     quotas: quotas || [],
     omissions,
+  }
+}
+
+function listUnsavedGroups({ topics, inputs, hasAllGroups }: SavedScope): Omission[] {
+  const pairs = [...inputs].flatMap(([group, own]) => own.map((topic) => ({ group, topic })))
+  const readers = Map.groupBy(pairs, ({ topic }) => topic)
+  return topics.flatMap(({ name: topic }) => {
+    const groups = readers.get(topic)?.map(({ group }) => group) ?? []
+    if (groups.length === 0 && hasAllGroups) return []
+    const names = hasAllGroups ? `: ${listed(groups)}` : ''
+    const message = `The run was made with --no-groups, so the groups of ${topic} would repeat or skip records (--no-groups)${names}.`
+    return { part: 'groups', topic, message }
+  })
+}
+
+/** What belongs together with the saved topics, so that a restore can tell what it lacks. */
+async function readWork(
+  admin: Admin,
+  saved: ReadonlySet<string>,
+  inputs: SavedScope['inputs'],
+  limit: AdminOptions,
+) {
+  const all = await admin.listTopics({ ...limit, includeInternal: true })
+  const names = all.map(({ name }) => name)
+  const applications = findApplications(names, [...inputs.keys()])
+  const workerTopics = await findWorkerTopics(admin.cluster, names, saved)
+  const hasServices =
+    workerTopics.length > 0 || saved.values().some((name) => findState('Topic', name)?.role)
+  // Most users may not read them. A run of all topics reports that.
+  const subjects = names.includes(SCHEMAS_TOPIC)
+    ? await readSchemaIds(admin.cluster).catch(() => undefined)
+    : undefined
+  const schemas = [...saved].flatMap((topic): [string, SchemaIds][] => {
+    const ids = { ...subjects?.get(`${topic}-key`), ...subjects?.get(`${topic}-value`) }
+    return Object.keys(ids).length === 0 ? [] : [[topic, ids]]
+  })
+  return {
+    applications,
+    inputs: Object.fromEntries(
+      [...inputs].filter(([group]) => hasServices || Object.hasOwn(applications, group)),
+    ),
+    workerTopics,
+    schemas: Object.fromEntries(schemas),
+    groupsTopicId: all.find(({ name }) => name === GROUPS_TOPIC)?.topicId,
   }
 }
 
@@ -133,11 +192,11 @@ export async function readGroupConfigs(
   withOthers: boolean,
   limit: AdminOptions = {},
 ): Promise<Record<string, Configs>> {
-  const listed = withOthers
+  const configured = withOthers
     ? await orNone(admin.listConfigResources(['GROUP'], limit), 'UNSUPPORTED_VERSION')
     : undefined
   // Where they can be listed, a group without configs needs no permission.
-  const names = listed?.map(({ name }) => name) ?? groups
+  const names = configured?.map(({ name }) => name) ?? groups
   if (names.length === 0) return {}
   const described = await admin.describeConfigs(
     names.map((name) => ({ type: 'GROUP', name })),
@@ -191,15 +250,12 @@ export async function readQuotas(admin: Admin, limit: AdminOptions = {}): Promis
 }
 
 /** Of the applications `shop` and `shop-eu`, the second has `shop-eu-totals-changelog`. */
-async function findApplications(
-  admin: Admin,
+function findApplications(
+  topics: readonly string[],
   groups: readonly string[],
-  limit: AdminOptions,
-): Promise<ClusterState['applications']> {
-  if (groups.length === 0) return {}
+): ClusterState['applications'] {
   const longestFirst = groups.toSorted((a, b) => b.length - a.length)
-  const internal = (await admin.listTopics(limit)).map(({ name }) => name).filter(isStreamsTopic)
-  const byGroup = Map.groupBy(internal, (name) =>
+  const byGroup = Map.groupBy(topics.filter(isStreamsTopic), (name) =>
     longestFirst.find((id) => name.startsWith(`${id}-`)),
   )
   return Object.fromEntries([...byGroup].filter(([id]) => id !== undefined))

@@ -24,8 +24,8 @@ export interface RunCut {
   readonly timeMs: number
   readonly ranges: ReadonlyMap<string, RunRange | Error>
   readonly offsets: readonly Commit[]
-  /** All groups with offsets, also in other topics. */
-  readonly groupIds: readonly string[]
+  /** The topics in which each group has offsets, also those that are not saved. */
+  readonly inputs: ReadonlyMap<string, readonly string[]>
   /** The groups that cannot be read. They keep the offsets of the last run. */
   readonly failures: readonly string[]
   /** Why the offsets may not fit the records. */
@@ -46,12 +46,15 @@ export async function readRunCut(
   const names = new Set(places.map(partitionName))
   const isSaved = (commit: Commit): boolean =>
     names.has(partitionName(commit)) && findState('Group', commit.group)?.kind !== 'local'
-  const { byTopic, failures = [] } = withGroups ? await readGroupOffsets(admin, limit) : {}
-  const all = [...(byTopic ?? [])].flatMap(([topic, own]) =>
-    own.map((offset) => ({ ...offset, topic })),
+  const { byTopic, failures } = await readGroupOffsets(admin, limit)
+  const all = [...byTopic].flatMap(([topic, own]) => own.map((offset) => ({ ...offset, topic })))
+  const inputs = new Map(
+    Array.from(
+      Map.groupBy(all, ({ group }) => group),
+      ([group, own]) => [group, [...new Set(own.map(({ topic }) => topic))]],
+    ),
   )
-  const groupIds = [...new Set(all.map(({ group }) => group))]
-  const saved = all.filter(isSaved)
+  const saved = withGroups ? all.filter(isSaved) : []
   const shares = await readShares(
     cluster,
     saved.filter(({ isShareGroup }) => isShareGroup),
@@ -64,7 +67,7 @@ export async function readRunCut(
       commits.length === 0 ? 'unused' : await awaitMarkers(admin, cluster, limit.timeoutMs)
     const timeMs = cluster.world.clock.nowMs()
     const ranges = await fetchRunRanges(admin, places, limit)
-    const cut = { timeMs, ranges, groupIds, failures, offsets: [...commits, ...shares] }
+    const cut = { timeMs, ranges, inputs, failures, offsets: [...commits, ...shares] }
     if (waited === 'unused') return cut
     if (waited !== 'written') return { ...cut, doubt: waited.doubt }
     const ids = [...new Set(commits.map(({ group }) => group))]

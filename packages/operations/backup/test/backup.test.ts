@@ -290,7 +290,7 @@ test('a registry that has started gets the schemas that it lacks, unless it has 
   assert.deepEqual((await it.restore({ acceptsLoss: true })).topics, [])
   assert.deepEqual(
     (await target.records('_schemas')).map(({ value }) => value),
-    ['election', 'new', 'ours'],
+    ['election', 'new', null, 'ours'],
   )
 })
 

@@ -166,7 +166,8 @@ test('a restore keeps the configs that a topic had from the defaults of its clus
   await it.values('chosen', { configs: { 'cleanup.policy': '' } })
   assert.deepEqual(await ownConfigs(target, 'chosen'), ['message.timestamp.type=LogAppendTime'])
   await downgrade(it)
-  const { warnings } = await it.restore({ names: new Map([['inherits', 'unknown']]) })
+  const names = new Map([['inherits', 'unknown']])
+  const { warnings } = await it.restore({ topics: ['inherits'], names })
   assert.match(warnings.join(), /cleanup.policy=delete.* from this cluster/)
 })
 

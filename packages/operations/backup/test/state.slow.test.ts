@@ -232,6 +232,7 @@ test('a transaction that ends during a run has its offsets with its results, or 
       `${length} results, ${warnings.join()}`,
     )
     if (commits === 1) assert.deepEqual(warnings, [])
+    else await assert.rejects(it.restore(), /may repeat transactions on records of input: copier/)
   }
 })
 

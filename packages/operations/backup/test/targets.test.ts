@@ -125,7 +125,7 @@ test('a restore of all topics says that an older run has no ACLs', async () => {
   const [listed] = await readRuns(it)
   const { cluster: _cluster, ...run } = (await listed?.read()) ?? assert.fail('no run')
   await putRun(it, { ...run, timeMs: run.timeMs + 1 })
-  assert.match((await it.restore()).warnings.join(), /older version, which saved no .*ACLs/)
+  await assert.rejects(it.restore(), /older version, which saved no .*ACLs/)
   assert.deepEqual((await it.restore({ topics: ['older'] })).warnings, [])
 })
 

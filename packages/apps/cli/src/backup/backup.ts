@@ -4,7 +4,7 @@ import { createNodeWorld } from '@samsa/node-runtime'
 import { openObjectStore } from '@samsa/object-store'
 import { ObjectStoreError } from '@samsa/ports'
 import type { ObjectStore } from '@samsa/ports'
-import { counted, formatBytes, listed } from '@samsa/stdx'
+import { counted, formatBytes, listed, messageOf } from '@samsa/stdx'
 import { CommandError, Progress, table } from '@samsa/terminal'
 import type { Terminal } from '@samsa/terminal'
 import { clientProperties, withClusterOf } from '../connection.ts'
@@ -80,6 +80,7 @@ export async function restore(
   if (flags.verify === true || flags.compare === true)
     return await withStore(flags.from, (store) => verify(terminal, store, flags))
   const progress = new Progress(terminal, 'Restored')
+  let repeat: string | undefined
   const options: backups.RestoreOptions = {
     topics: topics.length > 0 ? topics : undefined,
     atMs: flags.at,
@@ -92,17 +93,23 @@ export async function restore(
     without: flags.without ?? [],
     acceptsLoss: flags.acceptLoss === true,
     skipsDamaged: flags.skipDamaged === true,
-    onStart: (runMs) =>
-      terminal.err(
-        `Restoring. If this is interrupted, repeat the command with --run ${timeText(runMs)}\n`,
-      ),
+    onStart(runMs) {
+      // A newer run would not continue this one.
+      repeat = `repeat the same command${flags.run === undefined ? ` with --run ${timeText(runMs)}` : ''}`
+      terminal.err(`Restoring. If this is interrupted, ${repeat}\n`)
+    },
     onProgress: (records, bytes) => progress.add(records, bytes),
   }
   const report = await withStore(flags.from, async (store) =>
     withClusterOf(await propertiesWithLongTimeout(flags), (cluster) =>
       backups.restore(cluster, store, options),
     ),
-  )
+  ).catch((error: unknown) => {
+    if (repeat === undefined) throw error
+    throw new CommandError(
+      `${messageOf(error)}\nThe restore is unfinished, so start no producer or consumer. Correct that, and ${repeat}`,
+    )
+  })
   progress.finish()
   const rows = report.topics.map((topic) => [
     topic.name,
@@ -114,9 +121,11 @@ export async function restore(
   ])
   const advice =
     report.failures.length > 0
-      ? ['Correct that, and repeat the restore. A group must have no members to get offsets.']
+      ? [`A group must have no members to get offsets. Correct the above, and ${repeat}`]
       : []
-  const text = table(['topic', 'partitions', 'records', 'written now', 'groups', 'offsets'], rows)
+  const text =
+    table(['topic', 'partitions', 'records', 'written now', 'groups', 'offsets'], rows) +
+    report.added.map((thing) => `Added ${thing}\n`).join('')
   await print(terminal, flags, report, text, [
     ...report.warnings,
     ...report.losses,

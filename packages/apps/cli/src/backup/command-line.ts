@@ -4,7 +4,7 @@ import type { Terminal } from '@samsa/terminal'
 import { bootstrap, collect, integer, integerFrom, outputOption, parseTimeMs } from '../options.ts'
 
 const STORE = 'a folder, or s3://bucket/prefix'
-const PARTS = ['settings', 'users', 'acls', 'quotas']
+const PARTS = ['settings', 'users', 'acls', 'quotas', 'schemas', 'connectors']
 const S3_HELP =
   '\nFor S3, the environment gives the keys and the server: AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY, AWS_REGION, AWS_ENDPOINT_URL.'
 

@@ -1,6 +1,7 @@
 // Adds the settings, ACLs and quotas of a backup to a cluster. What that has already stays as it is.
 import { quotaEntityKey } from '@samsa/client'
 import type { AclBinding, AclOperation, Admin } from '@samsa/client'
+import { DELAYED_DELIVERY_PREFIX } from '@samsa/config'
 import { messageOf } from '@samsa/stdx'
 import {
   readAcls,
@@ -8,21 +9,38 @@ import {
   readQuotas,
   readSettings,
   readUsers,
+  topicOfSetting,
 } from '../cluster-state.ts'
 import type { ClusterPart, ClusterState } from '../cluster-state.ts'
 import type { Configs } from '../topic-info.ts'
 import type { RestoreReport } from './restore-api.ts'
 
-export type WantedState = Omit<ClusterState, 'applications' | 'omissions'>
+export type WantedState = Pick<
+  ClusterState,
+  'settings' | 'groupConfigs' | 'users' | 'acls' | 'quotas'
+>
 
 export interface ClusterContext {
   readonly admin: Admin
   /** Whether the user may do this on the cluster. */
   readonly may: (operation: AclOperation) => boolean
+  /** Whether all brokers are Samsa's. */
+  readonly isSamsa: boolean
+  readonly hasScheduler: boolean
+  /** Whether it is the cluster of the backup. */
+  readonly isSource: boolean
+  /** Whether topics that were restored before have come into use. */
+  readonly wasInUse: boolean
   readonly report: RestoreReport
+  readonly losses: string[]
 }
 
-type Change = () => Promise<unknown>
+interface Change {
+  /** One line for each thing that it adds. */
+  readonly added: readonly string[]
+  apply(): Promise<unknown>
+}
+
 /** Returns undefined if nothing is missing. Throws the reason if it cannot be added. */
 type Planner = (context: ClusterContext, wanted: WantedState) => Promise<Change | undefined>
 
@@ -41,8 +59,8 @@ export async function planClusterRestore(
   context: ClusterContext,
   wanted: WantedState,
   without: readonly ClusterPart[],
-  losses: string[],
 ): Promise<() => Promise<void>> {
+  const { report, losses } = context
   const changes = new Map<string, Change>()
   for (const [part, field, what, plan] of STEPS) {
     if (without.includes(part) || Object.keys(wanted[field]).length === 0) continue
@@ -55,14 +73,16 @@ export async function planClusterRestore(
   }
   return async () => {
     for (const [what, change] of changes)
-      await change().catch((error: unknown) =>
-        context.report.failures.push(`${what} are not restored: ${messageOf(error)}`),
+      await change.apply().then(
+        () => change.added.forEach((line) => report.added.push(line)),
+        (error: unknown) => report.failures.push(`${what} are not restored: ${messageOf(error)}`),
       )
   }
 }
 
 async function planSettings(context: ClusterContext, { settings }: WantedState) {
   const { admin } = context
+  if (!context.isSamsa && !context.isSource) checkWithoutSamsa(context, settings)
   const missing = findMissing(context, 'The cluster', settings, await readSettings(admin))
   if (missing.length === 0) return undefined
   demand(
@@ -71,7 +91,22 @@ async function planSettings(context: ClusterContext, { settings }: WantedState) 
     missing.map(([key]) => key),
   )
   const alteration = { type: 'BROKER', name: '', configs: toOperations(missing) } as const
-  return async () => (await admin.incrementalAlterConfigs([alteration])).all()
+  return {
+    added: missing.map(([key, value]) => `the setting ${key}=${value}`),
+    apply: async () => (await admin.incrementalAlterConfigs([alteration])).all(),
+  }
+}
+
+/** Apache Kafka stores these settings, and does nothing with them. */
+function checkWithoutSamsa({ hasScheduler, losses }: ClusterContext, settings: Configs): void {
+  for (const [key, value] of Object.entries(settings)) {
+    const isSwitch = key.startsWith(DELAYED_DELIVERY_PREFIX)
+    if (!isSwitch) losses.push(`Apache Kafka does not apply ${key} (--without settings).`)
+    else if (value === 'true' && !hasScheduler)
+      losses.push(
+        `On Apache Kafka the delayed records of ${topicOfSetting(key)} arrive only while samsa delays run is running.`,
+      )
+  }
 }
 
 async function planGroupConfigs(context: ClusterContext, { groupConfigs }: WantedState) {
@@ -86,7 +121,10 @@ async function planGroupConfigs(context: ClusterContext, { groupConfigs }: Wante
       : ({ type: 'GROUP', name, configs: toOperations(missing) } as const)
   })
   if (alterations.length === 0) return undefined
-  return async () => (await admin.incrementalAlterConfigs(alterations)).all()
+  return {
+    added: alterations.map(({ name }) => `the configs of the group ${name}`),
+    apply: async () => (await admin.incrementalAlterConfigs(alterations)).all(),
+  }
 }
 
 async function planUsers({ admin }: ClusterContext, { users }: WantedState): Promise<undefined> {
@@ -115,7 +153,11 @@ async function planQuotas(context: ClusterContext, { quotas }: WantedState) {
     'ALTER_CONFIGS',
     alterations.map(({ entity }) => quotaEntityKey(entity)),
   )
-  return async () => (await admin.alterClientQuotas(alterations)).all()
+  const added = alterations.map(
+    ({ entity, ops }) => `the quota ${Object.keys(ops).join(', ')} of ${quotaEntityKey(entity)}`,
+  )
+  if (context.isSource) context.losses.push(...describeRevived(added, 'quotas'))
+  return { added, apply: async () => (await admin.alterClientQuotas(alterations)).all() }
 }
 
 async function planAcls(context: ClusterContext, { acls }: WantedState) {
@@ -131,7 +173,13 @@ async function planAcls(context: ClusterContext, { acls }: WantedState) {
   const missing = acls.filter((acl) => !keys.has(keyOf(acl)))
   if (missing.length === 0) return undefined
   demand(context, 'ALTER', principalsOf(missing))
-  return async () => {
+  const added = missing.map(
+    (acl) =>
+      `the ACL ${acl.permissionType} ${acl.principal} ${acl.operation} on ${acl.resourceType}:${acl.patternType}:${acl.resourceName} from ${acl.host}`,
+  )
+  const hadAll = context.isSource || (context.wasInUse && missing.length < acls.length)
+  if (hadAll) context.losses.push(...describeRevived(added, 'acls'))
+  const apply = async (): Promise<void> => {
     // A denial must not come after the permission that it limits.
     for (const isDenial of [true, false]) {
       const some = missing.filter(({ permissionType }) => (permissionType === 'DENY') === isDenial)
@@ -139,6 +187,14 @@ async function planAcls(context: ClusterContext, { acls }: WantedState) {
         if (error) throw error
     }
   }
+  return { added, apply }
+}
+
+/** `things` existed during the run, and the cluster has had them. */
+export function describeRevived(things: readonly string[], part: ClusterPart): string[] {
+  return things.map(
+    (thing) => `The deletion of ${thing}: the restore would bring it back (--without ${part}).`,
+  )
 }
 
 /** Warns of the keys that have another value. */

@@ -1,13 +1,36 @@
 import { Admin } from '@samsa/client'
 import type { Cluster } from '@samsa/client'
 import { writeShareStates } from '@samsa/operations/share-state'
-import { asError } from '@samsa/stdx'
+import { asError, listed } from '@samsa/stdx'
 import { commitOffsets, upTo } from '../group-offsets.ts'
 import type { GroupOffset } from '../group-offsets.ts'
 import { countGroups } from '../store/summaries.ts'
 import type { RestoreReport } from './restore-api.ts'
 import type { RestoredPartition } from './target-partition.ts'
-import type { Wanted } from './target-topic.ts'
+import { isUnfinished } from './target-topic.ts'
+import type { TargetTopic, Wanted } from './target-topic.ts'
+import type { Task } from './topic-restore.ts'
+
+/** A group with members takes no offsets, and would read the records while they are restored. */
+export async function findRunningGroups(admin: Admin, tasks: readonly Task[]): Promise<string[]> {
+  const saved = tasks.flatMap(({ wanted: { name, source }, found }) => {
+    const isFinished = found?.isInUse || (found && hasRecords(found) && !isUnfinished(found))
+    return isFinished || name !== source.name ? [] : source.groups.map(({ group }) => group)
+  })
+  if (saved.length === 0) return []
+  const ids = new Set(saved)
+  const running = (await admin.listGroups()).groups
+    .filter(({ groupId, state = 'Empty' }) => ids.has(groupId) && state !== 'Empty')
+    .map(({ groupId }) => groupId)
+  if (running.length === 0) return []
+  return [
+    `These groups have members here, so they would get no offsets and repeat their work. Stop them first (--no-groups): ${listed(running)}.`,
+  ]
+}
+
+function hasRecords({ partitions }: TargetTopic): boolean {
+  return partitions.some(({ endOffset }) => endOffset > 0)
+}
 
 /** The offsets of a group that must be translated. */
 export function offsetsIn({ offset, states = [], movedTo = offset }: GroupOffset): number[] {

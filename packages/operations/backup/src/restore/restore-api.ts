@@ -49,6 +49,8 @@ export interface RestoreReport {
     /** Whether the records have the offsets that they had. */
     hasSameOffsets: boolean
   }[]
+  /** The settings, ACLs, quotas and connectors that the cluster has got. */
+  readonly added: string[]
   readonly warnings: string[]
   /** Groups, settings, ACLs and quotas that the cluster has rejected. The restore can be repeated for them. */
   readonly failures: string[]

@@ -1,5 +1,7 @@
 import type { ObjectStore } from '@samsa/ports'
 import { listed } from '@samsa/stdx'
+import { CONNECT_GROUP, connectState, findConnectTopics, findState } from '@samsa/stdx/inventory'
+import type { StateResource } from '@samsa/stdx/inventory'
 import { BackupError } from '../backup-error.ts'
 import { upTo } from '../group-offsets.ts'
 import { buildChain, listChunks } from '../store/chunks.ts'
@@ -19,6 +21,10 @@ export interface TopicPlan {
   readonly groupsMs: number
   /** Whether the topic has got records between those two runs. */
   readonly hasGrown: boolean
+  /** Undefined for a topic of users. */
+  readonly state: StateResource | undefined
+  /** For a topic of Connect: the one with the offsets of its sources. */
+  readonly offsetsTopic: string | undefined
 }
 
 /**
@@ -38,6 +44,10 @@ export async function planRestore(
   const around = await Promise.all([earlier[0], later[0]].flatMap((run) => run?.read() ?? []))
   const known = [...new Set(around.flatMap(({ topics }) => topics.map(({ name }) => name)))].sort()
   const wanted = new Set(names ?? known)
+  const workers = [
+    ...[CONNECT_GROUP, `${CONNECT_GROUP}_java`, 'connect'].map((group) => connectState(group)),
+    ...findConnectTopics(around.flatMap((run) => run.cluster?.workerTopics ?? [])),
+  ]
   const plans: TopicPlan[] = []
   for (const name of new Set([...wanted, ...known])) {
     const before = await firstWith(earlier, (stored) => stored.name === name)
@@ -54,7 +64,15 @@ export async function planRestore(
     const hasGrown = topic.partitions.some(
       ({ endOffset }, index) => endOffset !== first.topic.partitions[index]?.endOffset,
     )
-    plans.push({ topic, runMs: after.runMs, groupsMs: first.runMs, hasGrown })
+    const worker = workers.find((resources) => findState('Topic', name, resources))
+    plans.push({
+      topic,
+      runMs: after.runMs,
+      groupsMs: first.runMs,
+      hasGrown,
+      state: findState('Topic', name, worker),
+      offsetsTopic: worker?.find(({ role }) => role === 'sourceOffsets')?.name,
+    })
   }
   return { plans: plans.slice(0, wanted.size), others: plans.slice(wanted.size) }
 }

@@ -1,15 +1,18 @@
 import { Admin } from '@samsa/client'
 import type { AclOperation, Cluster } from '@samsa/client'
-import { RESTORE_MARK } from '@samsa/config'
+import { DELAY_STATE_TOPIC, RESTORE_MARK } from '@samsa/config'
 import type { ObjectStore } from '@samsa/ports'
+import type { Record } from '@samsa/protocol'
 import { BackupError } from '../backup-error.ts'
+import { GROUPS_TOPIC } from '../cluster-state.ts'
 import { listTopicIds } from '../store/chunks.ts'
 import { retrying } from '../store/retrying-store.ts'
 import { firstWith, readRuns } from '../store/runs.ts'
-import type { ListedRun, RunTopic } from '../store/runs.ts'
+import type { ListedRun, Run, RunTopic } from '../store/runs.ts'
 import { portableConfigs } from '../topic-info.ts'
 import type { Configs } from '../topic-info.ts'
-import { planClusterRestore } from './cluster-restore.ts'
+import { describeRevived, planClusterRestore } from './cluster-restore.ts'
+import { findRunningGroups } from './group-restore.ts'
 import { canKeepOffsets } from './kept-offsets.ts'
 import type { RestoreOptions, RestoreReport } from './restore-api.ts'
 import { planRestore } from './restore-plan.ts'
@@ -17,27 +20,23 @@ import type { TopicPlan } from './restore-plan.ts'
 import { selectState } from './saved-state.ts'
 import { selectRecords } from './selection.ts'
 import type { Selection } from './selection.ts'
-import { planMerge } from './service-merge.ts'
-import type { Merge } from './service-merge.ts'
 import {
-  describeTaken,
-  findTargets,
-  findTopicState,
-  hasCommands,
-  stageOf,
-  STAGES,
-} from './service-topics.ts'
+  applyMerge,
+  canMerge,
+  describeEntries,
+  planMerge,
+  readSavedState,
+} from './service-merge.ts'
+import type { Merge } from './service-merge.ts'
+import { describeTaken, findTargets, isLeftOut, isOpen, stageOf, STAGES } from './service-topics.ts'
 import { withTopicIds } from './sql-commands.ts'
 import { isUnfinished } from './target-topic.ts'
 import type { Wanted } from './target-topic.ts'
 import { restoreTopic } from './topic-restore.ts'
 import type { Task, TopicContext } from './topic-restore.ts'
 
-/** A topic that the cluster has already, and the function that adds the saved state to it. */
-interface MergeTask {
-  readonly plan: TopicPlan
-  readonly merge: Merge
-}
+/** The last records in the topics of the registry and of Connect. */
+type Entries = ReadonlyMap<TopicPlan, readonly Record[]>
 
 /**
  * Creates the topics of a backup with their records, groups and settings, and without names also
@@ -56,58 +55,86 @@ export async function restore(
   const runs = (await readRuns(store)).filter(({ timeMs }) => timeMs <= (options.runMs ?? Infinity))
   const lastRun = runs.at(-1)
   if (lastRun === undefined) throw new BackupError(`${store.url} has no run at or before that time`)
-  const { plans: all, others } = await planRestore(store, runs, options.topics, options.atMs)
-  checkNames(all, options)
-  const { nodes, authorizedOperations } = await admin.describeCluster({
+  const planned = await planRestore(store, runs, options.topics, options.atMs)
+  checkNames(planned.plans, options)
+  const { nodes, clusterId, authorizedOperations } = await admin.describeCluster({
     includeAuthorizedOperations: true,
   })
   const may = (operation: AclOperation): boolean =>
     authorizedOperations?.includes(operation) !== false
-  const keepsOffsets = options.renumbers !== true && (await canKeepOffsets(cluster))
-  const report: RestoreReport = { topics: [], warnings: [], failures: [], losses: [] }
+  const isSamsa = await canKeepOffsets(cluster)
+  const keepsOffsets = isSamsa && options.renumbers !== true
+  const report: RestoreReport = { topics: [], added: [], warnings: [], failures: [], losses: [] }
   const { warnings } = report
   const losses: string[] = []
-  const wanted = all.map((plan) => ({
-    plan,
-    wanted: { ...resolveWanted(plan, options, nodes.length), keepsOffsets },
-  }))
-  const { tasks, shared, willExist } = await findTargets(cluster, wanted, options, {
+  const wanted = planned.plans
+    .filter((plan) => !isLeftOut(plan, options))
+    .map((plan) => ({
+      plan,
+      wanted: { ...resolveWanted(plan, options, nodes.length), keepsOffsets },
+    }))
+  const { tasks, shared, present } = await findTargets(cluster, wanted, options, {
     warnings,
     losses,
   })
-  const plans = [...tasks.map(({ plan }) => plan), ...shared]
-  for (const plan of plans) {
+  const isSource = isSameCluster(await lastRun.read(), clusterId, present)
+  const read = [...tasks.map(({ plan }) => plan), ...shared]
+  for (const plan of read) {
     losses.push(...(await listUnsaved(runs, plan, options)))
     warnings.push(...(await hintAtSameName(store, runs, plan.topic)))
   }
-  const atMs = options.atMs ?? Infinity
-  const skipsDamaged = options.skipsDamaged === true
-  const select = await selectRecords({ store, plans, others, atMs, skipsDamaged, report, losses })
-  const merges = await planMerges(cluster, shared, select, losses)
+  const select = await selectRecords({
+    store,
+    plans: read,
+    others: [...new Set([...planned.plans, ...planned.others]).difference(new Set(read))],
+    atMs: options.atMs ?? Infinity,
+    skipsDamaged: options.skipsDamaged === true,
+    report,
+    losses,
+  })
+  const entries = new Map<TopicPlan, Record[]>()
+  for (const plan of read.filter(canMerge))
+    entries.set(plan, await readSavedState(plan, select(plan, 0)))
+  const merges = await planMerges(cluster, shared, entries, isSource, losses)
+  const plans = [...tasks, ...merges].map(({ plan }) => plan)
+  const names = new Set(plans.map(({ topic }) => topic.name))
   const mayWriteShareStates = may('CLUSTER_ACTION')
   const state = await selectState(runs, {
+    admin,
     plans,
-    willExist,
+    entries,
+    isRestored: (topic) => names.has(topic) && options.names?.has(topic) !== true,
+    exists: (topic) => present.has(topic),
+    isSource,
     mayWriteShareStates,
     options,
     losses,
     warnings,
   })
+  if (options.groups !== false) losses.push(...(await findRunningGroups(admin, tasks)))
+  const wasInUse = tasks.some(({ found }) => found?.isInUse)
+  const hasScheduler = present.has(DELAY_STATE_TOPIC)
   const restoreState = await planClusterRestore(
-    { admin, may, report },
+    { admin, may, isSamsa, hasScheduler, isSource, wasInUse, report, losses },
     state,
     options.without ?? [],
-    losses,
   )
   report.losses.push(...acceptOrRefuse([...new Set(losses)], options))
   options.onStart?.(lastRun.timeMs)
-  await writeInOrder(cluster, tasks, merges, restoreState, {
-    select,
-    options,
-    report,
-    mayWriteShareStates,
-  })
+  const context = { select, options, report, mayWriteShareStates }
+  await writeInOrder(cluster, { tasks, merges, entries, restoreState }, context)
   return report
+}
+
+/** `topicIds` are those of the target. */
+function isSameCluster(
+  run: Run,
+  clusterId: string | null,
+  topicIds: ReadonlyMap<string, string | undefined>,
+): boolean {
+  const saved = run.cluster?.groupsTopicId
+  const isRebuilt = saved !== undefined && saved !== topicIds.get(GROUPS_TOPIC)
+  return clusterId === run.clusterId && !isRebuilt
 }
 
 function acceptOrRefuse(losses: string[], { acceptsLoss }: RestoreOptions): string[] {
@@ -121,34 +148,47 @@ function acceptOrRefuse(losses: string[], { acceptsLoss }: RestoreOptions): stri
 async function planMerges(
   cluster: Cluster,
   plans: readonly TopicPlan[],
-  select: Selection,
+  entries: Entries,
+  isSource: boolean,
   losses: string[],
-): Promise<MergeTask[]> {
-  const merges: MergeTask[] = []
+): Promise<Merge[]> {
+  const merges: Merge[] = []
   for (const plan of plans) {
-    const merge = await planMerge(cluster, plan.topic.name, () => select(plan, 0))
-    if (merge === undefined) losses.push(describeTaken(plan.topic.name))
-    else merges.push({ plan, merge })
+    const merge = await planMerge(cluster, plan, entries.get(plan) ?? [])
+    if (merge === undefined) {
+      losses.push(describeTaken(plan))
+      continue
+    }
+    // Compaction removes tombstones, but the cluster of the backup has had all keys.
+    const revived = describeEntries(isSource ? merge.missing : merge.deleted)
+    losses.push(...describeRevived(revived, stageOf(plan) === 'work' ? 'connectors' : 'schemas'))
+    merges.push(merge)
   }
   return merges
+}
+
+interface Steps {
+  readonly tasks: readonly Task[]
+  readonly merges: readonly Merge[]
+  readonly entries: Entries
+  readonly restoreState: () => Promise<void>
 }
 
 /** Schemas come before the records that need them. Connectors and queries start at once, so last. */
 async function writeInOrder(
   cluster: Cluster,
-  tasks: readonly Task[],
-  merges: readonly MergeTask[],
-  restoreState: () => Promise<void>,
+  { tasks, merges, entries, restoreState }: Steps,
   context: TopicContext,
 ): Promise<void> {
   const { report } = context
   const keptIds = new Map<string, string>()
   const select: Selection = (plan, partition) => {
     const batches = context.select(plan, partition)
-    return hasCommands(plan.topic.name) ? withTopicIds(batches, keptIds) : batches
+    return plan.state?.role === 'queries' ? withTopicIds(batches, keptIds) : batches
   }
+  let isRenumbered = false
   for (const stage of STAGES) {
-    const isDue = ({ plan }: { plan: TopicPlan }): boolean => stageOf(plan.topic.name) === stage
+    const isDue = ({ plan }: { plan: TopicPlan }): boolean => stageOf(plan) === stage
     if (stage === 'work') await restoreState()
     if (stage === 'work' && report.failures.length > 0) {
       for (const { plan } of [...merges, ...tasks].filter(isDue))
@@ -157,31 +197,52 @@ async function writeInOrder(
         )
       return
     }
-    for (const { plan, merge } of merges.filter(isDue)) {
-      const { name } = plan.topic
-      await merge.apply()
-      const { records, written } = merge
-      report.topics.push({
-        name,
-        source: name,
-        partitions: 1,
-        records,
-        written,
-        groups: 0,
-        hasSameOffsets: false,
-      })
-    }
+    for (const merge of merges.filter(isDue)) await restoreMerge(cluster, merge, entries, report)
     for (const task of tasks.filter(isDue)) {
+      const { plan } = task
+      const merge = await planLateMerge(cluster, task, entries)
+      if (merge !== undefined) {
+        await restoreMerge(cluster, merge, entries, report)
+        continue
+      }
       const id = await restoreTopic(cluster, task, { ...context, select })
-      if (id !== undefined) keptIds.set(task.plan.topic.topicId, id)
+      if (id === undefined) isRenumbered = true
+      else keptIds.set(plan.topic.topicId, id)
+      if (stage === 'work') report.added.push(...describeEntries(entries.get(plan) ?? []))
     }
   }
-  if (keptIds.size === tasks.length) return
-  for (const { name, source } of report.topics) {
-    const { offsets } = findTopicState(source) ?? {}
-    if (offsets !== undefined)
-      report.warnings.push(`${name} holds offsets that are not translated: ${offsets}.`)
-  }
+  for (const { plan, wanted } of isRenumbered ? tasks : [])
+    if (plan.state?.offsets !== undefined)
+      report.warnings.push(
+        `${wanted.name} holds offsets that are not translated: ${plan.state.offsets}.`,
+      )
+}
+
+/** A service that has started since the restore began has created its topic itself. */
+async function planLateMerge(
+  cluster: Cluster,
+  { plan, wanted, found }: Task,
+  entries: Entries,
+): Promise<Merge | undefined> {
+  const isNew = canMerge(plan) && found === undefined && wanted.name === plan.topic.name
+  if (!isNew || !(await isOpen(new Admin(cluster), wanted.name))) return undefined
+  const merge = await planMerge(cluster, plan, entries.get(plan) ?? [])
+  if (merge === undefined) throw new BackupError(describeTaken(plan))
+  return merge
+}
+
+async function restoreMerge(
+  cluster: Cluster,
+  merge: Merge,
+  entries: Entries,
+  report: RestoreReport,
+): Promise<void> {
+  const { plan, records, missing } = merge
+  const { name } = plan.topic
+  await applyMerge(cluster, merge, entries.get(plan) ?? [])
+  if (stageOf(plan) === 'work') report.added.push(...describeEntries(missing))
+  const counts = { partitions: 1, records, written: missing.length, groups: 0 }
+  report.topics.push({ name, source: name, ...counts, hasSameOffsets: false })
 }
 
 /** What the run of a topic could not save, and a restore therefore lacks. */

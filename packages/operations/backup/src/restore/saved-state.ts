@@ -1,20 +1,38 @@
 // Which of a cluster's state belongs to the topics of a restore, and what it would lack.
+import type { Admin } from '@samsa/client'
 import { DELAYED_DELIVERY_PREFIX, queueOf } from '@samsa/config'
 import { countFinished } from '@samsa/operations/share-state'
-import { counted, partitionName } from '@samsa/stdx'
+import type { Record } from '@samsa/protocol'
+import { counted, listed, partitionName } from '@samsa/stdx'
+import { SCHEMAS_TOPIC } from '@samsa/stdx/inventory'
 import { topicOfSetting } from '../cluster-state.ts'
 import type { ClusterState } from '../cluster-state.ts'
 import { deliveryTopicOf } from '../delay-queues.ts'
-import type { ListedRun } from '../store/runs.ts'
+import { readSchemaIds } from '../service-state.ts'
+import type { SchemaIds } from '../service-state.ts'
+import type { ListedRun, Run } from '../store/runs.ts'
 import type { WantedState } from './cluster-restore.ts'
 import type { RestoreOptions } from './restore-api.ts'
 import type { TopicPlan } from './restore-plan.ts'
+import {
+  checkApplications,
+  checkConnectors,
+  checkMovingGroups,
+  checkQueries,
+} from './saved-work.ts'
 
 export interface StateScope {
+  readonly admin: Admin
   /** All topics that are restored. */
   readonly plans: readonly TopicPlan[]
-  /** Whether the target will have a topic of this name. */
-  readonly willExist: (topic: string) => boolean
+  /** The last records in those of the registry and of Connect. */
+  readonly entries: ReadonlyMap<TopicPlan, readonly Record[]>
+  /** Whether this restore has the topic, under its own name. */
+  readonly isRestored: (topic: string) => boolean
+  /** Whether the target has a topic of this name already. */
+  readonly exists: (topic: string) => boolean
+  /** Whether the target is the cluster of the backup. */
+  readonly isSource: boolean
   readonly mayWriteShareStates: boolean
   readonly options: RestoreOptions
   readonly losses: string[]
@@ -31,28 +49,34 @@ export async function selectState(
     (await runs.find((run) => run.timeMs === timeMs)?.read())?.cluster
   const base = runs.findLast(({ timeMs }) => timeMs <= (options.atMs ?? Infinity)) ?? runs[0]
   const whole = options.topics === undefined ? await stateAt(base?.timeMs) : undefined
-  if (options.topics === undefined && whole === undefined)
-    scope.warnings.push(
-      'The run is of an older version, which saved no settings, ACLs, quotas or configs of groups. Set them again.',
-    )
+  if (options.topics === undefined && base !== undefined) checkRun(await base.read(), scope)
   const withGroups = options.groups !== false
   const settings = new Map<string, string>()
   const groupConfigs = new Map(Object.entries((withGroups && whole?.groupConfigs) || {}))
+  const schemas = new Map<string, SchemaIds>()
   addOmissions(whole, undefined, scope)
   for (const plan of plans) {
     const { name, groups } = plan.topic
     const state = await stateAt(plan.groupsMs)
     if (withGroups) checkShareGroups(plan, scope)
     checkQueue(plan, state, scope)
+    const ids = Object.entries(state?.schemas ?? {}).find(([topic]) => topic === name)?.[1]
+    if (ids !== undefined) schemas.set(name, ids)
     // Nothing reads a topic under its new name yet.
-    if (state === undefined || options.names?.has(name) === true) continue
+    if (options.names?.has(name) === true) continue
+    if (plan.state?.role === 'connectors')
+      await checkConnectors(plan, scope.entries.get(plan) ?? [], state, scope)
+    if (state === undefined) continue
+    if (plan.state?.role === 'queries') await checkQueries(plan, state, scope)
     addOmissions(state, name, scope)
     for (const [key, value] of settingsOf(plan, state, scope)) settings.set(key, value)
     for (const [group, configs] of Object.entries(state.groupConfigs))
       if (withGroups && groups.some((offset) => offset.group === group))
         groupConfigs.set(group, configs)
     checkApplications(plan, state, scope)
+    if (withGroups) checkMovingGroups(plan, state, scope)
   }
+  await checkSchemas(schemas, scope)
   const { users = {}, acls = [], quotas = [] } = whole ?? {}
   return {
     settings: Object.fromEntries(settings),
@@ -68,10 +92,10 @@ function addOmissions(
   topic: string | undefined,
   { options, losses }: StateScope,
 ): void {
-  for (const omission of state?.omissions ?? []) {
-    const isLeftOut = omission.part !== undefined && options.without?.includes(omission.part)
-    if (omission.topic === topic && !isLeftOut) losses.push(omission.message)
-  }
+  const leftOut = new Set<string | undefined>(options.without)
+  if (options.groups === false) leftOut.add('groups')
+  for (const omission of state?.omissions ?? [])
+    if (omission.topic === topic && !leftOut.has(omission.part)) losses.push(omission.message)
 }
 
 /** The switch of delayed delivery comes with the queue, whose records it releases. */
@@ -80,7 +104,8 @@ function settingsOf(plan: TopicPlan, state: ClusterState, scope: StateScope): [s
   const isDelayed = state.settings[DELAYED_DELIVERY_PREFIX + name] === 'true'
   if (
     isDelayed &&
-    !scope.willExist(queueOf(name)) &&
+    !scope.isRestored(queueOf(name)) &&
+    !scope.exists(queueOf(name)) &&
     !state.omissions.some(({ topic }) => topic === name)
   )
     scope.losses.push(`The delayed records of ${name} are not restored without ${queueOf(name)}.`)
@@ -122,27 +147,44 @@ function checkShareGroups({ topic }: TopicPlan, { mayWriteShareStates, losses }:
   }
 }
 
-/** The state of an application is only right together with the offsets of the same moment. */
-function checkApplications(plan: TopicPlan, state: ClusterState, scope: StateScope): void {
-  const { name, groups } = plan.topic
-  const { options, willExist, losses } = scope
-  for (const [id, topics] of Object.entries(state.applications)) {
-    const hasOffsets = options.groups !== false && groups.some(({ group }) => group === id)
-    const missing = topics.filter((topic) => !willExist(topic))
-    const twice = `The application ${id} may count records twice:`
-    if (hasOffsets && missing.length > 0)
+/** Its records have the ids of schemas, which mean something else in another registry. */
+async function checkSchemas(
+  needed: ReadonlyMap<string, SchemaIds>,
+  { admin, plans, exists, isSource, options, losses }: StateScope,
+): Promise<void> {
+  const areRestored = plans.some(({ state }) => state?.role === 'schemas')
+  if (needed.size === 0 || areRestored || options.without?.includes('schemas')) return
+  const subjects = exists(SCHEMAS_TOPIC)
+    ? await readSchemaIds(admin.cluster).catch(() => undefined)
+    : undefined
+  // Most users may not read them.
+  if (subjects === undefined && isSource) return
+  const present = new Map([...(subjects?.values() ?? [])].flatMap((ids) => Object.entries(ids)))
+  for (const [topic, ids] of needed) {
+    const missing = Object.keys(ids).filter((id) => present.get(id) !== ids[id])
+    if (missing.length > 0)
       losses.push(
-        `The application ${id} would continue without its state in ${missing.join(', ')}.`,
-      )
-    if (hasOffsets && groups.some(({ group, movedTo }) => group === id && movedTo !== undefined))
-      losses.push(
-        `${twice} it has committed while the run read the ends of its topics. Another --run may be exact.`,
-      )
-    if (!topics.includes(name)) continue
-    if (options.groups === false) losses.push(`${twice} it gets its state without its offsets.`)
-    else if (plan.hasGrown)
-      losses.push(
-        `${twice} its offsets are of the run ${new Date(plan.groupsMs).toISOString()}, and its state is of --at. With --run alone both fit.`,
+        `The records of ${topic} need schemas that are not restored, and not found in ${SCHEMAS_TOPIC} here (--without schemas). Their ids: ${listed(missing)}.`,
       )
   }
+}
+
+/** Without names a restore has the topics of one run, which may have been made with names. */
+function checkRun({ timeMs, wholeMs, earlierTopics = [], cluster }: Run, scope: StateScope): void {
+  const { options, losses } = scope
+  const parts = ['settings', 'users', 'acls', 'quotas'] as const
+  if (cluster === undefined && !parts.every((part) => options.without?.includes(part)))
+    losses.push(
+      `The run is of an older version, which saved no settings, users, ACLs or quotas (--without ${parts.join()}).`,
+    )
+  const whole = wholeMs === undefined || wholeMs === timeMs ? undefined : new Date(wholeMs)
+  if (whole !== undefined)
+    losses.push(
+      `The last run has only named topics, and no ACLs or quotas. Name the topics, or restore all with --run ${whole.toISOString()}.`,
+    )
+  const lacking = earlierTopics.filter(
+    (name) => !scope.plans.some((one) => one.topic.name === name),
+  )
+  if (lacking.length > 0)
+    losses.push(`Only earlier runs have these topics, so name them: ${listed(lacking)}.`)
 }

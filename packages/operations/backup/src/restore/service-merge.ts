@@ -1,83 +1,143 @@
 // A registry and a Connect worker write to their topics as soon as they start, so a new cluster is
 // never without them. Their state is the last value of each key, whatever its offset.
-import { Admin } from '@samsa/client'
+import { Admin, KafkaClientError, offsetsFor, Producer } from '@samsa/client'
 import type { Cluster } from '@samsa/client'
-import { apis, errorCodes } from '@samsa/protocol'
-import type { RecordBatch } from '@samsa/protocol'
-import { present } from '@samsa/stdx'
-import { withOnly } from '../batch-rebuilding.ts'
-import { atLeader, checkCode, readCommitted } from '../partition-requests.ts'
-import { describeTopics } from '../topic-info.ts'
-import { BatchPacker } from './batch-packer.ts'
-import { stateKeysOf } from './service-topics.ts'
-import { PRODUCE_BY_NAME } from './target-partition.ts'
+import { errorCodes } from '@samsa/protocol'
+import type { Record } from '@samsa/protocol'
+import { messageOf } from '@samsa/stdx'
+import { REGISTRY_GROUP, RESTORE_TRANSACTIONS } from '@samsa/stdx/inventory'
+import { BackupError } from '../backup-error.ts'
+import { readCommitted } from '../partition-requests.ts'
+import { parseValue, readLastRecords } from '../service-state.ts'
+import type { Batches } from '../service-state.ts'
+import type { TopicPlan } from './restore-plan.ts'
 
-type Batches = AsyncIterable<readonly RecordBatch[]>
+const READ_COMMITTED = 1
+const NOOP = { key: '{"keytype":"NOOP","magic":0}', value: null }
+/** The keys with state, unlike those of elections and tasks. */
+const SCHEMA_KEYS = /^(?!\{"keytype":"NOOP","magic":0\}$)/
+const CONNECTOR_KEYS = /^(connector|target-state|abandoned-slot)-/
+/** Only the limit of the topic counts. */
+const PRODUCER = { allowAutoCreateTopics: false, maxRequestSize: 16 * 1024 * 1024 }
 
 export interface Merge {
-  /** The number of keys in the backup, and of those that the target lacks. */
+  readonly plan: TopicPlan
+  /** The number of keys in the backup. */
   readonly records: number
-  readonly written: number
-  apply(): Promise<void>
+  /** The records of the keys that the target lacks. */
+  readonly missing: readonly Record[]
+  /** Those of them for which it has a tombstone. */
+  readonly deleted: readonly Record[]
+}
+
+export function canMerge({ state }: TopicPlan): boolean {
+  return state?.role === 'schemas' || state?.role === 'connectors'
+}
+
+/** The connectors and the versions of subjects among the records. */
+export function describeEntries(records: readonly Record[]): string[] {
+  return records.flatMap((record) => {
+    const connector = /^connector-(.*)/s.exec(String(record.key))?.[1]
+    if (connector !== undefined) return `the connector ${connector}`
+    const { subject, version, id } = parseValue(record)
+    return id === undefined ? [] : `version ${String(version)} of the subject ${String(subject)}`
+  })
+}
+
+/** The last values of the keys with state. */
+export async function readSavedState(plan: TopicPlan, source: Batches): Promise<Record[]> {
+  const records = await readLastRecords(source, keysOf(plan))
+  return [...records.values()].filter(({ value }) => value !== null)
 }
 
 /**
- * Plans to append the keys that the topic lacks. Undefined if it also has some of its own, since
- * two registries give the same id to different schemas.
+ * Compares the saved state with the topic. Undefined if that lacks keys and also has some of its
+ * own, since two registries give the same id to different schemas.
  */
 export async function planMerge(
   cluster: Cluster,
-  topic: string,
-  source: () => Batches,
+  plan: TopicPlan,
+  saved: readonly Record[],
 ): Promise<Merge | undefined> {
-  const keys = present(stateKeysOf(topic), 'only the topics of these services are merged')
-  const saved = await readLastValues(source(), keys)
-  const own = await readLastValues(readCommitted(cluster, { topic, partition: 0 }), keys)
-  const isIn = (values: typeof saved, [key, { value }]: [string, LastValue]): boolean =>
-    values.get(key)?.value === value
-  const missing = new Set([...saved].flatMap((entry) => (isIn(own, entry) ? [] : entry[1].offset)))
-  if (missing.size > 0 && ![...own].every((entry) => isIn(saved, entry))) return undefined
-  const apply = async (): Promise<void> => {
-    const [info] = await describeTopics(new Admin(cluster), [topic])
-    const packed: RecordBatch[] = []
-    const maxBytes = Number(info?.effectiveConfigs['max.message.bytes'] ?? Infinity)
-    const packer = new BatchPacker(maxBytes, (batch) => packed.push(batch))
-    for await (const batches of source())
-      for (const batch of batches.flatMap((some) => withOnly(some, (at) => missing.has(at)) ?? []))
-        packer.add(batch, 0)
-    packer.flush()
-    for (const batch of packed) await append(cluster, topic, batch)
+  const chunks = readCommitted(cluster, { topic: plan.topic.name, partition: 0 })
+  const own = await readLastRecords(chunks, keysOf(plan))
+  const ownValue = ({ key }: Record) => own.get(String(key))?.value
+  const missing = saved.filter((record) => String(ownValue(record)) !== String(record.value))
+  const ownCount = [...own.values()].filter(({ value }) => value !== null).length
+  if (missing.length > 0 && ownCount > saved.length - missing.length) return undefined
+  const deleted = missing.filter((record) => ownValue(record) === null)
+  return { plan, records: saved.length, missing, deleted }
+}
+
+/**
+ * Appends the missing records in one transaction, which hides all later ones from readers. It is
+ * committed only if the records before it still give the same plan. Otherwise it throws.
+ */
+export async function applyMerge(
+  cluster: Cluster,
+  { plan, missing }: Merge,
+  saved: readonly Record[],
+): Promise<void> {
+  if (missing.length === 0) return
+  const topic = plan.topic.name
+  const isRegistry = plan.state?.role === 'schemas'
+  const checkUnchanged = async (): Promise<void> => {
+    const now = await planMerge(cluster, plan, saved)
+    if (
+      now?.missing.length !== missing.length ||
+      now.missing.some((one, at) => one !== missing[at])
+    )
+      throw new BackupError('Its service has changed it during the restore.')
   }
-  return { records: saved.size, written: missing.size, apply }
+  const transactionalId = isRegistry ? await findRegistryId(cluster) : RESTORE_TRANSACTIONS
+  try {
+    await using producer = new Producer(cluster, { ...PRODUCER, transactionalId })
+    await producer.initTransactions()
+    // Other software also reads records that are aborted.
+    await checkUnchanged()
+    const written = await producer.transaction(async () => {
+      const sent = await producer.sendAll(inSafeOrder(missing).map((one) => toOutgoing(topic, one)))
+      await checkUnchanged()
+      return sent
+    })
+    await awaitStable(cluster, topic, written.at(-1)?.offset ?? -1)
+    if (!isRegistry) return
+    // Karapace does not become ready on a topic that ends with a marker.
+    await using plain = new Producer(cluster, PRODUCER)
+    await plain.send({ topic, ...NOOP })
+  } catch (cause) {
+    throw new BackupError(`Cannot add the saved state to ${topic}: ${messageOf(cause)}`, { cause })
+  }
 }
 
-interface LastValue {
-  readonly offset: number
-  readonly value: string
+function keysOf({ state }: TopicPlan): RegExp {
+  return state?.role === 'schemas' ? SCHEMA_KEYS : CONNECTOR_KEYS
 }
 
-async function readLastValues(chunks: Batches, keys: RegExp): Promise<Map<string, LastValue>> {
-  const values = new Map<string, LastValue>()
-  for await (const batches of chunks)
-    for (const batch of batches.filter(({ isControlBatch }) => !isControlBatch))
-      for (const { key, value, offset } of batch.records()) {
-        if (!keys.test(String(key))) continue
-        if (value === null) values.delete(String(key))
-        else values.set(String(key), { offset, value: String(value) })
-      }
-  return values
+/**
+ * A registry writes under the id of its group. Taking that id fences it, so it cannot commit a
+ * schema id that it has chosen without knowing the restored ones.
+ */
+async function findRegistryId(cluster: Cluster): Promise<string> {
+  const { groups } = await new Admin(cluster).listGroups()
+  const [only, other] = groups.filter(({ protocolType }) => protocolType === 'sr')
+  return only !== undefined && other === undefined ? only.groupId : REGISTRY_GROUP
 }
 
-/** A batch that is written twice sets the same values again. */
-async function append(cluster: Cluster, topic: string, batch: RecordBatch): Promise<void> {
-  const place = { topic, partition: 0 }
-  batch.setBaseOffset(0)
-  batch.setProducerState(-1, -1, -1, false)
-  const topicData = [{ name: topic, partitionData: [{ index: 0, records: batch.bytes }] }]
-  const request = { acks: -1, timeoutMs: cluster.requestTimeoutMs, topicData }
-  await atLeader(cluster, place, async (connection) => {
-    const { responses } = await connection.call(apis.Produce, request, PRODUCE_BY_NAME)
-    const response = responses[0]?.partitionResponses[0]
-    checkCode(response?.errorCode ?? errorCodes.UNKNOWN_SERVER_ERROR, place, response?.errorMessage)
+/** A worker starts a connector whose target state it does not know yet. */
+function inSafeOrder(records: readonly Record[]): Record[] {
+  const isConnector = ({ key }: Record): number => Number(String(key).startsWith('connector-'))
+  return records.toSorted((a, b) => isConnector(a) - isConnector(b))
+}
+
+function toOutgoing(topic: string, { key, value, headers, timestamp }: Record) {
+  return { topic, partition: 0, key, value, headers, timestampMs: timestamp }
+}
+
+/** The marker of a transaction is written after its commit has returned. */
+function awaitStable(cluster: Cluster, topic: string, offset: number): Promise<void> {
+  return cluster.retrying(`the end of a transaction in ${topic}`, async () => {
+    const ends = await offsetsFor(cluster, topic, [0], 'latest', READ_COMMITTED)
+    if ((ends.get(0) ?? 0) <= offset) throw new KafkaClientError(errorCodes.OFFSET_NOT_AVAILABLE)
   })
 }

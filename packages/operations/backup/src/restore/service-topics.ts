@@ -1,93 +1,98 @@
 // The topics of services. A cluster that runs those has its own, with the same names.
 import { Admin } from '@samsa/client'
 import type { Cluster } from '@samsa/client'
-import { connectState, findState } from '@samsa/stdx/inventory'
-import type { StateResource } from '@samsa/stdx/inventory'
 import { BackupError } from '../backup-error.ts'
 import { describeTopics } from '../topic-info.ts'
 import type { RestoreOptions } from './restore-api.ts'
 import type { TopicPlan } from './restore-plan.ts'
+import { canMerge } from './service-merge.ts'
 import { inspectTarget, isUnfinished } from './target-topic.ts'
 import type { Task } from './topic-restore.ts'
 
 /** The order of a restore. `work` are the topics that make a service start connectors or queries. */
 export const STAGES = ['schemas', 'records', 'work'] as const
 
-/** The topics of a Connect worker that runs by itself, under their usual names. */
-const OF_WORKER = connectState('connect').filter(({ type }) => type === 'Topic')
-
-export function findTopicState(name: string): StateResource | undefined {
-  return findState('Topic', name) ?? OF_WORKER.find((state) => state.name === name)
+export function stageOf({ state }: TopicPlan): (typeof STAGES)[number] {
+  if (state?.role === 'schemas') return 'schemas'
+  return state?.role === 'queries' || state?.role === 'connectors' ? 'work' : 'records'
 }
 
-export function hasCommands(topic: string): boolean {
-  return findTopicState(topic)?.component === 'sql' && topic.endsWith('commands')
+export function isLeftOut({ state }: TopicPlan, { without = [] }: RestoreOptions): boolean {
+  if (state?.role === 'schemas') return without.includes('schemas')
+  return state?.component.startsWith('connect') === true && without.includes('connectors')
 }
 
-function hasConnectors(topic: string): boolean {
-  const { component = '' } = findTopicState(topic) ?? {}
-  return component.startsWith('connect') && topic.endsWith('-configs')
+export function describeTaken({ topic, state }: TopicPlan): string {
+  return `${topic.name} holds ${state?.holds}, and this cluster has its own there. To replace that, stop the service and delete the topic.`
 }
 
-export function stageOf(topic: string): (typeof STAGES)[number] {
-  if (findTopicState(topic)?.component === 'registry') return 'schemas'
-  return hasCommands(topic) || hasConnectors(topic) ? 'work' : 'records'
-}
-
-/** For a topic that can be merged: its keys with state, unlike those of elections and tasks. */
-export function stateKeysOf(topic: string): RegExp | undefined {
-  if (stageOf(topic) === 'schemas') return /^(?!\{"keytype":"NOOP","magic":0\}$)/
-  return hasConnectors(topic) ? /^(connector|target-state|abandoned-slot)-/ : undefined
-}
-
-export function describeTaken(name: string): string {
-  const holds = findTopicState(name)?.holds ?? 'the state of a service'
-  return `${name} holds ${holds}, and this cluster has its own there. To replace that, stop the service and delete the topic.`
+/** Whether the topic exists, and is not that of a restore which was interrupted. */
+export async function isOpen(admin: Admin, name: string): Promise<boolean> {
+  const exists = (await admin.listTopics()).some((topic) => topic.name === name)
+  return exists && !(await describeTopics(admin, [name])).some(isUnfinished)
 }
 
 export interface Targets {
   readonly tasks: Task[]
   /** The topics that exist here, and may take the saved state beside their own records. */
   readonly shared: TopicPlan[]
-  readonly willExist: (topic: string) => boolean
+  /** The ids of the topics that the cluster has, by name. */
+  readonly present: ReadonlyMap<string, string | undefined>
 }
 
-/** Throws if a topic is in use. Without names, that of a service is left out instead. */
+/** Throws if a named topic is in use. Without names it is left out, which is a loss. */
 export async function findTargets(
   cluster: Cluster,
-  topics: readonly Omit<Task, 'exists'>[],
+  topics: readonly Omit<Task, 'found'>[],
   options: RestoreOptions,
   { warnings, losses }: { readonly warnings: string[]; readonly losses: string[] },
 ): Promise<Targets> {
   const admin = new Admin(cluster)
   const listed = await admin.listTopics({ includeInternal: true })
-  const present = new Set(listed.map(({ name }) => name))
-  const tasks: Task[] = []
+  const present = new Map(listed.map(({ name, topicId }) => [name, topicId]))
+  const inspect = async (task: Omit<Task, 'found'>, isRepeated: boolean) => ({
+    ...task,
+    found: present.has(task.wanted.name)
+      ? await inspectTarget(cluster, admin, task.wanted, isRepeated).catch(asRejection)
+      : undefined,
+  })
+  const inspected: Awaited<ReturnType<typeof inspect>>[] = []
   const shared: TopicPlan[] = []
-  for (const { plan, wanted } of topics) {
+  for (const task of topics) {
+    const { plan, wanted } = task
     const { name } = wanted
-    const isOfService = name.startsWith('_') || OF_WORKER.some((state) => state.name === name)
     const isShared =
-      isOfService &&
+      isOfService(plan) &&
       present.has(name) &&
       name === plan.topic.name &&
       !(await describeTopics(admin, [name])).some(isUnfinished)
-    const isOptional = isShared && options.topics === undefined
     const isNeeded =
-      (findTopicState(name)?.kind ?? 'essential') === 'essential' &&
+      (plan.state?.kind ?? 'essential') === 'essential' &&
       plan.topic.partitions.some(({ endOffset }) => endOffset > 0)
-    if (isShared && stateKeysOf(name) !== undefined) shared.push(plan)
-    else if (isOptional && !isNeeded)
+    if (isShared && canMerge(plan)) shared.push(plan)
+    else if (isShared && options.topics === undefined && !isNeeded)
       warnings.push(`${name} was left out, because this cluster has it already.`)
-    else
-      try {
-        if (present.has(name)) await inspectTarget(cluster, admin, wanted)
-        tasks.push({ plan, wanted, exists: present.has(name) })
-      } catch (error) {
-        if (!isOptional || !(error instanceof BackupError)) throw error
-        losses.push(describeTaken(name))
-      }
+    else inspected.push(await inspect(task, false))
   }
-  const created = new Set(tasks.map(({ wanted }) => wanted.name))
-  return { tasks, shared, willExist: (topic) => present.has(topic) || created.has(topic) }
+  const isRepeated = inspected.some(
+    ({ found }) => !(found instanceof Error) && found?.partitions.some((one) => one.lastBatch),
+  )
+  const tasks: Task[] = []
+  for (const first of inspected) {
+    const mayBeOurs = isRepeated && first.found instanceof Error
+    const { plan, wanted, found } = mayBeOurs ? await inspect(first, true) : first
+    if (!(found instanceof Error)) tasks.push({ plan, wanted, found })
+    else if (options.topics !== undefined) throw found
+    else losses.push(plan.state?.reserved ? describeTaken(plan) : found.message)
+  }
+  return { tasks, shared, present }
+}
+
+function isOfService({ topic, state }: TopicPlan): boolean {
+  return topic.name.startsWith('_') || state?.reserved !== undefined
+}
+
+function asRejection(error: unknown): BackupError {
+  if (error instanceof BackupError) return error
+  throw error
 }

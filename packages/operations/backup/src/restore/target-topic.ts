@@ -3,7 +3,9 @@ import type { Admin, Cluster, TopicPartition } from '@samsa/client'
 import { RESTORE_MARK } from '@samsa/config'
 import { sleep } from '@samsa/ports'
 import { crc32c, MetadataRequest, MetadataResponse, RESTORED_BATCHES } from '@samsa/protocol'
+import type { RecordBatch } from '@samsa/protocol'
 import { partitionName } from '@samsa/stdx'
+import { findState } from '@samsa/stdx/inventory'
 import { BackupError } from '../backup-error.ts'
 import { fetchBatchAt } from '../partition-requests.ts'
 import { sideBySide } from '../side-by-side.ts'
@@ -45,54 +47,101 @@ export interface Wanted {
 }
 
 export interface TargetTopic extends TopicInfo {
+  /** Whether it has newer records behind those of an earlier attempt. `partitions` end before them. */
+  readonly isInUse: boolean
   readonly partitions: readonly TargetPartition[]
   readonly keepsOffsets: boolean
 }
 
 /**
- * Reads a topic that exists. Throws unless it is empty or has only records of a restore of the same
- * source.
+ * Reads a topic that exists. Throws unless it is empty, has only records of a restore of the same
+ * source, or has come into use after such a restore had finished it. `isRepeated` says that other
+ * topics show such a restore, which this one cannot if it has no record of it left.
  */
 export async function inspectTarget(
   cluster: Cluster,
   admin: Admin,
   wanted: Wanted,
+  isRepeated: boolean,
 ): Promise<TargetTopic> {
   const { name, source } = wanted
   const [info] = (await describeTopics(admin, [name])) as [TopicInfo]
-  const advice = `Delete it, or restore under another name with --rename ${source.name}=NAME.`
   if (info.partitionCount !== source.partitions.length) {
     throw new BackupError(
-      `The topic ${name} exists with ${info.partitionCount} partitions, not ${source.partitions.length}. ${advice}`,
+      `The topic ${name} exists with ${info.partitionCount} partitions, not ${source.partitions.length}. ${adviceFor(wanted)}`,
     )
   }
   const rangeOf = await offsetRanges(admin, partitionsOf(info))
-  const inspect = async (
-    place: TopicPartition,
-    { startOffset, endOffset }: OffsetRange,
-  ): Promise<TargetPartition> => {
+  const savedEnd = ({ partition }: TopicPartition): number =>
+    source.partitions[partition]?.endOffset ?? 0
+  const used: TargetPartition[] = []
+  const partitions = await sideBySide(partitionsOf(info), async (place) => {
+    const { startOffset, endOffset } = rangeOf(place)
     const isEmpty = endOffset === 0 || (startOffset === endOffset && isUnfinished(info))
     if (isEmpty) return { ...place, startOffset, endOffset, lastBatch: undefined }
-    const lastBatch = await fetchBatchAt(cluster, place, endOffset - 1)
-    const isRenumbered =
-      lastBatch?.producerId === producerIdFor(source, false) &&
-      lastBatch.lastSequence === (endOffset - 1) % SEQUENCES
-    if (!isRenumbered && lastBatch?.producerId !== producerIdFor(source, true)) {
-      throw new BackupError(
-        `The topic ${name} exists, and ${partitionName(place)} has been written to. ${advice}`,
-      )
-    }
-    return { ...place, startOffset, endOffset, lastBatch }
+    const lastBatch = await findLastRestored(cluster, place, rangeOf(place), source)
+    const restoredEnd = lastBatch?.nextOffset ?? savedEnd(place)
+    const partition = { ...place, startOffset, endOffset: restoredEnd, lastBatch }
+    if (lastBatch?.nextOffset !== endOffset) used.push(partition)
+    return partition
+  })
+  const isTrimmed = findState('Topic', source.name)?.isTrimmed === true
+  const hasProof = isRepeated || partitions.some(({ lastBatch }) => lastBatch)
+  const isFinished = (partition: TargetPartition): boolean => {
+    const { lastBatch, startOffset, endOffset } = partition
+    // With new offsets, only counting the saved records tells where the restore ends.
+    if (lastBatch?.producerId === producerIdFor(source, false)) return true
+    const hasTrace = lastBatch !== undefined || endOffset === 0
+    const isPassedOn = isTrimmed && startOffset >= endOffset
+    return endOffset === savedEnd(partition) && (hasTrace || isPassedOn)
   }
-  const partitions = await sideBySide(partitionsOf(info), (place) => inspect(place, rangeOf(place)))
+  const [first] = used.sort((a, b) => a.partition - b.partition)
+  const isInUse = first !== undefined
+  if (isInUse && (isUnfinished(info) || !hasProof || !partitions.every(isFinished)))
+    throw writtenTo(wanted, first)
   // An earlier attempt is continued in its own way.
   const lastBatch = partitions.find((partition) => partition.lastBatch)?.lastBatch
   const keepsOffsets = isUnfinished(info)
     ? temporaryConfigs(info) === WHILE_KEEPING_OFFSETS
     : lastBatch && lastBatch.producerId === producerIdFor(source, true)
-  const target = { ...info, partitions, keepsOffsets: keepsOffsets ?? wanted.keepsOffsets }
-  checkRoomForMark(target, wanted)
+  const target = { ...info, isInUse, partitions, keepsOffsets: keepsOffsets ?? wanted.keepsOffsets }
+  if (!isInUse) checkRoomForMark(target, wanted)
   return target
+}
+
+export function writtenTo(wanted: Wanted, place: TopicPartition): BackupError {
+  return new BackupError(
+    `The topic ${wanted.name} exists, and ${partitionName(place)} has been written to. ${adviceFor(wanted)}`,
+  )
+}
+
+function adviceFor({ source }: Wanted): string {
+  return `Restore under another name with --rename ${source.name}=NAME, or delete it if you do not need its records.`
+}
+
+/** The batches of a restore come before all others, so a binary search finds the last of them. */
+async function findLastRestored(
+  cluster: Cluster,
+  place: TopicPartition,
+  { startOffset, endOffset }: OffsetRange,
+  source: RunTopic,
+): Promise<RecordBatch | undefined> {
+  const restoredAt = async (offset: number): Promise<RecordBatch | undefined> => {
+    const batch = await fetchBatchAt(cluster, place, offset)
+    const isRenumbered =
+      batch?.producerId === producerIdFor(source, false) &&
+      batch.lastSequence === batch.lastOffset % SEQUENCES
+    return isRenumbered || batch?.producerId === producerIdFor(source, true) ? batch : undefined
+  }
+  if (startOffset === endOffset) return undefined
+  let last = (await restoredAt(endOffset - 1)) ?? (await restoredAt(startOffset))
+  for (let limit = endOffset - 1; last !== undefined && last.nextOffset < limit;) {
+    const middle = Math.floor((last.nextOffset + limit) / 2)
+    const batch = await restoredAt(middle)
+    if (batch === undefined) limit = middle
+    else last = batch
+  }
+  return last
 }
 
 /** After an interruption nothing would remember the value that the mark has replaced. */

@@ -1,5 +1,5 @@
 import { Admin } from '@samsa/client'
-import type { Cluster } from '@samsa/client'
+import type { Cluster, TopicPartition } from '@samsa/client'
 import { RESTORE_MARK } from '@samsa/config'
 import { sumOf } from '@samsa/stdx'
 import { BackupError } from '../backup-error.ts'
@@ -23,13 +23,15 @@ import {
   overrideConfigs,
   producerIdFor,
   temporaryConfigs,
+  writtenTo,
 } from './target-topic.ts'
 import type { TargetTopic, Wanted } from './target-topic.ts'
 
 export interface Task {
   readonly plan: TopicPlan
   readonly wanted: Wanted
-  readonly exists: boolean
+  /** The topic as it was before the restore has begun; undefined if it did not exist. */
+  readonly found: TargetTopic | undefined
 }
 
 export interface TopicContext {
@@ -45,27 +47,31 @@ export interface TopicContext {
  */
 export async function restoreTopic(
   cluster: Cluster,
-  { plan, wanted, exists }: Task,
+  { plan, wanted, found: before }: Task,
   { select, options, report, mayWriteShareStates }: TopicContext,
 ): Promise<string | undefined> {
   const admin = new Admin(cluster)
   const { name, source } = wanted
+  const exists = before !== undefined
   const unknown = exists ? [] : await createTarget(cluster, admin, wanted)
   if (unknown.length > 0)
     report.warnings.push(
       `${name} lacks configs that this cluster does not know: ${unknown.join(', ')}.`,
     )
   // The topics before this one may have taken hours, in which it may have come into use.
-  const inspected = await inspectTarget(cluster, admin, wanted)
+  const inspected = await inspectTarget(cluster, admin, wanted, before?.isInUse === true)
   const found = exists ? await overrideConfigs(admin, inspected, wanted) : inspected
   const temporary = Object.keys(temporaryConfigs(found))
-  const defaults = await keepSavedDefaults(admin, wanted, temporary)
+  const defaults = found.isInUse
+    ? { before: {}, after: {}, warnings: [] }
+    : await keepSavedDefaults(admin, wanted, temporary)
   report.warnings.push(...defaults.warnings)
   const target = { ...found, effectiveConfigs: { ...found.effectiveConfigs, ...defaults.before } }
   const saved = options.groups === false ? [] : source.groups
   const groups = mayWriteShareStates ? saved : saved.map((group) => ({ ...group, states: [] }))
   let marking: Promise<void> | undefined
-  const beforeWrite = async (): Promise<void> => {
+  const beforeWrite = async (place: TopicPartition): Promise<void> => {
+    if (target.isInUse) throw writtenTo(wanted, place)
     if (!target.keepsOffsets) checkKeepsTimestamps(target)
     else if (!isUnfinished(target)) await (marking ??= markTarget(admin, name))
   }
@@ -82,7 +88,7 @@ export async function restoreTopic(
       groupOffsets: groups
         .filter((group) => group.partition === partition.partition)
         .flatMap(offsetsIn),
-      beforeWrite,
+      beforeWrite: () => beforeWrite(partition),
       onProgress: options.onProgress,
     }),
   ).catch(async (error: unknown) => {
@@ -117,11 +123,15 @@ function checkKeepsTimestamps({ name, effectiveConfigs }: TargetTopic): void {
 
 function* listWarnings(
   { topic, runMs, groupsMs }: TopicPlan,
-  { name, effectiveConfigs, partitions: found }: TargetTopic,
+  { name, effectiveConfigs, isInUse, partitions: found }: TargetTopic,
   partitions: readonly RestoredPartition[],
   { atMs, groups }: RestoreOptions,
   nowMs: number,
 ): Generator<string, void> {
+  if (isInUse) {
+    yield `${name} was restored before, and has come into use. It stays as it is.`
+    return
+  }
   if (partitions.some(({ hasSameOffsets }) => !hasSameOffsets))
     yield `The records of ${name} have new offsets. Those that an application keeps outside its group are not translated.`
   const retentionMs =

@@ -20,6 +20,10 @@ export interface Run {
   readonly topics: readonly RunTopic[]
   readonly problems?: readonly Problem[]
   readonly cluster?: ClusterState
+  /** The last run of all topics, which may be this one. */
+  readonly wholeMs?: number | undefined
+  /** In a run of named topics: the others that were saved since then. */
+  readonly earlierTopics?: readonly string[]
 }
 
 /** Something that a run has not saved, or that has changed the history of a topic. */

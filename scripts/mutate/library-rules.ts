@@ -464,7 +464,7 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
     { line: 'All writes of one turn', heldBy: 'network.test.ts' },
     {
       line: 'Timers do not wait',
-      faults: [{ file: 'clock.ts', code: 'if (pending.has(timer)) timer.fire()', broken: '{}' }],
+      faults: [{ file: 'clock.ts', code: 'of due) timer.fire()', broken: 'of due) {}' }],
     },
     {
       line: 'A network thread reads ahead',

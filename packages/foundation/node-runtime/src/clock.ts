@@ -14,7 +14,7 @@ const LONGEST_LEG_MS = 0x7fff_ffff
 /** A turn of the loop that lasts longer than this fires timers between its reads. */
 const LONG_TURN_MS = 20
 /** Marking the start of a turn costs an immediate, which is too much for every small request. */
-const MARK_INTERVAL_MS = 2
+const MARK_INTERVAL_MS = 10
 
 /** A timeout that is this late waits as long again, up to `MAX_GRACE_MS`. */
 const LATE_MS = 50
@@ -22,31 +22,43 @@ const MAX_GRACE_MS = 1000
 /** The loop may be blocked again during that wait. A dead peer must still time out. */
 const MAX_GRACES = 5
 
-/** Timers that have neither fired nor been cancelled. */
-const pending = new Set<NodeTimer>()
+/**
+ * Timers that have neither fired nor been cancelled. The discarded tables of a Set would keep many
+ * others, with all that their callbacks hold, until the next full garbage collection.
+ */
+const pending: NodeTimer[] = []
 
 class NodeTimer implements Timer {
   readonly dueMs: number
   readonly #fire: () => void
+  /** Its place in `pending`, or -1. */
+  #index: number
   #timeout: NodeJS.Timeout | undefined
   #immediate: NodeJS.Immediate | undefined
 
   constructor(delayMs: number, fire: () => void) {
     this.dueMs = performance.now() + delayMs
     this.#fire = fire
-    pending.add(this)
+    this.#index = pending.push(this) - 1
     // setTimeout would wait a whole millisecond.
     if (delayMs <= 0) this.#immediate = setImmediate(() => this.fire())
     else this.#wait(delayMs)
   }
 
   cancel(): void {
-    pending.delete(this)
+    if (this.#index < 0) return
+    const last = pending.pop()
+    if (last !== undefined && last !== this) {
+      pending[this.#index] = last
+      last.#index = this.#index
+    }
+    this.#index = -1
     if (this.#timeout !== undefined) clearTimeout(this.#timeout)
     if (this.#immediate !== undefined) clearImmediate(this.#immediate)
   }
 
   fire(): void {
+    if (this.#index < 0) return
     this.cancel()
     this.#fire()
   }
@@ -98,9 +110,6 @@ export function keepTime(): void {
   }
   if (nowMs - turnStartedMs < LONG_TURN_MS) return
   turnStartedMs = nowMs
-  const due: NodeTimer[] = []
-  for (const timer of pending) if (timer.dueMs <= nowMs) due.push(timer)
-  due.sort((a, b) => a.dueMs - b.dueMs)
-  // A timer may have cancelled a later one.
-  for (const timer of due) if (pending.has(timer)) timer.fire()
+  const due = pending.filter(({ dueMs }) => dueMs <= nowMs).sort((a, b) => a.dueMs - b.dueMs)
+  for (const timer of due) timer.fire()
 }

@@ -127,9 +127,8 @@ export class NodeConnection implements Connection {
       return true
     }
     const [only] = chunks
-    const isAlone =
-      isLast && chunks.length === 1 && released === undefined && this.#queuedBytes === 0
-    if (isAlone && isBytes(only) && this.#keepsUp) this.#writeNow(only)
+    const isAlone = isLast && chunks.length === 1 && this.#queuedBytes === 0
+    if (isAlone && isBytes(only) && this.#keepsUp) this.#writeNow(only, released)
     else this.#enqueue(chunks, released)
     const keepsUp = this.#keepsUp
     if (!keepsUp) this.#awaitsDrain = true
@@ -140,10 +139,14 @@ export class NodeConnection implements Connection {
    * Without a callback, a write that the kernel takes at once needs no `process.nextTick`. That
    * matters for small responses.
    */
-  #writeNow(bytes: Uint8Array): void {
+  #writeNow(bytes: Uint8Array, released: Released | undefined): void {
     const socket = this.#socket
     socket.write(bytes)
-    if (socket.writableLength > 0) socket.write(NO_BYTES, () => this.#maybeDrained())
+    if (socket.writableLength === 0) return released?.(!socket.writable)
+    socket.write(NO_BYTES, (error) => {
+      released?.(Boolean(error) || socket.destroyed)
+      this.#maybeDrained()
+    })
   }
 
   #enqueue(chunks: readonly OutgoingBytes[], released: Released | undefined): void {

@@ -1,4 +1,10 @@
-import { apiKeys, decodeMessage, decodeResponseHeader, encodeRequestFrame } from '@samsa/protocol'
+import {
+  apiKeys,
+  decodeMessage,
+  decodeResponseHeader,
+  encodeRequestFrame,
+  readInt32,
+} from '@samsa/protocol'
 import type { Input, Message, MessageSchema } from '@samsa/protocol'
 import type {
   Clock,
@@ -387,7 +393,7 @@ export class RpcClient {
     // During authentication the write may lack some of these requests. The first one after it
     // reports them all.
     if (this.#unwritten.length > 0 && this.#held === undefined) this.#writeAndReport(chunks)
-    else if (chunks.length > 0) this.#connection.write(chunks)
+    else if (chunks.length > 0) this.#connection.write(chunks, undefined, true)
   }
 
   #writeAndReport(chunks: readonly Uint8Array[]): void {
@@ -443,8 +449,7 @@ export class RpcClient {
     this.#traffic.responses++
     this.#traffic.incomingBytes += 4 + frame.length
     const first = this.#pending.shift()
-    const correlationId =
-      frame.byteLength < 4 ? undefined : new DataView(frame.buffer, frame.byteOffset, 4).getInt32(0)
+    const correlationId = frame.byteLength < 4 ? undefined : readInt32(frame, 0)
     if (first === undefined || correlationId !== first.correlationId) {
       if (first !== undefined) this.#pending.unshift(first)
       this.#end(

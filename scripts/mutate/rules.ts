@@ -628,6 +628,32 @@ export const rules: Readonly<Record<string, readonly Rule[]>> = {
       ],
     },
     {
+      line: 'A fetch session skips a partition only',
+      faults: [
+        {
+          file: 'replicas/partitions/partition.ts',
+          code: 'if (log !== undefined) log.observer = this',
+          broken: '',
+        },
+        { file: 'handlers/001-fetch.ts', code: 'image.acls,', broken: '' },
+        {
+          file: 'replicas/fetch/idle-partitions.ts',
+          code: 'else this.#waiter.adopt(target, partition)',
+          broken: '',
+        },
+        {
+          file: 'replicas/fetch/idle-partitions.ts',
+          code: 'if (maySkip) follower.beginSkipping(this)',
+          broken: '',
+        },
+        {
+          file: 'replicas/fetch/idle-partitions.ts',
+          code: 'partition.leader.replicas?.follower(this.#followerId)?.endSkipping(this)',
+          broken: '',
+        },
+      ],
+    },
+    {
       line: 'An error that a client can cause is a Kafka error code',
       faults: [
         {

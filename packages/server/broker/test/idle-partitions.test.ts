@@ -3,7 +3,9 @@ import { test } from 'node:test'
 import { sleep } from '@samsa/ports'
 import { CreateTopicsRequest, CreateTopicsResponse } from '@samsa/protocol'
 import type { BrokerContext } from '../src/handlers/broker-context.ts'
-import { encodeBatch, produce } from './sim-cluster.ts'
+import { OperatedCluster } from './operated-cluster.ts'
+import { SessionReader } from './session-reader.ts'
+import { createTopic, encodeBatch, produce } from './sim-cluster.ts'
 import { simNodes } from './sim-nodes.ts'
 
 const PARTITIONS = 50
@@ -44,4 +46,75 @@ test('fetches of a follower skip idle partitions, and a write to one is committe
       `${partitionReads() - before} partitions were read`,
     )
   })
+})
+
+test('a consumer reads only the partitions that change, and waits for fetch.min.bytes of them', async () => {
+  let broker: BrokerContext | undefined
+  const hooksOf = () => ({ serving: (context: BrokerContext) => void (broker = context) })
+  const cluster = simNodes(1, { 1: 'broker,controller' }, { hooksOf })
+  await cluster.ready()
+  await cluster.client(async (connect, { clock }) => {
+    const [rpc, reader] = [connect(1), new SessionReader(connect(1))]
+    await createTopic(rpc, 'wide', PARTITIONS)
+    for (let partition = 0; partition < PARTITIONS; partition++) reader.set('wide', partition)
+    await reader.fetch({})
+    await reader.fetch({})
+    const before = broker?.topicMeters.all.fetchRequests.count ?? Number.NaN
+    const batch = encodeBatch(['a'], clock.nowMs())
+    for (const partitions of [
+      [7, 3, 40],
+      [9, 3, 9],
+      [7, 7, 7],
+    ]) {
+      const beganMs = clock.monotonicMs()
+      const fetched = reader.fetch({ maxWaitMs: 10_000, minBytes: 3 * batch.byteLength })
+      for (const partition of partitions) {
+        await sleep(clock, 100)
+        await produce(rpc, 'wide', partition, batch)
+      }
+      const results = (await fetched).responses.flatMap((topic) => topic.partitions)
+      assert.equal(
+        results.reduce((sum, { records }) => sum + (records?.byteLength ?? 0), 0),
+        3 * batch.byteLength,
+      )
+      assert.ok(clock.monotonicMs() - beganMs < 400)
+    }
+    assert.equal(broker?.topicMeters.all.fetchRequests.count, before + 5)
+  })
+})
+
+test('the fetches that skip a partition keep its follower in sync, and only they', async () => {
+  const cluster = await OperatedCluster.start({
+    'replica.lag.time.max.ms': '4000',
+    'broker.session.timeout.ms': '60000',
+  })
+  await cluster.create('events', [1, 2])
+  await cluster.run(20_000)
+  cluster.nodes.machine(2).pause()
+  await cluster.write(1, 'events', { acks: 1 })
+  const shrunkAfterMs = await cluster.timeUntil(() => cluster.replica(1, 'events').isr.length === 1)
+  // The last fetch was at most 500 ms earlier, and the leader checks every 2 s.
+  assert.ok(shrunkAfterMs > 3400 && shrunkAfterMs < 6100, `${shrunkAfterMs} ms`)
+})
+
+test('a partition that a follower has left out of its session does not count as fetched', async () => {
+  const cluster = await OperatedCluster.start({ 'broker.session.timeout.ms': '60000' })
+  const topics = ['kept', 'left']
+  for (const topic of topics) await cluster.create(topic, [1, 2])
+  await cluster.run(1000)
+  cluster.nodes.machine(2).pause()
+  await cluster.nodes.client(async (connect) => {
+    const follower = new SessionReader(connect(1))
+    for (const topic of topics) follower.set(topic, 0)
+    for (let round = 0; round < 10; round++) {
+      if (round === 4) follower.forget('left', 0)
+      await follower.fetch({ replicaId: 2, maxWaitMs: 1000, minBytes: 1 })
+    }
+  })
+  const nowMs = cluster.context(1).world.clock.monotonicMs()
+  const lagSeconds = topics.map((topic) => {
+    const follower = cluster.replica(1, topic).leader.replicas?.follower(2)
+    return Math.round((nowMs - (follower?.lastCaughtUpMs ?? Number.NaN)) / 1000)
+  })
+  assert.deepEqual(lagSeconds, [1, 7])
 })

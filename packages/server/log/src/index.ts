@@ -25,6 +25,7 @@ export type {
   AppendOptions,
   AppendOutcome,
   Isolation,
+  LogObserver,
   OffsetAtTime,
   OffsetPoint,
   PartitionLog,

@@ -43,7 +43,10 @@ export interface LogStoreOptions {
    * time.
    */
   readonly recoveryThreadsPerDirectory?: number
-  /** Most `.log` files kept open at once; the least recently used sealed ones are closed. 4096. */
+  /**
+   * Most `.log` files kept open at once; the least recently used ones are closed. By default a
+   * quarter of the process's limit, and at most 32,768.
+   */
   readonly maxOpenFiles?: number
   /**
    * Reads check the records that may have come from the device. The caller of `integrity.watch`

@@ -177,6 +177,14 @@ export type LogStartOffsetReason =
   | 'client delete records request'
   | 'snapshot generation'
 
+export interface LogObserver {
+  /**
+   * The log moves its high watermark or its start, is truncated, or goes offline. It is in the
+   * middle of that, so this must not use it. Appends are not reported.
+   */
+  changed(): void
+}
+
 /**
  * One partition on one log directory. No method throws on a failed disk: the directory goes offline
  * and the call returns KAFKA_STORAGE_ERROR.
@@ -215,6 +223,7 @@ export interface PartitionLog {
    */
   readonly latestEpoch: number
 
+  observer: LogObserver | undefined
   readonly tier: LogTier
   readonly config: LogConfig
   /** Takes effect with the next append, roll or retention check. */

@@ -89,6 +89,8 @@ export class FollowedPartition {
   requested: RequestedPartition | undefined
   /** The next request to the leader. */
   asksFor: 'records' | 'leaderEnd' | 'leaderStart' = 'records'
+  /** Its place in a full fetch. Those that have brought records last are at the end. */
+  rank = 0
   /** Not before that time. */
   retryAtMs = -Infinity
   /**

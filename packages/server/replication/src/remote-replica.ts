@@ -7,6 +7,11 @@ export interface FollowerFetch {
   readonly brokerEpoch: number
 }
 
+/** The fetch session of a follower, in which the leader skips partitions without news. */
+export interface SkippingFetches {
+  readonly lastFetchMs: number
+}
+
 const UNKNOWN_OFFSET = -1
 
 /** Another replica of a partition as the leader knows it from its fetches (Kafka's Replica). */
@@ -18,14 +23,38 @@ export class RemoteReplica {
   logEndOffset = UNKNOWN_OFFSET
   /** The broker epoch of its last fetch; undefined until it has fetched from this leader. */
   brokerEpoch: number | undefined
-  /** The latest time at which it had everything that the leader had. */
-  lastCaughtUpMs = -Infinity
+  #lastCaughtUpMs = -Infinity
   #lastFetchMs = -Infinity
   /** Where the leader's log ended at the last fetch. */
   #leaderEndOffset = UNKNOWN_OFFSET
+  #skipping: SkippingFetches | undefined
 
   constructor(brokerId: number) {
     this.brokerId = brokerId
+  }
+
+  /** The latest time at which it had everything that the leader had. */
+  get lastCaughtUpMs(): number {
+    return Math.max(this.#lastCaughtUpMs, this.#skipping?.lastFetchMs ?? -Infinity)
+  }
+
+  get isSkipped(): boolean {
+    return this.#skipping !== undefined
+  }
+
+  /**
+   * It has fetched at the end of the leader's log, and each further fetch of the session counts as
+   * the same. The caller must end that as soon as the log or the fetch changes.
+   */
+  beginSkipping(fetches: SkippingFetches): void {
+    this.#skipping = fetches
+  }
+
+  endSkipping(fetches: SkippingFetches): void {
+    if (this.#skipping !== fetches) return
+    this.#lastCaughtUpMs = this.lastCaughtUpMs
+    this.#lastFetchMs = Math.max(this.#lastFetchMs, fetches.lastFetchMs)
+    this.#skipping = undefined
   }
 
   /**
@@ -35,7 +64,8 @@ export class RemoteReplica {
   leaderElected(leaderEndOffset: number, isInSync: boolean, nowMs: number): void {
     this.#leaderEndOffset = leaderEndOffset
     this.#lastFetchMs = isInSync ? nowMs : -Infinity
-    this.lastCaughtUpMs = this.#lastFetchMs
+    this.#lastCaughtUpMs = this.#lastFetchMs
+    this.#skipping = undefined
   }
 
   /**
@@ -48,9 +78,9 @@ export class RemoteReplica {
     leaderEndOffset: number,
     nowMs: number,
   ): void {
-    if (fetchOffset >= leaderEndOffset) this.lastCaughtUpMs = Math.max(this.lastCaughtUpMs, nowMs)
+    if (fetchOffset >= leaderEndOffset) this.#lastCaughtUpMs = Math.max(this.#lastCaughtUpMs, nowMs)
     else if (fetchOffset >= this.#leaderEndOffset)
-      this.lastCaughtUpMs = Math.max(this.lastCaughtUpMs, this.#lastFetchMs)
+      this.#lastCaughtUpMs = Math.max(this.#lastCaughtUpMs, this.#lastFetchMs)
     this.logStartOffset = logStartOffset
     this.logEndOffset = fetchOffset
     this.brokerEpoch = brokerEpoch

@@ -72,11 +72,9 @@ export class ReplicaFetcher {
   readonly #settings: FetcherSettings
   readonly #session = new FollowerSession()
   /** By topic id and partition. */
-  readonly #topics = new Map<string, (FollowedPartition | undefined)[]>()
-  /**
-   * All partitions; those that brought records last are at the end, so that a full fetch is fair.
-   */
+  readonly #topics = new Map<string, Map<number, FollowedPartition>>()
   readonly #partitions = new Set<FollowedPartition>()
+  #nextRank = 0
   /** To be named in the next fetch. */
   #changed = new Set<FollowedPartition>()
   /** Held by the leader's session, and not wanted for now. */
@@ -103,7 +101,7 @@ export class ReplicaFetcher {
   }
 
   partition(topicId: string, index: number): FollowedPartition | undefined {
-    return this.#topics.get(topicId)?.[index]
+    return this.#topics.get(topicId)?.get(index)
   }
 
   /** Begins to replicate a partition, or begins again in a new leader epoch. */
@@ -111,8 +109,9 @@ export class ReplicaFetcher {
     this.unfollow(options.topicId, options.index)
     const partition = new FollowedPartition(options)
     let topic = this.#topics.get(partition.topicId)
-    if (topic === undefined) this.#topics.set(partition.topicId, (topic = []))
-    topic[partition.index] = partition
+    if (topic === undefined) this.#topics.set(partition.topicId, (topic = new Map()))
+    topic.set(partition.index, partition)
+    partition.rank = this.#nextRank++
     this.#partitions.add(partition)
     this.#changed.add(partition)
     // New metadata names this leader, so it may be reachable again.
@@ -127,9 +126,9 @@ export class ReplicaFetcher {
     this.#paused.delete(partition)
     this.#lost.delete(partition)
     this.#forget(partition)
-    const topic = this.#topics.get(topicId) ?? []
-    topic[index] = undefined
-    if (topic.every((topicPartition) => topicPartition === undefined)) this.#topics.delete(topicId)
+    const topic = this.#topics.get(topicId)
+    topic?.delete(index)
+    if (topic?.size === 0) this.#topics.delete(topicId)
   }
 
   /**
@@ -215,10 +214,7 @@ export class ReplicaFetcher {
   ): FetchResult {
     const outcome = partition.fetched(result, wallMs)
     const recordBytes = outcome === 'fetched' ? (result.records?.byteLength ?? 0) : 0
-    if (recordBytes > 0) {
-      this.#partitions.delete(partition)
-      this.#partitions.add(partition)
-    }
+    if (recordBytes > 0) partition.rank = this.#nextRank++
     if (outcome === 'retry') this.#pause(partition, nowMs)
     else if (outcome === 'failed' || outcome === 'movedToTier')
       this.unfollow(partition.topicId, partition.index)
@@ -271,14 +267,16 @@ export class ReplicaFetcher {
       string,
       { topic: string; topicId: string; partitions: ReturnType<FollowedPartition['request']>[] }
     >()
-    for (const partition of isFull ? this.#partitions : this.#changed) {
+    const wanted = isFull ? [...this.#partitions].sort((a, b) => a.rank - b.rank) : this.#changed
+    for (const partition of wanted) {
       if (this.#paused.has(partition)) continue
       const { topic, topicId } = partition
       let named = topics.get(topicId)
       if (named === undefined) topics.set(topicId, (named = { topic, topicId, partitions: [] }))
       named.partitions.push(partition.request(partitionMaxBytes))
     }
-    const forgottenTopicsData = isFull ? [] : this.#forgottenTopics()
+    const forgottenTopicsData =
+      isFull || this.#forgotten.length === 0 ? [] : this.#forgottenTopics()
     this.#changed = new Set()
     this.#forgotten = []
     return {

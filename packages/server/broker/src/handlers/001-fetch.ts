@@ -42,7 +42,9 @@ export const fetch = brokerHandler(apis.Fetch, {
     const hasUnknownIsolation =
       request.isolationLevel !== 0 &&
       request.isolationLevel !== 1 &&
-      scope.targets.some((target) => isReadable(context, call, target))
+      [...(scope.kind === 'full' ? scope.targets : scope.session.targets())].some((target) =>
+        isReadable(context, call, target),
+      )
     if (hasUnknownIsolation) {
       return rejectFetch(request, call.apiVersion, code.UNKNOWN_SERVER_ERROR)
     }
@@ -51,7 +53,10 @@ export const fetch = brokerHandler(apis.Fetch, {
     call.trace.isOfFollower = follower !== undefined
     if (follower !== undefined && call.access.has('ClusterAction', 'Cluster', CLUSTER_NAME))
       context.witness.fetchedBy(follower.brokerId, call.connection)
-    const targets = idleOf(scope, parameters)?.arrived(scope.targets, nowMs) ?? scope.targets
+    const targets =
+      scope.kind === 'full'
+        ? scope.targets
+        : scope.session.idle.arrived(readConditions(context, call, parameters), nowMs)
     readTargets(context, targets, parameters, (reads) =>
       serve(context, call, scope, parameters, reads),
     )
@@ -62,17 +67,33 @@ export const fetch = brokerHandler(apis.Fetch, {
 /** From this number of partitions on, a fetch is read in several turns. */
 const MANY_PARTITIONS = 100
 
-/**
- * An idle partition ends the wait with its first record, so none is skipped where
- * `replica.fetch.min.bytes` asks for more.
- */
-function idleOf(
-  scope: ServedContext,
-  { follower, minBytes }: FetchParameters,
-): IdlePartitions | undefined {
-  return follower !== undefined && minBytes <= 1 && scope.kind === 'incremental'
+/** Only the newest fetch of a session may change what is idle. */
+function idleOf(scope: ServedContext): IdlePartitions | undefined {
+  return scope.kind === 'incremental' && scope.epoch === scope.session.epoch
     ? scope.session.idle
     : undefined
+}
+
+/** All that the read of a partition depends on, besides its target and the partition itself. */
+function readConditions(
+  { metadata: { image } }: BrokerContext,
+  { session }: Call,
+  { isolation, leaderOnly, mayBeRepair, consumer, follower }: FetchParameters,
+): unknown[] {
+  return [
+    session,
+    // Each authentication replaces it.
+    session.principal,
+    image.acls,
+    image.cluster,
+    image.configs,
+    isolation,
+    leaderOnly,
+    mayBeRepair,
+    consumer?.rack,
+    follower?.brokerId,
+    follower?.brokerEpoch,
+  ]
 }
 
 function readTargets(
@@ -94,6 +115,8 @@ function serve(
   reads: readonly PartitionRead[],
 ): void {
   if (call.isGone) return
+  const idle = idleOf(scope)
+  const active = idle?.settle(reads, parameters) ?? reads
   let bytes = 0
   let mustRespond = false
   let isLoading = false
@@ -117,10 +140,10 @@ function serve(
     ? context.config.current.get('remote.fetch.max.wait.ms')
     : parameters.maxWaitMs
   const minBytes = isLoading ? Math.max(1, parameters.minBytes) : parameters.minBytes
-  const respondsAtOnce =
-    mustRespond || maxWaitMs <= 0 || scope.targets.length === 0 || bytes >= minBytes
+  const isEmpty = scope.kind === 'full' && scope.targets.length === 0
+  const respondsAtOnce = mustRespond || maxWaitMs <= 0 || isEmpty || bytes >= minBytes
   if (respondsAtOnce) {
-    respond(context, call, scope, parameters, reads)
+    respond(context, call, scope, parameters, active)
     return
   }
   const { isolation, follower } = parameters
@@ -128,22 +151,21 @@ function serve(
     follower === undefined
       ? parameters
       : { ...parameters, follower: { ...follower, isNoted: true } }
-  const idle = idleOf(scope, parameters)
   const complete = (): void => {
-    const targets = idle?.due(scope.targets, context.world.clock.monotonicMs()) ?? scope.targets
+    idleOf(scope)?.check(readConditions(context, call, parameters))
+    const targets = scope.kind === 'full' ? scope.targets : scope.session.idle.active()
     readTargets(context, targets, again, (later) => {
       if (isLoading && later.every(({ slice }) => !slice?.sizeBytes))
         later.find(({ remote }) => remote instanceof Promise)?.partition?.remote?.fetchExpired()
       respond(context, call, scope, again, later)
     })
   }
-  const sizeOf = ({ target }: PartitionRead): number =>
+  const measure = (target: FetchTarget): number =>
     readPartitions(context, [target], again)[0]?.slice?.sizeBytes ?? 0
-  const measure = mustMeasure ? sizeOf : undefined
   context.waitingFetches.add(
     call.connection,
-    reads,
-    { wantedBytes: minBytes - bytes, maxWaitMs, isolation, measure, idle },
+    active,
+    { wantedBytes: minBytes - bytes, maxWaitMs, isolation, measure, mustMeasure, idle },
     complete,
   )
 }
@@ -266,8 +288,6 @@ function respond(
       const info = reported[i]
       return info !== undefined && session.report(read.target, info)
     })
-    if (parameters.follower !== undefined)
-      idleOf(scope, parameters)?.onResponse(reads, parameters.follower.brokerId)
   } else if (scope.isNewSession && !shedsSession(context, parameters)) {
     const options = {
       isFollower: parameters.follower !== undefined,

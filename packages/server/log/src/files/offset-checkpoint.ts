@@ -17,6 +17,9 @@ export interface PartitionOffset {
   readonly offset: number
 }
 
+/** A content of the file. It is indexed when it is first asked for, since most never are. */
+type Version = () => OffsetsByPartition
+
 export function readOffsetCheckpoint(disk: Disk, path: string): OffsetsByPartition | string {
   const entries = readCheckpoint(disk, path, 3)
   if (typeof entries === 'string') return entries
@@ -36,9 +39,9 @@ export class OffsetCheckpoint {
   #busy = false
   #closed = false
   #next: readonly PartitionOffset[] | undefined
-  #lastWritten = ''
+  #lastWritten: readonly PartitionOffset[] | undefined
   /** The content of the file, followed by those that are being written or wait for it. */
-  #versions: OffsetsByPartition[] = [new Map()]
+  #versions: Version[] = [versionOf([])]
   /** Counts the calls of `writeNow`, each of which cancels a write in the background. */
   #generation = 0
 
@@ -50,38 +53,36 @@ export class OffsetCheckpoint {
 
   /** Notes the content that the file had at the start. */
   loaded(offsets: OffsetsByPartition): void {
-    this.#versions = [offsets]
+    this.#versions = [() => offsets]
   }
 
   /** Whether a start after a crash could read a higher offset for the partition (`topic-0`). */
   mayExceed(name: string, offset: number): boolean {
-    return this.#versions.some((version) => (version.get(name) ?? 0) > offset)
+    return this.#versions.some((version) => (version().get(name) ?? 0) > offset)
   }
 
   /** The same for a lower offset. */
   mayBeBelow(name: string, offset: number): boolean {
-    return this.#versions.some((version) => (version.get(name) ?? 0) < offset)
+    return this.#versions.some((version) => (version().get(name) ?? 0) < offset)
   }
 
   write(offsets: readonly PartitionOffset[]): void {
     if (this.#closed) return
     if (this.#busy) {
       this.#next = offsets
-      this.#versions[2] = byPartition(offsets)
+      this.#versions[2] = versionOf(offsets)
       return
     }
-    const lines = linesOf(offsets)
-    const content = lines.join('\n')
-    if (content === this.#lastWritten && content !== '') return
+    if (offsets.length > 0 && areSame(offsets, this.#lastWritten ?? [])) return
     this.#busy = true
-    this.#lastWritten = content
-    this.#versions[1] = byPartition(offsets)
+    this.#lastWritten = offsets
+    this.#versions[1] = versionOf(offsets)
     const generation = this.#generation
     try {
       writeCheckpoint(
         this.#disk,
         this.#path,
-        lines,
+        linesOf(offsets),
         () => !this.#closed && generation === this.#generation,
         (error) => {
           if (generation === this.#generation) this.#written(error)
@@ -100,7 +101,7 @@ export class OffsetCheckpoint {
     this.#next = undefined
     if (error === undefined) this.#versions = this.#versions.slice(1, 2)
     else {
-      this.#lastWritten = ''
+      this.#lastWritten = undefined
       this.#onError(error)
       if (!isPassing(error)) return
     }
@@ -112,9 +113,9 @@ export class OffsetCheckpoint {
     this.#generation++
     this.#busy = false
     this.#next = undefined
-    this.#lastWritten = ''
+    this.#lastWritten = undefined
     writeCheckpointNow(this.#disk, this.#path, linesOf(offsets))
-    this.#versions = [byPartition(offsets)]
+    this.#versions = [versionOf(offsets)]
   }
 
   close(): void {
@@ -126,6 +127,20 @@ function linesOf(offsets: readonly PartitionOffset[]): string[] {
   return offsets.map(({ topic, partition, offset }) => `${topic} ${partition} ${offset}`)
 }
 
-function byPartition(offsets: readonly PartitionOffset[]): OffsetsByPartition {
-  return new Map(offsets.map(({ topic, partition, offset }) => [`${topic}-${partition}`, offset]))
+function versionOf(offsets: readonly PartitionOffset[]): Version {
+  let byName: OffsetsByPartition | undefined
+  return () =>
+    (byName ??= new Map(
+      offsets.map(({ topic, partition, offset }) => [`${topic}-${partition}`, offset]),
+    ))
+}
+
+function areSame(some: readonly PartitionOffset[], others: readonly PartitionOffset[]): boolean {
+  return (
+    some.length === others.length &&
+    some.every(({ topic, partition, offset }, at) => {
+      const other = others[at]
+      return other?.offset === offset && other.partition === partition && other.topic === topic
+    })
+  )
 }

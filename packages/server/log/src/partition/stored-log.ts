@@ -19,6 +19,7 @@ import type {
   ActiveProducer,
   AppendOptions,
   AppendOutcome,
+  LogObserver,
   LogStartOffsetReason,
   OffsetAtTime,
   OffsetPoint,
@@ -54,6 +55,7 @@ export class StoredLog implements PartitionLog {
   highWatermark: number
   firstUnstableOffset: number | undefined
   lastFlushMs: number
+  observer: LogObserver | undefined
   readonly flushQueue: FlushQueue
   readonly tier: StoredTier
   /** Set while compaction runs: it reads sealed segments and may replace them. */
@@ -276,6 +278,7 @@ export class StoredLog implements PartitionLog {
       this.#producers.onHighWatermark(this.highWatermark)
       this.#updateFirstUnstable()
     }
+    this.observer?.changed()
     return this.highWatermark
   }
 
@@ -291,6 +294,7 @@ export class StoredLog implements PartitionLog {
     if (offset <= this.logStartOffset) return false
     return this.#guard<boolean | Rejection>(OFFLINE, () => {
       this.logStartOffset = offset
+      this.observer?.changed()
       this.#options.logger.info('Incremented log start offset', {
         partition: this.#name,
         logStartOffset: offset,
@@ -538,6 +542,7 @@ export class StoredLog implements PartitionLog {
     if (this.isOffline) return
     this.cleaning?.abort()
     this.isOffline = true
+    this.observer?.changed()
     this.#guard(undefined, () => {
       const { active } = this.log
       const snapshot = this.#producers.takeSnapshot()
@@ -560,6 +565,7 @@ export class StoredLog implements PartitionLog {
   /** Stops using the files: the log is deleted, or its directory failed. Waiters get false. */
   stop(): void {
     this.isOffline = true
+    this.observer?.changed()
     this.#isStopped = true
     this.#epochs.close()
     this.flushQueue.stop()
@@ -581,6 +587,7 @@ export class StoredLog implements PartitionLog {
    * recovery repairs that, so no fault is temporary.
    */
   #truncating<T>(onFailure: T, run: () => T): T {
+    this.observer?.changed()
     return this.#guard(onFailure, run, 'A truncation')
   }
 

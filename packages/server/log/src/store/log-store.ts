@@ -64,7 +64,7 @@ class DirectoryLogStore implements LogStore {
     const { clock, random } = options.world
     const openFiles = new OpenFiles(
       options.world.disk,
-      options.maxOpenFiles ?? Math.min(4096, Math.floor(options.world.disk.maxOpenFiles / 4)),
+      options.maxOpenFiles ?? Math.min(32_768, Math.floor(options.world.disk.maxOpenFiles / 4)),
     )
     const disk = sparingDisk(options.world.disk, openFiles)
     this.#options = options

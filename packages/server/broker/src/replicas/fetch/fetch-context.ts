@@ -5,8 +5,7 @@ import type { FetchSession, FetchSessionCache, ReportedPartition } from './fetch
 import { FetchTarget } from './fetch-target.ts'
 
 /**
- * The partitions of a fetch, including those of its session, and the form of its response (Kafka's
- * FetchContext).
+ * The partitions of a fetch or its session, and the form of its response (Kafka's FetchContext).
  */
 export type FetchContext =
   | { readonly kind: 'error'; readonly errorCode: number }
@@ -17,8 +16,9 @@ export type FetchContext =
     }
   | {
       readonly kind: 'incremental'
-      readonly targets: readonly FetchTarget[]
       readonly session: FetchSession
+      /** The session has this epoch until it gets another fetch, or is closed. */
+      readonly epoch: number
     }
 
 /** Opens, continues or closes the fetch session of a request (KIP-227; topic ids: KIP-516). */
@@ -54,9 +54,9 @@ export function fetchContext(
       isNewSession: false,
     }
   }
-  cache.touch(session, nowMs)
+  session.lastUsedMs = nowMs
   session.epoch = nextEpoch(session.epoch)
-  return { kind: 'incremental', targets: session.targets(), session }
+  return { kind: 'incremental', session, epoch: session.epoch }
 }
 
 /** Creates a session for a first fetch. Returns its id, or 0 if the cache is full. */

@@ -31,29 +31,40 @@ export class FetchSession {
   readonly createdMs: number
   lastUsedMs: number
   epoch = INITIAL_EPOCH + 1
-  /** Only the sessions of followers have them. */
-  idle: IdlePartitions | undefined
-  readonly #targets = new Map<string, FetchTarget>()
+  readonly idle = new IdlePartitions(() => this.targets())
+  /** By topic id or name, and by partition. */
+  readonly #targets = new Map<string, Map<number, FetchTarget>>()
+  #size = 0
+  #nextRank = 0
 
   constructor(id: number, isFollower: boolean, usesTopicIds: boolean, nowMs: number) {
     this.id = id
     this.isFollower = isFollower
     this.usesTopicIds = usesTopicIds
-    this.idle = isFollower ? new IdlePartitions() : undefined
     this.createdMs = nowMs
     this.lastUsedMs = nowMs
   }
 
   get size(): number {
-    return this.#targets.size
+    return this.#size
   }
 
-  targets(): FetchTarget[] {
-    return [...this.#targets.values()]
+  /** All of them, in no particular order. */
+  *targets(): Generator<FetchTarget, void> {
+    for (const partitions of this.#targets.values()) yield* partitions.values()
   }
 
+  /** It replaces a target for the same partition. */
   add(target: FetchTarget): void {
-    this.#targets.set(this.#key(target.topic, target.topicId, target.partition), target)
+    const key = this.#key(target)
+    let partitions = this.#targets.get(key)
+    if (partitions === undefined) this.#targets.set(key, (partitions = new Map()))
+    const replaced = partitions.get(target.partition)
+    if (replaced === undefined) this.#size++
+    else this.idle.remove(replaced)
+    target.rank = replaced?.rank ?? this.#nextRank++
+    partitions.set(target.partition, target)
+    this.idle.add(target)
   }
 
   /** Applies the changes of an incremental request. */
@@ -61,19 +72,20 @@ export class FetchSession {
     for (const topic of request.topics) {
       const name = this.usesTopicIds ? nameOf(topic.topicId) : topic.topic
       for (const partition of topic.partitions) {
-        const key = this.#key(name, topic.topicId, partition.partition)
-        const known = this.#targets.get(key)
-        if (known === undefined)
-          this.#targets.set(key, new FetchTarget(name, topic.topicId, partition))
+        const known = this.#targets.get(this.#key(topic))?.get(partition.partition)
+        if (known === undefined) this.add(new FetchTarget(name, topic.topicId, partition))
         else known.update(partition)
       }
     }
-    for (const forgotten of request.forgottenTopicsData) {
-      for (const partition of forgotten.partitions)
-        this.#targets.delete(this.#key(forgotten.topic, forgotten.topicId, partition))
-    }
-    if (!this.usesTopicIds) return
-    for (const target of this.#targets.values()) target.topic ??= nameOf(target.topicId)
+    for (const topic of request.forgottenTopicsData)
+      for (const partition of topic.partitions) this.#forget(this.#key(topic), partition)
+    if (this.usesTopicIds) this.idle.resolveNames(nameOf)
+  }
+
+  /** A fetch of the session may still be waiting, and then watches all partitions itself. */
+  close(): void {
+    this.epoch = FINAL_EPOCH
+    this.idle.wakeAll()
   }
 
   /**
@@ -96,18 +108,24 @@ export class FetchSession {
       // The next response without an error must include the partition again.
       target.reportedHighWatermark = -1
     }
-    if (hasRecords) {
-      const key = this.#key(target.topic, target.topicId, target.partition)
-      if (this.#targets.get(key) === target) {
-        this.#targets.delete(key)
-        this.#targets.set(key, target)
-      }
-    }
+    if (hasRecords) target.rank = this.#nextRank++
+    // A newer fetch on another connection may have found it idle.
+    if (must) target.wake()
     return must
   }
 
-  #key(topic: string | undefined, topicId: string, partition: number): string {
-    return `${this.usesTopicIds ? topicId : topic}:${partition}`
+  #forget(key: string, partition: number): void {
+    const partitions = this.#targets.get(key)
+    const target = partitions?.get(partition)
+    if (partitions === undefined || target === undefined) return
+    this.idle.remove(target)
+    this.#size--
+    partitions.delete(partition)
+    if (partitions.size === 0) this.#targets.delete(key)
+  }
+
+  #key({ topic, topicId }: { topic: string | undefined; topicId: string }): string {
+    return this.usesTopicIds ? topicId : (topic ?? '')
   }
 }
 
@@ -126,7 +144,6 @@ export class FetchSessionCache {
   readonly #maxSessions: number
   readonly #evictionMs: number
   readonly #randomId: () => number
-  /** Ordered by last use. */
   readonly #sessions = new Map<number, FetchSession>()
   evictions = 0
 
@@ -152,19 +169,8 @@ export class FetchSessionCache {
   }
 
   remove(id: number): boolean {
-    const session = this.#sessions.get(id)
-    if (session !== undefined) {
-      session.idle?.close()
-      // A fetch of the session may still be waiting.
-      session.idle = undefined
-    }
+    this.#sessions.get(id)?.close()
     return this.#sessions.delete(id)
-  }
-
-  touch(session: FetchSession, nowMs: number): void {
-    session.lastUsedMs = nowMs
-    this.#sessions.delete(session.id)
-    this.#sessions.set(session.id, session)
   }
 
   /**
@@ -188,17 +194,16 @@ export class FetchSessionCache {
   }
 
   #evict(isFollower: boolean, size: number, nowMs: number): boolean {
-    const oldest = this.#sessions.values().next().value
+    let oldest: FetchSession | undefined
+    for (const session of this.#sessions.values())
+      if (oldest === undefined || session.lastUsedMs < oldest.lastUsedMs) oldest = session
     if (oldest === undefined) return false
     if (nowMs - oldest.lastUsedMs > this.#evictionMs) return this.#drop(oldest)
     let least: FetchSession | undefined
     for (const session of this.#sessions.values()) {
       const mature = nowMs - session.createdMs > this.#evictionMs
       const evictable = mature || (isFollower && !session.isFollower)
-      const isBetterVictim =
-        evictable &&
-        (least === undefined || compareValue(session.isFollower, session.size, least) < 0)
-      if (isBetterVictim) least = session
+      if (evictable && (least === undefined || isBetterVictim(session, least))) least = session
     }
     if (least === undefined || compareValue(isFollower, size, least) < 0) return false
     return this.#drop(least)
@@ -209,6 +214,11 @@ export class FetchSessionCache {
     this.evictions++
     return true
   }
+}
+
+function isBetterVictim(session: FetchSession, other: FetchSession): boolean {
+  const order = compareValue(session.isFollower, session.size, other)
+  return order < 0 || (order === 0 && session.lastUsedMs < other.lastUsedMs)
 }
 
 function compareValue(isFollower: boolean, size: number, other: FetchSession): number {

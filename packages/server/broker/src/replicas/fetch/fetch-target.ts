@@ -1,4 +1,5 @@
 import type { FetchRequest } from '@samsa/protocol'
+import type { IdleReader, Partition } from '../partitions/partition.ts'
 
 type RequestedPartition = FetchRequest['topics'][number]['partitions'][number]
 
@@ -6,7 +7,7 @@ type RequestedPartition = FetchRequest['topics'][number]['partitions'][number]
  * A partition of a fetch request. In a session it also has the values of the last response
  * (KIP-227).
  */
-export class FetchTarget {
+export class FetchTarget implements IdleReader {
   /** undefined if the topic id is not known. */
   topic: string | undefined
   readonly topicId: string
@@ -18,8 +19,12 @@ export class FetchTarget {
   logStartOffset = -1
   reportedHighWatermark = -1
   reportedLogStartOffset = -1
-  /** See `IdlePartitions`. */
-  isIdle = false
+  /** A session reads its targets in the order of their ranks. */
+  rank = 0
+  /** The `IdlePartitions` of its session. */
+  owner: { wake(target: FetchTarget): void } | undefined
+  /** Its partition, while the session skips it. */
+  idleAt: Partition | undefined
 
   constructor(topic: string | undefined, topicId: string, request: RequestedPartition) {
     this.topic = topic
@@ -28,8 +33,12 @@ export class FetchTarget {
     this.update(request)
   }
 
+  wake(): void {
+    this.owner?.wake(this)
+  }
+
   update(request: RequestedPartition): void {
-    this.isIdle = false
+    this.wake()
     this.fetchOffset = request.fetchOffset
     this.maxBytes = request.partitionMaxBytes
     this.currentLeaderEpoch = request.currentLeaderEpoch

@@ -1,85 +1,136 @@
-import type { Partition, PartitionWatcher } from '../partitions/partition.ts'
+import type { SkippingFetches } from '@samsa/replication'
+import type { Partition } from '../partitions/partition.ts'
 import type { FetchTarget } from './fetch-target.ts'
-import type { PartitionRead } from './partition-read.ts'
+import { END_OF } from './partition-read.ts'
+import type { FetchParameters, PartitionRead } from './partition-read.ts'
+
+/** A waiting fetch, which must watch a partition that it has skipped once that changes. */
+export interface SessionWaiter {
+  adopt(target: FetchTarget, partition: Partition): void
+}
 
 /**
- * All partitions are read at this interval, for what changes without an append: the ISR, the log
- * start offset, the time at which the follower was caught up.
+ * Divides the partitions of a fetch session into active ones, which a fetch reads, and idle ones,
+ * which it skips. So a fetch costs as much as has changed (docs/internals/adr/0096).
+ *
+ * A partition is idle only while a read of it would have no effect: it would add nothing to the
+ * response, and tell the leader nothing of a follower but that it still fetches. A read depends on
+ * three things, and a change of any of them wakes the partition:
+ * - the target, which the client changes in a request;
+ * - the partition with its log, which calls `Partition.changed`;
+ * - the conditions of the fetch, such as the reader and the ACLs.
  */
-const SWEEP_MS = 250
+export class IdlePartitions implements SkippingFetches {
+  lastFetchMs = -Infinity
+  readonly #all: () => Iterable<FetchTarget>
+  readonly #active = new Set<FetchTarget>()
+  #conditions: readonly unknown[] = []
+  #followerId = -1
+  #waiter: SessionWaiter | undefined
+  /** Those that woke since the last fetch arrived, before it began to wait. */
+  #woken: [FetchTarget, Partition][] = []
 
-/**
- * The partitions of a follower's session that are completely replicated. Its fetches skip them
- * until they get records or another leader. Otherwise each write with acks=all would wait while the
- * leader reads thousands of partitions, twice for each follower.
- */
-export class IdlePartitions implements PartitionWatcher {
-  readonly readsToEnd = true
-  readonly #watched = new Map<Partition, FetchTarget>()
-  #sweptMs = -Infinity
-  /** A partition has become active since the fetch arrived. */
-  #hasWoken = false
-  #woken: (() => void) | undefined
-
-  /** A fetch has arrived. Returns the targets that it must read. */
-  arrived(targets: readonly FetchTarget[], nowMs: number): readonly FetchTarget[] {
-    const due = this.due(targets, nowMs)
-    if (due === targets) this.#sweptMs = nowMs
-    this.#hasWoken = false
-    this.#woken = undefined
-    return due
+  /** `all` returns the targets of the session. */
+  constructor(all: () => Iterable<FetchTarget>) {
+    this.#all = all
   }
 
-  /** The targets that a fetch must read after it has waited. */
-  due(targets: readonly FetchTarget[], nowMs: number): readonly FetchTarget[] {
-    return nowMs - this.#sweptMs >= SWEEP_MS ? targets : targets.filter((target) => !target.isIdle)
+  /** A new target is active. */
+  add(target: FetchTarget): void {
+    target.owner = this
+    this.#active.add(target)
+  }
+
+  remove(target: FetchTarget): void {
+    this.wake(target)
+    this.#active.delete(target)
+    target.owner = undefined
+  }
+
+  /** A target with an unknown topic id gets an error, so it is active. */
+  resolveNames(nameOf: (topicId: string) => string | undefined): void {
+    for (const target of this.#active) target.topic ??= nameOf(target.topicId)
+  }
+
+  /** A fetch has arrived. Returns the targets that it must read. */
+  arrived(conditions: readonly unknown[], nowMs: number): FetchTarget[] {
+    // First, because this fetch must not count for a follower in partitions that it has to read.
+    this.check(conditions)
+    this.lastFetchMs = nowMs
+    this.#waiter = undefined
+    if (this.#woken.length > 0) this.#woken = []
+    return this.active()
+  }
+
+  /** Wakes all partitions if one of the conditions is not the same as at the last call. */
+  check(conditions: readonly unknown[]): void {
+    if (conditions.every((condition, at) => condition === this.#conditions[at])) return
+    this.#conditions = conditions
+    this.wakeAll()
+  }
+
+  /** In the order of the session. */
+  active(): FetchTarget[] {
+    return [...this.#active].sort((a, b) => a.rank - b.rank)
   }
 
   /**
-   * Calls `woken` when an idle partition becomes active; at once if one has since the fetch
-   * arrived.
+   * Takes the reads of the newest fetch at its arrival. Makes those idle that have found nothing,
+   * and returns the others.
    */
-  whenWoken(woken: () => void): void {
-    if (this.#hasWoken) woken()
-    else this.#woken = woken
+  settle(reads: readonly PartitionRead[], parameters: FetchParameters): PartitionRead[] {
+    this.#followerId = parameters.follower?.brokerId ?? -1
+    return reads.filter((read) => {
+      const { target, partition } = read
+      if (partition === undefined || !hasNoNews(read, parameters)) return true
+      if (parameters.follower !== undefined && !this.#beginSkipping(target, partition)) return true
+      this.#active.delete(target)
+      target.idleAt = partition
+      partition.addIdleReader(target)
+      return false
+    })
   }
 
-  /** The follower gets a response with these reads. */
-  onResponse(reads: readonly PartitionRead[], followerId: number): void {
-    this.#woken = undefined
-    for (const { target, partition, highWatermark, divergingEpoch, errorCode } of reads) {
-      target.isIdle = false
-      const needsEveryFetch =
-        partition === undefined ||
-        errorCode !== 0 ||
-        divergingEpoch !== undefined ||
-        !partition.isr.includes(followerId)
-      if (needsEveryFetch) continue
-      // The log may have grown since it was read.
-      if (highWatermark !== target.fetchOffset || highWatermark !== partition.log?.logEndOffset)
-        continue
-      target.isIdle = true
-      this.#watched.set(partition, target)
-      partition.watch(this)
-    }
+  /** Passes each partition to `waiter` that wakes, or has woken since the fetch arrived. */
+  whenWoken(waiter: SessionWaiter): void {
+    this.#waiter = waiter
+    for (const [target, partition] of this.#woken) waiter.adopt(target, partition)
   }
 
-  advanced(partition: Partition): void {
-    const target = this.#watched.get(partition)
-    if (target !== undefined) target.isIdle = false
-    this.#watched.delete(partition)
-    partition.unwatch(this)
-    this.#hasWoken = true
-    this.#woken?.()
+  wake(target: FetchTarget): void {
+    const partition = target.idleAt
+    if (partition === undefined) return
+    target.idleAt = undefined
+    partition.removeIdleReader(target)
+    partition.leader.replicas?.follower(this.#followerId)?.endSkipping(this)
+    this.#active.add(target)
+    if (this.#waiter === undefined) this.#woken.push([target, partition])
+    else this.#waiter.adopt(target, partition)
   }
 
-  disturbed(partition: Partition): void {
-    this.advanced(partition)
+  wakeAll(): void {
+    for (const target of this.#all()) this.wake(target)
   }
 
-  /** The session has ended. */
-  close(): void {
-    for (const partition of this.#watched.keys()) partition.unwatch(this)
-    this.#watched.clear()
+  /** False for a follower outside the ISR, because any of its fetches may bring it back. */
+  #beginSkipping({ fetchOffset }: FetchTarget, { isr, leader }: Partition): boolean {
+    const follower = leader.replicas?.follower(this.#followerId)
+    const maySkip =
+      follower?.logEndOffset === fetchOffset &&
+      !follower.isSkipped &&
+      isr.includes(follower.brokerId)
+    if (maySkip) follower.beginSkipping(this)
+    return maySkip
   }
+}
+
+/** Whether the reader has all records and offsets, and the partition is still as it was read. */
+function hasNoNews(read: PartitionRead, { isolation }: FetchParameters): boolean {
+  const { target, partition } = read
+  return (
+    read.revision === partition?.revision &&
+    target.fetchOffset >= read[END_OF[isolation]] &&
+    target.reportedHighWatermark === read.highWatermark &&
+    target.reportedLogStartOffset === read.logStartOffset
+  )
 }

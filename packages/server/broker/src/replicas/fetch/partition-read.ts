@@ -10,7 +10,7 @@ import type { HostedPartitions } from '../partitions/hosted-partitions.ts'
 import type { MetadataView } from '../../base/metadata-view.ts'
 import type { Partition } from '../partitions/partition.ts'
 import type { FetchTarget } from './fetch-target.ts'
-import { preferredReplica } from './preferred-replica.ts'
+import { preferredReplica, staysHere } from './preferred-replica.ts'
 import type { RackedConsumer } from './preferred-replica.ts'
 
 /** The replica id of a reader that is neither a follower nor an application. */
@@ -64,6 +64,11 @@ export interface PartitionRead {
   readonly divergingEpoch: EpochEnd | undefined
   /** Where the consumer shall read instead (KIP-392); -1: here. */
   readonly preferredReadReplica: number
+  /**
+   * The same read has the same result as long as the partition has this revision. Undefined if
+   * that is not certain, as for an error.
+   */
+  readonly revision: number | undefined
   /**
    * The records are in remote storage. With a promise they are being loaded, and the partition must
    * be read again when it resolves.
@@ -192,8 +197,10 @@ function readPartition(
   if (target.topicId !== ZERO_UUID && target.topicId !== partition.topicId)
     return failed(target, partition, code.INCONSISTENT_TOPIC_ID)
   const { consumer } = parameters
-  const preferred =
-    consumer && preferredReplica(partition, target.fetchOffset, consumer, source.metadata)
+  const mayBeSentAway = consumer !== undefined && !staysHere(partition, consumer, source.metadata)
+  const preferred = mayBeSentAway
+    ? preferredReplica(partition, target.fetchOffset, consumer, source.metadata)
+    : undefined
   if (preferred !== undefined) {
     const log = partition.anyLog(target.currentLeaderEpoch)
     return typeof log === 'number'
@@ -271,6 +278,7 @@ function readPartition(
     slice: outcome.records,
     divergingEpoch: undefined,
     preferredReadReplica: NO_REPLICA,
+    revision: mayBeSentAway ? undefined : partition.revision,
   }
 }
 
@@ -335,6 +343,7 @@ function empty(target: FetchTarget, partition: Partition, log: PartitionLog): Pa
     slice: undefined,
     divergingEpoch: undefined,
     preferredReadReplica: NO_REPLICA,
+    revision: undefined,
   }
 }
 
@@ -363,5 +372,6 @@ function failed(
     slice: undefined,
     divergingEpoch: undefined,
     preferredReadReplica: NO_REPLICA,
+    revision: undefined,
   }
 }

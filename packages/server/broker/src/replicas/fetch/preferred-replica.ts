@@ -10,24 +10,28 @@ export interface RackedConsumer {
   readonly listenerName: string
 }
 
+/** Whether the consumer reads from this node, however far the other replicas are. */
+export function staysHere(
+  { isLeader, leader, registration }: Partition,
+  { rack }: RackedConsumer,
+  metadata: MetadataView,
+): boolean {
+  if (!isLeader || leader.replicas === undefined) return true
+  return rack === '' || metadata.broker(registration.leader)?.rack === rack
+}
+
 /**
  * The replica in the consumer's rack that the leader sends it to; undefined if it shall read here.
  * Replicas that are not in sync are left out, since the consumer might wait there for ever, and so
  * are those that do not have the offset. The most caught up one is chosen.
  */
 export function preferredReplica(
-  { isLeader, leader, registration }: Partition,
+  { leader: { replicas } }: Partition,
   fetchOffset: number,
   { rack, listenerName }: RackedConsumer,
   metadata: MetadataView,
 ): number | undefined {
-  const { replicas } = leader
-  const staysWithLeader =
-    !isLeader ||
-    replicas === undefined ||
-    rack === '' ||
-    metadata.broker(registration.leader)?.rack === rack
-  if (staysWithLeader) return undefined
+  if (replicas === undefined) return undefined
   const near = replicas.followers.filter(
     ({ brokerId, logStartOffset, logEndOffset }) =>
       replicas.isr.includes(brokerId) &&

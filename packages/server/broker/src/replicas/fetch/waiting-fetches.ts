@@ -2,7 +2,8 @@ import type { Isolation } from '@samsa/log'
 import type { Clock, Timer } from '@samsa/ports'
 import type { Flushable, ReplyTurn, ServerConnection } from '@samsa/wire'
 import type { Partition, PartitionWatcher } from '../partitions/partition.ts'
-import type { IdlePartitions } from './idle-partitions.ts'
+import type { FetchTarget } from './fetch-target.ts'
+import type { IdlePartitions, SessionWaiter } from './idle-partitions.ts'
 import { END_OF } from './partition-read.ts'
 import type { PartitionRead } from './partition-read.ts'
 
@@ -11,12 +12,13 @@ export interface FetchWait {
   readonly wantedBytes: number
   readonly maxWaitMs: number
   readonly isolation: Isolation
+  /** The size of what can be read now. */
+  readonly measure: (target: FetchTarget) => number
   /**
-   * The size of what can be read now. Given where appended bytes are not yet for the reader: then a
-   * partition is measured when the end of what it may read has moved. Otherwise appended bytes
-   * count.
+   * Appended bytes are not yet for the reader. Instead of counting them, a partition is measured
+   * when the end of what it may read has moved. That is always so for one that was idle.
    */
-  readonly measure: ((read: PartitionRead) => number) | undefined
+  readonly mustMeasure: boolean
   /** Partitions of the fetch that were not read. */
   readonly idle: IdlePartitions | undefined
 }
@@ -29,7 +31,8 @@ export interface FetchWait {
 export class WaitingFetches implements Flushable {
   readonly #clock: Clock
   readonly #turn: ReplyTurn
-  readonly #byConnection = new Map<ServerConnection, WaitingFetch>()
+  /** A connection keeps its entry, because a table that shrinks and grows makes old garbage. */
+  readonly #byConnection = new Map<ServerConnection, WaitingFetch | undefined>()
   #ready: WaitingFetch[] = []
 
   constructor(clock: Clock, turn: ReplyTurn) {
@@ -38,7 +41,7 @@ export class WaitingFetches implements Flushable {
   }
 
   get size(): number {
-    return this.#byConnection.size
+    return this.#all().length
   }
 
   /**
@@ -51,36 +54,30 @@ export class WaitingFetches implements Flushable {
     wait: FetchWait,
     complete: () => void,
   ): void {
-    const partitions: Partition[] = []
-    for (const read of reads) if (read.partition !== undefined) partitions.push(read.partition)
-    const waiting = new WaitingFetch(
-      this,
-      connection,
-      partitions,
-      wait,
-      complete,
-      wait.measure === undefined ? undefined : collectSeen(reads, wait.isolation),
-    )
+    const waiting = new WaitingFetch(this, connection, wait, complete)
     this.#byConnection.set(connection, waiting)
-    for (const partition of partitions) partition.watch(waiting)
+    for (const read of reads) waiting.watch(read)
     waiting.timer = this.#clock.after(wait.maxWaitMs, () =>
       this.#turn.run(() => this.ready(waiting)),
     )
     for (const { remote } of reads)
       if (remote instanceof Promise) void remote.then(() => this.ready(waiting))
-    wait.idle?.whenWoken(() => this.ready(waiting))
+    if (wait.idle === undefined) return
+    wait.idle.whenWoken(waiting)
+    // Some may have got records while the others were read.
+    waiting.measureAll()
   }
 
   /** Removes the waiting fetches of a closed connection. */
   drop(connection: ServerConnection): void {
-    const waiting = this.#byConnection.get(connection)
-    if (waiting !== undefined) this.#remove(waiting)
+    this.#byConnection.get(connection)?.end()
+    this.#byConnection.delete(connection)
   }
 
   /** Responds to all waiting fetches, because the node stops. */
   completeAll(): void {
     this.#turn.run(() => {
-      for (const waiting of [...this.#byConnection.values()]) this.ready(waiting)
+      for (const waiting of this.#all()) this.ready(waiting)
     })
   }
 
@@ -103,67 +100,74 @@ export class WaitingFetches implements Flushable {
 
   #complete(waiting: WaitingFetch): void {
     if (this.#byConnection.get(waiting.connection) !== waiting) return
-    this.#remove(waiting)
+    this.#byConnection.set(waiting.connection, undefined)
+    waiting.end()
     waiting.complete()
   }
 
-  #remove(waiting: WaitingFetch): void {
-    this.#byConnection.delete(waiting.connection)
-    waiting.timer?.cancel()
-    for (const partition of waiting.partitions) partition.unwatch(waiting)
+  #all(): WaitingFetch[] {
+    return [...this.#byConnection.values()].filter((waiting) => waiting !== undefined)
   }
 }
 
 /** What a fetch found in a partition, and how far it might read. */
 interface Seen {
-  readonly read: PartitionRead
+  readonly target: FetchTarget
   endOffset: number
   bytes: number
 }
 
-function collectSeen(reads: readonly PartitionRead[], isolation: Isolation): Map<Partition, Seen> {
-  const seen = new Map<Partition, Seen>()
-  for (const read of reads) {
-    const { partition, lastStableOffset, highWatermark, slice } = read
-    const endOffset = isolation === 'lastStable' ? lastStableOffset : highWatermark
-    if (partition !== undefined)
-      seen.set(partition, { read, endOffset, bytes: slice?.sizeBytes ?? 0 })
-  }
-  return seen
-}
-
-class WaitingFetch implements PartitionWatcher {
+class WaitingFetch implements PartitionWatcher, SessionWaiter {
   readonly #owner: WaitingFetches
   readonly connection: ServerConnection
-  readonly partitions: readonly Partition[]
   readonly complete: () => void
   readonly readsToEnd: boolean
   timer: Timer | undefined
   isReady = false
   readonly #wait: FetchWait
   #wantedBytes: number
-  readonly #seen: Map<Partition, Seen> | undefined
+  /** The value is undefined where appended bytes count. */
+  readonly #watched = new Map<Partition, Seen | undefined>()
 
   constructor(
     owner: WaitingFetches,
     connection: ServerConnection,
-    partitions: readonly Partition[],
     wait: FetchWait,
     complete: () => void,
-    seen: Map<Partition, Seen> | undefined,
   ) {
     this.#owner = owner
     this.connection = connection
-    this.partitions = partitions
     this.readsToEnd = wait.isolation === 'logEnd'
     this.#wait = wait
     this.#wantedBytes = wait.wantedBytes
-    this.#seen = seen
     this.complete = complete
   }
 
+  watch(read: PartitionRead): void {
+    const { target, partition, slice } = read
+    if (partition === undefined) return
+    const { mustMeasure, isolation } = this.#wait
+    const seen = mustMeasure
+      ? { target, endOffset: read[END_OF[isolation]], bytes: slice?.sizeBytes ?? 0 }
+      : undefined
+    this.#watched.set(partition, seen)
+    partition.watch(this)
+  }
+
+  /** It does not read, because the log may be in the middle of its change. */
+  adopt(target: FetchTarget, partition: Partition): void {
+    if (this.isReady || this.#watched.has(partition)) return
+    this.#watched.set(partition, { target, endOffset: target.fetchOffset, bytes: 0 })
+    partition.watch(this)
+  }
+
+  measureAll(): void {
+    for (const partition of this.#watched.keys()) this.advanced(partition, 0)
+  }
+
   advanced(partition: Partition, bytes: number): void {
-    this.#wantedBytes -= this.#seen === undefined ? bytes : this.#measure(partition, this.#seen)
+    const seen = this.#watched.get(partition)
+    this.#wantedBytes -= seen === undefined ? bytes : this.#measure(partition, seen)
     if (this.#wantedBytes <= 0) this.#owner.ready(this)
   }
 
@@ -171,17 +175,21 @@ class WaitingFetch implements PartitionWatcher {
     this.#owner.ready(this)
   }
 
+  end(): void {
+    this.isReady = true
+    this.timer?.cancel()
+    for (const partition of this.#watched.keys()) partition.unwatch(this)
+  }
+
   /** The bytes that can be read since the partition was last measured. */
-  #measure(partition: Partition, seen: Map<Partition, Seen>): number {
+  #measure(partition: Partition, seen: Seen): number {
     const { isolation, measure } = this.#wait
-    const last = seen.get(partition)
     const endOffset = partition.log?.[END_OF[isolation]] ?? -1
-    if (last === undefined || measure === undefined) return 0
-    if (this.isReady || endOffset === last.endOffset) return 0
-    const bytes = measure(last.read)
-    const more = bytes - last.bytes
-    last.endOffset = endOffset
-    last.bytes = bytes
+    if (this.isReady || endOffset === seen.endOffset) return 0
+    const bytes = measure(seen.target)
+    const more = bytes - seen.bytes
+    seen.endOffset = endOffset
+    seen.bytes = bytes
     return more
   }
 }

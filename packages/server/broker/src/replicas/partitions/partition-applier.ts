@@ -166,6 +166,7 @@ export class PartitionApplier {
     if (known !== undefined) {
       const isNewEpoch = known.registration.leaderEpoch !== registration.leaderEpoch
       known.registration = registration
+      known.changed()
       this.#lead(known, isNewEpoch)
       // A change without a new epoch, such as the directory of a new replica, does not complete
       // waiting fetches.

@@ -1,5 +1,5 @@
 import type { PartitionRegistration } from '@samsa/metadata'
-import type { PartitionLog, ReadOptions, ReadOutcome } from '@samsa/log'
+import type { LogObserver, PartitionLog, ReadOptions, ReadOutcome } from '@samsa/log'
 import { code } from '../../base/error-codes.ts'
 import type { ReplicationThrottle } from '../replication/throttles.ts'
 import type { RemoteLog } from './remote-log-api.ts'
@@ -17,8 +17,14 @@ export interface PartitionWatcher {
   disturbed(partition: Partition): void
 }
 
+/** A fetch session that skips the partition until it changes. */
+export interface IdleReader {
+  /** Must call `removeIdleReader`, and must not use the log. */
+  wake(): void
+}
+
 /** A replica on this node, with its metadata and its log (Kafka's Partition). */
-export class Partition {
+export class Partition implements LogObserver {
   readonly topic: string
   readonly topicId: string
   readonly index: number
@@ -45,7 +51,10 @@ export class Partition {
    * (KIP-207).
    */
   epochStartOffset = 0
-  /** Created when it is first needed, because most partitions have no watchers. */
+  /** Counts the calls of `changed`. */
+  revision = 0
+  readonly #idleReaders: IdleReader[] = []
+  /** Undefined while it would be empty, because most partitions have no watchers. */
   #watchers: Set<PartitionWatcher> | undefined
   /** Those that read to the end. */
   #endWatchers: Set<PartitionWatcher> | undefined
@@ -92,6 +101,8 @@ export class Partition {
   set log(log: PartitionLog | undefined) {
     this.#opening = undefined
     this.#log = log
+    if (log !== undefined) log.observer = this
+    this.changed()
   }
 
   /** Sets the function that creates the log when it is first used, or when `openNow` is called. */
@@ -178,22 +189,40 @@ export class Partition {
     return (remote ?? log).read(offset, maxBytes, options)
   }
 
+  addIdleReader(reader: IdleReader): void {
+    this.#idleReaders.push(reader)
+  }
+
+  removeIdleReader(reader: IdleReader): void {
+    const readers = this.#idleReaders
+    const last = readers.pop()
+    if (last !== undefined && last !== reader) readers[readers.lastIndexOf(reader)] = last
+  }
+
+  /** A read may now have another result: the log, the role or the replicas have changed. */
+  changed(): void {
+    this.revision++
+    while (this.#idleReaders.length > 0) this.#idleReaders.at(-1)?.wake()
+  }
+
   watch(watcher: PartitionWatcher): void {
     if (watcher.readsToEnd === true) (this.#endWatchers ??= new Set()).add(watcher)
     else (this.#watchers ??= new Set()).add(watcher)
   }
 
   unwatch(watcher: PartitionWatcher): void {
-    this.#watchers?.delete(watcher)
-    this.#endWatchers?.delete(watcher)
+    if (this.#watchers?.delete(watcher) && this.#watchers.size === 0) this.#watchers = undefined
+    if (this.#endWatchers?.delete(watcher) && this.#endWatchers.size === 0)
+      this.#endWatchers = undefined
   }
 
   get isWatched(): boolean {
-    return (this.#watchers?.size ?? 0) > 0
+    return this.#watchers !== undefined
   }
 
   /** The leader appended batches; consumers learn of them once they are committed. */
   appended(bytes: number): void {
+    this.changed()
     if (this.isWatched) this.#unannouncedBytes += bytes
     if (this.#endWatchers !== undefined)
       for (const watcher of this.#endWatchers) watcher.advanced(this, bytes)
@@ -207,6 +236,7 @@ export class Partition {
   }
 
   disturb(): void {
+    this.changed()
     this.#watchers?.forEach((watcher) => watcher.disturbed(this))
     this.#endWatchers?.forEach((watcher) => watcher.disturbed(this))
   }

@@ -55,6 +55,8 @@ export class LedReplicas {
    */
   fetched(follower: RemoteReplica, fetch: FollowerFetch, log: PartitionLog): boolean {
     const { logEndOffset } = follower
+    // Another session of the follower skips the partition, and must correct what this one says.
+    if (follower.isSkipped) this.#partition.changed()
     if (!this.#view.fetched(follower, fetch, log.logEndOffset, this.#updates.nowMs())) return false
     this.#request(this.#view.expand(follower, log.highWatermark))
     if (follower.logEndOffset !== logEndOffset) this.#partition.leader.advance()
@@ -72,6 +74,7 @@ export class LedReplicas {
 
   onResponse(change: IsrChange, result: IsrResult): ReturnType<PartitionReplicas['onResponse']> {
     const outcome = this.#view.onResponse(change, result)
+    this.#partition.changed()
     this.#partition.leader.advance()
     return outcome
   }

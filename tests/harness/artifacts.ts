@@ -305,6 +305,9 @@ export const franzTransactions = (): Promise<string> =>
 /** The same for logins. */
 export const franzLogin = (): Promise<string> => goProgram('franz-login', 'go/login')
 
+/** The same as the load of many small services. */
+export const franzServices = (): Promise<string> => goProgram('franz-services', 'go/services')
+
 /** Members of groups by franz-go and sarama, built through the Go module proxy. */
 export const goMember = (): Promise<string> => goProgram('member', 'members/go')
 

@@ -113,7 +113,7 @@ export interface NodeOptions {
   dir?: string
   /** A prefix of the command, such as `taskset -c 0`. */
   prefix?: readonly string[]
-  /** Another checkout of Samsa, which runs instead of this one. */
+  /** Another checkout of Samsa, or a project that has installed it, to run instead of this one. */
   checkout?: string
   environment?: Record<string, string>
 }
@@ -139,6 +139,8 @@ const responses = (host: string, port: number): Promise<boolean> =>
 
 /** Older checkouts have their packages in one folder. */
 const samsaCommand = (checkout = repositoryDir): string[] => {
+  const installed = join(checkout, 'node_modules/samsa/bin/samsa.js')
+  if (existsSync(installed)) return [process.execPath, installed]
   const older = join(checkout, 'packages/samsa/bin/samsa')
   return [existsSync(older) ? older : join(checkout, 'packages/apps/samsa/bin/samsa')]
 }

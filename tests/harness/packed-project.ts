@@ -13,11 +13,12 @@ const TIMEOUT_MS = 600_000
 export async function createPackedProject(
   ours: readonly string[],
   others: readonly string[],
+  checkout = repositoryDir,
 ): Promise<Disposable & { readonly path: string }> {
   using cleanup = new DisposableStack()
   const folder = cleanup.use(mkdtempDisposableSync(join(tmpdir(), 'samsa-packed-')))
   const [packed, path] = [join(folder.path, 'packed'), join(folder.path, 'project')]
-  const pack = [join(repositoryDir, 'scripts/pack.ts'), '--out', packed, ...ours]
+  const pack = [join(checkout, 'scripts/pack.ts'), '--out', packed, ...ours]
   await mustRun(process.execPath, pack, { timeoutMs: TIMEOUT_MS })
   mkdirSync(path)
   writeFileSync(join(path, 'package.json'), '{ "private": true }')

@@ -151,7 +151,7 @@ test('an application holds up a failover while it runs, and any cutover without 
     member.subscribe(['orders'])
     await member.poll({ timeoutMs: 10_000 })
     await round()
-    assert.match(await losses(links), /twice or not at all.*: shop/)
+    assert.match(await losses(links), /last input twice.*: shop/)
     await links.setState('old', [], { state: 'promoting', ignoresConsumers: true })
     await round()
     assert.equal(await stateOf(links), 'promoted,promoted')

@@ -60,14 +60,14 @@ export async function checkApplications(
 }
 
 /**
- * Reports the applications that run at the source. Their offsets are copied at another moment than
- * their state and their output, so only a promotion, which waits for a pause, keeps them exact.
+ * Reports the applications that run at the source. Their state and their output are ahead of the
+ * offsets that follow, so only a promotion, which waits for a pause, keeps them exact.
  */
 export function reportRunning(round: Round, groups: readonly GroupListing[]): void {
   const stateful = internalTopics(groups, activeMirrors(round).keys())
   const running = groups.filter(({ groupId, state }) => stateful.has(groupId) && state !== 'Empty')
   if (running.length === 0) return
   const names = listed(running.map(({ groupId }) => groupId))
-  const text = `These applications may count their last records twice or not at all, also with exactly-once, since they were running at the source: ${names}.`
+  const text = `These applications were running at the source. They may count their last input twice, also with exactly-once, and may have counted some that is not here: ${names}.`
   round.lose({ kind: 'application', text, isTemporary: true })
 }

@@ -165,7 +165,7 @@ export class ConnectorCopier {
   }
 }
 
-/** The ends are read a round after the offsets, when the markers of their transactions are written. */
+/** The mirrors need the markers too: a failover aborts a transaction without one. */
 async function hasArrived(round: Round, cut: Cut): Promise<boolean> {
   const mirrors = activeMirrors(round)
   const topics = async () => (await describe(round.source, [...mirrors.keys()])).values()
@@ -173,7 +173,7 @@ async function hasArrived(round: Round, cut: Cut): Promise<boolean> {
   const { partitions } = await readStatus(round.target)
   return cut.ends.entries().every(([key, end]) => {
     const isMirrored = mirrors.has(key.slice(0, key.lastIndexOf('-')))
-    return !isMirrored || (partitions.get(key)?.endOffset ?? 0) >= end
+    return !isMirrored || (partitions.get(key)?.copiedOffset ?? 0) >= end
   })
 }
 

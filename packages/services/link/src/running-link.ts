@@ -5,6 +5,7 @@ import type { LinkLoss, LinkReport, LinkSecrets } from '@samsa/config'
 import type { World } from '@samsa/ports'
 import { messageOf } from '@samsa/stdx'
 import { copyAcls } from './acls.ts'
+import { CommitGate } from './commit-gate.ts'
 import { readStatus } from './definitions.ts'
 import { subjectScopes } from './finality.ts'
 import { Findings, MAX_FINDING_LENGTH, shortened } from './findings.ts'
@@ -33,6 +34,7 @@ export class RunningLink {
   /** A string says why they cannot be used. */
   readonly #secrets: LinkSecrets | string
   readonly #target: Admin
+  readonly #gate = new CommitGate()
   readonly #offsets = new OffsetCopier()
   readonly #promotion = new Promotion()
   readonly #losses = new KnownLosses()
@@ -151,8 +153,9 @@ export class RunningLink {
       const groups = (await readGroups(round, isLast)).filter(({ offsets }) => offsets.size > 0)
       this.#groups = groups.map(({ groupId }) => groupId)
       if (groups.length === 0) return
+      const covered = await this.#gate.pass(round, groups, isLast)
       const { partitions } = await readStatus(round.target)
-      await this.#offsets.copy(round, groups, partitions, isLast)
+      await this.#offsets.copy(round, covered, partitions, isLast)
     })
     if (findings.failures.size === 0) this.#offsetsCopiedAtMs = atMs
     await this.#platform?.copyProgress(round, findings, isLast)

@@ -1,7 +1,7 @@
 import { isRetriable, KafkaTimeoutError } from '@samsa/client'
 import { LINK_PARTS } from '@samsa/config'
 import type { LinkLoss, LinkPart, LinkSecrets, LinkSettings } from '@samsa/config'
-import { cutoverLosses, isTakenOver, LinkError, selectMirrors } from '@samsa/link'
+import { cutoverLosses, isTakenOver, LinkError, readPositions, selectMirrors } from '@samsa/link'
 import type { Links, LinkView, MirrorView } from '@samsa/link'
 import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
@@ -13,6 +13,7 @@ import { readSecrets, storedSecretsNotice } from './link-secrets.ts'
 import type { SourceOptions } from './link-secrets.ts'
 import { lossLines, parseAcceptance, refuseLosses, requireAccepted } from './losses.ts'
 import type { AcceptOptions } from './losses.ts'
+import { rangesText } from './ranges.ts'
 import { printLink, withLinks } from './status.ts'
 
 interface DefinitionOptions extends SourceOptions {
@@ -169,7 +170,7 @@ export async function failover(
   options: CutoverOptions,
 ): Promise<void> {
   const acceptance = parseAcceptance(options)
-  await withLinks(options, async (links) => {
+  await withLinks(options, async (links, _, admin) => {
     const before = await links.view(name)
     const losses = cutoverLosses(before, topics)
     requireAccepted(
@@ -177,7 +178,7 @@ export async function failover(
       acceptance,
       'Nothing was changed. If the source still runs, samsa link promote waits for what can be copied. To fail over without it:',
     )
-    const copiedAtMs = before.report?.offsetsCopiedAtMs
+    const positions = await readPositions(admin, before.mirrors)
     const first = await links.setState(name, topics, { state: 'promoted' })
     // The link may have added a mirror meanwhile, which would keep it going.
     const added = topics.length === 0 ? await links.setState(name, [], { state: 'promoted' }) : []
@@ -187,17 +188,15 @@ export async function failover(
       terminal.err(
         `The failover is stored: each partition is writable once it has a leader. Run the command again when all have one.\n${lossLines(losses)}`,
       )
+      terminal.err(rangesText(positions, mirrorsAmong(before, names), false))
       throw error
     })
-    await links.settle(view)
     await terminal.out(
       result('Failed over', name, names) + lossLines(losses) + connectorsLine(view),
     )
     for (const mirror of mirrorsAmong(view, names)) await terminal.out(abortedLine(mirror))
-    if (copiedAtMs !== undefined && names.length > 0)
-      await terminal.out(
-        `Groups continue at their offsets of ${new Date(copiedAtMs).toISOString()}.\n`,
-      )
+    await terminal.out(rangesText(positions, mirrorsAmong(view, names), true))
+    await links.settle(view)
   })
 }
 

@@ -1,5 +1,6 @@
 import { resolve } from 'node:path'
 import * as backups from '@samsa/backup'
+import type { Cluster } from '@samsa/client'
 import { createNodeWorld } from '@samsa/node-runtime'
 import { openObjectStore } from '@samsa/object-store'
 import { ObjectStoreError } from '@samsa/ports'
@@ -44,10 +45,8 @@ export async function backup(
     waitMs: flags.wait * 1000,
     onProgress: (records: number, bytes: number) => progress.add(records, bytes),
   }
-  const report = await withStore(flags.to, async (store) =>
-    withClusterOf(await propertiesWithLongTimeout(flags), (cluster) =>
-      backups.backUp(cluster, store, options),
-    ),
+  const report = await withStore(flags.to, flags, async (store) =>
+    withPatientCluster(flags, (cluster) => backups.backUp(cluster, store, options)),
   )
   progress.finish()
   const rows = report.topics.map((topic) => [
@@ -76,9 +75,9 @@ export async function restore(
   flags: RestoreFlags,
 ): Promise<number> {
   if (flags.list === true)
-    return await withStore(flags.from, (store) => list(terminal, store, flags))
+    return await withStore(flags.from, flags, (store) => list(terminal, store, flags))
   if (flags.verify === true || flags.compare === true)
-    return await withStore(flags.from, (store) => verify(terminal, store, flags))
+    return await withStore(flags.from, flags, (store) => verify(terminal, store, flags))
   const progress = new Progress(terminal, 'Restored')
   let repeat: string | undefined
   const options: backups.RestoreOptions = {
@@ -100,10 +99,8 @@ export async function restore(
     },
     onProgress: (records, bytes) => progress.add(records, bytes),
   }
-  const report = await withStore(flags.from, async (store) =>
-    withClusterOf(await propertiesWithLongTimeout(flags), (cluster) =>
-      backups.restore(cluster, store, options),
-    ),
+  const report = await withStore(flags.from, flags, async (store) =>
+    withPatientCluster(flags, (cluster) => backups.restore(cluster, store, options)),
   ).catch((error: unknown) => {
     if (repeat === undefined) throw error
     throw new CommandError(
@@ -168,9 +165,7 @@ async function verify(
   const { runs, chunks, problems, omissions, notes } = result
   const differences =
     flags.compare === true
-      ? await withClusterOf(await propertiesWithLongTimeout(flags), (cluster) =>
-          backups.compareWithCluster(cluster, store),
-        )
+      ? await withPatientCluster(flags, (cluster) => backups.compareWithCluster(cluster, store))
       : []
   const verdicts = [
     { findings: problems, verdict: 'is damaged', code: 1 },
@@ -197,14 +192,17 @@ async function print(
 }
 
 /** A long command outlasts the failover of a broker. */
-async function propertiesWithLongTimeout(
+async function withPatientCluster<Result>(
   flags: ConnectionOptions,
-): Promise<Record<string, string>> {
-  return { 'default.api.timeout.ms': '60000', ...(await clientProperties(flags)) }
+  use: (cluster: Cluster) => Promise<Result>,
+): Promise<Result> {
+  const properties = { 'default.api.timeout.ms': '60000', ...(await clientProperties(flags)) }
+  return await withClusterOf(properties, use, { world: flags.world })
 }
 
 async function withStore<Result>(
   location: string,
+  flags: ConnectionOptions,
   use: (store: ObjectStore) => Promise<Result>,
 ): Promise<Result> {
   const world = createNodeWorld()
@@ -212,7 +210,7 @@ async function withStore<Result>(
   try {
     store = await openObjectStore(
       /^(file:|\w+:\/\/)/.test(location) ? location : `file:${resolve(location)}`,
-      world,
+      flags.world ?? world,
     )
     return await use(store)
   } catch (error) {

@@ -1,5 +1,6 @@
 // The verbs that read the source too. They use the caller's credentials, never the link's.
 import { Admin } from '@samsa/client'
+import type { Cluster } from '@samsa/client'
 import { hasLinkVariable } from '@samsa/config'
 import {
   cutoverLosses,
@@ -25,7 +26,7 @@ const PROGRESS_MS = 2000
 export async function withSides<Result>(
   target: Admin,
   { settings }: LinkView,
-  options: Pick<SourceOptions, 'source' | 'sourceConfig'>,
+  options: Pick<SourceOptions, 'source' | 'sourceConfig' | 'world'>,
   use: (sides: Sides) => Promise<Result>,
 ): Promise<Result> {
   const { sourceConfig } = options
@@ -35,7 +36,7 @@ export async function withSides<Result>(
       `Only the brokers know the values of the variables in ${sourceConfig}. Give a client file with your own credentials for the source.`,
     )
   const servers = options.source ?? file['bootstrap.servers'] ?? settings.source
-  return await withClusterOf({ ...file, 'bootstrap.servers': servers }, async (cluster) => {
+  const connected = async (cluster: Cluster): Promise<Result> => {
     const source = new Admin(cluster)
     await source.describeCluster().catch((error: unknown) => {
       throw new CommandError(
@@ -43,7 +44,9 @@ export async function withSides<Result>(
       )
     })
     return await use({ source, target })
-  })
+  }
+  const { world } = options
+  return await withClusterOf({ ...file, 'bootstrap.servers': servers }, connected, { world })
 }
 
 /** Resolves to the exit code. */

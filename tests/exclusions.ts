@@ -39,7 +39,7 @@ export const NOT_ON_KAFKA: Exclusions = {
   "it replays Apache Kafka's recorded responses": 'security-recorded connect-rest-recorded',
   "it tests a function that only Samsa's nodes have": `
     copy-random-* self-healing gateway-tls serializers registry-guide prometheus traces client-telemetry streams-custom-assignor tiered-small-disk
-    incident-shared-machine link-failover link-services
+    incident-shared-machine link-failover link-services ledger*
     incident-killed-broker incident-frozen-broker
     incident-one-sided-refusal incident-failing-store incident-full-disk incident-heap-*
   `,
@@ -55,7 +55,7 @@ export const NOT_ON_THREE: Exclusions = {
     mixed-brokers mixed-controllers mixed-quorum mixed-roll-* mixed-access mixed-validation rolling-restart chaos* client-leaders
     librdkafka-tests-* sarama-tests franz-go-tests apache-tests pipelines-cluster flink spark spring iceberg connect-cluster sasl-cluster connect-java
     console-tour console-cluster self-healing* backup guide-backup balance nestjs-kills share-* tiered tiered-handover tiered-mixed
-    delays-* link link-credentials link-failover link-services tools-cluster incident-*
+    delays-* link link-credentials link-failover link-services ledger* tools-cluster incident-*
   `,
   'it has the Kerberos principal of one node and counts the authentications there; sasl-cluster is its form for clusters':
     'sasl-clients',

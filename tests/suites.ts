@@ -35,6 +35,7 @@ import { connectorSuites } from './ecosystem/connectors/index.ts'
 import { connectWorkerSuites } from './conformance/connect-worker/index.ts'
 import { copier } from './conformance/transactions/copier.ts'
 import { crash } from './chaos/crash.ts'
+import { ledgerSuites } from './chaos/ledger.ts'
 import { exampleSuites } from './e2e/examples.ts'
 import { files } from './conformance/storage/files.ts'
 import { frames } from './conformance/protocol/frames.ts'
@@ -216,6 +217,7 @@ export const suites: readonly Suite[] = [
   compactionLarge,
   compactionCoordinators,
   crash,
+  ...ledgerSuites,
   ...selfHealingSuites,
   ...backupSuites,
   fuzz,

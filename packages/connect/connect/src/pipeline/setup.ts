@@ -26,7 +26,7 @@ export interface PipelineSetup extends Pick<
   readonly find: (kind: keyof Plugins, name: string, key: string) => PluginDescription | undefined
 }
 
-interface Plugins {
+export interface Plugins {
   readonly converter: ConverterPlugin
   readonly header_converter: HeaderConverterPlugin
   readonly transformation: TransformPlugin

@@ -1,11 +1,13 @@
 import { DiskError } from '@samsa/ports'
 import type { Clock, Compute, Disk } from '@samsa/ports'
+import { assert } from '@samsa/stdx'
 import type { JobFailure } from '../cleaning/job-outcome.ts'
 import scanForRecovery, { SCAN_JOB } from './recovery-scan.ts'
 import type { ScanInput, ScanOutput } from './recovery-scan.ts'
 
 /** The longest uninterrupted work on the event loop. */
 const TURN_MS = 2
+const SHORT_SCAN_BYTES = 64 * 1024
 
 /** Loading yields `undefined` to pause, or a scan request to receive its result. */
 export type Loading<T> = Generator<ScanInput | undefined, T, ScanOutput | undefined>
@@ -54,16 +56,25 @@ function responded(
 export function loadNow<T>(disk: Disk, loading: Loading<T>): T {
   let step = loading.next(undefined)
   while (step.done !== true) {
-    const output =
-      step.value === undefined
-        ? undefined
-        : scanForRecovery(step.value, { disk, progress: () => {} })
+    const output = step.value && scanHere(disk, step.value)
     step =
       output !== undefined && 'failed' in output
         ? loading.throw(errorOf(output))
         : loading.next(output)
   }
   return step.value
+}
+
+/** Scans in a worker, unless the way there and back would take longer than the scan. */
+export function* scan(disk: Disk, input: ScanInput): Loading<ScanOutput> {
+  const output = input.end - input.position > SHORT_SCAN_BYTES ? yield input : scanHere(disk, input)
+  assert(output !== undefined, 'a scan has a result')
+  if ('failed' in output) throw errorOf(output)
+  return output
+}
+
+function scanHere(disk: Disk, input: ScanInput): ScanOutput | JobFailure {
+  return scanForRecovery(input, { disk, progress: () => {} })
 }
 
 function errorOf(failure: JobFailure): Error {

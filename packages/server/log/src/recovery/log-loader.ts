@@ -1,5 +1,4 @@
 import type { Logger } from '@samsa/ports'
-import { assert } from '@samsa/stdx'
 import { batchHeader } from '@samsa/protocol'
 import {
   CLEANED_SUFFIX,
@@ -13,6 +12,7 @@ import {
   TRANSACTION_INDEX_SUFFIX,
 } from '../files/file-name.ts'
 import type { EpochStart, LeaderEpochs } from '../partition/leader-epochs.ts'
+import { scan } from './loading.ts'
 import type { Loading } from './loading.ts'
 import { rebuildProducerState, replayBatch, replayCut } from '../producers/producer-replay.ts'
 import type { ProducerState } from '../producers/producer-state.ts'
@@ -362,7 +362,7 @@ function* recoverSegment(options: LoaderOptions, segment: Segment): Loading<numb
   for (let isDamaged = false; !isDamaged && segment.sizeBytes < sizeOnDisk;) {
     const { path } = segment.file
     const position = segment.sizeBytes
-    const scan = yield {
+    const scanned = yield* scan(log.home.disk, {
       path,
       position,
       end: sizeOnDisk,
@@ -370,10 +370,9 @@ function* recoverSegment(options: LoaderOptions, segment: Segment): Loading<numb
       nextOffset,
       followingOffset,
       budgetBytes: SCAN_BYTES,
-    }
-    assert(scan !== undefined, 'a scan has a result')
-    ;({ isDamaged, nextOffset } = scan)
-    const { headers } = scan
+    })
+    ;({ isDamaged, nextOffset } = scanned)
+    const { headers } = scanned
     for (let at = 0, count = 1; at < headers.length; at = afterHeader(headers, at), count++) {
       const sizeBytes = batchHeader.sizeBytes(headers, at)
       segment.noteBatch(headers, at, sizeBytes, log.config.indexIntervalBytes)

@@ -6,6 +6,9 @@ import type { StoredLog } from '../partition/stored-log.ts'
 /** Nothing waits for the check for expired producers, and each request may wait for its turn. */
 const EXPIRY_TURN_MS = 0.2
 
+/** Writing the indexes of a log opens two files. */
+const INDEXED_LOGS_PER_TURN = 100
+
 export interface TaskHost {
   readonly logs: () => Iterable<StoredLog>
   readonly onlineLogsByDirectory: () => readonly [LogDirectory, StoredLog[]][]
@@ -63,12 +66,19 @@ export class StoreTasks {
 
   #checkpointRecovery(): void {
     for (const [directory, logs] of this.#host.onlineLogsByDirectory()) {
-      for (const { log } of logs) {
-        log.active.writeIndexes()
-        for (const segment of log.segments.all())
-          if (segment !== log.active) segment.unloadIndexes()
-      }
+      this.#tidyIndexes(logs, 0)
       directory.checkpointRecovery(logs)
+    }
+  }
+
+  /** In several turns. The checkpoint does not wait, since recovery rebuilds the active indexes. */
+  #tidyIndexes(logs: readonly StoredLog[], from: number): void {
+    const to = from + INDEXED_LOGS_PER_TURN
+    if (to < logs.length) this.#host.later(0, () => this.#tidyIndexes(logs, to))
+    for (const { log, isOffline } of logs.slice(from, to)) {
+      if (isOffline) continue
+      log.active.writeIndexes()
+      for (const segment of log.segments.all()) if (segment !== log.active) segment.unloadIndexes()
     }
   }
 

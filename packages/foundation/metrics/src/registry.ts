@@ -30,8 +30,6 @@ const STRIMZI_PREFIXES: Readonly<Record<string, string>> = {
   'kafka.server:type=broker-metadata-metrics': 'kafka_server_brokermetadatametrics',
 }
 
-const METRICS_PER_PART = 100
-
 type Read = () => number | string
 
 const noLabels: Labels = {}
@@ -156,10 +154,10 @@ export class MetricRegistry {
    */
   *exposeInChunks(): Generator<string, void> {
     const into = new Exposition()
-    let count = 0
     for (const expose of this.#exposing(into)) {
       expose()
-      if (++count % METRICS_PER_PART === 0) yield ''
+      // A single gauge may visit all partitions.
+      yield ''
     }
     for (const collector of this.#collectors) collector(into)
     yield* into.parts()

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs'
+import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { addProcessMetrics, MetricRegistry } from '@samsa/metrics'
 import type { ProcessUsage } from '@samsa/metrics'
 import { unlessThrown } from '@samsa/stdx'
@@ -95,7 +95,10 @@ function countCollections(): { count: number; seconds: number } {
 function processUsage(): ProcessUsage {
   const { user, system } = process.cpuUsage()
   const memory = process.memoryUsage()
-  const openFiles = unlessThrown(() => readdirSync('/proc/self/fd').length)
+  // From Linux 6.2 on the size is the number. Listing thousands would hold up the event loop.
+  const openFiles = unlessThrown(
+    () => statSync('/proc/self/fd').size || readdirSync('/proc/self/fd').length,
+  )
   return {
     cpuSeconds: (user + system) / 1e6,
     residentBytes: memory.rss,

@@ -1,6 +1,7 @@
 import type { LogDirectoryState, PartitionLog } from '@samsa/log'
 import { DESCRIBE_LOG_DIRS_WITH_REPORT } from '@samsa/protocol'
-import type { DescribeLogDirsResponse, Input } from '@samsa/protocol'
+import type { DescribeLogDirsResponse, Input, Message } from '@samsa/protocol'
+import { respondInTurns } from '../requests/respond-in-turns.ts'
 import { cluster } from '../security/authorization/needs.ts'
 import { brokerHandler } from './broker-context.ts'
 import type { BrokerContext } from './broker-context.ts'
@@ -15,47 +16,55 @@ const MAX_DAMAGED_RANGES = 100
  */
 export const describeLogDirs = brokerHandler(DESCRIBE_LOG_DIRS_WITH_REPORT, {
   needs: [cluster('Describe')],
-  handle(context, request) {
-    const asked =
-      request.topics === null
-        ? undefined
-        : new Set(
-            request.topics.flatMap(({ topic, partitions }) =>
-              partitions.map((partition) => `${topic}-${partition}`),
-            ),
-          )
-    const cordoned = shownCordonedPaths(context.config, context.metadata.image)
-    const results = context.store.directories.map((directory) =>
-      describe(context, directory, asked, cordoned),
-    )
-    const damagedRanges = Array.from(context.store.logs()).flatMap((log) => {
-      const place = { logDir: log.directory, topic: log.topic, partition: log.partition }
-      return context.store.integrity.damageOf(log).map(({ firstOffset, nextOffset, isLost }) => ({
-        ...place,
-        firstOffset,
-        nextOffset,
-        isLost,
-      }))
-    })
-    const reports = request.wantsReport ? [context.health.report()] : []
-    return { results, damagedRanges: damagedRanges.slice(0, MAX_DAMAGED_RANGES), reports }
-  },
+  handle: (context, request, call) => respondInTurns(context, call, describeAll(context, request)),
 })
+
+type Api = typeof DESCRIBE_LOG_DIRS_WITH_REPORT
+
+function* describeAll(
+  context: BrokerContext,
+  request: Message<Api['request']>,
+): Generator<void, Input<Api['response']>> {
+  const asked =
+    request.topics === null
+      ? undefined
+      : new Set(
+          request.topics.flatMap(({ topic, partitions }) =>
+            partitions.map((partition) => `${topic}-${partition}`),
+          ),
+        )
+  const cordoned = shownCordonedPaths(context.config, context.metadata.image)
+  const logs = Array.from(context.store.logs())
+  const results: Result[] = []
+  for (const directory of context.store.directories)
+    results.push(yield* describe(context, directory, logs, asked, cordoned))
+  const damagedRanges = []
+  for (const log of logs) {
+    const { directory: logDir, topic, partition } = log
+    for (const { firstOffset, nextOffset, isLost } of context.store.integrity.damageOf(log))
+      damagedRanges.push({ logDir, topic, partition, firstOffset, nextOffset, isLost })
+    yield
+  }
+  const reports = request.wantsReport ? [context.health.report()] : []
+  return { results, damagedRanges: damagedRanges.slice(0, MAX_DAMAGED_RANGES), reports }
+}
 
 type Result = NonNullable<NonNullable<Input<typeof DescribeLogDirsResponse>['results']>[number]>
 type PartitionResult = NonNullable<
   NonNullable<NonNullable<Result['topics']>[number]['partitions']>[number]
 >
 
-function describe(
+function* describe(
   context: BrokerContext,
   directory: LogDirectoryState,
+  logs: readonly PartitionLog[],
   asked: ReadonlySet<string> | undefined,
   cordoned: ReadonlySet<string>,
-): Result {
+): Generator<void, Result> {
   if (directory.isOffline) return { errorCode: code.KAFKA_STORAGE_ERROR, logDir: directory.path }
   const byTopic = new Map<string, PartitionResult[]>()
-  for (const log of context.store.logs()) {
+  for (const log of logs) {
+    yield
     if (log.directory !== directory.path) continue
     if (asked !== undefined && !asked.has(`${log.topic}-${log.partition}`)) continue
     let partitions = byTopic.get(log.topic)

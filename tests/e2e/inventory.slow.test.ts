@@ -22,7 +22,7 @@ const ALL_BROKERS = { type: 'BROKER', name: '' } as const
 /** The names that the test chooses. */
 const OF_USERS = /^mine(\.\w+)?$/
 
-/** Without those of the Java worker, which needs a JVM. */
+/** The suite `connect-java-secured` checks those of the Java worker, which needs a JVM. */
 const TOPICS = INVENTORY.filter(
   ({ component, type, name }) =>
     type === 'Topic' && !name.includes('*') && component !== 'connect-java',

@@ -5,9 +5,11 @@ import { readFileSync } from 'node:fs'
 import { connect, createServer } from 'node:net'
 import { join } from 'node:path'
 import { pipeline } from 'node:stream'
+import { connectState } from '@samsa/stdx/inventory'
 import { SecuredPlatform } from '../../e2e/access/secured-platform.ts'
 import { Database } from '../../harness/databases.ts'
 import { eventually } from '../../harness/eventually.ts'
+import { checkInventory } from '../../harness/inventory.ts'
 import type { Suite } from '../../harness/suite.ts'
 import { javaProcess, javaSettings, jdbcSink, postgresSource } from './java-plugins.ts'
 import { becomes } from './pipeline.ts'
@@ -65,6 +67,12 @@ class Scene {
     await this.#platform.serves('Connect', '/connectors/read/topics', /team.public.orders/)
     await this.#put('ops', 'write', { ...this.#sink('team.public.orders'), ...avro })
     await becomes('the copy', () => this.#database.value('SELECT item FROM copy'), 'lamp')
+    const declared = await checkInventory(
+      this.#platform.user('admin').kafka.admin(),
+      /^(team\.|payroll$)/,
+    )
+    const ofJava = [...declared].filter(({ component }) => component === 'connect-java')
+    assert.equal(ofJava.length, connectState('').length)
   }
 
   async deny(): Promise<void> {

@@ -260,6 +260,7 @@ export const serviceRules: Readonly<Record<string, readonly Rule[]>> = {
       line: 'After a cutover',
       heldBy: 'tests/simulation/link/finality.test.ts',
     },
+    { line: 'A reversal removes', heldBy: 'tests/simulation/link/reversal.slow.test.ts' },
   ],
   iceberg: [
     {

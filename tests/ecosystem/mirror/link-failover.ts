@@ -1,5 +1,5 @@
 // The commands around a failover between two nodes of Samsa, there and back.
-import { writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Kafka } from '@samsa/client'
 import { SchemaRegistryClient } from '@samsa/serde'
@@ -50,8 +50,9 @@ export const linkFailover: Suite = {
     await standby.samsa(
       `link reverse old ${registries}`,
       1,
-      /1 offset beyond the cutover in refunds/,
+      /refunds has 1 record only at the old site/,
     )
+    const saved = join(node.dir, 'stranded.jsonl')
     const itself = join(node.dir, 'itself.properties')
     writeFileSync(itself, `bootstrap.servers=${old.cluster.bootstrap}\n`)
     await standby.samsa(
@@ -60,10 +61,11 @@ export const linkFailover: Suite = {
       /was not created.*leads to the cluster that has the link/,
     )
     await standby.samsa(
-      `link reverse old ${registries} --accept-loss`,
+      `link reverse old ${registries} --export ${saved}`,
       0,
-      /keeps the records of 1 topic, and copies refunds again/,
+      /keeps the records of 2 topics.\nIt has removed 1 offset from the end of refunds/,
     )
+    log.equal('it has saved the record', JSON.parse(readFileSync(saved, 'utf8')).value, 'stranded')
     for (const topic of TOPICS) await old.hasRecords(topic, 2)
     await old.samsa('link update back --exclude-topics taken', 0, /mirroring/)
     await old.samsa('link verify back', 0, /4 records the same, 0 diff.*nothing that a failover/s)

@@ -22,10 +22,10 @@ const QUERY = `
 
 export const linkServices: Suite = {
   name: 'link-services',
-  title: 'connectors and SQL queries wait on a standby, and continue after the promotion',
+  title: 'connectors and SQL queries wait on a standby, continue after the promotion, and go back',
   ownNode: true,
   async run({ log }) {
-    log.equal('the sink has each line once', await moveServices(), 'tea\ntea\ntea\n')
+    log.equal('the sink has each line once', await moveServices(), 'tea\n'.repeat(4))
   },
 }
 
@@ -40,30 +40,34 @@ async function untilCounted({ bootstrapServers }: Platform, count: number): Prom
   }
 }
 
+/** Resolves to the exit code and the output. */
+async function linkAt({ bootstrapServers }: Platform, words: readonly string[]): Promise<string> {
+  const [program = '', ...rest] = BrokerNode.samsa(['link', ...words, '-b', bootstrapServers])
+  const { code, stdout, stderr } = await run(program, rest, { timeoutMs: 120_000 })
+  return `${code} ${stdout}${stderr}`
+}
+
 /** Resolves to the file of the sink. */
 async function moveServices(): Promise<string> {
   using folders = new DisposableStack()
   const folder = (): string => folders.use(mkdtempDisposableSync(join(tmpdir(), 'samsa-'))).path
   const files = folder()
   const [input, output] = [join(files, 'in'), join(files, 'out')]
-  const start = (): Promise<Platform> =>
+  const hidden = folder()
+  const start = (directories: string): Promise<Platform> =>
     startPlatform({
       dataDirectory: folder(),
       services: ['connect', 'sql'],
-      config: { 'connect.connector.file.directories': files },
+      config: { 'connect.connector.file.directories': directories },
       logLevel: 'ERROR',
     })
-  await using source = await start()
-  await using target = await start()
+  await using source = await start(`${files},${hidden}`)
+  await using target = await start(files)
   const world = createNodeWorld()
   const connectAt = ({ urls }: Platform) =>
     new ConnectClient({ url: new URL(String(urls.connect)), world })
   const [theirs, ours] = [connectAt(source), connectAt(target)]
-  const link = async (...words: string[]) => {
-    const [program = '', ...rest] = BrokerNode.samsa(['link', ...words])
-    const { code, stdout, stderr } = await run(program, [...rest, '-b', target.bootstrapServers])
-    return `${code} ${stdout}${stderr}`
-  }
+  const link = (...words: string[]) => linkAt(target, words)
   const written = (): string => (existsSync(output) ? readFileSync(output, 'utf8') : '')
 
   await new SqlClient({ url: String(source.urls.sql) }).execute(QUERY)
@@ -82,7 +86,11 @@ async function moveServices(): Promise<string> {
   appendFileSync(join(files, 'client'), '')
   const services = ['--trust-sql', '--connect', String(target.urls.connect)]
   const update = ['update', 'old', ...from, '--source-config', join(files, 'client'), ...services]
-  assert.match(await link(...update), /^0 /)
+  await theirs.create('secret', { ...tap, ...STRINGS, file: join(hidden, 'in') }, 'STOPPED')
+  const updated = await link(...update)
+  assert.match(updated, /^0 [^]*secret cannot be copied: the worker rejects file\./)
+  assert.ok(!updated.includes(hidden), 'the status has no value of a connector')
+  await theirs.delete('secret')
   const sql = new SqlClient({ url: String(target.urls.sql) })
   await eventually(() => assert.rejects(sql.execute('SHOW QUERIES;'), /standby .* link old/))
   for (const name of ['tap', 'drain']) {
@@ -110,6 +118,27 @@ async function moveServices(): Promise<string> {
   await old.admin().createTopics([{ name: 'later', partitions: 1 }])
   assert.doesNotMatch(await link('update', 'old', '--topics', 'later'), /^1 |onnector/)
   assert.equal((await ours.info('tap')).config['topic'], 'words')
+
+  // The old site's query still runs, and counts a record that this cluster lacks.
+  await old.producer().send({ topic: 'words', value: 'coffee' })
+  await eventually(async () => assert.match(await link('export', 'old', 'counts'), /Exported 1 /))
+  assert.match(await link('update', 'old', '--topics', '*'), /^0 /)
+  assert.match(await link('promote', 'old', '--ignore-consumers'), /^0 /)
+  await ours.change('drain', 'stop')
+  await ours.configure('tap', { ...(await ours.info('tap')).config, 'batch.size': '7' })
+  const reverse = ['reverse', 'old', '--export', join(files, 'stranded')]
+  assert.match(await link(...reverse), /^1 .*--source-connect/)
+  assert.match(await link(...reverse, '--source-connect', String(source.urls.connect)), /^0 /)
+  assert.match(readFileSync(join(files, 'stranded'), 'utf8'), /"topic":"words".*coffee/)
+  const oldSql = new SqlClient({ url: String(source.urls.sql) })
+  await assert.rejects(oldSql.execute('SHOW QUERIES;'), /standby .* link back/)
+  await eventually(async () => assert.match(await linkAt(source, ['verify', 'back']), / 0 differ/))
+  assert.match(await linkAt(source, ['promote', 'back', '--ignore-consumers']), /^0 /)
+  assert.equal((await theirs.info('tap')).config['batch.size'], '7')
+  appendFileSync(input, 'tea\n')
+  for (const name of ['tap', 'drain']) await theirs.change(name, 'resume')
+  await untilCounted(source, 4)
+  await until(() => written().length > 'tea\n'.length * 3)
   await world.close()
   return written()
 }

@@ -110,7 +110,7 @@ export class Operator {
       'source-registry': old.access.registry,
       'source-registry-config': old.clientFile,
     })
-    const reverse = ['link', 'reverse', forward, ...flags, '--accept-loss']
+    const reverse = ['link', 'reverse', forward, ...flags, '--source-connect=', '--accept-loss']
     await this.#samsa(primary, reverse, { orElse: /There is no link/ })
     await old.kill()
     await old.start({ isFenced: false })

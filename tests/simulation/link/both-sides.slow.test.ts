@@ -1,18 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { Admin } from '@samsa/client'
-import {
-  applyReversal,
-  linkFindings,
-  Links,
-  planReversal,
-  readStranded,
-  strandedRanges,
-  verifyMirrors,
-} from '@samsa/link'
+import { linkFindings, Links, readStranded, strandedRanges, verifyMirrors } from '@samsa/link'
 import { sleep } from '@samsa/ports'
 import { recordsOf } from './linked-clusters.ts'
-import { committed, ORDERS, withLink } from './stage.ts'
+import { ORDERS, withLink } from './stage.ts'
 
 async function exported(source: Admin, target: Admin): Promise<string[]> {
   const ranges = await strandedRanges(await new Links(target).stored('old'), source)
@@ -113,48 +105,4 @@ test('verify accepts compaction at different times, and finds a key that has com
       findings.join(),
       /^critical .* stopped mirroring orders.*,warning .* table may have/,
     )
-  }))
-
-test('a reversal keeps the topics that are a start of the new ones, and copies the others again', () =>
-  withLink(async ({ clusters, source, target, theirs, ours, links, round }) => {
-    const sides = { source: theirs, target: ours }
-    const names = ['orders', 'refunds']
-    await theirs.createTopics([{ name: 'refunds', partitions: 1 }])
-    await source.producer().send({ topic: 'refunds', value: 'copied' })
-    await round()
-    await assert.rejects(planReversal(await links.stored('old'), sides), /still mirrors orders/)
-    await links.setState('old', [], { state: 'promoted' })
-    await source.producer().send({ topic: 'refunds', value: 'stranded' })
-    for (const topic of names) await target.producer().send({ topic, value: 'new' })
-    await ours.alterConsumerGroupOffsets('billing', [{ ...ORDERS, offset: 4 }])
-    const ids = async () =>
-      [...(await theirs.describeTopics(names)).all().values()].map((t) => t.topicId)
-    const before = await ids()
-    const reversal = await planReversal(await links.stored('old'), sides)
-    assert.deepEqual(reversal.stranded, [
-      { topic: 'refunds', partition: 0, offset: 1, endOffset: 2 },
-    ])
-    const forward = await links.stored('old')
-    const settings = { ...forward.settings, excludedTopics: ['refunds'] }
-    const { replaced, left } = await planReversal({ ...forward, settings }, sides)
-    assert.deepEqual([replaced, left], [[], ['refunds']], 'it would not be copied again')
-    const [old, servers] = [new Links(theirs), clusters.servers('target')]
-    const client = { properties: { 'bootstrap.servers': servers }, files: {} }
-    await old.create(
-      'back',
-      { ...(await links.view('old')).settings, source: servers },
-      { source: client },
-    )
-    await applyReversal(reversal, sides, 'back')
-    await round()
-    await round()
-    assert.deepEqual(
-      (await ids()).map((id, at) => id === before[at]),
-      [true, false],
-    )
-    const { mirrors, losses, report } = await old.view('back')
-    assert.equal(report?.sourceClusterId, (await ours.describeCluster()).clusterId)
-    const result = await verifyMirrors({ source: ours, target: theirs }, mirrors, () => {})
-    assert.deepEqual([result, losses], [{ records: 6, lag: 0, differences: [] }, []])
-    assert.equal(await committed(theirs), 4)
   }))

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { Kafka } from '@samsa/client'
 import { DelayScheduler, enableDelays } from '@samsa/delay'
+import { readStranded, splitLosses, strandedRanges } from '@samsa/link'
 import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
 import { simLogging } from '@samsa/sim'
@@ -103,12 +104,45 @@ test('a topic without its queue is a loss', () =>
     assert.match(String(loss?.text), /jobs do not follow, since jobs.delayed is not mirrored/)
   }))
 
-test('a topic is not promoted before its queue', () =>
+test('a topic and its queue are cut over together', () =>
   withDelays(1, async (clusters, world) => {
+    const admin = clusters.kafka('target', world).admin()
+    await clusters
+      .kafka('source', world)
+      .admin()
+      .createTopics([{ name: 'other' }])
     const links = await clusters.link(world)
     await sleep(world.clock, 8000)
-    await links.setState('old', ['jobs'], { state: 'promoting' })
+    const view = await links.view('old')
+    const split = async (...topics: string[]): Promise<string> =>
+      (await splitLosses(admin, view, topics)).map(({ text }) => text).join()
+    assert.match(await split('jobs'), /^Delayed delivery to jobs .* cut over jobs.delayed\.$/)
+    assert.match(await split('jobs.delayed'), /cut over jobs\.$/)
+    assert.deepEqual([await split('jobs', 'jobs.delayed'), await split('other')], ['', ''])
+  }))
+
+test('what the source delivers after a promotion is not stranded, unlike what it is sent', () =>
+  withDelays(1, async (clusters, world) => {
+    const [theirs, ours] = [clusters.kafka('source', world), clusters.kafka('target', world)]
+    const [producer, sides] = [theirs.producer(), { source: theirs.admin(), target: ours.admin() }]
+    await producer.send(later('both', 30_000))
+    const links = await clusters.link(world)
     await sleep(world.clock, 8000)
-    const { report } = await links.view('old')
-    assert.match(String(report?.obstacle), /Promote jobs.delayed together with jobs/)
+    await links.setState('old', [], { state: 'promoting' })
+    await sleep(world.clock, 8000)
+    // The deliveries get other offsets.
+    await ours.producer().send({ topic: 'jobs', partition: 0, value: 'local' })
+    const findings = async () => {
+      await sleep(world.clock, 25_000)
+      const ranges = await strandedRanges(await links.stored('old'), sides.source)
+      const found = await Array.fromAsync(readStranded(sides, ranges))
+      const values = found.flatMap(({ records }) => records.map(({ value }) => String(value)))
+      return [String((await links.view('old')).report?.problems), values.join()]
+    }
+    assert.deepEqual(await findings(), ['', ''])
+    assert.deepEqual(await valuesIn(theirs, 'jobs'), ['both'])
+    await producer.send(later('late', 0))
+    const [problems = '', values] = await findings()
+    assert.match(problems, /has got \d offsets in jobs since/)
+    assert.equal(values, 'late')
   }))

@@ -68,3 +68,20 @@ test('while other topics are mirrored, ACLs that the promoted ones may need are 
       /Create them here: WRITE on TRANSACTIONAL_ID new for User:ann\.$/,
     )
   }))
+
+test('a link that was given further topics copies nothing for former groups, and can be ended', () =>
+  withLink(async ({ theirs, ours, links, round, update, problems }) => {
+    await theirs.alterShareGroupOffsets('workers', [{ ...ORDERS, offset: 0 }])
+    await round()
+    await links.setState('old', [], { state: 'promoted' })
+    const configs = [
+      { name: 'share.auto.offset.reset', operation: 'SET', value: 'earliest' },
+    ] as const
+    await theirs.incrementalAlterConfigs([{ type: 'GROUP', name: 'workers', configs }])
+    await update({ promotedBefore: 1 })
+    assert.equal(await problems(), '')
+    await links.end('old')
+    await theirs.createTopics([{ name: 'later' }])
+    await round()
+    assert.deepEqual((await ours.listTopics()).map(({ name }) => name).sort(), ['orders', 'own'])
+  }))

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { Admin, Kafka } from '@samsa/client'
+import { splitLosses } from '@samsa/link'
 import type { Links } from '@samsa/link'
 import { aclsOfAnn, allow, everyone, on, ORDERS, withLink } from './stage.ts'
 
@@ -74,6 +75,60 @@ test('a share group follows a reset, and reports what it would deliver again', (
     assert.match(await losses(links), /workers would get 2 finished records of orders-0 again/)
     assert.match(await losses(links), /lacks its dead letter topic own/)
     assert.equal(await valueOf(ours, WORKERS, 'errors.deadletterqueue.topic.name'), '')
+  }))
+
+test('a share group that has never read gets the waiting records here too', () =>
+  withLink(async ({ source, target, theirs, ours, links, round }) => {
+    const reset = 'share.auto.offset.reset'
+    await set(theirs, WORKERS, reset, 'by_duration:PT1H')
+    await round()
+    assert.equal(await valueOf(ours, WORKERS, reset), 'by_duration:PT1H')
+    // With a member it exists, but has no offsets.
+    const idle = source.shareConsumer({ groupId: 'workers' })
+    idle.subscribe(['missing'])
+    await idle.poll({ timeoutMs: 2000 }).catch(() => {})
+    assert.equal((await theirs.listGroups()).groups.length, 1)
+    await set(theirs, WORKERS, reset, 'earliest')
+    await round()
+    await links.setState('old', [], { state: 'promoted' })
+    assert.deepEqual((await work(target)).offsets, [0, 1, 2])
+  }))
+
+test('a rule goes when the source removes it, unless this cluster has set it', () =>
+  withLink(async ({ theirs, ours, round }) => {
+    const [copied, own] = ['schema.validation.key.orders', 'schema.validation.value.orders']
+    await set(theirs, ALL_BROKERS, copied, 'id')
+    await set(ours, ALL_BROKERS, own, 'id')
+    await round()
+    assert.equal(await valueOf(ours, ALL_BROKERS, copied), 'id')
+    const configs = [{ name: copied, operation: 'DELETE' }] as const
+    await theirs.incrementalAlterConfigs([{ ...ALL_BROKERS, configs }])
+    await round()
+    assert.equal(await valueOf(ours, ALL_BROKERS, copied), undefined)
+    assert.equal(await valueOf(ours, ALL_BROKERS, own), 'id')
+  }))
+
+test('an application and SQL are cut over with their inputs, state and sinks', () =>
+  withLink(async ({ source, theirs, ours, links, round, update }) => {
+    const names = ['shop-totals-changelog', COMMANDS, 'words', 'counts', 'other']
+    for (const admin of [theirs, ours]) await admin.createAcls([{ ...on(COMMANDS), ...everyone }])
+    await theirs.createTopics(names.map((name) => ({ name })))
+    await theirs.alterConsumerGroupOffsets('shop', [{ ...ORDERS, offset: 1 }])
+    const words = { topic: 'words', partition: 0, offset: 0 }
+    await theirs.alterConsumerGroupOffsets('_samsa-sql-default_query_Q_1', [words])
+    const query = { id: 'Q', plan: { sink: { topic: 'counts' } } }
+    const value = JSON.stringify({ change: { edits: [{ kind: 'put-query', query }] } })
+    await source.producer().send({ topic: COMMANDS, value })
+    await update({ trustsSql: true, without: ['connectors'] })
+    await round()
+    const view = await links.view('old')
+    const split = async (...topics: string[]): Promise<string> =>
+      (await splitLosses(ours, view, topics)).map(({ text }) => text).join()
+    assert.match(await split('orders'), /^The application shop .* over shop-totals-changelog\.$/)
+    assert.match(await split('shop-totals-changelog'), /over orders\.$/)
+    assert.match(await split('counts', COMMANDS), /^SQL would be split. Also cut over words\.$/)
+    assert.match(await split('words', COMMANDS), /over counts\.$/)
+    assert.equal(await split('other', 'orders', 'shop-totals-changelog'), '')
   }))
 
 test('the source does not reconfigure a group that reads a topic of this cluster', () =>

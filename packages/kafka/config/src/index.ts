@@ -63,6 +63,7 @@ export {
   linkValue,
   LOSS_KINDS,
   mirroringLink,
+  parseTruncation,
   PUBLIC_LINK_KEY,
   unknownLinkSettings,
 } from './extensions/link-config.ts'
@@ -81,6 +82,7 @@ export type {
   Mirror,
   MirrorPartitionStatus,
   StoredClient,
+  Truncation,
 } from './extensions/link-config.ts'
 export { schemaValidationConfig } from './extensions/schema-validation-config.ts'
 export type {

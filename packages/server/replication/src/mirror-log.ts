@@ -20,6 +20,8 @@ export interface MirrorLeader {
   append(records: Uint8Array): number
   /** Empties the log. */
   restartAt(offset: number): void
+  /** The producers whose transactions a truncation has left open. The source has their ends. */
+  unfinishedProducers?(): readonly number[]
 }
 
 /**
@@ -63,7 +65,8 @@ export class MirrorLog implements FollowerLog {
 
   /** Takes the records of a response. An error makes the fetcher pause the partition. */
   appendAsFollower(records: Uint8Array | readonly Uint8Array[]): AppendOutcome {
-    const batches = adoptBatches(records as Uint8Array, this.#leader.leaderEpoch)
+    const unfinished = this.#leader.unfinishedProducers?.()
+    const batches = adoptBatches(records as Uint8Array, this.#leader.leaderEpoch, unfinished)
     this.problem =
       typeof batches === 'string'
         ? `The source's batch at offset ${this.logEndOffset} ${batches}.`

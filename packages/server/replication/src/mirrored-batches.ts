@@ -22,8 +22,16 @@ const MAX_OFFSET_SPAN = 2 ** 31 - 1
  * Makes the batches of a source fit for the local log, in place: they get the local leader epoch,
  * and producer ids that no local producer has. Returns the whole batches at the start that can be
  * appended together, or what is wrong with the first one.
+ *
+ * `unfinished` are the producers of this cluster whose transactions go on in the source's log, as
+ * the source has mirrored them from here. They get their ids back, up to their markers.
  */
-export function adoptBatches(records: Uint8Array, leaderEpoch: number): Uint8Array | string {
+export function adoptBatches(
+  records: Uint8Array,
+  leaderEpoch: number,
+  unfinished: readonly number[] = [],
+): Uint8Array | string {
+  const ownIds = new Map(unfinished.map((id) => [mirroredId(id), id]))
   const view = new DataView(records.buffer, records.byteOffset, records.byteLength)
   let at = 0
   let nextOffset = 0
@@ -38,12 +46,24 @@ export function adoptBatches(records: Uint8Array, leaderEpoch: number): Uint8Arr
     batchHeader.setLeaderEpoch(records, at, leaderEpoch)
     const high = view.getInt32(at + PRODUCER_ID_AT)
     if (high >= 0) {
-      view.setInt32(at + PRODUCER_ID_AT, HIGH_STEP + (high % HIGH_ROOM))
+      const theirId = batchHeader.producerId(records, at)
+      const ownId = ownIds.get(theirId)
+      if (batchHeader.isControl(records, at)) ownIds.delete(theirId)
+      const ownHigh = ownId === undefined ? raised(high) : Math.floor(ownId / 2 ** 32)
+      view.setInt32(at + PRODUCER_ID_AT, ownHigh)
       view.setUint32(at + CRC_AT, batchHeader.computeCrc(records, at))
     }
     at += sizeBytes
   }
   return records.subarray(0, at)
+}
+
+function raised(high: number): number {
+  return HIGH_STEP + (high % HIGH_ROOM)
+}
+
+function mirroredId(producerId: number): number {
+  return raised(Math.floor(producerId / 2 ** 32)) * 2 ** 32 + (producerId % 2 ** 32)
 }
 
 /** The checksum must be checked here, since a new one would hide the damage. */

@@ -54,3 +54,9 @@ test("a follower joins the ISR only at the high watermark, within the leader's e
   assert.ok(!joins(4, 4, 7))
   assert.ok(!joins(5, 5, 8))
 })
+
+test('what a follower had before the leader truncated does not commit the new records', () => {
+  const replicas = leaderWith([1, 2])
+  replicas.truncated(2)
+  assert.equal(replicas.highWatermark(4, 1, 0), -1)
+})

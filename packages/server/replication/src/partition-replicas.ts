@@ -87,6 +87,12 @@ export class PartitionReplicas {
     return true
   }
 
+  /** The leader has removed the end of its log. What the followers have reported includes that. */
+  truncated(logEndOffset: number): void {
+    this.#epochStartOffset = logEndOffset
+    for (const follower of this.#followers) follower.logEndOffset = -1
+  }
+
   /**
    * Notes a follower's fetch. False if it was sent before the broker's present registration: then
    * it says nothing of the replica (KIP-903).

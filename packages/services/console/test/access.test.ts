@@ -89,6 +89,13 @@ describe('access', () => {
       await assert.rejects(page.call(view), /403/)
   })
 
+  test("a topic's page does not ask for the links if the user may not see them", async () => {
+    const fault = kafka.faults.delay('DescribeConfigs', { ms: 1, listener: 'PEOPLE' })
+    await page.call('topic', { topic: 'shop' })
+    kafka.faults.clear()
+    assert.equal(fault.hits, 0)
+  })
+
   test('changes and rejections are in the audit log, without secrets', async () => {
     await assert.rejects(
       page.call('produce', { topic: 'shop', key: null, value: typed(alice.password) }),

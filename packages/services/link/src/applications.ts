@@ -6,7 +6,7 @@ import { activeMirrors, isFollowedGroup, isTrustedSql } from './round.ts'
 import type { Round } from './round.ts'
 
 /** The internal topics among `topics`, by the group of their application. */
-function internalTopics(
+export function internalTopics(
   groups: readonly GroupListing[],
   topics: Iterable<string>,
 ): Map<string, string[]> {

@@ -1,10 +1,11 @@
 // Compares the committed records of a partition in two clusters.
 import { isDeepStrictEqual } from 'node:util'
 import { PartitionReader } from '@samsa/client'
-import type { Admin, TopicPartition } from '@samsa/client'
+import type { Admin, PartitionRange, TopicPartition } from '@samsa/client'
 import type { Record } from '@samsa/protocol'
 import { partitionKey } from '@samsa/stdx'
-import type { OffsetRange } from './stranded.ts'
+
+export type OffsetRange = PartitionRange & { readonly offset: number }
 
 export interface Sides {
   readonly source: Admin
@@ -22,6 +23,8 @@ export interface Bounds {
   /** Before `endOffset` while a transaction is open. */
   readonly stableOffset: number
   readonly endOffset: number
+  /** That of the leader which has reported the end; undefined before Kafka 2.1. */
+  readonly leaderEpoch: number | undefined
 }
 
 /** By partition key. */
@@ -47,6 +50,7 @@ export async function readBounds(
         startOffset: starts.one(key).offset,
         stableOffset: stables.one(key).offset,
         endOffset: ends.one(key).offset,
+        leaderEpoch: ends.one(key).leaderEpoch,
       }
       return [key, bounds]
     }),

@@ -1,10 +1,10 @@
 // Copies connectors through the REST API of this cluster's Connect, as stopped ones. So the worker
 // checks their plugins and settings, and they get the permissions of the link's user there.
 import type { StoredClient } from '@samsa/config'
-import { ConnectClient } from '@samsa/connect-client'
+import { ConnectClient, ConnectRestError } from '@samsa/connect-client'
 import type { ConnectorInfo } from '@samsa/connect-client'
 import type { World } from '@samsa/ports'
-import { basicAuthorization, messageOf } from '@samsa/stdx'
+import { basicAuthorization, listed, messageOf } from '@samsa/stdx'
 import { readStatus } from './definitions.ts'
 import { httpAccess } from './http-access.ts'
 import { activeMirrors, hasCutOver, isFollowedGroup } from './round.ts'
@@ -70,7 +70,10 @@ export class ConnectorCopier {
       const state = statuses[name]?.status?.connector.state ?? 'STOPPED'
       const ownTopic = config['offsets.storage.topic']?.trim()
       const isStarted = state !== 'STOPPED' && state !== 'UNASSIGNED'
-      if (info !== undefined && info.config[LINK_KEY] !== round.link)
+      const { reverses } = round.settings
+      // On the way back, the source's connector is the copy of the one here.
+      const isOriginal = reverses !== undefined && config[LINK_KEY] === reverses
+      if (info !== undefined && info.config[LINK_KEY] !== round.link && !isOriginal)
         lose('is not copied: this cluster has another one with that name.')
       else if (hasCutOver(round) && info === undefined)
         lose('is not created, since a topic has been cut over.')
@@ -124,10 +127,24 @@ export class ConnectorCopier {
     const sent = info
       ? this.#connect.configure(name, config)
       : this.#connect.create(name, config, 'STOPPED')
-    const reason = await sent.then(() => undefined, reasonOf)
+    const reason = await sent.then(
+      () => undefined,
+      (error: unknown) => this.#explain(error, { ...config, name }),
+    )
     copy.config = text
     copy.rejection = reason === undefined ? undefined : { text: reason, atMs: nowMs }
     return reason
+  }
+
+  /** Names the settings that the worker rejects, without its messages. */
+  async #explain(error: unknown, config: Readonly<Record<string, string>>): Promise<string> {
+    if (isOfRequest(error)) return reasonOf(error)
+    const plugin = config['connector.class'] ?? ''
+    const validation = await this.#connect.validate(plugin, config).catch(() => undefined)
+    if (validation === undefined) return `${reasonOf(error)} It may lack the plugin ${plugin}.`
+    const keys = validation.configs.flatMap(({ value }) => (value?.errors.length ? value.name : []))
+    if (keys.length === 0) return reasonOf(error)
+    return `the worker rejects ${listed(keys)}. Validate its configuration here to see why.`
   }
 
   /** A source whose offsets were ahead of the mirrors would skip records after a failover. */
@@ -177,8 +194,13 @@ async function hasArrived(round: Round, cut: Cut): Promise<boolean> {
   })
 }
 
-/** The first line only counts the errors, and the last names another endpoint. */
+/** Whether no connector was involved: the worker has not responded, or has denied the request. */
+function isOfRequest(error: unknown): boolean {
+  return error instanceof ConnectRestError && [0, 401, 403].includes(error.status)
+}
+
+/** A connector's messages can quote its passwords, and a link's status is open to other users. */
 function reasonOf(error: unknown): string {
-  const lines = messageOf(error).split('\n')
-  return (lines.length > 2 ? lines.slice(1, -1) : lines).join(' ')
+  if (isOfRequest(error) || !(error instanceof ConnectRestError)) return messageOf(error)
+  return `the worker responds with the status ${error.status}.`
 }

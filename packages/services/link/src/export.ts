@@ -1,9 +1,10 @@
 import type { TopicPartition } from '@samsa/client'
+import { queueOf } from '@samsa/config'
 import type { Record } from '@samsa/protocol'
 import { partitionKey, present } from '@samsa/stdx'
 import { isSame, readBounds, readPairs } from './comparison.ts'
-import type { Sides } from './comparison.ts'
-import type { OffsetRange } from './stranded.ts'
+import type { OffsetRange, Pair, Sides } from './comparison.ts'
+import { isDelivery, matchDeliveries } from './deliveries.ts'
 import { describe } from './topics.ts'
 
 export interface StrandedRecords extends TopicPartition {
@@ -12,12 +13,18 @@ export interface StrandedRecords extends TopicPartition {
   readonly isHeld?: true
 }
 
-/** The source's committed records in these ranges that the target does not have at their offsets. */
+/**
+ * The source's committed records in these ranges that the target does not have at their offsets. A
+ * delayed record that both have delivered can have any offset.
+ */
 export async function* readStranded(
   sides: Sides,
   ranges: readonly OffsetRange[],
 ): AsyncGenerator<StrandedRecords, void> {
-  const topics = await describe(sides.target, [...new Set(ranges.map(({ topic }) => topic))])
+  // A caller may be denied the name of a queue that does not exist.
+  const listed = new Set((await sides.target.listTopics()).map(({ name }) => name))
+  const names = new Set(ranges.map(({ topic }) => topic))
+  const topics = await describe(sides.target, [...names])
   const existing = ranges.filter(({ topic, partition }) => topics.get(topic)?.partitions[partition])
   const theirBounds = await readBounds(sides.source, ranges)
   const ourBounds = await readBounds(sides.target, existing)
@@ -32,8 +39,15 @@ export async function* readStranded(
       offset: Math.max(range.offset, own.startOffset),
       endOffset: Math.min(theirs.endOffset, own.stableOffset),
     }
+    const isDelivered = listed.has(queueOf(topic))
+      ? await matchDeliveries(sides, theirs, { ...ours, endOffset: own.stableOffset })
+      : undefined
+    const isHere = (pair: Pair, record: Record): boolean =>
+      isDelivered !== undefined && isDelivery(record) ? isDelivered(record) : isSame(pair)
     for await (const pairs of readPairs(sides, theirs, ours)) {
-      const records = pairs.flatMap((pair) => (isSame(pair) ? [] : (pair.theirs ?? [])))
+      const records = pairs.flatMap((pair) =>
+        pair.theirs === undefined || isHere(pair, pair.theirs) ? [] : pair.theirs,
+      )
       if (records.length > 0) yield { topic, partition, records }
     }
     if (stableOffset < range.endOffset) yield { topic, partition, records: [], isHeld: true }

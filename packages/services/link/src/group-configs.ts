@@ -1,20 +1,32 @@
 import { configResourceKey, KafkaClientError } from '@samsa/client'
 import type { AlterConfigOp, ConfigEntry, GroupListing } from '@samsa/client'
 import { listed, messageOf, parsePartitionKey } from '@samsa/stdx'
-import { activeMirrors, hasCutOver } from './round.ts'
+import { activeMirrors, hasCutOver, isFollowedGroup } from './round.ts'
 import type { Round } from './round.ts'
-import { isDenial } from './source-table.ts'
+import { isDenial, isRefusal } from './source-table.ts'
 
 /** The broker writes there with its own permissions. */
 const DEAD_LETTER_TOPIC = 'errors.deadletterqueue.topic.name'
 
-/** Copies the configurations that are set on groups, such as `share.auto.offset.reset`. */
+/**
+ * Copies the configurations that are set on groups, such as `share.auto.offset.reset`. `groups` are
+ * all that the source lists. Those in `reading` have offsets in mirrors. Those in `unread` have none
+ * yet, so their configurations decide which of the waiting records they get.
+ */
 export async function copyGroupConfigs(
   round: Round,
   groups: readonly GroupListing[],
+  reading: readonly string[],
+  unread: readonly string[],
 ): Promise<void> {
+  const [known, followed] = [new Set(reading), new Set([...reading, ...unread])]
   // Classic groups have none, and a source before Kafka 4.0 has only those.
-  const modern = groups.filter(({ type }) => /^(Consumer|Share|Streams)$/.test(type ?? ''))
+  const modern: Pick<GroupListing, 'groupId' | 'type'>[] = [
+    ...groups.filter(
+      ({ groupId, type }) => followed.has(groupId) && /^(Consumer|Share|Streams)$/.test(type ?? ''),
+    ),
+    ...(await configuredOnly(round, groups)).map((groupId) => ({ groupId, type: undefined })),
+  ]
   if (modern.length === 0) return
   const resources = modern.map(({ groupId }) => ({ type: 'GROUP', name: groupId }) as const)
   const [theirs, ours] = await Promise.all([
@@ -34,6 +46,8 @@ export async function copyGroupConfigs(
     if (wanted instanceof Error) throw wanted
     if (present instanceof Error) throw present
     const values = ownValues(wanted)
+    // Nothing shows that a group of this cluster with that name is the same.
+    if (values.size === 0 && !known.has(name)) continue
     const letters = values.get(DEAD_LETTER_TOPIC) ?? ''
     if (letters !== '' && round.mirrors.get(letters)?.link !== round.link) {
       values.delete(DEAD_LETTER_TOPIC)
@@ -50,6 +64,19 @@ export async function copyGroupConfigs(
     const outcomes = await round.target.incrementalAlterConfigs([{ type: 'GROUP', name, configs }])
     for (const error of outcomes.errors().values()) lose(`is not copied: ${messageOf(error)}`)
   }
+}
+
+/** A group that has never had a member is not listed. A source before Kafka 4.1 cannot name these. */
+async function configuredOnly(round: Round, groups: readonly GroupListing[]): Promise<string[]> {
+  if (activeMirrors(round).size === 0) return []
+  const resources = await round.source.listConfigResources(['GROUP']).catch((error: unknown) => {
+    if (isRefusal(error) || KafkaClientError.is(error, 'UNSUPPORTED_VERSION')) return []
+    throw error
+  })
+  const existing = new Set(groups.map(({ groupId }) => groupId))
+  return resources
+    .map(({ name }) => name)
+    .filter((name) => !existing.has(name) && isFollowedGroup(round, name))
 }
 
 /** The source must not reconfigure a group of this cluster, or redirect its dead letters. */

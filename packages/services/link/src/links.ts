@@ -217,6 +217,13 @@ export class Links {
     )
   }
 
+  /** Call it after a cutover of all mirrors. A link that was given further topics stops waiting for them. */
+  async end(name: string): Promise<void> {
+    const { settings } = await this.stored(name)
+    if (settings.promotedBefore !== undefined)
+      await this.update(name, { ...settings, promotedBefore: undefined })
+  }
+
   /** Deletes mirrors, so that the link copies them again. */
   async rebuild(name: string, topics: readonly string[], acceptsLoss: boolean): Promise<void> {
     const view = await this.view(name)
@@ -247,7 +254,7 @@ export class Links {
     const stored = await readStored(this.#admin)
     const own = new Set(mirrors.map(({ topic }) => topic))
     const isOwn = (key: string): boolean => {
-      const topic = /^link\.(?:incomplete|copied\.\d+)\.(.+)$/.exec(key)?.[1]
+      const topic = /^link\.(?:incomplete|(?:copied|truncation|rule)\.\w+)\.(.+)$/.exec(key)?.[1]
       if (topic === undefined) return key.startsWith(linkKeys.acls(name))
       return own.has(topic) || !stored.has(linkKeys.mirror(topic))
     }

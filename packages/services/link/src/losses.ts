@@ -9,7 +9,7 @@ export const STALE_MS = 60_000
 /** The losses with which a cutover goes on. */
 export type Acceptance = Pick<Mirror, 'acceptsLoss' | 'acceptedKinds'>
 
-export function isAccepted({ kind }: LinkLoss, acceptance: Acceptance): boolean {
+export function isAccepted({ kind }: Pick<LinkLoss, 'kind'>, acceptance: Acceptance): boolean {
   return acceptance.acceptsLoss === true || acceptance.acceptedKinds?.includes(kind) === true
 }
 

@@ -44,6 +44,11 @@ export class PlatformState {
     return this.#shares.groups
   }
 
+  /** Call it when the link has no mirror that a group could read. */
+  forgetGroups(): void {
+    this.#shares.forgetGroups()
+  }
+
   /** The steps of every round. `isLast` is for the one before a promotion. */
   async copyProgress(round: Round, findings: Findings, isLast: boolean): Promise<void> {
     await findings.attempt('Share groups are not copied', async () => {
@@ -70,12 +75,9 @@ export class PlatformState {
     const steps = {
       'The settings of topics are not copied': () => copyTopicSettings(round, this.#delays.state),
       'The configurations of groups are not copied': async () => {
-        const ids = new Set([...copied, ...this.shareGroups])
         const [groups] = await list()
-        await copyGroupConfigs(
-          round,
-          groups.filter(({ groupId }) => ids.has(groupId)),
-        )
+        const reading = [...copied, ...this.shareGroups]
+        await copyGroupConfigs(round, groups, reading, this.#shares.newGroups)
       },
       'Applications are not checked': async () =>
         checkApplications(round, ...(await list()), copied),

@@ -1,3 +1,4 @@
+import type { Admin, GroupListing } from '@samsa/client'
 import type { LinkLoss, Mirror, MirrorPartitionStatus } from '@samsa/config'
 import { counted, listed, parsePartitionKey, sum } from '@samsa/stdx'
 import { copiedChanges, readStatus, stateChange, storeCutover } from './definitions.ts'
@@ -8,7 +9,7 @@ import type { Round } from './round.ts'
 import { describe, endOffsets, isSourceOf } from './topics.ts'
 
 /** A client cannot fence the source's producers. It can only see that they have paused for so long. */
-const QUIET_MS = 2000
+export const QUIET_MS = 2000
 
 type Ends = ReadonlyMap<string, number>
 
@@ -108,23 +109,31 @@ async function requireNoConsumers(
 ): Promise<void> {
   const isAwaited = (topic: string): boolean =>
     mirrors.has(topic) && mirrors.get(topic)?.ignoresConsumers !== true
-  const groups = (await readGroups(round, false)).filter(({ state }) => state !== 'Empty')
-  const descriptions = await round.source.describeConsumerGroups(
-    groups.map(({ groupId }) => groupId),
+  const active = await findConsuming(round.source, await readGroups(round, false), isAwaited)
+  if (active.length === 0) return
+  throw new Obstacle(
+    `the consumers of ${listed(active.slice(0, 5))} to stop at the source (--ignore-consumers does not wait)`,
   )
+}
+
+/** The ids of those groups whose members read such a topic. `offsets` are by partition key. */
+export async function findConsuming(
+  admin: Admin,
+  all: readonly (GroupListing & { readonly offsets: ReadonlyMap<string, unknown> })[],
+  isAwaited: (topic: string) => boolean,
+): Promise<string[]> {
+  const groups = all.filter(({ state }) => state !== 'Empty')
+  const descriptions = await admin.describeConsumerGroups(groups.map(({ groupId }) => groupId))
   const active = groups.filter(({ groupId, offsets }) => {
     const group = descriptions.get(groupId)
     const hasOffsets = offsets.keys().some((key) => isAwaited(parsePartitionKey(key).topic))
-    // A streams group cannot be described in this way, and one that rebalances has no assignment.
+    // A streams or share group cannot be described in this way, and one that rebalances has no
+    // assignment.
     if (group === undefined || group instanceof Error) return hasOffsets
     if (group.state !== 'Stable') return hasOffsets && group.members.length > 0
     return group.members.some(({ assignment }) => assignment.some(({ topic }) => isAwaited(topic)))
   })
-  if (active.length === 0) return
-  const names = listed(active.slice(0, 5).map(({ groupId }) => groupId))
-  throw new Obstacle(
-    `the consumers of ${names} to stop at the source (--ignore-consumers does not wait)`,
-  )
+  return active.map(({ groupId }) => groupId)
 }
 
 function firstChange(before: Ends, now: Ends): string | undefined {

@@ -1,75 +1,108 @@
 // Makes the source of a link that is over a mirror of the cluster that has taken over.
-import { isMirrorOf, linkConfig } from '@samsa/config'
-import { chunksOf, listed } from '@samsa/stdx'
+import { KafkaClientError } from '@samsa/client'
+import type { Admin } from '@samsa/client'
+import { linkKeys, linkValue, queueOf } from '@samsa/config'
+import { chunksOf } from '@samsa/stdx'
 import { MAX_RECORDS } from './batches.ts'
-import type { Sides } from './comparison.ts'
-import { readStored, storeMirrors } from './definitions.ts'
+import type { OffsetRange, Sides } from './comparison.ts'
+import { store, storeMirrors } from './definitions.ts'
+import type { Change } from './definitions.ts'
 import { LinkError } from './links.ts'
-import { isFollowedTopic, isOver } from './round.ts'
-import { strandedRanges } from './stranded.ts'
-import type { OffsetRange, StoredLink } from './stranded.ts'
-import { describe, isSourceOf } from './topics.ts'
+import { findActivity, findWritten, rewindGroups } from './old-site.ts'
+import { planReversal } from './reversal-plan.ts'
+import type { ReversedTopic } from './reversal-plan.ts'
+import { isFollowedTopic, isReserved, isTrustedSql } from './round.ts'
+import type { Round } from './round.ts'
+import { isDenial } from './source-table.ts'
+import { isCommandTopic } from './sql.ts'
+import type { StoredLink } from './stranded.ts'
 
-/** What becomes of the topics at the old site that were mirrored. */
-export interface Reversal {
-  /** They hold the start of the new site's topic, and go on from their ends. */
-  readonly kept: readonly { name: string; oldId: string; newId: string }[]
-  /** They are deleted, and copied again: a mirror never truncates. */
-  readonly replaced: readonly { name: string; oldId: string }[]
-  /** They would have to be replaced, but the link's lists lack them. So they stay as they are. */
-  readonly left: readonly string[]
-  /** What only the replaced topics have. */
-  readonly stranded: readonly OffsetRange[]
+export interface ReversalOptions {
+  /** The name of the link at the old site, which must exist. */
+  readonly back: string
+  /** Called before the old site loses these offsets. It rejects to prevent that. */
+  readonly release: (stranded: readonly OffsetRange[]) => Promise<void>
+  /** Calls `obstacle` until that resolves to undefined. A string completes "Waiting for …". */
+  readonly wait: (obstacle: () => Promise<string | undefined>) => Promise<void>
 }
 
-/** `sides` are those of `forward`: its source is the old site. Changes nothing. */
-export async function planReversal(forward: StoredLink, sides: Sides): Promise<Reversal> {
-  const { link, mirrors } = forward
-  const own = [...mirrors].filter(([, mirror]) => mirror.link === link)
-  if (!isOver(forward)) {
-    const waiting = own.filter(([, { state }]) => state !== 'promoted').map(([name]) => name)
-    throw new LinkError(
-      `Only a link whose mirrors are all promoted can be reversed. ${link} still mirrors ${listed(waiting) || 'new topics'}.`,
-    )
-  }
-  // An interrupted reversal has made some of them mirrors already.
-  const atOldSite = linkConfig(await readStored(sides.source)).mirrors
-  const stale = own.find(([name]) => atOldSite.get(name)?.state === 'promoted')
-  if (stale !== undefined)
-    throw new LinkError(
-      `The old site has promoted ${stale[0]} from its link ${atOldSite.get(stale[0])?.link}. Delete that link there first.`,
-    )
-  const names = own.map(([name]) => name).filter((name) => !atOldSite.has(name))
-  const [theirs, ours] = [await describe(sides.source, names), await describe(sides.target, names)]
-  const ranges = Map.groupBy(await strandedRanges(forward, sides.source), ({ topic }) => topic)
-  const kept: Reversal['kept'][number][] = []
-  const replaced: Reversal['replaced'][number][] = []
-  const left: string[] = []
-  for (const [name, mirror] of own) {
-    const [old, now] = [theirs.get(name), ours.get(name)]
-    if (old === undefined || now === undefined || !isMirrorOf(mirror, now.topicId)) continue
-    const isPrefix =
-      !ranges.has(name) && old.partitions.length <= now.partitions.length && isSourceOf(mirror, old)
-    if (isPrefix) kept.push({ name, oldId: old.topicId, newId: now.topicId })
-    else if (isFollowedTopic(forward, name)) replaced.push({ name, oldId: old.topicId })
-    else left.push(name)
-  }
-  return { kept, replaced, left, stranded: replaced.flatMap(({ name }) => ranges.get(name) ?? []) }
-}
-
-/** The old site must have the link `back`. Its leaders compare their last batches before they append. */
+/**
+ * Makes the topics of the old site mirrors, and resolves to those that it has changed. `sides` are
+ * those of `forward`. It can be interrupted anywhere, and run again.
+ */
 export async function applyReversal(
-  { kept, replaced }: Reversal,
-  { source }: Sides,
-  back: string,
+  forward: StoredLink,
+  sides: Sides,
+  options: ReversalOptions,
+): Promise<ReversedTopic[]> {
+  const plan = async () => (await planReversal(forward, sides, options.back)).topics
+  // SQL and delayed delivery stop when these are mirrors. Until then they write to the others.
+  const queues = new Set(forward.mirrors.keys().map(queueOf))
+  const first = (await plan()).filter(({ name }) => isCommandTopic(name) || queues.has(name))
+  await mirror(sides.source, first, options)
+  const done = new Set(first.map(({ name }) => name))
+  let others: ReversedTopic[] = []
+  await options.wait(async () => {
+    others = (await plan()).filter(({ name }) => !done.has(name))
+    const activity = await findActivity(forward, sides.source, others)
+    return activity && `${activity} to stop at the old site`
+  })
+  await rewindGroups(forward, sides, [...first, ...others])
+  await mirror(sides.source, others, options)
+  return [...first, ...others]
+}
+
+/**
+ * The only step of a link that awaits its reversal: it reports the topics of this cluster that it is
+ * to mirror, and may not read at its source.
+ */
+export async function checkReadable(round: Round): Promise<void> {
+  const text = `The link copies nothing until samsa link reverse ${round.settings.reverses} has ended at its source. Run that again.`
+  round.lose({ kind: 'topic', text })
+  const names = (await round.target.listTopics())
+    .map(({ name }) => name)
+    .filter((name) => isFollowedTopic(round, name))
+    .filter((name) => !isReserved(round, 'TOPIC', name) || isTrustedSql(round, 'Topic', name))
+  const options = { includeAuthorizedOperations: true }
+  for (const some of chunksOf(names, MAX_RECORDS))
+    for (const [name, topic] of await round.source.describeTopics(some, options)) {
+      if (KafkaClientError.is(topic, 'UNKNOWN_TOPIC_OR_PARTITION')) continue
+      if (topic instanceof Error && !isDenial(topic)) throw topic
+      const allowed = topic instanceof Error ? [] : (topic.authorizedOperations ?? [])
+      if (!allowed.includes('READ') || !allowed.includes('DESCRIBE_CONFIGS'))
+        round.fail(`The link's user needs Read and DescribeConfigs on ${name}.`, name)
+    }
+}
+
+async function mirror(
+  oldSite: Admin,
+  topics: readonly ReversedTopic[],
+  { back, release }: ReversalOptions,
 ): Promise<void> {
+  const stranded = topics.flatMap((topic) => topic.stranded)
+  if (stranded.length > 0) await release(stranded)
+  const replaced = topics.filter(({ isReplaced }) => isReplaced)
+  const writable = replaced.filter(({ isMirror }) => !isMirror)
+  // That makes the names read-only, also if a client creates such a topic again.
   await storeMirrors(
-    source,
-    kept.map(({ name, oldId, newId }) => [
-      name,
-      { link: back, state: 'mirroring', topicId: oldId, sourceTopicId: newId },
-    ]),
+    oldSite,
+    writable.map(({ name }) => [name, { link: back, state: 'creating' }]),
   )
+  // The leaders check that for the topics which they truncate.
+  const written = await findWritten(oldSite, writable)
+  if (written !== undefined)
+    throw new LinkError(`${written} has just been written at the old site. Run the command again.`)
+  const changes = topics.flatMap((topic) => (topic.isReplaced ? [] : changesOf(topic, back)))
+  for (const some of chunksOf(changes, MAX_RECORDS)) await store(oldSite, some)
   for (const some of chunksOf(replaced, MAX_RECORDS))
-    (await source.deleteTopics({ topicIds: some.map(({ oldId }) => oldId) })).all()
+    (await oldSite.deleteTopics({ topicIds: some.map(({ oldId }) => oldId) })).all()
+}
+
+/** A leader must know its truncation when it learns that it has a mirror. */
+function changesOf({ name, oldId, newId, truncations }: ReversedTopic, link: string): Change[] {
+  const ids = { topicId: oldId, sourceTopicId: newId }
+  return [
+    ...truncations.map((own): Change => [linkKeys.truncation(name, own.partition), linkValue(own)]),
+    [linkKeys.mirror(name), linkValue({ link, state: 'mirroring', ...ids })],
+  ]
 }

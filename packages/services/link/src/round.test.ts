@@ -9,6 +9,7 @@ import { OffsetCopier, readGroups } from './group-offsets.ts'
 import { isOver, isSelected } from './round.ts'
 import type { Round } from './round.ts'
 import { copyConfigs, describeConfigs, firstConfigs } from './topic-configs.ts'
+import { copyTopicSettings } from './topic-settings.ts'
 import { copyQuotas } from './users.ts'
 
 const MIRRORS = new Map<string, Mirror>([
@@ -169,4 +170,19 @@ test("the quota of the link's own user is no loss", async () => {
   assert.equal(losses.length, 0)
   await copyQuotas(round, 'other')
   assert.match(losses.join(), /user=link/)
+})
+
+test('a hosted service that does not describe its brokers is a loss, and no failure', async () => {
+  const losses: string[] = []
+  const { settings, ...usual } = buildRound()
+  const round: Round = {
+    ...usual,
+    settings: { ...settings, copiesSchemas: true },
+    lose: ({ kind }) => void losses.push(kind),
+  }
+  for (const error of ['INVALID_REQUEST', 'POLICY_VIOLATION'] as const) {
+    theirs.faults.fail('DescribeConfigs', { error })
+    await copyTopicSettings(round, 'unknown')
+  }
+  assert.deepEqual(losses, ['validation', 'validation'])
 })

@@ -14,11 +14,12 @@ import { KnownLosses } from './known-losses.ts'
 import { checkPartitions } from './partition-checks.ts'
 import { PlatformState } from './platform-state.ts'
 import { Obstacle, Promotion } from './promotion.ts'
+import { checkReadable } from './reversal.ts'
 import { activeMirrors, isOver } from './round.ts'
 import type { Round } from './round.ts'
 import type { SchemaCopier } from './schemas.ts'
 import { sourceOptions } from './source.ts'
-import { reportStranded } from './stranded.ts'
+import { StrandedReporter } from './stranded.ts'
 import { copyTopics } from './topics.ts'
 
 /** Offsets are copied in every round. The rest takes at most a tenth of the time. */
@@ -38,6 +39,7 @@ export class RunningLink {
   readonly #offsets = new OffsetCopier()
   readonly #promotion = new Promotion()
   readonly #losses = new KnownLosses()
+  readonly #stranded = new StrandedReporter()
   #source: Admin | undefined
   #sourceClusterId: string | undefined
   #platform: PlatformState | undefined
@@ -56,18 +58,15 @@ export class RunningLink {
 
   /** Does not reject. */
   async round(given: Omit<Basis, 'link' | 'source' | 'target'>): Promise<LinkReport> {
-    const { clock } = this.#world
     const link = this.#link
-    const atMs = clock.nowMs()
+    const atMs = this.#world.clock.nowMs()
     const findings = new Findings()
     let obstacle: string | undefined
     let source = await this.#reach(findings)
     if (source !== undefined) {
       const basis = { ...given, link, source, target: this.#target }
-      await this.#copyOffsets(basis, findings, false)
-      if (outlineOf(basis) !== this.#full.stored || clock.monotonicMs() >= this.#full.dueMs)
-        await this.#copyTheRest(basis)
-      obstacle = await this.#promote(basis, findings)
+      if (given.settings.awaitsReversal === true) await this.#awaitReversal(basis, findings)
+      else obstacle = await this.#copy(basis, findings)
       // What has failed because the source died in this round is not known to be missing.
       if (findings.failures.size + this.#full.findings.failures.size > 0)
         source = await this.#reach(findings)
@@ -123,7 +122,21 @@ export class RunningLink {
     return this.#source
   }
 
+  async #awaitReversal(basis: Basis, findings: Findings): Promise<void> {
+    this.#full = { dueMs: 0, stored: '', findings: new Findings() }
+    await findings.attempt('The permissions are not checked', () =>
+      checkReadable(roundOf(basis, findings)),
+    )
+  }
+
   /** Returns what a promotion waits for. */
+  async #copy(basis: Basis, findings: Findings): Promise<string | undefined> {
+    await this.#copyOffsets(basis, findings, false)
+    const isDue = this.#world.clock.monotonicMs() >= this.#full.dueMs
+    if (isDue || outlineOf(basis) !== this.#full.stored) await this.#copyTheRest(basis)
+    return await this.#promote(basis, findings)
+  }
+
   async #promote(basis: Basis, findings: Findings): Promise<string | undefined> {
     const copyAll = async (): Promise<LinkLoss[]> => {
       const last = new Findings()
@@ -147,7 +160,11 @@ export class RunningLink {
 
   async #copyOffsets(basis: Basis, findings: Findings, isLast: boolean): Promise<void> {
     const round = roundOf(basis, findings)
-    if (activeMirrors(round).size === 0) return
+    if (activeMirrors(round).size === 0) {
+      this.#groups = []
+      this.#platform?.forgetGroups()
+      return
+    }
     const atMs = this.#world.clock.nowMs()
     await findings.attempt('The offsets of groups are not copied', async () => {
       const groups = (await readGroups(round, isLast)).filter(({ offsets }) => offsets.size > 0)
@@ -173,9 +190,11 @@ export class RunningLink {
       await findings.attempt('The partitions are not checked', () => checkPartitions(round))
       await this.#platform?.copyTheRest(round, findings, this.#groups, isLast)
     }
-    await reportStranded(round).catch((error: unknown) =>
-      findings.note(`The promoted topics are not checked at the source: ${messageOf(error)}`),
-    )
+    await this.#stranded
+      .report(round)
+      .catch((error: unknown) =>
+        findings.note(`The promoted topics are not checked at the source: ${messageOf(error)}`),
+      )
     const pauseMs = Math.max(FULL_ROUND_MS, (clock.monotonicMs() - startedMs) / FULL_ROUND_SHARE)
     const dueMs = startedMs + (findings.failures.size > 0 ? FULL_ROUND_MS : pauseMs)
     this.#full = { dueMs, stored: outlineOf(basis), findings }

@@ -24,6 +24,8 @@ interface Sides extends GroupListing {
 export class ShareOffsetCopier {
   /** The share groups that read mirrors. */
   groups: readonly string[] = []
+  /** Those that have read no topic yet. */
+  newGroups: readonly string[] = []
   /** The last offsets that it has set. Only these go back when the source's group is reset. */
   readonly #copied = new Map<string, number>()
   readonly #read = new Map<string, { readonly asked: string; readonly offset: number }>()
@@ -31,7 +33,10 @@ export class ShareOffsetCopier {
   /** `selected` are the source's groups that the link follows. */
   async copy(round: Round, selected: readonly GroupListing[], isLast: boolean): Promise<void> {
     const groups = selected.filter(({ type }) => type === 'Share')
-    if (groups.length === 0) return void (this.groups = [])
+    if (groups.length === 0) {
+      this.forgetGroups()
+      return
+    }
     const mirrors = activeMirrors(round)
     // A lag of 0 covers only the records that were here before it was read.
     const { partitions: statuses } = await readStatus(round.target)
@@ -47,7 +52,13 @@ export class ShareOffsetCopier {
       return theirs.size === 0 || ours === undefined ? [] : { ...group, theirs, ours, statuses }
     })
     this.groups = reading.map(({ groupId }) => groupId)
+    this.newGroups = [...all].flatMap(([groupId, offsets]) => (offsets.size === 0 ? groupId : []))
     await Promise.all(reading.map((group) => this.#copyGroup(round, group, isLast)))
+  }
+
+  forgetGroups(): void {
+    this.groups = []
+    this.newGroups = []
   }
 
   async #copyGroup(round: Round, group: Sides, isLast: boolean): Promise<void> {

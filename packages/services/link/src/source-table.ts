@@ -18,6 +18,12 @@ export function isDenial(error: unknown): boolean {
   return error instanceof KafkaClientError && error.errorName.endsWith('AUTHORIZATION_FAILED')
 }
 
+/** Also true for the errors of a hosted service that describes its brokers to nobody. */
+export function isRefusal(error: unknown): boolean {
+  const refusals = ['INVALID_REQUEST', 'POLICY_VIOLATION'] as const
+  return isDenial(error) || refusals.some((name) => KafkaClientError.is(error, name))
+}
+
 /** A compacted topic in which a service of the source keeps its state. */
 export class SourceTable {
   readonly topic: string

@@ -73,7 +73,7 @@ export async function removeEndedQueries(round: Round, topics: readonly string[]
   }
 }
 
-function isCommandTopic(name: string): boolean {
+export function isCommandTopic(name: string): boolean {
   return findState('Topic', name)?.component === 'sql' && name.endsWith('commands')
 }
 

@@ -1,12 +1,13 @@
 // Records that only the source has after a cutover.
-import type { Admin, PartitionRange, TopicDescription } from '@samsa/client'
-import { copiedOffsets } from '@samsa/config'
+import type { Admin, TopicDescription } from '@samsa/client'
+import { copiedOffsets, queueOf } from '@samsa/config'
 import { counted, isInternalTopic, parsePartitionKey, partitionKey, sum, sumOf } from '@samsa/stdx'
+import { readBounds, readRange } from './comparison.ts'
+import type { OffsetRange } from './comparison.ts'
+import { isDelivery } from './deliveries.ts'
 import { hasCutOver, isOver, isReserved, isSelected } from './round.ts'
 import type { Round } from './round.ts'
 import { describe, endOffsets, isSourceOf } from './topics.ts'
-
-export type OffsetRange = PartitionRange & { readonly offset: number }
 
 /** A link as it is stored. */
 export type StoredLink = Pick<Round, 'link' | 'settings' | 'stored' | 'mirrors'>
@@ -42,14 +43,54 @@ export async function strandedRanges(
 }
 
 /** Reports producers that have stayed at the source, and what a failover has left there. */
-export async function reportStranded(round: Round): Promise<void> {
-  if (!hasCutOver(round)) return
-  const ranges = await strandedRanges(round, round.source)
-  for (const [topic, own] of Map.groupBy(ranges, (range) => range.topic)) {
-    const mirror = round.mirrors.get(topic)
-    if (mirror === undefined && isReserved(round, 'TOPIC', topic)) continue
-    const count = countOffsets(own)
-    round.note(`${describeStranded(round, topic, count)} samsa link export prints their records.`)
+export class StrandedReporter {
+  /** By topic id and partition, the offset before which the source has only made deliveries. */
+  readonly #delivered = new Map<string, number>()
+
+  async report(round: Round): Promise<void> {
+    if (!hasCutOver(round)) return
+    const all = await strandedRanges(round, round.source)
+    const ranges = await this.#withoutDeliveries(round, all)
+    for (const [topic, own] of Map.groupBy(ranges, (range) => range.topic)) {
+      const mirror = round.mirrors.get(topic)
+      if (mirror === undefined && isReserved(round, 'TOPIC', topic)) continue
+      const count = countOffsets(own)
+      round.note(`${describeStranded(round, topic, count)} samsa link export prints their records.`)
+    }
+  }
+
+  /** What the source delivers from a queue that was copied in full, this cluster delivers too. */
+  async #withoutDeliveries(round: Round, ranges: readonly OffsetRange[]): Promise<OffsetRange[]> {
+    const queueNames = new Set(ranges.map(({ topic }) => queueOf(topic)))
+    const promoted = [...queueNames].filter((name) => round.mirrors.get(name)?.state === 'promoted')
+    const queues = await describe(round.source, promoted)
+    const ends = await endOffsets(round.source, queues.values())
+    const others: OffsetRange[] = []
+    for (const range of ranges) {
+      const { topic, partition } = range
+      const queue = queues.get(queueOf(topic))
+      const end = ends.get(partitionKey(queueOf(topic), partition)) ?? Infinity
+      const isCopied = queue !== undefined && end <= (copiedOf(round, queue, ends)[partition] ?? 0)
+      const id = `${queue?.topicId} ${partition}`
+      const offset = isCopied ? await this.#skipDeliveries(round.source, id, range) : range.offset
+      if (offset < range.endOffset) others.push({ ...range, offset })
+    }
+    return others
+  }
+
+  /** Returns the offset of the first other record. */
+  async #skipDeliveries(source: Admin, id: string, range: OffsetRange): Promise<number> {
+    let offset = Math.max(range.offset, this.#delivered.get(id) ?? 0)
+    const [bounds] = (await readBounds(source, [range])).values()
+    const endOffset = Math.min(range.endOffset, bounds?.stableOffset ?? 0)
+    for await (const records of readRange(source, { ...range, offset, endOffset })) {
+      const other = records.findIndex((record) => !isDelivery(record))
+      const last = other < 0 ? records.at(-1) : records[other - 1]
+      if (last !== undefined) offset = last.offset + 1
+      if (other >= 0) break
+    }
+    this.#delivered.set(id, offset)
+    return offset
   }
 }
 
@@ -64,7 +105,7 @@ function describeStranded({ mirrors, stored }: Round, topic: string, count: stri
 }
 
 /** `7 offsets` */
-export function countOffsets(ranges: readonly OffsetRange[]): string {
+function countOffsets(ranges: readonly OffsetRange[]): string {
   const count = sumOf(ranges, ({ offset, endOffset }) => endOffset - offset)
   return counted(count, 'offset')
 }
@@ -83,7 +124,7 @@ async function leftTopics(stored: StoredLink, source: Admin): Promise<string[]> 
 }
 
 /** Nothing is copied of a topic that the source has created again. */
-function copiedOf(
+export function copiedOf(
   { mirrors, stored }: StoredLink,
   topic: TopicDescription,
   ends: ReadonlyMap<string, number>,

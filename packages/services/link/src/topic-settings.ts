@@ -1,49 +1,46 @@
 // The dynamic broker keys that belong to one topic: its delays, and the rules of schema validation.
-import { KafkaClientError } from '@samsa/client'
 import type { Admin } from '@samsa/client'
 import {
   DELAY_HANDOVER_PREFIX,
   DELAY_STATE_TOPIC,
   DELAYED_DELIVERY_PREFIX,
   delayedTopicsIn,
+  LINK_PREFIX,
+  linkKeys,
   queueOf,
 } from '@samsa/config'
 import { listed } from '@samsa/stdx'
-import { findState } from '@samsa/stdx/inventory'
 import { readStatus, store } from './definitions.ts'
 import { mirrorsWithQueue } from './delays.ts'
 import type { DelayCopier } from './delays.ts'
 import { activeMirrors, isLeftOut } from './round.ts'
 import type { Round } from './round.ts'
-import { unlessDenied } from './source-table.ts'
+import { isRefusal } from './source-table.ts'
 
 type Settings = ReadonlyMap<string, string>
 type Change = readonly [key: string, value: string | null]
 
 const NEEDS = 'DescribeConfigs on the source cluster'
-/** A hosted service may not describe its brokers to anybody. */
-const REFUSALS = ['INVALID_REQUEST', 'POLICY_VIOLATION'] as const
 
 export async function copyTopicSettings(round: Round, delays: DelayCopier['state']): Promise<void> {
   if (activeMirrors(round).size === 0) return
-  const theirs = await unlessDenied(readSettings(round.source)).catch((error: unknown) => {
-    if (REFUSALS.some((name) => KafkaClientError.is(error, name))) return 'denied' as const
-    throw error
-  })
+  const theirs = await readSettings(round.source).catch((error: unknown) =>
+    isRefusal(error) ? ('denied' as const) : Promise.reject(error),
+  )
   if (theirs === 'denied') {
     for (const topic of mirrorsWithQueue(round)) {
       const text = `Delayed delivery to ${topic} does not follow without ${NEEDS}.`
       round.lose({ kind: 'delays', topic, text })
     }
-    if (round.settings.copiesSchemas === true && !isLeftOut(round, 'schemas')) {
-      const text = `Schema validation does not follow without ${NEEDS} (--without schemas).`
-      round.lose({ kind: 'schemas', text })
+    if (round.settings.copiesSchemas === true && !isLeftOut(round, 'validation')) {
+      const text = `Schema validation does not follow without ${NEEDS} (--without validation).`
+      round.lose({ kind: 'validation', text })
     }
     return
   }
   const ours = await readSettings(round.target)
-  const ofDelays = await unlessOlderBrokers(round, delayChanges(round, theirs, ours, delays))
-  const changes = [...ofDelays, ...ruleChanges(round, theirs)]
+  const wanted = [...delayChanges(round, theirs, ours, delays), ...ruleChanges(round, theirs)]
+  const changes = await unlessOlderBrokers(round, wanted)
   const needed = changes.filter(([key, value]) => value !== (ours.get(key) ?? null))
   if (needed.length > 0) await round.confirm()
   await store(round.target, needed)
@@ -78,11 +75,6 @@ function delayChanges(
     if (!mirrors.has(own)) continue
     if (!round.mirrors.has(other))
       lose(own, `The delayed records of ${topic} do not follow, since ${other} is not mirrored.`)
-    else if (mirrors.get(topic)?.state === 'promoting' && mirrors.get(other)?.state === 'mirroring')
-      lose(
-        own,
-        `Promote ${other} together with ${topic}. Otherwise the source goes on delivering its records there.`,
-      )
     else if (delays === 'denied')
       lose(
         own,
@@ -101,10 +93,14 @@ function delayChanges(
   })
 }
 
-/** The scheduler of an older Samsa would deliver the whole queue again, so its switch stays off. */
+/**
+ * The scheduler of an older Samsa would deliver the whole queue again, so its switch stays off.
+ * Its controller would reject the marks of rules.
+ */
 async function unlessOlderBrokers(round: Round, changes: readonly Change[]): Promise<Change[]> {
   const older = changes.length === 0 ? [] : (await readStatus(round.target)).olderBrokers
   return changes.map(([key, value]) => {
+    if (older.length > 0 && key.startsWith(LINK_PREFIX)) return [key, null]
     const switchesOn = key.startsWith(DELAYED_DELIVERY_PREFIX) && value !== null
     if (older.length === 0 || !switchesOn) return [key, value]
     const topic = key.slice(DELAYED_DELIVERY_PREFIX.length)
@@ -114,11 +110,24 @@ async function unlessOlderBrokers(round: Round, changes: readonly Change[]): Pro
   })
 }
 
-/** A rule that only this cluster has stays. */
+/** A rule that only this cluster has set stays. Its mark is stored before it, and removed after it. */
 function ruleChanges(round: Round, theirs: Settings): Change[] {
-  const mirrors = activeMirrors(round)
-  return [...theirs].filter(([key]) => {
-    const declared = findState('Setting', key)
-    return declared?.component === 'broker' && mirrors.has(key.slice(declared.name.indexOf('*')))
-  })
+  if (isLeftOut(round, 'validation')) return []
+  return [...activeMirrors(round).keys()].flatMap((topic) =>
+    (['key', 'value'] as const).flatMap((part): Change[] => {
+      const [key, mark] = [`schema.validation.${part}.${topic}`, linkKeys.rule(topic, part)]
+      const rule = theirs.get(key)
+      if (rule !== undefined)
+        return [
+          [mark, 'true'],
+          [key, rule],
+        ]
+      return round.stored.has(mark)
+        ? [
+            [key, null],
+            [mark, null],
+          ]
+        : []
+    }),
+  )
 }

@@ -23,7 +23,7 @@ export interface Environment {
   readonly own: Clients
   /** It stays the same across restarts, as long as the state directory does. */
   readonly serverId: string
-  /** Aborted when the server closes. */
+  /** Aborted when the server closes, or makes its components again. */
   readonly stopping: AbortSignal
 }
 

@@ -1,23 +1,14 @@
-import { setMaxListeners } from 'node:events'
-import { HttpError } from '@samsa/http'
-import { sleep } from '@samsa/ports'
 import type { HttpService } from '@samsa/service-kit'
-import { Sequence } from '@samsa/stdx'
 import { setRowLimit, setTimeLimit } from '@samsa/streaming-sql'
 import { SharedMemory } from '@samsa/streams'
 import { Clients } from './access/clients.ts'
 import { identityOfServer } from './access/identities.ts'
 import { Users } from './access/users.ts'
-import { CommandLog } from './commands/command-log.ts'
-import type { Context, Environment } from './context.ts'
+import { Components } from './components.ts'
 import type { SqlHost } from './host.ts'
 import { Endpoint } from './http/endpoint.ts'
-import { TableIndexes } from './lookups/table-indexes.ts'
-import { Peers } from './persistent/peers.ts'
-import { PersistentQueries } from './persistent/persistent-queries.ts'
 import { readSettings } from './settings.ts'
 import { openStateDirectory } from './state-directory.ts'
-import { OpenQueries } from './transient/open-queries.ts'
 import { loadFunctions } from './user-functions.ts'
 
 /**
@@ -35,14 +26,12 @@ export function startSqlService(host: SqlHost): HttpService {
   const { serverId } = directory
   const own = new Clients(host, settings, identityOfServer(host))
   const users = new Users(host, settings)
-  const controller = new AbortController()
-  const stopping = controller.signal
-  setMaxListeners(0, stopping)
 
-  const started = loadFunctions(settings.functionsModules, world).then((functions) =>
-    startComponents({ host, world, logger, settings, functions, memory, own, serverId, stopping }),
+  const started = loadFunctions(settings.functionsModules, world).then(
+    (functions) =>
+      new Components({ host, world, logger, settings, functions, memory, own, serverId }),
   )
-  const { server } = new Endpoint(host, users, started)
+  const { server } = new Endpoint(host, users, async () => await (await started).current())
   return {
     ready: started,
     failed: started.then(
@@ -55,41 +44,9 @@ export function startSqlService(host: SqlHost): HttpService {
       using _directory = directory
       await using _own = own
       await using _users = users
-      controller.abort(new HttpError(503, 'The server is stopping', { code: 50_303 }))
-      const context = await started.catch(() => undefined)
-      context?.openQueries.closeAll(stopping.reason)
-      // The clients of open queries learn why they end.
-      await sleep(world.clock, 0)
-      server.close()
-      context?.commands.stop()
-      await context?.queries.close()
-      context?.indexes.close()
-    },
-  }
-}
-
-function startComponents(environment: Environment): Context {
-  const { settings, own, logger } = environment
-  const commands = new CommandLog(`${settings.prefix}commands`, own, logger, (): void => {
-    queries.update()
-    indexes.update(commands.state.catalog)
-  })
-  const indexes = new TableIndexes(environment)
-  const queries = new PersistentQueries(environment, commands)
-  void commands.follow()
-  return {
-    ...environment,
-    commands,
-    queries,
-    indexes,
-    openQueries: new OpenQueries(environment),
-    peers: new Peers(environment, commands),
-    changes: new Sequence(),
-    totals: {
-      statements: 0,
-      failedRequests: 0,
-      insertedRows: 0,
-      pulls: { store: 0, peer: 0, index: 0, topic: 0 },
+      const components = await started.catch(() => undefined)
+      if (components === undefined) server.close()
+      else await components.close(() => server.close())
     },
   }
 }

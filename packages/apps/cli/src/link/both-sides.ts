@@ -2,11 +2,13 @@
 import { Admin } from '@samsa/client'
 import type { Cluster } from '@samsa/client'
 import { hasLinkVariable } from '@samsa/config'
+import type { LinkLoss } from '@samsa/config'
 import {
   cutoverLosses,
   problemsOf,
   readStranded,
   selectMirrors,
+  splitLosses,
   strandedRanges,
   verifyMirrors,
 } from '@samsa/link'
@@ -75,24 +77,24 @@ export async function verify(
     const { records, lag, differences } = await withSides(target, before, options, (sides) =>
       verifyMirrors(sides, mirrors, progress),
     ).catch(async (error: unknown) => {
-      if (!terminal.interrupted.aborted) await terminal.out(knownLosses(before, topics))
+      if (!terminal.interrupted.aborted)
+        await terminal.out(knownLosses(cutoverLosses(before, topics)))
       throw error
     })
     const view = await links.view(name)
-    const losses = cutoverLosses(view, topics)
+    const losses = [...cutoverLosses(view, topics), ...(await splitLosses(target, view, topics))]
     const problems = new Set(problemsOf(view)).difference(new Set(losses.map(({ text }) => text)))
     await terminal.out(
       `Compared ${counted(mirrors.length, 'topic')}: ${counted(records, 'record')} the same, ${counted(differences.length, 'difference')}, ${counted(lag, 'offset')} not copied yet.\n` +
         [...differences, ...problems].map((text) => `  ! ${text}\n`).join('') +
-        knownLosses(view, topics, differences.length > 0),
+        knownLosses(losses, differences.length > 0),
     )
     const isOnlyLag = losses.every(({ kind }) => kind === 'records')
     return differences.length + problems.size === 0 && isOnlyLag ? 0 : HAS_PROBLEMS
   })
 }
 
-function knownLosses(view: LinkView, topics: readonly string[], differs = false): string {
-  const losses = cutoverLosses(view, topics)
+function knownLosses(losses: readonly LinkLoss[], differs = false): string {
   const kept = differs ? 'A failover now would keep these differences.\n' : ''
   if (losses.length > 0)
     return `${kept}A failover now would leave this behind:\n${lossLines(losses)}`

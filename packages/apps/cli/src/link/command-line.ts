@@ -35,7 +35,13 @@ export function link(root: Command, terminal: Terminal, exit: (code: number) => 
     .option('--ignore-consumers', 'do not wait for the consumers at the source to stop')
     .addOption(acceptOption())
     .option('--accept-loss', 'go on whatever the link cannot copy')
-    .option('--cancel', 'end a promotion that a killed command has left waiting')
+    .addOption(
+      new Option('--cancel', 'end a promotion that a killed command has left waiting').conflicts([
+        'ignoreConsumers',
+        'accept',
+        'acceptLoss',
+      ]),
+    )
     .addOption(timeoutOption())
     .action(
       async (name, topics, options) =>
@@ -64,7 +70,11 @@ export function link(root: Command, terminal: Terminal, exit: (code: number) => 
     .option('-r, --registry <url,…>', "this cluster's registry, as the old site reaches it")
     .option('--source-registry <url,…>', "the old site's registry, as its brokers reach it")
     .option('--source-registry-config <file>', 'a client file for --source-registry')
-    .option('--accept-loss', 'delete topics at the old site that have records which are not here')
+    .option('--source-connect <url>', "the old site's Connect, as its brokers reach it")
+    .option('--source-connect-config <file>', 'a client file for --source-connect')
+    .option('--export <file>', 'append the records that only the old site has, then remove them')
+    .addOption(acceptOption())
+    .option('--accept-loss', 'go on whatever the old site loses, or cannot mirror')
     .addOption(timeoutOption())
     .action(
       async (name, options) =>
@@ -143,7 +153,7 @@ function definition(command: Command): Command {
     .option('--no-quotas', 'stop that')
     .option(
       '--without <part,…>',
-      'report no loss of connectors, quotas, schemas, sql or users',
+      'leave connectors, quotas, schemas, sql, users or validation at the source',
       names,
     )
     .addOption(timeoutOption())

@@ -28,9 +28,9 @@ export function lossLines(losses: readonly LinkLoss[]): string {
 }
 
 /** Throws if there is a loss. `advice` says how to go on. */
-export function refuseLosses(losses: readonly LinkLoss[], advice: string): void {
+export function refuseLosses(losses: readonly LinkLoss[], advice: string, what = 'cutover'): void {
   if (losses.length > 0)
-    throw new CommandError(`The cutover would leave this behind:\n${lossLines(losses)}${advice}`)
+    throw new CommandError(`The ${what} would leave this behind:\n${lossLines(losses)}${advice}`)
 }
 
 /** Throws if a loss is not accepted, and names the flags that accept exactly these. */
@@ -38,12 +38,17 @@ export function requireAccepted(
   losses: readonly LinkLoss[],
   acceptance: Acceptance,
   advice: string,
+  what?: string,
 ): void {
   const refused = losses.filter((loss) => !isAccepted(loss, acceptance))
   const kinds = new Set(losses.map(({ kind }) => kind))
   const flags = kinds.delete('stale') ? ['--accept-stale'] : []
   if (kinds.size > 0) flags.push(`--accept ${[...kinds].join()}`)
-  refuseLosses(refused, `${advice} ${flags.join(' ')} accepts this, and --accept-loss any loss.`)
+  refuseLosses(
+    refused,
+    `${advice} ${flags.join(' ')} accepts this, and --accept-loss any loss.`,
+    what,
+  )
 }
 
 function parseKind(name: string): LossKind {

@@ -1,11 +1,8 @@
-import { isRetriable, KafkaTimeoutError } from '@samsa/client'
-import { LINK_PARTS } from '@samsa/config'
-import type { LinkLoss, LinkPart, LinkSecrets, LinkSettings } from '@samsa/config'
-import { cutoverLosses, isTakenOver, LinkError, readPositions, selectMirrors } from '@samsa/link'
+import type { LinkLoss, LinkSecrets, LinkSettings } from '@samsa/config'
+import { cutoverLosses, isTakenOver, readPositions, selectMirrors, splitLosses } from '@samsa/link'
 import type { Links, LinkView, MirrorView } from '@samsa/link'
-import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
-import { counted, listed, messageOf, sumOf } from '@samsa/stdx'
+import { counted, listed, sumOf } from '@samsa/stdx'
 import { CommandError } from '@samsa/terminal'
 import type { Terminal } from '@samsa/terminal'
 import type { ConnectionOptions } from '../connection.ts'
@@ -14,25 +11,15 @@ import type { SourceOptions } from './link-secrets.ts'
 import { lossLines, parseAcceptance, refuseLosses, requireAccepted } from './losses.ts'
 import type { AcceptOptions } from './losses.ts'
 import { rangesText } from './ranges.ts'
+import { settingsOf } from './settings.ts'
+import type { DefinitionOptions } from './settings.ts'
 import { printLink, withLinks } from './status.ts'
-
-interface DefinitionOptions extends SourceOptions {
-  readonly topics?: string[]
-  readonly excludeTopics?: string[]
-  readonly groups?: string[]
-  readonly excludeGroups?: string[]
-  readonly acls?: LinkSettings['acls']
-  readonly replicationFactor?: number
-  readonly trustSql?: boolean
-  readonly quotas?: boolean
-  readonly without?: string[]
-}
+import { follow } from './waiting.ts'
 
 type WaitOptions = ConnectionOptions & { readonly timeout: number }
 
 type CutoverOptions = WaitOptions & AcceptOptions
 
-const POLL_MS = 300
 const DEFAULTS: LinkSettings = {
   source: '',
   topics: ['*'],
@@ -66,7 +53,7 @@ export async function createAndWait(
 ): Promise<LinkView> {
   await links.create(name, settings, secrets)
   const view = await follow(terminal, links, name, options, (now) => {
-    if (now === undefined || (now.report === undefined && now.mirrors.length === 0))
+    if (now.report === undefined && now.mirrors.length === 0)
       return 'the brokers to reach the source'
     if (now.report === undefined) {
       const count = sumOf(now.mirrors, ({ partitions }) => partitions.length)
@@ -93,7 +80,6 @@ export async function update(
   await withLinks(options, async (links, world) => {
     const { settings, mirrors } = await links.view(name)
     const secrets = await readNewSecrets(world, name, settings, options)
-    const revision = (settings.revision ?? 0) + 1
     const promoted = mirrors.filter(({ state }) => state === 'promoted').length
     // Only new topics make a link go on after its last mirror was promoted.
     const isReopened = options.topics !== undefined && promoted === mirrors.length
@@ -101,15 +87,31 @@ export async function update(
       ...(secrets && shownOf(secrets)),
       ...(isReopened && { promotedBefore: promoted }),
     }
-    await links.update(name, settingsOf({ ...settings, ...shown, revision }, options), secrets)
+    const changed = { settings: settingsOf({ ...settings, ...shown }, options), secrets }
+    const view = await updateAndWait(terminal, links, name, changed, options)
     if (secrets !== undefined) terminal.err(storedSecretsNotice(secrets))
-    const view = await follow(terminal, links, name, options, (now) =>
-      (now?.report?.revision ?? 0) < revision ? 'the brokers to apply the change' : undefined,
-    )
     if (view.report?.isSourceReachable === false)
       throw new CommandError(`The change is stored. ${view.report.problems.join(' ')}`)
     await printLink(terminal, view)
   })
+}
+
+/** `settings` have the revision that is stored. Resolves after a round with the change. */
+export async function updateAndWait(
+  terminal: Terminal,
+  links: Links,
+  name: string,
+  {
+    settings,
+    secrets,
+  }: { readonly settings: LinkSettings; readonly secrets?: LinkSecrets | undefined },
+  options: WaitOptions,
+): Promise<LinkView> {
+  const revision = (settings.revision ?? 0) + 1
+  await links.update(name, { ...settings, revision }, secrets)
+  return await follow(terminal, links, name, options, (now) =>
+    (now.report?.revision ?? 0) < revision ? 'the brokers to apply the change' : undefined,
+  )
 }
 
 export async function promote(
@@ -119,7 +121,7 @@ export async function promote(
   options: CutoverOptions & { readonly ignoreConsumers?: boolean; readonly cancel?: boolean },
 ): Promise<void> {
   const acceptance = parseAcceptance(options)
-  await withLinks(options, async (links) => {
+  await withLinks(options, async (links, _, admin) => {
     if (options.cancel === true) {
       const cancelled = await links.setState(name, topics, { state: 'mirroring' })
       if (cancelled.length === 0)
@@ -128,9 +130,13 @@ export async function promote(
         )
       return await terminal.out(`The link ${name} goes on mirroring.\n`)
     }
+    const before = await links.view(name)
+    const split = await splitLosses(admin, before, topics)
     let accepted: LinkLoss[] = []
     const check = (view: LinkView): void => {
-      const lasting = cutoverLosses(view, topics).filter(({ isTemporary }) => isTemporary !== true)
+      const lasting = [...cutoverLosses(view, topics), ...split].filter(
+        ({ isTemporary }) => isTemporary !== true,
+      )
       refuseLosses(
         lasting.filter(({ kind }) => kind === 'diverged'),
         'A mirror that has stopped cannot catch up. samsa link failover --accept diverged makes it writable as it is.',
@@ -138,7 +144,7 @@ export async function promote(
       requireAccepted(lasting, acceptance, 'Remove the cause, or go on without it:')
       if (lasting.length > 0) accepted = lasting
     }
-    check(await links.view(name))
+    check(before)
     const change = {
       state: 'promoting',
       ignoresConsumers: options.ignoreConsumers,
@@ -153,6 +159,7 @@ export async function promote(
         throw error
       },
     )
+    if (topics.length === 0) await links.end(name)
     const others = new Set(view.report?.problems).difference(
       new Set(accepted.map(({ text }) => text)),
     )
@@ -172,7 +179,7 @@ export async function failover(
   const acceptance = parseAcceptance(options)
   await withLinks(options, async (links, _, admin) => {
     const before = await links.view(name)
-    const losses = cutoverLosses(before, topics)
+    const losses = [...cutoverLosses(before, topics), ...(await splitLosses(admin, before, topics))]
     requireAccepted(
       losses,
       acceptance,
@@ -182,6 +189,7 @@ export async function failover(
     const first = await links.setState(name, topics, { state: 'promoted' })
     // The link may have added a mirror meanwhile, which would keep it going.
     const added = topics.length === 0 ? await links.setState(name, [], { state: 'promoted' }) : []
+    if (topics.length === 0) await links.end(name)
     // A broker may not know of the first change yet.
     const names = [...new Set([...first, ...added])]
     const view = await untilWritable(terminal, links, name, names, options).catch((error) => {
@@ -214,15 +222,14 @@ export async function rebuild(
     for (let reports = 0; reports < 2; reports++) {
       const lastAtMs = before.report?.atMs
       before = await follow(terminal, links, name, options, (now) =>
-        (now?.report?.atMs ?? lastAtMs) === lastAtMs ? 'the source to respond' : undefined,
+        (now.report?.atMs ?? lastAtMs) === lastAtMs ? 'the source to respond' : undefined,
       )
     }
     await links.rebuild(name, topics, options.acceptLoss === true)
     const isNew = ({ topicId, partitions }: MirrorView): boolean =>
       topicId !== undefined && !former.has(topicId) && partitions.length > 0 && hasBegun(partitions)
     const view = await follow(terminal, links, name, options, (now) => {
-      const count =
-        new Set(topics).size - (now ? mirrorsAmong(now, topics).filter(isNew).length : 0)
+      const count = new Set(topics).size - mirrorsAmong(now, topics).filter(isNew).length
       return count === 0 ? undefined : `${counted(count, 'mirror')} to begin again`
     })
     await printLink(terminal, view)
@@ -278,27 +285,6 @@ async function readNewSecrets(
   return secrets
 }
 
-function settingsOf(before: LinkSettings, options: DefinitionOptions): LinkSettings {
-  return {
-    ...before,
-    topics: options.topics ?? before.topics,
-    excludedTopics: options.excludeTopics ?? before.excludedTopics,
-    groups: options.groups ?? before.groups,
-    excludedGroups: options.excludeGroups ?? before.excludedGroups,
-    acls: options.acls ?? before.acls,
-    replicationFactor: options.replicationFactor ?? before.replicationFactor,
-    trustsSql: options.trustSql ?? before.trustsSql,
-    copiesQuotas: options.quotas ?? before.copiesQuotas,
-    without: options.without?.map(parsePart) ?? before.without,
-  }
-}
-
-function parsePart(name: string): LinkPart {
-  const part = LINK_PARTS.find((known) => known === name)
-  if (part !== undefined) return part
-  throw new CommandError(`--without takes ${LINK_PARTS.join(', ')}, not ${name}.`)
-}
-
 export function shownOf({
   source,
   registries,
@@ -346,7 +332,6 @@ async function untilWritable(
   check?: (view: LinkView) => void,
 ): Promise<LinkView> {
   return await follow(terminal, links, name, options, (view) => {
-    if (view === undefined) return 'the brokers to learn of the link'
     check?.(view)
     const mirrors = mirrorsAmong(view, topics)
     if (mirrors.some(({ state }) => state !== 'promoted'))
@@ -356,37 +341,4 @@ async function untilWritable(
       .filter((p) => !isTakenOver(p)).length
     return count === 0 ? undefined : `the leaders of ${counted(count, 'partition')}`
   })
-}
-
-/** Prints what `obstacle` returns until that is undefined. Throws if it is nothing new for too long. */
-export async function follow(
-  terminal: Terminal,
-  links: Links,
-  name: string,
-  { timeout }: WaitOptions,
-  obstacle: (view: LinkView | undefined) => string | undefined,
-): Promise<LinkView> {
-  const { clock, interrupted } = terminal
-  const seen = new Set<string>()
-  let [last, progressAtMs] = ['', clock.monotonicMs()]
-  for (;;) {
-    const startedMs = clock.monotonicMs()
-    let reason: string | undefined
-    try {
-      const view = (await links.list()).find((link) => link.name === name)
-      reason = obstacle(view)
-      if (reason === undefined && view !== undefined) return view
-    } catch (error) {
-      if (!isRetriable(error) && !(error instanceof KafkaTimeoutError)) throw error
-      reason = `this cluster: ${messageOf(error)}`
-    }
-    reason ??= ''
-    if (reason !== last) terminal.err(`Waiting for ${reason}\n`)
-    if (!seen.has(reason)) progressAtMs = clock.monotonicMs()
-    seen.add((last = reason))
-    if (clock.monotonicMs() - progressAtMs >= timeout * 1000)
-      throw new LinkError(`No progress for ${timeout} s, while waiting for ${reason}`)
-    // The status of many partitions is work for the brokers.
-    await sleep(clock, Math.max(POLL_MS, clock.monotonicMs() - startedMs), interrupted)
-  }
 }

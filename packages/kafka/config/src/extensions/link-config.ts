@@ -5,7 +5,8 @@ import type { Properties } from '../config-entry.ts'
 
 export const LINK_PREFIX = 'link.'
 /** The keys whose values DescribeConfigs shows. */
-export const PUBLIC_LINK_KEY = /^link\.(?:settings|mirror|acls|memory|copied|incomplete)\./
+export const PUBLIC_LINK_KEY =
+  /^link\.(?:settings|mirror|acls|memory|copied|incomplete|truncation|rule)\./
 export const LINK_NAME = /^[\w-]{1,64}$/
 /** A broker that is asked for this key returns a `LinkStatus` in entries that begin with it. */
 export const LINK_STATUS_KEY = 'samsa.link.status'
@@ -19,6 +20,10 @@ export const linkKeys = {
   incomplete: (topic: string): string => `link.incomplete.${topic}`,
   /** They have the offsets up to which a promoted topic is a copy; see `copiedOffsets`. */
   copied: (topic: string, part: number): string => `link.copied.${part}.${topic}`,
+  /** Has a `Truncation`. */
+  truncation: (topic: string, partition: number): string => `link.truncation.${partition}.${topic}`,
+  /** Is set if the link has copied this rule of schema validation, and so may remove it. */
+  rule: (topic: string, part: 'key' | 'value'): string => `link.rule.${part}.${topic}`,
   /** Has a `LinkMemory`. */
   memory: (link: string): string => `link.memory.${link}`,
   /** Followed by one character. They list the ACLs that the link has created. */
@@ -26,7 +31,7 @@ export const linkKeys = {
 }
 
 /** What a link can be told to leave at the source, without reporting a loss. */
-export const LINK_PARTS = ['connectors', 'quotas', 'schemas', 'sql', 'users'] as const
+export const LINK_PARTS = ['connectors', 'quotas', 'schemas', 'sql', 'users', 'validation'] as const
 export type LinkPart = (typeof LINK_PARTS)[number]
 
 export interface LinkSettings {
@@ -50,6 +55,10 @@ export interface LinkSettings {
   readonly replicationFactor?: number | undefined
   /** So many mirrors were promoted when the topics were last changed. They do not end the link. */
   readonly promotedBefore?: number | undefined
+  /** The link at the source whose way back this one is. */
+  readonly reverses?: string | undefined
+  /** Set until `samsa link reverse` has ended. The service then only checks what it may read. */
+  readonly awaitsReversal?: boolean | undefined
   /** Each `samsa link update` raises it, and waits for a report that has it. */
   readonly revision?: number | undefined
 }
@@ -68,6 +77,8 @@ const SETTINGS_FIELDS: Record<keyof LinkSettings, true> = {
   without: true,
   replicationFactor: true,
   promotedBefore: true,
+  reverses: true,
+  awaitsReversal: true,
   revision: true,
 }
 
@@ -91,7 +102,7 @@ export interface LinkSecrets {
 
 const MIRROR_STATES = ['creating', 'mirroring', 'promoting', 'promoted'] as const
 
-const UNPARSED_KINDS: ReadonlySet<unknown> = new Set(['acls', 'memory', 'copied', 'incomplete'])
+const UNPARSED_KIND = /^(?:acls|memory|copied|incomplete|rule)$/
 
 export interface Mirror {
   readonly link: string
@@ -113,6 +124,21 @@ export interface Mirror {
   readonly acceptedKinds?: readonly LossKind[] | undefined
   /** After `promote`: the sum of the end offsets that the source had then. */
   readonly sourceEndSum?: number | undefined
+}
+
+/**
+ * The end of a partition that its leader removes before it begins to mirror, since the source has
+ * other records there (docs/internals/adr/0091). Storing it begins a new leader epoch.
+ */
+export interface Truncation {
+  readonly topicId: string
+  readonly partition: number
+  /** The records before it stay. */
+  readonly offset: number
+  /** The loss of the records up to here is accepted. A longer log is not truncated. */
+  readonly endOffset: number
+  /** The records to remove have this epoch or an earlier one, and mirrored ones a later one. */
+  readonly leaderEpoch: number
 }
 
 export interface LinkConfig {
@@ -238,9 +264,9 @@ export function linkConfig(properties: Properties): LinkConfig {
   const invalidKeys: string[] = []
   for (const [key, text] of properties) {
     if (!key.startsWith(LINK_PREFIX)) continue
-    const [, kind, name = ''] = /^link\.(\w+)\.(.+)$/.exec(key) ?? []
+    const [, kind = '', name = ''] = /^link\.(\w+)\.(.+)$/.exec(key) ?? []
     if (kind === 'memory') remembered.push(name)
-    if (UNPARSED_KINDS.has(kind)) continue
+    if (UNPARSED_KIND.test(kind) || parseTruncation(key, text) !== undefined) continue
     const value = parseObject(text)
     const isOfLink = LINK_NAME.test(name)
     const isOfTopic = invalidTopicName(name) === undefined && !isInternalTopic(name)
@@ -276,6 +302,13 @@ export function copiedOffsets(properties: Properties, topic: string): number[] {
   }
 }
 
+/** Undefined if the key has none. */
+export function parseTruncation(key: string, text: string | undefined): Truncation | undefined {
+  if (text === undefined || !key.startsWith('link.truncation.')) return undefined
+  const value = parseObject(text)
+  return isTruncation(value) ? value : undefined
+}
+
 /** The link for which a topic is read-only; undefined for any other topic. */
 export function mirroringLink(properties: Properties, topic: string): string | undefined {
   const text = properties.get(linkKeys.mirror(topic))
@@ -290,7 +323,9 @@ export function linkMemory(properties: Properties, link: string): LinkMemory | u
 }
 
 /** The value of a key. It has no `$`, so no config provider takes a part of it for a variable. */
-export function linkValue(value: LinkSettings | LinkSecrets | Mirror | LinkMemory): string {
+export function linkValue(
+  value: LinkSettings | LinkSecrets | Mirror | LinkMemory | Truncation,
+): string {
   return JSON.stringify(value).replaceAll('$', String.raw`\u0024`)
 }
 
@@ -384,6 +419,12 @@ function isMirror(value: Fields): value is Fields & Mirror {
     Array.isArray(acceptedKinds) &&
     areStrings([link, sourceTopicId, isFetched ? topicId : (topicId ?? '')])
   )
+}
+
+function isTruncation(value: Fields): value is Fields & Truncation {
+  const { topicId, partition, offset, endOffset, leaderEpoch } = value
+  const isCount = (number: unknown): boolean => Number.isSafeInteger(number) && Number(number) >= 0
+  return areStrings([topicId]) && [partition, offset, endOffset, leaderEpoch].every(isCount)
 }
 
 function isMemory(value: Fields): value is Fields & LinkMemory {

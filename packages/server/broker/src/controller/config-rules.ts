@@ -3,6 +3,7 @@ import {
   describeCreatedTopic,
   describeTopic,
   DynamicBrokerConfig,
+  parseTruncation,
   validateClientMetricsConfigs,
   validateGroupConfigs,
   validateTopicConfigs,
@@ -97,6 +98,7 @@ export function configValidator(current: () => BrokerConfig): ConfigValidator {
       }
     },
     checkChange: checkLinkChange,
+    partitionToRenew: parseTruncation,
   }
 }
 

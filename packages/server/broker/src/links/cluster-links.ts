@@ -1,4 +1,4 @@
-import { isMirrorOf, linkConfig } from '@samsa/config'
+import { isMirrorOf, linkConfig, linkKeys, parseTruncation } from '@samsa/config'
 import type {
   DynamicBrokerConfig,
   LinkConfig,
@@ -6,6 +6,7 @@ import type {
   LinkStatus,
   Mirror,
   StoredClient,
+  Truncation,
 } from '@samsa/config'
 import { configKey, ResourceType } from '@samsa/metadata'
 import type { MetadataDelta } from '@samsa/metadata'
@@ -118,10 +119,19 @@ export class ClusterLinks {
   #lead(partition: Partition, mirror: Mirror): MirrorPartition {
     const { turnContext, logger } = this.#options
     const known = this.#led.get(partition)
-    if (known?.leaderEpoch !== partition.leaderEpoch)
-      return new MirrorPartition(partition, mirror, turnContext.world.clock, logger)
+    if (known?.leaderEpoch !== partition.leaderEpoch) {
+      const truncation = this.#truncationOf(partition)
+      return new MirrorPartition(partition, mirror, truncation, turnContext.world.clock, logger)
+    }
     known.mirror = mirror
     return known
+  }
+
+  #truncationOf({ topic, topicId, index }: Partition): Truncation | undefined {
+    const key = linkKeys.truncation(topic, index)
+    const stored = this.#options.metadata.image.configs.get(ALL_BROKERS)?.values.get(key)
+    const truncation = parseTruncation(key, stored)
+    return truncation?.topicId === topicId ? truncation : undefined
   }
 
   #run(led: MirrorPartition): void {
@@ -131,7 +141,7 @@ export class ClusterLinks {
       led.takeOver()
       return
     }
-    this.#sourceOf(led.mirror.link)?.add(led)
+    if (led.mayFetch) this.#sourceOf(led.mirror.link)?.add(led)
     led.log.followLogStart()
     led.watch()
   }

@@ -1,4 +1,4 @@
-import type { Mirror, MirrorPartitionStatus } from '@samsa/config'
+import type { Mirror, MirrorPartitionStatus, Truncation } from '@samsa/config'
 import type { PartitionLog } from '@samsa/log'
 import type { Clock, Logger } from '@samsa/ports'
 import { buildEndTxnMarker } from '@samsa/protocol'
@@ -28,6 +28,9 @@ export class MirrorPartition {
   /** Whether this leader began before the cutover, so that it knows where local records begin. */
   readonly #hasMirrored: boolean
   #copiedAtCutover: number | undefined
+  /** The transactions that began before this offset are not the source's, but end in its log. */
+  readonly #truncatedAt: number
+  #truncationProblem: string | undefined
   #uncommittedBytes = 0
   #abortedTransactions = 0
   /** The end of the log after `takeOver`; -1 before. */
@@ -36,7 +39,13 @@ export class MirrorPartition {
   /** Monotonic. */
   #failingSinceMs: number | undefined
 
-  constructor(partition: Partition, mirror: Mirror, clock: Clock, logger: Logger) {
+  constructor(
+    partition: Partition,
+    mirror: Mirror,
+    truncation: Truncation | undefined,
+    clock: Clock,
+    logger: Logger,
+  ) {
     this.partition = partition
     this.mirror = mirror
     this.leaderEpoch = partition.leaderEpoch
@@ -49,7 +58,15 @@ export class MirrorPartition {
       log: () => this.#local,
       append: (records) => this.#append(records),
       restartAt: (offset) => this.#restartAt(offset),
+      unfinishedProducers: () => this.#unfinishedProducers(),
     })
+    this.#truncatedAt = truncation?.offset ?? 0
+    if (truncation !== undefined && this.#hasMirrored) this.#truncate(truncation)
+  }
+
+  /** False if the log has records that a truncation has to remove first. */
+  get mayFetch(): boolean {
+    return this.#truncationProblem === undefined
   }
 
   get mustWait(): boolean {
@@ -129,7 +146,7 @@ export class MirrorPartition {
   get #problem(): string | undefined {
     if (this.#isTakenOver) return undefined
     if (this.#awaitsMark) return 'It pauses until the link has stored that it may lack deletions.'
-    return this.sourceProblem ?? this.log.problem
+    return this.#truncationProblem ?? this.sourceProblem ?? this.log.problem
   }
 
   /** The next leader would not see a gap that this one has appended. */
@@ -144,7 +161,7 @@ export class MirrorPartition {
   get #state(): MirrorPartitionStatus['state'] {
     const { history } = this.log
     if (this.#isTakenOver) return 'promoted'
-    if (this.isReplaced || history === 'diverged') return 'diverged'
+    if (this.isReplaced || !this.mayFetch || history === 'diverged') return 'diverged'
     return history === 'same' ? 'mirroring' : 'starting'
   }
 
@@ -158,14 +175,40 @@ export class MirrorPartition {
     return Math.min(endOffset, this.#local.firstUnstableOffset ?? endOffset)
   }
 
+  /** Every new leader does so, since the truncation may not have reached it. */
+  #truncate({ offset, endOffset, leaderEpoch }: Truncation): void {
+    const log = this.#local
+    const { logStartOffset, logEndOffset } = log
+    const formerEnd = log.endOffsetForEpoch(leaderEpoch)?.endOffset ?? logEndOffset
+    if (formerEnd <= Math.max(offset, logStartOffset)) return
+    if (logEndOffset > endOffset || this.leaderEpoch <= leaderEpoch) {
+      this.#truncationProblem = 'It has changed since samsa link reverse compared it.'
+      return
+    }
+    this.#logger.warn('removing the records that the source of a reversed link lacks', {
+      partition: this.partition.name,
+      fromOffset: offset,
+      toOffset: logEndOffset,
+    })
+    this.partition.leader.truncateTo(log, offset)
+  }
+
+  /** Those whose markers can only come from the source. */
   #openTransactions(): ReturnType<PartitionLog['activeProducers']> {
     if (this.#local.firstUnstableOffset === undefined) return []
     return this.#local
       .activeProducers()
       .filter(
-        ({ producerId, currentTransactionStartOffset }) =>
-          producerId >= FIRST_MIRRORED_PRODUCER_ID && currentTransactionStartOffset >= 0,
+        ({ producerId, currentTransactionStartOffset: start }) =>
+          start >= 0 && (producerId >= FIRST_MIRRORED_PRODUCER_ID || start < this.#truncatedAt),
       )
+  }
+
+  #unfinishedProducers(): number[] {
+    if ((this.#local.firstUnstableOffset ?? Infinity) >= this.#truncatedAt) return []
+    return this.#openTransactions()
+      .filter(({ currentTransactionStartOffset: start }) => start < this.#truncatedAt)
+      .map(({ producerId }) => producerId)
   }
 
   #append(records: Uint8Array): number {

@@ -7,10 +7,15 @@ import type {
   Input,
 } from '@samsa/protocol'
 import { pushAll } from '@samsa/stdx'
-import { metadataVersionName, metadataVersionSupports } from '../features/metadata-version.ts'
+import {
+  metadataVersionName,
+  metadataVersionSupports,
+  recordVersions,
+} from '../features/metadata-version.ts'
 import { configKey, ResourceType } from '../image/keys.ts'
 import type { ConfigResource } from '../image/metadata-image.ts'
-import { configRecord, makeRecord } from '../records/make-record.ts'
+import { NO_LEADER } from '../image/partition-registration.ts'
+import { configRecord, emptyPartitionChange, makeRecord } from '../records/make-record.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
 import {
   ErrorCode,
@@ -228,6 +233,24 @@ export function withClearElr(
   return [...records, ...clearElrRecords(state, records)]
 }
 
+/** A partition without a leader gets its new epoch with the next election. */
+function newEpochRecords(
+  state: ControllerState,
+  records: readonly MetadataRecord[],
+): MetadataRecord[] {
+  return records.flatMap(({ type, data }) => {
+    if (type !== 'ConfigRecord' || data.resourceType !== ResourceType.BROKER) return []
+    const place = state.options.configValidator.partitionToRenew?.(data.name, data.value ?? '')
+    if (place === undefined) return []
+    const { topicId, partition } = place
+    const leader = state.image.topics.byId.get(topicId)?.partitions[partition]?.leader ?? NO_LEADER
+    if (leader === NO_LEADER) return []
+    const change = { ...emptyPartitionChange(topicId, partition), leader }
+    const version = recordVersions.partition(state.metadataVersion)
+    return makeRecord('PartitionChangeRecord', version, change)
+  })
+}
+
 interface ResourceResult {
   readonly errorCode: number
   readonly errorMessage: string | null
@@ -273,7 +296,7 @@ function alterEach<Asked extends AskedResource>(
     }
     seen.add(keyOf(asked))
   }
-  pushAll(records, clearElrRecords(state, records))
+  pushAll(records, [...clearElrRecords(state, records), ...newEpochRecords(state, records)])
   if (records.length > MAX_RECORDS_PER_OPERATION)
     return {
       records: [],

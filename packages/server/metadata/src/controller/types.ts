@@ -98,6 +98,11 @@ export interface ConfigValidator {
   ): Rejection | undefined
   /** The rules for a change that depend on its caller, or on the topics that exist. */
   checkChange?(change: ConfigChange): Rejection | undefined
+  /** The partition that gets a new leader epoch whenever this key of the brokers is set. */
+  partitionToRenew?(
+    key: string,
+    value: string,
+  ): { readonly topicId: string; readonly partition: number } | undefined
 }
 
 export interface ConfigChange {

@@ -12,6 +12,7 @@ import { connectorsOfTopic } from './connectors.ts'
 import { readGroups, totalLag } from './group-state.ts'
 import {
   countLogs,
+  mayUseCluster,
   recordsIn,
   replicaSizes,
   sumOfKnown,
@@ -212,10 +213,11 @@ async function readTopic(call: Call, { topic }: { topic: string }): Promise<Topi
   }
 }
 
-/** The page is of use without it. */
-async function linkOf({ admin }: Call, topic: string, topicId: string): Promise<string | null> {
+/** The page is of use without it. A request that is denied would be in the brokers' audit log. */
+async function linkOf(call: Call, topic: string, topicId: string): Promise<string | null> {
+  if (!(await mayUseCluster(call, 'DESCRIBE_CONFIGS').catch(() => false))) return null
   const { Links } = await import('@samsa/link')
-  const found = new Links(admin).linkOf(topic, topicId, RESPONSE_TIMEOUT_MS)
+  const found = new Links(call.admin).linkOf(topic, topicId, RESPONSE_TIMEOUT_MS)
   return (await found.catch(() => undefined)) ?? null
 }
 

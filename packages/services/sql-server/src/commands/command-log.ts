@@ -21,7 +21,7 @@ import type { Announcement, Command } from './command.ts'
 import { SharedState } from './shared-state.ts'
 
 const CATCH_UP_MS = 15_000
-const CUTOVER_POLL_MS = 1000
+const OWNER_POLL_MS = 1000
 const ALL_BROKERS = { type: 'BROKER', name: '' } as const
 const KEEP_ALL = { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'retention.bytes': '-1' }
 
@@ -30,6 +30,16 @@ export class UnknownOutcome extends HttpError {
   constructor(cause: unknown) {
     super(503, `The statement may or may not take effect: ${messageOf(cause)}`, { cause })
   }
+}
+
+export interface CommandListeners {
+  /** Called whenever all records that there are have been applied, except on a standby. */
+  readonly changed: () => void
+  /**
+   * Called once, when the topic becomes a mirror or stops being one. A link may have replaced its
+   * records, so all that was derived from them must be made again.
+   */
+  readonly outdated: () => void
 }
 
 /**
@@ -47,25 +57,30 @@ export class CommandLog {
   readonly #clients: Clients
   readonly #logger: Logger
   readonly #log: TopicLog
-  readonly #changed: () => void
+  readonly #listeners: CommandListeners
+  readonly #ending = new AbortController()
   #hasRecords = false
   /** Whether the topic is known to be no mirror. */
   #isOwn = false
   #checking: Promise<void> | undefined
   #isWatching = false
+  /** False if the cluster does not say whether the topic is a mirror. */
+  #mayAsk = true
 
-  /** It calls `changed` whenever it has applied all records that there are, except on a standby. */
-  constructor(topic: string, clients: Clients, logger: Logger, changed: () => void) {
+  constructor(topic: string, clients: Clients, logger: Logger, listeners: CommandListeners) {
     this.topic = topic
     this.#clients = clients
-    this.#changed = changed
+    this.#listeners = listeners
     this.#logger = throttledLogger(logger, clients.cluster.world.clock)
     this.#log = new TopicLog(clients.cluster, {
       topic,
       stalledMs: CATCH_UP_MS,
       decode: (fetched, fromOffset) => this.#decode(fetched, fromOffset),
       apply: (record) => this.#apply(record),
-      onEnd: () => (this.#isOwn ? changed() : void this.#awaitCutover()),
+      onEnd: () => {
+        if (this.#isOwn) listeners.changed()
+        void this.#watchOwner()
+      },
       // Going on with an empty catalog would terminate every query and delete its state.
       onLost: () => (this.#hasRecords ? 'stop' : 'restart'),
     })
@@ -77,6 +92,7 @@ export class CommandLog {
       this.#logger.warn('Cannot read the command topic', { error: messageOf(error) })
     await this.#log.follow(warn).catch(warn)
     this.isFollowed = false
+    if (this.standbyOf !== undefined) this.#outdate()
   }
 
   /** Resolves when the state has every change that any server has confirmed. */
@@ -84,7 +100,7 @@ export class CommandLog {
     const hadRecords = this.#hasRecords
     const exists = await this.#log.catchUp().catch(rethrow)
     if (hadRecords && !exists) rethrow(new TopicLostError(this.topic, 'deleted'))
-    if (this.#hasRecords) await this.#checkOwner()
+    if (this.#hasRecords && !this.#isOwn) await this.checkOwner()
   }
 
   /**
@@ -108,38 +124,50 @@ export class CommandLog {
     await this.#append(announcement)
   }
 
+  /** Asks whether the topic is a mirror now. */
+  async checkOwner(): Promise<void> {
+    this.#checking ??= this.#askForOwner().finally(() => (this.#checking = undefined))
+    await this.#checking
+  }
+
   stop(): void {
     this.isFollowed = false
+    this.#ending.abort()
     this.#log.close()
   }
 
-  async #awaitCutover(): Promise<void> {
+  async #watchOwner(): Promise<void> {
     if (this.#isWatching) return
     this.#isWatching = true
-    const { clock } = this.#clients.cluster.world
-    while (this.isFollowed) {
-      await this.#checkOwner().catch((error: unknown) => {
-        if (this.isFollowed)
+    const { signal } = this.#ending
+    while (!signal.aborted && this.#mayAsk) {
+      await this.checkOwner().catch((error: unknown) => {
+        if (!signal.aborted)
           this.#logger.warn('Cannot tell whether this is a standby', { error: messageOf(error) })
       })
-      if (this.#isOwn || !this.isFollowed) return
-      await sleep(clock, CUTOVER_POLL_MS)
+      await sleep(this.#clients.cluster.world.clock, OWNER_POLL_MS, signal).catch(() => {})
     }
   }
 
-  async #checkOwner(): Promise<void> {
-    if (this.#isOwn) return
-    this.#checking ??= findLink(this.#clients, this.topic)
-      .then((link) => (link === undefined ? this.#own() : void (this.standbyOf = link)))
-      .finally(() => (this.#checking = undefined))
-    await this.#checking
+  async #askForOwner(): Promise<void> {
+    const { link, isRefused } = await findLink(this.#clients, this.topic)
+    this.#mayAsk = !isRefused
+    const hasChanged = link === undefined ? this.standbyOf !== undefined : this.#isOwn
+    this.standbyOf = link ?? this.standbyOf
+    if (hasChanged) this.#outdate()
+    else if (link === undefined) this.#own()
   }
 
   #own(): void {
     if (this.#isOwn) return
     this.#isOwn = true
-    this.standbyOf = undefined
-    this.#changed()
+    this.#listeners.changed()
+  }
+
+  #outdate(): void {
+    if (this.#ending.signal.aborted) return
+    this.#ending.abort()
+    this.#listeners.outdated()
   }
 
   async #append(record: Command | Announcement): Promise<void> {
@@ -194,14 +222,18 @@ export class CommandLog {
 }
 
 /** The link that fills a topic. Apache Kafka has none. */
-async function findLink({ admin }: Clients, topic: string): Promise<string | undefined> {
+async function findLink(
+  { admin }: Clients,
+  topic: string,
+): Promise<{ link?: string | undefined; isRefused?: true }> {
   const options = { configNames: [linkKeys.mirror(topic)] }
   const [entries = []] = (await admin.describeConfigs([ALL_BROKERS], options)).values()
   // A standalone server need not have DescribeConfigs on the cluster, and hosted services refuse it.
   const refusals = ['CLUSTER_AUTHORIZATION_FAILED', 'INVALID_REQUEST', 'POLICY_VIOLATION'] as const
-  if (refusals.some((name) => KafkaClientError.is(entries, name))) return undefined
+  if (refusals.some((name) => KafkaClientError.is(entries, name))) return { isRefused: true }
   if (entries instanceof Error) throw entries
-  return mirroringLink(new Map(entries.map(({ name, value }) => [name, value ?? ''])), topic)
+  const settings = new Map(entries.map(({ name, value }) => [name, value ?? '']))
+  return { link: mirroringLink(settings, topic) }
 }
 
 function rethrow(error: unknown): never {

@@ -19,7 +19,7 @@ export class Endpoint {
   readonly server: HttpServer
   readonly #host: SqlHost
   readonly #users: Users
-  readonly #started: Promise<Context>
+  readonly #context: () => Promise<Context>
   readonly #logger: Logger
   readonly #sockets = new WebSocketServer({
     noServer: true,
@@ -28,11 +28,11 @@ export class Endpoint {
     maxPayload: 1024,
   })
 
-  constructor(host: SqlHost, users: Users, started: Promise<Context>) {
+  constructor(host: SqlHost, users: Users, context: () => Promise<Context>) {
     const { clock } = host.cluster.world
     this.#host = host
     this.#users = users
-    this.#started = started
+    this.#context = context
     this.#logger = throttledLogger(host.logger, clock)
     const app = createApp({
       title: 'Samsa Streaming SQL',
@@ -49,7 +49,7 @@ export class Endpoint {
   }
 
   async #serve(route: (typeof ROUTES)[number], request: HttpRequest): Promise<ServerReply> {
-    const context = await this.#started
+    const context = await this.#context()
     const { connection, headers, incoming, path } = request
     const read = async (): Promise<string> =>
       route.body === undefined
@@ -74,7 +74,7 @@ export class Endpoint {
     if (crossSite !== undefined) throw crossSite
     const { path, query } = splitUrl(request.url)
     if (path !== '/ws/query') rejectWith(404, 'The WebSocket is at /ws/query')
-    const context = await this.#started
+    const context = await this.#context()
     const user = await this.#users.authenticate(connection, request.headers)
     this.#sockets.handleUpgrade(request, stream, head, (socket) => {
       // Pongs for a client that does not read would pile up.
@@ -86,7 +86,7 @@ export class Endpoint {
 
   #reject(error: unknown): Reply {
     const { status, headers, cause } = toHttpError(error)
-    void this.#started.then(
+    void this.#context().then(
       ({ totals }) => totals.failedRequests++,
       () => {},
     )

@@ -210,6 +210,20 @@ export class PartitionLeader {
     this.#partition.disturb()
   }
 
+  /**
+   * Removes the end of a log that becomes a mirror. It must be committed, and of earlier epochs: the
+   * followers then find that their logs diverge, as after an unclean election.
+   */
+  truncateTo(log: PartitionLog, offset: number): void {
+    log.truncateTo(offset)
+    const endOffset = log.logEndOffset
+    log.assignEpochStartOffset(this.#partition.leaderEpoch, endOffset)
+    this.#partition.epochStartOffset = endOffset
+    this.#safeEndOffset = endOffset
+    this.#replicas?.truncated(log)
+    this.#partition.disturb()
+  }
+
   /** Whether all in-sync replicas have the whole log. After `restartAt` no high watermark shows that. */
   get isReplicated(): boolean {
     const endOffset = this.#partition.log?.logEndOffset

@@ -40,6 +40,10 @@ export class LedReplicas {
     this.#deletions?.committed(this.lowWatermark(log))
   }
 
+  truncated({ logEndOffset }: PartitionLog): void {
+    this.#view.truncated(logEndOffset)
+  }
+
   /** Where the high watermark may go, at most to `endOffset`; undefined if it must not move. */
   highWatermark(endOffset: number): number | undefined {
     return this.#view.highWatermark(

@@ -97,7 +97,7 @@ test('schemas, a connector and a query go on after a restore, and do nothing twi
     assert.equal(readFileSync(file, 'utf8'), 'tea\n')
     assert.deepEqual(await request(`${fresh.urls.registry}/subjects`), ['words-value'])
     const next = await request(`${fresh.urls.registry}/subjects/more/versions`, { schema: '"int"' })
-    assert.partialDeepStrictEqual(next, { id: 2 })
+    assert.partialDeepStrictEqual(next, { id: 1002 })
     // A rebuild is refused for a query whose input has another topic id.
     await new SqlClient({ url: String(fresh.urls.sql) }).execute(
       `CREATE OR REPLACE TABLE counts WITH (value_format = 'JSON')

@@ -1,6 +1,7 @@
 // Connectors, queries and schemas come back with all that they need, or the restore refuses.
 import assert from 'node:assert/strict'
 import { after, before, test } from 'node:test'
+import { SchemaRegistryClient } from '@samsa/serde'
 import { startKafka } from '@samsa/testing'
 import type { TestKafka } from '@samsa/testing'
 import { backUp, restore } from '../src/index.ts'
@@ -158,6 +159,33 @@ test('a registry cannot give a restored id to another schema, before or during t
   await restore(cluster, it)
   await assert.rejects(registry.transaction((own) => own.send({ topic: '_schemas', ...ours })))
   assert.deepEqual((await restore(cluster, it, { topics: ['typed'] })).losses, [])
+})
+
+test('a restored registry does not use an id again that was given out after the run', async () => {
+  const register = (kafka: TestKafka, subject: string, schema: string) =>
+    new SchemaRegistryClient({ url: kafka.registryUrl }).register(subject, { schema })
+  const saved = async (kafka: TestKafka): Promise<Case> => {
+    const it = new Case('_schemas')
+    await backUp(clusterOf(kafka), it, { topics: ['_schemas'] })
+    return it
+  }
+  await using first = await startKafka({ registry: true })
+  for (const subject of ['plain', ':.test:plain']) await register(first, subject, '"int"')
+  const it = await saved(first)
+  await using second = await startKafka({ registry: true })
+  await new SchemaRegistryClient({ url: second.registryUrl }).subjects()
+  for (let repeated = 0; repeated < 2; repeated++) await restore(clusterOf(second), it)
+  const next = await saved(second)
+  for (const subject of ['new', ':.test:new'])
+    assert.equal((await register(second, subject, '"long"')).id, 1002)
+  assert.deepEqual((await restore(clusterOf(second), next)).losses, [])
+
+  await second.deleteTopic('_schemas')
+  const { warnings } = await restore(clusterOf(second), next)
+  assert.match(warnings.join(), /Restart each registry/)
+  const values = (await second.records('_schemas')).map(({ value }) => value)
+  assert.deepEqual(values.slice(-2), ['{"maxId":2001}', '{"maxId":2001}'])
+  await assert.rejects(register(second, 'late', '"float"'), /only then restart the registry/)
 })
 
 test('ACLs and quotas that the cluster has deleted are listed, and need the flag', async () => {

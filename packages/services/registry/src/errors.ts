@@ -1,5 +1,9 @@
 import { HttpError } from '@samsa/http'
+import { TopicLostError } from '@samsa/service-kit/topics'
 import { messageOf } from '@samsa/stdx'
+
+const AFTER_LOST_TOPIC =
+  'Restore it with samsa restore, and only then restart the registry: without its records it gives their ids to other schemas'
 
 /** The first three digits of `code` are the HTTP status. */
 function coded(code: number, message: string): HttpError {
@@ -75,7 +79,10 @@ export const errors = {
   contextNotEmpty: (context: string) =>
     coded(42211, `The specified context '${context}' is not empty.`),
   internal: () => coded(500, 'Internal Server Error'),
-  store: (cause: unknown) => coded(50001, `Error in the backend Kafka store: ${messageOf(cause)}`),
+  store: (cause: unknown) => {
+    const advice = cause instanceof TopicLostError ? `. ${AFTER_LOST_TOPIC}` : ''
+    return coded(50001, `Error in the backend Kafka store: ${messageOf(cause)}${advice}`)
+  },
   timeout: (reason: string) => coded(50002, `Operation timed out: ${reason}`),
   forwarding: (url: string, cause: unknown) =>
     coded(50003, `Error while forwarding the request to the leader at ${url}: ${messageOf(cause)}`),

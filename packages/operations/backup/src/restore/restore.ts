@@ -18,6 +18,7 @@ import type { RestoreOptions, RestoreReport } from './restore-api.ts'
 import { planRestore } from './restore-plan.ts'
 import type { TopicPlan } from './restore-plan.ts'
 import { selectState } from './saved-state.ts'
+import { skipSchemaIds } from './schema-ids.ts'
 import { selectRecords } from './selection.ts'
 import type { Selection } from './selection.ts'
 import {
@@ -111,6 +112,7 @@ export async function restore(
     losses,
     warnings,
   })
+  if (isSource) warnings.push(...hintAtRestart(tasks))
   if (options.groups !== false) losses.push(...(await findRunningGroups(admin, tasks)))
   const wasInUse = tasks.some(({ found }) => found?.isInUse)
   const hasScheduler = present.has(DELAY_STATE_TOPIC)
@@ -209,6 +211,8 @@ async function writeInOrder(
       if (id === undefined) isRenumbered = true
       else keptIds.set(plan.topic.topicId, id)
       if (stage === 'work') report.added.push(...describeEntries(entries.get(plan) ?? []))
+      if (stage === 'schemas')
+        await skipSchemaIds(cluster, task.wanted.name, entries.get(plan) ?? [])
     }
   }
   for (const { plan, wanted } of isRenumbered ? tasks : [])
@@ -241,6 +245,7 @@ async function restoreMerge(
   const { name } = plan.topic
   await applyMerge(cluster, merge, entries.get(plan) ?? [])
   if (stageOf(plan) === 'work') report.added.push(...describeEntries(missing))
+  else await skipSchemaIds(cluster, name, entries.get(plan) ?? [])
   const counts = { partitions: 1, records, written: missing.length, groups: 0 }
   report.topics.push({ name, source: name, ...counts, hasSameOffsets: false })
 }
@@ -279,6 +284,13 @@ async function hintAtSameName(
   return [
     `The backup has another topic with the name ${name}. To restore that one, use --run ${new Date(other.runMs).toISOString()}.`,
   ]
+}
+
+/** A registry stops when its topic is deleted, and does not read a new one. */
+function hintAtRestart(tasks: readonly Task[]): string[] {
+  return tasks
+    .filter(({ plan, wanted }) => stageOf(plan) === 'schemas' && wanted.name === plan.topic.name)
+    .map(({ wanted }) => `Restart each registry that was running when ${wanted.name} was deleted.`)
 }
 
 function checkNames(plans: readonly TopicPlan[], { names = new Map() }: RestoreOptions): void {

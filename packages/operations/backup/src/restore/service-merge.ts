@@ -11,6 +11,7 @@ import { readCommitted } from '../partition-requests.ts'
 import { parseValue, readLastRecords } from '../service-state.ts'
 import type { Batches } from '../service-state.ts'
 import type { TopicPlan } from './restore-plan.ts'
+import { isSkip } from './schema-ids.ts'
 
 const READ_COMMITTED = 1
 const NOOP = { key: '{"keytype":"NOOP","magic":0}', value: null }
@@ -57,13 +58,14 @@ export async function readSavedState(plan: TopicPlan, source: Batches): Promise<
 export async function planMerge(
   cluster: Cluster,
   plan: TopicPlan,
-  saved: readonly Record[],
+  entries: readonly Record[],
 ): Promise<Merge | undefined> {
+  const saved = entries.filter((record) => !isSkip(record))
   const chunks = readCommitted(cluster, { topic: plan.topic.name, partition: 0 })
   const own = await readLastRecords(chunks, keysOf(plan))
   const ownValue = ({ key }: Record) => own.get(String(key))?.value
   const missing = saved.filter((record) => String(ownValue(record)) !== String(record.value))
-  const ownCount = [...own.values()].filter(({ value }) => value !== null).length
+  const ownCount = [...own.values()].filter((one) => one.value !== null && !isSkip(one)).length
   if (missing.length > 0 && ownCount > saved.length - missing.length) return undefined
   const deleted = missing.filter((record) => ownValue(record) === null)
   return { plan, records: saved.length, missing, deleted }

@@ -1,5 +1,5 @@
 import { ANONYMOUS, unrestricted } from '@samsa/auth'
-import type { Access } from '@samsa/auth'
+import type { Access, Impersonation } from '@samsa/auth'
 import type { Call } from '../requests/call.ts'
 import type { RequestThrottle } from '../security/quotas/request-throttle.ts'
 
@@ -20,6 +20,8 @@ export interface ControllerCaller {
    * tokens.
    */
   readonly isDelegated?: boolean
+  /** Set if a node acts for the principal. It has further grants, and a super user fewer rights. */
+  readonly impersonation?: Impersonation | undefined
   /** The request came to a controller listener, not through a broker. */
   readonly direct?: true
   /** The node sends the request for itself, not in an Envelope request for a client. */
@@ -46,9 +48,20 @@ export function buildCaller({
   throttle,
 }: Call): ControllerCaller {
   const isAnonymous = session.identity === undefined && session.principal.name === ANONYMOUS.name
-  const isDelegated = session.identity?.isDelegated === true || session.impersonation !== undefined
-  const clientHost = session.impersonation?.host ?? session.clientHost
-  return { apiVersion, principal, clientHost, isAnonymous, isDelegated, clientId, access, throttle }
+  const { impersonation } = session
+  const isDelegated = session.identity?.isDelegated === true || impersonation !== undefined
+  const clientHost = impersonation?.host ?? session.clientHost
+  return {
+    apiVersion,
+    principal,
+    clientHost,
+    isAnonymous,
+    isDelegated,
+    impersonation,
+    clientId,
+    access,
+    throttle,
+  }
 }
 
 /** The caller of a request that this node makes for itself. */

@@ -14,14 +14,15 @@ import type { ControllerCaller } from './controller-caller.ts'
 export const envelopeApi = apis.Envelope
 
 /**
- * Kafka's principal with the groups of an OIDC token. Apache Kafka skips the tagged field, which is
- * absent without groups.
+ * Kafka's principal with the groups of an OIDC token, and an `Impersonation` as JSON. Apache Kafka
+ * skips the tagged fields, which are absent if they are empty.
  */
 export const PrincipalData = {
   ...DefaultPrincipalData,
   fields: {
     ...DefaultPrincipalData.fields,
     groups: { type: '[]string', versions: '0+', tag: 10_000, taggedVersions: '0+' },
+    impersonation: { type: 'string', versions: '0+', tag: 10_001, taggedVersions: '0+' },
   },
 } as const satisfies MessageSchema
 
@@ -70,12 +71,14 @@ export function unsealed<Response extends MessageSchema>(
 /**
  * Encodes `User:alice` as Kafka's DefaultKafkaPrincipalBuilder does: the version, then the data.
  */
-function principalBytes({ principal, isDelegated = false, access }: ControllerCaller): Uint8Array {
+function principalBytes(caller: ControllerCaller): Uint8Array {
+  const { principal, isDelegated = false, impersonation, access } = caller
   const colon = principal.indexOf(':')
   const data = {
     type: principal.slice(0, colon),
     name: principal.slice(colon + 1),
     tokenAuthenticated: isDelegated,
+    impersonation: impersonation === undefined ? '' : JSON.stringify(impersonation),
   }
   return Buffer.concat([
     Buffer.from([0, 0]),

@@ -1,4 +1,4 @@
-import { addressText, parsePrincipal, unrestricted } from '@samsa/auth'
+import { addressText, parseImpersonation, parsePrincipal, unrestricted } from '@samsa/auth'
 import {
   apis,
   decodeMessage,
@@ -85,8 +85,9 @@ export function envelope(forwardable: readonly ForwardedApi[]): ApiHandler<Contr
   return controllerHandler(apis.Envelope, {
     needs: [cluster('ClusterAction')],
     handle(context, { requestData, requestPrincipal, clientHostAddress }, call) {
-      const { principal, groups, isDelegated = false } = decodePrincipal(requestPrincipal) ?? {}
-      if (principal === undefined) return { errorCode: code.PRINCIPAL_DESERIALIZATION_FAILURE }
+      const client = decodePrincipal(requestPrincipal)
+      if (client === undefined) return { errorCode: code.PRINCIPAL_DESERIALIZATION_FAILURE }
+      const { principal, groups, isDelegated, impersonation } = client
       // A controller that has just started would reject what the ACLs allow. The broker tries
       // again.
       if (context.authorization?.canDecideFor(principal) === false)
@@ -101,7 +102,10 @@ export function envelope(forwardable: readonly ForwardedApi[]): ApiHandler<Contr
         if (apiVersion < api.lowestVersion || apiVersion > api.highestVersion)
           return { errorCode: code.UNSUPPORTED_VERSION }
         const access =
-          context.authorization?.accessFor({ principal, groups, clientHost }, head) ?? unrestricted
+          context.authorization?.accessFor(
+            { principal, groups, clientHost, impersonation },
+            head,
+          ) ?? unrestricted
         const clientId = head.clientId ?? ''
         const throttle = createThrottle(
           context.quotas,
@@ -131,15 +135,18 @@ export function envelope(forwardable: readonly ForwardedApi[]): ApiHandler<Contr
   })
 }
 
-function decodePrincipal(
-  bytes: Uint8Array | null,
-): { principal: string; groups: string[]; isDelegated: boolean } | undefined {
+function decodePrincipal(bytes: Uint8Array | null) {
   // The principal begins with a version.
   const isOtherFormat = bytes === null || bytes.length < 2 || bytes[0] !== 0 || bytes[1] !== 0
   if (isOtherFormat) return undefined
   try {
-    const { type, name, groups, tokenAuthenticated } = decodeMessage(PrincipalData, 0, bytes, 2)
-    return { principal: `${type}:${name}`, groups, isDelegated: tokenAuthenticated }
+    const data = decodeMessage(PrincipalData, 0, bytes, 2)
+    return {
+      principal: `${data.type}:${data.name}`,
+      groups: data.groups,
+      isDelegated: data.tokenAuthenticated,
+      impersonation: data.impersonation === '' ? undefined : parseImpersonation(data.impersonation),
+    }
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error
     return undefined

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { reservedFor, servicePrincipal } from '@samsa/auth'
+import type { Grant } from '@samsa/auth'
 import { STANDARD_AUTHORIZER } from '@samsa/config'
 import { apis } from '@samsa/protocol'
 import type { RpcClient } from '@samsa/wire'
@@ -16,10 +17,14 @@ const CONFIG = {
   'sasl.mechanism.controller.protocol': 'PLAIN',
 }
 
-async function impersonate(rpc: RpcClient, principal: string): Promise<number> {
+async function impersonate(
+  rpc: RpcClient,
+  principal: string,
+  grants: Grant[] = [],
+): Promise<number> {
   return (
     await rpc.request(apis.SaslAuthenticate, 2, {
-      authBytes: Buffer.from(JSON.stringify({ principal })),
+      authBytes: Buffer.from(JSON.stringify({ principal, grants })),
     })
   ).errorCode
 }
@@ -90,5 +95,26 @@ test('all nodes reserve what one broker hosts, also while it is down', async () 
       (await produce(bob, 'kept', 0, encodeBatch(['a'], 0))).errorCode,
       code.TOPIC_AUTHORIZATION_FAILED,
     )
+  })
+})
+
+test('a controller on another node knows the grants and the limits of an impersonation', async () => {
+  const reservedOf = () => reservedFor('registry', { Topic: ['kept'] })
+  const nodes = saslNodes(CONFIG, { 1: 'controller', 2: 'broker' }, { reservedOf })
+  await nodes.ready()
+  await nodes.client(async (connect, world) => {
+    const asNode = (): Promise<RpcClient> =>
+      authenticate(connect(2), world, password('PLAIN', 'node'))
+    const [bob, alice] = [await asNode(), await asNode()]
+    await impersonate(bob, 'User:bob', [
+      { type: 'Topic', name: 'query-', isPrefix: true, operations: ['Create', 'Describe'] },
+    ])
+    await createTopic(bob, 'query-changelog', 1)
+    await assert.rejects(createTopic(bob, 'other', 1), /Authorization failed/)
+    await createTopic(alice, 'kept', 1)
+    await impersonate(alice, 'User:alice')
+    const topics = [{ name: 'kept', count: 2, assignments: null }]
+    const { results } = await alice.request(apis.CreatePartitions, 3, { topics, timeoutMs: 5000 })
+    assert.equal(results[0]?.errorCode, code.TOPIC_AUTHORIZATION_FAILED)
   })
 })

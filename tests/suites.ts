@@ -104,6 +104,7 @@ import { selfHealingSuites } from './chaos/self-healing.ts'
 import { registryPython } from './conformance/registry/registry-python.ts'
 import { registrySecurity } from './conformance/registry/registry-security.ts'
 import { rollingRestart } from './chaos/rolling-restart.ts'
+import { upgrade } from './chaos/upgrade/suite.ts'
 import { blockedLoop } from './e2e/blocked-loop/suite.ts'
 import { runtimes } from './ecosystem/client/runtimes.ts'
 import { avroCompatibility } from './conformance/schema-formats/avro-compatibility.ts'
@@ -162,6 +163,7 @@ export const suites: readonly Suite[] = [
   ...oldBrokerSuites,
   ...mixedClusterSuites,
   rollingRestart,
+  upgrade,
   chaosSmoke,
   chaos,
   ...incidentSuites,

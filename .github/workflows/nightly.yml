@@ -45,6 +45,8 @@ jobs:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
+          # The suite upgrade installs an older commit.
+          fetch-depth: 0
       - uses: ./.github/actions/install
       - name: Install what the suites do not install themselves
         if: startsWith(matrix.job, 'suites-')

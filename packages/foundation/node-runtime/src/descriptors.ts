@@ -46,12 +46,18 @@ export function withSpareDescriptors<Result>(call: () => Result): Result {
     try {
       return call()
     } catch (cause) {
-      const spare = lacksDescriptors(cause) ? spares.pop() : undefined
-      if (spare === undefined) throw cause
-      closeSync(spare)
-      refillLater()
+      if (!lacksDescriptors(cause) || !releaseSpareDescriptor()) throw cause
     }
   }
+}
+
+/** False if there is none. */
+export function releaseSpareDescriptor(): boolean {
+  const spare = spares.pop()
+  if (spare === undefined) return false
+  closeSync(spare)
+  refillLater()
+  return true
 }
 
 /** The maximum number of open files and connections of the process. */

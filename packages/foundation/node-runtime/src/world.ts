@@ -4,7 +4,9 @@ import type { Random, Web, World } from '@samsa/ports'
 
 import { nodeClock } from './clock.ts'
 import { NodeCompute } from './compute.ts'
+import { NodeDiskThreads } from './disk/disk-threads.ts'
 import { nodeDisk } from './disk/disk.ts'
+import { IS_WINDOWS } from './disk/windows.ts'
 import { systemKerberos } from './kerberos/kerberos.ts'
 import { nodeMemory } from './memory.ts'
 import { createNodeNetwork } from './network.ts'
@@ -72,6 +74,7 @@ export function createNodeWorld(options: NodeWorldOptions = {}): NodeWorld {
     clock: nodeClock,
     network: createNodeNetwork(options.readMode, threads),
     disk: nodeDisk,
+    ...(!IS_WINDOWS && { openDiskThreads: () => new NodeDiskThreads() }),
     compute,
     random: options.usesMathRandom === true ? jitterRandom : nodeRandom,
     // Clients do not ask, and so need not load `node:os`.

@@ -1,6 +1,6 @@
 /**
  * A file system. Plain calls are synchronous and meant for the page cache
- * (docs/internals/adr/0002). Calls that wait for the device take a completion, which is called in a
+ * (docs/internals/adr/0002, 0095). Calls that wait for the device take a completion, which is called in a
  * later turn. Every failure is a DiskError with the operating system's code. Paths use `/`. New
  * files and directories are private to their owner, unless a `mode` says otherwise.
  */
@@ -114,6 +114,10 @@ export interface File {
   ): void
   /** Whether a range is in the page cache; undefined if the system does not report this. */
   isCached?(position: number, length: number): boolean | undefined
+  /**
+   * Whether `descriptor` has the range. A file whose writes are queued for a thread has this method.
+   */
+  isWritten?(position: number, length: number): boolean
   /** No call on a closed file is allowed, close included; pending completions still come. */
   close(): void
   /** The operating system's descriptor, where there is one (sendfile). */

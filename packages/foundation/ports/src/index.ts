@@ -12,6 +12,8 @@ export type {
 } from './thread-pool.ts'
 export { incomplete, isPassing } from './disk-fault.ts'
 export { syncFileNow } from './disk-sync.ts'
+export { makeCall, makeCalls } from './disk-threads.ts'
+export type { CallsOutcome, DiskCall, DiskThreads } from './disk-threads.ts'
 export { DiskError } from './disk.ts'
 export type { Completion, Disk, File, FileStat, Lock, OpenOptions } from './disk.ts'
 export type { Heap, MemoryUsage } from './heap.ts'

@@ -9,6 +9,8 @@ import type { SimProcess } from './process.ts'
  * as between threads.
  */
 export class SimCompute implements Compute {
+  /** A job is running, which the event loop does not wait for. */
+  isInJob = false
   readonly #process: SimProcess
   readonly #disk: Disk
   readonly #prng: Prng
@@ -44,7 +46,9 @@ export class SimCompute implements Compute {
     this.#busy = true
     this.#process.later(this.#prng.between(1, 30), 'compute', () => {
       this.#busy = false
+      this.isInJob = true
       this.#waiting.shift()?.()
+      this.isInJob = false
       this.#next()
     })
   }

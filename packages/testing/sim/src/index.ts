@@ -1,5 +1,6 @@
 export { readCommitted, foldState } from './committed-reader.ts'
 export type { ReadableLog, VisibleRecord } from './committed-reader.ts'
+export { SimDiskThreads } from './disk/disk-threads.ts'
 export { MemoryDisk } from './disk/memory-disk.ts'
 export type { Background, MountOptions } from './disk/memory-disk.ts'
 export { MemoryVolume } from './disk/memory-volume.ts'

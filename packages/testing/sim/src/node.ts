@@ -25,11 +25,14 @@ export class SimNode {
   diskBytesPerMs = 300_000
   /** A factor for the duration of all disk operations. */
   diskSlowness = 1
+  /** The calls by which a process has waited for a hung disk on its event loop. */
+  readonly blockedCalls: string[] = []
   /** False after a loss of power until the next start. The machine then sends nothing. */
   isUp = true
   starts = 0
   readonly #simulation: Simulation
   readonly #main: Main
+  readonly #hangs = new Set<{ readonly prefix: string; readonly waiting: (() => void)[] }>()
   #process: SimProcess | undefined
 
   constructor(simulation: Simulation, name: string, address: string, main: Main) {
@@ -70,6 +73,27 @@ export class SimNode {
   /** Suspends the process like SIGSTOP. Its kernel still accepts connections and buffers bytes. */
   pause(): void {
     this.#process?.pause()
+  }
+
+  /**
+   * Hangs the device of a directory until the returned function is called. Its calls in other
+   * threads wait. A change or a flush by the event loop suspends the process after its turn. The
+   * kernel's caches still answer look-ups and reads.
+   */
+  hangDisk(directory: string): () => void {
+    const hang = { prefix: `${directory}/`, waiting: [] as (() => void)[] }
+    this.#hangs.add(hang)
+    return () => {
+      this.#hangs.delete(hang)
+      for (const resume of hang.waiting.splice(0)) resume()
+    }
+  }
+
+  /** If the path is on a hung device, returns true and calls `resume` when the hang ends. */
+  awaitDisk(path: string, resume: () => void): boolean {
+    const hang = this.#hangs.values().find(({ prefix }) => `${path}/`.startsWith(prefix))
+    hang?.waiting.push(resume)
+    return hang !== undefined
   }
 
   /** Continues the process like SIGCONT. */

@@ -2,7 +2,10 @@ import { NameCache, windowsDisk } from '@samsa/ports'
 import type { Clock, Network, Random, World } from '@samsa/ports'
 
 import { SimCompute } from './compute.ts'
+import { SimDiskThreads } from './disk/disk-threads.ts'
 import { MemoryDisk } from './disk/memory-disk.ts'
+import type { Background } from './disk/memory-disk.ts'
+import type { DiskAction } from './disk/memory-volume.ts'
 import { needsNoLookup } from './network/name-server.ts'
 import { SimTlsContext } from './network/tls.ts'
 import type { SimProcess } from './process.ts'
@@ -55,20 +58,54 @@ export function createSimWorld(simulation: Simulation, process: SimProcess): Wor
     },
     below: (bound) => own.below(bound),
   }
+  return { clock, network, random, cores: 1, ...createStorage(simulation, process, wallMs) }
+}
+
+const CHANGES: ReadonlySet<DiskAction> = new Set([
+  'makeDirectory',
+  'rename',
+  'remove',
+  'write',
+  'truncate',
+  'sync',
+  'syncDirectory',
+])
+/** The share of a flush's latency that a thread takes for calls that need only the page cache. */
+const CACHED_SHARE = 0.1
+
+/** The disk of a process, and the threads that use it. */
+function createStorage(
+  { prng }: Simulation,
+  process: SimProcess,
+  nowMs: () => number,
+): Pick<World, 'disk' | 'compute' | 'openDiskThreads'> {
+  const { node } = process
+  const defer = (operation: Background, finish: () => void): void => {
+    const { action, path, bytes } = operation
+    const latencyMs = node.diskLatencyMs * (action === 'change' ? CACHED_SHARE : 1)
+    const durationMs = latencyMs * (0.5 + prng.float()) + bytes / node.diskBytesPerMs
+    process.later(durationMs * node.diskSlowness, action, () => {
+      if (!node.awaitDisk(path, () => defer(operation, finish))) finish()
+    })
+  }
   const mounted = new MemoryDisk(node.volume, {
     hasWindowsRules,
-    nowMs: wallMs,
-    defer(operation, finish) {
-      const transferMs = operation.bytes / node.diskBytesPerMs
-      process.later(
-        (node.diskLatencyMs * (0.5 + prng.float()) + transferMs) * node.diskSlowness,
-        operation.action,
-        finish,
-      )
+    nowMs,
+    defer,
+    onCall(action, path) {
+      if (compute.isInJob || !CHANGES.has(action)) return
+      if (!node.awaitDisk(path, () => process.resume())) return
+      node.blockedCalls.push(`${action} ${path}`)
+      process.pause()
     },
   })
   const disk = hasWindowsRules
     ? windowsDisk(mounted, (run) => mounted.background({ action: 'sync', path: '', bytes: 0 }, run))
     : mounted
-  return { clock, network, disk, random, cores: 1, compute: new SimCompute(process, disk, prng) }
+  const compute: SimCompute = new SimCompute(process, disk, prng)
+  return {
+    disk,
+    compute,
+    ...(!hasWindowsRules && { openDiskThreads: () => new SimDiskThreads({ disk, prng, defer }) }),
+  }
 }

@@ -10,7 +10,8 @@ import { StoredFile } from './stored-file.ts'
 
 /** A background operation, whose duration the simulation determines. */
 export interface Background {
-  readonly action: 'sync' | 'readCold'
+  /** `change`: calls of a thread that need only the page cache. */
+  readonly action: 'sync' | 'readCold' | 'change'
   readonly path: string
   readonly bytes: number
 }
@@ -23,6 +24,8 @@ export interface MountOptions {
    * microtask or the next call of `settle`.
    */
   readonly defer?: (operation: Background, finish: () => void) => void
+  /** Called before each operation. */
+  readonly onCall?: (action: DiskAction, path: string) => void
   /**
    * These fail with EPERM: a flush without write access, replacing or removing an open file, and
    * renaming a directory with one. Only the files of this process count.
@@ -85,6 +88,7 @@ export class MemoryDisk implements Disk, Mount {
   check(action: DiskAction, path: string): void {
     if (!this.#alive)
       throw new DiskError('EBADF', path, `${path}: the process of this disk has ended`)
+    this.#options.onCall?.(action, path)
     const code = this.volume.fault?.(action, path)
     if (code !== undefined)
       throw new DiskError(code, path, `cannot ${action} ${path}: injected ${code}`)

@@ -1,0 +1,62 @@
+import assert from 'node:assert/strict'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { test } from 'node:test'
+import type { CallsOutcome, DiskCall } from '@samsa/ports'
+import { Prng } from '@samsa/stdx'
+import { NodeDiskThreads } from './disk-threads.ts'
+import { nodeDisk } from './disk.ts'
+import { SharedRing } from './shared-ring.ts'
+import { IS_WINDOWS } from './windows.ts'
+
+test('threads make calls in order, stop at an error, and read', { skip: IS_WINDOWS }, async (t) => {
+  const folder = mkdtempSync(`${tmpdir()}/samsa-threads-`)
+  const threads = new NodeDiskThreads()
+  threads.prepare()
+  t.after(() => {
+    threads.close()
+    rmSync(folder, { recursive: true })
+  })
+  const inOrder = (...calls: DiskCall[]) =>
+    new Promise<CallsOutcome>((resolve) => threads.inOrder(calls, resolve))
+  const [path, to] = [`${folder}/a`, `${folder}/b`]
+  const file = nodeDisk.open(path, { create: true })
+  const { count, error } = await inOrder(
+    {
+      do: 'write',
+      path,
+      file,
+      bytes: threads.copy([Buffer.from('ab'), Buffer.from('c')]),
+      position: 0,
+    },
+    { do: 'write', path, bytes: threads.copy([Buffer.from('de')]), position: 3 },
+    { do: 'rename', path, to },
+    { do: 'truncate', path, sizeBytes: 0 },
+    { do: 'remove', path: to },
+  )
+  assert.deepEqual([count, error?.code, readFileSync(to, 'utf8')], [3, 'ENOENT', 'abcde'])
+  const bytes = Buffer.alloc(8, '.')
+  const bytesRead = await new Promise((resolve) =>
+    threads.aside({ do: 'read', path, file, bytes, position: 1 }, (_, read) => resolve(read)),
+  )
+  assert.deepEqual([bytesRead, bytes.toString()], [4, 'bcde....'])
+  assert.equal((await inOrder({ do: 'close', path, file })).count, 1)
+})
+
+test('the ring keeps each copy until it is released, and uses its memory again', () => {
+  const prng = new Prng(1)
+  const ring = new SharedRing(100)
+  const held: (readonly [copy: Uint8Array, original: Uint8Array])[] = []
+  let sharedCount = 0
+  for (let count = 0; count < 2000; count++) {
+    const original = new Uint8Array(prng.below(40)).fill(count)
+    const copy = ring.copy([original])
+    if (copy.buffer instanceof SharedArrayBuffer) sharedCount++
+    held.push([copy, original])
+    for (const [oldest, bytes] of held.splice(0, held.length - prng.below(6))) {
+      assert.deepEqual([...oldest], [...bytes])
+      ring.release(oldest)
+    }
+  }
+  assert.ok(sharedCount > 1500 && sharedCount < 2000, `${sharedCount} copies were shared`)
+})

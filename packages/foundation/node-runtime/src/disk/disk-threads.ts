@@ -1,0 +1,99 @@
+import type { Completion, DiskCall, DiskThreads } from '@samsa/ports'
+import { unlessThrown } from '@samsa/stdx'
+
+import { copyBytes } from '../pool/shared-queue.ts'
+import { clearTimeout, setTimeout } from '../real-timers.ts'
+import { DiskThread } from './disk-thread.ts'
+import { SharedRing } from './shared-ring.ts'
+
+/** The most threads for the flushes and reads of one directory. */
+const MAX_ASIDE = 8
+/** Each takes some megabytes, so another one starts only if calls still wait after this time. */
+const PATIENCE_MS = 10
+/** All but the first end after this time without a call. */
+const IDLE_MS = 30_000
+const MIN_READ_BYTES = 1024 * 1024
+
+interface Helper {
+  readonly thread: DiskThread
+  /** It reads into this memory. */
+  shared?: Uint8Array
+  idle?: NodeJS.Timeout
+}
+
+/** One worker thread for the calls in order, and a few for those aside. */
+export class NodeDiskThreads implements DiskThreads {
+  readonly #writer = new DiskThread()
+  readonly #ring = new SharedRing()
+  readonly #first: Helper = { thread: new DiskThread() }
+  #helpers = [this.#first]
+  readonly #waiting: (readonly [DiskCall, Completion<number>])[] = []
+  #patience: NodeJS.Timeout | undefined
+
+  prepare(): void {
+    // The first call reports a failure.
+    for (const thread of [this.#writer, this.#first.thread]) unlessThrown(() => thread.start())
+  }
+
+  copy(chunks: readonly Uint8Array[]): Uint8Array {
+    return this.#ring.copy(chunks)
+  }
+
+  inOrder: DiskThreads['inOrder'] = (calls, done) => {
+    this.#writer.run(calls, (outcome) => {
+      for (const call of calls.slice(0, outcome.count))
+        if ('bytes' in call) this.#ring.release(call.bytes)
+      done(outcome)
+    })
+  }
+
+  aside(call: DiskCall, done: Completion<number>): void {
+    this.#waiting.push([call, done])
+    this.#next()
+  }
+
+  close(): void {
+    clearTimeout(this.#patience)
+    this.#writer.stop()
+    for (const { thread, idle } of this.#helpers) {
+      clearTimeout(idle)
+      thread.stop()
+    }
+  }
+
+  #next(): void {
+    for (const helper of this.#helpers) {
+      const next = helper.thread.isBusy ? undefined : this.#waiting.shift()
+      if (next !== undefined) this.#run(helper, ...next)
+    }
+    if (this.#waiting.length === 0 || this.#helpers.length === MAX_ASIDE) return
+    this.#patience ??= setTimeout(() => {
+      this.#patience = undefined
+      if (this.#waiting.length > 0) this.#helpers.push({ thread: new DiskThread() })
+      this.#next()
+    }, PATIENCE_MS)
+  }
+
+  #run(helper: Helper, call: DiskCall, done: Completion<number>): void {
+    clearTimeout(helper.idle)
+    const sent = call.do === 'read' ? { ...call, bytes: sharedOf(helper, call.bytes.length) } : call
+    helper.thread.run([sent], ({ error, bytesRead = 0 }) => {
+      if (call.do === 'read' && 'bytes' in sent && bytesRead > 0)
+        copyBytes(sent.bytes.subarray(0, bytesRead), call.bytes, 0)
+      if (helper !== this.#first) helper.idle = setTimeout(() => this.#end(helper), IDLE_MS).unref()
+      this.#next()
+      done(error, bytesRead)
+    })
+  }
+
+  #end(helper: Helper): void {
+    helper.thread.stop()
+    this.#helpers = this.#helpers.filter((other) => other !== helper)
+  }
+}
+
+function sharedOf(helper: Helper, length: number): Uint8Array {
+  if (helper.shared === undefined || helper.shared.length < length)
+    helper.shared = new Uint8Array(new SharedArrayBuffer(Math.max(MIN_READ_BYTES, 2 * length)))
+  return helper.shared.subarray(0, length)
+}

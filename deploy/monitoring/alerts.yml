@@ -76,6 +76,13 @@ groups:
         annotations:
           summary: Less than a tenth is free in {{ $labels.logDirectory }} of {{ $labels.instance }}.
           description: Add space, or lower the retention of large topics.
+      - alert: SamsaDiskSlow
+        expr: samsa_log_directory_slow == 1
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: The disk of {{ $labels.logDirectory }} on {{ $labels.instance }} is slow or hangs.
+          description: Check the device, the kernel's log, and the limits of the volume.
       - alert: SamsaHeapNearLimit
         expr: samsa_memory_heap_held_bytes / samsa_memory_heap_limit_bytes > 0.6
         for: 5m

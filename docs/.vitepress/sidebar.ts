@@ -123,6 +123,7 @@ const operate = [
     'link-state',
     'network',
     'self-healing',
+    'slow-disks',
     'tiered-storage',
     'balance',
   ]),

@@ -81,6 +81,24 @@ export const dashboards: Readonly<Record<string, Dashboard>> = {
       ],
       ['Free space', 'bytes', of('samsa_log_directory_usable_bytes'), 'instance logDirectory'],
       [
+        'Disk calls, 99th percentile',
+        'ms',
+        of('samsa_log_directory_call_time_ms', 'quantile="0.99"'),
+        'instance logDirectory call',
+      ],
+      [
+        'Oldest open disk call',
+        'ms',
+        of('samsa_log_directory_oldest_call_ms'),
+        'instance logDirectory',
+      ],
+      [
+        'Queued for the disk',
+        'bytes',
+        of('samsa_log_directory_queued_bytes'),
+        'instance logDirectory',
+      ],
+      [
         'Event loop busy',
         'percentunit',
         `1 - ${of('kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent')}`,

@@ -62,13 +62,13 @@ export const rules: Readonly<Record<string, readonly Rule[]>> = {
       faults: [
         {
           file: 'partition/flush-queue.ts',
-          code: 'if (truncations === log.truncations) {',
-          broken: '{',
+          code: 'if (truncations !== log.truncations) return true',
+          broken: '',
         },
         {
           file: 'partition/flush-queue.ts',
-          code: 'if (error === undefined) this.#syncFoldersLater(named)',
-          broken: 'if (error === undefined) named()',
+          code: 'this.#syncFoldersLater(() => this.#whenOrdered(named))',
+          broken: 'named()',
         },
         {
           file: 'partition/flush-queue.ts',
@@ -612,8 +612,13 @@ export const rules: Readonly<Record<string, readonly Rule[]>> = {
       faults: [
         {
           file: 'replicas/partitions/partition-leader.ts',
-          code: 'if (needsFlush) this.#commitOnceFlushed(log, endOffset)\n    else',
-          broken: '',
+          code: 'if (needsFlush || !log.isWritten)',
+          broken: 'if (!log.isWritten)',
+        },
+        {
+          file: 'replicas/partitions/partition-leader.ts',
+          code: 'if (needsFlush || !log.isWritten)',
+          broken: 'if (needsFlush)',
         },
         {
           file: 'replicas/partitions/commit-waiters.ts',

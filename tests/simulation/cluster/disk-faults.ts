@@ -7,6 +7,10 @@ export const diskFaults: Record<string, Fault> = {
     machine.diskSlowness = prng.pick([50, 500, 3000])
     return () => (machine.diskSlowness = 1)
   },
+  'hung disk'({ prng, cluster }, _id, machine) {
+    const directory = prng.pick(cluster.plan.logDirs)
+    return machine.hangDisk(prng.pick([directory, directory, `${directory}/__cluster_metadata-0`]))
+  },
   'full disk'(schedule, id, { volume: { quota } }) {
     if (!schedule.claim(id, 'crash')) return undefined
     quota.capacityBytes = quota.usedBytes

@@ -58,6 +58,7 @@ const CONFIG = {
   'replica.selector.class': 'org.apache.kafka.common.replica.RackAwareReplicaSelector',
   'metadata.max.idle.interval.ms': 3000,
   'leader.imbalance.check.interval.seconds': 4,
+  'log.dir.slow.ms': 400,
   'log.initial.task.delay.ms': 200,
   'log.retention.check.interval.ms': 2000,
   'log.flush.offset.checkpoint.interval.ms': 3000,
@@ -111,7 +112,7 @@ export function choosePlan(prng: Prng): Plan {
   const config = {
     ...CONFIG,
     'log.dirs': logDirs.join(),
-
+    'log.dir.threads.mode': prng.pick(['auto', 'always']),
     'broker.session.timeout.ms': prng.pick([1200, 2500]),
     'replica.lag.time.max.ms': prng.pick([700, 1500]),
     ...(flushes && { 'log.flush.interval.messages': 1 }),

@@ -39,6 +39,8 @@ test('metrics are sent in chunks, and pipelined requests get responses in order'
   await cluster.ready()
   await cluster.client(async (world, connect) => {
     await createTopic(connect(), 'many', 500)
+    // The logs are created at the pace of the disk.
+    await sleep(world.clock, 1000)
     const get = (path: string, close = ''): string => `GET ${path} HTTP/1.1\r\n${close}\r\n`
     const requests =
       get('/metrics') +

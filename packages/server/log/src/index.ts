@@ -24,6 +24,7 @@ export type {
   AppendedBatch,
   AppendOptions,
   AppendOutcome,
+  ColdStart,
   Isolation,
   LogObserver,
   OffsetAtTime,
@@ -38,4 +39,9 @@ export type { LoadOptions, LogDirectoryState, LogStore, LogStoreOptions } from '
 export { openLogStore } from './store/log-store.ts'
 export { openPartitionLog } from './partition/open-partition-log.ts'
 export type { OpenedPartitionLog, OpenPartitionLogOptions } from './partition/open-partition-log.ts'
+export { DiskLatency } from './queue/disk-latency.ts'
+export type { CallKind } from './queue/disk-latency.ts'
+export { QueuedDisk } from './queue/queued-disk.ts'
+export type { DirectoryQueue } from './queue/queue-api.ts'
+export { COLD_PATIENCE_MS } from './segments/cold-starts.ts'
 export { RejectedBatch } from './partition/rejected-batch.ts'

@@ -5,10 +5,17 @@ import type { Integrity } from './integrity/integrity-api.ts'
 import type { LogConfig } from './log-config.ts'
 import type { MetaProperties } from './files/meta-properties.ts'
 import type { PartitionLog } from './partition-log-api.ts'
+import type { DirectoryQueue } from './queue/queue-api.ts'
 
 /** The options of a log store; times are broker settings. */
 export interface LogStoreOptions {
   readonly world: Pick<World, 'clock' | 'disk' | 'compute' | 'random' | 'memory'>
+  /** The queues of `world.disk`, if it has any. Call `LogStore.fail` when one fails. */
+  readonly queues?: {
+    of(directory: string): DirectoryQueue
+    /** Calls back when nothing is queued at or below the directory, whoever has added it. */
+    whenDone(directory: string, done: () => void): void
+  }
   /** The logger `kafka.log.LogManager` is taken from it. */
   readonly logging: LoggerLevels
   /** `log.dirs`, in order. Made if missing. */
@@ -68,6 +75,7 @@ export interface LogDirectoryState {
   readonly meta: MetaProperties | undefined
   /** The `directory.id`, or the zero id. */
   readonly directoryId: string
+  readonly queue: DirectoryQueue
   readonly isOffline: boolean
   /** Why it is offline. */
   readonly error: DiskError | undefined
@@ -137,7 +145,7 @@ export interface LogStore {
   deleteLog(topic: string, partition: number, future?: boolean): boolean
   /**
    * The future log has caught up: it takes the current log's name and place, the old one is
-   * deleted.
+   * deleted. Its files follow in steps, and until then it is not `isWritten`.
    */
   replaceCurrentWithFuture(topic: string, partition: number): boolean
   /** `…-stray`: not in the metadata. Kept on disk, no longer served. */
@@ -145,6 +153,8 @@ export interface LogStore {
   directoryById(directoryId: string): LogDirectoryState | undefined
   directoryByPath(path: string): LogDirectoryState | undefined
   usage(directory: LogDirectoryState): LogDirectoryUsage | undefined
+  /** Takes the directory with this path offline. */
+  fail(path: string, error: DiskError): void
 
   /**
    * Runs retention over all logs now, except compacted ones: as in Kafka, the cleaner does those,

@@ -4,6 +4,7 @@ import type { LogConfig } from './log-config.ts'
 import type { LogTier } from './log-tier-api.ts'
 import type { CheckedRecords } from './partition/records-check.ts'
 import type { RejectedBatch } from './partition/rejected-batch.ts'
+import type { DirectoryQueue } from './queue/queue-api.ts'
 
 /** Where an append comes from, which decides the checks that apply (Kafka's AppendOrigin). */
 export type AppendOrigin = 'client' | 'coordinator' | 'replication' | 'raftLeader'
@@ -127,6 +128,15 @@ export interface RecordsSlice {
   retain(): () => void
 }
 
+/** A thread reads what the look-up of an offset needs into the page cache. */
+export interface ColdStart {
+  /** The most that the read can return. */
+  readonly sizeBytes: number
+  /** It has taken `COLD_PATIENCE_MS`, so readers of other partitions should not wait for it. */
+  readonly isLate: boolean
+  whenDone(done: () => void): void
+}
+
 /**
  * A result of ListOffsets. -1 means "none" in each field (`timestampMs` -1 also where Kafka gives
  * no time).
@@ -233,7 +243,8 @@ export interface PartitionLog {
 
   /**
    * Appends as leader. `records` is what a Produce request holds (one batch for 'client'; several
-   * for others). It is written before the call returns, so the caller's memory may be reused; base
+   * for others). It is written or copied before the call returns, so the caller's memory may be
+   * reused; base
    * offset and leader epoch (and with log-append time the timestamps and CRC) are patched in that
    * memory. Several chunks are taken as one. The high watermark does not move: the caller decides
    * (`updateHighWatermark`).
@@ -258,6 +269,11 @@ export interface PartitionLog {
   /** KIP-101: a new leader notes the epoch with the log end. Also done by every append. */
   assignEpochStartOffset(leaderEpoch: number, startOffset: number): void
 
+  /**
+   * Undefined if `read` at this offset is not expected to wait for the device. Otherwise read when
+   * the result is done. `onLate` is called then if it took long.
+   */
+  warmUp(offset: number, onLate?: () => void): ColdStart | undefined
   read(offset: number, maxBytes: number, options: ReadOptions): ReadOutcome
   /**
    * The first record from `fromOffset` on with a timestamp at or after `timestampMs`, or the first
@@ -300,14 +316,24 @@ export interface PartitionLog {
   /** Begins a new segment now, whatever the limits say. */
   roll(nowMs: number): void
 
+  /** Of its directory. Whoever appends in bulk must stop while it is full. */
+  readonly queue: DirectoryQueue
+  /**
+   * Whether the appends, truncations and `flushNow` so far have left the queue, so that a killed
+   * process would keep them. Nothing may be acknowledged before.
+   */
+  readonly isWritten: boolean
+  /** Calls back when those so far have: at once if they have. False: the disk failed. */
+  whenWritten(done: (isWritten: boolean) => void): void
+
   /**
    * fdatasync of all that was written before the call; many callers share one. `done(false)`: the
    * disk failed.
    */
   flush(done?: (durable: boolean) => void): void
   /**
-   * Flushes synchronously, for rare paths (metadata log of a single voter, tests). False: the disk
-   * failed.
+   * A flush that later changes of the directory wait for, for rare paths. It is complete with
+   * `isWritten`. False: the disk failed.
    */
   flushNow(): boolean
   /**

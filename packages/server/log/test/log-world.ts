@@ -3,6 +3,7 @@ import { BatchBuilder, buildEndTxnMarker } from '@samsa/protocol'
 import { MemoryDisk, MemoryVolume } from '@samsa/sim'
 import { Prng } from '@samsa/stdx'
 import { StoreCompaction } from '../src/cleaning/store-compaction.ts'
+import { NO_QUEUE } from '../src/queue/queue-api.ts'
 import { LogDirectory } from '../src/store/log-directory.ts'
 import { StoredLog } from '../src/partition/stored-log.ts'
 import { DEFAULT_LOG_CONFIG, openPartitionLog } from '../src/index.ts'
@@ -167,7 +168,7 @@ export class LogWorld {
 
   #compaction(): StoreCompaction {
     const { clock, disk, logger } = this
-    const directory = new LogDirectory(disk, '/data', logger, () => {})
+    const directory = new LogDirectory(disk, '/data', NO_QUEUE, logger, () => {})
     directory.beginUse()
     return new StoreCompaction({
       clock,

@@ -17,8 +17,11 @@ export type FollowerLog = Pick<
   | 'truncateFullyAndStartAt'
   | 'updateHighWatermark'
   | 'maybeIncrementLogStartOffset'
+  | 'isWritten'
+  | 'whenWritten'
   | 'whenFlushed'
->
+> &
+  Partial<Pick<PartitionLog, 'queue'>>
 
 export interface FollowedPartitionOptions {
   readonly topic: string
@@ -103,6 +106,8 @@ export class FollowedPartition {
    * on the device.
    */
   awaitsFlush = false
+  /** The host has gone on without waiting for that flush. */
+  isFlushing = false
   #lastFetchedEpoch: number
   readonly #isThrottled: (() => boolean) | undefined
   readonly #skipsTiered: (() => boolean) | undefined
@@ -142,8 +147,16 @@ export class FollowedPartition {
     )
   }
 
-  /** A replica that has caught up never waits for the throttle, because producers wait for it. */
+  /**
+   * The leader counts all below the next fetch as copied, so that must have left the queue of the
+   * directory. A replica that has caught up never waits for the throttle, because producers wait
+   * for it.
+   */
   get mustWait(): boolean {
+    const { isWritten, queue } = this.log
+    // With a hung disk even an idle replica waits, or it would join the ISR.
+    const isHung = queue?.isStalled === true && queue.isSlow
+    if (this.isFlushing || !isWritten || isHung) return true
     return this.lag !== 0 && this.#isThrottled?.() === true
   }
 

@@ -13,6 +13,7 @@ export interface MirrorLeader {
     | 'localLogStartOffset'
     | 'logEndOffset'
     | 'highWatermark'
+    | 'queue'
     | 'read'
     | 'maybeIncrementLogStartOffset'
   >
@@ -118,7 +119,17 @@ export class MirrorLog implements FollowerLog {
     return undefined
   }
 
-  /** The local leader waits for flushes itself. */
+  /** The source counts nothing as copied. The fetches only have to stop while the disk hangs. */
+  get isWritten(): boolean {
+    const { queue } = this.#leader.log()
+    return !queue.isFull || !queue.isStalled
+  }
+
+  /** The local leader waits for writes and flushes itself. */
+  whenWritten(done: (isWritten: boolean) => void): void {
+    done(true)
+  }
+
   whenFlushed(_offset: number, done: (isDurable: boolean) => void): void {
     done(true)
   }

@@ -74,6 +74,10 @@ export class PartitionReplicas {
     // logs since their last fetch.
     if (leaderEpoch > this.#leaderEpoch + 1) this.#followers = []
     this.#followers = others.map((id) => this.follower(id) ?? new RemoteReplica(id))
+    // The controller removes a replica whose disk hangs. It is not about to join again.
+    for (const follower of this.#followers)
+      if (this.#isr.includes(follower.brokerId) && !isr.includes(follower.brokerId))
+        follower.leaderElected(logEndOffset, false, nowMs)
     this.#isr = isr
     // The metadata of the last change can arrive after its response. The controller may still
     // accept a change that builds on it.

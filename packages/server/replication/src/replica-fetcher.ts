@@ -148,6 +148,14 @@ export class ReplicaFetcher {
     return this.#fetch(nowMs) ?? this.#nextRetryMs()
   }
 
+  /** Pauses the partitions that must wait although they have not changed, with the next request. */
+  review(): void {
+    for (const partition of this.#partitions) {
+      const isFetched = !this.#paused.has(partition) && !this.#lost.has(partition)
+      if (isFetched && partition.mustWait) this.#changed.add(partition)
+    }
+  }
+
   /** There was no response. */
   failed(nowMs: number): void {
     this.#session.failed()

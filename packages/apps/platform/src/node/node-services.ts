@@ -221,6 +221,7 @@ export class NodeServices {
     const key = THREADS[name]
     const known = this.#threads.get(key)
     if (known !== undefined) return known
+    if (key === 'connect') this.#context.node.shareThreadPool()
     const thread = new ServiceThread(
       this.#host,
       this.#context.logging,

@@ -154,6 +154,22 @@ export const ownKeySections = {
       'The rate of these checks. It is an eighth while clients move more than 16 MiB a second.',
       DYNAMIC,
     ),
+    'log.dir.threads.mode': oneOf(
+      'auto',
+      ['auto', 'always', 'never'],
+      'When [threads](../operate/slow-disks.md) write to the directories in place of the event loop. With `auto` they do if there are several, or while the only one is slow.',
+    ),
+    'log.dir.slow.ms': int(
+      2000,
+      POSITIVE,
+      'A directory counts as [slow](../operate/slow-disks.md) for 30 s after a write, a small flush or a read that took this long.',
+      DYNAMIC,
+    ),
+    'log.dir.slow.move.leaders': boolean(
+      true,
+      '`false` keeps leaders on a slow directory of this node, and its replicas in their ISRs.',
+      DYNAMIC,
+    ),
     'metadata.log.start.empty': boolean(
       false,
       'Starts a node although its metadata log is lost or damaged, with the records that are left or as an empty cluster. Partitions that are not in these records are renamed.',

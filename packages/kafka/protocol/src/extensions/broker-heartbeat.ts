@@ -1,6 +1,7 @@
 // BrokerHeartbeat with tagged fields of Samsa's own. A broker cannot reject a replica or the records
 // of its leader, so the controller and the leaders must know when its heap is full. It also reports
-// other brokers that seem to be dead. Nodes of Apache Kafka skip unknown tags (KIP-482).
+// other brokers that seem to be dead, and its slow disks. Nodes of Apache Kafka skip unknown tags
+// (KIP-482).
 import {
   BrokerHeartbeatRequest,
   BrokerHeartbeatResponse,
@@ -26,6 +27,9 @@ export const EXTENDED_HEARTBEAT = {
           brokerEpoch: { type: 'int64', versions: '0+' },
         },
       },
+      /** The directories whose disks are slow, and those of them that take no writes. */
+      slowLogDirs: { ...TAGGED, tag: 10_002, type: '[]uuid' },
+      hungLogDirs: { ...TAGGED, tag: 10_003, type: '[]uuid' },
     },
   },
   response: {

@@ -15,6 +15,8 @@ const MAX_GAP_MS = 1000
  * that use this clock do not expire because of that.
  */
 export class AwakeClock implements Clock {
+  /** Called several times a second. */
+  onLook: (() => void) | undefined
   readonly #clock: Clock
   readonly #onBlocked: (blockedMs: number) => void
   #seenMs: number
@@ -64,6 +66,7 @@ export class AwakeClock implements Clock {
       if (lateMs >= BLOCKED_MS) this.#onBlocked(lateMs)
       this.monotonicMs()
       this.#look()
+      this.onLook?.()
     })
   }
 }

@@ -8,6 +8,7 @@ import { brokerHandler } from './broker-context.ts'
 import type { BrokerContext } from './broker-context.ts'
 import type { Call } from '../requests/call.ts'
 import { code } from '../base/error-codes.ts'
+import { readWhenWarm } from '../replicas/fetch/cold-reads.ts'
 import { beginSession, fetchContext } from '../replicas/fetch/fetch-context.ts'
 import type { FetchContext } from '../replicas/fetch/fetch-context.ts'
 import type { ReportedPartition } from '../replicas/fetch/fetch-session.ts'
@@ -102,8 +103,11 @@ function readTargets(
   parameters: FetchParameters,
   done: (reads: readonly PartitionRead[]) => void,
 ): void {
-  if (targets.length < MANY_PARTITIONS) done(readPartitions(scope, targets, parameters))
-  else inTurns(scope, partitionReads(scope, targets, parameters), done)
+  const read = (then: typeof done): void => {
+    if (targets.length < MANY_PARTITIONS) then(readPartitions(scope, targets, parameters))
+    else inTurns(scope, partitionReads(scope, targets, parameters), then)
+  }
+  readWhenWarm(scope, read, done)
 }
 
 /** Sends the response, or waits for more records. */

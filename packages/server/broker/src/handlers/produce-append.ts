@@ -33,11 +33,13 @@ type Mutable<T> = { -readonly [K in keyof T]: T[K] }
 
 /** The longest time for which one turn may block other requests. */
 const TURN_MS = 2
+/** How often a request looks whether the full queue of a directory has room again. */
+const ROOM_POLL_MS = { moving: 1, stalled: 50 }
 
 /**
  * Appends the partitions of one produce request in their order. A typical request is complete when
  * `append` returns. A long request continues in later turns, a worker checks batches that take
- * long, and the response may wait for a flush. The next request of the connection waits for the
+ * long, and the response may wait for a write or a flush. The next request of the connection waits for the
  * response.
  */
 export class ProduceAppend {
@@ -114,6 +116,8 @@ export class ProduceAppend {
       for (; this.#partitionAt < data.partitionData.length; this.#partitionAt++) {
         if (this.#isTurnOver(clock.monotonicMs())) return this.#pause()
         const sent = data.partitionData[this.#partitionAt] as PartitionData
+        const waitMs = this.#waitForRoomMs(hosted?.partitions[sent.index])
+        if (waitMs > 0) return this.#pause(waitMs)
         const result = this.#partition(data, hosted, sent)
         if (result === undefined) return false
         results?.push(result)
@@ -129,9 +133,21 @@ export class ProduceAppend {
     return nowMs > this.#turnEndsMs
   }
 
-  #pause(): false {
+  /**
+   * A full queue holds up only the connections that write to its directory. If it does not move
+   * within the timeout of the request, the leader rejects the batch.
+   */
+  #waitForRoomMs(partition: Partition | undefined): number {
+    const queue = partition?.openedLog?.queue
+    if (queue?.isFull !== true || partition?.isLeader !== true) return 0
+    if (!queue.isStalled) return ROOM_POLL_MS.moving
+    const isOver = this.#context.world.clock.nowMs() - this.#nowMs >= this.#request.timeoutMs
+    return isOver || this.#call.isGone ? 0 : ROOM_POLL_MS.stalled
+  }
+
+  #pause(delayMs = 0): false {
     this.#own()
-    this.#context.world.clock.after(0, this.#resume)
+    this.#context.world.clock.after(delayMs, this.#resume)
     return false
   }
 

@@ -55,6 +55,8 @@ export interface BrokerLifecycleOptions {
    * them. Called after the broker has caught up with the metadata.
    */
   readonly cordonedLogDirs: () => readonly string[] | null
+  /** Returns the directories from which leaders should move away. */
+  readonly ailingLogDirs: () => Pick<ExtendedHeartbeatRequest, 'slowLogDirs' | 'hungLogDirs'>
   /** Returns the other brokers that seem to be dead. */
   readonly refusingBrokers: () => ExtendedHeartbeatRequest['refusingBrokers']
   /** Called with a message if this broker must stop. */
@@ -247,6 +249,7 @@ export class BrokerLifecycle {
       cordonedLogDirs: cordoned === null ? null : [...cordoned],
       heapRoomBytes: Number.isFinite(roomBytes) ? roomBytes : -1,
       refusingBrokers: this.#options.refusingBrokers(),
+      ...this.#options.ailingLogDirs(),
     }
     this.#options.controller.send(brokerHeartbeatApi, ownCaller(2), body, (response) => {
       this.#heartbeatInFlight = false

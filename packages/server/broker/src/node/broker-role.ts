@@ -187,6 +187,11 @@ export class BrokerRole {
     }
   }
 
+  /** Called when a disk has begun to hang. */
+  pauseHungReplicas(): void {
+    this.#replication?.fetchers.review()
+  }
+
   /** Called after a fatal error. */
   abort(): void {
     this.#hasFailed = true

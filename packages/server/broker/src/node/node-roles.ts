@@ -30,6 +30,9 @@ import { openLogs } from './start/open-logs.ts'
 import { openTimeline } from './start/open-timeline.ts'
 import { linkDefinitions } from '../links/link-definitions.ts'
 import { announcedResources } from '../security/authorization/reserved-resources.ts'
+import type { ControllerHost } from '../controller/controller-host.ts'
+import type { DiskState } from '../storage/disks/directory-health.ts'
+import { NodeDisks } from '../storage/disks/node-disks.ts'
 import { BrokerRole } from './broker-role.ts'
 import { startControllerRole } from './controller-role.ts'
 import { STOP_GRACE_MS } from './shared-context.ts'
@@ -56,19 +59,33 @@ export class NodeRoles implements MetadataPublisher {
   readonly #awaitedTopics = new Map<string, PromiseWithResolvers<void>>()
   readonly #peers: PeerConnections
   #clusterId: string | undefined
+  /** Undefined while the directories are opened. */
+  #store: LogStore | undefined
   #quorum: QuorumHost | undefined
+  #controller: ControllerHost | undefined
   #fastFailover: FastFailover | undefined
   #isServing = false
 
-  constructor(options: RoleOptions) {
-    this.#options = options
-    const { world, logging } = options
+  constructor(given: RoleOptions) {
+    const { world, logging } = given
     const owned = this.#owned
-    this.#pauses = new LongPauses(options.health.nodeId, world.clock)
-    options.health.add(() => this.#pauses.conditions())
+    this.#pauses = new LongPauses(given.health.nodeId, world.clock)
     const awake = owned.own(
       new AwakeClock(world.clock, (blockedMs) => this.#loopBlocked(blockedMs)),
     )
+    const disks = owned.own(
+      new NodeDisks({
+        ...given,
+        awake,
+        logger: logging.logger('samsa.disk'),
+        onDirectoryFailed: (path, error) => this.#store?.fail(path, error),
+        onMetadataFailed: (error) => this.#fatal(error),
+        onStateChange: (path, before) => this.#diskChanged(path, before),
+      }),
+    )
+    const options = { ...given, world: { ...world, disk: disks.disk } }
+    this.#options = options
+    options.health.add(() => [...disks.conditions(), ...this.#pauses.conditions()])
     const pool = owned.own(new BufferPool(world))
     const turn = new ReplyTurn()
     const metadata = new MetadataView(emptyImage)
@@ -89,6 +106,7 @@ export class NodeRoles implements MetadataPublisher {
       pool,
       metadata,
       awake,
+      disks,
       sasl,
       servers,
       advertise: this.#advertised,
@@ -115,6 +133,10 @@ export class NodeRoles implements MetadataPublisher {
     return linkDefinitions(config, announcedResources(this.#shared.metadata.image, reserved))
   }
 
+  shareThreadPool(): void {
+    this.#shared.disks.isPoolShared = true
+  }
+
   reportLinks(reports: readonly LinkReport[]): void {
     if (this.#brokerRole.links !== undefined) this.#brokerRole.links.reports = reports
   }
@@ -128,7 +150,7 @@ export class NodeRoles implements MetadataPublisher {
 
   async start(): Promise<void> {
     const { world, registry, config, hostName, newClusterId } = this.#options
-    const { servers, awake, advertise, fatal } = this.#shared
+    const { servers, awake, disks, advertise, fatal } = this.#shared
     const { static: fixed } = config
     formatIfEmpty(world, fixed, hostName, this.#logger, newClusterId)
     const store = this.#openStore()
@@ -144,10 +166,11 @@ export class NodeRoles implements MetadataPublisher {
     await servers.bind()
     const link = this.sasl.link(fixed.controllerListenerNames[0] ?? '')
     const opened = openQuorum(
-      { ...this.#options, link, awake, store, clusterId, advertise, fatal },
+      { ...this.#options, link, awake, disks, store, clusterId, advertise, fatal },
       this.#owned,
     )
     this.#quorum = opened.quorum
+    this.#controller = opened.controller
     const channels = openControllerChannels(link, fixed, opened, this.#owned)
     addQuorumGauges(registry, fixed.nodeId, opened.quorum, world.clock)
     const { metadata } = this.#shared
@@ -172,6 +195,7 @@ export class NodeRoles implements MetadataPublisher {
     opened.start()
     if (journal !== undefined)
       await this.#brokerRole.start(store, opened.quorum, channels, clusterId, journal)
+    disks.start()
     this.#isServing = true
     this.#logger.info('ready', {
       nodeId: fixed.nodeId,
@@ -198,10 +222,8 @@ export class NodeRoles implements MetadataPublisher {
   }
 
   #openStore(): LogStore {
-    // Undefined while the directories are opened. One that fails during this time is skipped, and
-    // `openLogs` throws if all fail.
-    let opened: LogStore | undefined
-    const store = openLogs(this.#options, (directory, error) => {
+    // A directory that fails while they are opened is skipped, and `openLogs` throws if all fail.
+    const store = openLogs(this.#options, this.#shared.disks, (directory, error) => {
       this.#logger.error('a log directory failed and is offline', {
         directory: directory.path,
         error: error.message,
@@ -209,7 +231,7 @@ export class NodeRoles implements MetadataPublisher {
       const { health } = this.#options
       health.add(() => [directoryCondition(health.nodeId, directory.path, error)])
       this.#brokerRole.dropOfflineReplicas()
-      if (opened?.directories.every((candidate) => candidate.isOffline) === true) {
+      if (this.#store?.directories.every((candidate) => candidate.isOffline) === true) {
         this.#fatal(
           new Error(
             `Shutdown broker because all log dirs have failed: ${error.message}. ${adviceOn(error)}`,
@@ -217,7 +239,7 @@ export class NodeRoles implements MetadataPublisher {
         )
       } else this.#brokerRole.lifecycle?.directoryFailed(directory)
     })
-    opened = store
+    this.#store = store
     this.#owned.add(
       () =>
         new Promise((resolve) =>
@@ -235,6 +257,19 @@ export class NodeRoles implements MetadataPublisher {
     host: host === '' ? this.#options.hostName : host,
     port: port === 0 ? (this.#shared.servers.port(listenerName) ?? 0) : port,
   })
+
+  /** Moves leaders away from an ailing disk, or back to it. */
+  #diskChanged(path: string, before: DiskState): void {
+    const { config } = this.#options
+    const isAvoided = (state: DiskState): boolean => state === 'ailing' || state === 'hung'
+    const state = this.#shared.disks.stateOf(path)
+    if (state === 'hung') this.#brokerRole.pauseHungReplicas()
+    if (isAvoided(state) || isAvoided(before)) this.#brokerRole.lifecycle?.heartbeatNow()
+    // A quorum commits without its leader's disk if that is only slow.
+    const holdsUpQuorum = state === 'hung' && path === config.static.metadataLogDir
+    if (holdsUpQuorum && config.current.get('log.dir.slow.move.leaders'))
+      void this.#controller?.resign(0)
+  }
 
   #loopBlocked(blockedMs: number): void {
     this.#pauses.add(blockedMs)

@@ -95,6 +95,11 @@ export interface Node {
   /** Replaces what the service of links beside this node reports to `samsa link status`. */
   reportLinks(reports: readonly LinkReport[]): void
   /**
+   * Call it before other code of the process may fill Node's thread pool, as connectors can. The
+   * node then flushes and reads in threads of its own.
+   */
+  shareThreadPool(): void
+  /**
    * Stops the node after a controlled shutdown: responds to the current requests and flushes all
    * logs.
    */
@@ -172,6 +177,10 @@ class RunningNode implements Node {
 
   reportLinks(reports: readonly LinkReport[]): void {
     this.#roles?.reportLinks(reports)
+  }
+
+  shareThreadPool(): void {
+    this.#roles?.shareThreadPool()
   }
 
   stop(): Promise<void> {

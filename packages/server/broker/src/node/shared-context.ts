@@ -17,6 +17,7 @@ import type { NodeHooks } from './node-hooks.ts'
 import type { NodeTls } from '../security/tls/node-tls.ts'
 import type { HeapGuard } from '../base/heap-guard.ts'
 import type { NodeHealth } from '../base/node-health.ts'
+import type { NodeDisks } from '../storage/disks/node-disks.ts'
 
 export interface RoleOptions extends AccessControl {
   readonly world: World
@@ -47,6 +48,7 @@ export interface SharedContext {
   readonly pool: BufferPool
   readonly metadata: MetadataView
   readonly awake: AwakeClock
+  readonly disks: NodeDisks
   readonly sasl: NodeSasl
   readonly servers: BrokerServers
   readonly advertise: QuorumContext['advertise']

@@ -53,7 +53,8 @@ test('records that were deleted before they were copied leave no hole between th
   await cluster.admin((admin) =>
     admin.deleteRecords([{ topic: 't', partition: 0, beforeOffset: 25 }]),
   )
-  await cluster.timeUntil(() => cluster.log().segmentCount === 2)
+  const { queue } = cluster.log()
+  await cluster.timeUntil(() => cluster.log().segmentCount === 2 && queue.isDone(queue.added))
   cluster.nodes.machine(1).losePower()
   await cluster.restart(1)
   assert.equal(cluster.log().logStartOffset, 25)

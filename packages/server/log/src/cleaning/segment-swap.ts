@@ -100,7 +100,7 @@ export class SegmentSwap {
       hasTransactionIndex: cleaned.transactionEntries > 0,
     })
     // It was written just now.
-    segment.heat.wrote(0)
+    segment.heat.wrote(0, 0)
     for (const old of replaced) log.segments.remove(old)
     log.segments.add(segment)
     yield 'turn'

@@ -5,6 +5,7 @@ import { folderName } from '../files/file-name.ts'
 import type { LogDirectory } from '../store/log-directory.ts'
 import type { PartitionLog } from '../partition-log-api.ts'
 import { StoredLog } from '../partition/stored-log.ts'
+import { behind } from '../queue/queue-api.ts'
 import { cleanableRange } from './cleanable-range.ts'
 import type { CleanableRange } from './cleanable-range.ts'
 import { LogCleaning } from './log-cleaning.ts'
@@ -45,6 +46,8 @@ export class StoreCompaction implements Compaction {
       !(log instanceof StoredLog) ||
       log.isOffline ||
       log.isFuture ||
+      // The cleaner would wait for this disk, and clean no other.
+      log.queue.isStalled ||
       !log.config.cleanupPolicy.includes('compact')
     if (isExempt) return undefined
     if (this.#running.has(log.place.path) || this.#isMoving(log) || log.tier.awaitsTransactions)
@@ -118,7 +121,7 @@ export class StoreCompaction implements Compaction {
     const cleaning = new LogCleaning({
       log,
       clock,
-      compute,
+      compute: behind(log.queue, compute),
       limits,
       firstDirtyOffset,
       firstUncleanableOffset,
@@ -132,7 +135,7 @@ export class StoreCompaction implements Compaction {
         this.#running.delete(folder)
         log.cleaning = undefined
         if (table !== undefined) this.#tables.give(table)
-        if (this.#running.size === 0) for (const idle of this.#whenIdle.splice(0)) idle()
+        for (const check of this.#whenIdle.splice(0)) check()
         if (outcome.state === 'cleaned') this.#checkpoint(log, outcome.endOffset)
         done(outcome)
       },
@@ -152,10 +155,11 @@ export class StoreCompaction implements Compaction {
     return this.#options.directoryOf(log)?.cleanerOffsets.get(folderName(log.topic, log.partition))
   }
 
-  /** Calls back when no worker writes to any log: at once, or when the last slice has ended. */
-  whenIdle(done: () => void): void {
-    if (this.#running.size === 0) done()
-    else this.#whenIdle.push(done)
+  /** Calls back when no worker writes to a log of the directory: at once, or after its last slice. */
+  whenIdle(directory: string, done: () => void): void {
+    const isBusy = this.#running.keys().some((folder) => folder.startsWith(`${directory}/`))
+    if (isBusy) this.#whenIdle.push(() => this.whenIdle(directory, done))
+    else done()
   }
 
   /** The log was truncated. Clean segments below the active one remain clean. */

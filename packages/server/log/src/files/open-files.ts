@@ -21,8 +21,7 @@ export class OpenFiles {
   #limit: number
   readonly #holders = new Set<FileHolder>()
   #uses = 0
-  #syncing = 0
-  readonly #waiting: ((over: () => void) => void)[] = []
+  readonly #syncs = new Map<string, { running: number; waiting: ((over: () => void) => void)[] }>()
 
   constructor(disk: Disk, limit: number) {
     this.#disk = disk
@@ -48,20 +47,20 @@ export class OpenFiles {
     this.#holders.delete(holder)
   }
 
-  /** Starts a sync as soon as few enough are under way; it calls `over` when it is done. */
-  whenSyncing(start: (over: () => void) => void): void {
-    if (this.#syncing >= MAX_SYNCING) {
-      this.#waiting.push(start)
-      return
-    }
-    this.#syncing++
-    start(this.#syncOver)
-  }
-
-  readonly #syncOver = (): void => {
-    this.#syncing--
-    const next = this.#waiting.shift()
-    if (next !== undefined) this.whenSyncing(next)
+  /**
+   * Starts a sync as soon as few enough are under way in its log directory; it calls `over` when it
+   * is done.
+   */
+  whenSyncing(directory: string, start: (over: () => void) => void): void {
+    const syncs = this.#syncs.get(directory) ?? { running: 0, waiting: [] }
+    this.#syncs.set(directory, syncs)
+    if (syncs.running >= MAX_SYNCING) return void syncs.waiting.push(start)
+    syncs.running++
+    start(() => {
+      syncs.running--
+      const next = syncs.waiting.shift()
+      if (next !== undefined) this.whenSyncing(directory, next)
+    })
   }
 
   /**

@@ -45,7 +45,7 @@ test('no more files are open than the limit allows, and at most 32 are synced at
   })
   assert.deepEqual(counts, [1, 2, 3, 3, 3])
   let started = 0
-  for (let sync = 0; sync < 40; sync++) files.whenSyncing(() => started++)
+  for (let sync = 0; sync < 40; sync++) files.whenSyncing('/data', () => started++)
   assert.equal(started, 32)
 })
 

@@ -7,6 +7,7 @@ import {
   SEGMENT_SUFFIXES,
   TRANSACTION_INDEX_SUFFIX,
 } from '../files/file-name.ts'
+import { behind } from '../queue/queue-api.ts'
 import type { StoredLog } from '../partition/stored-log.ts'
 import type { ReadChecks, Segment } from '../segments/segment.ts'
 import type { AbortedEntry } from '../segments/transaction-index.ts'
@@ -106,7 +107,7 @@ export class SegmentRepair implements ClosedSegment {
     const damage: Damage[] = []
     const next = (progress: ScrubProgress | undefined): void => {
       if (!isSame()) return done(undefined)
-      compute.submit(
+      behind(this.log.queue, compute).submit(
         SCRUB_JOB,
         { info: this.#info(), budgetBytes: SLICE_BYTES, progress },
         (error, output) => {
@@ -179,7 +180,7 @@ export class SegmentRepair implements ClosedSegment {
     if (!isSame()) return done(false)
     const info = this.#info()
     const input = { info, splices, indexIntervalBytes: this.log.config.indexIntervalBytes }
-    this.#context.compute.submit(REWRITE_JOB, input, (error, suffixes) => {
+    behind(this.log.queue, this.#context.compute).submit(REWRITE_JOB, input, (error, suffixes) => {
       // The cleaner reads by position. Ending its round may complete a swap of this segment.
       if (isSame()) this.log.cleaning?.abort()
       if (Array.isArray(suffixes) && isSame())

@@ -102,7 +102,7 @@ export class FlushQueue {
     if (!this.#running) this.#start()
   }
 
-  /** Flushes synchronously. */
+  /** Flushes in order with the other changes of the directory. */
   flushNow(): boolean {
     if (this.#dead) return false
     const { disk, log, epochs } = this.#options
@@ -117,13 +117,30 @@ export class FlushQueue {
       this.#otherFiles = []
       epochs.settleNow()
       this.syncFolders()
-      log.flushedTo(log.logEndOffset)
-      this.#unsyncedCut = Infinity
     } catch (error) {
       this.#fail(error)
       return false
     }
-    this.#respond()
+    const { logEndOffset, truncations } = log
+    let isFlushed = true
+    log.home.queue.whenDone((error) => {
+      isFlushed = error === undefined && !this.#dead && this.#reached(logEndOffset, truncations)
+      if (isFlushed) this.#respond()
+    })
+    return isFlushed
+  }
+
+  /** A flush that began after that many truncations is complete. False if the disk failed. */
+  #reached(offset: number, truncations: number): boolean {
+    const { log } = this.#options
+    if (truncations !== log.truncations) return true
+    try {
+      log.flushedTo(offset)
+    } catch (error) {
+      this.#fail(error)
+      return false
+    }
+    this.#unsyncedCut = Infinity
     return true
   }
 
@@ -188,21 +205,14 @@ export class FlushQueue {
     }
     const finish = (error?: DiskError): void => {
       if (this.#dead) return
-      if (error === undefined) this.#syncFoldersLater(named)
-      else this.#fail(error)
+      if (error !== undefined) return this.#fail(error)
+      this.#syncFoldersLater(() => this.#whenOrdered(named))
     }
     const named = (): void => {
       if (this.#dead) return
       this.#running = false
       if (this.#otherFiles === otherFiles) this.#otherFiles = []
-      try {
-        if (truncations === log.truncations) {
-          log.flushedTo(target)
-          this.#unsyncedCut = Infinity
-        }
-      } catch (error) {
-        return this.#fail(error)
-      }
+      if (!this.#reached(target, truncations)) return
       this.#options.onFlushed(monotonicMs() - startedMs)
       this.#respond()
       this.#continue()
@@ -220,6 +230,12 @@ export class FlushQueue {
       return this.#fail(error)
     }
     oneDone()
+  }
+
+  /** Files and names that count as synced may have their syncs in the queue. */
+  #whenOrdered(done: () => void): void {
+    const { queue } = this.#options.log.home
+    queue.whenDone((error) => (error === undefined ? done() : this.#fail(error)), queue.lastFlush)
   }
 
   /** Starts the sync of a segment, and of its three indexes if it is sealed. */

@@ -29,6 +29,9 @@ export interface LocatedRecords {
 /** Shorter reads end exactly at their limit, as in Apache Kafka. */
 const LONG_READ_BYTES = 256 * 1024
 
+/** What is read for the header of a batch. It is not worth a wait for the device. */
+const HEADER_BYTES = 8 * 1024
+
 const NOTHING: LocatedRecords = { records: EMPTY_SLICE, upperBound: () => 0 }
 
 /**
@@ -46,7 +49,7 @@ export function locate(
 ): LocatedRecords | Rejection {
   const { segments } = log
   const { checks } = log.home
-  if (offset >= bound) return NOTHING
+  if (offset >= bound || (maxBytes <= 0 && !options.minOneMessage)) return NOTHING
   if (options.isolation === 'lastStable' && checks?.awaitsTransactions === true)
     return BEING_REPAIRED
   for (let index = Math.max(0, segments.floorIndex(offset)); ; index++) {
@@ -82,12 +85,16 @@ export function locate(
       sizeBytes,
       onFailed,
     })
-    return {
-      records,
-      upperBound: () =>
-        confirmedUpperBound(segment, start.position + sizeBytes) ?? log.endOf(index),
-    }
+    return { records, upperBound: () => upperBoundAt(log, index, start.position + sizeBytes) }
   }
+}
+
+/** The end of the segment is a bound too. It only lists more aborted transactions. */
+function upperBoundAt(log: SegmentedLog, index: number, end: number): number {
+  const segment = log.segments.at(index) as Segment
+  const header = segment.offsetIndex.positionAfter(end - 1) ?? end
+  const mayRead = log.home.queue.prefetch === undefined || segment.isWarm(header, HEADER_BYTES)
+  return (mayRead ? confirmedUpperBound(segment, end) : undefined) ?? log.endOf(index)
 }
 
 function lengthFrom(
@@ -111,8 +118,9 @@ function lengthFrom(
     ) - position
   const length = Math.min(available, maxBytes)
   if (available <= 0 || length === available) return length
-  const cutAt =
-    mayEndEarly && length >= LONG_READ_BYTES ? segment.startOfBatchAt(position + length) : -1
+  const endsEarly =
+    mayEndEarly && length >= LONG_READ_BYTES && segment.isWarm(position, length + HEADER_BYTES)
+  const cutAt = endsEarly ? segment.startOfBatchAt(position + length) : -1
   if (cutAt > position) return cutAt - position
   const firstSize = segment.file.batchSizeAt(position)
   if (length >= firstSize) return length

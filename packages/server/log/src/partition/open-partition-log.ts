@@ -5,12 +5,16 @@ import type { LogConfig } from '../log-config.ts'
 import { parseFolderName } from '../files/file-name.ts'
 import { loadNow } from '../recovery/loading.ts'
 import type { PartitionLog } from '../partition-log-api.ts'
+import { NO_QUEUE } from '../queue/queue-api.ts'
+import type { DirectoryQueue } from '../queue/queue-api.ts'
 import { openStoredLog } from './partition-opener.ts'
 import { OpenFiles } from '../files/open-files.ts'
 
 /** A single log outside of a store: the metadata log `__cluster_metadata-0`. */
 export interface OpenPartitionLogOptions {
   readonly disk: Disk
+  /** The queue of the disk for `path`, if it has one. */
+  readonly queue?: DirectoryQueue
   readonly clock: Clock
   readonly logger: Logger
   /** The partition's own folder, `<log dir>/<topic>-<n>`; made if missing. */
@@ -52,6 +56,7 @@ export function openPartitionLog(options: OpenPartitionLogOptions): OpenedPartit
   const opening = openStoredLog(
     {
       disk,
+      queueOf: () => options.queue ?? NO_QUEUE,
       clock,
       logger,
       openFiles: new OpenFiles(disk, 64),

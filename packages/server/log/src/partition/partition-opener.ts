@@ -12,6 +12,7 @@ import {
   readPartitionTopicId,
   writePartitionTopicId,
 } from '../files/partition-metadata.ts'
+import type { DirectoryQueue } from '../queue/queue-api.ts'
 import { ProducerState } from '../producers/producer-state.ts'
 import type { WrittenBytes } from '../segments/read-heat.ts'
 import type { ReadChecks, SegmentHome } from '../segments/segment.ts'
@@ -24,6 +25,7 @@ import { LogReadChecks } from '../integrity/read-checks.ts'
 /** The dependencies that all logs of a node share. */
 export interface LogContext {
   readonly disk: Disk
+  readonly queueOf: (directory: string) => DirectoryQueue
   readonly clock: Clock
   readonly logger: Logger
   readonly openFiles: OpenFiles
@@ -67,6 +69,7 @@ export function* openStoredLog(context: LogContext, options: OpenLogOptions): Lo
   const topicPartition = `${topic}-${partition}`
   const home: SegmentHome = {
     disk,
+    queue: context.queueOf(place.directory),
     openFiles: context.openFiles,
     folder: place,
     written: context.written,

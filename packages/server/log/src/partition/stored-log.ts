@@ -11,6 +11,8 @@ import type { LeaderEpochs } from './leader-epochs.ts'
 import type { LogConfig } from '../log-config.ts'
 import type { LogPlace } from './log-place.ts'
 import { collectAborted, findByTimestamp, findMaxTimestamp, locate } from './log-reader.ts'
+import { LogWrites } from './log-writes.ts'
+import type { DirectoryQueue } from '../queue/queue-api.ts'
 import { RETENTION_RULES } from './log-retention.ts'
 import type { StoredLogOptions } from './stored-log-options.ts'
 import { StoredTier } from './stored-tier.ts'
@@ -19,6 +21,7 @@ import type {
   ActiveProducer,
   AppendOptions,
   AppendOutcome,
+  ColdStart,
   LogObserver,
   LogStartOffsetReason,
   OffsetAtTime,
@@ -34,6 +37,7 @@ import { writePartitionTopicId } from '../files/partition-metadata.ts'
 import { replayCut, replayDamaged } from '../producers/producer-replay.ts'
 import type { ProducerState } from '../producers/producer-state.ts'
 import type { CheckedRecords } from './records-check.ts'
+import { ColdStarts } from '../segments/cold-starts.ts'
 import type { Segment } from '../segments/segment.ts'
 import type { SegmentedLog } from '../segments/segmented-log.ts'
 
@@ -57,6 +61,7 @@ export class StoredLog implements PartitionLog {
   lastFlushMs: number
   observer: LogObserver | undefined
   readonly flushQueue: FlushQueue
+  readonly writes: LogWrites
   readonly tier: StoredTier
   /** Set while compaction runs: it reads sealed segments and may replace them. */
   cleaning: { abort(): void } | undefined
@@ -65,6 +70,7 @@ export class StoredLog implements PartitionLog {
   readonly #epochs: LeaderEpochs
   readonly #name: string
   readonly #appender: LogAppender
+  #coldStarts: ColdStarts | undefined
   #swap: SegmentSwap | undefined
   #isStopped = false
 
@@ -81,6 +87,7 @@ export class StoredLog implements PartitionLog {
     this.#epochs = options.epochs
     this.#name = `${options.topic}-${options.partition}`
     this.lastFlushMs = options.clock.monotonicMs()
+    this.writes = new LogWrites(options.log.home.queue)
     this.flushQueue = new FlushQueue({
       disk: options.log.home.disk,
       names: options.place.names,
@@ -120,6 +127,12 @@ export class StoredLog implements PartitionLog {
   }
   get directoryId(): string {
     return this.place.directoryId
+  }
+  get queue(): DirectoryQueue {
+    return this.log.home.queue
+  }
+  get isWritten(): boolean {
+    return this.writes.isWritten
   }
   get isFuture(): boolean {
     return this.place.isFuture
@@ -179,6 +192,7 @@ export class StoredLog implements PartitionLog {
     return this.#appended(this.#appender.appendChecked(checked, options))
   }
   #appended<Outcome>(outcome: Outcome): Outcome {
+    this.writes.changed()
     if (
       !this.flushQueue.firstNameIsSafe &&
       this.log.active.sizeBytes * 2 > this.config.segmentBytes
@@ -205,6 +219,11 @@ export class StoredLog implements PartitionLog {
     this.#guard(undefined, () =>
       this.#epochs.assign(leaderEpoch, startOffset, startOffset >= this.logEndOffset),
     )
+  }
+
+  warmUp(offset: number, onLate?: () => void): ColdStart | undefined {
+    if (this.isOffline || offset < this.logStartOffset || offset >= this.logEndOffset) return
+    return (this.#coldStarts ??= new ColdStarts(this.log)).at(offset, onLate)
   }
 
   read(offset: number, maxBytes: number, options: ReadOptions): ReadOutcome {
@@ -455,7 +474,13 @@ export class StoredLog implements PartitionLog {
   }
 
   flushNow(): boolean {
-    return this.flushQueue.flushNow()
+    const isFlushed = this.flushQueue.flushNow()
+    this.writes.changed()
+    return isFlushed
+  }
+
+  whenWritten(done: (isWritten: boolean) => void): void {
+    this.writes.whenWritten(done)
   }
 
   whenFlushed(offset: number, done: (durable: boolean) => void): void {
@@ -588,7 +613,9 @@ export class StoredLog implements PartitionLog {
    */
   #truncating<T>(onFailure: T, run: () => T): T {
     this.observer?.changed()
-    return this.#guard(onFailure, run, 'A truncation')
+    const result = this.#guard(onFailure, run, 'A truncation')
+    this.writes.changed()
+    return result
   }
 
   #guard<T>(onFailure: T, run: () => T, change?: string): T {

@@ -8,6 +8,7 @@ import type { RetentionLimits } from '../log-config.ts'
 import type { CopyableSegment, LogStartState, LogTier, SegmentCopy } from '../log-tier-api.ts'
 import { DamagedSegment, snapshotAt } from '../producers/producer-replay.ts'
 import { decodeProducerSnapshot, encodeProducerSnapshot } from '../producers/producer-snapshot.ts'
+import { behind } from '../queue/queue-api.ts'
 import { runLoading } from '../recovery/loading.ts'
 import type { Loading } from '../recovery/loading.ts'
 import type { Segment } from '../segments/segment.ts'
@@ -290,7 +291,7 @@ export class StoredTier implements LogTier {
       }
     }
     stored.whenFlushed(offset, (isDurable) => {
-      if (isDurable) runLoading(clock, compute, guarded(), () => done(result))
+      if (isDurable) runLoading(clock, behind(stored.queue, compute), guarded(), () => done(result))
       else clock.after(0, () => done(new Error('the log cannot be flushed')))
     })
   }

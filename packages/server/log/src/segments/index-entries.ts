@@ -48,7 +48,7 @@ export class IndexEntries {
     return this.#maxEntries
   }
 
-  protected get isLoaded(): boolean {
+  get isLoaded(): boolean {
     return this.#entries !== undefined
   }
 

@@ -74,6 +74,13 @@ export class OffsetIndex extends IndexEntries {
     return slot === entries.count ? undefined : this.#baseOffset + entries.key(slot)
   }
 
+  /** Where the first indexed batch behind `position` begins. */
+  positionAfter(position: number): number | undefined {
+    const entries = this.loaded()
+    const slot = entries.countBelowValue(position + 1)
+    return slot === entries.count ? undefined : entries.value(slot)
+  }
+
   truncateTo(offset: number): void {
     const relative = offset - this.#baseOffset
     const entries = this.loaded()

@@ -68,14 +68,18 @@ test('a slice names its range of the file, unless it is empty', () => {
   })
 })
 
-test('a read that stalls makes its segment cold, but for large slices the system decides', () => {
+test('a read that stalls makes its segment cold, unless the system reports what is cached', () => {
   const world = new LogWorld()
+  const report = (isCached: boolean): void => {
+    for (const file of world.disk.openFiles) Object.assign(file, { isCached: () => isCached })
+  }
   world.append({ values: ['value'] })
   world.volume.fault = () => void (world.clock.timeMs += 10)
   readRecords(world).bytes()
-  for (const file of world.disk.openFiles) Object.assign(file, { isCached: () => true })
   assert.equal(readRecords(world).hot, false)
-  world.append({ values: ['v'.repeat(70_000)] })
-  readRecords(world).bytes()
+  report(true)
   assert.equal(readRecords(world).hot, true)
+  world.append({ values: ['v'.repeat(70_000)] })
+  report(false)
+  assert.equal(readRecords(world).hot, false)
 })

@@ -30,7 +30,7 @@ export class SegmentSlice implements RecordsSlice {
   }
 
   get hot(): boolean {
-    return this.isCached ?? this.#segment.heat.isHot
+    return this.isCached ?? this.#segment.isWarm(this.#position, this.sizeBytes)
   }
 
   /** Undefined if the slice is small, or the system does not report it. */
@@ -86,6 +86,7 @@ export class SegmentSlice implements RecordsSlice {
   fileRange(): FileRange | undefined {
     if (this.sizeBytes === 0) return undefined
     const { file, heat } = this.#segment
+    if (file.get().isWritten?.(this.#position, this.sizeBytes) === false) return undefined
     return {
       file: file.get(),
       position: this.#position,

@@ -54,6 +54,11 @@ export class SegmentFile implements FileHolder {
     return (this.#file ??= this.#openFiles.open(this, this.path, true))
   }
 
+  /** Undefined if the file is not open, or the system does not report it. */
+  isCached(position: number, length: number): boolean | undefined {
+    return this.#file?.isCached?.(position, length)
+  }
+
   sizeOnDisk(): number {
     return this.#file === undefined
       ? (this.#disk.stat(this.path)?.sizeBytes ?? 0)
@@ -78,7 +83,8 @@ export class SegmentFile implements FileHolder {
 
   /** Syncs are queued, since each holds a descriptor. */
   sync(done: (error: DiskError | undefined) => void): void {
-    this.#openFiles.whenSyncing((over) => {
+    const { path } = this.#folder
+    this.#openFiles.whenSyncing(path.slice(0, path.lastIndexOf('/')), (over) => {
       // Deleted, or no longer ours: no reader waits for its bytes.
       if (this.#isClosed) {
         over()

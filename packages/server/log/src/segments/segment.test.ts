@@ -5,6 +5,7 @@ import { MemoryDisk } from '@samsa/sim'
 import fc from 'fast-check'
 import { buildTestBatch } from '../../test/log-world.ts'
 import { OpenFiles } from '../files/open-files.ts'
+import { NO_QUEUE } from '../queue/queue-api.ts'
 import { Segment } from './segment.ts'
 import type { SegmentHome } from './segment.ts'
 
@@ -65,6 +66,7 @@ class Model {
       disk: this.disk,
       openFiles,
       folder: { path: '/log' },
+      queue: NO_QUEUE,
       written: { total: 0 },
       monotonicMs: () => 0,
     }

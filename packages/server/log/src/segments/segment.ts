@@ -1,6 +1,7 @@
 import { DiskError, isPassing } from '@samsa/ports'
 import type { Disk } from '@samsa/ports'
 import { batchHeader } from '@samsa/protocol'
+import { unlessThrown } from '@samsa/stdx'
 import {
   OFFSET_INDEX_SUFFIX,
   offsetName,
@@ -17,6 +18,7 @@ import { ReadHeat } from './read-heat.ts'
 import type { WrittenBytes } from './read-heat.ts'
 import { SegmentFile } from './segment-file.ts'
 import type { OpenFiles } from '../files/open-files.ts'
+import type { DirectoryQueue } from '../queue/queue-api.ts'
 import { TimeIndex } from './time-index.ts'
 import type { TimestampOffset } from './time-index.ts'
 import { TransactionIndex } from './transaction-index.ts'
@@ -27,12 +29,15 @@ import type { SequenceBounds } from '../integrity/batch-sequence.ts'
  * offset index.
  */
 const ENTRIES_PER_WRITE = 512
+/** Readers this near to the end do not ask the system, which costs as much as their read. */
+const TAIL_BYTES = 64 * 1024
 
 /**
  * Where the segments of one log live; shared by them, so that a rename of the folder reaches all.
  */
 export interface SegmentHome {
   readonly disk: Disk
+  readonly queue: DirectoryQueue
   readonly openFiles: OpenFiles
   readonly folder: { readonly path: string }
   readonly written: WrittenBytes
@@ -232,6 +237,14 @@ export class Segment {
     return this.#home.monotonicMs()
   }
 
+  /** Whether a range is probably in the page cache. */
+  isWarm(position: number, length: number): boolean {
+    const isHot = this.heat.isHot(position)
+    const left = this.sizeBytes - position
+    if (left <= 0 || (isHot && left < TAIL_BYTES)) return true
+    return this.file.isCached(position, Math.min(length, left)) ?? isHot
+  }
+
   get hasFiles(): boolean {
     return !this.#isNew
   }
@@ -250,7 +263,7 @@ export class Segment {
     if (!this.#indexesHaveRoom) this.#makeRoom()
     this.file.get().write([bytes], this.sizeBytes)
     this.isDirty = true
-    this.heat.wrote(bytes.length)
+    this.heat.wrote(this.sizeBytes, bytes.length)
     this.#noteBatches(bytes, indexIntervalBytes)
   }
 
@@ -331,6 +344,12 @@ export class Segment {
 
   get modifiedMs(): number {
     return this.#home.disk.stat(this.file.path)?.modifiedMs ?? 0
+  }
+
+  /** Notes the time of the last write of a sealed segment. Without it, its reads are checked. */
+  noteClosed(): void {
+    const isUntouched = !this.file.isClosed && (this.#health?.damage.length ?? 0) === 0
+    if (isUntouched) this.health.closedModifiedMs = unlessThrown(() => this.modifiedMs)
   }
 
   /** How long this segment has been filling, by record time where records have it. */

@@ -81,7 +81,7 @@ export class SegmentedLog {
     if (active.baseOffset === base && active.sizeBytes === 0) this.removeNow(active)
     else {
       active.seal()
-      if (this.home.checks !== undefined) active.health.closedModifiedMs = active.modifiedMs
+      if (this.home.checks !== undefined) this.home.queue.whenDone(() => active.noteClosed())
     }
     const segment = this.createSegment(base, nowMs)
     this.segments.add(segment)

@@ -2,6 +2,7 @@ import { DiskError, isPassing } from '@samsa/ports'
 import type { Logger, Timer } from '@samsa/ports'
 import { REMOVAL_JOB } from '../files/file-removal.ts'
 import type { RemovalInput } from '../files/file-removal.ts'
+import { behind, NO_QUEUE } from '../queue/queue-api.ts'
 import type { LogDirectory } from './log-directory.ts'
 import type { LogStoreOptions } from '../log-store-api.ts'
 
@@ -34,9 +35,10 @@ export class DeferredWork {
   }
 
   remove(input: RemovalInput): void {
-    this.#world.compute.submit(REMOVAL_JOB, input, (error, failure) => {
-      const path = input.tree ?? input.files[0] ?? ''
-      const directory = this.#directories.find((candidate) => path.startsWith(`${candidate.path}/`))
+    const path = input.tree ?? input.files[0] ?? ''
+    const directory = this.#directories.find((candidate) => path.startsWith(`${candidate.path}/`))
+    const compute = behind(directory?.queue ?? NO_QUEUE, this.#world.compute)
+    compute.submit(REMOVAL_JOB, input, (error, failure) => {
       const isRemoved = failure === undefined && error === undefined
       if (directory === undefined || isRemoved) return
       if (failure?.failed === 'disk' && isPassing(failure))

@@ -7,7 +7,8 @@ import {
   TIME_INDEX_SUFFIX,
 } from '../files/file-name.ts'
 import type { StoredLog } from '../partition/stored-log.ts'
-import { runSliced } from './sliced-work.ts'
+import { runSliced, whileBusy } from './sliced-work.ts'
+import type { Steps } from './sliced-work.ts'
 
 /** The files that an empty partition has in Apache Kafka, beside `partition.metadata`. */
 const FIRST_FILES = [
@@ -39,11 +40,12 @@ export class FirstFiles {
     this.#clock.after(10, () => runSliced(this.#clock, this.#makeAll(), () => {}))
   }
 
-  *#makeAll(): Generator<void, void> {
+  *#makeAll(): Steps {
     this.#isScheduled = false
     const waiting = this.#waiting
     this.#waiting = []
     for (const log of waiting) {
+      yield* whileBusy(log.queue)
       this.#make(log)
       yield
     }

@@ -38,7 +38,7 @@ export function openDirectories(
 
 /**
  * The wanted directory for a new log, or else the online one with the fewest logs that is not the
- * path `except`.
+ * path `except`. A slow one comes last.
  */
 export function chooseDirectory(
   store: Pick<LogStore, 'logs'> & { readonly directories: readonly LogDirectory[] },
@@ -64,10 +64,12 @@ export function chooseDirectory(
   const cordoned = cordonedPaths?.()
   const free = online.filter(({ path }) => cordoned?.has(path) !== true)
   if (free.length === 0) return only
-  const counts = new Map(free.map(({ path }) => [path, 0]))
+  const sound = free.filter(({ queue }) => !queue.isSlow)
+  const candidates = sound.length > 0 ? sound : free
+  const counts = new Map(candidates.map(({ path }) => [path, 0]))
   for (const { directory } of store.logs())
     if (counts.has(directory)) counts.set(directory, (counts.get(directory) ?? 0) + 1)
-  return free.reduce((least, candidate) =>
+  return candidates.reduce((least, candidate) =>
     (counts.get(candidate.path) ?? 0) < (counts.get(least.path) ?? 0) ? candidate : least,
   )
 }

@@ -19,6 +19,7 @@ import {
   RECOVERY_POINT_FILE,
 } from '../files/offset-checkpoint.ts'
 import type { OffsetsByPartition, PartitionOffset } from '../files/offset-checkpoint.ts'
+import type { DirectoryQueue } from '../queue/queue-api.ts'
 import type { StoredLog } from '../partition/stored-log.ts'
 
 const LOCK_FILE = '.lock'
@@ -26,6 +27,7 @@ const LOCK_FILE = '.lock'
 /** One entry of `log.dirs`: its lock, its marks, its checkpoints, and whether it still works. */
 export class LogDirectory implements LogDirectoryState {
   readonly path: string
+  readonly queue: DirectoryQueue
   readonly names: FolderNames = { made: 0, synced: 0 }
   meta: MetaProperties | undefined
   error: DiskError | undefined
@@ -50,10 +52,12 @@ export class LogDirectory implements LogDirectoryState {
   constructor(
     disk: Disk,
     path: string,
+    queue: DirectoryQueue,
     logger: Logger,
     onFailed: (directory: LogDirectory, error: DiskError) => void,
   ) {
     this.path = path
+    this.queue = queue
     this.#disk = disk
     this.#logger = logger
     const checkpoint = (name: string): OffsetCheckpoint =>

@@ -21,6 +21,8 @@ import type {
   LogStoreOptions,
 } from '../log-store-api.ts'
 import type { PartitionLog } from '../partition-log-api.ts'
+import { NO_QUEUE } from '../queue/queue-api.ts'
+import type { DirectoryQueue } from '../queue/queue-api.ts'
 import { openStoredLog } from '../partition/partition-opener.ts'
 import type { LogContext } from '../partition/partition-opener.ts'
 import { OpenFiles } from '../files/open-files.ts'
@@ -32,7 +34,8 @@ import { StoreLoader } from './store-loader.ts'
 import { StoreTasks } from './store-tasks.ts'
 import { DeferredWork } from './deferred-work.ts'
 import { chooseDirectory, openDirectories } from './log-directories.ts'
-import { closeStore } from './store-shutdown.ts'
+import { closeDirectory } from './store-shutdown.ts'
+import type { ClosingDirectory } from './store-shutdown.ts'
 
 const DEFAULT_FILE_DELETE_DELAY_MS = 60_000
 
@@ -53,6 +56,8 @@ class DirectoryLogStore implements LogStore {
   readonly #context: LogContext
   readonly #current = new Map<string, StoredLog>()
   readonly #future = new Map<string, StoredLog>()
+  /** Logs that a future one has replaced, until that has their name on its disk. */
+  readonly #leaving = new Map<string, StoredLog>()
   readonly #deferred: DeferredWork
   readonly #tasks: StoreTasks
   readonly compaction: StoreCompaction
@@ -70,8 +75,9 @@ class DirectoryLogStore implements LogStore {
     this.#options = options
     this.#logger = options.logging.logger('kafka.log.LogManager')
     const fail = (directory: LogDirectory, error: DiskError): void => this.#fail(directory, error)
+    const queueOf = (path: string): DirectoryQueue => options.queues?.of(path) ?? NO_QUEUE
     this.directories = options.directories.map(
-      (path) => new LogDirectory(disk, path, this.#logger, fail),
+      (path) => new LogDirectory(disk, path, queueOf(path), this.#logger, fail),
     )
     this.#deferred = new DeferredWork(options.world, this.directories, this.#logger, fail)
     openDirectories(this.directories, fail)
@@ -83,6 +89,7 @@ class DirectoryLogStore implements LogStore {
     this.#context = {
       integrity: options.checksReads === true ? this.integrity : undefined,
       disk,
+      queueOf,
       clock,
       logger: this.#logger,
       openFiles,
@@ -93,10 +100,7 @@ class DirectoryLogStore implements LogStore {
       producerIdExpirationMs: options.producerIdExpirationMs ?? (() => 86_400_000),
       maxTransactionTimeoutMs: options.maxTransactionTimeoutMs ?? 900_000,
       isVerificationEnabled: options.transactionVerificationEnabled ?? (() => true),
-      onFailed: (path, error) => {
-        const directory = this.directories.find((candidate) => candidate.path === path)
-        if (directory !== undefined) this.#fail(directory, error)
-      },
+      onFailed: (path, error) => this.fail(path, error),
       onFlush: options.onFlush ?? (() => {}),
       onCut: (log) => {
         this.compaction.wasCut(log)
@@ -112,7 +116,7 @@ class DirectoryLogStore implements LogStore {
       logger: options.logging.logger('kafka.log.LogCleaner'),
       directoryOf: (log) => this.#directoryOf(log),
       has: (name) => this.#current.has(name),
-      isMoving: (name) => this.#future.get(name)?.isOffline === false,
+      isMoving: (name) => this.#future.get(name)?.isOffline === false || this.#leaving.has(name),
     })
     this.#tasks = new StoreTasks(options, {
       logs: () => this.#storedLogs(),
@@ -253,34 +257,78 @@ class DirectoryLogStore implements LogStore {
     if (log === undefined) return false
     map.delete(name)
     this.compaction.forget(log)
+    this.#delete(log)
+    const leaving = future ? undefined : this.#leaving.get(name)
+    if (leaving !== undefined && this.#leaving.delete(name)) this.#delete(leaving)
+    return true
+  }
+
+  /** Does nothing the second time. */
+  #delete(log: StoredLog): void {
+    if (log.place.path.endsWith(DELETE_FOLDER_SUFFIX)) return
     this.#retire(log, DELETE_FOLDER_SUFFIX)
     this.#deferred.removeTreeLater(log.place.path, log.config.fileDeleteDelayMs)
-    return true
   }
 
   replaceCurrentWithFuture(topic: string, partition: number): boolean {
     const name = folderName(topic, partition)
+    const old = this.#current.get(name)
     const future = this.#future.get(name)
-    if (future === undefined || future.isOffline) return false
-    return this.#guard(future, () => {
-      const old = this.#current.get(name)
-      if (old !== undefined) this.compaction.moved(old, future)
-      this.deleteLog(topic, partition)
-      // The old name's removal must be durable before the new name appears, or recovery could find
-      // two current logs.
-      if (old !== undefined) this.#options.world.disk.syncDirectory(old.directory)
-      const path = `${future.directory}/${name}`
-      this.#options.world.disk.rename(future.place.path, path)
-      this.#options.world.disk.syncDirectory(future.directory)
-      future.place.path = path
-      future.place.isFuture = false
-      this.#future.delete(name)
-      this.#current.set(name, future)
-      this.#lowerCheckpoints(future)
-      this.#logger.info('Replaced the current log with the future one', {
-        partition: name,
-        directory: future.directory,
+    if (future === undefined || future.isOffline || this.#leaving.has(name)) return false
+    if (old !== undefined) {
+      if (!future.flushNow()) return false
+      this.compaction.moved(old, future)
+      old.stop()
+      this.#leaving.set(name, old)
+    }
+    future.place.isFuture = false
+    this.#future.delete(name)
+    this.#current.set(name, future)
+    const release = future.writes.hold()
+    const steps = this.#handOver(name, old, future)
+    const next = (error?: DiskError): void => {
+      // The partition may have been deleted meanwhile.
+      if (future.isOffline) return release(false)
+      const isSound = this.#guard(future, () => {
+        if (error !== undefined) throw error
+        const step = steps.next()
+        if (step.done === true) release(true)
+        else step.value.whenDone(next)
       })
+      if (!isSound) release(false)
+    }
+    next()
+    return !future.isOffline
+  }
+
+  /**
+   * Moves the name from one directory to the other, and yields the queue that must be done before
+   * each step. A crash leaves the old log, the future one alone, or the new one.
+   */
+  *#handOver(
+    name: string,
+    old: StoredLog | undefined,
+    future: StoredLog,
+  ): Generator<DirectoryQueue, void> {
+    const { disk } = this.#options.world
+    if (old !== undefined) {
+      yield future.queue
+      this.#delete(old)
+      // Otherwise recovery could find two current logs.
+      disk.syncDirectory(old.directory)
+      yield old.queue
+      this.#leaving.delete(name)
+      // A sync in the background would miss the files under their old paths.
+      future.flushNow()
+    }
+    const path = `${future.directory}/${name}`
+    disk.rename(future.place.path, path)
+    disk.syncDirectory(future.directory)
+    future.place.path = path
+    this.#lowerCheckpoints(future)
+    this.#logger.info('Replaced the current log with the future one', {
+      partition: name,
+      directory: future.directory,
     })
   }
 
@@ -295,7 +343,7 @@ class DirectoryLogStore implements LogStore {
 
   /** Closes the log and renames its folder, as its first step to deletion or as a stray. */
   #retire(log: StoredLog, suffix: string): void {
-    if (log.isOffline) return
+    if (this.#directoryOf(log)?.isOffline !== false) return
     log.stop()
     this.#guard(log, () => {
       const path = `${log.directory}/${markedFolderName(log.topic, log.partition, this.#options.world.random.bytes(16), suffix)}`
@@ -329,6 +377,11 @@ class DirectoryLogStore implements LogStore {
     }
   }
 
+  fail(path: string, error: DiskError): void {
+    const directory = this.directories.find((candidate) => candidate.path === path)
+    if (directory !== undefined) this.#fail(directory, error)
+  }
+
   deleteOldSegments(): void {
     this.#tasks.deleteOldSegments()
   }
@@ -341,21 +394,27 @@ class DirectoryLogStore implements LogStore {
     this.#deferred.stop()
     this.#stopLoading()
     const { clock, disk } = this.#context
-    const logs = [...this.#storedLogs()].filter(({ isOffline }) => !isOffline)
-    const fail = (directory: LogDirectory, error: DiskError): void => this.#fail(directory, error)
-    closeStore(
-      {
+    const online = [...this.#storedLogs()].filter(({ isOffline }) => !isOffline)
+    const { queues } = this.#options
+    let open = this.directories.length
+    for (const directory of this.directories) {
+      const { path } = directory
+      const closing: ClosingDirectory = {
         clock,
         disk,
-        directories: this.directories,
-        logs,
+        directory,
+        logs: online.filter((log) => log.directory === path),
         compaction: this.compaction,
-        wasLoaded: this.loaded,
-        fail,
-      },
-      brokerEpoch,
-      done,
-    )
+        // Before the load the old marks are still right. A log that is leaving was not flushed.
+        mayBeMarked: () =>
+          this.loaded && !this.#leaving.values().some((log) => log.directory === path),
+        whenWritten: (then) => (queues === undefined ? then() : queues.whenDone(path, then)),
+        fail: (error) => this.#fail(directory, error),
+      }
+      closeDirectory(closing, brokerEpoch, () => {
+        if (--open === 0) done()
+      })
+    }
   }
 
   #lowerCheckpoints(log: StoredLog): void {
@@ -367,7 +426,14 @@ class DirectoryLogStore implements LogStore {
   }
 
   #logsBeside(log: StoredLog): StoredLog[] {
-    return [...this.#current.values()].filter(({ directory }) => directory === log.directory)
+    return [...this.#checkpointed()].filter(({ directory }) => directory === log.directory)
+  }
+
+  /** The logs that a start after a crash may take for the current ones. */
+  *#checkpointed(): Generator<StoredLog, void> {
+    yield* this.#current.values()
+    for (const log of this.#leaving.values())
+      if (!log.place.path.endsWith(DELETE_FOLDER_SUFFIX)) yield log
   }
 
   *#storedLogs(): Generator<StoredLog, void> {
@@ -383,7 +449,7 @@ class DirectoryLogStore implements LogStore {
           (directory) => [directory.path, [directory, []]] as [string, [LogDirectory, StoredLog[]]],
         ),
     )
-    for (const log of this.#current.values()) byPath.get(log.directory)?.[1].push(log)
+    for (const log of this.#checkpointed()) byPath.get(log.directory)?.[1].push(log)
     return [...byPath.values()]
   }
 

@@ -8,33 +8,45 @@ import type { StoredLog } from '../partition/stored-log.ts'
 /** With at least this many logs in a directory, a stop syncs its volume instead of their files. */
 const MANY_LOGS = 64
 
-export interface ClosingStore {
+export interface ClosingDirectory {
   readonly clock: Clock
   readonly disk: Disk
-  readonly directories: readonly LogDirectory[]
-  /** The logs that are online. */
+  readonly directory: LogDirectory
+  /** Its logs that are online. */
   readonly logs: readonly StoredLog[]
   readonly compaction: StoreCompaction
-  readonly wasLoaded: boolean
-  readonly fail: (directory: LogDirectory, error: DiskError) => void
+  /** Whether it may get new checkpoints and the mark of a clean stop. */
+  readonly mayBeMarked: () => boolean
+  /** Calls back when nothing is queued for the directory. */
+  readonly whenWritten: (done: () => void) => void
+  readonly fail: (error: DiskError) => void
 }
 
 /**
- * A clean stop: flushes and closes the logs, writes the checkpoints and the marks of a clean stop,
- * and releases the locks.
+ * A clean stop of one directory, which waits for no other: flushes and closes the logs, writes the
+ * checkpoints and the mark of a clean stop, and releases the lock.
  */
-export function closeStore(store: ClosingStore, brokerEpoch: number, done: () => void): void {
-  const { clock, logs } = store
+export function closeDirectory(
+  closing: ClosingDirectory,
+  brokerEpoch: number,
+  done: () => void,
+): void {
+  const { clock, directory, logs } = closing
+  const release = (): void =>
+    closing.whenWritten(() => {
+      directory.release()
+      done()
+    })
   let flushing = logs.length + 2
   const oneFlushed = (): void => {
-    if (--flushing === 0) runSliced(clock, closeLogs(store, brokerEpoch), done)
+    if (--flushing === 0) runSliced(clock, closeLogs(closing, brokerEpoch), release)
   }
   const flushAll = (): void => {
     runSliced(
       clock,
       oneByOne(logs, (log) => log.flush(oneFlushed)),
       () => {
-        store.compaction.whenIdle(oneFlushed)
+        closing.compaction.whenIdle(directory.path, oneFlushed)
         oneFlushed()
       },
     )
@@ -42,54 +54,37 @@ export function closeStore(store: ClosingStore, brokerEpoch: number, done: () =>
   runSliced(
     clock,
     oneByOne(logs, (log) => log.settle()),
-    () => syncVolumes(store, flushAll),
+    () => syncVolume(closing, flushAll),
   )
 }
 
 /**
- * Syncs the whole volume of each directory with many logs. Syncing the files of ten thousand logs
- * one by one took a minute.
+ * Syncs the whole volume of a directory with many logs. Syncing the files of ten thousand logs one
+ * by one took a minute.
  */
-function syncVolumes({ disk, directories, logs }: ClosingStore, done: () => void): void {
-  const many = directories
-    .map((directory) => ({
-      directory,
-      own: logs.filter((log) => log.directory === directory.path),
-    }))
-    .filter(({ directory, own }) => !directory.isOffline && own.length >= MANY_LOGS)
-  let syncing = many.length + 1
-  const oneSynced = (): void => {
-    if (--syncing === 0) done()
-  }
-  for (const { directory, own } of many) {
-    disk.syncVolumeLater(directory.path, (error) => {
-      // After an error each log is flushed by itself, and it shows which file is concerned.
-      if (error === undefined) for (const log of own) log.flushQueue.volumeSynced()
-      oneSynced()
-    })
-  }
-  oneSynced()
+function syncVolume({ disk, directory, logs }: ClosingDirectory, done: () => void): void {
+  if (directory.isOffline || logs.length < MANY_LOGS) return done()
+  disk.syncVolumeLater(directory.path, (error) => {
+    // After an error each log is flushed by itself, and it shows which file is concerned.
+    if (error === undefined) for (const log of logs) log.flushQueue.volumeSynced()
+    done()
+  })
 }
 
 function* closeLogs(
-  { directories, logs, wasLoaded, fail }: ClosingStore,
+  { directory, logs, mayBeMarked, fail }: ClosingDirectory,
   brokerEpoch: number,
 ): Generator<void, void> {
-  const unflushed = new Set<string>()
+  let areFlushed = true
   for (const log of logs) {
-    if (!log.close()) unflushed.add(log.directory)
+    if (!log.close()) areFlushed = false
     yield
   }
-  for (const directory of directories) {
-    try {
-      // Without having been loaded, the old marks and checkpoints are still right.
-      const own = logs.filter((log) => log.directory === directory.path && !log.isFuture)
-      if (!directory.isOffline && wasLoaded && !unflushed.has(directory.path))
-        directory.finish(own, brokerEpoch)
-    } catch (error) {
-      if (!(error instanceof DiskError)) throw error
-      fail(directory, error)
-    }
-    directory.release()
+  const current = logs.filter(({ isFuture }) => !isFuture)
+  try {
+    if (!directory.isOffline && areFlushed && mayBeMarked()) directory.finish(current, brokerEpoch)
+  } catch (error) {
+    if (!(error instanceof DiskError)) throw error
+    fail(error)
   }
 }

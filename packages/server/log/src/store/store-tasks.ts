@@ -1,6 +1,7 @@
 import type { LogDirectory } from './log-directory.ts'
 import type { LogStoreOptions } from '../log-store-api.ts'
-import { runSliced } from './sliced-work.ts'
+import { runSliced, whileBusy } from './sliced-work.ts'
+import type { Steps } from './sliced-work.ts'
 import type { StoredLog } from '../partition/stored-log.ts'
 
 /** Nothing waits for the check for expired producers, and each request may wait for its turn. */
@@ -49,9 +50,12 @@ export class StoreTasks {
   deleteOldSegments(): void {
     const nowMs = this.#nowMs()
     const host = this.#host
-    function* steps(): Generator<void, void> {
+    function* steps(): Steps {
       for (const log of Array.from(host.logs())) {
-        if (!log.config.cleanupPolicy.includes('compact')) log.deleteOldSegments(nowMs)
+        yield* whileBusy(log.queue)
+        // Retention reads indexes. After a stall the next round does its work.
+        const isDue = !log.config.cleanupPolicy.includes('compact') && !log.queue.isStalled
+        if (isDue) log.deleteOldSegments(nowMs)
         yield
       }
     }
@@ -77,7 +81,8 @@ export class StoreTasks {
     if (to < logs.length) this.#host.later(0, () => this.#tidyIndexes(logs, to))
     for (const { log, isOffline } of logs.slice(from, to)) {
       if (isOffline) continue
-      log.active.writeIndexes()
+      // Recovery rebuilds these, so they need not hold up appends.
+      if (!log.home.queue.isBusy && !log.home.queue.isStalled) log.active.writeIndexes()
       for (const segment of log.segments.all()) if (segment !== log.active) segment.unloadIndexes()
     }
   }

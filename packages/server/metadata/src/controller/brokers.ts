@@ -19,7 +19,9 @@ import { isReservedDirectory } from '../image/directory-id.ts'
 import { because, makeRecord } from '../records/make-record.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
 import { ErrorCode, errorFields } from './api-error.ts'
+import { avoidAilingDisks } from './ailing-disks.ts'
 import type { ControllerState } from './controller-state.ts'
+import type { DiskReport } from './disk-reports.ts'
 import {
   cleanUpIncarnation,
   cordonDirectories,
@@ -161,7 +163,7 @@ const STATE_CHANGES = {
 export function heartbeat(
   state: ControllerState,
   context: ControllerContext,
-  request: BrokerHeartbeatRequest,
+  request: BrokerHeartbeatRequest & Partial<DiskReport>,
   nextOffset: number,
 ): ControllerResult<Input<typeof BrokerHeartbeatResponse>> {
   const { brokerId, brokerEpoch } = request
@@ -188,6 +190,11 @@ export function heartbeat(
     pushAll(records, takeDirectoriesOffline(state, brokerId, brokerEpoch, request.offlineLogDirs))
   if (metadataVersionSupports.cordonedDirectories(metadataVersion))
     pushAll(records, cordonDirectories(state, brokerId, brokerEpoch, request.cordonedLogDirs))
+  // Two changes of one partition cannot be decided together.
+  if (after === 'UNFENCED' && records.length === 0) {
+    const { slowLogDirs = [], hungLogDirs = [] } = request
+    pushAll(records, avoidAilingDisks(state, brokerId, { slowLogDirs, hungLogDirs }))
+  }
   if (after === 'CONTROLLED_SHUTDOWN')
     state.heartbeats.startControlledShutdown(brokerId, nextOffset + records.length - 1)
   // The next process of the broker need not wait until this session expires.

@@ -14,6 +14,7 @@ import { machinesOf } from '../placement/machines.ts'
 import type { UsableBroker } from '../placement/striped-replica-placer.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
 import { BrokerHeartbeats } from './broker-heartbeats.ts'
+import { DiskReports } from './disk-reports.ts'
 import type { ControllerOptions } from './types.ts'
 import { ELR_FEATURE } from '../features/feature.ts'
 
@@ -27,6 +28,7 @@ export class ControllerState {
   readonly options: ControllerOptions
   /** Reset each time this controller becomes active. */
   heartbeats: BrokerHeartbeats
+  disks = new DiskReports()
   /**
    * The offset of each broker's RegisterBrokerRecord. The broker must have read it before it is
    * unfenced.
@@ -84,6 +86,7 @@ export class ControllerState {
   load(image: MetadataImage): void {
     this.#image = image
     this.heartbeats = newHeartbeats(this.options)
+    this.disks = new DiskReports()
     this.#aclKeys = new Set(Array.from(image.acls.values(), aclKey))
     this.#collisions = new Map()
     for (const topic of image.topics.byId.values()) this.#trackCollision(topic.name, true)

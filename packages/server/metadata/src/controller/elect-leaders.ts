@@ -119,6 +119,7 @@ export function balanceLeaders(state: ControllerState): MetadataRecord[] {
     (partition) => partition.leader !== preferredReplica(partition),
   )) {
     if (records.length >= MAX_ELECTIONS) break
+    if (state.disks.isSlow(ref.partition, preferredReplica(ref.partition))) continue
     const record = changePartition(ref.partition, partitionContext(state, ref), {
       election: 'preferred',
     })

@@ -278,14 +278,13 @@ export class QuorumHost {
           leaderChanged = true
           break
         case 'send':
-          this.#connections.send(effect.to, effect.request, (response, isRejected) => {
-            if (isFromLeader(response)) this.#contactMs = this.#options.world.clock.monotonicMs()
-            this.#step((member) => member.onResponse(this.now(), effect.id, response, isRejected))
-          })
+          this.#whenDurable(() => this.#send(effect))
           break
         case 'reply':
-          this.#replies.get(effect.to)?.(effect.reply)
-          this.#replies.delete(effect.to)
+          this.#whenDurable(() => {
+            this.#replies.get(effect.to)?.(effect.reply)
+            this.#replies.delete(effect.to)
+          })
           break
         case 'committed':
         case 'snapshot':
@@ -293,6 +292,23 @@ export class QuorumHost {
       }
     }
     if (leaderChanged) for (const listener of this.#leaderListeners) listener()
+  }
+
+  /**
+   * The quorum takes its vote, its epoch and its snapshots for durable when it has written them.
+   * Their flushes may still be in the queue, so no other node may hear of them before.
+   */
+  #whenDurable(tell: () => void): void {
+    const { queue } = this.#options.metadataLog.log
+    queue.whenDone((error) => error === undefined && tell(), queue.lastFlush)
+  }
+
+  #send({ id, to, request }: Extract<RaftEffect, { do: 'send' }>): void {
+    if (this.#stopped) return
+    this.#connections.send(to, request, (response, isRejected) => {
+      if (isFromLeader(response)) this.#contactMs = this.#options.world.clock.monotonicMs()
+      this.#step((member) => member.onResponse(this.now(), id, response, isRejected))
+    })
   }
 
   #flush(endOffset: number): void {

@@ -7,13 +7,14 @@ import type { ControllerChannels } from './controller-channels.ts'
 import { BrokerLifecycle } from '../../lifecycle/broker-lifecycle.ts'
 import { cordonedDirectoryIds } from '../../replicas/partitions/cordoned-directories.ts'
 import type { FailureWitness } from '../../replicas/replication/failure-witness.ts'
+import type { DiskState } from '../../storage/disks/directory-health.ts'
 import { previousBrokerEpoch } from '../start/open-logs.ts'
 import type { RoleOptions, SharedContext } from '../shared-context.ts'
 
 /** The lifecycle of this broker, with the listeners, features and directories that it registers. */
 export function createLifecycle(
   options: RoleOptions,
-  { metadata, advertise, fatal }: SharedContext,
+  { metadata, disks, advertise, fatal }: SharedContext,
   store: LogStore,
   channels: ControllerChannels,
   clusterId: string,
@@ -62,6 +63,15 @@ export function createLifecycle(
         .filter((directory) => directory.isOffline)
         .map((directory) => directory.directoryId),
     cordonedLogDirs: () => cordonedDirectoryIds(config, store, metadata.image),
+    ailingLogDirs: () => {
+      const idsOf = (...states: DiskState[]): string[] =>
+        store.directories
+          .filter(({ path }) => states.includes(disks.stateOf(path)))
+          .map(({ directoryId }) => directoryId)
+      return config.current.get('log.dir.slow.move.leaders')
+        ? { slowLogDirs: idsOf('ailing', 'hung'), hungLogDirs: idsOf('hung') }
+        : { slowLogDirs: [], hungLogDirs: [] }
+    },
     refusingBrokers: () => witness.refusingBrokers,
     fatal: (message) => fatal(new Error(message)),
   })

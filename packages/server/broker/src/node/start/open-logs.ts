@@ -5,6 +5,7 @@ import type { MetricRegistry } from '@samsa/metrics'
 import type { DiskError, LoggerLevels, World } from '@samsa/ports'
 import type { MetadataView } from '../../base/metadata-view.ts'
 import { cordonedPaths } from '../../replicas/partitions/cordoned-directories.ts'
+import type { NodeDisks } from '../../storage/disks/node-disks.ts'
 
 export interface LogsContext {
   readonly world: World
@@ -16,12 +17,14 @@ export interface LogsContext {
 /** Locks the log directories and reads their properties. Their logs are loaded later. */
 export function openLogs(
   { world, config, logging, registry }: LogsContext,
+  queues: NodeDisks,
   onDirectoryFailed: (directory: LogDirectoryState, error: DiskError) => void,
 ): LogStore {
   const { static: fixed } = config
   const flushTime = registry.histogram('kafka.log:type=LogFlushStats,name=LogFlushRateAndTimeMs')
   return openLogStore({
     world,
+    queues,
     logging,
     directories: fixed.logDirs,
     cordoned: () => cordonedPaths(config),

@@ -12,11 +12,16 @@ import type { NodeHooks } from '../node-hooks.ts'
 import { ChangeLog } from '../../controller/change-log.ts'
 import { ControllerHost } from '../../controller/controller-host.ts'
 import { markClosed, markInUse, wasClosedCleanly } from '../../controller/quorum/metadata-in-use.ts'
-import { MetadataLog, metadataLogConfig } from '../../controller/quorum/metadata-log.ts'
+import {
+  METADATA_FOLDER,
+  MetadataLog,
+  metadataLogConfig,
+} from '../../controller/quorum/metadata-log.ts'
 import { QuorumHost } from '../../controller/quorum/quorum-host.ts'
 import { NodeStartError } from '../../base/node-start-error.ts'
 import type { HeapGuard } from '../../base/heap-guard.ts'
 import type { NodeHealth } from '../../base/node-health.ts'
+import type { NodeDisks } from '../../storage/disks/node-disks.ts'
 
 export interface QuorumContext {
   readonly world: World
@@ -26,6 +31,7 @@ export interface QuorumContext {
   readonly logging: LoggerLevels
   readonly hooks: NodeHooks
   readonly store: LogStore
+  readonly disks: NodeDisks
   readonly health: NodeHealth
   readonly heap: HeapGuard
   readonly clusterId: string
@@ -71,6 +77,7 @@ export function openQuorum(context: QuorumContext, owned: Disposables): OpenQuor
   const wasCleanShutdown = wasClosedCleanly(world.disk, store, fixed.metadataLogDir)
   const metadataLog = new MetadataLog({
     disk: world.disk,
+    queue: context.disks.of(`${fixed.metadataLogDir}/${METADATA_FOLDER}`),
     clock: world.clock,
     logger: logging.logger('kafka.raft.KafkaMetadataLog'),
     directory: fixed.metadataLogDir,

@@ -1,7 +1,13 @@
 import { CLUSTER_NAME } from '@samsa/auth'
 import type { Access } from '@samsa/auth'
 import { BEING_REPAIRED } from '@samsa/log'
-import type { AbortedTransaction, Isolation, PartitionLog, RecordsSlice } from '@samsa/log'
+import type {
+  AbortedTransaction,
+  ColdStart,
+  Isolation,
+  PartitionLog,
+  RecordsSlice,
+} from '@samsa/log'
 import { ZERO_UUID } from '@samsa/protocol'
 import { divergingEpoch } from '@samsa/replication'
 import type { EpochEnd } from '@samsa/replication'
@@ -74,6 +80,8 @@ export interface PartitionRead {
    * be read again when it resolves.
    */
   readonly remote?: true | Promise<void>
+  /** It has no records yet, because finding them would wait for the disk. */
+  readonly coldStart?: ColdStart
 }
 
 const NO_EPOCH = -1
@@ -129,8 +137,11 @@ class Reading {
     if (read.remote !== undefined)
       this.#remoteBytesLeft -=
         read.remote === true ? bytes : Math.max(maxBytes, REMOTE_BYTES_PER_FETCH / 8)
-    if (bytes > 0) this.#minOneMessage = false
-    this.#bytesLeft = Math.max(0, this.#bytesLeft - bytes)
+    // The same for reads that are about to follow.
+    const expected =
+      read.coldStart?.isLate === false ? Math.min(read.coldStart.sizeBytes, maxBytes) : 0
+    if (bytes + expected > 0) this.#minOneMessage = false
+    this.#bytesLeft = Math.max(0, this.#bytesLeft - bytes - expected)
     this.reads[at] = read
   }
 
@@ -242,6 +253,12 @@ function readPartition(
       minOneMessage && remoteBytesLeft > 0,
     )
   }
+  const hasRecords = fetchOffset < log[END_OF[parameters.isolation]]
+  const coldStart =
+    hasRecords && (maxBytes > 0 || minOneMessage)
+      ? log.warmUp(fetchOffset, () => partition.disturb())
+      : undefined
+  if (coldStart !== undefined) return { ...empty(target, partition, log), coldStart }
   const outcome = log.read(fetchOffset, maxBytes, {
     isolation: parameters.isolation,
     minOneMessage,
@@ -252,9 +269,7 @@ function readPartition(
   if (outcome === BEING_REPAIRED) return empty(target, partition, log)
   if (!('records' in outcome)) return failed(target, partition, outcome.errorCode)
   // As in Kafka, a negative limit is an error only if there are records to read.
-  if (maxBytes < 0 && fetchOffset < log[END_OF[parameters.isolation]]) {
-    return failed(target, partition, code.UNKNOWN_SERVER_ERROR)
-  }
+  if (maxBytes < 0 && hasRecords) return failed(target, partition, code.UNKNOWN_SERVER_ERROR)
   if (follower?.isNoted === false && !noteFetch(partition, log, target, follower)) {
     return failed(target, partition, code.NOT_LEADER_OR_FOLLOWER)
   }

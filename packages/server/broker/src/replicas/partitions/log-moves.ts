@@ -9,6 +9,7 @@ import type { Partition } from './partition.ts'
 /** The bytes that are copied in one turn, so that a move does not block the event loop. */
 const SLICE_BYTES = 1024 * 1024
 const RETRY_MS = 100
+const TO_THE_END = { isolation: 'logEnd', minOneMessage: true } as const
 
 /**
  * Moves replicas between log directories (KIP-113, Kafka's ReplicaAlterLogDirsThread). Copies the
@@ -99,6 +100,13 @@ export class LogMoves {
 
   /** Copies the next slice. `isDurable`: all records except the newest ones were flushed. */
   #step(partition: Partition, future: PartitionLog, isDurable = false): void {
+    const { log } = partition
+    const copy = (): void => this.#copy(partition, future, isDurable)
+    if (log === undefined || this.#throttle.isExceeded()) copy()
+    else warmUp(log, future.logEndOffset, copy)
+  }
+
+  #copy(partition: Partition, future: PartitionLog, isDurable: boolean): void {
     if (this.#stopped || this.#moving.get(partition) !== future) return
     const current = partition.log
     if (current === undefined || current.isOffline || future.isOffline) {
@@ -107,7 +115,9 @@ export class LogMoves {
     }
     const hasCopied = !this.#throttle.isExceeded() && this.#copySlice(partition, current, future)
     if (!hasCopied || future.logEndOffset < current.logEndOffset) {
-      this.#clock.after(hasCopied ? 0 : RETRY_MS, () => this.#step(partition, future, isDurable))
+      future.whenWritten(() =>
+        this.#clock.after(hasCopied ? 0 : RETRY_MS, () => this.#step(partition, future, isDurable)),
+      )
       return
     }
     // The old log will be deleted, so the future log must be durable first. Most of it is flushed
@@ -120,14 +130,10 @@ export class LogMoves {
       return
     }
     // Writes that wait for a flush of the old log would fail with it.
-    if (partition.isLeader && !partition.leader.isAcknowledged(current.logEndOffset, 1)) {
+    if (partition.leader.awaitsFlush) {
       current.whenFlushed(current.logEndOffset, () =>
         this.#clock.after(0, () => this.#step(partition, future, true)),
       )
-      return
-    }
-    if (!future.flushNow()) {
-      this.#moving.delete(partition)
       return
     }
     this.#finish(partition, current, future)
@@ -140,10 +146,7 @@ export class LogMoves {
   #copySlice(partition: Partition, current: PartitionLog, future: PartitionLog): boolean {
     if (!isPrefix(future, current)) future.truncateTo(future.highWatermark)
     if (!isPrefix(future, current) && !restart(future, current)) return false
-    const read = current.read(future.logEndOffset, SLICE_BYTES, {
-      isolation: 'logEnd',
-      minOneMessage: true,
-    })
+    const read = current.read(future.logEndOffset, SLICE_BYTES, TO_THE_END)
     if (!('records' in read)) return false
     const records = read.records.bytes()
     if (records.byteLength > 0) {
@@ -172,7 +175,11 @@ export class LogMoves {
     if (partition.isLeader && future.latestEpoch < partition.leaderEpoch)
       future.assignEpochStartOffset(partition.leaderEpoch, future.logEndOffset)
     future.maybeIncrementLogStartOffset(current.logStartOffset, 'leader offset increment')
-    if (!this.#store.replaceCurrentWithFuture(partition.topic, partition.index)) return
+    if (!this.#store.replaceCurrentWithFuture(partition.topic, partition.index)) {
+      // The last move of this replica may still be renaming folders.
+      if (!future.isOffline) this.#clock.after(RETRY_MS, () => this.resume(partition))
+      return
+    }
     partition.log = this.#store.log(partition.topic, partition.index)
     this.#logger.info('moved a replica to another directory', {
       partition: partition.name,
@@ -181,6 +188,15 @@ export class LogMoves {
     this.#moved(partition)
     partition.disturb()
   }
+}
+
+/** Has a thread read a slice into the page cache. Calls back at once if it is there. */
+function warmUp(log: PartitionLog, offset: number, done: () => void): void {
+  const start = log.warmUp(offset)
+  if (start !== undefined) return start.whenDone(() => warmUp(log, offset, done))
+  const read = log.read(offset, SLICE_BYTES, TO_THE_END)
+  if (!('records' in read) || read.records.hot) return done()
+  read.records.readCold(Buffer.allocUnsafe(read.records.sizeBytes), 0, done)
 }
 
 /** Lets the future log begin where the current one begins on its disk. False if a disk fails. */

@@ -26,6 +26,7 @@ import { Partition } from './partition.ts'
  */
 const MANY_PARTITIONS = 64
 const REOPEN_MS = 1000
+const BUSY_MS = 1
 
 export interface PartitionApplierOptions {
   readonly turnContext: TurnContext
@@ -48,7 +49,7 @@ export interface PartitionApplierOptions {
  */
 export class PartitionApplier {
   readonly #options: PartitionApplierOptions
-  #unopened: Partition[] = []
+  readonly #unopened = new Set<Partition>()
   /** Removed replicas whose logs still exist, by name. */
   readonly #undeleted = new Map<string, Partition>()
   #isDeleting = false
@@ -71,7 +72,7 @@ export class PartitionApplier {
 
   /** Stops creating logs. The next start creates the remaining ones. */
   stop(): void {
-    this.#unopened = []
+    this.#unopened.clear()
     this.#isStopped = true
     // The next start would keep these logs as strays.
     for (const name of this.#undeleted.keys()) this.#deleteLog(name)
@@ -100,9 +101,7 @@ export class PartitionApplier {
       const name = key.startsWith(TOPIC_PREFIX) ? key.slice(TOPIC_PREFIX.length) : undefined
       if (name !== undefined) this.#reconfigure(image, name)
     }
-    if (this.#isDeleting || this.#undeleted.size === 0) return
-    this.#isDeleting = true
-    inTurns(this.#options.turnContext, this.#deleteAll(), () => (this.#isDeleting = false))
+    if (!this.#isDeleting) this.#deleteInTurns()
   }
 
   /** Updates the configurations of all topics, because the defaults of the broker have changed. */
@@ -196,12 +195,32 @@ export class PartitionApplier {
     }
     partitions.setLeader(partition, registration.leader === nodeId)
     partition.openLater(open)
-    this.#unopened.push(partition)
+    this.#unopened.add(partition)
     if (this.#isOpening) return
     this.#isOpening = true
-    turnContext.world.clock.after(0, () =>
-      inTurns(turnContext, this.#openAll(), () => (this.#isOpening = false)),
-    )
+    turnContext.world.clock.after(0, () => this.#openInTurns())
+  }
+
+  #openInTurns(): void {
+    const { turnContext } = this.#options
+    inTurns(turnContext, this.#openAll(), () => {
+      this.#isOpening = this.#unopened.size > 0
+      if (this.#isOpening) turnContext.world.clock.after(BUSY_MS, () => this.#openInTurns())
+    })
+  }
+
+  #deleteInTurns(): void {
+    const { turnContext } = this.#options
+    this.#isDeleting = true
+    inTurns(turnContext, this.#deleteAll(), () => {
+      this.#isDeleting = this.#undeleted.size > 0
+      if (this.#isDeleting) turnContext.world.clock.after(BUSY_MS, () => this.#deleteInTurns())
+    })
+  }
+
+  /** Appends would queue behind a long row of new or deleted folders. */
+  get #isDiskBusy(): boolean {
+    return this.#options.store.directories.some(({ queue }) => queue.isBusy)
   }
 
   /**
@@ -209,14 +228,12 @@ export class PartitionApplier {
    * not wait for a thousand folders.
    */
   *#openAll(): Generator<void, void> {
-    while (this.#unopened.length > 0) {
-      const unopened = this.#unopened
-      this.#unopened = []
-      for (const partition of unopened) {
-        if (this.#isStopped) return
-        partition.openNow()
-        yield
-      }
+    for (const partition of this.#unopened) {
+      if (this.#isStopped) return this.#unopened.clear()
+      if (this.#isDiskBusy) return
+      this.#unopened.delete(partition)
+      partition.openNow()
+      yield
     }
   }
 
@@ -323,10 +340,11 @@ export class PartitionApplier {
 
   /** Deletes the logs of removed replicas: a few at once, and thousands in several turns. */
   *#deleteAll(): Generator<void, void> {
-    let count = 0
     for (const name of this.#undeleted.keys()) {
+      const areMany = this.#undeleted.size > MANY_PARTITIONS
+      if (areMany && this.#isDiskBusy) return
       this.#deleteLog(name)
-      if (++count > MANY_PARTITIONS) yield
+      if (areMany) yield
     }
   }
 

@@ -50,8 +50,8 @@ export class PartitionLeader {
   readonly #partition: Partition
   readonly #dependencies: LeaderDependencies
   /**
-   * The end of the records that are as durable as `flush.messages` requires; -1 until this replica
-   * leads.
+   * The end of the records that are written, and as durable as `flush.messages` requires; -1 until
+   * this replica leads.
    */
   #safeEndOffset = -1
   /**
@@ -65,6 +65,7 @@ export class PartitionLeader {
   #localWaiters: CommitWaiters | undefined
   #replicas: LedReplicas | undefined
   #resignations = 0
+  #flushes = 0
   #rejectedSequences: RejectedSequences | undefined
 
   constructor(partition: Partition, dependencies: LeaderDependencies) {
@@ -91,7 +92,12 @@ export class PartitionLeader {
       this.#replicas ??= this.#dependencies.isrUpdates.begin(this.#partition)
       this.#replicas.assign(log)
     } else this.#endReplication()
-    this.#moveHighWatermark(log, this.#safeEndOffset < 0 ? logEndOffset : this.#safeEndOffset)
+    if (this.#safeEndOffset >= 0) this.#moveHighWatermark(log, this.#safeEndOffset)
+    else if (log.isWritten) this.#moveHighWatermark(log, logEndOffset)
+    else {
+      this.#moveHighWatermark(log, log.highWatermark)
+      this.#commitOnceSafe(log, logEndOffset, false)
+    }
   }
 
   /**
@@ -126,6 +132,9 @@ export class PartitionLeader {
     this.countRequest()
     const log = this.#writableLog(options.leaderEpoch, -1)
     if (typeof log === 'number') return this.#reject(log, records)
+    // Unlike a storage error, this one makes the clients of a coordinator try again here.
+    if (log.queue.isFull && log.queue.isStalled)
+      return this.#reject(code.NOT_ENOUGH_REPLICAS, records)
     return this.#appended(log, log.append(records, options), records)
   }
 
@@ -145,7 +154,8 @@ export class PartitionLeader {
     if (this.#partition.mirrorLink !== undefined) return this.#rejectAtMirror(log, records)
     if (isBeingRestored(log))
       return this.#rejectForNow(code.NOT_ENOUGH_REPLICAS, records, options, BEING_RESTORED)
-    if (this.#partition.remote?.isOutOfSpace === true)
+    const isClogged = log.queue.isFull && log.queue.isStalled
+    if (isClogged || this.#partition.remote?.isOutOfSpace === true)
       return this.#rejectForNow(code.KAFKA_STORAGE_ERROR, records, options)
     const earlier = this.#rejectedSequences?.before(records, options.nowMs)
     if (earlier?.wasFirst === true) return this.#rejectForNow(earlier.errorCode, records, options)
@@ -256,6 +266,11 @@ export class PartitionLeader {
     return (this.#waiters?.size ?? 0) + (this.#localWaiters?.size ?? 0)
   }
 
+  /** Whether appends wait for a flush, which only the present log can complete. */
+  get awaitsFlush(): boolean {
+    return this.#flushes > 0
+  }
+
   countRequest(): void {
     this.#partition.meters.produceRequests.count++
     this.#dependencies.allMeters.produceRequests.count++
@@ -336,33 +351,40 @@ export class PartitionLeader {
     // A repeated batch may still wait for its flush, or need another one because the first one
     // failed.
     const needsFlush = outcome.awaitsFlush || (outcome.duplicate && endOffset > this.#safeEndOffset)
-    if (needsFlush) this.#commitOnceFlushed(log, endOffset)
+    if (needsFlush || !log.isWritten) this.#commitOnceSafe(log, endOffset, needsFlush)
     else this.#moveHighWatermark(log, endOffset)
     return outcome
   }
 
   /**
-   * Advances the high watermark only after the flush, so that consumers and producers do not see
-   * the batch before it is durable.
+   * Advances the high watermark only after the write or the flush, so that consumers and producers
+   * do not see a batch that a kill or a loss of power could remove.
    */
-  #commitOnceFlushed(log: PartitionLog, endOffset: number): void {
+  #commitOnceSafe(log: PartitionLog, endOffset: number, needsFlush: boolean): void {
     this.#lostEndOffset = -1
     const resignations = this.#resignations
-    log.whenFlushed(endOffset, (isDurable) => {
+    const ended = (isSafe: boolean): void => {
+      if (needsFlush) this.#flushes--
       // The high watermark of a follower is its leader's, and the batch may have been truncated
       // since.
       if (resignations !== this.#resignations) return
+      // The replica may have moved to another directory, with this batch.
+      const current = this.#partition.log ?? log
       this.#dependencies.turn.run(() => {
-        if (isDurable) {
+        if (isSafe && !current.isOffline) {
           // One flush covers many batches. All of them are committed in this turn.
-          this.#moveHighWatermark(log, Math.max(endOffset, log.recoveryPoint))
+          this.#moveHighWatermark(current, Math.max(endOffset, needsFlush ? log.recoveryPoint : 0))
           return
         }
         this.#lostEndOffset = endOffset
         this.#waiters?.lost(endOffset, code.KAFKA_STORAGE_ERROR)
         this.#localWaiters?.lost(endOffset, code.KAFKA_STORAGE_ERROR)
       })
-    })
+    }
+    if (needsFlush) this.#flushes++
+    log.whenWritten((isWritten) =>
+      isWritten && needsFlush ? log.whenFlushed(endOffset, ended) : ended(isWritten),
+    )
   }
 
   /**

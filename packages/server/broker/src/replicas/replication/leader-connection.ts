@@ -37,6 +37,8 @@ const REPLICA_STATE_VERSION = 15
 /** How long a new partition waits for the response to a fetch that was sent without it. */
 const PATIENCE_MS = 20
 const FLUSH_RETRY_MS = 50
+/** How long the partitions of sound disks wait for those of a slow one. */
+const DISK_PATIENCE_MS = 100
 
 /**
  * Replicates partitions from one leader over one connection, one request at a time: the sockets and
@@ -80,6 +82,10 @@ export class LeaderConnection {
 
   unfollow(topicId: string, index: number): void {
     this.#fetcher.unfollow(topicId, index)
+  }
+
+  review(): void {
+    this.#fetcher.review()
   }
 
   close(): void {
@@ -177,38 +183,55 @@ export class LeaderConnection {
   #fetched(response: FetchResponse): void {
     const { turnContext } = this.#options
     turnContext.turn.run(() =>
-      inTurns(turnContext, this.#take(response), (unflushed) => this.#whenFlushed(unflushed)),
+      inTurns(turnContext, this.#take(response), (unsafe) => this.#whenSafe(unsafe)),
     )
   }
 
   /**
-   * Partition by partition. Returns those whose appends are to be on the device before the leader
-   * learns of them.
+   * Partition by partition. Returns those whose appends are to be written or flushed before the
+   * leader learns of them.
    */
   *#take(response: FetchResponse): Generator<void, FollowedPartition[]> {
     const { turnContext, logger, onResult } = this.#options
     const { clock } = turnContext.world
-    const unflushed: FollowedPartition[] = []
+    const unsafe: FollowedPartition[] = []
     if (response.errorCode !== 0)
       logger.debug('the leader rejected a fetch', { error: errorByCode(response.errorCode).name })
     for (const fetched of this.#fetcher.fetched(response, clock.monotonicMs(), clock.nowMs())) {
       if (this.#isClosed) break
-      if (fetched.partition.awaitsFlush) unflushed.push(fetched.partition)
+      const { partition } = fetched
+      if (partition.awaitsFlush || !partition.log.isWritten) unsafe.push(partition)
       onResult(fetched)
       yield
     }
-    return unflushed
+    return unsafe
   }
 
-  #whenFlushed(partitions: readonly FollowedPartition[]): void {
+  /** Goes on when they are safe. If that takes long they pause, and the others go on. */
+  #whenSafe(partitions: readonly FollowedPartition[]): void {
     let missing = partitions.length
-    if (missing === 0) this.#done()
+    if (missing === 0) return this.#done()
+    let isLate = false
+    const patience = this.#options.turnContext.world.clock.after(DISK_PATIENCE_MS, () => {
+      isLate = true
+      this.#done()
+    })
+    const isSafe = (partition: FollowedPartition): void => {
+      partition.isFlushing = false
+      if (isLate) {
+        partition.retryAtMs = -Infinity
+        this.#goOnAfter(0)
+      } else if (--missing === 0) {
+        patience.cancel()
+        this.#done()
+      }
+    }
     for (const partition of partitions) {
+      partition.isFlushing = partition.awaitsFlush
       partition.awaitsFlush = false
-      this.#flush(partition, () => {
-        missing--
-        if (missing === 0) this.#done()
-      })
+      partition.log.whenWritten(() =>
+        partition.isFlushing ? this.#flush(partition, () => isSafe(partition)) : isSafe(partition),
+      )
     }
   }
 

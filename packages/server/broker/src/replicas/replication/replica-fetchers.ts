@@ -106,6 +106,11 @@ export class ReplicaFetchers {
     }
   }
 
+  /** A disk hangs: its idle partitions must stop fetching too. */
+  review(): void {
+    for (const connection of this.#connections.values()) connection.review()
+  }
+
   /** `num.replica.fetchers` changed: partitions are spread anew. */
   spread(): void {
     for (const partition of [...this.#followed.keys()]) this.follow(partition)

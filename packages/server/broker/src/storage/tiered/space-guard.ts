@@ -1,4 +1,5 @@
 import { DiskError } from '@samsa/ports'
+import { unlessThrown } from '@samsa/stdx'
 import type { TieredReplica } from './tiered-replica.ts'
 import type { Tier } from './tier.ts'
 
@@ -21,25 +22,44 @@ const [MIN_INTERVAL_MS, MAX_INTERVAL_MS] = [25, 1000]
  * their segments leave the disk as soon as they are copied.
  */
 export class SpaceGuard {
-  intervalMs = MAX_INTERVAL_MS
   readonly #tier: Tier
   readonly #full = new Set<string>()
+  readonly #measuring = new Set<string>()
+  readonly #intervalsMs = new Map<string, number>()
 
   constructor(tier: Tier) {
     this.#tier = tier
   }
 
-  check(replicas: Iterable<TieredReplica>): void {
-    const checked = new Set<string>()
-    this.intervalMs = MAX_INTERVAL_MS
-    for (const replica of replicas) {
+  /** When the next check is due. */
+  get intervalMs(): number {
+    return Math.min(MAX_INTERVAL_MS, ...this.#intervalsMs.values())
+  }
+
+  /** `measured` is called for each directory, at once unless it has a queue. */
+  check(replicas: Iterable<TieredReplica>, measured: () => void): void {
+    const online = [...replicas].flatMap((replica) => {
       const log = replica.partition.openedLog
-      if (log === undefined || log.isOffline) continue
-      if (!checked.has(log.directory)) this.#measure(log.directory)
-      checked.add(log.directory)
-      const isOutOfSpace = this.#full.has(log.directory) && log.tier.isCopied
-      if (isOutOfSpace && !replica.isOutOfSpace) replica.tasks.requestAll()
-      replica.isOutOfSpace = isOutOfSpace
+      return log === undefined || log.isOffline ? [] : [{ replica, log }]
+    })
+    const byDirectory = Map.groupBy(online, ({ log }) => log.directory)
+    for (const directory of this.#intervalsMs.keys())
+      if (!byDirectory.has(directory)) this.#intervalsMs.delete(directory)
+    for (const [directory, own] of byDirectory) {
+      if (this.#measuring.has(directory)) continue
+      this.#measuring.add(directory)
+      // A directory with a queue has the answer when its thread has measured.
+      unlessThrown(() => this.#tier.world.disk.space(directory))
+      own[0]?.log.queue.whenDone(() => {
+        this.#measuring.delete(directory)
+        this.#measure(directory)
+        for (const { replica, log } of own) {
+          const isOutOfSpace = this.#full.has(directory) && log.tier.isCopied && !log.isOffline
+          if (isOutOfSpace && !replica.isOutOfSpace) replica.tasks.requestAll()
+          replica.isOutOfSpace = isOutOfSpace
+        }
+        measured()
+      })
     }
   }
 
@@ -49,8 +69,8 @@ export class SpaceGuard {
       const { totalBytes, usableBytes } = world.disk.space(directory)
       const reserveBytes = Math.min(RESERVE_SHARE * totalBytes, MAX_RESERVE_BYTES)
       const isFull = usableBytes < (this.#full.has(directory) ? RELEASE_FACTOR : 1) * reserveBytes
-      this.intervalMs = Math.min(
-        this.intervalMs,
+      this.#intervalsMs.set(
+        directory,
         Math.max(MIN_INTERVAL_MS, usableBytes / FASTEST_BYTES_PER_MS / 2),
       )
       if (isFull === this.#full.has(directory)) return

@@ -77,9 +77,15 @@ class TieredStorage implements RunningTieredStorage {
     dependencies.health.add(() => store.conditions(config.static.nodeId))
     timers.every(PROBE_MS, () => store.probe())
     timers.every(SWEEP_MS, () => [tier.chunks, tier.indexes].forEach((cache) => cache.sweep()))
+    let plans = 0
+    // Each result replaces the plan. A disk that hangs has none, and must not end the checks.
+    const planCheck = (): void => {
+      const plan = ++plans
+      timers.after(guard.intervalMs, () => void (plan === plans && watchSpace()))
+    }
     const watchSpace = (): void => {
-      guard.check(this.#all())
-      timers.after(guard.intervalMs, watchSpace)
+      planCheck()
+      guard.check(this.#all(), planCheck)
     }
     timers.after(0, watchSpace)
   }

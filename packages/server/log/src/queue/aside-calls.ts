@@ -1,0 +1,89 @@
+import { DiskError, isPassing } from '@samsa/ports'
+import type { Completion, Disk, DiskCall } from '@samsa/ports'
+import type { CallQueueOptions } from './call-queue.ts'
+
+export interface AsideCall {
+  readonly call: DiskCall
+  /** Called if it has gone to the thread pool of the process, which keeps its file open itself. */
+  readonly inPool?: () => void
+  /** It moves so many bytes that a healthy disk may take long. */
+  readonly isLarge?: boolean
+  readonly done: Completion<number>
+}
+
+/** Of each kind. Those behind them do not count as waiting for the disk. */
+const AT_ONCE = { inThreads: 4, inPool: 16 }
+/** After a lack of descriptors or threads. */
+const RETRY_MS = 50
+
+/** The flushes and cold reads of one directory. Neither kind waits for the other. */
+export class AsideCalls {
+  readonly #options: CallQueueOptions
+  readonly #waiting = { flush: new Set<AsideCall>(), read: new Set<AsideCall>() }
+  readonly #running = { flush: 0, read: 0 }
+  #whenIdle: (() => void)[] = []
+
+  constructor(options: CallQueueOptions) {
+    this.#options = options
+  }
+
+  /** `done` comes in a later turn. */
+  add(kind: 'flush' | 'read', aside: AsideCall): void {
+    this.#waiting[kind].add(aside)
+    this.#next(kind)
+  }
+
+  whenIdle(done: () => void): void {
+    if (this.#running.flush + this.#running.read === 0) done()
+    else this.#whenIdle.push(done)
+  }
+
+  #next(kind: 'flush' | 'read'): void {
+    const { latency, threadsTake } = this.#options
+    const inPool = threadsTake() === 'nothing'
+    for (const aside of this.#waiting[kind]) {
+      if (this.#running[kind] >= AT_ONCE[inPool ? 'inPool' : 'inThreads']) return
+      this.#waiting[kind].delete(aside)
+      this.#running[kind]++
+      const timed = latency.begin(kind, aside.isLarge === true)
+      this.#start(aside, inPool, (error, bytesRead) => {
+        latency.end(timed)
+        this.#running[kind]--
+        this.#next(kind)
+        aside.done(error, bytesRead)
+        for (const done of this.#whenIdle.splice(0)) this.whenIdle(done)
+      })
+    }
+  }
+
+  #start(aside: AsideCall, inPool: boolean, done: Completion<number>): void {
+    const { disk, clock } = this.#options
+    try {
+      if (!inPool) return this.#startInThread(aside.call, done)
+      startInPool(disk, aside.call, done)
+      aside.inPool?.()
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error
+      clock.after(0, () => done(error, 0))
+    }
+  }
+
+  #startInThread(call: DiskCall, done: Completion<number>): void {
+    const { clock, threads } = this.#options
+    threads?.aside(call, (error, bytesRead) => {
+      if (error === undefined || !isPassing(error)) done(error, bytesRead)
+      else clock.after(RETRY_MS, () => this.#startInThread(call, done))
+    })
+  }
+}
+
+function startInPool(disk: Disk, call: DiskCall, done: Completion<number>): void {
+  const flushed: Completion = (error) => done(error, 0)
+  if (call.do === 'read') {
+    const file = call.file ?? disk.open(call.path, { readOnly: true })
+    file.readCold(call.bytes, 0, call.bytes.length, call.position, done)
+    if (call.file === undefined) file.close()
+  } else if (call.do !== 'sync') disk.syncDirectoryLater(call.path, flushed)
+  else if (call.file === undefined) disk.syncFileLater(call.path, flushed)
+  else call.file.sync(flushed)
+}
